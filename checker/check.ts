@@ -48,7 +48,6 @@ export class Findings extends Collector {
   /** Remark that is reported if the check is valid. */
   note: string | undefined = undefined;
   private doubt: Outcome | undefined = undefined;
-  private totals: Readonly<Record<string, number>> = {};
 
   constructor(private readonly rule: RuleId = 'case.own-rule') {
     super();
@@ -70,16 +69,9 @@ export class Findings extends Collector {
     return collector.examined[this.rule];
   }
 
-  /** Adds to a total that a note reports, and returns it. It covers all batches of the input. */
-  total(name: string, more: number): number {
-    const total = (this.totals[name] ?? 0) + more;
-    this.totals = { ...this.totals, [name]: total };
-    return total;
-  }
-
   copy(): Findings {
-    const { rule, note, doubt, totals } = this;
-    const copy: Findings = Object.assign(new Findings(rule), { note, doubt, totals });
+    const { rule, note, doubt } = this;
+    const copy: Findings = Object.assign(new Findings(rule), { note, doubt });
     copy.adopt(this);
     return copy;
   }

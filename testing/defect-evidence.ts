@@ -108,7 +108,7 @@ export const DEFECT_EVIDENCE: Readonly<Partial<Record<BugName, Expected>>> = {
   'mem.cancelNotPropagated': ['memory', 0, 0, 'of memory for its TableReader'],
   'mem.tmpFileKept': ['memory', 0, 0, 'temporary files'],
   'mem.cancelTooLate': ['memory', 0, 0, 'quota before it was cancelled'],
-  'mem.writeOvershoots': ['memory', 0, 0, 'under a quota of 256, and ran no action'],
+  'mem.writeOvershoots': ['memory', 0, 0, 'under a quota of 256 bytes, and ran no action'],
   'mem.cancelTooEarly': ['memory', 0, 0, 'began with no action on its quota'],
   'mem.spillsAgain': ['memory', 0, 0, 'cancelled before trying spill'],
   'mem.tmpQuotaIgnored': ['memory', 0, 0, 'after reaching tmp-storage-quota'],

@@ -1,22 +1,5 @@
+import type { ChainEntry, ChainExcerpt } from '../../rules/evidence.ts';
 import type { JoinedLedger } from './joined-ledger.ts';
-
-/** An entry of an account, as returned by the final read. Null stands for NULL. */
-export interface ChainEntry {
-  /** Its causality id: its position in the account, from 0. */
-  readonly entry: number | null;
-  readonly amount: number | null;
-  readonly balance: number | null;
-  /** Index of the transfer that wrote it; absent if there is none. */
-  readonly op?: number;
-  /** `wrong` violates the rule; `missing` should exist but does not. */
-  readonly state: 'sound' | 'wrong' | 'missing';
-}
-
-/** The entries of one account around a violation, for the table in a report. */
-export interface ChainExcerpt {
-  readonly account: string;
-  readonly entries: readonly ChainEntry[];
-}
 
 /** Number of correct entries shown on each side. */
 const NEIGHBOURS = 2;

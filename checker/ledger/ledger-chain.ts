@@ -1,4 +1,7 @@
-import { type Finding, type Findings, NO_TIME } from '../check.ts';
+import { say } from '../../rules/message.ts';
+import { render } from '../../rules/render.ts';
+import type { Finding } from '../../rules/violation.ts';
+import { type Findings, NO_TIME } from '../check.ts';
 import { involved } from '../evidence-parts.ts';
 import { OK } from '../recorded/operations.ts';
 import { excerptAround } from './chain-excerpt.ts';
@@ -27,23 +30,25 @@ export function checkCausalityUnique(findings: Findings, ledger: JoinedLedger): 
 function describeDuplicate(ledger: JoinedLedger, rows: readonly number[]): Finding {
   const [first = 0, second = 0] = rows;
   const cid = ledger.table.cid.at(first);
-  const entry = `entry ${shown(cid)} of account ${accountOf(ledger, first)}`;
+  const entry = say`entry ${shown(cid)} of account ${{ key: accountOf(ledger, first) }}`;
   const writers = rows.map((each) => ledger.postingOfRow(each));
   const names = writers.map((writer) => ledger.nameOf(writer)).join(' and ');
   const authors = rows.map((each) => ledger.authorOf(each)).join(' and by ');
-  const cause = writers.every((writer) => writer >= 0 && ledger.postings.outcome.at(writer) === OK)
-    ? `two committed transfers (${names}) both wrote ${entry}`
-    : `${entry} was written twice: by ${authors}`;
+  const message = writers.every(
+    (writer) => writer >= 0 && ledger.postings.outcome.at(writer) === OK,
+  )
+    ? say`two committed transfers (${names}) both wrote ${entry}`
+    : say`${entry} was written twice: by ${authors}`;
   const evidence = entryEvidence(ledger, {
     expected: `the later transfer reads entry ${shown(cid)} and writes entry ${shown(cid + 1)}`,
-    observed: `${entry} exists twice`,
+    observed: render(say`${entry} exists twice`),
     postings: [
       [ledger.postingOfRow(second), `wrote entry ${shown(cid)} again`],
       [ledger.postingOfRow(first), `wrote entry ${shown(cid)} first`],
     ],
     rows: [{ observed: cellsOf(ledger, second) }],
   });
-  return { cause, evidence, ops: ledger.opsOfRows(rows), chain: excerptAround(ledger, rows) };
+  return { message, evidence, ops: ledger.opsOfRows(rows), chain: excerptAround(ledger, rows) };
 }
 
 function accountOf({ table }: JoinedLedger, row: number): string {
@@ -82,7 +87,7 @@ function describeEmpty(ledger: JoinedLedger, code: number): Finding {
   );
   const loader = load && { transactions: [involved(load, 'inserted the initial entry')] };
   return {
-    cause: `account ${account} has no entries, not even its initial one`,
+    message: say`account ${{ key: account }} has no entries, not even its initial one`,
     evidence: { ...evidence, ...loader },
     ops: load === undefined ? [] : [load.index],
     chain: { account, entries: [{ entry: 0, amount: 0, balance: 0, state: 'missing' }] },
@@ -92,16 +97,17 @@ function describeEmpty(ledger: JoinedLedger, code: number): Finding {
 /** @param row the first entry after the gap */
 function describeGap(ledger: JoinedLedger, row: number, missing: number): Finding {
   const [account, cid] = [accountOf(ledger, row), shown(ledger.table.cid.at(row))];
-  const cause =
-    `account ${account} is missing entry ${shown(missing)}, ` +
-    `but has entry ${cid}, written by ${ledger.authorOf(row)}`;
+  const message = [
+    ...say`account ${{ key: account }} is missing entry ${shown(missing)}, `,
+    ...say`but has entry ${cid}, written by ${ledger.authorOf(row)}`,
+  ];
   const evidence = entryEvidence(ledger, {
     expected: `entry ${shown(missing)}`,
     observed: `entry ${cid}`,
     postings: [[ledger.postingOfRow(row), 'wrote the entry after the gap']],
     rows: [{ expected: [account, shown(missing), ANY, ANY] }],
   });
-  return { cause, evidence, ops: ledger.opsOfRows([row]), chain: excerptAround(ledger, [row]) };
+  return { message, evidence, ops: ledger.opsOfRows([row]), chain: excerptAround(ledger, [row]) };
 }
 
 /**
@@ -135,10 +141,11 @@ function describeBalance(ledger: JoinedLedger, row: number, link: number | undef
   const { table } = ledger;
   const previous = link === undefined ? 0 : table.balance.at(link);
   const [amount, balance] = [table.amount.at(row), table.balance.at(row)];
-  const cause =
-    `${ledger.authorOf(row)} added ${shown(amount)} to account ${accountOf(ledger, row)}, ` +
-    `but its balance went from ${shown(previous)} to ${shown(balance)} ` +
-    `(entry ${shown(table.cid.at(row))})`;
+  const message = [
+    ...say`${ledger.authorOf(row)} added ${shown(amount)} to account ${{ key: accountOf(ledger, row) }}, `,
+    ...say`but its balance went from ${shown(previous)} to ${shown(balance)} `,
+    ...say`(entry ${shown(table.cid.at(row))})`,
+  ];
   const evidence = entryEvidence(ledger, {
     expected: `balance ${shown(previous + amount)}`,
     observed: `balance ${shown(balance)}`,
@@ -149,7 +156,7 @@ function describeBalance(ledger: JoinedLedger, row: number, link: number | undef
     rows: [{ expected: cellsOf(ledger, row, previous + amount), observed: cellsOf(ledger, row) }],
   });
   const ops = ledger.opsOfRows(link === undefined ? [row] : [link, row]);
-  return { cause, evidence, ops, chain: excerptAround(ledger, [row]) };
+  return { message, evidence, ops, chain: excerptAround(ledger, [row]) };
 }
 
 /** Whether a row continues one of the rows `order[from..until)`, its possible predecessors. */

@@ -1,4 +1,6 @@
-import { type Finding, type Findings, NO_TIME } from '../check.ts';
+import { say } from '../../rules/message.ts';
+import type { Finding } from '../../rules/violation.ts';
+import { type Findings, NO_TIME } from '../check.ts';
 import { FAIL, OK } from '../recorded/operations.ts';
 import { excerptAround, excerptWithout } from './chain-excerpt.ts';
 import { entryEvidence, foundCells, pairedByAccount, requestedCells } from './entry-evidence.ts';
@@ -10,18 +12,20 @@ import type { JoinedLedger } from './joined-ledger.ts';
  */
 export function checkPostingPairs(findings: Findings, ledger: JoinedLedger): number {
   const { groups, firstRow, secondRow, rowCount } = ledger;
+  let transfers = 0;
   for (let group = 0; group < groups.count; group++) {
     const first = firstRow[group] as number;
     const second = secondRow[group] as number;
     const count = rowCount[group] as number;
     if (count === 1 && isLoaderRow(ledger, first)) continue;
+    transfers++;
     if (count === 2 && cancel(ledger, first, second)) continue;
     findings.add(ledger.timeOfRow(first), () => ({
-      cause: `${unpaired(ledger.authorOf(first), count)}: ${rowTexts(ledger, first, second)}`,
+      message: say`${unpaired(ledger.authorOf(first), count)}: ${rowTexts(ledger, first, second)}`,
       ...aboutGroup(ledger, group, 'two entries whose amounts cancel out'),
     }));
   }
-  return groups.count;
+  return transfers;
 }
 
 function unpaired(author: string, count: number): string {
@@ -49,11 +53,11 @@ function describeAcked(ledger: JoinedLedger, posting: number, group: number): Fi
   const requested = requestedText(ledger, posting);
   const transfer = `committed transfer ${ledger.nameOf(posting)}`;
   if (group >= 0) {
-    const cause = `${transfer} is in the table as ${foundText(ledger, group)}, not as ${requested}`;
-    return { cause, ...aboutGroup(ledger, group, requested) };
+    const message = say`${transfer} is in the table as ${foundText(ledger, group)}, not as ${requested}`;
+    return { message, ...aboutGroup(ledger, group, requested) };
   }
   return {
-    cause: `${transfer} is not in the table: ${requested}`,
+    message: say`${transfer} is not in the table: ${requested}`,
     evidence: entryEvidence(ledger, {
       expected: requested,
       observed: 'neither entry',
@@ -66,7 +70,11 @@ function describeAcked(ledger: JoinedLedger, posting: number, group: number): Fi
 }
 
 /** Compares the rows of a group with those that its transfer requested, unless that failed. */
-function aboutGroup(ledger: JoinedLedger, group: number, expected: string): Omit<Finding, 'cause'> {
+function aboutGroup(
+  ledger: JoinedLedger,
+  group: number,
+  expected: string,
+): Omit<Finding, 'message'> {
   const posting = ledger.postingOfGroup[group] as number;
   const first = ledger.firstRow[group] as number;
   const isDue = posting >= 0 && ledger.postings.outcome.at(posting) !== FAIL;
@@ -83,30 +91,32 @@ function aboutGroup(ledger: JoinedLedger, group: number, expected: string): Omit
 /** Every visible posting matches a request that was not reported as failed. */
 export function checkNoPhantom(findings: Findings, ledger: JoinedLedger): number {
   const { postings, groups, firstRow, rowCount, postingOfGroup } = ledger;
+  let transfers = 0;
   for (let group = 0; group < groups.count; group++) {
     const first = firstRow[group] as number;
     const posting = postingOfGroup[group] as number;
     const failed = posting >= 0 && postings.outcome.at(posting) === FAIL;
     if (posting < 0 && rowCount[group] === 1 && isLoaderRow(ledger, first)) continue;
+    transfers++;
     if (posting >= 0 && !failed && matchesRequest(ledger, posting, group)) continue;
     const atUs = posting < 0 ? NO_TIME : postings.completedAtUs.at(posting);
     findings.add(atUs, () => describePhantom(ledger, posting, group));
   }
-  return groups.count;
+  return transfers;
 }
 
 function describePhantom(ledger: JoinedLedger, posting: number, group: number): Finding {
   const found = foundText(ledger, group);
   if (posting >= 0 && ledger.postings.outcome.at(posting) !== FAIL) {
     const requested = requestedText(ledger, posting);
-    const cause = `transfer ${ledger.nameOf(posting)} is in the table as ${found}, not as ${requested}`;
-    return { cause, ...aboutGroup(ledger, group, requested) };
+    const message = say`transfer ${ledger.nameOf(posting)} is in the table as ${found}, not as ${requested}`;
+    return { message, ...aboutGroup(ledger, group, requested) };
   }
-  const cause =
+  const message =
     posting < 0
-      ? `the table has entries that no transfer wrote: ${found}`
-      : `transfer #${ledger.postings.op.at(posting)} was reported as failed, but is in the table: ${found}`;
-  return { cause, ...aboutGroup(ledger, group, 'no entry') };
+      ? say`the table has entries that no transfer wrote: ${found}`
+      : say`transfer #${ledger.postings.op.at(posting)} was reported as failed, but is in the table: ${found}`;
+  return { message, ...aboutGroup(ledger, group, 'no entry') };
 }
 
 function isLoaderRow(ledger: JoinedLedger, row: number): boolean {

@@ -1,4 +1,6 @@
 import type { Evidence } from '../../cluster/shared/evidence.ts';
+import { say } from '../../rules/message.ts';
+import { render } from '../../rules/render.ts';
 import type { Findings } from '../check.ts';
 import type { CheckResult } from '../checker.ts';
 import { involved, symptom } from '../evidence-parts.ts';
@@ -17,7 +19,7 @@ export function checkTotalZero(findings: Findings, { verifications }: LedgerLog)
     const value = op.value as VerifyValue;
     const text = `the balances of all accounts summed to ${value.total ?? 'NULL'} instead of 0`;
     findings.add(completedAtUs, () => ({
-      cause: `${text} (verification #${index})${compareWithScan(value)}`,
+      message: say`${text} (verification #${index})${compareWithScan(value)}`,
       ops: [index],
       evidence: evidenceOfTotal(op, value),
     }));
@@ -57,7 +59,12 @@ export function withLosingTransfers(results: readonly CheckResult[]): CheckResul
     return {
       ...result,
       ops: [...loss.ops, ...result.ops],
-      evidence: { ...evidence, ...loss.evidence, expected, observed: `${observed}; ${loss.cause}` },
+      evidence: {
+        ...evidence,
+        ...loss.evidence,
+        expected,
+        observed: `${observed}; ${render(loss.message ?? [], loss.evidence)}`,
+      },
     };
   });
 }
@@ -93,7 +100,7 @@ export function checkFinalTotal(findings: Findings, ledger: JoinedLedger): numbe
     `the balances of all accounts sum to ${total} instead of 0 at the end; ` +
     `the last verification had returned ${last?.value?.total ?? 'nothing'}`;
   findings.add(ledger.log.endUs, () => ({
-    cause: text,
+    message: say`${text}`,
     ops: last === undefined ? [] : [last.index],
     evidence: symptom('total 0', `total ${total}`),
   }));
@@ -145,7 +152,7 @@ export function checkIndexMatchesRecord(findings: Findings, log: LedgerLog): num
   const { index, error = '', completedAtUs: atUs } = last;
   if (INDEX_MISMATCH.test(error)) {
     findings.add(atUs, () => ({
-      cause: `ADMIN CHECK TABLE found an index that does not match the rows: ${error}`,
+      message: say`ADMIN CHECK TABLE found an index that does not match the rows: ${error}`,
       ops: [index],
       evidence: {
         ...symptom('one entry in each index for every row', error),

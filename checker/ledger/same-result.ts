@@ -1,6 +1,7 @@
+import { count } from '../../base/counted.ts';
+import { type Message, say } from '../../rules/message.ts';
 import type { Findings } from '../check.ts';
 import { involved } from '../evidence-parts.ts';
-import { amount } from '../quota/quota-evidence.ts';
 import type { LedgerLog } from './ledger-log.ts';
 import type { ReaderQueryValue } from './ledger-ops.ts';
 
@@ -12,14 +13,14 @@ export function checkSameResult(findings: Findings, log: LedgerLog): number {
   const { compared, comparedByReaders, spilled, different, latestOfReaders: last } = log.queries;
   for (const { index, f, value, completedAtUs } of different) {
     const { kind, quota, answer = '', unlimited = '', mismatch } = value as ReaderQueryValue;
-    const under = quota === null ? 'a memory quota' : `a memory quota of ${amount(quota)}`;
-    const text = `with ${under} the ${kind} query returned ${difference(answer, unlimited)}`;
+    const under = quota === null ? 'a memory quota' : say`a memory quota of ${{ bytes: quota }}`;
+    const text = say`with ${under} the ${kind} query returned ${difference(answer, unlimited)}`;
     findings.add(completedAtUs, () => ({
-      cause: `${text} (${f} #${index})`,
+      message: say`${text} (${f} #${index})`,
       ops: [index],
       evidence: {
         kind: 'symptom',
-        component: 'memory',
+
         expected: `${withoutHash(unlimited)}, as without a quota`,
         observed: withoutHash(answer),
         transactions: [
@@ -47,21 +48,22 @@ export function withoutHash(digest: string): string {
 }
 
 /** The first value that differs. Of a long result only the row count and a hash are known. */
-function difference(actual: string, expected: string): string {
+function difference(actual: string, expected: string): Message {
   if (actual.startsWith('(') !== expected.startsWith('(') || actual === '' || expected === '') {
-    return `${withoutHash(actual)} instead of ${withoutHash(expected)}`;
+    return say`${{ value: withoutHash(actual) }} instead of ${{ value: withoutHash(expected) }}`;
   }
   const [rows = actual] = actual.split(',');
   const [expectedRows = expected] = expected.split(',');
   if (!actual.startsWith('(')) {
+    const rowsOf = (digest: string) => ({ count: Number.parseInt(digest, 10), unit: 'row' });
     return rows === expectedRows
-      ? `${rows} that differ from those without it`
-      : `${rows} instead of ${expectedRows.replace(' rows', '')}`;
+      ? say`${rowsOf(rows)} that differ from those without it`
+      : say`${rowsOf(rows)} instead of ${count(Number.parseInt(expectedRows, 10))}`;
   }
   const found = valuesOf(actual);
   const values = valuesOf(expected);
   const at = found.findIndex((value, i) => value !== values[i]);
-  return `${found[at] ?? 'fewer values'} instead of ${values[at] ?? expected}`;
+  return say`${{ value: found[at] ?? 'fewer values' }} instead of ${{ value: values[at] ?? expected }}`;
 }
 
 /** `(7, 'a') (8, 'b')` → `7`, `'a'`, `8`, `'b'`. */

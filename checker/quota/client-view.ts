@@ -4,6 +4,7 @@
  * that need the trackers are reported as not exercised.
  */
 import type { FaultRecord } from '../../nemesis/fault.ts';
+import { say } from '../../rules/message.ts';
 import { type Check, type Findings, notExercised, runCheck } from '../check.ts';
 import type { CheckResult } from '../checker.ts';
 import { involved } from '../evidence-parts.ts';
@@ -13,7 +14,6 @@ import type { QuotaBreach } from './breaches.ts';
 import { CLEAN_CANCEL, NO_PANIC, QUOTA_CHECKS } from './quota.ts';
 import { TRANSACTION_ENDED } from './quota-cancel.ts';
 import { logsQuotaPanic, quotaEnding, SUSPICIOUS_LOSSES } from './quota-errors.ts';
-import { amount } from './quota-evidence.ts';
 
 /** As a history records the error. */
 const CONNECTION_LOST = /^2013 /;
@@ -91,18 +91,18 @@ const PANIC = { ...IN_MEMORY_CONTROL, expected: 'error 8175 or 8176, without a p
 
 function checkNoPanic(findings: Findings, { view, faults }: Seen): number {
   const { panics, loggedPanic, probes, breaches, hasTidbLog } = view;
-  for (const { f, index, error, completedAtUs } of panics) {
-    const cause = `a memory quota ended ${f} #${index} with a panic: error ${error}`;
+  for (const { f, index, error = '', completedAtUs } of panics) {
+    const message = say`a memory quota ended ${f} #${index} with a panic: error ${error}`;
     const transactions = [involved({ f, index }, 'exceeded the quota')];
     const evidence = { ...PANIC, observed: `error ${error}`, transactions };
-    findings.add(completedAtUs, () => ({ cause, evidence, ops: [index] }));
+    findings.add(completedAtUs, () => ({ message, evidence, ops: [index] }));
   }
   if (loggedPanic !== undefined && panics.length === 0) {
     const { atUs, node, line } = loggedPanic;
     const observed = line.slice(0, LOG_EXCERPT);
     const evidence = { ...PANIC, observed, nodes: [node] };
     findings.add(atUs, () => ({
-      cause: `${node} logged a memory quota panic: ${observed}`,
+      message: say`${{ node }} logged a memory quota panic: ${observed}`,
       evidence,
     }));
   }
@@ -136,11 +136,11 @@ function checkCleanCancel(findings: Findings, { view }: Seen): number {
   const cancelled = view.probes.filter(({ value }) => value?.transaction !== undefined);
   for (const { index, value, completedAtUs } of cancelled) {
     if (value?.transaction !== 'ended') continue;
-    const query = `the ${value.kind} query under a quota of ${amount(value.quota ?? 0)}`;
-    const cause = `cancelling ${query} also ended its transaction (probe #${index})`;
+    const query = say`the ${value.kind} query under a quota of ${{ bytes: value.quota ?? 0 }}`;
+    const message = say`cancelling ${query} also ended its transaction (probe #${index})`;
     const transactions = [involved({ f: LEDGER_F.probe, index }, 'was cancelled')];
     const evidence = { ...IN_MEMORY_CONTROL, ...TRANSACTION_ENDED, transactions };
-    findings.add(completedAtUs, () => ({ cause, evidence, ops: [index] }));
+    findings.add(completedAtUs, () => ({ message, evidence, ops: [index] }));
   }
   return cancelled.length;
 }

@@ -1,17 +1,17 @@
 import type { ActionEvent, StatementEvent } from '../../cluster/tidb/index.ts';
+import { type Message, say } from '../../rules/message.ts';
+import { type StatementProblem, sqlDetail } from '../../rules/statement-problem.ts';
 import type { Findings } from '../check.ts';
 import { NO_SPACE } from './quota-errors.ts';
 import {
-  amount,
   atLeast,
   cancelsWithoutPanic,
   type Episode,
   type Episodes,
   isBreach,
   percentOf,
-  shortSql,
 } from './quota-evidence.ts';
-import { blame, type Problem } from './quota-problem.ts';
+import { blame } from './quota-problem.ts';
 
 /**
  * Errors of a cancelled statement. Their messages continue, and end with the connection id. `OLD`
@@ -54,7 +54,11 @@ export function checkCleanCancel(findings: Findings, { statements, version }: Ep
  * What is wrong with the outcome of a cancelled statement, if anything. A statement that
  * exceeds both its own quota and the server limit may report either.
  */
-export function cancelProblem(statement: StatementEvent, version: string): Problem | undefined {
+export function cancelProblem(
+  statement: StatementEvent,
+  version: string,
+): StatementProblem | undefined {
+  const rule = 'quota.clean-cancel';
   const { errorCode, errorText = '', inTransaction } = statement;
   const typed = statement.picked ? [SERVER, QUERY] : [QUERY];
   const errors = cancelsWithoutPanic(version) ? typed : [OLD];
@@ -64,20 +68,24 @@ export function cancelProblem(statement: StatementEvent, version: string): Probl
     // The result did not need the rows of the worker that was cancelled.
     if (errorText === '' && statement.isCancellationUnread) return undefined;
     const observed = errorText === '' ? 'it succeeded' : errorText;
-    return { text: `cancelled, but no error was sent: ${observed}`, expected, observed };
+    return { rule, text: `cancelled, but no error was sent: ${observed}`, expected, observed };
   }
   if (inTransaction.before && !inTransaction.after) {
-    return { text: 'cancelling the statement also ended its transaction', ...TRANSACTION_ENDED };
+    return {
+      rule,
+      text: 'cancelling the statement also ended its transaction',
+      ...TRANSACTION_ENDED,
+    };
   }
   if (OTHERS.has(errorCode) || NO_SPACE.has(errorText)) return undefined;
   const prefix = `cancelled with error ${errorCode}`;
   const observed = `error ${errorCode}: ${errorText}`;
   const message = errors.find(({ code }) => code === errorCode)?.text;
-  if (!message) return { text: `${prefix} instead of ${codes}`, expected, observed };
+  if (!message) return { rule, text: `${prefix} instead of ${codes}`, expected, observed };
   const ending = `=${statement.connection}]`;
   if (errorText.startsWith(message) && errorText.endsWith(ending)) return undefined;
   const text = `${prefix}, but with the message of another error or connection: ${errorText}`;
-  return { text, expected: `error ${errorCode}: ${message} …${ending}`, observed };
+  return { rule, text, expected: `error ${errorCode}: ${message} …${ending}`, observed };
 }
 
 export const TRANSACTION_ENDED = {
@@ -103,10 +111,13 @@ export function checkOrder(findings: Findings, { statements, version }: Episodes
   // Before v7.6 a panic stops only its own worker, and the others go on triggering actions.
   const stopsAllWorkers = cancelsWithoutPanic(version);
   for (const statement of statements) {
+    if (statement.quota > 0 && statement.maxConsumed >= statement.quota)
+      findings.examined['quota.order.no-action']++;
     if (statement.neglects > 0)
       blame(findings, statement, statement.endedUs, lateAction(statement));
     let cancelled = false;
     for (const action of statement.steps) {
+      countAction(findings, action, stopsAllWorkers);
       blame(findings, statement, action.atUs, orderProblem(action, cancelled));
       if (action.action === 'cancel') cancelled = stopsAllWorkers;
     }
@@ -114,46 +125,61 @@ export function checkOrder(findings: Findings, { statements, version }: Episodes
   return statements.filter(isBreach).length;
 }
 
+function countAction(
+  { examined }: Findings,
+  { action, forServer }: ActionEvent,
+  stopsAllWorkers: boolean,
+): void {
+  if (action === 'rate-limit' || action === 'delegate') examined['quota.order.rate-limit']++;
+  if (action !== 'cancel') return;
+  if (stopsAllWorkers) examined['quota.order.after-cancel']++;
+  if (!forServer) examined['quota.order.cancel-last']++;
+}
+
 /** Describes a statement that allocated above its quota while no action was in effect. */
-function lateAction({ maxConsumed, quota, cancel, sql }: Episode): Problem {
-  const reached = `a statement reached ${percentOf(maxConsumed, quota)} of its ${amount(quota)} quota`;
+function lateAction({ maxConsumed, quota, cancel, sql }: Episode): StatementProblem {
+  const reached = say`a statement reached ${percentOf(maxConsumed, quota)} of its ${{ bytes: quota }} quota`;
   const outcome =
     cancel === undefined ? 'with no quota action in effect' : 'before it was cancelled';
   return {
-    text: `${reached} ${outcome}: ${shortSql(sql)}`,
-    expected: `an action as soon as it holds ${amount(quota)}`,
-    observed: `allocations without any action, up to ${amount(maxConsumed)}`,
-    subRule: 'quota.order.no-action',
+    text: say`${reached} ${outcome}${sqlDetail(sql)}`,
+    expected: say`an action as soon as it holds ${{ bytes: quota }}`,
+    observed: say`allocations without any action, up to ${{ bytes: maxConsumed }}`,
+    rule: 'quota.order.no-action',
   };
 }
 
-function orderProblem(event: ActionEvent, cancelled: boolean): Problem | undefined {
+function orderProblem(event: ActionEvent, cancelled: boolean): StatementProblem | undefined {
   const { action, forServer, untried } = event;
   if (cancelled && DEGRADING.has(action)) {
     const text = `${action} after the statement was cancelled`;
     const expected = 'no action after the cancellation';
-    return { text, expected, subRule: 'quota.order.after-cancel' };
+    return { text, expected, rule: 'quota.order.after-cancel' };
   }
   if (action !== 'cancel') return rateLimitProblem(event);
   const left = new Set(untried.map((other) => other.action).filter((name) => DEGRADING.has(name)));
   if (forServer || left.size === 0) return undefined;
   const milder = [...left].join(', ');
   const text = `cancelled before trying ${milder}`;
-  return { text, expected: `${milder} first`, subRule: 'quota.order.cancel-last' };
+  return { text, expected: `${milder} first`, rule: 'quota.order.cancel-last' };
 }
 
-function rateLimitProblem({ action, tokensLeft = 0, isIdle }: ActionEvent): Problem | undefined {
-  const subRule = 'quota.order.rate-limit';
+function rateLimitProblem({
+  action,
+  tokensLeft = 0,
+  isIdle,
+}: ActionEvent): StatementProblem | undefined {
+  const rule = 'quota.order.rate-limit';
   const expected = 'the rate limit delegates to the next action';
   if (action === 'rate-limit' && isIdle) {
-    return { text: 'a table reader was throttled after it had finished', expected, subRule };
+    return { text: 'a table reader was throttled after it had finished', expected, rule };
   }
   if (action === 'rate-limit' && tokensLeft < 2) {
-    return { text: "the rate limit destroyed a table reader's last token", expected, subRule };
+    return { text: "the rate limit destroyed a table reader's last token", expected, rule };
   }
   if (action !== 'delegate' || tokensLeft <= 1) return undefined;
   const text = `the rate limit delegated to the next action with ${tokensLeft} tokens left`;
-  return { text, expected: 'the rate limit destroys a token', subRule };
+  return { text, expected: 'the rate limit destroys a token', rule };
 }
 
 /**
@@ -175,9 +201,10 @@ export function checkNoNeedlessCancel(
     const needless = cancel && whyNeedless(cancel, hardFirst);
     if (!needless) continue;
     blame(findings, statement, cancel.atUs, {
-      text: `cancelled ${needless}: ${shortSql(sql)}`,
+      rule: 'quota.no-needless-cancel',
+      text: say`cancelled ${needless}${sqlDetail(sql)}`,
       expected: 'a cancellation only above the quota, when no spill can help',
-      observed: `cancelled ${needless}`,
+      observed: say`cancelled ${needless}`,
     });
   }
   return statements.filter(({ cancel }) => cancel !== undefined).length;
@@ -192,16 +219,16 @@ function couldHaveSpilled(
   return reached && usage - crossedBy >= Math.trunc(quota / MIN_AGGREGATION_DIVISOR);
 }
 
-function whyNeedless(cancel: ActionEvent, hardFirst: boolean): string {
+function whyNeedless(cancel: ActionEvent, hardFirst: boolean): Message | undefined {
   const { consumed, quota } = cancel;
   const untried = cancel.untried.filter(
     ({ action, bytes = 0 }) =>
       DEGRADING.has(action) || !hardFirst || couldHaveSpilled(cancel, bytes),
   );
-  const usage = `${amount(consumed)} tracked, quota ${amount(quota)}`;
-  if (consumed < quota) return `below its quota (${usage})`;
+  const usage = say`${{ bytes: consumed }} tracked, quota ${{ bytes: quota }}`;
+  if (consumed < quota) return say`below its quota (${usage})`;
   const bytes = untried.reduce((sum, other) => sum + (other.bytes ?? 0), 0);
-  if (consumed - bytes >= quota) return '';
+  if (consumed - bytes >= quota) return undefined;
   const by = [...new Set(untried.map(({ action }) => action))].join(', ');
-  return `although ${by} could have released ${amount(bytes)} (${usage})`;
+  return say`although ${by} could have released ${{ bytes }} (${usage})`;
 }

@@ -1,4 +1,3 @@
-import type { MemoryUsage } from '../../cluster/inspect/memory-record.ts';
 import type { MemoryEvents } from '../../cluster/inspect/memory-samples.ts';
 import type { PickEvent } from '../../cluster/tidb/index.ts';
 import { BatchedCheck, runChecks } from '../check.ts';
@@ -11,10 +10,9 @@ import { episodesOf, nameOf, type QuotaEvidence, type StatementName } from './qu
 const LATE_EVENTS_US = 120_000_000;
 /** A statement that has not ended this long after its last event was lost with its node. */
 const ORPHAN_US = 3_600_000_000;
-const NO_AUDIT = { statements: 0, audited: 0, failures: [] } as const;
 
 type Version = Pick<QuotaEvidence, 'version' | 'expectsKnownPanic'>;
-type Totals = Pick<MemoryUsage, 'measured' | 'audit'>;
+type Totals = Pick<QuotaEvidence, 'measured' | 'audit'>;
 
 /**
  * Checks the quota contract while a run goes on. Events wait until nothing more can happen to
@@ -33,8 +31,7 @@ export class QuotaChecker {
   /** Checks and drops the events of the statements that ended long enough before `nowUs`. */
   settle(nowUs: number): void {
     const events = this.takeBefore(this.cutoffUs(nowUs - LATE_EVENTS_US));
-    const audit = { ...NO_AUDIT, comparisons: new Map(), exemptions: new Set<string>() };
-    const evidence = { ...this.version, ...events, measured: 0, audit };
+    const evidence = { ...this.version, ...events, measured: 0, audit: undefined };
     const episodes = episodesOf(evidence);
     for (const check of this.checks) check.add(episodes);
     const breaches = breachesIn(evidence);

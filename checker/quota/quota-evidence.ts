@@ -1,6 +1,6 @@
+import type { MemoryUsage } from '../../cluster/inspect/memory-record.ts';
 import type {
   ActionEvent,
-  AuditResults,
   PanicEvent,
   PickEvent,
   StatementEvent,
@@ -28,7 +28,8 @@ export interface QuotaEvidence {
   readonly statements: readonly StatementEvent[];
   readonly picks: readonly PickEvent[];
   readonly neglects: readonly UnattendedEvent[];
-  readonly audit: AuditResults;
+  /** Undefined in a batch: its results cover the whole run. */
+  readonly audit: MemoryUsage['audit'] | undefined;
 }
 
 /** Identifies a statement: a connection runs one at a time. */
@@ -77,33 +78,12 @@ export function cancelsWithoutPanic(version: string): boolean {
   return atLeast(version, [7, 6]);
 }
 
-/**
- * Bytes that may still be tracked after a statement should have stopped: one response for each
- * request in flight, at the size of the largest so far, and one allocation per operator.
- */
-export function unstoppable({ inFlight }: StatementEvent): number {
-  const { answers, largestAnswer, operators, largestCharge } = inFlight;
-  return answers * largestAnswer + operators * largestCharge;
-}
-
-export function shortSql(sql: string): string {
-  const line = sql.trim().replace(/\s+/g, ' ');
-  return line.length <= SQL_SHOWN ? line : `${line.slice(0, SQL_SHOWN)}…`;
-}
-
 /** `118 %`, rounded down. */
 export function percentOf(bytes: number, quota: number): string {
   return `${Math.floor((bytes / quota) * 100)} %`;
 }
 
-/** `35.2 MiB`, `2.4 KiB`, `885 bytes`. */
-export function amount(bytes: number): string {
-  if (bytes < 2 ** 10) return `${bytes} bytes`;
-  const [unit, name] = bytes < 2 ** 20 ? [2 ** 10, 'KiB'] : [2 ** 20, 'MiB'];
-  return `${(bytes / unit).toFixed(1)} ${name}`;
-}
-
-const SQL_SHOWN = 60;
+export { formatSize as amount } from '../../base/size.ts';
 
 export function nameOf({ node, connection, beganUs }: StatementName): string {
   return `${node}/${connection}/${beganUs}`;

@@ -1,11 +1,13 @@
 import { describe, expect, it } from 'vitest';
+import { MemoryAuditor } from '../../cluster/checks/memory/memory-auditor.ts';
 import type {
   ActionEvent,
+  AuditedSession,
+  AuditedStatement,
   PanicEvent,
   PickEvent,
   StatementEvent,
 } from '../../cluster/tidb/index.ts';
-import { MemoryAuditLog } from '../../cluster/tidb/language.ts';
 import type { CheckResult } from '../checker.ts';
 import { QuotaChecker } from './quota-checker.ts';
 import type { QuotaEvidence } from './quota-evidence.ts';
@@ -26,7 +28,6 @@ function statement(changes: Partial<StatementEvent> = {}): StatementEvent {
     endedUs: 9_000_000,
     sql: '\nselect sum(balance)\n  from t',
     maxConsumed: 17 * MIB,
-    heldBefore: 0,
     quota: QUOTA,
     errorCode: 1105,
     errorText: OLD_TEXT,
@@ -37,9 +38,7 @@ function statement(changes: Partial<StatementEvent> = {}): StatementEvent {
       answers: 2,
       largestAnswer: MIB,
       operators: 4,
-      workers: 4,
       largestCharge: MIB / 4,
-      deferred: 0,
     },
     lateWrites: 0,
     left: { requests: 0, files: 0, tokens: 0, unasked: 0 },
@@ -94,7 +93,7 @@ function results(changes: Partial<QuotaEvidence>): CheckResult[] {
     statements: [statement()],
     picks: [],
     neglects: [],
-    audit: new MemoryAuditLog(),
+    audit: new MemoryAuditor(),
     ...changes,
   };
   const atOnce = checkerOf(evidence).results(evidence);
@@ -247,63 +246,6 @@ describe('order', () => {
   });
 });
 
-describe('overshoot', () => {
-  const actions = [act('spill'), act('cancel')];
-
-  it('may be the pending responses and one allocation per operator', () => {
-    const statements = [statement({ maxConsumed: 19 * MIB })];
-    expect(outcomeOf('overshoot', { statements, actions })).toBe('valid');
-  });
-
-  it('may be one allocation more for each that passed before a spill started', () => {
-    const inFlight = { ...statement().inFlight, deferred: 4 };
-    const within = [statement({ maxConsumed: 20 * MIB, inFlight })];
-    expect(outcomeOf('overshoot', { statements: within, actions })).toBe('valid');
-    const beyond = [
-      statement({ maxConsumed: 20 * MIB + 1, inFlight, operators: [[6, 'Shuffle_6']] }),
-    ];
-    expect(outcomeOf('overshoot', { statements: beyond, actions })).toContain(
-      'deferred allocations: 4',
-    );
-  });
-
-  it('counts from a write buffer over the quota, if the first growth requests a spill', () => {
-    const overshoot = (deferred: number): string => {
-      const inFlight = { ...statement().inFlight, deferred };
-      const statements = [statement({ heldBefore: 30 * MIB, maxConsumed: 31 * MIB, inFlight })];
-      return outcomeOf('overshoot', { statements, actions: [act('spill')] });
-    };
-    expect(overshoot(1)).toBe('valid');
-    expect(overshoot(0)).toMatch(/^invalid: .* reached 31.0 MiB/);
-  });
-
-  it('is not bounded while a rate limit defers the other actions', () => {
-    const statements = [statement({ maxConsumed: 99 * MIB })];
-    expect(outcomeOf('overshoot', { statements })).toBe('valid');
-    const result = results({ statements }).find(({ name }) => name === 'quota.overshoot');
-    expect(result?.note).toMatch(/^1 statement not checked/);
-  });
-
-  it('may not be one byte more', () => {
-    const statements = [statement({ maxConsumed: 19 * MIB + 1 })];
-    expect(outcomeOf('overshoot', { statements, actions })).toBe(
-      'invalid: tidb-0, connection 103: reached 19.0 MiB, 118 % of its quota of 16.0 MiB; work ' +
-        'in flight accounts for at most 118 % (pending responses: 2 of up to 1.0 MiB; ' +
-        'workers: 4, each allocating up to 256.0 KiB)',
-    );
-  });
-
-  it('is allowed with oom-action=log, without a quota, and if one step exceeds the quota', () => {
-    const inFlight = { ...statement().inFlight, largestCharge: QUOTA };
-    const tiny = [statement({ maxConsumed: 99 * MIB, inFlight })];
-    expect(outcomeOf('overshoot', { statements: tiny })).toBe('valid');
-    const logged = [statement({ maxConsumed: 99 * MIB, errorCode: undefined })];
-    expect(outcomeOf('overshoot', { statements: logged, actions: [act('log')] })).toBe('valid');
-    const free = [statement({ maxConsumed: 99 * MIB, quota: 0 })];
-    expect(outcomeOf('overshoot', { statements: free, actions: [] })).toBe('valid');
-  });
-});
-
 describe('a clean cancellation', () => {
   it('has the typed error from v7.6, and error 1105 before', () => {
     const typed = [statement({ errorCode: 8175, errorText: NEW_TEXT })];
@@ -361,15 +303,18 @@ describe('no leak', () => {
 });
 
 describe('the memory audit', () => {
-  function audited(audit: MemoryAuditLog): CheckResult | undefined {
+  function audited(audit: MemoryAuditor): CheckResult | undefined {
     return results({ audit }).find(({ name }) => name === 'quota.audit');
   }
 
   it('reports a failure with its statement and figures, even if the statement never ended', () => {
-    const audit = new MemoryAuditLog();
+    const audit = new MemoryAuditor();
     const facts = { expected: '900 bytes', observed: '0 bytes' };
-    const failure = { ...NAME, connection: 7, atUs: 5, sql: 'SELECT 1', text: 'Sort_3 held more' };
-    audit.failed({ ...failure, ...facts, rule: 'held' });
+    const running = {
+      now: { ...NAME, connection: 7, atUs: 5 },
+      sql: 'SELECT 1',
+    } as AuditedStatement;
+    audit.failed(running, { ...facts, rule: 'quota.audit.held', text: 'Sort_3 held more' });
     expect(audited(audit)).toMatchObject({
       verdict: 'invalid',
       cause: 'tidb-0, connection 7: Sort_3 held more: SELECT 1',
@@ -378,15 +323,16 @@ describe('the memory audit', () => {
   });
 
   it('counts its comparisons, and says what it has left out', () => {
-    const audit = new MemoryAuditLog();
-    for (let statements = 0; statements < 60_000; statements++) audit.selectsNext();
+    const audit = new MemoryAuditor();
+    for (let statements = 0; statements < 60_000; statements++)
+      audit.begin({} as AuditedStatement, {} as AuditedSession);
     audit.compared('sort');
     audit.compared('file');
     audit.opened('window-partition');
     expect(audited(audit)).toMatchObject({
       verdict: 'valid',
       examined: 2,
-      note: 'a sample of 20396 of 60000 statements; not tracked, as in TiDB: the partitions of a Window',
+      note: 'a sample of 20,396 of 60,000 statements; not tracked, as in TiDB: the partitions of a Window',
     });
   });
 });

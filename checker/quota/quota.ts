@@ -4,82 +4,36 @@
  */
 
 import type { PanicEvent, StatementEvent } from '../../cluster/tidb/index.ts';
-import type { Check, CheckInfo, Findings } from '../check.ts';
+import { say } from '../../rules/message.ts';
+import { type StatementProblem, sqlDetail } from '../../rules/statement-problem.ts';
+import { type Check, defineCheck, type Findings } from '../check.ts';
 import { counted } from '../counted.ts';
-import { checkAudit } from './quota-audit.ts';
+import { checkAudit, checkOvershoot } from './quota-audit.ts';
 import { checkCleanCancel, checkNoNeedlessCancel, checkOrder, OLD } from './quota-cancel.ts';
 import { isPanicError, NO_SPACE } from './quota-errors.ts';
 import {
-  amount,
   cancelsWithoutPanic,
   type Episode,
   type Episodes,
   isBreach,
   nameOf,
-  percentOf,
-  shortSql,
-  unstoppable,
 } from './quota-evidence.ts';
-import { blame, type Problem } from './quota-problem.ts';
+import { blame } from './quota-problem.ts';
 import { checkServerLimit } from './server-limit.ts';
 
-export const NO_PANIC: CheckInfo = {
-  name: 'quota.no-panic',
-  rule: 'a memory quota ends a statement with an error, not with a panic or a lost session',
-  unit: 'quota breach',
-};
-
-export const CLEAN_CANCEL: CheckInfo = {
-  name: 'quota.clean-cancel',
-  rule: 'a cancelled statement returns the right error and keeps its transaction open',
-  unit: 'cancellation',
-};
+export const NO_PANIC = defineCheck('quota.no-panic', checkNoPanic);
+export const CLEAN_CANCEL = defineCheck('quota.clean-cancel', checkCleanCancel);
 
 export const QUOTA_CHECKS: readonly Check<Episodes>[] = [
-  { ...NO_PANIC, run: checkNoPanic },
-  {
-    name: 'quota.order',
-    rule: 'a statement is throttled, then spills to disk, and only then is cancelled',
-    unit: 'quota breach',
-    run: checkOrder,
-  },
-  {
-    name: 'quota.overshoot',
-    rule: 'a statement exceeds its quota by no more than the work already in flight',
-    unit: 'quota breach',
-    run: checkOvershoot,
-  },
-  { ...CLEAN_CANCEL, run: checkCleanCancel },
-  {
-    name: 'quota.no-leak',
-    rule: 'a statement leaks no file or request, and spills only when an action requests it',
-    unit: 'statement',
-    run: checkNoLeak,
-  },
-  {
-    name: 'quota.audit',
-    rule: 'operators track exactly the memory that they hold, and it counts against the quota',
-    unit: 'comparison',
-    run: checkAudit,
-  },
-  {
-    name: 'quota.no-needless-cancel',
-    rule: 'no statement is cancelled if spilling to disk could have saved it',
-    unit: 'cancellation',
-    run: checkNoNeedlessCancel,
-  },
-  {
-    name: 'quota.tmp-storage',
-    rule: 'a statement stops writing temporary files once the node reaches tmp-storage-quota',
-    unit: 'disk quota breach',
-    run: checkTmpStorage,
-  },
-  {
-    name: 'quota.server-limit',
-    rule: 'a node above its memory limit cancels its largest sessions, one at a time',
-    unit: 'server limit breach',
-    run: checkServerLimit,
-  },
+  NO_PANIC,
+  defineCheck('quota.order', checkOrder),
+  defineCheck('quota.overshoot', checkOvershoot),
+  CLEAN_CANCEL,
+  defineCheck('quota.no-leak', checkNoLeak),
+  defineCheck('quota.audit', checkAudit),
+  defineCheck('quota.no-needless-cancel', checkNoNeedlessCancel),
+  defineCheck('quota.tmp-storage', checkTmpStorage),
+  defineCheck('quota.server-limit', checkServerLimit),
 ];
 
 /**
@@ -91,29 +45,32 @@ function checkNoLeak(findings: Findings, { statements, measured }: Episodes): nu
   for (const statement of statements) {
     const { left, endedUs, sql } = statement;
     if (Object.values(left).every((amount) => amount === 0)) continue;
-    const leaks = leaksOf(left);
-    const observed = leaks.map(({ text }) => text).join(', ');
-    const text = `${observed}: ${shortSql(sql)}`;
-    blame(findings, statement, endedUs, leaks[0] && { ...leaks[0], text, observed });
+    for (const leak of leaksOf(left)) {
+      blame(findings, statement, endedUs, { ...leak, text: say`${leak.text}${sqlDetail(sql)}` });
+    }
   }
+  findings.examined['quota.no-leak.resources'] += measured;
+  findings.examined['quota.no-leak.spill'] += statements.filter(
+    ({ maxDisk }) => maxDisk > 0,
+  ).length;
   return measured;
 }
 
-function leaksOf({ requests, files, tokens, unasked }: StatementEvent['left']): Problem[] {
+function leaksOf({ requests, files, tokens, unasked }: StatementEvent['left']): StatementProblem[] {
   const leaked: string[] = [];
   if (requests !== 0) leaked.push(counted(requests, 'request'));
   if (files !== 0) leaked.push(counted(files, 'temporary file'));
   if (tokens !== 0) leaked.push(counted(tokens, 'token'));
-  const problems: Problem[] = [];
+  const problems: StatementProblem[] = [];
   if (leaked.length > 0) {
     const text = `leaked ${leaked.join(' and ')}`;
     const expected = 'no request, temporary file or token is left at its end';
-    problems.push({ text, expected, subRule: 'quota.no-leak.resources' });
+    problems.push({ text, expected, rule: 'quota.no-leak.resources' });
   }
   if (unasked !== 0) {
     const text = `spilled ${counted(unasked, 'row')} without a spill action`;
     const expected = 'no row is spilled unless an action requests it';
-    problems.push({ text, expected, subRule: 'quota.no-leak.spill' });
+    problems.push({ text, expected, rule: 'quota.no-leak.spill' });
   }
   return problems;
 }
@@ -125,8 +82,9 @@ function leaksOf({ requests, files, tokens, unasked }: StatementEvent['left']): 
 function checkTmpStorage(findings: Findings, { statements }: Episodes): number {
   for (const statement of statements.filter(({ lateWrites }) => lateWrites !== 0)) {
     const wrote = `made ${counted(statement.lateWrites, 'more write')} to temporary files`;
-    const text = `${wrote} after reaching tmp-storage-quota: ${shortSql(statement.sql)}`;
+    const text = say`${wrote} after reaching tmp-storage-quota${sqlDetail(statement.sql)}`;
     blame(findings, statement, statement.endedUs, {
+      rule: 'quota.tmp-storage',
       text,
       expected: 'the write that reaches tmp-storage-quota fails the statement',
       observed: wrote,
@@ -135,66 +93,6 @@ function checkTmpStorage(findings: Findings, { statements }: Episodes): number {
   return statements.filter(
     ({ errorText = '', lateWrites }) => NO_SPACE.has(errorText) || lateWrites > 0,
   ).length;
-}
-
-/** Actions after which a statement may keep growing. */
-const LATE: ReadonlySet<string> = new Set(['log', 'rate-limit']);
-
-/**
- * A statement exceeds its quota by no more than the work in flight at that time: one response per
- * outstanding request, at the size of the largest so far, and one allocation per worker (throttling
- * readers does not stop the workers that merge rows already read). A spill lets the allocations
- * pass that precede its start, and the audit requires that it does start. Any further growth means
- * that a worker could have stopped and did not.
- *
- * There is no bound in three cases: `oom-action=log` stops nothing; a quota below one response and
- * its allocation is exceeded by every step; and a rate limit defers the other actions while it has
- * tokens to destroy.
- */
-function checkOvershoot(findings: Findings, { statements }: Episodes): number {
-  let examined = 0;
-  let unbounded = 0;
-  for (const statement of statements) {
-    const { quota, maxConsumed, heldBefore, inFlight, steps, cancel } = statement;
-    if (quota <= 0 || maxConsumed < quota || maxConsumed === heldBefore) continue;
-    // The write buffer may be over the quota from the start. The first growth must then cancel,
-    // or request a spill.
-    const hasReacted = cancel !== undefined || inFlight.deferred > 0;
-    const limit = hasReacted ? Math.max(quota, heldBefore) : quota;
-    const others = inFlight.workers - inFlight.operators + inFlight.deferred;
-    const allowed = limit + unstoppable(statement) + others * inFlight.largestCharge;
-    const step = inFlight.largestAnswer + inFlight.largestCharge;
-    const isDeferred = steps.some(({ action }) => LATE.has(action));
-    const hasNoBound = quota < step || isDeferred;
-    if (maxConsumed > allowed && hasNoBound) {
-      unbounded++;
-      continue;
-    }
-    examined++;
-    if (maxConsumed <= allowed) continue;
-    const atUs = steps.find(({ consumed }) => consumed >= quota)?.atUs ?? statement.endedUs;
-    blame(findings, statement, atUs, describeOvershoot(statement, allowed));
-  }
-  const why = 'oom-action=log, a rate limit or a tiny quota sets no bound';
-  const skipped = findings.total('unbounded', unbounded);
-  if (skipped > 0) findings.note = `${counted(skipped, 'statement')} not checked: ${why}`;
-  return examined;
-}
-
-function describeOvershoot(statement: StatementEvent, allowed: number): Problem {
-  const { quota, maxConsumed, inFlight } = statement;
-  const { answers, largestAnswer, workers, largestCharge, deferred } = inFlight;
-  const text =
-    `reached ${amount(maxConsumed)}, ${percentOf(maxConsumed, quota)} of its quota of ` +
-    `${amount(quota)}; work in flight accounts for at most ${percentOf(allowed, quota)} ` +
-    `(pending responses: ${answers} of up to ${amount(largestAnswer)}; ` +
-    `workers: ${workers}, each allocating up to ${amount(largestCharge)}` +
-    `${deferred > 0 ? `; deferred allocations: ${deferred}` : ''})`;
-  return {
-    text,
-    expected: `a peak of at most ${amount(allowed)}`,
-    observed: `a peak of ${amount(maxConsumed)}`,
-  };
 }
 
 export function isSessionPanic({ errorCode, errorText }: PanicEvent): boolean {
@@ -220,6 +118,7 @@ function checkNoPanic(findings: Findings, episodes: Episodes): number {
       continue;
     }
     blame(findings, statement ?? panic, atUs, {
+      rule: 'quota.no-panic',
       text: `exceeding the memory quota caused a panic: "${withoutAdvice(errorText)}"`,
       expected: 'its workers stop with the typed error 8175 or 8176',
       observed: `a worker panicked with the generic error ${errorCode}, and logged "${message}"`,
@@ -229,13 +128,19 @@ function checkNoPanic(findings: Findings, episodes: Episodes): number {
     const { cancel, errorCode, errorText, endedUs } = statement;
     if (cancel === undefined || errorCode !== undefined || errorText === undefined) continue;
     const text = `exceeding the memory quota closed the connection: ${errorText}`;
-    blame(findings, statement, endedUs, { text, expected, observed: 'the connection was closed' });
+    blame(findings, statement, endedUs, {
+      rule: 'quota.no-panic',
+      text,
+      expected,
+      observed: 'the connection was closed',
+    });
   }
-  const accepted = findings.total('known', known.size);
+  findings.skipped['quota.no-panic'] += known.size;
+  const accepted = findings.skipped['quota.no-panic'];
   if (accepted > 0) {
     findings.note = `${counted(accepted, 'statement')} ended in the known panic of ${version}`;
   }
-  return statements.filter(isBreach).length;
+  return statements.filter((one) => isBreach(one) && !known.has(nameOf(one))).length;
 }
 
 /** A quota error without the advice and the connection id that follow its first sentence. */

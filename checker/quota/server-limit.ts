@@ -1,16 +1,17 @@
-import type { PickEvent, UnattendedEvent } from '../../cluster/tidb/index.ts';
-import type { Finding, Findings } from '../check.ts';
+import type { PickEvent, StatementEvent, UnattendedEvent } from '../../cluster/tidb/index.ts';
+import { type Message, say } from '../../rules/message.ts';
+import type { StatementProblem } from '../../rules/statement-problem.ts';
+import type { Finding } from '../../rules/violation.ts';
+import type { Findings } from '../check.ts';
 import { cancelProblem } from './quota-cancel.ts';
 import {
-  amount,
   atLeast,
   cancelsWithoutPanic,
   type Episode,
   type Episodes,
   nameOf,
-  unstoppable,
 } from './quota-evidence.ts';
-import { blame, type Problem } from './quota-problem.ts';
+import { blame } from './quota-problem.ts';
 
 /** The server limit is checked every 100 ms, against statistics that may be 300 ms old. */
 const MAX_REACTION_US = 1_000_000;
@@ -36,25 +37,29 @@ export function checkServerLimit(findings: Findings, evidence: Episodes): number
       problems.push(wrongVictim(`while ${other} was still being killed`, `${other} ends first`));
     }
     const victim = ended.get(nameOf(pick));
+    if (victim === undefined || wasOnlyLogged(victim, version))
+      findings.skipped['quota.server-limit.kill']++;
+    else findings.examined['quota.server-limit.kill']++;
     if (victim !== undefined) problems.push(...victimOutcomeProblems(pick, victim, version));
     for (const problem of problems) blame(findings, victim ?? pick, pick.atUs, problem);
   }
   for (const neglect of neglects) {
     if (neglect.untilUs - neglect.fromUs <= MAX_REACTION_US) continue;
-    findings.add(neglect.fromUs, () => describeNeglect(neglect));
+    findings.report('quota.server-limit.reaction', neglect.fromUs, () => describeNeglect(neglect));
   }
+  findings.examined['quota.server-limit.victim'] += picks.length;
+  findings.examined['quota.server-limit.reaction'] += picks.length + neglects.length;
   return picks.length + neglects.length;
 }
 
 function describeNeglect({ node, fromUs, untilUs, limit, heap }: UnattendedEvent): Finding {
-  const usage = `used up to ${amount(heap)} with a limit of ${amount(limit)}`;
+  const usage = say`used up to ${{ bytes: heap }} with a limit of ${{ bytes: limit }}`;
   const observed = `killed no session for ${((untilUs - fromUs) / 1_000_000).toFixed(1)} s`;
   return {
-    cause: `${node}: ${usage}, but ${observed}`,
+    message: say`${{ node }}: ${usage}, but ${observed}`,
     evidence: {
       kind: 'cause',
-      component: 'memory',
-      subRule: 'quota.server-limit.reaction',
+
       expected: `a session is killed within ${MAX_REACTION_US / 1_000_000} s`,
       observed,
       nodes: [node],
@@ -62,44 +67,52 @@ function describeNeglect({ node, fromUs, untilUs, limit, heap }: UnattendedEvent
   };
 }
 
-function wrongVictim(how: string, expected: string): Problem {
-  const text = `killed by the server memory limit ${how}`;
-  return { text, expected, subRule: 'quota.server-limit.victim' };
+function wrongVictim(how: Message | string, expected: Message | string): StatementProblem {
+  const text = say`killed by the server memory limit ${how}`;
+  return { text, expected, rule: 'quota.server-limit.victim' };
 }
 
 function victimChoiceProblems(
   { consumed, peak, exempt, least, rival }: PickEvent,
   version: string,
-): Problem[] {
-  const problems: Problem[] = [];
+): StatementProblem[] {
+  const problems: StatementProblem[] = [];
   if (exempt) problems.push(wrongVictim('although it is exempt', 'an exempt statement survives'));
   if (peak < rival) {
-    const usage = `its peak was ${amount(peak)} and another's was ${amount(rival)}`;
-    const expected = `the session with ${amount(rival)} is killed`;
-    problems.push(wrongVictim(`as the largest session, but ${usage}`, expected));
+    const usage = say`its peak was ${{ bytes: peak }} and another's was ${{ bytes: rival }}`;
+    const expected = say`the session with ${{ bytes: rival }} is killed`;
+    problems.push(wrongVictim(say`as the largest session, but ${usage}`, expected));
   }
   if (consumed < least && atLeast(version, [8, 0])) {
-    const usage = `${amount(consumed)}, less than the minimum of ${amount(least)}`;
-    const expected = `a victim that uses at least ${amount(least)}`;
-    problems.push(wrongVictim(`although it used only ${usage}`, expected));
+    const usage = say`${{ bytes: consumed }}, less than the minimum of ${{ bytes: least }}`;
+    const expected = say`a victim that uses at least ${{ bytes: least }}`;
+    problems.push(wrongVictim(say`although it used only ${usage}`, expected));
   }
   return problems;
 }
 
+/**
+ * v6.5 kills through the last action, which only logs with `tidb_mem_oom_action = LOG`. It logs
+ * once, which can be for the statement's own quota.
+ */
+function wasOnlyLogged({ steps }: Episode, version: string): boolean {
+  return !cancelsWithoutPanic(version) && steps.some(({ action }) => action === 'log');
+}
+
 /** Problems with how a victim ended. */
-function victimOutcomeProblems(pick: PickEvent, victim: Episode, version: string): Problem[] {
-  const problems: Problem[] = [];
+function victimOutcomeProblems(
+  pick: PickEvent,
+  victim: Episode,
+  version: string,
+): StatementProblem[] {
+  const problems: Omit<StatementProblem, 'rule'>[] = [];
   const allowed = Math.max(pick.peak, pick.consumed + unstoppable(victim));
-  // v6.5 kills through the last action, which only logs with `tidb_mem_oom_action = LOG`.
-  // It logs once, which can be for the statement's own quota.
-  const wasOnlyLogged =
-    !cancelsWithoutPanic(version) && victim.steps.some(({ action }) => action === 'log');
-  if (victim.maxConsumed > allowed && !wasOnlyLogged) {
-    const grown = `from ${amount(pick.consumed)} to ${amount(victim.maxConsumed)}`;
+  if (victim.maxConsumed > allowed && !wasOnlyLogged(victim, version)) {
+    const grown = say`from ${{ bytes: pick.consumed }} to ${{ bytes: victim.maxConsumed }}`;
     problems.push({
-      text: `kept growing ${grown} after the server memory limit had killed it`,
-      expected: `a peak of at most ${amount(allowed)}`,
-      observed: `a peak of ${amount(victim.maxConsumed)}`,
+      text: say`kept growing ${grown} after the server memory limit had killed it`,
+      expected: say`a peak of at most ${{ bytes: allowed }}`,
+      observed: say`a peak of ${{ bytes: victim.maxConsumed }}`,
     });
   }
   if (victim.errorCode !== undefined || victim.errorText !== undefined) {
@@ -112,5 +125,14 @@ function victimOutcomeProblems(pick: PickEvent, victim: Episode, version: string
       expected: 'error 8176 at its next allocation',
     });
   }
-  return problems.map((problem) => ({ ...problem, subRule: 'quota.server-limit.kill' }));
+  return problems.map((problem) => ({ ...problem, rule: 'quota.server-limit.kill' }));
+}
+
+/**
+ * Bytes that may still be tracked after a statement should have stopped: one response for each
+ * request in flight, at the size of the largest so far, and one allocation per operator.
+ */
+function unstoppable({ inFlight }: StatementEvent): number {
+  const { answers, largestAnswer, operators, largestCharge } = inFlight;
+  return answers * largestAnswer + operators * largestCharge;
 }

@@ -1,5 +1,7 @@
 import type { Truth } from '../../cluster/inspect/truth.ts';
-import type { Check, Finding, Findings } from '../check.ts';
+import { say } from '../../rules/message.ts';
+import type { Finding } from '../../rules/violation.ts';
+import { type Check, defineCheck, type Findings } from '../check.ts';
 import { involved } from '../evidence-parts.ts';
 import type { Op } from '../history.ts';
 
@@ -14,12 +16,10 @@ interface Outcomes {
   readonly atRest: boolean;
 }
 
-export const OUTCOME_CHECK: Check<Outcomes> = {
-  name: 'truth.outcomes',
-  rule: 'the outcome that a client received is the outcome of its transaction in the cluster',
-  unit: 'transaction',
-  run: (findings, { outcomes, atRest }) => outcomes.report(findings, atRest),
-};
+export const OUTCOME_CHECK: Check<Outcomes> = defineCheck(
+  'truth.outcomes',
+  (findings, { outcomes, atRest }) => outcomes.report(findings, atRest),
+);
 
 /** The same check while the run goes on. */
 export const OUTCOME_CHECK_SO_FAR: Check<AcknowledgedOutcomes> = {
@@ -102,7 +102,7 @@ export class AcknowledgedOutcomes {
     // Without any record, a false acknowledgement looks like a write that the stores lost.
     const isLost = fate === 'lost';
     return {
-      cause: `${f} #${index} was reported as ${reported}, but its transaction was ${fate}${more}`,
+      message: say`${f} #${index} was reported as ${reported}, but its transaction was ${fate}${more}`,
       ops: [index],
       evidence: {
         kind: isLost ? 'symptom' : 'cause',

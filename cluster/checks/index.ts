@@ -13,6 +13,8 @@
  * - `final/`: *probes*. A workload touches only some regions and leaves few locks. After a valid
  *   run, a client of its own uses every region and service. Only these checks cause events, and
  *   they start after the trace hash has been taken.
+ * - `memory/`: the *memory audit*. Operators recompute the bytes that they hold, which must be
+ *   exactly those in their trackers.
  * - `requests/`: the requests that a TiDB node makes for a statement. Recording them is too slow
  *   for every run, so they are checked in the replay of a failure.
  *

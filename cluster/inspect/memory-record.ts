@@ -1,6 +1,8 @@
+import type { Collector } from '../../rules/collector.ts';
+import { MemoryAuditor } from '../checks/memory/memory-auditor.ts';
+import type { MemoryFindings } from '../checks/memory/memory-findings.ts';
 import type {
   ActionEvent,
-  AuditResults,
   MemoryLeak,
   MemoryLevel,
   MemoryObserver,
@@ -10,7 +12,7 @@ import type {
   TrackerSnapshot,
   UnattendedEvent,
 } from '../tidb/index.ts';
-import { MemoryAuditLog, snapshotOf } from '../tidb/language.ts';
+import { snapshotOf } from '../tidb/language.ts';
 import { type MemoryEvents, MemorySamples } from './memory-samples.ts';
 
 /** SQL memory usage since the cluster was created. Its lists of events are samples. */
@@ -28,7 +30,7 @@ export interface MemoryUsage extends MemoryEvents {
   /** The statement with the highest peak relative to its quota, preferring those that failed. */
   readonly worst: StatementEvent | undefined;
   readonly levels: readonly MemoryLevel[];
-  readonly audit: AuditResults;
+  readonly audit: MemoryFindings;
   /** From now on every event is also appended to these lists, which their owner empties. */
   copyEventsTo(events: MemoryEvents): void;
   /** Keeps the latest statements in the sample, because a violation may be about one of them. */
@@ -53,15 +55,19 @@ export class MemoryRecord extends MemorySamples implements MemoryObserver, Memor
   readonly leaks: LeakEvent[] = [];
   measured = 0;
   readonly levels: MemoryLevel[] = [];
-  readonly audit = new MemoryAuditLog();
+  readonly audit: MemoryAuditor;
   private copy: MemoryEvents | undefined = undefined;
   private readonly byName = new Map<string, number>();
   /** How many statements had which quota. */
   private readonly quotas = new Map<number, number>();
 
   /** @param onLeak ends the run */
-  constructor(private readonly onLeak: (leak: MemoryLeak) => void) {
+  constructor(
+    private readonly onLeak: (leak: MemoryLeak) => void,
+    collector?: Collector,
+  ) {
     super();
+    this.audit = new MemoryAuditor(collector);
   }
 
   get quota(): number {
@@ -109,6 +115,7 @@ export class MemoryRecord extends MemorySamples implements MemoryObserver, Memor
 
   ended(event: StatementEvent): void {
     this.measured++;
+    this.audit.collector.examined['memory.baseline']++;
     if (event.quota > 0) this.quotas.set(event.quota, (this.quotas.get(event.quota) ?? 0) + 1);
     this.peakTracked = Math.max(this.peakTracked, event.maxConsumed);
     if (this.worst === undefined || severity(event) > severity(this.worst)) this.worst = event;

@@ -57,7 +57,12 @@
  */
 
 export { bootTidb, ClusterFiles, type TidbShared, tidbShared } from './boot.ts';
-export type { AuditResults } from './memory/audit/audit-log.ts';
+export type { ActionName, MemoryAction } from './memory/actions/action.ts';
+export { LogOnExceed, PanicOnExceed } from './memory/actions/last-action.ts';
+export type * from './memory/audit/audit-points.ts';
+export type * from './memory/audit/audited-state.ts';
+export * from './memory/audit/holders.ts';
+export type * from './memory/audit/statement-watch.ts';
 export type { RecordSink } from './memory/index.ts';
 export type * from './memory/observer.ts';
 export { quotaError } from './memory/panic.ts';

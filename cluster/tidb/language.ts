@@ -5,7 +5,6 @@
 export { formatDecimal, parseDecimal } from './executor/expression/decimal.ts';
 export { textOf } from './executor/expression/stored-datum.ts';
 export { formatReal, fromStored, valueText } from './executor/expression/value.ts';
-export { MemoryAuditLog } from './memory/audit/audit-log.ts';
 export { formatBytes } from './memory/format-bytes.ts';
 export { TRACKER_NAMES } from './memory/labels.ts';
 export { LEVEL_US, snapshotOf } from './memory/observer.ts';

@@ -7,6 +7,7 @@ export const QUOTA_RULES = declareRules(
     'quota.no-panic': {
       text: 'a memory quota ends a statement with an error, not with a panic or a lost session',
       unit: 'quota breach',
+      skips: 'it ended in the known panic, with --known-panic=expect',
     },
     'quota.order': {
       text: 'a statement is throttled, then spills to disk, and only then is cancelled',
@@ -29,7 +30,8 @@ export const QUOTA_RULES = declareRules(
       unit: 'cancellation',
     },
     'quota.overshoot': {
-      text: 'a statement exceeds its quota by no more than the work already in flight',
+      text: 'a statement at its quota runs the quota actions before it allocates again',
+      when: 'event',
       unit: 'quota breach',
     },
     'quota.clean-cancel': {
@@ -69,7 +71,7 @@ export const QUOTA_RULES = declareRules(
       when: 'event',
     },
     'quota.audit.trigger': {
-      text: 'every allocation at a limit, or after a kill signal, runs the actions',
+      text: 'every allocation at the soft limit, or after a kill signal, runs the actions',
       unit: 'allocation',
       when: 'event',
     },
@@ -81,6 +83,7 @@ export const QUOTA_RULES = declareRules(
     'quota.audit.session': {
       text: 'no tracker, byte or kill signal is left for the next statement',
       unit: 'statement',
+      skips: 'the run had begun 20,000 statements, after which only one in 101 gets any audit',
       when: 'event',
     },
     'quota.no-needless-cancel': {
@@ -106,6 +109,7 @@ export const QUOTA_RULES = declareRules(
     'quota.server-limit.kill': {
       text: 'a killed session stops growing and receives the right error',
       unit: 'victim',
+      skips: 'its node was killed first, or it was only logged, as v6.5 does with the action LOG',
     },
   },
 );

@@ -66,7 +66,6 @@ type ReportedStatement = Omit<
   | 'lateWrites'
   | 'left'
   | 'neglects'
-  | 'heldBefore'
 >;
 
 /** The statement whose memory leak ended the run. */

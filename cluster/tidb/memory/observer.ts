@@ -1,5 +1,5 @@
 import type { ActionName, Untried } from './actions/action.ts';
-import type { MemoryAuditLog } from './audit/audit-log.ts';
+import type { StatementWatcher } from './audit/statement-watch.ts';
 import type { Tracker } from './tracker.ts';
 
 export interface DuringStatement {
@@ -64,21 +64,16 @@ export interface UnattendedEvent {
   readonly heap: number;
 }
 
-/** Bounds on the memory that a statement can still consume before it is stopped. */
+/** Bounds on the memory that a victim of the server memory limit can still consume. */
 export interface InFlight {
   /** Maximum number of store responses outstanding when the quota was exceeded. */
   readonly answers: number;
   readonly largestAnswer: number;
-  /** Number of operators that track memory; `workers` is the sum of their workers. */
+  /** Number of operators that track memory. */
   readonly operators: number;
-  readonly workers: number;
+
   /** The largest single allocation, bytes. */
   readonly largestCharge: number;
-  /**
-   * Allocations over the quota that an action let pass: while its spill had yet to start or, until
-   * v6.2, after the statement's only panic.
-   */
-  readonly deferred: number;
 }
 
 /** Resources that a finished statement has leaked or miscounted. All must be 0. */
@@ -107,8 +102,7 @@ export interface StatementEvent extends Omit<DuringStatement, 'atUs'> {
   readonly endedUs: number;
   /** Peak bytes that counted against its quota, including the transaction's write buffer. */
   readonly maxConsumed: number;
-  /** Bytes that the write buffer already held when it began. */
-  readonly heldBefore: number;
+
   readonly maxDisk: number;
   /** 0 or less means no quota. */
   readonly quota: number;
@@ -157,7 +151,7 @@ export interface MemoryLevel {
 /** Receives the memory events of TiDB nodes. */
 export interface MemoryObserver {
   /** Selects the statements to audit and takes the results. Without it, none is audited. */
-  readonly audit?: MemoryAuditLog;
+  readonly audit?: StatementWatcher;
   acted(event: ActionEvent): void;
   panicked(event: PanicEvent): void;
   picked(event: PickEvent): void;

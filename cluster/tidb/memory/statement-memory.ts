@@ -30,12 +30,8 @@ export interface StatementMemory extends RecoverContext {
   readonly consumed: number;
   /** Undefined if the statement is not audited. */
   readonly audit: MemoryAudit | undefined;
-  /**
-   * Creates an operator's tracker, directly under the statement's.
-   *
-   * @param workers number of workers that use it concurrently; default 1
-   */
-  newExecutorTracker(planId: number, workers?: number): Tracker;
+  /** Creates an operator's tracker, directly under the statement's. */
+  newExecutorTracker(planId: number): Tracker;
   /** Creates an operator's disk tracker; undefined if `tidb_enable_tmp_storage_on_oom` is off. */
   newDiskTracker(planId: number): Tracker | undefined;
   /** Registers an action with the statement's tracker or, from v6.4, the session's. */
@@ -72,8 +68,7 @@ export interface StatementMemory extends RecoverContext {
   onUnaskedSpill(rows: number): void;
   /** Consecutive spills of row containers that could not bring the statement below its quota. */
   futileSpills: number;
-  /** An action lets an allocation over the quota pass, because its effect is still to come. */
-  onDeferred(): void;
+
   /** Called when a response of `bytes` arrives. */
   onResponse(bytes: number): void;
   /** A scan was closed early, before its reader had received the error of a cancelled worker. */

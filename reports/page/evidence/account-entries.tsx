@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import type { ChainEntry, ChainExcerpt } from '../../../checker/ledger/chain-excerpt.ts';
+import type { ChainEntry, ChainExcerpt } from '../../../rules/evidence.ts';
 import { Card } from '../parts/card.tsx';
 import { type Columns, Table } from '../parts/table.tsx';
 

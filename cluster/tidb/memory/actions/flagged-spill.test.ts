@@ -1,4 +1,4 @@
-import { expect, test, vi } from 'vitest';
+import { expect, test } from 'vitest';
 import { memoryNode } from '../../../../testing/memory-node.ts';
 import { sleep, World } from '../../../sim/index.ts';
 import { SessionMemory } from '../session-memory.ts';
@@ -69,14 +69,4 @@ test('an operator that is spilling does not count as untried', () => {
   expect(session.tracker.untried()).toEqual([]);
   process.world.scheduler.runUntil(20);
   expect(session.tracker.untried()).toEqual([{ action: 'agg-spill', bytes: 300 }]);
-});
-
-test('every allocation that passes before a requested spill starts counts as deferred', () => {
-  const { process, session, first, second } = twoOperators('hard');
-  const deferred = vi.spyOn(session.statement, 'onDeferred');
-  process.spawn(first.held.consume(350));
-  process.spawn(second.held.consume(10));
-  process.spawn(first.spill.write(sleep(process, 1)));
-  process.world.scheduler.runUntil(5);
-  expect(deferred).toHaveBeenCalledTimes(2);
 });

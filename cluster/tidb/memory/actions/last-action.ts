@@ -41,7 +41,7 @@ export class PanicOnExceed extends LastAction {
   *act(tracker: Tracker): Wait<void> {
     const { profile, connectionId, bugs } = this.memory;
     if (bugs.has('mem.cancelTooLate') && tracker.consumed < 3 * tracker.limit) return;
-    if (this.acted && profile.memory.panics === 'once') return this.memory.onDeferred();
+    if (this.acted && profile.memory.panics === 'once') return;
     if (!this.acted) this.hook();
     this.acted = true;
     this.memory.onAction('cancel', tracker);

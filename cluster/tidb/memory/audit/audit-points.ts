@@ -18,8 +18,8 @@ export interface AuditedOperator {
 }
 
 /**
- * The calls with which an operator submits to the memory audit (`statement-audit.ts`). They are
- * written as `memory.audit?.compare(…)`, which evaluates no argument if there is no audit.
+ * The calls with which an operator submits to the memory audit (`cluster/checks/memory/`). They
+ * are written as `memory.audit?.compare(…)`, which evaluates no argument if there is no audit.
  */
 export interface MemoryAudit {
   opened(operator: AuditedOperator): void;

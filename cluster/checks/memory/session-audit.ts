@@ -1,9 +1,8 @@
 /** Rules for the state that a statement leaves to the next one of its session. */
 
-import type { Tracker } from '../tracker.ts';
-import type { AuditViolation } from './audit-log.ts';
-import type { AuditedNode, AuditedSession } from './audited-state.ts';
-import { totalViolation } from './tracker-tree.ts';
+import type { StatementProblem } from '../../../rules/statement-problem.ts';
+import type { AuditedNode, AuditedSession, Tracker } from '../../tidb/index.ts';
+import { totalProblem } from './tracker-tree.ts';
 
 /** The node is checked after one statement in this many, because that visits all its sessions. */
 const NODE_INTERVAL = 32;
@@ -12,17 +11,22 @@ const NODE_INTERVAL = 32;
  * @param root the tracker of the statement that has ended, if it had one
  * @param serial numbers the audited statements
  */
-export function sessionViolation(
+export function sessionProblem(
   session: AuditedSession,
   root: Tracker | undefined,
   serial: number,
-): AuditViolation | undefined {
+): StatementProblem | undefined {
   const observed = leftover(session, root);
   if (observed === undefined) {
-    return serial % NODE_INTERVAL === 0 ? nodeViolation(session) : undefined;
+    return serial % NODE_INTERVAL === 0 ? nodeProblem(session) : undefined;
   }
   const expected = "only the transaction's write buffer outlives a statement";
-  return { rule: 'session', text: `after the statement, ${observed}`, expected, observed };
+  return {
+    rule: 'quota.audit.session',
+    text: `after the statement, ${observed}`,
+    expected,
+    observed,
+  };
 }
 
 function leftover(session: AuditedSession, root: Tracker | undefined): string | undefined {
@@ -37,19 +41,19 @@ function leftover(session: AuditedSession, root: Tracker | undefined): string | 
   return `the session tracked ${consumed} bytes, but its write buffer held ${held}`;
 }
 
-function nodeViolation({ node, hasRoot }: AuditedSession): AuditViolation | undefined {
+function nodeProblem({ node, hasRoot }: AuditedSession): StatementProblem | undefined {
   return (
-    totalViolation(node.tracker, 'the node') ??
-    totalViolation(node.storage.tracker, 'the temporary storage') ??
-    (hasRoot ? closedSessionViolation(node) : undefined)
+    totalProblem(node.tracker, 'the node') ??
+    totalProblem(node.storage.tracker, 'the temporary storage') ??
+    (hasRoot ? closedSessionProblem(node) : undefined)
   );
 }
 
-function closedSessionViolation({ tracker, sessions }: AuditedNode): AuditViolation | undefined {
+function closedSessionProblem({ tracker, sessions }: AuditedNode): StatementProblem | undefined {
   if (tracker.children.length === sessions.size) return undefined;
   const observed = `${tracker.children.length} session trackers`;
   return {
-    rule: 'session',
+    rule: 'quota.audit.session',
     text: `the node had ${sessions.size} sessions, but ${observed}`,
     expected: `${sessions.size} session trackers`,
     observed,

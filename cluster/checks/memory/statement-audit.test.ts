@@ -1,10 +1,11 @@
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { SimulatedSql } from '../../../../testing/sql/simulated-sql.ts';
-import type { BugName } from '../../../shared/bugs.ts';
-import type { FaultPointName } from '../../../shared/fault-points.ts';
-import { PROFILE_NAMES, type ProfileName } from '../../../shared/profiles.ts';
-import { SpillDiskAction } from '../actions/spill-disk-action.ts';
-import type { Holder } from './holders.ts';
+import { render } from '../../../rules/render.ts';
+import { SimulatedSql } from '../../../testing/sql/simulated-sql.ts';
+import type { BugName } from '../../shared/bugs.ts';
+import type { FaultPointName } from '../../shared/fault-points.ts';
+import { PROFILE_NAMES, type ProfileName } from '../../shared/profiles.ts';
+import { SpillDiskAction } from '../../tidb/memory/actions/spill-disk-action.ts';
+import type { Holder } from '../../tidb/memory/audit/holders.ts';
 
 const ROWS = 500;
 const SORT = 'SELECT s FROM t ORDER BY s DESC';
@@ -40,7 +41,10 @@ async function open(profile: ProfileName, bugs: BugName[] = []) {
   const rows = Array.from({ length: ROWS }, (_, id) => `(${id}, ${id % 50}, REPEAT(${id}, 40))`);
   await run(`INSERT INTO t VALUES ${rows.join()}`);
   const { audit } = server.memory;
-  const failures = () => audit.failures.map(({ rule, text }) => `${rule}: ${text}`);
+  const failures = () =>
+    audit.collector.violations.map(
+      ({ rule, message }) => `${rule.split('.').at(-1)}: ${render(message).replace(/^.*?: /, '')}`,
+    );
   const { points } = server.cluster.world;
   const turnOn = (point: FaultPointName) =>
     points.impose(point, { point, percent: 100, delayUs: 0 });
@@ -69,7 +73,7 @@ test.each<readonly [BugName, string, number, RegExp]>([
   ['mem.trackerDetached', JOIN, 0, /^tree: .* was not attached below the statement's/],
   ['mem.spillActionLost', JOIN, 0, /^chain: HashJoin_\d+ held rows without a spill action/],
   ['mem.cancelTooEarly', SORT, 0, /^chain: .* began with no action on its quota, not "cancel"/],
-  ['mem.writeOvershoots', "INSERT INTO t VALUES (-1, 0, '')", 100, /^trigger: .* ran no action/],
+  ['mem.writeOvershoots', "INSERT INTO t VALUES (-1, 0, '')", 100, /^overshoot: .* ran no action/],
   ['mem.spillRequestIgnored', SORT, 20_000, /^spill: Sort_\d+ kept taking input/],
   ['mem.killSignalKept', SORT, 100, /^session: .* the kill signal was still set/],
 ])('the audit names the cause of %s', async (bug, sql, quota, message) => {
@@ -77,6 +81,16 @@ test.each<readonly [BugName, string, number, RegExp]>([
   await run(`SET tidb_mem_quota_query = ${quota}`);
   await run(sql).catch(() => {});
   expect(failures().at(-1)).toMatch(message);
+});
+
+test('an overshoot is found also in a statement that the sample of a long run leaves out', async () => {
+  const { run, audit, failures } = await open('v8.5.0', ['mem.writeOvershoots']);
+  await run('SET tidb_mem_quota_query = 100');
+  audit.statements = 20_200;
+  const { audited } = audit;
+  await run("INSERT INTO t VALUES (-1, 0, '')");
+  expect(audit.audited).toBe(audited);
+  expect(failures()).toEqual([expect.stringMatching(/^overshoot: /)]);
 });
 
 test.each(['v6.5.0', 'v8.5.0'] as const)(

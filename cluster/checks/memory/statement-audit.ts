@@ -10,19 +10,26 @@
  * `tracker-tree.ts` checks that the bytes reach the quota, `action-audit.ts` that exceeding it has
  * the right consequences, and `session-audit.ts` that nothing outlives the statement.
  *
- * The audit only reads, so it does not change a trace. Operators use `audit-points.ts`.
+ * The audit only reads, so it does not change a trace. Operators use `MemoryAudit`.
  */
 
-import { cached } from '../../../shared/cached.ts';
-import type { MemoryAction } from '../actions/action.ts';
-import type { Tracker } from '../tracker.ts';
+import type { StatementProblem } from '../../../rules/statement-problem.ts';
+import { cached } from '../../shared/cached.ts';
+import {
+  type AuditedOperator,
+  type AuditedSession,
+  type AuditedStatement,
+  type AuditPoint,
+  HOLDERS,
+  type Holder,
+  type MemoryAction,
+  type StatementWatch,
+  type Tracker,
+} from '../../tidb/index.ts';
 import { ActionAudit } from './action-audit.ts';
-import type { AuditViolation, MemoryAuditLog } from './audit-log.ts';
-import type { AuditedOperator, AuditPoint, MemoryAudit } from './audit-points.ts';
-import type { AuditedSession, AuditedStatement } from './audited-state.ts';
-import { HOLDERS, type Holder } from './holders.ts';
-import { sessionViolation } from './session-audit.ts';
-import { attachmentViolation, isPowerOfTwo, ownBytes, totalViolation } from './tracker-tree.ts';
+import type { MemoryFindings } from './memory-findings.ts';
+import { sessionProblem } from './session-audit.ts';
+import { attachmentProblem, isPowerOfTwo, ownBytes, totalProblem } from './tracker-tree.ts';
 
 /** The audit's record of one tracker or loop. */
 class Account {
@@ -35,7 +42,7 @@ class Account {
 }
 
 /** The audit of one statement. */
-export class StatementAudit implements MemoryAudit {
+export class StatementAudit implements StatementWatch {
   readonly actions: ActionAudit;
   private readonly operators: AuditedOperator[] = [];
   private accounts: Map<object, Account> | undefined = undefined;
@@ -47,12 +54,11 @@ export class StatementAudit implements MemoryAudit {
   constructor(
     private readonly statement: AuditedStatement,
     private readonly session: AuditedSession,
-    private readonly log: MemoryAuditLog,
+    private readonly log: MemoryFindings,
   ) {
-    this.actions = new ActionAudit(statement, session, this);
+    this.actions = new ActionAudit(statement, session, this, log.collector.examined);
   }
 
-  /** The statement has created its root tracker, and set up its quota. */
   started(root: Tracker): void {
     this.root = root;
     this.actions.started(this.session.hasRoot ? this.session.tracker : root);
@@ -74,15 +80,15 @@ export class StatementAudit implements MemoryAudit {
       const name = this.nameOf(tracker);
       const holds = `${name} held ${held} bytes for ${HOLDERS[holder]} ${point}`;
       this.report({
-        rule: 'held',
+        rule: 'quota.audit.held',
         text: `${holds}, but had reported ${reported} bytes`,
         expected: `${held} bytes in the tracker of ${name}`,
         observed: `${reported} bytes`,
       });
     }
     if (!isPowerOfTwo(++this.comparisons)) return;
-    if (this.root !== undefined) this.report(totalViolation(this.root, 'the statement'));
-    if (this.session.hasRoot) this.report(totalViolation(this.session.tracker, 'the session'));
+    if (this.root !== undefined) this.report(totalProblem(this.root, 'the statement'));
+    if (this.session.hasRoot) this.report(totalProblem(this.session.tracker, 'the session'));
     this.actions.checkChains();
   }
 
@@ -101,9 +107,14 @@ export class StatementAudit implements MemoryAudit {
     if (this.isOver) return;
     const wrong = this.actions.registrationProblem(action);
     if (wrong !== undefined) {
-      this.report({ rule: 'chain', text: `${this.nameOf(tracker)} ${wrong.observed}`, ...wrong });
+      this.report({
+        rule: 'quota.audit.chain',
+        text: `${this.nameOf(tracker)} ${wrong.observed}`,
+        ...wrong,
+      });
     }
     if (!isRequested) return;
+    this.log.collector.examined['quota.audit.spill']++;
     const account = this.accountOf(tracker);
     if (account.owesSpill)
       this.failedToSpill(tracker, 'kept taking input after a request to spill');
@@ -116,28 +127,34 @@ export class StatementAudit implements MemoryAudit {
   }
 
   spilled(tracker: Tracker, rowsLeft: number): void {
+    this.log.collector.examined['quota.audit.spill']++;
     this.accountOf(tracker).owesSpill = false;
     if (rowsLeft > 0) this.failedToSpill(tracker, `kept ${rowsLeft} rows in memory after a spill`);
   }
 
-  /** The session has ended the statement, and is ready for its next one. */
   ended(hasFailed: boolean): void {
     if (this.root !== undefined) this.actions.ended(hasFailed);
-    this.report(sessionViolation(this.session, this.root, this.log.audited));
+    this.log.collector.examined['quota.audit.session']++;
+    this.report(sessionProblem(this.session, this.root, this.log.audited));
     this.isOver = true;
     // An idle session keeps its last statement.
     this.accounts = undefined;
   }
 
-  report(violation: AuditViolation | undefined): void {
-    if (violation === undefined || this.isOver) return;
+  report(problem: StatementProblem | undefined): void {
+    if (problem === undefined || this.isOver) return;
     this.isOver = true;
-    this.log.failed({ ...violation, ...this.statement.now, sql: this.statement.sql });
+    this.log.failed(this.statement, problem);
   }
 
   private failedToSpill(tracker: Tracker, observed: string): void {
     const expected = 'a requested spill starts at the next chunk, and frees the rows';
-    this.report({ rule: 'spill', text: `${this.nameOf(tracker)} ${observed}`, expected, observed });
+    this.report({
+      rule: 'quota.audit.spill',
+      text: `${this.nameOf(tracker)} ${observed}`,
+      expected,
+      observed,
+    });
   }
 
   private checkAttached(holder: Holder, tracker: Tracker): void {
@@ -147,7 +164,8 @@ export class StatementAudit implements MemoryAudit {
       holder === 'file'
         ? [statement.disk, session.disk, node.storage.tracker]
         : [holder === 'write-buffer' ? session.tracker : root, session.tracker, node.tracker];
-    this.report(attachmentViolation(tracker, ancestors, () => this.nameOf(tracker)));
+    this.log.collector.examined['quota.audit.tree']++;
+    this.report(attachmentProblem(tracker, ancestors, () => this.nameOf(tracker)));
   }
 
   private accountOf(owner: object): Account {

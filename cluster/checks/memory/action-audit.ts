@@ -1,11 +1,21 @@
-import type { ActionName, MemoryAction } from '../actions/action.ts';
-import { LogOnExceed, PanicOnExceed } from '../actions/last-action.ts';
-import type { Tracker } from '../tracker.ts';
-import type { AuditViolation } from './audit-log.ts';
-import type { AuditedSession, AuditedStatement } from './audited-state.ts';
+import type { RuleId } from '../../../rules/catalogue/index.ts';
+import type { Collector } from '../../../rules/collector.ts';
+import type { StatementProblem } from '../../../rules/statement-problem.ts';
+import {
+  type ActionName,
+  type AuditedSession,
+  type AuditedStatement,
+  LogOnExceed,
+  type MemoryAction,
+  PanicOnExceed,
+  type Tracker,
+} from '../../tidb/index.ts';
 import { isPowerOfTwo } from './tracker-tree.ts';
 
-type Problem = Pick<AuditViolation, 'expected' | 'observed'>;
+interface Problem {
+  readonly expected: string;
+  readonly observed: string;
+}
 
 /** The soft limit as a fraction of the quota. Stated again, so that the tracker's is checked. */
 const SOFT_LIMIT_RATIO = 0.8;
@@ -34,7 +44,8 @@ export class ActionAudit {
   constructor(
     private readonly statement: AuditedStatement,
     private readonly session: AuditedSession,
-    private readonly audit: { report(violation: AuditViolation): void },
+    private readonly audit: { report(problem: StatementProblem): void },
+    private readonly examined: Collector['examined'],
   ) {}
 
   /** A statement starts with one action, which `tidb_mem_oom_action` selects. */
@@ -44,7 +55,7 @@ export class ActionAudit {
     this.couldSpill = spillAllowed;
     this.last = limited.chainHead('hard');
     if (this.last instanceof (oomAction === 'cancel' ? PanicOnExceed : LogOnExceed)) return;
-    this.fail('chain', {
+    this.fail('quota.audit.chain', {
       expected: `a new chain of the quota, with only the action "${oomAction}"`,
       observed: `a statement began with ${nameOf(this.last)} on its quota, not "${oomAction}"`,
     });
@@ -73,23 +84,29 @@ export class ActionAudit {
   checkChains(): void {
     const { limited, statement } = this;
     if (limited === undefined) return;
+    this.examined['quota.audit.chain']++;
     if (limited.limit !== statement.quota) {
-      this.fail('chain', {
+      this.fail('quota.audit.chain', {
         expected: `a limit of ${statement.quota} bytes`,
         observed: `its quota was ${statement.quota} bytes, but its tracker's ${limited.limit}`,
       });
     }
     const observed = this.chainProblem(limited);
     const expected = "the statement's own actions, once each: rate limits, spills, log or cancel";
-    if (observed !== undefined) this.fail('chain', { expected, observed });
+    if (observed !== undefined) this.fail('quota.audit.chain', { expected, observed });
   }
 
   /** The tracker with the quota has grown. */
   grew(consumed: number): void {
     this.checkTriggered();
     const { quota } = this.statement;
-    const limit = this.hasSoftAction ? Math.trunc(SOFT_LIMIT_RATIO * quota) : quota;
-    if ((quota > 0 && consumed >= limit) || this.session.killed) this.untriggeredAt = consumed;
+    // `overshoot-audit.ts` covers the quota itself.
+    if (quota > 0 && consumed >= quota) return;
+    const isAtSoftLimit =
+      this.hasSoftAction && quota > 0 && consumed >= Math.trunc(SOFT_LIMIT_RATIO * quota);
+    if (!isAtSoftLimit && !this.session.killed) return;
+    this.examined['quota.audit.trigger']++;
+    this.untriggeredAt = consumed;
   }
 
   /** A task is about to run the actions, or to be stopped by a kill signal. */
@@ -100,7 +117,8 @@ export class ActionAudit {
   acted(action: ActionName): void {
     if (action !== 'log') return;
     const observed = 'the log action ran twice';
-    if (this.hasLogged) this.fail('trigger', { expected: 'one log line per statement', observed });
+    if (this.hasLogged)
+      this.fail('quota.audit.trigger', { expected: 'one log line per statement', observed });
     this.hasLogged = true;
   }
 
@@ -113,7 +131,7 @@ export class ActionAudit {
     const isFutile = freed !== undefined && limited.consumed - freed >= quota;
     this.futileRequests = isFutile ? this.futileRequests + 1 : 0;
     if (this.futileRequests <= MAX_FUTILE_REQUESTS) return;
-    this.fail('spill', {
+    this.fail('quota.audit.spill', {
       expected: 'spills that cannot end a breach give way to the next action',
       observed:
         `a statement grew to ${limited.consumed} bytes under a quota of ${quota}, ` +
@@ -123,7 +141,7 @@ export class ActionAudit {
 
   requestedTwice(action: MemoryAction): void {
     const observed = `${nameOf(action)} requested a spill while its last request was pending`;
-    this.fail('spill', { expected: 'one request for each spill', observed });
+    this.fail('quota.audit.spill', { expected: 'one request for each spill', observed });
   }
 
   /** A failure can leave an operator that was never started, and so is never closed. */
@@ -131,7 +149,7 @@ export class ActionAudit {
     this.checkTriggered();
     for (const action of hasFailed ? [] : (this.registered ?? [])) {
       if (action.finished) continue;
-      this.fail('chain', {
+      this.fail('quota.audit.chain', {
         expected: 'an action is finished when its operator is closed',
         observed: `${nameOf(action)} was still live after its operator had been closed`,
       });
@@ -142,8 +160,10 @@ export class ActionAudit {
   private checkTriggered(): void {
     if (this.untriggeredAt === undefined) return;
     const { session, statement } = this;
-    const state = session.killed ? 'after a kill signal' : `under a quota of ${statement.quota}`;
-    this.fail('trigger', {
+    const state = session.killed
+      ? 'after a kill signal'
+      : `at the soft limit of a quota of ${statement.quota}`;
+    this.fail('quota.audit.trigger', {
       expected: 'an allocation at a limit runs the actions before the statement continues',
       observed: `a statement grew to ${this.untriggeredAt} bytes ${state}, and ran no action`,
     });
@@ -169,7 +189,7 @@ export class ActionAudit {
     return lost && `${nameOf(lost)} was lost from the chain`;
   }
 
-  private fail(rule: AuditViolation['rule'], problem: Problem): void {
+  private fail(rule: RuleId, problem: Problem): void {
     this.audit.report({ rule, text: problem.observed, ...problem });
   }
 }

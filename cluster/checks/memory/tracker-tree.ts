@@ -1,6 +1,7 @@
 /** Rules of the tracker tree, on which it depends that an operator's bytes reach the quota. */
-import type { Tracker } from '../tracker.ts';
-import type { AuditViolation } from './audit-log.ts';
+
+import type { StatementProblem } from '../../../rules/statement-problem.ts';
+import type { Tracker } from '../../tidb/index.ts';
 
 /** The bytes of a tracker that are not those of its children. */
 export function ownBytes({ consumed, children }: Tracker): number {
@@ -10,12 +11,12 @@ export function ownBytes({ consumed, children }: Tracker): number {
 }
 
 /** The tracker of a statement, a session or a node holds nothing itself. */
-export function totalViolation(tracker: Tracker, name: string): AuditViolation | undefined {
+export function totalProblem(tracker: Tracker, name: string): StatementProblem | undefined {
   const own = ownBytes(tracker);
   if (own === 0) return undefined;
   const parts = tracker.consumed - own;
   return {
-    rule: 'tree',
+    rule: 'quota.audit.tree',
     text: `the tracker of ${name} counted ${tracker.consumed} bytes, but its children ${parts}`,
     expected: `${parts} bytes, the sum of its children`,
     observed: `${tracker.consumed} bytes`,
@@ -27,11 +28,11 @@ export function totalViolation(tracker: Tracker, name: string): AuditViolation |
  *
  * @param ancestors innermost first; the same tracker may stand for several levels
  */
-export function attachmentViolation(
+export function attachmentProblem(
   tracker: Tracker,
   ancestors: readonly (Tracker | undefined)[],
   name: () => string,
-): AuditViolation | undefined {
+): StatementProblem | undefined {
   let found = 0;
   // A recent tracker is at the end of its parent's children, of which there can be many.
   for (let at = tracker; at.parent && at.parent.children.lastIndexOf(at) >= 0; at = at.parent) {
@@ -40,7 +41,7 @@ export function attachmentViolation(
   if (found === ancestors.length) return undefined;
   const observed = `not attached below the ${LEVELS[found]}'s`;
   return {
-    rule: 'tree',
+    rule: 'quota.audit.tree',
     text: `a tracker of ${name()}, with ${tracker.consumed} bytes, was ${observed}`,
     expected: 'a tracker below those of the statement, the session and the node',
     observed,

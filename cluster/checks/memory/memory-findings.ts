@@ -1,0 +1,44 @@
+import { Collector } from '../../../rules/collector.ts';
+import { say } from '../../../rules/message.ts';
+import {
+  findingAbout,
+  type StatementProblem,
+  sqlDetail,
+} from '../../../rules/statement-problem.ts';
+import {
+  type AuditedStatement,
+  EXEMPTIONS,
+  type Exemption,
+  type Holder,
+  type Holding,
+} from '../../tidb/index.ts';
+
+/** The results of the memory audits of all nodes. */
+export class MemoryFindings {
+  /** Statements that began; `audited` of them were audited. */
+  statements = 0;
+  audited = 0;
+  /** How often the bytes of each holder were compared with its tracker. */
+  readonly comparisons = new Map<Holder, number>();
+  /** Descriptions of the untracked memory that audited statements have held. */
+  readonly exemptions = new Set<string>();
+
+  constructor(readonly collector = new Collector()) {}
+
+  compared(holder: Holder): void {
+    this.comparisons.set(holder, (this.comparisons.get(holder) ?? 0) + 1);
+    this.collector.examined['quota.audit']++;
+    this.collector.examined['quota.audit.held']++;
+  }
+
+  opened(holding: Holding): void {
+    if (holding in EXEMPTIONS) this.exemptions.add(EXEMPTIONS[holding as Exemption]);
+  }
+
+  failed({ now, sql }: AuditedStatement, problem: StatementProblem): void {
+    const text = say`${problem.text}${sqlDetail(sql)}`;
+    this.collector.report(problem.rule, now.atUs, () =>
+      findingAbout({ ...now, sql }, { ...problem, text }),
+    );
+  }
+}

@@ -1,0 +1,41 @@
+import type { RuleId } from './catalogue/index.ts';
+import type { InvolvedStatement } from './evidence.ts';
+import { type Message, type Part, say } from './message.ts';
+import { render } from './render.ts';
+import type { Finding } from './violation.ts';
+
+/** The violation of a rule by one statement, as the rules of memory control state it. */
+export interface StatementProblem {
+  readonly rule: RuleId;
+  /** A clause about the statement. */
+  readonly text: Message | string;
+  readonly expected: Message | string;
+  /** Absent: the text. */
+  readonly observed?: Message | string;
+}
+
+/** A statement. Its text is unknown if it never ended. */
+export type BlamedStatement = Required<Omit<InvolvedStatement, 'sql'>> & { readonly sql?: string };
+
+export function findingAbout(statement: BlamedStatement, problem: StatementProblem): Finding {
+  const { node, connection, beganUs, sql } = statement;
+  const { text, expected, observed = text } = problem;
+  return {
+    message: say`${{ node }}, connection ${connection}: ${text}`,
+    evidence: {
+      kind: 'cause',
+      expected: render([expected].flat()),
+      observed: render([observed].flat()),
+      nodes: [node],
+      ...(sql !== undefined && { statement: { sql, node, connection, beganUs } }),
+    },
+  };
+}
+
+const SQL_SHOWN = 60;
+
+/** The start of a statement after a colon, for the list of checks. */
+export function sqlDetail(sql: string): Part {
+  const line = sql.trim().replace(/\s+/g, ' ');
+  return { detail: say`: ${line.length <= SQL_SHOWN ? line : `${line.slice(0, SQL_SHOWN)}…`}` };
+}
