@@ -15,12 +15,19 @@ export interface CaseContext {
   nowUs(): number;
   /** Whether time is simulated rather than wall-clock time. */
   readonly isVirtual: boolean;
+  /** Absent on real servers. */
+  readonly simulatedSql?: SimulatedSql | undefined;
   /** The random stream with this label. Request each label only once. */
   rng(label: string): CaseRandom;
   /** Whether the run is being aborted; clients must then start no new operation. */
   stopping(): boolean;
   /** Prints a line for the person watching the run. */
   log(text: string): void;
+}
+
+/** The SQL that only some simulated versions have. All support the rest of what cases generate. */
+export interface SimulatedSql {
+  readonly savepoints: boolean;
 }
 
 /**

@@ -1,4 +1,6 @@
 import type { FaultRecord } from '../nemesis/fault.ts';
+import { partsOf } from '../rules/catalogue/index.ts';
+import type { Collector } from '../rules/collector.ts';
 import { NO_TIME, type Violation } from '../rules/violation.ts';
 import { type Check, defineCheck, type Findings } from './check.ts';
 import { formatVirtualTime } from './virtual-time.ts';
@@ -21,20 +23,21 @@ export const COMPLETE_CHECK: Check<Completion> = defineCheck(
   },
 );
 
-export type { Violation };
-
 interface Assertions {
   /** The violation that ended the run, if one did. */
   readonly violation: Violation | undefined;
   readonly events: number;
+  /** The counts of the invariants. */
+  readonly collector: Collector;
 }
 
 /** Reports the assertions of `cluster/checks/events/`. */
-export const INVARIANT_CHECK: Check<Assertions> = defineCheck(
+export const INVARIANT_CHECK = defineCheck(
   'cluster.invariants',
-  (findings, { violation, events }) => {
-    if (violation === undefined) return events;
-    findings.report(violation.rule, violation.atUs ?? NO_TIME, () => violation);
+  (findings, { violation, events, collector }: Assertions) => {
+    findings.addCounts(collector, partsOf('cluster.invariants'));
+    if (violation !== undefined)
+      findings.report(violation.rule, violation.atUs ?? NO_TIME, () => violation);
     return events;
   },
 );

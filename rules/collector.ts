@@ -51,12 +51,17 @@ export class Collector {
     return { rule, examined: this.examined[rule], ...(skipped > 0 && { skipped }) };
   }
 
-  /** Adds the counts and violations that another collector has for some rules. */
-  include(other: Collector, rules: readonly RuleId[]): void {
+  /** Adds the counts that another collector has for some rules. */
+  addCounts(other: Collector, rules: readonly RuleId[]): void {
     for (const rule of rules) {
       this.examined[rule] += other.examined[rule];
       this.skipped[rule as SkippingRuleId] += other.skipped[rule as SkippingRuleId];
     }
+  }
+
+  /** Adds their violations too. */
+  include(other: Collector, rules: readonly RuleId[]): void {
+    this.addCounts(other, rules);
     for (const [rule, { earliest, count }] of other.found) {
       if (!rules.includes(rule)) continue;
       const total = this.timesViolated(rule) + count;

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { CheckResult } from '../../checker/checker.ts';
 import type { SqlCheck } from '../../checker/generated-sql/records.ts';
 import type { BugName } from '../../cluster/shared/bugs.ts';
-import { ConnectionLost } from '../../cluster/shared/errors.ts';
+import { ConnectionLost, SqlError } from '../../cluster/shared/errors.ts';
 import type { Session, SessionSource } from '../../cluster/shared/session.ts';
 import { Rng } from '../../cluster/sim/rng.ts';
 import { drain } from '../../runner/run/run.ts';
@@ -67,6 +67,20 @@ describe('a commit whose response is lost', () => {
     expect(evidence).toMatchObject({ component: 'unknown', rows: { columns: { 0: 'id' } } });
     expect(evidence?.script).toBeUndefined();
   });
+});
+
+test.each<[feature: string, sql: RegExp, SqlCheck]>([
+  ['window functions', /\bOVER\b/, 'results'],
+  ['savepoints', /^SAVEPOINT/, 'writes'],
+])('a simulator that refuses %s fails the run', async (_, refused, name) => {
+  const settings = { seed: '1', quotaProbe: 'off', runTimeUs: 60_000_000 } as const;
+  const refuse = () => Promise.reject(new SqlError(1064, '42000', 'syntax error'));
+  const { check } = await run(
+    settings,
+    (send) => (sql) => (refused.test(sql) ? refuse() : send(sql)),
+  );
+  expect(check(name)).toMatchObject({ verdict: 'invalid', variant: '1064' });
+  expect(check(name).evidence?.statement?.sql).toMatch(refused);
 });
 
 describe('clients that compete for unique keys', () => {

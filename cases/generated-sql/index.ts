@@ -79,7 +79,8 @@ export class GeneratedSqlCase implements Case {
     const session = await client.open(ctx.nowUs() + BOUND_US);
     if (session === undefined) return;
     const server = {
-      ...(await featuresOf(session, dialect)),
+      ...(await featuresOf(session, dialect, ctx.simulatedSql)),
+      supportsAll: ctx.simulatedSql !== undefined,
       isOptimistic: dialect === 'tidb' && txnMode === 'optimistic',
       limitsMemory: dialect === 'mysql' || quotaProbe === 'on',
     };

@@ -74,9 +74,10 @@ export class QueryJudge {
     try {
       return serverRows(await transcript.execute(selectSql(this.step.select, rewrite)));
     } catch (error) {
+      if (isUnsupported(error) && this.server.supportsAll) throw error;
       const isAllowed = isRejection(error) && mayFail;
       if (isAllowed || isUnsupported(error)) {
-        transcript.count(isAllowed ? 'rejected' : 'unsupported');
+        transcript.count(isUnsupported(error) ? 'unsupported' : 'rejected');
         return undefined;
       }
       if (!isRejection(error) && !isInternalError(error)) throw error;

@@ -9,7 +9,7 @@ import { applyWrite, type Effect } from './model/apply-write.ts';
 import { type Database, ERROR, Undecidable } from './model/tables.ts';
 import { isDdl, isDelete, writeSql } from './model/write.ts';
 import { firstDifference, scanTables } from './scan-tables.ts';
-import { beginSql, isInternalError, isRejection, type Server } from './server.ts';
+import { beginSql, isInternalError, isRejection, isUnsupported, type Server } from './server.ts';
 import type { Control, ReadStep, SplitStep, Step, WriteStep } from './step.ts';
 import type { Transcript } from './transcript.ts';
 
@@ -49,7 +49,10 @@ export class Judge {
       else if (step.kind !== 'query') await this.control(step.kind, transcript);
       else await new QueryJudge(transcript, this.server, step, this.queries++).run(database);
     } catch (error) {
-      if (!(error instanceof Undecidable)) throw error;
+      if (error instanceof Undecidable) return;
+      if (isUnsupported(error) && this.server.supportsAll) throw refusal(step, error, transcript);
+      throwIfInvalidStatement(error);
+      throw error;
     }
   }
 
@@ -136,12 +139,18 @@ export class Judge {
   }
 }
 
-/** Throws the errors that faults and memory limits cause, and returns the others. */
+function refusal({ kind }: Step, error: SqlError, transcript: Transcript): Error {
+  const check = kind === 'query' ? 'results' : kind === 'read' ? 'contents' : 'writes';
+  const [expected, observed] = ['support for the statement', `error ${failureText(error)}`];
+  return transcript.mismatch({ check, expected, observed, code: error.code });
+}
+
+/** Throws the errors of faults, memory limits and unsupported SQL, and returns the others. */
 async function responseTo(sql: string, transcript: Transcript): Promise<QueryResult | SqlError> {
   try {
     return await transcript.execute(sql);
   } catch (error) {
-    throwIfInvalidStatement(error);
+    if (isUnsupported(error)) throw error;
     if (isRejection(error) || isInternalError(error)) return error;
     throw error;
   }

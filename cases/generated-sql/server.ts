@@ -1,6 +1,7 @@
 /** The differences between servers that the generated statements depend on. */
 import { SqlError } from '../../cluster/shared/errors.ts';
 import type { Dialect, Session } from '../../cluster/shared/session.ts';
+import type { SimulatedSql } from '../case.ts';
 import { numberOf } from '../responses.ts';
 
 export interface Features {
@@ -15,6 +16,8 @@ export interface Server extends Features {
   readonly isOptimistic: boolean;
   /** Whether queries are repeated with little memory. */
   readonly limitsMemory: boolean;
+  /** It is known to support all generated SQL, so that a refusal is a violation. */
+  readonly supportsAll?: boolean;
 }
 
 /** The model assumes these settings, whatever the server's defaults are. */
@@ -49,7 +52,12 @@ export function beginSql({ dialect, isOptimistic }: Server): string {
   return isOptimistic ? 'BEGIN OPTIMISTIC' : 'BEGIN PESSIMISTIC';
 }
 
-export async function featuresOf(session: Session, dialect: Dialect): Promise<Features> {
+/** A simulated version that fails a probe keeps the feature, so that its failure is reported. */
+export async function featuresOf(
+  session: Session,
+  dialect: Dialect,
+  simulated: SimulatedSql | undefined,
+): Promise<Features> {
   const { rows } = await session.execute("SELECT 'a' = 'A ' COLLATE utf8mb4_general_ci");
   await session.execute('BEGIN');
   const savepoints = await session.execute('SAVEPOINT s').then(
@@ -57,7 +65,8 @@ export async function featuresOf(session: Session, dialect: Dialect): Promise<Fe
     (error: unknown) => (isUnsupported(error) ? false : Promise.reject(error)),
   );
   await session.execute('ROLLBACK');
-  return { dialect, savepoints, collations: numberOf(rows[0]?.[0]) === 1 };
+  const collations = simulated !== undefined || numberOf(rows[0]?.[0]) === 1;
+  return { dialect, savepoints: simulated?.savepoints ?? savepoints, collations };
 }
 
 /** A syntax error, an unsupported feature, or an unknown function. */

@@ -1,6 +1,7 @@
 import { serverVersion } from '../../cluster/shared/profiles.ts';
 import type { Session, SessionSource } from '../../cluster/shared/session.ts';
 import { renderCause } from '../../rules/render.ts';
+import type { Violation } from '../../rules/violation.ts';
 import { loadDefinitions } from '../../runner/run/load-definitions.ts';
 import type { Progress } from '../../runner/run/progress.ts';
 import { rerun } from '../../runner/run/rerun.ts';
@@ -11,7 +12,6 @@ import { UsageError } from '../../runner/settings/usage-error.ts';
 import { assemble } from '../../runner/simulation/assemble.ts';
 import { Halted, simulate } from '../../runner/simulation/simulate.ts';
 import { UNWATCHED } from '../../runner/simulation/simulation.ts';
-import type { Violation } from '../../runner/simulation/violation.ts';
 import { describeTraceChange, type StoredRun } from '../../runner/store/stored-run.ts';
 import type { Moment } from './moment.ts';
 import type { ServedWorld } from './serve.ts';

@@ -16,7 +16,7 @@ export const GENERATED_SQL_RULES = declareRules(
     'generated-sql.results': {
       text: 'a query returns the rows that the reference model computes',
       unit: 'result',
-      skips: 'it used SQL that the server lacks',
+      skips: 'it used SQL that a real server lacks',
     },
     'generated-sql.plans': {
       text: 'a query returns the same rows with other indexes, joins and aggregations',

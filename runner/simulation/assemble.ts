@@ -8,6 +8,7 @@ import {
 import { LedgerCase } from '../../cases/ledger/ledger.ts';
 import { cancelsWithoutPanic } from '../../checker/quota/quota-evidence.ts';
 import { createCluster } from '../../cluster/cluster.ts';
+import { PROFILES } from '../../cluster/shared/profiles.ts';
 import { Rng } from '../../cluster/sim/rng.ts';
 import type { ClusterOptions, LoadableCluster } from '../../cluster/surface.ts';
 import { decidePlan, generatorOf } from '../settings/decide-plan.ts';
@@ -66,6 +67,7 @@ export function assemble(
     ...simulated(cluster, embedding?.instances),
     ...(embedding && { embedding }),
     version: profile,
+    simulatedSql: PROFILES[profile].sql,
     case: workload,
     plan: decidePlan(options),
     generator: generatorOf(options),

@@ -9,12 +9,7 @@ import {
 import { ClientQuotaView } from '../../checker/quota/client-view.ts';
 import { isSessionPanic } from '../../checker/quota/quota.ts';
 import { QuotaChecker } from '../../checker/quota/quota-checker.ts';
-import {
-  COMPLETE_CHECK,
-  FAULT_CHECKS,
-  INVARIANT_CHECK,
-  type Violation,
-} from '../../checker/run-checks.ts';
+import { COMPLETE_CHECK, FAULT_CHECKS, INVARIANT_CHECK } from '../../checker/run-checks.ts';
 import {
   AcknowledgedOutcomes,
   OUTCOME_CHECK,
@@ -26,6 +21,8 @@ import { ROWS_CHECK, RowsRead } from '../../checker/truth/rows-read.ts';
 import type { Evidence } from '../../cluster/surface.ts';
 import type { FaultRecord } from '../../nemesis/fault.ts';
 import type { LogLine } from '../../reports/model/run-report.ts';
+import type { Collector } from '../../rules/collector.ts';
+import type { Violation } from '../../rules/violation.ts';
 import { withCircumstance } from './circumstance.ts';
 import type { SimulationInput } from './simulation.ts';
 
@@ -142,7 +139,7 @@ export class RunChecker {
     const quota = truth ? this.simulatedQuotaChecks(truth) : clientQuota?.conclude(end.faults);
     return [
       runCheck(COMPLETE_CHECK, end),
-      ...(this.truth === undefined ? [] : [checkInvariants(end)]),
+      ...(truth === undefined ? [] : [checkInvariants(end, truth.evidence.audits())]),
       ...runChecks(FAULT_CHECKS, end.faults),
       ...(this.input.cluster.findings?.() ?? []),
       ...(quota ?? []),
@@ -163,14 +160,13 @@ export class RunChecker {
   }
 }
 
-export function checkInvariants({
-  violation,
-  faults,
-  events,
-}: Pick<RunEnd, 'violation' | 'faults' | 'events'>): CheckResult {
+export function checkInvariants(
+  { violation, faults, events }: Pick<RunEnd, 'violation' | 'faults' | 'events'>,
+  collector: Collector,
+): CheckResult {
   const explained = violation && {
     ...violation,
     message: withCircumstance(violation.message, faults, violation.atUs ?? 0),
   };
-  return runCheck(INVARIANT_CHECK, { violation: explained, events });
+  return runCheck(INVARIANT_CHECK, { violation: explained, events, collector });
 }

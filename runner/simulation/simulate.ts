@@ -3,10 +3,12 @@ import { Deadline } from '../../cases/deadline.ts';
 import type { CheckResult } from '../../checker/checker.ts';
 import { messageOf } from '../../checker/error-message.ts';
 import type { Op, Origin } from '../../checker/history.ts';
+import { violationIn } from '../../cluster/checks/index.ts';
 import { Injector } from '../../nemesis/inject/inject.ts';
 import { inOrder, PlanTooLarge } from '../../nemesis/plan.ts';
 import type { EarlyEnd, EarlyEndReason, Phase, PhaseName } from '../../reports/model/run-report.ts';
 import { clockMs } from '../../reports/virtual-time.ts';
+import type { Violation } from '../../rules/violation.ts';
 import { SECOND_US } from '../settings/duration.ts';
 import { composeScene } from './compose-scene.ts';
 import { noteOf, shortfallOf } from './early-end.ts';
@@ -15,7 +17,6 @@ import { explainOutages, Waits } from './outages.ts';
 import { checkInvariants, RunChecker } from './run-checker.ts';
 import { bucketLengthUs, SeriesCollector, Tally } from './series.ts';
 import type { RunState, SimulationInput, SimulationResult } from './simulation.ts';
-import { type Violation, violationIn } from './violation.ts';
 
 /** Virtual time between two progress polls. Polling does not affect the trace. */
 const STEP_US = SECOND_US / 10;
@@ -178,16 +179,18 @@ class Simulation {
     const { cluster, evidence, embedding } = this.input;
     const soFar = [...result.checks, ...this.checker.audits()];
     if (!evidence || embedding || !areValid(soFar)) return { ...result, checks: soFar };
-    let { checks } = result;
+    let violation: Violation | undefined;
     try {
       evidence.finalAudit();
     } catch (error) {
-      const violation = violationIn(error, cluster.nowUs());
+      violation = violationIn(error, cluster.nowUs());
       if (violation === undefined) throw error;
-      const failed = checkInvariants({ ...result, violation });
-      checks = checks.map((check) => (check.name === failed.name ? failed : check));
     }
-    checks = [...checks, ...this.checker.audits()];
+    const invariants = checkInvariants({ ...result, violation }, evidence.audits());
+    const checks = [
+      ...result.checks.map((check) => (check.name === invariants.name ? invariants : check)),
+      ...this.checker.audits(),
+    ];
     if (areValid(checks)) return { ...result, checks };
     const untilUs = cluster.nowUs();
     const phases = result.phases.map((one) =>
@@ -353,6 +356,7 @@ class Simulation {
       sleepUs: (us) => cluster.sleep(us),
       nowUs: () => cluster.nowUs(),
       isVirtual: evidence !== undefined,
+      simulatedSql: this.input.simulatedSql,
       rng: random,
       // Does not call `observer.stopping()`: that can change in the middle of a step, which a
       // replay could not reproduce.

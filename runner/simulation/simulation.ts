@@ -1,4 +1,4 @@
-import type { Case } from '../../cases/case.ts';
+import type { Case, SimulatedSql } from '../../cases/case.ts';
 import type { CaseRandom } from '../../cases/case-definition.ts';
 import type { CheckResult } from '../../checker/checker.ts';
 import type { Op, Origin } from '../../checker/history.ts';
@@ -37,6 +37,7 @@ export interface SimulationInput {
   readonly source?: SessionSource;
   /** The TiDB version, simulated or real. */
   readonly version: string;
+  readonly simulatedSql?: SimulatedSql;
   readonly case: Case;
   /** Only of an application. */
   readonly embedding?: Embedding;
