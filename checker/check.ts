@@ -1,45 +1,25 @@
-import {
-  checkOf,
-  hasSubRules,
-  isRuleId,
-  partsOf,
-  RULES,
-  type RuleId,
-} from '../rules/catalogue/index.ts';
+import { checkOf, hasSubRules, partsOf, RULES, type RuleId } from '../rules/catalogue/index.ts';
 import { Collector } from '../rules/collector.ts';
 import { renderCause } from '../rules/render.ts';
-import { NO_TIME, type Finding as Stated } from '../rules/violation.ts';
+import type { Finding } from '../rules/violation.ts';
 import type { CheckResult } from './checker.ts';
 
-export { NO_TIME };
-
-/** Name and wording of a check, as reports and the manual show them. */
-export interface CheckInfo {
-  /** Its rule in the catalogue. */
-  readonly id?: RuleId;
-  readonly name: string;
-  /** The rule in one line. */
-  readonly rule: string;
-  /** Singular noun for one examined case: `transfer`, `quota breach`. */
-  readonly unit: string;
-}
-
 /** The one form of every check: a rule of the catalogue and its parts, tested against an input. */
-export interface Check<Input> extends CheckInfo {
+export interface Check<Input> {
+  readonly rule: RuleId;
+  readonly name: string;
   /** Reports violations to `findings`, and returns the number of cases that it examined. */
   run(findings: Findings, input: Input): number;
 }
 
 /** @param name differs from that in the catalogue only if it contains the name of a case */
 export function defineCheck<Input>(
-  id: RuleId,
+  rule: RuleId,
   run: Check<Input>['run'],
-  name = checkOf(id),
+  name = checkOf(rule),
 ): Check<Input> {
-  return { id, name, rule: RULES[id].text, unit: RULES[id].unit, run };
+  return { rule, name, run };
 }
-
-export type Finding = Stated | (Omit<Stated, 'message'> & { readonly cause: string });
 
 type Outcome = Omit<CheckResult, 'name' | 'examined' | 'unit'>;
 
@@ -49,18 +29,13 @@ export class Findings extends Collector {
   note: string | undefined = undefined;
   private doubt: Outcome | undefined = undefined;
 
-  constructor(private readonly rule: RuleId = 'case.own-rule') {
+  constructor(private readonly rule: RuleId) {
     super();
   }
 
-  /** Reports a violation of the check's own rule. `atUs` is {@link NO_TIME} if it is not known. */
+  /** Reports a violation of the check's own rule. `atUs` is `NO_TIME` if it is not known. */
   add(atUs: number, describe: () => Finding): void {
-    this.report(this.rule, atUs, () => {
-      const found = describe();
-      if (!('cause' in found)) return found;
-      const { cause, ...rest } = found;
-      return { ...rest, message: [cause] };
-    });
+    this.report(this.rule, atUs, describe);
   }
 
   /** Takes over the check's rules from the collector of the cluster; returns its own count. */
@@ -109,7 +84,7 @@ export class BatchedCheck<Input> {
   private examined = 0;
 
   constructor(private readonly check: Check<Input>) {
-    this.findings = new Findings(check.id ?? (isRuleId(check.name) ? check.name : undefined));
+    this.findings = new Findings(check.rule);
   }
 
   add(batch: Input): void {
@@ -118,10 +93,10 @@ export class BatchedCheck<Input> {
 
   /** The result of the batches so far and of one more, which is not added. */
   resultWith(batch: Input): CheckResult {
-    const { name, unit } = this.check;
+    const { name, rule } = this.check;
     const findings = this.findings.copy();
     const examined = this.examined + this.run(findings, batch);
-    return { name, ...findings.outcome(), examined, unit };
+    return { name, ...findings.outcome(), examined, unit: RULES[rule].unit };
   }
 
   private run(findings: Findings, batch: Input): number {
@@ -144,10 +119,10 @@ export function runChecks<Input extends object>(
 }
 
 /** The result of a check that does not apply to this kind of run. */
-export function notExercised(check: CheckInfo, reason: string): CheckResult {
+export function notExercised(check: Check<never>, reason: string): CheckResult {
   return { ...notRun(check), note: reason };
 }
 
-function notRun({ name, unit }: CheckInfo): CheckResult {
-  return { name, verdict: 'valid', cause: '', ops: [], examined: 0, unit };
+function notRun({ name, rule }: Check<never>): CheckResult {
+  return { name, verdict: 'valid', cause: '', ops: [], examined: 0, unit: RULES[rule].unit };
 }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { unknown, valid } from '../testing/check-results.ts';
-import { type Check, runCheck, runChecks } from './check.ts';
+import { type Check, defineCheck, runCheck, runChecks } from './check.ts';
 import { type CheckResult, compose, worst } from './checker.ts';
 import { symptom } from './evidence-parts.ts';
 
@@ -35,12 +35,7 @@ describe('a verdict', () => {
 });
 
 describe('a check', () => {
-  const check = (run: Check<object>['run']): Check<object> => ({
-    name: 'a',
-    rule: '',
-    unit: 'row',
-    run,
-  });
+  const check = (run: Check<object>['run']): Check<object> => defineCheck('truth.rows', run);
 
   it('reports how many cases it examined', () => {
     expect(
@@ -63,7 +58,7 @@ describe('a check', () => {
 
   it('keeps a violation that it found before it threw', () => {
     const throwing = check((findings) => {
-      findings.add(5, () => ({ cause: 'a row is lost', evidence: symptom('1 row', 'no row') }));
+      findings.add(5, () => ({ message: ['a row is lost'], evidence: symptom('1 row', 'no row') }));
       throw new RangeError('off by one');
     });
     expect(runCheck(throwing, {})).toMatchObject({ verdict: 'invalid', cause: 'a row is lost' });

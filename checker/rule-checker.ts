@@ -1,4 +1,5 @@
-import { type Check, defineCheck, type Findings, NO_TIME, runCheck, runChecks } from './check.ts';
+import { NO_TIME } from '../rules/violation.ts';
+import { type Check, defineCheck, type Findings, runCheck, runChecks } from './check.ts';
 import type { CheckResult, HistoryChecker } from './checker.ts';
 import { entryOf } from './entry-of.ts';
 import { messageOf } from './error-message.ts';

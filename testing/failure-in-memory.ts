@@ -1,4 +1,5 @@
 import { type CaseKind, kindNamed } from '../cases/index.ts';
+import type { CheckResult } from '../checker/checker.ts';
 import type { Op } from '../checker/history.ts';
 import type { RunReport } from '../reports/model/run-report.ts';
 import { composeReport } from '../runner/report/compose-report.ts';
@@ -13,14 +14,17 @@ import { LogSample } from '../runner/store/log-sample.ts';
 import { versions } from '../runner/store/version.ts';
 
 /** The report of a run as `wavetank run` composes it, before any replay and without files. */
-export async function reportInMemory(options: RunOptions): Promise<RunReport> {
+export async function reportInMemory(
+  options: RunOptions,
+  edit = (check: CheckResult): CheckResult => check,
+): Promise<RunReport> {
   const ops: Op[] = [];
   const input = assemble(options, { ...UNWATCHED, operation: (op) => void ops.push(op) }, drain);
   const result = await simulate(input);
   return composeReport({
     ...input,
     options,
-    result,
+    result: { ...result, checks: result.checks.map(edit) },
     versions: versions(),
     logs: { add() {}, sample: new LogSample(), window: () => windowOf([], 0) },
     wallSeconds: 0,

@@ -1,7 +1,7 @@
 import { say } from '../../rules/message.ts';
 import { render } from '../../rules/render.ts';
-import type { Finding } from '../../rules/violation.ts';
-import { type Findings, NO_TIME } from '../check.ts';
+import { type Finding, NO_TIME } from '../../rules/violation.ts';
+import type { Findings } from '../check.ts';
 import { involved } from '../evidence-parts.ts';
 import { OK } from '../recorded/operations.ts';
 import { excerptAround } from './chain-excerpt.ts';

@@ -1,6 +1,6 @@
 import { say } from '../../rules/message.ts';
-import type { Finding } from '../../rules/violation.ts';
-import { type Findings, NO_TIME } from '../check.ts';
+import { type Finding, NO_TIME } from '../../rules/violation.ts';
+import type { Findings } from '../check.ts';
 import { FAIL, OK } from '../recorded/operations.ts';
 import { excerptAround, excerptWithout } from './chain-excerpt.ts';
 import { entryEvidence, foundCells, pairedByAccount, requestedCells } from './entry-evidence.ts';

@@ -5,13 +5,13 @@
  */
 import type { FaultRecord } from '../../nemesis/fault.ts';
 import { say } from '../../rules/message.ts';
-import { type Check, type Findings, notExercised, runCheck } from '../check.ts';
+import { type Check, defineCheck, type Findings, notExercised, runCheck } from '../check.ts';
 import type { CheckResult } from '../checker.ts';
 import { involved } from '../evidence-parts.ts';
 import type { Op, OpWith } from '../history.ts';
 import { LEDGER_F, type ProbeValue } from '../ledger/ledger-ops.ts';
 import type { QuotaBreach } from './breaches.ts';
-import { CLEAN_CANCEL, NO_PANIC, QUOTA_CHECKS } from './quota.ts';
+import { QUOTA_CHECKS } from './quota.ts';
 import { TRANSACTION_ENDED } from './quota-cancel.ts';
 import { logsQuotaPanic, quotaEnding, SUSPICIOUS_LOSSES } from './quota-errors.ts';
 
@@ -82,8 +82,8 @@ interface Seen {
 }
 
 const VISIBLE_CHECKS: readonly Check<Seen>[] = [
-  { ...NO_PANIC, run: checkNoPanic },
-  { ...CLEAN_CANCEL, run: checkCleanCancel },
+  defineCheck('quota.no-panic', checkNoPanic),
+  defineCheck('quota.clean-cancel', checkCleanCancel),
 ];
 
 const IN_MEMORY_CONTROL = { kind: 'cause', component: 'memory' } as const;

@@ -21,14 +21,11 @@ import {
 import { blame } from './quota-problem.ts';
 import { checkServerLimit } from './server-limit.ts';
 
-export const NO_PANIC = defineCheck('quota.no-panic', checkNoPanic);
-export const CLEAN_CANCEL = defineCheck('quota.clean-cancel', checkCleanCancel);
-
 export const QUOTA_CHECKS: readonly Check<Episodes>[] = [
-  NO_PANIC,
+  defineCheck('quota.no-panic', checkNoPanic),
   defineCheck('quota.order', checkOrder),
   defineCheck('quota.overshoot', checkOvershoot),
-  CLEAN_CANCEL,
+  defineCheck('quota.clean-cancel', checkCleanCancel),
   defineCheck('quota.no-leak', checkNoLeak),
   defineCheck('quota.audit', checkAudit),
   defineCheck('quota.no-needless-cancel', checkNoNeedlessCancel),

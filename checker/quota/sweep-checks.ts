@@ -1,8 +1,9 @@
 /** The quota contract, checked against the executions of one query under falling quotas. */
 import type { Evidence } from '../../cluster/shared/evidence.ts';
-import { type Check, type Findings, NO_TIME } from '../check.ts';
+import { say } from '../../rules/message.ts';
+import { NO_TIME } from '../../rules/violation.ts';
+import { type Check, defineCheck, type Findings } from '../check.ts';
 import { counted } from '../counted.ts';
-import { CLEAN_CANCEL, NO_PANIC } from './quota.ts';
 import { SUSPICIOUS_LOSSES } from './quota-errors.ts';
 import { amount } from './quota-evidence.ts';
 import {
@@ -16,38 +17,13 @@ import {
 } from './sweep.ts';
 
 export const SWEEP_CHECKS: readonly Check<SweepEvidence>[] = [
-  {
-    name: 'quota.ends',
-    rule: 'a statement ends within its time limit, or at the latest after KILL',
-    unit: 'execution',
-    run: checkEnds,
-  },
-  {
-    name: 'quota.same-answer',
-    rule: 'a query returns the same rows under every quota at which it completes',
-    unit: 'result',
-    run: checkSameAnswer,
-  },
-  {
-    name: 'quota.enforced',
-    rule: 'a statement that grows far beyond its quota is cancelled',
-    unit: 'result',
-    run: checkEnforced,
-  },
-  { ...NO_PANIC, run: checkNoPanic },
-  { ...CLEAN_CANCEL, run: checkCleanCancel },
-  {
-    name: 'quota.no-leak',
-    rule: 'a statement leaves no temporary file behind',
-    unit: 'quota breach',
-    run: checkNoLeak,
-  },
-  {
-    name: 'quota.sweep-complete',
-    rule: 'the sweep exceeded a quota, and did not end early',
-    unit: 'quota breach',
-    run: checkComplete,
-  },
+  defineCheck('quota.ends', checkEnds),
+  defineCheck('quota.same-answer', checkSameAnswer),
+  defineCheck('quota.enforced', checkEnforced),
+  defineCheck('quota.no-panic', checkNoPanic),
+  defineCheck('quota.clean-cancel', checkCleanCancel),
+  defineCheck('quota.no-leak.files', checkNoLeak),
+  defineCheck('quota.sweep-complete', checkComplete),
 ];
 
 const KILL_ERROR =
@@ -63,10 +39,10 @@ type Facts = Pick<Evidence, 'expected' | 'observed'>;
 /** Reports that an execution violated a rule. `observed` continues the sentence "the query …". */
 function blame(findings: Findings, sweep: SweepEvidence, execution: Execution, facts: Facts): void {
   findings.add(NO_TIME, () => ({
-    cause: `${circumstances(execution)}, the query ${facts.observed}`,
+    message: say`${circumstances(execution)}, the query ${facts.observed}`,
     evidence: {
       kind: 'symptom',
-      component: 'memory',
+
       ...facts,
       nodes: [sweep.server],
       statement: { sql: sweep.sql },

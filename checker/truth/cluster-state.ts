@@ -2,7 +2,8 @@
 import type { HeldRows } from '../../cluster/inspect/held-rows.ts';
 import type { Truth } from '../../cluster/inspect/truth.ts';
 import { say, txn } from '../../rules/message.ts';
-import { type Check, defineCheck, NO_TIME } from '../check.ts';
+import { NO_TIME } from '../../rules/violation.ts';
+import { type Check, defineCheck } from '../check.ts';
 import { evidenceOfReplicas } from './replica-rows.ts';
 
 export const ORDER_CHECK: Check<Truth> = defineCheck('truth.order', (findings, truth) => {

@@ -178,9 +178,9 @@ function writtenPlan(place: string, plan: Parameters<typeof writePlan>[0] | unde
   return file;
 }
 
-type Finding = Omit<MutantRun, 'seed' | 'bugs' | 'command'>;
+type Detection = Omit<MutantRun, 'seed' | 'bugs' | 'command'>;
 
-function finding(end: RunEnd): Finding {
+function finding(end: RunEnd): Detection {
   const nothing = { check: '', cause: '', alarms: [], wallSeconds: 0 };
   if (end.kind === 'stopped') return { ...nothing, verdict: 'stopped' };
   if (end.kind !== 'verdict') {
@@ -201,7 +201,9 @@ function alarmOf(check: ReportedCheck): string {
 }
 
 /** The deciding check, which saw the earliest violation, and all checks that failed. */
-function firstAlarm(report: RunReport): Pick<Finding, 'check' | 'cause' | 'alarms' | 'detectedUs'> {
+function firstAlarm(
+  report: RunReport,
+): Pick<Detection, 'check' | 'cause' | 'alarms' | 'detectedUs'> {
   const { cause } = report.summary;
   const invalid = report.checks.filter(({ verdict }) => verdict === 'invalid');
   const alarms = invalid.map(alarmOf);

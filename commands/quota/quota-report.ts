@@ -6,6 +6,7 @@ import { NO_SPILL_COMPARED, SWEEP_CHECKS } from '../../checker/quota/sweep-check
 import type { QuotaReport } from '../../reports/model/quota-sweep.ts';
 import { renderQuotaHtml } from '../../reports/quota-html.ts';
 import { counted } from '../../reports/wording.ts';
+import { textOf } from '../../rules/catalogue/index.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
 import { newFolder } from '../../runner/store/make-folder.ts';
 import { FILES } from '../../runner/store/run-folder.ts';
@@ -33,7 +34,7 @@ export function composeQuotaReport(facts: Facts): QuotaReport {
     exitCode: EXIT[verdict],
     cause: cause || `no violation was found in ${counted(breaches.length, 'quota breach')}${gap}`,
     ...facts,
-    rules: Object.fromEntries(SWEEP_CHECKS.map(({ name, rule }) => [name, rule])),
+    rules: Object.fromEntries(SWEEP_CHECKS.map(({ name, rule }) => [name, textOf(rule)])),
     report: '',
   };
 }

@@ -33,6 +33,8 @@ export interface SeedResult {
   readonly cause: string;
   /** The violation with its evidence; absent without one, and in soaks of 0.2.0 and earlier. */
   readonly headline?: Headline;
+  /** Identifies the failure; absent if the run has no verdict, and in soaks of older releases. */
+  readonly signature?: string;
   /** Signatures of the other failed checks; absent if there are none, and in soaks of 0.1.0. */
   readonly also?: readonly string[];
   /** Present if the soak cut the run short. A resumed soak runs such a seed again if it passed. */

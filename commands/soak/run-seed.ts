@@ -26,7 +26,7 @@ import { signaturesOf } from './soak-signature.ts';
 export type SeedEnd = Omit<SeedResult, 'soakSeconds'>;
 
 /** The outcome of a run or of its replay. */
-type Finding = Pick<SeedResult, 'outcome' | 'check' | 'cause' | 'also' | 'headline'>;
+type Ending = Pick<SeedResult, 'outcome' | 'check' | 'cause' | 'signature' | 'also' | 'headline'>;
 
 /** A request to run one seed of a soak. */
 export interface SeedRequest {
@@ -115,7 +115,7 @@ export function resultWithoutRun(
 
 function result(
   options: RunOptions,
-  finding: Finding,
+  finding: Ending,
   summary: RunSummary | undefined,
   out: string,
   compared: boolean,
@@ -167,7 +167,7 @@ function reachOf({ case: name, operations, faults, cluster }: RunSummary): Reach
 async function replayed(
   { runDir, verdict }: RunSummary,
   { pool, limits }: PooledSeedRequest,
-): Promise<(Finding & { readonly compared: boolean }) | undefined> {
+): Promise<(Ending & { readonly compared: boolean }) | undefined> {
   const end = await pool.perform({ replay: runDir }, limits, verdict !== 'valid');
   if (end.kind === 'stopped') return undefined;
   if (end.kind === 'unwritable') throw new StoreError(end.path, new Error(end.why));
@@ -188,18 +188,18 @@ async function replayed(
   return { outcome: 'mismatch', check: 'trace-hash', cause, compared: true };
 }
 
-function findingOfRun(end: Exclude<RunEnd, { readonly kind: 'stopped' }>): Finding {
+function findingOfRun(end: Exclude<RunEnd, { readonly kind: 'stopped' }>): Ending {
   if (end.kind !== 'verdict') return { outcome: end.kind, check: 'worker', cause: end.cause };
   const { cause, checks, headline } = end.summary;
   const outcome = passedUntilInterrupt(end.summary) ? 'valid' : outcomeOfRun(end.summary);
   if (outcome === 'valid') return { outcome, check: '', cause };
   const culprit = checks.find((check) => check.verdict !== 'valid' && check.cause === cause);
-  const { also } = signaturesOf(end.summary);
+
   return {
     outcome,
     check: culprit?.name ?? 'run',
     cause,
-    ...(also && { also }),
+    ...signaturesOf(end.summary),
     ...(headline?.evidence && { headline }),
   };
 }

@@ -45,8 +45,8 @@ export async function shrinkFailures(request: ShrinkFailures): Promise<number> {
 }
 
 /** The smallest saved run of each failure. */
-function smallestFailures({ results, folder }: ShrinkFailures): SeedResult[] {
-  const smallest = failuresOf(results, folder.plan).map(([first]) => first);
+function smallestFailures({ results }: ShrinkFailures): SeedResult[] {
+  const smallest = failuresOf(results).map(([first]) => first);
   return smallest
     .filter(({ outcome, runDir }) => {
       return (outcome === 'invalid' || outcome === 'no-progress') && runDir !== '';

@@ -41,24 +41,29 @@ describe('the report of a soak', () => {
     expect(failures[0]?.runDir).toBe('runs/9/ledger/20261121T094631Z-9');
   });
 
-  test('has one group for a seeded defect, the smallest run first', () => {
-    const sound = { outcome: 'invalid', runDir: 'x' } as const;
+  test('has a group for each finding of seeded defects, the smallest run first', () => {
+    const found = (seed: string, signature: string, simulatedSeconds: number) =>
+      sampleResult(seed, {
+        outcome: 'invalid',
+        runDir: 'x',
+        cause: `wording ${signature.repeat(Number(seed))}`,
+        signature,
+        simulatedSeconds,
+      });
     const results = [
-      sampleResult('1', { ...sound, check: 'a', cause: 'lost 7', simulatedSeconds: 30 }),
-      sampleResult('2', { ...sound, check: 'b', cause: 'twice', simulatedSeconds: 10 }),
-      sampleResult('3', { outcome: 'hung', check: 'worker', cause: 'no result' }),
+      found('1', 'raft.lease', 30),
+      found('2', 'raft.lease', 10),
+      found('3', 'quota.overshoot', 10),
+      sampleResult('4', { outcome: 'hung', check: 'worker', cause: 'no result' }),
     ];
-    const { failures } = sampleSoakReport(results, { bugs: ['txn.pointGetSkipsLock'] });
+    const seededDefects = ['raft.leaseWallClock', 'mem.writeOvershoots'] as const;
+    const { failures } = sampleSoakReport(results, { bugs: seededDefects });
     expect(failures).toMatchObject([
-      {
-        check: 'b',
-        seeds: ['2', '1'],
-        seededDefects: ['txn.pointGetSkipsLock'],
-        also: ['a: lost N'],
-      },
-      { outcome: 'hung', seeds: ['3'] },
+      { signature: 'raft.lease', seeds: ['2', '1'], seededDefects },
+      { signature: 'quota.overshoot', seeds: ['3'], seededDefects },
+      { outcome: 'hung', seeds: ['4'] },
     ]);
-    expect(failures[1]).not.toHaveProperty('seededDefects');
+    expect(failures[2]).not.toHaveProperty('seededDefects');
   });
 
   test('sums the time, and takes the median speed of the finished runs', () => {

@@ -15,7 +15,7 @@ import { readShrinkReport } from '../../runner/store/shrunk-files.ts';
 import type { Reach, SeedResult } from './results-log.ts';
 import type { SoakEnd, SoakEnding } from './soak.ts';
 import { coverageOfSoak, type SoakCoverage } from './soak-coverage.ts';
-import { SOAK_FILES, type SoakFolder, type SoakPlan } from './soak-folder.ts';
+import { SOAK_FILES, type SoakFolder } from './soak-folder.ts';
 import type { KnownSince } from './soak-history.ts';
 import {
   exitCodeOfOutcome,
@@ -25,8 +25,7 @@ import {
   worseOutcome,
 } from './soak-outcome.ts';
 import { type Reachability, reachabilityOfSoak } from './soak-reachability.ts';
-import { signatureOf, signatureOfSeeded } from './soak-signature.ts';
-import type { Swarm } from './swarm.ts';
+import { signatureOfSeed } from './soak-signature.ts';
 import { type Tolerance, toleranceOf } from './tolerance.ts';
 
 /** Seeds listed with each failure. */
@@ -106,7 +105,7 @@ export interface Searched extends Omit<Reach, 'case'> {
 
 /** Seeds that appear to have failed for the same reason. */
 export interface FailureGroup {
-  /** The check and its cause, without numbers, names and times. */
+  /** The violated rule and its variant; without one, the check and its cause without numbers. */
   readonly signature: string;
   /** Seeded defects enabled with `--bug`; absent if there are none. */
   readonly seededDefects?: readonly string[];
@@ -177,7 +176,7 @@ export function composeSoakReport(input: SoakReportInput): SoakReport {
   const endedEarly = results.filter((result) => result.endedEarly).length;
   const mismatches = outcomes.mismatch;
   const compared = results.filter((result) => result.compared).length;
-  const failures = failuresOf(results, plan).map((group) => failureGroup(group, folder));
+  const failures = failuresOf(results).map((group) => failureGroup(group, folder));
   return {
     schema: 'wavetank.soak/1',
     ...verdictOfSoak(end, tolerance),
@@ -289,10 +288,9 @@ function countNemeses(results: readonly SeedResult[]): Record<string, number> {
 /** Groups seeds by failure: the worst failure first, and within it the smallest run first. */
 export function failuresOf(
   results: readonly SeedResult[],
-  { swarm }: SoakPlan,
 ): (readonly [SeedResult, ...SeedResult[]])[] {
   const failed = results.filter(({ outcome }) => outcome !== 'valid');
-  const failedRuns = failed.map((result) => ({ ...result, signature: signatureIn(result, swarm) }));
+  const failedRuns = failed.map((result) => ({ ...result, signature: signatureOfSeed(result) }));
   const defects = defectsOf(failedRuns);
   const groups = new Map<string, [SeedResult, ...SeedResult[]]>();
   for (const [i, result] of failed.entries()) {
@@ -314,23 +312,15 @@ export function failuresOf(
   return [...groups.values()].sort((a, b) => rank(b[0]) - rank(a[0]) || b.length - a.length);
 }
 
-function signatureIn(
-  { outcome, check, cause }: SeedResult,
-  { pins: { bugs = [] } }: Swarm,
-): string {
-  const isFound = outcome === 'invalid' || outcome === 'no-progress';
-  return isFound && bugs.length > 0 ? signatureOfSeeded(bugs) : signatureOf(check, cause);
-}
-
 function failureGroup(
   group: readonly [SeedResult, ...SeedResult[]],
   { path, record }: SoakReportInput['folder'],
 ): FailureGroup {
   const [{ check, cause, outcome, verdict, command, runDir, headline }] = group;
   const { swarm } = record.plan;
-  const signature = signatureIn(group[0], swarm);
-  const ways = new Set(group.map((result) => signatureOf(result.check, result.cause)));
-  ways.delete(signatureOf(check, cause));
+  const signature = signatureOfSeed(group[0]);
+  const ways = new Set(group.map(signatureOfSeed));
+  ways.delete(signature);
   const { bugs = [] } = swarm.pins;
   const report = join(path, runDir, FILES.html);
   return {

@@ -1,61 +1,63 @@
+/** Seeds with equal signatures have probably found the same defect. */
 import type { Signatures } from '../../reports/causes.ts';
-import type { RunSummary } from '../../reports/model/run-report.ts';
+import type { RunSummary, SummaryCheck } from '../../reports/model/run-report.ts';
+import { isInvariant, isSubRule } from '../../rules/catalogue/index.ts';
+import type { SeedResult } from './results-log.ts';
 
-/** Longer signatures are truncated. */
-const SIGNATURE_CHARS = 160;
+/** Longer texts are truncated. */
+const TEXT_CHARS = 160;
 
 /**
- * Details that vary between occurrences of one failure, such as times, nodes and operations. The
- * rules are applied in order.
+ * The data that varies between occurrences of one text, such as times and ids, in order. No pattern
+ * depends on wording.
  */
 const INCIDENTAL: readonly (readonly [RegExp, string])[] = [
   [/\s+/g, ' '],
-  [/ \((?:and \d+ more|operation \d+)\)/g, ''],
-  [/ \((?:[\w-]+ × \d+(?:, )?)+\)$/, ''],
-  // The fault that was active on a node.
-  [/\b((?:tikv|tidb|pd)-\d+), [a-z ]+ \d[^,]*,/g, '$1'],
-  [/\b(no answer|no response) within .*/, '$1'],
-  [/ on key .* (cannot be linearized)\b.*/, ' $1'],
-  [/\b(saw only part|dependency cycle|overwrote the update|only half of transfer)\b.*/, '$1'],
   [/"[^"]*"/g, '"…"'],
   [/(?:file:\/\/)?(?:\/[\w.@+-]+)+\/([\w.-]+)/g, '$1'],
-  [/\b(tikv|tidb|pd|acc|conn|client|worker|region|store)([-_ #]?)\d+\b/gi, '$1$2N'],
   [/\b(?:\d+(?:\.\d+)?(?:h|ms|us|µs|m|s))+\b/g, 'T'],
   [/\b\d+:\d\d:\d\d(?:\.\d+)?\b/g, 'T'],
   [/\b(?=[0-9a-f]*\d)(?=[0-9a-f]*[a-f])[0-9a-f]{8,}\b/gi, 'X'],
-  [/[-−]?\d+(?:\.\d+)?|\bnil\b/g, 'N'],
+  [/[-−]?\d+(?:[.,]\d+)*/g, 'N'],
   [/N(?:, N)+/g, 'N, …'],
 ];
 
-/**
- * Identifies a failure by its check and its cause without numbers, names and times. Seeds with
- * equal signatures have probably found the same defect.
- */
-export function signatureOf(check: string, cause: string): string {
-  const text = INCIDENTAL.reduce((left, [part, by]) => left.replace(part, by), cause).trim();
-  const short = text.length > SIGNATURE_CHARS ? `${text.slice(0, SIGNATURE_CHARS - 1)}…` : text;
-  return `${check}: ${short}`;
+/** The signature of a failure that has only a text: a crash, or the reason for no verdict. */
+export function signatureOfText(check: string, text: string): string {
+  const masked = INCIDENTAL.reduce((left, [part, by]) => left.replace(part, by), text).trim();
+  return `${check}: ${masked.length > TEXT_CHARS ? `${masked.slice(0, TEXT_CHARS - 1)}…` : masked}`;
 }
 
-/** The signature of a run: that of the deciding check, or of its seeded defects if it has any. */
-export function signaturesOf({ verdict, cause, checks, seededDefects }: SummaryOfRun): Signatures {
+/** The signature of a violation is its rule and its variant. */
+function signatureOfCheck({ name, cause, rule, variant }: SummaryCheck): string {
+  if (rule === undefined) return signatureOfText(name, cause);
+  const violated = isInvariant(rule) || isSubRule(rule) ? rule : name;
+  if (variant === undefined) return violated;
+  // A single word is a name or a code, whose digits matter.
+  return /\s/.test(variant) ? signatureOfText(violated, variant) : `${violated}: ${variant}`;
+}
+
+/** The signatures of a run: that of the deciding check, and those of the other violations. */
+export function signaturesOf(
+  summary: Pick<RunSummary, 'verdict' | 'cause' | 'checks' | 'headline'>,
+): Signatures {
+  const { verdict, cause, checks, headline } = summary;
   if (verdict === 'valid') return { signature: '' };
-  if (verdict === 'invalid' && seededDefects !== undefined) {
-    return { signature: signatureOfSeeded(seededDefects.map(({ name }) => name)) };
-  }
-  const [first, ...others] = [
-    ...checks.filter((check) => check.cause === cause),
-    ...checks.filter((check) => check.verdict === 'invalid' && check.cause !== cause),
-  ].map((check) => signatureOf(check.name, check.cause));
-  return {
-    signature: first ?? signatureOf('', cause),
-    ...(others.length > 0 ? { also: others } : {}),
-  };
+  const deciding = checks.find((check) => check.verdict === verdict && check.cause === cause);
+  const also = checks
+    .filter((check) => check.verdict === 'invalid' && check !== deciding)
+    .map(signatureOfCheck);
+  const signature =
+    deciding?.rule === undefined
+      ? signatureOfSeed({ check: deciding?.name ?? 'run', cause, ...(headline && { headline }) })
+      : signatureOfCheck(deciding);
+  return { signature, ...(also.length > 0 && { also }) };
 }
 
-type SummaryOfRun = Pick<RunSummary, 'verdict' | 'cause' | 'checks' | 'seededDefects'>;
-
-/** A seeded defect has one signature, whichever checks detect it. */
-export function signatureOfSeeded(names: readonly string[]): string {
-  return `seeded defect: ${names.join(', ')}`;
+/** Older releases stored no signature. Their headline, if they had one, names the violated rule. */
+export function signatureOfSeed(
+  seed: Pick<SeedResult, 'signature' | 'check' | 'cause' | 'headline'>,
+): string {
+  const { signature, check, cause, headline } = seed;
+  return signature ?? (headline?.evidence ? headline.violated : signatureOfText(check, cause));
 }

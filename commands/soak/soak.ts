@@ -21,7 +21,7 @@ import { recoverFinding, type SeedEnd, type SeedRunner } from './run-seed.ts';
 import { describeSeed } from './running-seeds.ts';
 import { SOAK_FILES, type SoakFolder } from './soak-folder.ts';
 import type { SoakProgress } from './soak-progress.ts';
-import { signatureOf } from './soak-signature.ts';
+import { signatureOfSeed } from './soak-signature.ts';
 
 /**
  * A soak runs many seeds, each with its own configuration, in worker processes.
@@ -315,9 +315,9 @@ class Soak {
   }
 
   /** Limits the saved runs per failure, so that a case that always fails cannot fill the disk. */
-  private shouldSave({ outcome, check, cause }: SeedResult): boolean {
-    if (outcome === 'valid') return false;
-    const failure = signatureOf(check, cause);
+  private shouldSave(result: SeedResult): boolean {
+    if (result.outcome === 'valid') return false;
+    const failure = signatureOfSeed(result);
     const alike = this.savedRuns.get(failure) ?? 0;
     this.savedRuns.set(failure, alike + 1);
     return alike < SAVED_PER_FAILURE;

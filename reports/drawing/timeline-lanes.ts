@@ -108,10 +108,10 @@ const SHORTEST_US = 1_000_000;
  */
 export function drawScene(
   { reigns }: Scene,
-  faults: readonly FaultRecord[],
+  { faults, headline }: Pick<RunReport, 'faults' | 'headline'>,
   atUs: number,
-  blamed: readonly string[],
 ): TimeWindow & { readonly lanes: readonly Lane[] } {
+  const blamed = headline?.evidence?.nodes ?? [];
   const shown = reigns.slice(-TERMS_DRAWN);
 
   const nodes = [...new Set([...shown.map(({ node }) => node), ...blamed])].sort();

@@ -126,6 +126,10 @@ export const SWEEP_RULES = declareRules(
       text: 'a query returns the same rows under every quota at which it completes',
       unit: 'result',
     },
+    'quota.enforced': {
+      text: 'a statement that grows far beyond its quota is cancelled',
+      unit: 'result',
+    },
     'quota.no-leak.files': {
       text: 'a statement leaves no temporary file behind',
       unit: 'quota breach',

@@ -2,7 +2,6 @@ import { type Case, kindNamed } from '../../cases/index.ts';
 import { type CheckResult, compose, decidingCheck } from '../../checker/checker.ts';
 import type { Op } from '../../checker/history.ts';
 import { cancelsWithoutPanic } from '../../checker/quota/quota-evidence.ts';
-import { SPECIFIED_DECISIONS } from '../../cluster/checks/events/invariants.ts';
 import { BUGS, type BugName } from '../../cluster/shared/bugs.ts';
 import { isNotExercised } from '../../reports/check-counts.ts';
 import { describeCoverage } from '../../reports/coverage.ts';
@@ -15,6 +14,7 @@ import type {
   Violation,
   WorstStatement,
 } from '../../reports/model/run-report.ts';
+import { skippedCases } from '../../reports/rule-counts.ts';
 import { isInProgram, labelOf } from '../settings/case-name.ts';
 import { SECOND_US } from '../settings/duration.ts';
 import type { RunOptions } from '../settings/options.ts';
@@ -69,10 +69,6 @@ const SERVER_INTERNALS =
   'and memory trackers are not checked.';
 const LOGS_NOT_SCANNED =
   'Logs: panics are detected at the recover sites; the logs are not scanned.';
-const LATER_COMMANDS =
-  'Transactions: postconditions and key ranges are checked only for the first ' +
-  `${SPECIFIED_DECISIONS.toLocaleString('en')} commands of the stores, and the records that ` +
-  'GC keeps only for a sample.';
 const OTHER_RESULTS =
   'Memory: only the queries of the quota probe and of --memory-mix are repeated without a quota ' +
   'and compared.';
@@ -245,7 +241,9 @@ function probeHint({ case: workload, options, version }: ReportInput): string {
 /** Gaps that no check of this run covers. Unexercised checks are listed separately. */
 function notChecked({ result, options }: ReportInput): string[] {
   const gaps =
-    result.memory === undefined ? [SERVER_INTERNALS] : [LOGS_NOT_SCANNED, LATER_COMMANDS];
+    result.memory === undefined
+      ? [SERVER_INTERNALS]
+      : [LOGS_NOT_SCANNED, ...skippedCases(result.checks)];
   if (options.case === 'generated-sql') return [...gaps, OWN_TABLES, LIBRARY_VALUES];
   return options.case === 'ledger' ? [...gaps, OTHER_RESULTS, OTHER_ANOMALIES] : gaps;
 }

@@ -1,3 +1,4 @@
+import { runCheck } from '../../checker/check.ts';
 import type { CheckResult } from '../../checker/checker.ts';
 import { type BreachCounts, countByOutcome } from '../../checker/quota/breaches.ts';
 import { COMPLETE_CHECK } from '../../checker/run-checks.ts';
@@ -46,11 +47,10 @@ export class LiveFindings {
 
   /** The checks for a report of the run so far: a violation, or else undecided. */
   provisionalChecks(): CheckResult[] {
-    const { name, unit } = COMPLETE_CHECK;
     const pending = { verdict: 'unknown', cause: PENDING, ops: [] } as const;
     const checks = this.checker.soFar();
     return [
-      { name, unit, examined: 0, ...pending },
+      runCheck(COMPLETE_CHECK, { phases: 0, abortReason: PENDING }),
       ...checks.map((check) => (check.verdict === 'invalid' ? check : { ...check, ...pending })),
     ];
   }

@@ -47,7 +47,7 @@ const TABLES: Readonly<Record<string, (...words: string[]) => string>> = {
   'sweep-checks': () =>
     table(
       ['check', 'rule'],
-      SWEEP_CHECKS.map(({ name, rule }) => [code(name), rule]),
+      SWEEP_CHECKS.map(({ name, rule }) => [code(name), RULES[rule].text]),
     ),
   invariants: () =>
     ruleTable(

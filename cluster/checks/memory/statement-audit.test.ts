@@ -83,7 +83,7 @@ test.each<readonly [BugName, string, number, RegExp]>([
   expect(failures().at(-1)).toMatch(message);
 });
 
-test('an overshoot is found also in a statement that the sample of a long run leaves out', async () => {
+test('an overshoot is found also in a statement that a long run does not audit', async () => {
   const { run, audit, failures } = await open('v8.5.0', ['mem.writeOvershoots']);
   await run('SET tidb_mem_quota_query = 100');
   audit.statements = 20_200;

@@ -13,8 +13,8 @@ import { View } from '../time/view.ts';
 export function Leaders(run: Run & { scene: Scene; atUs: number }): JSX.Element | null {
   const { report, scene, atUs } = run;
   const sentence = report.headline?.sentence ?? '';
-  const blamed = report.headline?.evidence?.nodes ?? [];
-  const { lanes, ...whole } = drawScene(scene, report.faults, atUs, blamed);
+
+  const { lanes, ...whole } = drawScene(scene, report, atUs);
   const view = useMemo(() => new View(whole, run.view.cursor), [scene]);
   const steps = run.rows.length > 0 ? [] : [...scene.steps, { atUs, node: '', text: sentence }];
   if (steps.length + scene.reigns.length === 0) return null;

@@ -1,6 +1,8 @@
 import type { JSX } from 'preact';
+import type { RuleCounts } from '../../../rules/collector.ts';
 import { checkCounts, examinedBy } from '../../check-counts.ts';
 import { type CheckRow, checkGroups } from '../../check-groups.ts';
+import { describeCounts } from '../../rule-counts.ts';
 import { short } from '../../wording.ts';
 import { Badge } from '../parts/badge.tsx';
 import { Section } from '../parts/section.tsx';
@@ -71,8 +73,28 @@ function checkRow({ check, result, remark, sameAs }: CheckRow, { report, view }:
           {short(remark)}
           {sameAs !== undefined && <span class="soft">same remark as {sameAs}</span>}
         </div>
+        {check.rules && <Parts rules={check.rules} />}
       </td>
       <td class="num tight">{examinedBy(check) || <span class="soft">not recorded</span>}</td>
     </tr>
+  );
+}
+
+/** The sub-rules or invariants of a check, each with its cases. */
+function Parts({ rules }: { readonly rules: readonly RuleCounts[] }): JSX.Element {
+  const exercised = rules.filter(({ examined }) => examined > 0).length;
+  return (
+    <details class="soft">
+      <summary>
+        {exercised} of {rules.length} rules examined a case
+      </summary>
+      <ul>
+        {rules.map((counts) => (
+          <li key={counts.rule}>
+            <code>{counts.rule}</code>: {describeCounts(counts)}
+          </li>
+        ))}
+      </ul>
+    </details>
   );
 }
