@@ -3,7 +3,9 @@ import { FAULT_KINDS, isFaultName } from '../../nemesis/fault-kinds.ts';
 import { groupBy } from '../group-by.ts';
 import { groupPoints } from '../group-points.ts';
 import type { Outage, RunReport, Scene } from '../model/run-report.ts';
+import type { ShownFault } from '../model/shown-fault.ts';
 import type { PageOperation, ShrunkRun } from '../page-data.ts';
+import { describeSides } from '../text/plan-outcome.ts';
 import { clockMs, span } from '../virtual-time.ts';
 import type { TimeWindow } from './downsample.ts';
 import type { Span } from './lanes.ts';
@@ -48,6 +50,7 @@ export function toLanes(source: TimelineSource): Lane[] {
     isNode: true,
     spans: [
       ...faults.filter((fault) => hitsOf(fault).includes(name)).map(faultSpan),
+      ...separationSpans(faults, name),
       ...outages.filter(({ node }) => node === name).map(outageSpan),
     ],
   }));
@@ -65,10 +68,27 @@ function faultSpan(fault: FaultRecord): LaneSpan {
   const effect = tookEffect ? 'took effect' : 'did not take effect';
   const state = `${effect}, ${healed ? 'healed' : 'not healed'}`;
   const title = `${nemesis}: ${kind} ${hit}`;
-  const hintedSpan = hinted(title, { fromUs, untilUs }, state, fault.effect, fault.note);
+  const hintedSpan = hinted(
+    title,
+    { fromUs, untilUs },
+    state,
+    describeSides(fault),
+    fault.effect,
+    fault.note,
+  );
   if (!tookEffect) return { ...hintedSpan, label: `${kind} (no effect)`, look: 'missed' };
   const isDown = isFaultName(kind) && FAULT_KINDS[kind].impact === 'down';
   return { ...hintedSpan, label: kind, look: isDown ? 'down' : 'fault' };
+}
+
+/** The bridges that keep a node from reaching some others. */
+function separationSpans(faults: readonly ShownFault[], node: string): LaneSpan[] {
+  return faults.flatMap((fault) => {
+    const { sides = [], tookEffect } = fault;
+    const own = sides.findIndex((side) => side.includes(node));
+    if (own < 0 || !tookEffect) return [];
+    return { ...faultSpan(fault), label: `cannot reach ${sides[1 - own]?.join(', ')}` };
+  });
 }
 
 function outageSpan({ why, waitedUs, fault, ...time }: Outage): LaneSpan {
@@ -125,8 +145,12 @@ export function drawScene(
     const spans = led.map(({ label, ...time }): LaneSpan => {
       return { ...hinted(`${name} leads, ${label}`, time), label, look: 'leads' };
     });
-    const faulty = { name: '', isNode: false, spans: own.map(faultSpan) };
-    return [{ name, isNode: false, spans }, ...(own.length === 0 ? [] : [faulty])];
+    const faulty = {
+      name: '',
+      isNode: false,
+      spans: [...own.map(faultSpan), ...separationSpans(hits, name)],
+    };
+    return [{ name, isNode: false, spans }, ...(faulty.spans.length === 0 ? [] : [faulty])];
   });
   return { fromUs, toUs: atUs + (atUs - fromUs) / 16, lanes };
 }
