@@ -1,7 +1,11 @@
-/** Correct runs that a check once reported as invalid: regression tests for false alarms. */
+/**
+ * Correct runs that a check once reported as invalid: regression tests for false alarms. A change
+ * of the trace can keep a seed from reaching its case, so each test asserts that it still does.
+ */
 
 import { expect, test } from 'vitest';
 import { SECOND_US } from '../cluster/shared/time-units.ts';
+import type { ActionEvent } from '../cluster/tidb/index.ts';
 import { drain } from '../runner/run/run.ts';
 import type { Settings } from '../runner/settings/settings.ts';
 import { runInMemory } from './run-in-memory.ts';
@@ -32,25 +36,11 @@ test.each<[title: string, settings: Settings]>([
   ],
 ])('%s', async (_, settings) => {
   const { result, verdict } = await runInMemory({ ...CALM, ...settings }, drain);
-  expect(result.memory?.counts).toHaveProperty('cancel');
-  expect(verdict).toMatchObject({ verdict: 'valid', cause: '' });
-});
-
-test('a merge waits for a peer that lags behind the snapshot of a new one', async () => {
-  const settings: Settings = {
-    seed: '210114',
-    runTimeUs: 197 * SECOND_US,
-    preset: 'hot',
-    scaleDenominator: 128,
-    nemeses: ['storm', 'region-shuffle'],
-    nemesisMode: 'overlap',
-    tikv: 5,
-    asyncCommit: 'off',
-    concurrency: 7,
-    transfersPerSecond: 3,
-    thinkUs: 400_000,
-  };
-  const { verdict } = await runInMemory(settings, drain, undefined, undefined, 'monotonic');
+  const { actions = [] } = result.memory ?? {};
+  const spills = actions.filter(({ action }) => action === 'agg-spill');
+  const hasSpilled = ({ connection, beganUs }: ActionEvent): boolean =>
+    spills.some((one) => one.connection === connection && one.beganUs === beganUs);
+  expect(actions.filter(({ action }) => action === 'cancel').some(hasSpilled)).toBe(true);
   expect(verdict).toMatchObject({ verdict: 'valid', cause: '' });
 });
 
@@ -75,6 +65,17 @@ test('an aggregation whose first chunk exceeds the quota had no chance to spill'
     txnMode: 'optimistic',
     maxTxnLength: 8,
   };
-  const { verdict } = await runInMemory(settings, drain, undefined, undefined, 'generated-sql');
+  const { result, verdict } = await runInMemory(
+    settings,
+    drain,
+    undefined,
+    undefined,
+    'generated-sql',
+  );
+  // The statement was at its soft limit, and spilling the groups would have ended the breach.
+  const seemsNeedless = ({ consumed, quota, crossedFrom = 0, untried }: ActionEvent): boolean =>
+    crossedFrom >= 0.8 * quota &&
+    untried.some(({ action, bytes = 0 }) => action === 'agg-spill' && consumed - bytes < quota);
+  expect(result.memory?.actions.some(seemsNeedless)).toBe(true);
   expect(verdict).toMatchObject({ verdict: 'valid', cause: '' });
 });

@@ -2,14 +2,18 @@ import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { CASES } from '../../cases/index.ts';
+import { compose } from '../../checker/checker.ts';
 import { PROFILE_NAMES } from '../../cluster/shared/profiles.ts';
 import { NEMESES } from '../../nemesis/index.ts';
-import { trial } from '../../runner/run/trial.ts';
+import { drain } from '../../runner/run/run.ts';
 import { decidePlan } from '../../runner/settings/decide-plan.ts';
 import { SECOND_US } from '../../runner/settings/duration.ts';
 import type { RunOptions } from '../../runner/settings/options.ts';
 import { replayCommand, shownSettings } from '../../runner/settings/replay-command.ts';
 import { SETTING_LIST, type Settings } from '../../runner/settings/settings.ts';
+import { assemble } from '../../runner/simulation/assemble.ts';
+import { simulateOnNode } from '../../runner/simulation/simulate-on-node.ts';
+import { UNWATCHED } from '../../runner/simulation/simulation.ts';
 import { ALL_CASES, optionsOfSeed } from './generate-run.ts';
 import { GENERATOR_VERSION, NOT_GENERATED } from './swarm.ts';
 import { ANY_RUNS, SHORT_RUNS } from './swarm-run-time.ts';
@@ -60,7 +64,12 @@ describe('a soak of all cases', () => {
   test.each(FALSE_ALARMS)(
     'raises no false alarm on the memory limits of seed $seed',
     async (run) => {
-      expect(await trial(run, () => false)).toMatchObject({ verdict: 'valid' });
+      const { checks, memory, tally } = await simulateOnNode(assemble(run, UNWATCHED, drain));
+      expect(compose(checks)).toMatchObject({ verdict: 'valid', cause: '' });
+      // The seed still reaches its case: a limit is exceeded, but not by every verification.
+      const reached = run.memory.serverMemoryLimit ? ['server-kill'] : ['cancel', 'sort-spill'];
+      expect(reached.filter((action) => memory?.counts[action])).not.toEqual([]);
+      expect(tally.verifications.ok).toBeGreaterThan(0);
     },
   );
 
