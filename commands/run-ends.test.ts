@@ -125,6 +125,16 @@ test('--for ends a run on wall time, and the printed command repeats it exactly'
   expect(JSON.parse(again.stdout)).toMatchObject({ verdict: 'valid', hash: summary.hash });
 });
 
+test('a run whose heap fills up ends with all checks, and says how to run longer', async () => {
+  const ballast = 'globalThis.kept = Array.from({ length: 110 }, () => Array(2 ** 17).fill(0.5))';
+  const node = ['--max-old-space-size=176', `--import=data:text/javascript,${ballast}`];
+  const args = [PROGRAM, 'run', 'ledger', ...SMALL.filter((arg) => arg !== '--quiet'), '--for=1h'];
+  const run = await execa(process.execPath, [...node, ...args], { cwd: folder, reject: false });
+  expect(run.stderr).toMatch(/the heap holds \d+ MiB of 176 MiB; .*--max-old-space-size=352/);
+  expect(run.stdout).toContain('ended early because memory was running out; all checks passed');
+  expect(run.exitCode).toBe(3);
+});
+
 describe('a run that is busy loading ten million accounts', () => {
   /** Wrapped, because awaiting the process itself would wait for its exit. */
   async function loading() {

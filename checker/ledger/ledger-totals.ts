@@ -127,9 +127,8 @@ function totalOfLast({ table, order, starts }: JoinedLedger): number {
  * failed verification shows neither health nor damage, so starvation is `unknown`.
  */
 export function checkVerificationRate(findings: Findings, log: LedgerLog): number {
-  const { verifications, contract, endUs } = log;
-  const boundUs = contract.verificationBoundUs;
-  const { attempted, succeeded, inParts, succeededAtUs, failures } = verifications;
+  const { verifications, endUs } = log;
+  const { attempted, succeeded, inParts, succeededAtUs, failures, boundUs } = verifications;
   const why = 'because the whole query exceeded a memory limit';
   if (inParts > 0) findings.note = `${inParts} of ${attempted} ran in parts, ${why}`;
   if (attempted === 0) findings.inconclusive('no verification was attempted');

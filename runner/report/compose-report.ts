@@ -19,7 +19,7 @@ import { isInProgram, labelOf } from '../settings/case-name.ts';
 import { SECOND_US } from '../settings/duration.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { quoted, replayCommand, shownSettings } from '../settings/replay-command.ts';
-import { isOpenEnded } from '../settings/run-length.ts';
+import { isOpenEnded, withEnd } from '../settings/run-length.ts';
 import { formatScale } from '../settings/scalar.ts';
 import { describeOutages } from '../simulation/outages.ts';
 import type { SimulationResult } from '../simulation/simulation.ts';
@@ -109,7 +109,7 @@ export async function composeReport(input: ReportInput): Promise<RunReport> {
   const sequence =
     composeApplicationSequence(requests, result.faults) ??
     (deciding && sequenceOf(result, deciding, suspects, memory?.worst));
-  const replay = replayCommand(options, paths.plan);
+  const replay = replayCommand(withEnd(options, result.simulatedUs - result.planStartUs), paths.plan);
   return markPanics({
     summary: summarize(input, headline),
     configuration: configuration(input),

@@ -6,7 +6,9 @@ import { COMPLETE_CHECK } from '../../checker/run-checks.ts';
 import type { RunReport } from '../../reports/model/run-report.ts';
 import { composeReport } from '../report/compose-report.ts';
 import { render, withExistingPage } from '../report/render.ts';
-import { decidePlan } from '../settings/decide-plan.ts';
+import { decidePlan, generatorOf } from '../settings/decide-plan.ts';
+import { withEnd } from '../settings/run-length.ts';
+import { writePlan } from '../settings/write-yaml.ts';
 import { caseFor } from '../simulation/assemble.ts';
 import { bucketLengthUs, SeriesCollector, Tally } from '../simulation/series.ts';
 import type { SimulationResult } from '../simulation/simulation.ts';
@@ -34,9 +36,11 @@ export async function checkPartialRun(
   const workload = caseFor(options, kind);
   const result = await checkHistory(folder, workload, bucketLengthUs(options.runTimeUs));
   if (compose(result.checks).verdict !== 'invalid') return undefined;
+  const generated = generatorOf(options)?.until(result.simulatedUs);
+  const plan = generated === undefined ? decidePlan(options) : { faults: generated };
   const report = await composeReport({
     options,
-    result: { ...result, plan: decidePlan(options) },
+    result: { ...result, plan },
     versions,
     case: workload,
     logs: NO_LOGS,
@@ -52,7 +56,9 @@ export async function checkPartialRun(
 /** Writes the report if it can: a full disk may have ended the run, but the violation counts. */
 function save(folder: RunFolder, report: RunReport): RunReport {
   try {
-    folder.writeJson(FILES.run, { ...folder.readRecord(), summary: report.summary });
+    const ended = { options: withEnd(recorded, result.simulatedUs), summary: report.summary };
+    folder.writeJson(FILES.run, { ...folder.readRecord(), ...ended });
+    if (generated !== undefined) folder.write(FILES.plan, writePlan(plan));
     return render(folder, report);
   } catch (error) {
     if (!(error instanceof StoreError)) throw error;

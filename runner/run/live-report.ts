@@ -30,7 +30,8 @@ export class LiveReport {
 
   private async update(state: RunState): Promise<void> {
     try {
-      const composed = await this.compose(state.resultSoFar());
+      // Without options the page leaves out the simulator, which is most of its size.
+      const { options: _, ...composed } = await this.compose(state.resultSoFar());
       const report = { ...composed, running: { updatedAt: new Date().toISOString() } };
       this.folder.write(FILES.report, JSON.stringify(report));
       this.folder.write(FILES.html, pageOf(this.folder, report));

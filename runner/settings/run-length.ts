@@ -1,5 +1,6 @@
 import { SECOND_US } from './duration.ts';
 import type { RunOptions } from './options.ts';
+import { SHORTEST_RUN_US } from './settings.ts';
 
 /**
  * The run time of a run that only wall time or `--stop-at` ends. Memory runs out long before it,
@@ -17,4 +18,10 @@ export function isOpenEnded({ runTimeUs }: RunLength): boolean {
 /** The length of the safety phase in virtual µs, as far as the options decide it. */
 export function safetyLengthUs({ runTimeUs, stopAtUs = runTimeUs }: RunLength): number {
   return Math.min(runTimeUs, stopAtUs);
+}
+
+/** An open-ended run that has not ended is repeated as far as it has come. */
+export function withEnd(options: RunOptions, reachedUs: number): RunOptions {
+  if (!isOpenEnded(options) || options.stopAtUs !== undefined) return options;
+  return { ...options, stopAtUs: Math.max(SHORTEST_RUN_US, reachedUs) };
 }

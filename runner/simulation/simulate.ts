@@ -22,6 +22,8 @@ import type { RunState, SimulationInput, SimulationResult } from './simulation.t
 const STEP_US = SECOND_US / 10;
 /** A phase that overruns by this much is considered hung; virtual µs. */
 const PHASE_TIMEOUT_US = 7200 * SECOND_US;
+/** The final reads take longer as the data grows, so this share of the earlier phases is added. */
+const PHASE_TIMEOUT_SHARE = 0.25;
 /** Longer than any RPC timeout. */
 const WIND_DOWN_US = 120 * SECOND_US;
 /** The liveness bound covers a TSO that is this far ahead of the clock. */
@@ -276,7 +278,8 @@ class Simulation {
         this.stopped = true;
         box.ending ??= this.aborted(obstacle ?? 'interrupted', name);
       }
-      const isOverdue = cluster.nowUs() > phase.untilUs + PHASE_TIMEOUT_US;
+      const timeoutUs = PHASE_TIMEOUT_US + PHASE_TIMEOUT_SHARE * fromUs;
+      const isOverdue = cluster.nowUs() > phase.untilUs + timeoutUs;
       if (isOverdue) box.ending ??= this.aborted('timed out', name);
     }
     phase.untilUs = cluster.nowUs();
