@@ -1,8 +1,8 @@
 import { checkOf, hasSubRules, partsOf, RULES, type RuleId } from '../rules/catalogue/index.ts';
 import { Collector } from '../rules/collector.ts';
 import { renderCause } from '../rules/render.ts';
-import type { Finding } from '../rules/violation.ts';
-import type { CheckResult } from './checker.ts';
+import type { Finding, Violation } from '../rules/violation.ts';
+import type { BriefViolation, CheckResult } from './checker.ts';
 
 /** The one form of every check: a rule of the catalogue and its parts, tested against an input. */
 export interface Check<Input> {
@@ -63,14 +63,21 @@ export class Findings extends Collector {
       .filter((part) => !hasSubRules(part) || this.examined[part] > 0)
       .map((part) => this.countsOf(part));
     const counts = { ...(skipped && { skipped }), ...(rules.length > 0 && { rules }) };
-    const [first] = violations;
+    const [first, ...others] = violations;
     if (first === undefined) {
       const valid = { verdict: 'valid', cause: '', ops: [], ...(note && { note }) } as const;
       return { ...(this.doubt ?? valid), ...counts };
     }
     const total = violations.reduce((sum, one) => sum + this.timesViolated(one.rule), 0);
-    return { verdict: 'invalid', cause: renderCause(first, total), ops: [], ...first, ...counts };
+    const cause = renderCause(first, total);
+    const also = others.length > 0 && { alsoViolated: others.map(briefly) };
+    return { verdict: 'invalid', cause, ops: [], ...first, ...counts, ...also };
   }
+}
+
+function briefly(violation: Violation): BriefViolation {
+  const { rule, atUs } = violation;
+  return { rule, cause: renderCause(violation), ...(atUs !== undefined && { atUs }) };
 }
 
 /** Runs a check. One that throws is `unknown`, unless it had already found a violation. */

@@ -39,6 +39,13 @@ export interface CheckResult extends Partial<Violation> {
   readonly skipped?: number;
   /** The counts of its sub-rules or invariants, if it has any. */
   readonly rules?: readonly RuleCounts[];
+  /** The first violation of each of its other sub-rules; absent if there is none. */
+  readonly alsoViolated?: readonly BriefViolation[];
+}
+
+/** A violation without its evidence. */
+export interface BriefViolation extends Pick<Violation, 'rule' | 'atUs'> {
+  readonly cause: string;
 }
 
 /** Checks a history one operation at a time, live or from disk. */

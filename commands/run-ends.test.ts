@@ -87,7 +87,7 @@ describe('on a full disk a finding still decides, and the missing file is report
   });
 });
 
-test('a running test has a report, and Ctrl-C ends it with all checks and an exact replay', async () => {
+test('a running test has a report; Ctrl-C ends it with all checks, and it replays', async () => {
   const running = wavetank(['run', 'ledger', ...SMALL, '--run-time', '300h']);
   const savedReport = (): RunReport | undefined => {
     const file = join(runFolder() ?? folder, 'report.json');

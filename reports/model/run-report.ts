@@ -253,8 +253,8 @@ export interface MemoryReport {
 }
 
 /**
- * A quota action (`rate-limit`, `spill`, `cancel`, …) and the bytes tracked at that time. A `cancel`
- * that ended in a session panic is called `panic`.
+ * A quota action (`rate-limit`, `spill`, `cancel`, …) and the bytes tracked at that time.
+ * A `cancel` that ended in a session panic is called `panic`.
  */
 export interface QuotaAction {
   readonly atUs: number;

@@ -109,7 +109,8 @@ export async function composeReport(input: ReportInput): Promise<RunReport> {
   const sequence =
     composeApplicationSequence(requests, result.faults) ??
     (deciding && sequenceOf(result, deciding, suspects, memory?.worst));
-  const replay = replayCommand(withEnd(options, result.simulatedUs - result.planStartUs), paths.plan);
+  const reachedUs = result.simulatedUs - result.planStartUs;
+  const replay = replayCommand(withEnd(options, reachedUs), paths.plan);
   return markPanics({
     summary: summarize(input, headline),
     configuration: configuration(input),
@@ -150,7 +151,7 @@ function sequenceOf(
   return composeSequence({ nodes, faults, evidence, atUs, events });
 }
 
-/** The page omits faults by their position in the plan, which an open-ended run lacks at its start. */
+/** The page omits faults by their position in the plan, which an open-ended run lacks at first. */
 function withWholePlan({ options, result }: ReportInput): RunOptions {
   return isOpenEnded(options) ? { ...options, plan: result.plan } : options;
 }

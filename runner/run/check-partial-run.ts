@@ -3,10 +3,12 @@ import { compose } from '../../checker/checker.ts';
 import type { Op } from '../../checker/history.ts';
 import { ClientQuotaView } from '../../checker/quota/client-view.ts';
 import { COMPLETE_CHECK } from '../../checker/run-checks.ts';
+import type { Plan } from '../../nemesis/plan.ts';
 import type { RunReport } from '../../reports/model/run-report.ts';
 import { composeReport } from '../report/compose-report.ts';
 import { render, withExistingPage } from '../report/render.ts';
 import { decidePlan, generatorOf } from '../settings/decide-plan.ts';
+import type { RunOptions } from '../settings/options.ts';
 import { withEnd } from '../settings/run-length.ts';
 import { writePlan } from '../settings/write-yaml.ts';
 import { caseFor } from '../simulation/assemble.ts';
@@ -50,15 +52,19 @@ export async function checkPartialRun(
     find: (indices) => operations(folder, new Set(indices)),
     paths: { folder: folder.path, html: folder.file(FILES.html), plan: folder.file(FILES.plan) },
   });
-  return save(folder, report);
+  const ended = withEnd(recorded, result.simulatedUs);
+  return save(folder, report, ended, generated && plan);
 }
 
-/** Writes the report if it can: a full disk may have ended the run, but the violation counts. */
-function save(folder: RunFolder, report: RunReport): RunReport {
+/**
+ * Writes the report if it can: a full disk may have ended the run, but the violation counts.
+ *
+ * @param plan only of an open-ended run, which would have saved it at its end
+ */
+function save(folder: RunFolder, report: RunReport, options: RunOptions, plan?: Plan): RunReport {
   try {
-    const ended = { options: withEnd(recorded, result.simulatedUs), summary: report.summary };
-    folder.writeJson(FILES.run, { ...folder.readRecord(), ...ended });
-    if (generated !== undefined) folder.write(FILES.plan, writePlan(plan));
+    folder.writeJson(FILES.run, { ...folder.readRecord(), options, summary: report.summary });
+    if (plan !== undefined) folder.write(FILES.plan, writePlan(plan));
     return render(folder, report);
   } catch (error) {
     if (!(error instanceof StoreError)) throw error;

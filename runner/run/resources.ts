@@ -10,17 +10,17 @@ const HEAP_SHARE = 0.6;
 const COLLECT_SHARE = 0.7;
 /** They also need up to this share of the resident memory again, mostly for typed arrays. */
 const MEMORY_RESERVE = 0.5;
-/** Room for the report. The final read needs room in proportion to the history, until it rotates. */
+/** Room for the report, and for the final read, whose size is proportional to the history. */
 const DISK_RESERVE = { leastBytes: 16 * MIB, ofHistory: 0.5, mostBytes: 256 * MIB };
 
 /** A resource that would run out if the workload went on. */
 export interface Shortage {
   readonly reason: 'memory' | 'disk';
-  /** What is short, and how to run longer. */
+  /** The figures, and how to run longer. */
   readonly text: string;
 }
 
-/** What the process has and uses, in bytes. */
+/** The usage and the limits of the process, in bytes. */
 export interface Resources {
   /** The old generation, which V8 limits. `live` is measured only when it is nearly full. */
   readonly heap: { readonly live: number | undefined; readonly limit: number };

@@ -9,7 +9,7 @@ import { SECOND_US } from '../settings/duration.ts';
  */
 
 interface Meaning {
-  /** Whether the user asked for this end beforehand. Otherwise the run covered less than planned. */
+  /** Whether the user asked for this end beforehand. If not, the run covered less than planned. */
   readonly isPlanned: boolean;
   readonly text: string;
 }

@@ -14,7 +14,7 @@ const POLL_US = SECOND_US;
 
 const PENDING = 'the run is still going';
 
-/** What the checks have found while a run goes on. Reading it changes no result and no trace. */
+/** The findings of a run that is still going. Reading them changes no result and no trace. */
 export class LiveFindings {
   violations: readonly FirstViolation[] = [];
   breaches: BreachCounts = countByOutcome([]);
@@ -23,7 +23,7 @@ export class LiveFindings {
 
   /** @param evidence undefined on real servers */
   constructor(
-    private readonly checker: RunChecker,
+    private readonly checker: Pick<RunChecker, 'settle' | 'breachCounts' | 'soFar'>,
     private readonly evidence: Evidence | undefined,
   ) {}
 
@@ -38,11 +38,21 @@ export class LiveFindings {
     this.polledUs = nowUs;
     checker.settle(nowUs);
     this.breaches = checker.breachCounts();
-    for (const { name, verdict, cause, atUs = nowUs } of checker.soFar()) {
-      if (verdict !== 'invalid' || this.violations.some(({ check }) => check === name)) continue;
-      this.violations = [...this.violations, { check: name, cause, atUs }];
-      evidence?.memory().pinLatest();
+    for (const check of checker.soFar()) {
+      if (check.verdict !== 'invalid') continue;
+      for (const { rule = check.name, cause, atUs = nowUs } of [
+        check,
+        ...(check.alsoViolated ?? []),
+      ]) {
+        this.add({ check: rule, cause, atUs });
+      }
     }
+  }
+
+  private add(violation: FirstViolation): void {
+    if (this.violations.some(({ check }) => check === violation.check)) return;
+    this.violations = [...this.violations, violation];
+    this.evidence?.memory().pinLatest();
   }
 
   /** The checks for a report of the run so far: a violation, or else undecided. */

@@ -126,7 +126,7 @@ class Simulation {
     return { ...result, checks: [{ ...complete, verdict: 'unknown', cause }, ...others] };
   }
 
-  /** What has happened so far, without the checks. */
+  /** The result so far, without the checks. */
   private outcome(): Omit<SimulationResult, 'checks' | 'breaches' | 'crashed'> {
     const { cluster, evidence, embedding, generator, plan } = this.input;
     const faults = this.injector?.records() ?? [];

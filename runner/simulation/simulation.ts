@@ -104,13 +104,14 @@ export interface RunState {
   };
   readonly events: number;
   readonly breaches: BreachCounts;
-  /** The first violation of each check so far, in the order in which they were found. */
+  /** The first violation of each rule so far, in the order in which they were found. */
   readonly violations: readonly FirstViolation[];
   /** The result of the run so far, in which every check without a violation is `unknown`. */
   resultSoFar(): SimulationResult;
 }
 
 export interface FirstViolation {
+  /** The name of the check, or the id of its sub-rule. */
   readonly check: string;
   readonly cause: string;
   /** Virtual µs from the start of the run. */

@@ -48,7 +48,7 @@ export class LogSample {
   }
 }
 
-/** What a line says, without its figures. */
+/** The message of a line, without its figures. */
 export function messageOf({ line }: LogLine): string {
   return line.slice(0, MESSAGE_CHARS).replace(/[\d.]+/g, '');
 }

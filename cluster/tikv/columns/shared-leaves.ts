@@ -6,7 +6,7 @@ import type { LeafRows, Successors } from './leaf-rows.ts';
 /** A replica that lags by fewer rounds of garbage collection than this still shares its leaves. */
 const ROUNDS_KEPT = 3;
 
-/** What happened to leaves since a round of garbage collection began. */
+/** The changes of leaves since a round of garbage collection began. */
 interface Round {
   readonly safePoint: number;
   /** Weak, so that old rows are freed as soon as the last replica has left them. */

@@ -1,0 +1,32 @@
+import { expect, test } from 'vitest';
+import { defineCheck, runCheck } from '../../checker/check.ts';
+import { symptom } from '../../checker/evidence-parts.ts';
+import { countByOutcome } from '../../checker/quota/breaches.ts';
+import { LiveFindings } from './live-findings.ts';
+
+type SubRule = 'quota.order.no-action' | 'quota.order.cancel-last';
+
+test('each rule of a check is listed once, when it is first violated', () => {
+  const violated: SubRule[] = [];
+  const check = defineCheck('quota.order', (findings, rules: readonly SubRule[]) => {
+    for (const [atUs, rule] of rules.entries()) {
+      findings.report(rule, atUs, () => ({ message: [`case ${atUs}`], evidence: symptom('', '') }));
+    }
+    return rules.length;
+  });
+  const checker = {
+    settle() {},
+    breachCounts: () => countByOutcome([]),
+    soFar: () => [runCheck(check, violated)],
+  };
+  const live = new LiveFindings(checker, undefined);
+  const rules = ['no-action', 'no-action', 'cancel-last', 'cancel-last'] as const;
+  for (const [second, rule] of rules.entries()) {
+    violated.push(`quota.order.${rule}`);
+    live.update((second + 1) * 1_000_000);
+  }
+  expect(live.violations).toEqual([
+    { check: 'quota.order.no-action', cause: 'case 0', atUs: 0 },
+    { check: 'quota.order.cancel-last', cause: 'case 2', atUs: 2 },
+  ]);
+});
