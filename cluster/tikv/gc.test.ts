@@ -115,3 +115,20 @@ test('a store that gets a collected region by snapshot learns its safe point', (
   installSnapshot(receiver, takeSnapshot(sender, REGION));
   expect(receiver.safePoint).toBe(20);
 });
+
+test('a large region is collected once a tenth of it is garbage, by every replica alike', () => {
+  const dictionary = new Dictionary();
+  const [fast, slow] = [new Engine(dictionary), new Engine(dictionary)];
+  const write = (engines: readonly Engine[], keys: number, ts: number): void => {
+    for (let i = 0; i < keys; i++) {
+      const modify = modifyOf({ name: `a${i}`, ts, type: WRITE_PUT });
+      for (const engine of engines) engine.apply([modify]);
+    }
+  };
+  write([fast, slow], 6000, 1);
+  write([fast, slow], 590, 2);
+  write([fast], 20, 3);
+  expect(collectGarbage(slow, REGION, 10)).toBe(0);
+  expect(slow.safePoint).toBe(10);
+  expect(collectGarbage(fast, REGION, 10)).toBe(610);
+});

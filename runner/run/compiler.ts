@@ -44,8 +44,13 @@ export function optimiseLate(): void {
 }
 
 const LARGE_BYTES = 3 * 2 ** 30;
+const LONG_MS = 60_000;
 
-/** V8 lets garbage grow to three times the live data, which a large process cannot afford. */
-export function spareMemory(residentBytes: number): void {
+/**
+ * V8 lets garbage grow to three times the live data, and dead objects retain their typed arrays.
+ * Neither a large process nor a run of hours can afford that.
+ */
+export function spareMemory(residentBytes: number, elapsedMs: number): void {
   if (residentBytes > LARGE_BYTES) setFlagsFromString('--heap-growing-percent=30');
+  else if (elapsedMs > LONG_MS) setFlagsFromString('--heap-growing-percent=60');
 }

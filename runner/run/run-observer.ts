@@ -85,7 +85,7 @@ export class RunObserver implements Observer {
     this.flushedMs = ms;
     this.history.flush();
     this.logs.flush();
-    spareMemory(this.peakMemoryBytes());
+    spareMemory(this.peakMemoryBytes(), ms - (this.loadBeganMs ?? ms));
     if (state.phase === 'safety' && ms - this.measuredMs >= MEASURE_MS) {
       this.measuredMs = ms;
       const resources = measureResources(this.folder.path, process.memoryUsage.rss());
