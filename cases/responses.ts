@@ -1,12 +1,14 @@
+import { ER } from '../base/error-codes.ts';
 import { type Datum, toInt } from '../cluster/shared/datum.ts';
 import { ConnectionLost, type Outcome, SqlError } from '../cluster/shared/errors.ts';
 import type { Session } from '../cluster/shared/session.ts';
 
-/** Code that MySQL clients report when the connection breaks during a statement. */
-const CR_SERVER_LOST = 2013;
-
 /** Syntax errors, unsupported SQL and unknown functions: a retry would fail in the same way. */
-const INVALID_STATEMENT: ReadonlySet<number> = new Set([1064, 1235, 1305]);
+const INVALID_STATEMENT: ReadonlySet<number> = new Set([
+  ER.PARSE_ERROR,
+  ER.NOT_SUPPORTED_YET,
+  ER.SP_DOES_NOT_EXIST,
+]);
 
 /** The server responded, but without the row or the integer that the statement must return. */
 export class UnexpectedAnswer extends Error {}
@@ -14,7 +16,7 @@ export class UnexpectedAnswer extends Error {}
 /** Formats a database error for the history: code, then message. Rethrows any other error. */
 export function failureText(error: unknown): string {
   if (error instanceof SqlError) return `${error.code} ${error.message}`;
-  if (error instanceof ConnectionLost) return `${CR_SERVER_LOST} ${error.message}`;
+  if (error instanceof ConnectionLost) return `${ER.SERVER_LOST} ${error.message}`;
   if (error instanceof UnexpectedAnswer) return error.message;
   throw error;
 }

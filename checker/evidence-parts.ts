@@ -4,7 +4,7 @@ import type {
   DifferingRows,
   Evidence,
   InvolvedTransaction,
-} from '../cluster/shared/evidence.ts';
+} from '../rules/evidence.ts';
 import type { Op } from './history.ts';
 
 /** Differing rows that evidence shows. */

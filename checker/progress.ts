@@ -1,9 +1,9 @@
+import { clockMs } from '../base/virtual-time.ts';
 import { say } from '../rules/message.ts';
 import { type Check, defineCheck, type Findings } from './check.ts';
 import { symptom } from './evidence-parts.ts';
 import type { Op } from './history.ts';
 import { type ProgressValue, VERIFIER } from './ledger/ledger-ops.ts';
-import { formatVirtualTime } from './virtual-time.ts';
 
 /**
  * After all faults were healed, every client succeeded again in time. A stuck worker makes the run
@@ -17,7 +17,7 @@ function checkProgress(findings: Findings, { progress }: { progress: readonly Op
     const { client = '?', boundUs = 0, attempts = 0 }: Partial<ProgressValue> = value ?? {};
     const text =
       `${client} did not succeed within ${boundUs / 1_000_000} s after the last heal at ` +
-      `${formatVirtualTime(invokedAtUs)}; its latest error, in attempt ${attempts}: ${error}`;
+      `${clockMs(invokedAtUs)}; its latest error, in attempt ${attempts}: ${error}`;
     if (client === VERIFIER) findings.inconclusive(text, [index]);
     else {
       const wait = { waiter: client, waitsFor: 'a successful operation', sinceUs: invokedAtUs };

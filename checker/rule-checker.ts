@@ -1,7 +1,7 @@
+import { cached } from '../base/cached.ts';
 import { NO_TIME } from '../rules/violation.ts';
 import { type Check, defineCheck, type Findings, runCheck, runChecks } from './check.ts';
 import type { CheckResult, HistoryChecker } from './checker.ts';
-import { entryOf } from './entry-of.ts';
 import { messageOf } from './error-message.ts';
 import { involved, symptom } from './evidence-parts.ts';
 import type { Op } from './history.ts';
@@ -85,7 +85,7 @@ export const EACH_OPERATION_CHECK: Check<History> = defineCheck(
   'progress.each-operation',
   (findings, history) => {
     const kinds = new Map<string, Op[]>();
-    for (const op of history) entryOf(kinds, op.f, () => []).push(op);
+    for (const op of history) cached(kinds, op.f, () => []).push(op);
     const frequent = [...kinds].filter(([, ops]) => ops.length >= FAILURES_MAX);
     findings.skipped['progress.each-operation'] += kinds.size - frequent.length;
     for (const [f, ops] of frequent) {

@@ -1,9 +1,9 @@
+import { clockMs } from '../base/virtual-time.ts';
 import type { FaultRecord } from '../nemesis/fault.ts';
 import { partsOf } from '../rules/catalogue/index.ts';
 import type { Collector } from '../rules/collector.ts';
 import { NO_TIME, type Violation } from '../rules/violation.ts';
 import { type Check, defineCheck, type Findings } from './check.ts';
-import { formatVirtualTime } from './virtual-time.ts';
 
 interface Completion {
   /** Phases that began. */
@@ -60,7 +60,7 @@ export const FAULT_CHECKS: readonly Check<readonly FaultRecord[]>[] = [
 function reportFault(findings: Findings, record: FaultRecord | undefined): void {
   if (record === undefined) return;
   const { nemesis, fault, hit, atUs, note } = record;
-  findings.inconclusive(`${nemesis}: ${fault} ${hit} at ${formatVirtualTime(atUs)}: ${note}`);
+  findings.inconclusive(`${nemesis}: ${fault} ${hit} at ${clockMs(atUs)}: ${note}`);
 }
 
 /** The crash of a real server. */

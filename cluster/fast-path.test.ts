@@ -1,5 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 import { expect, test } from 'vitest';
+import { SECOND_US } from '../base/time-units.ts';
 import { compose } from '../checker/checker.ts';
 import { resolveOptions } from '../runner/settings/options.ts';
 import type { Settings } from '../runner/settings/settings.ts';
@@ -7,7 +8,6 @@ import { assemble } from '../runner/simulation/assemble.ts';
 import { simulate } from '../runner/simulation/simulate.ts';
 import { UNWATCHED } from '../runner/simulation/simulation.ts';
 import type { StoreRequest } from './inspect/traffic.ts';
-import { SECOND_US } from './shared/time-units.ts';
 
 /** A nonclustered table has a hidden row id, and this many accounts are imported quickly. */
 const SETTINGS: Settings = {

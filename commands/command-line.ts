@@ -1,6 +1,6 @@
 import { CommanderError } from 'commander';
+import { UsageError } from '../base/usage-error.ts';
 import { printable } from '../reports/text/printable.ts';
-import { UsageError } from '../runner/settings/usage-error.ts';
 import { Interrupted } from '../runner/simulation/interrupted.ts';
 import { EXIT } from '../runner/store/exit-code.ts';
 import { StoreError } from '../runner/store/store-error.ts';

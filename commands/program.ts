@@ -1,6 +1,6 @@
 import { Command, Option } from 'commander';
+import { UsageError } from '../base/usage-error.ts';
 import { splitList } from '../runner/settings/settings.ts';
-import { UsageError } from '../runner/settings/usage-error.ts';
 import { EXIT } from '../runner/store/exit-code.ts';
 import { wavetankVersion } from '../runner/store/version.ts';
 import { withCheckOptions } from './check/check-options.ts';

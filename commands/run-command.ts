@@ -1,7 +1,7 @@
+import { count } from '../base/counted.ts';
 import { githubNoteOfRun } from '../reports/ci/github.ts';
 import type { RunSummary } from '../reports/model/run-report.ts';
 import { renderText } from '../reports/text/text.ts';
-import { count } from '../reports/wording.ts';
 import { loadDefinitions } from '../runner/run/load-definitions.ts';
 import { type Progress, progressOn, SILENT } from '../runner/run/progress.ts';
 import { decidePlan } from '../runner/settings/decide-plan.ts';

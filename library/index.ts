@@ -10,6 +10,7 @@
 import { type CaseDefinition, problemOfCase } from '../cases/case-definition.ts';
 import { type Nemesis, type NemesisDefinition, problemOfNemesis } from '../nemesis/nemesis.ts';
 
+export { UsageError } from '../base/usage-error.ts';
 export type {
   Application,
   CaseDefinition,
@@ -30,7 +31,6 @@ export type {
   RandomSource,
   Round,
 } from '../nemesis/nemesis.ts';
-export { UsageError } from '../runner/settings/usage-error.ts';
 export { type Checked, type Kept, type RunRequest, run, type Simulated, simulate } from './run.ts';
 export type { RunFlags } from './run-flags.ts';
 

@@ -1,5 +1,6 @@
 /** The nemeses that this project adds to tipocket's, except the storm. */
 
+import { SECOND_US } from '../base/time-units.ts';
 import type { FaultOfRound, NemesisEntry, Occasion } from './nemesis.ts';
 import {
   between,
@@ -8,7 +9,6 @@ import {
   oneToThreeMinutesUs,
   onOneNode,
   roundOf,
-  SECOND_US,
   secondsUs,
   untilTheLast,
   withRest,

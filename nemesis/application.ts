@@ -3,6 +3,7 @@
  * single bad node, so these faults are short and mostly hit all connections at once.
  */
 
+import { SECOND_US } from '../base/time-units.ts';
 import type { Nemesis, NemesisEntry, Occasion, Round } from './nemesis.ts';
 import {
   between,
@@ -10,7 +11,6 @@ import {
   faultBetween,
   MS_US,
   roundOf,
-  SECOND_US,
   secondsUs,
   untilTheLast,
 } from './round.ts';

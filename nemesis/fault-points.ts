@@ -1,3 +1,4 @@
+import { SECOND_US } from '../base/time-units.ts';
 import {
   FAULT_POINT_NAMES,
   FAULT_POINTS,
@@ -5,7 +6,7 @@ import {
   type FaultPointName,
 } from '../cluster/shared/fault-points.ts';
 import type { FaultOfRound, Nemesis, RandomSource } from './nemesis.ts';
-import { between, faultBetween, MS_US, SECOND_US } from './round.ts';
+import { between, faultBetween, MS_US } from './round.ts';
 import { oneOf } from './targets.ts';
 
 /** A longer run gets a new selection of points this often. */

@@ -1,3 +1,4 @@
+import { SECOND_US } from '../base/time-units.ts';
 import { Rng } from '../cluster/sim/rng.ts';
 import { type Command, runGoldenScripts, unknownCommand } from '../testing/golden-script.ts';
 import type { PlannedFault } from './fault.ts';
@@ -5,8 +6,6 @@ import { findNemesis } from './index.ts';
 import { makePlan } from './plan.ts';
 import { planProblems } from './plan-problems.ts';
 import { topologyOf } from './targets.ts';
-
-const SECOND_US = 1_000_000;
 
 /** `plan <nemesis,…> seed=… nodes=<tidb>,<tikv>,<pd> seconds=… [overlap]`: one line per fault. */
 function plan({ args }: Command): string[] {

@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { SECOND_US } from '../base/time-units.ts';
 import { Rng } from '../cluster/sim/rng.ts';
 import type { PlannedFault } from './fault.ts';
 import { NEMESES, nemesisOf } from './index.ts';
@@ -8,7 +9,6 @@ import { makePlan, type NemesisMode, type PlanRequest } from './plan.ts';
 import { planProblems } from './plan-problems.ts';
 import { topologyOf } from './targets.ts';
 
-const SECOND_US = 1_000_000;
 const topology = topologyOf({ tidb: 2, tikv: 3, pd: 3 });
 
 function request(

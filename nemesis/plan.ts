@@ -1,7 +1,7 @@
+import { SECOND_US } from '../base/time-units.ts';
 import type { PlannedFault } from './fault.ts';
 import { isFaultName, unknownFault } from './fault-kinds.ts';
 import type { FaultOfRound, Nemesis, RandomSource } from './nemesis.ts';
-import { SECOND_US } from './round.ts';
 import type { Topology } from './targets.ts';
 
 /**

@@ -1,9 +1,9 @@
+import { SECOND_US } from '../base/time-units.ts';
 import type { FaultOfRound, Occasion, RandomSource, Round } from './nemesis.ts';
 import { oneOf } from './targets.ts';
 
 // The nemeses import no code of the cluster, so they define these units themselves.
 export const MS_US = 1000;
-export const SECOND_US = 1_000_000;
 
 /** Whole seconds in `[from, to)`, as µs. */
 export function secondsUs(random: RandomSource, from: number, to: number): number {

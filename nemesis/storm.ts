@@ -1,8 +1,9 @@
+import { SECOND_US } from '../base/time-units.ts';
 import type { AwaitedEvent, UncheckedFault } from './fault.ts';
 import { FAULT_KINDS, type FaultKind, isFaultName } from './fault-kinds.ts';
 import type { FaultOfRound, Nemesis, RandomSource } from './nemesis.ts';
 import { repeatedTooEarly } from './plan-problems.ts';
-import { SECOND_US, withRest } from './round.ts';
+import { withRest } from './round.ts';
 import { nodesOfKind, someOf, type Topology } from './targets.ts';
 import { THERE, type TRIGGER_EVENTS } from './trigger-events.ts';
 

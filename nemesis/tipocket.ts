@@ -5,6 +5,7 @@
  * pod is recreated.
  */
 
+import { SECOND_US } from '../base/time-units.ts';
 import { REGION_OPERATIONS } from './fault-kinds.ts';
 import type { Nemesis, NemesisEntry, Occasion, RandomSource, Round } from './nemesis.ts';
 import {
@@ -15,7 +16,6 @@ import {
   oneToThreeMinutesUs,
   onOneNode,
   roundOf,
-  SECOND_US,
   secondsUs,
   untilTheLast,
   withRest,

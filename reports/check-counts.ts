@@ -1,5 +1,5 @@
+import { counted } from '../base/counted.ts';
 import type { ReportedCheck } from './model/run-report.ts';
-import { counted } from './wording.ts';
 
 type Counted = Pick<ReportedCheck, 'verdict' | 'examined' | 'unit'>;
 

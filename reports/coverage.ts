@@ -1,5 +1,5 @@
+import { count, counted } from '../base/counted.ts';
 import type { BreachCounts, Coverage } from './model/coverage.ts';
-import { count, counted } from './wording.ts';
 
 /**
  * The evidence behind a valid verdict: `12,832 transfers under 31 faults; money conserved in 203

@@ -1,6 +1,6 @@
+import { count } from '../base/counted.ts';
 import type { VerdictKind } from '../checker/checker.ts';
 import type { IndexedRun, IndexedSoak, StoreIndex } from './model/store-index.ts';
-import { count } from './wording.ts';
 
 /** Results that began within this time before the newest one belong to the same night. */
 const NIGHT_MS = 12 * 3_600_000;

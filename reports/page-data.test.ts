@@ -1,7 +1,7 @@
 import { gunzipSync } from 'node:zlib';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { SECOND_US } from '../cluster/shared/time-units.ts';
+import { SECOND_US } from '../base/time-units.ts';
 import { sampleReport } from '../testing/samples/sample-report.ts';
 import { ANY_TEXT } from '../testing/xml.ts';
 import { bucketNumbers, type PageSeries, ROW_LIMIT, toPageData } from './page-data.ts';

@@ -1,6 +1,8 @@
 /** Session panics, as every output names and counts them. */
+
+import { counted } from '../base/counted.ts';
+import { ER } from '../base/error-codes.ts';
 import type { RunReport, RunSummary, WorstStatement } from './model/run-report.ts';
-import { counted } from './wording.ts';
 
 /** The name that a report gives to a `cancel` action that ended in a session panic. */
 export const PANIC = 'panic';
@@ -49,7 +51,7 @@ export function isKnownIssue(report: Facts): boolean {
   const { errorCode, errorText, connection, quota, maxConsumed } = statement;
   const isSeeded = report.summary.seededDefects?.some(({ name }) => name.startsWith('mem.'));
   const hasItsError =
-    errorCode === 1105 && errorText === `Out Of Memory Quota![conn_id=${connection}]`;
+    errorCode === ER.UNKNOWN_ERROR && errorText === `Out Of Memory Quota![conn_id=${connection}]`;
   return hasItsError && quota > 0 && maxConsumed >= quota && isSeeded !== true;
 }
 

@@ -1,9 +1,11 @@
 /** The table and the conclusions of `wavetank quota`, for the terminal and the page. */
+
+import { counted } from '../base/counted.ts';
+import { span } from '../base/virtual-time.ts';
 import type { Comparison, Execution } from '../checker/quota/sweep.ts';
 import { groupBy } from './group-by.ts';
 import type { QuotaReport, TargetSweep } from './model/quota-sweep.ts';
-import { span } from './virtual-time.ts';
-import { bytes, counted } from './wording.ts';
+import { bytes } from './wording.ts';
 
 export const ESTIMATE_NOTICE =
   'This is an estimate from the simulation. A real server may need another quota, and may spill, ' +

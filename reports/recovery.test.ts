@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { SECOND_US } from '../base/time-units.ts';
 import { RegionCounters } from '../cluster/inspect/region-counters.ts';
-import { SECOND_US } from '../cluster/shared/time-units.ts';
 import type { RegionInfo } from '../cluster/tikv/request.ts';
 import { describeLeaderWaits, describeTsoOutages } from './recovery.ts';
 

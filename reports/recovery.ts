@@ -1,7 +1,8 @@
 /** Wording for the recovery of the simulated cluster from its faults. */
+
+import { count, counted } from '../base/counted.ts';
+import { span } from '../base/virtual-time.ts';
 import type { ClusterCounters } from '../cluster/surface.ts';
-import { span } from './virtual-time.ts';
-import { count, counted } from './wording.ts';
 
 /**
  * `requests waited for 2 of 11 leader elections (10.8 s to 14.1 s)`. The time

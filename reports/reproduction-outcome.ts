@@ -1,10 +1,11 @@
+import { count } from '../base/counted.ts';
+import { span } from '../base/virtual-time.ts';
 import type { VerdictKind } from '../checker/checker.ts';
 import { alignByKind } from './drawing/align-by-kind.ts';
 import type { IssueLine, LineRun, Reproduction } from './model/reproduction.ts';
 import type { RunSummary } from './model/run-report.ts';
 import { isRecoveredPanic, RECOVERED_PANIC } from './recovered-panic.ts';
-import { span } from './virtual-time.ts';
-import { bytes, count } from './wording.ts';
+import { bytes } from './wording.ts';
 
 /** Wording and tables that the terminal output and the page of a reproduction share. */
 

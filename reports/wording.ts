@@ -1,3 +1,4 @@
+import { count } from '../base/counted.ts';
 import type { CheckResult, VerdictKind } from '../checker/checker.ts';
 import { groupBy } from './group-by.ts';
 import type { ReportedCheck, RunSummary } from './model/run-report.ts';
@@ -19,11 +20,6 @@ export function violatedOrNot(verdict: VerdictKind): string {
   return verdict === 'invalid' ? 'Violated' : 'Not confirmed';
 }
 
-/** A number with thousands separators, independent of the locale: `1,234,567`. */
-export function count(n: number): string {
-  return String(n).replace(/\B(?=(\d{3})+(?!\d))/g, ',');
-}
-
 /** Abbreviates very long numbers, such as 63-bit ids, to their last digits: `…7808`. */
 export function short(text: string): string {
   return text.replace(/\d{12,}(\d{4})/g, '…$1');
@@ -41,12 +37,6 @@ export function hasWords(text: string, words: string): boolean {
     .toLowerCase()
     .split(/\s+/)
     .every((word) => lower.includes(word));
-}
-
-/** `1 seed`, `1,234 seeds`, `2 breaches`: for nouns whose plural is regular. */
-export function counted(n: number, noun: string): string {
-  if (n === 1) return `1 ${noun}`;
-  return `${count(n)} ${noun}${/(ch|sh|s|x)$/.test(noun) ? 'es' : 's'}`;
 }
 
 /** Bytes in binary units with at most one decimal: `1.3 GiB`. */

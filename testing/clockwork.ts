@@ -1,10 +1,10 @@
 import { setImmediate } from 'node:timers/promises';
+import { SECOND_US } from '../base/time-units.ts';
 import type { Case, CaseContext } from '../cases/case.ts';
 import type { Deadline } from '../cases/deadline.ts';
 import { MemoryRecord, type MemoryUsage } from '../cluster/inspect/memory-record.ts';
 import type { Truth } from '../cluster/inspect/truth.ts';
 import { NO_DURATIONS } from '../cluster/shared/durations.ts';
-import { SECOND_US } from '../cluster/shared/time-units.ts';
 import type { ClusterCounters, SimulatedCluster } from '../cluster/surface.ts';
 import { Collector } from '../rules/collector.ts';
 import { BareSurface } from './bare-surface.ts';

@@ -1,5 +1,5 @@
 import type { BugName } from '../cluster/shared/bugs.ts';
-import type { Component } from '../cluster/shared/evidence.ts';
+import type { Component } from '../rules/evidence.ts';
 import type { Settings } from '../runner/settings/settings.ts';
 
 type Expected = readonly [component: Component, keys: number, transactions: number, says: string];

@@ -2,7 +2,7 @@
  * One short ledger run with kills, for comparing traces within a process and between Node and a
  * browser. A test bundles it, so nothing that it imports may need Node.
  */
-import { SECOND_US } from '../cluster/shared/time-units.ts';
+import { SECOND_US } from '../base/time-units.ts';
 import { messageDrain } from '../runner/simulation/page-worker.ts';
 import { runInMemory } from './run-in-memory.ts';
 

@@ -4,7 +4,7 @@
  */
 
 import { expect, test } from 'vitest';
-import { SECOND_US } from '../cluster/shared/time-units.ts';
+import { SECOND_US } from '../base/time-units.ts';
 import type { ActionEvent } from '../cluster/tidb/index.ts';
 import { drain } from '../runner/run/run.ts';
 import type { Settings } from '../runner/settings/settings.ts';

@@ -3,9 +3,9 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { SECOND_US } from '../base/time-units.ts';
 import { FAULT_POINT_NAMES, FAULT_POINTS } from '../cluster/shared/fault-points.ts';
 import { RARE_PATH_NAMES } from '../cluster/shared/rare-paths.ts';
-import { SECOND_US } from '../cluster/shared/time-units.ts';
 import type { Plan } from '../nemesis/plan.ts';
 import { planProblems } from '../nemesis/plan-problems.ts';
 import { topologyOf } from '../nemesis/targets.ts';

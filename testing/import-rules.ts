@@ -61,14 +61,14 @@ const DIRECTIONS: Readonly<Record<string, Direction>> = {
     mayKnow: [
       '^cluster/tidb/index\\.ts$',
       '^cluster/inspect/',
-      '^cluster/shared/(?:columns/|evidence\\.ts$)',
+      '^cluster/shared/columns/',
       '^nemesis/fault\\.ts$',
     ],
   },
   cases: {
     from: CASES,
-    may: [CHECKER, '^cluster/shared/(session|errors|datum|time-units)\\.ts$'],
-    mayKnow: ['^cluster/shared/evidence\\.ts$'],
+    may: [CHECKER, '^cluster/shared/(session|errors|datum)\\.ts$'],
+    mayKnow: [],
   },
   nemesis: { from: NEMESIS, may: ['^cluster/shared/fault-points\\.ts$'], mayKnow: [CLUSTER] },
   reports: {

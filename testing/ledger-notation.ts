@@ -1,8 +1,8 @@
+import { SECOND_US } from '../base/time-units.ts';
 import type { CheckResult } from '../checker/checker.ts';
 import type { Op } from '../checker/history.ts';
 import { LedgerChecker } from '../checker/ledger/ledger.ts';
 import { LEDGER_F, type ReadValue } from '../checker/ledger/ledger-ops.ts';
-import { SECOND_US } from '../cluster/shared/time-units.ts';
 
 /**
  * A compact notation for ledger histories. Each line is one operation, which takes a second.

@@ -4,7 +4,7 @@
  */
 
 import { describe, expect, test } from 'vitest';
-import { SECOND_US } from '../cluster/shared/time-units.ts';
+import { SECOND_US } from '../base/time-units.ts';
 import { NEMESES } from '../nemesis/index.ts';
 import type { Plan } from '../nemesis/plan.ts';
 import { drain } from '../runner/run/run.ts';

@@ -4,8 +4,8 @@
  */
 
 import { describe, expect, test } from 'vitest';
+import { SECOND_US } from '../base/time-units.ts';
 import { BUGS, type BugName } from '../cluster/shared/bugs.ts';
-import { SECOND_US } from '../cluster/shared/time-units.ts';
 import type { Plan } from '../nemesis/plan.ts';
 import { drain } from '../runner/run/run.ts';
 import type { Settings } from '../runner/settings/settings.ts';

@@ -1,4 +1,4 @@
-import { clockMs } from '../../reports/virtual-time.ts';
+import { clockMs } from '../../base/virtual-time.ts';
 import { frameText, userFrames } from '../modules/source-positions.ts';
 import { type Statement, textOf } from '../sql/statement.ts';
 import { AppRun } from '../workload/app-run.ts';

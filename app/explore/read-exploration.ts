@@ -1,9 +1,9 @@
+import { UsageError } from '../../base/usage-error.ts';
 import { parseFlag, wallMs } from '../../commands/flags/parse-flags.ts';
 import { readRequest } from '../../library/read-request.ts';
 import type { Given } from '../../runner/run/load-definitions.ts';
 import { type RunOptions, topologyFor } from '../../runner/settings/options.ts';
 import { wholeNumber } from '../../runner/settings/scalar.ts';
-import { UsageError } from '../../runner/settings/usage-error.ts';
 import type { ExploreRequest } from './request.ts';
 
 const SEEDS = 20;

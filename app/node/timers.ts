@@ -5,7 +5,7 @@
  * objects stay Node's own. Source of their fields: Node's `lib/internal/timers.js`.
  */
 import { AsyncResource } from 'node:async_hooks';
-import { UsageError } from '../../runner/settings/usage-error.ts';
+import { UsageError } from '../../base/usage-error.ts';
 import type { SimulatedProcess } from '../runtime/process.ts';
 import type { Callback } from './patches.ts';
 

@@ -1,3 +1,5 @@
+import { counted } from '../../base/counted.ts';
+import { ER } from '../../base/error-codes.ts';
 import { SqlError } from '../../cluster/shared/errors.ts';
 import type { ProtocolSession } from '../../cluster/shared/session.ts';
 import type { NodeInfo } from '../../cluster/surface.ts';
@@ -9,7 +11,6 @@ import {
   SessionBackend,
   type TextToRun,
 } from '../../cluster/wire/backend.ts';
-import { counted } from '../../reports/wording.ts';
 import { addToTrace, type Machine } from '../runtime/machine.ts';
 import type { DatabaseConnection } from './database-connection.ts';
 import { kindOf, parameterText, type Statement, shapeOf, touchesRows } from './statement.ts';
@@ -63,7 +64,7 @@ export class ObservedSession implements Backend {
       later(LOST);
     } else if ((kind === 'write' || kind === 'locking read') && faults.hits('deadlock')) {
       statement.effect = 'failed';
-      const failure = new SqlError(1213, DEADLOCK);
+      const failure = new SqlError(ER.LOCK_DEADLOCK, DEADLOCK);
       this.backend.execute(ROLLBACK, (reply) =>
         respond(reply.kind === 'lost' ? reply : this.failed(failure)),
       );

@@ -1,7 +1,6 @@
+import { ER } from '../../base/error-codes.ts';
 import { refusedClause, SqlError } from '../../cluster/shared/errors.ts';
 import { textOf } from './statement.ts';
-
-const SYNTAX_ERROR = 1064;
 
 /**
  * Describes an error that may be the simulator's and not the database's; undefined for any other.
@@ -10,7 +9,7 @@ const SYNTAX_ERROR = 1064;
 export function refusalOf(error: unknown, sql: string): string | undefined {
   if (!(error instanceof SqlError)) return undefined;
   const clause = refusedClause(error);
-  if (clause === undefined && error.code !== SYNTAX_ERROR) return undefined;
+  if (clause === undefined && error.code !== ER.PARSE_ERROR) return undefined;
   const [near = ''] = /near ".{0,30}/.exec(error.message) ?? [];
   const reason =
     clause === undefined

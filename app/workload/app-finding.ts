@@ -1,8 +1,8 @@
+import { counted } from '../../base/counted.ts';
 import type { RecordedFinding } from '../../checker/application/records.ts';
 import type { Truth } from '../../cluster/inspect/truth.ts';
-import type { Evidence } from '../../cluster/shared/evidence.ts';
 import type { SequenceEvent } from '../../reports/model/sequence.ts';
-import { counted } from '../../reports/wording.ts';
+import type { Evidence } from '../../rules/evidence.ts';
 import type { Message } from '../../rules/message.ts';
 import { render } from '../../rules/render.ts';
 import { type Activity, kindOf, type Statement, textOf } from '../sql/statement.ts';

@@ -1,9 +1,9 @@
+import { SECOND_US } from '../../base/time-units.ts';
 import type { Deadline } from '../../cases/deadline.ts';
 import type { CaseContext, CaseRandom } from '../../cases/index.ts';
 import type { ExaminedRecord } from '../../checker/application/records.ts';
 import { VIRTUAL_EPOCH_US } from '../../cluster/shared/calendar.ts';
 import type { Profile } from '../../cluster/shared/profiles.ts';
-import { SECOND_US } from '../../cluster/shared/time-units.ts';
 import type { SimulatedCluster } from '../../cluster/surface.ts';
 import { instanceNames } from '../../nemesis/targets.ts';
 import type { LogLine } from '../../reports/model/run-report.ts';

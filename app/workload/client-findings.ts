@@ -1,7 +1,8 @@
 /** The violations that a client experiences. */
-import type { WaitLink } from '../../cluster/shared/evidence.ts';
-import { clockMs } from '../../reports/virtual-time.ts';
-import { counted } from '../../reports/wording.ts';
+
+import { counted } from '../../base/counted.ts';
+import { clockMs } from '../../base/virtual-time.ts';
+import type { WaitLink } from '../../rules/evidence.ts';
 import { say } from '../../rules/message.ts';
 import type { Machine } from '../runtime/machine.ts';
 import type { Crash } from '../runtime/process.ts';

@@ -1,6 +1,6 @@
+import { SECOND_US } from '../../base/time-units.ts';
 import type { CaseContext, CaseRandom } from '../../cases/index.ts';
 import type { Op } from '../../checker/history.ts';
-import { SECOND_US } from '../../cluster/shared/time-units.ts';
 import type { AppRequest } from '../definition.ts';
 import type { Activity } from '../sql/statement.ts';
 import type { Instance, Running } from './instance.ts';

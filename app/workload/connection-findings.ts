@@ -1,6 +1,7 @@
 /** The violations that are found on a connection. */
+
+import { clockMs, span } from '../../base/virtual-time.ts';
 import { shortened } from '../../reports/text/terminal.ts';
-import { clockMs, span } from '../../reports/virtual-time.ts';
 import { say } from '../../rules/message.ts';
 import { type Statement, textOf } from '../sql/statement.ts';
 import type { AppFinding } from './app-finding.ts';

@@ -1,5 +1,5 @@
 /** The checks that run after the faults are healed, in the order in which `finish` calls them. */
-import { SECOND_US } from '../../cluster/shared/time-units.ts';
+import { SECOND_US } from '../../base/time-units.ts';
 import type { AppRequest } from '../definition.ts';
 import type { Machine } from '../runtime/machine.ts';
 import type { Client } from './client.ts';

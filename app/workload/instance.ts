@@ -1,5 +1,5 @@
+import { SECOND_US } from '../../base/time-units.ts';
 import { messageOf } from '../../checker/error-message.ts';
-import { SECOND_US } from '../../cluster/shared/time-units.ts';
 import type { InstanceSurface } from '../../nemesis/inject/instance-faults.ts';
 import type { AppDefinition, Host } from '../definition.ts';
 import type { Machine } from '../runtime/machine.ts';

@@ -4,7 +4,7 @@
  * another request. A pool then hands out one of its idle connections. If it opens a new one every
  * time, for statements that an idle connection used to run, that connection is not in the pool.
  */
-import { SECOND_US } from '../../cluster/shared/time-units.ts';
+import { SECOND_US } from '../../base/time-units.ts';
 import type { AppRequest } from '../definition.ts';
 import type { DatabaseConnection } from '../sql/database-connection.ts';
 import type { Statement } from '../sql/statement.ts';

@@ -11,10 +11,10 @@
  * mismatch ends the safety phase.
  */
 
+import { SECOND_US } from '../../base/time-units.ts';
 import type { HistoryChecker } from '../../checker/checker.ts';
 import { GeneratedSqlChecker } from '../../checker/generated-sql/checks.ts';
 import { SCRIPT } from '../../checker/generated-sql/records.ts';
-import { SECOND_US } from '../../cluster/shared/time-units.ts';
 import type { Case, CaseContext } from '../case.ts';
 import { proveProgress } from '../case-client.ts';
 import { Client, executeWithRetry } from '../client.ts';

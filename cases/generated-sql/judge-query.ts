@@ -1,4 +1,6 @@
 /** Runs a query, compares it with the model, and then with each of its variants. */
+
+import { ER } from '../../base/error-codes.ts';
 import type { SqlCheck } from '../../checker/generated-sql/records.ts';
 import { SqlError } from '../../cluster/shared/errors.ts';
 import { usageOf } from '../ledger/quota-probe.ts';
@@ -27,7 +29,6 @@ const ASSUMED_PEAK_BYTES = 64 * 2 ** 10;
 
 /** MySQL and MariaDB have no quota. They spill what exceeds these buffers. */
 const SMALL_BUFFERS = { tmp_table_size: 1024, sort_buffer_size: 32_768 };
-const OUT_OF_SORT_MEMORY = 1038;
 
 export class QueryJudge {
   private readonly comparison: Comparison;
@@ -125,7 +126,7 @@ export class QueryJudge {
     try {
       await (isTidb ? this.underQuota(variant, plain) : this.withSmallBuffers(plain));
     } catch (error) {
-      const isSortTooLarge = error instanceof SqlError && error.code === OUT_OF_SORT_MEMORY;
+      const isSortTooLarge = error instanceof SqlError && error.code === ER.OUT_OF_SORTMEMORY;
       if (!isCancellation(error) && !isSortTooLarge) throw error;
       transcript.count('cancelled');
     }

@@ -1,5 +1,5 @@
 /** Runs steps on a server and on the reference model, and compares the two. */
-import { counted } from '../../checker/counted.ts';
+import { counted } from '../../base/counted.ts';
 import { SqlError } from '../../cluster/shared/errors.ts';
 import type { QueryResult } from '../../cluster/shared/session.ts';
 import { isCancellation } from '../ledger/session-quota.ts';

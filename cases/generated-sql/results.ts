@@ -1,6 +1,7 @@
 /** Compares query results as text. Trailing zeros are ignored, because servers differ in them. */
-import { counted } from '../../checker/counted.ts';
-import { entryOf } from '../../checker/entry-of.ts';
+
+import { cached } from '../../base/cached.ts';
+import { counted } from '../../base/counted.ts';
 import { differingRows } from '../../checker/evidence-parts.ts';
 import type { Mismatch } from '../../checker/generated-sql/records.ts';
 import type { Datum } from '../../cluster/shared/datum.ts';
@@ -57,7 +58,7 @@ export function differenceOf(
   if (hasSameRows && (!isOrdered || inOrder(wanted) === inOrder(got))) return undefined;
   // Rows that are equal in their collation get one spelling, so that they do not show as different.
   const spellings = new Map<string, readonly string[]>();
-  const alike = (rows: TextRows) => rows.map((row) => entryOf(spellings, keyOf(row), () => row));
+  const alike = (rows: TextRows) => rows.map((row) => cached(spellings, keyOf(row), () => row));
   const rows = differingRows({ title: '', columns }, alike(expected), alike(observed));
   const how = hasSameRows ? 'in the wrong order' : `with ${counted(rows.total, 'difference')}`;
   return {

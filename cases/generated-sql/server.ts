@@ -1,4 +1,6 @@
 /** The differences between servers that the generated statements depend on. */
+
+import { ER } from '../../base/error-codes.ts';
 import { SqlError } from '../../cluster/shared/errors.ts';
 import type { Dialect, Session } from '../../cluster/shared/session.ts';
 import type { SimulatedSql } from '../case.ts';
@@ -70,7 +72,11 @@ export async function featuresOf(
 }
 
 /** A syntax error, an unsupported feature, or an unknown function. */
-const UNSUPPORTED: ReadonlySet<number> = new Set([1064, 1235, 1305]);
+const UNSUPPORTED: ReadonlySet<number> = new Set([
+  ER.PARSE_ERROR,
+  ER.NOT_SUPPORTED_YET,
+  ER.SP_DOES_NOT_EXIST,
+]);
 
 export function isUnsupported(error: unknown): error is SqlError {
   return error instanceof SqlError && UNSUPPORTED.has(error.code);
@@ -79,12 +85,23 @@ export function isUnsupported(error: unknown): error is SqlError {
 /** SQLSTATE classes of truncation, cardinality, data, constraint and syntax errors. */
 const REJECTING_STATES = /^(01|21|22|23|42)/;
 /** Errors without such a class: a missing or wrong value, mixed collations, a wrong argument. */
-// biome-ignore format: a word list is easier to scan in rows
 const REJECTING_CODES: ReadonlySet<number> = new Set([
-  1210, 1267, 1270, 1271, 1300, 1364, 1366, 1411, 1525, 3854, 3995, 4078, 4079,
+  ER.WRONG_ARGUMENTS,
+  ER.CANT_AGGREGATE_2COLLATIONS,
+  ER.CANT_AGGREGATE_3COLLATIONS,
+  ER.CANT_AGGREGATE_NCOLLATIONS,
+  ER.INVALID_CHARACTER_STRING,
+  ER.NO_DEFAULT_FOR_FIELD,
+  ER.TRUNCATED_WRONG_VALUE_FOR_FIELD,
+  ER.WRONG_VALUE_FOR_TYPE,
+  ER.WRONG_VALUE,
+  ER.CANNOT_CONVERT_STRING,
+  ER.CHARACTER_SET_MISMATCH,
+  ER.ILLEGAL_PARAMETER_DATA_TYPES2_FOR_OPERATION,
+  ER.ILLEGAL_PARAMETER_DATA_TYPE_FOR_OPERATION,
 ]);
 /** A node may not know a new table yet. */
-const NO_SUCH_TABLE = 1146;
+const NO_SUCH_TABLE = ER.NO_SUCH_TABLE;
 
 /** Whether the statement itself caused the error, rather than a fault or a memory limit. */
 export function isRejection(error: unknown): error is SqlError {
@@ -93,11 +110,21 @@ export function isRejection(error: unknown): error is SqlError {
 }
 
 /** TiDB's errors for an index that disagrees with its table. */
-const INCONSISTENT: ReadonlySet<number> = new Set([8133, 8134, 8138, 8139, 8140, 8141, 8223]);
+const INCONSISTENT: ReadonlySet<number> = new Set([
+  ER.DATA_INCONSISTENT_MISMATCH_COUNT,
+  ER.DATA_INCONSISTENT_MISMATCH_INDEX,
+  ER.INCONSISTENT_ROW_VALUE,
+  ER.INCONSISTENT_HANDLE,
+  ER.INCONSISTENT_INDEXED_VALUE,
+  ER.ASSERTION_FAILED,
+  ER.DATA_INCONSISTENT,
+]);
 const CRASH = /runtime error|Can't find column|inconsistent/;
 
 /** Whether the error is a defect of the server, whatever the statement was. */
 export function isInternalError(error: unknown): error is SqlError {
   if (!(error instanceof SqlError)) return false;
-  return INCONSISTENT.has(error.code) || (error.code === 1105 && CRASH.test(error.message));
+  return (
+    INCONSISTENT.has(error.code) || (error.code === ER.UNKNOWN_ERROR && CRASH.test(error.message))
+  );
 }

@@ -1,4 +1,4 @@
-import { SECOND_US } from '../../cluster/shared/time-units.ts';
+import { SECOND_US } from '../../base/time-units.ts';
 import { formatMemoryMix, type MemoryMix } from './memory-mix.ts';
 
 /** Values of `--primary-key`. */

@@ -1,6 +1,6 @@
+import { SECOND_US } from '../../base/time-units.ts';
 import { LEDGER_F, VERIFIER, type VerifyValue } from '../../checker/ledger/ledger-ops.ts';
 import type { Session } from '../../cluster/shared/session.ts';
-import { SECOND_US } from '../../cluster/shared/time-units.ts';
 import { CaseClient } from '../case-client.ts';
 import type { Client } from '../client.ts';
 import type { Deadline } from '../deadline.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import { SECOND_US } from '../../base/time-units.ts';
 import type { LoadValue, ProgressValue } from '../../checker/ledger/ledger-ops.ts';
 import { ConnectionLost, SqlError } from '../../cluster/shared/errors.ts';
-import { SECOND_US } from '../../cluster/shared/time-units.ts';
 import {
   ScriptedDatabase,
   type ScriptedResponse,

@@ -1,7 +1,7 @@
 import { beforeAll, describe, expect, test } from 'vitest';
+import { SECOND_US } from '../../base/time-units.ts';
 import type { OpWith } from '../../checker/history.ts';
 import type { ProbeValue } from '../../checker/ledger/ledger-ops.ts';
-import { SECOND_US } from '../../cluster/shared/time-units.ts';
 import { composeCoverage } from '../../runner/report/compose-coverage.ts';
 import { drain } from '../../runner/run/run.ts';
 import type { Settings } from '../../runner/settings/settings.ts';

@@ -9,9 +9,9 @@
  * The probe changes only session variables and needs no privilege, so it also runs on real servers.
  */
 
+import { SECOND_US } from '../../base/time-units.ts';
 import { LEDGER_F, type ProbeValue } from '../../checker/ledger/ledger-ops.ts';
 import type { Session } from '../../cluster/shared/session.ts';
-import { SECOND_US } from '../../cluster/shared/time-units.ts';
 import { CaseClient } from '../case-client.ts';
 import type { CaseRandom } from '../case-definition.ts';
 import type { Client } from '../client.ts';

@@ -1,8 +1,8 @@
 import { differingRows } from '../../checker/evidence-parts.ts';
 import type { ReaderQueryValue } from '../../checker/ledger/ledger-ops.ts';
 import type { Datum } from '../../cluster/shared/datum.ts';
-import type { InvolvedStatement } from '../../cluster/shared/evidence.ts';
 import type { QueryResult } from '../../cluster/shared/session.ts';
+import type { InvolvedStatement } from '../../rules/evidence.ts';
 import { integerOrNull } from '../responses.ts';
 
 /** Results of up to this many rows are stored verbatim. */

@@ -1,3 +1,4 @@
+import { ER } from '../../base/error-codes.ts';
 import { quotaEnding } from '../../checker/quota/quota-errors.ts';
 import { ConnectionLost, SqlError } from '../../cluster/shared/errors.ts';
 import type { Session } from '../../cluster/shared/session.ts';
@@ -7,7 +8,7 @@ import { failureText } from '../responses.ts';
 export const NO_QUOTA = -1;
 
 /** No session quota is large enough to avoid this error. */
-export const SERVER_LIMIT_EXCEEDED = 8176;
+export const SERVER_LIMIT_EXCEEDED = ER.MEMORY_EXCEED_FOR_INSTANCE;
 
 /** Sets the session's quota to a number of bytes, or to the value of a variable. */
 export async function setQuota(session: Session, quota: number | string): Promise<void> {

@@ -1,5 +1,5 @@
 /** The values of the operations that the case `generated-sql` records. */
-import type { DifferingRows } from '../../cluster/shared/evidence.ts';
+import type { DifferingRows } from '../../rules/evidence.ts';
 
 /** The last part of the name of each check. */
 export type SqlCheck =

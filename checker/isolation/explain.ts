@@ -1,5 +1,5 @@
+import { clockMs } from '../../base/virtual-time.ts';
 import type { CycleEdge } from '../recorded/anomaly.ts';
-import { formatVirtualTime } from '../virtual-time.ts';
 import type { Step } from './cycles.ts';
 import { eachSuccessor, PROCESS, REAL_TIME, RW, type VersionOrder, WR, WW } from './digraph.ts';
 import { type Transactions, UNKNOWN } from './transactions.ts';
@@ -66,7 +66,7 @@ function stateText({ versions, model }: Transactions, version: number): string {
 
 /** Positions in a history are small numbers, times are µs. */
 function timeText(at: number): string {
-  return at < 10_000_000 ? `at ${at}` : formatVirtualTime(at);
+  return at < 10_000_000 ? `at ${at}` : clockMs(at);
 }
 
 /** Longer lists are shown by their last values. */

@@ -1,4 +1,4 @@
-import { entryOf } from '../entry-of.ts';
+import { cached } from '../../base/cached.ts';
 import type { AnomalyLog } from '../recorded/anomaly.ts';
 import {
   Components,
@@ -82,7 +82,7 @@ function unreadByKey(data: Transactions, position: Int32Array): Map<number, numb
   const unread = new Map<number, number[]>();
   for (let version = 0; version < versions.count; version++) {
     if (position[version] !== -1 || !mayBeCommitted(data, version)) continue;
-    const list = entryOf(unread, versions.keyOfVersion(version), () => []);
+    const list = cached(unread, versions.keyOfVersion(version), () => []);
     if (list.length < UNREAD_KEPT) list.push(version);
   }
   return unread;

@@ -1,5 +1,5 @@
 /** Evidence about the entries of the ledger's table and the transfers that wrote them. */
-import type { DifferingRow, Evidence, InvolvedTransaction } from '../../cluster/shared/evidence.ts';
+import type { DifferingRow, Evidence, InvolvedTransaction } from '../../rules/evidence.ts';
 import { involved, symptom } from '../evidence-parts.ts';
 import type { JoinedLedger } from './joined-ledger.ts';
 import { LEDGER_F } from './ledger-ops.ts';

@@ -14,7 +14,7 @@
  * | `probe` | ok, fail | {@link ProbeValue}: one step of the quota probe |
  */
 
-import type { DifferingRows, InvolvedStatement } from '../../cluster/shared/evidence.ts';
+import type { DifferingRows, InvolvedStatement } from '../../rules/evidence.ts';
 
 /** Names of the ledger's operations. */
 export const LEDGER_F = {

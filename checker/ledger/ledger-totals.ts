@@ -1,11 +1,11 @@
-import type { Evidence } from '../../cluster/shared/evidence.ts';
+import { clockMs } from '../../base/virtual-time.ts';
+import type { Evidence } from '../../rules/evidence.ts';
 import { say } from '../../rules/message.ts';
 import { render } from '../../rules/render.ts';
 import type { Findings } from '../check.ts';
 import type { CheckResult } from '../checker.ts';
 import { involved, symptom } from '../evidence-parts.ts';
 import type { Op } from '../history.ts';
-import { formatVirtualTime } from '../virtual-time.ts';
 import type { JoinedLedger } from './joined-ledger.ts';
 import type { LedgerLog } from './ledger-log.ts';
 import { INDEX_MISMATCH, type VerifyValue } from './ledger-ops.ts';
@@ -134,7 +134,7 @@ export function checkVerificationRate(findings: Findings, log: LedgerLog): numbe
   if (attempted === 0) findings.inconclusive('no verification was attempted');
   else if (succeeded === 0) reportNoSuccess(findings, verifications);
   else if (endUs - succeededAtUs > boundUs) {
-    const span = `${boundUs / 1_000_000} s after ${formatVirtualTime(succeededAtUs)}`;
+    const span = `${boundUs / 1_000_000} s after ${clockMs(succeededAtUs)}`;
     reportFailures(findings, `no verification succeeded for more than ${span}`, failures);
   }
   return attempted;

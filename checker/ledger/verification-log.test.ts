@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest';
+import { SECOND_US } from '../../base/time-units.ts';
 import { VerificationLog } from './verification-log.ts';
-
-const SECOND_US = 1_000_000;
 
 /** The bound in seconds after successful verifications of these durations. */
 function boundAfter(seconds: readonly number[]): number {

@@ -1,4 +1,4 @@
-import { entryOf } from '../entry-of.ts';
+import { cached } from '../../base/cached.ts';
 import { GrowingInt32, GrowingUint8 } from '../growing.ts';
 import { type Analysis, AnomalyLog } from '../recorded/anomaly.ts';
 import type { RecordedChecker } from '../recorded/checker.ts';
@@ -125,7 +125,7 @@ export class LinearChecker implements RecordedChecker {
     const members = new Map<number, number[]>();
     for (let operation = 0; operation < this.kind.length; operation++) {
       if (!this.isRelevant(operation)) continue;
-      entryOf(members, this.key.at(operation), () => []).push(operation);
+      cached(members, this.key.at(operation), () => []).push(operation);
     }
     const { invokedAt } = this.operations;
     for (const list of members.values()) {

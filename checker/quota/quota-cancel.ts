@@ -1,3 +1,4 @@
+import { ER } from '../../base/error-codes.ts';
 import type { ActionEvent, StatementEvent } from '../../cluster/tidb/index.ts';
 import { type Message, say } from '../../rules/message.ts';
 import { type StatementProblem, sqlDetail } from '../../rules/statement-problem.ts';
@@ -17,15 +18,15 @@ import { blame } from './quota-problem.ts';
  * Errors of a cancelled statement. Their messages continue, and end with the connection id. `OLD`
  * is used for all limits up to v7.5. Source: TiDB's release notes.
  */
-export const OLD = { code: 1105, text: 'Out Of Memory Quota!' };
+export const OLD = { code: ER.UNKNOWN_ERROR, text: 'Out Of Memory Quota!' };
 const SERVER = {
-  code: 8176,
+  code: ER.MEMORY_EXCEED_FOR_INSTANCE,
   text:
     'Your query has been cancelled due to exceeding the allowed memory limit for the tidb-server ' +
     'instance and this query is currently using the most memory.',
 };
 const QUERY = {
-  code: 8175,
+  code: ER.MEMORY_EXCEED_FOR_QUERY,
   text:
     'Your query has been cancelled due to exceeding the allowed memory limit for a single SQL ' +
     'query.',
@@ -35,7 +36,16 @@ const QUERY = {
  * Errors that may legitimately win the race against the cancellation: KILL, and unreachable stores.
  */
 const OTHERS: ReadonlySet<number> = new Set([
-  1317, 9001, 9002, 9003, 9004, 9005, 9010, 9011, 9012, 9013,
+  ER.QUERY_INTERRUPTED,
+  ER.PD_SERVER_TIMEOUT,
+  ER.TIKV_SERVER_TIMEOUT,
+  ER.TIKV_SERVER_BUSY,
+  ER.RESOLVE_LOCK_TIMEOUT,
+  ER.REGION_UNAVAILABLE,
+  ER.TIKV_STALE_COMMAND,
+  ER.TIKV_MAX_TIMESTAMP_NOT_SYNCED,
+  ER.TIFLASH_SERVER_TIMEOUT,
+  ER.TIFLASH_SERVER_BUSY,
 ]);
 
 /**

@@ -8,9 +8,13 @@
  * Source: TiDB `util/memory/action.go` and `util/sqlkiller`.
  */
 
+import { ER } from '../../base/error-codes.ts';
+
 /** The errors of the query quota and of the server limit. */
-const TYPED_CODES: ReadonlySet<number> = new Set([8175, 8176]);
-const GENERIC_CODE = 1105;
+const TYPED_CODES: ReadonlySet<number> = new Set([
+  ER.MEMORY_EXCEED_FOR_QUERY,
+  ER.MEMORY_EXCEED_FOR_INSTANCE,
+]);
 
 /**
  * The type in the text of an error: `[executor:8175]`, also in the JSON of a log field. A spill
@@ -48,7 +52,7 @@ export function quotaEnding(
 ): 'panicked' | 'cancelled' | undefined {
   const code = Number.parseInt(error, 10);
   if (TYPED_CODES.has(code)) return 'cancelled';
-  if (code !== GENERIC_CODE) return undefined;
+  if (code !== ER.UNKNOWN_ERROR) return undefined;
   if (isUnderQuota && error.includes('runtime error')) return 'panicked';
   if (logsQuotaPanic(error)) return 'panicked';
   const isOutOfSpace = [...NO_SPACE].some((message) => error.includes(message));

@@ -1,3 +1,4 @@
+import { cached } from '../../base/cached.ts';
 import type { MemoryUsage } from '../../cluster/inspect/memory-record.ts';
 import type {
   ActionEvent,
@@ -6,7 +7,6 @@ import type {
   StatementEvent,
   UnattendedEvent,
 } from '../../cluster/tidb/index.ts';
-import { entryOf } from '../entry-of.ts';
 
 /**
  * The memory usage of a run's statements, as reported by the TiDB nodes. Times are virtual µs;
@@ -53,7 +53,7 @@ export interface Episodes extends QuotaEvidence {
  */
 export function episodesOf(evidence: QuotaEvidence): Episodes {
   const byStatement = new Map<string, ActionEvent[]>();
-  for (const one of evidence.actions) entryOf(byStatement, nameOf(one), () => []).push(one);
+  for (const one of evidence.actions) cached(byStatement, nameOf(one), () => []).push(one);
   const statements = evidence.statements.map((statement) => {
     const steps = byStatement.get(nameOf(statement)) ?? [];
     const cancel = steps.find(({ action, forServer }) => action === 'cancel' && !forServer);
@@ -82,8 +82,6 @@ export function cancelsWithoutPanic(version: string): boolean {
 export function percentOf(bytes: number, quota: number): string {
   return `${Math.floor((bytes / quota) * 100)} %`;
 }
-
-export { formatSize as amount } from '../../base/size.ts';
 
 export function nameOf({ node, connection, beganUs }: StatementName): string {
   return `${node}/${connection}/${beganUs}`;

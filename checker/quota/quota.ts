@@ -3,11 +3,11 @@
  * statements. `client-view.ts` checks the part of it that is visible on real servers.
  */
 
+import { counted } from '../../base/counted.ts';
 import type { PanicEvent, StatementEvent } from '../../cluster/tidb/index.ts';
 import { say } from '../../rules/message.ts';
 import { type StatementProblem, sqlDetail } from '../../rules/statement-problem.ts';
 import { type Check, defineCheck, type Findings } from '../check.ts';
-import { counted } from '../counted.ts';
 import { checkAudit, checkOvershoot } from './quota-audit.ts';
 import { checkCleanCancel, checkNoNeedlessCancel, checkOrder, OLD } from './quota-cancel.ts';
 import { isPanicError, NO_SPACE } from './quota-errors.ts';

@@ -1,11 +1,12 @@
 /** The quota contract, checked against the executions of one query under falling quotas. */
-import type { Evidence } from '../../cluster/shared/evidence.ts';
+
+import { counted } from '../../base/counted.ts';
+import { formatSize } from '../../base/size.ts';
+import type { Evidence } from '../../rules/evidence.ts';
 import { say } from '../../rules/message.ts';
 import { NO_TIME } from '../../rules/violation.ts';
 import { type Check, defineCheck, type Findings } from '../check.ts';
-import { counted } from '../counted.ts';
 import { SUSPICIOUS_LOSSES } from './quota-errors.ts';
-import { amount } from './quota-evidence.ts';
 import {
   type Execution,
   hasComparedSpill,
@@ -51,7 +52,7 @@ function blame(findings: Findings, sweep: SweepEvidence, execution: Execution, f
 }
 
 function circumstances({ quotaBytes, remedy }: Execution): string {
-  const quota = quotaBytes > 0 ? `under a quota of ${amount(quotaBytes)}` : 'without a quota';
+  const quota = quotaBytes > 0 ? `under a quota of ${formatSize(quotaBytes)}` : 'without a quota';
   return remedy === undefined ? quota : `${quota} with ${remedy}`;
 }
 
@@ -129,8 +130,8 @@ function checkEnforced(findings: Findings, sweep: SweepEvidence): number {
     examined++;
     const allowed = allowedPeak(quotaBytes);
     if (memoryBytes <= allowed) continue;
-    const expected = `a cancellation, or a peak of at most ${amount(allowed)}`;
-    const observed = `held ${amount(memoryBytes)} and was not cancelled`;
+    const expected = `a cancellation, or a peak of at most ${formatSize(allowed)}`;
+    const observed = `held ${formatSize(memoryBytes)} and was not cancelled`;
     blame(findings, sweep, execution, { expected, observed });
   }
   if (examined === 0) findings.note = 'no result under a quota came with its peak memory';

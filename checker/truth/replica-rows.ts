@@ -1,6 +1,6 @@
+import { counted } from '../../base/counted.ts';
 import type { HeldRows } from '../../cluster/inspect/held-rows.ts';
-import type { DifferingRows, Evidence } from '../../cluster/shared/evidence.ts';
-import { counted } from '../counted.ts';
+import type { DifferingRows, Evidence } from '../../rules/evidence.ts';
 import { differingRows } from '../evidence-parts.ts';
 
 /** Two replicas of a region that hold different rows at a timestamp. */

@@ -1,10 +1,10 @@
+import { counted } from '../../base/counted.ts';
 import type { HeldRows } from '../../cluster/inspect/held-rows.ts';
 import type { Truth } from '../../cluster/inspect/truth.ts';
 import type { Column } from '../../cluster/shared/columns/column.ts';
 import { say } from '../../rules/message.ts';
 import type { Finding } from '../../rules/violation.ts';
 import { type Check, defineCheck, type Findings } from '../check.ts';
-import { counted } from '../counted.ts';
 import { symptom } from '../evidence-parts.ts';
 import type { Op } from '../history.ts';
 import { halvesOf } from '../int64-halves.ts';

@@ -1,7 +1,7 @@
-import type { DifferingRows } from '../../cluster/shared/evidence.ts';
+import { counted } from '../../base/counted.ts';
+import type { DifferingRows } from '../../rules/evidence.ts';
 import { say } from '../../rules/message.ts';
 import type { Finding } from '../../rules/violation.ts';
-import { counted } from '../counted.ts';
 import { involved, symptom } from '../evidence-parts.ts';
 import type { Op } from '../history.ts';
 

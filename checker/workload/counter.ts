@@ -1,4 +1,4 @@
-import { entryOf } from '../entry-of.ts';
+import { cached } from '../../base/cached.ts';
 import { GrowingFloat64, GrowingInt32 } from '../growing.ts';
 import { keyedValue } from '../linear/object-model.ts';
 import { StreamingChecker } from '../recorded/checker.ts';
@@ -67,7 +67,7 @@ export class CounterChecker extends StreamingChecker {
     if (!hasStart) return 'the start of the history is missing, so the expected count is unknown';
     const counters = new Map<number, Counter>();
     const counterOf = (operation: number): Counter =>
-      entryOf(counters, this.key.at(operation), () => new Counter());
+      cached(counters, this.key.at(operation), () => new Counter());
     const count = (sums: Sums, operation: number): void => {
       const delta = this.delta.at(operation);
       sums[delta < 0 ? 'decrements' : 'increments'] += delta;

@@ -1,4 +1,4 @@
-import { entryOf } from '../entry-of.ts';
+import { cached } from '../../base/cached.ts';
 import { GrowingInt32 } from '../growing.ts';
 import { StreamingChecker } from '../recorded/checker.ts';
 import type { OperationEvent } from '../recorded/event-reader.ts';
@@ -108,7 +108,7 @@ export class KafkaChecker extends StreamingChecker {
   private poll(operation: number, tape: Tape, polled: number): void {
     if (!tape.isCollection(polled)) return;
     const process = this.operations.process.at(operation);
-    const positions = entryOf(this.positions, process, () => new Map());
+    const positions = cached(this.positions, process, () => new Map());
     for (let key = polled + 1; key < tape.after(polled); key = tape.after(tape.after(key))) {
       const messages = tape.after(key);
       for (let node = messages + 1; node < tape.after(messages); node = tape.after(node)) {
@@ -162,7 +162,7 @@ export class KafkaChecker extends StreamingChecker {
   }
 
   private partition(key: number): Partition {
-    return entryOf(this.partitions, key, () => new Partition());
+    return cached(this.partitions, key, () => new Partition());
   }
 
   private report(name: string, by: readonly number[], key: number, text: string): void {

@@ -1,4 +1,4 @@
-import { entryOf } from '../entry-of.ts';
+import { cached } from '../../base/cached.ts';
 import { StreamingChecker } from '../recorded/checker.ts';
 import type { OperationEvent } from '../recorded/event-reader.ts';
 import { OK } from '../recorded/operations.ts';
@@ -28,7 +28,7 @@ export class LongForkChecker extends StreamingChecker {
     const written = this.statesIn(tape, value);
     if (written.size < 2) return;
     const keys = [...written.keys()].sort((a, b) => a - b);
-    const group = entryOf(this.groups, keys.join(), () => new Map());
+    const group = cached(this.groups, keys.join(), () => new Map());
     const state = keys.map((key) => (written.get(key) === true ? 1 : 0)).join('');
     if (group.has(state)) return;
     const read = { operation, written, text: tape.textAt(value) };

@@ -1,4 +1,4 @@
-import { entryOf } from '../entry-of.ts';
+import { cached } from '../../base/cached.ts';
 import { StreamingChecker } from '../recorded/checker.ts';
 import type { OperationEvent } from '../recorded/event-reader.ts';
 import { OK } from '../recorded/operations.ts';
@@ -41,7 +41,7 @@ export class MonotonicChecker extends StreamingChecker {
             each === operation ? tape.textAt(found) : `{${tape.textAt(node)} ${other.value}}`,
         );
       if (f === this.increment) {
-        const by = entryOf(this.increments, key, () => new Map());
+        const by = cached(this.increments, key, () => new Map());
         const other = by.get(value);
         if (other !== undefined) {
           add('lost-update', { value, operation: other }, value + 1, () => {
@@ -50,7 +50,7 @@ export class MonotonicChecker extends StreamingChecker {
         }
         by.set(value, operation);
       }
-      const maxima = entryOf(this.maxima, key, () => []);
+      const maxima = cached(this.maxima, key, () => []);
       // The highest value that was known at its invocation.
       const { invokedAt, completedAt } = this.operations;
       const start = invokedAt.at(operation);

@@ -1,4 +1,4 @@
-import { entryOf } from '../entry-of.ts';
+import { cached } from '../../base/cached.ts';
 import { StreamingChecker } from '../recorded/checker.ts';
 import type { OperationEvent } from '../recorded/event-reader.ts';
 import { OK } from '../recorded/operations.ts';
@@ -18,7 +18,7 @@ export class SequentialChecker extends StreamingChecker {
     if (outcome !== OK || !tape.isCollection(value)) return;
     const chain = tape.codeAt(value + 1);
     const second = tape.after(value + 1);
-    const added = entryOf(this.chains, chain, () => []);
+    const added = cached(this.chains, chain, () => []);
     if (f === this.write) {
       added.push(tape.numberAt(second));
       return;

@@ -1,4 +1,4 @@
-import { entryOf } from '../entry-of.ts';
+import { cached } from '../../base/cached.ts';
 import { GrowingInt32 } from '../growing.ts';
 import { StreamingChecker } from '../recorded/checker.ts';
 import type { OperationEvent } from '../recorded/event-reader.ts';
@@ -114,7 +114,7 @@ export class SetChecker extends StreamingChecker {
   }
 
   private setOf(operation: number): SetState {
-    return entryOf(this.sets, this.key.at(operation), () => new SetState());
+    return cached(this.sets, this.key.at(operation), () => new SetState());
   }
 
   private report(name: keyof typeof MESSAGES, evidence: readonly number[], element: number): void {

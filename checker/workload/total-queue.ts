@@ -1,4 +1,4 @@
-import { entryOf } from '../entry-of.ts';
+import { cached } from '../../base/cached.ts';
 import { GrowingInt32 } from '../growing.ts';
 import { StreamingChecker } from '../recorded/checker.ts';
 import type { OperationEvent } from '../recorded/event-reader.ts';
@@ -70,7 +70,7 @@ export class TotalQueueChecker extends StreamingChecker {
   }
 
   private tallyOf(element: number): Tally {
-    return entryOf(this.tallies, element, () => ({ enqueues: [], dequeues: [] }));
+    return cached(this.tallies, element, () => ({ enqueues: [], dequeues: [] }));
   }
 
   /** Reports an anomaly of an element, with the first of the operations as evidence. */

@@ -1,4 +1,4 @@
-import { entryOf } from '../entry-of.ts';
+import { cached } from '../../base/cached.ts';
 import { StreamingChecker } from '../recorded/checker.ts';
 import type { OperationEvent } from '../recorded/event-reader.ts';
 import { OK } from '../recorded/operations.ts';
@@ -11,7 +11,7 @@ export class UniqueIdsChecker extends StreamingChecker {
 
   end(operation: number, outcome: number, { tape, value }: OperationEvent): void {
     if (outcome !== OK) return;
-    const owner = entryOf(this.owners, tape.codeAt(value), () => operation);
+    const owner = cached(this.owners, tape.codeAt(value), () => operation);
     if (owner === operation) return;
     const id = tape.textAt(value);
     const explain = (one: string, other: string) =>

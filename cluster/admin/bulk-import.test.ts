@@ -1,11 +1,10 @@
 import { expect, test } from 'vitest';
+import { SECOND_US } from '../../base/time-units.ts';
 import { drain } from '../../runner/run/run.ts';
 import { createCluster } from '../cluster.ts';
 import type { Datum } from '../shared/datum.ts';
 import type { Stored } from '../shared/key.ts';
 import type { LoadableCluster } from '../surface.ts';
-
-const SECOND_US = 1_000_000;
 
 /** A cluster at a scale at which a thousand records fill a region. */
 function small(): LoadableCluster {

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
+import { SECOND_US } from '../../base/time-units.ts';
 import { drain } from '../../runner/run/run.ts';
 import { createCluster } from '../cluster.ts';
 import type { SimulatedCluster } from '../surface.ts';
 
-const SECOND_US = 1_000_000;
 const PATIENCE_S = 1200;
 
 /** Advances time until a condition holds, with a timeout. */

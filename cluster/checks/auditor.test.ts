@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { SECOND_US } from '../../base/time-units.ts';
 import { AUDIT_CHECKS } from '../../checker/truth/audit-checks.ts';
 import type { AuditRuleId } from '../../rules/catalogue/index.ts';
 import { Collector } from '../../rules/collector.ts';
@@ -8,7 +9,6 @@ import { createCluster } from '../cluster.ts';
 import { PutWrite } from '../mvcc/engine.ts';
 import { type Lock, WRITE_PUT } from '../mvcc/records.ts';
 import { makeKey } from '../shared/key.ts';
-import { SECOND_US } from '../shared/time-units.ts';
 import type { Peer } from '../tikv/peer.ts';
 import type { Auditor } from './auditor.ts';
 import { AUDIT_SPACE } from './final/audit-keys.ts';

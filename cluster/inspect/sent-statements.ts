@@ -1,7 +1,7 @@
 /** The text and the outcome of a recorded statement. */
 
 import { counted } from '../../base/counted.ts';
-import type { InvolvedStatement } from '../shared/evidence.ts';
+import type { InvolvedStatement } from '../../rules/evidence.ts';
 import type { QueryResult } from '../shared/session.ts';
 import { textOf } from '../tidb/language.ts';
 import type { SentStatement } from './traffic.ts';

@@ -1,10 +1,9 @@
 import { describe, expect, test } from 'vitest';
+import { SECOND_US } from '../../base/time-units.ts';
 import { Rng } from '../sim/rng.ts';
 import { Coordinator } from './coordinator.ts';
 import type { RegionHeartbeat } from './heartbeat.ts';
 import { scheduleConfig } from './schedule-config.ts';
-
-const SECOND_US = 1_000_000;
 
 function coordinator(regions: number): Coordinator {
   let nextId = 1_000_000;

@@ -1,4 +1,4 @@
-import { SECOND_US } from '../shared/time-units.ts';
+import { SECOND_US } from '../../base/time-units.ts';
 
 const MINUTE_US = 60 * SECOND_US;
 const MIB = 1024 * 1024;

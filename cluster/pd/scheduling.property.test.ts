@@ -5,6 +5,7 @@
  */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { SECOND_US } from '../../base/time-units.ts';
 import type { ModelRegion } from '../../testing/pd/pd-model.ts';
 import { PdWorld } from '../../testing/pd/pd-world.ts';
 import type { RegionHeartbeatResponse } from './heartbeat.ts';
@@ -13,7 +14,6 @@ import { SCHEDULERS } from './schedulers/index.ts';
 
 const STORES = [1, 2, 3, 4, 5];
 const REGIONS = ['', 'd', 'h', 'm', 'r', 'v'];
-const SECOND_US = 1_000_000;
 const MINUTE_US = 60 * SECOND_US;
 
 /** Down stores are replaced after one minute, so that a short run sees it. */

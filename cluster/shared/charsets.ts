@@ -1,3 +1,4 @@
+import { ER } from '../../base/error-codes.ts';
 import { SqlError } from './errors.ts';
 import { PROFILES, type ProfileName } from './profiles.ts';
 
@@ -80,7 +81,8 @@ export function charsetName(collation: string): string {
 export function charsetOf(name: string): Charset {
   const lower = name.toLowerCase();
   const found = CHARSETS.find((each) => each.name === lower);
-  if (found === undefined) throw new SqlError(1115, `Unknown character set: '${name}'`);
+  if (found === undefined)
+    throw new SqlError(ER.UNKNOWN_CHARACTER_SET, `Unknown character set: '${name}'`);
   return found;
 }
 
@@ -92,5 +94,5 @@ export function collationOf(name: string, version: ProfileName): Collation {
   const problem = OF_MYSQL.test(lower)
     ? 'Unsupported collation when new collation is enabled'
     : 'Unknown collation';
-  throw new SqlError(1273, `${problem}: '${name}'`);
+  throw new SqlError(ER.UNKNOWN_COLLATION, `${problem}: '${name}'`);
 }

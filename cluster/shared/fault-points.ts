@@ -6,8 +6,9 @@
  * A name begins with its component. Those of three parts act on one type of message, where it
  * arrives (`disturbed-handler.ts`).
  */
+
+import { SECOND_US } from '../../base/time-units.ts';
 import type { ActivePoint, Process, Wait, World } from '../sim/index.ts';
-import { SECOND_US } from './time-units.ts';
 
 export interface FaultPoint {
   /** Its effect each time it fires, for the manual. */

@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { SECOND_US } from '../../base/time-units.ts';
 import {
   type Call,
   Disk,
@@ -12,7 +13,6 @@ import {
 } from './index.ts';
 
 const LINK = { minUs: 100, tailUs: 0 };
-const SECOND_US = 1_000_000;
 const PATIENCE_US = 3600 * SECOND_US;
 
 /** A client (0), and a server (1) that responds at once and records all that it receives. */

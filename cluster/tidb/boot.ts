@@ -1,4 +1,4 @@
-import { cached } from '../shared/cached.ts';
+import { cached } from '../../base/cached.ts';
 import type { Costs } from '../shared/costs.ts';
 import type { Profile } from '../shared/profiles.ts';
 import { DdlLock } from './ddl/ddl-lock.ts';

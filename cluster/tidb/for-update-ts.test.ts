@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest';
+import { SECOND_US } from '../../base/time-units.ts';
 import { SimulatedSql } from '../../testing/sql/simulated-sql.ts';
-
-const SECOND_US = 1_000_000;
 
 test('INSERT … VALUES locks without a new timestamp; UPDATE fetches one', async () => {
   const sql = new SimulatedSql();

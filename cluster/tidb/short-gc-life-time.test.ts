@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import { SECOND_US } from '../../base/time-units.ts';
 import { SimulatedSql } from '../../testing/sql/simulated-sql.ts';
-import { SECOND_US } from '../shared/time-units.ts';
 
 async function start(nodes = 1) {
   const sql = new SimulatedSql('v8.5.0', 1, nodes, [], { gcLifeTimeUs: 4 * SECOND_US });

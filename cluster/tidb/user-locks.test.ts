@@ -1,8 +1,7 @@
 import { expect, test } from 'vitest';
+import { SECOND_US } from '../../base/time-units.ts';
 import { SimulatedSql } from '../../testing/sql/simulated-sql.ts';
 import type { Session } from '../shared/session.ts';
-
-const SECOND_US = 1_000_000;
 
 /** A session on tidb-0 holds a lock that a session on tidb-1 wants. */
 async function heldLock() {

@@ -1,3 +1,4 @@
+import { ER } from '../../base/error-codes.ts';
 import { trimEnd } from '../shared/collations/sort-key.ts';
 import { SqlError } from '../shared/errors.ts';
 import { keySpace, makeKey } from '../shared/key.ts';
@@ -51,7 +52,7 @@ export class UserLocks {
       yield* lock(txn, name, this.nowUs() + Math.max(waitUs, MIN_WAIT_US), this.nowUs);
     } catch (error) {
       txn.rollback();
-      if (error instanceof SqlError && error.code === 1205) return false;
+      if (error instanceof SqlError && error.code === ER.LOCK_WAIT_TIMEOUT) return false;
       throw error;
     }
     this.held.set(name, { txn, count: 1 });

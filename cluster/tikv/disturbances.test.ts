@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
+import { SECOND_US } from '../../base/time-units.ts';
 import { KvCluster, keyOf } from '../../testing/kv-cluster.ts';
 import { ConnectionLost } from '../shared/errors.ts';
 import type { FaultPointName } from '../shared/fault-points.ts';
-import { SECOND_US } from '../shared/time-units.ts';
 import { MAX_TS } from '../shared/timestamp.ts';
 import type { Wait } from '../sim/index.ts';
 import { IGNORE_OUTCOME } from './proposer.ts';

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
+import { SECOND_US } from '../../base/time-units.ts';
 import { KvCluster } from '../../testing/kv-cluster.ts';
 import { confOf } from '../raft/index.ts';
 import { draft } from '../raft/message.ts';
 import { NO_BUGS } from '../shared/bugs.ts';
-import { SECOND_US } from '../shared/time-units.ts';
 import type { Peer } from './peer.ts';
 import { PeerStorage } from './peer-storage.ts';
 import { IGNORE_OUTCOME } from './proposer.ts';

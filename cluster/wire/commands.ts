@@ -1,3 +1,4 @@
+import { ER } from '../../base/error-codes.ts';
 import { SqlError } from '../shared/errors.ts';
 import { quoted } from '../shared/quoted.ts';
 import type { ByteReader } from './byte-reader.ts';
@@ -46,11 +47,12 @@ const fieldList: Command = (ctx, reader) => {
   });
 };
 
-const noResponse = (): SqlError => new SqlError(1105, 'no response');
+const noResponse = (): SqlError => new SqlError(ER.UNKNOWN_ERROR, 'no response');
 
 const prepare: Command = (ctx, reader) => {
   const sql = reader.rest();
-  if (ctx.statements.size >= MAX_PREPARED) return ctx.fail(new SqlError(1461, TOO_MANY_STATEMENTS));
+  if (ctx.statements.size >= MAX_PREPARED)
+    return ctx.fail(new SqlError(ER.MAX_PREPARED_STMT_COUNT_REACHED, TOO_MANY_STATEMENTS));
   const done = ctx.onReply((reply) => {
     if (reply.kind === 'results') return ctx.fail(reply.failure ?? noResponse());
     const { parameterCount, columns, types } = reply.prepared;
@@ -127,7 +129,8 @@ const statistics: Command = (ctx) => {
 const fetchRows: Command = (ctx, reader) => {
   const id = reader.u32();
   const known = ctx.statements.get(id) !== undefined;
-  if (known) ctx.fail(new SqlError(1421, `The statement (${id}) has no open cursor.`));
+  if (known)
+    ctx.fail(new SqlError(ER.STMT_HAS_NO_OPEN_CURSOR, `The statement (${id}) has no open cursor.`));
   else ctx.fail(unknownStatement(id, 'mysqld_stmt_fetch'));
 };
 
@@ -166,9 +169,12 @@ export const COMMANDS: ReadonlyMap<number, Command> = new Map<number, Command>([
 
 /** The response to any other command. */
 export function unknownCommand(): SqlError {
-  return new SqlError(1047, 'Unknown command');
+  return new SqlError(ER.UNKNOWN_COM_ERROR, 'Unknown command');
 }
 
 function unknownStatement(id: number, where: string): SqlError {
-  return new SqlError(1243, `Unknown prepared statement handler (${id}) given to ${where}`);
+  return new SqlError(
+    ER.UNKNOWN_STMT_HANDLER,
+    `Unknown prepared statement handler (${id}) given to ${where}`,
+  );
 }

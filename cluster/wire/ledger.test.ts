@@ -1,10 +1,10 @@
 import { setImmediate } from 'node:timers/promises';
 import { describe, expect, test } from 'vitest';
+import { SECOND_US } from '../../base/time-units.ts';
 import type { Plan } from '../../nemesis/plan.ts';
 import { runInMemory } from '../../testing/run-in-memory.ts';
 import { VirtualWire } from '../../testing/virtual-wire.ts';
 
-const SECOND_US = 1_000_000;
 const SETTINGS = {
   seed: '32624',
   runTimeUs: SECOND_US,

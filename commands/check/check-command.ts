@@ -1,13 +1,14 @@
 import { dirname } from 'node:path';
+import { count, counted } from '../../base/counted.ts';
+import { UsageError } from '../../base/usage-error.ts';
 import { worst } from '../../checker/checker.ts';
 import { MODEL_NAMES } from '../../checker/isolation/models.ts';
 import type { InitialValue } from '../../checker/linear/register-checker.ts';
 import type { Anomaly } from '../../checker/recorded/anomaly.ts';
 import { WORKLOAD_NAMES } from '../../checker/workloads.ts';
 import { fitted, oneLine, painted } from '../../reports/text/terminal.ts';
-import { count, counted, signed } from '../../reports/wording.ts';
+import { signed } from '../../reports/wording.ts';
 import { oneNamed } from '../../runner/settings/suggest.ts';
-import { UsageError } from '../../runner/settings/usage-error.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
 import { namesRun } from '../../runner/store/run-folder.ts';
 import { readEach, reportUnreadable } from '../shared/each-file.ts';

@@ -1,3 +1,4 @@
+import { UsageError } from '../../base/usage-error.ts';
 import type { VerdictKind } from '../../checker/checker.ts';
 import { WorkloadDetector } from '../../checker/detect-workload.ts';
 import { isForbiddenBy, type RuledOut, ruledOutBy } from '../../checker/isolation/models.ts';
@@ -13,7 +14,6 @@ import {
   type WorkloadName,
 } from '../../checker/workloads.ts';
 import { printable } from '../../reports/text/printable.ts';
-import { UsageError } from '../../runner/settings/usage-error.ts';
 import { STRONGEST } from './check-options.ts';
 
 export interface CheckedHistory {

@@ -5,8 +5,8 @@ import { basename, join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { TextDecoder } from 'node:util';
 import { constants, createGunzip } from 'node:zlib';
+import { UsageError } from '../../base/usage-error.ts';
 import { encodingOf, whyUnread } from '../../runner/settings/read-text.ts';
-import { UsageError } from '../../runner/settings/usage-error.ts';
 
 type Chunks = AsyncIterable<Uint8Array>;
 

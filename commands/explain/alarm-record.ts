@@ -1,5 +1,6 @@
-import { span } from '../../reports/virtual-time.ts';
-import { bytes, counted } from '../../reports/wording.ts';
+import { counted } from '../../base/counted.ts';
+import { span } from '../../base/virtual-time.ts';
+import { bytes } from '../../reports/wording.ts';
 import type { Incident } from './incident.ts';
 import { parseBytes } from './log-entry.ts';
 

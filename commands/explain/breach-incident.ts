@@ -1,6 +1,7 @@
+import { count, counted } from '../../base/counted.ts';
+import { span } from '../../base/virtual-time.ts';
 import { shortened } from '../../reports/text/terminal.ts';
-import { span } from '../../reports/virtual-time.ts';
-import { bytes, count, counted } from '../../reports/wording.ts';
+import { bytes } from '../../reports/wording.ts';
 import type { Breach } from './breach.ts';
 import type { EntryKind } from './entry-kind.ts';
 import type { Incident } from './incident.ts';

@@ -1,4 +1,4 @@
-import { UsageError } from '../../runner/settings/usage-error.ts';
+import { UsageError } from '../../base/usage-error.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
 import { linesIn } from '../../runner/store/lines-in.ts';
 import { fileChunks } from '../check/history-files.ts';

@@ -1,7 +1,8 @@
+import { count, counted } from '../../base/counted.ts';
 import { groupBy } from '../../reports/group-by.ts';
 import { framed } from '../../reports/text/framed.ts';
 import { oneLine, shortened } from '../../reports/text/terminal.ts';
-import { bytes, count, counted } from '../../reports/wording.ts';
+import { bytes } from '../../reports/wording.ts';
 import type { Explanation, Incident, LogExtent, UnrecognizedLines } from './incident.ts';
 
 /** Up to this many incidents are printed one by one. */

@@ -2,8 +2,8 @@ import { readFileSync, statSync } from 'node:fs';
 import { Readable } from 'node:stream';
 import { createGunzip, gunzipSync } from 'node:zlib';
 import { unzipSync } from 'fflate';
+import { UsageError } from '../../base/usage-error.ts';
 import { whyUnread } from '../../runner/settings/read-text.ts';
-import { UsageError } from '../../runner/settings/usage-error.ts';
 import { textChunks } from '../check/history-files.ts';
 
 export interface LogFile {

@@ -1,5 +1,5 @@
-import { count } from '../../reports/wording.ts';
-import { UsageError } from '../../runner/settings/usage-error.ts';
+import { count } from '../../base/counted.ts';
+import { UsageError } from '../../base/usage-error.ts';
 import type { LogEntry } from './log-entry.ts';
 import { timeAt } from './log-time.ts';
 

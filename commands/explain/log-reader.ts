@@ -1,5 +1,5 @@
 import { stripVTControlCharacters } from 'node:util';
-import { UsageError } from '../../runner/settings/usage-error.ts';
+import { UsageError } from '../../base/usage-error.ts';
 import { alarmRecordIncident, hasStatement, isAlarmRecord } from './alarm-record.ts';
 import type { Incident } from './incident.ts';
 import { jsonOf, recordsOf } from './json-records.ts';

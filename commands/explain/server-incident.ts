@@ -1,5 +1,5 @@
+import { span } from '../../base/virtual-time.ts';
 import { shortened } from '../../reports/text/terminal.ts';
-import { span } from '../../reports/virtual-time.ts';
 import { bytes } from '../../reports/wording.ts';
 import type { Incident } from './incident.ts';
 import type { LogEntry } from './log-entry.ts';

@@ -1,6 +1,7 @@
+import { counted } from '../../base/counted.ts';
+import { span } from '../../base/virtual-time.ts';
 import { shortened } from '../../reports/text/terminal.ts';
-import { span } from '../../reports/virtual-time.ts';
-import { bytes, counted } from '../../reports/wording.ts';
+import { bytes } from '../../reports/wording.ts';
 import { LARGE_STATEMENT_BYTES } from './breach.ts';
 import type { Incident } from './incident.ts';
 import { epochMsIn, timeIn } from './log-time.ts';

@@ -1,7 +1,7 @@
+import { UsageError } from '../../base/usage-error.ts';
 import { durationOf, readScalar, type Scalar } from '../../runner/settings/scalar.ts';
 import { hasPassword } from '../../runner/settings/secrets.ts';
 import { type Settings, settingsFrom, splitList } from '../../runner/settings/settings.ts';
-import { UsageError } from '../../runner/settings/usage-error.ts';
 
 /**
  * The value of a flag that is not a setting of a run; undefined if the flag was not given. Throws a

@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { existsSync, statSync } from 'node:fs';
 import { dirname, join, resolve as resolvePath } from 'node:path';
+import { UsageError } from '../../base/usage-error.ts';
 import { deploymentOf, type Given } from '../../runner/run/load-definitions.ts';
 import { isCodeFile } from '../../runner/settings/case-name.ts';
 import type { FileSettings } from '../../runner/settings/config.ts';
@@ -19,7 +20,6 @@ import {
   type Settings,
   setAmong,
 } from '../../runner/settings/settings.ts';
-import { UsageError } from '../../runner/settings/usage-error.ts';
 import { FILES, RunFolder } from '../../runner/store/run-folder.ts';
 import { DEFAULT_CASE, type RunFlags } from './common-flags.ts';
 import { parseSettings, type RawFlags } from './parse-flags.ts';

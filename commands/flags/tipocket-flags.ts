@@ -1,6 +1,6 @@
+import { UsageError } from '../../base/usage-error.ts';
 import { PROFILE_NAMES } from '../../cluster/shared/profiles.ts';
 import { SWITCH } from '../../runner/settings/scalar.ts';
-import { UsageError } from '../../runner/settings/usage-error.ts';
 
 /**
  * tipocket's flags are followed, or reported as ignored. Source: tipocket

@@ -1,4 +1,4 @@
-import { counted } from '../../reports/wording.ts';
+import { counted } from '../../base/counted.ts';
 import type { BlindReport } from './blind.ts';
 
 /** Detection rates for all defects and for the held-out half, and the median time to detection. */

@@ -1,8 +1,8 @@
+import { SECOND_US } from '../../base/time-units.ts';
 import type { CaseName } from '../../cases/index.ts';
 import type { BugName } from '../../cluster/shared/bugs.ts';
 import type { PlannedFault } from '../../nemesis/fault.ts';
 import type { Plan } from '../../nemesis/plan.ts';
-import { SECOND_US } from '../../runner/settings/duration.ts';
 import { type RunOptions, resolveOptions } from '../../runner/settings/options.ts';
 import type { Settings } from '../../runner/settings/settings.ts';
 

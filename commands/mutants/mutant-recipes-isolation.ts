@@ -1,6 +1,6 @@
+import { SECOND_US } from '../../base/time-units.ts';
 import type { CaseName } from '../../cases/index.ts';
 import type { BugName } from '../../cluster/shared/bugs.ts';
-import { SECOND_US } from '../../runner/settings/duration.ts';
 import type { Settings } from '../../runner/settings/settings.ts';
 import { type MutantRecipe, recipesOf, unpaced } from './mutant-recipe.ts';
 

@@ -1,5 +1,5 @@
+import { SECOND_US } from '../../base/time-units.ts';
 import type { MemoryMix } from '../../cases/index.ts';
-import { SECOND_US } from '../../runner/settings/duration.ts';
 import type { Settings } from '../../runner/settings/settings.ts';
 import { type MutantRecipe, recipesOf } from './mutant-recipe.ts';
 

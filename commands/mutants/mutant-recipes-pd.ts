@@ -1,4 +1,4 @@
-import { SECOND_US } from '../../runner/settings/duration.ts';
+import { SECOND_US } from '../../base/time-units.ts';
 import { fault, hot, type MutantRecipe, recipesOf } from './mutant-recipe.ts';
 
 /**

@@ -1,4 +1,4 @@
-import { SECOND_US } from '../../runner/settings/duration.ts';
+import { SECOND_US } from '../../base/time-units.ts';
 import { fault, faults, hot, type MutantRecipe, recipesOf, spread } from './mutant-recipe.ts';
 
 /** Recipes for transaction defects, most of which only need conflicting postings. */

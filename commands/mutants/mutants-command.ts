@@ -1,11 +1,11 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { counted } from '../../base/counted.ts';
+import { UsageError } from '../../base/usage-error.ts';
 import { BUGS } from '../../cluster/shared/bugs.ts';
-import { counted } from '../../reports/wording.ts';
 import { readText } from '../../runner/settings/read-text.ts';
 import { wholeNumber } from '../../runner/settings/scalar.ts';
 import { oneNamed } from '../../runner/settings/suggest.ts';
-import { UsageError } from '../../runner/settings/usage-error.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
 import { newFolder } from '../../runner/store/make-folder.ts';
 import { StoreError } from '../../runner/store/store-error.ts';

@@ -1,5 +1,5 @@
+import { counted } from '../../base/counted.ts';
 import { joined } from '../../reports/text/terminal.ts';
-import { counted } from '../../reports/wording.ts';
 import type { MutantsReport } from './mutants-report.ts';
 import { MUTANT_COLUMNS, mutantCells } from './mutants-text.ts';
 

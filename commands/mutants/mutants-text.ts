@@ -1,3 +1,5 @@
+import { counted } from '../../base/counted.ts';
+import { span } from '../../base/virtual-time.ts';
 import { framed } from '../../reports/text/framed.ts';
 import {
   joined,
@@ -6,8 +8,6 @@ import {
   shortened,
   type TextOptions,
 } from '../../reports/text/terminal.ts';
-import { span } from '../../reports/virtual-time.ts';
-import { counted } from '../../reports/wording.ts';
 import type { MutantResult, MutantRun } from './mutants.ts';
 import type { MutantsReport } from './mutants-report.ts';
 

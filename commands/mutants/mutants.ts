@@ -1,7 +1,7 @@
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import pLimit from 'p-limit';
-import { entryOf } from '../../checker/entry-of.ts';
+import { cached } from '../../base/cached.ts';
 import type { ReportedCheck, RunReport, RunSummary } from '../../reports/model/run-report.ts';
 import { anomalyIn } from '../../runner/run/anomaly.ts';
 import { replayCommand } from '../../runner/settings/replay-command.ts';
@@ -142,7 +142,7 @@ class MutantRuns {
 
   run(recipe: MutantRecipe, seed: string, bugs: readonly string[]): Promise<MutantRun> {
     const key = JSON.stringify(optionsOf(recipe, seed, bugs));
-    return entryOf(this.known, key, () => {
+    return cached(this.known, key, () => {
       const place = join(this.request.folder, String(this.known.size + 1));
       return this.limit(() => this.inWorker(recipe, seed, bugs, place));
     });

@@ -1,9 +1,9 @@
+import { counted } from '../../base/counted.ts';
+import { UsageError } from '../../base/usage-error.ts';
 import { kindNamed } from '../../cases/index.ts';
 import { printable } from '../../reports/text/printable.ts';
-import { counted } from '../../reports/wording.ts';
 import { loadDefinitions } from '../../runner/run/load-definitions.ts';
 import { decidePlan } from '../../runner/settings/decide-plan.ts';
-import { UsageError } from '../../runner/settings/usage-error.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
 import type { Diagnosis } from '../../runner/target/diagnosis.ts';
 import type { RunFlags } from '../flags/common-flags.ts';

@@ -1,9 +1,9 @@
+import { UsageError } from '../../base/usage-error.ts';
 import { ConnectionLost } from '../../cluster/shared/errors.ts';
 import type { Session } from '../../cluster/shared/session.ts';
 import type { PlannedFault } from '../../nemesis/fault.ts';
 import type { Plan } from '../../nemesis/plan.ts';
 import type { Loaded } from '../../runner/run/load-definitions.ts';
-import { UsageError } from '../../runner/settings/usage-error.ts';
 import { caseOnServer } from '../../runner/target/assemble-target.ts';
 import {
   type Diagnosis,

@@ -1,6 +1,6 @@
+import { SECOND_US } from '../../base/time-units.ts';
 import { compose } from '../../checker/checker.ts';
 import type { Loaded } from '../../runner/run/load-definitions.ts';
-import { SECOND_US } from '../../runner/settings/duration.ts';
 import { simulate } from '../../runner/simulation/simulate.ts';
 import { UNWATCHED } from '../../runner/simulation/simulation.ts';
 import { assembleTarget } from '../../runner/target/assemble-target.ts';

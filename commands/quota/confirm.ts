@@ -1,8 +1,8 @@
 import { createInterface } from 'node:readline/promises';
+import { UsageError } from '../../base/usage-error.ts';
 import { printable } from '../../reports/text/printable.ts';
 import { wrap } from '../../reports/text/wrap.ts';
 import { bytes } from '../../reports/wording.ts';
-import { UsageError } from '../../runner/settings/usage-error.ts';
 import type { QueryFile } from './guard/query-file.ts';
 import type { QuotaFlags } from './quota-options.ts';
 import type { Target } from './target.ts';

@@ -1,9 +1,9 @@
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { span } from '../../base/virtual-time.ts';
 import { ConnectionLost, SqlError } from '../../cluster/shared/errors.ts';
 import type { Session } from '../../cluster/shared/session.ts';
-import { span } from '../../reports/virtual-time.ts';
 import {
   MysqlSession,
   type RowSink,

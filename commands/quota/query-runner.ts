@@ -1,4 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { ER } from '../../base/error-codes.ts';
+import { span } from '../../base/virtual-time.ts';
 import {
   currentTs,
   inspect,
@@ -16,7 +18,6 @@ import {
 } from '../../checker/quota/sweep.ts';
 import { ConnectionLost, SqlError } from '../../cluster/shared/errors.ts';
 import { shortened } from '../../reports/text/terminal.ts';
-import { span } from '../../reports/virtual-time.ts';
 import { Connection, type Limits, rowsOrNone, variableOf } from './connection.ts';
 import { isOrdered } from './guard/nondeterminism.ts';
 import type { QueryFile } from './guard/query-file.ts';
@@ -26,8 +27,6 @@ import { runAll } from './setup.ts';
 import { type SweepSettings, timeLimitMs } from './sweep-settings.ts';
 import type { Target } from './target.ts';
 
-/** `max_execution_time` has expired. */
-const TIME_LIMIT_EXCEEDED = 3024;
 const ERROR_CHARACTERS = 300;
 /** Workers may still log or spill when the client already has their error. */
 const WORKERS_MS = 100;
@@ -159,7 +158,7 @@ export class QueryRunner {
     // Up to v7.1, `max_execution_time` ends a statement with an ordinary KILL.
     const isKilledOnTime =
       hasKillError({ error }) && performance.now() - startedMs >= serverLimitMs;
-    if (isKilledOnTime || error.startsWith(`${TIME_LIMIT_EXCEEDED} `)) {
+    if (isKilledOnTime || error.startsWith(`${ER.QUERY_TIMEOUT} `)) {
       const limit = `the server's max_execution_time of ${span(serverLimitMs * 1000)}`;
       return { ending: 'timed out', error: `${error}: raise ${limit}` };
     }

@@ -1,9 +1,9 @@
+import { UsageError } from '../../base/usage-error.ts';
 import type { TargetSweep } from '../../reports/model/quota-sweep.ts';
 import { labelOf, summaryOf } from '../../reports/quota-table.ts';
 import { renderQuotaText } from '../../reports/text/quota-text.ts';
 import { DEFAULTS } from '../../runner/settings/defaults.ts';
 import { SETTINGS } from '../../runner/settings/settings.ts';
-import { UsageError } from '../../runner/settings/usage-error.ts';
 import { Interrupted } from '../../runner/simulation/interrupted.ts';
 import { readPassword } from '../../runner/target/password.ts';
 import { camelCased, parseFlag } from '../flags/parse-flags.ts';

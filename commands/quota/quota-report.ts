@@ -1,11 +1,11 @@
 import { writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import { counted } from '../../base/counted.ts';
 import { compose } from '../../checker/checker.ts';
 import { hasComparedSpill, isBreaching } from '../../checker/quota/sweep.ts';
 import { NO_SPILL_COMPARED, SWEEP_CHECKS } from '../../checker/quota/sweep-checks.ts';
 import type { QuotaReport } from '../../reports/model/quota-sweep.ts';
 import { renderQuotaHtml } from '../../reports/quota-html.ts';
-import { counted } from '../../reports/wording.ts';
 import { textOf } from '../../rules/catalogue/index.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
 import { newFolder } from '../../runner/store/make-folder.ts';

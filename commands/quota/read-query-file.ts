@@ -1,5 +1,5 @@
+import { UsageError } from '../../base/usage-error.ts';
 import { decodeAtMost, encodingOf, readBytes } from '../../runner/settings/read-text.ts';
-import { UsageError } from '../../runner/settings/usage-error.ts';
 import { QueryFile } from './guard/query-file.ts';
 import { lexemesOf, Refusal } from './guard/tokens.ts';
 

@@ -1,5 +1,5 @@
+import { UsageError } from '../../base/usage-error.ts';
 import { failureText } from '../../cases/responses.ts';
-import { UsageError } from '../../runner/settings/usage-error.ts';
 import { Interrupted } from '../../runner/simulation/interrupted.ts';
 import { withMarks } from '../../runner/target/table-marks.ts';
 import { TestDatabase } from '../../runner/target/test-database.ts';

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
+import { SECOND_US } from '../../base/time-units.ts';
 import type { ProfileName } from '../../cluster/shared/profiles.ts';
-import { SECOND_US } from '../../runner/settings/duration.ts';
 import { liveWorld, serve } from '../serve/serve.ts';
 import { SERVE_DEFAULTS } from '../serve/serve-options.ts';
 import type { TargetRequest } from './target.ts';

@@ -1,5 +1,5 @@
+import { UsageError } from '../../base/usage-error.ts';
 import { BYTES, wholeNumber } from '../../runner/settings/scalar.ts';
-import { UsageError } from '../../runner/settings/usage-error.ts';
 import { parseFlag, wallMs } from '../flags/parse-flags.ts';
 import { QUOTA_DEFAULTS, type QuotaFlags } from './quota-options.ts';
 

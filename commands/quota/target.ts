@@ -1,7 +1,7 @@
+import { UsageError } from '../../base/usage-error.ts';
 import type { Session } from '../../cluster/shared/session.ts';
 import { type Address, parseAddress } from '../../runner/settings/address.ts';
 import { splitList } from '../../runner/settings/settings.ts';
-import { UsageError } from '../../runner/settings/usage-error.ts';
 import { MysqlSession, type SessionOptions } from '../../runner/target/mysql-session.ts';
 import { MysqlSource } from '../../runner/target/mysql-source.ts';
 import { nameOf } from '../../runner/target/open-servers.ts';

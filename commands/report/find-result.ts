@@ -1,8 +1,8 @@
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import { UsageError } from '../../base/usage-error.ts';
 import type { Reproduction } from '../../reports/model/reproduction.ts';
 import { readReportFile } from '../../runner/report/stored-report.ts';
-import { UsageError } from '../../runner/settings/usage-error.ts';
 import { FILES, RunFolder, runsIn } from '../../runner/store/run-folder.ts';
 import { type OutFlags, outOf } from '../flags/resolve.ts';
 import { REPRODUCTIONS } from '../reproduce/write-reproduction.ts';

@@ -1,8 +1,8 @@
 import { existsSync, mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
+import { span } from '../../base/virtual-time.ts';
 import type { Running } from '../../reports/model/run-report.ts';
-import { span } from '../../reports/virtual-time.ts';
 import { pageOf } from '../../runner/report/render.ts';
 import { isRepeatable, readStoredReport } from '../../runner/report/stored-report.ts';
 import { quoted } from '../../runner/settings/replay-command.ts';

@@ -1,11 +1,11 @@
+import { SECOND_US } from '../../base/time-units.ts';
+import { UsageError } from '../../base/usage-error.ts';
 import { createLedger, DROP_TABLE, insertAccounts, VERIFY } from '../../cases/ledger/ledger-sql.ts';
 import { failureText } from '../../cases/responses.ts';
 import { quotaEnding } from '../../checker/quota/quota-errors.ts';
 import { cancelsWithoutPanic } from '../../checker/quota/quota-evidence.ts';
 import { SqlError } from '../../cluster/shared/errors.ts';
 import type { Session } from '../../cluster/shared/session.ts';
-import { SECOND_US } from '../../runner/settings/duration.ts';
-import { UsageError } from '../../runner/settings/usage-error.ts';
 import { openWorld } from '../../runner/target/open-world.ts';
 import type { RealWorld } from '../../runner/target/real-world.ts';
 import type { Ending, Incident } from '../explain/incident.ts';

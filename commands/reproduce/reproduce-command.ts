@@ -1,3 +1,4 @@
+import { UsageError } from '../../base/usage-error.ts';
 import type { ColumnResult } from '../../reports/model/reproduction.ts';
 import { ISSUE_SUMMARY } from '../../reports/reproduction-outcome.ts';
 import { renderReproduction } from '../../reports/text/reproduce-text.ts';
@@ -5,7 +6,6 @@ import { wrap } from '../../reports/text/wrap.ts';
 import { DEFAULTS } from '../../runner/settings/defaults.ts';
 import { wholeNumber } from '../../runner/settings/scalar.ts';
 import { oneNamed } from '../../runner/settings/suggest.ts';
-import { UsageError } from '../../runner/settings/usage-error.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
 import { ownProgram } from '../../runner/worker/worker-process.ts';
 import { parseFlag, parseSettings, wallMs } from '../flags/parse-flags.ts';

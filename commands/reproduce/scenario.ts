@@ -1,5 +1,5 @@
+import { count } from '../../base/counted.ts';
 import { LEDGER_PRESETS } from '../../cases/index.ts';
-import { count } from '../../reports/wording.ts';
 import { formatDuration } from '../../runner/settings/duration.ts';
 import { formatScale } from '../../runner/settings/scalar.ts';
 import type { Settings } from '../../runner/settings/settings.ts';

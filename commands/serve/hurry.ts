@@ -1,4 +1,4 @@
-import { SECOND_US } from '../../runner/settings/duration.ts';
+import { SECOND_US } from '../../base/time-units.ts';
 
 /** Default of `--hurry`: the virtual time that a request may fast-forward. */
 export const HURRY_US = SECOND_US;

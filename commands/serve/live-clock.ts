@@ -1,8 +1,8 @@
 import { setImmediate } from 'node:timers/promises';
+import { SECOND_US } from '../../base/time-units.ts';
 import { violationIn } from '../../cluster/checks/index.ts';
 import type { SimulatedCluster } from '../../cluster/surface.ts';
 import type { Violation } from '../../rules/violation.ts';
-import { SECOND_US } from '../../runner/settings/duration.ts';
 
 /** Minimum and maximum virtual time between two polls of the sockets. */
 const MIN_STEP_US = 1_000;

@@ -1,7 +1,8 @@
 import { existsSync, readFileSync } from 'node:fs';
+import { SECOND_US } from '../../base/time-units.ts';
+import { UsageError } from '../../base/usage-error.ts';
 import type { RunReport } from '../../reports/model/run-report.ts';
-import { parseDuration, SECOND_US } from '../../runner/settings/duration.ts';
-import { UsageError } from '../../runner/settings/usage-error.ts';
+import { parseDuration } from '../../runner/settings/duration.ts';
 import { FILES, RunFolder } from '../../runner/store/run-folder.ts';
 
 /** Keyword for the time of a saved run's first violation. */

@@ -1,3 +1,4 @@
+import { UsageError } from '../../base/usage-error.ts';
 import { serverVersion } from '../../cluster/shared/profiles.ts';
 import type { Session, SessionSource } from '../../cluster/shared/session.ts';
 import { renderCause } from '../../rules/render.ts';
@@ -8,7 +9,6 @@ import { rerun } from '../../runner/run/rerun.ts';
 import { drain } from '../../runner/run/run.ts';
 import { formatDuration } from '../../runner/settings/duration.ts';
 import type { RunOptions } from '../../runner/settings/options.ts';
-import { UsageError } from '../../runner/settings/usage-error.ts';
 import { assemble } from '../../runner/simulation/assemble.ts';
 import { Halted, simulate } from '../../runner/simulation/simulate.ts';
 import { UNWATCHED } from '../../runner/simulation/simulation.ts';

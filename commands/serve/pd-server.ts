@@ -2,10 +2,10 @@ import { once } from 'node:events';
 import { createServer, type IncomingMessage } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { unescape as percentDecoded } from 'node:querystring';
+import { UsageError } from '../../base/usage-error.ts';
 import type { AdminRequest } from '../../cluster/pd/admin.ts';
 import type { PdControl, PdView, SimulatedCluster } from '../../cluster/surface.ts';
 import type { HostAndPort } from '../../runner/settings/address.ts';
-import { UsageError } from '../../runner/settings/usage-error.ts';
 
 /**
  * The part of PD's HTTP API that `pd-ctl`, tipocket and Wavetank's own faults use: members, stores,

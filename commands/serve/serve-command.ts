@@ -1,8 +1,9 @@
 import { once } from 'node:events';
+import { UsageError } from '../../base/usage-error.ts';
+import { clockMs } from '../../base/virtual-time.ts';
 import type { SimulatedCluster } from '../../cluster/surface.ts';
 import { AUTH_PLUGINS } from '../../cluster/wire/auth.ts';
 import { simulatedSite } from '../../nemesis/inject/index.ts';
-import { clockMs } from '../../reports/virtual-time.ts';
 import { mainRuleOf } from '../../rules/catalogue/index.ts';
 import { render } from '../../rules/render.ts';
 import { progressOn } from '../../runner/run/progress.ts';
@@ -10,7 +11,6 @@ import { decidePlan } from '../../runner/settings/decide-plan.ts';
 import type { RunOptions } from '../../runner/settings/options.ts';
 import { durationOf, oneOf, wholeNumber } from '../../runner/settings/scalar.ts';
 import { SETTINGS } from '../../runner/settings/settings.ts';
-import { UsageError } from '../../runner/settings/usage-error.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
 import type { RunFolder } from '../../runner/store/run-folder.ts';
 import { readStoredRun, type StoredRun } from '../../runner/store/stored-run.ts';

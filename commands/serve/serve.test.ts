@@ -1,6 +1,6 @@
 import { type Connection, createConnection } from 'mysql2/promise';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
-import { UsageError } from '../../runner/settings/usage-error.ts';
+import { UsageError } from '../../base/usage-error.ts';
 import { mariadbShell } from '../../testing/servers/mariadb-shell.ts';
 import { HURRY_US } from './hurry.ts';
 import { liveWorld, type ServeOptions, type Serving, serve } from './serve.ts';

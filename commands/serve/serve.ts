@@ -1,6 +1,8 @@
 import { createHash, randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
+import { SECOND_US } from '../../base/time-units.ts';
+import { UsageError } from '../../base/usage-error.ts';
 import { createCluster } from '../../cluster/cluster.ts';
 import { costsAtScale } from '../../cluster/shared/costs.ts';
 import { ConnectionLost } from '../../cluster/shared/errors.ts';
@@ -15,8 +17,6 @@ import {
   WireConnection,
 } from '../../cluster/wire/index.ts';
 import { drain } from '../../runner/run/run.ts';
-import { SECOND_US } from '../../runner/settings/duration.ts';
-import { UsageError } from '../../runner/settings/usage-error.ts';
 import { type ClockOptions, LiveClock } from './live-clock.ts';
 
 /** The delay after which systemd restarts TiDB, as TiUP configures it. */

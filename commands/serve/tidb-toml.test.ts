@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { UsageError } from '../../runner/settings/usage-error.ts';
+import { UsageError } from '../../base/usage-error.ts';
 import { readTidbToml } from './tidb-toml.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'wavetank-toml-'));

@@ -1,8 +1,8 @@
 import { parse, TomlError } from 'smol-toml';
 import * as z from 'zod';
+import { UsageError } from '../../base/usage-error.ts';
 import type { Configuration } from '../../cluster/tidb/index.ts';
 import { readText } from '../../runner/settings/read-text.ts';
-import { UsageError } from '../../runner/settings/usage-error.ts';
 
 export interface TidbToml {
   readonly configuration: Partial<Configuration>;

@@ -1,4 +1,4 @@
-import { span } from '../../reports/virtual-time.ts';
+import { span } from '../../base/virtual-time.ts';
 import { type ProgressStream, replaceable } from '../../runner/run/progress.ts';
 import type { OutputFlags } from '../flags/common-flags.ts';
 import { Interrupt } from './interrupt.ts';

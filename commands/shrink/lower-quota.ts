@@ -1,4 +1,4 @@
-import { SECOND_US } from '../../runner/settings/duration.ts';
+import { SECOND_US } from '../../base/time-units.ts';
 import type { Reduction } from './failing-run.ts';
 import { isLate } from './timeline.ts';
 

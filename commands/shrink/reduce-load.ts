@@ -1,6 +1,6 @@
+import { SECOND_US } from '../../base/time-units.ts';
 import { kindNamed } from '../../cases/index.ts';
 import type { RunSize } from '../../reports/model/shrink-report.ts';
-import { SECOND_US } from '../../runner/settings/duration.ts';
 import type { CaseOverrides } from '../../runner/settings/options.ts';
 import { type FailingRun, type PlannedOptions, type Reduction, simplest } from './failing-run.ts';
 

@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { SECOND_US } from '../../base/time-units.ts';
 import { fewestParts } from '../../cases/fewest-parts.ts';
 import type { PlannedFault } from '../../nemesis/fault.ts';
-import { SECOND_US } from '../../runner/settings/duration.ts';
 import { resolveOptions } from '../../runner/settings/options.ts';
 import { SHORTEST_RUN_US } from '../../runner/settings/settings.ts';
 import { boundaryBetween } from './boundary.ts';

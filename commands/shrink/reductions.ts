@@ -1,5 +1,5 @@
+import { SECOND_US } from '../../base/time-units.ts';
 import { fewestParts } from '../../cases/fewest-parts.ts';
-import { SECOND_US } from '../../runner/settings/duration.ts';
 import { type FailingRun, type PlannedOptions, type Reduction, simplest } from './failing-run.ts';
 import { fewerClientsAndRows, fewerOperations, rateOf, withLoad } from './reduce-load.ts';
 import {

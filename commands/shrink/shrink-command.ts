@@ -1,11 +1,11 @@
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
+import { counted } from '../../base/counted.ts';
+import { span } from '../../base/virtual-time.ts';
 import type { ShrinkReport } from '../../reports/model/shrink-report.ts';
 import { framed } from '../../reports/text/framed.ts';
 import { explainShrunk, formatRunSize } from '../../reports/text/shrink-text.ts';
 import { fitted, type TextOptions } from '../../reports/text/terminal.ts';
-import { span } from '../../reports/virtual-time.ts';
-import { counted } from '../../reports/wording.ts';
 import { contributionRow } from '../../runner/report/contribution-row.ts';
 import { anomalyName } from '../../runner/run/anomaly.ts';
 import { formatDuration } from '../../runner/settings/duration.ts';

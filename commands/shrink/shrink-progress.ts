@@ -1,6 +1,6 @@
+import { counted } from '../../base/counted.ts';
+import { span } from '../../base/virtual-time.ts';
 import { formatRunSize } from '../../reports/text/shrink-text.ts';
-import { span } from '../../reports/virtual-time.ts';
-import { counted } from '../../reports/wording.ts';
 import { formatDuration } from '../../runner/settings/duration.ts';
 import type { FailingRun, PlannedOptions } from './failing-run.ts';
 import { sizeOf, sizeOfRun } from './reduce-load.ts';

@@ -1,5 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { relative } from 'node:path';
+import { SECOND_US } from '../../base/time-units.ts';
+import { UsageError } from '../../base/usage-error.ts';
 import type { RunReport } from '../../reports/model/run-report.ts';
 import type { Anomaly, ShrinkReport } from '../../reports/model/shrink-report.ts';
 import { render } from '../../runner/report/render.ts';
@@ -8,9 +10,7 @@ import { loadDefinitions } from '../../runner/run/load-definitions.ts';
 import type { TrialAnswer } from '../../runner/run/trial.ts';
 import { decidePlan } from '../../runner/settings/decide-plan.ts';
 import { DEFAULTS } from '../../runner/settings/defaults.ts';
-import { SECOND_US } from '../../runner/settings/duration.ts';
 import { isOpenEnded, safetyLengthUs } from '../../runner/settings/run-length.ts';
-import { UsageError } from '../../runner/settings/usage-error.ts';
 import { FILES, type RunFolder } from '../../runner/store/run-folder.ts';
 import {
   shrunkFolder,

@@ -1,5 +1,4 @@
 import type { PlannedFault } from '../../nemesis/fault.ts';
-import { SECOND_US } from '../../runner/settings/duration.ts';
 import type { FailingRun, PlannedOptions } from './failing-run.ts';
 
 /** From this length on, even a run with little load takes seconds of wall time. */
@@ -10,6 +9,7 @@ export function isLate({ options, violationAtUs = options.runTimeUs }: FailingRu
   return violationAtUs > LATE_US;
 }
 
+import { SECOND_US } from '../../base/time-units.ts';
 import { endedAt, inOrder } from '../../nemesis/plan.ts';
 
 /** The run cut off at `untilUs`, without the faults that would start later. */

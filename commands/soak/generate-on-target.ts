@@ -1,9 +1,9 @@
+import { UsageError } from '../../base/usage-error.ts';
 import type { Plan } from '../../nemesis/plan.ts';
 import type { Topology } from '../../nemesis/targets.ts';
 import { decidePlan } from '../../runner/settings/decide-plan.ts';
 import { type RunOptions, resolveOptions, settingsFor } from '../../runner/settings/options.ts';
 import type { SettingName, Settings } from '../../runner/settings/settings.ts';
-import { UsageError } from '../../runner/settings/usage-error.ts';
 import { TIDB_ONLY } from '../../runner/target/server-info.ts';
 import { readTargetFile } from '../../runner/target/target-file.ts';
 import type { Swarm } from './swarm.ts';

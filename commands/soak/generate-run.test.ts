@@ -1,13 +1,13 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
+import { SECOND_US } from '../../base/time-units.ts';
 import { CASES } from '../../cases/index.ts';
 import { compose } from '../../checker/checker.ts';
 import { PROFILE_NAMES } from '../../cluster/shared/profiles.ts';
 import { NEMESES } from '../../nemesis/index.ts';
 import { drain } from '../../runner/run/run.ts';
 import { decidePlan } from '../../runner/settings/decide-plan.ts';
-import { SECOND_US } from '../../runner/settings/duration.ts';
 import type { RunOptions } from '../../runner/settings/options.ts';
 import { replayCommand, shownSettings } from '../../runner/settings/replay-command.ts';
 import { SETTING_LIST, type Settings } from '../../runner/settings/settings.ts';

@@ -1,4 +1,4 @@
-import { SECOND_US } from '../../runner/settings/duration.ts';
+import { SECOND_US } from '../../base/time-units.ts';
 import type { Settings } from '../../runner/settings/settings.ts';
 import type { Swarm } from './swarm.ts';
 

@@ -1,5 +1,5 @@
 import { cpSync, existsSync, readFileSync } from 'node:fs';
-import { UsageError } from '../../runner/settings/usage-error.ts';
+import { UsageError } from '../../base/usage-error.ts';
 import { StoreError } from '../../runner/store/store-error.ts';
 import { differenceOf, sourceRenames } from './plan-files.ts';
 import { relocateRun, renamePaths } from './relocate-run.ts';

@@ -1,4 +1,5 @@
 import { resolve as resolvePath } from 'node:path';
+import { UsageError } from '../../base/usage-error.ts';
 import { NEMESES } from '../../nemesis/index.ts';
 import { deploymentOf, loadDefinitions } from '../../runner/run/load-definitions.ts';
 import { decidePlan } from '../../runner/settings/decide-plan.ts';
@@ -12,7 +13,6 @@ import {
   splitList,
 } from '../../runner/settings/settings.ts';
 import { oneNamed } from '../../runner/settings/suggest.ts';
-import { UsageError } from '../../runner/settings/usage-error.ts';
 import { DEFAULT_CASE } from '../flags/common-flags.ts';
 import { camelCased, parseFlag, parseSettings, wallMs } from '../flags/parse-flags.ts';
 import { folderAt, locate, located, outOf, readConfig, withTopology } from '../flags/resolve.ts';

@@ -1,8 +1,8 @@
 import { existsSync, readFileSync, truncateSync } from 'node:fs';
+import { UsageError } from '../../base/usage-error.ts';
 import type { VerdictKind } from '../../checker/checker.ts';
 import type { Coverage } from '../../reports/model/coverage.ts';
 import type { Headline } from '../../reports/model/run-report.ts';
-import { UsageError } from '../../runner/settings/usage-error.ts';
 import { AppendFile } from '../../runner/store/append-file.ts';
 import { StoreError } from '../../runner/store/store-error.ts';
 import { type Outcome, worseOutcome } from './soak-outcome.ts';

@@ -1,5 +1,5 @@
+import { SECOND_US } from '../../base/time-units.ts';
 import type { RunSummary } from '../../reports/model/run-report.ts';
-import { SECOND_US } from '../../runner/settings/duration.ts';
 import type { RunOptions } from '../../runner/settings/options.ts';
 import { replayCommand } from '../../runner/settings/replay-command.ts';
 import { runsIn } from '../../runner/store/run-folder.ts';

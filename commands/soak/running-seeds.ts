@@ -1,7 +1,7 @@
+import { count, counted } from '../../base/counted.ts';
+import { clock, clockMs } from '../../base/virtual-time.ts';
 import type { RunningSeed } from '../../reports/model/soak-page.ts';
 import { oneLine } from '../../reports/text/terminal.ts';
-import { clock, clockMs } from '../../reports/virtual-time.ts';
-import { count, counted } from '../../reports/wording.ts';
 import type { RunSoFar } from '../../runner/worker/task.ts';
 
 /** A seed in progress, for the terminal and the page. `run` is absent until the worker reports. */

@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
-import { UsageError } from '../../runner/settings/usage-error.ts';
+import { UsageError } from '../../base/usage-error.ts';
 import { makeFolder, newFolder } from '../../runner/store/make-folder.ts';
 import { replaceFile } from '../../runner/store/replace-file.ts';
 import { runsIn } from '../../runner/store/run-folder.ts';

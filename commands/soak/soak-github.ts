@@ -1,3 +1,4 @@
+import { count } from '../../base/counted.ts';
 import {
   annotation,
   evidenceBlocks,
@@ -8,7 +9,7 @@ import {
 } from '../../reports/ci/github.ts';
 import { formatRunSize } from '../../reports/text/shrink-text.ts';
 import { joined, shortened } from '../../reports/text/terminal.ts';
-import { asSentence, count, signed } from '../../reports/wording.ts';
+import { asSentence, signed } from '../../reports/wording.ts';
 import { noveltyOf } from './soak-history.ts';
 import type { FailureGroup, SoakReport } from './soak-report.ts';
 import { formatShard, type Shard } from './soak-seeds.ts';

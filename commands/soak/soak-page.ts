@@ -1,12 +1,12 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { counted } from '../../base/counted.ts';
+import { span } from '../../base/virtual-time.ts';
 import { linkTo } from '../../reports/link.ts';
 import type { PageFailure, RunningSeed, SoakPageData } from '../../reports/model/soak-page.ts';
 import { fillPage, readTemplate } from '../../reports/template.ts';
 import { headlineLines } from '../../reports/text/evidence-text.ts';
 import { formatRunSize } from '../../reports/text/shrink-text.ts';
-import { span } from '../../reports/virtual-time.ts';
-import { counted } from '../../reports/wording.ts';
 import { FILES } from '../../runner/store/run-folder.ts';
 import { readShrinkReport } from '../../runner/store/shrunk-files.ts';
 import { SOAK_FILES } from './soak-folder.ts';

@@ -1,7 +1,7 @@
+import { count, counted } from '../../base/counted.ts';
+import { span } from '../../base/virtual-time.ts';
 import type { RunningSeed } from '../../reports/model/soak-page.ts';
 import { oneLine } from '../../reports/text/terminal.ts';
-import { span } from '../../reports/virtual-time.ts';
-import { count, counted } from '../../reports/wording.ts';
 import { type ProgressStream, replaceable } from '../../runner/run/progress.ts';
 import type { SeedResult } from './results-log.ts';
 import { describeSeed } from './running-seeds.ts';

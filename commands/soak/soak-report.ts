@@ -1,11 +1,11 @@
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { count, counted } from '../../base/counted.ts';
 import type { VerdictKind } from '../../checker/checker.ts';
 import { defectsOf } from '../../reports/causes.ts';
 import type { Headline } from '../../reports/model/run-report.ts';
 import type { ShrinkReport } from '../../reports/model/shrink-report.ts';
 import { joined } from '../../reports/text/terminal.ts';
-import { count, counted } from '../../reports/wording.ts';
 import { labelOf } from '../../runner/settings/case-name.ts';
 import { formatDuration } from '../../runner/settings/duration.ts';
 import { quoted } from '../../runner/settings/replay-command.ts';

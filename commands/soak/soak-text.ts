@@ -1,3 +1,4 @@
+import { count, counted } from '../../base/counted.ts';
 import { headlineLines } from '../../reports/text/evidence-text.ts';
 import { describeNoReturn, formatRunSize } from '../../reports/text/shrink-text.ts';
 import {
@@ -7,7 +8,7 @@ import {
   shortened,
   type TextOptions,
 } from '../../reports/text/terminal.ts';
-import { count, counted, signed } from '../../reports/wording.ts';
+import { signed } from '../../reports/wording.ts';
 import { noveltyOf } from './soak-history.ts';
 import type { FailureGroup, SoakReport } from './soak-report.ts';
 import { extentOf, notCoveredBy, shownBy, summaryRows } from './soak-totals.ts';

@@ -1,7 +1,8 @@
+import { count, counted } from '../../base/counted.ts';
+import { span } from '../../base/virtual-time.ts';
 import { describeCoverage } from '../../reports/coverage.ts';
 import { joined } from '../../reports/text/terminal.ts';
-import { span } from '../../reports/virtual-time.ts';
-import { count, counted, factor } from '../../reports/wording.ts';
+import { factor } from '../../reports/wording.ts';
 import { ALL_CASES } from './generate-run.ts';
 import type { SoakReport } from './soak-report.ts';
 import { ENDLESS_SEEDS } from './soak-seeds.ts';

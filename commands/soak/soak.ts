@@ -1,7 +1,7 @@
 import { setMaxListeners } from 'node:events';
+import { SECOND_US } from '../../base/time-units.ts';
 import type { RunningSeed } from '../../reports/model/soak-page.ts';
 import { oneLine } from '../../reports/text/terminal.ts';
-import { SECOND_US } from '../../runner/settings/duration.ts';
 import { StoreError } from '../../runner/store/store-error.ts';
 import { setLongTimeout } from '../../runner/worker/long-timer.ts';
 import type { FinishReason } from '../../runner/worker/task.ts';

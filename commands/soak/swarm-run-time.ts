@@ -1,4 +1,5 @@
-import { formatDuration, parseDuration, SECOND_US } from '../../runner/settings/duration.ts';
+import { SECOND_US } from '../../base/time-units.ts';
+import { formatDuration, parseDuration } from '../../runner/settings/duration.ts';
 import { parseRange, type Scalar } from '../../runner/settings/scalar.ts';
 
 /** An inclusive range of run times, in virtual µs. */

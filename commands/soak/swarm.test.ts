@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { SECOND_US } from '../../base/time-units.ts';
 import { NEMESES } from '../../nemesis/index.ts';
-import { SECOND_US } from '../../runner/settings/duration.ts';
 import { resolveOptions } from '../../runner/settings/options.ts';
 import type { Settings } from '../../runner/settings/settings.ts';
 import { generateSettings, SWARM_DIMENSIONS, type Swarm } from './swarm.ts';

@@ -1,8 +1,8 @@
+import { SECOND_US } from '../../base/time-units.ts';
 import type { Deployment } from '../../cases/case-definition.ts';
 import { LEDGER_PRESETS, type MemoryMix, PRESET_SCALES } from '../../cases/index.ts';
 import { Rng } from '../../cluster/sim/rng.ts';
 import { findNemesis } from '../../nemesis/index.ts';
-import { SECOND_US } from '../../runner/settings/duration.ts';
 import type { SettingName, Settings } from '../../runner/settings/settings.ts';
 import type { ServerVersion } from '../../runner/target/server-info.ts';
 import type { RunTimeRange } from './swarm-run-time.ts';

@@ -1,5 +1,5 @@
+import { UsageError } from '../../base/usage-error.ts';
 import { wholeNumber } from '../../runner/settings/scalar.ts';
-import { UsageError } from '../../runner/settings/usage-error.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
 import { ownProgram } from '../../runner/worker/worker-process.ts';
 import { parseFlag } from '../flags/parse-flags.ts';

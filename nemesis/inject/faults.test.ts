@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { SECOND_US } from '../../base/time-units.ts';
 import { Rng } from '../../cluster/sim/rng.ts';
 import { BareHost } from '../../testing/fault-host.ts';
 import type { PlannedFault } from '../fault.ts';
@@ -8,7 +9,6 @@ import { topologyOf } from '../targets.ts';
 import { simulatedSite } from './index.ts';
 import { Injector } from './inject.ts';
 
-const SECOND_US = 1_000_000;
 const NAMES = ['tidb-0', 'tikv-0', 'tikv-1', 'pd-0'];
 const CLIENT = 0;
 const [TIDB, TIKV0, TIKV1, PD] = [1, 2, 3, 4] as const;

@@ -1,3 +1,4 @@
+import { counted } from '../../base/counted.ts';
 import type { Faulty } from '../../cluster/sim/faulty.ts';
 import type { LinkFault } from '../../cluster/sim/link-fault.ts';
 import type { NodeInfo } from '../../cluster/surface.ts';
@@ -177,9 +178,4 @@ export function onHardware<F>(
     const effect = (hits: number) => `${verb} ${counted(hits, hardware.unit)}`;
     return { hit: name, ...imposed(faultOf(planned), label, [part], effect) };
   });
-}
-
-/** `1 packet`, `2 packets`. */
-export function counted(count: number, noun: string): string {
-  return `${count} ${noun}${count === 1 ? '' : 's'}`;
 }

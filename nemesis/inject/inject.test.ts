@@ -1,10 +1,9 @@
 import { describe, expect, test } from 'vitest';
+import { SECOND_US } from '../../base/time-units.ts';
 import { BareHost } from '../../testing/fault-host.ts';
 import type { FaultRecord, PlannedFault } from '../fault.ts';
 import { simulatedSite } from './index.ts';
 import { Injector } from './inject.ts';
-
-const SECOND_US = 1_000_000;
 
 function planned(
   fault: PlannedFault['fault'],

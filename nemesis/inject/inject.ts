@@ -1,7 +1,7 @@
+import { SECOND_US } from '../../base/time-units.ts';
 import type { FaultRecord, PlannedFault } from '../fault.ts';
 import { isMild } from '../fault-kinds.ts';
 import type { Plan } from '../plan.ts';
-import { SECOND_US } from '../round.ts';
 import { THERE } from '../trigger-events.ts';
 import type { ArmedFault, FaultSite } from './index.ts';
 

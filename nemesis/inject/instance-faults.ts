@@ -1,7 +1,8 @@
+import { counted } from '../../base/counted.ts';
 import type { Faulty } from '../../cluster/sim/faulty.ts';
 import type { PlannedFault } from '../fault.ts';
 import type { ArmedFault, FaultHandler, NotNow } from './handler.ts';
-import { counted, imposed } from './imposed-faults.ts';
+import { imposed } from './imposed-faults.ts';
 
 /** Describes the hits of each fault on the SQL connections of an instance. */
 const EFFECTS = {

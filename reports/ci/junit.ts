@@ -1,10 +1,10 @@
+import { clockMs } from '../../base/virtual-time.ts';
 import type { VerdictKind } from '../../checker/checker.ts';
 import { isNotExercised, whyNotExercised } from '../check-counts.ts';
 import type { Headline, ReportedCheck, RunReport } from '../model/run-report.ts';
 import { panicLine } from '../panics.ts';
 import { escapeHtml } from '../template.ts';
 import { evidenceLines, headlineLines } from '../text/evidence-text.ts';
-import { clockMs } from '../virtual-time.ts';
 import { seededDefects } from '../wording.ts';
 
 /**

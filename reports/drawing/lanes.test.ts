@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { SECOND_US } from '../../cluster/shared/time-units.ts';
+import { SECOND_US } from '../../base/time-units.ts';
 import { type Band, layBands, type Span, tickStepUs, ticksUs, usAt, xOf } from './lanes.ts';
 
 const MINUTE_US = 60 * SECOND_US;

@@ -1,4 +1,4 @@
-import { clock, clockMs } from '../virtual-time.ts';
+import { clock, clockMs } from '../../base/virtual-time.ts';
 import type { TimeWindow } from './downsample.ts';
 
 /**

@@ -1,5 +1,5 @@
 /** Lays out a sequence diagram, one row per point in time. Nothing is drawn here. */
-import type { InvolvedTransaction } from '../../cluster/shared/evidence.ts';
+import type { InvolvedTransaction } from '../../rules/evidence.ts';
 import type { Sequence, SequenceArrow, SequenceEvent } from '../model/sequence.ts';
 
 export interface SequenceRow {

@@ -1,3 +1,4 @@
+import { clockMs, span } from '../../base/virtual-time.ts';
 import type { FaultRecord } from '../../nemesis/fault.ts';
 import { FAULT_KINDS, isFaultName } from '../../nemesis/fault-kinds.ts';
 import { groupBy } from '../group-by.ts';
@@ -6,7 +7,6 @@ import type { Outage, RunReport, Scene } from '../model/run-report.ts';
 import type { ShownFault } from '../model/shown-fault.ts';
 import type { PageOperation, ShrunkRun } from '../page-data.ts';
 import { describeSides } from '../text/plan-outcome.ts';
-import { clockMs, span } from '../virtual-time.ts';
 import type { TimeWindow } from './downsample.ts';
 import type { Span } from './lanes.ts';
 

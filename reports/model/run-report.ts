@@ -1,11 +1,11 @@
 import type { CheckResult, VerdictKind } from '../../checker/checker.ts';
 import type { Op } from '../../checker/history.ts';
-import type { Evidence } from '../../cluster/shared/evidence.ts';
 import type { ClusterCounters } from '../../cluster/surface.ts';
 import type { MemoryLevel, StatementEvent } from '../../cluster/tidb/index.ts';
 import type { FaultRecord, PlannedFault } from '../../nemesis/fault.ts';
 import type { TargetKind } from '../../nemesis/targets.ts';
 import type { RuleCounts } from '../../rules/collector.ts';
+import type { Evidence } from '../../rules/evidence.ts';
 import type { Coverage } from './coverage.ts';
 import type { Sequence } from './sequence.ts';
 

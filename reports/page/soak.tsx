@@ -1,7 +1,8 @@
 /** The page of a soak: the verdict, each distinct failure, the seeds that are running, coverage. */
 import type { JSX } from 'preact';
+import { count, counted } from '../../base/counted.ts';
 import type { PageFailure, RunningSeed, SoakPageData } from '../model/soak-page.ts';
-import { asSentence, count, counted, short } from '../wording.ts';
+import { asSentence, short } from '../wording.ts';
 import { Badge } from './parts/badge.tsx';
 import { Banner } from './parts/banner.tsx';
 import { CopyableCommand } from './parts/copyable-command.tsx';

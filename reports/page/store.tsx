@@ -5,13 +5,14 @@
 
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
+import { count, counted } from '../../base/counted.ts';
+import { span } from '../../base/virtual-time.ts';
 import type { VerdictKind } from '../../checker/checker.ts';
 import { type Cause, causesOf } from '../causes.ts';
 import { latestOf, titleOf } from '../latest.ts';
 import type { IndexedFailure, IndexedRun, IndexedSoak, StoreIndex } from '../model/store-index.ts';
 import type { StorePageData } from '../page-data.ts';
-import { span } from '../virtual-time.ts';
-import { count, counted, hasWords, short, signed } from '../wording.ts';
+import { hasWords, short, signed } from '../wording.ts';
 import { Badge } from './parts/badge.tsx';
 import { Banner } from './parts/banner.tsx';
 import { CopyableCommand } from './parts/copyable-command.tsx';

@@ -1,13 +1,13 @@
+import { count, counted } from '../../base/counted.ts';
+import { clockMs } from '../../base/virtual-time.ts';
 import type {
   Component,
   DifferingRows,
   Evidence,
   InvolvedTransaction,
   WaitLink,
-} from '../../cluster/shared/evidence.ts';
+} from '../../rules/evidence.ts';
 import type { Headline } from '../model/run-report.ts';
-import { clockMs } from '../virtual-time.ts';
-import { count, counted } from '../wording.ts';
 import { oneLine, shortened } from './terminal.ts';
 
 export const COMPONENT_NAMES: Readonly<Record<Component, string>> = {

@@ -1,7 +1,7 @@
+import { clock, span } from '../../base/virtual-time.ts';
 import type { FaultRecord, PlannedFault } from '../../nemesis/fault.ts';
 import { groupPoints } from '../group-points.ts';
 import type { ShownFault } from '../model/shown-fault.ts';
-import { clock, span } from '../virtual-time.ts';
 
 /**
  * A planned fault and its record. The record is missing if the run ended first; the plan entry is

@@ -1,8 +1,9 @@
+import { count } from '../../base/counted.ts';
 import type { ColumnResult, Reproduction } from '../model/reproduction.ts';
 import type { RunSummary } from '../model/run-report.ts';
 import { actionCounts, describePanics } from '../panics.ts';
 import { costOf, formatLineRun, logNotes, logTable, outcomeOf } from '../reproduction-outcome.ts';
-import { bytes, count, describeVerifications, signed } from '../wording.ts';
+import { bytes, describeVerifications, signed } from '../wording.ts';
 import { framed } from './framed.ts';
 import { joined, oneLine, painted, type TextOptions } from './terminal.ts';
 import { TERMINAL_COLUMNS, wrap, wrapCommand } from './wrap.ts';

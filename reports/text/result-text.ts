@@ -1,8 +1,8 @@
+import { clock, clockMs, span } from '../../base/virtual-time.ts';
 import { withSides } from '../bridges.ts';
 import type { NextCommand, RunReport } from '../model/run-report.ts';
 import { isKnownIssue, KNOWN_ISSUE, panicLine } from '../panics.ts';
 import { earlyEndOf, standingOf } from '../standing.ts';
-import { clock, clockMs, span } from '../virtual-time.ts';
 import { seededDefects, signed, violatedOrNot } from '../wording.ts';
 import { faultsAround } from './plan-outcome.ts';
 import { fitted, joined, oneLine, painted, shortened, type TextOptions } from './terminal.ts';

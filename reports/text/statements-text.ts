@@ -1,6 +1,6 @@
+import { counted } from '../../base/counted.ts';
+import { clockMs } from '../../base/virtual-time.ts';
 import type { Sequence, SequenceEvent } from '../model/sequence.ts';
-import { clockMs } from '../virtual-time.ts';
-import { counted } from '../wording.ts';
 import { oneLine, shortened } from './terminal.ts';
 
 const SQL_CHARS = 110;

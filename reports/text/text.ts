@@ -1,14 +1,14 @@
+import { count } from '../../base/counted.ts';
+import { clock, clockMs, span } from '../../base/virtual-time.ts';
 import type { FaultRecord } from '../../nemesis/fault.ts';
 import { checkCounts, isNotExercised } from '../check-counts.ts';
 import { describeBreaches } from '../coverage.ts';
 import type { RunReport, RunSummary } from '../model/run-report.ts';
 import { actionCounts } from '../panics.ts';
 import { describeLeaderWaits, describeTsoOutages } from '../recovery.ts';
-import { clock, clockMs, span } from '../virtual-time.ts';
 import {
   bytes,
   type CheckLine,
-  count,
   failedLines,
   nameOfLine,
   speedUp,

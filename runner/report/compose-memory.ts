@@ -1,3 +1,4 @@
+import { SECOND_US } from '../../base/time-units.ts';
 import type { CheckResult } from '../../checker/checker.ts';
 import type { Op } from '../../checker/history.ts';
 import { LEDGER_F, type ReaderQueryValue } from '../../checker/ledger/ledger-ops.ts';
@@ -6,7 +7,6 @@ import { type MemoryUsage, SERVER_KILL } from '../../cluster/inspect/memory-reco
 import type { StatementEvent, TrackerSnapshot } from '../../cluster/tidb/index.ts';
 import { LEVEL_US, TRACKER_NAMES } from '../../cluster/tidb/language.ts';
 import type { MemoryReport, TrackedBytes, WorstStatement } from '../../reports/model/run-report.ts';
-import { SECOND_US } from '../settings/duration.ts';
 import type { LogStore } from '../store/log-files.ts';
 import { fairSample } from './fair-sample.ts';
 import { kindOf } from './memory-line-kinds.ts';

@@ -1,3 +1,4 @@
+import { SECOND_US } from '../../base/time-units.ts';
 import { type Case, kindNamed } from '../../cases/index.ts';
 import { type CheckResult, compose, decidingCheck } from '../../checker/checker.ts';
 import type { Op } from '../../checker/history.ts';
@@ -16,7 +17,6 @@ import type {
 } from '../../reports/model/run-report.ts';
 import { skippedCases } from '../../reports/rule-counts.ts';
 import { isInProgram, labelOf } from '../settings/case-name.ts';
-import { SECOND_US } from '../settings/duration.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { quoted, replayCommand, shownSettings } from '../settings/replay-command.ts';
 import { isOpenEnded, withEnd } from '../settings/run-length.ts';

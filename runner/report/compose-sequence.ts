@@ -1,6 +1,6 @@
+import { SECOND_US } from '../../base/time-units.ts';
 import type { Op } from '../../checker/history.ts';
 import { LEDGER_F } from '../../checker/ledger/ledger-ops.ts';
-import type { Evidence } from '../../cluster/shared/evidence.ts';
 import type { FaultRecord } from '../../nemesis/fault.ts';
 import { groupPoints } from '../../reports/group-points.ts';
 import type { RunReport, WorstStatement } from '../../reports/model/run-report.ts';
@@ -13,7 +13,7 @@ import type {
 import { operationWords } from '../../reports/text/operation-words.ts';
 import { shortened } from '../../reports/text/terminal.ts';
 import { bytes } from '../../reports/wording.ts';
-import { SECOND_US } from '../settings/duration.ts';
+import type { Evidence } from '../../rules/evidence.ts';
 import { arrangeSequence } from './arrange-sequence.ts';
 
 /** A fault that ended longer than this before the first event is not shown; µs. */

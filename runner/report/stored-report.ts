@@ -1,11 +1,11 @@
 /** Reads the saved report of a run of any release, in the form that today's viewer expects. */
 import { join } from 'node:path';
+import { UsageError } from '../../base/usage-error.ts';
 import { compose } from '../../checker/checker.ts';
 import type { Headline, NextCommand, RunReport } from '../../reports/model/run-report.ts';
 import { textOf } from '../../rules/catalogue/index.ts';
 import { FILE_LIMITS, readExactly } from '../settings/read-text.ts';
 import { quoted } from '../settings/replay-command.ts';
-import { UsageError } from '../settings/usage-error.ts';
 import { FILES } from '../store/run-folder.ts';
 import { TRACE_VERSION } from '../store/version.ts';
 import { markPanics } from './mark-panics.ts';

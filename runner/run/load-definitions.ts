@@ -1,5 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { pathToFileURL } from 'node:url';
+import { UsageError } from '../../base/usage-error.ts';
 import {
   type Application,
   type CaseDefinition,
@@ -18,7 +19,6 @@ import { decidePlan } from '../settings/decide-plan.ts';
 import { type RunOptions, topologyFor } from '../settings/options.ts';
 import { isThere } from '../settings/read-text.ts';
 import { isOpenEnded } from '../settings/run-length.ts';
-import { UsageError } from '../settings/usage-error.ts';
 
 /** A run with its case, and with its plan if it has a user-defined nemesis. */
 export interface Loaded {

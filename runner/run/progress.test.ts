@@ -1,10 +1,9 @@
 import { describe, expect, test } from 'vitest';
+import { SECOND_US } from '../../base/time-units.ts';
 import { OPEN_ENDED_US } from '../settings/run-length.ts';
 import { Tally } from '../simulation/series.ts';
 import type { RunState } from '../simulation/simulation.ts';
 import { progressOn, replaceable } from './progress.ts';
-
-const SECOND_US = 1_000_000;
 
 function state(seconds: number): RunState {
   const tally = new Tally('ledger');

@@ -1,7 +1,7 @@
+import { count, counted } from '../../base/counted.ts';
+import { clock, clockMs, span } from '../../base/virtual-time.ts';
 import { printable } from '../../reports/text/printable.ts';
 import { oneLine } from '../../reports/text/terminal.ts';
-import { clock, clockMs, span } from '../../reports/virtual-time.ts';
-import { count, counted } from '../../reports/wording.ts';
 import { OPEN_ENDED_US } from '../settings/run-length.ts';
 import type { FirstViolation, RunState } from '../simulation/simulation.ts';
 

@@ -1,8 +1,8 @@
+import { UsageError } from '../../base/usage-error.ts';
 import type { Checkpoint } from '../../cluster/sim/trace.ts';
 import type { RunSummary } from '../../reports/model/run-report.ts';
 import { isForeign } from '../settings/case-name.ts';
 import { formatDuration } from '../settings/duration.ts';
-import { UsageError } from '../settings/usage-error.ts';
 import { assemble } from '../simulation/assemble.ts';
 import { simulateOnNode } from '../simulation/simulate-on-node.ts';
 import { UNWATCHED } from '../simulation/simulation.ts';

@@ -1,11 +1,11 @@
 import { setImmediate } from 'node:timers/promises';
+import { SECOND_US } from '../../base/time-units.ts';
 import { kindNamed } from '../../cases/index.ts';
 import { compose, type VerdictKind } from '../../checker/checker.ts';
 import type { EarlyEnd, RunReport, RunSummary } from '../../reports/model/run-report.ts';
 import { composeReport } from '../report/compose-report.ts';
 import { render, withExistingPage } from '../report/render.ts';
 import { failureOf, retrace } from '../report/retrace/retrace.ts';
-import { SECOND_US } from '../settings/duration.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { writePlan } from '../settings/write-yaml.ts';
 import { assemble } from '../simulation/assemble.ts';

@@ -1,6 +1,6 @@
+import { UsageError } from '../../base/usage-error.ts';
 import { fromDriverAddress } from './driver-address.ts';
 import { hasPassword, passwordRefusal } from './secrets.ts';
-import { UsageError } from './usage-error.ts';
 
 /** How a connection is encrypted: not at all, with any certificate, or with a verified one. */
 export type Encryption = 'off' | 'on' | 'verify';

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
+import { UsageError } from '../../base/usage-error.ts';
 import { parseConfig } from './config.ts';
 import { DEFAULTS } from './defaults.ts';
-import { UsageError } from './usage-error.ts';
 
 const FILE = 'harness.config.yaml';
 const DURATION = 'expected a duration such as 90s, 1h30m or 250ms';

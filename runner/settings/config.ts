@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { UsageError } from '../../base/usage-error.ts';
 import { CASES } from '../../cases/index.ts';
 import { BUGS } from '../../cluster/shared/bugs.ts';
 import { ALL_NEMESES } from '../../nemesis/index.ts';
@@ -8,7 +9,6 @@ import { NONE } from './options.ts';
 import { someText } from './scalar.ts';
 import { SETTING_LIST, type Setting, type Settings, settingsFrom, splitList } from './settings.ts';
 import { nearMatches, unknownName } from './suggest.ts';
-import { UsageError } from './usage-error.ts';
 
 export interface FileSettings {
   readonly case?: string;

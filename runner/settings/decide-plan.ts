@@ -1,3 +1,5 @@
+import { count } from '../../base/counted.ts';
+import { UsageError } from '../../base/usage-error.ts';
 import { Rng } from '../../cluster/sim/rng.ts';
 import { periodicKills } from '../../nemesis/application.ts';
 import { findNemesis } from '../../nemesis/index.ts';
@@ -10,11 +12,9 @@ import {
   type PlanRequest,
   PlanTooLarge,
 } from '../../nemesis/plan.ts';
-import { count } from '../../reports/wording.ts';
 import { formatDuration } from './duration.ts';
 import { type RunOptions, topologyFor } from './options.ts';
 import { isOpenEnded } from './run-length.ts';
-import { UsageError } from './usage-error.ts';
 
 /**
  * The plan that was given, or else the one generated from the nemeses, the topology and the seed.

@@ -1,5 +1,5 @@
+import { SECOND_US } from '../../base/time-units.ts';
 import type { Deployment } from '../../cases/case-definition.ts';
-import { SECOND_US } from './duration.ts';
 import type { Settings } from './settings.ts';
 
 /** Defaults of all settings but the seed, which is random unless it is given. */

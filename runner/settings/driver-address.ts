@@ -1,5 +1,5 @@
 /** Translates the addresses of JDBC, Go's MySQL driver and SQLAlchemy into Wavetank's own form. */
-import { UsageError } from './usage-error.ts';
+import { UsageError } from '../../base/usage-error.ts';
 
 const URL_FORM =
   /^(?:jdbc:(?:mysql|mariadb|tidb)|(?:mysql|mariadb|tidb)\+\w+|mysql2|mariadb|tidb):\/\/(?:([^@/?]*)@)?([^@/?,]+)(?:\/([^?]*))?(?:\?(.*))?$/i;

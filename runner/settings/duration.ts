@@ -1,8 +1,6 @@
 import parse from 'parse-duration';
 
-import { SECOND_US } from '../../cluster/shared/time-units.ts';
-
-export { SECOND_US };
+import { SECOND_US } from '../../base/time-units.ts';
 
 const UNIT = [
   'd|days?',

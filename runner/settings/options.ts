@@ -1,3 +1,4 @@
+import { UsageError } from '../../base/usage-error.ts';
 import type { Deployment } from '../../cases/case-definition.ts';
 import {
   CASES,
@@ -18,7 +19,6 @@ import { isCodeFile, isForeign } from './case-name.ts';
 import { DEFAULTS, defaultsFor } from './defaults.ts';
 import { SETTINGS, type SettingName, type Settings, setAmong } from './settings.ts';
 import { oneNamed, unknownName } from './suggest.ts';
-import { UsageError } from './usage-error.ts';
 
 /** Settings of cases; `cases/index.ts` lists which of them each case accepts. */
 export const CASE_SETTINGS = [

@@ -9,7 +9,7 @@ import {
   Parser,
   visit,
 } from 'yaml';
-import { UsageError } from './usage-error.ts';
+import { UsageError } from '../../base/usage-error.ts';
 
 /** Parses YAML in linear time, and reports what is wrong with `file:line:column`. */
 

@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { SECOND_US } from '../../base/time-units.ts';
 import { Rng } from '../../cluster/sim/rng.ts';
 import type { PlannedFault } from '../../nemesis/fault.ts';
 import { NEMESES, nemesisOf } from '../../nemesis/index.ts';
@@ -8,7 +9,6 @@ import { topologyOf } from '../../nemesis/targets.ts';
 import { readPlan } from './plan-file.ts';
 import { writePlan } from './write-yaml.ts';
 
-const SECOND_US = 1_000_000;
 const topology = topologyOf({ tidb: 1, tikv: 3, pd: 1 });
 
 /** Seconds in which a nemesis draws the same parameters again; a storm is thick with faults. */

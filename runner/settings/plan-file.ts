@@ -1,15 +1,16 @@
 import * as z from 'zod';
+import { SECOND_US } from '../../base/time-units.ts';
+import { UsageError } from '../../base/usage-error.ts';
 import type { AwaitedEvent, PlannedFault, UncheckedFault } from '../../nemesis/fault.ts';
 import { FAULT_KINDS, type FaultKind, isFaultName } from '../../nemesis/fault-kinds.ts';
 import { MAX_FAULTS, type Plan } from '../../nemesis/plan.ts';
 import { type PlanProblem, planProblems } from '../../nemesis/plan-problems.ts';
 import type { Topology } from '../../nemesis/targets.ts';
 import { readCheckedYaml, scalarSchema } from './checked-yaml.ts';
-import { DURATION_EXPECTED, parseDuration, SECOND_US } from './duration.ts';
+import { DURATION_EXPECTED, parseDuration } from './duration.ts';
 import { clipped, listProblems } from './parse-yaml.ts';
 import { durationOf, type Scalar, someText, wholeNumber } from './scalar.ts';
 import { splitList } from './settings.ts';
-import { UsageError } from './usage-error.ts';
 
 /**
  * A plan as a file: YAML that a person reads and changes, or the JSON that `plan --json` prints.

@@ -1,5 +1,5 @@
 import { closeSync, lstatSync, openSync, readSync } from 'node:fs';
-import { UsageError } from './usage-error.ts';
+import { UsageError } from '../../base/usage-error.ts';
 
 const KIB = 1024;
 const MIB = 1024 * KIB;

@@ -1,4 +1,4 @@
-import { SECOND_US } from './duration.ts';
+import { SECOND_US } from '../../base/time-units.ts';
 import type { RunOptions } from './options.ts';
 import { SHORTEST_RUN_US } from './settings.ts';
 

@@ -1,5 +1,5 @@
 /** Finds passwords in what users type, so that no message repeats one. */
-import { UsageError } from './usage-error.ts';
+import { UsageError } from '../../base/usage-error.ts';
 
 const SCHEME = /^\W*(?:jdbc:)?(?:[\w+:]+:\/\/|kubernetes:)?/i;
 /** A password may contain any character, also `/` and `@`. */

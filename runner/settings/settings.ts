@@ -1,8 +1,8 @@
+import { SECOND_US } from '../../base/time-units.ts';
 import { ISOLATION_LEVELS, PRIMARY_KEYS, READ_LOCKS, VERIFY_FROM } from '../../cases/index.ts';
 import { PROFILE_NAMES } from '../../cluster/shared/profiles.ts';
 import { NEMESIS_MODES } from '../../nemesis/plan.ts';
 import { ownAddress } from './address.ts';
-import { SECOND_US } from './duration.ts';
 import {
   BYTES,
   durationOf,

@@ -1,4 +1,4 @@
-import { UsageError } from './usage-error.ts';
+import { UsageError } from '../../base/usage-error.ts';
 
 /** The candidates that a person may have meant by `word`, nearest first; at most three. */
 export function nearMatches(word: string, candidates: readonly string[]): string[] {

@@ -1,3 +1,4 @@
+import { UsageError } from '../../base/usage-error.ts';
 import {
   type Case,
   type CaseKind,
@@ -14,7 +15,6 @@ import type { ClusterOptions, LoadableCluster } from '../../cluster/surface.ts';
 import { decidePlan, generatorOf } from '../settings/decide-plan.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { systemVariables } from '../settings/options.ts';
-import { UsageError } from '../settings/usage-error.ts';
 import { type Embedding, isEmbedded } from './embedding.ts';
 import { IMPORTED_ACCOUNTS, importAccounts } from './import-accounts.ts';
 import type { Observer, SimulationInput } from './simulation.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { SECOND_US } from '../../cluster/shared/time-units.ts';
+import { SECOND_US } from '../../base/time-units.ts';
 import type { FaultRecord } from '../../nemesis/fault.ts';
 import { say } from '../../rules/message.ts';
 import { render } from '../../rules/render.ts';

@@ -1,8 +1,8 @@
+import { clockMs } from '../../base/virtual-time.ts';
 import { type CheckResult, decidingCheck } from '../../checker/checker.ts';
 import type { LeaderTerm, TimestampRun } from '../../cluster/inspect/leadership.ts';
 import type { SimulatedCluster } from '../../cluster/surface.ts';
 import type { LeaderPeriod, Scene, SceneStep } from '../../reports/model/run-report.ts';
-import { clockMs } from '../../reports/virtual-time.ts';
 
 /** Label for a period of PD leadership, which has no Raft term here. */
 const PD_LEADER = 'leader';

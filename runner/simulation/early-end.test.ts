@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
+import { SECOND_US } from '../../base/time-units.ts';
 import { compose } from '../../checker/checker.ts';
 import type { EarlyEndReason } from '../../reports/model/run-report.ts';
 import { drain } from '../run/run.ts';
 import { decidePlan } from '../settings/decide-plan.ts';
-import { SECOND_US } from '../settings/duration.ts';
 import { type RunOptions, resolveOptions } from '../settings/options.ts';
 import { OPEN_ENDED_US } from '../settings/run-length.ts';
 import type { Settings } from '../settings/settings.ts';

@@ -1,7 +1,7 @@
+import { SECOND_US } from '../../base/time-units.ts';
+import { span } from '../../base/virtual-time.ts';
 import type { CheckResult } from '../../checker/checker.ts';
 import type { EarlyEnd, EarlyEndReason } from '../../reports/model/run-report.ts';
-import { span } from '../../reports/virtual-time.ts';
-import { SECOND_US } from '../settings/duration.ts';
 
 /**
  * A run can end its load early, and still heal, do the final reads and decide every check. That

@@ -1,9 +1,9 @@
+import { SECOND_US } from '../../base/time-units.ts';
 import { runCheck } from '../../checker/check.ts';
 import type { CheckResult } from '../../checker/checker.ts';
 import { type BreachCounts, countByOutcome } from '../../checker/quota/breaches.ts';
 import { COMPLETE_CHECK } from '../../checker/run-checks.ts';
 import type { Evidence } from '../../cluster/surface.ts';
-import { SECOND_US } from '../settings/duration.ts';
 import type { RunChecker } from './run-checker.ts';
 import type { FirstViolation } from './simulation.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import { SECOND_US } from '../../base/time-units.ts';
 import type { Op } from '../../checker/history.ts';
-import { SECOND_US } from '../../cluster/shared/time-units.ts';
 import type { FaultRecord } from '../../nemesis/fault.ts';
 import { describeOutages, explainOutages, Waits } from './outages.ts';
 

@@ -1,8 +1,8 @@
+import { counted } from '../../base/counted.ts';
+import { SECOND_US } from '../../base/time-units.ts';
 import type { Op } from '../../checker/history.ts';
 import type { FaultRecord } from '../../nemesis/fault.ts';
 import type { Outage } from '../../reports/model/run-report.ts';
-import { counted } from '../../reports/wording.ts';
-import { SECOND_US } from '../settings/duration.ts';
 
 /** An observed outage, before it is attributed to a fault and to client wait times. */
 export type SeenOutage = Omit<Outage, 'waitedUs' | 'fault'>;

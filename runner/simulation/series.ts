@@ -1,8 +1,8 @@
+import { cached } from '../../base/cached.ts';
+import { SECOND_US } from '../../base/time-units.ts';
 import { CHECK_RECORDS } from '../../checker/application/records.ts';
-import { entryOf } from '../../checker/entry-of.ts';
 import type { Op } from '../../checker/history.ts';
 import type { OperationSeries, Series } from '../../reports/model/run-report.ts';
-import { SECOND_US } from '../settings/duration.ts';
 
 /** Maximum number of buckets for a run of any length; a chart has no more pixels than that. */
 const BUCKETS_MAX = 4000;
@@ -47,7 +47,7 @@ class Resolution {
   constructor(readonly bucketUs: number) {}
 
   add(op: Completed): void {
-    const buckets = entryOf(this.byKind, op.f, () => []);
+    const buckets = cached(this.byKind, op.f, () => []);
     const index = Math.floor(op.completedAtUs / this.bucketUs);
     if (index >= buckets.length) {
       buckets.at(-1)?.close();

@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
+import { SECOND_US } from '../../base/time-units.ts';
 import type { Case } from '../../cases/case.ts';
 import { symptom } from '../../checker/evidence-parts.ts';
 import type { Op } from '../../checker/history.ts';
 import { AUDIT_CHECKS } from '../../checker/truth/audit-checks.ts';
 import { InvariantError } from '../../cluster/checks/index.ts';
-import { SECOND_US } from '../../cluster/shared/time-units.ts';
 import { violationOf } from '../../rules/violation.ts';
 import { Clockwork, EmptyWorld } from '../../testing/clockwork.ts';
 import { runInMemory } from '../../testing/run-in-memory.ts';

@@ -1,3 +1,5 @@
+import { SECOND_US } from '../../base/time-units.ts';
+import { clockMs } from '../../base/virtual-time.ts';
 import type { CaseContext } from '../../cases/case.ts';
 import { Deadline } from '../../cases/deadline.ts';
 import type { CheckResult } from '../../checker/checker.ts';
@@ -7,9 +9,7 @@ import { violationIn } from '../../cluster/checks/index.ts';
 import { Injector } from '../../nemesis/inject/inject.ts';
 import { inOrder, PlanTooLarge } from '../../nemesis/plan.ts';
 import type { EarlyEnd, EarlyEndReason, Phase, PhaseName } from '../../reports/model/run-report.ts';
-import { clockMs } from '../../reports/virtual-time.ts';
 import type { Violation } from '../../rules/violation.ts';
-import { SECOND_US } from '../settings/duration.ts';
 import { composeScene } from './compose-scene.ts';
 import { noteOf, shortfallOf } from './early-end.ts';
 import { LiveFindings } from './live-findings.ts';

@@ -1,5 +1,5 @@
 import { TextDecoder } from 'node:util';
-import { UsageError } from '../settings/usage-error.ts';
+import { UsageError } from '../../base/usage-error.ts';
 
 /** Longer lines would approach the maximum length of a string. */
 const MAX_LINE_LENGTH = 256 * 2 ** 20;

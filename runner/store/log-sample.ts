@@ -1,4 +1,4 @@
-import { entryOf } from '../../checker/entry-of.ts';
+import { cached } from '../../base/cached.ts';
 import type { LogLine } from '../../reports/model/run-report.ts';
 
 /** Above this many lines, the most frequent message loses every second one. */
@@ -27,7 +27,7 @@ export class LogSample {
     const { messages } = this;
     const own = messageOf(line);
     const key = messages.size < MAX_MESSAGES || messages.has(own) ? own : '';
-    const message = entryOf(messages, key, () => ({ lines: [], seen: 0, stride: 1 }));
+    const message = cached(messages, key, () => ({ lines: [], seen: 0, stride: 1 }));
     if (message.seen++ % message.stride !== 0) return;
     message.lines.push(line);
     this.kept.add(line);

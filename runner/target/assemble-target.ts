@@ -1,9 +1,9 @@
+import { UsageError } from '../../base/usage-error.ts';
 import type { Case, CaseKind } from '../../cases/index.ts';
 import { Rng } from '../../cluster/sim/rng.ts';
 import { decidePlan } from '../settings/decide-plan.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { SETTINGS, type Settings } from '../settings/settings.ts';
-import { UsageError } from '../settings/usage-error.ts';
 import { caseFor } from '../simulation/assemble.ts';
 import type { Observer, SimulationInput } from '../simulation/simulation.ts';
 import { EMBEDDED_STORE_WARNING, withEmbeddedStoreNote } from './embedded-store.ts';

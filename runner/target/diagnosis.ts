@@ -1,5 +1,5 @@
+import { UsageError } from '../../base/usage-error.ts';
 import type { PlannedFault } from '../../nemesis/fault.ts';
-import { UsageError } from '../settings/usage-error.ts';
 
 /** The result of one check before a run: a row in the table of `wavetank preflight`. */
 export interface Diagnosis {

@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { ER } from '../../base/error-codes.ts';
 import { SqlError } from '../../cluster/shared/errors.ts';
 import type { HostAndPort } from '../settings/address.ts';
 import { MysqlSession, type SessionOptions } from './mysql-session.ts';
@@ -110,7 +111,11 @@ export class HealthProbe {
 }
 
 /** "Too many connections", in total or for this account: a server that says so is up. */
-const BUSY: ReadonlySet<number> = new Set([1040, 1203, 1226]);
+const BUSY: ReadonlySet<number> = new Set([
+  ER.CON_COUNT_ERROR,
+  ER.TOO_MANY_USER_CONNECTIONS,
+  ER.USER_LIMIT_REACHED,
+]);
 
 /** Runs a query on a persistent connection. */
 export function sqlCheck(options: SessionOptions, sql: string): HealthCheck {

@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { UsageError } from '../../base/usage-error.ts';
 import { SqlError } from '../../cluster/shared/errors.ts';
 import type { Session } from '../../cluster/shared/session.ts';
 import {
@@ -8,7 +9,6 @@ import {
   parseClusterAddress,
   type ServerAddress,
 } from '../settings/address.ts';
-import { UsageError } from '../settings/usage-error.ts';
 import { cannotInject } from './diagnosis.ts';
 import { ExistingServers } from './existing/existing-servers.ts';
 import type { MysqlSource } from './mysql-source.ts';

@@ -1,8 +1,8 @@
+import { UsageError } from '../../base/usage-error.ts';
 import { ConnectionLost } from '../../cluster/shared/errors.ts';
 import type { Session } from '../../cluster/shared/session.ts';
 import type { Plan } from '../../nemesis/plan.ts';
 import { type Address, isOnKubernetes, type ServerAddress } from '../settings/address.ts';
-import { UsageError } from '../settings/usage-error.ts';
 import { enforce } from './diagnosis.ts';
 import { undoLeftovers } from './existing/undo-journal.ts';
 import { MysqlSource } from './mysql-source.ts';

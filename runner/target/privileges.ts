@@ -1,12 +1,23 @@
 import { randomUUID } from 'node:crypto';
+import { ER } from '../../base/error-codes.ts';
+import { UsageError } from '../../base/usage-error.ts';
 import { SqlError } from '../../cluster/shared/errors.ts';
 import type { Session } from '../../cluster/shared/session.ts';
-import { UsageError } from '../settings/usage-error.ts';
 
 /** Access denied: to a database, a table or a column, or for lack of a global privilege. */
-const DENIED: ReadonlySet<number> = new Set([1044, 1142, 1143, 1227, 8121]);
+const DENIED: ReadonlySet<number> = new Set([
+  ER.DBACCESS_DENIED_ERROR,
+  ER.TABLEACCESS_DENIED_ERROR,
+  ER.COLUMNACCESS_DENIED_ERROR,
+  ER.SPECIFIC_ACCESS_DENIED_ERROR,
+  ER.PRIVILEGE_CHECK_FAIL,
+]);
 /** The server, or its transactions, accept no writes. */
-export const READ_ONLY: ReadonlySet<number> = new Set([1290, 1792, 1836]);
+export const READ_ONLY: ReadonlySet<number> = new Set([
+  ER.OPTION_PREVENTS_STATEMENT,
+  ER.CANT_EXECUTE_IN_READ_ONLY_TRANSACTION,
+  ER.READ_ONLY_MODE,
+]);
 
 /**
  * For each privilege that the cases need in their database, a statement that needs only that one

@@ -1,8 +1,8 @@
 import { setImmediate } from 'node:timers/promises';
+import { UsageError } from '../../base/usage-error.ts';
 import type { CheckResult } from '../../checker/checker.ts';
 import type { FaultSite } from '../../nemesis/inject/index.ts';
 import type { Target } from '../../nemesis/targets.ts';
-import { UsageError } from '../settings/usage-error.ts';
 import type { SeenOutage } from '../simulation/outages.ts';
 import type { World } from '../simulation/world.ts';
 import type { HealthProbe } from './health-probe.ts';

@@ -1,8 +1,9 @@
 import { createHash, randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { ER } from '../../base/error-codes.ts';
+import { UsageError } from '../../base/usage-error.ts';
 import { SqlError } from '../../cluster/shared/errors.ts';
 import type { Session, SessionSource } from '../../cluster/shared/session.ts';
-import { UsageError } from '../settings/usage-error.ts';
 import { lives, thisPlace } from '../store/live-process.ts';
 import { assertPrivileges, isDenied, PRIVILEGES, privilegeError, READ_ONLY } from './privileges.ts';
 import { markOf } from './table-marks.ts';
@@ -23,9 +24,8 @@ const RETRY_MS = 1_000;
 /** Time in which a table that was created on one server must appear on the others. */
 const REPLICATION_MS = 5_000;
 
-const DUPLICATE_KEY = 1062;
 /** The table or its database does not exist. */
-const NO_TABLE: ReadonlySet<number> = new Set([1049, 1146]);
+const NO_TABLE: ReadonlySet<number> = new Set([ER.BAD_DB_ERROR, ER.NO_SUCH_TABLE]);
 
 /** Identifies this machine and PID namespace. */
 const THIS_HOST = createHash('sha256').update(thisPlace()).digest('hex').slice(0, 12);
@@ -175,7 +175,7 @@ export class TestDatabase {
         `INSERT INTO ${table} VALUES (${OWNER_ROW}, '${id}', UNIX_TIMESTAMP())`,
       );
     } catch (error) {
-      if (!(error instanceof SqlError) || error.code !== DUPLICATE_KEY) throw error;
+      if (!(error instanceof SqlError) || error.code !== ER.DUP_ENTRY) throw error;
       // Anything that we created a moment ago is now in use by the other run.
       this.created = undefined;
       if (Date.now() < deadlineMs) {

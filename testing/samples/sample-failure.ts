@@ -1,7 +1,8 @@
 /** A synthetic lost update with evidence, a sequence and statements, for tests of the viewer. */
-import type { DifferingRows, Evidence, WaitLink } from '../../cluster/shared/evidence.ts';
+
 import type { RetracedStep, RunReport } from '../../reports/model/run-report.ts';
 import type { SequenceEvent } from '../../reports/model/sequence.ts';
+import type { DifferingRows, Evidence, WaitLink } from '../../rules/evidence.ts';
 import { sampleReport } from './sample-report.ts';
 
 const REPORT = sampleReport({ verdict: 'invalid', hours: 0.2 });

@@ -1,5 +1,5 @@
+import { SECOND_US } from '../../base/time-units.ts';
 import type { VerdictKind } from '../../checker/checker.ts';
-import { SECOND_US } from '../../cluster/shared/time-units.ts';
 import type { FaultRecord, PlannedFault } from '../../nemesis/fault.ts';
 import type {
   MemoryReport,

@@ -1,5 +1,5 @@
+import { cached } from '../../base/cached.ts';
 import { type Lock, MAX_TS, type Mutation } from '../../cluster/mvcc/index.ts';
-import { cached } from '../../cluster/shared/cached.ts';
 import type { RpcError } from '../../cluster/sim/index.ts';
 import type { KvReply, KvRequest, KvRequestBody, RegionEpoch } from '../../cluster/tikv/request.ts';
 import { keyOf } from '../mvcc/mvcc-world.ts';

@@ -1,10 +1,10 @@
 import { performance } from 'node:perf_hooks';
+import { SECOND_US } from '../../base/time-units.ts';
 import type { Case } from '../../cases/case.ts';
 import { ledgerOptions } from '../../cases/index.ts';
 import { sleep, type Wait, World } from '../../cluster/sim/index.ts';
 import { ISSUE_RUN } from '../../commands/reproduce/issue-32624.ts';
 import { drain } from '../../runner/run/run.ts';
-import { SECOND_US } from '../../runner/settings/duration.ts';
 import { resolveOptions } from '../../runner/settings/options.ts';
 import type { Settings } from '../../runner/settings/settings.ts';
 import { assemble } from '../../runner/simulation/assemble.ts';

@@ -9,7 +9,7 @@ import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { build } from 'esbuild';
 import { execa } from 'execa';
-import { entryOf } from '../../checker/entry-of.ts';
+import { cached } from '../../base/cached.ts';
 import { packageRoot } from '../../reports/template.ts';
 
 const EXECUTOR = 'cluster/tidb/executor/';
@@ -82,7 +82,7 @@ await Promise.all(
 const all = executorLines();
 const byFolder = new Map<string, Line[]>();
 for (const line of all)
-  entryOf(byFolder, /^(\w+)\//.exec(line.file)?.[1] ?? '(top)', () => []).push(line);
+  cached(byFolder, /^(\w+)\//.exec(line.file)?.[1] ?? '(top)', () => []).push(line);
 for (const [folder, lines] of byFolder) process.stdout.write(row(folder, lines));
 process.stdout.write(row('executor', all));
 const list = join(FOLDER, 'never-run.txt');

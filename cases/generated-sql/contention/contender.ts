@@ -1,3 +1,4 @@
+import { ER } from '../../../base/error-codes.ts';
 import { classifyFailure, SqlError } from '../../../cluster/shared/errors.ts';
 import type { Session } from '../../../cluster/shared/session.ts';
 import type { Client } from '../../client.ts';
@@ -12,7 +13,6 @@ import type { Conflict, SharedRow, SharedRows } from './shared-rows.ts';
 const TABLE = `${NAME_PREFIX}shared`;
 /** Values of each unique key: few, so that most writes meet another row or another client. */
 const KEYS = 4;
-const UNKNOWN_VARIABLE = 1193;
 
 export function sharedTableSql(choices: Choices): string[] {
   const kind = choices.pick(['CLUSTERED', 'NONCLUSTERED']);
@@ -110,7 +110,7 @@ export class Contender extends PacedClient {
         await transcript.execute('SET tidb_constraint_check_in_place_pessimistic = OFF');
       }
     } catch (error) {
-      if (!(error instanceof SqlError && error.code === UNKNOWN_VARIABLE)) throw error;
+      if (!(error instanceof SqlError && error.code === ER.UNKNOWN_SYSTEM_VARIABLE)) throw error;
     }
     this.prepared = transcript.session;
   }

@@ -1,5 +1,6 @@
 /** Queries of the reference model: their SQL text, and their evaluation by nested loops. */
-import { entryOf } from '../../../checker/entry-of.ts';
+
+import { cached } from '../../../base/cached.ts';
 import { type Cursor, columnAt, type Expression, withRow } from './expression.ts';
 import { contentsOf, type Table } from './tables.ts';
 import { compare, isTrue, type Kind, type Row, rowKey } from './values.ts';
@@ -163,7 +164,7 @@ export function partitioned(cursors: readonly Cursor[], keys: readonly Expressio
   const groups = new Map<string, Cursor[]>();
   for (const cursor of cursors) {
     const values = keys.map((key) => key.value(cursor));
-    entryOf(groups, rowKey(kinds, values), () => []).push(cursor);
+    cached(groups, rowKey(kinds, values), () => []).push(cursor);
   }
   return [...groups.values()];
 }

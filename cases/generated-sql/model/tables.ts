@@ -1,4 +1,6 @@
 /** Tables of the reference model: their definitions, and their rows as plain arrays. */
+
+import { ER } from '../../../base/error-codes.ts';
 import { type Kind, literalOf, type Row, rounded, type Value } from './values.ts';
 
 /** Starts every table name. Each round replaces it, so that rounds do not share tables. */
@@ -55,7 +57,12 @@ export function contentsOf(database: Database, name: string): Contents {
   return contents;
 }
 
-export const ERROR = { duplicate: 1062, null: 1048, range: 1264, tooLong: 1406 } as const;
+export const ERROR = {
+  duplicate: ER.DUP_ENTRY,
+  null: ER.BAD_NULL_ERROR,
+  range: ER.WARN_DATA_OUT_OF_RANGE,
+  tooLong: ER.DATA_TOO_LONG,
+} as const;
 
 /** A value as a column stores it. With an error, `value` is the one that IGNORE stores instead. */
 export interface Stored {

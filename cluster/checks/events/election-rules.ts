@@ -1,6 +1,6 @@
+import { cached } from '../../../base/cached.ts';
 import type { InvariantId } from '../../../rules/catalogue/index.ts';
 import type { RaftMessage } from '../../raft/index.ts';
-import { cached } from '../../shared/cached.ts';
 import type { ObservedPeer } from '../../tikv/index.ts';
 import type { Facts } from '../facts.ts';
 import type { Assertions } from './assertions.ts';

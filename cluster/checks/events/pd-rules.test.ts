@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { SECOND_US } from '../../../base/time-units.ts';
 import { throwingAssertions } from '../../../testing/assertions.ts';
 import type { RegionHeartbeat } from '../../pd/heartbeat.ts';
 import type { BasicCluster } from '../../pd/inventory/basic-cluster.ts';
@@ -6,8 +7,6 @@ import { Operator, OperatorKind } from '../../pd/operators/operator.ts';
 import { mergeRegion } from '../../pd/operators/steps.ts';
 import { scheduleConfig } from '../../pd/schedule-config.ts';
 import { PdRules } from './pd-rules.ts';
-
-const SECOND_US = 1_000_000;
 
 /** PD's invariants, with the clock fixed at `nowUs`. */
 function rulesAt(nowUs: number): PdRules {

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
+import { SECOND_US } from '../../../base/time-units.ts';
 import { throwingAssertions } from '../../../testing/assertions.ts';
 import { draft, type MessageKind, type RaftMessage } from '../../raft/message.ts';
 import type { ObservedPeer, RaftStatus } from '../../tikv/index.ts';
 import { RaftRules } from './raft-rules.ts';
 
-const SECOND_US = 1_000_000;
 const BEFORE: RaftStatus = {
   term: 6,
   vote: 0,

@@ -1,7 +1,7 @@
+import { cached } from '../../../base/cached.ts';
 import type { InvariantId } from '../../../rules/catalogue/index.ts';
 import { type Message, say } from '../../../rules/message.ts';
 import type { RaftMessage } from '../../raft/index.ts';
-import { cached } from '../../shared/cached.ts';
 import type { ObservedPeer, RaftObserver, RaftStatus } from '../../tikv/index.ts';
 import { LEASE_US } from '../../tikv/lease.ts';
 import type { RegionInfo } from '../../tikv/request.ts';

@@ -1,6 +1,6 @@
+import { SECOND_US } from '../../../base/time-units.ts';
 import { say } from '../../../rules/message.ts';
 import { SAVE_INTERVAL_MS } from '../../pd/tso.ts';
-import { SECOND_US } from '../../shared/time-units.ts';
 import type { TxnClient } from '../../tidb/index.ts';
 import type { AuditLog } from '../state/audit-log.ts';
 import { type Audit, type AuditedCluster, regionsOf } from '../state/audited-cluster.ts';

@@ -1,8 +1,8 @@
 /** Probes that remove what transactions have left: sessions, locks and garbage. */
 
+import { SECOND_US } from '../../../base/time-units.ts';
 import { say } from '../../../rules/message.ts';
 import type { Lock } from '../../mvcc/records.ts';
-import { SECOND_US } from '../../shared/time-units.ts';
 import { virtualUs } from '../../shared/timestamp.ts';
 import { sleep } from '../../sim/index.ts';
 import { GcWorker } from '../../tidb/index.ts';

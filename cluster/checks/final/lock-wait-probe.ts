@@ -1,6 +1,6 @@
+import { SECOND_US } from '../../../base/time-units.ts';
 import { say } from '../../../rules/message.ts';
 import { type Key, makeKey } from '../../shared/key.ts';
-import { SECOND_US } from '../../shared/time-units.ts';
 import { settleAll, sleep, type Wait } from '../../sim/index.ts';
 import type { TxnClient } from '../../tidb/index.ts';
 import { type AuditedCluster, regionsOf } from '../state/audited-cluster.ts';

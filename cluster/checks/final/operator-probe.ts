@@ -1,7 +1,7 @@
+import { SECOND_US } from '../../../base/time-units.ts';
 import { say } from '../../../rules/message.ts';
 import type { AdminRequest } from '../../pd/admin.ts';
 import type { Key } from '../../shared/key.ts';
-import { SECOND_US } from '../../shared/time-units.ts';
 import { Rng, sleep } from '../../sim/index.ts';
 import type { Peer } from '../../tikv/peer.ts';
 import { contains } from '../events/region-rules.ts';

@@ -1,6 +1,6 @@
+import { SECOND_US } from '../../../base/time-units.ts';
 import type { Message } from '../../../rules/message.ts';
 import { SqlError } from '../../shared/errors.ts';
-import { SECOND_US } from '../../shared/time-units.ts';
 import { sleep, type Wait } from '../../sim/index.ts';
 import type { TxnClient } from '../../tidb/index.ts';
 import type { Transient } from '../state/audit-log.ts';

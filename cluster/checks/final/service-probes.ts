@@ -1,9 +1,9 @@
 /** Probes of the regions and of PD. */
 
+import { SECOND_US } from '../../../base/time-units.ts';
 import { say } from '../../../rules/message.ts';
 import type { PdReply } from '../../pd/index.ts';
 import { Key } from '../../shared/key.ts';
-import { SECOND_US } from '../../shared/time-units.ts';
 import { virtualUs } from '../../shared/timestamp.ts';
 import { isRpcError, type RpcError, sleep, type Wait } from '../../sim/index.ts';
 import { TxnStorage } from '../../tidb/index.ts';

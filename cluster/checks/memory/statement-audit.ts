@@ -13,8 +13,8 @@
  * The audit only reads, so it does not change a trace. Operators use `MemoryAudit`.
  */
 
+import { cached } from '../../../base/cached.ts';
 import type { StatementProblem } from '../../../rules/statement-problem.ts';
-import { cached } from '../../shared/cached.ts';
 import {
   type AuditedOperator,
   type AuditedSession,

@@ -3,7 +3,7 @@
  * stuck stays so forever, and only then is the time spent, so the bounds are generous multiples of
  * the protocol's timeouts.
  */
-import { SECOND_US } from '../../shared/time-units.ts';
+import { SECOND_US } from '../../../base/time-units.ts';
 
 const MINUTE_US = 60 * SECOND_US;
 

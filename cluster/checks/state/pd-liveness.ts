@@ -1,9 +1,9 @@
 /** The transient states of PD: its timestamps, its operators, and its knowledge of regions. */
 
+import { SECOND_US } from '../../../base/time-units.ts';
 import { say } from '../../../rules/message.ts';
 import { isReplicated } from '../../pd/inventory/region-view.ts';
 import { fastStepUs } from '../../pd/operators/steps.ts';
-import { SECOND_US } from '../../shared/time-units.ts';
 import { physicalMs, virtualUs } from '../../shared/timestamp.ts';
 import { isOlder } from '../../tikv/region/epoch.ts';
 import type { AuditLog } from './audit-log.ts';

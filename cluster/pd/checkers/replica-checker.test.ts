@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { SECOND_US } from '../../shared/time-units.ts';
+import { SECOND_US } from '../../../base/time-units.ts';
 import { Rng } from '../../sim/index.ts';
 import { Coordinator } from '../coordinator.ts';
 import { scheduleConfig } from '../schedule-config.ts';

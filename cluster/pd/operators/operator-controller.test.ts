@@ -1,4 +1,5 @@
 import { beforeEach, describe, expect, test } from 'vitest';
+import { SECOND_US } from '../../../base/time-units.ts';
 import { OperatorCounters } from '../../../testing/pd/operator-counters.ts';
 import { Rng } from '../../sim/rng.ts';
 import type { RegionHeartbeat } from '../heartbeat.ts';
@@ -10,7 +11,6 @@ import { type Operator, OperatorKind, Priority, type PriorityLevel } from './ope
 import { OperatorController } from './operator-controller.ts';
 
 const MIB = 1024 * 1024;
-const SECOND_US = 1_000_000;
 
 function heartbeat(id: number, bytes = 96 * MIB): RegionHeartbeat {
   const letter = (at: number): string => String.fromCharCode(96 + at);

@@ -1,3 +1,4 @@
+import { ER } from '../../../base/error-codes.ts';
 import { SqlError } from '../../shared/errors.ts';
 import { type Key, makeKey, type Stored } from '../../shared/key.ts';
 import { hashText, type Wait } from '../../sim/index.ts';
@@ -67,7 +68,7 @@ function* throwInconsistency(txn: Transaction, table: TableInfo, index: IndexInf
   const handle = lost === undefined ? [] : table.handle.map((offset) => lost[offset]);
   const record = lost === undefined ? '' : `handle: ${handle.join(', ')}`;
   throw new SqlError(
-    8223,
+    ER.DATA_INCONSISTENT,
     `data inconsistency in table: ${table.name}, index: ${index.name}, ${record}, ` +
       `index-values:"${dangling?.join(', ') ?? ''}" != record-values:"${lost?.join(', ') ?? ''}"`,
   );

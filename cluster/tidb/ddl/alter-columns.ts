@@ -1,3 +1,4 @@
+import { ER } from '../../../base/error-codes.ts';
 import { VIRTUAL_EPOCH_US } from '../../shared/calendar.ts';
 import { SqlError } from '../../shared/errors.ts';
 import type { Stored } from '../../shared/key.ts';
@@ -128,12 +129,18 @@ export function changedColumns(
   if (change.change === 'drop-column') {
     const at = find(change.name);
     if (at < 0) {
-      throw new SqlError(1091, `Can't DROP '${change.name}'; check that column/key exists`);
+      throw new SqlError(
+        ER.CANT_DROP_FIELD_OR_KEY,
+        `Can't DROP '${change.name}'; check that column/key exists`,
+      );
     }
     const dependency = dependencyOn(table.columns, change.name);
     if (dependency !== undefined) throw dependency;
     if (columns.filter(({ info }) => !info.hidden).length === 1) {
-      throw new SqlError(1090, `can't drop only column ${change.name} in table ${table.name}`);
+      throw new SqlError(
+        ER.CANT_REMOVE_ALL_FIELDS,
+        `can't drop only column ${change.name} in table ${table.name}`,
+      );
     }
     return columns.filter((_, i) => i !== at);
   }
@@ -144,7 +151,7 @@ export function changedColumns(
   const at = change.change === 'add-column' ? -1 : find(change.from);
   const duplicate = find(column.name);
   if (duplicate >= 0 && duplicate !== at) {
-    throw new SqlError(1060, `Duplicate column name '${column.name}'`);
+    throw new SqlError(ER.DUP_FIELDNAME, `Duplicate column name '${column.name}'`);
   }
   if (change.change === 'add-column') {
     const visible = columns.filter(({ info }) => !info.hidden);
@@ -153,7 +160,8 @@ export function changedColumns(
       from: undefined,
     });
   }
-  if (at < 0) throw new SqlError(1054, `Unknown column '${change.from}' in '${table.name}'`);
+  if (at < 0)
+    throw new SqlError(ER.BAD_FIELD_ERROR, `Unknown column '${change.from}' in '${table.name}'`);
   const old = columns[at] as NextColumn;
   checkModification(table, old.info, info);
   const next = { info, from: old.from };
@@ -181,7 +189,7 @@ function checkConstraints(
   const key = column.primaryKey ? 'PRIMARY KEY' : column.unique ? 'UNIQUE KEY' : numbers;
   if (key === undefined) return;
   throw new SqlError(
-    8200,
+    ER.UNSUPPORTED_DDL_OPERATION,
     adds
       ? `unsupported add column '${column.name}' constraint ${key} when altering '${database}.${table}'`
       : `can't change column constraint (${key})`,
@@ -196,7 +204,8 @@ function indexOfPosition(
   if (position.place === 'first') return 0;
   if (position.place === 'last') return columns.filter(({ info }) => !info.hidden).length;
   const before = columns.findIndex(({ info }) => info.lowerName === position.column.toLowerCase());
-  if (before < 0) throw new SqlError(1054, `Unknown column '${position.column}' in '${name}'`);
+  if (before < 0)
+    throw new SqlError(ER.BAD_FIELD_ERROR, `Unknown column '${position.column}' in '${name}'`);
   return before + 1;
 }
 
@@ -220,7 +229,7 @@ function withColumns(table: TableInfo, id: number, next: readonly NextColumn[]):
   if (handle.includes(-1)) {
     const alone = table.clustered && hasIntHandle(table);
     const subject = alone ? 'integer primary key' : 'primary key column';
-    throw new SqlError(8200, `Unsupported drop ${subject}`);
+    throw new SqlError(ER.UNSUPPORTED_DDL_OPERATION, `Unsupported drop ${subject}`);
   }
   const indexes = table.indexes
     .map((index) => ({ ...index, columns: moved(index.columns) }))
@@ -230,7 +239,7 @@ function withColumns(table: TableInfo, id: number, next: readonly NextColumn[]):
   if (broken !== undefined) {
     const lost = table.columns.find(({ offset }) => !next.some(({ from }) => from === offset));
     const text = `can't drop column ${lost?.name} with composite index covered or Primary Key covered now`;
-    throw new SqlError(8200, text);
+    throw new SqlError(ER.UNSUPPORTED_DDL_OPERATION, text);
   }
   checkColumns(columns);
   for (const index of indexes) checkKey(columnsAt({ columns }, index.columns), index.prefixes);

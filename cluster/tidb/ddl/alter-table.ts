@@ -1,3 +1,4 @@
+import { ER } from '../../../base/error-codes.ts';
 import { toInt } from '../../shared/datum.ts';
 import { notSimulated, SqlError } from '../../shared/errors.ts';
 import type { Wait } from '../../sim/index.ts';
@@ -71,14 +72,17 @@ export function* alterTable(session: StatementSession, statement: AlterTable): W
 function checkCount({ node }: StatementSession, changes: readonly TableChange[]): void {
   if (changes.length < 2) return;
   if (!node.parts.profile.sql.altersTogether) {
-    throw new SqlError(8200, 'Unsupported multi schema change');
+    throw new SqlError(ER.UNSUPPORTED_DDL_OPERATION, 'Unsupported multi schema change');
   }
   for (const change of changes) {
     const isCache =
       'options' in change && change.options.some(({ name }) => name === 'AUTO_ID_CACHE');
     if (!isCache && change.change !== 'rename-table') continue;
     const alone = isCache ? 'modify auto id cache' : 'rename table';
-    throw new SqlError(8200, `Unsupported multi schema change for ${alone}`);
+    throw new SqlError(
+      ER.UNSUPPORTED_DDL_OPERATION,
+      `Unsupported multi schema change for ${alone}`,
+    );
   }
 }
 
@@ -179,7 +183,10 @@ function* setOptions({ session, name }: Altering, all: readonly DefinitionOption
       const idCache = idCacheOf([option]);
       if ((idCache === 1) !== (table.idCache === 1)) {
         const reason = 'the underlying implementation is different';
-        throw new SqlError(1105, `Can't Alter AUTO_ID_CACHE between 1 and non-1, ${reason}`);
+        throw new SqlError(
+          ER.UNKNOWN_ERROR,
+          `Can't Alter AUTO_ID_CACHE between 1 and non-1, ${reason}`,
+        );
       }
       yield* resetCounter(session, { ...table, idCache }, schema.ids.of(table.autoIdKey).last);
     } else {
@@ -201,7 +208,7 @@ function* rebase(session: StatementSession, table: TableInfo, wanted: bigint): W
   if (wanted < next) {
     const instead = `without FORCE option, using ${next} instead`;
     const message = `Can't reset ${counterOption(table)} to ${wanted} ${instead}`;
-    session.warnings.push({ level: 'Warning', code: 1105, message });
+    session.warnings.push({ level: 'Warning', code: ER.UNKNOWN_ERROR, message });
   }
   yield* resetCounter(session, table, toInt((wanted < next ? next : wanted) - 1n));
 }
@@ -217,7 +224,7 @@ function* resetCounter({ node }: StatementSession, table: TableInfo, last: Id): 
 function withRenamedColumn(table: TableInfo, from: string, to: string): TableInfo {
   const found = columnOf(table, from);
   const taken = (columnNamed(table, to) ?? found) !== found;
-  if (taken) throw new SqlError(1060, `Duplicate column name '${to}'`);
+  if (taken) throw new SqlError(ER.DUP_FIELDNAME, `Duplicate column name '${to}'`);
   const dependency = dependencyOn(table.columns, from);
   if (dependency !== undefined) throw dependency;
   return withColumn(table, { ...found, name: to, lowerName: to.toLowerCase() });
@@ -226,7 +233,7 @@ function withRenamedColumn(table: TableInfo, from: string, to: string): TableInf
 function columnOf(table: TableInfo, name: string): ColumnInfo {
   const found = columnNamed(table, name);
   if (found?.hidden === false) return found;
-  throw new SqlError(1054, `Unknown column '${name}' in '${table.name}'`);
+  throw new SqlError(ER.BAD_FIELD_ERROR, `Unknown column '${name}' in '${table.name}'`);
 }
 
 function withColumn(table: TableInfo, column: ColumnInfo): TableInfo {
@@ -237,7 +244,7 @@ function withRenamedIndex(table: TableInfo, from: string, to: string): TableInfo
   const found = existingIndex(table, from);
   const duplicate = indexNamed(table, to);
   if (duplicate !== undefined && duplicate !== found) {
-    throw new SqlError(1061, `Duplicate key name '${duplicate.name}'`);
+    throw new SqlError(ER.DUP_KEYNAME, `Duplicate key name '${duplicate.name}'`);
   }
   const indexes = table.indexes.map((index) => (index === found ? { ...index, name: to } : index));
   return withKeySpaces({ ...table, indexes });
@@ -303,12 +310,12 @@ function renamedTable(session: StatementSession, table: TableInfo, to: TableName
   if (!schema.hasDatabase(database)) {
     const names = `'${table.database}.${table.name}' to '${database}.${to.name}'`;
     const reason = `(errno: 168 - Database \`${database}\` doesn't exist)`;
-    throw new SqlError(1025, `Error on rename of ${names} ${reason}`);
+    throw new SqlError(ER.ERROR_ON_RENAME, `Error on rename of ${names} ${reason}`);
   }
   if (schema.find(database, to.name) !== undefined) throw tableExists(database, to.name);
   return withKeySpaces({ ...table, database, name: to.name });
 }
 
 export function tableExists(database: string, name: string): SqlError {
-  return new SqlError(1050, `Table '${database}.${name}' already exists`);
+  return new SqlError(ER.TABLE_EXISTS_ERROR, `Table '${database}.${name}' already exists`);
 }

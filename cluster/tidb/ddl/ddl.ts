@@ -1,3 +1,4 @@
+import { ER } from '../../../base/error-codes.ts';
 import { toInt } from '../../shared/datum.ts';
 import { SqlError } from '../../shared/errors.ts';
 import type { Wait } from '../../sim/index.ts';
@@ -90,7 +91,14 @@ function throwOrNote(
 }
 
 /** Error codes for a database, table or index that already exists or does not exist. */
-const EXISTENCE_ERRORS: ReadonlySet<number> = new Set([1007, 1008, 1050, 1051, 1061, 1091]);
+const EXISTENCE_ERRORS: ReadonlySet<number> = new Set([
+  ER.DB_CREATE_EXISTS,
+  ER.DB_DROP_EXISTS,
+  ER.TABLE_EXISTS_ERROR,
+  ER.BAD_TABLE_ERROR,
+  ER.DUP_KEYNAME,
+  ER.CANT_DROP_FIELD_OR_KEY,
+]);
 
 function* createTable(session: StatementSession, statement: CreateTable): Wait<void> {
   const { schema } = session;
@@ -117,7 +125,7 @@ function* createTable(session: StatementSession, statement: CreateTable): Wait<v
   generatedColumns(table, session);
   for (const column of like ? [] : table.columns.filter(({ autoRandom }) => autoRandom)) {
     const message = `Available implicit allocation times: ${capacityOf(column)}`;
-    session.warnings.push({ level: 'Note', code: 1105, message });
+    session.warnings.push({ level: 'Note', code: ER.UNKNOWN_ERROR, message });
   }
   for (const _ of statement.checks) warnOfCheck(session);
   for (const { check } of statement.columns) if (check !== undefined) warnOfCheck(session);
@@ -141,7 +149,11 @@ function dropTables(session: StatementSession, statement: DropTable): void {
   }
   const reported = statement.ifExists || missing.length === 0 ? missing : [missing.join(',')];
   for (const names of reported) {
-    throwOrNote(session, statement.ifExists, new SqlError(1051, `Unknown table '${names}'`));
+    throwOrNote(
+      session,
+      statement.ifExists,
+      new SqlError(ER.BAD_TABLE_ERROR, `Unknown table '${names}'`),
+    );
   }
 }
 

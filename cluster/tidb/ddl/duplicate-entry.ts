@@ -1,3 +1,4 @@
+import { ER } from '../../../base/error-codes.ts';
 import { SqlError } from '../../shared/errors.ts';
 import type { Key } from '../../shared/key.ts';
 import { fromStored, valueText } from '../executor/expression/value.ts';
@@ -6,7 +7,10 @@ import type { SqlType } from '../schema/catalog-type.ts';
 /** Error 1062: duplicate key. */
 export function duplicateEntry(key: Key): SqlError {
   const { name } = key.space.display ?? key.space;
-  return new SqlError(1062, `Duplicate entry '${keyTexts(key).join('-')}' for key '${name}'`);
+  return new SqlError(
+    ER.DUP_ENTRY,
+    `Duplicate entry '${keyTexts(key).join('-')}' for key '${name}'`,
+  );
 }
 
 /** The values of a key as error messages show them. */

@@ -1,3 +1,4 @@
+import { ER } from '../../../base/error-codes.ts';
 import { SqlError } from '../../shared/errors.ts';
 import type { Wait } from '../../sim/index.ts';
 import { inOwnTransaction } from '../own-transaction.ts';
@@ -37,7 +38,10 @@ export function checkForeignKeys(session: StatementSession, table: TableInfo): v
   const found = referencesFrom(session.schema, table);
   const lost = table.foreignKeys.find((key) => !found.some((reference) => reference.key === key));
   if (lost !== undefined && checksEnabled(session)) {
-    throw new SqlError(1824, `Failed to open the referenced table '${lost.table}'`);
+    throw new SqlError(
+      ER.FK_CANNOT_OPEN_PARENT,
+      `Failed to open the referenced table '${lost.table}'`,
+    );
   }
   for (const each of [...found, ...referencesTo(session.schema, table)]) checkReference(each);
 }
@@ -47,17 +51,19 @@ function checkReference({ child, key, parent }: Reference): void {
   const detail = `for constraint '${key.name}' in the referenced table '${key.table}'`;
   const columns = key.referenced.map((name, i) => {
     const column = columnNamed(parent, name);
-    if (column === undefined) throw new SqlError(3734, `${prefix} column '${name}' ${detail}`);
+    if (column === undefined)
+      throw new SqlError(ER.FK_NO_COLUMN_PARENT, `${prefix} column '${name}' ${detail}`);
     checkNotVirtual(column, key);
     const own = child.columns[key.columns[i] as number] as ColumnInfo;
     checkCompatible(own, column, key);
     if (!own.nullable && [key.onDelete, key.onUpdate].includes('SET NULL')) {
       const why = `needed in a foreign key constraint '${key.name}' SET NULL`;
-      throw new SqlError(1830, `Column '${own.name}' cannot be NOT NULL: ${why}`);
+      throw new SqlError(ER.FK_COLUMN_NOT_NULL, `Column '${own.name}' cannot be NOT NULL: ${why}`);
     }
     return column.offset;
   });
-  if (!isIndexed(parent, columns)) throw new SqlError(1822, `${prefix} index ${detail}`);
+  if (!isIndexed(parent, columns))
+    throw new SqlError(ER.FK_NO_INDEX_PARENT, `${prefix} index ${detail}`);
 }
 
 type Typed = Pick<ColumnInfo, 'name' | 'type'>;
@@ -66,7 +72,10 @@ function checkCompatible(own: Typed, referenced: Typed, { name }: ForeignKey): v
   const traits = ['name', 'collation', 'unsigned', 'bytes'] as const;
   if (traits.every((trait) => own.type[trait] === referenced.type[trait])) return;
   const columns = `Referencing column '${own.name}' and referenced column '${referenced.name}'`;
-  throw new SqlError(3780, `${columns} in foreign key constraint '${name}' are incompatible.`);
+  throw new SqlError(
+    ER.FK_INCOMPATIBLE_COLUMNS,
+    `${columns} in foreign key constraint '${name}' are incompatible.`,
+  );
 }
 
 function referencedOffsets({ key, parent }: Reference): number[] {
@@ -89,7 +98,7 @@ function* checkParents(txn: Transaction, table: TableInfo, reference: Reference)
   for (const row of yield* rowsOfTable(txn, table)) {
     const values = pick(table, row, key.columns);
     if (values.includes(null) || known.has(values.join('\0'))) continue;
-    throw foreignKeyViolation(1452, reference);
+    throw foreignKeyViolation(ER.NO_REFERENCED_ROW_2, reference);
   }
 }
 
@@ -98,7 +107,10 @@ export function checkDropped(session: StatementSession, tables: readonly TableIn
   const found = referenceOfOthers(session, tables);
   if (found === undefined) return;
   const detail = `a foreign key constraint '${found.key.name}' on table '${found.child.name}'`;
-  throw new SqlError(3730, `Cannot drop table '${found.parent.name}' referenced by ${detail}.`);
+  throw new SqlError(
+    ER.FK_CANNOT_DROP_PARENT,
+    `Cannot drop table '${found.parent.name}' referenced by ${detail}.`,
+  );
 }
 
 /** Throws 1701 for a table that another table references. */
@@ -108,7 +120,7 @@ export function checkTruncated(session: StatementSession, table: TableInfo): voi
   const { child, key } = found;
   const detail = `(\`${child.database}\`.\`${child.name}\` CONSTRAINT \`${key.name}\`)`;
   throw new SqlError(
-    1701,
+    ER.TRUNCATE_ILLEGAL_FK,
     `Cannot truncate a table referenced in a foreign key constraint ${detail}`,
   );
 }
@@ -125,7 +137,10 @@ export function checkIndexDropped(session: StatementSession, without: TableInfo,
   const own = without.foreignKeys.map(({ columns }) => columns);
   const wanted = [...own, ...referencesTo(session.schema, without).map(referencedOffsets)];
   if (wanted.every((columns) => isIndexed(without, columns))) return;
-  throw new SqlError(1553, `Cannot drop index '${index}': needed in a foreign key constraint`);
+  throw new SqlError(
+    ER.DROP_INDEX_FK,
+    `Cannot drop index '${index}': needed in a foreign key constraint`,
+  );
 }
 
 /**
@@ -145,12 +160,15 @@ export function checkColumnChanged(
     if (i < 0) continue;
     const used = `in a foreign key constraint '${key.name}'`;
     if (type === undefined) {
-      throw new SqlError(1828, `Cannot drop column '${name}': needed ${used}`);
+      throw new SqlError(ER.FK_COLUMN_CANNOT_DROP, `Cannot drop column '${name}': needed ${used}`);
     }
     const other = columnNamed(parent, key.referenced[i] as string) as ColumnInfo;
     checkCompatible({ name, type: typeOf(type) }, other, key);
     if (!hasSameDigits(typeOf(type), typeAt(table, offset))) {
-      throw new SqlError(1832, `Cannot change column '${name}': used ${used}`);
+      throw new SqlError(
+        ER.FK_COLUMN_CANNOT_CHANGE,
+        `Cannot change column '${name}': used ${used}`,
+      );
     }
   }
   for (const { child, key } of referencesTo(schema, table)) {
@@ -158,13 +176,19 @@ export function checkColumnChanged(
     if (i < 0) continue;
     const used = `in a foreign key constraint '${key.name}' of table`;
     if (type === undefined) {
-      throw new SqlError(1829, `Cannot drop column '${name}': needed ${used} '${child.name}'`);
+      throw new SqlError(
+        ER.FK_COLUMN_CANNOT_DROP_CHILD,
+        `Cannot drop column '${name}': needed ${used} '${child.name}'`,
+      );
     }
     const own = child.columns[key.columns[i] as number] as ColumnInfo;
     checkCompatible(own, { name, type: typeOf(type) }, key);
     if (!hasSameDigits(typeOf(type), typeAt(table, offset))) {
       const detail = `'${child.database}.${child.name}'`;
-      throw new SqlError(1833, `Cannot change column '${name}': used ${used} ${detail}`);
+      throw new SqlError(
+        ER.FK_COLUMN_CANNOT_CHANGE_CHILD,
+        `Cannot change column '${name}': used ${used} ${detail}`,
+      );
     }
   }
 }

@@ -1,3 +1,4 @@
+import { ER } from '../../../base/error-codes.ts';
 import { SqlError } from '../../shared/errors.ts';
 import type { Wait } from '../../sim/index.ts';
 import { inOwnTransaction } from '../own-transaction.ts';
@@ -21,7 +22,10 @@ export function indexed(
   const table = existing(session, name);
   if (definition.type === 'primary' && definition.clustered === true) {
     const instead = 'Please consider adding NONCLUSTERED primary key instead';
-    throw new SqlError(8200, `Adding clustered primary key is not supported. ${instead}`);
+    throw new SqlError(
+      ER.UNSUPPORTED_DDL_OPERATION,
+      `Adding clustered primary key is not supported. ${instead}`,
+    );
   }
   return withOldMessage(session, 'index already exist', () => withIndex(table, definition));
 }
@@ -35,9 +39,10 @@ export function withOldMessage<T>(
   try {
     return build();
   } catch (error) {
-    const isTaken = error instanceof SqlError && error.code === 1061 && !profile.shown.newWords;
+    const isTaken =
+      error instanceof SqlError && error.code === ER.DUP_KEYNAME && !profile.shown.newWords;
     const name = isTaken ? /'(.*)'$/.exec(error.message)?.[1] : undefined;
-    throw name === undefined ? error : new SqlError(1061, `${before} ${name}`);
+    throw name === undefined ? error : new SqlError(ER.DUP_KEYNAME, `${before} ${name}`);
   }
 }
 
@@ -60,7 +65,8 @@ function* backfill(txn: Transaction, table: TableInfo, index: IndexInfo): Wait<v
   for (const row of yield* rowsOfTable(txn, table)) {
     const key = indexKey(table, index, row);
     const hasNull = index.columns.some((offset) => row[offset] === null);
-    if (index.primary && hasNull) throw new SqlError(1138, 'Invalid use of NULL value');
+    if (index.primary && hasNull)
+      throw new SqlError(ER.INVALID_USE_OF_NULL, 'Invalid use of NULL value');
     const distinct = index.unique && !hasNull;
     if (distinct && txn.buffer.get(key) !== undefined) throw duplicateEntry(key);
     txn.buffer.put(key, index.unique ? pick(table, row, table.handle) : [], distinct);
@@ -77,12 +83,12 @@ export function withoutIndex(
   const lower = index.toLowerCase();
   if (lower === 'primary' && table.clustered) {
     const text = 'Unsupported drop primary key when the table is using clustered index';
-    throw new SqlError(8200, text);
+    throw new SqlError(ER.UNSUPPORTED_DDL_OPERATION, text);
   }
   const indexes = table.indexes.filter((each) => each.name.toLowerCase() !== lower);
   if (indexes.length === table.indexes.length) {
     const missing = lower === 'primary' ? "Can't DROP 'PRIMARY'; check that column/key exists" : '';
-    throw new SqlError(1091, missing || `index ${index} doesn't exist`);
+    throw new SqlError(ER.CANT_DROP_FIELD_OR_KEY, missing || `index ${index} doesn't exist`);
   }
   const without = { ...table, indexes };
   checkIndexDropped(session, without, index);

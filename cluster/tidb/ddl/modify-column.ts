@@ -3,6 +3,7 @@
  * TiDB `ddl/modify_column.go`, `types/field_type.go`.
  */
 
+import { ER } from '../../../base/error-codes.ts';
 import { charsetName } from '../../shared/charsets.ts';
 import { trimEnd } from '../../shared/collations/sort-key.ts';
 import { notSimulated, SqlError } from '../../shared/errors.ts';
@@ -20,7 +21,7 @@ import { dependencyOn, unsupportedOnGenerated } from '../schema/generated-column
 import type { StatementSession } from '../session/statement-session.ts';
 
 export function unsupportedChange(reason: string): SqlError {
-  return new SqlError(8200, `Unsupported modify column: ${reason}`);
+  return new SqlError(ER.UNSUPPORTED_DDL_OPERATION, `Unsupported modify column: ${reason}`);
 }
 
 /** Throws 1235, 3106, 3108, 8200 or 8216 if a table's column cannot become `next`. */
@@ -44,7 +45,10 @@ function checkCollation(table: TableInfo, old: ColumnInfo, next: ColumnInfo): vo
   const [, was] = before?.split(/^utf8(?:mb4)?_/) ?? [];
   const [, is] = after?.split(/^utf8(?:mb4)?_/) ?? [];
   if (was === undefined || is === undefined || was === is || !isIndexed(table, old)) return;
-  throw new SqlError(8200, `Unsupported modifying collation from ${before} to ${after}`);
+  throw new SqlError(
+    ER.UNSUPPORTED_DDL_OPERATION,
+    `Unsupported modifying collation from ${before} to ${after}`,
+  );
 }
 
 /** Text becomes bytes, or the reverse, only in a change that rewrites the rows anyway. */
@@ -53,7 +57,10 @@ function checkCharset(from: SqlType, to: SqlType): void {
   if (from.bytes === to.bytes || !isVarying(from) || !isVarying(to)) return;
   if (to.length < from.length) return;
   const [was, is] = [from, to].map((type) => charsetName(collationOfType(type) ?? 'binary'));
-  throw new SqlError(8200, `Unsupported modify charset from ${was} to ${is}`);
+  throw new SqlError(
+    ER.UNSUPPORTED_DDL_OPERATION,
+    `Unsupported modify charset from ${was} to ${is}`,
+  );
 }
 
 function checkConversion(table: TableInfo, old: ColumnInfo, next: ColumnInfo): void {
@@ -152,7 +159,10 @@ export function converterOf(
   return (stored) => {
     if (stored === null && !next.nullable) {
       if (to.utc === true && from.utc !== true) return nowFor(to, ctx);
-      throw new SqlError(1265, `Data truncated for column '${next.name}' at row 1`);
+      throw new SqlError(
+        ER.WARN_DATA_TRUNCATED,
+        `Data truncated for column '${next.name}' at row 1`,
+      );
     }
     if (isKept) return typeof stored === 'string' && to.name === 'CHAR' ? trimEnd(stored) : stored;
     const value = toSessionZone(fromStored(stored, from), from, session.settings.zone);
@@ -170,9 +180,12 @@ export function converterOf(
 
 function reworded(issue: ConversionIssue, column: string, value: string, { name }: SqlType) {
   if (issue.kind === 'too-long' || issue.kind === 'cut') {
-    return { code: 1265, message: `Data truncated for column '${column}', value is '${value}'` };
+    return {
+      code: ER.WARN_DATA_TRUNCATED,
+      message: `Data truncated for column '${column}', value is '${value}'`,
+    };
   }
   if (issue.kind !== 'out-of-range' || name !== 'YEAR') return issue;
   const message = `Out of range value for column '${column}', the value is '${value}'`;
-  return { code: 1264, message };
+  return { code: ER.WARN_DATA_OUT_OF_RANGE, message };
 }

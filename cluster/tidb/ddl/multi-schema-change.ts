@@ -1,3 +1,4 @@
+import { ER } from '../../../base/error-codes.ts';
 import { SqlError } from '../../shared/errors.ts';
 import { columnNamed, type IndexInfo, type TableInfo, visibleColumns } from '../schema/catalog.ts';
 import { withIndex } from '../schema/catalog-build.ts';
@@ -24,7 +25,7 @@ export function checkTogether(table: TableInfo, changes: readonly TableChange[])
     columns.reduce((sum, affected) => sum + (affected[role]?.length ?? 0), 0);
   if (visibleColumns(table).length + count('added') <= count('dropped')) {
     throw new SqlError(
-      1090,
+      ER.CANT_REMOVE_ALL_FIELDS,
       "You can't delete all columns with ALTER TABLE; use DROP TABLE instead",
     );
   }
@@ -41,7 +42,11 @@ function checkDisjoint(kind: 'column' | 'index', all: readonly Affected[]): void
   const seen = new Set<string>();
   for (const role of ROLES) {
     for (const name of all.flatMap((affected) => affected[role] ?? []).map(lowerOf)) {
-      if (seen.has(name)) throw new SqlError(8200, `Unsupported operate same ${kind} '${name}'`);
+      if (seen.has(name))
+        throw new SqlError(
+          ER.UNSUPPORTED_DDL_OPERATION,
+          `Unsupported operate same ${kind} '${name}'`,
+        );
       if (role !== 'neighbour' && role !== 'read') seen.add(name);
     }
   }
@@ -101,6 +106,6 @@ function checkKeysKept(
       ({ name, columns: [first] }) => lost.has(lowerOf(name)) && first === columns[0],
     );
     const reason = 'needed in a foreign key constraint';
-    throw new SqlError(1553, `Cannot drop index '${index?.name}': ${reason}`);
+    throw new SqlError(ER.DROP_INDEX_FK, `Cannot drop index '${index?.name}': ${reason}`);
   }
 }

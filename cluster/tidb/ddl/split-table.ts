@@ -1,3 +1,4 @@
+import { ER } from '../../../base/error-codes.ts';
 import { SqlError } from '../../shared/errors.ts';
 import { encodeTuple, type KeySpace, type Stored } from '../../shared/key.ts';
 import type { QueryResult } from '../../shared/session.ts';
@@ -68,10 +69,10 @@ function splitSpace(session: StatementSession, { table: name, index }: SplitTabl
 function checkCount({ index, columns }: SplitSpace, end: 'lower' | 'upper', length: number): void {
   const text = `region ${end} value count should`;
   if (index !== undefined && length === 0) {
-    throw new SqlError(1105, `Split index \`${index}\` ${text} more than 0`);
+    throw new SqlError(ER.UNKNOWN_ERROR, `Split index \`${index}\` ${text} more than 0`);
   }
   if (index === undefined && length !== columns.length) {
-    throw new SqlError(1105, `Split table ${text} be ${columns.length}`);
+    throw new SqlError(ER.UNKNOWN_ERROR, `Split table ${text} be ${columns.length}`);
   }
 }
 
@@ -87,23 +88,31 @@ function* keyValues(
     const { name, type } = columns[i] as ColumnInfo;
     const datum = yield* session.evaluate(value, bound);
     const kept = storedDatum(datum, type);
-    if (kept === undefined) throw new SqlError(1366, `Incorrect value for column '${name}'`);
+    if (kept === undefined)
+      throw new SqlError(
+        ER.TRUNCATED_WRONG_VALUE_FOR_FIELD,
+        `Incorrect value for column '${name}'`,
+      );
     stored.push(keyValue(kept, type));
   }
   return stored;
 }
 
 function splitError(reason: string): SqlError {
-  return new SqlError(8212, `Failed to split region ranges: ${reason}`);
+  return new SqlError(ER.INVALID_SPLIT_REGION_RANGES, `Failed to split region ranges: ${reason}`);
 }
 
 /** The split keys for `regions` regions of equal width. */
 function between(target: SplitSpace, low: Row, high: Row, regions: number): string[] {
   const { space, index, table } = target;
   const kind = index === undefined ? 'table' : 'index';
-  if (regions < 1) throw new SqlError(1105, `Split ${kind} region num should more than 0`);
+  if (regions < 1)
+    throw new SqlError(ER.UNKNOWN_ERROR, `Split ${kind} region num should more than 0`);
   if (regions > MAX_REGIONS) {
-    throw new SqlError(1105, `Split ${kind} region num exceeded the limit ${MAX_REGIONS}`);
+    throw new SqlError(
+      ER.UNKNOWN_ERROR,
+      `Split ${kind} region num exceeded the limit ${MAX_REGIONS}`,
+    );
   }
   const from = encodeTuple(space, low);
   const to = encodeTuple(space, high);

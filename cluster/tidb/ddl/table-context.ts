@@ -1,3 +1,4 @@
+import { ER } from '../../../base/error-codes.ts';
 import type { Parameter } from '../../shared/datum.ts';
 import { notSimulated, SqlError } from '../../shared/errors.ts';
 import { type Stored, tablePrefix } from '../../shared/key.ts';
@@ -38,8 +39,12 @@ export function contextOf(
 export function warnOfCheck({ profile, warnings }: StatementSession): void {
   warnings.push(
     profile.shown.newWords
-      ? { level: 'Warning', code: 1105, message: 'tidb_enable_check_constraint is off' }
-      : { level: 'Warning', code: 8231, message: 'CONSTRAINT CHECK is not supported' },
+      ? { level: 'Warning', code: ER.UNKNOWN_ERROR, message: 'tidb_enable_check_constraint is off' }
+      : {
+          level: 'Warning',
+          code: ER.UNSUPPORTED_CONSTRAINT_CHECK,
+          message: 'CONSTRAINT CHECK is not supported',
+        },
   );
 }
 
@@ -74,8 +79,8 @@ function defaultClause(
   const { strict, noZeroDate, noZeroInDate } = session.settings.modes;
   if (/TEXT|BLOB|JSON/.test(type.name) && given !== null) {
     const message = `BLOB/TEXT/JSON column '${column}' can't have a default value`;
-    if (strict || given !== '') throw new SqlError(1101, message);
-    session.warnings.push({ level: 'Warning', code: 1101, message });
+    if (strict || given !== '') throw new SqlError(ER.BLOB_CANT_HAVE_DEFAULT, message);
+    session.warnings.push({ level: 'Warning', code: ER.BLOB_CANT_HAVE_DEFAULT, message });
     return type.json === true ? { kind: 'value', value: 'null' } : { kind: 'none' };
   }
   if (/^date/.test(type.kind) && !noZeroInDate && lacksMonthOrDay(String(given))) {
@@ -85,12 +90,15 @@ function defaultClause(
   if (stored === undefined || (stored === ZERO_DATETIME && strict && noZeroDate)) {
     // A TIME, and before v8.5 a DATE, reports the parse error instead.
     if (typeof given === 'string' && type.kind === 'time') {
-      throw new SqlError(1292, `Truncated incorrect time value: '${given}'`);
+      throw new SqlError(ER.TRUNCATED_WRONG_VALUE, `Truncated incorrect time value: '${given}'`);
     }
     if (typeof given === 'string' && type.kind === 'date' && !session.profile.shown.newWords) {
-      throw new SqlError(1292, `Incorrect datetime value: '${dateInError(given)}'`);
+      throw new SqlError(
+        ER.TRUNCATED_WRONG_VALUE,
+        `Incorrect datetime value: '${dateInError(given)}'`,
+      );
     }
-    throw new SqlError(1067, `Invalid default value for '${column}'`);
+    throw new SqlError(ER.INVALID_DEFAULT, `Invalid default value for '${column}'`);
   }
   const text = type.kind === 'decimal' && given !== null ? textOf(given as Parameter) : undefined;
   const held = toStoredZone(stored, type, session.settings.zone);

@@ -1,4 +1,4 @@
-import { cached } from '../../shared/cached.ts';
+import { cached } from '../../../base/cached.ts';
 import { VIRTUAL_EPOCH_US } from '../../shared/calendar.ts';
 import type { ProfileName } from '../../shared/profiles.ts';
 import type { Value } from '../executor/expression/value.ts';

@@ -2,6 +2,8 @@
  * AUTO_RANDOM: an id is a counter value, with shard bits above it that each transaction chooses at
  * random. Source: TiDB `meta/autoid/autoid.go`, `ddl/create_table.go`.
  */
+
+import { ER } from '../../../base/error-codes.ts';
 import { toInt } from '../../shared/datum.ts';
 import { SqlError } from '../../shared/errors.ts';
 import { Rng } from '../../sim/index.ts';
@@ -15,7 +17,7 @@ const MAX_RANGE_BITS = 64;
 const MIN_COUNTER_BITS = 27;
 
 export function invalidAutoRandom(reason: string): SqlError {
-  return new SqlError(8216, `Invalid auto random: ${reason}`);
+  return new SqlError(ER.INVALID_AUTO_RANDOM, `Invalid auto random: ${reason}`);
 }
 
 /** Throws 8216 for a column that cannot be AUTO_RANDOM as it is defined. */
@@ -90,7 +92,10 @@ export function counterOf(column: ColumnInfo, id: Id): Id {
 export function shardedId(column: ColumnInfo, counter: Id, startTs: number): Id {
   if (column.autoRandom === undefined) return counter;
   if (counter > capacityOf(column)) {
-    throw new SqlError(1467, 'Failed to read auto-random value from storage engine');
+    throw new SqlError(
+      ER.AUTOINC_READ_FAILED,
+      'Failed to read auto-random value from storage engine',
+    );
   }
   const shard =
     new Rng('auto-random', String(startTs)).nextU32() % (1 << column.autoRandom.shardBits);

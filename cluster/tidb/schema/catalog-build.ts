@@ -1,3 +1,4 @@
+import { ER } from '../../../base/error-codes.ts';
 import { notSimulated, SqlError } from '../../shared/errors.ts';
 import { type KeySpace, keySpace } from '../../shared/key.ts';
 import type { Profile } from '../../shared/profiles.ts';
@@ -50,7 +51,7 @@ export function buildTable(id: number, statement: CreateTable, context: TableCon
   const { name } = statement.table;
   const comment = statement.options.find((option) => option.name === 'COMMENT')?.value ?? '';
   if (statement.columns.length === 0) {
-    throw new SqlError(1113, 'A table must have at least 1 column');
+    throw new SqlError(ER.TABLE_MUST_HAVE_COLUMNS, 'A table must have at least 1 column');
   }
   checkName('table', name);
   checkComment('table', name, comment);
@@ -115,7 +116,7 @@ export function buildTable(id: number, statement: CreateTable, context: TableCon
 export function idCacheOf(options: readonly DefinitionOption[]): number {
   const given = BigInt(options.find(({ name }) => name === 'AUTO_ID_CACHE')?.value ?? 0);
   if (given < 1n << 63n) return Number(given);
-  throw new SqlError(1105, 'table option auto_id_cache overflows int64');
+  throw new SqlError(ER.UNKNOWN_ERROR, 'table option auto_id_cache overflows int64');
 }
 
 function withForeignKeys(indexed: TableInfo, statement: CreateTable, { sql }: Profile): TableInfo {
@@ -153,11 +154,11 @@ export function withIndex(table: TableInfo, definition: IndexDefinition): TableI
   const columns = offsetsOf(table.columns, definition);
   const primary = definition.type === 'primary';
   if (primary && (table.clustered || table.indexes.some((index) => index.primary))) {
-    throw new SqlError(1068, 'Multiple primary key defined');
+    throw new SqlError(ER.MULTIPLE_PRI_KEY, 'Multiple primary key defined');
   }
   if (!primary && definition.clustered !== undefined) {
     const text = 'CLUSTERED/NONCLUSTERED keyword is only supported for primary key';
-    throw new SqlError(8200, text);
+    throw new SqlError(ER.UNSUPPORTED_DDL_OPERATION, text);
   }
   const unique = primary || definition.type === 'unique';
   const key = columnsAt(table, columns);
@@ -165,14 +166,17 @@ export function withIndex(table: TableInfo, definition: IndexDefinition): TableI
   const prefixes = prefixesOf(key, definition);
   if (unique && prefixes.some(Boolean)) throw notSimulated('unique indexes on prefixes');
   const name = primary ? 'PRIMARY' : indexName(table, definition);
-  if (indexNamed(table, name)) throw new SqlError(1061, `Duplicate key name '${name}'`);
+  if (indexNamed(table, name)) throw new SqlError(ER.DUP_KEYNAME, `Duplicate key name '${name}'`);
   if (!primary && name.toLowerCase() === 'primary') {
-    throw new SqlError(1280, `Incorrect index name '${name}'`);
+    throw new SqlError(ER.WRONG_NAME_FOR_INDEX, `Incorrect index name '${name}'`);
   }
   checkName('index', name);
   checkComment('index', name, definition.comment);
   if (table.indexes.length === MAX_INDEXES) {
-    throw new SqlError(1069, `Too many keys specified; max ${MAX_INDEXES} keys allowed`);
+    throw new SqlError(
+      ER.TOO_MANY_KEYS,
+      `Too many keys specified; max ${MAX_INDEXES} keys allowed`,
+    );
   }
   const nullable = !primary && key.some((column) => column.nullable);
   const shape = { id: table.nextIndexId, name, unique, primary, columns, prefixes, filledTs: 0 };
@@ -248,7 +252,7 @@ export function buildColumn(
   if (isKey && generated?.stored === false) throw virtualInPrimary();
   if (autoIncrement && type.kind === 'real') throw notSimulated('AUTO_INCREMENT of a FLOAT');
   if (autoIncrement && (type.kind !== 'int' || type.name === 'BIT')) {
-    throw new SqlError(1105, `Incorrect column specifier for column '${name}'`);
+    throw new SqlError(ER.UNKNOWN_ERROR, `Incorrect column specifier for column '${name}'`);
   }
   if (isKey && definition.nullable === true) throw nullInPrimary();
   const nullable = definition.nullable ?? !(isKey || autoIncrement);
@@ -256,7 +260,7 @@ export function buildColumn(
     defaultValue === undefined ? { kind: 'none' } : context.defaultOf(name, type, defaultValue);
   if (given.kind === 'value' && (given.value === null ? !nullable : autoIncrement)) {
     if (given.value === null && isKey && !definition.primaryKey) throw nullInPrimary();
-    throw new SqlError(1067, `Invalid default value for '${name}'`);
+    throw new SqlError(ER.INVALID_DEFAULT, `Invalid default value for '${name}'`);
   }
   return {
     name,
@@ -280,7 +284,10 @@ function virtualInPrimary(): SqlError {
 
 function nullInPrimary(): SqlError {
   const instead = 'if you need NULL in a key, use UNIQUE instead';
-  return new SqlError(1171, `All parts of a PRIMARY KEY must be NOT NULL; ${instead}`);
+  return new SqlError(
+    ER.PRIMARY_CANT_HAVE_NULL,
+    `All parts of a PRIMARY KEY must be NOT NULL; ${instead}`,
+  );
 }
 
 function rowIdColumn(offset: number): ColumnInfo {
@@ -306,7 +313,7 @@ function keysOf(statement: CreateTable): IndexDefinition[] {
     if (unique) keys.push({ ...indexOn([{ name }]), type: 'unique' });
   }
   if (keys.filter(({ type }) => type === 'primary').length > 1) {
-    throw new SqlError(1068, 'Multiple primary key defined');
+    throw new SqlError(ER.MULTIPLE_PRI_KEY, 'Multiple primary key defined');
   }
   return keys;
 }
@@ -318,7 +325,10 @@ function offsetsOf(columns: readonly ColumnInfo[], definition: IndexDefinition):
     if (column !== undefined) return column.offset;
     const primary = definition.type === 'primary';
     const text = `Key column '${part.column}' doesn't exist in table`;
-    throw new SqlError(1072, primary ? text : `column does not exist: ${part.column}`);
+    throw new SqlError(
+      ER.KEY_COLUMN_DOES_NOT_EXITS,
+      primary ? text : `column does not exist: ${part.column}`,
+    );
   });
 }
 
@@ -334,7 +344,7 @@ function indexName(table: TableInfo, definition: IndexDefinition): string {
 
 /** Throws 1054, 1060, 1117, 3107, 3109. */
 export function checkColumns(columns: readonly ColumnInfo[]): void {
-  if (columns.length > MAX_COLUMNS) throw new SqlError(1117, 'Too many columns');
+  if (columns.length > MAX_COLUMNS) throw new SqlError(ER.TOO_MANY_FIELDS, 'Too many columns');
   checkDistinct(columns.map(({ name }) => name));
   checkSources(columns);
 }
@@ -347,7 +357,7 @@ function checkAutoIsKey(table: TableInfo): void {
 
 function autoIncrementError(): SqlError {
   return new SqlError(
-    1075,
+    ER.WRONG_AUTO_KEY,
     'Incorrect table definition; there can be only one auto column and it must be defined as a key',
   );
 }

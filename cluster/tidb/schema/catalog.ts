@@ -17,6 +17,8 @@
  * effect at once. In TiDB, nodes catch up within a lease and two adjacent versions coexist (F1's
  * protocol); that is not simulated. Definitions are immutable: a change replaces the table's.
  */
+
+import { ER } from '../../../base/error-codes.ts';
 import { SqlError } from '../../shared/errors.ts';
 import type { KeySpace, Stored } from '../../shared/key.ts';
 import type { AutoRandom, Generation, ReferenceAction, TableName } from '../sql/ast/ast.ts';
@@ -149,7 +151,7 @@ export function indexNamed({ indexes }: TableInfo, name: string): IndexInfo | un
 export function existingIndex(table: TableInfo, name: string): IndexInfo {
   const found = indexNamed(table, name);
   if (found !== undefined) return found;
-  throw new SqlError(1176, `Key '${name}' doesn't exist in table '${table.name}'`);
+  throw new SqlError(ER.KEY_DOES_NOT_EXITS, `Key '${name}' doesn't exist in table '${table.name}'`);
 }
 
 /** Whether the handle is a single integer: a column, or the row id. */
@@ -165,7 +167,7 @@ export function primaryKey({ clustered, handle, indexes }: TableInfo): readonly 
 /** The database of a table name, by default the session's. Throws 1046. */
 export function databaseOf(session: { readonly database: string }, name: TableName): string {
   const database = name.schema ?? session.database;
-  if (database === '') throw new SqlError(1046, 'No database selected');
+  if (database === '') throw new SqlError(ER.NO_DB_ERROR, 'No database selected');
   return database;
 }
 
@@ -180,7 +182,10 @@ const INFORMATION_SCHEMA = 'INFORMATION_SCHEMA';
 /** Throws 1142 for a system table, which is read-only. */
 export function checkChangeable(command: string, database: string, name: string): void {
   if (database.toUpperCase() !== INFORMATION_SCHEMA) return;
-  throw new SqlError(1142, `${command} command denied to user 'root'@'%' for table '${name}'`);
+  throw new SqlError(
+    ER.TABLEACCESS_DENIED_ERROR,
+    `${command} command denied to user 'root'@'%' for table '${name}'`,
+  );
 }
 
 /** The schema of one cluster; see the comment at the top of this file. */
@@ -217,7 +222,8 @@ export class SchemaStore {
 
   /** A database's name in its original case. Throws 1049. */
   nameOf(database: string): string {
-    if (!this.hasDatabase(database)) throw new SqlError(1049, `Unknown database '${database}'`);
+    if (!this.hasDatabase(database))
+      throw new SqlError(ER.BAD_DB_ERROR, `Unknown database '${database}'`);
     return this.originalNames.get(database.toLowerCase()) ?? database;
   }
 
@@ -231,7 +237,7 @@ export class SchemaStore {
     checkAccess(name);
     checkName('database', name);
     if (this.hasDatabase(name)) {
-      throw new SqlError(1007, `Can't create database '${name}'; database exists`);
+      throw new SqlError(ER.DB_CREATE_EXISTS, `Can't create database '${name}'; database exists`);
     }
     this.databases.set(name.toLowerCase(), new Map());
     this.originalNames.set(name.toLowerCase(), name);
@@ -243,7 +249,10 @@ export class SchemaStore {
   dropDatabase(name: string): void {
     checkAccess(name);
     if (!this.databases.delete(name.toLowerCase())) {
-      throw new SqlError(1008, `Can't drop database '${name}'; database doesn't exist`);
+      throw new SqlError(
+        ER.DB_DROP_EXISTS,
+        `Can't drop database '${name}'; database doesn't exist`,
+      );
     }
     this.unsupported.forgetAll(name);
     this.currentVersion++;
@@ -269,7 +278,7 @@ export class SchemaStore {
   table(database: string, name: string): TableInfo {
     const found = this.find(database, name);
     if (found === undefined) {
-      const missing = new SqlError(1146, `Table '${database}.${name}' doesn't exist`);
+      const missing = new SqlError(ER.NO_SUCH_TABLE, `Table '${database}.${name}' doesn't exist`);
       throw this.unsupported.errorFor(database, name) ?? missing;
     }
     return found;
@@ -300,7 +309,7 @@ export class SchemaStore {
 
   private tables(database: string): Map<string, TableInfo> {
     const tables = this.databases.get(database.toLowerCase());
-    if (tables === undefined) throw new SqlError(1049, `Unknown database '${database}'`);
+    if (tables === undefined) throw new SqlError(ER.BAD_DB_ERROR, `Unknown database '${database}'`);
     return tables;
   }
 }
@@ -308,5 +317,8 @@ export class SchemaStore {
 /** Throws 1044 for INFORMATION_SCHEMA, which cannot be created or dropped. */
 function checkAccess(name: string): void {
   if (name.toUpperCase() !== INFORMATION_SCHEMA) return;
-  throw new SqlError(1044, `Access denied for user 'root'@'%' to database '${name}'`);
+  throw new SqlError(
+    ER.DBACCESS_DENIED_ERROR,
+    `Access denied for user 'root'@'%' to database '${name}'`,
+  );
 }

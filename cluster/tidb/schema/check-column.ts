@@ -1,3 +1,4 @@
+import { ER } from '../../../base/error-codes.ts';
 import { notSimulated, SqlError } from '../../shared/errors.ts';
 import type { ColumnDefinition, DataType, Expression, IndexDefinition } from '../sql/ast/ast.ts';
 import { type ColumnInfo, type IndexInfo, ROW_ID } from './catalog.ts';
@@ -34,62 +35,69 @@ function isWrongNow({ name: type, length = 0 }: DataType, value: Expression | un
 export function checkColumn(column: ColumnDefinition): void {
   const { name, type, defaultValue, onUpdate, comment } = column;
   const { length = 0, scale = 0 } = type;
-  if (name.toLowerCase() === ROW_ID) throw new SqlError(1166, `Incorrect column name '${name}'`);
+  if (name.toLowerCase() === ROW_ID)
+    throw new SqlError(ER.WRONG_COLUMN_NAME, `Incorrect column name '${name}'`);
   checkName('column', name);
   checkComment('field', name, comment);
   const longest = MAX_LENGTHS.get(type.name);
   if (longest !== undefined && length > longest) {
     const text = `Column length too big for column '${name}' (max = ${longest})`;
-    throw new SqlError(1074, `${text}; use BLOB or TEXT instead`);
+    throw new SqlError(ER.TOO_BIG_FIELDLENGTH, `${text}; use BLOB or TEXT instead`);
   }
   if (type.name === 'FLOAT' && type.scale === undefined && length > FLOAT_DIGITS) {
-    throw new SqlError(1063, `Incorrect column specifier for column '${name}'`);
+    throw new SqlError(ER.WRONG_FIELD_SPEC, `Incorrect column specifier for column '${name}'`);
   }
   if (type.name === 'DOUBLE' && length > 0 && type.scale === undefined) {
     const manual = 'check the manual that corresponds to your MySQL server version';
     const text = `You have an error in your SQL syntax; ${manual} for the right syntax to use`;
-    throw new SqlError(1149, text);
+    throw new SqlError(ER.SYNTAX_ERROR, text);
   }
   if (type.name === 'DECIMAL') checkDigits(name, length || 10, scale);
   if (/^(?:FLOAT|DOUBLE)$/.test(type.name) && scale > length) throw moreDigits(name);
   if (type.name === 'BIT') checkBits(name, type.length ?? 1);
   if (type.name === 'YEAR' && length !== 0 && length !== 4) {
-    throw new SqlError(1818, 'Supports only YEAR or YEAR(4) column');
+    throw new SqlError(ER.INVALID_YEAR_COLUMN_LENGTH, 'Supports only YEAR or YEAR(4) column');
   }
   if (WITH_SECONDS.has(type.name) && length > 6) {
-    throw new SqlError(1426, `Too-big precision ${length} specified for '${name}'. Maximum is 6.`);
+    throw new SqlError(
+      ER.TOO_BIG_PRECISION,
+      `Too-big precision ${length} specified for '${name}'. Maximum is 6.`,
+    );
   }
   if (isWrongNow(type, defaultValue)) {
-    throw new SqlError(1067, `Invalid default value for '${name}'`);
+    throw new SqlError(ER.INVALID_DEFAULT, `Invalid default value for '${name}'`);
   }
   if (onUpdate !== undefined && (!HOLDS_NOW.test(type.name) || isWrongNow(type, onUpdate))) {
-    throw new SqlError(1294, `Invalid ON UPDATE clause for '${name}' column`);
+    throw new SqlError(ER.INVALID_ON_UPDATE, `Invalid ON UPDATE clause for '${name}' column`);
   }
   if (type.zerofill) throw notSimulated('ZEROFILL');
 }
 
 function checkBits(name: string, bits: number): void {
-  if (bits === 0) throw new SqlError(3013, `Invalid size for column '${name}'.`);
+  if (bits === 0) throw new SqlError(ER.INVALID_FIELD_SIZE, `Invalid size for column '${name}'.`);
   if (bits <= 64) return;
-  throw new SqlError(1439, `Display width out of range for column '${name}' (max = 64)`);
+  throw new SqlError(
+    ER.TOO_BIG_DISPLAYWIDTH,
+    `Display width out of range for column '${name}' (max = 64)`,
+  );
 }
 
 /** Validates DECIMAL(digits, scale) of a column or a CAST; `name` is used in the error. */
 export function checkDigits(name: string, digits: number, scale: number): void {
   if (digits > MAX_DECIMAL_DIGITS) {
     const text = `Too-big precision ${digits} specified for '${name}'`;
-    throw new SqlError(1426, `${text}. Maximum is ${MAX_DECIMAL_DIGITS}.`);
+    throw new SqlError(ER.TOO_BIG_PRECISION, `${text}. Maximum is ${MAX_DECIMAL_DIGITS}.`);
   }
   if (scale > MAX_DECIMAL_SCALE) {
     const text = `Too big scale ${scale} specified for column '${name}'`;
-    throw new SqlError(1425, `${text}. Maximum is ${MAX_DECIMAL_SCALE}.`);
+    throw new SqlError(ER.TOO_BIG_SCALE, `${text}. Maximum is ${MAX_DECIMAL_SCALE}.`);
   }
   if (scale > digits) throw moreDigits(name);
 }
 
 function moreDigits(name: string): SqlError {
   const text = 'For float(M,D), double(M,D) or decimal(M,D), M must be >= D';
-  return new SqlError(1427, `${text} (column '${name}').`);
+  return new SqlError(ER.M_BIGGER_THAN_D, `${text} (column '${name}').`);
 }
 
 /** Maximum key length, bytes. */
@@ -118,24 +126,27 @@ const BYTES_OF: Readonly<Record<string, number>> = {
 function prefixOf(column: ColumnInfo, length: number | undefined): number | undefined {
   const { name, type } = column;
   if (type.json === true) {
-    throw new SqlError(3152, `JSON column '${name}' cannot be used in key specification.`);
+    throw new SqlError(
+      ER.JSON_USED_AS_KEY,
+      `JSON column '${name}' cannot be used in key specification.`,
+    );
   }
   const isLong = /TEXT|BLOB/.test(type.name);
   const isText = isLong || (type.kind === 'string' && type.members === undefined);
   if (isText && type.length === 0) {
-    throw new SqlError(1167, `The used storage engine can't index column '${name}'`);
+    throw new SqlError(ER.WRONG_KEY_COLUMN, `The used storage engine can't index column '${name}'`);
   }
   if (length === undefined) {
     if (!isLong) return undefined;
     const detail = 'used in key specification without a key length';
-    throw new SqlError(1170, `BLOB/TEXT column '${name}' ${detail}`);
+    throw new SqlError(ER.BLOB_KEY_WITHOUT_LENGTH, `BLOB/TEXT column '${name}' ${detail}`);
   }
   if (isText && length === 0) {
-    throw new SqlError(1391, `Key part '${name}' length cannot be 0`);
+    throw new SqlError(ER.KEY_PART_0, `Key part '${name}' length cannot be 0`);
   }
   if (!isText || (!isLong && length > type.length)) {
     throw new SqlError(
-      1089,
+      ER.WRONG_SUB_KEY,
       "Incorrect prefix key; the used key part isn't a string, the used length is longer than " +
         "the key part, or the storage engine doesn't support unique prefix keys",
     );
@@ -187,5 +198,5 @@ function widthOf({ type }: ColumnInfo): number {
 
 function tooLong(bytes: number): SqlError {
   const text = `Specified key was too long (${bytes} bytes); max key length is ${MAX_KEY_BYTES} bytes`;
-  return new SqlError(1071, text);
+  return new SqlError(ER.TOO_LONG_KEY, text);
 }

@@ -1,3 +1,4 @@
+import { ER } from '../../../base/error-codes.ts';
 import { SqlError } from '../../shared/errors.ts';
 
 /** Maximum length of an identifier. */
@@ -10,7 +11,7 @@ const WRONG_NAMES = { database: 1102, table: 1103, column: 1166, index: 1280 };
 export function checkDistinct(names: readonly string[]): void {
   const lower = names.map((name) => name.toLowerCase());
   const twice = names.find((name, i) => lower.indexOf(name.toLowerCase()) < i);
-  if (twice !== undefined) throw new SqlError(1060, `Duplicate column name '${twice}'`);
+  if (twice !== undefined) throw new SqlError(ER.DUP_FIELDNAME, `Duplicate column name '${twice}'`);
 }
 
 /** Throws 1059 for a name that is too long; 1102, 1103, 1166 or 1280 for a trailing space. */
@@ -19,7 +20,7 @@ export function checkName(kind: keyof typeof WRONG_NAMES, name: string): void {
     throw new SqlError(WRONG_NAMES[kind], `Incorrect ${kind} name '${name}'`);
   }
   if ([...name].length > MAX_NAME_LENGTH) {
-    throw new SqlError(1059, `Identifier name '${name.slice(0, 100)}' is too long`);
+    throw new SqlError(ER.TOO_LONG_IDENT, `Identifier name '${name.slice(0, 100)}' is too long`);
   }
 }
 

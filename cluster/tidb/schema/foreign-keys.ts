@@ -1,3 +1,4 @@
+import { ER } from '../../../base/error-codes.ts';
 import { SqlError } from '../../shared/errors.ts';
 import { quoted } from '../../shared/quoted.ts';
 import type { ForeignKeyDefinition } from '../sql/ast/ast.ts';
@@ -36,15 +37,21 @@ export function withForeignKey(
   const given = name ?? (numbered ? `fk_${number}` : (columns[0] as string));
   if (columns.length !== referenced.length) {
     const reason = "Key reference and table reference don't match";
-    throw new SqlError(1239, `Incorrect foreign key definition for '${given}': ${reason}`);
+    throw new SqlError(
+      ER.WRONG_FK_DEF,
+      `Incorrect foreign key definition for '${given}': ${reason}`,
+    );
   }
   if (findKey(table, given) !== undefined) {
-    throw new SqlError(1826, `Duplicate foreign key constraint name '${given}'`);
+    throw new SqlError(ER.FK_DUP_NAME, `Duplicate foreign key constraint name '${given}'`);
   }
   const offsets = columns.map((column) => {
     const found = columnNamed(table, column);
     if (found !== undefined) return found.offset;
-    throw new SqlError(1072, `Key column '${column}' doesn't exist in table`);
+    throw new SqlError(
+      ER.KEY_COLUMN_DOES_NOT_EXITS,
+      `Key column '${column}' doesn't exist in table`,
+    );
   });
   const key: ForeignKey = {
     name: given,
@@ -67,7 +74,10 @@ function findKey({ foreignKeys }: TableInfo, name: string): ForeignKey | undefin
 export function withoutForeignKey(table: TableInfo, name: string): TableInfo {
   const found = findKey(table, name);
   if (found) return { ...table, foreignKeys: table.foreignKeys.filter((key) => key !== found) };
-  throw new SqlError(1091, `Can't DROP '${name}'; check that column/key exists`);
+  throw new SqlError(
+    ER.CANT_DROP_FIELD_OR_KEY,
+    `Can't DROP '${name}'; check that column/key exists`,
+  );
 }
 
 /** Whether some key or index starts with these columns. */
@@ -117,9 +127,13 @@ export function constraintText(
 }
 
 /** Errors 1451 (the row is still referenced) and 1452 (the referenced row is missing). */
-export function foreignKeyViolation(code: 1451 | 1452, { child, key }: Reference): SqlError {
+export function foreignKeyViolation(
+  code: typeof ER.ROW_IS_REFERENCED_2 | typeof ER.NO_REFERENCED_ROW_2,
+  { child, key }: Reference,
+): SqlError {
   const text = constraintText(child, key, { separator: ', ', qualified: false });
   const detail = `\`${child.database}\`.\`${child.name.toLowerCase()}\`, ${text}`.slice(0, 192);
-  const act = code === 1451 ? 'delete or update a parent row' : 'add or update a child row';
+  const act =
+    code === ER.ROW_IS_REFERENCED_2 ? 'delete or update a parent row' : 'add or update a child row';
   return new SqlError(code, `Cannot ${act}: a foreign key constraint fails (${detail})`);
 }

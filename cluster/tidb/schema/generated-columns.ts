@@ -1,4 +1,6 @@
 /** The rules for defining generated columns. Source: TiDB `ddl/generated_column.go`. */
+
+import { ER } from '../../../base/error-codes.ts';
 import { SqlError } from '../../shared/errors.ts';
 import { namesIn } from '../../shared/names-in.ts';
 import type { ColumnDefinition } from '../sql/ast/ast.ts';
@@ -13,7 +15,10 @@ const DISALLOWED: ReadonlySet<string> = namesIn(`
   UNIX_TIMESTAMP USER UTC_DATE UTC_TIME UTC_TIMESTAMP UUID VERSION`);
 
 export function unsupportedOnGenerated(action: string): SqlError {
-  return new SqlError(3106, `'${action}' is not supported for generated columns.`);
+  return new SqlError(
+    ER.UNSUPPORTED_ACTION_ON_GENERATED_COLUMN,
+    `'${action}' is not supported for generated columns.`,
+  );
 }
 
 /** Throws 1221 or 3102 for a definition that is invalid in any table. */
@@ -25,7 +30,8 @@ export function checkGeneration(column: ColumnDefinition): void {
     : defaultValue
       ? 'DEFAULT'
       : onUpdate && 'ON UPDATE';
-  if (clause) throw new SqlError(1221, `Incorrect usage of ${clause} and generated column`);
+  if (clause)
+    throw new SqlError(ER.WRONG_USAGE, `Incorrect usage of ${clause} and generated column`);
   const isDisallowed = nodesIn(generated.expression).some((node) =>
     node.kind === 'function'
       ? DISALLOWED.has(node.name)
@@ -33,7 +39,7 @@ export function checkGeneration(column: ColumnDefinition): void {
   );
   if (!isDisallowed) return;
   const text = `Expression of generated column '${name}' contains a disallowed function.`;
-  throw new SqlError(3102, text);
+  throw new SqlError(ER.GENERATED_COLUMN_FUNCTION_IS_NOT_ALLOWED, text);
 }
 
 /** The names, in lower case, of the columns from which a column is generated. */
@@ -48,15 +54,18 @@ export function checkSources(columns: readonly ColumnInfo[]): void {
       const from = columns.findIndex(({ lowerName, hidden }) => lowerName === name && !hidden);
       const source = columns[from];
       if (source === undefined) {
-        throw new SqlError(1054, `Unknown column '${name}' in 'generated column function'`);
+        throw new SqlError(
+          ER.BAD_FIELD_ERROR,
+          `Unknown column '${name}' in 'generated column function'`,
+        );
       }
       if (source.autoIncrement && source.autoRandom === undefined) {
         const text = `Generated column '${column.lowerName}' cannot refer to auto-increment column.`;
-        throw new SqlError(3109, text);
+        throw new SqlError(ER.GENERATED_COLUMN_REF_AUTO_INC, text);
       }
       if (source.generated === undefined || from < at) continue;
       const text = 'Generated column can refer only to generated columns defined prior to it.';
-      throw new SqlError(3107, text);
+      throw new SqlError(ER.GENERATED_COLUMN_NON_PRIOR, text);
     }
   }
 }
@@ -64,14 +73,17 @@ export function checkSources(columns: readonly ColumnInfo[]): void {
 /** Error 3108 if a generated column depends on the column of this name. */
 export function dependencyOn(columns: readonly ColumnInfo[], name: string): SqlError | undefined {
   if (!columns.some((column) => sourcesOf(column).includes(name.toLowerCase()))) return undefined;
-  return new SqlError(3108, `Column '${name}' has a generated column dependency.`);
+  return new SqlError(
+    ER.DEPENDENT_BY_GENERATED_COLUMN,
+    `Column '${name}' has a generated column dependency.`,
+  );
 }
 
 /** Throws 3733 for a virtual column on either side of a foreign key. */
 export function checkNotVirtual({ name, generated }: ColumnInfo, key: ForeignKey): void {
   if (generated?.stored !== false) return;
   const text = `Foreign key '${key.name}' uses virtual column '${name}' which is not supported.`;
-  throw new SqlError(3733, text);
+  throw new SqlError(ER.FK_CANNOT_USE_VIRTUAL_COLUMN, text);
 }
 
 /** Throws 1215, 3104 or 3733 if a foreign key's actions would write a stored generated column. */
@@ -84,11 +96,11 @@ export function checkForeignKeyColumns(columns: readonly ColumnInfo[], key: Fore
     checkNotVirtual(column, key);
     if (column.generated !== undefined && writing !== undefined) {
       const text = `Cannot define foreign key with ${writing} clause on a generated column.`;
-      throw new SqlError(3104, text);
+      throw new SqlError(ER.WRONG_FK_OPTION_FOR_GENERATED_COLUMN, text);
     }
     const isSource = !column.generated && dependencyOn(stored, column.name) !== undefined;
     if (isSource && (writing !== undefined || onDelete === 'CASCADE')) {
-      throw new SqlError(1215, 'Cannot add foreign key constraint');
+      throw new SqlError(ER.CANNOT_ADD_FOREIGN, 'Cannot add foreign key constraint');
     }
   }
 }

@@ -1,5 +1,6 @@
 /** Resolves the character sets and collations named in definitions and statements. */
 
+import { ER } from '../../../base/error-codes.ts';
 import { charsetName, charsetOf, collationOf } from '../../shared/charsets.ts';
 import { sortKey } from '../../shared/collations/sort-key.ts';
 import { notSimulated, SqlError } from '../../shared/errors.ts';
@@ -29,7 +30,7 @@ export function checkCharset(name: string): void {
 
 export function wrongCharset(collation: string, charset: string): SqlError {
   const text = `COLLATION '${collation}' is not valid for CHARACTER SET '${charset}'`;
-  return new SqlError(1253, text);
+  return new SqlError(ER.COLLATION_CHARSET_MISMATCH, text);
 }
 
 /** The collation that a definition specifies, or else `fallback`. Throws 1115, 1235, 1253, 1273. */
@@ -69,7 +70,7 @@ export function withCollation(
   const twice = keys.findIndex((key, i) => keys.indexOf(key) < i);
   if (twice >= 0) {
     const text = `Column '${name}' has duplicated value '${type.members?.[twice]}' in ${type.name}`;
-    throw new SqlError(1291, text);
+    throw new SqlError(ER.DUPLICATED_VALUE_IN_TYPE, text);
   }
   const isText = type.kind === 'string' && type.bytes !== true && type.json !== true;
   return isText && collation !== DEFAULT_COLLATION ? { ...type, collation } : type;

@@ -1,3 +1,4 @@
+import { ER } from '../../../base/error-codes.ts';
 import type { Bugs } from '../../shared/bugs.ts';
 import { SqlError, unsupported } from '../../shared/errors.ts';
 import { prefixEnd } from '../../shared/key.ts';
@@ -121,7 +122,7 @@ export class SessionTransaction {
     }
     if (this.isStaleRead && !reads) {
       const why = 'only support read-only statement during read-only staleness transactions';
-      throw new SqlError(1105, why);
+      throw new SqlError(ER.UNKNOWN_ERROR, why);
     }
     return statement(this.open);
   }
@@ -146,7 +147,7 @@ export class SessionTransaction {
         return result;
       } catch (error) {
         txn.rollback();
-        const conflict = error instanceof SqlError && error.code === 9007;
+        const conflict = error instanceof SqlError && error.code === ER.WRITE_CONFLICT;
         if (!conflict || attempt >= limit) throw error;
       }
     }
@@ -186,7 +187,8 @@ export class SessionTransaction {
       return;
     }
     const point = savepoints[at];
-    if (point === undefined) throw new SqlError(1305, `SAVEPOINT ${name} does not exist`);
+    if (point === undefined)
+      throw new SqlError(ER.SP_DOES_NOT_EXIST, `SAVEPOINT ${name} does not exist`);
     if (action === 'rollback') buffer?.revert(point.checkpoint);
     savepoints.length = action === 'rollback' ? at + 1 : at;
   }
@@ -233,7 +235,7 @@ function* commitBlindly(
   try {
     yield* txn.commit(protocols);
   } catch (error) {
-    if (!(error instanceof SqlError) || error.code !== 9007) throw error;
+    if (!(error instanceof SqlError) || error.code !== ER.WRITE_CONFLICT) throw error;
     const again = yield* storage.begin(false);
     for (const { key, values } of txn.buffer.range('', prefixEnd(''))) {
       if (values === undefined) again.buffer.delete(key);
@@ -250,7 +252,7 @@ function checkSchema(txn: Transaction, { retired }: SchemaStore): void {
   if (!isChanged) return;
   txn.rollback();
   throw new SqlError(
-    8028,
+    ER.INFO_SCHEMA_CHANGED,
     'Information schema is changed during the execution of the statement(for example, table ' +
       'definition may be updated by other DDL ran in parallel). If you see this error often, try ' +
       'increasing `tidb_max_delta_schema_count`. [try again later]',

@@ -1,3 +1,4 @@
+import { ER } from '../../../base/error-codes.ts';
 import { VIRTUAL_EPOCH_US } from '../../shared/calendar.ts';
 import { charsetName } from '../../shared/charsets.ts';
 import type { Datum, Parameter } from '../../shared/datum.ts';
@@ -220,7 +221,10 @@ export class SqlSession implements StatementSession {
   /** KILL. An idle connection is closed at once. */
   kill(target: 'connection' | 'query'): void {
     if (this.running !== undefined) {
-      interrupt(this.interruption, new SqlError(1317, 'Query execution was interrupted'));
+      interrupt(
+        this.interruption,
+        new SqlError(ER.QUERY_INTERRUPTED, 'Query execution was interrupted'),
+      );
       this.isClosing ||= target === 'connection';
     } else if (target === 'connection') this.hangUp();
   }
@@ -239,8 +243,9 @@ export class SqlSession implements StatementSession {
   executeText(sql: string, params: readonly Parameter[], single = false): Wait<QueryResult> {
     const text = this.parsed(sql);
     const { statements, literals, parameterCount: marks } = text;
-    if (marks !== params.length) throw new SqlError(8112, 'Wrong parameter count');
-    if (single && statements.length > 1) throw new SqlError(8130, MULTI_STATEMENT_DISABLED);
+    if (marks !== params.length) throw new SqlError(ER.WRONG_PARAM_COUNT, 'Wrong parameter count');
+    if (single && statements.length > 1)
+      throw new SqlError(ER.MULTI_STATEMENT_DISABLED, MULTI_STATEMENT_DISABLED);
     const [statement] = statements;
     if (statement === undefined || statements.length > 1) return this.executeAll(text, params);
     return this.executeTracked({ statement, literals, params });
@@ -297,7 +302,8 @@ export class SqlSession implements StatementSession {
       const hangs = isCancelled && bugs.has('mem.cancelHangs');
       while (hangs) yield* sleep(node.parts.process, 60_000_000);
       const ends = isCancelled && bugs.has('mem.cancelEndsTransaction');
-      if (ends || (error instanceof SqlError && error.code === 1213)) this.txn.rollback();
+      if (ends || (error instanceof SqlError && error.code === ER.LOCK_DEADLOCK))
+        this.txn.rollback();
       const site = WITH_ROWS.has(bound.statement.kind) ? RECORD_SET_NEXT : EXEC_STATEMENT;
       failure = withVersionWording(recoverPanic(error, site, memory.statement, []), this.profile);
       const drops = bugs.has('mem.quotaDropsConnection') && isCancel(failure);
@@ -448,7 +454,7 @@ function withSelectLimit(statement: Plannable, rows: bigint | undefined): Planna
 
 /** Whether the error is the typed quota error of later versions. */
 function isCancel(error: unknown): boolean {
-  return error instanceof SqlError && error.code === 8175;
+  return error instanceof SqlError && error.code === ER.MEMORY_EXCEED_FOR_QUERY;
 }
 
 /** The default `wait_timeout` is not enforced, to avoid keeping a timer for every session. */
@@ -526,6 +532,6 @@ function* withinMs<T>(limitMs: number, session: SqlSession, body: Wait<T>): Wait
 /** Versions before v7.6 return the same error as for KILL. */
 function timeoutError(typed: boolean): SqlError {
   const text = 'Query execution was interrupted';
-  if (!typed) return new SqlError(1317, text);
-  return new SqlError(3024, `${text}, maximum statement execution time exceeded`);
+  if (!typed) return new SqlError(ER.QUERY_INTERRUPTED, text);
+  return new SqlError(ER.QUERY_TIMEOUT, `${text}, maximum statement execution time exceeded`);
 }

@@ -1,4 +1,5 @@
-import { cached } from '../../shared/cached.ts';
+import { cached } from '../../../base/cached.ts';
+import { ER } from '../../../base/error-codes.ts';
 import { VIRTUAL_EPOCH_US } from '../../shared/calendar.ts';
 import type { Datum } from '../../shared/datum.ts';
 import { notSimulated, SqlError } from '../../shared/errors.ts';
@@ -82,5 +83,5 @@ function oracleMs(value: Datum): number | undefined {
 }
 
 function invalid(why: string): SqlError {
-  return new SqlError(8135, `invalid as of timestamp: ${why}`);
+  return new SqlError(ER.AS_OF, `invalid as of timestamp: ${why}`);
 }

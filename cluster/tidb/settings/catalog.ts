@@ -17,7 +17,7 @@
  * VARIABLES on real servers of the three versions.
  */
 
-import { cached } from '../../shared/cached.ts';
+import { cached } from '../../../base/cached.ts';
 import { PROFILE_NAMES, type ProfileName } from '../../shared/profiles.ts';
 import { CONSTANT } from './catalog/constant.ts';
 import { IGNORED } from './catalog/ignored.ts';

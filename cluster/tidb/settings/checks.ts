@@ -1,3 +1,4 @@
+import { ER } from '../../../base/error-codes.ts';
 import { notSimulated, SqlError, withoutEffect } from '../../shared/errors.ts';
 import type { ProfileName } from '../../shared/profiles.ts';
 import type { Warning } from '../../shared/session.ts';
@@ -23,7 +24,10 @@ export type Check = (name: string, value: string, context: SetContext) => Checke
 
 /** A value that was clamped to a bound, with warning 1292. */
 export function clamped(name: string, value: string, text: string): Checked {
-  return { text, warning: { level: 'Warning', code: 1292, message: truncated(name, value) } };
+  return {
+    text,
+    warning: { level: 'Warning', code: ER.TRUNCATED_WRONG_VALUE, message: truncated(name, value) },
+  };
 }
 
 /** The message of error 1292. */
@@ -32,11 +36,14 @@ export function truncated(name: string, value: string): string {
 }
 
 export function wrongType(name: string): SqlError {
-  return new SqlError(1232, `Incorrect argument type to variable '${name}'`);
+  return new SqlError(ER.WRONG_TYPE_FOR_VAR, `Incorrect argument type to variable '${name}'`);
 }
 
 export function wrongValue(name: string, value: string): SqlError {
-  return new SqlError(1231, `Variable '${name}' can't be set to the value of '${value}'`);
+  return new SqlError(
+    ER.WRONG_VALUE_FOR_VAR,
+    `Variable '${name}' can't be set to the value of '${value}'`,
+  );
 }
 
 /**
@@ -54,10 +61,14 @@ export function checkNoopFeature(feature: string, allowed: string): Warning | un
 export function deprecated(name: string, replacement: string): Warning {
   const fate = 'is deprecated and will be removed in a future release.';
   if (replacement === 'nothing') {
-    return { level: 'Warning', code: 1681, message: `${name} ${fate}` };
+    return {
+      level: 'Warning',
+      code: ER.WARN_DEPRECATED_SYNTAX_NO_REPLACEMENT,
+      message: `${name} ${fate}`,
+    };
   }
   const message = `'${name}' ${fate} Please use ${replacement} instead`;
-  return { level: 'Warning', code: 1287, message };
+  return { level: 'Warning', code: ER.WARN_DEPRECATED_SYNTAX, message };
 }
 
 /** Accepts ON, OFF, 1 or 0; some variables also read any negative number as ON. */

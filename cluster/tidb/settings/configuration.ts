@@ -1,3 +1,4 @@
+import { ER } from '../../../base/error-codes.ts';
 import type { Costs } from '../../shared/costs.ts';
 import { notSimulated, SqlError } from '../../shared/errors.ts';
 import type { Profile } from '../../shared/profiles.ts';
@@ -78,7 +79,7 @@ export function configRefusal({ target, name }: SetConfig): SqlError {
   const ownNode = /^tidb(-\d+:\d+)?$/i.test(target);
   if (!ownNode) return notSimulated(`SET CONFIG ${target} ${name}`);
   const why = "TiDB doesn't support to change configs online, please use SQL variables";
-  return new SqlError(1105, why);
+  return new SqlError(ER.UNKNOWN_ERROR, why);
 }
 
 /** The configuration items of a version, by name. */

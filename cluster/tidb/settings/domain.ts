@@ -1,3 +1,4 @@
+import { ER } from '../../../base/error-codes.ts';
 import { charsetOf, collationOf } from '../../shared/charsets.ts';
 import { notSimulated, SqlError } from '../../shared/errors.ts';
 import type { Warning } from '../../shared/session.ts';
@@ -90,8 +91,9 @@ const isolation: Check = (name, value, context) => {
   const message =
     `The isolation level '${text}' is not supported. ` +
     'Set tidb_skip_isolation_level_check=1 to skip this error';
-  if (context.get('tidb_skip_isolation_level_check') !== 'ON') throw new SqlError(8048, message);
-  return { text, warning: { level: 'Warning', code: 8048, message } };
+  if (context.get('tidb_skip_isolation_level_check') !== 'ON')
+    throw new SqlError(ER.UNSUPPORTED_ISOLATION_LEVEL, message);
+  return { text, warning: { level: 'Warning', code: ER.UNSUPPORTED_ISOLATION_LEVEL, message } };
 };
 
 /** A switch that is a no-op in TiDB: ON requires `tidb_enable_noop_functions`. */
@@ -122,7 +124,7 @@ const PACKET_SIZE = integerWithin('uint', 1024n, 1_073_741_824n);
 const packet: Check = (name, value, context) => {
   if (!context.global) {
     throw new SqlError(
-      1621,
+      ER.VARIABLE_IS_READONLY,
       `SESSION variable '${name}' is read-only. Use SET GLOBAL to assign the value`,
     );
   }
@@ -134,7 +136,7 @@ const packet: Check = (name, value, context) => {
 /** Staleness in seconds, as a non-positive number; v5.5 validates only the sign. */
 const past: Check = (name, value) => {
   if (Number(value) <= 0) return { text: value };
-  throw new SqlError(1105, `${name}'s value should be less than 0`);
+  throw new SqlError(ER.UNKNOWN_ERROR, `${name}'s value should be less than 0`);
 };
 
 const SWITCH = oneOf(['OFF', 'ON', 'AUTO']);
@@ -149,7 +151,11 @@ function staysOn(warning: (name: string) => Warning): Check {
 
 const alwaysOn = staysOn((name) => {
   const fate = 'This variable has been deprecated and will be removed in the future releases';
-  return { level: 'Warning', code: 1105, message: `${name} is always turned on. ${fate}` };
+  return {
+    level: 'Warning',
+    code: ER.UNKNOWN_ERROR,
+    message: `${name} is always turned on. ${fate}`,
+  };
 });
 
 const CLUSTERING = oneOf(['OFF', 'ON', 'INT_ONLY']);

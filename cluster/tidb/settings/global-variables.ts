@@ -1,3 +1,4 @@
+import { ER } from '../../../base/error-codes.ts';
 import type { Costs } from '../../shared/costs.ts';
 import { notSimulated, SqlError } from '../../shared/errors.ts';
 import { PROFILES, type Profile, type ProfileName, serverVersion } from '../../shared/profiles.ts';
@@ -70,8 +71,12 @@ export class GlobalVariables implements SetContext {
     const found = this.variables.get(name);
     if (found !== undefined) return found;
     const reason = whyRemoved(name, this.tidbVersion);
-    if (reason === undefined) throw new SqlError(1193, `Unknown system variable '${name}'`);
-    throw new SqlError(8136, `option '${name}' is no longer supported. Reason: ${reason}`);
+    if (reason === undefined)
+      throw new SqlError(ER.UNKNOWN_SYSTEM_VARIABLE, `Unknown system variable '${name}'`);
+    throw new SqlError(
+      ER.VARIABLE_NO_LONGER_SUPPORTED,
+      `option '${name}' is no longer supported. Reason: ${reason}`,
+    );
   }
 
   get(name: string): string {
@@ -83,7 +88,7 @@ export class GlobalVariables implements SetContext {
     const { scope } = writable(this.find(name));
     if (scope === 'session' || scope === 'process') {
       throw new SqlError(
-        1228,
+        ER.LOCAL_VARIABLE,
         `Variable '${name}' is a SESSION variable and can't be used with SET GLOBAL`,
       );
     }
@@ -111,7 +116,10 @@ export class GlobalVariables implements SetContext {
 /** Throws 1238 for a variable that is read-only. */
 export function writable(variable: Variable): Variable {
   if (!variable.readOnly) return variable;
-  throw new SqlError(1238, `Variable '${variable.name}' is a read only variable`);
+  throw new SqlError(
+    ER.INCORRECT_GLOBAL_LOCAL_VAR,
+    `Variable '${variable.name}' is a read only variable`,
+  );
 }
 
 /** Validates a new value. Throws where TiDB does, and if its effect is not simulated. */

@@ -1,3 +1,4 @@
+import { ER } from '../../../base/error-codes.ts';
 import { notSimulated, refusedClause, SqlError } from '../../shared/errors.ts';
 import { namesIn } from '../../shared/names-in.ts';
 import type { Profile } from '../../shared/profiles.ts';
@@ -63,17 +64,20 @@ function setOne(session: StatementSession, hint: string, done: Set<string>): voi
   const value = quoted ?? other ?? bare ?? '';
   const variable = session.node.parts.shared.globals.variables.get(name);
   if (variable === undefined) {
-    warn(3128, `Unresolved name '${rawName}' for ${word} hint`);
+    warn(ER.UNRESOLVED_HINT_NAME, `Unresolved name '${rawName}' for ${word} hint`);
     return;
   }
   if (!isHintable(variable, session.profile)) {
     const newest = session.profile.sql.hintsSetAll;
     const fate = newest ? 'might not be affected by' : 'cannot be set using';
-    warn(3637, `Variable '${rawName}' ${fate} SET_VAR hint.`);
+    warn(ER.NOT_HINT_UPDATABLE_VARIABLE, `Variable '${rawName}' ${fate} SET_VAR hint.`);
     if (!newest) return;
   }
   if (done.has(name)) {
-    warn(3126, `Hint ${word}(${rawName}=${value}) is ignored as conflicting/duplicated.`);
+    warn(
+      ER.WARN_CONFLICTING_HINT,
+      `Hint ${word}(${rawName}=${value}) is ignored as conflicting/duplicated.`,
+    );
     return;
   }
   done.add(name);

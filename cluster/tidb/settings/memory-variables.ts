@@ -1,3 +1,4 @@
+import { ER } from '../../../base/error-codes.ts';
 import { BYTE_UNITS, formatByteSize } from '../../shared/byte-size.ts';
 import type { Costs } from '../../shared/costs.ts';
 import { SqlError } from '../../shared/errors.ts';
@@ -38,7 +39,7 @@ export function memoryVariables(profile: Profile, costs: Costs): ReadonlyMap<str
   if (profile.memory.serverLimit === 'none') return new Map([['tidb_mem_quota_query', quota]]);
   const checkLimit: Check = (name, value) => {
     const limit = parseMemoryLimit(value, costs, profile.memory.serverLimit === 'v8');
-    if (limit === undefined) throw new SqlError(1292, truncated(name, value));
+    if (limit === undefined) throw new SqlError(ER.TRUNCATED_WRONG_VALUE, truncated(name, value));
     return limit.raised ? clamped(name, value, limit.text) : { text: limit.text };
   };
   return new Map<string, Override>([
@@ -57,7 +58,7 @@ export function memoryVariables(profile: Profile, costs: Costs): ReadonlyMap<str
 const checkSize: Check = (name, value) => {
   const bytes = parseByteSize(value, true);
   if (bytes === undefined) {
-    throw new SqlError(1105, `strconv.ParseUint: parsing "${value}": invalid syntax`);
+    throw new SqlError(ER.UNKNOWN_ERROR, `strconv.ParseUint: parsing "${value}": invalid syntax`);
   }
   return isBelowMinimum(bytes) ? clamped(name, value, `${MIN_MEMORY}`) : { text: String(bytes) };
 };
@@ -76,11 +77,14 @@ const checkTrigger: Check = (name, value, context) => {
   const percent = /^([1-9]\d?)%$/.exec(value)?.[1];
   const part = percent === undefined ? Number(value) : Number(percent) / 100;
   if (value.trim() === '' || Number.isNaN(part)) {
-    throw new SqlError(1105, `strconv.ParseFloat: parsing "${value}": invalid syntax`);
+    throw new SqlError(ER.UNKNOWN_ERROR, `strconv.ParseFloat: parsing "${value}": invalid syntax`);
   }
   if (part < TRIGGER_RANGE[0] || part > TRIGGER_RANGE[1]) throw wrongValue(name, value);
   if (part < Number(context.get(GC_TUNER)) + MIN_GAP) {
-    throw new SqlError(1105, `${GC_TRIGGER} should be greater than ${GC_TUNER} + ${MIN_GAP}`);
+    throw new SqlError(
+      ER.UNKNOWN_ERROR,
+      `${GC_TRIGGER} should be greater than ${GC_TUNER} + ${MIN_GAP}`,
+    );
   }
   return { text: String(part) };
 };
@@ -88,7 +92,10 @@ const checkTrigger: Check = (name, value, context) => {
 const checkTuner: Check = (name, value, context) => {
   const checked = FRACTION.check(name, value, context);
   if (Number(context.get(GC_TRIGGER)) < Number(checked.text) + MIN_GAP) {
-    throw new SqlError(1105, `${GC_TUNER} should be less than ${GC_TRIGGER} - ${MIN_GAP}`);
+    throw new SqlError(
+      ER.UNKNOWN_ERROR,
+      `${GC_TUNER} should be less than ${GC_TRIGGER} - ${MIN_GAP}`,
+    );
   }
   return checked;
 };

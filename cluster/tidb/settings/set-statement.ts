@@ -1,3 +1,4 @@
+import { ER } from '../../../base/error-codes.ts';
 import { charsetOf, collationOf } from '../../shared/charsets.ts';
 import { type Datum, MAX_SIGNED } from '../../shared/datum.ts';
 import { notSimulated, SqlError } from '../../shared/errors.ts';
@@ -84,7 +85,7 @@ function setTransaction(session: StatementSession, setting: SetTransaction): voi
   if (scope === undefined && session.inTransaction) {
     const message =
       "Transaction characteristics can't be changed while a transaction is in progress";
-    throw new SqlError(1568, message);
+    throw new SqlError(ER.CANT_CHANGE_TX_CHARACTERISTICS, message);
   }
   const name = scope === undefined ? 'tx_isolation_one_shot' : 'transaction_isolation';
   assignVariable(session, name, isolation, scope);

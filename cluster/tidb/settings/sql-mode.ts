@@ -1,3 +1,4 @@
+import { ER } from '../../../base/error-codes.ts';
 import { notSimulated, SqlError } from '../../shared/errors.ts';
 import { namesIn } from '../../shared/names-in.ts';
 import { type Checked, wrongValue } from './checks.ts';
@@ -40,7 +41,10 @@ export function checkSqlMode(_: string, value: string): Checked {
     if (NOT_SIMULATED.has(mode)) throw notSimulated(`sql_mode = ${mode}`);
     if (!MODES.has(mode) && !TRADITIONAL.has(mode)) {
       // TiDB wraps the message of error 1231 in a generic error.
-      throw new SqlError(1105, `ERROR 1231 (42000): ${wrongValue('sql_mode', mode).message}`);
+      throw new SqlError(
+        ER.UNKNOWN_ERROR,
+        `ERROR 1231 (42000): ${wrongValue('sql_mode', mode).message}`,
+      );
     }
     if (mode === 'TRADITIONAL') for (const part of TRADITIONAL) modes.add(part);
     modes.add(mode);

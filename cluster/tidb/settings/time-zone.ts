@@ -1,3 +1,4 @@
+import { ER } from '../../../base/error-codes.ts';
 import { notSimulated, SqlError } from '../../shared/errors.ts';
 
 export interface Zone {
@@ -23,7 +24,7 @@ export function zoneOf(name: string): Zone {
   const minutes = Number(hours) * 60 + Number(rest);
   if (sign === '-' && minutes <= WEST_MINUTES) return fixed(name, -minutes);
   if (sign === '+' && minutes <= EAST_MINUTES) return fixed(name, minutes);
-  throw new SqlError(1298, `Unknown or incorrect time zone: '${name}'`);
+  throw new SqlError(ER.UNKNOWN_TIME_ZONE, `Unknown or incorrect time zone: '${name}'`);
 }
 
 function fixed(name: string, minutes: number): Zone {

@@ -2,6 +2,8 @@
  * SQL that TiDB supports and Wavetank does not simulate: functions, and clauses that the grammar
  * lacks. `docs/sql.md` gives the reasons.
  */
+
+import { ER } from '../../../base/error-codes.ts';
 import { notSimulated, SqlError } from '../../shared/errors.ts';
 import { namesIn } from '../../shared/names-in.ts';
 import { PROFILE_NAMES, type ProfileName } from '../../shared/profiles.ts';
@@ -40,9 +42,9 @@ export function missingFunction(name: string, database: string, version: Profile
   if (versions.some((each) => FUNCTIONS[each].has(name))) {
     return notSimulated(`the function ${name}`);
   }
-  if (database === '') return new SqlError(1046, 'No database selected');
+  if (database === '') return new SqlError(ER.NO_DB_ERROR, 'No database selected');
   const shown = UNKNOWN_TO_TIDB.has(name) ? name : `${database}.${name.toLowerCase()}`;
-  return new SqlError(1305, `FUNCTION ${shown} does not exist`, '42000');
+  return new SqlError(ER.SP_DOES_NOT_EXIST, `FUNCTION ${shown} does not exist`, '42000');
 }
 
 const DEFINES = String.raw`^\s*(?:create|alter|drop|show\s+create)\s+(?:or\s+replace\s+)?`;
@@ -123,27 +125,27 @@ const CLAUSES: readonly (readonly [RegExp, string])[] = [
 
 /** Statements that TiDB parses only to reject them with a specific error. */
 const MISUSES: readonly (readonly [RegExp, number, string])[] = [
-  [/^\s*optimize\b.*/gis, 8200, 'OPTIMIZE TABLE is not supported'],
+  [/^\s*optimize\b.*/gis, ER.UNSUPPORTED_DDL_OPERATION, 'OPTIMIZE TABLE is not supported'],
   [
     /\bwith\s+read\s+lock\b/gi,
-    1105,
+    ER.UNKNOWN_ERROR,
     'FLUSH TABLES WITH READ LOCK is not supported.  Please use @@tidb_snapshot',
   ],
   [
     /^\s*create\s+table\s+(?:if\s+not\s+exists\s+)?[^\s(]+\s*$/gi,
-    1113,
+    ER.TABLE_MUST_HAVE_COLUMNS,
     'A table must have at least 1 column',
   ],
   [/^\s*values\s+row\b/gi, 1051, "Unknown table ''"],
   [
     /\blimit\s+\d+(?:\s*(?:,|offset)\s*\d+)?\s+union\b/gi,
-    1221,
+    ER.WRONG_USAGE,
     'Incorrect usage of UNION and LIMIT',
   ],
   [/\border\s+by\s+[\w.]+\s+union\b/gi, 1221, 'Incorrect usage of UNION and ORDER BY'],
   [
     /^\s*create\s+table\s+\S+\s+(?:as|select)\b/gi,
-    1105,
+    ER.UNKNOWN_ERROR,
     "'CREATE TABLE ... SELECT' is not implemented yet",
   ],
 ];

@@ -1,4 +1,5 @@
-import { cached } from '../../shared/cached.ts';
+import { cached } from '../../../base/cached.ts';
+import { ER } from '../../../base/error-codes.ts';
 import type { Parameter } from '../../shared/datum.ts';
 import type { SqlError } from '../../shared/errors.ts';
 import { quoted } from '../../shared/quoted.ts';
@@ -23,7 +24,7 @@ const MAX_KEYS = 1024;
 
 /** A condition for a row change: its new parent exists, or no child references its old key. */
 interface Condition {
-  readonly code: 1451 | 1452;
+  readonly code: typeof ER.ROW_IS_REFERENCED_2 | typeof ER.NO_REFERENCED_ROW_2;
   readonly reference: Reference;
   readonly values: KeyValues;
   /** Equal for conditions with the same code and foreign key. */
@@ -58,7 +59,11 @@ export function* enforceForeignKeys(ctx: StatementContext, run: RunNested): Wait
 function conditionsOf(ctx: StatementContext, row: LinkedRow): Condition[] {
   const { links, before, after } = row;
   const conditions: Condition[] = [];
-  const addCondition = (code: 1451 | 1452, reference: Reference, values: KeyValues): void => {
+  const addCondition = (
+    code: typeof ER.ROW_IS_REFERENCED_2 | typeof ER.NO_REFERENCED_ROW_2,
+    reference: Reference,
+    values: KeyValues,
+  ): void => {
     const { child, key } = reference;
     const kind = `${code} ${named(child)} ${key.name}`;
     const text = `${kind} ${values.map(textOf).join('\0')}`;
@@ -68,12 +73,12 @@ function conditionsOf(ctx: StatementContext, row: LinkedRow): Condition[] {
     const columns = columnsAt(reference.child, reference.key.columns);
     if (after === undefined || isSame(before, after, columns)) continue;
     const values = valuesAt(ctx, after, columns);
-    if (!values.includes(null)) addCondition(1452, reference, values);
+    if (!values.includes(null)) addCondition(ER.NO_REFERENCED_ROW_2, reference, values);
   }
   for (const reference of links.to) {
     const lost = removedKey(ctx, row, reference);
     if (lost !== undefined && !cascades(actionOf(row, reference)))
-      addCondition(1451, reference, lost);
+      addCondition(ER.ROW_IS_REFERENCED_2, reference, lost);
   }
   return conditions;
 }
@@ -107,7 +112,7 @@ function* firstBroken(
 function* areMet(conditions: readonly Condition[], run: RunNested): Wait<boolean> {
   const [{ code, reference }] = conditions as [Condition];
   const keys = conditions.map(({ values }) => values);
-  if (code === 1451) {
+  if (code === ER.ROW_IS_REFERENCED_2) {
     const where = inCondition(ownNames(reference), keys.length);
     const sql = `SELECT 1 FROM ${named(reference.child)} WHERE ${where} LIMIT 1`;
     return (yield* run(sql, keys.flat())) === 0;

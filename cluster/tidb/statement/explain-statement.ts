@@ -1,3 +1,4 @@
+import { ER } from '../../../base/error-codes.ts';
 import { notSimulated, SqlError } from '../../shared/errors.ts';
 import type { QueryResult } from '../../shared/session.ts';
 import type { Wait } from '../../sim/index.ts';
@@ -61,9 +62,10 @@ type ExplainFormat = 'row' | 'brief' | 'verbose';
 function formatOf(format: string): ExplainFormat {
   if (format === 'row' || format === 'brief' || format === 'verbose') return format;
   if (format === 'traditional') return 'row';
-  if (format === 'json') throw new SqlError(1105, "explain format 'json' is not supported now");
+  if (format === 'json')
+    throw new SqlError(ER.UNKNOWN_ERROR, "explain format 'json' is not supported now");
   if (UNSUPPORTED_FORMATS.includes(format)) throw notSimulated(`EXPLAIN FORMAT = '${format}'`);
-  throw new SqlError(1791, `Unknown EXPLAIN format name: '${format}'`);
+  throw new SqlError(ER.UNKNOWN_EXPLAIN_FORMAT, `Unknown EXPLAIN format name: '${format}'`);
 }
 
 /** The statement's plan, followed by those of its CTEs in order of first reference. */

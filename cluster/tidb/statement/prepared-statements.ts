@@ -1,3 +1,4 @@
+import { ER } from '../../../base/error-codes.ts';
 import type { Datum, Parameter } from '../../shared/datum.ts';
 import { refusedClause, SqlError } from '../../shared/errors.ts';
 import type { PreparedText } from '../../shared/session.ts';
@@ -15,11 +16,11 @@ export function isPlannable(statement: Statement): statement is Plannable {
 }
 
 function severalStatements(): SqlError {
-  return new SqlError(8115, 'Can not prepare multiple statements');
+  return new SqlError(ER.PREPARE_MULTI, 'Can not prepare multiple statements');
 }
 
 function notPrepared(): SqlError {
-  return new SqlError(8111, 'Prepared statement not found');
+  return new SqlError(ER.PREPARED_STMT_NOT_FOUND, 'Prepared statement not found');
 }
 
 /** The SQL statements PREPARE, EXECUTE and DEALLOCATE: one session's prepared SQL by name. */
@@ -78,7 +79,7 @@ export class PreparedStatements {
     this.planAhead(statement, parameterCount);
     if (/^(?:prepare|execute|deallocate)$/.test(statement.kind)) {
       const message = 'This command is not supported in the prepared statement protocol yet';
-      throw new SqlError(1295, message);
+      throw new SqlError(ER.UNSUPPORTED_PS, message);
     }
     return text;
   }

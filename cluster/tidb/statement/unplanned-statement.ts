@@ -1,3 +1,4 @@
+import { ER } from '../../../base/error-codes.ts';
 import { notSimulated, SqlError } from '../../shared/errors.ts';
 import type { QueryResult } from '../../shared/session.ts';
 import type { Wait } from '../../sim/index.ts';
@@ -66,14 +67,14 @@ export function* runUnplanned(session: StatementSession, bound: BoundStatement):
     case 'explain-connection': {
       const id = Number(yield* session.evaluate(statement.connection, bound));
       const other = session.node.sessions.get(id);
-      if (other === undefined) throw new SqlError(1094, `Unknown thread id: ${id}`);
+      if (other === undefined) throw new SqlError(ER.NO_SUCH_THREAD, `Unknown thread id: ${id}`);
       return other.explainLast(statement.format);
     }
     case 'set-config':
       throw configRefusal(statement);
     case 'lock-tables': {
       const message = `${statement.tables.length === 0 ? 'UNLOCK' : 'LOCK'} TABLES ${LOCKS_ARE_OFF}`;
-      session.warnings.push({ level: 'Warning', code: 1235, message });
+      session.warnings.push({ level: 'Warning', code: ER.NOT_SUPPORTED_YET, message });
       return { ...okResult(), warnings: session.warnings.length };
     }
     case 'flush':

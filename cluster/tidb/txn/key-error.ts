@@ -1,3 +1,4 @@
+import { ER } from '../../../base/error-codes.ts';
 import type { KeyError } from '../../mvcc/request.ts';
 import { SqlError } from '../../shared/errors.ts';
 import type { Key } from '../../shared/key.ts';
@@ -12,19 +13,25 @@ export function sqlErrorOf(error: KeyError): SqlError {
       return duplicateEntry(error.key);
     case 'Deadlock':
       return new SqlError(
-        1213,
+        ER.LOCK_DEADLOCK,
         'Deadlock found when trying to get lock; try restarting transaction',
       );
     case 'KeyIsLocked':
-      return new SqlError(1205, 'Lock wait timeout exceeded; try restarting transaction');
+      return new SqlError(
+        ER.LOCK_WAIT_TIMEOUT,
+        'Lock wait timeout exceeded; try restarting transaction',
+      );
     case 'TxnLockNotFound':
       return new SqlError(
-        8022,
+        ER.TXN_RETRYABLE,
         `Error: KV error safe to retry Txn(Mvcc(TxnLockNotFound { start_ts: ${error.startTs}, ` +
           `key: ${describe(error.key)} })) [try again later]`,
       );
     default:
-      return new SqlError(1105, `tikv aborts txn: ${error.kind} start_ts=${startTsOf(error)}`);
+      return new SqlError(
+        ER.UNKNOWN_ERROR,
+        `tikv aborts txn: ${error.kind} start_ts=${startTsOf(error)}`,
+      );
   }
 }
 
@@ -33,8 +40,11 @@ function writeConflict(error: Extract<KeyError, { kind: 'WriteConflict' }>): Sql
     `Write conflict, txnStartTS=${error.startTs}, conflictStartTS=${error.conflictStartTs}, ` +
     `conflictCommitTS=${error.conflictCommitTs}, key=${describe(error.key)}, ` +
     `reason=${error.reason} [try again later]`;
-  if (error.reason !== 'LazyUniquenessCheck') return new SqlError(9007, message);
-  return new SqlError(8147, `LazyUniquenessCheckFailure: [kv:9007]${message}`);
+  if (error.reason !== 'LazyUniquenessCheck') return new SqlError(ER.WRITE_CONFLICT, message);
+  return new SqlError(
+    ER.LAZY_UNIQUENESS_CHECK_FAILURE,
+    `LazyUniquenessCheckFailure: [kv:9007]${message}`,
+  );
 }
 
 function startTsOf(error: KeyError): number | string {

@@ -1,4 +1,4 @@
-import { cached } from '../../shared/cached.ts';
+import { cached } from '../../../base/cached.ts';
 import type { Dictionary } from '../../shared/columns/dictionary.ts';
 import type { KeySpace } from '../../shared/key.ts';
 import type { LeafRows, Successors } from './leaf-rows.ts';

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { UsageError } from '../../../runner/settings/usage-error.ts';
+import { UsageError } from '../../../base/usage-error.ts';
 import { nondeterminismOf } from './nondeterminism.ts';
 import { QueryFile } from './query-file.ts';
 

@@ -1,4 +1,4 @@
-import { UsageError } from '../../../runner/settings/usage-error.ts';
+import { UsageError } from '../../../base/usage-error.ts';
 import { readScript } from '../script/index.ts';
 import { assignmentsOf } from './assignments.ts';
 import { assertReadOnly, isQuery } from './read-only.ts';

@@ -1,5 +1,5 @@
+import { UsageError } from '../../../base/usage-error.ts';
 import type { Session } from '../../../cluster/shared/session.ts';
-import { UsageError } from '../../../runner/settings/usage-error.ts';
 import { assertReadOnly } from './read-only.ts';
 import { isName, Refusal, type Token, tokensOf } from './tokens.ts';
 

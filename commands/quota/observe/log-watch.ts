@@ -1,9 +1,9 @@
 import { accessSync, constants, type Stats, statSync } from 'node:fs';
+import { UsageError } from '../../../base/usage-error.ts';
 import { logsQuotaPanic } from '../../../checker/quota/quota-errors.ts';
 import type { Source } from '../../../checker/quota/sweep.ts';
 import { shortened } from '../../../reports/text/terminal.ts';
 import { whyUnread } from '../../../runner/settings/read-text.ts';
-import { UsageError } from '../../../runner/settings/usage-error.ts';
 import { isCrashLine } from '../../../runner/target/crash-line.ts';
 import { LogTail } from '../../../runner/target/processes/log-tail.ts';
 import { errorsIn, runtimeErrorIn } from '../../explain/limit-error.ts';

@@ -1,7 +1,7 @@
 import { type Dirent, existsSync, readdirSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { UsageError } from '../../../runner/settings/usage-error.ts';
+import { UsageError } from '../../../base/usage-error.ts';
 
 /** TiDB keeps this file in the folder that it spills to. */
 const LOCK_FILE = '_dir.lock';

@@ -3,7 +3,7 @@
  * the script of a bug report. Each step edits text and keeps its line numbers. None of them is a
  * guard: `guard/` reads the result again, and judges exactly what the server will receive.
  */
-import { UsageError } from '../../../runner/settings/usage-error.ts';
+import { UsageError } from '../../../base/usage-error.ts';
 import { lexemesOf, Refusal } from '../guard/tokens.ts';
 import { type Script, withoutDirectives } from './directives.ts';
 import { withoutExecutableComments } from './executable-comments.ts';

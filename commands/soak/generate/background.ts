@@ -1,4 +1,4 @@
-import { SECOND_US } from '../../../runner/settings/duration.ts';
+import { SECOND_US } from '../../../base/time-units.ts';
 import { type Generated, logUniform, type Streams } from './draws.ts';
 
 /** A stale read looks 5 s back and may take longer than that, and GC does not wait for it. */

@@ -1,6 +1,6 @@
+import { SECOND_US } from '../../../base/time-units.ts';
 import { kindNamed, PRIMARY_KEYS, VERIFY_FROM } from '../../../cases/index.ts';
 import type { Rng } from '../../../cluster/sim/rng.ts';
-import { SECOND_US } from '../../../runner/settings/duration.ts';
 import { generateSettings, pick, type Swarm } from '../swarm.ts';
 import type { RunTimeRange } from '../swarm-run-time.ts';
 import { type Generated, logUniform, type Streams } from './draws.ts';

@@ -1,5 +1,5 @@
+import { SECOND_US } from '../../../base/time-units.ts';
 import { PROFILES, type ProfileName } from '../../../cluster/shared/profiles.ts';
-import { SECOND_US } from '../../../runner/settings/duration.ts';
 import { hasSetting } from '../../../runner/settings/options.ts';
 import type { SettingName, Settings } from '../../../runner/settings/settings.ts';
 import { MEBIBYTE, pick } from '../swarm.ts';

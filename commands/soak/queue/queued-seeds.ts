@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { type Job, Queue, QueueEvents } from 'bullmq';
 import type { Redis } from 'ioredis';
-import { UsageError } from '../../../runner/settings/usage-error.ts';
+import { UsageError } from '../../../base/usage-error.ts';
 import { runsIn } from '../../../runner/store/run-folder.ts';
 import { inProject, sourceRenames } from '../plan-files.ts';
 import { relocateRun, renamePaths } from '../relocate-run.ts';

@@ -2,7 +2,7 @@ import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'n
 import { dirname, join, resolve, sep } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { Redis } from 'ioredis';
-import { UsageError } from '../../../runner/settings/usage-error.ts';
+import { UsageError } from '../../../base/usage-error.ts';
 import { StoreError } from '../../../runner/store/store-error.ts';
 import { TRACE_VERSION } from '../../../runner/store/version.ts';
 import type { SeedEnd } from '../run-seed.ts';

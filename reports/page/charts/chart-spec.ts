@@ -1,5 +1,6 @@
-import { span } from '../../virtual-time.ts';
-import { bytes, count } from '../../wording.ts';
+import { count } from '../../../base/counted.ts';
+import { span } from '../../../base/virtual-time.ts';
+import { bytes } from '../../wording.ts';
 
 /** One line of a chart; null where there is nothing to draw. */
 export interface ChartLine {

@@ -1,9 +1,9 @@
 import type { JSX } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
+import { count } from '../../../base/counted.ts';
 import { mostUnderFaults } from '../../drawing/downsample.ts';
 import type { Phase } from '../../model/run-report.ts';
 import { bucketNumbers, type PageData, type PageSeries } from '../../page-data.ts';
-import { count } from '../../wording.ts';
 import type { View } from '../time/view.ts';
 import { Chart } from './chart.tsx';
 import type { ChartSpec } from './chart-spec.ts';

@@ -1,4 +1,5 @@
 import type { JSX } from 'preact';
+import { clockMs } from '../../../base/virtual-time.ts';
 import {
   type Band,
   layBands,
@@ -8,7 +9,6 @@ import {
   xOf,
 } from '../../drawing/lanes.ts';
 import type { Lane, LaneSpan } from '../../drawing/timeline-lanes.ts';
-import { clockMs } from '../../virtual-time.ts';
 import { GUTTER, RIGHT_EDGE, TICK_GAP, TimeArea } from '../time/time-area.tsx';
 import type { View } from '../time/view.ts';
 

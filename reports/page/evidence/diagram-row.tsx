@@ -1,8 +1,9 @@
 import type { JSX } from 'preact';
+import { count } from '../../../base/counted.ts';
+import { clockMs } from '../../../base/virtual-time.ts';
 import { isArrow, type SequenceRow } from '../../drawing/sequence-rows.ts';
 import type { SequenceLane, SequenceNote } from '../../model/sequence.ts';
-import { clockMs } from '../../virtual-time.ts';
-import { count, short } from '../../wording.ts';
+import { short } from '../../wording.ts';
 import { share } from '../parts/share.ts';
 import { colourOf, TransactionTag } from './transaction-tag.tsx';
 

@@ -1,8 +1,8 @@
 import type { JSX } from 'preact';
+import { count } from '../../../base/counted.ts';
+import { clockMs, span } from '../../../base/virtual-time.ts';
 import { isArrow, type SequenceRow } from '../../drawing/sequence-rows.ts';
 import type { SequenceArrow } from '../../model/sequence.ts';
-import { clockMs, span } from '../../virtual-time.ts';
-import { count } from '../../wording.ts';
 import { TransactionTag } from './transaction-tag.tsx';
 
 /** An event of the sequence diagram, with the texts that its row abbreviates. */

@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import type { Evidence } from '../../../cluster/shared/evidence.ts';
+import type { Evidence } from '../../../rules/evidence.ts';
 import { COMPONENT_NAMES } from '../../text/evidence-text.ts';
 import { short } from '../../wording.ts';
 import { Card } from '../parts/card.tsx';

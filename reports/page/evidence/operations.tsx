@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
+import { clockMs, span } from '../../../base/virtual-time.ts';
 import type { PageOperation } from '../../page-data.ts';
-import { clockMs, span } from '../../virtual-time.ts';
 import { Card } from '../parts/card.tsx';
 import { share } from '../parts/share.ts';
 import { type Columns, Table } from '../parts/table.tsx';

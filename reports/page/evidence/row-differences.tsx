@@ -1,6 +1,7 @@
 import type { JSX } from 'preact';
-import type { DifferingRow, DifferingRows } from '../../../cluster/shared/evidence.ts';
-import { asSentence, count, counted } from '../../wording.ts';
+import { count, counted } from '../../../base/counted.ts';
+import type { DifferingRow, DifferingRows } from '../../../rules/evidence.ts';
+import { asSentence } from '../../wording.ts';
 import { Card } from '../parts/card.tsx';
 import { ScrollBox } from '../parts/scroll-box.tsx';
 

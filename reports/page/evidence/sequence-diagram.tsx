@@ -1,8 +1,8 @@
 import type { JSX } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { count, counted } from '../../../base/counted.ts';
+import { span } from '../../../base/virtual-time.ts';
 import type { Sequence } from '../../model/sequence.ts';
-import { span } from '../../virtual-time.ts';
-import { count, counted } from '../../wording.ts';
 import { Card } from '../parts/card.tsx';
 import { useObserved } from '../parts/observable.ts';
 import { ScrollBox } from '../parts/scroll-box.tsx';

@@ -1,8 +1,8 @@
 import type { ComponentChildren, JSX } from 'preact';
+import { clockMs, span } from '../../../base/virtual-time.ts';
 import type { FaultRecord } from '../../../nemesis/fault.ts';
 import { groupPoints } from '../../group-points.ts';
 import type { RetracedStep } from '../../model/run-report.ts';
-import { clockMs, span } from '../../virtual-time.ts';
 import { short } from '../../wording.ts';
 import { Card } from '../parts/card.tsx';
 import { useObserved } from '../parts/observable.ts';

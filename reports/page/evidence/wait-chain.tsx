@@ -1,7 +1,8 @@
 import type { JSX } from 'preact';
-import type { WaitLink } from '../../../cluster/shared/evidence.ts';
-import { span } from '../../virtual-time.ts';
-import { counted, short } from '../../wording.ts';
+import { counted } from '../../../base/counted.ts';
+import { span } from '../../../base/virtual-time.ts';
+import type { WaitLink } from '../../../rules/evidence.ts';
+import { short } from '../../wording.ts';
 import { Card } from '../parts/card.tsx';
 import { TimeLink } from '../time/time-link.tsx';
 import type { View } from '../time/view.ts';

@@ -1,8 +1,9 @@
 /** The look and the wording of quota actions, wherever they are shown. */
 import type { ComponentChildren, JSX } from 'preact';
+import { count } from '../../../base/counted.ts';
 import type { QuotaAction, RunSummary } from '../../model/run-report.ts';
 import { actionCounts, PANIC } from '../../panics.ts';
-import { bytes, count } from '../../wording.ts';
+import { bytes } from '../../wording.ts';
 
 interface ActionLook {
   /** Actions with the same effect share an entry in a legend. */

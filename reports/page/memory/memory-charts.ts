@@ -1,9 +1,9 @@
+import { span } from '../../../base/virtual-time.ts';
 import { levelRows } from '../../drawing/downsample.ts';
 import { memoryGrowth } from '../../drawing/memory-growth.ts';
 import { groupBy } from '../../group-by.ts';
 import type { MemoryReport, QuotaAction } from '../../model/run-report.ts';
 import { PANIC } from '../../panics.ts';
-import { span } from '../../virtual-time.ts';
 import { bytes } from '../../wording.ts';
 import type { ChartLine, ChartMarks, ChartSpec } from '../charts/chart-spec.ts';
 import { lookOf } from './actions.tsx';

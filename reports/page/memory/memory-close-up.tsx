@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
+import { clockMs, span } from '../../../base/virtual-time.ts';
 import type { Retraced, StatementQuotaAction, WorstStatement } from '../../model/run-report.ts';
 import { PANIC } from '../../panics.ts';
-import { clockMs, span } from '../../virtual-time.ts';
 import { bytes } from '../../wording.ts';
 import { Card } from '../parts/card.tsx';
 import { LogText } from '../parts/log-text.tsx';

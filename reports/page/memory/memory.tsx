@@ -1,6 +1,7 @@
 import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
-import { bytes, count } from '../../wording.ts';
+import { count } from '../../../base/counted.ts';
+import { bytes } from '../../wording.ts';
 import { Chart } from '../charts/chart.tsx';
 import { Section } from '../parts/section.tsx';
 import type { Run } from '../run/run.ts';

@@ -1,10 +1,10 @@
 import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
+import { counted } from '../../../base/counted.ts';
+import { clock } from '../../../base/virtual-time.ts';
 import { stagesOf } from '../../drawing/memory-growth.ts';
 import type { MemoryReport } from '../../model/run-report.ts';
 import { describePanics, PANIC } from '../../panics.ts';
-import { clock } from '../../virtual-time.ts';
-import { counted } from '../../wording.ts';
 import { Chart } from '../charts/chart.tsx';
 import { Card } from '../parts/card.tsx';
 import type { Run } from '../run/run.ts';

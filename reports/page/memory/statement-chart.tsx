@@ -1,8 +1,8 @@
 import type { JSX } from 'preact';
 import { useRef } from 'preact/hooks';
+import { clockMs } from '../../../base/virtual-time.ts';
 import type { StatementQuotaAction, WorstStatement } from '../../model/run-report.ts';
 import { PANIC } from '../../panics.ts';
-import { clockMs } from '../../virtual-time.ts';
 import { bytes } from '../../wording.ts';
 import { useWidth } from '../parts/use-width.ts';
 import { lookOf } from './actions.tsx';

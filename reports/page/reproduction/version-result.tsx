@@ -1,9 +1,9 @@
 import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
+import { clockMs } from '../../../base/virtual-time.ts';
 import type { ColumnResult } from '../../model/reproduction.ts';
 import type { ReproductionPicture } from '../../page-data.ts';
 import { describePanics } from '../../panics.ts';
-import { clockMs } from '../../virtual-time.ts';
 import { bytes } from '../../wording.ts';
 import { Chart } from '../charts/chart.tsx';
 import { bytesChart } from '../memory/memory-charts.ts';

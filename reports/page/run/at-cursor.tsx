@@ -1,9 +1,9 @@
 import type { ComponentChildren, JSX } from 'preact';
+import { clock, clockMs, span } from '../../../base/virtual-time.ts';
 import { endOf } from '../../drawing/sequence-rows.ts';
 import { groupPoints } from '../../group-points.ts';
 import type { Moment } from '../../moment-link.ts';
 import { describeSides } from '../../text/plan-outcome.ts';
-import { clock, clockMs, span } from '../../virtual-time.ts';
 import { EventDetails } from '../evidence/event-details.tsx';
 import { RowStates } from '../evidence/row-states.tsx';
 import { describeAction } from '../memory/actions.tsx';

@@ -1,7 +1,8 @@
 import type { JSX } from 'preact';
+import { count } from '../../../base/counted.ts';
+import { clock, span } from '../../../base/virtual-time.ts';
 import { describeLeaderWaits, describeTsoOutages } from '../../recovery.ts';
-import { clock, span } from '../../virtual-time.ts';
-import { bytes, count, speedUp, verificationRows } from '../../wording.ts';
+import { bytes, speedUp, verificationRows } from '../../wording.ts';
 import { Card } from '../parts/card.tsx';
 import { Section } from '../parts/section.tsx';
 import { type Term, Terms } from '../parts/terms.tsx';

@@ -1,5 +1,6 @@
 import type { JSX } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
+import { clock, span } from '../../../base/virtual-time.ts';
 import {
   describeSides,
   faultOf,
@@ -7,7 +8,6 @@ import {
   type PlanOutcome,
   rowsAround,
 } from '../../text/plan-outcome.ts';
-import { clock, span } from '../../virtual-time.ts';
 import { useObserved } from '../parts/observable.ts';
 import { ScrollBox } from '../parts/scroll-box.tsx';
 import { Section } from '../parts/section.tsx';

@@ -1,10 +1,11 @@
 import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
+import { count, counted } from '../../../base/counted.ts';
 import { examinedBy, hasPassed } from '../../check-counts.ts';
 import { describeBreaches } from '../../coverage.ts';
 import type { LedgerProgress } from '../../drawing/ledger-progress.ts';
 import type { MemoryReport, RunSummary } from '../../model/run-report.ts';
-import { bytes, count, counted } from '../../wording.ts';
+import { bytes } from '../../wording.ts';
 import { Chart } from '../charts/chart.tsx';
 import type { ChartSpec } from '../charts/chart-spec.ts';
 import { shareOfQuotaChart } from '../memory/memory-charts.ts';

@@ -1,9 +1,10 @@
 import type { JSX } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
+import { count, counted } from '../../../base/counted.ts';
+import { clock, clockMs } from '../../../base/virtual-time.ts';
 import type { LogLine } from '../../model/run-report.ts';
 import { isRecoveredPanic, RECOVERED_PANIC } from '../../recovered-panic.ts';
-import { clock, clockMs } from '../../virtual-time.ts';
-import { count, counted, hasWords } from '../../wording.ts';
+import { hasWords } from '../../wording.ts';
 import { LogText } from '../parts/log-text.tsx';
 import { useObserved } from '../parts/observable.ts';
 import { ScrollBox } from '../parts/scroll-box.tsx';

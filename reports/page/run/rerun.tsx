@@ -5,10 +5,10 @@
 
 import type { JSX } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
+import { clock, clockMs } from '../../../base/virtual-time.ts';
 import type { PlannedFault } from '../../../nemesis/fault.ts';
 import type { Attempt, AttemptMessage, AttemptResult } from '../../model/attempt.ts';
 import type { PageData } from '../../page-data.ts';
-import { clock, clockMs } from '../../virtual-time.ts';
 import { signed } from '../../wording.ts';
 import { Card } from '../parts/card.tsx';
 import { unpack } from '../parts/mount.tsx';

@@ -1,9 +1,9 @@
 import type { JSX } from 'preact';
+import { clock } from '../../../base/virtual-time.ts';
 import { isKnownIssue, KNOWN_ISSUE, panickedStatement, panicLine } from '../../panics.ts';
 import { earlyEndOf, standingOf } from '../../standing.ts';
 import { faultsAround } from '../../text/plan-outcome.ts';
 import { formatRunSize } from '../../text/shrink-text.ts';
-import { clock } from '../../virtual-time.ts';
 import { short, violatedOrNot } from '../../wording.ts';
 import { Banner } from '../parts/banner.tsx';
 import { TimeLink } from '../time/time-link.tsx';

@@ -1,8 +1,8 @@
 import type { ComponentChildren, JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
+import { clock, clockMs } from '../../../base/virtual-time.ts';
 import { faultStrip } from '../../drawing/fault-strip.ts';
 import type { Backdrop } from '../../page-data.ts';
-import { clock, clockMs } from '../../virtual-time.ts';
 import { CopyButton } from '../parts/copy-button.tsx';
 import { useObserved } from '../parts/observable.ts';
 import { share } from '../parts/share.ts';

@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import { clockMs } from '../../virtual-time.ts';
+import { clockMs } from '../../../base/virtual-time.ts';
 import type { View } from './view.ts';
 
 /** A time that moves the cursor when it is pressed. */

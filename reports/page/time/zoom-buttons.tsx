@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import { clock, clockMs } from '../../virtual-time.ts';
+import { clock, clockMs } from '../../../base/virtual-time.ts';
 import { useObserved } from '../parts/observable.ts';
 import type { View } from './view.ts';
 

@@ -1,3 +1,4 @@
+import { clockMs } from '../../../base/virtual-time.ts';
 import { nameOfKey } from '../../../cluster/checks/message-parts.ts';
 import { endOf, sqlOf } from '../../../cluster/inspect/sent-statements.ts';
 import {
@@ -16,7 +17,6 @@ import type { Truth } from '../../../cluster/inspect/truth.ts';
 import type { Key } from '../../../cluster/shared/key.ts';
 import { MAX_TS, virtualUs } from '../../../cluster/shared/timestamp.ts';
 import type { Retraced, RetracedRequest, RetracedRow } from '../../../reports/model/run-report.ts';
-import { clockMs } from '../../../reports/virtual-time.ts';
 import type { NamedTrace } from './recorder.ts';
 
 /** Maximum number of rows shown, of those that the transactions touched. */

@@ -1,4 +1,4 @@
-import type { Evidence } from '../../../cluster/shared/evidence.ts';
+import type { Evidence } from '../../../rules/evidence.ts';
 import type { NamedTrace } from './recorder.ts';
 
 /** The cause, suspect or blocker that a replay found behind the finding of a check. */

@@ -3,7 +3,7 @@ import type { Op } from '../../../checker/history.ts';
 import type { RequestAudit } from '../../../cluster/checks/index.ts';
 import { nameOfKey } from '../../../cluster/checks/message-parts.ts';
 import { keysOf } from '../../../cluster/inspect/store-requests.ts';
-import type { Evidence } from '../../../cluster/shared/evidence.ts';
+import type { Evidence } from '../../../rules/evidence.ts';
 import { render } from '../../../rules/render.ts';
 import type { Violation } from '../../../rules/violation.ts';
 import type { Diagnosis } from './diagnosis.ts';

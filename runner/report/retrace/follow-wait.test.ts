@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
+import { SECOND_US } from '../../../base/time-units.ts';
 import { symptom } from '../../../checker/evidence-parts.ts';
 import { createCluster } from '../../../cluster/cluster.ts';
 import { drain } from '../../run/run.ts';
-import { SECOND_US } from '../../settings/duration.ts';
 import { followWait } from './follow-wait.ts';
 import { Recorder } from './recorder.ts';
 

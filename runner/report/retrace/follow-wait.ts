@@ -1,14 +1,14 @@
 /** Follows the wait of a client that made no progress: to its statement, its request and beyond. */
 
+import { span } from '../../../base/virtual-time.ts';
 import { nameOfKey } from '../../../cluster/checks/message-parts.ts';
 import { endOf, involvedStatement, sqlOf } from '../../../cluster/inspect/sent-statements.ts';
 import { blockingLockOf, isResolving, subjectOf } from '../../../cluster/inspect/store-requests.ts';
 import type { SentStatement, StoreRequest } from '../../../cluster/inspect/traffic.ts';
 import type { Lock } from '../../../cluster/mvcc/records.ts';
-import type { WaitLink } from '../../../cluster/shared/evidence.ts';
 import { virtualUs } from '../../../cluster/shared/timestamp.ts';
 import { shortened } from '../../../reports/text/terminal.ts';
-import { span } from '../../../reports/virtual-time.ts';
+import type { WaitLink } from '../../../rules/evidence.ts';
 import type { Diagnosis } from './diagnosis.ts';
 import type { Trace } from './recorder.ts';
 import {

@@ -1,13 +1,14 @@
 /** The traffic and the leader changes of the node that violated a rule, for a sequence diagram. */
+
+import { span } from '../../../base/virtual-time.ts';
 import type { PdCall, PeerMessage, StoreRequest } from '../../../cluster/inspect/traffic.ts';
-import type { Evidence } from '../../../cluster/shared/evidence.ts';
 import type { SimulatedCluster } from '../../../cluster/surface.ts';
 import type {
   SequenceArrow,
   SequenceEvent,
   SequenceNote,
 } from '../../../reports/model/sequence.ts';
-import { span } from '../../../reports/virtual-time.ts';
+import type { Evidence } from '../../../rules/evidence.ts';
 import type { Recorder } from './recorder.ts';
 import { requestArrow } from './transaction-events.ts';
 import { errorOfCall } from './wait-for-leader.ts';

@@ -1,4 +1,4 @@
-import { entryOf } from '../../../checker/entry-of.ts';
+import { cached } from '../../../base/cached.ts';
 import type { Op, Origin } from '../../../checker/history.ts';
 import { isResolving, readTsOf, startTsOf } from '../../../cluster/inspect/store-requests.ts';
 import type {
@@ -8,7 +8,7 @@ import type {
   StoreRequest,
   TrafficListener,
 } from '../../../cluster/inspect/traffic.ts';
-import type { Evidence, InvolvedTransaction } from '../../../cluster/shared/evidence.ts';
+import type { Evidence, InvolvedTransaction } from '../../../rules/evidence.ts';
 
 /** Raft messages are recorded for this long before the violation; µs. */
 const MESSAGES_US = 30_000_000;
@@ -65,7 +65,7 @@ export class Recorder implements TrafficListener {
 
   statement(statement: SentStatement): void {
     const { connection: id } = statement;
-    const connection = entryOf(this.connections, id, () => ({
+    const connection = cached(this.connections, id, () => ({
       client: `connection ${id}`,
       statements: [],
     }));
@@ -83,7 +83,7 @@ export class Recorder implements TrafficListener {
 
   pdCall(call: PdCall): void {
     keep(
-      entryOf(this.pdCalls, call.from, () => []),
+      cached(this.pdCalls, call.from, () => []),
       call,
     );
   }

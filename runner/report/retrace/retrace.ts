@@ -8,10 +8,10 @@
 import type { CaseKind } from '../../../cases/index.ts';
 import type { Op, Origin } from '../../../checker/history.ts';
 import { RequestAudit } from '../../../cluster/checks/index.ts';
-import type { Evidence } from '../../../cluster/shared/evidence.ts';
 import type { LoadableCluster } from '../../../cluster/surface.ts';
 import type { Headline, RunReport } from '../../../reports/model/run-report.ts';
 import type { Sequence, SequenceEvent } from '../../../reports/model/sequence.ts';
+import type { Evidence } from '../../../rules/evidence.ts';
 import { type Message, say } from '../../../rules/message.ts';
 import { render } from '../../../rules/render.ts';
 import type { RunOptions } from '../../settings/options.ts';

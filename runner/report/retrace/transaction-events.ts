@@ -1,5 +1,6 @@
 /** The statements and store requests of transactions, as events of a sequence diagram. */
 
+import { counted } from '../../../base/counted.ts';
 import { nameOfKey } from '../../../cluster/checks/message-parts.ts';
 import { endOf, sqlOf } from '../../../cluster/inspect/sent-statements.ts';
 import {
@@ -17,14 +18,13 @@ import {
 } from '../../../cluster/inspect/store-requests.ts';
 import type { SentStatement, StoreRequest } from '../../../cluster/inspect/traffic.ts';
 import type { Truth } from '../../../cluster/inspect/truth.ts';
-import type { Evidence } from '../../../cluster/shared/evidence.ts';
 import type {
   SequenceArrow,
   SequenceEvent,
   SequenceNote,
   SequenceResponse,
 } from '../../../reports/model/sequence.ts';
-import { counted } from '../../../reports/wording.ts';
+import type { Evidence } from '../../../rules/evidence.ts';
 import type { Recording } from './compose-steps.ts';
 import type { NamedTrace } from './recorder.ts';
 

@@ -1,10 +1,10 @@
 /** The end of a wait for PD or for a region, both of which only their leader can serve. */
 
+import { clockMs, span } from '../../../base/virtual-time.ts';
 import { rejectionOf, subjectOf } from '../../../cluster/inspect/store-requests.ts';
 import type { PdCall, StoreRequest } from '../../../cluster/inspect/traffic.ts';
-import type { Evidence, WaitLink } from '../../../cluster/shared/evidence.ts';
 import type { SimulatedCluster } from '../../../cluster/surface.ts';
-import { clockMs, span } from '../../../reports/virtual-time.ts';
+import type { Evidence, WaitLink } from '../../../rules/evidence.ts';
 import type { NamedTrace, Recorder } from './recorder.ts';
 
 /** With this many attempts, a client should have found the leader. */

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { SECOND_US } from '../../../base/time-units.ts';
 import { LEDGER_PRESETS } from '../../../cases/index.ts';
 import { LedgerCase } from '../../../cases/ledger/ledger.ts';
 import type { PlannedFault } from '../../../nemesis/fault.ts';
@@ -13,7 +14,6 @@ import {
   SERVER_NAME as NAME,
   startExistingMariaDb,
 } from '../../../testing/servers/existing-mariadb.ts';
-import { SECOND_US } from '../../settings/duration.ts';
 import { resolveOptions } from '../../settings/options.ts';
 import { simulate } from '../../simulation/simulate.ts';
 import { type Observer, type RunState, UNWATCHED } from '../../simulation/simulation.ts';

@@ -1,13 +1,14 @@
 import * as z from 'zod';
+import { SECOND_US } from '../../../base/time-units.ts';
+import { UsageError } from '../../../base/usage-error.ts';
 import type { PlannedFault } from '../../../nemesis/fault.ts';
 import { parametersOf } from '../../../nemesis/fault-kinds.ts';
 import type { Target } from '../../../nemesis/targets.ts';
 import { type HostAndPort, hostAndPort, ownAddress } from '../../settings/address.ts';
 import { readCheckedYaml, scalarSchema } from '../../settings/checked-yaml.ts';
-import { formatDuration, SECOND_US } from '../../settings/duration.ts';
+import { formatDuration } from '../../settings/duration.ts';
 import { readText } from '../../settings/read-text.ts';
 import { durationOf, wholeNumber } from '../../settings/scalar.ts';
-import { UsageError } from '../../settings/usage-error.ts';
 import { faultsSupportedBy, isSupportedBy, simulatedOnly } from '../fault-support.ts';
 import { NO_PD_API } from '../pd/pd-faults.ts';
 import {

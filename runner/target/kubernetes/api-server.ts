@@ -13,7 +13,7 @@ import {
   type V1SelfSubjectAccessReview,
   VersionApi,
 } from '@kubernetes/client-node';
-import { UsageError } from '../../settings/usage-error.ts';
+import { UsageError } from '../../../base/usage-error.ts';
 import { withTimeout } from '../timeout.ts';
 import { LOGIN_LIMIT_MS, loadKubeconfig, REQUEST_LIMIT_MS } from './kubeconfig.ts';
 

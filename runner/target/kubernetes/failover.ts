@@ -1,7 +1,7 @@
+import { SECOND_US } from '../../../base/time-units.ts';
 import type { PlannedFault } from '../../../nemesis/fault.ts';
 import { FAULT_KINDS } from '../../../nemesis/fault-kinds.ts';
 import { groupBy } from '../../../reports/group-by.ts';
-import { SECOND_US } from '../../settings/duration.ts';
 import { type Diagnosis, failed, ok, warning } from '../diagnosis.ts';
 import type { Intent } from '../servers.ts';
 import { type ApiServer, type Resource, reasonOf } from './api-server.ts';

@@ -1,6 +1,6 @@
 import { type SpawnOptionsWithoutStdio, spawn } from 'node:child_process';
 import { KubeConfig, type RequestContext } from '@kubernetes/client-node';
-import { UsageError } from '../../settings/usage-error.ts';
+import { UsageError } from '../../../base/usage-error.ts';
 
 export const REQUEST_LIMIT_MS = 10_000;
 export const LOGIN_LIMIT_MS = 60_000;

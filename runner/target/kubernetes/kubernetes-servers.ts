@@ -1,5 +1,6 @@
 import { connect } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { UsageError } from '../../../base/usage-error.ts';
 import { runCheck } from '../../../checker/check.ts';
 import type { CheckResult } from '../../../checker/checker.ts';
 import { type Crash, UPTIME_CHECK } from '../../../checker/run-checks.ts';
@@ -8,7 +9,6 @@ import type { ArmedFault, NotNow } from '../../../nemesis/inject/index.ts';
 import type { Plan } from '../../../nemesis/plan.ts';
 import { isRole } from '../../../nemesis/targets.ts';
 import type { Address, ClusterAddress } from '../../settings/address.ts';
-import { UsageError } from '../../settings/usage-error.ts';
 import { Interrupted } from '../../simulation/interrupted.ts';
 import { describeCrash, isCrashLine } from '../crash-line.ts';
 import { type Diagnosis, failed, ok } from '../diagnosis.ts';

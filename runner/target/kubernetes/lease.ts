@@ -1,6 +1,6 @@
 import { hostname } from 'node:os';
 import { type V1Lease, V1MicroTime } from '@kubernetes/client-node';
-import { UsageError } from '../../settings/usage-error.ts';
+import { UsageError } from '../../../base/usage-error.ts';
 import type { SchedulerJournal } from '../pd/pd-api.ts';
 import type { ApiServer, Resource } from './api-server.ts';
 

@@ -1,7 +1,7 @@
 import type { V1Pod } from '@kubernetes/client-node';
+import { UsageError } from '../../../base/usage-error.ts';
 import type { Target } from '../../../nemesis/targets.ts';
 import type { ClusterAddress } from '../../settings/address.ts';
-import { UsageError } from '../../settings/usage-error.ts';
 import { ApiServer, asUsageError, type Resource } from './api-server.ts';
 import {
   COMPONENTS,

@@ -1,9 +1,9 @@
 import * as z from 'zod';
+import { UsageError } from '../../../base/usage-error.ts';
 import type { Target, TargetKind } from '../../../nemesis/targets.ts';
 import { readCheckedYaml, scalarSchema } from '../../settings/checked-yaml.ts';
 import { readText } from '../../settings/read-text.ts';
 import { wholeNumber } from '../../settings/scalar.ts';
-import { UsageError } from '../../settings/usage-error.ts';
 
 /**
  * The file behind `--target=processes:<file>`: which servers to start, and how. In commands, files

@@ -1,3 +1,4 @@
+import { ER } from '../../../../base/error-codes.ts';
 import { SqlError } from '../../../shared/errors.ts';
 import type { SqlType } from '../../schema/catalog-type.ts';
 import { type Compiled, constantValue, type StatementContext } from '../context.ts';
@@ -21,7 +22,7 @@ function rowCount(ctx: StatementContext, compiled: Compiled): number {
   const isWhole = !ctx.session.profile.sql.limitIsNumber || compiled.type.kind === 'int';
   if (isWhole && typeof value === 'number' && value >>> 0 === value) return value;
   const count = isWhole && /^\d+$/.test(String(value)) ? Number(value) : undefined;
-  if (count === undefined) throw new SqlError(1210, 'Incorrect arguments to LIMIT');
+  if (count === undefined) throw new SqlError(ER.WRONG_ARGUMENTS, 'Incorrect arguments to LIMIT');
   return Math.min(count, Number.MAX_SAFE_INTEGER);
 }
 

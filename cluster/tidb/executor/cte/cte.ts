@@ -1,4 +1,5 @@
-import { cached } from '../../../shared/cached.ts';
+import { cached } from '../../../../base/cached.ts';
+import { ER } from '../../../../base/error-codes.ts';
 import { SqlError } from '../../../shared/errors.ts';
 import { Gate, type Wait } from '../../../sim/index.ts';
 import type { Chunk } from '../../chunk.ts';
@@ -211,7 +212,10 @@ class CteRun {
     for (let step = 1; this.input.numChunks > 0 && this.rows < this.wanted.end; step++) {
       if (step > this.ctx.variable('cte_max_recursion_depth')) {
         const advice = 'Try increasing @@cte_max_recursion_depth to a larger value';
-        throw new SqlError(3636, `Recursive query aborted after ${step} iterations. ${advice}`);
+        throw new SqlError(
+          ER.CTE_MAX_RECURSION_DEPTH,
+          `Recursive query aborted after ${step} iterations. ${advice}`,
+        );
       }
       yield* this.runInto(recursive.open(this.ctx), this.output);
       [this.input, this.output] = [this.output, this.input];

@@ -1,4 +1,4 @@
-import { cached } from '../../../shared/cached.ts';
+import { cached } from '../../../../base/cached.ts';
 import type { StatementContext } from '../context.ts';
 import type { Executor } from '../plan.ts';
 import { formatRounded } from './explain-duration.ts';

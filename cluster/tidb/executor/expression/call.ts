@@ -1,3 +1,4 @@
+import { ER } from '../../../../base/error-codes.ts';
 import { SqlError } from '../../../shared/errors.ts';
 import { BYTES, type SqlType } from '../../schema/catalog-type.ts';
 import type { Compiled, SessionView, StatementContext } from '../context.ts';
@@ -24,7 +25,7 @@ export type FunctionTable = Readonly<
 
 export function wrongCount(name: string): SqlError {
   const text = `Incorrect parameter count in the call to native function '${name.toLowerCase()}'`;
-  return new SqlError(1582, text, '42000');
+  return new SqlError(ER.WRONG_PARAMCOUNT_TO_NATIVE_FCT, text, '42000');
 }
 
 /** The table entry of a one-argument function. */

@@ -1,5 +1,6 @@
 /** Conversions between types: implicit ones in expressions, and CAST. */
 
+import { ER } from '../../../../base/error-codes.ts';
 import { type Decimal, MAX_UNSIGNED, toInt } from '../../../shared/datum.ts';
 import { SqlError } from '../../../shared/errors.ts';
 import { DATETIME, DOUBLE, integerRange, type SqlType, TIME } from '../../schema/catalog-type.ts';
@@ -53,7 +54,7 @@ function stringToReal(text: string, ctx: StatementContext): number {
 
 /** Warning 1292, or an error in strict-mode DML. */
 export function warnTruncated(ctx: StatementContext, type: string, text: string): void {
-  warnOrThrow(ctx, 1292, `Truncated incorrect ${type} value: '${text}'`);
+  warnOrThrow(ctx, ER.TRUNCATED_WRONG_VALUE, `Truncated incorrect ${type} value: '${text}'`);
 }
 
 /** Adds a warning, or throws it as an error in strict-mode DML. */
@@ -161,7 +162,7 @@ function parseInSessionZone(text: string, ctx: StatementContext): number | bigin
   const [, clocks, hours = '+00', minutes = '00'] = ZONED.exec(text) ?? [];
   const { us, whole } = readDatetime(clocks ?? text);
   if (us !== undefined && !whole) {
-    ctx.warn(1292, `Truncated incorrect datetime value: '${text}'`);
+    ctx.warn(ER.TRUNCATED_WRONG_VALUE, `Truncated incorrect datetime value: '${text}'`);
   }
   if (clocks === undefined || us === undefined) return us;
   return toLocal(toUtc(Number(us), zoneOf(`${hours}:${minutes}`)), ctx.session.settings.zone);
@@ -184,7 +185,7 @@ export function toDatetime(value: NotNull, type: SqlType, ctx: StatementContext)
   if (!modes.noZeroInDate && lacksMonthOrDay(text)) {
     throw partialDate();
   }
-  warnOrThrow(ctx, 1292, `Incorrect datetime value: '${dateInError(text)}'`);
+  warnOrThrow(ctx, ER.TRUNCATED_WRONG_VALUE, `Incorrect datetime value: '${dateInError(text)}'`);
   return null;
 }
 
@@ -196,7 +197,11 @@ export function toNonZeroDatetime(
 ): Datetime | null {
   const datetime = toDatetime(value, type, ctx);
   if (datetime === null || splitDatetime(datetime).days !== ZERO_DAYS) return datetime;
-  warnOrThrow(ctx, 1292, `Incorrect datetime value: '${formatDatetime(datetime, type.scale)}'`);
+  warnOrThrow(
+    ctx,
+    ER.TRUNCATED_WRONG_VALUE,
+    `Incorrect datetime value: '${formatDatetime(datetime, type.scale)}'`,
+  );
   return null;
 }
 
@@ -219,7 +224,8 @@ export function toTime(value: NotNull, type: SqlType, ctx: StatementContext): nu
   const text = toText(value, type);
   const isDatetime = typeof value !== 'string' && Number(text) >= 1e10;
   const { us = null, whole } = parseTime(isDatetime ? datetimeDigits(text) : text);
-  if (!whole) warnOrThrow(ctx, 1292, `Truncated incorrect time value: '${text}'`);
+  if (!whole)
+    warnOrThrow(ctx, ER.TRUNCATED_WRONG_VALUE, `Truncated incorrect time value: '${text}'`);
   return whole || typeof value === 'string' ? us : null;
 }
 
@@ -294,7 +300,7 @@ export function cast(value: Value, from: SqlType, target: SqlType, ctx: Statemen
 function truncateString(text: string, length: number, ctx: StatementContext): string {
   const characters = [...text];
   if (characters.length <= length) return text;
-  ctx.warn(1406, `Data Too Long, field len ${length}, data len ${characters.length}`);
+  ctx.warn(ER.DATA_TOO_LONG, `Data Too Long, field len ${length}, data len ${characters.length}`);
   return characters.slice(0, length).join('');
 }
 
@@ -327,7 +333,11 @@ function clipDecimal(value: Decimal, target: SqlType, ctx: StatementContext): De
   const limit = 10n ** BigInt(target.length) - 1n;
   const { unscaled } = value;
   if (unscaled <= limit && unscaled >= -limit) return value;
-  warnOrThrow(ctx, 1690, `DECIMAL value is out of range in '(${target.length}, ${target.scale})'`);
+  warnOrThrow(
+    ctx,
+    ER.DATA_OUT_OF_RANGE,
+    `DECIMAL value is out of range in '(${target.length}, ${target.scale})'`,
+  );
   return decimal(unscaled < 0n ? -limit : limit, target.scale);
 }
 

@@ -3,6 +3,7 @@
  * `_bin` wins a tie. Source: TiDB `expression/collation.go`.
  */
 
+import { ER } from '../../../../base/error-codes.ts';
 import { SqlError } from '../../../shared/errors.ts';
 import { BYTES, Coercibility, type SqlType } from '../../schema/catalog-type.ts';
 import type { Compiled, SessionView } from '../context.ts';
@@ -143,7 +144,9 @@ function illegalMix(types: readonly SqlType[], operation: string): SqlError {
     return `(${collation},${COERCIBILITY_NAMES[coercibility]})`;
   });
   const mix = (list: string) => `Illegal mix of collations ${list}for operation '${operation}'`;
-  if (described.length === 2) return new SqlError(1267, mix(`${described.join(' and ')} `));
-  if (described.length === 3) return new SqlError(1270, mix(`${described.join(', ')} `));
-  return new SqlError(1271, mix(''));
+  if (described.length === 2)
+    return new SqlError(ER.CANT_AGGREGATE_2COLLATIONS, mix(`${described.join(' and ')} `));
+  if (described.length === 3)
+    return new SqlError(ER.CANT_AGGREGATE_3COLLATIONS, mix(`${described.join(', ')} `));
+  return new SqlError(ER.CANT_AGGREGATE_NCOLLATIONS, mix(''));
 }

@@ -1,5 +1,6 @@
 /** Arithmetic. Integers are exact in 64 bits and never wrap: error 1690 instead, as in MySQL. */
 
+import { ER } from '../../../../base/error-codes.ts';
 import { type Decimal, MAX_SIGNED, MAX_UNSIGNED, toInt } from '../../../shared/datum.ts';
 import { SqlError } from '../../../shared/errors.ts';
 import {
@@ -76,7 +77,7 @@ function inRange(exact: bigint, operands: NotNull[], unsigned: boolean, text: ()
   const wide = unsigned || operands.some((each) => typeof each === 'bigint' && each > MAX_SIGNED);
   if (exact === (wide ? BigInt.asUintN(64, exact) : BigInt.asIntN(64, exact))) return toInt(exact);
   const name = wide ? 'BIGINT UNSIGNED' : 'BIGINT';
-  throw new SqlError(1690, `${name} value is out of range in '(${text()})'`);
+  throw new SqlError(ER.DATA_OUT_OF_RANGE, `${name} value is out of range in '(${text()})'`);
 }
 
 function formatOperand(value: NotNull): string {
@@ -119,8 +120,8 @@ function operandInError(
 
 /** Returns NULL with a warning, or throws in strict-mode DML. */
 function divisionByZero(ctx: StatementContext): null {
-  if (ctx.onDivisionByZero === 'error') throw new SqlError(1365, 'Division by 0');
-  if (ctx.onDivisionByZero === 'warning') ctx.warn(1365, 'Division by 0');
+  if (ctx.onDivisionByZero === 'error') throw new SqlError(ER.DIVISION_BY_ZERO, 'Division by 0');
+  if (ctx.onDivisionByZero === 'warning') ctx.warn(ER.DIVISION_BY_ZERO, 'Division by 0');
   return null;
 }
 
@@ -141,7 +142,7 @@ function checkedProduct(product: Decimal, x: NotNull, y: NotNull): Decimal {
   const limit = powerOfTen(MAX_DIGITS + product.scale);
   if (product.unscaled < limit && product.unscaled > -limit) return product;
   throw new SqlError(
-    1690,
+    ER.DATA_OUT_OF_RANGE,
     `DECIMAL value is out of range in '(${formatOperand(x)} * ${formatOperand(y)})'`,
   );
 }
@@ -170,7 +171,7 @@ function realArithmetic(operator: Operator, left: Compiled, right: Compiled): Co
     const result = onDoubles(operator, a, b);
     if (Number.isFinite(result)) return result + 0;
     const text = `(${formatReal(a)} ${operator} ${formatReal(b)})`.replaceAll(/e(?=\d)/g, 'e+');
-    throw new SqlError(1690, `DOUBLE value is out of range in '${text}'`);
+    throw new SqlError(ER.DATA_OUT_OF_RANGE, `DOUBLE value is out of range in '${text}'`);
   });
 }
 
@@ -204,7 +205,7 @@ export function negate(operand: Compiled): Compiled {
     const whole = toInteger(value, type, ctx);
     if (typeof whole === 'number') return 0 - whole;
     if (-whole >= -MAX_SIGNED - 1n && -whole <= MAX_SIGNED) return toInt(-whole);
-    throw new SqlError(1690, `BIGINT value is out of range in '-${whole}'`);
+    throw new SqlError(ER.DATA_OUT_OF_RANGE, `BIGINT value is out of range in '-${whole}'`);
   });
   return literal === undefined || large ? negated : { ...negated, literal: -literal };
 }

@@ -1,5 +1,6 @@
 /** CAST, CONVERT, and literals of dates and times. */
 
+import { ER } from '../../../../base/error-codes.ts';
 import { charsetName, collationOf } from '../../../shared/charsets.ts';
 import type { Datum } from '../../../shared/datum.ts';
 import { SqlError, unsupported } from '../../../shared/errors.ts';
@@ -35,7 +36,7 @@ function castTarget({ type, operand }: Cast): SqlType {
   }
   if (/^(?:DATETIME|TIME)$/.test(type.name) && (type.length ?? 0) > 6) {
     const text = `Too-big precision ${type.length} specified for 'CAST'. Maximum is 6.`;
-    throw new SqlError(1426, text);
+    throw new SqlError(ER.TOO_BIG_PRECISION, text);
   }
   const target = typeOf(type);
   if (target.kind !== 'string' || target.json === true || type.length !== undefined) return target;
@@ -75,7 +76,10 @@ function temporalLiteral(text: Compiled, type: SqlType): Compiled {
     const value = isFormed ? converted.evaluate(ctx, chunk, row) : null;
     if (value !== null) return value;
     const kind = isFormed && type.kind === 'date' ? 'datetime' : type.kind;
-    throw new SqlError(1292, `Incorrect ${kind} value: '${dateInError(given)}'`);
+    throw new SqlError(
+      ER.TRUNCATED_WRONG_VALUE,
+      `Incorrect ${kind} value: '${dateInError(given)}'`,
+    );
   };
   return { ...converted, evaluate };
 }

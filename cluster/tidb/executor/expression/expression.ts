@@ -4,6 +4,7 @@
  * all statements of the same shape.
  */
 
+import { ER } from '../../../../base/error-codes.ts';
 import { type Decimal, MAX_SIGNED } from '../../../shared/datum.ts';
 import { notSimulated, SqlError } from '../../../shared/errors.ts';
 import {
@@ -141,15 +142,18 @@ const BY_KIND: {
     return resolver.defaultValue(column);
   },
   row: () => {
-    throw new SqlError(1241, 'Operand should contain 1 column(s)');
+    throw new SqlError(ER.OPERAND_COLUMNS, 'Operand should contain 1 column(s)');
   },
   aggregate: () => {
-    throw new SqlError(1111, 'Invalid use of group function');
+    throw new SqlError(ER.INVALID_GROUP_FUNC_USE, 'Invalid use of group function');
   },
   window: ({ call }) => {
     // The stray quote at the end is in MySQL's message too.
     const name = call.name.toLowerCase();
-    throw new SqlError(3593, `You cannot use the window function '${name}' in this context.'`);
+    throw new SqlError(
+      ER.WINDOW_INVALID_WINDOW_FUNC_USE,
+      `You cannot use the window function '${name}' in this context.'`,
+    );
   },
   interval: misplaced,
   'time-unit': misplaced,
@@ -218,7 +222,7 @@ function binaryNode(expression: Binary, sub: Sub): Compiled {
 function jsonOperatorCall({ operator, left, right }: Binary): Expression {
   if (left.kind !== 'column' || right.kind !== 'literal' || right.type !== 'string') {
     const rule = `${operator} needs a column on its left and a string literal on its right`;
-    throw new SqlError(1064, `You have an error in your SQL syntax; ${rule}`);
+    throw new SqlError(ER.PARSE_ERROR, `You have an error in your SQL syntax; ${rule}`);
   }
   const extracted: Expression = { kind: 'function', name: 'JSON_EXTRACT', args: [left, right] };
   if (operator === '->') return extracted;
@@ -233,7 +237,7 @@ function compareRows(
   const [a, ...restA] = left as [Compiled, ...Compiled[]];
   const [b, ...restB] = right as [Compiled, ...Compiled[]];
   if (left.length !== right.length) {
-    throw new SqlError(1241, `Operand should contain ${left.length} column(s)`);
+    throw new SqlError(ER.OPERAND_COLUMNS, `Operand should contain ${left.length} column(s)`);
   }
   if (restA.length === 0) return binary(operator, a, b);
   const rest = compareRows(operator, restA, restB);

@@ -1,4 +1,5 @@
 import { RE2JS, RE2JSException } from 're2js';
+import { ER } from '../../../../base/error-codes.ts';
 import { SqlError } from '../../../shared/errors.ts';
 
 /**
@@ -24,6 +25,6 @@ export function compileRegexp(source: string, flags: string): Regexp {
     return RE2JS.compile(source, mode);
   } catch (error) {
     if (!(error instanceof RE2JSException)) throw error;
-    throw new SqlError(1139, `Got error '${error.message}' from regexp`);
+    throw new SqlError(ER.REGEXP_ERROR, `Got error '${error.message}' from regexp`);
   }
 }

@@ -3,6 +3,7 @@
  * statement, or by `Apply` for each row.
  */
 
+import { ER } from '../../../../base/error-codes.ts';
 import { SqlError } from '../../../shared/errors.ts';
 import { BIGINT, type SqlType } from '../../schema/catalog-type.ts';
 import type { ComparisonOperator } from '../../sql/ast/ast.ts';
@@ -24,7 +25,7 @@ function rowsOf(ctx: StatementContext, query: Subquery): SubqueryResult['rows'] 
 function oneColumn(query: Subquery): SqlType {
   const [type] = query.types;
   if (type === undefined || query.types.length !== 1) {
-    throw new SqlError(1241, 'Operand should contain 1 column(s)');
+    throw new SqlError(ER.OPERAND_COLUMNS, 'Operand should contain 1 column(s)');
   }
   return type;
 }
@@ -33,7 +34,8 @@ function oneColumn(query: Subquery): SqlType {
 export function scalarSubquery(query: Subquery): Compiled {
   return constant(oneColumn(query), (ctx) => {
     const rows = rowsOf(ctx, query);
-    if (rows.length > 1) throw new SqlError(1242, 'Subquery returns more than 1 row');
+    if (rows.length > 1)
+      throw new SqlError(ER.SUBQUERY_NO_1_ROW, 'Subquery returns more than 1 row');
     return rows[0]?.[0] ?? null;
   });
 }
@@ -44,7 +46,7 @@ export function exists(query: Subquery): Compiled {
 
 export function inSubquery(operands: readonly Compiled[], query: Subquery): Compiled {
   if (operands.length !== query.types.length) {
-    throw new SqlError(1241, `Operand should contain ${operands.length} column(s)`);
+    throw new SqlError(ER.OPERAND_COLUMNS, `Operand should contain ${operands.length} column(s)`);
   }
   const comparers = operands.map((operand, i) =>
     comparer(operand.type, query.types[i] as SqlType, '='),

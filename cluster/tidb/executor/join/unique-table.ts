@@ -1,4 +1,4 @@
-import { cached } from '../../../shared/cached.ts';
+import { cached } from '../../../../base/cached.ts';
 import type { Derived, SharedArray } from '../../../shared/columns/shared-array.ts';
 import { ensureCapacity } from '../ensure-capacity.ts';
 import { CodeSet } from '../rows/code-set.ts';

@@ -1,6 +1,6 @@
 /** Key words: each key value as one double, so that grouping and joining compare only numbers. */
 
-import { cached } from '../../../shared/cached.ts';
+import { cached } from '../../../../base/cached.ts';
 import { trimEnd } from '../../../shared/collations/sort-key.ts';
 import type { Column, NumberColumn, StringColumn } from '../../../shared/columns/column.ts';
 import type { Dictionary } from '../../../shared/columns/dictionary.ts';

@@ -3,7 +3,7 @@
  * string is replaced by its sort key, so that operators can still compare codes and characters.
  */
 
-import { cached } from '../../../shared/cached.ts';
+import { cached } from '../../../../base/cached.ts';
 import { folds, sortKey } from '../../../shared/collations/sort-key.ts';
 import { type Column, StringColumn } from '../../../shared/columns/column.ts';
 import { Dictionary } from '../../../shared/columns/dictionary.ts';

@@ -1,3 +1,4 @@
+import { ER } from '../../../../base/error-codes.ts';
 import { toInt } from '../../../shared/datum.ts';
 import { SqlError } from '../../../shared/errors.ts';
 import { BIGINT, DOUBLE, type SqlType, UNSIGNED_BIGINT } from '../../schema/catalog-type.ts';
@@ -190,7 +191,7 @@ function positive(value: Value, name: string): number | undefined {
 }
 
 function wrongArguments(name: string): SqlError {
-  return new SqlError(1210, `Incorrect arguments to ${name}`);
+  return new SqlError(ER.WRONG_ARGUMENTS, `Incorrect arguments to ${name}`);
 }
 
 /** An aggregate over a frame. */

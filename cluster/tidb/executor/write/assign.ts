@@ -1,3 +1,4 @@
+import { ER } from '../../../../base/error-codes.ts';
 import { MAX_SIGNED, toInt } from '../../../shared/datum.ts';
 import { SqlError } from '../../../shared/errors.ts';
 import type { Stored } from '../../../shared/key.ts';
@@ -151,8 +152,8 @@ function omitsColumn(
 /** NULL in a NOT NULL column: an error or, with IGNORE, a warning and the type's zero value. */
 function nullFor(column: ColumnInfo, ctx: StatementContext): Stored {
   const message = `Column '${column.name}' cannot be null`;
-  if (ctx.strictNulls) throw new SqlError(1048, message);
-  ctx.warn(1048, message);
+  if (ctx.strictNulls) throw new SqlError(ER.BAD_NULL_ERROR, message);
+  ctx.warn(ER.BAD_NULL_ERROR, message);
   return column.type.members === undefined ? zeroOf(column.type) : noMember(column.type);
 }
 
@@ -168,9 +169,13 @@ function withColumn(
   const site = `for column '${name}' at row ${row}`;
   if (kind === 'too-long') return { code, message: `Data too long ${site}` };
   if (kind === 'cut') return { code, message: `Data truncated ${site}` };
-  if (kind === 'out-of-range') return { code: 1264, message: `Out of range value ${site}` };
+  if (kind === 'out-of-range')
+    return { code: ER.WARN_DATA_OUT_OF_RANGE, message: `Out of range value ${site}` };
   const text = `Incorrect ${type.name.toLowerCase()} value: '${toText(value, from)}' ${site}`;
-  return { code: isTemporal(type) ? 1292 : 1366, message: text };
+  return {
+    code: isTemporal(type) ? ER.TRUNCATED_WRONG_VALUE : ER.TRUNCATED_WRONG_VALUE_FOR_FIELD,
+    message: text,
+  };
 }
 
 /** The implicit default of a NOT NULL column. */
@@ -203,7 +208,7 @@ function defaultValue(ctx: StatementContext, column: ColumnInfo): Stored {
 export function withoutDefault(ctx: StatementContext, { name, type }: ColumnInfo): Stored {
   if (type.members !== undefined) return type.members[0] ?? '';
   const message = `Field '${name}' doesn't have a default value`;
-  if (ctx.strict) throw new SqlError(1364, message);
-  ctx.warn(1364, message);
+  if (ctx.strict) throw new SqlError(ER.NO_DEFAULT_FOR_FIELD, message);
+  ctx.warn(ER.NO_DEFAULT_FOR_FIELD, message);
   return zeroOf(type);
 }

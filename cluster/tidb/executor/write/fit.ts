@@ -1,3 +1,4 @@
+import { ER } from '../../../../base/error-codes.ts';
 import { trimEnd } from '../../../shared/collations/sort-key.ts';
 import { toInt } from '../../../shared/datum.ts';
 import { notSimulated } from '../../../shared/errors.ts';
@@ -86,12 +87,12 @@ function numberIn(text: string, target: string, issues: ConversionIssue[]): stri
 
 function incorrect(target: string, text: string): ConversionIssue {
   const message = `Truncated incorrect ${target} value: '${text}'`;
-  return { kind: 'incorrect', code: 1292, message };
+  return { kind: 'incorrect', code: ER.TRUNCATED_WRONG_VALUE, message };
 }
 
 function overflow(value: string, type: SqlType): ConversionIssue {
   const message = `constant ${value} overflows ${type.name.toLowerCase()}`;
-  return { kind: 'out-of-range', code: 1690, message, named: true };
+  return { kind: 'out-of-range', code: ER.DATA_OUT_OF_RANGE, message, named: true };
 }
 
 /** Whether a value becomes a number by parsing; a hex literal and an ENUM have their own. */
@@ -147,7 +148,7 @@ const fitBits: Fit = (value, from, type, ctx, issues) => {
     return toInt(bits);
   }
   const message = `Data Too Long, field len ${type.length}`;
-  issues.push({ kind: 'too-long', code: 1406, message, named: true });
+  issues.push({ kind: 'too-long', code: ER.DATA_TOO_LONG, message, named: true });
   return toInt(largest);
 };
 
@@ -184,7 +185,7 @@ const fitDecimal: Fit = (value, from, type, ctx, issues) => {
   const least = type.unsigned ? 0n : -limit;
   if (unscaled > limit || unscaled < least) {
     const message = `DECIMAL value is out of range in '(${type.length}, ${type.scale})'`;
-    issues.push({ kind: 'out-of-range', code: 1690, message, named: true });
+    issues.push({ kind: 'out-of-range', code: ER.DATA_OUT_OF_RANGE, message, named: true });
     return decimal(unscaled < 0n ? least : limit, type.scale);
   }
   if (exact.scale > type.scale && rescale(rounded, exact.scale).unscaled !== exact.unscaled) {
@@ -231,7 +232,12 @@ function fitString(
   if (!whole) {
     const wrong = given.charCodeAt(encodeBytes(text).length);
     const message = `Incorrect string value '\\x${wrong.toString(16).toUpperCase()}'`;
-    issues.push({ kind: 'no-text', code: 1366, message, named: true });
+    issues.push({
+      kind: 'no-text',
+      code: ER.TRUNCATED_WRONG_VALUE_FOR_FIELD,
+      message,
+      named: true,
+    });
   }
   const kept = type.name === 'CHAR' ? trimEnd(text) : text;
   const { length } = type;
@@ -243,7 +249,7 @@ function fitString(
   if (/[^ \t\n\r]/.test(rest)) issues.push(tooLong(length, characters.length));
   else if (type.name === 'VARCHAR') {
     const message = `Data truncated, field len ${length}, data len ${characters.length}`;
-    issues.push({ kind: 'cut', code: 1265, message, harmless: true });
+    issues.push({ kind: 'cut', code: ER.WARN_DATA_TRUNCATED, message, harmless: true });
   }
   return characters.slice(0, length).join('');
 }
@@ -267,7 +273,12 @@ const fitMember: Fit = (value, from, type, ctx, issues) => {
   if (named !== undefined) return named;
   const member = /^\d+$/.test(text) ? members[Number(text) - 1] : undefined;
   if (member !== undefined) return member;
-  issues.push({ kind: 'cut', code: 1265, message: 'Data truncated', named: true });
+  issues.push({
+    kind: 'cut',
+    code: ER.WARN_DATA_TRUNCATED,
+    message: 'Data truncated',
+    named: true,
+  });
   return ctx.strict ? '' : noMember(type);
 };
 
@@ -286,7 +297,7 @@ function fitBytes(bytes: string, type: SqlType, issues: ConversionIssue[]): stri
 
 function tooLong(length: number, given: number): ConversionIssue {
   const message = `Data Too Long, field len ${length}, data len ${given}`;
-  return { kind: 'too-long', code: 1406, message, named: true };
+  return { kind: 'too-long', code: ER.DATA_TOO_LONG, message, named: true };
 }
 
 const fitDatetime: Fit = (value, from, type, ctx, issues) => {
@@ -303,7 +314,7 @@ const fitDatetime: Fit = (value, from, type, ctx, issues) => {
   if (datetime !== null && !lossy && isWithin(datetime, type)) return datetime;
   ctx.warnings.length = warned;
   const message = `Incorrect ${type.name.toLowerCase()} value: '${valueText(value, from)}'`;
-  issues.push({ kind: 'incorrect', code: 1292, message });
+  issues.push({ kind: 'incorrect', code: ER.TRUNCATED_WRONG_VALUE, message });
   if (type.kind !== 'time') return ZERO_DATETIME;
   return datetime ?? 0;
 };

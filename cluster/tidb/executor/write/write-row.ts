@@ -1,3 +1,4 @@
+import { ER } from '../../../../base/error-codes.ts';
 import { SqlError } from '../../../shared/errors.ts';
 import type { Key, Stored } from '../../../shared/key.ts';
 import type { Wait } from '../../../sim/index.ts';
@@ -183,7 +184,7 @@ function checkEntrySize(table: TableInfo, values: readonly Stored[], limit: numb
   }
   if (size <= limit) return;
   const text = `entry too large, the max entry size is ${limit}, the size of data is ${size}`;
-  throw new SqlError(8025, text);
+  throw new SqlError(ER.ENTRY_TOO_LARGE, text);
 }
 
 /** Integers take as few bytes as they need. */

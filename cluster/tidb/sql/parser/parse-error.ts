@@ -1,6 +1,6 @@
+import { ER } from '../../../../base/error-codes.ts';
 import { SqlError } from '../../../shared/errors.ts';
 
-const ER_PARSE_ERROR = 1064;
 /** Maximum length of the SQL that an error quotes (TiDB's limit). */
 const NEAR_LIMIT = 2048;
 
@@ -21,7 +21,7 @@ export class ParseError extends SqlError {
    */
   constructor(text: string, start: number, stop: number) {
     const { line, column } = positionOf(text, stop);
-    super(ER_PARSE_ERROR, messageOf(text.slice(start), line, column));
+    super(ER.PARSE_ERROR, messageOf(text.slice(start), line, column));
     this.line = line;
     this.column = column;
   }

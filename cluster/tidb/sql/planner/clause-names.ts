@@ -3,6 +3,8 @@
  * column; which takes precedence depends on the clause. Source: TiDB `gbyResolver`,
  * `havingWindowAndOrderbyExprResolver`.
  */
+
+import { ER } from '../../../../base/error-codes.ts';
 import { notSimulated, SqlError } from '../../../shared/errors.ts';
 import type {
   ColumnReference,
@@ -80,7 +82,7 @@ function groupKey(key: Expression, items: Items, scope: Scope): Expression {
   if (key.kind === 'literal' && key.type === 'int') {
     const item = itemAt(key.value, items, 'group');
     if (groupFunctionIn(item.expression) === undefined) return item.expression;
-    throw new SqlError(1056, `Can't group on '${nameOf(item)}'`);
+    throw new SqlError(ER.WRONG_GROUP_FIELD, `Can't group on '${nameOf(item)}'`);
   }
   return resolveNames(key, (reference) => {
     const isColumn = soleColumn(scope, reference) !== undefined;
@@ -90,7 +92,11 @@ function groupKey(key: Expression, items: Items, scope: Scope): Expression {
     const wrong = groupFunctionIn(item);
     if (wrong === undefined) return item;
     const why = `reference to ${wrong} function`;
-    throw new SqlError(1247, `Reference '${reference.name}' not supported (${why})`, '42S22');
+    throw new SqlError(
+      ER.ILLEGAL_REFERENCE,
+      `Reference '${reference.name}' not supported (${why})`,
+      '42S22',
+    );
   });
 }
 
@@ -150,7 +156,7 @@ function inHaving(
 function withoutWindow(item: Expression, { name }: ColumnReference): Expression {
   if (windowsIn(item).length === 0) return item;
   throw new SqlError(
-    3594,
+    ER.WINDOW_INVALID_WINDOW_FUNC_ALIAS_USE,
     `You cannot use the alias '${name}' of an expression containing a window function in this context.'`,
   );
 }
@@ -189,8 +195,8 @@ function expand(wildcard: Wildcard, { scope, wildcard: all }: Source): SelectExp
           .sort((a, b) => (a.written ?? 0) - (b.written ?? 0));
   if (columns.length === 0) {
     throw wildcard.table === undefined
-      ? new SqlError(1096, 'No tables used')
-      : new SqlError(1051, `Unknown table '${wildcard.table}'`);
+      ? new SqlError(ER.NO_TABLES_USED, 'No tables used')
+      : new SqlError(ER.BAD_TABLE_ERROR, `Unknown table '${wildcard.table}'`);
   }
   return columns.map(({ table, name, shown = name }) => itemNode(columnNode(shown, table), shown));
 }
@@ -222,6 +228,6 @@ function itemAt(position: LiteralValue, items: Items, clause: 'group' | 'order')
   const item = items[Number(position) - 1];
   if (item !== undefined) return item;
   if (clause === 'order')
-    throw new SqlError(1054, `Unknown column '${position}' in 'order clause'`);
-  throw new SqlError(1105, `Unknown column '${position}' in 'group statement'`);
+    throw new SqlError(ER.BAD_FIELD_ERROR, `Unknown column '${position}' in 'order clause'`);
+  throw new SqlError(ER.UNKNOWN_ERROR, `Unknown column '${position}' in 'group statement'`);
 }

@@ -1,3 +1,4 @@
+import { ER } from '../../../../base/error-codes.ts';
 import { SqlError } from '../../../shared/errors.ts';
 import type { ColumnReference } from '../ast/ast.ts';
 
@@ -16,17 +17,20 @@ export class NameError extends SqlError {
 
 export function unknownColumn({ schema, table, name }: ColumnReference): NameError {
   const qualifiedName = [schema, table, name].filter((part) => part !== undefined).join('.');
-  return new NameError(1054, `Unknown column '${qualifiedName}' in '${DEFAULT_CLAUSE}'`);
+  return new NameError(
+    ER.BAD_FIELD_ERROR,
+    `Unknown column '${qualifiedName}' in '${DEFAULT_CLAUSE}'`,
+  );
 }
 
 /** Error 1052. TiDB says "field list" for most clauses. */
 export function ambiguousColumn(name: string, clause = DEFAULT_CLAUSE): SqlError {
-  return new SqlError(1052, `Column '${name}' in ${clause} is ambiguous`);
+  return new SqlError(ER.NON_UNIQ_ERROR, `Column '${name}' in ${clause} is ambiguous`);
 }
 
 /** Error 1105, for a subquery in ON that would need a join. */
 export function subqueryInOn(): SqlError {
-  return new SqlError(1105, "ON condition doesn't support subqueries yet");
+  return new SqlError(ER.UNKNOWN_ERROR, "ON condition doesn't support subqueries yet");
 }
 
 /** Runs `compile`, and attributes any unknown column error to this clause. */

@@ -1,3 +1,4 @@
+import { ER } from '../../../../base/error-codes.ts';
 import { SqlError, unsupported } from '../../../shared/errors.ts';
 import { Projection } from '../../executor/basic/projection.ts';
 import { CteFullScan, CteTable, SharedCte } from '../../executor/cte/cte.ts';
@@ -88,7 +89,10 @@ function sameColumns(
     });
     return plan.described(shown.join(', '));
   }
-  throw new SqlError(1222, 'The used SELECT statements have a different number of columns');
+  throw new SqlError(
+    ER.WRONG_NUMBER_OF_COLUMNS_IN_SELECT,
+    'The used SELECT statements have a different number of columns',
+  );
 }
 
 /** Counts the unqualified references to a table name in a tree. */
@@ -109,7 +113,8 @@ function isNamed({ table }: TableSource, name: string): boolean {
 
 /** Splits a recursive CTE into its seed and its recursive part. Throws 1235, 3573, 3574. */
 function partsOf({ name, query }: CommonTableExpression) {
-  if (query.kind !== 'set-operation') throw definitionError(3573, name, 'should contain a UNION');
+  if (query.kind !== 'set-operation')
+    throw definitionError(ER.CTE_RECURSIVE_REQUIRES_UNION, name, 'should contain a UNION');
   if (query.orderBy.length > 0) {
     throw unsupported('ORDER BY over UNION in recursive Common Table Expression');
   }
@@ -121,7 +126,7 @@ function partsOf({ name, query }: CommonTableExpression) {
     .every(({ right }) => countReferences(right, name) > 0);
   if (split === undefined || !allLater) {
     throw definitionError(
-      3574,
+      ER.CTE_RECURSIVE_REQUIRES_NONRECURSIVE_FIRST,
       name,
       'should have one or more non-recursive query blocks followed by one or more recursive ones',
     );
@@ -161,7 +166,7 @@ function checkRecursive(part: Query, name: string): void {
   }
   if (groupBy.length > 0 || aggregatesIn(items).length > 0 || windowsIn(items).length > 0) {
     throw definitionError(
-      3575,
+      ER.CTE_RECURSIVE_FORBIDS_AGGREGATION,
       name,
       'can contain neither aggregation nor window functions in recursive query block',
     );
@@ -170,7 +175,7 @@ function checkRecursive(part: Query, name: string): void {
     throw singleReference(name);
   if (isOptional(part.from, name)) {
     throw new SqlError(
-      3576,
+      ER.CTE_RECURSIVE_FORBIDDEN_JOIN_ORDER,
       `In recursive query block of Recursive Common Table Expression '${name}', the recursive table must neither be in the right argument of a LEFT JOIN, nor be forced to be non-first with join order hints`,
     );
   }
@@ -196,7 +201,7 @@ function definitionError(code: number, name: string, problem: string): SqlError 
 
 function singleReference(name: string): SqlError {
   return new SqlError(
-    3577,
+    ER.CTE_RECURSIVE_REQUIRES_SINGLE_REFERENCE,
     `In recursive query block of Recursive Common Table Expression '${name}', the recursive table must be referenced only once, and not in any subquery`,
   );
 }
@@ -215,7 +220,7 @@ export function withCtes(
   const names = new Set(clause.tables.map(({ name }) => name.toLowerCase()));
   // TiDB's message has this unexpanded format specifier.
   if (names.size < clause.tables.length)
-    throw new SqlError(1066, "Not unique table/alias: '%-.192s'");
+    throw new SqlError(ER.NONUNIQ_TABLE, "Not unique table/alias: '%-.192s'");
   for (const definition of clause.tables) {
     const visible = { ...env, tables: new Map(tables) };
     const { name, query } = definition;

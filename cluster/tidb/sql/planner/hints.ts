@@ -1,3 +1,4 @@
+import { ER } from '../../../../base/error-codes.ts';
 import type { Select } from '../ast/ast.ts';
 import { UNREADABLE } from '../parser/tokenizer.ts';
 import { type PlanEnvironment, type PlanState, warnOfNoop } from './scope.ts';
@@ -69,7 +70,7 @@ export function readHints(select: Select, env: PlanEnvironment): Hints {
     const name = SYNONYMS[word.toUpperCase()] ?? word.toUpperCase();
     const names = namesIn(inside);
     const join = JOINS.find((each) => each === name);
-    if (text.startsWith(UNREADABLE)) state.warn(1064, text);
+    if (text.startsWith(UNREADABLE)) state.warn(ER.PARSE_ERROR, text);
     else if (join !== undefined) hints.joins.push({ hint: join, tables: names });
     else if (name === 'HASH_AGG' || name === 'STREAM_AGG') hints.aggregation = name;
     else if (name === 'STRAIGHT_JOIN') hints.keepsOrder = true;
@@ -81,20 +82,23 @@ export function readHints(select: Select, env: PlanEnvironment): Hints {
       const isOwn = !inside.includes('@');
       if (isOwn && !known.includes(table)) misplaced.push(withoutTable(word, inside, env.database));
     } else if (!IGNORED.has(name) && !applyStatementHint(name, inside, state)) {
-      state.warn(8061, `Optimizer hint ${name} is not supported by TiDB and is ignored`);
+      state.warn(
+        ER.UNSUPPORTED_HINT,
+        `Optimizer hint ${name} is not supported by TiDB and is ignored`,
+      );
     }
   }
   const calcsFoundRows = select.hints.some((hint) => hint.toUpperCase() === 'SQL_CALC_FOUND_ROWS');
   if (calcsFoundRows) warnOfNoop('SQL_CALC_FOUND_ROWS', env);
   if (select.groupBy.some((key) => key.descending)) warnOfNoop('GROUP BY expr ASC|DESC', env);
-  for (const message of misplaced) state.warn(1815, message);
+  for (const message of misplaced) state.warn(ER.INTERNAL_ERROR, message);
   // In a query without joins, a join hint matches no table.
   const joins = select.from?.kind === 'join' || hasSubquery([select.items, select.where]);
   for (const hint of hints.joins) {
     const missing = hint.tables.filter((table) => !joins || !known.includes(table));
     if (missing.length === 0) continue;
     const message = `There are no matching table names for (${missing.join(', ')}) in optimizer hint ${hintText(hint)}. Maybe you can use the table alias name`;
-    state.warn(1815, message);
+    state.warn(ER.INTERNAL_ERROR, message);
   }
   return hints;
 }
@@ -107,7 +111,8 @@ function applyStatementHint(name: string, inside: string, state: PlanState): boo
   if (name === 'MAX_EXECUTION_TIME' && unit === '') state.statementHints.maxExecutionMs = value;
   else if (name === 'MEMORY_QUOTA') {
     state.statementHints.memoryQuota = value * (unit.toUpperCase() === 'GB' ? 2 ** 30 : 2 ** 20);
-    if (value === 0) state.warn(1815, 'Setting the MEMORY_QUOTA to 0 means no memory limit');
+    if (value === 0)
+      state.warn(ER.INTERNAL_ERROR, 'Setting the MEMORY_QUOTA to 0 means no memory limit');
   } else return false;
   return true;
 }

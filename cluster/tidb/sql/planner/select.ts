@@ -1,3 +1,4 @@
+import { ER } from '../../../../base/error-codes.ts';
 import { notSimulated, SqlError } from '../../../shared/errors.ts';
 import { Projection } from '../../executor/basic/projection.ts';
 import type { Compiled } from '../../executor/context.ts';
@@ -200,7 +201,10 @@ function lockedTables(names: readonly string[], { locks }: Source): LockedTable[
   return names.map((name) => {
     const locked = locks.find(({ alias }) => alias === name.toLowerCase());
     if (locked !== undefined) return locked;
-    throw new SqlError(3568, `Unresolved table name \`${name}\` in locking clause.`);
+    throw new SqlError(
+      ER.UNRESOLVED_TABLE_LOCK,
+      `Unresolved table name \`${name}\` in locking clause.`,
+    );
   });
 }
 
@@ -230,7 +234,7 @@ class DistinctResolver extends PlanResolver {
   override replaced(expression: Expression): Compiled | undefined {
     const item = this.output(this.itemLike(expression));
     if (item !== undefined || expression.kind !== 'aggregate') return item;
-    throw this.wrong(3066, 'contains aggregate function');
+    throw this.wrong(ER.AGGREGATE_IN_ORDER_NOT_SELECT, 'contains aggregate function');
   }
 
   /** Throws 3065. */
@@ -241,7 +245,10 @@ class DistinctResolver extends PlanResolver {
     const at = outputs.findIndex(({ column }) => column !== undefined && column === found.column);
     if (at >= 0) return this.output(at);
     const name = resolver.label(reference);
-    throw this.wrong(3065, `references column '${name}' which is not in SELECT list`);
+    throw this.wrong(
+      ER.FIELD_IN_ORDER_NOT_SELECT,
+      `references column '${name}' which is not in SELECT list`,
+    );
   }
 
   override label(expression: Expression): string | undefined {

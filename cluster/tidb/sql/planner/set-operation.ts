@@ -1,3 +1,4 @@
+import { ER } from '../../../../base/error-codes.ts';
 import { SqlError } from '../../../shared/errors.ts';
 import { HashAgg } from '../../executor/aggregate/hash/hash-agg.ts';
 import { Projection } from '../../executor/basic/projection.ts';
@@ -37,12 +38,15 @@ import { PlanResolver, referenceTo } from './source.ts';
 export function planSetOperation(query: SetOperation, env: PlanEnvironment): PlannedQuery {
   const { operator } = query;
   if (operator !== 'UNION' && query.all) {
-    throw new SqlError(1105, `TiDB do not support ${operator.toLowerCase()} all`);
+    throw new SqlError(ER.UNKNOWN_ERROR, `TiDB do not support ${operator.toLowerCase()} all`);
   }
   const left = env.planQuery(query.left, env);
   const right = env.planQuery(query.right, env);
   if (left.plan.types.length !== right.plan.types.length) {
-    throw new SqlError(1222, 'The used SELECT statements have a different number of columns');
+    throw new SqlError(
+      ER.WRONG_NUMBER_OF_COLUMNS_IN_SELECT,
+      'The used SELECT statements have a different number of columns',
+    );
   }
   const { names } = left;
   const sides = { left, right, env };

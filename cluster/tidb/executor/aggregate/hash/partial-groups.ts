@@ -1,4 +1,4 @@
-import { cached } from '../../../../shared/cached.ts';
+import { cached } from '../../../../../base/cached.ts';
 import type { Column, StringColumn } from '../../../../shared/columns/column.ts';
 import { sharedAggregation } from '../../../../shared/columns/column-view.ts';
 import type { Dictionary } from '../../../../shared/columns/dictionary.ts';

@@ -1,3 +1,4 @@
+import { ER } from '../../../../../base/error-codes.ts';
 import { type Column, StringColumn } from '../../../../shared/columns/column.ts';
 import type { Chunk } from '../../../chunk.ts';
 import { datumBytes, utf8Bytes } from '../../../memory/chunk-bytes.ts';
@@ -53,7 +54,8 @@ export class ConcatState extends AggregateState {
     for (let group = 0; group < count; group++) {
       const text = this.inOrder(group)?.join(this.aggregate.separator) ?? null;
       const whole = text === null || utf8Bytes(text) <= limit;
-      if (!whole) warnOrThrow(ctx, 1260, 'Some rows were cut by GROUPCONCAT()');
+      if (!whole)
+        warnOrThrow(ctx, ER.CUT_VALUE_GROUP_CONCAT, 'Some rows were cut by GROUPCONCAT()');
       column.push(whole ? text : truncateToBytes(text, limit));
     }
     return column;

@@ -1,3 +1,4 @@
+import { ER } from '../../../../../base/error-codes.ts';
 import { daysOf } from '../../../../shared/calendar.ts';
 import { SqlError } from '../../../../shared/errors.ts';
 import {
@@ -191,7 +192,7 @@ function now(name: string): Build {
       const digits = precision === undefined ? 0 : Number(precision.evaluate(ctx, NO_ROW, 0));
       if (digits > 6) {
         const detail = `specified for '${name.toLowerCase()}'. Maximum is 6.`;
-        throw new SqlError(1426, `Too-big precision ${digits} ${detail}`);
+        throw new SqlError(ER.TOO_BIG_PRECISION, `Too-big precision ${digits} ${detail}`);
       }
       const us = isUtc ? utcNow(ctx) : ctx.nowUs;
       const unit = 10n ** BigInt(6 - digits);
@@ -222,7 +223,7 @@ function convertZone(datetime: Datetime, from: string, to: string): Value {
   try {
     return toLocal(toUtc(Number(datetime), zoneOf(from)), zoneOf(to));
   } catch (error) {
-    if (error instanceof SqlError && error.code === 1235) throw error;
+    if (error instanceof SqlError && error.code === ER.NOT_SUPPORTED_YET) throw error;
     return null;
   }
 }
@@ -266,10 +267,15 @@ function strToDate(args: readonly Compiled[]): Compiled {
       throw partialDate();
     }
     if (found === undefined || found.isPartial) {
-      warnOrThrow(ctx, 1411, `Incorrect datetime value: '${given}' for function str_to_date`);
+      warnOrThrow(
+        ctx,
+        ER.WRONG_VALUE_FOR_TYPE,
+        `Incorrect datetime value: '${given}' for function str_to_date`,
+      );
       return null;
     }
-    if (found.hasMore) ctx.warn(1292, `Truncated incorrect datetime value: '${given}'`);
+    if (found.hasMore)
+      ctx.warn(ER.TRUNCATED_WRONG_VALUE, `Truncated incorrect datetime value: '${given}'`);
     return found.text;
   });
 }

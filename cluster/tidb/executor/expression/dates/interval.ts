@@ -1,3 +1,4 @@
+import { ER } from '../../../../../base/error-codes.ts';
 import { toInt } from '../../../../shared/datum.ts';
 import { BIGINT, DATE, DATETIME, type SqlType, TEXT, TIME } from '../../../schema/catalog-type.ts';
 import type { Compiled, StatementContext } from '../../context.ts';
@@ -139,7 +140,7 @@ export function addInterval(
     const datetime = toNonZeroDatetime(from, date.type, ctx);
     if (datetime === null) return null;
     const sum = addSpan(datetime, spanOf(count, amount.type, unit, ctx), sign);
-    if (sum === null) warnOrThrow(ctx, 1441, OVERFLOW);
+    if (sum === null) warnOrThrow(ctx, ER.DATETIME_FUNCTION_OVERFLOW, OVERFLOW);
     if (sum === null || type.kind !== 'string') return sum;
     const timed =
       alwaysTimed || isTimeUnit(unit) || /:|^\s*\d{9,}/.test(valueText(from, date.type));

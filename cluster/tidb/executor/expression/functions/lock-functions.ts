@@ -1,4 +1,6 @@
 /** GET_LOCK and its relatives. Source: TiDB `expression/builtin_miscellaneous.go`. */
+
+import { ER } from '../../../../../base/error-codes.ts';
 import { SqlError } from '../../../../shared/errors.ts';
 import type { Wait } from '../../../../sim/index.ts';
 import { BIGINT } from '../../../schema/catalog-type.ts';
@@ -36,7 +38,8 @@ type Body = (call: LockCall) => Wait<Value>;
 function* getLock({ ctx, name, seconds }: LockCall): Wait<Value> {
   const [lock, given] = [name(), seconds()];
   const isValid = given >= 0 && given <= MAX_SECONDS;
-  if (!isValid) ctx.warn(1292, `Truncated incorrect get_lock value: '${given}'`);
+  if (!isValid)
+    ctx.warn(ER.TRUNCATED_WRONG_VALUE, `Truncated incorrect get_lock value: '${given}'`);
   const waitUs = (isValid ? given : MAX_SECONDS) * 1_000_000;
   return Number(yield* ctx.session.userLocks.acquire(lock, waitUs));
 }
@@ -82,7 +85,10 @@ function lockFunction(callee: string, args: readonly Compiled[], body: Body): Co
 
 function lockName(given: string | null): string {
   if (given && [...given].length <= MAX_NAME_LENGTH) return given.toLowerCase();
-  throw new SqlError(3057, `Incorrect user-level lock name '${given ?? 'NULL'}'.`);
+  throw new SqlError(
+    ER.USER_LOCK_WRONG_NAME,
+    `Incorrect user-level lock name '${given ?? 'NULL'}'.`,
+  );
 }
 
 function since(feature: 'userLocks' | 'userLockTests', name: string, body: Body): Build {

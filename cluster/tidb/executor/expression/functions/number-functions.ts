@@ -1,3 +1,4 @@
+import { ER } from '../../../../../base/error-codes.ts';
 import { toInt } from '../../../../shared/datum.ts';
 import { notSimulated, SqlError } from '../../../../shared/errors.ts';
 import {
@@ -52,7 +53,7 @@ function bitCount(value: number | bigint): number {
 
 function finite(value: number, text: string): number {
   if (Number.isFinite(value)) return value;
-  throw new SqlError(1690, `DOUBLE value is out of range in '${text}'`);
+  throw new SqlError(ER.DATA_OUT_OF_RANGE, `DOUBLE value is out of range in '${text}'`);
 }
 
 function powerOf(a: number, b: number): number {
@@ -108,7 +109,7 @@ function absolute(arg: Compiled): Compiled {
     if (typeof value === 'number') return Math.abs(value);
     const whole = value as bigint;
     if (whole === -(1n << 63n)) {
-      throw new SqlError(1690, `BIGINT value is out of range in 'abs(${whole})'`);
+      throw new SqlError(ER.DATA_OUT_OF_RANGE, `BIGINT value is out of range in 'abs(${whole})'`);
     }
     return toInt(whole < 0n ? -whole : whole);
   });

@@ -1,3 +1,4 @@
+import { ER } from '../../../../../base/error-codes.ts';
 import { weightsOf } from '../../../../shared/collations/sort-key.ts';
 import { MAX_UNSIGNED } from '../../../../shared/datum.ts';
 import { notSimulated, SqlError } from '../../../../shared/errors.ts';
@@ -247,7 +248,7 @@ export function decoded(operand: Compiled): Compiled {
     const text = decodeBytes(bytes as string);
     if (text !== undefined) return text;
     const shown = (bytes as string).replace(/[^ -~]/g, (byte) => `\\x${toHex(byte)}`);
-    ctx.warn(3854, `Cannot convert string '${shown}' from binary to utf8mb4`);
+    ctx.warn(ER.CANNOT_CONVERT_STRING, `Cannot convert string '${shown}' from binary to utf8mb4`);
     return null;
   });
 }
@@ -330,7 +331,7 @@ function regexpLike(
 /** Converts a match type to flags. If it has both `c` and `i`, the last one wins. */
 function flagsOf(matchType: string, loose: string): string {
   if (!/^[cims]*$/.test(matchType)) {
-    throw new SqlError(1139, "Got error 'Invalid match type' from regexp");
+    throw new SqlError(ER.REGEXP_ERROR, "Got error 'Invalid match type' from regexp");
   }
   const letters = matchType.replace(/[^ci]/g, '').at(-1);
   const others = ['m', 's'].filter((flag) => matchType.includes(flag));
@@ -352,7 +353,11 @@ export function tooLong(bytes: number, name: string, ctx: StatementContext): nul
 function isAllowedSize(bytes: number, name: string, ctx: StatementContext): boolean {
   if (bytes > MAX_PACKET) {
     const limit = `max_allowed_packet (${MAX_PACKET})`;
-    warnOrThrow(ctx, 1301, `Result of ${name}() was larger than ${limit} - truncated`);
+    warnOrThrow(
+      ctx,
+      ER.WARN_ALLOWED_PACKET_OVERFLOWED,
+      `Result of ${name}() was larger than ${limit} - truncated`,
+    );
   }
   return bytes <= MAX_STRING_BYTES;
 }

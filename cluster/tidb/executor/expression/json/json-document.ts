@@ -6,6 +6,8 @@
  * 1, is preceded by a mark. Marks start with a control character, which JSON text cannot contain.
  * Source: TiDB `types/json_binary.go`.
  */
+
+import { ER } from '../../../../../base/error-codes.ts';
 import { MAX_SIGNED, MAX_UNSIGNED } from '../../../../shared/datum.ts';
 import { SqlError } from '../../../../shared/errors.ts';
 import { encodeBytes } from '../bytes.ts';
@@ -124,11 +126,11 @@ export function readJson(stored: string): Json {
 }
 
 function invalidJson(reason: string): SqlError {
-  return new SqlError(3140, `Invalid JSON text: ${reason}`);
+  return new SqlError(ER.INVALID_JSON_TEXT, `Invalid JSON text: ${reason}`);
 }
 
 function tooDeep(): SqlError {
-  return new SqlError(3157, 'The JSON document exceeds the maximum depth.');
+  return new SqlError(ER.JSON_DOCUMENT_TOO_DEEP, 'The JSON document exceeds the maximum depth.');
 }
 
 const SEPARATORS = /[\s,:]*/y;

@@ -1,4 +1,6 @@
 /** The JSON functions that ORMs emit. Source: TiDB `expression/builtin_json.go`. */
+
+import { ER } from '../../../../../base/error-codes.ts';
 import { SqlError } from '../../../../shared/errors.ts';
 import { BIGINT, JSON_TYPE, LONGTEXT, type SqlType, TEXT } from '../../../schema/catalog-type.ts';
 import type { Compiled, StatementContext } from '../../context.ts';
@@ -106,14 +108,20 @@ function checkDocuments(name: string, args: readonly Compiled[], count = 1): voi
     checkNotBinary(type);
     if (type.kind === 'string' || type.kind === 'null') continue;
     const text = `Invalid data type for JSON data in argument ${at + 1} to function ${name}`;
-    throw new SqlError(3146, `${text}; a JSON string or JSON type is required.`);
+    throw new SqlError(
+      ER.INVALID_TYPE_FOR_JSON,
+      `${text}; a JSON string or JSON type is required.`,
+    );
   }
 }
 
 /** Throws 3144 for a binary string. */
 export function checkNotBinary({ bytes }: SqlType): void {
   if (bytes !== true) return;
-  throw new SqlError(3144, "Cannot create a JSON value from a string with CHARACTER SET 'binary'.");
+  throw new SqlError(
+    ER.INVALID_JSON_CHARSET,
+    "Cannot create a JSON value from a string with CHARACTER SET 'binary'.",
+  );
 }
 
 function array(args: readonly Compiled[]): Compiled {
@@ -128,7 +136,10 @@ function object(args: readonly Compiled[]): Compiled {
     for (let at = 0; at < args.length; at += 2) {
       const name = given.text(at);
       if (name === undefined) {
-        throw new SqlError(3158, 'JSON documents may not contain NULL member names.');
+        throw new SqlError(
+          ER.JSON_DOCUMENT_NULL_KEY,
+          'JSON documents may not contain NULL member names.',
+        );
       }
       members.set(name, given.element(at + 1));
     }
@@ -194,7 +205,10 @@ function unquote(arg: Compiled): Compiled {
   const { type } = arg;
   checkNotBinary(type);
   if (type.kind !== 'string' && type.kind !== 'null') {
-    throw new SqlError(3064, 'Incorrect type for argument 1 in function json_unquote.');
+    throw new SqlError(
+      ER.INCORRECT_TYPE,
+      'Incorrect type for argument 1 in function json_unquote.',
+    );
   }
   return ofOne(type.json === true ? LONGTEXT : TEXT, arg, (value) => {
     const text = toText(value, type);

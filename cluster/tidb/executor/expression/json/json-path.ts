@@ -1,4 +1,6 @@
 /** Parses JSON paths such as `$.tags[0]`. Source: TiDB `types/json_path_expr.go`. */
+
+import { ER } from '../../../../../base/error-codes.ts';
 import { SqlError } from '../../../../shared/errors.ts';
 import { encodeBytes } from '../bytes.ts';
 
@@ -116,5 +118,5 @@ function stringOf(quoted: string): string | undefined {
 
 function invalidPath(position: number): SqlError {
   const place = `The error is around character position ${position}.`;
-  return new SqlError(3143, `Invalid JSON path expression. ${place}`);
+  return new SqlError(ER.INVALID_JSON_PATH, `Invalid JSON path expression. ${place}`);
 }

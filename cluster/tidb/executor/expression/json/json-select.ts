@@ -1,4 +1,6 @@
 /** Reads and changes documents at paths. Source: TiDB `types/json_binary_functions.go`. */
+
+import { ER } from '../../../../../base/error-codes.ts';
 import { SqlError } from '../../../../shared/errors.ts';
 import { isScalar, type Json, membersOf } from './json-document.ts';
 import type { JsonPath, Leg } from './json-path.ts';
@@ -50,7 +52,7 @@ function fromStart(index: number, array: readonly Json[]): number {
 export function selectOne(document: Json, path: JsonPath): Json | undefined {
   if (!path.selectsMany) return selectAll(document, path)[0];
   const text = 'In this situation, path expressions may not contain the * and ** tokens';
-  throw new SqlError(3149, `${text} or an array range.`);
+  throw new SqlError(ER.INVALID_JSON_PATH_WILDCARD, `${text} or an array range.`);
 }
 
 /** Whether a change may replace an existing value, and whether it may add a missing one. */
@@ -73,7 +75,10 @@ export function withValue(document: Json, path: JsonPath, value: Json, mode: Put
 /** JSON_REMOVE for one path. Throws 3149, 3153. */
 export function withoutValue(document: Json, path: JsonPath): Json {
   if (path.legs.length === 0) {
-    throw new SqlError(3153, "The path expression '$' is not allowed in this context.");
+    throw new SqlError(
+      ER.JSON_VACUOUS_PATH,
+      "The path expression '$' is not allowed in this context.",
+    );
   }
   const old = selectOne(document, path);
   const { parent } = lastStep(document, path);

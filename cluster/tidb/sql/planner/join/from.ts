@@ -1,3 +1,4 @@
+import { ER } from '../../../../../base/error-codes.ts';
 import { SqlError } from '../../../../shared/errors.ts';
 import { Projection, TableDual } from '../../../executor/basic/projection.ts';
 import { columnAt } from '../../../executor/expression/expression-constant.ts';
@@ -90,7 +91,8 @@ function joinedScope({ on }: Join, left: Scope, right: Scope, env: PlanEnvironme
   const given = left.filter(({ name }) => name !== '');
   const names = new Set(given.map(({ database, table }) => `${database}.${table}`));
   const twice = right.find(({ database, table }) => names.has(`${database}.${table}`));
-  if (twice !== undefined) throw new SqlError(1066, `Not unique table/alias: '${twice.table}'`);
+  if (twice !== undefined)
+    throw new SqlError(ER.NONUNIQ_TABLE, `Not unique table/alias: '${twice.table}'`);
   if (contains(on, 'in-subquery', 'quantified')) throw subqueryInOn();
   const resolver = new ScopeResolver(env, [...left, ...right]);
   inClause('on clause', () => {
@@ -154,7 +156,10 @@ function isAlwaysTrue(condition: Expression, scope: Scope): boolean {
 function withIndexHints(source: TableSource, table: TableInfo, hints: Hints): Hints {
   const known = (name: string): string => {
     if (name.toLowerCase() === 'primary' || indexNamed(table, name)) return name.toLowerCase();
-    throw new SqlError(1176, `Key '${name}' doesn't exist in table '${source.table.name}'`);
+    throw new SqlError(
+      ER.KEY_DOES_NOT_EXITS,
+      `Key '${name}' doesn't exist in table '${source.table.name}'`,
+    );
   };
   const choices = source.indexHints.map(({ action, indexes }) => ({
     action: action === 'IGNORE' ? ('ignore' as const) : ('use' as const),
@@ -207,7 +212,7 @@ export function renamed(planned: PlannedQuery, names: readonly string[]): Planne
   if (names.length === 0) return planned;
   if (names.length === planned.names.length) return { ...planned, names };
   throw new SqlError(
-    1353,
+    ER.VIEW_WRONG_LIST,
     'In definition of view, derived table or common table expression, SELECT list and column names list have different column counts',
   );
 }
@@ -266,7 +271,7 @@ function usingPair(name: string, ...sides: [Scope, Scope]): EqualPair {
     return scope[at] && columnAt(at, scope[at].type, scope[at].label);
   });
   if (left !== undefined && right !== undefined) return { left, right };
-  throw new SqlError(1054, `Unknown column '${name}' in 'from clause'`);
+  throw new SqlError(ER.BAD_FIELD_ERROR, `Unknown column '${name}' in 'from clause'`);
 }
 
 function sharedNames(join: Join, left: Scope, right: Scope): readonly string[] {

@@ -1,3 +1,4 @@
+import { ER } from '../../../../../base/error-codes.ts';
 import { notSimulated } from '../../../../shared/errors.ts';
 import type { Compiled } from '../../../executor/context.ts';
 import { comparisonType } from '../../../executor/expression/coerce.ts';
@@ -155,7 +156,7 @@ class JoinPlanner {
       return costSettings(env).model === 2 ? this.cheapest() : this.byRows();
     const plan = this.hinted(joinHint);
     if (plan === undefined)
-      env.state.warn(1815, inapplicable(joinHint, this.join.equal.length > 0));
+      env.state.warn(ER.INTERNAL_ERROR, inapplicable(joinHint, this.join.equal.length > 0));
     return plan ?? this.hash();
   }
 

@@ -1,3 +1,4 @@
+import { ER } from '../../../../../base/error-codes.ts';
 import { logarithm2 } from '../../../executor/expression/functions/exponential.ts';
 import { type ColumnCondition, type Limit, RangeBuilder } from '../../../executor/read/ranges.ts';
 import {
@@ -103,7 +104,8 @@ function hintedIndexes({ table, alias }: AccessRequest, { hints, state }: PlanEn
     const missing = indexes.filter((name) => name !== 'primary' && !indexNamed(table, name));
     for (const name of missing) {
       const message = `Key '${name}' doesn't exist in table '${table.name}'`;
-      if (!state.warnings.some((warning) => warning.message === message)) state.warn(1176, message);
+      if (!state.warnings.some((warning) => warning.message === message))
+        state.warn(ER.KEY_DOES_NOT_EXITS, message);
     }
     if (missing.length > 0 && missing.length === indexes.length) continue;
     named[action] = [...(named[action] ?? []), ...indexes];

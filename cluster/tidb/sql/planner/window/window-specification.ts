@@ -1,3 +1,4 @@
+import { ER } from '../../../../../base/error-codes.ts';
 import { toInt } from '../../../../shared/datum.ts';
 import { notSimulated, SqlError, unsupported } from '../../../../shared/errors.ts';
 import type { Compiled } from '../../../executor/context.ts';
@@ -55,7 +56,7 @@ export class Windows {
     for (const window of windows) {
       const key = window.name.toLowerCase();
       if (this.named.has(key)) {
-        throw new SqlError(3591, `Window '${window.name}' is defined twice.`);
+        throw new SqlError(ER.WINDOW_DUPLICATE_NAME, `Window '${window.name}' is defined twice.`);
       }
       this.named.set(key, window);
     }
@@ -75,10 +76,14 @@ export class Windows {
   private byName(name: string, path: readonly string[]): ResolvedWindow {
     const key = name.toLowerCase();
     if (path.includes(key)) {
-      throw new SqlError(3580, 'There is a circularity in the window dependency graph.');
+      throw new SqlError(
+        ER.WINDOW_CIRCULARITY_IN_WINDOW_GRAPH,
+        'There is a circularity in the window dependency graph.',
+      );
     }
     const window = this.named.get(key);
-    if (window === undefined) throw new SqlError(3579, `Window name '${name}' is not defined.`);
+    if (window === undefined)
+      throw new SqlError(ER.WINDOW_NO_SUCH_WINDOW, `Window name '${name}' is not defined.`);
     return this.merged(window.name, window.specification, [...path, key]);
   }
 
@@ -96,16 +101,19 @@ export class Windows {
     const inherited = this.byName(base, path);
     if (inherited.frame !== undefined) {
       throw new SqlError(
-        3582,
+        ER.WINDOW_NO_INHERIT_FRAME,
         `Window '${inherited.name}' has a frame definition, so cannot be referenced by another window.`,
       );
     }
     if (partitionBy.length > 0) {
-      throw new SqlError(3581, 'A window which depends on another cannot define partitioning.');
+      throw new SqlError(
+        ER.WINDOW_NO_CHILD_PARTITIONING,
+        'A window which depends on another cannot define partitioning.',
+      );
     }
     if (orderBy.length > 0 && inherited.orderBy.length > 0) {
       throw new SqlError(
-        3583,
+        ER.WINDOW_NO_REDEFINE_ORDER_BY,
         `Window '${name}' cannot inherit '${inherited.name}' since both contain an ORDER BY clause.`,
       );
     }
@@ -117,13 +125,13 @@ export class Windows {
 function checkKey(name: string, key: Expression): void {
   if (key.kind === 'literal' && key.type === 'int') {
     throw new SqlError(
-      3592,
+      ER.WINDOW_ILLEGAL_ORDER_BY,
       `Window '${name}': ORDER BY or PARTITION BY uses legacy position indication which is not supported, use expression.`,
     );
   }
   if (windowsIn(key).length === 0) return;
   throw new SqlError(
-    3595,
+    ER.WINDOW_NESTED_WINDOW_FUNC_USE_IN_WINDOW_SPEC,
     `You cannot nest a window function in the specification of window '${name}'.`,
   );
 }
@@ -134,15 +142,24 @@ function checkFrame(name: string, { frame }: WindowSpecification): void {
   const { unit, start, end } = frame;
   if (unit === 'GROUPS') throw unsupported('GROUPS');
   if (start.side === 'following' && start.distance === undefined) {
-    throw new SqlError(3584, `Window '${name}': frame start cannot be UNBOUNDED FOLLOWING.`);
+    throw new SqlError(
+      ER.WINDOW_FRAME_START_ILLEGAL,
+      `Window '${name}': frame start cannot be UNBOUNDED FOLLOWING.`,
+    );
   }
   if (end.side === 'preceding' && end.distance === undefined) {
-    throw new SqlError(3585, `Window '${name}': frame end cannot be UNBOUNDED PRECEDING.`);
+    throw new SqlError(
+      ER.WINDOW_FRAME_END_ILLEGAL,
+      `Window '${name}': frame end cannot be UNBOUNDED PRECEDING.`,
+    );
   }
   if (rankOf(start) > rankOf(end)) throw illegalFrame(name);
   for (const { distance } of [start, end]) {
     if (unit === 'ROWS' && distance?.kind === 'interval') {
-      throw new SqlError(3596, `Window '${name}': INTERVAL can only be used with RANGE frames.`);
+      throw new SqlError(
+        ER.WINDOW_ROWS_INTERVAL_USE,
+        `Window '${name}': INTERVAL can only be used with RANGE frames.`,
+      );
     }
   }
 }
@@ -197,19 +214,19 @@ function checkRange(name: string, { distance }: FrameBound, orderBy: readonly So
   const isTime = kind === 'datetime' || kind === 'date' || kind === 'time';
   if (!isNumber && !isTime) {
     throw new SqlError(
-      3587,
+      ER.WINDOW_RANGE_FRAME_ORDER_TYPE,
       `Window '${name}' with RANGE N PRECEDING/FOLLOWING frame requires exactly one ORDER BY expression, of numeric or temporal type`,
     );
   }
   if (distance.kind === 'interval' && isNumber) {
     throw new SqlError(
-      3589,
+      ER.WINDOW_RANGE_FRAME_NUMERIC_TYPE,
       `Window '${name}' with RANGE frame has ORDER BY expression of numeric type, INTERVAL bound value not allowed.`,
     );
   }
   if (distance.kind !== 'interval' && isTime) {
     throw new SqlError(
-      3588,
+      ER.WINDOW_RANGE_FRAME_TEMPORAL_TYPE,
       `Window '${name}' with RANGE frame has ORDER BY expression of datetime type. Only INTERVAL bound value allowed.`,
     );
   }

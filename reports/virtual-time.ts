@@ -1,1 +1,0 @@
-export * from '../base/virtual-time.ts';
