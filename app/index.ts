@@ -42,6 +42,6 @@ export type { Explored, ExploreRequest, PinnedFault } from './explore/request.ts
  */
 export function defineApp<App>(definition: AppDefinition<App>): Application {
   const problem = problemOfApp(definition);
-  if (problem !== '') throw new TypeError(`defineApp: ${problem}`);
+  if (problem !== undefined) throw new TypeError(`defineApp: ${problem}`);
   return { name: definition.name, caseKind: kindOfApp(definition) };
 }

@@ -40,8 +40,8 @@ const RULES: Readonly<Record<Exclude<keyof AppDefinition<unknown>, 'name'>, Rule
   check: FUNCTION,
 };
 
-/** Why a value is not the definition of an application; empty if it is one. */
-export function problemOfApp(definition: unknown): string {
+/** Why a value is not the definition of an application; undefined if it is one. */
+export function problemOfApp(definition: unknown): string | undefined {
   if (typeof definition !== 'object' || definition === null) return problemOfCase(definition);
   const members: Readonly<Record<string, unknown>> = { ...definition };
   const { name, ...rest } = members;

@@ -39,8 +39,8 @@ export interface Deployment {
 
 const NAME = /^[a-z][a-z0-9]*(-[a-z0-9]+)*$/;
 
-/** Why a value is not a valid case definition; empty if it is one. */
-export function problemOfCase(value: unknown): string {
+/** Why a value is not a valid case definition; undefined if it is one. */
+export function problemOfCase(value: unknown): string | undefined {
   if (typeof value !== 'object' || value === null) return 'the definition must be an object';
   const members: Partial<Record<keyof CaseDefinition, unknown>> = value;
   const { name, summary, tables, concurrency = 1, client, finalReads = [], rules } = members;
@@ -48,7 +48,7 @@ export function problemOfCase(value: unknown): string {
     return '"name" must be lower case with dashes, such as my-case';
   }
   // `defineApp` has validated the rest.
-  if ('caseKind' in value) return '';
+  if ('caseKind' in value) return undefined;
   if (typeof summary !== 'string') return '"summary" must be a string';
   if (!Array.isArray(tables)) return '"tables" must be a list of statements';
   if (!Number.isInteger(concurrency) || Number(concurrency) < 1) {
@@ -60,7 +60,7 @@ export function problemOfCase(value: unknown): string {
   if (all.length === 0 || all.some((rule) => typeof rule !== 'function')) {
     return '"rules" must be an object with a function for each rule';
   }
-  return '';
+  return undefined;
 }
 
 /** One operation of a case: a transaction, and its entry in the history. */

@@ -27,7 +27,7 @@ describe('a definition is rejected', () => {
     ['one final read instead of a list', { finalReads: {} }, /"finalReads" must be a list/],
     ['a rule that is a string', { rules: { a: 'b' } }, /a function for each rule/],
   ])('that has %s', (_, wrong, problem) => {
-    expect(problemOfCase(GOOD)).toBe('');
+    expect(problemOfCase(GOOD)).toBeUndefined();
     expect(problemOfCase({ ...GOOD, ...wrong })).toMatch(problem);
   });
 });

@@ -10,6 +10,11 @@
  */
 
 import { BANK, BANK2, type BankOptions, PBANK } from './bank.ts';
+import {
+  type Capabilities,
+  GENERATED_SQL_CAPABILITIES,
+  LEDGER_CAPABILITIES,
+} from './capabilities.ts';
 import type { Case } from './case.ts';
 import type { Application, CaseDefinition, Deployment } from './case-definition.ts';
 import { workloadOf } from './defined-workload.ts';
@@ -69,10 +74,7 @@ export interface CaseKind {
     readonly concurrency: number;
   };
   make(request: CaseRequest): Case;
-  /** Whether its quota probe runs by default, on versions that cancel without a panic. */
-  readonly probesQuota?: boolean;
-  /** Whether it reduces its own mismatches to a script, so that they need no retrace. */
-  readonly explainsMismatches?: boolean;
+  readonly capabilities?: Capabilities;
   /** Only of an application. */
   readonly deployment?: Deployment;
 }
@@ -84,7 +86,7 @@ export const CASES = {
     takes: Object.keys(LEDGER_DEFAULTS),
     defaults: ({ preset, scaleDenominator }) => LEDGER_PRESETS[preset](scaleDenominator),
     make: (request) => new LedgerCase(ledgerOptions(request)),
-    probesQuota: true,
+    capabilities: LEDGER_CAPABILITIES,
   },
   bank: kindOf(BANK),
   bank2: kindOf(BANK2),
@@ -101,10 +103,14 @@ export const CASES = {
     defaults: generatedSqlDefaults,
     make: (request) =>
       new GeneratedSqlCase({ ...generatedSqlDefaults(request), ...request.caseOverrides }),
-    probesQuota: true,
-    explainsMismatches: true,
+    capabilities: GENERATED_SQL_CAPABILITIES,
   },
 } as const satisfies Readonly<Record<string, CaseKind>>;
+
+/** A user-defined case has none. */
+export function capabilitiesOf(name: string): Capabilities {
+  return kindNamed(name)?.capabilities ?? {};
+}
 
 export function kindNamed(name: string): CaseKind | undefined {
   return Object.entries(CASES).find(([known]) => known === name)?.[1];

@@ -8,8 +8,8 @@ import { type Check, defineCheck, type Findings } from './check.ts';
 interface Completion {
   /** Phases that began. */
   readonly phases: number;
-  /** Why the run ended early; empty if it did not. */
-  readonly abortReason: string;
+  /** Why the run ended early, if it did. */
+  readonly abortReason: string | undefined;
   /** Remark on a run that completed. */
   readonly note?: string | undefined;
 }
@@ -17,7 +17,7 @@ interface Completion {
 export const COMPLETE_CHECK: Check<Completion> = defineCheck(
   'run.complete',
   (findings, { phases, abortReason, note }) => {
-    if (abortReason !== '') findings.inconclusive(abortReason);
+    if (abortReason !== undefined) findings.inconclusive(abortReason);
     findings.note = note;
     return phases;
   },

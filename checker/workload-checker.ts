@@ -53,8 +53,8 @@ export class WorkloadChecker implements HistoryChecker {
   private readonly progress: Op[] = [];
   private dialect: SetupValue['dialect'] = 'tidb';
   private latestError = '';
-  /** Why the history cannot be checked; otherwise empty. */
-  private unreadable = '';
+  /** Why the history cannot be checked, if it cannot. */
+  private unreadable: string | undefined = undefined;
 
   constructor(
     name: string,
@@ -83,7 +83,7 @@ export class WorkloadChecker implements HistoryChecker {
     if (op.outcome !== 'ok') this.latestError = op.error ?? '';
     if (op.f === SETUP) this.dialect = (op.value as SetupValue).dialect;
     else if (op.f === LEDGER_F.progress) this.progress.push(op);
-    else if (this.unreadable === '') {
+    else if (this.unreadable === undefined) {
       try {
         this.feed.observe(op);
         this.losses?.observe(op);
@@ -99,7 +99,7 @@ export class WorkloadChecker implements HistoryChecker {
   }
 
   private checkHistory(findings: Findings): number {
-    if (this.unreadable !== '') {
+    if (this.unreadable !== undefined) {
       findings.inconclusive(this.unreadable);
       return 0;
     }
@@ -112,7 +112,7 @@ export class WorkloadChecker implements HistoryChecker {
       const finding = traced ?? findingOf(worst, this.model);
       const message = say`${finding.message}${{ detail: say` (${names.join(', ')})` }}`;
       findings.add(this.seenAtUs(worst), () => ({ ...finding, message, variant: worst.name }));
-    } else if (problem !== '') findings.inconclusive(this.withLatestError(problem));
+    } else if (problem !== undefined) findings.inconclusive(this.withLatestError(problem));
     return succeeded;
   }
 

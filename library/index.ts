@@ -37,7 +37,7 @@ export type { RunFlags } from './run-flags.ts';
 /** Validates a case definition. Throws a `TypeError` that names the missing or invalid member. */
 export function defineCase(definition: CaseDefinition): CaseDefinition {
   const problem = problemOfCase(definition);
-  if (problem !== '') throw new TypeError(`defineCase: ${problem}`);
+  if (problem !== undefined) throw new TypeError(`defineCase: ${problem}`);
   return definition;
 }
 
@@ -46,6 +46,6 @@ export function defineCase(definition: CaseDefinition): CaseDefinition {
  */
 export function defineNemesis(definition: NemesisDefinition): Nemesis {
   const problem = problemOfNemesis(definition);
-  if (problem !== '') throw new TypeError(`defineNemesis: ${problem}`);
+  if (problem !== undefined) throw new TypeError(`defineNemesis: ${problem}`);
   return { ...definition, origin: 'wavetank' };
 }

@@ -60,10 +60,10 @@ export type NemesisEntry = Omit<Nemesis, 'name' | 'origin'>;
 /** A nemesis as its author writes it. */
 export type NemesisDefinition = Omit<Nemesis, 'origin'>;
 
-/** Why a value is not a nemesis; empty if it is one. */
-export function problemOfNemesis(value: unknown): string {
+/** Why a value is not a nemesis; undefined if it is one. */
+export function problemOfNemesis(value: unknown): string | undefined {
   if (typeof value !== 'object' || value === null) return 'it is not an object';
   const { name, generate }: Partial<Record<keyof Nemesis, unknown>> = value;
   if (typeof name !== 'string' || name === '') return '"name" must be a non-empty string';
-  return typeof generate === 'function' ? '' : '"generate" must be a function';
+  return typeof generate === 'function' ? undefined : '"generate" must be a function';
 }

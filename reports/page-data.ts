@@ -4,7 +4,12 @@ import { withSides, withSidesInDiagram } from './bridges.ts';
 import { rowsToKeep, type TimeWindow } from './drawing/downsample.ts';
 import { type LedgerProgress, ledgerProgress } from './drawing/ledger-progress.ts';
 import type { Reproduction } from './model/reproduction.ts';
-import type { MemoryReport, OperationSeries, RunReport, Violation } from './model/run-report.ts';
+import type {
+  MemoryReport,
+  OperationSeries,
+  RunReport,
+  ViolationWindow,
+} from './model/run-report.ts';
 import type { ShownFault } from './model/shown-fault.ts';
 import type { ContributionRow, ShrinkReport } from './model/shrink-report.ts';
 import type { StoreIndex } from './model/store-index.ts';
@@ -21,7 +26,7 @@ export interface PageData {
     readonly faults: readonly ShownFault[];
   };
   /** The lines around the first violation, or else a sample of the whole run. */
-  readonly log: Pick<Violation, 'logs' | 'logsOmitted'>;
+  readonly log: Pick<ViolationWindow, 'logs' | 'logsOmitted'>;
   /** Present for a run of the ledger whose checks have found nothing. */
   readonly ledger?: LedgerProgress;
   readonly operations: readonly PageSeries[];
@@ -52,7 +57,7 @@ export interface ShrunkRun
 /** Background of every chart: the times of faults, and that of the first violation. */
 export interface Backdrop {
   readonly faults: readonly Pick<FaultRecord, 'atUs' | 'untilUs' | 'tookEffect'>[];
-  readonly firstViolation?: Pick<Violation, 'atUs'>;
+  readonly firstViolation?: Pick<ViolationWindow, 'atUs'>;
 }
 
 /** The data of the page of a store. */

@@ -27,7 +27,8 @@ export const NOTHING_KNOWN: Truth = {
 
 /** A cluster of one idle node, in which only time passes. */
 export class EmptyWorld extends BareSurface implements SimulatedCluster {
-  private readonly collector = new Collector();
+  readonly isVirtual = true;
+  readonly collector = new Collector();
   readonly source = { nodeCount: 1, connect: () => Promise.reject(new Error('no server')) };
   readonly checkpoints = [];
   events = 0;
@@ -73,10 +74,6 @@ export class EmptyWorld extends BareSurface implements SimulatedCluster {
   }
 
   readonly truth = { ...NOTHING_KNOWN };
-
-  audits(): Collector {
-    return this.collector;
-  }
 
   auditIfDue(): void {}
 

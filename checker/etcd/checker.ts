@@ -36,7 +36,7 @@ export class EtcdChecker extends LinearChecker {
     const { anomalies, problem } = super.conclude(hasStart);
     const notes = this.etcd.unchecked;
     const all = [...anomalies, ...ofWatches.anomalies];
-    return { ...ofWatches, anomalies: all, notes, problem: all.length > 0 ? '' : problem };
+    return { ...ofWatches, anomalies: all, notes, problem: all.length > 0 ? undefined : problem };
   }
 }
 

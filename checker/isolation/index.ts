@@ -49,7 +49,7 @@ export class IsolationChecker extends Transactions implements RecordedChecker {
   conclude(hasStart: boolean): Analysis {
     const succeeded = this.operations.completed.length;
     const problem = problemOf(this, succeeded);
-    if (problem !== '') return { succeeded, anomalies: [], problem, notes: [] };
+    if (problem !== undefined) return { succeeded, anomalies: [], problem, notes: [] };
     const positions = this.model === 'lists' ? positionValues(this) : undefined;
     const isSound = positions !== undefined && canBeReplayed(this, positions);
     const anomalies = isSound ? [] : searchAll(this, positions, hasStart);
@@ -109,7 +109,7 @@ function checkLists(data: Transactions, { repetitions }: ListOrder, log: Anomaly
 const VALUES_SHOWN = 20;
 
 /** Why a history cannot be checked: nothing committed, or a value has two writers. */
-function problemOf({ versions, operations }: Transactions, committed: number): string {
+function problemOf({ versions, operations }: Transactions, committed: number): string | undefined {
   if (committed === 0) return 'no transaction is known to have committed';
   for (const [version, first, second] of versions.rewritten) {
     if (operations.outcome.at(first) === FAIL) continue;
@@ -123,5 +123,5 @@ function problemOf({ versions, operations }: Transactions, committed: number): s
       );
     }
   }
-  return '';
+  return undefined;
 }

@@ -18,16 +18,16 @@ const SHOWN_OPERATIONS = 8;
 const TOO_MANY_ORDERS = 'too many operations are concurrent or indeterminate';
 
 /** A key that is not linearizable. The calls of the dead end are indexes into `members`. */
-export interface Violation extends DeadEnd {
+export interface UnorderedKey extends DeadEnd {
   readonly key: number;
   readonly members: readonly number[];
 }
 
 /** The result of searching all keys from one initial state. */
 export interface Linearization {
-  readonly violations: readonly Violation[];
+  readonly violations: readonly UnorderedKey[];
   /** Why the search is inconclusive; otherwise empty. */
-  readonly problem: string;
+  readonly problem: string | undefined;
 }
 
 /**
@@ -78,7 +78,7 @@ export class LinearChecker implements RecordedChecker {
 
   /** @param keys the keys to search; absent: all */
   protected search(initial: number, keys?: readonly number[]): Linearization {
-    const violations: Violation[] = [];
+    const violations: UnorderedKey[] = [];
     let undecided = [...this.byKey()].filter(([key]) => keys?.includes(key) ?? true);
     let left = STATE_BUDGET;
     // One key that is refuted quickly decides the history, however hard the other keys are.
@@ -90,7 +90,7 @@ export class LinearChecker implements RecordedChecker {
         if (deadEnd !== undefined) violations.push({ ...deadEnd, key, members });
         return gaveUp;
       });
-      if (undecided.length === 0) return { violations, problem: '' };
+      if (undecided.length === 0) return { violations, problem: undefined };
     }
     const [[key] = [NIL]] = undecided;
     return { violations, problem: `gave up on ${this.model.name(key)}: ${TOO_MANY_ORDERS}` };
@@ -148,7 +148,7 @@ export class LinearChecker implements RecordedChecker {
     };
   }
 
-  private report({ key, members, due, latest, concurrent }: Violation): void {
+  private report({ key, members, due, latest, concurrent }: UnorderedKey): void {
     const before = latest === undefined ? [] : [latest];
     const shown = [due, ...before, ...concurrent].map((call) => members[call] as number);
     this.log.add('not-linearizable', shown.slice(0, SHOWN_OPERATIONS), (name, previous) => {

@@ -1,5 +1,5 @@
 import { NIL, type Scalar, type Scalars } from '../recorded/scalars.ts';
-import { LinearChecker, type Linearization, type Violation } from './checker.ts';
+import { LinearChecker, type Linearization, type UnorderedKey } from './checker.ts';
 import { ANY_STATE, type ObjectModel } from './object-model.ts';
 
 /** The value of every register or counter before the first write. `any`: each may have its own. */
@@ -72,6 +72,6 @@ export class RegisterChecker extends LinearChecker {
   }
 }
 
-function dueOperation({ members, due }: Violation): number {
+function dueOperation({ members, due }: UnorderedKey): number {
   return members[due] as number;
 }

@@ -43,8 +43,8 @@ type Explanation = string | Pick<Anomaly, 'text' | 'keys' | 'values'>;
 export interface Analysis {
   readonly succeeded: number;
   readonly anomalies: readonly Anomaly[];
-  /** Why the verdict is unknown; otherwise empty. */
-  readonly problem: string;
+  /** Why the verdict is unknown, if it is. */
+  readonly problem: string | undefined;
   /** Assumptions that the verdict depends on, and what was not checked. */
   readonly notes: readonly string[];
 }
@@ -91,13 +91,13 @@ export class AnomalyLog {
   }
 
   /** @param problem why the verdict is unknown if there is no anomaly */
-  analysis(problem = ''): Analysis {
+  analysis(problem?: string): Analysis {
     const anomalies = [...this.found.values()];
     const succeeded = this.operations.completed.length;
     return {
       succeeded,
       anomalies,
-      problem: anomalies.length > 0 ? '' : problem,
+      problem: anomalies.length > 0 ? undefined : problem,
       notes: this.notes,
     };
   }

@@ -34,7 +34,7 @@ export abstract class StreamingChecker implements RecordedChecker {
   /**
    * Runs the checks that need the whole history; returns why the verdict is unknown, or nothing.
    */
-  protected abstract finish(hasStart: boolean): string;
+  protected abstract finish(hasStart: boolean): string | undefined;
 
   /** Formats an operation for anomalies that bring no formatter of their own. */
   protected describe(operation: number): string {

@@ -64,7 +64,7 @@ export class BankChecker extends StreamingChecker {
       add('negative-balance', `read a balance of ${lowest}`, 'at least 0', `${lowest}`);
   }
 
-  protected finish(): string {
+  protected finish(): string | undefined {
     if (this.reads === 0) return 'no read of the accounts succeeded';
     if (this.reads === 1 && this.total === undefined) {
       return 'the accounts were read only once, and no expected total was given';
@@ -72,6 +72,6 @@ export class BankChecker extends StreamingChecker {
     if (this.total === undefined) {
       this.log.notes.push(`assumed the total ${this.sum} of the first read: --total sets another`);
     }
-    return this.hasTransfers && !this.mayHaveMoved ? 'no transfer succeeded' : '';
+    return this.hasTransfers && !this.mayHaveMoved ? 'no transfer succeeded' : undefined;
   }
 }

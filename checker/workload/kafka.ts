@@ -66,7 +66,7 @@ export class KafkaChecker extends StreamingChecker {
     });
   }
 
-  protected finish(hasStart: boolean): string {
+  protected finish(hasStart: boolean): string | undefined {
     let hasPolled = false;
     for (const [key, partition] of this.partitions) {
       const { senders, offsets, polled, lastPolled } = partition;
@@ -89,7 +89,7 @@ export class KafkaChecker extends StreamingChecker {
       }
       if (!this.isBalanced) this.checkSteps(key, partition);
     }
-    return hasPolled ? '' : 'no message was polled';
+    return hasPolled ? undefined : 'no message was polled';
   }
 
   protected override describe(operation: number): string {

@@ -36,8 +36,8 @@ export class LongForkChecker extends StreamingChecker {
     group.set(state, read);
   }
 
-  protected finish(): string {
-    return this.groups.size === 0 ? 'no read of several keys succeeded' : '';
+  protected finish(): string | undefined {
+    return this.groups.size === 0 ? 'no read of several keys succeeded' : undefined;
   }
 
   /** For each key that a transaction read, whether it had been written. */

@@ -66,7 +66,7 @@ export class MonotonicChecker extends StreamingChecker {
     }
   }
 
-  protected finish(): string {
-    return this.maxima.size === 0 ? 'no operation returned a counter' : '';
+  protected finish(): string | undefined {
+    return this.maxima.size === 0 ? 'no operation returned a counter' : undefined;
   }
 }

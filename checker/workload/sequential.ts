@@ -37,7 +37,7 @@ export class SequentialChecker extends StreamingChecker {
     this.log.add('out-of-order', [operation], explain, () => `read ${tape.textAt(value)}`);
   }
 
-  protected finish(): string {
-    return this.reads === 0 ? 'no chain was read' : '';
+  protected finish(): string | undefined {
+    return this.reads === 0 ? 'no chain was read' : undefined;
   }
 }

@@ -72,7 +72,7 @@ export class SetChecker extends StreamingChecker {
     set.lastRead = operation;
   }
 
-  protected finish(hasStart: boolean): string {
+  protected finish(hasStart: boolean): string | undefined {
     const { operations } = this;
     for (let operation = 0; operation < operations.length; operation++) {
       const element = this.element.at(operation);
@@ -93,7 +93,9 @@ export class SetChecker extends StreamingChecker {
     }
     const unread = this.sets.size - sets.length;
     if (unread > 0) notes.push(`sets that were never read, and so not checked: ${unread}`);
-    return sets.some(({ firstReads }) => firstReads.size > 0) ? '' : 'no read returned an element';
+    return sets.some(({ firstReads }) => firstReads.size > 0)
+      ? undefined
+      : 'no read returned an element';
   }
 
   private checkSet({ adds, firstReads, lastRead, lastElements }: SetState, hasStart: boolean) {

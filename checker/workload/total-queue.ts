@@ -37,7 +37,7 @@ export class TotalQueueChecker extends StreamingChecker {
     }
   }
 
-  protected finish(hasStart: boolean): string {
+  protected finish(hasStart: boolean): string | undefined {
     const { operations } = this;
     const tallies = [...this.tallies].map(([element, { enqueues, dequeues }]) => {
       const added = enqueues.filter((operation) => operations.isOk(operation));
@@ -54,7 +54,7 @@ export class TotalQueueChecker extends StreamingChecker {
     if (tallies.every(({ dequeues }) => dequeues.length === 0)) {
       return 'no element was dequeued';
     }
-    if (missing === 0) return '';
+    if (missing === 0) return undefined;
     return `elements never dequeued: ${missing}; indeterminate operations may have removed them`;
   }
 

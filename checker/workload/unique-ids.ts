@@ -19,7 +19,7 @@ export class UniqueIdsChecker extends StreamingChecker {
     this.log.add('duplicate-id', [owner, operation], explain, () => `generate ${id}`);
   }
 
-  protected finish(): string {
-    return this.owners.size === 0 ? 'no ID was generated' : '';
+  protected finish(): string | undefined {
+    return this.owners.size === 0 ? 'no ID was generated' : undefined;
   }
 }

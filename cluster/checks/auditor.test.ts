@@ -46,7 +46,7 @@ function idleCluster() {
   const peers = regionsOf(auditor.cluster).current[0]?.map(({ peer }) => peer) ?? [];
   const leader = peers.find((peer) => peer?.isLeader) as Peer;
   const follower = peers.find((peer) => peer !== leader) as Peer;
-  const rules = () => cluster.audits().violations.map(({ rule }) => rule);
+  const rules = () => cluster.collector.violations.map(({ rule }) => rule);
   return { cluster, auditor, leader, follower, pd: pdLeaderOf(auditor.cluster) as PdLeader, rules };
 }
 

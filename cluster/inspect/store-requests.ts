@@ -46,21 +46,21 @@ export function readTsOf({ request: { body } }: StoreRequest): number | undefine
   return 'readTs' in body ? body.readTs : undefined;
 }
 
-/** Why the store rejected a request; empty if it did not, or has not responded. */
-export function rejectionOf(one: StoreRequest): string {
+/** Why the store rejected a request; undefined if it did not, or has not responded. */
+export function rejectionOf(one: StoreRequest): string | undefined {
   const { regionError, body } = one.response?.reply ?? {};
   if (regionError !== undefined) return regionError.kind;
-  if (body === undefined) return '';
-  if ('errors' in body && body.errors.length > 0) return body.errors[0]?.kind ?? '';
+  if (body === undefined) return undefined;
+  if ('errors' in body && body.errors.length > 0) return body.errors[0]?.kind;
   if ('error' in body && body.error !== undefined) {
     return 'kind' in body.error ? body.error.kind : body.error.message;
   }
-  return blockingLockOf(one) === undefined ? '' : 'KeyIsLocked';
+  return blockingLockOf(one) === undefined ? undefined : 'KeyIsLocked';
 }
 
 /** Whether the store executed a request, even if its response was lost. */
 export function wasExecuted(one: StoreRequest): boolean {
-  return one.response !== undefined && rejectionOf(one) === '';
+  return one.response !== undefined && rejectionOf(one) === undefined;
 }
 
 /** The lock of another transaction that a request ran into. */

@@ -63,7 +63,7 @@ export async function checkHistory(
     reader.push(new Uint8Array(0), true);
     const all = checker.operations.length;
     if (all === 0) throw noOperations(file, reader);
-    const { succeeded, anomalies, problem, notes } = checker.conclude(reader.hasStart);
+    const { succeeded, anomalies, problem = '', notes } = checker.conclude(reader.hasStart);
     const names = anomalies.map(({ name }) => name);
     const allowed = names.filter((name) => !isForbiddenBy(request.model ?? STRONGEST, name));
     const isInvalid = allowed.length < names.length;

@@ -2,7 +2,7 @@ import { count, counted } from '../../base/counted.ts';
 import { span } from '../../base/virtual-time.ts';
 import { shortened } from '../../reports/text/terminal.ts';
 import { bytes } from '../../reports/wording.ts';
-import type { Breach } from './breach.ts';
+import type { LoggedBreach } from './breach.ts';
 import type { EntryKind } from './entry-kind.ts';
 import type { Incident } from './incident.ts';
 import type { Limit } from './limit-error.ts';
@@ -22,7 +22,7 @@ const KNOWN_CRASH: readonly Line[] = [
   ['try', 'upgrade to v6.5.1 or later; until then, add the hint NO_INDEX_MERGE()'],
 ];
 
-export function breachIncident(breach: Breach, node: string): Incident {
+export function breachIncident(breach: LoggedBreach, node: string): Incident {
   const { connection, sql, digest, crash, first, runtimeError } = breach;
   const ending = endingOf(breach);
   const subject = connection === '' ? 'a statement' : `connection ${connection}`;
@@ -44,12 +44,12 @@ export function breachIncident(breach: Breach, node: string): Incident {
   return { time: first.time, node, digest, ending, title, story };
 }
 
-function limitOf({ selection, error, steps }: Breach): Limit {
+function limitOf({ selection, error, steps }: LoggedBreach): Limit {
   if (selection !== undefined) return 'server';
   return error?.limit ?? (steps.has('spill failed') ? 'spill' : 'quota');
 }
 
-export function endingOf(breach: Breach): Ending {
+export function endingOf(breach: LoggedBreach): Ending {
   const { crash, error, failure, hasEnded, steps } = breach;
   const limit = limitOf(breach);
   if (crash !== undefined) return 'crashed';
@@ -74,7 +74,7 @@ const CAUSES: Readonly<Record<Limit, string>> = {
   tiflash: "exceeded TiFlash's memory limit",
 };
 
-function causeOf(breach: Breach): string {
+function causeOf(breach: LoggedBreach): string {
   if (breach.isOnlyLarge) return `held ${bytes(breach.peak)}`;
   const limit = limitOf(breach);
   if (limit === 'spill' && breach.runtimeError !== undefined) return 'was spilling to disk';
@@ -88,7 +88,7 @@ function causeOf(breach: Breach): string {
   return size > 0 ? `${CAUSES[limit]} (${bytes(size)})` : CAUSES[limit];
 }
 
-function resultOf(breach: Breach, ending: Ending): string {
+function resultOf(breach: LoggedBreach, ending: Ending): string {
   const { error, failure, outcome, survivedMs, hungMs } = breach;
   switch (ending) {
     case 'answered':
@@ -115,7 +115,7 @@ function resultOf(breach: Breach, ending: Ending): string {
   }
 }
 
-function client({ failure, progress: entry }: Breach): string {
+function client({ failure, progress: entry }: LoggedBreach): string {
   const [, address, name] =
     /addr:(\S+).*user:([^\s,]*)/.exec(failure?.text('connInfo') ?? '') ?? [];
   const user = name ?? entry?.text('user') ?? '';
@@ -124,7 +124,7 @@ function client({ failure, progress: entry }: Breach): string {
   return `${user}${from}${isInTransaction ? ', in an open transaction' : ''}`;
 }
 
-function progress({ progress: entry }: Breach): string {
+function progress({ progress: entry }: LoggedBreach): string {
   const seconds = entry?.number('cost_time');
   const keys = entry?.number('total_keys') ?? 0;
   const tasks = entry?.number('num_cop_tasks');
@@ -139,7 +139,7 @@ function progress({ progress: entry }: Breach): string {
 }
 
 /** The memory of a server that was over its limit, and the share of its victim. */
-function serverMemory({ selection, risk, peak, isSmallVictim }: Breach): Line[] {
+function serverMemory({ selection, risk, peak, isSmallVictim }: LoggedBreach): Line[] {
   const victim = selection?.number('sql memory usage', 'mem-used') ?? peak;
   if (selection === undefined || victim === 0) return [];
   const held = selection.number('heap inuse') ?? risk?.number('heap-inuse');
@@ -152,7 +152,7 @@ function serverMemory({ selection, risk, peak, isSmallVictim }: Breach): Line[] 
 }
 
 /** In the order in which steps with the same timestamp occur. */
-const STEPS: Readonly<Partial<Record<EntryKind, string | ((breach: Breach) => string)>>> = {
+const STEPS: Readonly<Partial<Record<EntryKind, string | ((breach: LoggedBreach) => string)>>> = {
   throttled,
   delegated: 'no reader is left to stop, so the next action runs',
   'rows spilled': 'rows spill to disk',
@@ -166,7 +166,7 @@ const STEPS: Readonly<Partial<Record<EntryKind, string | ((breach: Breach) => st
 };
 
 /** Each step with its time after the first entry. */
-function timeline(breach: Breach): Line[] {
+function timeline(breach: LoggedBreach): Line[] {
   const steps = Object.entries(STEPS).flatMap(([kind, text]): [number, string][] => {
     const ms = breach.steps.get(kind as EntryKind);
     return ms === undefined ? [] : [[ms, typeof text === 'string' ? text : text(breach)]];
@@ -176,7 +176,7 @@ function timeline(breach: Breach): Line[] {
   return steps.map(([ms, text]) => [`+${((ms - breach.fromMs) / 1000).toFixed(1)} s`, text]);
 }
 
-function throttled({ throttles }: Breach): string {
+function throttled({ throttles }: LoggedBreach): string {
   const runs = throttles.toSorted((a, b) => a.first.ms - b.first.ms);
   const [first, last] = [runs[0]?.first, runs.at(-1)?.last];
   const left = last?.number('remaining token count');
@@ -188,7 +188,7 @@ function throttled({ throttles }: Breach): string {
   return `throttled: ${counted(readers, 'reader')} stopped${rest}; ${held}`;
 }
 
-function end(breach: Breach, ending: Ending): string {
+function end(breach: LoggedBreach, ending: Ending): string {
   const { failure, error, outcome, steps } = breach;
   const logged = failure?.text('err')?.split('\n')[0]?.trim() ?? error?.text ?? '';
   const text = shortened(logged, ERROR_CHARS);
@@ -209,7 +209,7 @@ const REMEDIES: Readonly<Partial<Record<Limit, string>>> = {
   tiflash: "TiFlash's max_memory_usage settings; tidb_mem_quota_query does not raise that limit",
 };
 
-function advice(breach: Breach, ending: Ending): string[] {
+function advice(breach: LoggedBreach, ending: Ending): string[] {
   const { sql, peak, error, serverLimit } = breach;
   if (ending === 'hung') return ['report it as a TiDB bug, with a goroutine dump of the server'];
   if (breach.runtimeError !== undefined) {

@@ -23,7 +23,7 @@ interface ThrottleRun {
 }
 
 /** Everything that a log records about one statement that reached a limit, or held much memory. */
-export class Breach {
+export class LoggedBreach {
   /** The first time of each kind of entry. */
   readonly steps = new Map<EntryKind, number>();
   readonly throttles: ThrottleRun[] = [];
@@ -135,7 +135,7 @@ export class Breach {
   }
 
   /** Adds entries without a connection that belong to this statement. */
-  merge(part: Breach): void {
+  merge(part: LoggedBreach): void {
     for (const [kind, ms] of part.steps) {
       this.steps.set(kind, Math.min(ms, this.steps.get(kind) ?? ms));
     }

@@ -35,7 +35,7 @@ export async function explainCommand(
         for (const line of lines) reader.push(line);
       }
       const { problem, ...log } = reader.end();
-      if (problem === '') logs.push({ file: name, ...log });
+      if (problem === undefined) logs.push({ file: name, ...log });
       else skipped.push({ file: name, problem: `${name}: ${problem}` });
     } catch (error) {
       if (!(error instanceof UsageError)) throw error;

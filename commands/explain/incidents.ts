@@ -1,6 +1,6 @@
 import { sqlDigest } from '../../cluster/tidb/language.ts';
 import { shortened } from '../../reports/text/terminal.ts';
-import type { Breach } from './breach.ts';
+import type { LoggedBreach } from './breach.ts';
 import { breachIncident, endingOf } from './breach-incident.ts';
 import { type EntryKind, kindOfMessage } from './entry-kind.ts';
 import type { Explanation, Incident, IncidentsOfStatement, UnrecognizedLines } from './incident.ts';
@@ -53,7 +53,7 @@ export class Incidents implements LogSink, Findings {
     else this.omitted++;
   }
 
-  breach(breach: Breach, node: string): void {
+  breach(breach: LoggedBreach, node: string): void {
     const { connection, sql, peak, lastMs, runningMs } = breach;
     breach.digest ||= this.digestOf(sql);
     this.event(breach.fromMs, () => breachIncident(breach, node));

@@ -127,7 +127,7 @@ test.each<[string, string, (log: string[]) => string[]]>([
   const entries: LogEntry[] = [];
   const reader = readerTo((entry) => entries.push(entry));
   for (const line of wrap(LOG)) reader.push(line);
-  expect(reader.end()).toMatchObject({ problem: '', unread: 0 });
+  expect(reader.end()).toMatchObject({ problem: undefined, unread: 0 });
   const read = entries.filter(({ message }) => /quota|failed/.test(message));
   expect(read.map((entry) => entry.text('sql'))).toEqual(
     Array(2).fill('select "a]b" from t order by note'),

@@ -68,10 +68,16 @@ export class LogReader {
     const log = this.text.end();
     if (alarmRecord !== undefined) {
       this.sink.event(0, () => alarmRecordIncident(alarmRecord));
-      return { ...log, problem: '' };
+      return { ...log, problem: undefined };
     }
-    if (slow.count === 0 || log.problem === '') return log;
-    return { ...log, problem: '', from: slow.from, to: slow.to, slowQueries: slow.summary() };
+    if (slow.count === 0 || log.problem === undefined) return log;
+    return {
+      ...log,
+      problem: undefined,
+      from: slow.from,
+      to: slow.to,
+      slowQueries: slow.summary(),
+    };
   }
 
   private read(line: string): void {

@@ -54,7 +54,7 @@ const OTHER_LINE_CHARS = 4000;
 
 export interface ReadLog extends Omit<LogExtent, 'file'> {
   /** Why it is not a log that can be explained; otherwise empty. */
-  readonly problem: string;
+  readonly problem: string | undefined;
 }
 
 export class LogText {
@@ -139,7 +139,7 @@ export class LogText {
     this.flush();
     this.throttles.flush();
     const problem = this.problem();
-    if (problem === '') this.order.end();
+    if (problem === undefined) this.order.end();
     const { first = '', unread, firstUnread } = this;
     const last = timeAt(this.last, this.lastHead);
     const [from, to] = first < last ? [first, last] : [last, first];
@@ -156,9 +156,9 @@ export class LogText {
     return SYSLOG.exec(prefix)?.[1] ?? (name.replace(/ +/g, ' ').trim() || this.file);
   }
 
-  private problem(): string {
+  private problem(): string | undefined {
     if (this.number === 0) return 'the file is empty';
-    if (this.isAccepted) return '';
+    if (this.isAccepted) return undefined;
     if (this.component !== '') return `this is a log of ${this.component}, expected one of TiDB`;
     const mention = this.firstMention === '' ? '' : `; memory is mentioned in ${this.firstMention}`;
     return `no line is in TiDB's log format, [date time] [LEVEL] [file:line]${mention}`;

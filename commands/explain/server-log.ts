@@ -1,4 +1,10 @@
-import { Breach, LARGE_STATEMENT_BYTES, reportsBreach, startOf, survivedMsIn } from './breach.ts';
+import {
+  LARGE_STATEMENT_BYTES,
+  LoggedBreach,
+  reportsBreach,
+  startOf,
+  survivedMsIn,
+} from './breach.ts';
 import type { EntryKind } from './entry-kind.ts';
 import type { Incident } from './incident.ts';
 import {
@@ -26,7 +32,7 @@ export const CONNECTION_FIELDS = ['conn', 'conn_id', 'connID', 'connection ID', 
 
 /** Receives what a server's log shows. */
 export interface Findings {
-  breach(breach: Breach, node: string): void;
+  breach(breach: LoggedBreach, node: string): void;
   event(ms: number, incident: () => Incident): void;
   /** An entry that mentions memory and has no known meaning. */
   unrecognized(entry: LogEntry): void;
@@ -35,7 +41,7 @@ export interface Findings {
 /** Follows the log of one server, and assigns its entries to statements by connection and time. */
 export class ServerLog {
   /** Statements that have not ended yet, by connection. */
-  private readonly open = new Map<string, Breach>();
+  private readonly open = new Map<string, LoggedBreach>();
   private readonly endedMs = new Map<string, number>();
   /** The latest `expensive_query` of each connection without a breach. */
   private readonly expensive = new Map<string, LogEntry>();
@@ -43,8 +49,8 @@ export class ServerLog {
   private readonly kills: OomKills;
   /** Recent runtime errors that no statement has claimed yet. */
   private runtimeErrors: { readonly entry: LogEntry; readonly ms: number }[] = [];
-  private latest: Breach | undefined;
-  private victim: Breach | undefined;
+  private latest: LoggedBreach | undefined;
+  private victim: LoggedBreach | undefined;
   private risk: LogEntry | undefined;
   private firstMs = Number.NaN;
   private nowMs = Number.NaN;
@@ -191,7 +197,7 @@ export class ServerLog {
 
   /** A worker's panic whose statement is not in the log. Its other workers often repeat it. */
   private reportSpillBug(entry: LogEntry, ms: number): void {
-    const breach = new Breach(connectionOf(entry) ?? '', entry, ms);
+    const breach = new LoggedBreach(connectionOf(entry) ?? '', entry, ms);
     breach.runtimeError = runtimeErrorIn(entry);
     breach.record('spill failed', entry, ms);
     const key = `${breach.connection} ${breach.runtimeError}`;
@@ -319,11 +325,11 @@ export class ServerLog {
   }
 
   /** The open breach of a connection if the entry belongs to it; otherwise a new one. */
-  private breachOf(connection: string, entry: LogEntry, ms: number): Breach {
+  private breachOf(connection: string, entry: LogEntry, ms: number): LoggedBreach {
     const known = this.open.get(connection);
     if (known?.precedes(entry, ms) === false) return known;
     if (known !== undefined) this.close(known, 'connection continued');
-    const breach = new Breach(connection, entry, ms);
+    const breach = new LoggedBreach(connection, entry, ms);
     if (this.open.size >= MAX_REMEMBERED) this.closeAll('log ended');
     this.open.set(connection, breach);
     breach.readFields(entry);
@@ -338,7 +344,7 @@ export class ServerLog {
   }
 
   /** Gives a statement an entry, and the earlier entries without a connection that fit it. */
-  private assign(breach: Breach, kind: EntryKind, entry: LogEntry, ms: number): void {
+  private assign(breach: LoggedBreach, kind: EntryKind, entry: LogEntry, ms: number): void {
     this.latest = breach;
     this.unattributed.claim(breach, ms);
     breach.record(kind, entry, ms);
@@ -352,13 +358,13 @@ export class ServerLog {
     });
   }
 
-  private closeAll(outcome: Breach['outcome']): void {
+  private closeAll(outcome: LoggedBreach['outcome']): void {
     this.unattributed.release(Number.POSITIVE_INFINITY);
     this.releaseRuntimeErrors(Number.POSITIVE_INFINITY);
     for (const breach of [...this.open.values()]) this.close(breach, outcome);
   }
 
-  private close(breach: Breach, outcome: Breach['outcome']): void {
+  private close(breach: LoggedBreach, outcome: LoggedBreach['outcome']): void {
     breach.outcome = outcome;
     breach.canSpill = this.canSpill;
     this.open.delete(breach.connection);

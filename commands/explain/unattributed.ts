@@ -1,4 +1,4 @@
-import { Breach } from './breach.ts';
+import { LoggedBreach } from './breach.ts';
 import type { EntryKind } from './entry-kind.ts';
 import { type LimitError, runtimeErrorIn } from './limit-error.ts';
 import type { LogEntry } from './log-entry.ts';
@@ -17,9 +17,9 @@ const PEAK_TOLERANCE = 1.25;
 const MAX_CANDIDATES = 1000;
 
 interface Group {
-  readonly part: Breach;
+  readonly part: LoggedBreach;
   /** The last statement that claimed entries before this group started. */
-  readonly previous: Breach | undefined;
+  readonly previous: LoggedBreach | undefined;
   /** Whether it is known not to continue the group before it. */
   readonly isOther: boolean;
 }
@@ -31,11 +31,11 @@ interface Group {
  */
 export class UnattributedEntries {
   private groups: Group[] = [];
-  private lastClaimant: Breach | undefined;
+  private lastClaimant: LoggedBreach | undefined;
 
   constructor(
-    private readonly isOpen: (breach: Breach) => boolean,
-    private readonly report: (breach: Breach) => void,
+    private readonly isOpen: (breach: LoggedBreach) => boolean,
+    private readonly report: (breach: LoggedBreach) => void,
   ) {}
 
   add(kind: EntryKind, entry: LogEntry, ms: number, error?: LimitError): void {
@@ -46,7 +46,7 @@ export class UnattributedEntries {
     const isBurst = part?.steps.has('throttled') === true && ms - part.lastMs <= BURST_MS;
     if (part === undefined || !isThrottle || !isBurst || isOther || quota !== part.quota) {
       this.release(ms - CLAIM_MS);
-      part = new Breach('', entry, ms);
+      part = new LoggedBreach('', entry, ms);
       part.error = error;
       part.runtimeError = runtimeErrorIn(entry);
       this.groups.push({ part, previous: this.lastClaimant, isOther });
@@ -61,7 +61,7 @@ export class UnattributedEntries {
   }
 
   /** Gives a statement the entries since its start or, if that is unknown, the most recent ones. */
-  claim(breach: Breach, ms: number): void {
+  claim(breach: LoggedBreach, ms: number): void {
     const { groups } = this;
     const { startMs } = breach;
     // Later spills are not those of a statement that was cancelled.
@@ -86,7 +86,7 @@ export class UnattributedEntries {
 
   /** Reports the entries before a time that no statement has claimed. */
   release(untilMs: number): void {
-    let current: Breach | undefined;
+    let current: LoggedBreach | undefined;
     while ((this.groups[0]?.part.lastMs ?? Number.POSITIVE_INFINITY) < untilMs) {
       const { part, previous, isOther } = this.groups.shift() as Group;
       const isRunning = previous !== undefined && this.isOpen(previous);
@@ -104,7 +104,7 @@ export class UnattributedEntries {
   }
 }
 
-function isCompatible(breach: Breach, part: Breach): boolean {
+function isCompatible(breach: LoggedBreach, part: LoggedBreach): boolean {
   if (breach.quota > 0 && part.quota > 0 && breach.quota !== part.quota) return false;
   // TiFlash and ANALYZE have limits of their own, which cause no throttling or spilling in TiDB.
   const [ours, theirs] = [breach, part].map(({ error }) => error?.limit);
@@ -113,7 +113,7 @@ function isCompatible(breach: Breach, part: Breach): boolean {
   return !breach.hasOtherSql(part.sql);
 }
 
-function continues(breach: Breach, part: Breach): boolean {
+function continues(breach: LoggedBreach, part: LoggedBreach): boolean {
   const { stopMs } = breach;
   const isLate =
     stopMs === undefined

@@ -1,4 +1,5 @@
 import { UsageError } from '../../base/usage-error.ts';
+import { capabilitiesOf } from '../../cases/index.ts';
 import { ConnectionLost } from '../../cluster/shared/errors.ts';
 import type { Session } from '../../cluster/shared/session.ts';
 import type { PlannedFault } from '../../nemesis/fault.ts';
@@ -134,7 +135,7 @@ class Preflight {
     } catch (error) {
       this.rows.push(failure('case', error));
     }
-    if (options.case === 'ledger' && version.hasEmbeddedStore) {
+    if (capabilitiesOf(options.case).locksUnchangedRows && version.hasEmbeddedStore) {
       this.rows.push(warning('storage engine', EMBEDDED_STORE_WARNING));
     }
   }
@@ -143,7 +144,7 @@ class Preflight {
     const database = await acquireDatabase(this.source, this.servers.address, sessions);
     this.database = database;
     this.rows.push(ok('database', `${database.name} is free, and holds no other tables`));
-    const needsSuper = product === 'TiDB' && this.request.options.case === 'ledger';
+    const needsSuper = product === 'TiDB' && capabilitiesOf(this.request.options.case).checksTable;
     if (needsSuper) await assertAdminCheck(sessions[0], database.ownerTable);
     this.rows.push(ok('privileges', needsSuper ? `${PRIVILEGES}, SUPER` : PRIVILEGES));
   }

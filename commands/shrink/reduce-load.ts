@@ -1,5 +1,5 @@
 import { SECOND_US } from '../../base/time-units.ts';
-import { kindNamed } from '../../cases/index.ts';
+import { capabilitiesOf, kindNamed } from '../../cases/index.ts';
 import type { RunSize } from '../../reports/model/shrink-report.ts';
 import type { CaseOverrides } from '../../runner/settings/options.ts';
 import { type FailingRun, type PlannedOptions, type Reduction, simplest } from './failing-run.ts';
@@ -54,7 +54,7 @@ export function withLoad(options: PlannedOptions, load: Pick<CaseOverrides, Size
 
 function withoutProbe(options: PlannedOptions): PlannedOptions[] {
   const { caseOverrides } = options;
-  if (options.case !== 'ledger' || caseOverrides.quotaProbe === 'off') return [];
+  if (!capabilitiesOf(options.case).requiresQuota || caseOverrides.quotaProbe === 'off') return [];
   return [{ ...options, caseOverrides: { ...caseOverrides, quotaProbe: 'off' } }];
 }
 

@@ -3,7 +3,7 @@
  * generates raises `GENERATOR_VERSION`, so that a resumed soak can say that its seeds differ.
  */
 
-import { kindNamed } from '../../cases/index.ts';
+import { capabilitiesOf, kindNamed } from '../../cases/index.ts';
 import { cancelsWithoutPanic } from '../../checker/quota/quota-evidence.ts';
 import { DEFAULTS } from '../../runner/settings/defaults.ts';
 import { type RunOptions, resolveOptions } from '../../runner/settings/options.ts';
@@ -65,7 +65,8 @@ function generateForCase(seed: string, swarm: Swarm, name: string): Settings {
   const stream = streamsOf(seed);
   const settings = { ...base, ...generateFaults(stream, base, swarm) };
   if (!isBuiltIn) return settings;
-  const probes = mayBreach && (kind.probesQuota === true || stream('probe').chance(1, 2));
+  const probes =
+    mayBreach && (kind.capabilities?.probesQuota === true || stream('probe').chance(1, 2));
   return completed(seed, name, { ...(probes && { quotaProbe: 'on' }), ...settings }, swarm);
 }
 
@@ -74,7 +75,10 @@ function completed(seed: string, name: string, settings: Settings, { pins }: Swa
   const { profile = DEFAULTS.profile, runTimeUs } = settings;
   const isExpected = !cancelsWithoutPanic(profile) && !pinsBreaches(pins);
   const added: Generated = {
-    ...generateBackground(streamsOf(seed), name === 'ledger' ? settings : { runTimeUs }),
+    ...generateBackground(
+      streamsOf(seed),
+      capabilitiesOf(name).verifiesTransfers ? settings : { runTimeUs },
+    ),
     knownPanic: isExpected ? 'expect' : undefined,
   };
   return withPins(added, settings);

@@ -1,5 +1,6 @@
 import { resolve as resolvePath } from 'node:path';
 import { UsageError } from '../../base/usage-error.ts';
+import { capabilitiesOf } from '../../cases/index.ts';
 import { NEMESES } from '../../nemesis/index.ts';
 import { deploymentOf, loadDefinitions } from '../../runner/run/load-definitions.ts';
 import { decidePlan } from '../../runner/settings/decide-plan.ts';
@@ -211,7 +212,10 @@ async function planOf(
   const wasUnrestricted =
     stored !== undefined &&
     differenceOf(stored, asOfRelease({ ...stored, swarm: generic }, stored)) === undefined;
-  const swarm = named === 'ledger' && !isReal && !wasUnrestricted ? forLongRuns(generic) : generic;
+  const swarm =
+    capabilitiesOf(named).verifiesTransfers && !isReal && !wasUnrestricted
+      ? forLongRuns(generic)
+      : generic;
   const checkDeterminism = flags.checkDeterminism === true;
   const generated = flags.config === undefined ? overriddenKeys(file.settings, ofFile) : [];
   return {
@@ -254,7 +258,7 @@ async function realServers(
       flags.nemesis === undefined ? { ...onServers, seed: '1', nemeses: possible } : onServers,
     ),
     isSample: true,
-    runsLedger: options.case === 'ledger',
+    checksTable: capabilitiesOf(options.case).checksTable,
     say,
   });
   await world.stop();

@@ -39,13 +39,13 @@ export interface RunReport {
   readonly headline?: Headline;
   /** The one-line rule of each check, by check name. */
   readonly rules: Readonly<Record<string, string>>;
-  readonly firstViolation?: Violation;
+  readonly firstViolation?: ViolationWindow;
   /** The transactions that the headline is about, if the run could be replayed up to them. */
   readonly retraced?: Retraced;
   /** The events that led to the headline's violation; absent in release 0.2.0 and earlier. */
   readonly sequence?: Sequence;
   /** Log lines from the whole run, if it has no first violation. */
-  readonly logSample?: Pick<Violation, 'logs' | 'logsOmitted'>;
+  readonly logSample?: Pick<ViolationWindow, 'logs' | 'logsOmitted'>;
   /** The few operations that the findings refer to, in order of completion. */
   readonly keyOperations: readonly KeyOperation[];
   /** Gaps that the checks do not cover, one sentence each. */
@@ -356,7 +356,7 @@ export interface OperationSeries {
 }
 
 /** The first violation and the lines that the nodes logged around it. */
-export interface Violation {
+export interface ViolationWindow {
   /** Name of the check that found it. */
   readonly check: string;
   readonly atUs: number;

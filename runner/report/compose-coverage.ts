@@ -1,3 +1,4 @@
+import { capabilitiesOf } from '../../cases/index.ts';
 import type { QuotaBreach } from '../../checker/quota/breaches.ts';
 import type { FaultRecord } from '../../nemesis/fault.ts';
 import type { Coverage } from '../../reports/model/coverage.ts';
@@ -17,7 +18,7 @@ export function composeCoverage(
     transfers: tally.transfers,
     operations: tally.operations.ok - tally.transfers,
     faults: effective.length,
-    verifications: caseName === 'ledger' ? tally.verifications.ok : 0,
+    verifications: capabilitiesOf(caseName).verifiesTransfers ? tally.verifications.ok : 0,
     breaches: {
       total: breaches.length,
       spilled: ended('spilled'),

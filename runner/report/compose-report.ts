@@ -1,5 +1,5 @@
 import { SECOND_US } from '../../base/time-units.ts';
-import { type Case, kindNamed } from '../../cases/index.ts';
+import { type Case, capabilitiesOf, kindNamed } from '../../cases/index.ts';
 import { type CheckResult, compose, decidingCheck } from '../../checker/checker.ts';
 import type { Op } from '../../checker/history.ts';
 import { cancelsWithoutPanic } from '../../checker/quota/quota-evidence.ts';
@@ -12,7 +12,7 @@ import type {
   RunReport,
   RunSummary,
   SummaryCheck,
-  Violation,
+  ViolationWindow,
   WorstStatement,
 } from '../../reports/model/run-report.ts';
 import { skippedCases } from '../../reports/rule-counts.ts';
@@ -69,15 +69,6 @@ const SERVER_INTERNALS =
   'and memory trackers are not checked.';
 const LOGS_NOT_SCANNED =
   'Logs: panics are detected at the recover sites; the logs are not scanned.';
-const OTHER_RESULTS =
-  'Memory: only the queries of the quota probe and of --memory-mix are repeated without a quota ' +
-  'and compared.';
-const OWN_TABLES =
-  'Isolation: clients share only one table, on which they compete for unique keys.';
-const LIBRARY_VALUES =
-  'Functions: most date, string, mathematical and JSON functions are compared only between ' +
-  'equivalent queries, so a function that is always wrong is not detected.';
-const OTHER_ANOMALIES = "Isolation: only anomalies that break the ledger's rules are detected.";
 
 export interface ReportInput {
   readonly options: RunOptions;
@@ -245,8 +236,7 @@ function notChecked({ result, options }: ReportInput): string[] {
     result.memory === undefined
       ? [SERVER_INTERNALS]
       : [LOGS_NOT_SCANNED, ...skippedCases(result.checks)];
-  if (options.case === 'generated-sql') return [...gaps, OWN_TABLES, LIBRARY_VALUES];
-  return options.case === 'ledger' ? [...gaps, OTHER_RESULTS, OTHER_ANOMALIES] : gaps;
+  return [...gaps, ...(capabilitiesOf(options.case).notChecked ?? [])];
 }
 
 function configuration({ options, case: workload }: ReportInput): RunReport['configuration'] {
@@ -257,7 +247,10 @@ function configuration({ options, case: workload }: ReportInput): RunReport['con
 }
 
 /** The earliest violation that any check found, with the log lines around it. */
-function firstViolation(input: ReportInput, operations: KeyOperation[]): Violation | undefined {
+function firstViolation(
+  input: ReportInput,
+  operations: KeyOperation[],
+): ViolationWindow | undefined {
   const { checks, scene } = input.result;
   const { name: check = '', verdict, atUs } = decidingCheck(checks) ?? {};
   if (verdict !== 'invalid' || atUs === undefined) return undefined;

@@ -113,14 +113,17 @@ async function nemesisOf(each: Nemesis | string): Promise<Nemesis> {
   return found;
 }
 
-async function load<T>(file: string, problemOf: (value: unknown) => string): Promise<T> {
+async function load<T>(
+  file: string,
+  problemOf: (value: unknown) => string | undefined,
+): Promise<T> {
   return checked((await defaultExportOf(file)) as T, `${file}: wrong default export`, problemOf);
 }
 
-/** @param problemOf returns why a value is invalid, or an empty string */
-function checked<T>(value: T, wrong: string, problemOf: (value: unknown) => string): T {
+/** @param problemOf returns why a value is invalid, if it is */
+function checked<T>(value: T, wrong: string, problemOf: (value: unknown) => string | undefined): T {
   const problem = problemOf(value);
-  if (problem === '') return value;
+  if (problem === undefined) return value;
   throw new UsageError(`${wrong}: ${problem}`);
 }
 

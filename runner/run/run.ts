@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 import { SECOND_US } from '../../base/time-units.ts';
-import { kindNamed } from '../../cases/index.ts';
+import { capabilitiesOf } from '../../cases/index.ts';
 import { compose, type VerdictKind } from '../../checker/checker.ts';
 import type { EarlyEnd, RunReport, RunSummary } from '../../reports/model/run-report.ts';
 import { composeReport } from '../report/compose-report.ts';
@@ -130,7 +130,7 @@ export async function run(request: RunRequest): Promise<RunReport> {
     return withExistingPage(folder, report);
   }
   await write(() => {
-    if (input.evidence !== undefined) folder.writeCheckpoints(input.evidence.checkpoints);
+    if (input.inspection !== undefined) folder.writeCheckpoints(input.inspection.checkpoints);
     folder.writeJson(FILES.metrics, report.series);
   });
   const save = async (draft: RunReport): Promise<RunReport> =>
@@ -158,7 +158,7 @@ async function retraceFailure(
   if (options.application !== undefined) return undefined;
   // The audit knows only simple statements, and a mismatch of generated SQL has its script.
   const isOwnCheck = failure.headline.violated.startsWith(`${options.case}.`);
-  if (isOwnCheck && kindNamed(options.case)?.explainsMismatches) return undefined;
+  if (isOwnCheck && capabilitiesOf(options.case).explainsMismatches) return undefined;
   // A second cluster doubles the memory, so none is built for a failure that is out of reach.
   const { wallSeconds, simulatedSeconds } = report.summary;
   const neededMs = (failure.atUs / 1000) * (wallSeconds / simulatedSeconds);

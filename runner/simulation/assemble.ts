@@ -3,6 +3,7 @@ import {
   type Case,
   type CaseKind,
   type CaseRequest,
+  capabilitiesOf,
   kindNamed,
   ledgerOptions,
 } from '../../cases/index.ts';
@@ -106,7 +107,7 @@ export function caseFor(
 
 /** Before v7.6 every quota breach ends in the known panic, so the probe is off unless requested. */
 function requestFor(options: RunOptions, tidbVersion: string): CaseRequest {
-  if (kindNamed(options.case)?.probesQuota !== true) return options;
+  if (capabilitiesOf(options.case).probesQuota !== true) return options;
   const quotaProbe = cancelsWithoutPanic(tidbVersion) ? 'on' : 'off';
   return { ...options, caseOverrides: { quotaProbe, ...options.caseOverrides } };
 }

@@ -3,7 +3,7 @@ import { runCheck } from '../../checker/check.ts';
 import type { CheckResult } from '../../checker/checker.ts';
 import { type BreachCounts, countByOutcome } from '../../checker/quota/breaches.ts';
 import { COMPLETE_CHECK } from '../../checker/run-checks.ts';
-import type { Evidence } from '../../cluster/surface.ts';
+import type { Inspection } from '../../cluster/surface.ts';
 import type { RunChecker } from './run-checker.ts';
 import type { FirstViolation } from './simulation.ts';
 
@@ -21,20 +21,20 @@ export class LiveFindings {
   private polledEvents = 0;
   private polledUs = 0;
 
-  /** @param evidence undefined on real servers */
+  /** @param inspection undefined on real servers */
   constructor(
     private readonly checker: Pick<RunChecker, 'settle' | 'breachCounts' | 'soFar'>,
-    private readonly evidence: Evidence | undefined,
+    private readonly inspection: Inspection | undefined,
   ) {}
 
   /** Called after every step. */
   update(nowUs: number): void {
-    const { checker, evidence } = this;
-    const isDue = evidence
-      ? evidence.events - this.polledEvents >= POLL_EVENTS
+    const { checker, inspection } = this;
+    const isDue = inspection
+      ? inspection.events - this.polledEvents >= POLL_EVENTS
       : nowUs - this.polledUs >= POLL_US;
     if (!isDue) return;
-    this.polledEvents = evidence?.events ?? 0;
+    this.polledEvents = inspection?.events ?? 0;
     this.polledUs = nowUs;
     checker.settle(nowUs);
     this.breaches = checker.breachCounts();
@@ -52,7 +52,7 @@ export class LiveFindings {
   private add(violation: FirstViolation): void {
     if (this.violations.some(({ check }) => check === violation.check)) return;
     this.violations = [...this.violations, violation];
-    this.evidence?.memory().pinLatest();
+    this.inspection?.memory().pinLatest();
   }
 
   /** The checks for a report of the run so far: a violation, or else undecided. */

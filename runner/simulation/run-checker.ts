@@ -1,3 +1,4 @@
+import { capabilitiesOf } from '../../cases/index.ts';
 import { runCheck, runChecks } from '../../checker/check.ts';
 import type { CheckResult, HistoryChecker } from '../../checker/checker.ts';
 import type { Op } from '../../checker/history.ts';
@@ -18,7 +19,7 @@ import {
 import { AUDIT_CHECKS } from '../../checker/truth/audit-checks.ts';
 import { AT_REST_CHECK, ORDER_CHECK, REPLICA_CHECK } from '../../checker/truth/cluster-state.ts';
 import { ROWS_CHECK, RowsRead } from '../../checker/truth/rows-read.ts';
-import type { Evidence } from '../../cluster/surface.ts';
+import type { Inspection } from '../../cluster/surface.ts';
 import type { FaultRecord } from '../../nemesis/fault.ts';
 import type { LogLine } from '../../reports/model/run-report.ts';
 import type { Collector } from '../../rules/collector.ts';
@@ -30,8 +31,8 @@ import type { SimulationInput } from './simulation.ts';
 export interface RunEnd {
   /** Phases that began. */
   readonly phases: number;
-  /** Why the run ended early; empty if it did not. */
-  readonly abortReason: string;
+  /** Why the run ended early, if it did. */
+  readonly abortReason: string | undefined;
   /** Remark on a run that completed. */
   readonly note: string | undefined;
   readonly violation: Violation | undefined;
@@ -42,7 +43,7 @@ export interface RunEnd {
 
 /** Observers that compare the history with the state of the simulated cluster. */
 interface TruthObservers {
-  readonly evidence: Evidence;
+  readonly inspection: Inspection;
   readonly outcomes: AcknowledgedOutcomes;
   readonly rows: RowsRead;
   readonly quota: QuotaChecker;
@@ -57,16 +58,16 @@ export class RunChecker {
   private readonly clientQuota: ClientQuotaView | undefined;
 
   constructor(private readonly input: SimulationInput) {
-    const { evidence, version, expectsKnownPanic } = input;
+    const { inspection, version, expectsKnownPanic } = input;
     this.history = input.case.checker();
-    this.truth = evidence && {
-      evidence,
-      outcomes: new AcknowledgedOutcomes(evidence.truth),
-      rows: new RowsRead(evidence.truth),
+    this.truth = inspection && {
+      inspection,
+      outcomes: new AcknowledgedOutcomes(inspection.truth),
+      rows: new RowsRead(inspection.truth),
       quota: new QuotaChecker({ version, expectsKnownPanic }),
     };
-    this.truth?.evidence.memory().copyEventsTo(this.truth.quota.pending);
-    const isRealTidb = evidence === undefined && version.startsWith('TiDB');
+    this.truth?.inspection.memory().copyEventsTo(this.truth.quota.pending);
+    const isRealTidb = !input.cluster.isVirtual && version.startsWith('TiDB');
     this.clientQuota = isRealTidb ? new ClientQuotaView() : undefined;
   }
 
@@ -103,33 +104,33 @@ export class RunChecker {
       ...this.simulatedQuotaChecks(truth),
       ...ofHistory,
       runCheck(OUTCOME_CHECK_SO_FAR, truth.outcomes),
-      runCheck(ORDER_CHECK, truth.evidence.truth),
+      runCheck(ORDER_CHECK, truth.inspection.truth),
       ...this.audits(),
     ];
   }
 
   breaches(): readonly QuotaBreach[] {
     const { truth, clientQuota } = this;
-    return truth?.quota.breaches(truth.evidence.memory()) ?? clientQuota?.breaches ?? [];
+    return truth?.quota.breaches(truth.inspection.memory()) ?? clientQuota?.breaches ?? [];
   }
 
   breachCounts(): BreachCounts {
     const { truth } = this;
-    return truth?.quota.counts(truth.evidence.memory()) ?? countByOutcome(this.breaches());
+    return truth?.quota.counts(truth.inspection.memory()) ?? countByOutcome(this.breaches());
   }
 
   /** Compares the history with the simulated cluster. Must be called before the cluster stops. */
   compareWithCluster(atRest: boolean): CheckResult[] {
     if (this.truth === undefined) return [];
-    const { evidence, outcomes, rows } = this.truth;
-    const { truth } = evidence;
+    const { inspection, outcomes, rows } = this.truth;
+    const { truth } = inspection;
     const results = [runCheck(OUTCOME_CHECK, { outcomes, atRest })];
     if (rows.isComplete) results.push(runCheck(ROWS_CHECK, rows));
     results.push(runCheck(ORDER_CHECK, truth));
     if (!atRest) return results;
     // `truth.rows` compares the replicas, too.
     if (!rows.isComplete) results.push(runCheck(REPLICA_CHECK, truth));
-    results.push(runCheck(AT_REST_CHECK, { truth, statements: evidence.memory().measured }));
+    results.push(runCheck(AT_REST_CHECK, { truth, statements: inspection.memory().measured }));
     return results;
   }
 
@@ -139,7 +140,7 @@ export class RunChecker {
     const quota = truth ? this.simulatedQuotaChecks(truth) : clientQuota?.conclude(end.faults);
     return [
       runCheck(COMPLETE_CHECK, end),
-      ...(truth === undefined ? [] : [checkInvariants(end, truth.evidence.audits())]),
+      ...(truth === undefined ? [] : [checkInvariants(end, truth.inspection.collector)]),
       ...runChecks(FAULT_CHECKS, end.faults),
       ...(this.input.cluster.findings?.() ?? []),
       ...(quota ?? []),
@@ -147,16 +148,17 @@ export class RunChecker {
     ];
   }
 
-  /** The cluster's audits so far. The run of an application tests only the application. */
+  /** The cluster's audits so far. */
   audits(): CheckResult[] {
-    const { evidence, embedding } = this.input;
-    return evidence && !embedding ? runChecks(AUDIT_CHECKS, evidence.audits()) : [];
+    const { inspection, auditing } = this.input;
+    return inspection && auditing ? runChecks(AUDIT_CHECKS, inspection.collector) : [];
   }
 
-  /** The quota is part of the ledger's contract. Other cases are checked if they used memory. */
-  private simulatedQuotaChecks({ evidence, quota }: TruthObservers): CheckResult[] {
-    const memory = evidence.memory();
-    return this.input.case.name === 'ledger' || memory.measured > 0 ? quota.results(memory) : [];
+  /** A case that does not require the quota is checked only if it used memory. */
+  private simulatedQuotaChecks({ inspection, quota }: TruthObservers): CheckResult[] {
+    const memory = inspection.memory();
+    const { requiresQuota } = capabilitiesOf(this.input.case.name);
+    return requiresQuota || memory.measured > 0 ? quota.results(memory) : [];
   }
 }
 

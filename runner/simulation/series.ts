@@ -1,5 +1,6 @@
 import { cached } from '../../base/cached.ts';
 import { SECOND_US } from '../../base/time-units.ts';
+import { capabilitiesOf } from '../../cases/index.ts';
 import { CHECK_RECORDS } from '../../checker/application/records.ts';
 import type { Op } from '../../checker/history.ts';
 import type { OperationSeries, Series } from '../../reports/model/run-report.ts';
@@ -121,8 +122,6 @@ export class SeriesCollector {
 
 /** Setup and liveness operations of any case, which do not count as load. */
 const HOUSEKEEPING: readonly string[] = ['setup', 'progress', ...CHECK_RECORDS];
-/** Operations that load and inspect the ledger's table. In other cases `read` counts as load. */
-const LEDGER_HOUSEKEEPING: readonly string[] = ['load', 'admin-check', 'read', 'probe'];
 /** The operation that verifies the database while the workload runs. */
 const VERIFICATION = 'verify';
 
@@ -133,15 +132,18 @@ export class Tally {
   /** Committed transfers of the ledger. */
   transfers = 0;
   private readonly others: ReadonlySet<string>;
+  private readonly countsTransfers: boolean;
 
   /** @param workload the name of the case */
-  constructor(private readonly workload: string) {
-    this.others = new Set([...HOUSEKEEPING, ...(workload === 'ledger' ? LEDGER_HOUSEKEEPING : [])]);
+  constructor(workload: string) {
+    const { housekeeping = [], verifiesTransfers = false } = capabilitiesOf(workload);
+    this.others = new Set([...HOUSEKEEPING, ...housekeeping]);
+    this.countsTransfers = verifiesTransfers;
   }
 
   add(op: Pick<Op, 'f' | 'outcome'>): void {
     if (op.f === VERIFICATION) this.verifications[op.outcome === 'ok' ? 'ok' : 'failed']++;
     else if (!this.others.has(op.f)) this.operations[op.outcome]++;
-    if (this.workload === 'ledger' && op.f === 'transfer' && op.outcome === 'ok') this.transfers++;
+    if (this.countsTransfers && op.f === 'transfer' && op.outcome === 'ok') this.transfers++;
   }
 }

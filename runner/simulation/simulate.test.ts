@@ -29,11 +29,11 @@ async function watched(
   const phases = new Set<string>();
   let stop = false;
   const kill = { nemesis: 'hand', fault: 'kill' as const, target: 'tikv-0', parameters: {} };
-  // Only real servers can be gone, and they provide no evidence.
-  const { evidence, ...outside } = simulated(world);
+  // Only real servers can be gone, and they cannot be inspected.
+  const { inspection, auditing, ...outside } = simulated(world);
   const result = await simulate({
     ...outside,
-    ...('isGone' in world ? {} : { evidence }),
+    ...('isGone' in world ? {} : { inspection, auditing }),
     version: 'v8.5.0',
     case: workload,
     plan: { faults: [{ ...kill, atUs: 3 * SECOND_US, untilUs: 60 * SECOND_US }] },
@@ -106,6 +106,7 @@ describe('a simulation', () => {
 
   test('ends when no server is left', async () => {
     const world = Object.assign(new EmptyWorld(), {
+      isVirtual: false as boolean,
       isGone: (): boolean => world.nowUs() > 5 * SECOND_US,
     });
     const { result } = await watched(world, new Clockwork(world));

@@ -58,12 +58,12 @@ export class Halted extends Error {
 }
 
 interface Ending {
-  /** Why the run cannot continue; empty if it can. */
-  readonly why: string;
+  /** Why the run cannot continue, if it cannot. */
+  readonly why: string | undefined;
   readonly crashed: boolean;
 }
 
-const FINISHED: Ending = { why: '', crashed: false };
+const FINISHED: Ending = { why: undefined, crashed: false };
 
 function areValid(checks: readonly CheckResult[]): boolean {
   return checks.every(({ verdict }) => verdict === 'valid');
@@ -87,23 +87,23 @@ class Simulation {
 
   constructor(private readonly input: SimulationInput) {
     this.checker = new RunChecker(input);
-    this.live = new LiveFindings(this.checker, input.evidence);
+    this.live = new LiveFindings(this.checker, input.inspection);
     this.tally = new Tally(input.case.name);
     this.series = new SeriesCollector(bucketLengthUs(input.runTimeUs));
     this.context = this.makeContext();
   }
 
   async run(): Promise<SimulationResult> {
-    const { cluster, evidence } = this.input;
+    const { cluster, inspection } = this.input;
     const ending = await this.allPhases();
     this.injector?.healAll();
     this.drainLogs();
     // Read before the cluster stops, because shutdown events are not part of the run.
     const outcome = { ...this.outcome(), crashed: ending.crashed };
-    const compared = this.checker.compareWithCluster(ending.why === '');
+    const compared = this.checker.compareWithCluster(ending.why === undefined);
     await cluster.stop();
     // Real servers may log more while the remaining faults are healed.
-    if (evidence === undefined) this.drainLogs();
+    this.drainLogs();
     const checks = this.checker.conclude({
       phases: this.phases.length,
       abortReason: ending.why,
@@ -115,7 +115,7 @@ class Simulation {
     const breaches = this.checker.breaches();
     const result = { ...outcome, breaches, checks: [...checks, ...compared] };
     const audited = this.withShortfall(this.withFinalAudit(result));
-    return { ...audited, scene: evidence && composeScene(audited.checks, evidence) };
+    return { ...audited, scene: inspection && composeScene(audited.checks, inspection) };
   }
 
   /** A run that covered less than was planned is not complete, whatever the other checks say. */
@@ -128,7 +128,7 @@ class Simulation {
 
   /** The result so far, without the checks. */
   private outcome(): Omit<SimulationResult, 'checks' | 'breaches' | 'crashed'> {
-    const { cluster, evidence, embedding, generator, plan } = this.input;
+    const { cluster, inspection, embedding, generator, plan } = this.input;
     const faults = this.injector?.records() ?? [];
     const seen = cluster.outagesSeen?.();
     const simulatedUs = cluster.nowUs();
@@ -143,15 +143,13 @@ class Simulation {
       planStartUs: this.safety()?.fromUs ?? simulatedUs,
       series: this.series.until(simulatedUs),
       tally: this.tally,
-      ...(evidence === undefined
-        ? {}
-        : {
-            counters: evidence.counters(),
-            memory: evidence.memory(),
-            truth: evidence.truth,
-          }),
-      events: evidence?.events ?? 0,
-      hash: evidence?.hash() ?? '',
+      ...(inspection && {
+        counters: inspection.counters(),
+        memory: inspection.memory(),
+        truth: inspection.truth,
+      }),
+      events: inspection?.events ?? 0,
+      hash: inspection?.hash() ?? '',
       simulatedUs,
       embedding,
     };
@@ -178,17 +176,17 @@ class Simulation {
    * time is not part of the run, unless it finds something.
    */
   private withFinalAudit(result: SimulationResult): SimulationResult {
-    const { cluster, evidence, embedding } = this.input;
+    const { cluster, inspection, auditing } = this.input;
     const soFar = [...result.checks, ...this.checker.audits()];
-    if (!evidence || embedding || !areValid(soFar)) return { ...result, checks: soFar };
+    if (!inspection || !auditing || !areValid(soFar)) return { ...result, checks: soFar };
     let violation: Violation | undefined;
     try {
-      evidence.finalAudit();
+      auditing.finalAudit();
     } catch (error) {
       violation = violationIn(error, cluster.nowUs());
       if (violation === undefined) throw error;
     }
-    const invariants = checkInvariants({ ...result, violation }, evidence.audits());
+    const invariants = checkInvariants({ ...result, violation }, inspection.collector);
     const checks = [
       ...result.checks.map((check) => (check.name === invariants.name ? invariants : check)),
       ...this.checker.audits(),
@@ -205,7 +203,7 @@ class Simulation {
     const { cluster, faults, plan, runTimeUs, case: workload } = this.input;
     const set = await this.phase('setup', 0, () => workload.setup(this.context));
     // A setup failure is not a crash of the harness.
-    if (set.why !== '') return { why: set.why, crashed: false };
+    if (set.why !== undefined) return { why: set.why, crashed: false };
     const startUs = cluster.nowUs();
     this.injector = new Injector(faults, plan, startUs);
     this.input.safetyBegins?.(startUs);
@@ -214,14 +212,14 @@ class Simulation {
     this.deadline = deadline;
     this.planAhead(0);
     const ran = await this.phase('safety', runTimeUs, () => workload.run(this.context, deadline));
-    if (ran.why !== '') return ran;
+    if (ran.why !== undefined) return ran;
     this.injector.healAll();
     return this.phase('liveness', 0, async () => {
       await this.untilHealed();
       await this.untilTsoAdvances();
       await workload.finish(this.context);
       // A worker of a cancelled statement may still be in an RPC or a backoff.
-      if (this.input.evidence?.truth.stranded() !== undefined) await cluster.sleep(WIND_DOWN_US);
+      if (this.input.inspection?.truth.stranded() !== undefined) await cluster.sleep(WIND_DOWN_US);
     });
   }
 
@@ -235,8 +233,8 @@ class Simulation {
    * lock expires until the clock has caught up, and that must not count as a failure to recover.
    */
   private async untilTsoAdvances(): Promise<void> {
-    const { cluster, evidence } = this.input;
-    const leadUs = (evidence?.truth.timestampUs() ?? 0) - cluster.nowUs();
+    const { cluster, inspection } = this.input;
+    const leadUs = (inspection?.truth.timestampUs() ?? 0) - cluster.nowUs();
     if (leadUs > COVERED_TSO_LEAD_US) await cluster.sleep(Math.min(leadUs, MAX_TSO_WAIT_US));
   }
 
@@ -294,8 +292,7 @@ class Simulation {
     try {
       const nextUs = cluster.nowUs() + STEP_US;
       await cluster.advanceTo(haltUs === undefined ? nextUs : Math.min(nextUs, haltUs));
-      // The run of an application reports no audit.
-      if (this.input.embedding === undefined) this.input.evidence?.auditIfDue();
+      this.input.auditing?.auditIfDue();
     } catch (error) {
       this.violation = violationIn(error, cluster.nowUs());
       if (this.violation === undefined) throw error;
@@ -308,8 +305,8 @@ class Simulation {
 
   /** Why a run on real servers cannot go on. Clients that fail from then on prove nothing. */
   private obstacle(): string | undefined {
-    const { cluster, evidence } = this.input;
-    if (evidence !== undefined) return undefined;
+    const { cluster } = this.input;
+    if (cluster.isVirtual) return undefined;
     const isGone = cluster.isGone?.() ?? false;
     const failure = cluster.lostControl?.() ?? this.injector?.healFailure;
     return failure ?? (isGone ? 'no server was left' : undefined);
@@ -352,13 +349,13 @@ class Simulation {
   }
 
   private makeContext(): CaseContext {
-    const { cluster, evidence, observer, random, source = cluster.source } = this.input;
+    const { cluster, observer, random, source = cluster.source } = this.input;
     return {
       source,
       history: { record: (op, origin) => this.record({ index: this.operations++, ...op }, origin) },
       sleepUs: (us) => cluster.sleep(us),
       nowUs: () => cluster.nowUs(),
-      isVirtual: evidence !== undefined,
+      isVirtual: cluster.isVirtual === true,
       simulatedSql: this.input.simulatedSql,
       rng: random,
       // Does not call `observer.stopping()`: that can change in the middle of a step, which a
@@ -399,7 +396,7 @@ class Simulation {
   }
 
   private state(phase: PhaseName): RunState {
-    const { cluster, evidence, plan, stopAtUs = Number.POSITIVE_INFINITY } = this.input;
+    const { cluster, inspection, plan, stopAtUs = Number.POSITIVE_INFINITY } = this.input;
     const safety = this.safety();
     const { begun = 0, running = 0, planned = plan.faults.length } = this.injector ?? {};
     return {
@@ -411,7 +408,7 @@ class Simulation {
       },
       tally: this.tally,
       faults: { begun, running, planned },
-      events: evidence?.events ?? 0,
+      events: inspection?.events ?? 0,
       breaches: this.live.breaches,
       violations: this.live.violations,
       resultSoFar: this.resultSoFar,

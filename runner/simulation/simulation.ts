@@ -6,7 +6,7 @@ import type { BreachCounts, QuotaBreach } from '../../checker/quota/breaches.ts'
 import type { MemoryUsage } from '../../cluster/inspect/memory-record.ts';
 import type { Truth } from '../../cluster/inspect/truth.ts';
 import type { SessionSource } from '../../cluster/shared/session.ts';
-import type { ClusterCounters, Evidence } from '../../cluster/surface.ts';
+import type { Auditing, ClusterCounters, Inspection } from '../../cluster/surface.ts';
 import type { FaultRecord } from '../../nemesis/fault.ts';
 import type { FaultSite } from '../../nemesis/inject/index.ts';
 import type { Plan, PlanGenerator } from '../../nemesis/plan.ts';
@@ -32,7 +32,9 @@ export interface SimulationInput {
   /**
    * Internal state of the cluster. Absent on real servers, where checks that need it are skipped.
    */
-  readonly evidence?: Evidence;
+  readonly inspection?: Inspection;
+  /** Absent on real servers, and for an application, whose run tests only the application. */
+  readonly auditing?: Auditing | undefined;
   /** Source of the case's sessions; defaults to that of the cluster. */
   readonly source?: SessionSource;
   /** The TiDB version, simulated or real. */

@@ -1,6 +1,6 @@
 import type { CheckResult } from '../../checker/checker.ts';
 import type { SessionSource } from '../../cluster/shared/session.ts';
-import type { Evidence } from '../../cluster/surface.ts';
+import type { Auditing, Inspection } from '../../cluster/surface.ts';
 import { type FaultHost, simulatedSite } from '../../nemesis/inject/index.ts';
 import type { InstanceSurface } from '../../nemesis/inject/instance-faults.ts';
 import type { Target } from '../../nemesis/targets.ts';
@@ -11,6 +11,8 @@ import type { SeenOutage } from './outages.ts';
  * is either the simulated cluster on virtual time, or real servers on wall-clock time.
  */
 export interface World extends Pick<FaultHost, 'nowUs'> {
+  /** Its time is simulated, and Wavetank cannot lose control of it. */
+  readonly isVirtual?: boolean;
   nodes(): readonly Target[];
   readonly source: SessionSource;
   /** Resolves after `us` µs. */
@@ -35,9 +37,10 @@ export interface World extends Pick<FaultHost, 'nowUs'> {
 }
 
 /** The parts of `SimulationInput` that a simulated cluster provides. */
-export function simulated<C extends World & Evidence & FaultHost>(
+export function simulated<C extends World & Inspection & Auditing & FaultHost>(
   cluster: C,
   instances?: readonly InstanceSurface[],
 ) {
-  return { cluster, evidence: cluster, faults: simulatedSite(cluster, instances) };
+  const auditing = instances === undefined ? cluster : undefined;
+  return { cluster, inspection: cluster, auditing, faults: simulatedSite(cluster, instances) };
 }

@@ -1,5 +1,5 @@
 import { UsageError } from '../../base/usage-error.ts';
-import type { Case, CaseKind } from '../../cases/index.ts';
+import { type Case, type CaseKind, capabilitiesOf } from '../../cases/index.ts';
 import { Rng } from '../../cluster/sim/rng.ts';
 import { decidePlan } from '../settings/decide-plan.ts';
 import type { RunOptions } from '../settings/options.ts';
@@ -28,12 +28,12 @@ export async function assembleTarget(
   let workload = caseFor(options, kind);
   const { target = '', passwordFile, runTimeUs } = options;
   const plan = decidePlan(options);
-  const runsLedger = workload.name === 'ledger';
+  const { checksTable, locksUnchangedRows } = capabilitiesOf(workload.name);
   const world = await openWorld({
     target,
     passwordFile,
     plan,
-    runsLedger,
+    checksTable,
     isUnattended,
     checkServer(version, connections) {
       workload = caseOnServer(options, kind, version, connections, isUnattended);
@@ -41,7 +41,7 @@ export async function assembleTarget(
     say: (text) => observer.say(text),
     stopping: () => observer.stopping(),
   });
-  if (runsLedger && world.version.hasEmbeddedStore) {
+  if (locksUnchangedRows && world.version.hasEmbeddedStore) {
     observer.say(`warning: ${EMBEDDED_STORE_WARNING}`);
     workload = withEmbeddedStoreNote(workload);
   }

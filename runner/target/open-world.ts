@@ -27,8 +27,8 @@ export interface WorldRequest {
   readonly plan?: Plan;
   /** See `Intent`. */
   readonly isSample?: boolean;
-  /** Whether the ledger will run, which needs one more privilege on TiDB. */
-  readonly runsLedger?: boolean;
+  /** The case runs ADMIN CHECK TABLE. */
+  readonly checksTable?: boolean | undefined;
   /** Waits for servers that are down, and leaves no tables behind. */
   readonly isUnattended?: boolean;
   /** Throws a `UsageError` if the server does not suit the run. */
@@ -75,7 +75,7 @@ async function connect(request: WorldRequest, servers: Servers, patienceMs: numb
     request.checkServer?.(version, source.room);
     database = await acquireDatabase(source, address, sessions, isUnattended);
     source.dialect = version.product === 'TiDB' ? 'tidb' : 'mysql';
-    if (request.runsLedger === true && version.product === 'TiDB') {
+    if (request.checksTable === true && version.product === 'TiDB') {
       await assertAdminCheck(first, database.ownerTable);
     }
     source.closeSessions();

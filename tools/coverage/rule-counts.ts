@@ -3,7 +3,7 @@
  * first seeds of a soak, as a Markdown table. Some seeds also get the audit of a replay.
  */
 import { count } from '../../base/counted.ts';
-import { kindNamed } from '../../cases/index.ts';
+import { capabilitiesOf } from '../../cases/index.ts';
 import { compose } from '../../checker/checker.ts';
 import { involved, symptom } from '../../checker/evidence-parts.ts';
 import { RequestAudit } from '../../cluster/checks/index.ts';
@@ -32,7 +32,7 @@ async function countsOfSeed(seed: number): Promise<RuleCounts[]> {
   const { cluster, ...input } = assemble(options, UNWATCHED, drain);
   const audit = new RequestAudit(cluster.truth);
   const recorder = new Recorder(symptom('', ''), 0, (statement) => audit.observe(statement));
-  const isAudited = seed % AUDITED_EVERY === 0 && !kindNamed(options.case)?.explainsMismatches;
+  const isAudited = seed % AUDITED_EVERY === 0 && !capabilitiesOf(options.case).explainsMismatches;
   if (isAudited) cluster.watchTraffic(recorder);
   const operation: Observer['operation'] = (op, origin) => {
     const violation = audit.check(recorder.completed(op, origin).statements, involved(op, ''));

@@ -1,4 +1,4 @@
-import type { CaseName } from '../../../cases/index.ts';
+import { type CaseName, capabilitiesOf } from '../../../cases/index.ts';
 import { cancelsWithoutPanic } from '../../../checker/quota/quota-evidence.ts';
 import type { ProfileName } from '../../../cluster/shared/profiles.ts';
 import { pick, type Swarm } from '../swarm.ts';
@@ -53,7 +53,8 @@ export function generateFeatures(
   const name = named ?? (ROTATION[Number(BigInt(seed) % BigInt(ROTATION.length))] as CaseName);
   const profile = pins.profile ?? pick(stream('profile'), WEIGHTED_PROFILES);
   const mayBreach = cancelsWithoutPanic(profile) || !pinsBreaches(pins);
-  const hasReaders = name === 'ledger' && mayBreach && stream('readers').chance(3, 7);
+  const hasReaders =
+    capabilitiesOf(name).requiresQuota === true && mayBreach && stream('readers').chance(3, 7);
   const probes = name === 'generated-sql' || stream('probe').chance(1, 2);
   const hasQuotaProbe = mayBreach && probes;
   // An idle cluster costs CPU time too, and faster background work makes most long runs needless.

@@ -1,5 +1,5 @@
 import { SECOND_US } from '../../../base/time-units.ts';
-import { kindNamed, PRIMARY_KEYS, VERIFY_FROM } from '../../../cases/index.ts';
+import { capabilitiesOf, PRIMARY_KEYS, VERIFY_FROM } from '../../../cases/index.ts';
 import type { Rng } from '../../../cluster/sim/rng.ts';
 import { generateSettings, pick, type Swarm } from '../swarm.ts';
 import type { RunTimeRange } from '../swarm-run-time.ts';
@@ -39,12 +39,12 @@ export function generateLoad(
 ): Generated {
   const { case: name, profile, hasReaders, mayBreach, hasQuotaProbe } = features;
   const { pins } = swarm;
-  const isLedger = name === 'ledger';
+  const { verifiesTransfers } = capabilitiesOf(name);
   const base = knownTo(profile, generateSettings(seed, swarm, mayBreach));
   const runTimeUs = generateRunTime(stream('run-time'), swarm.runTime, features.maxStretch);
-  const accounts = logUniform(stream('accounts'), 4, isLedger ? 1000 : 300);
+  const accounts = logUniform(stream('accounts'), 4, verifiesTransfers ? 1000 : 300);
   // Each posting reads the history of its accounts, which grows with every posting.
-  const most = isLedger ? POSTINGS_PER_ACCOUNT * accounts : Number.POSITIVE_INFINITY;
+  const most = verifiesTransfers ? POSTINGS_PER_ACCOUNT * accounts : Number.POSITIVE_INFINITY;
   const work = Math.min(most, logUniform(stream('work'), ...features.work));
   const scale = pick(stream('scale'), [1, 16, 64, 128, mayBreach ? 1024 : 128]);
   const longest = Math.min(runTimeUs / 8, 30 * SECOND_US);
@@ -81,14 +81,14 @@ export function generateLoad(
   };
   if (hasReaders) Object.assign(generated, generateReaders(stream, generated, pins));
   else {
-    const off = kindNamed(name)?.probesQuota ? 'off' : undefined;
+    const off = capabilitiesOf(name).probesQuota ? 'off' : undefined;
     const quotaProbe = hasQuotaProbe ? 'on' : off;
     Object.assign(generated, { memoryMix: undefined, serverMemoryLimit: undefined, quotaProbe });
   }
   if (name === 'generated-sql') Object.assign(generated, generateSqlLoad(stream, runTimeUs));
   const least = minQuotaBytes({ ...generated, ...pins });
   const quota = generated.memQuotaBytes ?? 2 ** 30 / (generated.scaleDenominator ?? 1);
-  if (isLedger && quota < least) generated.memQuotaBytes = least;
+  if (verifiesTransfers && quota < least) generated.memQuotaBytes = least;
   return generated;
 }
 

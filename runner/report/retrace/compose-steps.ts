@@ -106,7 +106,7 @@ function describeRequests(requests: readonly StoreRequest[], truth: Truth): Retr
     }
     const { kind } = request.body;
     const rejection = rejectionOf(one);
-    if (rejection !== '')
+    if (rejection !== undefined)
       return { atUs, store, text: `rejected ${kind} of ${subjectOf(one)}: ${rejection}` };
     const text = `${VERBS[kind] ?? kind} ${subjectOf(one)}`;
     const lag = lagOf(one);

@@ -78,7 +78,7 @@ function blockerOf(statement: SentStatement, scene: Scene, depth: number): Block
 function failingRequests({ requests }: SentStatement): StoreRequest[] {
   const attempts = new Map<string, StoreRequest[]>();
   for (const one of requests) {
-    const hasFailed = one.end === undefined || errorOfRequest(one) !== '';
+    const hasFailed = one.end === undefined || errorOfRequest(one) !== undefined;
     // Resolving a lock succeeds again and again while the request behind it stays blocked.
     if (isResolving(one) && (one.end === undefined || !hasFailed)) continue;
     const what = `${one.request.body.kind} ${subjectOf(one)}`;

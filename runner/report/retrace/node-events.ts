@@ -105,7 +105,10 @@ function callArrow(call: PdCall): SequenceArrow {
   const error = errorOfCall(call);
   const failure = end.error === undefined ? 'error' : 'lost';
   const text = error || (response?.reply.kind === 'tso' ? `ts ${response.reply.ts}` : 'ok');
-  return { ...arrow, response: { atUs: end.atUs, outcome: error === '' ? 'ok' : failure, text } };
+  return {
+    ...arrow,
+    response: { atUs: end.atUs, outcome: error === undefined ? 'ok' : failure, text },
+  };
 }
 
 /** The latest elections, splits and merges of the evidence's region or of PD, within a period. */

@@ -205,7 +205,7 @@ function responseOf(one: StoreRequest): SequenceResponse | undefined {
     return { atUs, outcome: 'lost', text: wasExecuted(one) ? `executed, but ${error}` : error };
   }
   const rejection = rejectionOf(one);
-  if (rejection !== '') return { atUs, outcome: 'error', text: rejection };
+  if (rejection !== undefined) return { atUs, outcome: 'error', text: rejection };
   const body = one.response?.reply.body;
   return { atUs, outcome: 'ok', text: body?.kind === 'cop' ? counted(body.rows, 'row') : 'ok' };
 }

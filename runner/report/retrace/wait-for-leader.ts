@@ -24,17 +24,18 @@ export interface Blocker extends Omit<Evidence, 'wait'> {
 
 /** The calls of a node since PD last served one. */
 export function failingCalls(calls: readonly PdCall[]): readonly PdCall[] {
-  const failed = (call: PdCall): boolean => call.end === undefined || errorOfCall(call) !== '';
+  const failed = (call: PdCall): boolean =>
+    call.end === undefined || errorOfCall(call) !== undefined;
   return calls.slice(calls.findLastIndex((call) => !failed(call)) + 1);
 }
 
-export function errorOfCall({ response, end }: PdCall): string {
+export function errorOfCall({ response, end }: PdCall): string | undefined {
   if (end?.error !== undefined) return end.error;
   if (response?.reply.kind === 'error') return response.reply.message;
-  return response?.reply.kind === 'not-leader' ? 'not leader' : '';
+  return response?.reply.kind === 'not-leader' ? 'not leader' : undefined;
 }
 
-export function errorOfRequest(request: StoreRequest): string {
+export function errorOfRequest(request: StoreRequest): string | undefined {
   return request.end?.error ?? rejectionOf(request);
 }
 
