@@ -1,6 +1,7 @@
 import { CommanderError } from 'commander';
 import { UsageError } from '../base/usage-error.ts';
 import { printable } from '../reports/text/printable.ts';
+import { warn } from '../runner/run/warn.ts';
 import { Interrupted } from '../runner/simulation/interrupted.ts';
 import { EXIT } from '../runner/store/exit-code.ts';
 import { StoreError } from '../runner/store/store-error.ts';
@@ -9,7 +10,6 @@ import { withoutOptionValue } from './flags/passwords.ts';
 import { pasteable } from './flags/pasteable.ts';
 import { buildProgram } from './program.ts';
 import { planCommand, replayCommand, runCommand } from './run-command.ts';
-import { warn } from './shared/output.ts';
 
 /** Given its arguments and its flags, a command resolves with the exit code. */
 type Action = (...given: never[]) => Promise<number>;

@@ -6,16 +6,16 @@ import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { SECOND_US } from '../base/time-units.ts';
+import { outOf, resolve } from '../runner/request/resolve.ts';
 import { decidePlan } from '../runner/settings/decide-plan.ts';
+import { readStore } from '../runner/soak/read-store.ts';
+import { ResultsLog } from '../runner/soak/results-log.ts';
 import { RunFolder } from '../runner/store/run-folder.ts';
 import { readStoredRun } from '../runner/store/stored-run.ts';
 import { TRACE_VERSION } from '../runner/store/version.ts';
 import { wavetankIn } from '../testing/command-line.ts';
 import { PROGRAM } from '../testing/program.ts';
-import { outOf, resolve } from './flags/resolve.ts';
-import { readStore } from './soak/read-store.ts';
 import { resolveSoak } from './soak/resolve-soak.ts';
-import { ResultsLog } from './soak/results-log.ts';
 
 /** A store that version 0.1.0 wrote before runs had a trace version, unchanged since. */
 const FOLDER = fileURLToPath(new URL('../testing/first-trace/', import.meta.url));

@@ -5,6 +5,11 @@ import { basename, join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { resolveOptions } from '../runner/settings/options.ts';
+import { localSeeds } from '../runner/soak/run-seed.ts';
+import { soak } from '../runner/soak/soak.ts';
+import { SoakFolder } from '../runner/soak/soak-folder.ts';
+import { SILENT_SOAK } from '../runner/soak/soak-progress.ts';
+import { SHORT_RUNS } from '../runner/soak/swarm-run-time.ts';
 import { RunFolder, runsIn } from '../runner/store/run-folder.ts';
 import type { WorkerProgram } from '../runner/worker/worker-process.ts';
 import { PROGRAM } from '../testing/program.ts';
@@ -14,11 +19,6 @@ import { runMutants } from './mutants/mutants.ts';
 import { reproduce } from './reproduce/reproduce.ts';
 import { quickScenario } from './reproduce/scenario.ts';
 import { Trials } from './shrink/trials.ts';
-import { localSeeds } from './soak/run-seed.ts';
-import { soak } from './soak/soak.ts';
-import { SoakFolder } from './soak/soak-folder.ts';
-import { SILENT_SOAK } from './soak/soak-progress.ts';
-import { SHORT_RUNS } from './soak/swarm-run-time.ts';
 
 let out = '';
 beforeEach(() => {

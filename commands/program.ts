@@ -1,10 +1,10 @@
 import { Command, Option } from 'commander';
 import { UsageError } from '../base/usage-error.ts';
+import { withRunLength } from '../runner/request/run-length-flags.ts';
 import { splitList } from '../runner/settings/settings.ts';
 import { EXIT } from '../runner/store/exit-code.ts';
 import { wavetankVersion } from '../runner/store/version.ts';
 import { withCheckOptions } from './check/check-options.ts';
-import { withRunLength } from './flags/run-length-flags.ts';
 import { withOut, withOutput, withSettings, withVerbose } from './flags/setting-options.ts';
 import { withMutantsOptions } from './mutants/mutants-options.ts';
 import { withQuotaOptions } from './quota/quota-options.ts';

@@ -1,9 +1,9 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { warn } from '../runner/run/warn.ts';
 import { EXIT } from '../runner/store/exit-code.ts';
 import { endWithParent } from '../runner/worker/end-with-parent.ts';
 import { Interrupt } from './shared/interrupt.ts';
-import { warn } from './shared/output.ts';
 
 /**
  * Loading very many accounts blocks the event loop, so the process cannot handle signals. Such a

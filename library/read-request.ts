@@ -1,5 +1,5 @@
-import { camelCased } from '../commands/flags/parse-flags.ts';
-import { type Resolved, resolve } from '../commands/flags/resolve.ts';
+import { camelCased } from '../runner/request/parse-flags.ts';
+import { type Resolved, resolve } from '../runner/request/resolve.ts';
 import type { Given } from '../runner/run/load-definitions.ts';
 import { nameInProgram } from '../runner/settings/case-name.ts';
 import { SETTING_LIST } from '../runner/settings/settings.ts';

@@ -1,7 +1,6 @@
 import type { Application, CaseDefinition } from '../cases/case-definition.ts';
 import { compose } from '../checker/checker.ts';
 import type { Op } from '../checker/history.ts';
-import { addToIndex } from '../commands/soak/write-index.ts';
 import type { PlannedFault } from '../nemesis/fault.ts';
 import type { Nemesis } from '../nemesis/nemesis.ts';
 import { loadDefinitions } from '../runner/run/load-definitions.ts';
@@ -10,6 +9,7 @@ import { drain, run as runAndKeep } from '../runner/run/run.ts';
 import { assemble } from '../runner/simulation/assemble.ts';
 import { simulateOnNode } from '../runner/simulation/simulate-on-node.ts';
 import { UNWATCHED } from '../runner/simulation/simulation.ts';
+import { addToIndex } from '../runner/soak/write-index.ts';
 import { readRequest } from './read-request.ts';
 import type { RunFlags } from './run-flags.ts';
 

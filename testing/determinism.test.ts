@@ -1,9 +1,9 @@
 import { fileURLToPath } from 'node:url';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { generateSettings } from '../commands/soak/swarm.ts';
 import { NEMESES } from '../nemesis/index.ts';
 import { bundleForBrowser } from '../reports/browser-script.ts';
 import { drain } from '../runner/run/run.ts';
+import { generateSettings } from '../runner/soak/swarm.ts';
 import { withPage } from './browser.ts';
 import { type ShortRun, shortLedger } from './determinism.ts';
 import { runInMemory } from './run-in-memory.ts';

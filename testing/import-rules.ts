@@ -111,6 +111,9 @@ const LAYERS: readonly string[] = [
   'runner/report',
   'runner/run',
   'runner/worker',
+  'runner/request',
+  'runner/shrink',
+  'runner/soak',
   'commands/flags',
   'commands/shared',
   'commands(?!/flags|/shared)',
@@ -156,13 +159,18 @@ export const IMPORT_RULES: readonly IForbiddenRuleType[] = [
       pathNot: [
         '^cli\\.ts$',
         COMMANDS,
-        '^library/',
-        '^app/',
+
         '^tools/',
         '^testing/(?:program|command-line)\\.ts$',
       ],
     },
     to: { path: ['^cli\\.ts$', '^commands/[\\w-]+\\.ts$', '^commands/(?:flags|shared)/'] },
+  },
+  {
+    name: 'the-libraries-import-no-command',
+    severity: 'error',
+    from: { path: '^(?:library|app)/', pathNot: TESTS },
+    to: { path: COMMANDS },
   },
   {
     name: 'only-tests-import-testing',

@@ -1,8 +1,8 @@
-import { addToIndex } from '../../commands/soak/write-index.ts';
 import type { RunReport } from '../../reports/model/run-report.ts';
 import { SILENT } from '../../runner/run/progress.ts';
 import { run } from '../../runner/run/run.ts';
 import type { RunOptions } from '../../runner/settings/options.ts';
+import { addToIndex } from '../../runner/soak/write-index.ts';
 import { locationOf, userFrames } from '../modules/source-positions.ts';
 import { causesOf, describeDivergence } from './divergence.ts';
 import { ExploreError } from './explore-error.ts';

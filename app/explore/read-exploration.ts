@@ -1,6 +1,6 @@
 import { UsageError } from '../../base/usage-error.ts';
-import { parseFlag, wallMs } from '../../commands/flags/parse-flags.ts';
 import { readRequest } from '../../library/read-request.ts';
+import { parseFlag, wallMs } from '../../runner/request/parse-flags.ts';
 import type { Given } from '../../runner/run/load-definitions.ts';
 import { type RunOptions, topologyFor } from '../../runner/settings/options.ts';
 import { wholeNumber } from '../../runner/settings/scalar.ts';

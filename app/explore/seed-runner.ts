@@ -1,9 +1,9 @@
 import pLimit from 'p-limit';
 import { compose, type Verdict } from '../../checker/checker.ts';
-import type { PlannedOptions } from '../../commands/shrink/failing-run.ts';
 import { type Given, loadDefinitions } from '../../runner/run/load-definitions.ts';
 import { drain } from '../../runner/run/run.ts';
 import type { RunOptions } from '../../runner/settings/options.ts';
+import type { PlannedOptions } from '../../runner/shrink/failing-run.ts';
 import { assemble } from '../../runner/simulation/assemble.ts';
 import { simulateOnNode } from '../../runner/simulation/simulate-on-node.ts';
 import { type SimulationResult, UNWATCHED } from '../../runner/simulation/simulation.ts';

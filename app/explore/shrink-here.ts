@@ -1,8 +1,8 @@
-import type { FailingRun, FirstFailing } from '../../commands/shrink/failing-run.ts';
-import { reduce } from '../../commands/shrink/reduce.ts';
 import { failuresIn, findFailure } from '../../runner/run/anomaly.ts';
 import { type Given, kindOf } from '../../runner/run/load-definitions.ts';
 import { DEFAULTS } from '../../runner/settings/defaults.ts';
+import type { FailingRun, FirstFailing } from '../../runner/shrink/failing-run.ts';
+import { reduce } from '../../runner/shrink/reduce.ts';
 import { runSeed, type SeedRun } from './seed-runner.ts';
 
 export interface ShrinkBudget {

@@ -1,8 +1,8 @@
 import type { Command } from 'commander';
 import { MODEL_NAMES, type ModelName } from '../../checker/isolation/models.ts';
 import { WORKLOAD_NAMES } from '../../checker/workloads.ts';
-import type { OutputFlags } from '../flags/common-flags.ts';
-import type { Texts } from '../flags/parse-flags.ts';
+import type { OutputFlags } from '../../runner/request/common-flags.ts';
+import type { Texts } from '../../runner/request/parse-flags.ts';
 
 export type CheckFlags = Texts<'workload' | 'model' | 'total' | 'initialValue'> &
   Pick<OutputFlags, 'json'>;

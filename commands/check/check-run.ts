@@ -1,12 +1,12 @@
 import { UsageError } from '../../base/usage-error.ts';
 import { compose, type HistoryChecker } from '../../checker/checker.ts';
 import { WorkloadChecker } from '../../checker/workload-checker.ts';
+import { outOf } from '../../runner/request/resolve.ts';
 import { kindOf } from '../../runner/run/load-definitions.ts';
 import { isForeign, labelOf } from '../../runner/settings/case-name.ts';
 import type { RunOptions } from '../../runner/settings/options.ts';
 import { readHistory } from '../../runner/store/history-files.ts';
 import { RunFolder } from '../../runner/store/run-folder.ts';
-import { outOf } from '../flags/resolve.ts';
 import { type CheckedHistory, type CheckRequest, checkHistory } from './check-history.ts';
 import { historyChunks } from './history-files.ts';
 

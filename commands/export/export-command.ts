@@ -1,13 +1,13 @@
 import { UsageError } from '../../base/usage-error.ts';
 import { ANY_SIZE } from '../../nemesis/targets.ts';
+import { parseFlag } from '../../runner/request/parse-flags.ts';
+import { warn } from '../../runner/run/warn.ts';
 import { parseClusterAddress } from '../../runner/settings/address.ts';
 import { readPlan } from '../../runner/settings/plan-file.ts';
 import { FILE_LIMITS, readText } from '../../runner/settings/read-text.ts';
 import { durationOf } from '../../runner/settings/scalar.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
 import { type OperatedCluster, ofVersion1 } from '../../runner/target/kubernetes/operators.ts';
-import { parseFlag } from '../flags/parse-flags.ts';
-import { warn } from '../shared/output.ts';
 import { toChaosMesh } from './chaos-mesh.ts';
 
 export interface ExportFlags {

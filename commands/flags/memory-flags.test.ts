@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import { formatByteSize } from '../../cluster/shared/byte-size.ts';
+import { parseSettings } from '../../runner/request/parse-flags.ts';
 import { parseConfig } from '../../runner/settings/config.ts';
 import { resolveOptions, systemVariables } from '../../runner/settings/options.ts';
 import { replayCommand } from '../../runner/settings/replay-command.ts';
 import { parseBytes } from '../../runner/settings/scalar.ts';
-import { parseSettings } from './parse-flags.ts';
 
 const FLAGS = {
   memQuota: '512KB',

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
+import { parseSettings } from '../../runner/request/parse-flags.ts';
 import { wavetankIn } from '../../testing/command-line.ts';
 import { readArguments } from './arguments.ts';
-import { parseSettings } from './parse-flags.ts';
 
 function understood(line: string) {
   return readArguments(line.split(' '));

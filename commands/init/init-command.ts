@@ -1,11 +1,11 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { packageRoot } from '../../reports/template.ts';
+import { DEFAULT_CONFIG } from '../../runner/request/resolve.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
 import { makeFolder } from '../../runner/store/make-folder.ts';
 import { StoreError } from '../../runner/store/store-error.ts';
 import { pasteable } from '../flags/pasteable.ts';
-import { DEFAULT_CONFIG } from '../flags/resolve.ts';
 import { stepsBeforeCi } from './project-setup.ts';
 
 /** The files to write, by their path in the project and in Wavetank's package. */

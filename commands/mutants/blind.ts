@@ -3,12 +3,12 @@ import { hashText } from '../../cluster/sim/index.ts';
 import { NEMESES } from '../../nemesis/index.ts';
 import type { Versions } from '../../reports/model/run-report.ts';
 import type { TrialAnswer } from '../../runner/run/trial.ts';
+import { ALL_CASES, optionsOfSeed } from '../../runner/soak/generate-run.ts';
+import type { SoakPlan } from '../../runner/soak/soak-folder.ts';
+import { GENERATOR_VERSION } from '../../runner/soak/swarm.ts';
+import { ANY_RUNS } from '../../runner/soak/swarm-run-time.ts';
 import { WorkerPool } from '../../runner/worker/worker-pool.ts';
 import type { WorkerProgram } from '../../runner/worker/worker-process.ts';
-import { ALL_CASES, optionsOfSeed } from '../soak/generate-run.ts';
-import type { SoakPlan } from '../soak/soak-folder.ts';
-import { GENERATOR_VERSION } from '../soak/swarm.ts';
-import { ANY_RUNS } from '../soak/swarm-run-time.ts';
 
 /**
  * Measures which seeded defects an ordinary soak finds without a recipe. Seeds run in order, each

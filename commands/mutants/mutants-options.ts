@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
-import type { OutputFlags } from '../flags/common-flags.ts';
-import type { Texts } from '../flags/parse-flags.ts';
-import type { OutFlags } from '../flags/resolve.ts';
+import type { OutputFlags } from '../../runner/request/common-flags.ts';
+import type { Texts } from '../../runner/request/parse-flags.ts';
+import type { OutFlags } from '../../runner/request/resolve.ts';
 import { jobsOption, timeoutOption, withOut, withOutput } from '../flags/setting-options.ts';
 
 export type MutantsFlags = OutputFlags &

@@ -1,9 +1,9 @@
 import type { Command } from 'commander';
+import type { OutputFlags } from '../../runner/request/common-flags.ts';
+import type { Texts } from '../../runner/request/parse-flags.ts';
+import type { OutFlags } from '../../runner/request/resolve.ts';
 import { formatDuration } from '../../runner/settings/duration.ts';
 import { SETTINGS } from '../../runner/settings/settings.ts';
-import type { OutputFlags } from '../flags/common-flags.ts';
-import type { Texts } from '../flags/parse-flags.ts';
-import type { OutFlags } from '../flags/resolve.ts';
 import { defaultOf, settingOption, withOut, withOutput } from '../flags/setting-options.ts';
 
 export type QuotaFlags = OutputFlags &

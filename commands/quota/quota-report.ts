@@ -7,11 +7,11 @@ import { NO_SPILL_COMPARED, SWEEP_CHECKS } from '../../checker/quota/sweep-check
 import type { QuotaReport } from '../../reports/model/quota-sweep.ts';
 import { renderQuotaHtml } from '../../reports/quota-html.ts';
 import { textOf } from '../../rules/catalogue/index.ts';
+import { warn } from '../../runner/run/warn.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
 import { newFolder } from '../../runner/store/make-folder.ts';
 import { FILES } from '../../runner/store/run-folder.ts';
 import { StoreError } from '../../runner/store/store-error.ts';
-import { warn } from '../shared/output.ts';
 
 type Facts = Omit<QuotaReport, 'schema' | 'verdict' | 'exitCode' | 'cause' | 'rules' | 'report'>;
 

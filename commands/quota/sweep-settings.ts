@@ -1,6 +1,6 @@
 import { UsageError } from '../../base/usage-error.ts';
+import { parseFlag, wallMs } from '../../runner/request/parse-flags.ts';
 import { BYTES, wholeNumber } from '../../runner/settings/scalar.ts';
-import { parseFlag, wallMs } from '../flags/parse-flags.ts';
 import { QUOTA_DEFAULTS, type QuotaFlags } from './quota-options.ts';
 
 /** The parsed flags that shape a sweep. Sizes in bytes. */

@@ -3,10 +3,10 @@ import { basename, dirname, join } from 'node:path';
 import { UsageError } from '../../base/usage-error.ts';
 import type { Reproduction } from '../../reports/model/reproduction.ts';
 import { readReportFile } from '../../runner/report/stored-report.ts';
+import { type OutFlags, outOf } from '../../runner/request/resolve.ts';
+import { SoakFolder } from '../../runner/soak/soak-folder.ts';
 import { FILES, RunFolder, runsIn } from '../../runner/store/run-folder.ts';
-import { type OutFlags, outOf } from '../flags/resolve.ts';
 import { REPRODUCTIONS } from '../reproduce/write-reproduction.ts';
-import { SoakFolder } from '../soak/soak-folder.ts';
 
 /** A saved result that has a page. That of a store is its index. */
 export type SavedResult =

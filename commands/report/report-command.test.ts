@@ -12,10 +12,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { lockFolder } from '../../runner/soak/folder-lock.ts';
+import { SoakFolder } from '../../runner/soak/soak-folder.ts';
 import { wavetankIn } from '../../testing/command-line.ts';
 import { sampleReproduction } from '../../testing/samples/sample-reproduction.ts';
-import { lockFolder } from '../soak/folder-lock.ts';
-import { SoakFolder } from '../soak/soak-folder.ts';
 
 const FAILED = 'store/bank/20261226T062335Z-1';
 const VALID = 'store/ledger/20261226T062338Z-2';

@@ -1,7 +1,7 @@
 import { printable } from '../../reports/text/printable.ts';
+import { warn } from '../../runner/run/warn.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
 import { pasteable } from '../flags/pasteable.ts';
-import { warn } from '../shared/output.ts';
 import { findResult } from './find-result.ts';
 import { openInBrowser } from './open-in-browser.ts';
 import type { ReportFlags } from './report-options.ts';

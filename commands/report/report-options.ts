@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import type { OutFlags } from '../flags/resolve.ts';
+import type { OutFlags } from '../../runner/request/resolve.ts';
 import { withOut } from '../flags/setting-options.ts';
 
 export type ReportFlags = OutFlags & { readonly open: boolean };

@@ -1,11 +1,11 @@
 import { join } from 'node:path';
-import { lockState } from '../soak/folder-lock.ts';
-import { elapsedSeconds, peekResultsLog, sortBySeed } from '../soak/results-log.ts';
-import { SOAK_FILES, type SoakFolder } from '../soak/soak-folder.ts';
-import { historyBefore, readSummary, withHistory } from '../soak/soak-history.ts';
-import { composeSoakReport, type SoakReport } from '../soak/soak-report.ts';
-import { SEED_RANGE, seedsOf } from '../soak/soak-seeds.ts';
-import { INDEX } from '../soak/write-index.ts';
+import { lockState } from '../../runner/soak/folder-lock.ts';
+import { elapsedSeconds, peekResultsLog, sortBySeed } from '../../runner/soak/results-log.ts';
+import { SOAK_FILES, type SoakFolder } from '../../runner/soak/soak-folder.ts';
+import { historyBefore, readSummary, withHistory } from '../../runner/soak/soak-history.ts';
+import { composeSoakReport, type SoakReport } from '../../runner/soak/soak-report.ts';
+import { SEED_RANGE, seedsOf } from '../../runner/soak/soak-seeds.ts';
+import { INDEX } from '../../runner/soak/write-index.ts';
 
 /** `killed`: its process is gone, and has not summarised all of its results. */
 export type SoakState = 'running' | 'killed' | 'ended';

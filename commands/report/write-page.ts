@@ -6,13 +6,13 @@ import type { Running } from '../../reports/model/run-report.ts';
 import { pageOf } from '../../runner/report/render.ts';
 import { isRepeatable, readStoredReport } from '../../runner/report/stored-report.ts';
 import { quoted } from '../../runner/settings/replay-command.ts';
+import { SOAK_FILES, SoakFolder } from '../../runner/soak/soak-folder.ts';
+import { INDEX, writeIndex } from '../../runner/soak/write-index.ts';
 import { replaceFile } from '../../runner/store/replace-file.ts';
 import { FILES, RunFolder } from '../../runner/store/run-folder.ts';
 import { StoreError } from '../../runner/store/store-error.ts';
 import { reproductionPage } from '../reproduce/write-reproduction.ts';
-import { SOAK_FILES, SoakFolder } from '../soak/soak-folder.ts';
 import { renderSoakPage } from '../soak/soak-page.ts';
-import { INDEX, writeIndex } from '../soak/write-index.ts';
 import type { SavedResult } from './find-result.ts';
 import { readSoak } from './soak-state.ts';
 

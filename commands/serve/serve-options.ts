@@ -1,10 +1,10 @@
 import type { Command } from 'commander';
 import { AUTH_PLUGINS } from '../../cluster/wire/auth.ts';
+import type { RawFlags, Texts } from '../../runner/request/parse-flags.ts';
 import { formatDuration } from '../../runner/settings/duration.ts';
 import { CASE_SETTINGS } from '../../runner/settings/options.ts';
 import { formatScale } from '../../runner/settings/scalar.ts';
 import { SETTINGS, type SettingName } from '../../runner/settings/settings.ts';
-import type { RawFlags, Texts } from '../flags/parse-flags.ts';
 import { defaultOf, settingOption } from '../flags/setting-options.ts';
 import { HURRY_US } from './hurry.ts';
 

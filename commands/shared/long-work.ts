@@ -1,6 +1,6 @@
 import { span } from '../../base/virtual-time.ts';
+import type { OutputFlags } from '../../runner/request/common-flags.ts';
 import { type ProgressStream, replaceable } from '../../runner/run/progress.ts';
-import type { OutputFlags } from '../flags/common-flags.ts';
 import { Interrupt } from './interrupt.ts';
 
 /** Interval between progress updates, on a terminal and elsewhere; wall ms. */

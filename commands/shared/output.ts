@@ -1,5 +1,5 @@
 import type { TextOptions } from '../../reports/text/terminal.ts';
-import type { OutputFlags } from '../flags/common-flags.ts';
+import type { OutputFlags } from '../../runner/request/common-flags.ts';
 import { pasteable } from '../flags/pasteable.ts';
 
 /** Returns a function that prints progress to standard error, except with `--quiet`. */
@@ -28,9 +28,4 @@ export function terminal(): TextOptions {
 /** Whether standard output is a terminal and `NO_COLOR` is unset. */
 export function hasColour(): boolean {
   return process.stdout.isTTY === true && !('NO_COLOR' in process.env);
-}
-
-/** Prints a warning to standard error, even with `--quiet`. */
-export function warn(text: string): void {
-  process.stderr.write(`wavetank: ${text}\n`);
 }

@@ -2,8 +2,8 @@ import type { PlannedFault } from '../../nemesis/fault.ts';
 import type { Anomaly, Boundary, Contribution, Limit } from '../../reports/model/shrink-report.ts';
 import { anomalyName, findFailure } from '../../runner/run/anomaly.ts';
 import type { TrialAnswer } from '../../runner/run/trial.ts';
+import type { PlannedOptions } from '../../runner/shrink/failing-run.ts';
 import { boundaryBetween } from './boundary.ts';
-import type { PlannedOptions } from './failing-run.ts';
 
 /** Returns the result of a run; undefined if the budget ran out. */
 type RunTrial = (options: PlannedOptions) => Promise<TrialAnswer | undefined>;

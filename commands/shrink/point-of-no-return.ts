@@ -1,7 +1,7 @@
 import type { Anomaly, PointOfNoReturn } from '../../reports/model/shrink-report.ts';
 import { findFailure } from '../../runner/run/anomaly.ts';
 import type { Branch, TrialAnswer } from '../../runner/run/trial.ts';
-import type { FailingRun } from './failing-run.ts';
+import type { FailingRun } from '../../runner/shrink/failing-run.ts';
 
 /** Branches tried at each point in time; the failure is inevitable if all of them fail. */
 const BRANCHES = 4;

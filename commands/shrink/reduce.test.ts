@@ -5,10 +5,10 @@ import { fewestParts } from '../../cases/fewest-parts.ts';
 import type { PlannedFault } from '../../nemesis/fault.ts';
 import { resolveOptions } from '../../runner/settings/options.ts';
 import { SHORTEST_RUN_US } from '../../runner/settings/settings.ts';
+import type { FailingRun, FirstFailing, PlannedOptions } from '../../runner/shrink/failing-run.ts';
+import { reduce } from '../../runner/shrink/reduce.ts';
+import { sizeOf } from '../../runner/shrink/reduce-load.ts';
 import { boundaryBetween } from './boundary.ts';
-import type { FailingRun, FirstFailing, PlannedOptions } from './failing-run.ts';
-import { reduce } from './reduce.ts';
-import { sizeOf } from './reduce-load.ts';
 
 /** Conditions under which a fake run fails. */
 interface Need {

@@ -2,8 +2,8 @@ import { counted } from '../../base/counted.ts';
 import { span } from '../../base/virtual-time.ts';
 import { formatRunSize } from '../../reports/text/shrink-text.ts';
 import { formatDuration } from '../../runner/settings/duration.ts';
-import type { FailingRun, PlannedOptions } from './failing-run.ts';
-import { sizeOf, sizeOfRun } from './reduce-load.ts';
+import type { FailingRun, PlannedOptions } from '../../runner/shrink/failing-run.ts';
+import { sizeOf, sizeOfRun } from '../../runner/shrink/reduce-load.ts';
 import type { TrialWatcher } from './trials.ts';
 
 /** A trial that takes longer than this is named while it runs, and when it passes; wall ms. */

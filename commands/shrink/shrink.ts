@@ -11,6 +11,10 @@ import type { TrialAnswer } from '../../runner/run/trial.ts';
 import { decidePlan } from '../../runner/settings/decide-plan.ts';
 import { DEFAULTS } from '../../runner/settings/defaults.ts';
 import { isOpenEnded, safetyLengthUs } from '../../runner/settings/run-length.ts';
+import type { FailingRun, FirstFailing } from '../../runner/shrink/failing-run.ts';
+import { reduce } from '../../runner/shrink/reduce.ts';
+import { sizeOfRun } from '../../runner/shrink/reduce-load.ts';
+import { endedAfter } from '../../runner/shrink/timeline.ts';
 import { FILES, type RunFolder } from '../../runner/store/run-folder.ts';
 import {
   shrunkFolder,
@@ -26,12 +30,8 @@ import {
 import { setLongTimeout } from '../../runner/worker/long-timer.ts';
 import type { WorkerProgram } from '../../runner/worker/worker-process.ts';
 import { contributionsTo } from './contributions.ts';
-import type { FailingRun, FirstFailing } from './failing-run.ts';
 import { pointOfNoReturn } from './point-of-no-return.ts';
-import { reduce } from './reduce.ts';
-import { sizeOfRun } from './reduce-load.ts';
 import { defaultBudgetMs } from './shrink-options.ts';
-import { endedAfter } from './timeline.ts';
 import { Trials, type TrialWatcher, trialTimeoutMs } from './trials.ts';
 
 /**

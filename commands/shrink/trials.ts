@@ -4,11 +4,11 @@ import type { RunSummary } from '../../reports/model/run-report.ts';
 import type { Anomaly } from '../../reports/model/shrink-report.ts';
 import { findFailure } from '../../runner/run/anomaly.ts';
 import type { Branch, TrialAnswer } from '../../runner/run/trial.ts';
+import type { FailingRun, PlannedOptions } from '../../runner/shrink/failing-run.ts';
 import { runInWorker } from '../../runner/worker/run-in-worker.ts';
 import type { WorkerTask } from '../../runner/worker/task.ts';
 import { WorkerPool } from '../../runner/worker/worker-pool.ts';
 import type { TaskLimits, WorkerProgram } from '../../runner/worker/worker-process.ts';
-import type { FailingRun, PlannedOptions } from './failing-run.ts';
 
 /** A worker that ignores the request to stop is killed after this time; wall ms. */
 const GRACE_MS = 1000;
@@ -72,7 +72,7 @@ export class Trials {
     return this.cached({ trial: options }, stop, Number.POSITIVE_INFINITY);
   }
 
-  /** See {@link import('./failing-run.ts').FirstFailing}: later trials stop when one fails. */
+  /** See `FirstFailing`: later trials stop when one fails. */
   async firstFailing(
     candidates: readonly PlannedOptions[],
     stop: AbortSignal,

@@ -1,11 +1,11 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import type { SoakSoFar } from './soak.ts';
-import { SOAK_FILES, type SoakFolder } from './soak-folder.ts';
-import { historyBefore, type SoakHistory, withHistory } from './soak-history.ts';
+import type { SoakSoFar } from '../../runner/soak/soak.ts';
+import { SOAK_FILES, type SoakFolder } from '../../runner/soak/soak-folder.ts';
+import { historyBefore, type SoakHistory, withHistory } from '../../runner/soak/soak-history.ts';
+import { composeSoakReport } from '../../runner/soak/soak-report.ts';
+import { INDEX } from '../../runner/soak/write-index.ts';
 import { renderSoakPage } from './soak-page.ts';
-import { composeSoakReport } from './soak-report.ts';
-import { INDEX } from './write-index.ts';
 
 /** Time between two updates; wall ms. The page looks abandoned after two minutes. */
 const INTERVAL = { leastMs: 5000, mostMs: 60_000 };

@@ -3,12 +3,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import type { SeedResult } from '../../runner/soak/results-log.ts';
+import { SOAK_FILES, SoakFolder, type SoakPlan } from '../../runner/soak/soak-folder.ts';
+import { SHARD, seedsOf } from '../../runner/soak/soak-seeds.ts';
+import { SHORT_RUNS } from '../../runner/soak/swarm-run-time.ts';
 import { sampleResult } from '../../testing/samples/sample-soak.ts';
 import { mergeSoaks } from './merge-soaks.ts';
-import type { SeedResult } from './results-log.ts';
-import { SOAK_FILES, SoakFolder, type SoakPlan } from './soak-folder.ts';
-import { SHARD, seedsOf } from './soak-seeds.ts';
-import { SHORT_RUNS } from './swarm-run-time.ts';
 
 const SWARM = { pins: {}, nemeses: ['random_kill'], runTime: SHORT_RUNS };
 const PLAN: SoakPlan = { case: 'ledger', swarm: SWARM, checkDeterminism: false };

@@ -1,19 +1,19 @@
 import { cpSync, existsSync, readFileSync } from 'node:fs';
 import { UsageError } from '../../base/usage-error.ts';
-import { StoreError } from '../../runner/store/store-error.ts';
-import { differenceOf, sourceRenames } from './plan-files.ts';
-import { relocateRun, renamePaths } from './relocate-run.ts';
+import { differenceOf, sourceRenames } from '../../runner/soak/plan-files.ts';
+import { relocateRun, renamePaths } from '../../runner/soak/relocate-run.ts';
 import {
   elapsedSeconds,
   readResultsLog,
   sortBySeed,
   worstPerSeed,
   writeResultsLog,
-} from './results-log.ts';
-import type { SoakEnd, SoakEnding } from './soak.ts';
-import { SOAK_FILES, SoakFolder } from './soak-folder.ts';
-import type { SoakReport } from './soak-report.ts';
-import { formatShard } from './soak-seeds.ts';
+} from '../../runner/soak/results-log.ts';
+import type { SoakEnd, SoakEnding } from '../../runner/soak/soak.ts';
+import { SOAK_FILES, SoakFolder } from '../../runner/soak/soak-folder.ts';
+import type { SoakReport } from '../../runner/soak/soak-report.ts';
+import { formatShard } from '../../runner/soak/soak-seeds.ts';
+import { StoreError } from '../../runner/store/store-error.ts';
 
 /** The combined result of several shards. */
 export interface MergedSoak {

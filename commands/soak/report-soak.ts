@@ -1,24 +1,25 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import type { OutputFlags } from '../../runner/request/common-flags.ts';
+import { parseFlag } from '../../runner/request/parse-flags.ts';
+import { outOf } from '../../runner/request/resolve.ts';
+import { warn } from '../../runner/run/warn.ts';
+import type { SoakEnd } from '../../runner/soak/soak.ts';
+import { SOAK_FILES, type SoakFolder } from '../../runner/soak/soak-folder.ts';
+import { historyBefore, withHistory } from '../../runner/soak/soak-history.ts';
+import { composeSoakReport, type SoakReport } from '../../runner/soak/soak-report.ts';
+import { SEED_RANGE, type Shard } from '../../runner/soak/soak-seeds.ts';
+import { MAX_INCONCLUSIVE } from '../../runner/soak/tolerance.ts';
+import { INDEX, writeIndex } from '../../runner/soak/write-index.ts';
 import { StoreError } from '../../runner/store/store-error.ts';
-import type { OutputFlags } from '../flags/common-flags.ts';
-import { parseFlag } from '../flags/parse-flags.ts';
-import { outOf } from '../flags/resolve.ts';
 import { writeGithubNote } from '../shared/github-output.ts';
-import { printResult, warn } from '../shared/output.ts';
+import { printResult } from '../shared/output.ts';
 import { mergeSoaks } from './merge-soaks.ts';
-import type { SoakEnd } from './soak.ts';
-import { SOAK_FILES, type SoakFolder } from './soak-folder.ts';
 import { githubNoteOfSoak } from './soak-github.ts';
-import { historyBefore, withHistory } from './soak-history.ts';
 import { renderSoakJunit } from './soak-junit.ts';
 import type { MergeFlags } from './soak-options.ts';
 import { renderSoakPage } from './soak-page.ts';
-import { composeSoakReport, type SoakReport } from './soak-report.ts';
-import { SEED_RANGE, type Shard } from './soak-seeds.ts';
 import { renderSoakText } from './soak-text.ts';
-import { MAX_INCONCLUSIVE } from './tolerance.ts';
-import { INDEX, writeIndex } from './write-index.ts';
 
 export interface EndedSoak {
   readonly folder: SoakFolder;

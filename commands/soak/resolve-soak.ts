@@ -2,6 +2,16 @@ import { resolve as resolvePath } from 'node:path';
 import { UsageError } from '../../base/usage-error.ts';
 import { capabilitiesOf } from '../../cases/index.ts';
 import { NEMESES } from '../../nemesis/index.ts';
+import { DEFAULT_CASE } from '../../runner/request/common-flags.ts';
+import { camelCased, parseFlag, parseSettings, wallMs } from '../../runner/request/parse-flags.ts';
+import {
+  folderAt,
+  locate,
+  located,
+  outOf,
+  readConfig,
+  withTopology,
+} from '../../runner/request/resolve.ts';
 import { deploymentOf, loadDefinitions } from '../../runner/run/load-definitions.ts';
 import { decidePlan } from '../../runner/settings/decide-plan.ts';
 import { DEFAULTS } from '../../runner/settings/defaults.ts';
@@ -14,20 +24,28 @@ import {
   splitList,
 } from '../../runner/settings/settings.ts';
 import { oneNamed } from '../../runner/settings/suggest.ts';
-import { DEFAULT_CASE } from '../flags/common-flags.ts';
-import { camelCased, parseFlag, parseSettings, wallMs } from '../flags/parse-flags.ts';
-import { folderAt, locate, located, outOf, readConfig, withTopology } from '../flags/resolve.ts';
-import { asOfRelease, defaultCase } from './earlier-soaks.ts';
-import { ALL_CASES, generatesLoad } from './generate-run.ts';
-import { forLongRuns } from './long-runs.ts';
-import { differenceOf, fromProject } from './plan-files.ts';
+import { asOfRelease, defaultCase } from '../../runner/soak/earlier-soaks.ts';
+import { ALL_CASES, generatesLoad } from '../../runner/soak/generate-run.ts';
+import { forLongRuns } from '../../runner/soak/long-runs.ts';
+import { differenceOf, fromProject } from '../../runner/soak/plan-files.ts';
+import { SoakFolder, type SoakPlan } from '../../runner/soak/soak-folder.ts';
+import {
+  ENDLESS_SEEDS,
+  SEED_RANGE,
+  SHARD,
+  type Shard,
+  seedsOf,
+} from '../../runner/soak/soak-seeds.ts';
+import {
+  GENERATOR_VERSION,
+  isGenerated,
+  SWARM_DIMENSIONS,
+  type Swarm,
+} from '../../runner/soak/swarm.ts';
+import { ANY_RUNS, REAL_RUNS, RUN_TIME_RANGE } from '../../runner/soak/swarm-run-time.ts';
+import { MAX_INCONCLUSIVE } from '../../runner/soak/tolerance.ts';
 import { REDIS_ADDRESS } from './queue/redis-address.ts';
-import { SoakFolder, type SoakPlan } from './soak-folder.ts';
 import { SOAK_DEFAULTS, type SoakFlags } from './soak-options.ts';
-import { ENDLESS_SEEDS, SEED_RANGE, SHARD, type Shard, seedsOf } from './soak-seeds.ts';
-import { GENERATOR_VERSION, isGenerated, SWARM_DIMENSIONS, type Swarm } from './swarm.ts';
-import { ANY_RUNS, REAL_RUNS, RUN_TIME_RANGE } from './swarm-run-time.ts';
-import { MAX_INCONCLUSIVE } from './tolerance.ts';
 
 export interface ResolvedSoak {
   readonly folder: SoakFolder;
@@ -243,7 +261,7 @@ async function realServers(
     const flag = simulated === 'queue' ? simulated : 'check-determinism';
     throw new UsageError(`--${flag} needs the simulated cluster: leave out this flag or --target`);
   }
-  const { possibleOn } = await import('./generate-on-target.ts');
+  const { possibleOn } = await import('../../runner/soak/generate-on-target.ts');
   const { openWorld } = await import('../../runner/target/open-world.ts');
   const { target = '', passwordFile, ...rest } = options;
   // Starting the servers can take a minute.

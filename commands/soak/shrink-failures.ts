@@ -1,12 +1,12 @@
 import { join } from 'node:path';
 import { oneLine } from '../../reports/text/terminal.ts';
+import type { SeedResult } from '../../runner/soak/results-log.ts';
+import type { SoakFolder } from '../../runner/soak/soak-folder.ts';
+import { failuresOf } from '../../runner/soak/soak-report.ts';
 import { RunFolder } from '../../runner/store/run-folder.ts';
 import { readShrinkReport } from '../../runner/store/shrunk-files.ts';
 import type { WorkerProgram } from '../../runner/worker/worker-process.ts';
 import { shrink } from '../shrink/shrink.ts';
-import type { SeedResult } from './results-log.ts';
-import type { SoakFolder } from './soak-folder.ts';
-import { failuresOf } from './soak-report.ts';
 
 /** Wall time per failure, and the number of failures to shrink: ten minutes in total at most. */
 const BUDGET_MS = 60_000;

@@ -6,17 +6,17 @@ import { execa } from 'execa';
 import fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { NEMESES } from '../../nemesis/index.ts';
+import { parseSettings } from '../../runner/request/parse-flags.ts';
 import { resolveOptions } from '../../runner/settings/options.ts';
 import { replayCommand } from '../../runner/settings/replay-command.ts';
+import { optionsOfSeed } from '../../runner/soak/generate-run.ts';
+import { SoakFolder } from '../../runner/soak/soak-folder.ts';
+import type { SoakReport } from '../../runner/soak/soak-report.ts';
+import { ANY_RUNS, SHORT_RUNS } from '../../runner/soak/swarm-run-time.ts';
 import { PROGRAM } from '../../testing/program.ts';
-import { parseSettings } from '../flags/parse-flags.ts';
 import { buildProgram } from '../program.ts';
-import { optionsOfSeed } from './generate-run.ts';
 import { type ResolvedSoak, resolveSoak } from './resolve-soak.ts';
-import { SoakFolder } from './soak-folder.ts';
 import type { SoakFlags } from './soak-options.ts';
-import type { SoakReport } from './soak-report.ts';
-import { ANY_RUNS, SHORT_RUNS } from './swarm-run-time.ts';
 
 let folder = '';
 beforeEach(() => {

@@ -1,20 +1,21 @@
+import { DEFAULT_CONFIG } from '../../runner/request/resolve.ts';
+import { warn } from '../../runner/run/warn.ts';
 import { quoted } from '../../runner/settings/replay-command.ts';
+import { isEarlier } from '../../runner/soak/earlier-soaks.ts';
+import { ALL_CASES } from '../../runner/soak/generate-run.ts';
+import { localSeeds, type SeedRunner } from '../../runner/soak/run-seed.ts';
+import { soak } from '../../runner/soak/soak.ts';
+import { SILENT_SOAK, type SoakProgress, soakProgressOn } from '../../runner/soak/soak-progress.ts';
+import { ENDLESS_SEEDS } from '../../runner/soak/soak-seeds.ts';
 import { versions } from '../../runner/store/version.ts';
 import { ownProgram } from '../../runner/worker/worker-process.ts';
 import { withPasteable } from '../flags/pasteable.ts';
-import { DEFAULT_CONFIG } from '../flags/resolve.ts';
 import { Interrupt } from '../shared/interrupt.ts';
-import { sayFor, warn } from '../shared/output.ts';
-import { isEarlier } from './earlier-soaks.ts';
-import { ALL_CASES } from './generate-run.ts';
+import { sayFor } from '../shared/output.ts';
 import { keepPageUpdated } from './live-page.ts';
 import { printSoakReport, saveSoakReport } from './report-soak.ts';
 import { type ResolvedSoak, resolveSoak } from './resolve-soak.ts';
-import { localSeeds, type SeedRunner } from './run-seed.ts';
-import { soak } from './soak.ts';
 import type { SoakFlags } from './soak-options.ts';
-import { SILENT_SOAK, type SoakProgress, soakProgressOn } from './soak-progress.ts';
-import { ENDLESS_SEEDS } from './soak-seeds.ts';
 
 /** Time for a stopped run to heal its faults on real servers. */
 const HEAL_MS = 60_000;

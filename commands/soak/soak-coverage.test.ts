@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import type { SeedResult } from '../../runner/soak/results-log.ts';
 import { sampleResult, sampleSoakReport } from '../../testing/samples/sample-soak.ts';
-import type { SeedResult } from './results-log.ts';
 import { githubNoteOfSoak } from './soak-github.ts';
 import { renderSoakText } from './soak-text.ts';
 

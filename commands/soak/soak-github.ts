@@ -10,11 +10,18 @@ import {
 import { formatRunSize } from '../../reports/text/shrink-text.ts';
 import { joined, shortened } from '../../reports/text/terminal.ts';
 import { asSentence, signed } from '../../reports/wording.ts';
-import { noveltyOf } from './soak-history.ts';
-import type { FailureGroup, SoakReport } from './soak-report.ts';
-import { formatShard, type Shard } from './soak-seeds.ts';
+import { noveltyOf } from '../../runner/soak/soak-history.ts';
+import type { FailureGroup, SoakReport } from '../../runner/soak/soak-report.ts';
+import { formatShard, type Shard } from '../../runner/soak/soak-seeds.ts';
+import {
+  caseOf,
+  extentOf,
+  notCoveredBy,
+  seedsOf,
+  shownBy,
+  summaryRows,
+} from '../../runner/soak/soak-totals.ts';
 import { FAILURES_SHOWN, moreFailures } from './soak-text.ts';
-import { caseOf, extentOf, notCoveredBy, seedsOf, shownBy, summaryRows } from './soak-totals.ts';
 
 /**
  * A soak for GitHub Actions, in the order of its page: the verdict, each distinct failure, then

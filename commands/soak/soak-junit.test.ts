@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { OUTCOMES } from '../../runner/soak/soak-outcome.ts';
 import {
   SAMPLE_RESULTS,
   sampleResult,
@@ -7,7 +8,6 @@ import {
 } from '../../testing/samples/sample-soak.ts';
 import { ANY_TEXT, assertWellFormed, decodeXml, legible } from '../../testing/xml.ts';
 import { renderSoakJunit } from './soak-junit.ts';
-import { OUTCOMES } from './soak-outcome.ts';
 
 describe('JUnit XML of a soak', () => {
   it('has one test case per seed', () => {

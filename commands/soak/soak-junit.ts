@@ -1,7 +1,7 @@
 import { renderSuite } from '../../reports/ci/junit.ts';
 import { headlineLines } from '../../reports/text/evidence-text.ts';
-import type { SeedResult } from './results-log.ts';
-import type { SoakReport } from './soak-report.ts';
+import type { SeedResult } from '../../runner/soak/results-log.ts';
+import type { SoakReport } from '../../runner/soak/soak-report.ts';
 
 /** A soak as JUnit XML, with one test case per seed. */
 export function renderSoakJunit(report: SoakReport, results: readonly SeedResult[]): string {

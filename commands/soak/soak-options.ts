@@ -1,8 +1,15 @@
 import { availableParallelism } from 'node:os';
 import type { Command } from 'commander';
+import type { OutputFlags } from '../../runner/request/common-flags.ts';
+import type { RawFlags, Texts } from '../../runner/request/parse-flags.ts';
 import { SETTING_LIST, type SettingName } from '../../runner/settings/settings.ts';
-import type { OutputFlags } from '../flags/common-flags.ts';
-import type { RawFlags, Texts } from '../flags/parse-flags.ts';
+import { isGenerated, SWARM_DIMENSIONS } from '../../runner/soak/swarm.ts';
+import {
+  ANY_RUNS,
+  formatRunTime,
+  REAL_RUNS,
+  SHORT_RUNS,
+} from '../../runner/soak/swarm-run-time.ts';
 import {
   defaultOf,
   jobsOption,
@@ -11,8 +18,6 @@ import {
   withOutput,
   withVerbose,
 } from '../flags/setting-options.ts';
-import { isGenerated, SWARM_DIMENSIONS } from './swarm.ts';
-import { ANY_RUNS, formatRunTime, REAL_RUNS, SHORT_RUNS } from './swarm-run-time.ts';
 
 export type SoakFlags = RawFlags &
   OutputFlags &

@@ -3,16 +3,16 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import type { SeedResult } from '../../runner/soak/results-log.ts';
+import { SoakFolder } from '../../runner/soak/soak-folder.ts';
+import { noveltyOf } from '../../runner/soak/soak-history.ts';
+import type { SoakReport } from '../../runner/soak/soak-report.ts';
+import type { Shard } from '../../runner/soak/soak-seeds.ts';
+import { SHORT_RUNS } from '../../runner/soak/swarm-run-time.ts';
 import { SAMPLE_RESULTS, sampleResult } from '../../testing/samples/sample-soak.ts';
 import { shareBrowser } from '../../testing/shared-browser.ts';
 import { saveSoakReport } from './report-soak.ts';
-import type { SeedResult } from './results-log.ts';
-import { SoakFolder } from './soak-folder.ts';
-import { noveltyOf } from './soak-history.ts';
 import { renderSoakPage } from './soak-page.ts';
-import type { SoakReport } from './soak-report.ts';
-import type { Shard } from './soak-seeds.ts';
-import { SHORT_RUNS } from './swarm-run-time.ts';
 
 const withPage = shareBrowser();
 

@@ -7,13 +7,20 @@ import type { PageFailure, RunningSeed, SoakPageData } from '../../reports/model
 import { fillPage, readTemplate } from '../../reports/template.ts';
 import { headlineLines } from '../../reports/text/evidence-text.ts';
 import { formatRunSize } from '../../reports/text/shrink-text.ts';
+import { SOAK_FILES } from '../../runner/soak/soak-folder.ts';
+import { noveltyOf } from '../../runner/soak/soak-history.ts';
+import type { FailureGroup, SoakReport } from '../../runner/soak/soak-report.ts';
+import {
+  caseOf,
+  extentOf,
+  notCoveredBy,
+  seedsOf,
+  shownBy,
+  summaryRows,
+} from '../../runner/soak/soak-totals.ts';
 import { FILES } from '../../runner/store/run-folder.ts';
 import { readShrinkReport } from '../../runner/store/shrunk-files.ts';
-import { SOAK_FILES } from './soak-folder.ts';
-import { noveltyOf } from './soak-history.ts';
-import type { FailureGroup, SoakReport } from './soak-report.ts';
 import { renderSoakText } from './soak-text.ts';
-import { caseOf, extentOf, notCoveredBy, seedsOf, shownBy, summaryRows } from './soak-totals.ts';
 
 /** With a queue, hundreds of seeds wait for a worker. */
 const RUNNING_SHOWN = 128;

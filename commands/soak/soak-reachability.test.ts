@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { FAULT_POINT_NAMES } from '../../cluster/shared/fault-points.ts';
 import { RARE_PATH_NAMES } from '../../cluster/shared/rare-paths.ts';
+import type { SeedResult } from '../../runner/soak/results-log.ts';
+import { reachedByRun } from '../../runner/soak/soak-reachability.ts';
 import { sampleResult, sampleSoakReport } from '../../testing/samples/sample-soak.ts';
-import type { SeedResult } from './results-log.ts';
-import { reachedByRun } from './soak-reachability.ts';
 import { renderSoakText } from './soak-text.ts';
 
 const [PATHS, POINTS] = [RARE_PATH_NAMES.length, FAULT_POINT_NAMES.length];

@@ -9,9 +9,9 @@ import {
   type TextOptions,
 } from '../../reports/text/terminal.ts';
 import { signed } from '../../reports/wording.ts';
-import { noveltyOf } from './soak-history.ts';
-import type { FailureGroup, SoakReport } from './soak-report.ts';
-import { extentOf, notCoveredBy, shownBy, summaryRows } from './soak-totals.ts';
+import { noveltyOf } from '../../runner/soak/soak-history.ts';
+import type { FailureGroup, SoakReport } from '../../runner/soak/soak-report.ts';
+import { extentOf, notCoveredBy, shownBy, summaryRows } from '../../runner/soak/soak-totals.ts';
 
 /** Distinct failures that are shown in full; `summary.json` and the page have all of them. */
 export const FAILURES_SHOWN = 10;

@@ -1,8 +1,8 @@
 import { UsageError } from '../../base/usage-error.ts';
+import { parseFlag } from '../../runner/request/parse-flags.ts';
 import { wholeNumber } from '../../runner/settings/scalar.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
 import { ownProgram } from '../../runner/worker/worker-process.ts';
-import { parseFlag } from '../flags/parse-flags.ts';
 import { Interrupt } from '../shared/interrupt.ts';
 import { sayFor } from '../shared/output.ts';
 import { REDIS_ADDRESS } from './queue/redis-address.ts';

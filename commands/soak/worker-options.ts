@@ -1,7 +1,7 @@
 import { availableParallelism } from 'node:os';
 import type { Command } from 'commander';
-import type { OutputFlags } from '../flags/common-flags.ts';
-import type { Texts } from '../flags/parse-flags.ts';
+import type { OutputFlags } from '../../runner/request/common-flags.ts';
+import type { Texts } from '../../runner/request/parse-flags.ts';
 
 export type WorkerFlags = Pick<OutputFlags, 'quiet'> & Texts<'queue' | 'jobs'>;
 

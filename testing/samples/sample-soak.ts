@@ -1,8 +1,8 @@
 import type { BugName } from '../../cluster/shared/bugs.ts';
-import type { SeedResult } from '../../commands/soak/results-log.ts';
-import { verdictOfOutcome } from '../../commands/soak/soak-outcome.ts';
-import { composeSoakReport, type SoakReport } from '../../commands/soak/soak-report.ts';
-import { SHORT_RUNS } from '../../commands/soak/swarm-run-time.ts';
+import type { SeedResult } from '../../runner/soak/results-log.ts';
+import { verdictOfOutcome } from '../../runner/soak/soak-outcome.ts';
+import { composeSoakReport, type SoakReport } from '../../runner/soak/soak-report.ts';
+import { SHORT_RUNS } from '../../runner/soak/swarm-run-time.ts';
 
 /** The result of one seed: valid, except for the fields in `differs`. */
 export function sampleResult(seed: string, differs: Partial<SeedResult> = {}): SeedResult {

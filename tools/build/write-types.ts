@@ -1,8 +1,8 @@
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import ts from 'typescript';
-import { camelCased } from '../../commands/flags/parse-flags.ts';
 import { defaultOf } from '../../commands/flags/setting-options.ts';
+import { camelCased } from '../../runner/request/parse-flags.ts';
 import { SETTING_LIST } from '../../runner/settings/settings.ts';
 
 const ENTRIES = ['library/index.ts', 'app/index.ts', 'app/setup.ts'];

@@ -1,8 +1,8 @@
-import { ALL_CASES, optionsOfSeed } from '../../commands/soak/generate-run.ts';
-import { GENERATOR_VERSION } from '../../commands/soak/swarm.ts';
-import { ANY_RUNS } from '../../commands/soak/swarm-run-time.ts';
 import { NEMESES } from '../../nemesis/index.ts';
 import type { RunOptions } from '../../runner/settings/options.ts';
+import { ALL_CASES, optionsOfSeed } from '../../runner/soak/generate-run.ts';
+import { GENERATOR_VERSION } from '../../runner/soak/swarm.ts';
+import { ANY_RUNS } from '../../runner/soak/swarm-run-time.ts';
 
 /** The options of a seed of `wavetank soak` without flags. */
 export function optionsOfPlainSeed(seed: number, name = ALL_CASES): RunOptions {

@@ -5,11 +5,16 @@ import { setTimeout } from 'node:timers/promises';
 import { type Job, Queue, QueueEvents } from 'bullmq';
 import type { Redis } from 'ioredis';
 import { UsageError } from '../../../base/usage-error.ts';
+import { inProject, sourceRenames } from '../../../runner/soak/plan-files.ts';
+import { relocateRun, renamePaths } from '../../../runner/soak/relocate-run.ts';
+import {
+  resultWithoutRun,
+  type SeedEnd,
+  type SeedRequest,
+  type SeedRunner,
+} from '../../../runner/soak/run-seed.ts';
+import type { SoakPlan, SoakRecord } from '../../../runner/soak/soak-folder.ts';
 import { runsIn } from '../../../runner/store/run-folder.ts';
-import { inProject, sourceRenames } from '../plan-files.ts';
-import { relocateRun, renamePaths } from '../relocate-run.ts';
-import { resultWithoutRun, type SeedEnd, type SeedRequest, type SeedRunner } from '../run-seed.ts';
-import type { SoakPlan, SoakRecord } from '../soak-folder.ts';
 import { withoutCredentials } from './redis-address.ts';
 import { connect, ping, QUEUE, type SeedJob, type SeedResponse, unpackFiles } from './seed-job.ts';
 

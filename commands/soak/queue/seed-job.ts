@@ -3,10 +3,10 @@ import { dirname, join, resolve, sep } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { Redis } from 'ioredis';
 import { UsageError } from '../../../base/usage-error.ts';
+import type { SeedEnd } from '../../../runner/soak/run-seed.ts';
+import type { SoakPlan } from '../../../runner/soak/soak-folder.ts';
 import { StoreError } from '../../../runner/store/store-error.ts';
 import { TRACE_VERSION } from '../../../runner/store/version.ts';
-import type { SeedEnd } from '../run-seed.ts';
-import type { SoakPlan } from '../soak-folder.ts';
 import { withoutCredentials } from './redis-address.ts';
 
 /**

@@ -6,13 +6,13 @@ import { setTimeout } from 'node:timers/promises';
 import { type Job, WaitingError, Worker } from 'bullmq';
 import { UsageError } from '../../../base/usage-error.ts';
 import { isThere } from '../../../runner/settings/read-text.ts';
+import { filesOf, inProject } from '../../../runner/soak/plan-files.ts';
+import { runSeed } from '../../../runner/soak/run-seed.ts';
+import { LEAST_SEED_MS } from '../../../runner/soak/soak.ts';
 import { setLongTimeout } from '../../../runner/worker/long-timer.ts';
 import type { FinishReason } from '../../../runner/worker/task.ts';
 import { WorkerPool } from '../../../runner/worker/worker-pool.ts';
 import type { WorkerProgram } from '../../../runner/worker/worker-process.ts';
-import { filesOf, inProject } from '../plan-files.ts';
-import { runSeed } from '../run-seed.ts';
-import { LEAST_SEED_MS } from '../soak.ts';
 import { connect, packFiles, ping, QUEUE, type SeedJob, type SeedResponse } from './seed-job.ts';
 
 /** A worker that does not renew its lock for this long loses the seed to another; wall ms. */

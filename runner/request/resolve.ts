@@ -1,0 +1,115 @@
+import { randomBytes } from 'node:crypto';
+import { existsSync, statSync } from 'node:fs';
+import { dirname, join, resolve as resolvePath } from 'node:path';
+import { UsageError } from '../../base/usage-error.ts';
+import { deploymentOf, type Given } from '../run/load-definitions.ts';
+import { isCodeFile } from '../settings/case-name.ts';
+import type { FileSettings } from '../settings/config.ts';
+import { DEFAULTS } from '../settings/defaults.ts';
+import {
+  type RunOptions,
+  rejectForeignSettings,
+  resolveOptions,
+  settingsFor,
+  topologyFor,
+} from '../settings/options.ts';
+import { FILE_LIMITS, isThere, readText } from '../settings/read-text.ts';
+import { SETTINGS, type SettingName, type Settings, setAmong } from '../settings/settings.ts';
+import { FILES, RunFolder } from '../store/run-folder.ts';
+import { DEFAULT_CASE, type RunFlags } from './common-flags.ts';
+import { parseSettings, type RawFlags } from './parse-flags.ts';
+import { withLength } from './run-length-flags.ts';
+
+/** Read from the current folder when no other file is asked for. */
+export const DEFAULT_CONFIG = 'harness.config.yaml';
+
+export interface Resolved {
+  readonly options: RunOptions;
+  readonly out: string;
+}
+
+/** Flags over file over defaults. Throws a `UsageError` for a request that cannot be met. */
+export async function resolve(
+  caseName: string | undefined,
+  flags: RunFlags,
+  definition?: Given['definition'],
+): Promise<Resolved> {
+  const given = parseSettings(flags);
+  const file = await readConfig(flags.config);
+  const target = given.target ?? file.settings.target;
+  const named = locate(caseName ?? file.case ?? DEFAULT_CASE);
+  rejectForeignSettings(named, given);
+  // Settings of another case do not concern this one.
+  const isSameCase = file.case === undefined || locate(file.case) === named;
+  if (isSameCase) {
+    const place = flags.config || DEFAULT_CONFIG;
+    const placed = (name: SettingName, message: string) =>
+      `${place}: ${SETTINGS[name].key.join('.')}: ${message}`;
+    rejectForeignSettings(named, file.settings, placed);
+  }
+  const application = await deploymentOf(named, definition);
+  // The hour of node kills that suits the ledger would test little of an application.
+  const isForeignFile = application !== undefined && !isSameCase;
+  const inFile = isForeignFile ? setAmong(['out'], file.settings) : file.settings;
+  const settings = located({ ...settingsFor(target, inFile), ...given });
+  const drawSeed = (): string => randomBytes(8).readBigUInt64LE().toString();
+  const resolved = resolveOptions(named, settings, drawSeed, application);
+  const options = await withTopology(withLength(resolved, flags, given.runTimeUs));
+  const out = folderAt('--out', settings.out ?? DEFAULTS.out);
+  if (flags.plan === undefined) return { options, out };
+  const text = readText('--plan', flags.plan, FILE_LIMITS.plan);
+  const { readPlan } = await import('../settings/plan-file.ts');
+  const plan = readPlan(flags.plan, text, topologyFor(options), options.runTimeUs);
+  return { options: { ...options, plan }, out };
+}
+
+/** The absolute path of a file that defines a case or a nemesis; other names are unchanged. */
+export function locate(name: string): string {
+  if (!isCodeFile(name)) return name;
+  if (isThere(name)) return resolvePath(name);
+  throw new UsageError(`no file ${name}`);
+}
+
+/** Settings whose nemeses can be found from any folder. */
+export function located(settings: Settings): Settings {
+  const { nemeses } = settings;
+  return nemeses === undefined ? settings : { ...settings, nemeses: nemeses.map(locate) };
+}
+
+/** The settings of the given file, or else of the default file if it exists. */
+export async function readConfig(config: string | false | undefined): Promise<FileSettings> {
+  const file = config ?? (isThere(DEFAULT_CONFIG) && DEFAULT_CONFIG);
+  if (file === false) return { settings: {} };
+  // Schemas take a tenth of a start, and are loaded when there is a file to check.
+  const { parseConfig } = await import('../settings/config.ts');
+  return parseConfig(file, readText('--config', file));
+}
+
+export type OutFlags = RawFlags & { readonly config?: string | false };
+
+/** The folder of all runs, as every command finds it: flag, configuration, default. */
+export async function outOf(flags: OutFlags): Promise<string> {
+  const { out } = parseSettings(flags);
+  return folderAt('--out', out ?? (await readConfig(flags.config)).settings.out ?? DEFAULTS.out);
+}
+
+/** Finds a saved run. A path needs no configuration file, which might be broken. */
+export async function runNamed(run: string, flags: OutFlags): Promise<RunFolder> {
+  return RunFolder.find(existsSync(join(run, FILES.run)) ? '' : await outOf(flags), run);
+}
+
+/** Checks that a folder exists or can be created. */
+export function folderAt(flag: string, path: string): string {
+  let found = path;
+  while (!existsSync(found)) found = dirname(found);
+  if (statSync(found).isDirectory()) return path;
+  throw new UsageError(`${flag}: ${found} is a file, expected a folder`);
+}
+
+/** The nodes that a plan can aim at, where a file says which servers there are. */
+export async function withTopology(options: RunOptions): Promise<RunOptions> {
+  if (options.target === undefined) return options;
+  const { readTargetFile } = await import('../target/target-file.ts');
+  const topology = readTargetFile(options.target)?.topology;
+  return topology === undefined ? options : { ...options, topology };
+}

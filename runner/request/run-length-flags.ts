@@ -1,0 +1,47 @@
+import { type Command, Option } from 'commander';
+import type { RunOptions } from '../settings/options.ts';
+import { OPEN_ENDED_US } from '../settings/run-length.ts';
+import { durationOf } from '../settings/scalar.ts';
+import { SHORTEST_RUN_US } from '../settings/settings.ts';
+import { parseFlag, wallMs } from './parse-flags.ts';
+
+/** The flags of `run` that end a workload by something other than its run time. */
+export interface RunLengthFlags {
+  readonly for?: string;
+  readonly stopAt?: string;
+}
+
+export function withRunLength(command: Command): Command {
+  const help = {
+    for: 'run for this wall time, such as 2h, then heal and check; --run-time is then only an upper limit, without a default',
+    stopAt: 'end the workload at this virtual time, to repeat a run that --for or Ctrl-C ended',
+  };
+  return command
+    .addOption(new Option('--for <duration>', help.for).helpGroup('Run:'))
+    .addOption(new Option('--stop-at <duration>', help.stopAt).helpGroup('Run:'));
+}
+
+export function wallLimitMs(flags: RunLengthFlags): number | undefined {
+  return wallMs('for', flags.for);
+}
+
+/**
+ * Applies the flags to a run. They replace a run time from a default or a file.
+ *
+ * @param givenUs the value of `--run-time`
+ */
+export function withLength(
+  options: RunOptions,
+  flags: RunLengthFlags,
+  givenUs = OPEN_ENDED_US,
+): RunOptions {
+  const stopAtUs = parseFlag('stop-at', durationOf(SHORTEST_RUN_US), flags.stopAt);
+  const limitMs = wallLimitMs(flags);
+  if (stopAtUs === undefined && limitMs === undefined) return options;
+  if (options.target === undefined) {
+    return { ...options, runTimeUs: givenUs, ...(stopAtUs !== undefined && { stopAtUs }) };
+  }
+  // Real servers run on the wall clock, and their faults are validated before the run.
+  const limitUs = limitMs === undefined ? givenUs : Math.round(limitMs * 1000);
+  return { ...options, runTimeUs: Math.min(givenUs, limitUs, stopAtUs ?? givenUs) };
+}

@@ -1,0 +1,40 @@
+import type { RunOptions } from '../settings/options.ts';
+
+/** A run that is known to have the anomaly. All its faults are in its plan. */
+export interface FailingRun {
+  readonly options: PlannedOptions;
+  /** Time of the first violation, if known; virtual µs from the start of the safety phase. */
+  readonly violationAtUs?: number;
+  readonly operations: number;
+  /** Of the saved run, if it failed a check of the memory quota: the quota of most statements. */
+  readonly quotaBytes?: number;
+}
+
+/** Options whose faults are all known before the run. */
+export type PlannedOptions = RunOptions & Required<Pick<RunOptions, 'plan'>>;
+
+/**
+ * Runs candidates in parallel, and returns the first in their order that has the anomaly; undefined
+ * if none has it, or the budget ran out.
+ */
+export type FirstFailing = (
+  candidates: readonly PlannedOptions[],
+) => Promise<FailingRun | undefined>;
+
+/** Simplifies one aspect of a run for as long as it still fails. */
+export type Reduction = (run: FailingRun, firstFailing: FirstFailing) => Promise<FailingRun>;
+
+/**
+ * Takes the first proposal that still fails and proposes again, until none fails. The simplest
+ * proposal comes first: it is also the quickest to run.
+ */
+export function simplest(propose: (run: FailingRun) => readonly PlannedOptions[]): Reduction {
+  return async (run, firstFailing) => {
+    let best = run;
+    for (;;) {
+      const found = await firstFailing(propose(best));
+      if (found === undefined) return best;
+      best = found;
+    }
+  };
+}

@@ -1,0 +1,75 @@
+import { SECOND_US } from '../../base/time-units.ts';
+import { capabilitiesOf, kindNamed } from '../../cases/index.ts';
+import type { RunSize } from '../../reports/model/shrink-report.ts';
+import type { CaseOverrides } from '../settings/options.ts';
+import { type FailingRun, type PlannedOptions, type Reduction, simplest } from './failing-run.ts';
+
+/** Options that determine the size of a workload, with their minimums. */
+const MINIMUMS = { concurrency: 1, accounts: 2, keyCount: 1, maxTxnLength: 1 } as const;
+
+/** An option that determines the size of a workload. */
+type Size = keyof typeof MINIMUMS | 'transfersPerSecond';
+
+/** Fewer clients, accounts and keys, shorter transactions, no quota probe and no readers. */
+export const fewerClientsAndRows: Reduction = simplest(({ options }) => {
+  const candidates = [...withoutProbe(options), ...withoutReaders(options)];
+  for (const [name, least] of Object.entries(MINIMUMS)) {
+    const now = sizeOf(options, name as Size);
+    for (let n: number = least; n < now; n *= 2) candidates.push(withLoad(options, { [name]: n }));
+  }
+  return candidates;
+});
+
+/** Paces the transactions, instead of running them as fast as possible. */
+export const fewerOperations: Reduction = simplest(({ options, operations }) => {
+  const candidates: PlannedOptions[] = [];
+  for (let n = 2; n <= operations / 2; n *= 2) {
+    candidates.push(withLoad(options, { transfersPerSecond: rateOf(n, options) }));
+  }
+  return candidates.filter((each) => each !== options);
+});
+
+/** The rate per second that gives `count` operations in a run. */
+export function rateOf(count: number, { runTimeUs }: PlannedOptions): number {
+  return Number(((count * SECOND_US) / runTimeUs).toPrecision(2));
+}
+
+/** The value of a size option: 0 if the case does not have it, infinite if it is unbounded. */
+export function sizeOf(options: FailingRun['options'], name: Size): number {
+  const given = options.caseOverrides[name];
+  if (given !== undefined) return given;
+  const kind = kindNamed(options.case);
+  if (kind?.takes.includes(name) !== true) return 0;
+  const defaults: Partial<Record<Size, number>> = kind.defaults(options);
+  return defaults[name] ?? Number.POSITIVE_INFINITY;
+}
+
+/** Applies the values that make the workload smaller; returns the same object if none does. */
+export function withLoad(options: PlannedOptions, load: Pick<CaseOverrides, Size>): PlannedOptions {
+  const smaller = Object.entries(load).filter(([name, n]) => n < sizeOf(options, name as Size));
+  if (smaller.length === 0) return options;
+  const caseOverrides = { ...options.caseOverrides, ...Object.fromEntries(smaller) };
+  return { ...options, caseOverrides };
+}
+
+function withoutProbe(options: PlannedOptions): PlannedOptions[] {
+  const { caseOverrides } = options;
+  if (!capabilitiesOf(options.case).requiresQuota || caseOverrides.quotaProbe === 'off') return [];
+  return [{ ...options, caseOverrides: { ...caseOverrides, quotaProbe: 'off' } }];
+}
+
+function withoutReaders(options: PlannedOptions): PlannedOptions[] {
+  const { memoryMix, ...caseOverrides } = options.caseOverrides;
+  return memoryMix === undefined ? [] : [{ ...options, caseOverrides }];
+}
+
+export function sizeOfRun({ options, operations }: FailingRun): RunSize {
+  const { tidb, tikv, pd, runTimeUs, plan } = options;
+  return {
+    faults: plan.faults.length,
+    clients: sizeOf(options, 'concurrency'),
+    nodes: tidb + tikv + pd,
+    operations,
+    seconds: runTimeUs / SECOND_US,
+  };
+}

@@ -1,0 +1,56 @@
+import { planProblems } from '../../nemesis/plan-problems.ts';
+import { topologyFor } from '../settings/options.ts';
+import { SHORTEST_RUN_US } from '../settings/settings.ts';
+import type { FailingRun, FirstFailing, PlannedOptions } from './failing-run.ts';
+import { lowerQuota } from './lower-quota.ts';
+import { endSooner, guessSmallRun, lessTime, REDUCTIONS } from './reductions.ts';
+import { singleEpisode } from './single-episode.ts';
+
+/**
+ * From the second round on, each candidate is also tried with the first few of these seeds: a small
+ * run needs luck to hit the same race, and is cheap. When nothing more can be removed, all seeds
+ * are tried in search of a shorter run.
+ */
+const SEEDS = Array.from({ length: 16 }, (_, i) => `${i + 1}`);
+const FEW = 3;
+
+/**
+ * Reduces a failing run until no candidate fails. It uses neither files nor clocks: once the budget
+ * has run out no candidate fails, so the smallest run so far is returned.
+ */
+export async function reduce(start: FailingRun, firstFailing: FirstFailing): Promise<FailingRun> {
+  const possible: FirstFailing = (runs) => firstFailing(runs.filter(isPossible));
+  const withFewSeeds: FirstFailing = (runs) => possible(withSeeds(runs, SEEDS.slice(0, FEW)));
+  const withAllSeeds: FirstFailing = (runs) => possible(withSeeds(runs, SEEDS));
+  const shorter = await singleEpisode(await lowerQuota(start, possible), withFewSeeds);
+  let best = await round(await guessSmallRun(shorter, withFewSeeds), possible);
+  for (;;) {
+    let smaller = await round(best, withFewSeeds);
+    if (smaller === best) smaller = await lessTime(best, withAllSeeds);
+    if (smaller === best) return best;
+    best = smaller;
+  }
+}
+
+async function round(start: FailingRun, firstFailing: FirstFailing): Promise<FailingRun> {
+  let best = await endSooner(start, firstFailing);
+  for (const reduction of REDUCTIONS) {
+    const smaller = await reduction(best, firstFailing);
+    if (smaller !== best) best = await endSooner(smaller, firstFailing);
+  }
+  return best;
+}
+
+/** A reduction may remove the target of a fault, or leave no time for a fault or the run. */
+function isPossible(options: PlannedOptions): boolean {
+  const { plan, runTimeUs } = options;
+  if (runTimeUs < SHORTEST_RUN_US) return false;
+  return planProblems(plan, topologyFor(options), runTimeUs).length === 0;
+}
+
+function withSeeds(runs: readonly PlannedOptions[], seeds: readonly string[]): PlannedOptions[] {
+  return runs.flatMap((run) => {
+    const others = seeds.filter((seed) => seed !== run.seed);
+    return [run, ...others.map((seed) => ({ ...run, seed }))];
+  });
+}

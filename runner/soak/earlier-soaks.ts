@@ -1,0 +1,37 @@
+import { DEFAULT_CASE } from '../request/common-flags.ts';
+import { FAULT_POINTS } from './generate/faults.ts';
+import { ALL_CASES } from './generate-run.ts';
+import type { SoakPlan } from './soak-folder.ts';
+import { GENERATOR_VERSION } from './swarm.ts';
+
+/**
+ * A soak of an earlier release keeps its plan, and its remaining seeds use today's generator.
+ * Only the meaning of its flags is kept here, so that `--folder` still recognises it.
+ */
+
+/** The generator version that introduced a nemesis, unless it was the first. */
+const NEMESIS_VERSIONS: Readonly<Record<string, number>> = {
+  far_node: 2,
+  reset: 2,
+  storm: 2,
+  'region-shuffle': 2,
+  [FAULT_POINTS]: 3,
+};
+
+/** Whether an earlier generator ran the first seeds of this plan. */
+export function isEarlier({ swarm }: SoakPlan): boolean {
+  return swarm.draws !== GENERATOR_VERSION;
+}
+
+/** The plan that the release of `stored` would have made of the flags that gave `plan`. */
+export function asOfRelease(plan: SoakPlan, stored: SoakPlan): SoakPlan {
+  const { draws } = stored.swarm;
+  const { draws: _, ...swarm } = plan.swarm;
+  const nemeses = swarm.nemeses.filter((name) => (NEMESIS_VERSIONS[name] ?? 1) <= (draws ?? 1));
+  return { ...plan, swarm: { ...swarm, nemeses, ...(draws === undefined ? {} : { draws }) } };
+}
+
+/** The case of a soak that names none. Release 0.1.0 had no soak of all cases. */
+export function defaultCase(stored: SoakPlan | undefined): string {
+  return stored !== undefined && stored.swarm.draws === undefined ? DEFAULT_CASE : ALL_CASES;
+}

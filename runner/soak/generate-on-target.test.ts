@@ -1,0 +1,45 @@
+import { fileURLToPath } from 'node:url';
+import { expect, test } from 'vitest';
+import { NEMESES } from '../../nemesis/index.ts';
+import { decidePlan } from '../settings/decide-plan.ts';
+import { resolveOptions } from '../settings/options.ts';
+import { readTargetFile } from '../target/target-file.ts';
+import { possibleOn } from './generate-on-target.ts';
+import { ALL_CASES, optionsOfSeed } from './generate-run.ts';
+import { GENERATOR_VERSION, type Swarm } from './swarm.ts';
+import { REAL_RUNS } from './swarm-run-time.ts';
+
+const target = `processes:${fileURLToPath(new URL('../../examples/galera.yaml', import.meta.url))}`;
+const servers = readTargetFile(target);
+if (servers === undefined) throw new Error('the example names no servers');
+const { topology, assertSupports } = servers;
+const options = { ...resolveOptions('ledger', { target }, () => '1'), topology };
+const nemeses = possibleOn(
+  options,
+  NEMESES.map(({ name }) => name),
+);
+
+test('a soak uses only the nemeses that its servers support', () => {
+  expect(nemeses).toEqual(expect.arrayContaining(['random_kill', 'pause', 'partition_one']));
+  expect(nemeses).not.toEqual(expect.arrayContaining(['storm']));
+  expect(nemeses.filter((name) => /skew|disk|tikv/.test(name))).toEqual([]);
+});
+
+test('every generated run is supported by the servers', () => {
+  const swarm: Swarm = {
+    pins: { target },
+    nemeses,
+    runTime: REAL_RUNS,
+    draws: GENERATOR_VERSION,
+    product: 'MariaDB',
+  };
+  const plan = { case: ALL_CASES, swarm, checkDeterminism: false } as const;
+  const generated = Array.from({ length: 100 }, (_, seed) => optionsOfSeed(String(seed), plan));
+  for (const run of generated) {
+    expect(run.topology).toEqual(topology);
+    expect(run.caseOverrides).not.toHaveProperty('txnMode');
+    expect(() => assertSupports(decidePlan(run))).not.toThrow();
+  }
+  expect(new Set(generated.map((run) => run.case)).size).toBeGreaterThan(8);
+  expect(new Set(generated.flatMap((run) => run.nemeses))).toEqual(new Set(nemeses));
+});

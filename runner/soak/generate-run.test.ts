@@ -1,0 +1,139 @@
+import { createHash } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { describe, expect, test } from 'vitest';
+import { SECOND_US } from '../../base/time-units.ts';
+import { CASES } from '../../cases/index.ts';
+import { compose } from '../../checker/checker.ts';
+import { PROFILE_NAMES } from '../../cluster/shared/profiles.ts';
+import { NEMESES } from '../../nemesis/index.ts';
+import { drain } from '../run/run.ts';
+import { decidePlan } from '../settings/decide-plan.ts';
+import type { RunOptions } from '../settings/options.ts';
+import { replayCommand, shownSettings } from '../settings/replay-command.ts';
+import { SETTING_LIST, type Settings } from '../settings/settings.ts';
+import { assemble } from '../simulation/assemble.ts';
+import { simulateOnNode } from '../simulation/simulate-on-node.ts';
+import { UNWATCHED } from '../simulation/simulation.ts';
+import { ALL_CASES, optionsOfSeed } from './generate-run.ts';
+import { GENERATOR_VERSION, NOT_GENERATED } from './swarm.ts';
+import { ANY_RUNS, SHORT_RUNS } from './swarm-run-time.ts';
+
+const SWARM = {
+  pins: {},
+  nemeses: NEMESES.map(({ name }) => name),
+  draws: GENERATOR_VERSION,
+} as const;
+const ANY = {
+  case: ALL_CASES,
+  checkDeterminism: false,
+  swarm: { ...SWARM, runTime: ANY_RUNS },
+};
+/** Runs that an earlier generator made, in which a healthy cluster was once reported as invalid. */
+const FALSE_ALARMS = JSON.parse(
+  readFileSync(new URL('testdata/former-false-alarms.json', import.meta.url), 'utf8'),
+) as RunOptions[];
+const LEDGER = { ...ANY, case: 'ledger', swarm: { ...SWARM, runTime: SHORT_RUNS } };
+const SEEDS = Array.from({ length: 600 }, (_, i) => String(i + 1));
+
+describe('a soak of all cases', () => {
+  const all = SEEDS.map((seed) => optionsOfSeed(seed, ANY));
+
+  test('covers every case within a few seeds, in every shard', () => {
+    for (const machines of [1, 2, 4, 8]) {
+      const own = all.filter((_, i) => i % machines === 0).slice(0, 23);
+      const cases = new Set(own.map((options) => options.case));
+      expect(cases).toEqual(new Set(Object.keys(CASES)));
+    }
+  });
+
+  test('generates every setting of a run, or documents why not', () => {
+    const seen = new Map<string, Set<string>>();
+    for (const options of all) {
+      for (const { name, value } of shownSettings(options)) {
+        seen.set(name, (seen.get(name) ?? new Set()).add(value));
+      }
+    }
+    const fixed = SETTING_LIST.map(([name]) => name).filter(
+      (name) => (seen.get(name)?.size ?? 0) < 2,
+    );
+    // Its other value is the default, which is left out.
+    const excused = [...Object.keys(NOT_GENERATED).filter((name) => name !== 'seed'), 'knownPanic'];
+    expect(fixed.sort()).toEqual(excused.sort());
+  });
+
+  test.each(FALSE_ALARMS)(
+    'raises no false alarm on the memory limits of seed $seed',
+    async (run) => {
+      const { checks, memory, tally } = await simulateOnNode(assemble(run, UNWATCHED, drain));
+      expect(compose(checks)).toMatchObject({ verdict: 'valid', cause: '' });
+      // The seed still reaches its case: a limit is exceeded, but not by every verification.
+      const reached = run.memory.serverMemoryLimit ? ['server-kill'] : ['cancel', 'sort-spill'];
+      expect(reached.filter((action) => memory?.counts[action])).not.toEqual([]);
+      expect(tally.verifications.ok).toBeGreaterThan(0);
+    },
+  );
+
+  test('combines every case with every version, with a quota probe and with frequent GC', () => {
+    const combinations = (feature: (options: RunOptions) => unknown): number =>
+      new Set(all.filter(feature).map((options) => `${options.case} ${options.profile}`)).size;
+    const pairs = Object.keys(CASES).length * PROFILE_NAMES.length;
+    expect(combinations(({ caseOverrides }) => caseOverrides.quotaProbe === 'on')).toBe(pairs);
+    expect(combinations(({ background }) => background?.gcLifeTimeUs)).toBe(pairs);
+    expect(combinations(({ caseOverrides }) => caseOverrides.memoryMix)).toBe(PROFILE_NAMES.length);
+  });
+
+  test('expects the known panic on older versions, in the command of the seed too', () => {
+    for (const options of all) {
+      const isExpected = replayCommand(options, '').includes('--known-panic=expect');
+      expect(isExpected).toBe(options.profile !== 'v8.5.0');
+    }
+  });
+
+  test.each<Settings>([{ memQuotaBytes: 2 ** 24 }, { knownPanic: 'fail' }])(
+    'neither expects nor provokes the known panic with the pinned %o',
+    (pinned) => {
+      const swarm = { ...ANY.swarm, pins: { ...pinned, profile: 'v6.5.0' } } as const;
+      for (const seed of SEEDS.slice(0, 46)) {
+        const { memory, caseOverrides } = optionsOfSeed(seed, { ...ANY, swarm });
+        expect(memory.knownPanic).not.toBe('expect');
+        expect(caseOverrides.quotaProbe).not.toBe('on');
+        expect(caseOverrides.memoryMix).toBeUndefined();
+      }
+    },
+  );
+
+  test('respects pinned settings', () => {
+    const pins: Settings = { tikv: 7, profile: 'v6.5.0', txnMode: 'optimistic', nemeses: ['loss'] };
+    for (const seed of SEEDS.slice(0, 100)) {
+      const options = optionsOfSeed(seed, { ...ANY, swarm: { ...ANY.swarm, pins } });
+      expect(options).toMatchObject({ tikv: 7, profile: 'v6.5.0', nemeses: ['loss'] });
+      expect(options.caseOverrides.txnMode).toBe('optimistic');
+    }
+  });
+});
+
+test('in most runs of one case faults start and end while clients are active', () => {
+  const struck = SEEDS.slice(0, 200).filter((seed) => {
+    const options = optionsOfSeed(seed, LEDGER);
+    const { faults } = decidePlan(options);
+    return faults.some(({ untilUs }) => untilUs < options.runTimeUs - 5 * SECOND_US);
+  });
+  expect(struck.length).toBeGreaterThan(140);
+});
+
+test.each([
+  [ALL_CASES, 'a0dd97b37474da73'],
+  ['ledger', '06e87a1e7880825d'],
+  ['bank', '554c496ed7318c98'],
+])(
+  'the seeds of %s have the runs of this generator version, also in an older soak',
+  (name, digest) => {
+    const nemeses = ['random_kill', 'loss', 'pause', 'storm', 'region-shuffle', 'fault_points'];
+    const runTime = { fromUs: 4_000_000, toUs: 900_000_000 };
+    for (const draws of [2, GENERATOR_VERSION] as const) {
+      const plan = { ...ANY, case: name, swarm: { pins: {}, nemeses, runTime, draws } };
+      const runs = SEEDS.slice(0, 200).map((seed) => replayCommand(optionsOfSeed(seed, plan), ''));
+      expect(createHash('sha256').update(runs.join('\n')).digest('hex').slice(0, 16)).toBe(digest);
+    }
+  },
+);

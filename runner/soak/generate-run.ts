@@ -1,0 +1,85 @@
+/**
+ * The run of a seed: a pure function of the seed and the soak's plan. A change to the runs that it
+ * generates raises `GENERATOR_VERSION`, so that a resumed soak can say that its seeds differ.
+ */
+
+import { capabilitiesOf, kindNamed } from '../../cases/index.ts';
+import { cancelsWithoutPanic } from '../../checker/quota/quota-evidence.ts';
+import { DEFAULTS } from '../settings/defaults.ts';
+import { type RunOptions, resolveOptions } from '../settings/options.ts';
+import type { Settings } from '../settings/settings.ts';
+import { generateBackground } from './generate/background.ts';
+import { type Generated, streamsOf, withPins } from './generate/draws.ts';
+import { generateFaults } from './generate/faults.ts';
+import { generateFeatures } from './generate/features.ts';
+import { generateLoad } from './generate/load.ts';
+import { knownTo, pinsBreaches } from './generate/memory.ts';
+import { onTarget } from './generate-on-target.ts';
+import type { SoakPlan } from './soak-folder.ts';
+import { generateSettings, type Swarm } from './swarm.ts';
+
+/** The case name of a soak that runs every case. */
+export const ALL_CASES = 'all';
+
+const GENERATED_SQL = 'generated-sql';
+
+interface GeneratedRun {
+  readonly case: string;
+  readonly settings: Settings;
+}
+
+/** Whether a soak of this name generates every setting, including the load. */
+export function generatesLoad(name: string): boolean {
+  return name === ALL_CASES || name === GENERATED_SQL;
+}
+
+export function optionsOfSeed(seed: string, { case: name, swarm }: SoakPlan): RunOptions {
+  const { application, pins } = swarm;
+  if (application !== undefined) {
+    const { runTimeUs = 0 } = generateSettings(seed, swarm);
+    return resolveOptions(name, { ...pins, runTimeUs }, () => seed, application);
+  }
+  const generated = generatesLoad(name)
+    ? generateAnyCase(seed, swarm, name === ALL_CASES ? undefined : GENERATED_SQL)
+    : { case: name, settings: generateForCase(seed, swarm, name) };
+  if (pins.target !== undefined) return onTarget(seed, generated, swarm);
+  return resolveOptions(generated.case, generated.settings, () => seed);
+}
+
+function generateAnyCase(seed: string, swarm: Swarm, named?: typeof GENERATED_SQL): GeneratedRun {
+  const stream = streamsOf(seed);
+  const features = generateFeatures(seed, stream, swarm, named);
+  const settings = withPins(generateLoad(seed, stream, swarm, features), swarm.pins);
+  return { case: features.case, settings: completed(seed, features.case, settings, swarm) };
+}
+
+/** Settings for a soak of one case. */
+function generateForCase(seed: string, swarm: Swarm, name: string): Settings {
+  const { pins } = swarm;
+  const { profile = DEFAULTS.profile } = pins;
+  const kind = kindNamed(name);
+  // A user's case may not be prepared for cancelled statements or for a short GC lifetime.
+  const isBuiltIn = kind !== undefined;
+  const mayBreach = cancelsWithoutPanic(profile) || (isBuiltIn && !pinsBreaches(pins));
+  const base = { ...knownTo(profile, generateSettings(seed, swarm, mayBreach)), ...pins };
+  const stream = streamsOf(seed);
+  const settings = { ...base, ...generateFaults(stream, base, swarm) };
+  if (!isBuiltIn) return settings;
+  const probes =
+    mayBreach && (kind.capabilities?.probesQuota === true || stream('probe').chance(1, 2));
+  return completed(seed, name, { ...(probes && { quotaProbe: 'on' }), ...settings }, swarm);
+}
+
+/** Adds the settings that are generated for every built-in case. */
+function completed(seed: string, name: string, settings: Settings, { pins }: Swarm): Settings {
+  const { profile = DEFAULTS.profile, runTimeUs } = settings;
+  const isExpected = !cancelsWithoutPanic(profile) && !pinsBreaches(pins);
+  const added: Generated = {
+    ...generateBackground(
+      streamsOf(seed),
+      capabilitiesOf(name).verifiesTransfers ? settings : { runTimeUs },
+    ),
+    knownPanic: isExpected ? 'expect' : undefined,
+  };
+  return withPins(added, settings);
+}

@@ -1,0 +1,26 @@
+import { Rng } from '../../../cluster/sim/rng.ts';
+import type { Settings } from '../../settings/settings.ts';
+
+/** An undefined setting takes the default of the version or the preset. */
+export type Generated = { -readonly [K in keyof Settings]: Settings[K] | undefined };
+
+/** The random streams of a seed. Each setting has its own, so that settings are independent. */
+export type Streams = (label: string) => Rng;
+
+export function streamsOf(seed: string): Streams {
+  return (label) => new Rng(seed, `draw/${label}`);
+}
+
+/** The generated settings that have a value, overridden by the pinned ones. */
+export function withPins(generated: Generated, pins: Settings): Settings {
+  const set = Object.entries({ ...generated, ...pins }).filter(([, value]) => value !== undefined);
+  return Object.fromEntries(set);
+}
+
+/** An integer in the range, with each doubling equally likely. */
+export function logUniform(rng: Rng, from: number, to: number): number {
+  let doublings = 0;
+  while (from * 2 ** (doublings + 1) <= to) doublings++;
+  const least = from * 2 ** rng.nextInt(doublings + 1);
+  return Math.min(to, least + rng.nextInt(least));
+}

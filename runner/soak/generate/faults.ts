@@ -1,0 +1,37 @@
+import { SECOND_US } from '../../../base/time-units.ts';
+import type { Settings } from '../../settings/settings.ts';
+import { pick, type Swarm } from '../swarm.ts';
+import type { Streams } from './draws.ts';
+
+/** PD's shuffle schedulers run every 10 ms, which is too costly in runs longer than this. */
+const SCHEDULER_RUN_MAX_US = 120 * SECOND_US;
+
+export const FAULT_POINTS = 'fault_points';
+
+/**
+ * Three seeds in four get a storm, some with other nemeses as well. The others' faults last
+ * minutes, so in a short run they rarely end while clients are still active.
+ */
+export function generateFaults(
+  stream: Streams,
+  { nemeses = [], runTimeUs = 0 }: Settings,
+  { pins, nemeses: all }: Swarm,
+): Settings {
+  if (pins.nemeses !== undefined || !all.includes('storm')) return {};
+  const isLeftOut = (name: string): boolean =>
+    name === 'storm' ||
+    name === 'region-shuffle' ||
+    name === FAULT_POINTS ||
+    (runTimeUs > SCHEDULER_RUN_MAX_US && name.endsWith('-scheduler'));
+  const others = nemeses.filter((name) => !isLeftOut(name));
+  const rng = stream('faults');
+  const mix = pick(rng, ['none', 'others', 'storm', 'storm', 'storm', 'storm', 'both', 'both']);
+  // Without it, regions never change in a short run.
+  const shuffle = rng.chance(1, 2) && all.includes('region-shuffle') ? ['region-shuffle'] : [];
+  const points = stream('points').chance(5, 6) && all.includes(FAULT_POINTS) ? [FAULT_POINTS] : [];
+  const background = [...shuffle, ...points];
+  if (mix === 'none') return { nemeses: background };
+  if (mix === 'others') return { nemeses: [...others, ...background] };
+  const storm = { nemeses: ['storm', ...(mix === 'storm' ? [] : others), ...background] };
+  return pins.nemesisMode === undefined ? { ...storm, nemesisMode: 'overlap' } : storm;
+}

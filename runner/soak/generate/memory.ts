@@ -1,0 +1,86 @@
+import { SECOND_US } from '../../../base/time-units.ts';
+import { PROFILES, type ProfileName } from '../../../cluster/shared/profiles.ts';
+import { hasSetting } from '../../settings/options.ts';
+import type { SettingName, Settings } from '../../settings/settings.ts';
+import { MEBIBYTE, pick } from '../swarm.ts';
+import { type Generated, logUniform, type Streams } from './draws.ts';
+
+/**
+ * Whether the user has asked for quota breaches, or for their panic to fail a run. The soak then
+ * does not expect the known panic, and so must not cause it either.
+ */
+export function pinsBreaches(pins: Settings): boolean {
+  const { memQuotaBytes, serverMemoryLimit, memoryMix, quotaProbe, knownPanic } = pins;
+  if (knownPanic !== undefined) return knownPanic === 'fail';
+  return (memQuotaBytes ?? serverMemoryLimit ?? memoryMix) !== undefined || quotaProbe === 'on';
+}
+
+/** The settings without those that the version lacks. */
+export function knownTo(profile: ProfileName, settings: Settings): Settings {
+  const known = Object.entries(settings).filter(([name]) =>
+    hasSetting(profile, name as SettingName),
+  );
+  return Object.fromEntries(known);
+}
+
+/**
+ * A large, mostly static table, with readers that exceed either the query quota or the server
+ * limit. Half of the tables span several regions, so that coprocessor responses queue up.
+ */
+export function generateReaders(
+  stream: Streams,
+  { profile, ...generated }: Generated,
+  pins: Settings,
+): Generated {
+  const scale = pick(stream('regions'), [1024, generated.scaleDenominator]);
+  const memory: Generated = {
+    accounts: logUniform(stream('rows'), 1000, 3000),
+    concurrency: Math.min(generated.concurrency ?? 1, 5),
+    intervalUs: SECOND_US / 2,
+    transfersPerSecond: Math.min(generated.transfersPerSecond ?? 1, 60),
+    // The readers exceed their quotas already.
+    quotaProbe: 'off',
+    memoryMix: generated.memoryMix ?? { sort: 1, join: 1, aggregate: 1, distinct: 1 },
+    executorConcurrency: pick(stream('executors'), [1, 2, 2, 5]),
+    scaleDenominator: scale,
+  };
+  const { serverLimit } = PROFILES[profile ?? 'v8.5.0'].memory;
+  if (serverLimit !== 'none' && stream('limit').chance(2, 5)) {
+    const isSerial = (pins.executorConcurrency ?? memory.executorConcurrency) === 1;
+    return {
+      ...memory,
+      accounts: 2500,
+      scaleDenominator: 1024,
+      // The limit applies per node, so the queries have to share one.
+      tidb: 1,
+      memQuotaBytes: undefined,
+      serverMemoryLimit: pick(stream('server'), SERVER_LIMITS[isSerial ? 'serial' : 'parallel']),
+    };
+  }
+  const quota = pick(stream('quota'), [undefined, 0.5, 0.5, 1, 2]);
+  const tmp = pick(stream('tmp'), [undefined, undefined, 2 ** 16, 2 ** 20]);
+  return {
+    ...memory,
+    memQuotaBytes: quota && quota * MEBIBYTE,
+    tmpStorageQuotaBytes: tmp,
+    serverMemoryLimit: undefined,
+  };
+}
+
+/**
+ * Server memory limits that one query over 2,500 accounts stays under and concurrent ones exceed. A
+ * limit below the need of one query cancels every verification. With the idle heap, that need is
+ * 1 MiB with one executor worker and 2 MiB with several, each of which has its own hash table.
+ */
+const SERVER_LIMITS = { serial: ['1280KB', '8%'], parallel: ['2304KB', '14%'] } as const;
+
+/**
+ * The smallest quota under which a verification completes; one that is always cancelled tests
+ * nothing. It needs a little over 0.5 KiB per account, and must fit entirely if it cannot spill,
+ * or if it is a stale read, which cannot be repeated in parts.
+ */
+export function minQuotaBytes(settings: Generated): number {
+  const { accounts = 0, tmpStorage, tmpStorageQuotaBytes, verifyFrom } = settings;
+  const canSpill = tmpStorage !== 'off' && (tmpStorageQuotaBytes ?? MEBIBYTE) >= MEBIBYTE;
+  return (canSpill && verifyFrom !== 'stale' ? Math.ceil(accounts / 2) : accounts) * 1024;
+}

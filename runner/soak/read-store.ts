@@ -1,0 +1,119 @@
+import { existsSync } from 'node:fs';
+import { basename, join, resolve } from 'node:path';
+import { linkTo } from '../../reports/link.ts';
+import type {
+  Indexed,
+  IndexedRun,
+  IndexedSoak,
+  StoreIndex,
+} from '../../reports/model/store-index.ts';
+import { labelOf } from '../settings/case-name.ts';
+import { FILES, RunFolder, runsIn } from '../store/run-folder.ts';
+import { SOAK_FILES, SoakFolder } from './soak-folder.ts';
+import { noveltyOf, readSummary } from './soak-history.ts';
+import { signaturesOf } from './soak-signature.ts';
+import { shownBy } from './soak-totals.ts';
+
+const COMMIT_CHARS = 8;
+/** Cause shown for a run or a soak that is still running or was killed. */
+const UNFINISHED = 'not finished';
+
+/**
+ * Reads the runs and soaks of a store, including the runs saved by its soaks. Unreadable ones are
+ * skipped.
+ *
+ * @param elsewhere additional soak folders, which may be outside the store
+ */
+export function readStore(out: string, elsewhere: readonly string[] = []): StoreIndex {
+  const paths = new Set([...SoakFolder.all(out), ...elsewhere].map((path) => resolve(path)));
+  const soaks = [...paths].flatMap((path) => readable(() => SoakFolder.open(path)));
+  const kept = soaks.flatMap((soak) =>
+    soak.savedRunFolders().flatMap((path) => indexRun(out, path, basename(soak.path))),
+  );
+  const runs = runsIn(out).flatMap((path) => indexRun(out, path, ''));
+  return {
+    runs: [...runs, ...kept].sort(newestFirst),
+    soaks: soaks.map((soak) => indexSoak(out, soak)).sort(newestFirst),
+  };
+}
+
+/** The value as a one-element array, or an empty array if reading throws. */
+function readable<T>(read: () => T): [T] | [] {
+  try {
+    return [read()];
+  } catch {
+    return [];
+  }
+}
+
+function newestFirst(a: Indexed, b: Indexed): number {
+  if (a.startedAt === b.startedAt) return a.name < b.name ? 1 : -1;
+  return a.startedAt < b.startedAt ? 1 : -1;
+}
+
+/** The index row of a run; empty if its record cannot be read. */
+export function indexRun(out: string, path: string, soak: string): IndexedRun[] {
+  return readable(() => new RunFolder(path).readRecord()).map((record) => {
+    const { options, startedAt, summary, versions } = record;
+    // With an explicit plan or a short run, the nemeses that ran differ from those requested.
+    const ran = new Set(summary?.faults.map(({ nemesis }) => nemesis) ?? options.nemeses);
+    const defects = summary?.seededDefects?.map(({ name }) => name).join(', ');
+    const nemeses = ran.size === 0 ? 'no nemesis' : [...ran].join(', ');
+    return {
+      name: basename(path),
+      startedAt,
+      soak,
+      case: labelOf(options.case),
+      seed: options.seed,
+      verdict: summary?.verdict ?? 'unknown',
+      cause: summary?.cause ?? UNFINISHED,
+      simulatedSeconds: summary?.simulatedSeconds ?? 0,
+      wallSeconds: summary?.wallSeconds ?? 0,
+      configuration: `${options.preset}, ${nemeses}`,
+      commit: versions.commit?.slice(0, COMMIT_CHARS) ?? '',
+      ...(summary === undefined ? { signature: '' } : signaturesOf(summary)),
+      ...(defects === undefined ? {} : { defects }),
+      report: existsSync(join(path, FILES.html)) ? linkTo(join(path, FILES.html), out) : '',
+      folder: linkTo(path, out),
+    };
+  });
+}
+
+function indexSoak(out: string, soak: SoakFolder): IndexedSoak {
+  const { path, record } = soak;
+  const report = readSummary(soak);
+  const page = [SOAK_FILES.page, SOAK_FILES.text].map((name) => soak.file(name)).find(existsSync);
+  const outcomes = Object.entries(report?.seeds.outcomes ?? {}).filter(([, n]) => n > 0);
+  return {
+    name: basename(path),
+    startedAt: record.startedAt,
+    case: labelOf(record.plan.case),
+    outcomes,
+    unsavedSeeds: Math.max(0, (report?.seeds.done ?? 0) - soak.savedRunFolders().length),
+    verdict: report?.verdict ?? 'unknown',
+    cause: report?.cause ?? UNFINISHED,
+    simulatedSeconds: report?.simulatedSeconds ?? 0,
+    wallSeconds: report?.wallSeconds ?? 0,
+    seeds: record.seeds,
+    failures: (report?.failures ?? []).map(({ seededDefects, smallest, ...failure }) => ({
+      novelty: report === undefined ? '' : noveltyOf(report, failure),
+      outcome: failure.outcome,
+      verdict: failure.verdict,
+      count: failure.count,
+      signature: failure.signature,
+      what: `${failure.check}: ${failure.cause}`,
+      seed: failure.seeds[0] ?? '',
+      command: (smallest ?? failure).command,
+      ...(seededDefects === undefined ? {} : { seededDefects }),
+      link: linkTo(failure.runDir === '' ? path : reportOrFolder(join(path, failure.runDir)), out),
+    })),
+    shown: report === undefined ? '' : shownBy(report),
+    summary: page === undefined ? '' : linkTo(page, out),
+    folder: linkTo(path, out),
+  };
+}
+
+function reportOrFolder(path: string): string {
+  const html = join(path, FILES.html);
+  return existsSync(html) ? html : path;
+}

@@ -1,0 +1,205 @@
+import { SECOND_US } from '../../base/time-units.ts';
+import type { RunSummary } from '../../reports/model/run-report.ts';
+import { warn } from '../run/warn.ts';
+import type { RunOptions } from '../settings/options.ts';
+import { replayCommand } from '../settings/replay-command.ts';
+import { runsIn } from '../store/run-folder.ts';
+import { StoreError } from '../store/store-error.ts';
+import { findingOnDisk } from '../worker/finding-on-disk.ts';
+import {
+  keepStderr,
+  passedUntilInterrupt,
+  type RunEnd,
+  runInWorker,
+} from '../worker/run-in-worker.ts';
+import { WorkerPool } from '../worker/worker-pool.ts';
+import type { TaskLimits, WorkerProgram } from '../worker/worker-process.ts';
+import { optionsOfSeed } from './generate-run.ts';
+import type { Reach, SeedResult } from './results-log.ts';
+import { coverageOfRun } from './soak-coverage.ts';
+import type { SoakPlan } from './soak-folder.ts';
+import { type Outcome, outcomeOfRun, verdictOfOutcome, worseOutcome } from './soak-outcome.ts';
+import { reachedByRun } from './soak-reachability.ts';
+import { signaturesOf } from './soak-signature.ts';
+
+/** The result of a seed before it is written to the results log. */
+export type SeedEnd = Omit<SeedResult, 'soakSeconds'>;
+
+/** The outcome of a run or of its replay. */
+type Ending = Pick<SeedResult, 'outcome' | 'check' | 'cause' | 'signature' | 'also' | 'headline'>;
+
+/** A request to run one seed of a soak. */
+export interface SeedRequest {
+  readonly plan: SoakPlan;
+  readonly limits: TaskLimits;
+  /** Folder for the runs of this seed. */
+  readonly out: string;
+  /** Whether to also save a run that passes. */
+  readonly keepPassing: boolean;
+}
+
+/** Runs seeds, in local worker processes or on other machines. */
+export interface SeedRunner {
+  /** Undefined if it was stopped before it had a result. */
+  run(seed: string, request: SeedRequest): Promise<SeedEnd | undefined>;
+  /** Call only when no seed is running. */
+  close(): Promise<void>;
+}
+
+/** Runs seeds in local worker processes. */
+export function localSeeds(program: WorkerProgram): SeedRunner {
+  const pool = new WorkerPool(program);
+  return { run: (seed, request) => runSeed(seed, { ...request, pool }), close: () => pool.close() };
+}
+
+type PooledSeedRequest = SeedRequest & { readonly pool: WorkerPool };
+
+/**
+ * Runs a seed with its generated settings, twice if determinism is checked. Undefined if it was
+ * stopped before it had a result.
+ *
+ * ```
+ *   seed ──▶ generate-run.ts ──▶ worker ──▶ finished, crashed, hung, killed
+ *                                  │ --check-determinism
+ *                                  └▶ worker ──▶ same trace?
+ * ```
+ */
+export async function runSeed(
+  seed: string,
+  request: PooledSeedRequest,
+): Promise<SeedEnd | undefined> {
+  const { plan, pool, limits, out, keepPassing } = request;
+  const options = optionsOfSeed(seed, plan);
+  // The replay of a valid run reads its folder, and may turn it into a failure.
+  const discardsValid = !keepPassing && !plan.checkDeterminism;
+  const end = await runInWorker(pool, options, out, limits, { discardsValid });
+  if (end.kind === 'stopped') return undefined;
+  if (end.kind !== 'verdict') keepStderr(out, end.stderr);
+  const first = findingOfRun(end);
+  const summary = end.kind === 'verdict' ? end.summary : undefined;
+  if (first.outcome !== 'valid')
+    for (const text of summary?.warnings ?? []) warn(`seed ${seed}: ${text}`);
+  if (
+    !plan.checkDeterminism ||
+    summary === undefined ||
+    summary.hash === '' ||
+    limits.finish?.aborted
+  ) {
+    return result(options, first, summary, out, false);
+  }
+  const second = await replayed(summary, request);
+  const worse =
+    second !== undefined && worseOutcome(first.outcome, second.outcome) !== first.outcome;
+  return result(options, worse ? second : first, summary, out, second?.compared ?? false);
+}
+
+/** A failure that an earlier session saved but did not write to the results log. */
+export async function recoverFinding(out: string): Promise<SeedEnd | undefined> {
+  const found = await findingOnDisk(out);
+  if (found === undefined) return undefined;
+  const { options, summary } = found;
+  return result(options, findingOfRun({ kind: 'verdict', summary }), summary, out, false);
+}
+
+/** The result of a seed whose worker left no run. */
+export function resultWithoutRun(
+  seed: string,
+  plan: SoakPlan,
+  out: string,
+  outcome: Outcome,
+  cause: string,
+): SeedEnd {
+  const options = optionsOfSeed(seed, plan);
+  return result(options, { outcome, check: 'worker', cause }, undefined, out, false);
+}
+
+function result(
+  options: RunOptions,
+  finding: Ending,
+  summary: RunSummary | undefined,
+  out: string,
+  compared: boolean,
+): SeedEnd {
+  const { reason, atSeconds } = summary?.endedEarly ?? {};
+  const isStopped = atSeconds !== undefined && reason !== 'panic' && options.target === undefined;
+  const ran = isStopped ? { ...options, stopAtUs: Math.round(atSeconds * SECOND_US) } : options;
+  return {
+    ...finding,
+    ...((reason === 'wall-time' || reason === 'interrupt') && { endedEarly: true }),
+    seed: options.seed,
+    verdict: verdictOfOutcome(finding.outcome),
+    command: replayCommand(ran, ''),
+    runDir: summary?.runDir ?? runsIn(out).at(-1) ?? out,
+    hash: summary?.hash ?? '',
+    compared,
+    simulatedSeconds: summary?.simulatedSeconds ?? 0,
+    wallSeconds: summary?.wallSeconds ?? 0,
+    peakMemoryBytes: summary?.peakMemoryBytes ?? 0,
+    nemeses: options.nemeses,
+    // A worker of another version may report fewer fields.
+    ...(summary?.operations === undefined ? {} : { reach: reachOf(summary) }),
+    ...(summary === undefined
+      ? {}
+      : { ...coverageOfRun(summary), ...reachedByRun(summary.cluster) }),
+  };
+}
+
+function reachOf({ case: name, operations, faults, cluster }: RunSummary): Reach {
+  const { ok, fail, info } = operations;
+  return {
+    case: name,
+    operations: ok + fail + info,
+    faults: faults.filter(({ tookEffect, fault }) => tookEffect && fault !== 'point').length,
+    events: {
+      elections: cluster?.elections ?? 0,
+      splits: cluster?.splits ?? 0,
+      merges: cluster?.merges ?? 0,
+      'moved replicas': cluster?.peerMoves ?? 0,
+      'outages of PD': cluster?.tsoOutages ?? 0,
+    },
+  };
+}
+
+/**
+ * Replays a run. Any idle worker replays a valid run; other verdicts must reproduce in a fresh
+ * process, as they will when the user runs the command.
+ */
+async function replayed(
+  { runDir, verdict }: RunSummary,
+  { pool, limits }: PooledSeedRequest,
+): Promise<(Ending & { readonly compared: boolean }) | undefined> {
+  const end = await pool.perform({ replay: runDir }, limits, verdict !== 'valid');
+  if (end.kind === 'stopped') return undefined;
+  if (end.kind === 'unwritable') throw new StoreError(end.path, new Error(end.why));
+  if (end.kind !== 'answered') {
+    return { outcome: end.kind, check: 'replay', cause: end.cause, compared: false };
+  }
+  const { answer, late } = end;
+  if (answer.schema !== 'wavetank.replay/1') {
+    throw new Error(`unexpected response to a replay: ${answer.schema}`);
+  }
+  const { same, difference, interrupted } = answer;
+  if (interrupted) {
+    if (late === undefined) return undefined;
+    return { outcome: 'hung', check: 'replay', cause: late, compared: false };
+  }
+  if (same) return { outcome: 'valid', check: '', cause: '', compared: true };
+  const cause = `run twice: ${difference}`;
+  return { outcome: 'mismatch', check: 'trace-hash', cause, compared: true };
+}
+
+function findingOfRun(end: Exclude<RunEnd, { readonly kind: 'stopped' }>): Ending {
+  if (end.kind !== 'verdict') return { outcome: end.kind, check: 'worker', cause: end.cause };
+  const { cause, checks, headline } = end.summary;
+  const outcome = passedUntilInterrupt(end.summary) ? 'valid' : outcomeOfRun(end.summary);
+  if (outcome === 'valid') return { outcome, check: '', cause };
+  const culprit = checks.find((check) => check.verdict !== 'valid' && check.cause === cause);
+
+  return {
+    outcome,
+    check: culprit?.name ?? 'run',
+    cause,
+    ...signaturesOf(end.summary),
+    ...(headline?.evidence && { headline }),
+  };
+}

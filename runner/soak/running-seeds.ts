@@ -1,0 +1,25 @@
+import { count, counted } from '../../base/counted.ts';
+import { clock, clockMs } from '../../base/virtual-time.ts';
+import type { RunningSeed } from '../../reports/model/soak-page.ts';
+import { oneLine } from '../../reports/text/terminal.ts';
+import type { RunSoFar } from '../worker/task.ts';
+
+/** A seed in progress, for the terminal and the page. `run` is absent until the worker reports. */
+export function describeSeed(seed: string, part = 0, run?: RunSoFar): RunningSeed {
+  if (run === undefined) return { seed, part, position: 'starting', breaches: '', violations: [] };
+  const { spilled, cancelled, panicked } = run.breaches;
+  return {
+    seed,
+    part,
+    position: positionOf(part, run),
+    breaches: `${count(spilled)} spilled, ${count(cancelled)} cancelled, ${counted(panicked, 'panic')}`,
+    violations: run.violations.map(
+      ({ check, cause, atUs }) => `${check} violated at ${clockMs(atUs)}: ${oneLine(cause)}`,
+    ),
+  };
+}
+
+function positionOf(part: number, { phase, runTimeUs }: RunSoFar): string {
+  if (phase !== 'safety') return 'healing and checking';
+  return `${clock(part * runTimeUs)} of ${clock(runTimeUs)} ${Math.floor(part * 100)} %`;
+}

@@ -1,0 +1,55 @@
+import type { VerdictKind } from '../../checker/checker.ts';
+import type { RunSummary } from '../../reports/model/run-report.ts';
+import { EXIT } from '../store/exit-code.ts';
+
+/**
+ * Outcomes of one seed, from best to worst. A failure of the database outranks an inconclusive
+ * result. A trace mismatch is the worst, because without determinism no result is reproducible.
+ */
+export const OUTCOMES = [
+  'valid',
+  'unknown',
+  'killed',
+  'hung',
+  'crashed',
+  'no-progress',
+  'invalid',
+  'mismatch',
+] as const;
+
+export type Outcome = (typeof OUTCOMES)[number];
+
+const EXIT_CODES: Readonly<Record<Outcome, number>> = {
+  valid: EXIT.valid,
+  unknown: EXIT.unknown,
+  killed: EXIT.crashed,
+  hung: EXIT.crashed,
+  crashed: EXIT.crashed,
+  'no-progress': EXIT.noProgress,
+  invalid: EXIT.invalid,
+  // The exit code of `replay` for a different trace.
+  mismatch: EXIT.invalid,
+};
+
+/** Outcomes that are failures of the database or of its simulation. */
+const FAILURES: ReadonlySet<Outcome> = new Set(['no-progress', 'invalid', 'mismatch']);
+
+/** The verdict on a seed: `unknown` if it is inconclusive for any reason. */
+export function verdictOfOutcome(outcome: Outcome): VerdictKind {
+  if (outcome === 'valid') return 'valid';
+  return FAILURES.has(outcome) ? 'invalid' : 'unknown';
+}
+
+export function exitCodeOfOutcome(outcome: Outcome): number {
+  return EXIT_CODES[outcome];
+}
+
+export function worseOutcome(a: Outcome, b: Outcome): Outcome {
+  return OUTCOMES.indexOf(a) >= OUTCOMES.indexOf(b) ? a : b;
+}
+
+/** The outcome of a finished run. */
+export function outcomeOfRun({ exitCode, verdict }: RunSummary): Outcome {
+  if (exitCode === EXIT.crashed) return 'crashed';
+  return exitCode === EXIT.noProgress ? 'no-progress' : verdict;
+}

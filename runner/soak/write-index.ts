@@ -1,0 +1,95 @@
+import { closeSync, existsSync, fstatSync, openSync, readSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { renderAddedRun, renderStoreHtml } from '../../reports/html.ts';
+import { AppendFile } from '../store/append-file.ts';
+import { makeFolder } from '../store/make-folder.ts';
+import { replaceFile } from '../store/replace-file.ts';
+import { FILES, runsIn } from '../store/run-folder.ts';
+import { StoreError } from '../store/store-error.ts';
+import { indexRun, readStore } from './read-store.ts';
+import { SOAK_FILES, SoakFolder } from './soak-folder.ts';
+
+/** The page that lists all runs and soaks of a store. */
+export const INDEX = 'index.html';
+
+/**
+ * Writes the index page of a store, including soaks outside it. A rendering error is only a
+ * warning, because the page can be rebuilt from the folders. A write error is thrown.
+ */
+export function writeIndex(
+  out: string,
+  soaks: readonly string[],
+  notify: (text: string) => void,
+): void {
+  const path = join(out, INDEX);
+  const [runsBefore, soaksBefore] = [runStates(out), soakStates(out)];
+  let text: string;
+  try {
+    text = renderStoreHtml(readStore(out, soaks));
+  } catch (error) {
+    notify(
+      `${path} could not be written: ${error instanceof Error ? error.message : String(error)}`,
+    );
+    return;
+  }
+  StoreError.guard(out, () => makeFolder(out));
+  replaceFile(path, text);
+  // Other processes may have added rows to the old page while this one was rendered.
+  if (soakStates(out) !== soaksBefore) writeIndex(out, soaks, notify);
+  else {
+    const changed = [...runStates(out)].filter(([run, state]) => runsBefore.get(run) !== state);
+    for (const [run] of changed) append(out, run);
+  }
+}
+
+/** For each run, a value that changes when it finishes and when it gets its page. */
+function runStates(out: string): Map<string, string> {
+  const stateOf = (run: string): string =>
+    `${sizeOf(join(run, FILES.run))} ${existsSync(join(run, FILES.html))}`;
+  return new Map(runsIn(out).map((run) => [run, stateOf(run)]));
+}
+
+/** A value that changes when a soak begins or ends. */
+function soakStates(out: string): string {
+  return SoakFolder.all(out)
+    .map((soak) => sizeOf(join(soak, SOAK_FILES.summary)))
+    .join();
+}
+
+function sizeOf(file: string): number {
+  return statSync(file, { throwIfNoEntry: false })?.size ?? 0;
+}
+
+/** The page shows the last row of a run. */
+function append(out: string, run: string): void {
+  const page = new AppendFile(join(out, INDEX));
+  page.append(indexRun(out, run, '').map(renderAddedRun).join(''));
+  page.close();
+}
+
+/**
+ * Appends a finished run to the index page, in constant time. If there is no page, or it is from
+ * 0.1.0, the whole page is written. A write error is only a warning: the run has its verdict.
+ */
+export function addToIndex(out: string, run: string, notify: (text: string) => void): void {
+  const path = join(out, INDEX);
+  try {
+    if (existsSync(path) && !isClosed(path)) append(out, run);
+    else writeIndex(out, [], notify);
+  } catch (error) {
+    if (!(error instanceof StoreError)) throw error;
+    notify(error.message);
+  }
+}
+
+/** Pages of 0.1.0 end with a closing tag and ignore anything appended to them. */
+function isClosed(path: string): boolean {
+  const file = StoreError.guard(path, () => openSync(path, 'r'));
+  try {
+    const end = new Uint8Array(16);
+    readSync(file, end, 0, end.length, Math.max(0, fstatSync(file).size - end.length));
+    return Buffer.from(end).includes('</html>');
+  } finally {
+    closeSync(file);
+  }
+}
