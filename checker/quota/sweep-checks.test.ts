@@ -90,4 +90,13 @@ test('a result far above its quota is invalid, unless the server only logs', () 
   // The largest excesses of a real v8.5.0.
   const sort = { ...SPILL, quotaBytes: 16 * MIB, memoryBytes: 23 * MIB };
   expect(failures([sort, { ...CANCEL, memoryBytes: 5.7 * MIB }])).toEqual([]);
+  // A TopN that copies a single response of 10.3 MiB.
+  expect(failures([{ ...SPILL, quotaBytes: 10.5 * MIB, memoryBytes: 23.1 * MIB }])).toEqual([]);
+});
+
+test('a cancellation far below the quota is invalid, unless the server limit caused it', () => {
+  const early = { ...CANCEL, memoryBytes: MIB / 2, error: '8175 Your query has been cancelled' };
+  expect(failures([early])).toEqual(['quota.clean-cancel invalid']);
+  expect(failures([{ ...early, memoryBytes: MIB }])).toEqual([]);
+  expect(failures([{ ...early, error: '8176 Your query has been cancelled' }])).toEqual([]);
 });

@@ -141,10 +141,11 @@ function checkEnforced(findings: Findings, sweep: SweepEvidence): number {
 /**
  * On a real v8.5.0, under quotas of 1 MiB and more, a statement that completed held at most 1.45
  * times its quota, and at most 7 MiB more than it. A smaller quota may be less than one chunk of
- * rows, so only the second figure applies.
+ * rows, so only the second figure applies. The factor also allows for one response just below the
+ * quota, together with the somewhat larger copy that an operator makes of it.
  */
 function allowedPeak(quotaBytes: number): number {
-  return quotaBytes < MIB ? 8 * MIB : 2 * quotaBytes + MIB;
+  return quotaBytes < MIB ? 8 * MIB : 2.25 * quotaBytes + MIB;
 }
 
 function checkNoPanic(findings: Findings, sweep: SweepEvidence): number {
@@ -184,8 +185,21 @@ function checkCleanCancel(findings: Findings, sweep: SweepEvidence): number {
     else if (session === 'unusable') report('was cancelled, and its connection became unusable');
     else if (session === 'transaction ended') report('was cancelled, and its transaction ended');
     else if (hasKillError(execution)) doubt(KILL_ERROR);
+    else if (isCancelledBelowQuota(execution)) {
+      const observed = `was cancelled although it held only ${formatSize(execution.memoryBytes ?? 0)}`;
+      blame(findings, sweep, execution, { expected: 'a cancellation only at the quota', observed });
+    }
   }
   return lost.length + sweep.executions.filter(({ session }) => session !== undefined).length;
+}
+
+/**
+ * On a real v8.5.0 every cancelled statement had reached its quota. The margin is for the memory
+ * that its session holds besides it.
+ */
+function isCancelledBelowQuota({ error = '', quotaBytes, memoryBytes = 0 }: Execution): boolean {
+  const margin = Math.max(quotaBytes / 10, MIB / 16);
+  return error.startsWith('8175 ') && memoryBytes > 0 && memoryBytes < quotaBytes - margin;
 }
 
 function checkNoLeak(findings: Findings, sweep: SweepEvidence): number {

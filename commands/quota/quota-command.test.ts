@@ -135,6 +135,7 @@ test.each([
   ['mem.cancelEndsTransaction', 'quota.clean-cancel'],
   ['mem.quotaDropsConnection', 'quota.clean-cancel'],
   ['mem.cancelUntyped', 'quota.no-panic'],
+  ['mem.killSignalKept', 'quota.clean-cancel'],
 ])('the seeded defect %s violates %s', async (bug, check) => {
   const { invalid } = await sweep(
     SORT,

@@ -3,6 +3,8 @@
  * the script of a bug report. Each step edits text and keeps its line numbers. None of them is a
  * guard: `guard/` reads the result again, and judges exactly what the server will receive.
  */
+
+import { stripVTControlCharacters } from 'node:util';
 import { UsageError } from '../../../base/usage-error.ts';
 import { lexemesOf, Refusal } from '../guard/tokens.ts';
 import { type Script, withoutDirectives } from './directives.ts';
@@ -21,13 +23,18 @@ export interface ReadScript extends Script {
 /** Throws a `UsageError` that names the line. */
 export function readScript(name: string, file: string): ReadScript {
   const ignored = new Ignored();
-  const sql = sqlOfTranscript(file.replaceAll(/\r\n?/g, '\n'), ignored);
+  const sql = sqlOfTranscript(withoutColours(file).replaceAll(/\r\n?/g, '\n'), ignored);
   const text = withoutExecutableComments(withPlainSeparators(sql), ignored);
   try {
     return { ...withoutDirectives(text, ignored), ignored: ignored.texts() };
   } catch (error) {
     throw error instanceof Refusal ? new UsageError(error.locatedIn(name, text)) : error;
   }
+}
+
+/** A terminal's log has colour codes outside of strings; inside them alone they are data. */
+function withoutColours(text: string): string {
+  return lexemesOf(text).includes('\u001b') ? stripVTControlCharacters(text) : text;
 }
 
 /** Replaces `\G`, and the spaces and semicolons of web pages and input methods, outside quotes. */

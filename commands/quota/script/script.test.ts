@@ -145,6 +145,8 @@ describe('a pasted script', () => {
     'DESC ANALYZE SELECT 1',
     'SET NAMES gbk; SELECT 1',
     'mysql>\u00a0SELECT 1',
+    'mysql> SELECT 1;\n1\u00a0row\u00a0in\u00a0set',
+    '\u001b[1mmysql>\u001b[0m SELECT 1',
     '----------\nSELECT 1;\n==========',
     'SELECT\u30001；',
     '\u200bSELECT 1',
@@ -157,7 +159,7 @@ describe('a pasted script', () => {
   });
 
   test.each([
-    "SELECT 'a\n```\nmysql> b\n| c |\n```\n\\G\u3000'",
+    "SELECT 'a\n```\nmysql> b\n| c |\n```\n\\G\u3000\u001b[1m'",
     "SELECT doc\n  -> '$.a'\n  | 1,\n  mysql> 2 FROM t",
   ])('%j only looks like one, and is sent as it is', (sql) => {
     expect(new QueryFile('q.sql', sql).query.sql).toBe(sql);

@@ -98,7 +98,8 @@ class Transcript {
 
   constructor(private readonly ignored: Ignored) {}
 
-  sqlOf(line: string, number: number): string {
+  sqlOf(given: string, number: number): string {
+    const line = this.position.isQuoted ? given : withPlainSpaces(given);
     const wasOpen = this.position.isOpen;
     const interrupts = [PROMPT, BORDER, RESULT, VERTICAL_ROW].some((start) => start.test(line));
     // Some clients need no semicolon, and SHOW CREATE TABLE prints none.
@@ -135,6 +136,11 @@ class Transcript {
     this.ignored.add(number, OUTPUT);
     return '';
   }
+}
+
+/** Replaces the no-break spaces of a web page, up to the first string. */
+function withPlainSpaces(line: string): string {
+  return line.replace(/^[^'"`]*/, (start) => start.replaceAll('\u00a0', ' '));
 }
 
 const MARKS = /--(?=\s|$)|\/\*|\*\/|\\.|\S/g;
