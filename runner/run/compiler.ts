@@ -52,5 +52,5 @@ const LONG_MS = 60_000;
  */
 export function spareMemory(residentBytes: number, elapsedMs: number): void {
   if (residentBytes > LARGE_BYTES) setFlagsFromString('--heap-growing-percent=30');
-  else if (elapsedMs > LONG_MS) setFlagsFromString('--heap-growing-percent=60');
+  else if (elapsedMs > LONG_MS) setFlagsFromString('--heap-growing-percent=40');
 }

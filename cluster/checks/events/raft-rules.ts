@@ -24,9 +24,8 @@ class PeerRecord {
   respondedUs = NEVER;
   /** When it last received an append or a heartbeat from its leader. Responses do not count. */
   ledUs = NEVER;
-  /** The term of that leader, and the incarnation of the peer that heard from it. */
+  /** The term of that leader. */
   ledTerm = 0;
-  ledAs: ObservedPeer | undefined = undefined;
 }
 
 /**
@@ -40,6 +39,8 @@ export class RaftRules implements RaftObserver {
   private isRestoring = false;
   private readonly peers = new Map<number, PeerRecord>();
   private readonly elections: ElectionRules;
+  /** The incarnations that have heard from a leader. Weak, because each refers to its store. */
+  private readonly wereLed = new WeakSet<ObservedPeer>();
   /** Term and number of each peer's last hibernation; a restart forgets it. */
   private readonly hibernations = new WeakMap<ObservedPeer, string>();
 
@@ -288,7 +289,7 @@ export class RaftRules implements RaftObserver {
     const record = this.of(peer.id);
     record.ledUs = this.nowUs();
     record.ledTerm = term;
-    record.ledAs = peer;
+    this.wereLed.add(peer);
   }
 
   private hibernated(peer: ObservedPeer, { term, context }: RaftMessage<unknown>): void {
@@ -320,10 +321,11 @@ export class RaftRules implements RaftObserver {
         observed: `a vote for one with index ${message.index}, term ${message.logTerm}`,
       });
     }
-    const { ledUs, ledTerm, ledAs } = this.of(peer.id);
+    const { ledUs, ledTerm } = this.of(peer.id);
     const silentUs = this.nowUs() - ledUs;
     // A restart makes a peer forget its leader, whose lease still counts on it.
-    const isBound = before.leader !== 0 || (ledAs !== peer && ledTerm === before.term && !sameTerm);
+    const hasForgotten = !this.wereLed.has(peer) && ledTerm === before.term && !sameTerm;
+    const isBound = before.leader !== 0 || hasForgotten;
     if (message.mark === 'transfer' || !isBound || silentUs >= VOTE_LEASE_US) return;
     const heard = `only ${duration(silentUs)} after hearing from its leader`;
     this.blame(peer, 'raft.vote', `voted for another candidate ${heard}`, {

@@ -1,8 +1,9 @@
 import { say, txn } from '../../../rules/message.ts';
 import { MAX_TS, type Modify } from '../../mvcc/engine.ts';
 import { WRITE_DELETE, WRITE_PUT, type WriteRecord } from '../../mvcc/records.ts';
-import type { Key } from '../../shared/key.ts';
+import { type Key, type KeySpace, makeKey } from '../../shared/key.ts';
 import { RowTimes } from '../../shared/latest.ts';
+import { decodeBound } from '../../tikv/columns/bound.ts';
 import type { Facts } from '../facts.ts';
 import { keyPart } from '../message-parts.ts';
 import type { Assertions } from './assertions.ts';
@@ -17,7 +18,9 @@ const RESOLVED_KEPT = 256;
 interface Change {
   readonly index: number;
   readonly write: WriteRecord;
-  readonly key: Key;
+  /** Not the key itself, whose values and search key take three times the memory. */
+  readonly encoded: string;
+  readonly space: KeySpace;
 }
 
 /** The reads and the latest changes of one region. */
@@ -60,7 +63,8 @@ export class RegionReads {
     const { changes } = this;
     for (const modify of modifies) {
       if (modify.kind !== 'put-write' || !changesRow(modify.write)) continue;
-      changes.push({ index, write: modify.write, key: modify.key });
+      const { encoded, space } = modify.key;
+      changes.push({ index, write: modify.write, encoded, space });
     }
     if (changes.length > 2 * CHANGES_KEPT) changes.splice(0, changes.length - CHANGES_KEPT);
   }
@@ -120,10 +124,11 @@ export class ReadRules {
     if (readTs < MAX_TS) reads.readUpTo(readTs);
     const { changes } = reads;
     for (let i = changes.length - 1; i >= 0; i--) {
-      const { index, write, key } = changes[i] as Change;
+      const { index, write, encoded, space } = changes[i] as Change;
       if (index <= applied) break;
       this.rules.examined['txn.snapshot.missed-write']++;
-      if (write.commitTs > readTs || key.encoded < start || key.encoded >= end) continue;
+      if (write.commitTs > readTs || encoded < start || encoded >= end) continue;
+      const key = makeKey(space, decodeBound(space, encoded).values);
       const observed = `the replica had applied entry ${applied}, but the write is entry ${index}`;
       this.missed(readTs, write, key, { component: 'region', observed });
     }
