@@ -5,6 +5,8 @@ import { execa } from 'execa';
 import { afterAll, describe, expect, test } from 'vitest';
 import { readArguments } from '../../commands/flags/arguments.ts';
 import { buildProgram } from '../../commands/program.ts';
+import type { QuotaFlags } from '../../commands/quota/quota-options.ts';
+import { targetRequests } from '../../commands/quota/target.ts';
 import { packageRoot } from '../../reports/template.ts';
 import { parseFlag, parseSettings } from '../../runner/request/parse-flags.ts';
 import { resolve } from '../../runner/request/resolve.ts';
@@ -47,7 +49,10 @@ describe('commands in the manual', () => {
     // A soak takes a range, and throws if it is given none.
     if (command === 'soak') parseFlag('run-time', RUN_TIME_RANGE, runTime);
     const settings = command === 'soak' || runTime === undefined ? rest : { ...rest, runTime };
-    expect(parseSettings(settings)).toBeDefined();
+    // The targets of a sweep are a list, and no setting of a run.
+    if (command === 'quota' && 'target' in rest) {
+      expect(targetRequests(flags as QuotaFlags, '')).not.toEqual([]);
+    } else expect(parseSettings(settings)).toBeDefined();
     // Files of these names are written by the reader.
     if (text.includes('./my-')) return;
     if (command === 'run')
