@@ -76,7 +76,7 @@ describe('bad input is refused with one clear line and exit code 2', () => {
     [
       'a DSN with a typo',
       'run ledger --target mysql//root@127.0.0.1:4000/test',
-      /--target: expected sim, mysql:\/\/user/,
+      /--target: expected mysql:\/\/user/,
     ],
     [
       'a password where others can read it',

@@ -7,11 +7,13 @@ const ADDRESS = /(?:jdbc:|(?<![\w+])(?!rediss?:)[\w+]+:\/\/|kubernetes:|[^=]*@tc
 
 /** Throws a `UsageError` before anything can quote the arguments. */
 export function assertNoPasswords(args: readonly string[]): void {
-  for (const arg of args) {
+  for (const [at, arg] of args.entries()) {
     if (PASSWORD_FLAG.test(arg)) throw passwordRefusal('--password');
     // A list has several addresses.
     const addresses = ADDRESS.exec(arg)?.[0].split(/,(?=[\w+:]+:\/\/|[^,]*@tcp\()/) ?? [];
-    if (addresses.some(hasPassword)) throw passwordRefusal('the address');
+    if (!addresses.some(hasPassword)) continue;
+    const isTarget = /^--?target=/.test(arg) || /^--?target$/.test(args[at - 1] ?? '');
+    throw passwordRefusal(isTarget ? '--target' : 'the address');
   }
 }
 

@@ -131,7 +131,7 @@ describe('a paused run', () => {
   test('stops at an invariant violation, and can be queried there', async () => {
     const options = optionsOf({ bugs: ['txn.staleForUpdateTs'], concurrency: 20 });
     const wreck = await pastOf({ ...options, plan: { faults: [] } }, 3600 * SECOND_US, SILENT);
-    expect(wreck.violation?.rule).toBe('txn.decision');
+    expect(wreck.violation?.rule).toBe('txn.decision.write-conflict');
     expect(wreck.cluster.nowUs()).toBe(wreck.violation?.atUs);
     const said: string[] = [];
     const onViolation = ({ rule }: { rule: string }) => void said.push(rule);

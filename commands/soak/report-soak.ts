@@ -49,13 +49,13 @@ export function saveSoakReport(ended: EndedSoak): SoakReport {
     folder.write(SOAK_FILES.text, renderSoakText(report, { colour: false, verbose: true }));
     const hasPage = writeSoakPage(folder, report);
     writeIndex(out, [folder.path], warn);
-    return hasPage ? report : withoutPage;
+    if (hasPage) return report;
   } catch (error) {
     if (!(error instanceof StoreError)) throw error;
     warn(error.message);
-    // The page from the time when the soak was running would be out of date.
-    return existsSync(report.index) ? withoutPage : { ...withoutPage, index: '' };
   }
+  // The page from the time when the soak was running would be out of date.
+  return existsSync(report.index) ? withoutPage : { ...withoutPage, index: '' };
 }
 
 /** Returns false, with a warning, if the page cannot be rendered or written. */

@@ -48,9 +48,9 @@ const home = mkdtempSync(join(tmpdir(), 'wavetank-installed-'));
 let failed: RunSummary;
 
 /** Runs the installed command. */
-function wavetank(line: string) {
+function wavetank(line: string, cwd = home) {
   const program = join(home, 'node_modules', '.bin', 'wavetank');
-  return execa(program, line.split(' '), { cwd: home, reject: false, env: { GITHUB_ACTIONS: '' } });
+  return execa(program, line.split(' '), { cwd, reject: false, env: { GITHUB_ACTIONS: '' } });
 }
 
 function soakFolder(): string {
@@ -84,7 +84,7 @@ const COMMANDS: readonly (readonly [string, number, string | RegExp])[] = [
   ['check RUN', 1, '✗ invalid'],
   ['shrink RUN --budget=2m --jobs=1', 0, 'bank.balances still fails'],
   [`${SOAK} --out=night`, 1, /report: night\/soak\/\S+report\.html/],
-  ['soak merge NIGHT --out=merged', 1, 'report: merged/index.html'],
+  ['soak merge NIGHT --out=merged', 1, /report: merged\/soak\/\S+report\.html/],
   ['mutants txn.lockRecordDropped --jobs=1', 0, 'killed'],
   ['quota query.sql --from=1KB --quiet', 0, /cancelled.*report: \S+report\.html/s],
   ['explain tidb.log', 0, 'quota'],
@@ -130,6 +130,13 @@ describe('an installed copy', () => {
     );
     const lines = `${stderr}\n${stdout}`.split('\n').filter((line) => !line.includes(home));
     expect(lines.filter((line) => line.length > 100)).toEqual([]);
+  });
+
+  test('sets up a project, whose configuration then works', async () => {
+    const project = mkdtempSync(join(home, 'project-'));
+    expect(await wavetank('init', project)).toMatchObject({ exitCode: 0 });
+    expect(readdirSync(join(project, '.github', 'workflows'))).toEqual(['wavetank-nightly.yml']);
+    expect((await wavetank('plan --seed=1', project)).stdout).toContain('nemesis: random_kill');
   });
 
   test('serves the cluster at the failure', async () => {
@@ -193,6 +200,7 @@ describe('an installed copy', () => {
       'serve',
       'preflight',
       'worker',
+      'init',
       ...COMMANDS.map(([line]) => line.split(' ')[0]),
     ];
     const commands = buildProgram(() => {}).commands.map((command) => command.name());
