@@ -24,8 +24,9 @@ import {
   splitList,
 } from '../../runner/settings/settings.ts';
 import { oneNamed } from '../../runner/settings/suggest.ts';
+import { ALL_CASES } from '../../runner/soak/all-cases.ts';
 import { asOfRelease, defaultCase } from '../../runner/soak/earlier-soaks.ts';
-import { ALL_CASES, generatesLoad } from '../../runner/soak/generate-run.ts';
+import { generatesLoad } from '../../runner/soak/generate-run.ts';
 import { forLongRuns } from '../../runner/soak/long-runs.ts';
 import { differenceOf, fromProject } from '../../runner/soak/plan-files.ts';
 import { SoakFolder, type SoakPlan } from '../../runner/soak/soak-folder.ts';

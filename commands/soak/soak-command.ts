@@ -1,8 +1,8 @@
 import { DEFAULT_CONFIG } from '../../runner/request/resolve.ts';
 import { warn } from '../../runner/run/warn.ts';
 import { quoted } from '../../runner/settings/replay-command.ts';
+import { ALL_CASES } from '../../runner/soak/all-cases.ts';
 import { isEarlier } from '../../runner/soak/earlier-soaks.ts';
-import { ALL_CASES } from '../../runner/soak/generate-run.ts';
 import { localSeeds, type SeedRunner } from '../../runner/soak/run-seed.ts';
 import { soak } from '../../runner/soak/soak.ts';
 import { SILENT_SOAK, type SoakProgress, soakProgressOn } from '../../runner/soak/soak-progress.ts';

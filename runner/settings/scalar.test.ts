@@ -86,16 +86,20 @@ describe('a target', () => {
   test.each([
     'sim',
     'mysql://root@127.0.0.1:4000/test',
-    'mysql://a:b@db.example',
+    'mysql://a@db.example',
     'processes:p.yaml',
   ])('may be %s', (text) => {
     expect(TARGET.parse(text)).toBe(text);
   });
 
-  test.each(['mysql//root@h', 'mysql:/root@h', 'mysq://root@h', 'processes:', 'simm', ''])(
-    'is not %j',
+  test.each(['processes:', 'simm', ''])('is not %j', (text) => {
+    expect(TARGET.parse(text)).toBeUndefined();
+  });
+
+  test.each(['mysql://a:secret@h', 'mysql//a:secret@h', 'mysql:/a:secret@h', 'mysq://a:secret@h'])(
+    'is not %j, and the refusal does not repeat the password',
     (text) => {
-      expect(TARGET.parse(text)).toBeUndefined();
+      expect(() => TARGET.parse(text)).toThrow(/^(?!.*secret)./s);
     },
   );
 });

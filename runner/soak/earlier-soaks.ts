@@ -1,6 +1,6 @@
 import { DEFAULT_CASE } from '../request/common-flags.ts';
+import { ALL_CASES } from './all-cases.ts';
 import { FAULT_POINTS } from './generate/faults.ts';
-import { ALL_CASES } from './generate-run.ts';
 import type { SoakPlan } from './soak-folder.ts';
 import { GENERATOR_VERSION } from './swarm.ts';
 

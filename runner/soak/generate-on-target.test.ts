@@ -4,8 +4,9 @@ import { NEMESES } from '../../nemesis/index.ts';
 import { decidePlan } from '../settings/decide-plan.ts';
 import { resolveOptions } from '../settings/options.ts';
 import { readTargetFile } from '../target/target-file.ts';
+import { ALL_CASES } from './all-cases.ts';
 import { possibleOn } from './generate-on-target.ts';
-import { ALL_CASES, optionsOfSeed } from './generate-run.ts';
+import { optionsOfSeed } from './generate-run.ts';
 import { GENERATOR_VERSION, type Swarm } from './swarm.ts';
 import { REAL_RUNS } from './swarm-run-time.ts';
 

@@ -14,7 +14,8 @@ import { SETTING_LIST, type Settings } from '../settings/settings.ts';
 import { assemble } from '../simulation/assemble.ts';
 import { simulateOnNode } from '../simulation/simulate-on-node.ts';
 import { UNWATCHED } from '../simulation/simulation.ts';
-import { ALL_CASES, optionsOfSeed } from './generate-run.ts';
+import { ALL_CASES } from './all-cases.ts';
+import { optionsOfSeed } from './generate-run.ts';
 import { GENERATOR_VERSION, NOT_GENERATED } from './swarm.ts';
 import { ANY_RUNS, SHORT_RUNS } from './swarm-run-time.ts';
 

@@ -8,6 +8,7 @@ import { cancelsWithoutPanic } from '../../checker/quota/quota-evidence.ts';
 import { DEFAULTS } from '../settings/defaults.ts';
 import { type RunOptions, resolveOptions } from '../settings/options.ts';
 import type { Settings } from '../settings/settings.ts';
+import { ALL_CASES } from './all-cases.ts';
 import { generateBackground } from './generate/background.ts';
 import { type Generated, streamsOf, withPins } from './generate/draws.ts';
 import { generateFaults } from './generate/faults.ts';
@@ -17,9 +18,6 @@ import { knownTo, pinsBreaches } from './generate/memory.ts';
 import { onTarget } from './generate-on-target.ts';
 import type { SoakPlan } from './soak-folder.ts';
 import { generateSettings, type Swarm } from './swarm.ts';
-
-/** The case name of a soak that runs every case. */
-export const ALL_CASES = 'all';
 
 const GENERATED_SQL = 'generated-sql';
 

@@ -3,7 +3,7 @@ import { span } from '../../base/virtual-time.ts';
 import { describeCoverage } from '../../reports/coverage.ts';
 import { joined } from '../../reports/text/terminal.ts';
 import { factor } from '../../reports/wording.ts';
-import { ALL_CASES } from './generate-run.ts';
+import { ALL_CASES } from './all-cases.ts';
 import type { SoakReport } from './soak-report.ts';
 import { ENDLESS_SEEDS } from './soak-seeds.ts';
 

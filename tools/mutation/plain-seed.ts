@@ -1,6 +1,7 @@
 import { NEMESES } from '../../nemesis/index.ts';
 import type { RunOptions } from '../../runner/settings/options.ts';
-import { ALL_CASES, optionsOfSeed } from '../../runner/soak/generate-run.ts';
+import { ALL_CASES } from '../../runner/soak/all-cases.ts';
+import { optionsOfSeed } from '../../runner/soak/generate-run.ts';
 import { GENERATOR_VERSION } from '../../runner/soak/swarm.ts';
 import { ANY_RUNS } from '../../runner/soak/swarm-run-time.ts';
 

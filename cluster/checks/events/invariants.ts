@@ -1,5 +1,6 @@
 import { Collector } from '../../../rules/collector.ts';
 import { say } from '../../../rules/message.ts';
+import { violationOf } from '../../../rules/violation.ts';
 import { RegionCounters } from '../../inspect/region-counters.ts';
 import { MAX_TS } from '../../mvcc/engine.ts';
 import type { Key } from '../../shared/key.ts';
@@ -122,7 +123,9 @@ export class Invariants extends RegionCounters implements StoreObserver {
     const fail: Assertions['fail'] = (rule, message, facts) => {
       const nodes = [this.nameOf(this.activeNode())];
       const finding = findingOf(message, { nodes, ...place(), ...facts });
-      throw new InvariantError(collector.report(rule, this.nowUs(), () => finding));
+      const atUs = this.nowUs();
+      collector.report(rule, atUs, () => finding);
+      throw new InvariantError(violationOf(rule, atUs, finding));
     };
     return { examined: collector.examined, skipped: collector.skipped, fail };
   }

@@ -95,6 +95,6 @@ test('a stale snapshot does not change while commits are in flight', () => {
 test('read.resolvedTsIgnoresLocks lets a stale snapshot change', () => {
   const bugs: Bugs = new Set(['read.resolvedTsIgnoresLocks']);
   expect(() => DELAYS.map((delay) => changes(bugs, delay))).toThrow(
-    /^a read at ts \d+ missed the write of transaction \d+ to t\(a\)/,
+    /^a read at ts \d+ missed the write of transaction T\d+ to t\(a\)/,
   );
 });

@@ -1,0 +1,2 @@
+/** The case name of a soak that runs every case. */
+export const ALL_CASES = 'all';
