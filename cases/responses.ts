@@ -4,7 +4,7 @@ import { ConnectionLost, type Outcome, SqlError } from '../cluster/shared/errors
 import type { Session } from '../cluster/shared/session.ts';
 
 /** Syntax errors, unsupported SQL and unknown functions: a retry would fail in the same way. */
-const INVALID_STATEMENT: ReadonlySet<number> = new Set([
+export const INVALID_STATEMENT: ReadonlySet<number> = new Set([
   ER.PARSE_ERROR,
   ER.NOT_SUPPORTED_YET,
   ER.SP_DOES_NOT_EXIST,

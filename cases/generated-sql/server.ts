@@ -4,7 +4,7 @@ import { ER } from '../../base/error-codes.ts';
 import { SqlError } from '../../cluster/shared/errors.ts';
 import type { Dialect, Session } from '../../cluster/shared/session.ts';
 import type { SimulatedSql } from '../case.ts';
-import { numberOf } from '../responses.ts';
+import { INVALID_STATEMENT, numberOf } from '../responses.ts';
 
 export interface Features {
   readonly dialect: Dialect;
@@ -71,15 +71,8 @@ export async function featuresOf(
   return { dialect, savepoints: simulated?.savepoints ?? savepoints, collations };
 }
 
-/** A syntax error, an unsupported feature, or an unknown function. */
-const UNSUPPORTED: ReadonlySet<number> = new Set([
-  ER.PARSE_ERROR,
-  ER.NOT_SUPPORTED_YET,
-  ER.SP_DOES_NOT_EXIST,
-]);
-
 export function isUnsupported(error: unknown): error is SqlError {
-  return error instanceof SqlError && UNSUPPORTED.has(error.code);
+  return error instanceof SqlError && INVALID_STATEMENT.has(error.code);
 }
 
 /** SQLSTATE classes of truncation, cardinality, data, constraint and syntax errors. */

@@ -26,7 +26,7 @@ export interface UnorderedKey extends DeadEnd {
 /** The result of searching all keys from one initial state. */
 export interface Linearization {
   readonly violations: readonly UnorderedKey[];
-  /** Why the search is inconclusive; otherwise empty. */
+  /** Why the search is inconclusive, if it is. */
   readonly problem: string | undefined;
 }
 

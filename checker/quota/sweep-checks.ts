@@ -1,6 +1,7 @@
 /** The quota contract, checked against the executions of one query under falling quotas. */
 
 import { counted } from '../../base/counted.ts';
+import { ER } from '../../base/error-codes.ts';
 import { formatSize } from '../../base/size.ts';
 import type { Evidence } from '../../rules/evidence.ts';
 import { say } from '../../rules/message.ts';
@@ -199,7 +200,11 @@ function checkCleanCancel(findings: Findings, sweep: SweepEvidence): number {
  */
 function isCancelledBelowQuota({ error = '', quotaBytes, memoryBytes = 0 }: Execution): boolean {
   const margin = Math.max(quotaBytes / 10, MIB / 16);
-  return error.startsWith('8175 ') && memoryBytes > 0 && memoryBytes < quotaBytes - margin;
+  return (
+    error.startsWith(`${ER.MEMORY_EXCEED_FOR_QUERY} `) &&
+    memoryBytes > 0 &&
+    memoryBytes < quotaBytes - margin
+  );
 }
 
 function checkNoLeak(findings: Findings, sweep: SweepEvidence): number {

@@ -1,5 +1,7 @@
 /** The observations of a client that runs one query under falling quotas: `wavetank quota`. */
 
+import { ER } from '../../base/error-codes.ts';
+
 /**
  * How an execution ended. `timed out`: it reached its time limit, and is not known to have survived
  * KILL. `hung`: it was still in the process list long after KILL.
@@ -82,7 +84,7 @@ export interface SweepEvidence {
 
 /** Whether it received the error of KILL. */
 export function hasKillError({ error = '' }: Pick<Execution, 'error'>): boolean {
-  return error.startsWith('1317 ');
+  return error.startsWith(`${ER.QUERY_INTERRUPTED} `);
 }
 
 /**

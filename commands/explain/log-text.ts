@@ -53,7 +53,7 @@ const MIN_LINE_CHARS = 3;
 const OTHER_LINE_CHARS = 4000;
 
 export interface ReadLog extends Omit<LogExtent, 'file'> {
-  /** Why it is not a log that can be explained; otherwise empty. */
+  /** Why it is not a log that can be explained; otherwise undefined. */
   readonly problem: string | undefined;
 }
 

@@ -1,7 +1,8 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { packageRoot } from '../../reports/template.ts';
 import { DEFAULT_CONFIG } from '../../runner/request/resolve.ts';
+import { createFile } from '../../runner/store/create-file.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
 import { makeFolder } from '../../runner/store/make-folder.ts';
 import { StoreError } from '../../runner/store/store-error.ts';
@@ -21,7 +22,8 @@ const FILES = [
 /** `wavetank init`: adds a configuration file and a nightly workflow to the current folder. */
 export async function initCommand(): Promise<number> {
   for (const { path, template, content } of FILES) {
-    const line = create(path, readFileSync(join(packageRoot(), template), 'utf8'))
+    StoreError.guard(path, () => makeFolder(dirname(path)));
+    const line = createFile(path, readFileSync(join(packageRoot(), template), 'utf8'))
       ? `wrote ${path}: ${content}`
       : `kept ${path}: it already exists (compare it with ${join(packageRoot(), template)})`;
     process.stdout.write(`${line}\n`);
@@ -29,16 +31,4 @@ export async function initCommand(): Promise<number> {
   const steps = stepsBeforeCi().map((step) => `to do: ${step}\n`);
   process.stdout.write(`${steps.join('')}${pasteable('try it: npx wavetank soak --for 1m')}\n`);
   return EXIT.valid;
-}
-
-/** Returns false if the path exists, even as a broken link. */
-function create(path: string, text: string): boolean {
-  StoreError.guard(path, () => makeFolder(dirname(path)));
-  try {
-    writeFileSync(path, text, { flag: 'wx' });
-    return true;
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'EEXIST') return false;
-    throw new StoreError(path, error);
-  }
 }

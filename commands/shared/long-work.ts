@@ -1,12 +1,11 @@
 import { span } from '../../base/virtual-time.ts';
 import type { OutputFlags } from '../../runner/request/common-flags.ts';
-import { type ProgressStream, replaceable } from '../../runner/run/progress.ts';
+import { ERASE_LINE, type ProgressStream, replaceable } from '../../runner/run/progress.ts';
 import { Interrupt } from './interrupt.ts';
 
 /** Interval between progress updates, on a terminal and elsewhere; wall ms. */
 const TERMINAL_MS = 1000;
 const PLAIN_MS = 15_000;
-const ERASE_LINE = '\r\u001b[2K';
 
 interface WorkState {
   /** Segments of the progress line, such as `v8.5.0 12 %`. */

@@ -9,7 +9,7 @@ import type { FirstViolation, RunState } from '../simulation/simulation.ts';
 const TERMINAL_MS = 100;
 /** Without a terminal, lines become rarer as the run goes on; wall ms. */
 const PLAIN = { leastMs: 5000, ofElapsed: 0.05, mostMs: 60_000 };
-const ERASE_LINE = '\r\u001b[2K';
+export const ERASE_LINE = '\r\u001b[2K';
 const BETWEEN = ' · ';
 
 /** Where progress is printed: standard error, or a mock. */
@@ -62,8 +62,7 @@ export function progressOn(
   return {
     update(state) {
       for (; printed < state.violations.length; printed++) {
-        const { check, cause, atUs } = state.violations[printed] as FirstViolation;
-        say(`✗ ${check} violated at ${clockMs(atUs)}: ${oneLine(cause)}`);
+        say(`✗ ${describeViolation(state.violations[printed] as FirstViolation)}`);
       }
       const ms = now();
       if (state.safety !== undefined) first ??= { ms, nowUs: state.nowUs };
@@ -149,4 +148,8 @@ function position(state: RunState): string {
   const share = (nowUs - safety.fromUs) / Math.max(1, safety.untilUs - safety.fromUs);
   const percent = Math.floor(share * 100);
   return `${clock(nowUs)} of ${clock(safety.untilUs)} ${percent} %`;
+}
+
+export function describeViolation({ check, cause, atUs }: FirstViolation): string {
+  return `${check} violated at ${clockMs(atUs)}: ${oneLine(cause)}`;
 }

@@ -1,14 +1,14 @@
 import { setImmediate } from 'node:timers/promises';
-import { SECOND_US } from '../../base/time-units.ts';
 import { capabilitiesOf } from '../../cases/index.ts';
 import { compose, type VerdictKind } from '../../checker/checker.ts';
-import type { EarlyEnd, RunReport, RunSummary } from '../../reports/model/run-report.ts';
+import type { RunReport, RunSummary } from '../../reports/model/run-report.ts';
 import { composeReport } from '../report/compose-report.ts';
 import { render, withExistingPage } from '../report/render.ts';
 import { failureOf, retrace } from '../report/retrace/retrace.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { writePlan } from '../settings/write-yaml.ts';
 import { assemble } from '../simulation/assemble.ts';
+import { stoppedAt } from '../simulation/early-end.ts';
 import { simulateOnNode } from '../simulation/simulate-on-node.ts';
 import type { Observer, SimulationInput, SimulationResult } from '../simulation/simulation.ts';
 import { FILES, RunFolder, type RunRecord } from '../store/run-folder.ts';
@@ -193,12 +193,6 @@ function tolerantWriter(verdict: VerdictKind, request: RunRequest) {
       return undefined;
     }
   };
-}
-
-/** The options that repeat a run which ended early. A panic ends it again without help. */
-function stoppedAt(options: RunOptions, { reason, atSeconds }: EarlyEnd): RunOptions {
-  if (reason === 'panic' || options.target !== undefined) return options;
-  return { ...options, stopAtUs: Math.round(atSeconds * SECOND_US) };
 }
 
 /** Builds the input of a run, for the simulated cluster or for real servers. */

@@ -2,6 +2,7 @@ import { SECOND_US } from '../../base/time-units.ts';
 import { span } from '../../base/virtual-time.ts';
 import type { CheckResult } from '../../checker/checker.ts';
 import type { EarlyEnd, EarlyEndReason } from '../../reports/model/run-report.ts';
+import type { RunOptions } from '../settings/options.ts';
 
 /**
  * A run can end its load early, and still heal, do the final reads and decide every check. That
@@ -49,6 +50,12 @@ export function shortfallOf(end: EarlyEnd, checks: readonly CheckResult[]): stri
   return havePassed
     ? `${text}; all checks passed for the ${lengthOf(end)} that the workload covered`
     : `${text}; the workload covered ${lengthOf(end)}`;
+}
+
+/** The options that repeat a run which ended early. A panic ends it again without help. */
+export function stoppedAt(options: RunOptions, { reason, atSeconds }: EarlyEnd): RunOptions {
+  if (reason === 'panic' || options.target !== undefined) return options;
+  return { ...options, stopAtUs: Math.round(atSeconds * SECOND_US) };
 }
 
 function lengthOf({ atSeconds }: EarlyEnd): string {

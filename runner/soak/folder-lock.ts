@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { setTimeout } from 'node:timers/promises';
 import { UsageError } from '../../base/usage-error.ts';
+import { createFile } from '../store/create-file.ts';
 import { lives, thisPlace } from '../store/live-process.ts';
 import { StoreError } from '../store/store-error.ts';
 
@@ -47,7 +48,7 @@ export async function lockFolder(
   let beat = 0;
   // Fixed length, so that a heartbeat also succeeds on a full disk.
   const text = (): string => `${signature}${String(beat).padStart(12)}\n`;
-  while (!create(path, text())) await removeIfAbandoned(path, me, heartbeat);
+  while (!createFile(path, text())) await removeIfAbandoned(path, me, heartbeat);
   const isMine = (): boolean => read(path).startsWith(signature);
   const timer = setInterval(() => {
     beat++;
@@ -105,17 +106,6 @@ function remove(path: string, text: string): void {
     else renameSync(aside, path);
   } catch (error) {
     if (!hasCode(error, 'ENOENT')) throw new StoreError(path, error);
-  }
-}
-
-/** Returns false if the file already exists. */
-function create(path: string, text: string): boolean {
-  try {
-    writeFileSync(path, text, { flag: 'wx' });
-    return true;
-  } catch (error) {
-    if (hasCode(error, 'EEXIST')) return false;
-    throw new StoreError(path, error);
   }
 }
 

@@ -1,8 +1,8 @@
-import { SECOND_US } from '../../base/time-units.ts';
 import type { RunSummary } from '../../reports/model/run-report.ts';
 import { warn } from '../run/warn.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { replayCommand } from '../settings/replay-command.ts';
+import { stoppedAt } from '../simulation/early-end.ts';
 import { runsIn } from '../store/run-folder.ts';
 import { StoreError } from '../store/store-error.ts';
 import { findingOnDisk } from '../worker/finding-on-disk.ts';
@@ -120,9 +120,9 @@ function result(
   out: string,
   compared: boolean,
 ): SeedEnd {
-  const { reason, atSeconds } = summary?.endedEarly ?? {};
-  const isStopped = atSeconds !== undefined && reason !== 'panic' && options.target === undefined;
-  const ran = isStopped ? { ...options, stopAtUs: Math.round(atSeconds * SECOND_US) } : options;
+  const end = summary?.endedEarly;
+  const reason = end?.reason;
+  const ran = end === undefined ? options : stoppedAt(options, end);
   return {
     ...finding,
     ...((reason === 'wall-time' || reason === 'interrupt') && { endedEarly: true }),

@@ -1,7 +1,7 @@
 import { count, counted } from '../../base/counted.ts';
-import { clock, clockMs } from '../../base/virtual-time.ts';
+import { clock } from '../../base/virtual-time.ts';
 import type { RunningSeed } from '../../reports/model/soak-page.ts';
-import { oneLine } from '../../reports/text/terminal.ts';
+import { describeViolation } from '../run/progress.ts';
 import type { RunSoFar } from '../worker/task.ts';
 
 /** A seed in progress, for the terminal and the page. `run` is absent until the worker reports. */
@@ -13,9 +13,7 @@ export function describeSeed(seed: string, part = 0, run?: RunSoFar): RunningSee
     part,
     position: positionOf(part, run),
     breaches: `${count(spilled)} spilled, ${count(cancelled)} cancelled, ${counted(panicked, 'panic')}`,
-    violations: run.violations.map(
-      ({ check, cause, atUs }) => `${check} violated at ${clockMs(atUs)}: ${oneLine(cause)}`,
-    ),
+    violations: run.violations.map(describeViolation),
   };
 }
 

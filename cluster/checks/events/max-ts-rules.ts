@@ -38,14 +38,14 @@ export function checkCalculatedTs(lock: Lock, bounds: CommitBounds, rules: Asser
     const ahead = say`${calculated} ${newerThan(minCommitTs, newestTs)} PD's newest timestamp`;
     rules.fail(
       'txn.max-ts.commit-ts',
-      say`${ahead}`,
+      ahead,
       factsOf(lock, `a commit_ts not ahead of ${newestTs}`),
     );
   }
   const below = say`${calculated} not above an earlier read, so that read can miss it`;
   const facts = factsOf(lock, `a commit_ts above the read at ${readTs}`);
   const reader = { readTs, role: 'had already read the region' };
-  rules.fail('txn.max-ts.commit-ts', say`${below}`, {
+  rules.fail('txn.max-ts.commit-ts', below, {
     ...facts,
     transactions: [...facts.transactions, reader],
   });
