@@ -2,11 +2,9 @@ import { ER } from '../../../base/error-codes.ts';
 import { VIRTUAL_EPOCH_US } from '../../shared/calendar.ts';
 import { SqlError } from '../../shared/errors.ts';
 import type { Stored } from '../../shared/key.ts';
-import { sleep, type Wait } from '../../sim/index.ts';
+import type { Wait } from '../../sim/index.ts';
 import { zeroOf } from '../executor/write/assign.ts';
 import { generate, generatedColumns } from '../executor/write/generate.ts';
-import { addRow } from '../executor/write/write-row.ts';
-import { inOwnTransaction } from '../own-transaction.ts';
 import { invalidAutoRandom } from '../schema/auto-random.ts';
 import {
   type ColumnInfo,
@@ -28,10 +26,8 @@ import { checkKey } from '../schema/check-column.ts';
 import { dependencyOn, unsupportedOnGenerated } from '../schema/generated-columns.ts';
 import type { StatementSession } from '../session/statement-session.ts';
 import type { ColumnPosition, TableChange } from '../sql/index.ts';
-import type { Transaction } from '../transaction.ts';
 import { checkModification, converterOf, unsupportedChange } from './modify-column.ts';
-import { splitTableRegions } from './table-context.ts';
-import { rowsOfTable } from './table-rows.ts';
+import { rewriteTable } from './rewrite-table.ts';
 
 type ColumnChange = Extract<TableChange, { change: `${'add' | 'drop' | 'modify'}-column` }>;
 
@@ -39,13 +35,7 @@ export function isColumnChange(change: TableChange): change is ColumnChange {
   return /^(?:add|drop|modify)-column$/.test(change.change);
 }
 
-/** The schema lease: the longest that a TiDB node takes to see a new schema. */
-const LEASE_US = 1_000_000;
-
-/**
- * Changes a table's columns by rewriting all rows under a new table id. Transactions that wrote to
- * the old table can no longer commit (8028). Throws 1054, 1060, 1090, 1091, 1138, 8200.
- */
+/** Changes a table's columns by rewriting all rows. Throws 1054, 1060, 1090, 1091, 1138, 8200. */
 export function* alterColumns(
   session: StatementSession,
   table: TableInfo,
@@ -57,30 +47,8 @@ export function* alterColumns(
   const inOrder = [...changes.filter((change) => !dropped.includes(change)), ...dropped];
   let next = sameColumns(table);
   for (const change of inOrder) next = changedColumns(table, next, change, context);
-  const { storage, shared, process } = session.node.parts;
-  const altered = withColumns(table, yield* storage.allocateIds(1), next);
-  yield* splitTableRegions(session, altered);
-  shared.schema.retire(table);
-  yield* sleep(process, LEASE_US);
-  try {
-    yield* inOwnTransaction(storage, (txn) =>
-      copyRows(txn, table, altered, rowConverter(session, table, altered, next)),
-    );
-  } catch (error) {
-    shared.schema.retired.delete(table.id);
-    throw error;
-  }
-  shared.schema.put({ ...altered, filledTs: yield* storage.currentTs() });
-}
-
-function* copyRows(
-  txn: Transaction,
-  table: TableInfo,
-  altered: TableInfo,
-  convert: ReturnType<typeof rowConverter>,
-): Wait<void> {
-  for (const row of yield* rowsOfTable(txn, table)) addRow(txn, altered, convert(row));
-  yield* txn.commit();
+  const altered = withColumns(table, yield* session.node.parts.storage.allocateIds(1), next);
+  yield* rewriteTable(session, table, altered, () => rowConverter(session, table, altered, next));
 }
 
 /** Builds the rows of the new table from those of the old one. */

@@ -42,6 +42,7 @@ import { alterColumns, changedColumns, isColumnChange, sameColumns } from './alt
 import { checkColumnChanged, checkForeignKeys, checkRows } from './foreign-key-checks.ts';
 import { addIndex, indexed, withoutIndex } from './indexes.ts';
 import { checkTogether } from './multi-schema-change.ts';
+import { replacePrimaryKey, splitNewPrimaryKey } from './replace-primary-key.ts';
 import { contextOf, existing, warnOfCheck } from './table-context.ts';
 
 /**
@@ -49,10 +50,11 @@ import { contextOf, existing, warnOfCheck } from './table-context.ts';
  * TiDB `ddl/multi_schema_change.go`.
  */
 export function* alterTable(session: StatementSession, statement: AlterTable): Wait<void> {
-  const { changes, table: name } = statement;
+  const { table: name } = statement;
+  const { newKey, others: changes } = splitNewPrimaryKey(statement.changes);
   const table = existing(session, name);
   const altering = { session, name, context: contextOf(session, table.database, table) };
-  checkCount(session, changes);
+  checkCount(session, statement.changes);
   const warned = session.warnings.length;
   for (const change of changes) checkAlone(altering, table, change);
   // Drop the warnings of the check; applying the change repeats them.
@@ -61,10 +63,14 @@ export function* alterTable(session: StatementSession, statement: AlterTable): W
   const { schema } = session;
   try {
     yield* changeAll(altering, changes);
+    if (newKey !== undefined) yield* replacePrimaryKey(session, existing(session, name), newKey);
   } catch (error) {
     // Index ids are never reused, because a rolled-back index leaves its entries behind.
     const { nextIndexId } = schema.find(table.database, table.name) ?? table;
-    if (changes.length > 1) schema.put({ ...table, nextIndexId });
+    if (statement.changes.length > 1) {
+      schema.retired.delete(table.id);
+      schema.put({ ...table, nextIndexId });
+    }
     throw error;
   }
 }

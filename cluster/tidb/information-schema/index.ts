@@ -21,7 +21,14 @@ import {
 } from './keys.ts';
 import { MEMORY_USAGE, MEMORY_USAGE_OPS_HISTORY } from './memory-usage.ts';
 import { PROCESSLIST } from './processlist-table.ts';
-import { CHARACTER_SETS, CLUSTER_CONFIG, COLLATIONS, ENGINES, SCHEMATA } from './schemata.ts';
+import {
+  CHARACTER_SETS,
+  CLUSTER_CONFIG,
+  COLLATION_CHARACTER_SET_APPLICABILITY,
+  COLLATIONS,
+  ENGINES,
+  SCHEMATA,
+} from './schemata.ts';
 import { SLOW_QUERY } from './slow-query.ts';
 import { STATEMENTS_SUMMARY, STATEMENTS_SUMMARY_HISTORY } from './statements-summary.ts';
 import { PARTITIONS, TABLES, tableRow } from './tables.ts';
@@ -52,6 +59,7 @@ const SCHEMA_TABLES: readonly SchemaTable[] = [
   VARIABLES_INFO,
   CHARACTER_SETS,
   COLLATIONS,
+  COLLATION_CHARACTER_SET_APPLICABILITY,
   ENGINES,
   CLUSTER_CONFIG,
   PARTITIONS,

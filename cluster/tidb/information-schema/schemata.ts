@@ -50,6 +50,12 @@ export const COLLATIONS: SchemaTable = {
     ]),
 };
 
+export const COLLATION_CHARACTER_SET_APPLICABILITY: SchemaTable = {
+  name: 'COLLATION_CHARACTER_SET_APPLICABILITY',
+  columns: defined('COLLATION_NAME varchar(32), CHARACTER_SET_NAME varchar(32)'),
+  rows: ({ parts }) => collationsOf(parts.profile.name).map(({ name, charset }) => [name, charset]),
+};
+
 const COMMENT = 'Supports transactions, row-level locking, and foreign keys';
 
 export const ENGINES: SchemaTable = {

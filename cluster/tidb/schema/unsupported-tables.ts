@@ -11,7 +11,7 @@ const SYSTEM_TABLES: Readonly<Record<string, ReadonlySet<string>>> = {
     analyze_status attributes check_constraints client_errors_summary_by_host
     client_errors_summary_by_user client_errors_summary_global cluster_hardware
     cluster_info cluster_load cluster_log cluster_systeminfo cluster_tidb_index_usage
-    collation_character_set_applicability column_privileges column_statistics
+    column_privileges column_statistics
     ddl_jobs global_status global_variables inspection_result inspection_rules
     inspection_summary keywords metrics_summary metrics_summary_by_label metrics_tables
     optimizer_trace placement_policies plugins profiling resource_groups runaway_watches

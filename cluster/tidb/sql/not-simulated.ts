@@ -104,11 +104,10 @@ const CLAUSES: readonly (readonly [RegExp, string])[] = [
   [/\b(?:in)?visible\b/gi, 'invisible indexes'],
   [/^\s*analyze\s+table\s+\S+\s+\w+/gi, 'ANALYZE of part of a table'],
   [
-    /^\s*alter\s+table\s+\S+\s+(?:alter\s+index|attributes|cache|compact|force|lock|nocache|ttl)\b.*/gis,
+    /^\s*alter\s+table\s+\S+\s+(?:alter\s+index|attributes|cache|compact|force|nocache|ttl)\b.*/gis,
     'this ALTER TABLE clause',
   ],
   [/\balter\s+(?:index|constraint|check)\b.*/gis, 'this ALTER TABLE clause'],
-  [/\b(?:algorithm|lock)\b/gi, 'ALGORITHM and LOCK'],
   [/\bconvert\s+to\s+character\b|\badd\s+(?:column\s*)?\(/gi, 'this ALTER TABLE clause'],
   [/^\s*alter\s+table\s[^,]*\border\s+by\b/gi, 'ALTER TABLE … ORDER BY'],
   [/\binto\s+(?:outfile|dumpfile)\b/gi, 'INTO OUTFILE'],
