@@ -1,4 +1,4 @@
-# The program alone, for machines that run soaks: docs/soak.md
+# The program alone, for machines that run soaks: docs/3-reference/soak.md
 FROM node:26-slim AS build
 WORKDIR /build
 COPY . .

@@ -1,4 +1,4 @@
-/** Input past a limit of `docs/limits.md` is refused briefly, with the limit in the message. */
+/** Input past a limit of `docs/3-reference/limits.md` is refused briefly, naming the limit. */
 import { mkdtempSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

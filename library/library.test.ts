@@ -212,7 +212,7 @@ describe("a nemesis in a user's project", () => {
 });
 
 test('the examples in the manual type-check against the package', async () => {
-  const page = readFileSync(join(ROOT, 'docs', 'library.md'), 'utf8');
+  const page = readFileSync(join(ROOT, 'docs', '3-reference', 'library.md'), 'utf8');
   const files = [...page.matchAll(/^```ts\n(.*?)^```$/gms)].map(([, code = ''], i) => {
     writeFileSync(join(home, `example-${i}.ts`), code);
     return `example-${i}.ts`;

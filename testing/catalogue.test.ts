@@ -13,7 +13,9 @@ function filesWith(text: string): string[] {
 }
 
 test('the example of the page for contributors is all the code of its rule', () => {
-  const [, section = ''] = repositoryText('docs/contributing.md').split(/^## Adding a rule$/m);
+  const [, section = ''] = repositoryText('docs/4-internals/contributing.md').split(
+    /^## Adding a rule$/m,
+  );
   const blocks = [...section.matchAll(/```ts\n(.*?)```/gs)].map(([, code = '']) => code);
   expect(blocks).toHaveLength(2);
   expect(blocks.flatMap(filesWith).sort()).toEqual(filesWith("'region.members'").sort());

@@ -113,7 +113,7 @@ jobs:
           retention-days: 7
           overwrite: true
 
-  # The drivers and ORMs of docs/libraries.md.
+  # The drivers and ORMs of docs/3-reference/drivers.md.
   libraries:
     runs-on: ubuntu-latest
     timeout-minutes: 60

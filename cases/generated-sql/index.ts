@@ -47,7 +47,7 @@ export const GENERATED_SQL_DEFAULTS: GeneratedSqlOptions = {
 const BOUND_US = 120 * SECOND_US;
 
 const NOT_CHECKED_ON_MYSQL =
-  'not checked: SQL with known wrong results in MariaDB or MySQL; see docs/generated-sql.md';
+  'not checked: SQL with known wrong results in MariaDB or MySQL; see docs/3-reference/generated-sql.md';
 
 export class GeneratedSqlCase implements Case {
   readonly name = 'generated-sql';

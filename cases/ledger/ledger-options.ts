@@ -108,9 +108,9 @@ function atLeast(name: string, value: number, least: number): void {
 }
 
 /**
- * Two ways to run the ledger. `oom` is a scale model of TiDB issue 32624 (see `docs/memory.md`):
- * data, memory and quotas are divided by N, so the quota is exceeded after the same time. `hot` has
- * so few accounts that transfers conflict constantly, and targets concurrency bugs.
+ * Two ways to run the ledger. `oom` is a scale model of TiDB issue 32624: data, memory and quotas
+ * are divided by N, so the quota is exceeded after the same time. `hot` has so few accounts that
+ * transfers conflict constantly, and targets concurrency bugs.
  */
 export type LedgerPreset = 'oom' | 'hot';
 

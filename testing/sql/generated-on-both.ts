@@ -1,7 +1,7 @@
 /**
  * Sends the statements of the case `generated-sql` to the simulation and to MariaDB, and compares
- * the two responses directly. Both must also agree with the model. `docs/generated-sql.md`
- * lists the differences that are allowed.
+ * the two responses directly. Both must also agree with the model.
+ * `docs/3-reference/generated-sql.md` lists the differences that are allowed.
  */
 import type { Choices } from '../../cases/generated-sql/generate/choices.ts';
 import { OperationGenerator } from '../../cases/generated-sql/generate/operations.ts';

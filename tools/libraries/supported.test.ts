@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { repositoryText } from '../../testing/conventions/repository.ts';
 import { APPS, supportedLibraries } from './supported.ts';
 
-const MANUAL = repositoryText('docs/libraries.md');
+const MANUAL = repositoryText('docs/3-reference/drivers.md');
 const LOCK = readFileSync(join(APPS, 'package-lock.json'), 'utf8');
 
 test("the manual's table has one row for each library that is tested", () => {

@@ -1,5 +1,6 @@
 import { writeFileSync } from 'node:fs';
-import { fillTables, pages } from './tables.ts';
+import { pages } from './pages.ts';
+import { fillTables } from './tables.ts';
 
 /** `npm run docs`: regenerates the tables of the manual from the code. */
 for (const { path, text } of pages()) writeFileSync(path, fillTables(text));

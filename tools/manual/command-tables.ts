@@ -59,7 +59,7 @@ function settingLines(options: ReturnType<typeof describe>[]): string[] {
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([condition, flags]) => {
       const isAll = flags.length === SETTING_LIST.length;
-      const title = `[Settings](configuration.md)${condition === '' ? '' : `, ${condition}`}`;
+      const title = `[Settings](#configuration)${condition === '' ? '' : `, ${condition}`}`;
       return `${title}: ${isAll ? 'all' : flags.join(', ')}.`;
     });
   const rows = [...byDefault].map(([otherwise, flags]) => [flags.join(', '), otherwise]);

@@ -17,7 +17,7 @@ import { RUN_TIME_RANGE } from '../../runner/soak/swarm-run-time.ts';
 import { wavetankIn } from '../../testing/command-line.ts';
 import { PROGRAM } from '../../testing/program.ts';
 import { membersOf } from './declarations.ts';
-import { pages } from './tables.ts';
+import { pages } from './pages.ts';
 
 /** Commands that end at once are really run, in the order of their page. */
 const QUICK = /^npx wavetank (plan|list|export) /;
@@ -73,8 +73,8 @@ describe('commands in the manual', () => {
     ['README.md', 'npx wavetank run bank', /^✗ invalid\ntidb-\d did not lock bank/],
     ['README.md', 'npx wavetank replay last', /^same: hash .* \(invalid\)$/],
     ['README.md', 'npx wavetank shrink last', /^bank\.balances still fails\nbefore: .*\nnow: /],
-    ['docs/memory.md', 'npx wavetank run ledger', /^✓ valid\n/],
-    ['docs/cases.md', 'npx wavetank run list-append', /^✓ valid\n/],
+    ['docs/3-reference/memory.md', 'npx wavetank run ledger', /^✓ valid\n/],
+    ['docs/2-concepts/README.md', 'npx wavetank run list-append', /^✓ valid\n/],
   ])('in %s, %s… prints what the page says', async (page, begin, printed) => {
     const found = own.find((line) => line.page === page && line.text.startsWith(begin));
     // A quarter of a minute ends as the whole one does.

@@ -2,9 +2,14 @@ import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { packageRoot } from '../../reports/template.ts';
-import { fillTables, pages } from './tables.ts';
+import { repositoryFiles, repositoryText } from '../../testing/conventions/repository.ts';
+import { allMarkdown, pages } from './pages.ts';
+import { fillTables } from './tables.ts';
 
 const ALL = pages();
+
+/** Pages that a released version names in its output. Each holds only a link to the new place. */
+const MOVED = ['docs/generated-sql.md'];
 
 describe('the manual', () => {
   test.each(ALL)('$name has up-to-date generated tables', ({ text }) => {
@@ -14,7 +19,7 @@ describe('the manual', () => {
   });
 
   test('every JSON field has a description, which comes from its doc comment', () => {
-    const { text = '' } = ALL.find(({ name }) => name === 'docs/results.md') ?? {};
+    const { text = '' } = ALL.find(({ name }) => name === 'docs/3-reference/results.md') ?? {};
     const rows = text.split('\n').filter((line) => line.startsWith('| `'));
     expect(rows).not.toHaveLength(0);
     expect(rows.filter((row) => row.endsWith('|  |'))).toEqual([]);
@@ -23,12 +28,20 @@ describe('the manual', () => {
   test('the README links to every page', () => {
     const links = linksOf(ALL.find(({ name }) => name === 'README.md')?.text ?? '');
     const names = ALL.map(({ name }) => name).filter((name) => name.startsWith('docs/'));
-    expect(names.filter((name) => !links.includes(name))).toEqual([]);
+    expect(names.filter((name) => !links.includes(name))).toEqual(MOVED);
   });
 
-  test.each(ALL)('every link of $name resolves', ({ path, text }) => {
+  test.each(allMarkdown())('every link and anchor of $name resolves', ({ path, text }) => {
     const broken = linksOf(text).filter((link) => !resolves(path, link));
     expect(broken).toEqual([]);
+  });
+
+  test('every page that the code or a workflow names exists', () => {
+    const named = repositoryFiles()
+      .filter((file) => /\.(tsx?|ya?ml)$|^Dockerfile$/.test(file))
+      .flatMap((file) => repositoryText(file).match(/\bdocs\/[\w/-]+\.md/g) ?? []);
+    expect(named).not.toHaveLength(0);
+    expect(named.filter((name) => !existsSync(join(packageRoot(), name)))).toEqual([]);
   });
 });
 

@@ -24,7 +24,7 @@ try {
     async (page) => {
       await page.goto(pathToFileURL(summary.report).href + link);
       await page.locator('#memory canvas').waitFor();
-      await page.screenshot({ path: join(packageRoot(), 'docs', 'report.png') });
+      await page.screenshot({ path: join(packageRoot(), 'docs', 'images', 'report.png') });
     },
     { viewport: SIZE, colorScheme: 'light' },
   );

@@ -1,5 +1,3 @@
-import { readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { CASES } from '../../cases/index.ts';
 import { SWEEP_CHECKS } from '../../checker/quota/sweep-checks.ts';
 import { BUGS } from '../../cluster/shared/bugs.ts';
@@ -9,7 +7,6 @@ import { RARE_PATHS } from '../../cluster/shared/rare-paths.ts';
 import { defaultOf } from '../../commands/flags/setting-options.ts';
 import { FAULT_KINDS } from '../../nemesis/fault-kinds.ts';
 import { TRIGGER_EVENTS } from '../../nemesis/trigger-events.ts';
-import { packageRoot } from '../../reports/template.ts';
 import {
   CASE_RULES,
   COMMON_RULES,
@@ -140,21 +137,5 @@ export function fillTables(page: string): string {
     if (table === undefined) throw new Error(`unknown table "${name}" in a page`);
     const text = table(...words.trim().split(/\s+/));
     return `<!-- table: ${name}${words} -->\n${text}\n<!-- end -->`;
-  });
-}
-
-export interface Page {
-  /** From the root of the repository: `docs/soak.md`. */
-  readonly name: string;
-  readonly path: string;
-  readonly text: string;
-}
-
-/** README.md and every page under docs/. */
-export function pages(): Page[] {
-  const docs = readdirSync(join(packageRoot(), 'docs')).filter((name) => name.endsWith('.md'));
-  return ['README.md', ...docs.sort().map((name) => `docs/${name}`)].map((name) => {
-    const path = join(packageRoot(), name);
-    return { name, path, text: readFileSync(path, 'utf8') };
   });
 }

@@ -1,6 +1,6 @@
 /**
  * SQL that TiDB supports and Wavetank does not simulate: functions, and clauses that the grammar
- * lacks. `docs/sql.md` gives the reasons.
+ * lacks. `docs/3-reference/sql.md` gives the reasons.
  */
 
 import { ER } from '../../../base/error-codes.ts';

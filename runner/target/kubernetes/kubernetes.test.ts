@@ -52,7 +52,10 @@ beforeAll(async () => {
   const portOf = (_: string, port: number) => (port === PD_PORT ? pd.port : database.port);
   controllers = new Controllers(kubernetes.admin, 'default', pods, kubernetes.certificate, portOf);
   await controllers.start();
-  const manual = readFileSync(new URL('../../../docs/kubernetes.md', import.meta.url), 'utf8');
+  const manual = readFileSync(
+    new URL('../../../docs/3-reference/real-servers.md', import.meta.url),
+    'utf8',
+  );
   const { rules } = parse(/^```yml\n(apiVersion: rbac.*?)^```$/ms.exec(manual)?.[1] ?? '');
   await kubernetes.grant('wavetank', rules);
   await kubernetes.grant('viewer', rules.slice(0, 1));
