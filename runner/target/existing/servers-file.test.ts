@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import type { PlannedFault } from '../../../nemesis/fault.ts';
 import { isFaultName } from '../../../nemesis/fault-kinds.ts';
-import { pages } from '../../../tools/manual/tables.ts';
+import { pages } from '../../../tools/manual/pages.ts';
 import { commandFor, commandProblem, existingServers, readServersFile } from './servers-file.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'wavetank-running-file-'));
