@@ -89,7 +89,7 @@ export class HashJoin extends Join {
           yield joiner.pairs(pairs.probe, yield* build.rows.gather(pairs.build, pairs.count));
         }
         stats.probeUs = ctx.clockUs - beganUs;
-        yield* pagesOf(joiner.unmatched());
+        yield* pagesOf(joiner.remaining());
       }
       if (ctx.memory.audit?.isDue(build)) build.auditAgain();
     }

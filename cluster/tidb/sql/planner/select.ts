@@ -21,6 +21,7 @@ import {
   withResolvedNames,
 } from './clause-names.ts';
 import { readHints } from './hints.ts';
+import { AggregateSubqueries } from './join/aggregate-subqueries.ts';
 import { planFrom } from './join/from.ts';
 import { joinSubqueries } from './join/semi-join.ts';
 import { sortAndLimit } from './order-by.ts';
@@ -46,9 +47,7 @@ export function planSelect(
   wanted: WantedColumns = () => true,
 ): PlannedQuery {
   const env = { ...outer, hints: readHints(written, outer) };
-  const query = rewritten(written, env);
-  const pool: Pool = new Set(conjuncts(query.where));
-  const source = planFrom(query.from, pool, usageOf(query), env);
+  const { query, source, pool } = planTables(rewritten(written, env), env);
   const where = new PlanResolver(env, source);
   inClause('where clause', () => {
     joinSubqueries(pool, where);
@@ -84,6 +83,17 @@ export function planSelect(
     return isRead ? output : constant(output.type, () => null);
   });
   return { ...head, ...project(plan, { items, outputs: read, resolver }) };
+}
+
+/** Plans FROM and the subqueries that are joined to it. The pool has the remaining conditions. */
+function planTables(select: Select, env: PlanEnvironment) {
+  const pool: Pool = new Set(conjuncts(select.where));
+  const subqueries = new AggregateSubqueries(
+    planFrom(select.from, pool, usageOf(select), env),
+    env,
+  );
+  const query = subqueries.join(select, pool);
+  return { query, source: subqueries.source, pool };
 }
 
 /** A select list with its compiled expressions. */

@@ -1,95 +1,95 @@
-import type { Compiled } from '../../../executor/context.ts';
-import { SemiJoin } from '../../../executor/join/semi-join.ts';
-import { isWrapped, type SqlType } from '../../../schema/catalog-type.ts';
-import type { Expression, Query, Select } from '../../ast/ast.ts';
-import { allOf, itemNode } from '../../ast/nodes.ts';
+import { HashJoin } from '../../../executor/join/hash-join.ts';
+import { SEMI_JOIN_SELECTIVITY, SemiJoin } from '../../../executor/join/semi-join.ts';
+import type { Expression, Query } from '../../ast/ast.ts';
 import { isPlain, uncorrelatedTypes } from '../rewrite.ts';
+import { ScopeResolver } from '../scope.ts';
 import type { PlanResolver, Pool } from '../source.ts';
-import { aliasesIn, columnsIn, conjuncts, equalSides, hasSubquery } from '../walk.ts';
+import { columnsIn, hasSubquery, rebuilt } from '../walk.ts';
+import {
+  correlationOf,
+  type Decorrelated,
+  innerColumn,
+  isJoinable,
+  planInner,
+  returning,
+} from './correlation.ts';
 
-/** Keys that must, or must not, occur in the result of an uncorrelated query. */
-interface Membership {
-  readonly keys: readonly Expression[];
-  readonly query: Select;
+/** A condition that keeps the rows which have, or do not have, a match in a query. */
+interface Membership extends Decorrelated {
+  /** Further conditions for a match, on the outer row and the columns of the query. */
+  readonly other: readonly Expression[];
   readonly anti: boolean;
   readonly isNullAware: boolean;
 }
 
+const ALIAS = 'exists';
+
 /**
- * Plans EXISTS, NOT EXISTS and NOT IN as semi joins if the subquery is correlated only through
- * equalities. Other subqueries run once per row. Source: TiDB
- * `expressionRewriter.handleExistSubquery`.
+ * Plans EXISTS and NOT EXISTS as semi joins if the subquery is correlated through at least one
+ * equality, and NOT IN if it is uncorrelated. Source: TiDB `expressionRewriter.handleExistSubquery`.
  */
 export function joinSubqueries(pool: Pool, where: PlanResolver): void {
   if (where.env.outer !== undefined) return;
   for (const condition of [...pool]) {
-    const found = membershipOf(condition);
-    if (found !== undefined && joinOne(found, where)) pool.delete(condition);
+    const found = membershipOf(condition, where);
+    if (found === undefined || !isJoinable(found, where)) continue;
+    where.plan = found.other.length === 0 ? byKeys(found, where) : byRows(found, where);
+    pool.delete(condition);
   }
 }
 
-function joinOne({ keys, query, anti, isNullAware }: Membership, where: PlanResolver): boolean {
+/** Without other conditions, only the distinct keys of the subquery matter. */
+function byKeys({ keys, query, anti, isNullAware }: Membership, where: PlanResolver): SemiJoin {
   const { env } = where;
-  const types = uncorrelatedTypes(query, env);
-  if (types?.length !== keys.length) return false;
   const compiled = keys.map((key) => where.bind(key));
-  if (!compiled.every((key, i) => haveSameKeyType(key, types[i] as SqlType))) return false;
-  const { plan: right, columns } = env.planQuery(query, { ...env, outer: undefined });
+  const { plan: right, columns } = env.planQuery(query, env);
   const pairs = compiled.map((key, i) => `eq(${key.text}, ${columns[i]?.label})`);
   const info = `equal:[${pairs.join(' ')}]`;
-  where.plan = new SemiJoin({
-    left: where.plan,
+  return new SemiJoin({ left: where.plan, right, keys: compiled, anti, isNullAware, info });
+}
+
+function byRows({ keys, query, other, anti }: Membership, where: PlanResolver): HashJoin {
+  const { env, plan: left } = where;
+  const { plan: right, scope } = planInner(query, ALIAS, env);
+  const inner = new ScopeResolver(env, scope);
+  const both = new ScopeResolver(env, [...where.scope, ...scope]);
+  const equal = keys.map((key, i) => ({
+    left: where.bind(key),
+    right: inner.bind(innerColumn(ALIAS, i)),
+  }));
+  const pairs = equal.map((pair) => `eq(${pair.left.text}, ${pair.right.text})`);
+  return new HashJoin({
+    type: anti ? 'anti semi' : 'semi',
+    left,
     right,
-    keys: compiled,
-    anti,
-    isNullAware,
-    info,
-  });
-  return true;
+    equal,
+    other: other.map((condition) => both.bind(condition)),
+    info: `equal:[${pairs.join(' ')}], other cond:${both.describe(other)}`,
+  }).withEstimate(left.estimate * SEMI_JOIN_SELECTIVITY);
 }
 
-/** Whether equal values of both types have the same key encoding. */
-function haveSameKeyType({ type }: Compiled, other: SqlType): boolean {
-  if (type.json === true || other.json === true) return false;
-  const plain = type.kind === 'int' || (type.kind === 'string' && !type.bytes && !other.bytes);
-  const alike = type.kind === other.kind && type.collation === other.collation;
-  return plain && alike && isWrapped(type) === isWrapped(other);
-}
-
-function membershipOf(condition: Expression): Membership | undefined {
+function membershipOf(condition: Expression, where: PlanResolver): Membership | undefined {
   const negated = condition.kind === 'unary' && condition.operator === 'NOT';
   const inner = negated ? condition.operand : condition;
-  if (inner.kind === 'exists') return decorrelated(inner.query, negated);
+  if (inner.kind === 'exists') return existence(inner.query, negated, where);
   if (inner.kind !== 'in-subquery' || inner.negated === negated) return undefined;
   const { operand, query } = inner;
   if (operand.kind === 'row' || hasSubquery(operand) || query.kind !== 'select') return undefined;
-  return { keys: [operand], query, anti: true, isNullAware: true };
+  if (uncorrelatedTypes(query, where.env)?.length !== 1) return undefined;
+  return { keys: [operand], query, other: [], anti: true, isNullAware: true };
 }
 
-/** Decorrelates EXISTS: the columns equated with outer ones become the subquery's output. */
-function decorrelated(query: Query, anti: boolean): Membership | undefined {
-  if (query.kind !== 'select' || query.from === undefined || !isPlain(query)) return undefined;
-  const tables = new Set(aliasesIn(query.from));
-  const isOwn = (node: Expression): boolean =>
-    columnsIn(node).every(({ table }) => table === undefined || tables.has(table.toLowerCase()));
-  const isForeign = (node: Expression): boolean =>
-    columnsIn(node).length > 0 &&
-    columnsIn(node).every(({ table = '' }) => table !== '' && !tables.has(table.toLowerCase()));
-  const keys: Expression[] = [];
-  const own: Expression[] = [];
-  const rest: Expression[] = [];
-  for (const condition of conjuncts(query.where)) {
-    const sides: Expression[] = equalSides(condition);
-    const [outer, inner] = [sides.find(isForeign), sides.find(isOwn)];
-    if (isOwn(condition)) rest.push(condition);
-    else if (outer === undefined || inner === undefined) return undefined;
-    else {
-      keys.push(outer);
-      own.push(inner);
-    }
-  }
-  if (keys.length === 0 || hasSubquery(keys)) return undefined;
-  const items = own.map((expression) => itemNode(expression));
-  const inner: Select = { ...query, items, where: allOf(rest), orderBy: [] };
-  return { keys, query: inner, anti, isNullAware: false };
+/** Decorrelates EXISTS: the subquery returns the columns that its correlated conditions read. */
+function existence(query: Query, anti: boolean, where: PlanResolver): Membership | undefined {
+  if (query.kind !== 'select' || !isPlain(query)) return undefined;
+  const correlation = correlationOf(query, where);
+  if (correlation === undefined) return undefined;
+  const { keys, innerKeys, isOuter } = correlation;
+  const columns = columnsIn(correlation.other).filter((column) => !isOuter(column));
+  const other = rebuilt(correlation.other, (node) => {
+    const at = node.kind === 'column' ? columns.indexOf(node) : -1;
+    return at < 0 ? undefined : innerColumn(ALIAS, keys.length + at);
+  });
+  const inner = returning(correlation.query, [...innerKeys, ...columns]);
+  return { keys, query: inner, other, anti, isNullAware: false };
 }
