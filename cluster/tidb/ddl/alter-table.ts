@@ -42,6 +42,7 @@ import { alterColumns, changedColumns, isColumnChange, sameColumns } from './alt
 import { checkColumnChanged, checkForeignKeys, checkRows } from './foreign-key-checks.ts';
 import { addIndex, indexed, withoutIndex } from './indexes.ts';
 import { checkTogether } from './multi-schema-change.ts';
+import { checkPartitionedChange } from './partitioning.ts';
 import { replacePrimaryKey, splitNewPrimaryKey } from './replace-primary-key.ts';
 import { contextOf, existing, warnOfCheck } from './table-context.ts';
 
@@ -101,6 +102,7 @@ interface Altering {
 /** Validates one change in isolation. */
 function checkAlone(altering: Altering, table: TableInfo, change: TableChange): void {
   const { session, name, context } = altering;
+  checkPartitionedChange(table.partitioning, change);
   if (isColumnChange(change)) {
     if (change.change === 'drop-column') checkColumnChanged(session, table, change.name);
     else if (change.change === 'modify-column') {

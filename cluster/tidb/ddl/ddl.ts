@@ -13,6 +13,7 @@ import type { CreateTable, DropTable, SchemaStatement, TableName } from '../sql/
 import { alterTable, renameTables, tableExists } from './alter-table.ts';
 import { checkDropped, checkForeignKeys, checkTruncated } from './foreign-key-checks.ts';
 import { addIndex, indexed, withOldMessage, withoutIndex } from './indexes.ts';
+import { partitioned } from './partitioning.ts';
 import { contextOf, existing, splitTableRegions, warnOfCheck } from './table-context.ts';
 
 /**
@@ -118,7 +119,11 @@ function* createTable(session: StatementSession, statement: CreateTable): Wait<v
   const table = like
     ? withKeySpaces({ ...like, id, autoIdKey: id, database, name, foreignKeys: [] })
     : withOldMessage(session, 'duplicate key name', () =>
-        buildTable(id, statement, contextOf(session, database)),
+        partitioned(
+          buildTable(id, statement, contextOf(session, database)),
+          statement.partitions,
+          session.profile,
+        ),
       );
   checkForeignKeys(session, table);
   // An expression that cannot be computed fails now, not at the first INSERT.

@@ -47,6 +47,10 @@ export function checkForeignKeys(session: StatementSession, table: TableInfo): v
 }
 
 function checkReference({ child, key, parent }: Reference): void {
+  if (child.partitioning !== undefined || parent.partitioning !== undefined) {
+    const text = 'Foreign key clause is not yet supported in conjunction with partitioning';
+    throw new SqlError(ER.FOREIGN_KEY_ON_PARTITIONED, text);
+  }
   const prefix = 'Failed to add the foreign key constraint. Missing';
   const detail = `for constraint '${key.name}' in the referenced table '${key.table}'`;
   const columns = key.referenced.map((name, i) => {

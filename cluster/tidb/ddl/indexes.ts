@@ -10,6 +10,7 @@ import type { IndexDefinition, TableName } from '../sql/index.ts';
 import type { Transaction } from '../transaction.ts';
 import { duplicateEntry } from './duplicate-entry.ts';
 import { checkIndexDropped } from './foreign-key-checks.ts';
+import { checkUniqueKeys } from './partitioning.ts';
 import { existing } from './table-context.ts';
 import { rowsOfTable } from './table-rows.ts';
 
@@ -27,7 +28,8 @@ export function indexed(
       `Adding clustered primary key is not supported. ${instead}`,
     );
   }
-  return withOldMessage(session, 'index already exist', () => withIndex(table, definition));
+  const next = withOldMessage(session, 'index already exist', () => withIndex(table, definition));
+  return checkUniqueKeys(next, session.profile);
 }
 
 /** Before v8.5, a duplicate index name had the message `before`. */

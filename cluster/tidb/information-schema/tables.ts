@@ -2,6 +2,7 @@ import type { Value } from '../executor/expression/value.ts';
 import type { TidbNode } from '../node.ts';
 import { autoRandomOf } from '../schema/auto-random.ts';
 import { hasIntHandle, type TableInfo } from '../schema/catalog.ts';
+import { type Partitioning, partitionExpression } from '../schema/partitions.ts';
 import { DEFAULT_COLLATION } from '../schema/resolve-collation.ts';
 import { CATALOG, defined, forTables, type SchemaTable } from './definition.ts';
 
@@ -22,7 +23,7 @@ export const TABLES: SchemaTable = {
   rows: forTables((table, node) => [tableRow(node, table.name, table)]),
 };
 
-/** Partitioning is not simulated: each table is listed as a single unnamed partition. */
+/** An unpartitioned table is listed as one unnamed partition. Partitions have no statistics. */
 export const PARTITIONS: SchemaTable = {
   name: 'PARTITIONS',
   columns: defined(`
@@ -37,13 +38,26 @@ export const PARTITIONS: SchemaTable = {
     TABLESPACE_NAME varchar(64), TIDB_PARTITION_ID bigint(21),
     TIDB_PLACEMENT_POLICY_NAME varchar(64)
   `),
-  rows: forTables(({ id, database, name }, node) => {
+  rows: forTables(({ id, database, name, partitioning }, node) => {
+    if (partitioning !== undefined) {
+      return partitionRows(partitioning).map((row) => [CATALOG, database, name, ...row]);
+    }
     const rows = node.parts.shared.statistics.get(id)?.rows ?? 0;
     const size = rows === 0 ? 0 : null;
     const [unnamed, unknown] = [new Array(9).fill(null), new Array(10).fill(null)];
     return [[CATALOG, database, name, ...unnamed, rows, size, size, null, size, ...unknown]];
   }),
 };
+
+/** The columns from PARTITION_NAME on. */
+function partitionRows(partitioning: Partitioning): Value[][] {
+  const { method, partitions } = partitioning;
+  const scheme = [method, null, partitionExpression(partitioning), null];
+  const unknown = new Array(15).fill(null);
+  return partitions.map(({ name, description }, i) => {
+    return [name, null, i + 1, null, ...scheme, description, ...unknown];
+  });
+}
 
 /** @param table absent for a system table */
 export function tableRow({ parts, ids }: TidbNode, name: string, table?: TableInfo): Value[] {
@@ -76,7 +90,7 @@ export function tableRow({ parts, ids }: TidbNode, name: string, table?: TableIn
     null,
     collation,
     null,
-    '',
+    table?.partitioning === undefined ? '' : 'partitioned',
     comment,
     id,
     sharding,

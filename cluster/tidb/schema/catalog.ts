@@ -25,6 +25,7 @@ import type { AutoRandom, Generation, ReferenceAction, TableName } from '../sql/
 import { IdCounters } from './auto-ids.ts';
 import type { SqlType } from './catalog-type.ts';
 import { checkName } from './check-name.ts';
+import type { Partitioning } from './partitions.ts';
 import { DEFAULT_COLLATION } from './resolve-collation.ts';
 import { UnsupportedTables } from './unsupported-tables.ts';
 
@@ -107,6 +108,7 @@ export interface TableInfo {
   readonly keyNames: 'alone' | 'with-table';
   readonly indexes: readonly IndexInfo[];
   readonly foreignKeys: readonly ForeignKey[];
+  readonly partitioning?: Partitioning;
   /** Number of foreign keys ever created, used to generate names. */
   readonly foreignKeyCount: number;
   /** The timestamp from which it has all its rows; above 0 after ALTER TABLE rewrote them. */

@@ -11,6 +11,7 @@ import {
 import { type ColumnInfo, type TableInfo, visibleColumns } from '../schema/catalog.ts';
 import type { SqlType } from '../schema/catalog-type.ts';
 import { constraintText } from '../schema/foreign-keys.ts';
+import { partitioningText } from '../schema/partitions.ts';
 import type { StatementSession } from '../session/statement-session.ts';
 import type { Zone } from '../settings/time-zone.ts';
 
@@ -29,7 +30,8 @@ export function createTableText(table: TableInfo, session: StatementSession): st
   const next = nextIdText(table, session);
   const { idCache, comment } = table;
   const cache = idCache === 0 ? '' : ` /*T![auto_id_cache] AUTO_ID_CACHE=${idCache} */`;
-  return `${head}${lines.join(',\n')}\n${tail}${next}${cache}${commentText(comment)}`;
+  const options = `${tail}${next}${cache}${commentText(comment)}`;
+  return `${head}${lines.join(',\n')}\n${options}${partitioningText(table.partitioning)}`;
 }
 
 function nextIdText(table: TableInfo, { schema }: StatementSession): string {

@@ -60,7 +60,7 @@ const STATEMENTS = `admin|alter\\s+(?:database|schema|instance|range)|binlog|cal
 
 /** Unsupported clauses, recognized when a parse error falls within their pattern. */
 const CLAUSES: readonly (readonly [RegExp, string])[] = [
-  [/\bpartitions?\b(?:\s+by)?/gi, 'partitions'],
+  [/\bpartitions?\b(?:\s+by)?/gi, 'selecting or altering partitions'],
   [/\bfulltext\b|\bspatial\b/gi, 'FULLTEXT indexes'],
   [
     /\b(?:key|index)\b[^(,]*\((?:\s*[\w`]+(?:\s*\(\d+\))?(?:\s+(?:asc|desc))?\s*,)*\s*\(/gi,

@@ -82,6 +82,18 @@ export interface DefinitionOption {
   readonly value: string;
 }
 
+/** `PARTITION name VALUES LESS THAN (…)`; undefined is MAXVALUE. */
+export interface RangeDefinition {
+  readonly name: string;
+  readonly lessThan: readonly (Expression | undefined)[];
+}
+
+/** `PARTITION BY …`. */
+export type PartitionClause = { readonly columns: readonly string[] } & (
+  | { readonly method: 'HASH'; readonly count: number }
+  | { readonly method: 'RANGE' | 'RANGE COLUMNS'; readonly ranges: readonly RangeDefinition[] }
+);
+
 /** Position of a new column; last by default. */
 export type ColumnPosition =
   | { readonly place: 'last' }
@@ -137,6 +149,7 @@ export type SchemaStatements = Tagged<{
     foreignKeys: readonly ForeignKeyDefinition[];
     checks: readonly CheckDefinition[];
     options: readonly DefinitionOption[];
+    partitions: PartitionClause | undefined;
     /** Set for CREATE TABLE t LIKE other; columns and indexes are then empty. */
     like: TableName | undefined;
   };
