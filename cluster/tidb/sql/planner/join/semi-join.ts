@@ -26,7 +26,8 @@ const ALIAS = 'exists';
 
 /**
  * Plans EXISTS and NOT EXISTS as semi joins if the subquery is correlated through at least one
- * equality, and NOT IN if it is uncorrelated. Source: TiDB `expressionRewriter.handleExistSubquery`.
+ * equality, and NOT IN if it is uncorrelated. Source: TiDB
+ * `expressionRewriter.handleExistSubquery`.
  */
 export function joinSubqueries(pool: Pool, where: PlanResolver): void {
   if (where.env.outer !== undefined) return;
