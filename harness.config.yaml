@@ -16,7 +16,7 @@ cluster:
   tidb: 2
   tikv: 3
   pd: 3
-  tidb-version: v8.5.0  # see: wavetank list profiles
+  tidb-version: v8.5.0  # see: wavetank list versions
 # scale: 1/64           # scale of data, memory and quotas: 1/N, N a power of two; default 1/64 for oom, 1 for hot
 
 # Memory control uses the defaults of the TiDB version. To override them:

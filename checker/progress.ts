@@ -12,13 +12,18 @@ import { type ProgressValue, VERIFIER } from './ledger/ledger-ops.ts';
  */
 function checkProgress(findings: Findings, { progress }: { progress: readonly Op[] }): number {
   if (progress.length === 0) findings.inconclusive('the run ended before the liveness phase');
-  for (const { index, outcome, value, error = '', invokedAtUs, completedAtUs } of progress) {
+  for (const op of progress) {
+    const { index, process, outcome, value, error = '', invokedAtUs, completedAtUs } = op;
     if (outcome === 'ok') continue;
-    const { client = '?', boundUs = 0, attempts = 0 }: Partial<ProgressValue> = value ?? {};
+    const { client: role, boundUs = 0, attempts = 0 }: Partial<ProgressValue> = value ?? {};
+    const isVerifier = role === VERIFIER;
+    // By its number in the history, as in every diagram and table of the report.
+    const client = `client ${process}`;
     const text =
-      `${client} did not succeed within ${boundUs / 1_000_000} s after the last heal at ` +
-      `${clockMs(invokedAtUs)}; its latest error, in attempt ${attempts}: ${error}`;
-    if (client === VERIFIER) findings.inconclusive(text, [index]);
+      `${client}${isVerifier ? ' (the verifier)' : ''} did not succeed within ` +
+      `${boundUs / 1_000_000} s after the last heal at ${clockMs(invokedAtUs)}; ` +
+      `its latest error, in attempt ${attempts}: ${error}`;
+    if (isVerifier) findings.inconclusive(text, [index]);
     else {
       const wait = { waiter: client, waitsFor: 'a successful operation', sinceUs: invokedAtUs };
       findings.add(completedAtUs, () => ({

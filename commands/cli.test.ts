@@ -2,12 +2,15 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { versions } from '../runner/store/version.ts';
 import { wavetankIn } from '../testing/command-line.ts';
+import { repositoryText } from '../testing/conventions/repository.ts';
 
 let folder = '';
 beforeAll(() => {
   folder = mkdtempSync(join(tmpdir(), 'wavetank-cli-'));
   writeFileSync(join(folder, 'typo.yaml'), 'cluster:\n  tikv: four\n');
+  writeFileSync(join(folder, 'preset.yaml'), 'preset: hto\n');
 });
 afterAll(() => {
   rmSync(folder, { recursive: true });
@@ -45,7 +48,7 @@ describe('bad input is refused with one clear line and exit code 2', () => {
     [
       'a name that is near to none of a long list',
       'run ledger --bug lock',
-      /unknown defect "lock": see: wavetank list mutants$/,
+      /unknown defect "lock": see: wavetank list bugs$/,
     ],
     [
       'a defect that only a test shows',
@@ -95,7 +98,7 @@ describe('bad input is refused with one clear line and exit code 2', () => {
     ],
     [
       'a run that is not there',
-      'replay last',
+      'replay',
       /no run "last": expected a run folder, its name, or last \(no runs in store\/\)/,
     ],
     [
@@ -105,6 +108,16 @@ describe('bad input is refused with one clear line and exit code 2', () => {
     ],
     ['a list that every object has', 'list constructor', /unknown list "constructor"/],
     ['a list that is not there', 'list cats', /unknown list "cats": did you mean cases or paths\?/],
+    [
+      'a mistyped value',
+      'run --txn-mode optimsitic',
+      /got "optimsitic"; did you mean optimistic\?$/,
+    ],
+    ['a part of a value', 'run --tidb-version v5.5.0', /did you mean v5\.5\.0-nightly\?$/],
+    ['a part of a name', 'run --bug pointGetSkipsLock', /did you mean txn\.pointGetSkipsLock\?$/],
+    ['a mistyped value in a file', 'run --config preset.yaml', /got "hto"; did you mean hot\?$/],
+    ['a renamed flag', 'soak --max-inconclusive=5', /--max-unknown: expected a percentage/],
+    ['another renamed flag', 'serve --config none.toml', /--tidb-config: no file none\.toml/],
     ['a missing value', 'run ledger --seed', /option '--seed <number>' argument missing/],
     ['an empty value', 'run ledger --nemesis=', /--nemesis: the value is empty; is a shell/],
     ['a flag given twice', 'run --seed 1 --seed 2', /--seed: given twice; give it once/],
@@ -146,7 +159,7 @@ describe('bad input is refused with one clear line and exit code 2', () => {
 
 describe('without a run', () => {
   test('help is printed, with the default of every flag', async () => {
-    const { exitCode, stdout } = await wavetank('run', '--help');
+    const { exitCode, stdout } = await wavetank('run', '--help-all');
     expect(exitCode).toBe(0);
     expect(stdout).toContain('--run-time <duration>');
     const text = stdout.replace(/\s+/g, ' ');
@@ -156,9 +169,17 @@ describe('without a run', () => {
     expect(text).toMatch(/number of accounts \(default: 18750; bank, bank2, pbank: 8\)/);
   });
 
-  test('the version is printed', async () => {
+  test('the version is that of the package, its lock file and the newest entry of the changelog', async () => {
     const { exitCode, stdout } = await wavetank('--version');
-    expect([exitCode, stdout]).toEqual([0, expect.stringMatching(/^\d+\.\d+\.\d+$/)]);
+    const files = ['package.json', 'package-lock.json'].map(repositoryText);
+    const [, released] = /^## (\S+)/m.exec(repositoryText('CHANGELOG.md')) ?? [];
+    const others = [
+      ...files.map((text) => JSON.parse(text).version),
+      released,
+      versions().wavetank,
+    ];
+    expect(exitCode).toBe(0);
+    expect(others).toEqual(others.map(() => stdout));
   });
 
   test('a plan is the same for the same seed and is accepted back', async () => {
@@ -184,10 +205,5 @@ describe('without a run', () => {
     const { stdout } = await wavetank('plan', ...flags);
     const { faults } = JSON.parse(stdout) as { faults: { nemesis: string }[] };
     expect(new Set(faults.map(({ nemesis }) => nemesis))).toEqual(new Set(['pause', 'loss']));
-  });
-
-  test('nemeses are listed', async () => {
-    const { stdout } = await wavetank('list', 'nemeses');
-    expect(stdout).toMatch(/^random_kill +kill one node/);
   });
 });

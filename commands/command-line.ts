@@ -8,6 +8,7 @@ import { StoreError } from '../runner/store/store-error.ts';
 import { readArguments } from './flags/arguments.ts';
 import { withoutOptionValue } from './flags/passwords.ts';
 import { pasteable } from './flags/pasteable.ts';
+import { HELP_ALL } from './help/help.ts';
 import { buildProgram } from './program.ts';
 import { planCommand, replayCommand, runCommand } from './run-command.ts';
 
@@ -47,7 +48,7 @@ export async function commandLine(given: readonly string[]): Promise<number> {
     const program = buildProgram(async (command, ...rest) => {
       const action = (await ACTIONS[command]?.()) as Action;
       exitCode = await action(...rest);
-    });
+    }, given.includes(HELP_ALL));
     if (given.length === 0) {
       program.outputHelp();
       return EXIT.usage;

@@ -34,10 +34,7 @@ test('the manifest for Kubernetes gives command lines that are understood', () =
   }
   const queue = 'redis://wavetank-redis:6379';
   expect(given).toEqual([
-    [
-      'soak',
-      expect.objectContaining({ queue, folder: '/store/soak/night', maxInconclusive: '0.1%' }),
-    ],
+    ['soak', expect.objectContaining({ queue, folder: '/store/soak/night', maxUnknown: '0.1%' })],
     ['worker', { queue, jobs: '2' }],
   ]);
 });

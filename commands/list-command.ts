@@ -1,32 +1,114 @@
 import { CASES } from '../cases/index.ts';
 import { BUGS } from '../cluster/shared/bugs.ts';
-import { FAULT_POINTS } from '../cluster/shared/fault-points.ts';
-import { PROFILES } from '../cluster/shared/profiles.ts';
+import { FAULT_POINTS, type FaultPoint } from '../cluster/shared/fault-points.ts';
+import { PROFILES, type Profile } from '../cluster/shared/profiles.ts';
 import { RARE_PATHS } from '../cluster/shared/rare-paths.ts';
+import { FAULT_KINDS, type FaultKind } from '../nemesis/fault-kinds.ts';
 import { ALL_NEMESES } from '../nemesis/index.ts';
-import { CASE_RULES, COMMON_RULES, checksIn, textOf } from '../rules/catalogue/index.ts';
+import type { Nemesis } from '../nemesis/nemesis.ts';
+import { joined, oneLine, shortened } from '../reports/text/terminal.ts';
+import {
+  CASE_RULES,
+  COMMON_RULES,
+  checksIn,
+  RULES,
+  type RuleId,
+} from '../rules/catalogue/index.ts';
+import { WORKLOAD_RULES } from '../rules/catalogue/workloads.ts';
+import { type OutFlags, outOf } from '../runner/request/resolve.ts';
+import { warn } from '../runner/run/warn.ts';
+import { DEFAULTS } from '../runner/settings/defaults.ts';
 import { oneNamed } from '../runner/settings/suggest.ts';
+import { soaksOf } from '../runner/soak/find-run.ts';
+import { readStore } from '../runner/soak/read-store.ts';
+import { EXIT } from '../runner/store/exit-code.ts';
+import { LIST_KINDS, type ListKind } from './list-kinds.ts';
 
-type Row = readonly [name: string, summary: string];
+type Row = readonly string[];
 
-const LISTS: Readonly<Record<string, () => readonly Row[]>> = {
+const LISTS: Readonly<Record<ListKind, (flags: OutFlags) => Row[] | Promise<Row[]>>> = {
+  runs: async (flags) => runRows(await outOf(flags)),
   cases: () => Object.entries(CASES).map(([name, { summary }]) => [name, summary]),
-  nemeses: () => ALL_NEMESES.map(({ name, origin, summary }) => [name, `${summary} (${origin})`]),
-  points: () => Object.entries(FAULT_POINTS).map(([name, { summary }]) => [name, summary]),
+  nemeses: () => ALL_NEMESES.map(nemesisRow),
+  faults: () => Object.entries(FAULT_KINDS).map(([name, kind]) => [name, describeFault(kind)]),
+  checks: () => checksIn({ ...COMMON_RULES, ...CASE_RULES, ...WORKLOAD_RULES }).map(checkRow),
+  versions: () => Object.values(PROFILES).map(versionRow),
+  bugs: () => Object.entries(BUGS),
+  points: () => Object.entries(FAULT_POINTS).map(([name, point]) => [name, describePoint(point)]),
   paths: () => Object.entries(RARE_PATHS),
-  checkers: () => checksIn({ ...COMMON_RULES, ...CASE_RULES }).map((name) => [name, textOf(name)]),
-  mutants: () => Object.entries(BUGS),
-  profiles: () =>
-    Object.values(PROFILES).map(({ name, clusteredIndex }) => [
-      name,
-      `tidb_enable_clustered_index = ${clusteredIndex}`,
-    ]),
 };
 
+/** Names from earlier releases, which keep working. */
+const FORMER_KINDS: ReadonlyMap<string, ListKind> = new Map([
+  ['checkers', 'checks'],
+  ['mutants', 'bugs'],
+  ['profiles', 'versions'],
+]);
+
+const CAUSE_SHOWN = 70;
+
 /** `wavetank list`: names and one line about each. */
-export async function listCommand(kind: string): Promise<number> {
-  const rows = LISTS[oneNamed('list', kind, Object.keys(LISTS))]?.() ?? [];
-  const width = Math.max(...rows.map(([name]) => name.length));
-  process.stdout.write(rows.map(([name, text]) => `${name.padEnd(width)}  ${text}\n`).join(''));
-  return 0;
+export async function listCommand(given: string | undefined, flags: OutFlags): Promise<number> {
+  const kinds = Object.keys(LIST_KINDS) as ListKind[];
+  const rows =
+    given === undefined
+      ? Object.entries(LIST_KINDS)
+      : await LISTS[FORMER_KINDS.get(given) ?? oneNamed('list', given, kinds)](flags);
+  process.stdout.write(aligned(rows));
+  return EXIT.valid;
+}
+
+function aligned(rows: readonly Row[]): string {
+  const widths = (rows[0] ?? []).map((_, column) =>
+    rows.reduce((widest, row) => Math.max(widest, row[column]?.length ?? 0), 0),
+  );
+  const padded = (row: Row): string[] => row.map((cell, i) => cell.padEnd(widths[i] ?? 0));
+  return rows.map((row) => `${padded(row).join('  ').trimEnd()}\n`).join('');
+}
+
+function runRows(out: string): Row[] {
+  const { runs } = readStore(out, soaksOf(out));
+  if (runs.length === 0) warn(`no runs in ${out}/`);
+  return runs.map(({ name, verdict, case: caseName, soak, cause }) =>
+    [name, verdict, joined([caseName, soak], ' in soak '), shortened(cause, CAUSE_SHOWN)].map(
+      oneLine,
+    ),
+  );
+}
+
+function nemesisRow({ name, origin, summary, leastPd }: Nemesis): Row {
+  const needs = leastPd === undefined ? '' : `; needs ${leastPd} PD members`;
+  return [name, `${summary}${needs} (${origin})`];
+}
+
+/** With what a plan has to give. */
+function describeFault({ summary, target, parameters }: FaultKind): string {
+  const rules = Object.entries(parameters).flatMap(([name, { expected, optional, otherwise }]) => {
+    // Durations are accepted in place of microseconds.
+    const rule = name.endsWith('Us') ? 'a duration' : expected.replace('a whole number from ', '');
+    const absent = otherwise === undefined ? ' (optional)' : ` (default ${otherwise})`;
+    return name === 'pick' ? [] : `${name}${optional ? absent : ''}: ${rule}`;
+  });
+  return [summary, `target: ${target.expected}`, ...rules].join('; ');
+}
+
+function describePoint({ summary, delayUs, isMild }: FaultPoint): string {
+  return joined([summary, delayUs > 0 && '(needs delayUs)', isMild && '(mild)'], ' ');
+}
+
+/** A check that several cases share begins with the name of the case. */
+function checkRow(id: RuleId): Row {
+  const { text, skips } = RULES[id];
+  const name = id === 'case.own-rule' ? '<case>.<rule>' : id.replace(/^case\./, '<case>.');
+  return [name, skips === undefined ? text : `${text} (skipped if ${skips})`];
+}
+
+function versionRow({ name, memory, clusteredIndex }: Profile): Row {
+  const ending =
+    memory.quotaError === 'typed'
+      ? 'is cancelled (error 8175)'
+      : 'ends in a session panic (error 1105)';
+  const breach = `a statement that cannot stay within its quota ${ending}`;
+  const index = `tidb_enable_clustered_index = ${clusteredIndex}`;
+  return [name, joined([breach, index, name === DEFAULTS.profile && 'the default'], '; ')];
 }

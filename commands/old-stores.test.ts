@@ -8,6 +8,7 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { SECOND_US } from '../base/time-units.ts';
 import { outOf, resolve } from '../runner/request/resolve.ts';
 import { decidePlan } from '../runner/settings/decide-plan.ts';
+import { findRun } from '../runner/soak/find-run.ts';
 import { readStore } from '../runner/soak/read-store.ts';
 import { ResultsLog } from '../runner/soak/results-log.ts';
 import { RunFolder } from '../runner/store/run-folder.ts';
@@ -28,7 +29,7 @@ describe('a store written before traces had a version', () => {
     const flagsOfRun = { config: CONFIG, seed: '3', quotaProbe: 'off' };
     const { options, out } = await resolve(undefined, flagsOfRun);
     expect(out).toBe(await outOf({ config: CONFIG }));
-    expect(options).toEqual(RunFolder.find(OUT, 'last').readRecord().options);
+    expect(options).toEqual(findRun(OUT, 'last').readRecord().options);
     for (const [file, count] of [
       ['plan.yaml', 24],
       ['plan.json', 8],

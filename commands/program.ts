@@ -2,38 +2,18 @@ import { Command, Option } from 'commander';
 import { UsageError } from '../base/usage-error.ts';
 import { withRunLength } from '../runner/request/run-length-flags.ts';
 import { splitList } from '../runner/settings/settings.ts';
-import { EXIT } from '../runner/store/exit-code.ts';
 import { wavetankVersion } from '../runner/store/version.ts';
 import { withCheckOptions } from './check/check-options.ts';
 import { withOut, withOutput, withSettings, withVerbose } from './flags/setting-options.ts';
+import { withHelp } from './help/help.ts';
 import { withMutantsOptions } from './mutants/mutants-options.ts';
 import { withQuotaOptions } from './quota/quota-options.ts';
 import { withReportOptions } from './report/report-options.ts';
 import { withReproduceOptions } from './reproduce/reproduce-options.ts';
 import { withServeOptions } from './serve/serve-options.ts';
 import { withShrinkOptions } from './shrink/shrink-options.ts';
-import { describeMerge, withSoakOptions } from './soak/soak-options.ts';
+import { withSoakOptions } from './soak/soak-options.ts';
 import { withWorkerOptions } from './soak/worker-options.ts';
-
-const EXAMPLES = `
-Examples:
-  npx wavetank run ledger                     simulate an hour of transfers while nodes are killed
-  npx wavetank soak --for 10m                 run many seeds, each with a random configuration
-  npx wavetank reproduce 32624 --quick        reproduce the session panic of TiDB issue 32624
-
-More about a command, with examples: npx wavetank help run
-
-Exit codes:
-  ${EXIT.valid} valid, ${EXIT.invalid} invalid, ${EXIT.usage} wrong usage, ${EXIT.unknown} unknown
-  ${EXIT.noProgress} a client made no progress after all faults were healed
-  ${EXIT.crashed} Wavetank itself failed`;
-
-const RUN_EXAMPLES = `
-Examples:
-  npx wavetank run ledger --for 2h            two hours of wall time, then heal and check
-  npx wavetank run ledger --preset hot --run-time 10m --seed 7
-  npx wavetank run bank --nemesis loss,random_kill --nemesis-mode overlap
-  npx wavetank run ./my-case.ts               run a case of your own`;
 
 /** Headings of the commands in help. */
 const TEST = 'Test a simulated cluster, or real servers:';
@@ -45,14 +25,16 @@ const OTHER = 'Other commands:';
  * The commands and flags; every flag that sets something comes from the table of settings.
  *
  * @param act is called with the command's name, its arguments, its flags, and the program
+ * @param isFullHelp whether help shows every flag
  */
-export function buildProgram(act: (command: string, ...given: never[]) => unknown): Command {
+export function buildProgram(
+  act: (command: string, ...given: never[]) => unknown,
+  isFullHelp = false,
+): Command {
   const program = new Command('wavetank')
     .description('Chaos testing for a TiDB-like cluster that is simulated in one process.')
     .version(wavetankVersion(), '-V, --version', 'print the version')
-    .helpOption('-h, --help', 'print this help')
-    .helpCommand('help [command]', 'print the help of a command')
-    .addHelpText('after', EXAMPLES)
+    .helpCommand(false)
     .showSuggestionAfterError(true)
     .configureOutput({ outputError: () => {} })
     .exitOverride();
@@ -62,8 +44,11 @@ export function buildProgram(act: (command: string, ...given: never[]) => unknow
   withVerbose(withOutput(withSettings(withRunLength(add(TEST, 'run [case]')))))
     .description('run a case under faults and check its history')
     .option('--plan <file>', 'inject the faults of this plan file')
-    .addOption(tied)
-    .addHelpText('after', RUN_EXAMPLES);
+    .addOption(tied);
+  const soak = withSoakOptions(add(TEST, 'soak [case]'));
+  const merge = soak
+    .command('merge <folders...>')
+    .description('merge the shards of a soak into one result');
   withOutput(withSettings(add(TEST, 'preflight [case]')))
     .description('check real servers before a run: try each privilege and each kind of fault once')
     .option('--plan <file>', 'try the kinds of fault in this plan file')
@@ -73,23 +58,19 @@ export function buildProgram(act: (command: string, ...given: never[]) => unknow
     .option('--plan <file>', 'validate this plan file and print it')
     .option('--json', 'print JSON instead of YAML');
   withReportOptions(add(INVESTIGATE, 'report [run]'));
-  withOutput(withOut(add(INVESTIGATE, 'replay <run>')))
-    .description('repeat a run, given by folder, name, or last, and compare the traces')
+  withOutput(withOut(add(INVESTIGATE, 'replay [run]')))
+    .description('repeat a run in a new process, and compare the traces')
     .addOption(tied);
-  withShrinkOptions(add(INVESTIGATE, 'shrink <run>'));
-  const soak = withSoakOptions(add(TEST, 'soak [case]'));
-  const merge = describeMerge(soak.command('merge <folders...>'));
+  withShrinkOptions(add(INVESTIGATE, 'shrink [run]'));
   withCheckOptions(add(CHECK, 'check <files...>'));
   withMutantsOptions(add(OTHER, 'mutants [names...]'));
   withReproduceOptions(add(TEST, 'reproduce <issue>'));
   withQuotaOptions(add(TEST, 'quota <query.sql>'));
   withServeOptions(add(INVESTIGATE, 'serve'));
   add(OTHER, 'init').description(
-    'write harness.config.yaml and a nightly GitHub Actions workflow; overwrites nothing',
+    'write harness.config.yaml and a nightly GitHub Actions workflow, unless they exist',
   );
-  add(OTHER, 'list <kind>').description(
-    'list cases, nemeses, points, paths, checkers, mutants or profiles',
-  );
+  withOut(add(OTHER, 'list [kind]')).description('list names, with one line about each');
   add(CHECK, 'explain <tidb.log...>')
     .description('find the memory incidents in TiDB, slow-query and kernel logs, and explain them')
     .option('--json', 'print the result as one JSON object');
@@ -104,6 +85,7 @@ export function buildProgram(act: (command: string, ...given: never[]) => unknow
   withWorkerOptions(add(TEST, 'worker'));
   add(OTHER, 'completion <shell>').description('print a completion script for bash, zsh or fish');
   program.commands.forEach(beStrict);
+  withHelp(program, isFullHelp);
   for (const command of [...program.commands, merge]) {
     const given = () => [...command.processedArgs, command.optsWithGlobals(), program] as never[];
     command.action(async () => void (await act(command.name(), ...given())));

@@ -3,7 +3,7 @@ import { githubNoteOfRun } from '../reports/ci/github.ts';
 import type { RunSummary } from '../reports/model/run-report.ts';
 import { renderText } from '../reports/text/text.ts';
 import type { OutputFlags, RunFlags } from '../runner/request/common-flags.ts';
-import { type OutFlags, resolve, runNamed } from '../runner/request/resolve.ts';
+import { type OutFlags, resolve } from '../runner/request/resolve.ts';
 import { wallLimitMs } from '../runner/request/run-length-flags.ts';
 import { loadDefinitions } from '../runner/run/load-definitions.ts';
 import { type Progress, progressOn, SILENT } from '../runner/run/progress.ts';
@@ -18,6 +18,7 @@ import { pasteable } from './flags/pasteable.ts';
 import { writeGithubNote } from './shared/github-output.ts';
 import { Interrupt } from './shared/interrupt.ts';
 import { printResult } from './shared/output.ts';
+import { runNamed } from './shared/saved-run.ts';
 import { attachToSupervisor, isSupervised, MANY_ACCOUNTS, supervise } from './supervised-run.ts';
 
 const FINISHING = 'finishing the run with all its checks (press Ctrl-C again to stop at once)';
@@ -87,7 +88,10 @@ function reportingToSupervisor(progress: Progress): Progress {
  * `wavetank replay`. Exit code 0 if the trace is the same, 1 if it is not. For a run of another
  * trace version, the outcome decides instead.
  */
-export async function replayCommand(run: string, flags: OutputFlags & OutFlags): Promise<number> {
+export async function replayCommand(
+  run: string | undefined,
+  flags: OutputFlags & OutFlags,
+): Promise<number> {
   const folder = await runNamed(run, flags);
   // Imported late, so that usage errors appear at once.
   const { replay, replayAnswer } = await import('../runner/run/replay.ts');

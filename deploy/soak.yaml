@@ -75,7 +75,7 @@ spec:
             - --queue=redis://wavetank-redis:6379
             - --seeds=1..100000
             - --for=8h
-            - --max-inconclusive=0.1%
+            - --max-unknown=0.1%
             - --out=/store
             - --folder=/store/soak/night
           volumeMounts:

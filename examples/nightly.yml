@@ -69,15 +69,15 @@ jobs:
       - name: short runs
         timeout-minutes: 90
         run: >-
-          npx --no -- wavetank soak --seeds "$SEEDS" --for "$SHORT_FOR" --max-inconclusive 0.1%
+          npx --no -- wavetank soak --seeds "$SEEDS" --for "$SHORT_FOR" --max-unknown 0.1%
           --out store --folder "store/soak/short-$NIGHT"
-      # A seed is inconclusive if outages leave 15 virtual minutes without a verification.
+      # A seed is unknown if outages leave 15 virtual minutes without a verification.
       - name: long ledger runs
         if: ${{ !cancelled() && steps.history.outcome == 'success' }}
         timeout-minutes: 220
         run: >-
           npx --no -- wavetank soak ledger --run-time 6h --seeds "$SEEDS" --for "$LEDGER_FOR"
-          --max-inconclusive 5% --out store --folder "store/soak/ledger-$NIGHT"
+          --max-unknown 5% --out store --folder "store/soak/ledger-$NIGHT"
       - uses: actions/cache/save@v4
         if: ${{ !cancelled() }}
         with:

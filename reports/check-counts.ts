@@ -12,12 +12,12 @@ export function hasPassed(check: Counted): boolean {
   return check.verdict === 'valid' && !isNotExercised(check);
 }
 
-/** `25 passed, 3 not exercised, 0 unknown, 0 invalid`. While running, unknown is `pending`. */
+/** `25 valid, 3 not exercised, 0 unknown, 0 invalid`. While running, unknown is `pending`. */
 export function checkCounts(checks: readonly Counted[], isRunning = false): string {
   const unknown = checks.filter(({ verdict }) => verdict === 'unknown');
   const invalid = checks.filter(({ verdict }) => verdict === 'invalid');
   return [
-    `${checks.filter(hasPassed).length} passed`,
+    `${checks.filter(hasPassed).length} valid`,
     `${checks.filter(isNotExercised).length} not exercised`,
     `${unknown.length} ${isRunning ? 'pending' : 'unknown'}`,
     `${invalid.length} invalid`,

@@ -27,7 +27,7 @@ test('checks are grouped by subject, the worst first, and a shared reason is giv
       'ledger.total-zero unknown ended early',
       'ledger.final-total unknown ledger.total-zero',
     ],
-    ['Memory quota', 'quota.no-leak passed', 'quota.order not exercised'],
-    ['Run and faults', 'run.complete passed', 'faults.healed passed'],
+    ['Memory quota', 'quota.no-leak valid', 'quota.order not exercised'],
+    ['Run and faults', 'run.complete valid', 'faults.healed valid'],
   ]);
 });

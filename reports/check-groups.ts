@@ -3,7 +3,7 @@ import { isNotExercised } from './check-counts.ts';
 import { groupBy } from './group-by.ts';
 import type { ReportedCheck } from './model/run-report.ts';
 
-const RESULTS = ['invalid', 'unknown', 'pending', 'passed', 'not exercised'] as const;
+const RESULTS = ['invalid', 'unknown', 'pending', 'valid', 'not exercised'] as const;
 
 export interface CheckRow {
   readonly check: ReportedCheck;
@@ -38,7 +38,7 @@ const TITLES: ReadonlyMap<string, string> = new Map([
 export function checkGroups(checks: readonly ReportedCheck[], isRunning = false): CheckGroup[] {
   const isPending = ({ verdict }: ReportedCheck): boolean => isRunning && verdict === 'unknown';
   const rank = (check: ReportedCheck): number =>
-    RESULTS.indexOf(isPending(check) ? 'passed' : resultOf(check));
+    RESULTS.indexOf(isPending(check) ? 'valid' : resultOf(check));
   const titles = [...TITLES.values()];
   const order = (check: ReportedCheck): number => titles.indexOf(titleOf(check));
   const sorted = checks.toSorted((a, b) => rank(a) - rank(b) || order(a) - order(b));
@@ -61,7 +61,7 @@ function titleOf({ name }: ReportedCheck): string {
 
 function resultOf(check: ReportedCheck): CheckRow['result'] {
   if (check.verdict !== 'valid') return check.verdict;
-  return isNotExercised(check) ? 'not exercised' : 'passed';
+  return isNotExercised(check) ? 'not exercised' : 'valid';
 }
 
 function remarkOf({ verdict, cause, note = '' }: ReportedCheck): string {

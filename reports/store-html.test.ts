@@ -49,7 +49,7 @@ const SOAK: IndexedSoak = {
   startedAt: '2026-11-21T09:46:31.000Z',
   case: 'ledger',
   verdict: 'invalid',
-  cause: '997 passed, 3 failed, 0 inconclusive (1 distinct cause)',
+  cause: '997 valid, 3 invalid, 0 unknown (1 distinct cause)',
   seeds: '1..1000',
   unsavedSeeds: 999,
   simulatedSeconds: 90_000,
@@ -186,7 +186,7 @@ describe('the index of a store', () => {
         await page.goto(pathToFileURL(path).href);
         const text = await page.locator('noscript').textContent();
         expect(text).toContain(`✗ invalid  2026-11-21T09:46:31.000Z  ledger, seed 2: ${HOSTILE}`);
-        expect(text).toContain('ledger, soak, seeds 1..1000: 997 passed');
+        expect(text).toContain('ledger, soak, seeds 1..1000: 997 valid');
       },
       { javaScriptEnabled: false },
     );

@@ -25,7 +25,7 @@ concurrency:
 
 env:
   # Any failed seed or harness error still fails the workflow.
-  MAX_INCONCLUSIVE: 0.1%
+  MAX_UNKNOWN: 0.1%
   NIGHT: ${{ github.run_number }}
 
 jobs:
@@ -53,7 +53,7 @@ jobs:
           TIME: ${{ inputs.for || '4h' }}
         run: >-
           npx wavetank soak --seeds "$SEEDS" --shard "$SHARD"
-          --for "$TIME" --check-determinism --max-inconclusive "$MAX_INCONCLUSIVE"
+          --for "$TIME" --check-determinism --max-unknown "$MAX_UNKNOWN"
           --folder "store/soak/$NAME"
       # The results log, the summary, and the runs that did not pass.
       - uses: actions/upload-artifact@v7
@@ -192,7 +192,7 @@ jobs:
             xargs -0 rm -rf
       - name: merge
         run: >-
-          npx wavetank soak merge shards/* --max-inconclusive "$MAX_INCONCLUSIVE"
+          npx wavetank soak merge shards/* --max-unknown "$MAX_UNKNOWN"
           --folder "store/soak/night-$NIGHT"
       - uses: actions/cache/save@v4
         if: ${{ !cancelled() }}

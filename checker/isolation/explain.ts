@@ -29,7 +29,7 @@ function reasonFor(
   const { process, completedAt, invokedAt } = data.operations;
   if ((kind & (WW | WR | RW)) === 0) {
     if ((kind & PROCESS) !== 0)
-      return { text: `process ${process.at(from)} completed ${a} before it invoked ${b}` };
+      return { text: `client ${process.at(from)} completed ${a} before it invoked ${b}` };
     const [ended, began] = [completedAt.at(from), invokedAt.at(to)].map(timeText);
     return { text: `${a} completed (${ended}) before ${b} was invoked (${began})` };
   }

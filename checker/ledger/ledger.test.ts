@@ -90,7 +90,7 @@ const PAIRS: readonly (readonly [string, string, string, RegExp])[] = [
     'progress.after-heal',
     'progress worker-1 ok',
     'progress worker-1 ! 1205 Lock wait',
-    /worker-1 did not succeed within 1 s .* 1205 Lock wait/,
+    /client \d+ did not succeed within 1 s .* 1205 Lock wait/,
   ],
 ];
 
@@ -106,7 +106,7 @@ const INCONCLUSIVE: readonly (readonly [string, string, RegExp])[] = [
   [
     'progress.after-heal',
     'progress verifier ! 8175 quota',
-    /verifier did not succeed .* 8175 quota/,
+    /client \d+ \(the verifier\) did not succeed .* 8175 quota/,
   ],
   ['ledger.final-total', 'no table', /the table was not read at the end/],
 ];

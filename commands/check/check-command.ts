@@ -102,7 +102,7 @@ function anomalyLines({ allowed }: CheckedHistory, anomaly: Anomaly, colour: boo
   return [
     `  ${painted({ colour }, 'plain', oneLine(name))}${occurrences}${allowance}: ${oneLine(text)}`,
     ...witnesses.map((shown, i) => {
-      const by = shown.process < 0 ? '' : `, process ${shown.process}`;
+      const by = shown.process < 0 ? '' : `, client ${shown.process}`;
       return `    ${names[i]}operation ${shown.position}${by}: ${oneLine(shown.text)}`;
     }),
     ...reasons.map(({ kind, text: why }, i) => {

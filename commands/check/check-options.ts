@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import { MODEL_NAMES, type ModelName } from '../../checker/isolation/models.ts';
+import type { ModelName } from '../../checker/isolation/models.ts';
 import { WORKLOAD_NAMES } from '../../checker/workloads.ts';
 import type { OutputFlags } from '../../runner/request/common-flags.ts';
 import type { Texts } from '../../runner/request/parse-flags.ts';
@@ -9,15 +9,6 @@ export type CheckFlags = Texts<'workload' | 'model' | 'total' | 'initialValue'> 
 
 /** The default model: it allows no anomaly. */
 export const STRONGEST: ModelName = 'strict-serializable';
-
-const FORMATS = `
-A history is a file of operations as Jepsen writes them (EDN, JSON or its log), one of etcd's
-robustness tests, or one of Wavetank's. It may be compressed or incomplete. You can also name a
-folder that holds a history, last for the latest run, or - for standard input.
-
-Models: ${MODEL_NAMES.join(', ')
-  .replace(/(.{1,90})(?: |$)/g, '$1\n  ')
-  .trimEnd()}`;
 
 export function withCheckOptions(command: Command): Command {
   return command
@@ -29,6 +20,5 @@ export function withCheckOptions(command: Command): Command {
       '--initial-value <value>',
       'value of registers and counters before the first write, or any (default: nil)',
     )
-    .option('--json', 'print the result as one JSON object')
-    .addHelpText('after', FORMATS);
+    .option('--json', 'print the result as one JSON object');
 }

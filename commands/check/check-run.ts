@@ -5,8 +5,8 @@ import { outOf } from '../../runner/request/resolve.ts';
 import { kindOf } from '../../runner/run/load-definitions.ts';
 import { isForeign, labelOf } from '../../runner/settings/case-name.ts';
 import type { RunOptions } from '../../runner/settings/options.ts';
+import { findRun } from '../../runner/soak/find-run.ts';
 import { readHistory } from '../../runner/store/history-files.ts';
-import { RunFolder } from '../../runner/store/run-folder.ts';
 import { type CheckedHistory, type CheckRequest, checkHistory } from './check-history.ts';
 import { historyChunks } from './history-files.ts';
 
@@ -17,7 +17,7 @@ import { historyChunks } from './history-files.ts';
  * @param request overrides the workload or model of the run
  */
 export async function checkRun(name: string, request: CheckRequest): Promise<CheckedHistory> {
-  const folder = RunFolder.find(await outOf({}), name);
+  const folder = findRun(await outOf({}), name);
   const { options, summary } = folder.readRecord();
   const checked = await checkAgain(folder.path, options, request);
   if (summary?.verdict !== 'invalid' || checked.verdict === 'invalid') return checked;

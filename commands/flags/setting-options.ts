@@ -6,7 +6,7 @@ import { GlobalVariables } from '../../cluster/tidb/language.ts';
 import { groupBy } from '../../reports/group-by.ts';
 import { DEFAULTS } from '../../runner/settings/defaults.ts';
 import { formatDuration } from '../../runner/settings/duration.ts';
-import { MEMORY_SETTINGS, VARIABLES } from '../../runner/settings/options.ts';
+import { VARIABLES } from '../../runner/settings/options.ts';
 import { printed } from '../../runner/settings/replay-command.ts';
 import {
   SETTING_LIST,
@@ -19,25 +19,12 @@ import {
 const CONFIG_HELP =
   'configuration file; flags override it (default: harness.config.yaml if it exists)';
 
-const DEFAULTS_OF = `
-These defaults apply to --preset ${DEFAULTS.preset}, --tidb-version ${DEFAULTS.profile} and the simulated cluster.
-Flags of tipocket also work, with one dash; those without an effect here are reported and ignored.`;
-
-/** Groups of settings in help; all others belong to the case. */
-const GROUPS: readonly (readonly [heading: string, names: readonly SettingName[]])[] = [
-  ['Run:', ['runTimeUs', 'seed', 'preset', 'scaleDenominator', 'out']],
-  ['Faults:', ['nemeses', 'nemesisMode', 'bugs']],
-  ['Cluster:', ['tidb', 'tikv', 'pd', 'profile', 'target', 'passwordFile']],
-  ['SQL memory:', MEMORY_SETTINGS],
-];
-
 /** Gives a command one flag for each setting of a run, and those for the configuration file. */
 export function withSettings(command: Command): Command {
   for (const [name, setting] of SETTING_LIST) {
-    const [heading = 'Case:'] = GROUPS.find(([, names]) => names.includes(name)) ?? [];
-    command.addOption(settingOption(setting, () => defaultOf(name)).helpGroup(heading));
+    command.addOption(settingOption(setting, () => defaultOf(name)));
   }
-  return withConfig(command).addHelpText('after', DEFAULTS_OF);
+  return withConfig(command);
 }
 
 export function withConfig(command: Command, help = CONFIG_HELP): Command {

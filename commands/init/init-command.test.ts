@@ -74,7 +74,7 @@ const VARIABLES: Readonly<Record<string, string>> = {
   TIME: '4h',
   SHORT_FOR: '1h',
   LEDGER_FOR: '3h',
-  MAX_INCONCLUSIVE: '0.1%',
+  MAX_UNKNOWN: '0.1%',
 };
 
 function jobsOf(file: string): Job[] {
@@ -125,7 +125,7 @@ describe('the nightly workflows', () => {
     const [soak, run, ...others] = commandsOf(OURS);
     if (soak === undefined || run === undefined) return expect.unreachable();
     const shard = await resolveSoak(soak[1], soak[2]);
-    expect(shard).toMatchObject({ seeds: ['7000001', '7000005', '7000009'], maxInconclusive: 0.1 });
+    expect(shard).toMatchObject({ seeds: ['7000001', '7000005', '7000009'], maxUnknown: 0.1 });
     expect(shard.folder.plan).toMatchObject({ case: 'all', checkDeterminism: true });
     const { runTimeUs, nemeses } = ISSUE_RUN;
     expect((await resolve(run[1], run[2])).options).toMatchObject({ runTimeUs, nemeses });

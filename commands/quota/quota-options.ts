@@ -24,15 +24,6 @@ export const QUOTA_DEFAULTS = {
   killTimeoutMs: 30_000,
 } as const;
 
-const HELP = `
-The file, or - for standard input, contains one read-only SELECT. If statements that create and
-fill tables precede it, everything runs in a database of Wavetank's own.
-
-Examples:
-  npx wavetank quota report.sql --target=mysql://app@staging:4000/shop
-  npx wavetank quota report.sql --target=mysql://app@old/shop --target=mysql://app@new/shop --yes
-  npx wavetank quota tables-and-query.sql          an estimate from the simulation`;
-
 const duration = (ms: number): string => formatDuration(ms * 1000);
 
 export function withQuotaOptions(command: Command): Command {
@@ -63,5 +54,5 @@ export function withQuotaOptions(command: Command): Command {
       '--tidb-version <version>',
       `without --target: the simulated version (default: ${defaultOf('profile')})`,
     );
-  return withOutput(withOut(command)).addHelpText('after', HELP);
+  return withOutput(withOut(command));
 }

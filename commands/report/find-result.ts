@@ -4,6 +4,7 @@ import { UsageError } from '../../base/usage-error.ts';
 import type { Reproduction } from '../../reports/model/reproduction.ts';
 import { readReportFile } from '../../runner/report/stored-report.ts';
 import { type OutFlags, outOf } from '../../runner/request/resolve.ts';
+import { findRun } from '../../runner/soak/find-run.ts';
 import { SoakFolder } from '../../runner/soak/soak-folder.ts';
 import { FILES, RunFolder, runsIn } from '../../runner/store/run-folder.ts';
 import { REPRODUCTIONS } from '../reproduce/write-reproduction.ts';
@@ -31,7 +32,7 @@ export async function findResult(name: string | undefined, flags: OutFlags): Pro
   const isNamed = (path: string): boolean => basename(path) === name;
   const soak = SoakFolder.all(out).find(isNamed);
   if (soak !== undefined) return { kind: 'soak', folder: soak };
-  return resultIn(reproductionsIn(out).find(isNamed) ?? RunFolder.find(out, name).path);
+  return resultIn(reproductionsIn(out).find(isNamed) ?? findRun(out, name).path);
 }
 
 function hasReport(folder: string): boolean {

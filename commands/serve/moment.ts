@@ -3,7 +3,8 @@ import { SECOND_US } from '../../base/time-units.ts';
 import { UsageError } from '../../base/usage-error.ts';
 import type { RunReport } from '../../reports/model/run-report.ts';
 import { parseDuration } from '../../runner/settings/duration.ts';
-import { FILES, RunFolder } from '../../runner/store/run-folder.ts';
+import { findRun } from '../../runner/soak/find-run.ts';
+import { FILES, type RunFolder } from '../../runner/store/run-folder.ts';
 
 /** Keyword for the time of a saved run's first violation. */
 const FAILURE = 'failure';
@@ -28,7 +29,7 @@ export interface Moment {
 export function readMoment(out: string, text: string): Moment {
   const at = text.lastIndexOf('@');
   const time = text.slice(at + 1);
-  const folder = at < 0 ? undefined : RunFolder.find(out, text.slice(0, at));
+  const folder = at < 0 ? undefined : findRun(out, text.slice(0, at));
   if (folder !== undefined && time === FAILURE)
     return { folder, atUs: failureUs(folder), isFailure: true };
   const atUs = clockUs(time) ?? parseDuration(time);

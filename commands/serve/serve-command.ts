@@ -47,8 +47,6 @@ export async function serveCommand(flags: ServeFlags): Promise<number> {
   const hurryUs = parseFlag('hurry', durationOf(1), flags.hurry) ?? HURRY_US;
   const subject = flags.at === undefined ? await live(flags) : await past(flags, flags.at);
   const { serve } = await import('./serve.ts');
-  // For this command `--config` is TiDB's file, not Wavetank's.
-  const { config: _config, ...own } = flags;
   const data = new DataFolder(warn);
   const serving = await serve({
     port,
@@ -56,7 +54,7 @@ export async function serveCommand(flags: ServeFlags): Promise<number> {
     account: { user, password, plugin },
     hurryUs,
     async world() {
-      data.open(await outOf(own), subject.options.seed);
+      data.open(await outOf(flags), subject.options.seed);
       return subject.world(data.path);
     },
     log(node, line) {
@@ -95,7 +93,7 @@ async function live(flags: ServeFlags): Promise<Subject> {
   const settings = { tidbReplicas: String(SERVE_DEFAULTS.tidb), scale: '1', nemesis: 'none' };
   const { options } = await resolve(undefined, { ...settings, ...flags, config: false });
   const { seed, tidb, tikv, pd, profile, scaleDenominator, bugs } = options;
-  const { config: file } = flags;
+  const { tidbConfig: file } = flags;
   const { configuration = {}, ignored = [] } = file === undefined ? {} : readTidbToml(file);
   const remark = `${file}: ignored, because they are not simulated: ${ignored.join(', ')}\n`;
   if (ignored.length > 0) process.stderr.write(remark);
@@ -124,8 +122,8 @@ async function live(flags: ServeFlags): Promise<Subject> {
 }
 
 async function past(flags: ServeFlags, at: string): Promise<Subject> {
-  if (flags.config !== undefined)
-    throw new UsageError('--config and --at exclude each other: leave one out');
+  if (flags.tidbConfig !== undefined)
+    throw new UsageError('--tidb-config and --at exclude each other: leave one out');
   const moment = readMoment(await outOf(flags), at);
   const { folder } = moment;
   const run = folder === undefined ? await describedRun(flags) : await savedRun(folder, flags);

@@ -9,7 +9,7 @@ import { defaultOf, settingOption } from '../flags/setting-options.ts';
 import { HURRY_US } from './hurry.ts';
 
 export type ServeFlags = RawFlags &
-  Texts<'port' | 'pdPort' | 'auth' | 'hurry' | 'at' | 'plan' | 'config'> & {
+  Texts<'port' | 'pdPort' | 'auth' | 'hurry' | 'at' | 'plan' | 'tidbConfig'> & {
     readonly host: string;
     readonly user: string;
     readonly password: string;
@@ -48,14 +48,6 @@ const SHARED: readonly (readonly [name: SettingName, otherwise?: string])[] = [
 /** Settings of a case, for the run that `--at` opens. */
 const RUN_SETTINGS: readonly SettingName[] = ['preset', ...CASE_SETTINGS];
 
-const AT_HELP = `
---at repeats a run up to a point in virtual time and opens a port on its cluster:
-  wavetank serve --at last@failure             the newest run, at its first violation
-  wavetank serve --at 20261121T101500Z-7@0:12:30.250
-  wavetank serve --at 90s --seed 7 --preset hot    the run that these flags describe
-Faults stay active. The clients of the run pause and keep their transactions open. Virtual time
-passes only while a statement runs.`;
-
 export function withServeOptions(command: Command): Command {
   const { port, host, user } = SERVE_DEFAULTS;
   command
@@ -74,7 +66,7 @@ export function withServeOptions(command: Command): Command {
     )
     .option('--plan <file>', 'plan file with faults, counted from the start')
     .option('--at <time>', 'open the cluster of a run at this virtual time, such as last@failure')
-    .option('--config <tidb.toml>', 'TiDB configuration file; only its memory settings are used')
+    .option('--tidb-config <file>', 'a tidb.toml; only its memory settings are used')
     .option('--log', 'print the logs of the nodes on standard error');
   for (const [name, otherwise] of SHARED) {
     command.addOption(settingOption(SETTINGS[name], () => otherwise ?? defaultOf(name)));
@@ -84,7 +76,7 @@ export function withServeOptions(command: Command): Command {
     const help = `only with --at: ${setting.help}`;
     command.addOption(settingOption({ ...setting, help }, () => defaultOf(name)));
   }
-  return command.addHelpText('after', AT_HELP);
+  return command;
 }
 
 /** Flags that apply only to the run of `--at`. */

@@ -53,5 +53,5 @@ test.each([
 
 test('a missing file is named', () => {
   const wrong = join(folder, 'none.toml');
-  expect(() => readTidbToml(wrong)).toThrow(`--config: no file ${wrong}`);
+  expect(() => readTidbToml(wrong)).toThrow(`--tidb-config: no file ${wrong}`);
 });

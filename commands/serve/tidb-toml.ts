@@ -46,7 +46,7 @@ function isItem(name: string): name is keyof typeof ITEMS {
 }
 
 function parsed(file: string): object {
-  const text = readText('--config', file);
+  const text = readText('--tidb-config', file);
   try {
     return parse(text);
   } catch (error) {

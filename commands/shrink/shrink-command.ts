@@ -8,7 +8,6 @@ import { explainShrunk, formatRunSize } from '../../reports/text/shrink-text.ts'
 import { fitted, type TextOptions } from '../../reports/text/terminal.ts';
 import { contributionRow } from '../../runner/report/contribution-row.ts';
 import { parseFlag, wallMs } from '../../runner/request/parse-flags.ts';
-import { runNamed } from '../../runner/request/resolve.ts';
 import { anomalyName } from '../../runner/run/anomaly.ts';
 import { warn } from '../../runner/run/warn.ts';
 import { formatDuration } from '../../runner/settings/duration.ts';
@@ -17,6 +16,7 @@ import { EXIT } from '../../runner/store/exit-code.ts';
 import { ownProgram } from '../../runner/worker/worker-process.ts';
 import { LongWork } from '../shared/long-work.ts';
 import { printResult } from '../shared/output.ts';
+import { runNamed } from '../shared/saved-run.ts';
 import type { NotReproduced } from './shrink.ts';
 import type { ShrinkFlags } from './shrink-options.ts';
 
@@ -24,7 +24,7 @@ import type { ShrinkFlags } from './shrink-options.ts';
 const BUDGET_MIN_MS = 2000;
 
 /** `wavetank shrink`: the smallest run that still fails. Exit code 3 if it does not fail again. */
-export async function shrinkCommand(run: string, flags: ShrinkFlags): Promise<number> {
+export async function shrinkCommand(run: string | undefined, flags: ShrinkFlags): Promise<number> {
   let budgetMs = wallMs('budget', flags.budget, BUDGET_MIN_MS);
   const jobs = parseFlag('jobs', wholeNumber(1, 1024), flags.jobs) ?? availableParallelism();
   const folder = await runNamed(run, flags);

@@ -21,9 +21,7 @@ export function defaultBudgetMs(trialMs: number): number {
 
 export function withShrinkOptions(command: Command): Command {
   return withOutput(withOut(command))
-    .description(
-      'find the smallest run with the same failure as a run, given by folder, name, or last',
-    )
+    .description('find the smallest run that fails in the same way as a saved one')
     .option(
       '--budget <duration>',
       `wall time limit (default: 1m, or ${FULL_TRIALS} times the wall time up to the failure)`,

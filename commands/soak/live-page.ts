@@ -17,7 +17,7 @@ export interface LiveSoak {
   readonly folder: SoakFolder;
   readonly out: string;
   readonly range: string;
-  readonly maxInconclusive: number | undefined;
+  readonly maxUnknown: number | undefined;
 }
 
 /** Rewrites the page of a running soak until the returned function is called. */

@@ -9,7 +9,7 @@ import { SOAK_FILES, type SoakFolder } from '../../runner/soak/soak-folder.ts';
 import { historyBefore, withHistory } from '../../runner/soak/soak-history.ts';
 import { composeSoakReport, type SoakReport } from '../../runner/soak/soak-report.ts';
 import { SEED_RANGE, type Shard } from '../../runner/soak/soak-seeds.ts';
-import { MAX_INCONCLUSIVE } from '../../runner/soak/tolerance.ts';
+import { MAX_UNKNOWN } from '../../runner/soak/tolerance.ts';
 import { INDEX, writeIndex } from '../../runner/soak/write-index.ts';
 import { StoreError } from '../../runner/store/store-error.ts';
 import { writeGithubNote } from '../shared/github-output.ts';
@@ -30,7 +30,7 @@ export interface EndedSoak {
   /** The store. */
   readonly out: string;
   /** Percentage of inconclusive seeds that is tolerated. */
-  readonly maxInconclusive: number | undefined;
+  readonly maxUnknown: number | undefined;
   readonly forMs?: number | undefined;
 }
 
@@ -79,11 +79,11 @@ export function printSoakReport(report: SoakReport, flags: OutputFlags, shard?: 
 /** `wavetank soak merge`: combines shards into one results log and one summary. */
 export async function mergeCommand(folders: readonly string[], flags: MergeFlags): Promise<number> {
   const out = await outOf({ ...flags });
-  const maxInconclusive = parseFlag('max-inconclusive', MAX_INCONCLUSIVE, flags.maxInconclusive);
+  const maxUnknown = parseFlag('max-unknown', MAX_UNKNOWN, flags.maxUnknown);
   const { folder, end } = mergeSoaks(folders, out, flags.folder);
   for (const shard of end.missing ?? []) warn(`shard ${shard} is missing`);
   const { seeds: range } = folder.record;
   const seeds = SEED_RANGE.parse(range) ?? [];
-  const report = saveSoakReport({ folder, end, seeds, range, out, maxInconclusive });
+  const report = saveSoakReport({ folder, end, seeds, range, out, maxUnknown });
   return printSoakReport(report, flags);
 }

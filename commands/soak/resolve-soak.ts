@@ -44,7 +44,7 @@ import {
   type Swarm,
 } from '../../runner/soak/swarm.ts';
 import { ANY_RUNS, REAL_RUNS, RUN_TIME_RANGE } from '../../runner/soak/swarm-run-time.ts';
-import { MAX_INCONCLUSIVE } from '../../runner/soak/tolerance.ts';
+import { MAX_UNKNOWN } from '../../runner/soak/tolerance.ts';
 import { REDIS_ADDRESS } from './queue/redis-address.ts';
 import { SOAK_DEFAULTS, type SoakFlags } from './soak-options.ts';
 
@@ -62,7 +62,7 @@ export interface ResolvedSoak {
   readonly timeoutMs: number;
   readonly forMs: number | undefined;
   /** Percentage of inconclusive seeds that is tolerated. */
-  readonly maxInconclusive: number | undefined;
+  readonly maxUnknown: number | undefined;
   readonly out: string;
   /** Keys of the default configuration file that the soak replaces with generated values. */
   readonly generated: readonly string[];
@@ -81,7 +81,7 @@ export async function resolveSoak(
   }
   const limitMs = wallMs('timeout', flags.timeout);
   const forMs = wallMs('for', flags.for);
-  const maxInconclusive = parseFlag('max-inconclusive', MAX_INCONCLUSIVE, flags.maxInconclusive);
+  const maxUnknown = parseFlag('max-unknown', MAX_UNKNOWN, flags.maxUnknown);
   const given = parseFlag('seeds', SEED_RANGE, flags.seeds);
   const part = parseFlag('shard', SHARD, flags.shard);
   const {
@@ -110,7 +110,7 @@ export async function resolveSoak(
     target,
     timeoutMs,
     forMs,
-    maxInconclusive,
+    maxUnknown,
     out,
     generated,
   };

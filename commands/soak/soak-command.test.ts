@@ -61,8 +61,8 @@ describe('bad input is refused with a one-line message', () => {
       '--queue redis://r:1 --jobs 2',
       /--jobs does not work with --queue: pass it to each `wavetank worker`/,
     ],
-    ['--max-inconclusive 0.1', /--max-inconclusive: expected a percentage below 100%, such as/],
-    ['--max-inconclusive 100%', /--max-inconclusive: expected a percentage below 100%/],
+    ['--max-unknown 0.1', /--max-unknown: expected a percentage below 100%, such as/],
+    ['--max-unknown 100%', /--max-unknown: expected a percentage below 100%/],
     ['--jobs 0', /--jobs: expected a whole number from 1 to 1024, got "0"/],
     ['--for ever', /--for: expected a duration such as 90s, 1h30m or 250ms, got "ever"/],
     ['--timeout 5', /--timeout: expected a duration/],
@@ -249,7 +249,7 @@ describe('a soak from the command line', { timeout: TIMEOUT_MS }, () => {
     ]);
     expect(readdirSync(join(folder, report.folder, 'runs'))).toEqual([]);
     const text = readFileSync(join(folder, report.folder, 'summary.txt'), 'utf8');
-    expect(text).toMatch(/✓ valid\n1 passed, 0 failed, 0 inconclusive\n/);
+    expect(text).toMatch(/✓ valid\n1 valid, 0 invalid, 0 unknown\n/);
   });
 
   test('merged from shards has commands that work after the shards are gone', async () => {
@@ -293,7 +293,7 @@ describe('a soak from the command line', { timeout: TIMEOUT_MS }, () => {
     running.kill('SIGINT');
     const { exitCode, stdout, stderr } = await running;
     expect(stderr).toMatch(/healing and checking the running seeds/);
-    expect(stdout).toMatch(/^\? unknown\n1 passed, .*; the soak was interrupted\n1 seed \(1 ended/);
+    expect(stdout).toMatch(/^\? unknown\n1 valid, .*; the soak was interrupted\n1 seed \(1 ended/);
     expect(stdout).toMatch(/\nresume: node .*cli\.js soak --resume \/\S+\/night$/);
     expect(exitCode).toBe(3);
     expect(JSON.parse(dataOf(page))).not.toHaveProperty('running');

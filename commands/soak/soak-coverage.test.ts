@@ -27,13 +27,13 @@ test('a soak adds up its seeds, and names the checks that none of them exercised
 test('the totals exclude a failed seed and say so, but its checks count as exercised', () => {
   const failed = sampleResult('3', { outcome: 'invalid', coverage, exercised: 'd' });
   const text = textOf(FIRST, SECOND, failed);
-  expect(text).toContain(`in the 2 seeds that passed: ${TOTALS}`);
+  expect(text).toContain(`in the 2 valid seeds: ${TOTALS}`);
   expect(text).toContain('not exercised  none\n');
 });
 
 test('totals that lack the seeds of an older version are marked as partial', () => {
   const text = textOf(FIRST, SECOND, sampleResult('3'));
-  expect(text).toContain(`partial, 2 of 3 passed seeds recorded it: ${TOTALS}`);
+  expect(text).toContain(`partial, 2 of 3 valid seeds recorded it: ${TOTALS}`);
   expect(text).toContain('not exercised  d (in the 2 of 3 seeds that recorded it)\n');
 });
 

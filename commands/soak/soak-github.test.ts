@@ -15,7 +15,7 @@ test('the job summary says what was tested, what failed and where the report is'
   const report = sampleSoakReport();
   const failures = report.failures.map((group) => ({ ...group, report: 'runs/9/report.html' }));
   const { summary } = githubNoteOfSoak({ ...report, failures });
-  expect(summary).toContain('8 passed, 3 failed, 0 inconclusive, 1 harness error');
+  expect(summary).toContain('8 valid, 3 invalid, 0 unknown, 1 harness error');
   expect(summary).toContain('- **time:** 16 min 30 s tested in 12 min 34 s');
   expect(summary).toContain('**✗ invalid ×2** ledger.total-zero: summed to -298');
   expect(summary.indexOf('ledger.total-zero')).toBeLessThan(summary.indexOf('Statistics'));
@@ -25,7 +25,7 @@ test('the job summary says what was tested, what failed and where the report is'
 test('the job summary of a shard has only its verdict', () => {
   expect(githubNoteOfSoak(sampleSoakReport(), { part: 2, of: 4 }).summary).toBe(
     '### ✗ invalid: shard 2/4 of the soak of ledger, seeds 1..12\n\n' +
-      '8 passed, 3 failed, 0 inconclusive, 1 harness error (3 distinct causes)\n',
+      '8 valid, 3 invalid, 0 unknown, 1 harness error (3 distinct causes)\n',
   );
 });
 

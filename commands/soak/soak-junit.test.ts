@@ -33,8 +33,8 @@ describe('JUnit XML of a soak', () => {
 
   it('shows a tolerated inconclusive seed as skipped', () => {
     const results = [sampleResult('1'), sampleResult('2', { outcome: 'unknown' })];
-    const xml = (maxInconclusive: number) =>
-      renderSoakJunit(sampleSoakReport(results, { maxInconclusive }), results);
+    const xml = (maxUnknown: number) =>
+      renderSoakJunit(sampleSoakReport(results, { maxUnknown }), results);
     expect(xml(50)).toContain('errors="0" skipped="1"');
     expect(xml(49)).toContain('errors="1" skipped="0"');
   });

@@ -20,7 +20,7 @@ export function renderSoakJunit(report: SoakReport, results: readonly SeedResult
         runDir && `saved run: ${runDir}`,
       ],
       // An error would turn the build red in CI systems that read this file.
-      ...(tolerated.has(seed) && { verdict: 'valid', skipped: `inconclusive: ${check}: ${cause}` }),
+      ...(tolerated.has(seed) && { verdict: 'valid', skipped: `unknown: ${check}: ${cause}` }),
     })),
     { time: report.wallSeconds, timestamp: report.startedAt },
   );

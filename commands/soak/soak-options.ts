@@ -22,7 +22,7 @@ import {
 export type SoakFlags = RawFlags &
   OutputFlags &
   Texts<'seeds' | 'shard' | 'queue' | 'runTime' | 'excludeNemesis' | 'jobs' | 'for' | 'timeout'> &
-  Texts<'folder' | 'resume' | 'target' | 'nemesis' | 'maxInconclusive'> & {
+  Texts<'folder' | 'resume' | 'target' | 'nemesis' | 'maxUnknown'> & {
     readonly config?: string | false;
     readonly untilFailure?: true;
     readonly checkDeterminism?: true;
@@ -43,12 +43,6 @@ export const SOAK_DEFAULTS = {
 /** Settings of a run that `soak` replaces with flags of its own. */
 const OWN_FLAGS: readonly SettingName[] = ['seed', 'runTimeUs'];
 
-const EXAMPLES = `
-Examples:
-  npx wavetank soak --for 10m                       short runs of all cases
-  npx wavetank soak ledger --run-time 6h --for 8h   long runs of the ledger, overnight
-  npx wavetank soak --resume last                   continue after an interrupt`;
-
 export function withSoakOptions(command: Command): Command {
   command
     .description('run many seeds, each with a random configuration, of one case or all')
@@ -65,8 +59,8 @@ export function withSoakOptions(command: Command): Command {
     .option('--for <duration>', 'end after this wall time; long runs then heal and check')
     .option('--until-failure', 'end after the first failure')
     .option(
-      '--max-inconclusive <percent>',
-      'exit 0 if at most this share of the seeds is unknown, such as 0.1%, and none failed (default: 0%)',
+      '--max-unknown <percent>',
+      'exit 0 if at most this share of the seeds is unknown, such as 0.1%, and none is invalid (default: 0%)',
     )
     .option('--check-determinism', 'run each seed twice and compare the traces')
     .option(
@@ -75,7 +69,10 @@ export function withSoakOptions(command: Command): Command {
     )
     .option('--keep-passing', 'also save valid runs')
     .option('--no-shrink', 'do not shrink failures (shrinking takes at most 10m)')
-    .option('--folder <folder>', 'results folder; resumes an unfinished soak')
+    .option(
+      '--folder <folder>',
+      'folder of this soak, which is resumed if unfinished (default: a new one in --out)',
+    )
     .option('--resume <soak>', 'resume a soak, given by folder, name, or last')
     .option('--exclude-nemesis <a,b,…>', 'never use these nemeses')
     .option(
@@ -88,7 +85,7 @@ export function withSoakOptions(command: Command): Command {
       command.addOption(settingOption(setting, () => soakDefault(name)));
   }
   withConfig(command, 'settings for all seeds; flags override them');
-  return withVerbose(withOutput(command)).addHelpText('after', EXAMPLES);
+  return withVerbose(withOutput(command));
 }
 
 /** The default of a run setting in a soak, for the help text. */
@@ -103,13 +100,4 @@ function soakDefault(name: SettingName): string {
 }
 
 /** The flags of `soak` that also apply to `soak merge`. */
-export type MergeFlags = OutputFlags & Texts<'out' | 'folder' | 'maxInconclusive'>;
-
-export function describeMerge(command: Command): Command {
-  return command
-    .description('merge the shards of a soak into one result')
-    .addHelpText(
-      'after',
-      '\nFlags of soak that also work here: --folder, --max-inconclusive, --out, --json, --quiet, --verbose',
-    );
-}
+export type MergeFlags = OutputFlags & Texts<'out' | 'folder' | 'maxUnknown'>;

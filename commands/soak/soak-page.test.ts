@@ -37,7 +37,7 @@ function night(day: number, results: readonly SeedResult[], shard?: Shard): Soak
   }
   const end = { ending: 'complete', results, wallSeconds: 60 } as const;
   const folder = SoakFolder.open(path);
-  return saveSoakReport({ folder, end, seeds: [], range: '1..12', out, maxInconclusive: 0 });
+  return saveSoakReport({ folder, end, seeds: [], range: '1..12', out, maxUnknown: 0 });
 }
 
 const novelties = (report: SoakReport): string[] =>

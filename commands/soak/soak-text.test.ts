@@ -9,7 +9,7 @@ describe('the summary of a soak', () => {
   it('is the verdict, one line for each failure, the report and the next command', () => {
     expect(renderSoakText(sampleSoakReport(), PLAIN)).toMatchInlineSnapshot(`
       "✗ invalid
-      8 passed, 3 failed, 0 inconclusive, 1 harness error (3 distinct causes)
+      8 valid, 3 invalid, 0 unknown, 1 harness error (3 distinct causes)
       ✗ invalid ×2  ledger.total-zero: summed to -298, not 0, at 0:00:09
       ✗ invalid ×1  ledger.acked-present: acc17 lost a posting
       ? hung ×1  worker: no result within 900 s of wall time
@@ -23,7 +23,7 @@ describe('the summary of a soak', () => {
   it('with --verbose has the commands of each failure before the totals', () => {
     expect(renderSoakText(sampleSoakReport(), VERBOSE)).toMatchInlineSnapshot(`
       "✗ invalid
-      8 passed, 3 failed, 0 inconclusive, 1 harness error (3 distinct causes)
+      8 valid, 3 invalid, 0 unknown, 1 harness error (3 distinct causes)
 
       ✗ invalid ×2  ledger.total-zero: summed to -298, not 0, at 0:00:09
         seed 9 (also 11): npx wavetank run ledger --seed=9
@@ -57,7 +57,7 @@ describe('the summary of a soak', () => {
     expect(text).toMatch(
       /0 failures in 300: with 95 % confidence fewer than 1 % of the seeds fail/,
     );
-    expect(text).toMatch(/^✓ valid\n300 passed, 0 failed, 0 inconclusive\n/);
+    expect(text).toMatch(/^✓ valid\n300 valid, 0 invalid, 0 unknown\n/);
   });
 
   it('of an interrupted soak ends with the command that resumes it', () => {

@@ -1,5 +1,5 @@
 import { UsageError } from '../../base/usage-error.ts';
-import { durationOf, readScalar, type Scalar } from '../settings/scalar.ts';
+import { durationOf, readScalar, type Scalar, suggestionFor } from '../settings/scalar.ts';
 import { hasPassword } from '../settings/secrets.ts';
 import { type Settings, settingsFrom, splitList } from '../settings/settings.ts';
 
@@ -11,7 +11,7 @@ export function parseFlag<T>(flag: string, scalar: Scalar<T>, text?: string): T 
   if (text === undefined) return undefined;
   const value = readScalar(scalar, text);
   if (value !== undefined) return value;
-  const given = hasPassword(text) ? '' : `, got "${text}"`;
+  const given = hasPassword(text) ? '' : `, got "${text}"${suggestionFor(scalar, text)}`;
   throw new UsageError(`--${flag}: expected ${scalar.expected}${given}`);
 }
 

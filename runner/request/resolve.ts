@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { existsSync, statSync } from 'node:fs';
-import { dirname, join, resolve as resolvePath } from 'node:path';
+import { dirname, resolve as resolvePath } from 'node:path';
 import { UsageError } from '../../base/usage-error.ts';
 import { deploymentOf, type Given } from '../run/load-definitions.ts';
 import { isCodeFile } from '../settings/case-name.ts';
@@ -15,7 +15,6 @@ import {
 } from '../settings/options.ts';
 import { FILE_LIMITS, isThere, readText } from '../settings/read-text.ts';
 import { SETTINGS, type SettingName, type Settings, setAmong } from '../settings/settings.ts';
-import { FILES, RunFolder } from '../store/run-folder.ts';
 import { DEFAULT_CASE, type RunFlags } from './common-flags.ts';
 import { parseSettings, type RawFlags } from './parse-flags.ts';
 import { withLength } from './run-length-flags.ts';
@@ -91,11 +90,6 @@ export type OutFlags = RawFlags & { readonly config?: string | false };
 export async function outOf(flags: OutFlags): Promise<string> {
   const { out } = parseSettings(flags);
   return folderAt('--out', out ?? (await readConfig(flags.config)).settings.out ?? DEFAULTS.out);
-}
-
-/** Finds a saved run. A path needs no configuration file, which might be broken. */
-export async function runNamed(run: string, flags: OutFlags): Promise<RunFolder> {
-  return RunFolder.find(existsSync(join(run, FILES.run)) ? '' : await outOf(flags), run);
 }
 
 /** Checks that a folder exists or can be created. */

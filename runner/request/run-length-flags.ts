@@ -1,4 +1,4 @@
-import { type Command, Option } from 'commander';
+import type { Command } from 'commander';
 import type { RunOptions } from '../settings/options.ts';
 import { OPEN_ENDED_US } from '../settings/run-length.ts';
 import { durationOf } from '../settings/scalar.ts';
@@ -16,9 +16,7 @@ export function withRunLength(command: Command): Command {
     for: 'run for this wall time, such as 2h, then heal and check; --run-time is then only an upper limit, without a default',
     stopAt: 'end the workload at this virtual time, to repeat a run that --for or Ctrl-C ended',
   };
-  return command
-    .addOption(new Option('--for <duration>', help.for).helpGroup('Run:'))
-    .addOption(new Option('--stop-at <duration>', help.stopAt).helpGroup('Run:'));
+  return command.option('--for <duration>', help.for).option('--stop-at <duration>', help.stopAt);
 }
 
 export function wallLimitMs(flags: RunLengthFlags): number | undefined {

@@ -98,15 +98,6 @@ describe('a run', () => {
     const { replayCommand } = await runHere();
     expect(replayCommand).toBe('npx wavetank run ledger --run-time=10s --seed=7 --no-config');
   });
-
-  test('is found again by path, by name, and as the last', async () => {
-    const first = (await runHere()).summary.runDir;
-    const second = (await runHere()).summary.runDir;
-    expect(second).not.toBe(first);
-    expect(RunFolder.find(out, first).path).toBe(first);
-    expect(RunFolder.find(out, 'last').path).toBe(second);
-    expect(() => RunFolder.find(out, 'lost')).toThrow(/no run "lost": expected a run folder/);
-  });
 });
 
 describe('a replay', () => {

@@ -1,6 +1,7 @@
 import { type MemoryMix, parseMemoryMix } from '../../cases/index.ts';
 import { BYTE_UNITS, formatByteSize } from '../../cluster/shared/byte-size.ts';
 import { DURATION_EXPECTED, parseDuration } from './duration.ts';
+import { nearMatches } from './suggest.ts';
 
 const BYTES_EXPECTED = 'a number of bytes, or a size such as 512KB, 16MB or 1GB';
 
@@ -27,6 +28,8 @@ export interface Scalar<T> {
   readonly expected: string;
   /** Placeholder in the help text: `<n>`. */
   readonly placeholder?: string;
+  /** Words that it accepts, from which a mistyped one gets a suggestion. */
+  readonly words?: readonly string[];
   /** The value, or undefined if the text is invalid. */
   parse(text: string): T | undefined;
 }
@@ -34,6 +37,12 @@ export interface Scalar<T> {
 /** Parses a text, ignoring surrounding whitespace. */
 export function readScalar<T>(scalar: Scalar<T>, text: string): T | undefined {
   return scalar.parse(text.trim());
+}
+
+/** The end of the message about an invalid text: `; did you mean hot?`, or nothing. */
+export function suggestionFor({ words = [] }: Scalar<unknown>, text: string): string {
+  const [nearest] = nearMatches(text.trim(), words);
+  return nearest === undefined ? '' : `; did you mean ${nearest}?`;
 }
 
 export function wholeNumber(min: number, max: number): Scalar<number> {
@@ -74,6 +83,7 @@ export function oneOf<const T extends string>(words: readonly T[]): Scalar<T> {
   const simple = (word: string): string => word.toLowerCase().replaceAll(/[_ ]/g, '-');
   return {
     expected: `one of ${words.join(', ')}`,
+    words,
     parse: (text) => words.find((word) => simple(word) === simple(text)),
   };
 }

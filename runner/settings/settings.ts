@@ -25,6 +25,7 @@ const MAY_BE_ADDRESS = /[@=\s]|:(?!\d*$)/;
 export const TARGET: Scalar<string> = {
   expected: 'sim, mysql://user@host:port, kubernetes:<namespace>/<cluster> or processes:<file>',
   placeholder: '<where>',
+  words: ['sim'],
   parse(text) {
     if (text === 'sim' || NOT_AN_ADDRESS.test(text)) return text;
     // The message for an invalid value would repeat a password.
@@ -129,7 +130,7 @@ export const SETTINGS = {
   profile: one(
     'cluster.tidb-version',
     oneOf(PROFILE_NAMES),
-    'TiDB version to simulate, see: wavetank list profiles',
+    'TiDB version to simulate, see: wavetank list versions',
   ),
   asyncCommit: one(
     'cluster.async-commit',
@@ -197,13 +198,15 @@ export const SETTINGS = {
     'memory.on-panic',
     oneOf(['continue', 'finish']),
     'after a session panic: continue until the run time ends, or heal and check immediately',
+    { value: '<continue|finish>' },
   ),
   knownPanic: one(
     'memory.known-panic',
     oneOf(['fail', 'expect']),
     'the quota panic of TiDB before v7.6: fail the run, or expect and count it',
+    { value: '<fail|expect>' },
   ),
-  bugs: many('bugs', 'seeded defects to enable, see: wavetank list mutants', { flag: 'bug' }),
+  bugs: many('bugs', 'seeded defects to enable, see: wavetank list bugs', { flag: 'bug' }),
   target: one(
     'target',
     TARGET,
@@ -215,7 +218,7 @@ export const SETTINGS = {
     someText('a file'),
     'file with the password of the user in --target; or set WAVETANK_PASSWORD',
   ),
-  out: one('out', someText('a folder'), 'folder for the results of all runs', {
+  out: one('out', someText('a folder'), 'the store: the folder of all runs and soaks', {
     value: '<folder>',
   }),
   accounts: one(

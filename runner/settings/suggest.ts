@@ -1,19 +1,26 @@
 import { UsageError } from '../../base/usage-error.ts';
 
-/** The candidates that a person may have meant by `word`, nearest first; at most three. */
+const MOST_SUGGESTIONS = 3;
+/** A shorter word is part of many names by chance. */
+const SHORTEST_PART = 3;
+
+/** The few candidates that a person may have meant by `word`, nearest first. */
 export function nearMatches(word: string, candidates: readonly string[]): string[] {
+  // `v5.5.0` means v5.5.0-nightly, although it differs from v6.5.0 by only one character.
+  const longer = candidates.filter((candidate) => simplify(candidate).includes(simplify(word)));
+  if (longer.length === 1 && word.length >= SHORTEST_PART) return longer;
   const limit = Math.max(2, Math.floor(word.length / 3));
   return candidates
     .filter(({ length }) => Math.abs(length - word.length) <= limit)
     .map((candidate) => ({ candidate, far: distance(simplify(word), simplify(candidate)) }))
     .filter(({ far }) => far <= limit)
     .sort((a, b) => a.far - b.far)
-    .slice(0, 3)
+    .slice(0, MOST_SUGGESTIONS)
     .map(({ candidate }) => candidate);
 }
 
 /** Lists that would fill the terminal: `wavetank list` prints them, with a line about each name. */
-const LONG_LISTS: Readonly<Record<string, string>> = { nemesis: 'nemeses', defect: 'mutants' };
+const LONG_LISTS: Readonly<Record<string, string>> = { nemesis: 'nemeses', defect: 'bugs' };
 
 /** `unknown nemesis "random-kil": did you mean random_kill?`, or where the names are listed. */
 export function unknownName(kind: string, word: string, candidates: readonly string[]): UsageError {

@@ -108,22 +108,21 @@ describe('the report of a soak', () => {
     'with %i percent tolerated, 99 valid seeds and %j is %s',
     (percent, others, verdict, exitCode) => {
       const results = outcomesOf(...new Array<Outcome>(99).fill('valid'), ...others);
-      const report = sampleSoakReport(results, { maxInconclusive: percent });
+      const report = sampleSoakReport(results, { maxUnknown: percent });
       expect(report).toMatchObject({ verdict, exitCode });
     },
   );
 
   test('lists tolerated seeds, but is unknown if interrupted or if no seed passed', () => {
     const results = outcomesOf('valid', 'unknown', 'valid', 'unknown');
-    expect(sampleSoakReport(results, { maxInconclusive: 50 })).toMatchObject({
-      cause:
-        '2 passed, 0 failed, 2 inconclusive (1 distinct cause); within the limit of 50% inconclusive',
+    expect(sampleSoakReport(results, { maxUnknown: 50 })).toMatchObject({
+      cause: '2 valid, 0 invalid, 2 unknown (1 distinct cause); within the limit of 50% unknown',
       tolerance: { percent: 50, allowed: 2, seeds: ['2', '4'], exceeded: false },
     });
-    const interrupted = sampleSoakReport(results, { maxInconclusive: 50, ending: 'stopped' });
+    const interrupted = sampleSoakReport(results, { maxUnknown: 50, ending: 'stopped' });
     expect(interrupted.exitCode).toBe(3);
-    expect(interrupted.resume).toMatch(/ --max-inconclusive 50%$/);
-    expect(sampleSoakReport(outcomesOf('unknown'), { maxInconclusive: 99.9 }).exitCode).toBe(3);
+    expect(interrupted.resume).toMatch(/ --max-unknown 50%$/);
+    expect(sampleSoakReport(outcomesOf('unknown'), { maxUnknown: 99.9 }).exitCode).toBe(3);
   });
 
   test('bounds the rate of failures only when there was none, from the conclusive seeds', () => {

@@ -67,7 +67,7 @@ export interface SoakReport {
   readonly failures: readonly FailureGroup[];
   /** Earlier soaks of the store with which the failures were compared. */
   readonly earlierSoaks?: number;
-  /** Inconclusive seeds and their limit; present with `--max-inconclusive`. */
+  /** Inconclusive seeds and their limit; present with `--max-unknown`. */
   readonly tolerance?: Tolerance;
   /** Whether `--check-determinism` was given, and how many traces were compared and differed. */
   readonly determinism: {
@@ -158,19 +158,18 @@ export interface SoakReportInput {
   readonly range: string;
   readonly index: string;
   /** Percentage of inconclusive seeds that is tolerated. */
-  readonly maxInconclusive?: number | undefined;
+  readonly maxUnknown?: number | undefined;
   /** The wall time limit of this session, in ms. */
   readonly forMs?: number | undefined;
 }
 
 /** Summarises the results log. */
 export function composeSoakReport(input: SoakReportInput): SoakReport {
-  const { folder, end, maxInconclusive } = input;
+  const { folder, end, maxUnknown } = input;
   const { results, ending } = end;
   const { plan, startedAt } = folder.record;
   const outcomes = countOutcomes(results);
-  const tolerance =
-    maxInconclusive === undefined ? undefined : toleranceOf(results, maxInconclusive);
+  const tolerance = maxUnknown === undefined ? undefined : toleranceOf(results, maxUnknown);
   const coverage = coverageOfSoak(results);
   const reachability = reachabilityOfSoak(results);
   const endedEarly = results.filter((result) => result.endedEarly).length;
@@ -210,9 +209,9 @@ export function composeSoakReport(input: SoakReportInput): SoakReport {
 }
 
 /** Resumes the soak from any working directory. */
-function resumeCommand({ folder, maxInconclusive, forMs }: SoakReportInput): string {
+function resumeCommand({ folder, maxUnknown, forMs }: SoakReportInput): string {
   const time = forMs === undefined ? '' : ` --for ${formatDuration(forMs * 1000)}`;
-  const limit = maxInconclusive === undefined ? '' : ` --max-inconclusive ${maxInconclusive}%`;
+  const limit = maxUnknown === undefined ? '' : ` --max-unknown ${maxUnknown}%`;
   return `npx wavetank soak --resume ${quoted(resolve(folder.path))}${time}${limit}`;
 }
 
@@ -233,7 +232,7 @@ function verdictOfSoak(
   return { verdict: 'valid', exitCode: EXIT.valid };
 }
 
-/** `323 passed, 0 failed, 3 inconclusive (2 distinct causes)`. */
+/** `323 valid, 0 invalid, 3 unknown (2 distinct causes)`. */
 function causeOfSoak(end: SoakEnd, causes: number, tolerance: Tolerance | undefined): string {
   const { results } = end;
   if (results.length === 0) return joined(['no seed finished', whyIncomplete(end)], '; ');
@@ -241,14 +240,14 @@ function causeOfSoak(end: SoakEnd, causes: number, tolerance: Tolerance | undefi
   const failed = results.filter(({ verdict }) => verdict === 'invalid').length;
   const errors = results.length - valid - unknown - failed;
   const counts = [
-    `${count(valid)} passed, ${count(failed)} failed, ${count(unknown)} inconclusive`,
+    `${count(valid)} valid, ${count(failed)} invalid, ${count(unknown)} unknown`,
     errors > 0 && `, ${counted(errors, 'harness error')}`,
     causes > 0 && ` (${counted(causes, 'distinct cause')})`,
   ];
   const limit =
     tolerance !== undefined &&
     unknown > 0 &&
-    `${tolerance.exceeded ? 'above' : 'within'} the limit of ${tolerance.percent}% inconclusive`;
+    `${tolerance.exceeded ? 'above' : 'within'} the limit of ${tolerance.percent}% unknown`;
   const newer = results.filter(({ newerGenerator }) => newerGenerator).length;
   const mixed =
     newer > 0 &&

@@ -41,8 +41,8 @@ export function shownBy({ coverage, seeds: { done, outcomes } }: SoakReport): st
   const { passedSeeds, totals } = coverage;
   let scope = '';
   if (passedSeeds < outcomes.valid) {
-    scope = `partial, ${count(passedSeeds)} of ${count(outcomes.valid)} passed seeds recorded it: `;
-  } else if (passedSeeds < done) scope = `in the ${counted(passedSeeds, 'seed')} that passed: `;
+    scope = `partial, ${count(passedSeeds)} of ${count(outcomes.valid)} valid seeds recorded it: `;
+  } else if (passedSeeds < done) scope = `in the ${counted(passedSeeds, 'valid seed')}: `;
   return scope + describeCoverage(totals);
 }
 
@@ -87,7 +87,7 @@ export function summaryRows(report: SoakReport): Row[] {
   return [
     ['seeds', `${count(done)}${outOf}, ${report.case}${ENDINGS[ending]}`],
     ['outcomes', seen.map(([name, n]) => `${count(n)} ${name}`).join(', ') || 'none yet'],
-    ...inconclusive(report),
+    ...tolerated(report),
     ['time', `${span(simulatedSeconds * 1e6)} tested in ${span(wallSeconds * 1e6)}, ${speed}`],
     ...coverageRows(report),
     ...reachabilityRows(report),
@@ -133,13 +133,13 @@ function amongSeeds(seeds: number, done: number): string {
   return seeds < done ? ` (in the ${count(seeds)} of ${count(done)} seeds that recorded it)` : '';
 }
 
-function inconclusive({ tolerance }: SoakReport): Row[] {
+function tolerated({ tolerance }: SoakReport): Row[] {
   if (tolerance === undefined || tolerance.seeds.length === 0) return [];
   const { seeds, allowed, percent } = tolerance;
   const more = seeds.length > SEEDS_SHOWN ? ', … (all in summary.json)' : '';
-  const limit = `${count(allowed)} allowed by --max-inconclusive ${percent}%`;
+  const limit = `${count(allowed)} allowed by --max-unknown ${percent}%`;
   const listed = `${seeds.slice(0, SEEDS_SHOWN).join(', ')}${more}`;
-  return [['inconclusive', `${counted(seeds.length, 'seed')}, ${limit}: ${listed}`]];
+  return [['unknown', `${counted(seeds.length, 'seed')}, ${limit}: ${listed}`]];
 }
 
 /** Empty if no seed recorded these totals, as in soaks of 0.1.0. */
@@ -169,7 +169,7 @@ function nemeses({ nemeses: { none = 0, ...generated } }: SoakReport): string {
 }
 
 function bound({ bound: { judged, failures, rateBelow } }: SoakReport): string {
-  if (judged === 0) return 'none: no seed passed or failed';
+  if (judged === 0) return 'none: no seed was valid or invalid';
   const seen = `${counted(failures, 'failure')} in ${count(judged)}`;
   if (rateBelow === undefined) return `${seen}: ${percent(failures / judged)} of the seeds fail`;
   if (rateBelow >= 1) return `${seen}: too few seeds to bound the failure rate`;

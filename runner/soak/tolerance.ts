@@ -2,12 +2,12 @@ import type { Scalar } from '../settings/scalar.ts';
 import type { SeedResult } from './results-log.ts';
 
 /** Below 100%, so that a soak in which no seed passed can never be valid. */
-export const MAX_INCONCLUSIVE: Scalar<number> = {
+export const MAX_UNKNOWN: Scalar<number> = {
   expected: 'a percentage below 100%, such as 0.1%',
   parse: (text) => (/^\d{1,2}(\.\d{1,4})?%$/.test(text) ? Number.parseFloat(text) : undefined),
 };
 
-/** Inconclusive seeds compared with the limit of `--max-inconclusive`. */
+/** Inconclusive seeds compared with the limit of `--max-unknown`. */
 export interface Tolerance {
   /** The limit, as a percentage of the finished seeds. */
   readonly percent: number;

@@ -60,7 +60,7 @@ export function sampleSoakReport(
     readonly ending?: SoakReport['ending'];
     readonly seeds?: readonly string[];
     readonly bugs?: readonly BugName[];
-    readonly maxInconclusive?: number;
+    readonly maxUnknown?: number;
   } = {},
 ): SoakReport {
   const { ending = 'complete', seeds = results.map(({ seed }) => seed), bugs = [] } = differs;
@@ -83,6 +83,6 @@ export function sampleSoakReport(
     seeds,
     range: `1..${seeds.length}`,
     index: 'store/index.html',
-    maxInconclusive: differs.maxInconclusive,
+    maxUnknown: differs.maxUnknown,
   });
 }

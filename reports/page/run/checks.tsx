@@ -61,7 +61,7 @@ function checkRow({ check, result, remark, sameAs }: CheckRow, { report, view }:
       <Badge verdict={result === 'pending' ? 'running' : verdict} label={result} />
     );
   return (
-    <tr key={name} class={result === 'passed' ? 'passed' : ''}>
+    <tr key={name} class={result === 'valid' ? 'passed' : ''}>
       <td class="tight">{badge}</td>
       <td class="tight">
         <code>{name}</code>

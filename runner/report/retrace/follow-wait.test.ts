@@ -46,7 +46,7 @@ async function started() {
       ...times,
     } as const;
     recorder.completed(op, { client: 0, connection });
-    return followWait({ waiter: 'worker-0', waitsFor: '', sinceUs }, 0, { recorder, cluster });
+    return followWait({ waiter: 'client 0', waitsFor: '', sinceUs }, 0, { recorder, cluster });
   };
   return { send, kill, follow };
 }
@@ -57,11 +57,11 @@ test('a wait for a lock is followed through its holder to an idle transaction', 
   await send(1, 'BEGIN PESSIMISTIC', UPDATE(1), UPDATE(2));
   const { sentence, evidence } = (await follow(5.5, 'BEGIN PESSIMISTIC', UPDATE(1))) ?? {};
   expect(sentence).toMatch(
-    /^worker-0 is blocked: the lock of transaction T2 on t\(2\) is not released; its transaction is still running/,
+    /^client 0 is blocked: the lock of transaction T2 on t\(2\) is not released; its transaction is still running/,
   );
   expect(evidence).toMatchObject({ component: 'transaction', keys: ['t(1)', 't(2)'] });
   expect(evidence?.wait?.map(({ waiter, waitsFor, on }) => [waiter, waitsFor, on])).toEqual([
-    ['worker-0', `the result of ${UPDATE(1)}`, 'tidb-0'],
+    ['client 0', `the result of ${UPDATE(1)}`, 'tidb-0'],
     ['tidb-0', 'the lock on t(1)', 'T1'],
     ['T1', `the result of ${UPDATE(2)}`, 'tidb-0'],
     ['tidb-0', 'the lock on t(2)', 'T2'],
@@ -72,7 +72,7 @@ test('a wait for a region without a quorum ends in Raft', async () => {
   const { kill, follow } = await started();
   kill('tikv-0', 'tikv-1');
   const { sentence, evidence } = (await follow(25, UPDATE(1))) ?? {};
-  expect(sentence).toMatch(/^worker-0 is blocked: region \d+ has no leader, and tidb-0 has /);
+  expect(sentence).toMatch(/^client 0 is blocked: region \d+ has no leader, and tidb-0 has /);
   expect(evidence).toMatchObject({ kind: 'symptom', component: 'raft' });
 });
 
@@ -80,7 +80,7 @@ test('a wait for a timestamp without a quorum ends in PD', async () => {
   const { kill, follow } = await started();
   kill('pd-0', 'pd-1');
   const { sentence, evidence } = (await follow(10, 'BEGIN', UPDATE(1))) ?? {};
-  expect(sentence).toMatch(/^worker-0 is blocked: PD has no leader, and tidb-0 has /);
+  expect(sentence).toMatch(/^client 0 is blocked: PD has no leader, and tidb-0 has /);
   expect(evidence).toMatchObject({ kind: 'symptom', component: 'pd' });
 });
 

@@ -1,0 +1,175 @@
+import { MODEL_NAMES } from '../../checker/isolation/models.ts';
+import { DEFAULTS } from '../../runner/settings/defaults.ts';
+import { LIST_KINDS } from '../list-kinds.ts';
+
+export interface HelpPage {
+  /** Its line in `wavetank --help`. */
+  readonly summary: string;
+  /** The flags of `--help`, without their dashes. */
+  readonly common: readonly string[];
+  /** Command lines, without the name of the program. */
+  readonly examples: readonly string[];
+  /** Paragraphs after the description. */
+  readonly notes?: readonly string[];
+  /** Paragraphs that only `--help-all` has. */
+  readonly details?: readonly string[];
+}
+
+const DEFAULTS_APPLY =
+  `These defaults apply to --preset ${DEFAULTS.preset}, --tidb-version ${DEFAULTS.profile} ` +
+  'and the simulated cluster.';
+const TIPOCKET =
+  'Flags of tipocket also work, with one dash; those without an effect here are reported and ignored.';
+const RUN_ARGUMENT =
+  'The run is a folder, a name from `wavetank list runs`, or last, which is the default. ' +
+  'A soak or a store stands for its last run.';
+
+/** By the name of the command. */
+export const HELP_PAGES: Readonly<Record<string, HelpPage>> = {
+  run: {
+    summary: 'run a case under faults, and check it',
+    common: ['run-time', 'for', 'seed', 'nemesis', 'tidb-version', 'bug', 'target', 'verbose'],
+    examples: [
+      'run ledger --for 2h',
+      'run ledger --preset hot --run-time 10m --seed 7',
+      'run bank --nemesis loss,random_kill --nemesis-mode overlap',
+      'run ./my-case.ts',
+    ],
+    details: [DEFAULTS_APPLY, TIPOCKET],
+  },
+  soak: {
+    summary: 'run many seeds, each with its own cluster and faults',
+    common: ['for', 'seeds', 'until-failure', 'run-time', 'jobs', 'max-unknown', 'resume'],
+    examples: [
+      'soak --for 10m',
+      'soak ledger --run-time 6h --for 8h',
+      'soak --resume last',
+      'soak merge shard-1 shard-2',
+    ],
+    details: [TIPOCKET],
+  },
+  merge: {
+    summary: 'merge the shards of a soak',
+    common: ['folder', 'max-unknown', 'out', 'json', 'quiet', 'verbose'],
+    examples: ['soak merge shard-1 shard-2 --max-unknown 0.1%'],
+  },
+  preflight: {
+    summary: 'try the privileges and faults that a run needs on real servers',
+    common: ['target', 'password-file', 'nemesis', 'plan', 'force', 'json'],
+    examples: [
+      'preflight ledger --target mysql://root@127.0.0.1:4000',
+      'preflight ledger --target processes:./my-servers.yaml',
+    ],
+    notes: ['It takes the flags of run, and injects real faults.'],
+    details: [DEFAULTS_APPLY],
+  },
+  plan: {
+    summary: 'print the faults of a run without running it',
+    common: ['seed', 'run-time', 'nemesis', 'plan', 'json'],
+    examples: ['plan ledger --seed 7 > plan.yaml', 'plan --plan plan.yaml'],
+    details: [DEFAULTS_APPLY, TIPOCKET],
+  },
+  reproduce: {
+    summary: 'reproduce the session panic of TiDB issue 32624',
+    common: ['quick', 'seed', 'scale', 'target', 'verbose'],
+    examples: ['reproduce 32624 --quick', 'reproduce 32624'],
+  },
+  quota: {
+    summary: 'run your query under falling memory quotas',
+    common: ['target', 'password-file', 'yes', 'from', 'log', 'tidb-version'],
+    examples: [
+      'quota report.sql --target mysql://app@staging:4000/shop',
+      'quota report.sql --target mysql://app@old,mysql://app@new --yes',
+      'quota tables-and-query.sql',
+    ],
+    notes: [
+      'The file, or - for standard input, contains one read-only SELECT. If statements that ' +
+        "create and fill tables precede it, everything runs in a database of Wavetank's own. " +
+        'Without --target, the result is an estimate from the simulation.',
+    ],
+  },
+  worker: {
+    summary: 'run the seeds of a soak on another machine',
+    common: ['queue', 'jobs', 'quiet'],
+    examples: ['worker --queue redis://localhost:6379'],
+  },
+  report: {
+    summary: 'open the report of a run or a soak in a browser',
+    common: ['no-open', 'out'],
+    examples: ['report', 'report last', 'report store/soak/short-42 --no-open'],
+    notes: ['Without an argument: the newest run, soak or reproduction. last: the newest run.'],
+  },
+  replay: {
+    summary: 'repeat a run, and compare the traces',
+    common: ['out', 'json'],
+    examples: ['replay', 'replay 20261121T070000Z-7'],
+    notes: [RUN_ARGUMENT],
+  },
+  shrink: {
+    summary: 'find the smallest run with the same failure',
+    common: ['budget', 'jobs', 'out', 'json'],
+    examples: ['shrink', 'shrink 20261121T070000Z-7 --budget 5m'],
+    notes: [RUN_ARGUMENT],
+  },
+  serve: {
+    summary: 'query a simulated cluster, live or at a failure, with SQL',
+    common: ['at', 'port', 'tidb-version', 'nemesis', 'tidb-config', 'log'],
+    examples: [
+      'serve',
+      'serve --at last@failure',
+      'serve --at 20261121T101500Z-7@0:12:30.250',
+      'serve --at 90s --seed 7 --preset hot',
+    ],
+    notes: [
+      '--at repeats a run up to that time. Its faults stay active, and its clients pause with ' +
+        'their transactions open. Virtual time then passes only while a statement runs.',
+    ],
+  },
+  check: {
+    summary: 'check histories that Jepsen or another tool recorded',
+    common: ['workload', 'model', 'total', 'initial-value', 'json'],
+    examples: ['check history.edn --model snapshot-isolation', 'check last'],
+    notes: [
+      "A history is a file of operations as Jepsen writes them (EDN, JSON or its log), one of etcd's " +
+        "robustness tests, or one of Wavetank's. It may be compressed or incomplete. You can also " +
+        'name a folder that holds a history, last for the latest run, or - for standard input.',
+      `Models: ${MODEL_NAMES.join(', ')}`,
+    ],
+  },
+  explain: {
+    summary: 'explain the memory incidents in TiDB logs',
+    common: ['json'],
+    examples: ['explain tidb.log tidb-slow.log', 'explain logs.zip'],
+  },
+  init: {
+    summary: 'write a configuration and a nightly workflow',
+    common: [],
+    examples: ['init'],
+  },
+  list: {
+    summary: 'list runs, cases, nemeses, faults, checks, versions or bugs',
+    common: ['out'],
+    examples: ['list runs', 'list versions'],
+    notes: [
+      Object.entries(LIST_KINDS)
+        .map(([kind, content]) => `${kind.padEnd(10)}${content}`)
+        .join('\n'),
+    ],
+  },
+  mutants: {
+    summary: 'show that the checks detect the seeded defects',
+    common: ['blind', 'cpu', 'jobs'],
+    examples: ['mutants txn.isolationForgotten', 'mutants --blind'],
+    notes: ['The names are those of `wavetank list bugs`.'],
+  },
+  export: {
+    summary: 'convert a plan to a Chaos Mesh Workflow',
+    common: ['chaos-mesh', 'namespace', 'cluster', 'target', 'run-time', 'skip-unsupported'],
+    examples: ['export --chaos-mesh plan.yaml --namespace tidb > workflow.yaml'],
+  },
+  completion: {
+    summary: 'print a completion script for bash, zsh or fish',
+    common: [],
+    examples: ['completion fish | source', 'completion bash > wavetank.bash'],
+  },
+};

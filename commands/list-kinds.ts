@@ -1,0 +1,14 @@
+/** What `wavetank list` prints. Help needs these names without loading the lists. */
+export const LIST_KINDS = {
+  runs: 'saved runs, also those of soaks, newest first',
+  cases: 'workloads with their checks, for run and soak',
+  nemeses: 'generators of faults, for --nemesis',
+  faults: 'kinds of fault, with the targets and parameters of a plan',
+  checks: 'the rules that decide a verdict',
+  versions: 'simulated TiDB versions, for --tidb-version, and which of them panic',
+  bugs: 'seeded defects, for --bug',
+  points: 'fault points inside the simulated cluster',
+  paths: 'rare paths that a soak tries to reach',
+} as const;
+
+export type ListKind = keyof typeof LIST_KINDS;

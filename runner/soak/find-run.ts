@@ -1,0 +1,58 @@
+/** Finds saved runs by what users call them, among the runs of a store and those of its soaks. */
+import { existsSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { UsageError } from '../../base/usage-error.ts';
+import { FILES, foldersIn, RunFolder, runsIn } from '../store/run-folder.ts';
+import { SoakFolder } from './soak-folder.ts';
+
+export const LAST = 'last';
+
+/**
+ * Finds a run by the path or the name of its folder, or as `last`. A soak or a store stands for its
+ * last run. Throws a `UsageError`.
+ *
+ * @param out the store
+ */
+export function findRun(out: string, name: string): RunFolder {
+  if (existsSync(join(name, FILES.run))) return new RunFolder(name);
+  const soaks = soaksOf(out);
+  const all = [...runsIn(out), ...soaks.flatMap(finishedRunsOf)];
+  const found = newest(name === LAST ? all : all.filter((path) => basename(path) === name));
+  if (found !== undefined) return found;
+  const folder = existsSync(name) ? name : soaks.find((path) => basename(path) === name);
+  const inside = folder && newest([...runsIn(folder), ...soaksIn(folder).flatMap(finishedRunsOf)]);
+  if (inside) return inside;
+  if (folder !== undefined && SoakFolder.isOne(folder)) {
+    throw new UsageError(
+      `the soak in ${folder} has saved no run: it saves valid runs only with --keep-passing`,
+    );
+  }
+  const known = all.length === 0 ? `no runs in ${out}/` : 'see: wavetank list runs';
+  throw new UsageError(`no run "${name}": expected a run folder, its name, or last (${known})`);
+}
+
+/** The soaks of a store. Without a store, those of the working directory: a download from CI. */
+export function soaksOf(out: string): string[] {
+  return soaksIn(existsSync(out) ? out : '.');
+}
+
+/** `--folder` puts a soak anywhere, so the folder itself and its subfolders may be soaks, too. */
+function soaksIn(folder: string): string[] {
+  const near = [folder, ...foldersIn(folder)].filter(SoakFolder.isOne);
+  return [...near, ...SoakFolder.all(folder)];
+}
+
+/** A running soak also has folders for its current seeds, and deletes most of them. */
+function finishedRunsOf(soak: string): string[] {
+  return SoakFolder.open(soak)
+    .savedRunFolders()
+    .filter((run) => existsSync(join(run, FILES.report)));
+}
+
+/** Names begin with the second in which a run began; only the records of a tie are read. */
+function newest(paths: readonly string[]): RunFolder | undefined {
+  const secondOf = (path: string): string => basename(path).split('-')[0] ?? '';
+  const latest = paths.map(secondOf).sort().at(-1);
+  const tied = paths.filter((path) => secondOf(path) === latest).map((path) => new RunFolder(path));
+  return tied.sort((a, b) => (a.readRecord().startedAt < b.readRecord().startedAt ? -1 : 1)).at(-1);
+}
