@@ -67,6 +67,11 @@ export type SkippableCheck =
 export interface AppDefinition<App> {
   /** Lower case with dashes. */
   readonly name: string;
+  /**
+   * Whose behaviour the database has; default `tidb`. `mysql` gives SKIP LOCKED, shared locks,
+   * SERIALIZABLE, one AUTO_INCREMENT counter, the snapshot at the first read, and MySQL's errors.
+   */
+  readonly database?: 'mysql' | 'tidb';
   /** Number of processes that run the application; default 2. */
   readonly instances?: number;
   /** Number of clients, each with one request at a time; default 8. */

@@ -21,6 +21,10 @@ const FUNCTION: Rule = { expected: 'a function', accepts: (value) => typeof valu
 const HOUR_MS = 3_600_000;
 
 const RULES: Readonly<Record<Exclude<keyof AppDefinition<unknown>, 'name'>, Rule>> = {
+  database: {
+    expected: "'mysql' or 'tidb'",
+    accepts: (value) => value === 'mysql' || value === 'tidb',
+  },
   instances: integer(1, 64),
   concurrency: integer(1, 10_000),
   pauseMs: integer(0, 60_000),

@@ -1,5 +1,5 @@
 import type { Rule } from '../checker/rule.ts';
-import type { Session } from '../cluster/shared/session.ts';
+import type { Dialect, Session } from '../cluster/shared/session.ts';
 
 /** A user-defined case: tables, clients and rules. */
 export interface CaseDefinition {
@@ -35,6 +35,8 @@ export interface Deployment {
   readonly instances: number;
   /** Mean time between additional kills of an instance, in µs; absent: there are none. */
   readonly killEveryUs?: number;
+  /** Whose behaviour the cluster has; absent: TiDB's. */
+  readonly database?: Dialect;
 }
 
 const NAME = /^[a-z][a-z0-9]*(-[a-z0-9]+)*$/;

@@ -30,6 +30,8 @@ export interface Evidence {
   readonly expected: string;
   /** The value or behaviour that was observed instead. */
   readonly observed: string;
+  /** Another possible explanation, such as a difference between TiDB and MySQL. */
+  readonly note?: string;
   /** The violated part of a rule that has several, such as `txn.decision.lock-ttl`. */
   readonly subRule?: string;
   /** The nodes involved, starting with the one that violated the rule. */

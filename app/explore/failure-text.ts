@@ -39,11 +39,12 @@ export function storyLines({ sequence, headline, checks }: RunReport): string[] 
   const others = checks.filter(
     ({ name, verdict }) => verdict === 'invalid' && name !== headline?.violated,
   );
-  const { wait = [], expected = '' } = headline?.evidence ?? {};
+  const { wait = [], expected = '', note } = headline?.evidence ?? {};
   return [
     ...(expected.endsWith(SUSPECTS_SHOWN) ? [`${SUSPECTS_SHOWN}:`] : []),
     ...(sequence === undefined ? [] : statementLines(sequence)),
     ...wait.map((link) => oneLine(describeWait(link))),
+    ...(note === undefined ? [] : [`Note: ${note}`]),
     ...others.map(({ name, cause }) => `Also ${name}: ${oneLine(cause)}`),
   ];
 }

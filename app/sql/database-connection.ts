@@ -79,7 +79,7 @@ export class DatabaseConnection implements Peer {
     const { machine } = this.process;
     const options = {
       ...LOGIN,
-      version: serverVersion(machine.profile.name),
+      version: serverVersion(machine.profile.name, machine.cluster.database),
       connectionId: session.id,
     };
     this.session = new ObservedSession(this, session, node);

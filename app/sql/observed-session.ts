@@ -1,9 +1,8 @@
 import { counted } from '../../base/counted.ts';
-import { ER } from '../../base/error-codes.ts';
-import { SqlError } from '../../cluster/shared/errors.ts';
+import type { SqlError } from '../../cluster/shared/errors.ts';
 import type { ProtocolSession } from '../../cluster/shared/session.ts';
 import type { NodeInfo } from '../../cluster/surface.ts';
-import { quotaError } from '../../cluster/tidb/index.ts';
+import { deadlockError, lockTimeoutError, quotaError } from '../../cluster/tidb/index.ts';
 import {
   type Backend,
   type Done,
@@ -15,7 +14,6 @@ import { addToTrace, type Machine } from '../runtime/machine.ts';
 import type { DatabaseConnection } from './database-connection.ts';
 import { kindOf, parameterText, type Statement, shapeOf, touchesRows } from './statement.ts';
 
-const DEADLOCK = 'Deadlock found when trying to get lock; try restarting transaction';
 const ROLLBACK: TextToRun = { sql: 'ROLLBACK', params: [], single: true };
 const LOST: Reply = { kind: 'lost' };
 /** Time until a client learns of an injected failure. */
@@ -59,18 +57,23 @@ export class ObservedSession implements Backend {
       void this.machine.cluster.sleep(FAILURE_US).then(() => respond(reply));
     };
     const kind = statement.inTransaction ? kindOf(text.sql) : 'other';
+    const mayWait = kind === 'write' || kind === 'locking read';
+    // MySQL has no memory quota. Its lock wait timeout also fails only the statement.
+    const isMysql = this.machine.cluster.database === 'mysql';
+    const isCancellable = mayWait || (kind === 'read' && !isMysql);
     if (faults.hits('cut')) {
       statement.effect = 'not sent';
       later(LOST);
-    } else if ((kind === 'write' || kind === 'locking read') && faults.hits('deadlock')) {
+    } else if (mayWait && faults.hits('deadlock')) {
       statement.effect = 'failed';
-      const failure = new SqlError(ER.LOCK_DEADLOCK, DEADLOCK);
+      const failure = deadlockError();
       this.backend.execute(ROLLBACK, (reply) =>
         respond(reply.kind === 'lost' ? reply : this.failed(failure)),
       );
-    } else if (statement.inTransaction && touchesRows(text.sql) && faults.hits('quota_cancel')) {
+    } else if (isCancellable && faults.hits('quota_cancel')) {
       statement.effect = 'failed';
-      later(this.failed(quotaError(this.machine.profile, this.id, 'query')));
+      const { profile } = this.machine;
+      later(this.failed(isMysql ? lockTimeoutError() : quotaError(profile, this.id, 'query')));
     } else {
       this.backend.execute(text, (reply) => {
         this.executed(statement, reply);
@@ -137,6 +140,7 @@ export class ObservedSession implements Backend {
     const { failure, results } = reply;
     const hasWritten = results.some(({ affectedRows }) => affectedRows > 0);
     statement.effect = failure !== undefined ? 'failed' : hasWritten ? 'wrote' : 'read';
+    statement.hasInsertId = results.some(({ lastInsertId }) => lastInsertId > 0);
     const { sql } = statement;
     if (failure !== undefined) this.machine.observer.failed(sql, failure);
     if (kindOf(sql) === 'begin' && failure === undefined) this.begin = statement;

@@ -37,6 +37,8 @@ export interface Statement {
   readonly startTs: number | undefined;
   /** Known to the simulation even if the response is lost; absent if its node died first. */
   effect?: 'not sent' | 'failed' | 'read' | 'wrote';
+  /** Whether it inserted a row with an AUTO_INCREMENT column. */
+  hasInsertId?: boolean;
   /** The response that the application received; absent while it waits. */
   response?: SequenceResponse;
 }

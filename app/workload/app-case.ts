@@ -2,7 +2,7 @@ import type { Deadline } from '../../cases/deadline.ts';
 import type { CaseContext, CaseKind, CaseRandom } from '../../cases/index.ts';
 import { ApplicationChecker } from '../../checker/application/checks.ts';
 import type { HistoryChecker } from '../../checker/checker.ts';
-import { PROFILES, type ProfileName } from '../../cluster/shared/profiles.ts';
+import { type ProfileName, profileFor } from '../../cluster/shared/profiles.ts';
 import type { SimulatedCluster } from '../../cluster/surface.ts';
 import type { EmbeddedCase, Embedding } from '../../runner/simulation/embedding.ts';
 import type { AppDefinition } from '../definition.ts';
@@ -17,7 +17,7 @@ export type CompleteDefinition<App> = AppDefinition<App> & Record<keyof typeof D
 export function kindOfApp<App>(definition: AppDefinition<App>): CaseKind {
   const given = Object.entries(definition).filter(([, value]) => value !== undefined);
   const complete = { ...DEFAULTS, ...Object.fromEntries(given) } as CompleteDefinition<App>;
-  const { name, instances, concurrency, killEveryMs } = complete;
+  const { name, instances, concurrency, killEveryMs, database } = complete;
   return {
     summary: name,
     takes: ['concurrency'],
@@ -26,6 +26,7 @@ export function kindOfApp<App>(definition: AppDefinition<App>): CaseKind {
       new AppCase({ ...complete, concurrency: caseOverrides.concurrency ?? concurrency }),
     deployment: {
       instances,
+      ...(database === 'mysql' && { database }),
       ...(killEveryMs !== undefined && { killEveryUs: killEveryMs * 1000 }),
     },
   };
@@ -42,6 +43,7 @@ class AppCase<App> implements EmbeddedCase {
     this.settings = [
       ['instances', String(definition.instances)],
       ['concurrency', String(definition.concurrency)],
+      ['database', definition.database ?? 'tidb'],
       ['time-zone', 'UTC'],
     ];
   }
@@ -52,7 +54,12 @@ class AppCase<App> implements EmbeddedCase {
     random: (label: string) => CaseRandom,
   ): Embedding {
     requireNodeTimers();
-    this.embedded = new AppRun(this.definition, cluster, PROFILES[profile], random);
+    this.embedded = new AppRun(
+      this.definition,
+      cluster,
+      profileFor(profile, cluster.database),
+      random,
+    );
     return this.embedded;
   }
 

@@ -23,7 +23,7 @@ export interface AppFinding extends Pick<Evidence, 'kind' | 'expected' | 'observ
 const STATEMENTS_MAX = 24;
 const COMMITTED = 'it had committed';
 
-export function recordOf(finding: AppFinding, truth: Truth): RecordedFinding {
+export function recordOf(finding: AppFinding, truth: Truth, note?: string): RecordedFinding {
   const { message, variant, kind, expected, observed, wait, instance, activities, statement } =
     finding;
   const nodes = [instance ?? statement?.instance, statement?.node].flatMap((name) => name ?? []);
@@ -43,6 +43,7 @@ export function recordOf(finding: AppFinding, truth: Truth): RecordedFinding {
     component: 'application',
     expected,
     observed,
+    ...(note !== undefined && { note }),
     ...(nodes.length > 0 && { nodes }),
     ...(transactions.length > 0 && { transactions }),
     ...(involved && { statement: involved }),

@@ -12,6 +12,7 @@ import type { SequenceEvent } from '../../reports/model/sequence.ts';
 import type { CompletedRequest } from '../definition.ts';
 import { unscoped } from '../node/scope.ts';
 import { addToTrace, type MachineObserver } from '../runtime/machine.ts';
+import { differenceNote } from '../sql/differences.ts';
 import { refusalOf } from '../sql/refusal.ts';
 import { type Activity, kindOf, type Statement } from '../sql/statement.ts';
 import { type AppFinding, eventsOf, recordOf } from './app-finding.ts';
@@ -76,8 +77,10 @@ export class Observations implements MachineObserver {
   violated(check: ApplicationCheck, finding: AppFinding): void {
     if (this.violations.has(check) || this.skipped.includes(check)) return;
     this.violations.set(check, finding);
-    const { atUs } = finding;
-    this.recordFinding({ check, atUs, violation: recordOf(finding, this.cluster.truth) });
+    const { atUs, activities } = finding;
+    const involved = activities.map(({ statements }) => statements);
+    const note = differenceNote(this.cluster.database, { all: this.statements, involved });
+    this.recordFinding({ check, atUs, violation: recordOf(finding, this.cluster.truth, note) });
   }
 
   doubt(check: ApplicationCheck, doubt: string): void {

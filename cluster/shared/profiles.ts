@@ -16,6 +16,12 @@ export const PROFILE_NAMES = ['v5.5.0-nightly', 'v6.5.0', 'v8.5.0'] as const;
 
 export type ProfileName = (typeof PROFILE_NAMES)[number];
 
+/** Whose behaviour clients see. MySQL's is built on the latest TiDB version; see `tidb/mysql/`. */
+export type Database = 'tidb' | 'mysql';
+
+/** The MySQL version whose behaviour is simulated. */
+const MYSQL_VERSION = '8.4.2';
+
 const GENERAL = {
   /** The MySQL version that the server reports. */
   mysqlVersion: ['5.7.25', '5.7.25', '8.0.11'],
@@ -223,6 +229,7 @@ function column<R extends Rows>(rows: R, at: number): Column<R> {
 
 export interface Profile extends Column<typeof GENERAL> {
   readonly name: ProfileName;
+  readonly database: Database;
   readonly planner: Column<typeof PLANNER>;
   readonly sql: Column<typeof SQL>;
   readonly shown: Column<typeof SHOWN>;
@@ -235,6 +242,7 @@ function profileOf(name: ProfileName): Profile {
   const at = PROFILE_NAMES.indexOf(name);
   return {
     name,
+    database: 'tidb',
     ...column(GENERAL, at),
     planner: column(PLANNER, at),
     sql: column(SQL, at),
@@ -250,8 +258,16 @@ export const PROFILES = Object.fromEntries(
   PROFILE_NAMES.map((name) => [name, profileOf(name)]),
 ) as Readonly<Record<ProfileName, Profile>>;
 
-/** Version that a TiDB node reports: `SELECT VERSION()`, and the greeting of the wire protocol. */
-export function serverVersion(profile: ProfileName): string {
+export function profileFor(name: ProfileName, database: Database = 'tidb'): Profile {
+  return database === 'tidb' ? PROFILES[name] : { ...PROFILES[name], database };
+}
+
+/**
+ * Version that a node reports: `SELECT VERSION()`, and the greeting of the wire protocol. ORMs
+ * choose their SQL by its number, and by the words `TiDB` and `MariaDB`.
+ */
+export function serverVersion(profile: ProfileName, database: Database = 'tidb'): string {
+  if (database === 'mysql') return `${MYSQL_VERSION}-wavetank`;
   return `${PROFILES[profile].mysqlVersion}-TiDB-${profile}`;
 }
 

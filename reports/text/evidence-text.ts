@@ -47,13 +47,14 @@ export function headlineLines(headline: Headline | undefined): string[] {
 
 /** The evidence as labelled lines, for a terminal, JUnit and the summary of a soak. */
 export function evidenceLines(evidence: Evidence): string[] {
-  const { expected, observed, subRule, keys = [], statement, rows } = evidence;
+  const { expected, observed, note, subRule, keys = [], statement, rows } = evidence;
   const { transactions = [], wait = [] } = evidence;
   const groups: [label: string, lines: readonly string[]][] = [
     ['finding', [locationOf(evidence)]],
     ['sub-rule', subRule === undefined ? [] : [subRule]],
     ['expected', [expected]],
     ['observed', [observed]],
+    ['note', note === undefined ? [] : [note]],
     ['keys', keys.length === 0 ? [] : [keys.join(', ')]],
     ['transactions', transactions.map(describeTransaction)],
     ['statement', statement === undefined ? [] : [shortened(oneLine(statement.sql))]],

@@ -137,7 +137,7 @@ export function resolveOptions(
       : {}),
     ...settings,
   };
-  if (application !== undefined) rejectForApplication(settings);
+  if (application !== undefined) rejectForApplication(settings, application);
   if (real) rejectSimulationSettings(settings);
   if (isExistingServer(merged.target)) parseAddress(merged.target);
   if (isOnKubernetes(merged.target)) parseClusterAddress(merged.target);
@@ -188,7 +188,10 @@ function requireTargets(nemesis: string, pd: number, application: Deployment | u
 }
 
 /** An application runs only on virtual time, and sends its own BEGIN and SET statements. */
-function rejectForApplication(settings: Settings): void {
+function rejectForApplication(settings: Settings, { database }: Deployment): void {
+  if (database === 'mysql' && (settings.profile ?? DEFAULTS.profile) !== DEFAULTS.profile) {
+    throw new UsageError(`database: 'mysql' has one version: leave out --${SETTINGS.profile.flag}`);
+  }
   if ((settings.target ?? DEFAULTS.target) !== DEFAULTS.target) {
     throw new UsageError('an application runs only on the simulated cluster: leave out --target');
   }

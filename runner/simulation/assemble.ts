@@ -49,6 +49,7 @@ export function assemble(
     tikv,
     pd,
     profile,
+    database: options.application?.database,
     scaleDenominator,
     bugs,
     drain: () => (embedding === undefined ? drain() : embedding.drain()),

@@ -20,6 +20,7 @@ export interface MariaDb {
    * UPDATE leaves as it is does not count as affected.
    */
   readonly connection: Connection;
+  readonly socket: string;
   /** Stops the server and removes its data. */
   stop(): Promise<void>;
 }
@@ -34,6 +35,7 @@ export async function startMariaDb(): Promise<MariaDb> {
   const connection = await connect(child, socket);
   return {
     connection,
+    socket,
     stop: async () => {
       await connection.end();
       await ended(child);

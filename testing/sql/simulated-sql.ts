@@ -3,7 +3,7 @@ import { createCluster } from '../../cluster/cluster.ts';
 import type { MemoryUsage } from '../../cluster/inspect/memory-record.ts';
 import type { BackgroundWork } from '../../cluster/shared/background-work.ts';
 import type { Datum } from '../../cluster/shared/datum.ts';
-import type { ProfileName } from '../../cluster/shared/profiles.ts';
+import type { Database, ProfileName } from '../../cluster/shared/profiles.ts';
 import type { QueryResult, Session } from '../../cluster/shared/session.ts';
 import type { SimulatedCluster } from '../../cluster/surface.ts';
 import { datumText as wireText } from '../../cluster/wire/rows.ts';
@@ -24,6 +24,7 @@ export class SimulatedSql {
     tidb = 1,
     bugs: string[] = [],
     background?: BackgroundWork,
+    database?: Database,
   ) {
     this.cluster = createCluster({
       seed: '1',
@@ -32,6 +33,7 @@ export class SimulatedSql {
       pd: 1,
       scaleDenominator,
       profile,
+      database,
       bugs,
       background,
       drain: async () => setImmediate(),

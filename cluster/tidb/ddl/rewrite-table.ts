@@ -4,6 +4,7 @@ import { inOwnTransaction } from '../own-transaction.ts';
 import type { TableInfo } from '../schema/catalog.ts';
 import type { Row } from '../schema/catalog-keys.ts';
 import type { StatementSession } from '../session/statement-session.ts';
+import type { Transaction } from '../transaction.ts';
 import { splitTableRegions } from './table-context.ts';
 import { rowsOfTable } from './table-rows.ts';
 
@@ -25,14 +26,20 @@ export function* rewriteTable(
   shared.schema.retire(table);
   yield* sleep(process, LEASE_US);
   try {
-    yield* inOwnTransaction(storage, function* (txn) {
-      const convert = newConverter();
-      for (const row of yield* rowsOfTable(txn, table)) addRow(txn, altered, convert(row));
-      yield* txn.commit();
-    });
+    yield* inOwnTransaction(storage, (txn) => copyRows(txn, table, altered, newConverter()));
   } catch (error) {
     shared.schema.retired.delete(table.id);
     throw error;
   }
   shared.schema.put({ ...altered, filledTs: yield* storage.currentTs() });
+}
+
+function* copyRows(
+  txn: Transaction,
+  table: TableInfo,
+  altered: TableInfo,
+  convert: (row: Row) => Row,
+): Wait<void> {
+  for (const row of yield* rowsOfTable(txn, table)) addRow(txn, altered, convert(row));
+  yield* txn.commit();
 }

@@ -7,6 +7,7 @@ import type { Peer, Warning } from '../../shared/session.ts';
 import type { Cpu, Rng, Wait } from '../../sim/index.ts';
 import type { Chunk } from '../chunk.ts';
 import type { StatementMemory } from '../memory/statement-memory.ts';
+import type { MysqlTransaction } from '../mysql/index.ts';
 import type { AutoIds } from '../schema/auto-ids.ts';
 import type { SqlType } from '../schema/catalog-type.ts';
 import type { StatementSettings } from '../settings/statement-settings.ts';
@@ -49,6 +50,10 @@ export interface SessionView {
   readonly inTransaction: boolean;
   /** The open transaction's snapshot timestamp; undefined under READ COMMITTED. */
   readonly snapshot?: number | undefined;
+  /** With MySQL's behaviour: the row locks and the snapshot of the current transaction. */
+  readonly mysql?: MysqlTransaction | undefined;
+  /** A plain SELECT takes shared locks. */
+  readonly locksReads?: boolean;
   /** Holds the error by which KILL ends the running statement. */
   readonly interruption: Interruption;
 }
@@ -156,9 +161,9 @@ export class StatementContext {
     return this.transaction !== undefined;
   }
 
-  /** Whether FOR UPDATE takes locks; it does not under autocommit. */
+  /** Whether FOR UPDATE takes locks; in TiDB it does not under autocommit. */
   get locksRows(): boolean {
-    return this.session.inTransaction || this.isNested;
+    return this.session.inTransaction || this.isNested || this.session.mysql !== undefined;
   }
 
   enter(txn: Transaction, readTs: number, forUpdateTs: number): void {

@@ -100,7 +100,8 @@ export function buildTable(id: number, statement: CreateTable, context: TableCon
     comment,
     collation,
     autoIdKey: id,
-    idCache: idCacheOf(statement.options),
+    // MySQL has one counter, which is what AUTO_ID_CACHE=1 gives.
+    idCache: profile.database === 'mysql' ? 1 : idCacheOf(statement.options),
     autoColumn: auto[0]?.offset,
     ...layout(shape),
   };

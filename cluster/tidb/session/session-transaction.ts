@@ -2,7 +2,8 @@ import { ER } from '../../../base/error-codes.ts';
 import type { Bugs } from '../../shared/bugs.ts';
 import { SqlError, unsupported } from '../../shared/errors.ts';
 import { prefixEnd } from '../../shared/key.ts';
-import type { Wait } from '../../sim/index.ts';
+import type { Process, Wait } from '../../sim/index.ts';
+import { type LockTable, MysqlTransaction } from '../mysql/index.ts';
 import type { SchemaStore } from '../schema/catalog.ts';
 import type { SessionVariables } from '../settings/session-variables.ts';
 import type { Savepoint } from '../sql/index.ts';
@@ -25,6 +26,9 @@ interface Dependencies {
   readonly savepoints: boolean;
   readonly variables: SessionVariables;
   readonly interruption: Interruption;
+  readonly process: Process;
+  /** Only with MySQL's behaviour. */
+  readonly rowLocks: LockTable | undefined;
 }
 
 /** Maximum statements remembered per transaction. */
@@ -44,6 +48,8 @@ export class SessionTransaction {
   private savepoints: { readonly name: string; readonly checkpoint: number }[] = [];
   /** The transaction's statements so far, oldest first. */
   texts: string[] = [];
+  /** With MySQL's behaviour: the counterpart of the current transaction, until it commits. */
+  mysql: MysqlTransaction | undefined = undefined;
 
   constructor(private readonly dependencies: Dependencies) {}
 
@@ -63,7 +69,16 @@ export class SessionTransaction {
 
   /** The open transaction's snapshot timestamp; undefined under READ COMMITTED. */
   get snapshot(): number | undefined {
-    return this.open?.readCommitted === false ? this.open.startTs : undefined;
+    if (this.open?.readCommitted !== false) return undefined;
+    return this.mysql === undefined ? this.open.startTs : this.mysql.snapshotTs;
+  }
+
+  /** Whether the next plain SELECT takes shared locks, as under MySQL's SERIALIZABLE. */
+  get locksReads(): boolean {
+    if (this.dependencies.rowLocks === undefined) return false;
+    if (this.open !== undefined) return this.mysql?.isSerializable === true;
+    const { autocommits, nextIsolation, isolation } = this.dependencies.variables.settings;
+    return !autocommits && (nextIsolation || isolation) === 'SERIALIZABLE';
   }
 
   get bufferedBytes(): number {
@@ -79,8 +94,14 @@ export class SessionTransaction {
   /** BEGIN. Requires that no transaction is open. The default mode is `tidb_txn_mode`. */
   *begin(mode?: 'pessimistic' | 'optimistic'): Wait<Transaction> {
     const pessimistic = mode === undefined ? this.isPessimistic : mode === 'pessimistic';
-    this.open = this.configured(yield* this.dependencies.storage.begin(pessimistic));
+    this.open = this.configured(yield* this.start(pessimistic));
     return this.open;
+  }
+
+  /** MySQL has no optimistic transactions. */
+  private start(pessimistic: boolean): Wait<Transaction> {
+    const { storage, rowLocks } = this.dependencies;
+    return storage.begin(pessimistic || rowLocks !== undefined);
   }
 
   /** START TRANSACTION … AS OF TIMESTAMP. */
@@ -101,8 +122,14 @@ export class SessionTransaction {
   }
 
   rollback(): void {
-    this.open?.rollback();
+    if (this.open !== undefined) this.abort(this.open);
     this.forget();
+  }
+
+  private abort(txn: Transaction): void {
+    txn.rollback();
+    this.mysql?.rollback();
+    this.mysql = undefined;
   }
 
   private forget(): void {
@@ -124,6 +151,7 @@ export class SessionTransaction {
       const why = 'only support read-only statement during read-only staleness transactions';
       throw new SqlError(ER.UNKNOWN_ERROR, why);
     }
+    if (this.mysql?.isReadOnly === true && !reads) throw readOnlyError();
     return statement(this.open);
   }
 
@@ -139,14 +167,14 @@ export class SessionTransaction {
     const limit = this.dependencies.variables.number('tidb_retry_limit');
     for (let attempt = 0; ; attempt++) {
       const pessimistic = attempt > 0 && this.isPessimistic;
-      const txn = this.configured(yield* this.dependencies.storage.begin(pessimistic));
+      const txn = this.configured(yield* this.start(pessimistic));
       try {
         const running = statement(txn);
         const result = yield* reads ? running : this.during(txn, running);
         yield* this.during(txn, this.commitOnce(txn));
         return result;
       } catch (error) {
-        txn.rollback();
+        this.abort(txn);
         const conflict = error instanceof SqlError && error.code === ER.WRITE_CONFLICT;
         if (!conflict || attempt >= limit) throw error;
       }
@@ -199,20 +227,35 @@ export class SessionTransaction {
 
   /** Applies the session's variables to a new transaction. */
   private configured(txn: Transaction): Transaction {
-    const { variables } = this.dependencies;
+    const { variables, rowLocks, process, interruption } = this.dependencies;
     const { settings } = variables;
     txn.replicaRead = settings.replicaRead as ReplicaRead;
     if (settings.nextIsolation !== '') variables.set('tx_isolation_one_shot', '');
-    txn.readCommitted = (settings.nextIsolation || settings.isolation) === 'READ-COMMITTED';
+    const isolation = settings.nextIsolation || settings.isolation;
+    txn.readCommitted = isolation === 'READ-COMMITTED';
     txn.checksInPlace = settings.checksInPlace;
     txn.locksUnchanged = settings.locksUnchanged;
     txn.entryLimit = settings.entryLimit || ENTRY_LIMIT;
     txn.backoffWeight = settings.backoffWeight;
+    if (rowLocks === undefined) return txn;
+    txn.readCommitted ||= isolation === 'READ-UNCOMMITTED';
+    // InnoDB does not lock the index entries that a statement leaves unchanged.
+    txn.locksUnchanged = false;
+    this.mysql = new MysqlTransaction(rowLocks, txn, process, interruption);
+    this.mysql.isSerializable = isolation === 'SERIALIZABLE';
     return txn;
   }
 
   /** Commits without retrying, since a retry would not see the rows that the client read. */
   private commitOnce(txn: Transaction): Wait<void> {
+    const { mysql } = this;
+    this.mysql = undefined;
+    return mysql === undefined
+      ? this.commitInStores(txn)
+      : mysql.commit(() => this.commitInStores(txn));
+  }
+
+  private commitInStores(txn: Transaction): Wait<void> {
     const { storage, schema, bugs, variables, interruption } = this.dependencies;
     checkSchema(txn, schema);
     const { asyncCommit, onePc } = variables.settings;
@@ -243,6 +286,11 @@ function* commitBlindly(
     }
     yield* again.commit(protocols);
   }
+}
+
+function readOnlyError(): SqlError {
+  const message = 'Cannot execute statement in a READ ONLY transaction.';
+  return new SqlError(ER.CANT_EXECUTE_IN_READ_ONLY_TRANSACTION, message);
 }
 
 /** Throws 8028 if the transaction wrote to a table that has since been altered. */

@@ -13,6 +13,7 @@ import { SessionMemory } from '../memory/index.ts';
 import { errorOf, loggedMessage, recoverPanic, TracedError } from '../memory/panic.ts';
 import { EXEC_STATEMENT, RECORD_SET_NEXT } from '../memory/recover-sites.ts';
 import { sourceOf } from '../memory/stack.ts';
+import type { MysqlTransaction } from '../mysql/index.ts';
 import type { TidbNode } from '../node.ts';
 import type { AutoIds } from '../schema/auto-ids.ts';
 import type { SchemaStore } from '../schema/catalog.ts';
@@ -108,6 +109,8 @@ export class SqlSession implements StatementSession {
       savepoints: this.profile.sql.savepoints,
       variables: this.variables,
       interruption: this.interruption,
+      process,
+      rowLocks: shared.rowLocks,
     });
     this.userLocks = new UserLocks(storage, () => process.world.nowUs);
     this.memory = new SessionMemory(node.memory, connectionId, new SessionMemorySettings(this));
@@ -135,6 +138,14 @@ export class SqlSession implements StatementSession {
 
   get snapshot(): number | undefined {
     return this.txn.snapshot;
+  }
+
+  get mysql(): MysqlTransaction | undefined {
+    return this.txn.mysql;
+  }
+
+  get locksReads(): boolean {
+    return this.txn.locksReads;
   }
 
   get isReading(): boolean {
@@ -344,9 +355,10 @@ export class SqlSession implements StatementSession {
     return warnings === 0 ? ending.result : { ...ending.result, warnings };
   }
 
-  private *begin({ mode, asOf, readOnly }: Begin, bound: BoundStatement): Wait<undefined> {
-    // READ ONLY has an effect only with AS OF TIMESTAMP.
-    if (readOnly && asOf === undefined) {
+  private *begin(statement: Begin, bound: BoundStatement): Wait<undefined> {
+    const { mode, asOf, readOnly, consistentSnapshot } = statement;
+    // In TiDB, READ ONLY has an effect only with AS OF TIMESTAMP.
+    if (readOnly && asOf === undefined && this.profile.database === 'tidb') {
       const warning = checkNoopFeature(
         'READ ONLY',
         this.variables.text('tidb_enable_noop_functions'),
@@ -356,6 +368,9 @@ export class SqlSession implements StatementSession {
     if (this.inTransaction) yield* this.txn.commit();
     if (asOf === undefined) yield* this.txn.begin(mode);
     else this.txn.beginStaleRead(yield* staleReadTs(this, asOf, bound));
+    if (this.mysql === undefined) return;
+    this.mysql.isReadOnly = readOnly;
+    if (consistentSnapshot) yield* this.mysql.snapshot();
   }
 
   explainLast(format: string): QueryResult {

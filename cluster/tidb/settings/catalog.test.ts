@@ -27,6 +27,7 @@ test.each(PROFILE_NAMES)('every variable of %s accepts its own default', (versio
   const context = {
     global: true,
     tidbVersion: 'v8.5.0' as const,
+    database: 'tidb' as const,
     get: (name: string) => globals.get(name),
   };
   const wrong: string[] = [];

@@ -1,6 +1,6 @@
 import { ER } from '../../../base/error-codes.ts';
 import { notSimulated, SqlError, withoutEffect } from '../../shared/errors.ts';
-import type { ProfileName } from '../../shared/profiles.ts';
+import type { Database, ProfileName } from '../../shared/profiles.ts';
 import type { Warning } from '../../shared/session.ts';
 import { formatDuration, parseDuration } from './go-duration.ts';
 
@@ -8,6 +8,7 @@ import { formatDuration, parseDuration } from './go-duration.ts';
 export interface SetContext {
   readonly global: boolean;
   readonly tidbVersion: ProfileName;
+  readonly database: Database;
   /** The value of another variable in the same scope. */
   get(name: string): string;
 }

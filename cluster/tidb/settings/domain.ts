@@ -87,6 +87,7 @@ const LEVELS = ['READ-UNCOMMITTED', 'READ-COMMITTED', 'REPEATABLE-READ', 'SERIAL
 const isolation: Check = (name, value, context) => {
   const text = LEVELS[Number(value)] ?? value.toUpperCase();
   if (!LEVELS.includes(text)) throw wrongValue(name, value);
+  if (context.database === 'mysql') return { text };
   if (text === 'READ-COMMITTED' || text === 'REPEATABLE-READ') return { text };
   const message =
     `The isolation level '${text}' is not supported. ` +

@@ -1,7 +1,13 @@
 import { ER } from '../../../base/error-codes.ts';
 import type { Costs } from '../../shared/costs.ts';
 import { notSimulated, SqlError } from '../../shared/errors.ts';
-import { PROFILES, type Profile, type ProfileName, serverVersion } from '../../shared/profiles.ts';
+import {
+  type Database,
+  PROFILES,
+  type Profile,
+  type ProfileName,
+  serverVersion,
+} from '../../shared/profiles.ts';
 import type { Warning } from '../../shared/session.ts';
 import type { SqlType } from '../schema/catalog-type.ts';
 import { catalogOf, type Variable } from './catalog.ts';
@@ -38,9 +44,11 @@ export class GlobalVariables implements SetContext {
   private fresh: SessionValues | undefined = undefined;
 
   readonly tidbVersion: ProfileName;
+  readonly database: Database;
 
   constructor(profile: Profile, costs: Costs) {
     this.tidbVersion = profile.name;
+    this.database = profile.database;
     const variables = new Map(catalogOf(profile.name));
     for (const [name, own] of [...memoryVariables(profile, costs), ...serverVariables(profile)]) {
       const variable = variables.get(name);
@@ -133,11 +141,14 @@ export function validate(variable: Variable, value: string, context: SetContext)
 }
 
 /** `version` and `version_comment`. */
-function serverVariables({ name, mysqlVersion }: Profile) {
+function serverVariables({ name, mysqlVersion, database }: Profile) {
   const compatible = mysqlVersion.slice(0, 3);
-  const comment = `TiDB Server ${name}, simulated by Wavetank, MySQL ${compatible} compatible`;
+  const comment =
+    database === 'mysql'
+      ? 'MySQL, simulated by Wavetank'
+      : `TiDB Server ${name}, simulated by Wavetank, MySQL ${compatible} compatible`;
   return new Map([
-    ['version', { value: serverVersion(name) }],
+    ['version', { value: serverVersion(name, database) }],
     ['version_comment', { value: comment }],
   ]);
 }

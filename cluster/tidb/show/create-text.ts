@@ -29,7 +29,8 @@ export function createTableText(table: TableInfo, session: StatementSession): st
   const tail = `) ENGINE=InnoDB DEFAULT CHARSET=${charsetName(collation)} COLLATE=${collation}`;
   const next = nextIdText(table, session);
   const { idCache, comment } = table;
-  const cache = idCache === 0 ? '' : ` /*T![auto_id_cache] AUTO_ID_CACHE=${idCache} */`;
+  const isDefault = idCache === 0 || session.profile.database === 'mysql';
+  const cache = isDefault ? '' : ` /*T![auto_id_cache] AUTO_ID_CACHE=${idCache} */`;
   const options = `${tail}${next}${cache}${commentText(comment)}`;
   return `${head}${lines.join(',\n')}\n${options}${partitioningText(table.partitioning)}`;
 }

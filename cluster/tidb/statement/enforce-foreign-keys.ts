@@ -33,6 +33,8 @@ interface Condition {
   readonly text: string;
 }
 
+type Test = (conditions: readonly Condition[]) => Wait<boolean>;
+
 /**
  * Enforces the foreign keys of all rows that a statement has changed: checks each change, then
  * cascades to the rows that reference it. Source: TiDB `executor/foreign_key.go`.
@@ -40,11 +42,13 @@ interface Condition {
 export function* enforceForeignKeys(ctx: StatementContext, run: RunNested): Wait<void> {
   const checks = ctx.linkedRows.map((row) => ({ row, conditions: conditionsOf(ctx, row) }));
   const all = checks.flatMap(({ conditions }) => conditions);
-  const met = yield* checkInBatches(all, run);
+  const lock = ctx.session.mysql === undefined ? 'FOR UPDATE' : 'FOR SHARE';
+  const areAllMet: Test = (conditions) => areMet(conditions, run, lock);
+  const met = yield* checkInBatches(all, areAllMet);
   const kept: LinkedRow[] = [];
   for (const { row, conditions } of checks) {
     const open = conditions.filter(({ text }) => !met.has(text));
-    const broken = yield* firstBroken(open, run);
+    const broken = yield* firstBroken(open, areAllMet);
     if (broken === undefined) {
       kept.push(row);
       continue;
@@ -84,24 +88,21 @@ function conditionsOf(ctx: StatementContext, row: LinkedRow): Condition[] {
 }
 
 /** Checks conditions in batches; returns the `text` of those in batches that pass. */
-function* checkInBatches(conditions: readonly Condition[], run: RunNested): Wait<Set<string>> {
+function* checkInBatches(conditions: readonly Condition[], test: Test): Wait<Set<string>> {
   const groups = new Map<string, Map<string, Condition>>();
   for (const each of conditions) cached(groups, each.kind, () => new Map()).set(each.text, each);
   const met = new Set<string>();
   for (const group of groups.values()) {
     for (const batch of batchesOf([...group.values()])) {
-      if (yield* areMet(batch, run)) for (const { text } of batch) met.add(text);
+      if (yield* test(batch)) for (const { text } of batch) met.add(text);
     }
   }
   return met;
 }
 
-function* firstBroken(
-  conditions: readonly Condition[],
-  run: RunNested,
-): Wait<SqlError | undefined> {
+function* firstBroken(conditions: readonly Condition[], test: Test): Wait<SqlError | undefined> {
   for (const condition of conditions) {
-    if (!(yield* areMet([condition], run))) {
+    if (!(yield* test([condition]))) {
       return foreignKeyViolation(condition.code, condition.reference);
     }
   }
@@ -109,7 +110,7 @@ function* firstBroken(
 }
 
 /** Whether all these conditions of one foreign key hold. Existing parent rows are locked. */
-function* areMet(conditions: readonly Condition[], run: RunNested): Wait<boolean> {
+function* areMet(conditions: readonly Condition[], run: RunNested, lock: string): Wait<boolean> {
   const [{ code, reference }] = conditions as [Condition];
   const keys = conditions.map(({ values }) => values);
   if (code === ER.ROW_IS_REFERENCED_2) {
@@ -120,7 +121,7 @@ function* areMet(conditions: readonly Condition[], run: RunNested): Wait<boolean
   const { referenced } = reference.key;
   const columns = referenced.map(quoted).join(', ');
   const where = inCondition(referenced, keys.length);
-  const sql = `SELECT DISTINCT ${columns} FROM ${named(reference.parent)} WHERE ${where} FOR UPDATE`;
+  const sql = `SELECT DISTINCT ${columns} FROM ${named(reference.parent)} WHERE ${where} ${lock}`;
   return (yield* run(sql, keys.flat())) === keys.length;
 }
 

@@ -3,6 +3,7 @@ import type { KeyError } from '../../mvcc/request.ts';
 import { SqlError } from '../../shared/errors.ts';
 import type { Key } from '../../shared/key.ts';
 import { duplicateEntry } from '../ddl/duplicate-entry.ts';
+import { deadlockError, lockTimeoutError } from '../lock-errors.ts';
 
 /** Converts a store's key error to a SQL error. Source: TiDB `store/driver/error`. */
 export function sqlErrorOf(error: KeyError): SqlError {
@@ -12,15 +13,9 @@ export function sqlErrorOf(error: KeyError): SqlError {
     case 'AlreadyExist':
       return duplicateEntry(error.key);
     case 'Deadlock':
-      return new SqlError(
-        ER.LOCK_DEADLOCK,
-        'Deadlock found when trying to get lock; try restarting transaction',
-      );
+      return deadlockError();
     case 'KeyIsLocked':
-      return new SqlError(
-        ER.LOCK_WAIT_TIMEOUT,
-        'Lock wait timeout exceeded; try restarting transaction',
-      );
+      return lockTimeoutError();
     case 'TxnLockNotFound':
       return new SqlError(
         ER.TXN_RETRYABLE,

@@ -11,11 +11,12 @@ import { colourOf } from './transaction-tag.tsx';
 export function Finding({ report, transactions }: Run): JSX.Element | null {
   const evidence = report.headline?.evidence;
   if (evidence === undefined) return null;
-  const { kind, expected, observed, nodes = [], region, keys = [], subRule } = evidence;
+  const { kind, expected, observed, note, nodes = [], region, keys = [], subRule } = evidence;
   const places = [...nodes, ...(region === undefined ? [] : [`region ${region}`])];
   const terms: (Term | false)[] = [
     ['expected', <span class="expected">{short(expected)}</span>],
     ['observed', <span class="observed">{short(observed)}</span>],
+    note !== undefined && ['note', note],
     places.length > 0 && ['where', places.join(', ')],
     keys.length > 0 && ['keys', <code>{short(keys.join(', '))}</code>],
     subRule !== undefined &&

@@ -21,7 +21,7 @@ import type { Transaction } from '../../transaction.ts';
 import type { StatementContext } from '../context.ts';
 import { drain, type Plan } from '../plan.ts';
 import { tuplesOf } from '../rows/columns.ts';
-import { lockForUpdate } from './select-lock.ts';
+import { lockRows } from './select-lock.ts';
 
 const NO_VALUES: readonly Stored[] = [];
 
@@ -64,7 +64,7 @@ export function* lockWritten(
     const taken = held.find((_, i) => found[i] !== undefined);
     if (taken !== undefined) throw duplicateEntry(taken);
   }
-  if (now.length > 0) yield* lockForUpdate(ctx, now);
+  if (now.length > 0) yield* lockRows(ctx, now);
 }
 
 /** The keys to lock for a row that matched but already has its new values. */

@@ -11,7 +11,7 @@
  * - `table-leaf.ts`: one table, and what is pushed down to its stores: filters, partial aggregates,
  *   TopN. `access-path.ts` chooses the key or index; `bounding.ts` finds the conditions that give
  *   ranges.
- * - `select.ts`, with `group.ts`, `aggregation.ts` and `order-by.ts`: the clauses.
+ * - `select.ts`, with `group.ts`, `aggregation.ts`, `order-by.ts` and `locking.ts`: the clauses.
  *   `clause-names.ts` resolves aliases and positions; `full-groups.ts` checks ONLY_FULL_GROUP_BY.
  * - `window.ts`, `window-specification.ts`: window functions, one operator per window.
  * - `cte.ts`: WITH; `set-operation.ts`: UNION; `dml.ts`: INSERT, UPDATE, DELETE.
@@ -35,6 +35,7 @@ import type { Delete, Insert, Query, Update } from '../ast/ast.ts';
 import { withCtes } from './cte.ts';
 import { planDelete, planInsert, planUpdate } from './dml.ts';
 import { Hints } from './hints.ts';
+import { locksRows, withImpliedLock } from './locking.ts';
 import {
   type PlanEnvironment,
   type PlannedQuery,
@@ -78,7 +79,7 @@ export function planStatement(statement: Plannable, request: PlanRequest): Plann
   };
   const body = planBody(statement, env);
   assignPlanIds(state, body);
-  const all = body.kind === 'change' || locksRows(statement as Query);
+  const all = body.kind === 'change' || locksRows(withImpliedLock(statement as Query, env), env);
   const reads = all ? 'newest' : state.readsNewest ? 'both' : 'snapshot';
   const { subqueries, settings, volatile, filledTs, statementHints, warnings } = state;
   const listsRows = statement.kind === 'insert' && statement.source.kind === 'values';
@@ -95,17 +96,13 @@ function planBody(statement: Plannable, outer: PlanEnvironment): Planned['body']
   return { kind: 'change', change: planDelete(statement, env) };
 }
 
-function planQuery(query: Query, outer: PlanEnvironment, wanted?: WantedColumns): PlannedQuery {
-  const env = locksRows(query) ? { ...outer, readsNewest: true } : outer;
+function planQuery(written: Query, outer: PlanEnvironment, wanted?: WantedColumns): PlannedQuery {
+  const query = withImpliedLock(written, outer);
+  const env = locksRows(query, outer) ? { ...outer, readsNewest: true } : outer;
   env.state.readsNewest ||= env.readsNewest;
   const inner = withCtes(query, env);
   if (query.kind === 'set-operation') return planSetOperation(query, inner);
   return planSelect(query, inner, wanted);
-}
-
-/** Whether a query has a FOR UPDATE of its own that locks. */
-function locksRows(query: Query): boolean {
-  return query.kind === 'select' && query.lock !== undefined && query.lock.wait !== 'skip-locked';
 }
 
 /** Assigns plan ids: the body first, then subqueries and CTEs. */

@@ -4,8 +4,6 @@ import { Projection } from '../../executor/basic/projection.ts';
 import type { Compiled } from '../../executor/context.ts';
 import { constant } from '../../executor/expression/expression-constant.ts';
 import type { Plan } from '../../executor/plan.ts';
-import { PointGet } from '../../executor/read/point-get.ts';
-import { type LockedTable, SelectLock } from '../../executor/write/select-lock.ts';
 import type { ColumnReference, Expression, Select, SelectExpression } from '../ast/ast.ts';
 import { partsOfFrom } from '../ast/nodes.ts';
 import { AggregationPlanner, type GroupKey } from './aggregation/aggregation.ts';
@@ -24,6 +22,7 @@ import { readHints } from './hints.ts';
 import { AggregateSubqueries } from './join/aggregate-subqueries.ts';
 import { planFrom } from './join/from.ts';
 import { joinSubqueries } from './join/semi-join.ts';
+import { locked, sortAndLock } from './locking.ts';
 import { sortAndLimit } from './order-by.ts';
 import { distinctOf } from './reading/estimate.ts';
 import { isPlain, rewritten } from './rewrite.ts';
@@ -34,7 +33,6 @@ import {
   type PlannedColumn,
   type PlannedQuery,
   type WantedColumns,
-  warnOfNoop,
 } from './scope.ts';
 import { PlanResolver, type Pool, type Source, type Usage } from './source.ts';
 import { columnsIn, conjuncts, contains, isVolatile, shapeOf } from './walk.ts';
@@ -75,8 +73,7 @@ export function planSelect(
   if (select.distinct && !areDistinct(select, items, source)) {
     return { ...head, ...planDistinct(select, { items, outputs, resolver }) };
   }
-  const sorted = sortAndLimit(select, resolver);
-  const plan = locksAll ? sorted : locked(sorted, select, source, env);
+  const plan = locksAll ? sortAndLimit(select, resolver) : sortAndLock(select, resolver, source);
   // An unused column is not evaluated, so it cannot raise an error.
   const read = outputs.map((output, i) => {
     const isRead = wanted(names[i] as string, i) || contains(items[i], 'variable-assignment');
@@ -187,35 +184,6 @@ function planDistinct(select: Select, list: SelectList): Omit<PlannedQuery, 'nam
   });
   const { plan } = new AggregationPlanner({ keys, calls: [], aggregates: [] }, resolver).plan();
   return { plan: sortAndLimit(select, new DistinctResolver(list, columns, plan)), columns };
-}
-
-/** FOR UPDATE on top of a plan. Throws 1235 for a form that TiDB does not support, 3568. */
-function locked(plan: Plan, { lock }: Select, source: Source, env: PlanEnvironment): Plan {
-  if (lock === undefined || source.locks.length === 0) return plan;
-  // TiDB accepts SKIP LOCKED but then takes no locks.
-  if (lock.wait === 'skip-locked') return plan;
-  const locksForShare = env.profile.planner.locksForShare && plan instanceof PointGet;
-  if (lock.strength === 'share' && !locksForShare) {
-    warnOfNoop('LOCK IN SHARE MODE', env);
-    return plan;
-  }
-  const { wait } = lock;
-  const waitUs = wait === 'block' ? undefined : wait === 'nowait' ? 0 : wait.seconds * 1_000_000;
-  const tables = lock.tables.length === 0 ? source.locks : lockedTables(lock.tables, source);
-  if (plan instanceof PointGet) return plan.locking(waitUs, env.session.inTransaction);
-  return new SelectLock(plan, tables, waitUs);
-}
-
-/** FOR UPDATE OF a, b. Throws 3568. */
-function lockedTables(names: readonly string[], { locks }: Source): LockedTable[] {
-  return names.map((name) => {
-    const locked = locks.find(({ alias }) => alias === name.toLowerCase());
-    if (locked !== undefined) return locked;
-    throw new SqlError(
-      ER.UNRESOLVED_TABLE_LOCK,
-      `Unresolved table name \`${name}\` in locking clause.`,
-    );
-  });
 }
 
 /**

@@ -1,0 +1,72 @@
+/**
+ * Each script runs on the simulator and on a real server, with the same expected output. That is
+ * MariaDB, or, for all scripts, the MySQL 8 whose socket `MYSQL_SOCKET` names.
+ */
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { runGoldenScripts } from '../../../testing/golden-script.ts';
+import { type MariaDb, startMariaDb } from '../../../testing/servers/mariadb.ts';
+import { InnodbServer } from '../../../testing/sql/innodb-server.ts';
+import { SessionWorld, simulatedServer } from '../../../testing/sql/session-world.ts';
+import { SimulatedSql } from '../../../testing/sql/simulated-sql.ts';
+import { ConnectionLost } from '../../shared/errors.ts';
+
+const { MYSQL_SOCKET } = process.env;
+const COMMON = new URL('./testdata/', import.meta.url);
+const UNLIKE_MARIADB = new URL('./testdata/unlike-mariadb/', import.meta.url);
+
+function simulatedMysql(): SimulatedSql {
+  return new SimulatedSql('v8.5.0', 1, 2, [], undefined, 'mysql');
+}
+
+describe('on the simulator', () => {
+  const world = (): SessionWorld =>
+    new SessionWorld({ ...simulatedServer(simulatedMysql()), showsCodesOnly: true });
+  runGoldenScripts(COMMON, world);
+  runGoldenScripts(UNLIKE_MARIADB, world);
+
+  test('an outage of PD drops the connection instead of giving error 9001', async () => {
+    const sql = simulatedMysql();
+    const session = await sql.connect();
+    sql.killPd();
+    await expect(sql.execute(session, 'BEGIN')).rejects.toThrow(ConnectionLost);
+  });
+
+  test('the version does not name TiDB, and a limit of TiDB is a refusal', async () => {
+    const sql = simulatedMysql();
+    const session = await sql.connect();
+    expect((await sql.execute(session, 'SELECT VERSION()')).rows).toEqual([['8.4.2-wavetank']]);
+    await sql.execute(session, 'CREATE TABLE t (id INT PRIMARY KEY)');
+    const altered = sql.execute(session, 'ALTER TABLE t ADD COLUMN v INT UNIQUE');
+    await expect(altered).rejects.toThrow(/^Wavetank does not simulate MySQL's result/);
+  });
+
+  test('the rows that a dead node had locked are skipped until its locks expire', async () => {
+    const sql = simulatedMysql();
+    const [dying, other] = [await sql.connect(0), await sql.connect(1)];
+    const take = 'SELECT id FROM jobs ORDER BY id LIMIT 1 FOR UPDATE SKIP LOCKED';
+    await sql.execute(dying, 'CREATE TABLE jobs (id INT PRIMARY KEY)');
+    await sql.execute(dying, `INSERT INTO jobs VALUES (1), (2); BEGIN; ${take}`);
+    const node = sql.cluster.nodes().find(({ name }) => name === 'tidb-0');
+    sql.cluster.kill(node?.id as number);
+    expect((await sql.execute(other, take)).rows).toEqual([[2]]);
+    expect((await sql.execute(other, 'DELETE FROM jobs WHERE id = 1')).affectedRows).toBe(1);
+  });
+});
+
+describe('on a real server', () => {
+  let mariaDb: MariaDb | undefined;
+  let server: InnodbServer;
+
+  beforeAll(async () => {
+    if (MYSQL_SOCKET === undefined) mariaDb = await startMariaDb();
+    server = new InnodbServer(MYSQL_SOCKET ?? (mariaDb as MariaDb).socket);
+  });
+
+  afterAll(async () => {
+    server?.close();
+    await mariaDb?.stop();
+  });
+
+  runGoldenScripts(COMMON, () => new SessionWorld(server));
+  if (MYSQL_SOCKET !== undefined) runGoldenScripts(UNLIKE_MARIADB, () => new SessionWorld(server));
+});
