@@ -22,6 +22,7 @@ export const DEFECT_EVIDENCE: Readonly<Partial<Record<BugName, Expected>>> = {
   'txn.commitReportedConflict': ['transaction', 1, 1, 'but a retried prewrite of'],
   'txn.lazyCheckInconsistent': ['sql', 0, 0, 'expected error 1062'],
   'gc.ignoresRunningTransactions': ['gc', 0, 1, 'had been open for'],
+  'txn.staleRouteRetried': ['transaction', 1, 0, 'and got RegionNotFound'],
   'txn.ttlManagerStops': ['transaction', 1, 1, 'had sent no heartbeat'],
   'read.followerTellsNobody': ['transaction', 0, 1, 'without advancing its max_ts'],
   'read.safeTsBeforeApplied': ['transaction', 0, 0, 'advanced the safe_ts of region'],

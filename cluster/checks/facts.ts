@@ -7,7 +7,7 @@ import { nameOfKey } from './message-parts.ts';
 
 /** Evidence in the cluster's own terms. By default it is a cause in the component of its rule. */
 export interface Facts
-  extends Pick<Evidence, 'nodes' | 'region' | 'statement'>,
+  extends Pick<Evidence, 'nodes' | 'region' | 'statement' | 'wait'>,
     Partial<Pick<Evidence, 'kind' | 'component'>>,
     Pick<Finding, 'variant'> {
   readonly expected: Message | string;

@@ -15,6 +15,8 @@
  *   they start after the trace hash has been taken.
  * - `memory/`: the *memory audit*. Operators recompute the bytes that they hold, which must be
  *   exactly those in their trackers.
+ * - `progress/`: the *event budget*. A run that spends its events without progress ends, and names
+ *   its busiest loop.
  * - `requests/`: the requests that a TiDB node makes for a statement. Recording them is too slow
  *   for every run, so they are checked in the replay of a failure.
  *
@@ -27,4 +29,5 @@
 export { Auditor } from './auditor.ts';
 export { InvariantError, violationIn } from './events/assertions.ts';
 export { Invariants } from './events/invariants.ts';
+export { EventBudget } from './progress/event-budget.ts';
 export { RequestAudit } from './requests/request-audit.ts';

@@ -1,12 +1,11 @@
 import type { Invariants } from '../checks/events/invariants.ts';
 import type { PdRequest } from '../pd/request.ts';
-import type { RaftMessage } from '../raft/index.ts';
 import type { NodeKind } from '../shared/node-kind.ts';
 import type { Call, RpcError, Tap, Task, World } from '../sim/index.ts';
 import type { ClientRequest } from '../tidb/index.ts';
 import type { StoreStorage } from '../tikv/index.ts';
-import type { BatchRaftMessage } from '../tikv/raft-message.ts';
 import type { KvRequest } from '../tikv/request.ts';
+import { raftMessagesIn } from './raft-messages.ts';
 import type {
   Exchange,
   PeerMessage,
@@ -22,10 +21,6 @@ interface TappedCluster {
   readonly known: Pick<Invariants, 'leaders' | 'nameOf' | 'newestTs'>;
   kindOf(node: number): NodeKind | undefined;
 }
-
-type OneWayMessage =
-  | BatchRaftMessage
-  | { readonly kind: 'etcd-raft'; readonly message: RaftMessage<unknown> };
 
 /**
  * Turns the calls and messages of the simulation into typed records. A task inherits the statement
@@ -100,7 +95,7 @@ export class TrafficTap implements Tap {
     const { world, known } = this.cluster;
     if (world.nowUs < this.listener.messagesFromUs) return;
     const route = { from: known.nameOf(from), to: known.nameOf(to), atUs: world.nowUs };
-    const sent = payload as OneWayMessage;
+    const sent = payload as object;
     const messages = raftMessagesIn(sent).map((one) => ({ ...route, ...one, arrivalsUs: [] }));
     this.inFlight.set(sent, messages);
     for (const message of messages) this.listener.message(message);
@@ -128,12 +123,4 @@ export class TrafficTap implements Tap {
       leader: leader && { ...leader, node: known.nameOf(leader.node) },
     };
   }
-}
-
-function raftMessagesIn(sent: OneWayMessage): Pick<PeerMessage, 'region' | 'message'>[] {
-  if (sent.kind === 'etcd-raft') return [{ region: undefined, message: sent.message }];
-  if (sent.kind !== 'batch-raft') return [];
-  return sent.messages.flatMap((one) =>
-    one.kind === 'raft' ? { region: one.region.id, message: one.message } : [],
-  );
 }

@@ -59,6 +59,8 @@ const OWN_BUGS = {
   'gc.dropsNewerVersions': 'GC also drops versions that are hidden only above the safe point',
   'split.keepsItsKeys': 'a region keeps its old key range after a split',
   'merge.commitWithoutCatchUp': 'a merge is committed before a lagging source peer has caught up',
+  'txn.staleRouteRetried':
+    'a request to a store that has lost its region is sent there again at once',
   'txn.ttlManagerStops': 'the TTL of a primary lock is extended only once',
   'split.losesConfVer': 'a split loses the latest membership change of the region',
   'tso.windowNotPersisted': 'PD issues timestamps from a window that it has not persisted yet',

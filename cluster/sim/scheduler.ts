@@ -17,14 +17,28 @@ export interface EventTarget {
   fire(kind: number, payload: unknown): void;
 }
 
-interface Event {
+export interface FiredEvent {
+  readonly node: number;
+  readonly target: EventTarget;
+  readonly payload: unknown;
+}
+
+/** Sees the events without affecting them, and may end the run by throwing. */
+export interface Watchdog {
+  /** Whether `observe` is called before each event. */
+  readonly isWatching: boolean;
+  /** Called at each checkpoint of the trace. */
+  checkpoint(): void;
+  observe(event: FiredEvent): void;
+  /** An event threw an error, which ends the run. */
+  threw(event: FiredEvent, error: unknown): void;
+}
+
+interface Event extends FiredEvent {
   readonly atUs: number;
   readonly sequence: number;
   readonly kind: number;
-  readonly node: number;
   readonly digest: number;
-  readonly target: EventTarget;
-  readonly payload: unknown;
   /** The next event in the short list of imminent events. */
   later: Event | undefined;
 }
@@ -46,6 +60,7 @@ export class Scheduler {
   pending = 0;
   /** The node of the latest event. */
   activeNode = 0;
+  watchdog: Watchdog | undefined = undefined;
 
   private sequence = 0;
   private soon: Event | undefined = undefined;
@@ -117,11 +132,7 @@ export class Scheduler {
       if (event.atUs > this.time.nowUs) this.time.nowUs = event.atUs;
       const missed = this.frozen?.get(event.node);
       if (missed !== undefined) missed.push(event);
-      else {
-        this.trace.add(this.time.nowUs, event.kind, event.node, event.digest);
-        this.activeNode = event.node;
-        event.target.fire(event.kind, event.payload);
-      }
+      else this.fire(event);
       if (this.userWork) {
         this.userWork = false;
         return true;
@@ -129,6 +140,20 @@ export class Scheduler {
     }
     if (untilUs > this.time.nowUs) this.time.nowUs = untilUs;
     return false;
+  }
+
+  private fire(event: Event): void {
+    const { watchdog } = this;
+    const isCheckpoint = this.trace.add(this.time.nowUs, event.kind, event.node, event.digest);
+    this.activeNode = event.node;
+    if (isCheckpoint) watchdog?.checkpoint();
+    if (watchdog?.isWatching === true) watchdog.observe(event);
+    try {
+      event.target.fire(event.kind, event.payload);
+    } catch (error) {
+      watchdog?.threw(event, error);
+      throw error;
+    }
   }
 
   /** Removes and returns the next event, if it is due by `untilUs`. */

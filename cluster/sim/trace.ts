@@ -21,8 +21,8 @@ export class Trace {
   private high = 0x6a09e667;
   private low = 0xbb67ae85 | 0;
 
-  /** Folds one event in. */
-  add(timeUs: number, kind: number, node: number, digest: number): void {
+  /** Folds one event in, and returns whether that made a checkpoint. */
+  add(timeUs: number, kind: number, node: number, digest: number): boolean {
     const timeLow = timeUs | 0;
     const timeHigh = (timeUs / 4294967296) | 0;
     let h = this.high ^ timeLow;
@@ -33,8 +33,9 @@ export class Trace {
     l = Math.imul(l ^ (l >>> 15), 0x846ca68b);
     this.high = (h ^ l) | 0;
     this.low = (l + 0x9e3779b9) | 0;
-    if (++this.events % CHECKPOINT_EVENTS !== 0) return;
+    if (++this.events % CHECKPOINT_EVENTS !== 0) return false;
     this.checkpoints.push({ events: this.events, timeUs, hash: this.hash() });
+    return true;
   }
 
   /** 16 hexadecimal digits. */

@@ -17,9 +17,11 @@ const HIGH_LATENCY = [
   fault('delay', 'tidb-0', [0.5, 4.9], { latencyUs: 40_000, jitterUs: 40_000, correlation: 0 }),
 ];
 
+const MERGED = fault('scheduler', 'pd', [0.1, 4], { scheduler: 'random-merge-scheduler' });
+
 /** The table is first merged into one region, which makes one-phase commit possible. */
 const HIGH_LATENCY_IN_ONE_REGION = [
-  fault('scheduler', 'pd', [0.1, 4], { scheduler: 'random-merge-scheduler' }),
+  MERGED,
   fault('delay', 'tidb-0', [4, 8.5], { latencyUs: 40_000, jitterUs: 40_000, correlation: 0 }),
 ];
 
@@ -54,6 +56,7 @@ const LAGGING = [
 
 export const TXN_RECIPES: readonly MutantRecipe[] = [
   recipe('txn.lockRecordDropped', hot(4)),
+  recipe('txn.staleRouteRetried', hot(4), { faults: [MERGED] }),
   recipe('txn.conflictCheckIgnoresLockType', hot(4)),
   // Two concurrent first postings leave the balance correct; only their entries show the defect.
   recipe('txn.staleForUpdateTs', hot(0.02, { accounts: 1000 })),

@@ -21,7 +21,7 @@ import { PD_INVARIANTS } from './pd.ts';
 import { RAFT_INVARIANTS } from './raft.ts';
 import { REGION_INVARIANTS } from './regions.ts';
 import { REQUEST_RULES } from './requests.ts';
-import { RUN_RULES } from './run.ts';
+import { RUN_INVARIANTS, RUN_RULES } from './run.ts';
 import { STATE_RULES } from './state.ts';
 import { TRANSACTION_INVARIANTS } from './transactions.ts';
 import { PROGRESS_RULES, WORKLOAD_RULES } from './workloads.ts';
@@ -32,6 +32,7 @@ export const INVARIANTS = {
   ...REGION_INVARIANTS,
   ...PD_INVARIANTS,
   ...TRANSACTION_INVARIANTS,
+  ...RUN_INVARIANTS,
 };
 
 /** Rules that the auditor of the simulated cluster evaluates. */

@@ -53,3 +53,14 @@ export const RUN_RULES = declareRules(
     },
   },
 );
+
+/** Bounds the cost of a run. */
+export const RUN_INVARIANTS = declareRules(
+  { when: 'event', component: 'unknown', check: 'cluster.invariants' },
+  {
+    'cluster.livelock': {
+      text: 'no loop spends the events of a run without progress, or overflows the call stack',
+      unit: 'checkpoint',
+    },
+  },
+);

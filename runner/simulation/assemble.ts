@@ -60,6 +60,7 @@ export function assemble(
     fastPath: options.fastPath,
     ...(tmpStorageQuota === undefined ? {} : { configuration: { tmpStorageQuota } }),
   });
+  cluster.budgetEvents();
   const random = (label: string): Rng => new Rng(seed, label);
   const workload = simulatedCase(options, cluster, kind);
   const embedding: Embedding | undefined = isEmbedded(workload)

@@ -84,7 +84,7 @@ export class Invariants extends RegionCounters implements StoreObserver {
   private readonly committers: CommitterRules;
   private readonly entries: LogRules;
   private readonly collections: CollectionRules;
-  private readonly rules: Assertions = this.assertions(() => ({}));
+  readonly rules: Assertions = this.assertions(() => ({}));
   private readonly inRegion: Assertions = this.assertions(() => ({ region: this.activeRegion }));
   private decisions = 0;
   /**

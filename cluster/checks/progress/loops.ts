@@ -1,0 +1,66 @@
+import { cached } from '../../../base/cached.ts';
+import { SECOND_US } from '../../../base/time-units.ts';
+import type { Step } from './steps.ts';
+
+/**
+ * This many consecutive failures within the window are a retry without backoff. One with backoff
+ * fails a few dozen times in it, and a statement is retried at most 256 times.
+ */
+export const RETRY_LIMIT = 1000;
+const RETRY_WINDOW_US = 10 * SECOND_US;
+
+/** A step that is repeated. */
+export interface Loop {
+  /** The latest repetition. */
+  step: Step;
+  times: number;
+  readonly sinceUs: number;
+}
+
+/** Counts the repetitions among steps. */
+export class Loops {
+  private readonly all = new Map<string, Loop>();
+  /** The failures of each sender since it last succeeded, by request and key. */
+  private readonly failures = new Map<unknown, Map<string, Loop>>();
+  private sweptUs = 0;
+
+  /** Counts any step, whoever takes it. */
+  tally(step: Step, nowUs: number): void {
+    const id = [step.node, step.request, step.key, step.error].join();
+    repeat(
+      cached(this.all, id, () => ({ step, times: 0, sinceUs: nowUs })),
+      step,
+    );
+  }
+
+  busiest(): Loop | undefined {
+    return [...this.all.values()].sort((a, b) => b.times - a.times)[0];
+  }
+
+  /** Counts a step that failed, and returns its sender's consecutive failures. */
+  retried(step: Step, nowUs: number): Loop | undefined {
+    const { sender, request, key, error, obstacle } = step;
+    if (sender === undefined) return undefined;
+    if (nowUs - this.sweptUs > RETRY_WINDOW_US) {
+      this.failures.clear();
+      this.sweptUs = nowUs;
+    }
+    const id = `${request} ${key}`;
+    if (error === undefined) {
+      this.failures.get(sender)?.delete(id);
+      return undefined;
+    }
+    const own = cached(this.failures, sender, () => new Map<string, Loop>());
+    if (own.get(id)?.step.obstacle !== obstacle) own.delete(id);
+    return repeat(
+      cached(own, id, () => ({ step, times: 0, sinceUs: nowUs })),
+      step,
+    );
+  }
+}
+
+function repeat(loop: Loop, step: Step): Loop {
+  loop.step = step;
+  loop.times++;
+  return loop;
+}
