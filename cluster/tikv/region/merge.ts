@@ -33,34 +33,61 @@ type RollbackMerge = Extract<RaftCommand, { kind: 'rollback-merge' }>;
 /** How far a peer of the source may lag behind its leader (`merge-max-log-gap`). */
 const MAX_LOG_GAP = 10;
 
-/** Starts to merge `source` into `target` for PD. Returns an error if that is not possible. */
+/** Entries that neither change the region nor compact its log. */
+const PLAIN_COMMANDS: readonly RaftCommand['kind'][] = ['write', 'gc', 'ingest-sst'];
+
+/**
+ * Starts to merge `source` into `target` for PD. Returns an error if that is not possible. Source:
+ * TiKV `check_merge_proposal`.
+ */
 export function proposeMerge(source: Peer, target: RegionInfo): RegionError | undefined {
-  const { region, raft, store } = source;
+  const { region, store } = source;
   const local = store.peers.get(target.id);
   if (local === undefined || !areNeighbours(region, local.region)) return not('no such neighbour');
+  if (!sameEpoch(local.region.epoch, target.epoch)) return not('the target has changed');
   if (!sameStores(region, local.region)) return not('peers on different stores');
   if (local.storage.merging !== undefined) return not('the target merges');
-  let minIndex = raft.lastIndex;
-  for (const { id } of region.peers) {
-    const match = id === source.id ? raft.lastIndex : (raft.progress(id)?.match ?? 0);
-    if (raft.lastIndex - match > MAX_LOG_GAP) return not('a peer lags behind');
-    minIndex = Math.min(minIndex, match);
-  }
-  if (minIndex < source.storage.log.truncatedIndex) return not('entries are compacted');
-  // Any peer may have to pass the entries after `minIndex` to a lagging one.
-  if (minIndex < source.lastSnapshotIndex) return not('a peer lags behind the snapshot of another');
-  for (let index = minIndex + 1; index <= raft.lastIndex; index++) {
-    if (raft.log.at(index)?.payload?.kind === 'compact-log') return not('entries are compacted');
-  }
+  const minIndex = leastOf(source, 'match');
+  const problem = logProblem(source, minIndex);
+  if (problem !== undefined) return not(problem);
   source.withLocksProposed(() => {
     const { epoch } = source.region;
-    const target = local.region;
     store.observer.leaves(source.region, source.locks.toPropose().length);
     source.propose(
       { kind: 'prepare-merge', epoch, target, minIndex: minIndex + 1 },
       IGNORE_OUTCOME,
     );
   });
+  return undefined;
+}
+
+/** The lowest matched or committed index among the peers, as far as the leader knows. */
+function leastOf({ id: own, region, raft }: Peer, index: 'match' | 'commit'): number {
+  const ofLeader = index === 'match' ? raft.lastIndex : raft.commit;
+  const all = region.peers.map(({ id }) => (id === own ? ofLeader : raft.progress(id)?.[index]));
+  return Math.min(...all.map((each) => each ?? 0));
+}
+
+/**
+ * Why a lagging peer could not catch up from the entries of commit-merge alone. Source: TiKV
+ * `pre_propose_prepare_merge`.
+ */
+function logProblem(source: Peer, matched: number): string | undefined {
+  const { region, raft, storage, lastSnapshotIndex } = source;
+  const committed = leastOf(source, 'commit');
+  if (region.peers.some(({ id }) => raft.progress(id)?.state === 'snapshot')) {
+    return 'a peer needs a snapshot';
+  }
+  if (matched === 0 || raft.lastIndex - matched > MAX_LOG_GAP) return 'a peer lags behind';
+  if (committed === 0 || raft.lastIndex - committed > 2 * MAX_LOG_GAP) return 'a peer lags behind';
+  // Any peer may have to pass the entries after `matched` to a lagging one.
+  if (matched < lastSnapshotIndex) return 'a peer lags behind the snapshot of another';
+  const known = Math.min(matched, committed);
+  if (known < storage.log.truncatedIndex) return 'entries are compacted';
+  for (let index = known + 1; index <= raft.lastIndex; index++) {
+    const kind = raft.log.at(index)?.payload?.kind ?? 'write';
+    if (!PLAIN_COMMANDS.includes(kind)) return `a peer may not have applied a ${kind}`;
+  }
   return undefined;
 }
 
