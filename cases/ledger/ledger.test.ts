@@ -343,6 +343,13 @@ describe('the ledger readers', () => {
     expect(progress.map((value) => (value as ProgressValue).client)).toContain('reader-0');
   });
 
+  it('query fewer rows if no quota is enough for the whole table', async () => {
+    const { ops } = await runLedger(mixed, (sql) =>
+      sql === READ_QUERIES.join(WHOLE_TABLE) ? cancellation : healthyServer(sql),
+    );
+    expect(ops.filter(({ f, outcome }) => f === 'reading' && outcome === 'ok')).toHaveLength(1);
+  });
+
   it('that never get a response make no progress', async () => {
     const { ops } = await runLedger(mixed, (sql) =>
       sql === READ_QUERIES.join(WHOLE_TABLE) ? 'silence' : healthyServer(sql),

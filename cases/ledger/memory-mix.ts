@@ -4,6 +4,14 @@ export type RowSource = (alias?: string) => string;
 export const WHOLE_TABLE: RowSource = (alias) =>
   alias === undefined ? 'ledger_accounts' : `ledger_accounts ${alias}`;
 
+/** The first rows in key order. `tag` is an alias of the table. */
+export function firstRows(count: number, tag = ''): RowSource {
+  const query =
+    'SELECT account_id, posting_group_id, causality_id, amount, balance ' +
+    `FROM ledger_accounts ${tag} ORDER BY account_id, posting_group_id LIMIT ${count}`;
+  return (alias = 'first_rows') => `(${query}) ${alias}`;
+}
+
 /**
  * Queries of the readers and the quota probe. Each makes one kind of operator hold many rows, so
  * that each kind of spill is exercised. All but `sort` return one row.

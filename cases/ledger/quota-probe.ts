@@ -18,7 +18,7 @@ import type { Client } from '../client.ts';
 import type { Deadline } from '../deadline.ts';
 import { failureText, numberOf, rollBack } from '../responses.ts';
 import { beginSnapshot } from './ledger-table-scan.ts';
-import { READ_QUERIES, type ReadKind } from './memory-mix.ts';
+import { firstRows, READ_QUERIES, type ReadKind } from './memory-mix.ts';
 import { compareResults, type DigestedResult, digested } from './result-digest.ts';
 import {
   currentTs,
@@ -168,10 +168,7 @@ export class QuotaProbe extends CaseClient {
 }
 
 function queryOf(kind: ReadKind, tag: string): string {
-  const firstRows =
-    'SELECT account_id, posting_group_id, causality_id, amount, balance ' +
-    `FROM ledger_accounts ${tag} ORDER BY account_id, posting_group_id LIMIT ${ROWS}`;
-  return READ_QUERIES[kind]((alias = 'first_rows') => `(${firstRows}) ${alias}`);
+  return READ_QUERIES[kind](firstRows(ROWS, tag));
 }
 
 /** Undefined if the statement summary has no row for the statement, or cannot be read. */
