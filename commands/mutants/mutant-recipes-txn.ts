@@ -56,7 +56,7 @@ const LAGGING = [
 
 export const TXN_RECIPES: readonly MutantRecipe[] = [
   recipe('txn.lockRecordDropped', hot(4)),
-  recipe('txn.staleRouteRetried', hot(4), { faults: [MERGED] }),
+  recipe('txn.staleRouteRetried', hot(4), { faults: [MERGED], seeds: ['2', '1', '3'] }),
   recipe('txn.conflictCheckIgnoresLockType', hot(4)),
   // Two concurrent first postings leave the balance correct; only their entries show the defect.
   recipe('txn.staleForUpdateTs', hot(0.02, { accounts: 1000 })),

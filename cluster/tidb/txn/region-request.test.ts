@@ -38,6 +38,13 @@ test('NotLeader with a hint: the named leader is tried at once', () => {
   expect(pauseUs).toBeLessThan(1000);
 });
 
+test('circular leader hints get a backoff instead of an endless retry', () => {
+  const cluster = new KvCluster();
+  const tap = new KvTap(cluster);
+  tap.rule = (_, store) => refuse({ kind: 'NotLeader', leaderStore: store === 2 ? 3 : 2 });
+  expect(() => cluster.run(write(cluster, 'a'))).toThrow('Region is unavailable');
+});
+
 test('NotLeader without a hint: the region is located again after a backoff', () => {
   const { stores, pauseUs } = readThrough(refuse({ kind: 'NotLeader', leaderStore: undefined }));
   expect(stores).toEqual([2, 2]);
