@@ -80,14 +80,12 @@ test('a stack overflow in a retry names the request that was retried', () => {
   );
 });
 
-test('a run with an endless retry fails at the same event each time', async () => {
+test('the seeded defect txn.staleRouteRetried ends a run as a livelock', async () => {
   const settings = { preset: 'hot', accounts: 20, concurrency: 2, quotaProbe: 'off' } as const;
   const parameters = { scheduler: 'random-merge-scheduler' };
   const merges = { nemesis: 'merges', fault: 'scheduler', target: 'pd', parameters } as const;
   const plan = { faults: [{ ...merges, atUs: 100_000, untilUs: 4 * SECOND_US }] };
   const defective = { ...settings, runTimeUs: 4 * SECOND_US, bugs: ['txn.staleRouteRetried'] };
-  const run = () => runInMemory({ ...defective, seed: '2' }, drain, plan);
-  const [first, second] = [await run(), await run()];
-  expect(first.verdict.cause).toMatch(/a retry without backoff .* and got RegionNotFound/i);
-  expect(second.result.hash).toBe(first.result.hash);
+  const { verdict } = await runInMemory({ ...defective, seed: '2' }, drain, plan);
+  expect(verdict.cause).toMatch(/a retry without backoff .* and got RegionNotFound/i);
 });

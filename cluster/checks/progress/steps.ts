@@ -41,7 +41,8 @@ function responseStep(call: Call, reply: unknown, nameOf: NameOf): Step {
   const failure = isRpcError(reply) ? reply.reason : undefined;
   if (!('body' in request)) {
     const error = failure ?? errorIn(reply as PdReply | ClientReply);
-    if (!('connection' in request)) return { ...route, component: 'pd', request: request.kind, error };
+    if (!('connection' in request))
+      return { ...route, component: 'pd', request: request.kind, error };
     return { ...route, component: 'client', request: request.kind, error };
   }
   const response = failure === undefined && { response: { atUs: 0, reply: reply as KvReply } };
