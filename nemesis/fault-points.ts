@@ -6,7 +6,7 @@ import {
   type FaultPointName,
 } from '../cluster/shared/fault-points.ts';
 import type { FaultOfRound, Nemesis, RandomSource } from './nemesis.ts';
-import { between, faultBetween, MS_US } from './round.ts';
+import { between, type FaultSpec, faultBetween, MS_US } from './round.ts';
 import { oneOf } from './targets.ts';
 
 /** A longer run gets a new selection of points this often. */
@@ -50,9 +50,8 @@ export const FAULT_POINT_NEMESIS: Nemesis = {
     const lengthUs = Math.ceil(((untilUs - startUs) * between(random, 4, 9)) / 8);
     const fromUs = startUs + random.nextInt(untilUs - startUs - lengthUs + 1);
     const faults = selectPoints(random).map((target): FaultOfRound => {
-      const point = FAULT_POINTS[target];
-      const spec = { fault: 'point', target, parameters: parametersOf(point, random, lengthUs) };
-      if (point.isMild) return faultBetween(spec, startUs, untilUs);
+      const spec = pointFault(target, random, lengthUs);
+      if (FAULT_POINTS[target].isMild) return faultBetween(spec, startUs, untilUs);
       return faultBetween(spec, fromUs, fromUs + lengthUs);
     });
     return { faults, untilUs };
@@ -74,6 +73,19 @@ function selectPoints(random: RandomSource): readonly FaultPointName[] {
 
 function componentOf(name: FaultPointName): string {
   return name.slice(0, name.indexOf('.'));
+}
+
+/** Turns a point on for `lengthUs`, with a random rate and delay. */
+export function pointFault(
+  target: FaultPointName,
+  random: RandomSource,
+  lengthUs: number,
+): FaultSpec {
+  return {
+    fault: 'point',
+    target,
+    parameters: parametersOf(FAULT_POINTS[target], random, lengthUs),
+  };
 }
 
 function parametersOf(point: FaultPoint, random: RandomSource, lengthUs: number) {

@@ -3,6 +3,7 @@ import { APPLICATION_NEMESES } from './application.ts';
 import { FAULT_POINT_NEMESIS } from './fault-points.ts';
 import { JEPSEN_NEMESES } from './jepsen.ts';
 import type { Nemesis } from './nemesis.ts';
+import { SEQUENCE_NEMESIS } from './sequences.ts';
 import { stormOf } from './storm.ts';
 import { TIPOCKET_NEMESES } from './tipocket.ts';
 
@@ -67,6 +68,7 @@ export const NEMESES: readonly Nemesis[] = [
   ...(Object.keys(ENTRIES) as EntryName[]).map(nemesisOf),
   stormOf(STORM_PARTS.flat().map(nemesisOf), STORM_BACKGROUND.map(nemesisOf)),
   FAULT_POINT_NEMESIS,
+  SEQUENCE_NEMESIS,
 ];
 
 /** Every nemesis, in the order in which `list nemeses` shows them. */

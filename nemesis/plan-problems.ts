@@ -2,7 +2,7 @@ import { FAULT_POINTS, isFaultPoint } from '../cluster/shared/fault-points.ts';
 import type { UncheckedFault } from './fault.ts';
 import { FAULT_KINDS, type FaultKind, isFaultName, unknownFault } from './fault-kinds.ts';
 import type { Topology } from './targets.ts';
-import { isTriggerEvent, THERE, TRIGGER_EVENTS } from './trigger-events.ts';
+import { isAimed, isTriggerEvent, THERE, TRIGGER_EVENTS } from './trigger-events.ts';
 
 /** Why a plan cannot be executed; `index` is the position of the fault in the plan. */
 export interface PlanProblem {
@@ -56,6 +56,12 @@ export function repeatedTooEarly(faults: readonly UncheckedFault[]): ReadonlySet
   return early;
 }
 
+/** Whether the target refers to an event, and the fault applies to a node or to a region. */
+function canAim({ fault, target }: UncheckedFault, names: readonly string[]): boolean {
+  if (fault === 'region_operation') return target === THERE;
+  return isAimed(target) && names.includes('pd-leader');
+}
+
 function checkKind(planned: UncheckedFault, kind: FaultKind, topology: Topology, report: Report) {
   const { fault, target, after, parameters } = planned;
   const names = kind.target.names(topology);
@@ -63,17 +69,20 @@ function checkKind(planned: UncheckedFault, kind: FaultKind, topology: Topology,
   const unknown = targets.find((name) => !names.includes(name));
   if (names.length === 0) {
     report('target', `${fault} needs ${kind.target.expected}, and this run has none`);
-  } else if (unknown !== undefined && !(target === THERE && names.includes('pd-leader'))) {
+  } else if (unknown !== undefined && !canAim(planned, names)) {
     const noNode = `no node "${unknown}", expected one of ${names.join(', ')}`;
     report('target', kind.target.unknown?.(unknown) ?? noNode);
   }
 
   if (after === undefined) {
-    const message = `the target "${THERE}" means the node of an event: add after, such as { event: split }`;
-    if (target === THERE) report('target', message);
+    const message = `the target "${target}" means the node of an event: add after, such as { event: split }`;
+    if (isAimed(target)) report('target', message);
   } else if (!isTriggerEvent(after.event)) {
     const known = Object.keys(TRIGGER_EVENTS).join(', ');
-    report('after', `unknown event "${after.event}", expected one of ${known}`);
+    report(
+      'after',
+      `unknown event "${after.event}", expected one of ${known}, a rare path or a fault point`,
+    );
   } else if (!Number.isSafeInteger(after.nth) || after.nth < 1) {
     report('after', `nth: expected a whole number of at least 1, got ${after.nth}`);
   }

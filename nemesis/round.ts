@@ -61,3 +61,11 @@ const REST_US = 60 * SECOND_US;
 export function withRest(round: Round): Round {
   return { ...round, untilUs: round.untilUs + REST_US };
 }
+
+/** An integer between the two bounds, distributed roughly log-uniformly. */
+export function logUniform(random: RandomSource, from: number, to: number): number {
+  let doublings = 0;
+  while (from * 2 ** (doublings + 1) <= to) doublings++;
+  const least = from * 2 ** random.nextInt(doublings + 1);
+  return Math.min(to, least + random.nextInt(least));
+}

@@ -1,14 +1,15 @@
 import { SECOND_US } from '../base/time-units.ts';
+import type { Step } from '../cluster/shared/trigger-event.ts';
 import type { AwaitedEvent, UncheckedFault } from './fault.ts';
 import { FAULT_KINDS, type FaultKind, isFaultName } from './fault-kinds.ts';
 import type { FaultOfRound, Nemesis, RandomSource } from './nemesis.ts';
 import { repeatedTooEarly } from './plan-problems.ts';
-import { withRest } from './round.ts';
+import { logUniform, withRest } from './round.ts';
 import { nodesOfKind, someOf, type Topology } from './targets.ts';
-import { THERE, type TRIGGER_EVENTS } from './trigger-events.ts';
+import { THERE } from './trigger-events.ts';
 
 /** The largest `nth` for each event that a fault may wait for. */
-const MAX_NTH: Readonly<Record<keyof typeof TRIGGER_EVENTS, number>> = {
+const MAX_NTH: Readonly<Record<Step, number>> = {
   leader: 8,
   split: 4,
   merge: 4,
@@ -141,12 +142,4 @@ function aimedAt(
 function eventOf(random: RandomSource): AwaitedEvent {
   const event = EVENTS[random.nextInt(EVENTS.length)] as (typeof EVENTS)[number];
   return { event, nth: logUniform(random, 1, MAX_NTH[event]) };
-}
-
-/** An integer between the two bounds, distributed roughly log-uniformly. */
-function logUniform(random: RandomSource, from: number, to: number): number {
-  let doublings = 0;
-  while (from * 2 ** (doublings + 1) <= to) doublings++;
-  const least = from * 2 ** random.nextInt(doublings + 1);
-  return Math.min(to, least + random.nextInt(least));
 }

@@ -70,7 +70,11 @@ const DIRECTIONS: Readonly<Record<string, Direction>> = {
     may: [CHECKER, '^cluster/shared/(session|errors|datum)\\.ts$'],
     mayKnow: [],
   },
-  nemesis: { from: NEMESIS, may: ['^cluster/shared/fault-points\\.ts$'], mayKnow: [CLUSTER] },
+  nemesis: {
+    from: NEMESIS,
+    may: ['^cluster/shared/(fault-points|rare-paths)\\.ts$'],
+    mayKnow: [CLUSTER],
+  },
   reports: {
     from: REPORTS,
     may: ['^(?!\\w+/)', 'node_modules/', '^nemesis/fault-kinds\\.ts$'],

@@ -1,5 +1,5 @@
 import { Durations } from '../shared/durations.ts';
-import type { TriggerEvent } from '../shared/trigger-event.ts';
+import type { TriggerEvent, TriggerListener } from '../shared/trigger-event.ts';
 import type { ClusterCounters } from '../surface.ts';
 import type { Decision, StoreObserver } from '../tikv/index.ts';
 import type { RegionInfo } from '../tikv/request.ts';
@@ -31,7 +31,7 @@ export class RegionCounters
 {
   readonly leaders = new RegionLeaders();
   /** Receives the events that faults can wait for. */
-  onTrigger: (event: TriggerEvent, node: number) => void = () => {};
+  onTrigger: TriggerListener = () => {};
   private leaderTransfers = 0;
   private elections = 0;
   private splits = 0;
@@ -61,7 +61,7 @@ export class RegionCounters
     if (diedAtUs !== undefined) this.leaderless.add(this.nowUs() - diedAtUs);
     if (missedAtUs !== undefined) this.leaderWaits.add(this.nowUs() - missedAtUs);
     this.leaderOf.set(region.id, { store, diedAtUs: undefined, missedAtUs: undefined });
-    this.onTrigger('leader', store);
+    this.onTrigger('leader', store, region.id);
   }
 
   /** Emitted before the command is applied, so a fault can hit before the response. */
@@ -117,6 +117,6 @@ export class RegionCounters
 
   private happened(event: TriggerEvent, { id }: RegionInfo): void {
     const leader = this.leaderOf.get(id);
-    if (leader !== undefined) this.onTrigger(event, leader.store);
+    if (leader !== undefined) this.onTrigger(event, leader.store, id);
   }
 }

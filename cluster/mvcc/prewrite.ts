@@ -63,7 +63,7 @@ export function prewrite(
       minCommitTs = Math.max(minCommitTs, existing.minCommitTs);
     } else if (mutation.op !== 'check-not-exists') {
       if (existing !== undefined) replaced++;
-      else if (mutation.pessimisticLock) rules.onAmend?.();
+      else if (mutation.pessimisticLock) rules.onAmend?.(mutation.key);
       fresh.push(lockFor(request, mutation, existing));
     }
   }

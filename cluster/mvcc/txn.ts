@@ -188,7 +188,7 @@ export interface Rules {
   /** Seeded defects; normally empty. */
   readonly bugs: Bugs;
   /** Called when a prewrite amends a lost lock, which its result does not show. */
-  readonly onAmend?: (() => void) | undefined;
+  readonly onAmend?: ((key: Key) => void) | undefined;
 }
 
 /** Percolator without defects. */

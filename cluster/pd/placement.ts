@@ -1,5 +1,6 @@
 import { fires } from '../shared/fault-points.ts';
 import { reach } from '../shared/rare-paths.ts';
+import { suspend } from '../shared/trigger-event.ts';
 import { type Process, Rng } from '../sim/index.ts';
 import type { RegionInfo } from '../tikv/request.ts';
 import type { AdminRequest } from './admin.ts';
@@ -44,8 +45,9 @@ export class Placement {
       schedulers,
       tombstones,
       bugs,
-      observe: ({ status }) => {
-        if (status === 'cancelled') reach(process.world, 'pd.operator-cancelled');
+      observe: ({ status, region }) => {
+        if (status === 'started') suspend(process.world, 'pd-operator', region);
+        if (status === 'cancelled') reach(process.world, 'pd.operator-cancelled', region);
       },
     });
     this.arm();
@@ -70,7 +72,7 @@ export class Placement {
     const { cluster, operators } = this.coordinator;
     const { world } = this.process;
     const known = cluster.region(id)?.region.epoch;
-    if (known !== undefined && isOlder(epoch, known)) reach(world, 'pd.stale-route');
+    if (known !== undefined && isOlder(epoch, known)) reach(world, 'pd.stale-route', id);
     if (operators.operatorOf(id) !== undefined && fires(world, 'pd.cancel-operator')) {
       operators.cancel(id, 'it was removed by an administrator', this.nowUs);
     }

@@ -18,6 +18,8 @@ export type MessageType = TypeIn<FaultPointName>;
 export interface MessageTypes {
   ofRequest(request: unknown): MessageType | undefined;
   ofMessage(message: unknown): MessageType | undefined;
+  /** The region of a request or of a message, if it has one. */
+  regionOf?(received: unknown): number | undefined;
   /** The messages of a batch, each in a batch of its own. */
   split?(message: unknown): readonly unknown[];
 }
@@ -50,7 +52,7 @@ export class DisturbedHandler implements Handler {
 
   private disturbCall(call: Call): void {
     const { process, handler } = this;
-    const fired = this.pass(this.types.ofRequest(call.request));
+    const fired = this.pass(this.types.ofRequest(call.request), call.request);
     if (fired === undefined) {
       handler.onCall(call);
       return;
@@ -68,16 +70,19 @@ export class DisturbedHandler implements Handler {
 
   private disturbMessage(from: number, message: unknown): void {
     const { process, handler } = this;
-    const fired = this.pass(this.types.ofMessage(message));
+    const fired = this.pass(this.types.ofMessage(message), message);
     if (fired === undefined || fired.action === 'duplicate') handler.onMessage(from, message);
     if (fired === undefined || fired.action === 'drop') return;
     fired.point.postpone(process, () => handler.onMessage(from, message));
   }
 
   /** The first point of a message type that fires. */
-  private pass(type: MessageType | undefined): { point: ActivePoint; action: Action } | undefined {
+  private pass(
+    type: MessageType | undefined,
+    received: unknown,
+  ): { point: ActivePoint; action: Action } | undefined {
     for (const [name, action] of POINTS_OF.get(type) ?? []) {
-      const point = this.process.world.points.pass(name);
+      const point = this.process.world.points.pass(name, this.types.regionOf?.(received));
       if (point !== undefined) return { point, action };
     }
     return undefined;

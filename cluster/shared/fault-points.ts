@@ -9,6 +9,7 @@
 
 import { SECOND_US } from '../../base/time-units.ts';
 import type { ActivePoint, Process, Wait, World } from '../sim/index.ts';
+import type { Subject } from '../sim/points.ts';
 
 export interface FaultPoint {
   /** Its effect each time it fires, for the manual. */
@@ -157,8 +158,12 @@ export function isFaultPoint(name: string): name is FaultPointName {
 }
 
 /** Passes a point. If it fires, the result provides its random choices and delays. */
-export function fire({ points }: World, name: FaultPointName): ActivePoint | undefined {
-  return points.isAnyOn ? points.pass(name) : undefined;
+export function fire(
+  { points }: World,
+  name: FaultPointName,
+  subject?: Subject,
+): ActivePoint | undefined {
+  return points.isAnyOn ? points.pass(name, subject) : undefined;
 }
 
 /** Passes a point, and waits for its delay if it fires. */
@@ -171,6 +176,6 @@ export function* stall(process: Process, name: FaultPointName): Wait<void> {
 }
 
 /** Passes a point, and returns whether it fires. */
-export function fires(world: World, name: FaultPointName): boolean {
-  return fire(world, name) !== undefined;
+export function fires(world: World, name: FaultPointName, subject?: Subject): boolean {
+  return fire(world, name, subject) !== undefined;
 }

@@ -1,11 +1,12 @@
 /**
  * Rare paths of the code, as Antithesis's "sometimes" assertions. Each is marked by `reach`, which
  * only counts, so the trace does not change. A soak lists those that none of its seeds took: a
- * defect there could not have been found.
+ * defect there could not have been found. A fault can wait for a path (`nemesis/sequences.ts`).
  */
 import type { World } from '../sim/index.ts';
+import type { Subject } from '../sim/points.ts';
 
-export const RARE_PATHS = {
+const MARKED_PATHS = {
   'txn.backoff-exhausted': 'a request fails because its backoff budget is exhausted',
   'txn.undetermined-prewrite': 'an async commit or 1PC ends with an undetermined result',
   'txn.undetermined-commit': 'the commit of a primary key ends with an undetermined result',
@@ -85,7 +86,11 @@ export const RARE_PATHS = {
   'pd.ids-not-saved': 'the leader retries an allocation of ids',
   'pd.operator-cancelled': 'an operator is cancelled',
   'pd.stale-route': 'a heartbeat with a stale epoch is ignored',
+} as const;
 
+export const RARE_PATHS = {
+  ...MARKED_PATHS,
+  // The memory record counts these.
   'memory.rate-limit': 'the rate limit throttles a reader',
   'memory.delegate': 'the rate limit passes a breach on to the next action',
   'memory.spill': 'a row container, such as that of a join, spills',
@@ -100,7 +105,10 @@ export type RarePath = keyof typeof RARE_PATHS;
 
 export const RARE_PATH_NAMES = Object.keys(RARE_PATHS) as readonly RarePath[];
 
+/** The paths that `reach` marks, for which a fault can wait. */
+export const MARKED_PATH_NAMES = Object.keys(MARKED_PATHS) as readonly RarePath[];
+
 /** Records that the code has taken a rare path. */
-export function reach({ points }: World, path: RarePath): void {
-  points.count(path);
+export function reach({ points }: World, path: RarePath, subject?: Subject): void {
+  points.count(path, subject);
 }

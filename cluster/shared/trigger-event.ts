@@ -1,5 +1,10 @@
-/** An event that a fault can wait for. */
-export type TriggerEvent =
+import type { World } from '../sim/index.ts';
+import type { Subject } from '../sim/points.ts';
+import type { FaultPointName } from './fault-points.ts';
+import type { RarePath } from './rare-paths.ts';
+
+/** A step of normal operation, which the cluster's observer reports. */
+export type Step =
   | 'leader'
   | 'split'
   | 'merge'
@@ -8,3 +13,25 @@ export type TriggerEvent =
   | 'prewrite'
   | 'commit'
   | 'pd-leader';
+
+/** The start of a wait or of a retry. They are too common for rare paths. */
+export type Suspension =
+  | 'lock-wait'
+  | 'quorum-read'
+  | 'retry'
+  | 'pd-campaign'
+  | 'pd-renewal'
+  | 'pd-save-window'
+  | 'pd-save-ids'
+  | 'pd-tso-wait'
+  | 'pd-operator';
+
+/** An event that a fault can wait for: also a rare path, or a fault point that fires. */
+export type TriggerEvent = Step | Suspension | RarePath | FaultPointName;
+
+export type TriggerListener = (event: TriggerEvent, node: number, subject?: Subject) => void;
+
+/** Marks the start of a wait or of a retry. It does not change the trace. */
+export function suspend({ points }: World, event: Suspension, subject?: Subject): void {
+  points.onEvent(event, subject);
+}

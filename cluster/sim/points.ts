@@ -11,6 +11,9 @@ export interface PointFault {
   readonly delayUs: number;
 }
 
+/** The id of the region, or the encoded key, that an event concerns. */
+export type Subject = number | string;
+
 /** A delay is halved up to this many times, so that one point opens windows of several sizes. */
 const HALVINGS = 3;
 
@@ -55,6 +58,8 @@ export class Points implements Faulty<PointFault> {
   isAnyOn = false;
   /** How often each point has fired, and how often each marked path was taken. */
   readonly counts = new Map<string, number>();
+  /** Called for each point that fires and for each mark in the code, so that faults can follow. */
+  onEvent: (name: string, subject: Subject | undefined) => void = () => {};
   private readonly byPoint = new Map<string, readonly ActivePoint[]>();
 
   constructor(private readonly seed: string) {}
@@ -74,18 +79,19 @@ export class Points implements Faulty<PointFault> {
   }
 
   /** The code passes a point. Returns it if it fires. */
-  pass(point: string): ActivePoint | undefined {
+  pass(point: string, subject?: Subject): ActivePoint | undefined {
     const candidates = this.isAnyOn ? this.byPoint.get(point) : undefined;
     if (candidates === undefined) return undefined;
     const fired = candidates.find(({ rng, fault }) => rng.chance(fault.percent, 100));
     if (fired === undefined) return undefined;
     fired.hits++;
-    this.count(point);
+    this.count(point, subject);
     return fired;
   }
 
-  count(name: string): void {
+  count(name: string, subject?: Subject): void {
     this.counts.set(name, (this.counts.get(name) ?? 0) + 1);
+    this.onEvent(name, subject);
   }
 
   private update(point: string, activeFaults: readonly ActivePoint[]): void {

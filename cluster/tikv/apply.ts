@@ -65,8 +65,9 @@ export function applyCommand(peer: Peer, entry: Entry<RaftCommand>, released?: L
 
 function applyGc({ store, region, isLeader }: Peer, safePoint: number): void {
   const { engine, world } = store;
-  if (isLeader && holdsOldDelete(engine, region, safePoint)) reach(world, 'gc.drops-delete');
-  if (collectGarbage(engine, region, safePoint) > 0) reach(world, 'gc.drops-versions');
+  if (isLeader && holdsOldDelete(engine, region, safePoint))
+    reach(world, 'gc.drops-delete', region.id);
+  if (collectGarbage(engine, region, safePoint) > 0) reach(world, 'gc.drops-versions', region.id);
   if (store.bugs.has('gc.dropsNewerVersions')) {
     for (const tree of engine.allTrees()) tree.gc(...boundsIn(tree, region), MAX_TS);
   }
@@ -78,14 +79,14 @@ function skipsWrite(peer: Peer, index: number): boolean {
 }
 
 function outdated(peer: Peer): RegionError {
-  reach(peer.store.world, 'tikv.stale-epoch-at-apply');
+  reach(peer.store.world, 'tikv.stale-epoch-at-apply', peer.region.id);
   return peer.store.epochNotMatch(peer.region);
 }
 
 /** Every peer has the log up to `index`, or lags so far that a snapshot is cheaper. */
 function compactLog(peer: Peer, index: number): void {
   if (index <= peer.storage.log.truncatedIndex || peer.detached) return;
-  reach(peer.store.world, 'raft.log-compaction');
+  reach(peer.store.world, 'raft.log-compaction', peer.region.id);
   peer.raft.compact(index);
   peer.storage.log.compact(index);
 }

@@ -26,18 +26,19 @@ const STATUS_PATHS: Readonly<Partial<Record<TxnStatus['action'], RarePath>>> = {
  */
 export function markCommand(
   world: World,
+  region: number,
   body: WriteRequestBody,
   executed: Executed,
   reader: MvccReader,
 ): void {
   const path = pathOf(body, executed, reader);
-  if (path !== undefined) reach(world, path);
+  if (path !== undefined) reach(world, path, region);
   if (body.kind === 'prewrite' || body.kind === 'commit' || body.kind === 'pessimistic-lock')
     return;
   for (const modify of executed.modifies) {
-    if (modify.kind === 'delete-write') reach(world, 'mvcc.collapsed-rollback');
+    if (modify.kind === 'delete-write') reach(world, 'mvcc.collapsed-rollback', region);
     if (modify.kind === 'put-write' && modify.write.overlappedRollback) {
-      reach(world, 'mvcc.overlapped-rollback');
+      reach(world, 'mvcc.overlapped-rollback', region);
     }
   }
 }

@@ -52,7 +52,7 @@ export function execute(
   concurrency: ConcurrencyManager,
   body: WriteRequestBody,
   bugs: Bugs,
-  onAmend?: () => void,
+  onAmend?: Rules['onAmend'],
 ): Executed {
   const rules: Rules = { bugs, onAmend };
   switch (body.kind) {

@@ -14,8 +14,9 @@ const MIN_COMPACTED = 8;
 /** A region error without a cause, if its point fires. The request must not be executed. */
 export function spuriousError(store: RaftStore, request: KvRequest): RegionError | undefined {
   const { world } = store;
-  if (fires(world, 'tikv.server-busy')) return { kind: 'ServerIsBusy', reason: 'fault point' };
-  const point = fire(world, 'tikv.region-error');
+  if (fires(world, 'tikv.server-busy', request.region))
+    return { kind: 'ServerIsBusy', reason: 'fault point' };
+  const point = fire(world, 'tikv.region-error', request.region);
   const peer = point && store.peers.get(request.region);
   if (point === undefined || peer?.storage.initialised !== true) return undefined;
   const { peers } = peer.region;
@@ -39,20 +40,20 @@ export function spuriousError(store: RaftStore, request: KvRequest): RegionError
 export function raceWithWrite(peer: Peer): void {
   const { store, region, raft } = peer;
   const { world } = store;
-  if (store.peers.size < MAX_PEERS && fires(world, 'tikv.split')) {
+  if (store.peers.size < MAX_PEERS && fires(world, 'tikv.split', region.id)) {
     store.splitCheck.splitInTheMiddle(peer);
   }
-  if (canCompact(peer) && fires(world, 'raft.early-compaction')) {
+  if (canCompact(peer) && fires(world, 'raft.early-compaction', region.id)) {
     const index = peer.storage.applied - 1;
     peer.propose({ kind: 'compact-log', epoch: region.epoch, index }, IGNORE_OUTCOME);
   }
   const others = raft.conf.voters.filter((id) => id !== peer.id);
   const successor = (point: ActivePoint): number => others[point.rng.nextInt(others.length)] ?? 0;
-  const transfer = fire(world, 'raft.leader-transfer');
+  const transfer = fire(world, 'raft.leader-transfer', region.id);
   if (transfer !== undefined) peer.transferLeader(successor(transfer));
-  const abdication = fire(world, 'raft.abdication');
+  const abdication = fire(world, 'raft.abdication', region.id);
   if (abdication !== undefined) stepDown(peer, () => raft.abdicate(successor(abdication)));
-  if (fires(world, 'raft.re-election')) stepDown(peer, () => raft.reelect());
+  if (fires(world, 'raft.re-election', region.id)) stepDown(peer, () => raft.reelect());
 }
 
 /** Only if a peer lags, and not during a merge, which may need the log for that peer. */

@@ -53,6 +53,13 @@ export const STORE_MESSAGE_TYPES: MessageTypes = {
     const [only] = received.messages;
     return only?.kind === 'raft' ? RAFT_MESSAGES[only.message.kind] : undefined;
   },
+  regionOf(received) {
+    const known = received as KvRequest | StoreMessage;
+    if ('body' in known) return known.region;
+    if (known.kind === 'operator-step') return known.step.region;
+    const [first] = known.kind === 'batch-raft' ? known.messages : [];
+    return first?.kind === 'raft' ? first.region.id : undefined;
+  },
   split(message) {
     const received = message as StoreMessage;
     if (received.kind !== 'batch-raft' || received.messages.length === 1) return [received];

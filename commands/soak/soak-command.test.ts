@@ -92,7 +92,7 @@ describe('bad input is refused with a one-line message', () => {
 describe('the plan of a soak', () => {
   test('without flags generates every setting and the case, from every nemesis', async () => {
     const { folder: soak, seeds, timeoutMs, forMs } = await here('');
-    const swarm = { pins: {}, nemeses: NEMESES.map(({ name }) => name), draws: 3 };
+    const swarm = { pins: {}, nemeses: NEMESES.map(({ name }) => name), draws: 4 };
     expect(soak.record.plan).toEqual({
       case: 'all',
       checkDeterminism: false,
@@ -128,7 +128,7 @@ describe('the plan of a soak', () => {
       pins: { tikv: 4, txnMode: 'optimistic' },
       nemeses: NEMESES.slice(1).map(({ name }) => name),
       runTime: { fromUs: 300_000_000, toUs: 600_000_000 },
-      draws: 3,
+      draws: 4,
     });
     expect(seeds).toEqual(['3', '4']);
   });
@@ -164,7 +164,14 @@ describe('the plan of a soak', () => {
 
   test('of a 0.1.0 folder is unchanged when resumed with the same flags', async () => {
     const place = join(folder, 'old');
-    const later = ['far_node', 'reset', 'storm', 'region-shuffle', 'fault_points'];
+    const later = [
+      'far_node',
+      'reset',
+      'storm',
+      'region-shuffle',
+      'fault_points',
+      'fault_sequences',
+    ];
     const nemeses = NEMESES.map(({ name }) => name).filter((name) => !later.includes(name));
     const swarm = { pins: {}, nemeses, runTime: SHORT_RUNS };
     const plan = { case: 'ledger', swarm, checkDeterminism: false };
@@ -195,7 +202,7 @@ test.each([
   'the command printed for a seed reproduces its generated options, for %s',
   (caseName, runTime) => {
     const nemeses = NEMESES.map(({ name }) => name);
-    const swarm = { pins: {}, nemeses, runTime, draws: 3 } as const;
+    const swarm = { pins: {}, nemeses, runTime, draws: 4 } as const;
     const plan = { case: caseName, swarm, checkDeterminism: false };
     const seeds = fc.bigInt({ min: 0n, max: (1n << 64n) - 1n }).map(String);
     fc.assert(

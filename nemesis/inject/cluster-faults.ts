@@ -88,14 +88,14 @@ function keyOf({ pdControl }: FaultHost, { parameters }: PlannedFault): string {
  * Starts one PD operation on a region. It finishes or is cancelled on its own, so there is nothing
  * to heal; the record reports its last status.
  */
-export const regionOperation: FaultHandler = (host, planned) => {
+export const regionOperation: FaultHandler = (host, planned, _label, aim) => {
   const operation = stringParameter(planned, 'operation');
   if (!isRegionOperation(operation)) throw new Error(`no operation "${operation}" on a region`);
   let progress: RegionOperationProgress | undefined;
   return {
-    hit: host.nodes().find(({ id }) => id === host.pdLeader())?.name ?? planned.target,
+    hit: host.nodes().find(({ id }) => id === host.pdLeader())?.name ?? 'pd',
     inject() {
-      const key = keyOf(host, planned);
+      const key = aim ?? keyOf(host, planned);
       const result = host.pdControl.operate(operation, key, integerParameter(planned, 'pick', 0));
       if (typeof result === 'string') return result;
       progress = result;
@@ -104,6 +104,7 @@ export const regionOperation: FaultHandler = (host, planned) => {
     heal: () => {},
     isActive: () => progress !== undefined,
     isOver: () => true,
+    hasActed: () => progress?.status().startsWith('refused') === false,
     effect: () => (progress === undefined ? '' : `${progress.description}: ${progress.status()}`),
   };
 };

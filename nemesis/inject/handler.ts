@@ -29,6 +29,8 @@ export interface ArmedFault {
   isHopeless?(): boolean;
   /** The last error of an injection or a heal, if the target reports errors. */
   trouble?(): string;
+  /** False if it has been active without doing anything: a point that has not fired, say. */
+  hasActed?(): boolean;
   /** The effect so far, for the report; absent if it cannot be measured. */
   effect?(): string;
 }
@@ -41,6 +43,8 @@ export type FaultHandler = (
   planned: PlannedFault,
   /** Unique among the faults of the plan. */
   label: string,
+  /** A key of the region that the fault aims at, after an event. */
+  key?: string,
 ) => ArmedFault | NotNow;
 
 /** Throws if the parameter is missing or not a number. */

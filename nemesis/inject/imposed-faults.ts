@@ -19,6 +19,7 @@ type Effect = (hits: number) => string;
 /** A fault that is imposed on links, clocks or disks, and lifted, by its label. */
 export function imposed<F>(fault: F, label: string, parts: Faulty<F>[], effect: Effect) {
   const active = (part: Faulty<F>) => part.activeFaults.find((one) => one.label === label);
+  const hits = (): number => parts.reduce((sum, part) => sum + (active(part)?.hits ?? 0), 0);
   return {
     inject(): undefined {
       for (const part of parts) part.impose(label, fault);
@@ -28,7 +29,8 @@ export function imposed<F>(fault: F, label: string, parts: Faulty<F>[], effect: 
     },
     isActive: () => parts.length > 0 && parts.every((part) => active(part) !== undefined),
     isOver: () => parts.every((part) => active(part) === undefined),
-    effect: () => effect(parts.reduce((sum, part) => sum + (active(part)?.hits ?? 0), 0)),
+    hasActed: () => hits() > 0,
+    effect: () => effect(hits()),
   };
 }
 

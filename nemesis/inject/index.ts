@@ -9,6 +9,7 @@ import type { DiskFault } from '../../cluster/sim/disk.ts';
 import type { PlannedFault } from '../fault.ts';
 import type { FaultName } from '../fault-kinds.ts';
 import { processFault, regionOperation, scaleOut, scheduler } from './cluster-faults.ts';
+import { type EventPlace, placeOf } from './event-place.ts';
 import {
   type ArmedFault,
   type FaultHandler,
@@ -65,10 +66,14 @@ const HANDLERS: Readonly<Record<FaultName, FaultHandler>> = {
 
 /** Where a plan is executed: the simulated cluster or real servers. */
 export interface FaultSite extends Pick<FaultHost, 'nowUs' | 'at'> {
-  /** Resolves the target of a fault, or returns why that is not possible now. */
-  arm(planned: PlannedFault, label: string): ArmedFault | NotNow;
+  /**
+   * Resolves the target of a fault, or returns why that is not possible now.
+   *
+   * @param key of the region that a fault on regions aims at
+   */
+  arm(planned: PlannedFault, label: string, key?: string): ArmedFault | NotNow;
   /** Subscribes to the events that faults can wait for; absent if the site reports none. */
-  watch?(listener: (event: TriggerEvent, node: string) => void): void;
+  watch?(listener: (event: TriggerEvent, place: () => EventPlace | undefined) => void): void;
   /** Called with whether any fault that is not mild is active. */
   disturbed?(isNow: boolean): void;
   /**
@@ -88,14 +93,11 @@ export function simulatedSite(
     settleUs: 0,
     disturbed: (isNow) => host.disturbed(isNow),
     watch: (listener) =>
-      host.watch((event, id) => {
-        const node = host.nodes().find((one) => one.id === id);
-        if (node !== undefined) listener(event, node.name);
-      }),
-    arm(planned, label) {
+      host.watch((event, id, subject) => listener(event, () => placeOf(host, id, subject))),
+    arm(planned, label, key) {
       const instance = instances.find(({ name }) => name === planned.target);
       if (instance !== undefined) return armOnInstance(instance, planned, label);
-      return HANDLERS[planned.fault](host, planned, label);
+      return HANDLERS[planned.fault](host, planned, label, key);
     },
   };
 }

@@ -1,8 +1,10 @@
+import { cached } from '../../base/cached.ts';
 import { SECOND_US } from '../../base/time-units.ts';
 import type { FaultRecord, PlannedFault } from '../fault.ts';
 import { isMild } from '../fault-kinds.ts';
 import type { Plan } from '../plan.ts';
-import { THERE } from '../trigger-events.ts';
+import { pairOf } from '../sequences.ts';
+import { isAimed, REGION_LEADER } from '../trigger-events.ts';
 import type { ArmedFault, FaultSite } from './index.ts';
 
 /** Interval between attempts to inject or heal a fault. */
@@ -20,6 +22,8 @@ interface FaultState {
   readonly planned: PlannedFault;
   /** The planned target, with `there` replaced by the node of the awaited event. */
   target: string;
+  /** A key of the region of that event. */
+  key: string | undefined;
   /**
    * `trying`: it is due, but the injection has been refused so far. `ending`: its time is over, but
    * it is not healed yet, or another fault maintains the same state.
@@ -42,10 +46,11 @@ interface FaultState {
  */
 export class Injector {
   private readonly faults: FaultState[] = [];
-  /** Those that wait for an event, and how often each event has happened. */
-  private readonly awaiting = new Set<FaultState>();
+  /** Those that wait, by event and occurrence, and how often each event has happened. */
+  private readonly awaiting = new Map<string, Map<number, FaultState[]>>();
   private readonly seen = new Map<string, number>();
   private isWatching = false;
+  private readonly actedPairs = new Set<string>();
   /** Those that are running or ending, in the order in which they began. */
   private readonly active = new Set<FaultState>();
   private begunCount = 0;
@@ -83,8 +88,12 @@ export class Injector {
     for (const given of faults) {
       const fault = initialState(this.countedFromStart(given));
       this.faults.push(fault);
-      if (given.after === undefined) this.schedule(fault, this.startUs);
-      else this.awaiting.add(fault);
+      const { after } = fault.planned;
+      if (after === undefined) this.schedule(fault, this.startUs);
+      else {
+        const byNth = cached(this.awaiting, after.event, () => new Map<number, FaultState[]>());
+        cached(byNth, after.nth, () => []).push(fault);
+      }
     }
     if (this.awaiting.size > 0) this.watchEvents();
   }
@@ -95,6 +104,11 @@ export class Injector {
       ({ stage, armed, healed }) => stage === 'over' && armed && !healed,
     );
     return fault && `${fault.planned.fault} could not be healed: ${fault.note}`;
+  }
+
+  /** The events and the faults that have followed them, and have acted and ended. */
+  get pairs(): string[] {
+    return [...this.actedPairs];
   }
 
   get running(): number {
@@ -137,14 +151,17 @@ export class Injector {
     if (this.isWatching) return;
     this.isWatching = true;
     const { seen, awaiting } = this;
-    this.site.watch?.((event, node) => {
+    this.site.watch?.((event, placeOf) => {
       const nth = (seen.get(event) ?? 0) + 1;
       seen.set(event, nth);
-      for (const fault of awaiting) {
-        const { after } = fault.planned;
-        if (after?.event !== event || after.nth !== nth) continue;
-        awaiting.delete(fault);
-        if (fault.target === THERE) fault.target = node;
+      const due = awaiting.get(event)?.get(nth);
+      const place = due && placeOf();
+      if (due === undefined || place === undefined) return;
+      for (const fault of due) {
+        if (isAimed(fault.target)) {
+          fault.key = place.key;
+          fault.target = fault.target === REGION_LEADER ? place.regionLeader : place.node;
+        }
         this.schedule(fault, this.site.nowUs());
       }
     });
@@ -183,7 +200,11 @@ export class Injector {
     const planned = { ...fault.planned, target: fault.target };
     const { target, nemesis, after, atUs } = planned;
     const event = after === undefined ? '' : `${after.event} ${after.nth} + `;
-    const armed = this.site.arm(planned, `${nemesis}/${planned.fault}/${target}@${event}${atUs}`);
+    const armed = this.site.arm(
+      planned,
+      `${nemesis}/${planned.fault}/${target}@${event}${atUs}`,
+      fault.key,
+    );
     if (typeof armed === 'string') return armed;
     // The heal of that fault is in progress, and would also undo this one.
     if (this.sharing(armed, 'ending').length > 0 && !this.isMaintainedByOther(armed)) {
@@ -222,6 +243,9 @@ export class Injector {
     } else if (fault.stage === 'running') {
       fault.stage = 'ending';
       fault.effect = fault.armed?.effect?.() ?? '';
+      const pair = pairOf(fault.planned);
+      const hasActed = fault.tookEffect && fault.armed?.hasActed?.() !== false;
+      if (pair !== undefined && hasActed) this.actedPairs.add(pair);
       this.heal(fault, this.site.nowUs() + HEAL_TIMEOUT_US);
     }
   }
@@ -294,6 +318,7 @@ function initialState(planned: PlannedFault): FaultState {
   return {
     planned,
     target: planned.target,
+    key: undefined,
     stage: 'waiting',
     armed: undefined,
     atUs: -1,

@@ -144,7 +144,7 @@ class Simulation {
       series: this.series.until(simulatedUs),
       tally: this.tally,
       ...(inspection && {
-        counters: inspection.counters(),
+        counters: { ...inspection.counters(), faultPairs: this.injector?.pairs ?? [] },
         memory: inspection.memory(),
         truth: inspection.truth,
       }),

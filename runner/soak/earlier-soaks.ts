@@ -1,6 +1,6 @@
 import { DEFAULT_CASE } from '../request/common-flags.ts';
 import { ALL_CASES } from './all-cases.ts';
-import { FAULT_POINTS } from './generate/faults.ts';
+import { FAULT_POINTS, SEQUENCES } from './generate/faults.ts';
 import type { SoakPlan } from './soak-folder.ts';
 import { GENERATOR_VERSION } from './swarm.ts';
 
@@ -16,6 +16,7 @@ const NEMESIS_VERSIONS: Readonly<Record<string, number>> = {
   storm: 2,
   'region-shuffle': 2,
   [FAULT_POINTS]: 3,
+  [SEQUENCES]: 4,
 };
 
 /** Whether an earlier generator ran the first seeds of this plan. */

@@ -21,7 +21,7 @@ import { SoakFolder, type SoakPlan } from './soak-folder.ts';
 import { SILENT_SOAK } from './soak-progress.ts';
 import { SHORT_RUNS } from './swarm-run-time.ts';
 
-const SWARM = { pins: {}, nemeses: ['random_kill'], runTime: SHORT_RUNS, draws: 3 } as const;
+const SWARM = { pins: {}, nemeses: ['random_kill'], runTime: SHORT_RUNS, draws: 4 } as const;
 const FOUND = ['found-suicide', 'found-memory', 'found-deaf', 'found-hang'] as const;
 const PLAN: SoakPlan = { case: 'ledger', swarm: SWARM, checkDeterminism: false };
 

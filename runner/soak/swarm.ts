@@ -55,11 +55,11 @@ export interface Swarm {
   /** Only of an application, whose seeds are those of `explore`: nothing else is generated. */
   readonly application?: Deployment;
   /** Version of the generator that began the soak; absent in soaks of 0.1.0. */
-  readonly draws?: 2 | typeof GENERATOR_VERSION;
+  readonly draws?: 2 | 3 | typeof GENERATOR_VERSION;
 }
 
 /** The generator version of new soaks. */
-export const GENERATOR_VERSION = 3;
+export const GENERATOR_VERSION = 4;
 
 /** Half of the seeds verify on the leaders only, as tipocket does. */
 const VERIFY_FROM_WEIGHTED = [

@@ -23,7 +23,7 @@ export function readStale(store: Store, call: Call, request: KvRequest): void {
   const { readTs } = request.body as ReplicaReadBody;
   const safeTs = store.resolvedTs.safeTs(peer);
   if (readTs <= safeTs) {
-    reach(store.raft.world, 'tikv.stale-read');
+    reach(store.raft.world, 'tikv.stale-read', request.region);
     store.context.observer.readOnReplica();
     store.context.observer.safeTsAdvanced(peer.storage, readTs);
     store.serve(call, request);

@@ -52,7 +52,7 @@ export function applyMembers(
   const { storage, store, raft } = peer;
   if (!fits || command.kind !== 'change-peer') return false;
   storage.conf = raft.applyConfChange(entry);
-  if (storage.conf.outgoing.length > 0) reach(store.world, 'raft.joint-consensus');
+  if (storage.conf.outgoing.length > 0) reach(store.world, 'raft.joint-consensus', peer.region.id);
   const before = storage.region;
   if (store.bugs.has('raft.confNotSaved')) storage.conf = confStateOf(before);
   const { confVer, version } = before.epoch;

@@ -177,7 +177,7 @@ export function applyCommitMerge(target: Peer, command: CommitMerge): Outcome {
     endKey: left ? region.endKey : command.source.endKey,
   });
   target.approximateRecords = 0;
-  reach(store.world, 'tikv.merge');
+  reach(store.world, 'tikv.merge', region.id);
   store.destroy(source, storage.region);
   const missing = command.commit - source.storage.applied;
   store.observer.merged(storage.region, command.source, target.isLeader, missing);
@@ -196,7 +196,7 @@ function catchUp(source: Peer, { commit, entries }: CommitMerge): boolean {
   if (applied >= commit) return true;
   const given = entries[0]?.index ?? commit + 1;
   if (log.lastIndex < given - 1) return false;
-  reach(source.store.world, 'tikv.merge-catch-up');
+  reach(source.store.world, 'tikv.merge-catch-up', source.region.startKey);
   source.applyDetached(log.slice(applied + 1, given - 1, Number.POSITIVE_INFINITY));
   source.applyDetached(entries);
   return true;
@@ -206,7 +206,7 @@ function catchUp(source: Peer, { commit, entries }: CommitMerge): boolean {
 export function applyRollbackMerge(source: Peer, command: RollbackMerge): void {
   const { storage, store } = source;
   if (storage.merging?.commit !== command.commit) return;
-  reach(store.world, 'tikv.merge-rollback');
+  reach(store.world, 'tikv.merge-rollback', source.region.id);
   storage.merging = undefined;
   const { version, confVer } = storage.region.epoch;
   storage.region = changedRegion(storage.region, { version: version + 1, confVer });

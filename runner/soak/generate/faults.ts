@@ -7,6 +7,7 @@ import type { Streams } from './draws.ts';
 const SCHEDULER_RUN_MAX_US = 120 * SECOND_US;
 
 export const FAULT_POINTS = 'fault_points';
+export const SEQUENCES = 'fault_sequences';
 
 /**
  * Three seeds in four get a storm, some with other nemeses as well. The others' faults last
@@ -22,6 +23,7 @@ export function generateFaults(
     name === 'storm' ||
     name === 'region-shuffle' ||
     name === FAULT_POINTS ||
+    name === SEQUENCES ||
     (runTimeUs > SCHEDULER_RUN_MAX_US && name.endsWith('-scheduler'));
   const others = nemeses.filter((name) => !isLeftOut(name));
   const rng = stream('faults');
