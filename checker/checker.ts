@@ -39,6 +39,8 @@ export interface CheckResult extends Partial<Violation> {
   readonly skipped?: number;
   /** The counts of its sub-rules or invariants, if it has any. */
   readonly rules?: readonly RuleCounts[];
+  /** Of generated SQL: the operators and edge cases that met, as in `UNION: NULL on the left`. */
+  readonly combinations?: readonly string[];
   /** The first violation of each of its other sub-rules; absent if there is none. */
   readonly alsoViolated?: readonly BriefViolation[];
 }

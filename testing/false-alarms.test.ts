@@ -5,10 +5,13 @@
 
 import { expect, test } from 'vitest';
 import { SECOND_US } from '../base/time-units.ts';
+import { compose } from '../checker/checker.ts';
+import { QuotaChecker } from '../checker/quota/quota-checker.ts';
 import type { ActionEvent } from '../cluster/tidb/index.ts';
 import { drain } from '../runner/run/run.ts';
 import type { Settings } from '../runner/settings/settings.ts';
 import { runInMemory } from './run-in-memory.ts';
+import { SimulatedSql } from './sql/simulated-sql.ts';
 
 const CALM: Settings = {
   runTimeUs: SECOND_US,
@@ -45,37 +48,25 @@ test.each<[title: string, settings: Settings]>([
 });
 
 test('an aggregation whose first chunk exceeds the quota had no chance to spill', async () => {
-  const settings: Settings = {
-    seed: '8027532',
-    runTimeUs: 46 * SECOND_US,
-    preset: 'hot',
-    nemeses: ['storm', 'fault_points'],
-    nemesisMode: 'overlap',
-    tidb: 1,
-    tikv: 5,
-    asyncCommit: 'off',
-    onePhaseCommit: 'off',
-    gcLifeTimeUs: 6 * SECOND_US,
-    splitMergeIntervalUs: 23 * SECOND_US,
-    maxStoreDownTimeUs: 58 * SECOND_US,
-    rateLimitAction: 'on',
-    concurrency: 2,
-    transfersPerSecond: 1.6,
-    thinkUs: 400_000,
-    txnMode: 'optimistic',
-    maxTxnLength: 8,
-  };
-  const { result, verdict } = await runInMemory(
-    settings,
-    drain,
-    undefined,
-    undefined,
-    'generated-sql',
-  );
+  const sql = new SimulatedSql();
+  const checker = new QuotaChecker({ version: 'v8.5.0', expectsKnownPanic: false });
+  sql.memory.copyEventsTo(checker.pending);
+  const session = await sql.connect();
+  const rows = Array.from({ length: 900 }, (_, id) => `(${id})`);
+  const statements = [
+    'CREATE TABLE t (id INT PRIMARY KEY, v MEDIUMTEXT)',
+    `INSERT INTO t (id) VALUES ${rows.join()}`,
+    // The write buffer takes most of the quota.
+    "BEGIN; UPDATE t SET v = REPEAT('x', 200000) WHERE id = 1",
+    'SET tidb_executor_concurrency = 1, tidb_mem_quota_query = 230000',
+  ];
+  await sql.execute(session, statements.join('; '));
+  const query = 'SELECT /*+ HASH_AGG() */ id + 1, COUNT(*), SUM(id), MIN(id) FROM t GROUP BY 1';
+  await expect(sql.execute(session, query)).rejects.toMatchObject({ code: 8175 });
   // The statement was at its soft limit, and spilling the groups would have ended the breach.
   const seemsNeedless = ({ consumed, quota, crossedFrom = 0, untried }: ActionEvent): boolean =>
     crossedFrom >= 0.8 * quota &&
     untried.some(({ action, bytes = 0 }) => action === 'agg-spill' && consumed - bytes < quota);
-  expect(result.memory?.actions.some(seemsNeedless)).toBe(true);
-  expect(verdict).toMatchObject({ verdict: 'valid', cause: '' });
+  expect(sql.memory.actions.some(seemsNeedless)).toBe(true);
+  expect(compose(checker.results(sql.memory))).toMatchObject({ verdict: 'valid', cause: '' });
 });

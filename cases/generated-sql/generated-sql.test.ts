@@ -41,8 +41,11 @@ describe('a commit whose response is lost', () => {
 
   test('may take effect or not', async () => {
     let commits = 0;
+    let isProbe = false;
     const { verdict, check } = await run(QUICK, (send, close) => async (sql) => {
-      if (sql !== 'COMMIT' || commits >= 2) return send(sql);
+      // The commit of a probe changes nothing.
+      isProbe = !sql.startsWith('BEGIN') && (isProbe || sql.includes('SET x0.c1 = x0.c1 '));
+      if (sql !== 'COMMIT' || isProbe || commits >= 2) return send(sql);
       if (commits++ === 0) await send(sql);
       close();
       throw new ConnectionLost();

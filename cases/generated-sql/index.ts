@@ -8,7 +8,8 @@
  *
  * Every such client has tables of its own, so that the model knows their contents. Beside them,
  * as many clients compete for the unique keys of one shared table (`contention/`). The first
- * mismatch ends the safety phase.
+ * mismatch ends the safety phase. Probes (`generate/probes/`) give each operator its edge cases,
+ * and `probe.ts` measures which of them it has met.
  */
 
 import { SECOND_US } from '../../base/time-units.ts';
@@ -45,6 +46,9 @@ export const GENERATED_SQL_DEFAULTS: GeneratedSqlOptions = {
 
 /** The limit of each client's recovery, and of the reduction of a failure. */
 const BOUND_US = 120 * SECOND_US;
+
+/** Under faults, a seed of a soak completes too few operations to cover every operator soon. */
+const OPENING_PROBES = 8;
 
 const NOT_CHECKED_ON_MYSQL =
   'not checked: SQL with known wrong results in MariaDB or MySQL; see docs/3-reference/generated-sql.md';
@@ -90,6 +94,9 @@ export class GeneratedSqlCase implements Case {
     this.contenders = concurrency > 1 ? this.makeContenders(ctx, server) : [];
     // The first operation creates the tables, so that the first faults already meet writes.
     await Promise.all(this.clients.map((each) => each.attempt(ctx.nowUs() + BOUND_US)));
+    for (let left = OPENING_PROBES; left > 0 && this.failure === undefined; left--) {
+      await this.clients[0]?.probe(ctx.nowUs() + BOUND_US);
+    }
   }
 
   async run(_ctx: CaseContext, deadline: Deadline): Promise<void> {

@@ -9,6 +9,7 @@ import { failureText, numberOf } from '../responses.ts';
 import { startOf } from './model/expression.ts';
 import { evaluate, type Rewrite, selectSql } from './model/select.ts';
 import { type Database, NAME_PREFIX } from './model/tables.ts';
+import { combinationsOf, edgeCasesOf } from './probe.ts';
 import {
   type Comparison,
   comparisonOf,
@@ -30,8 +31,11 @@ const ASSUMED_PEAK_BYTES = 64 * 2 ** 10;
 /** MySQL and MariaDB have no quota. They spill what exceeds these buffers. */
 const SMALL_BUFFERS = { tmp_table_size: 1024, sort_buffer_size: 32_768 };
 
+const AS_WRITTEN: Rewrite = {};
+
 export class QueryJudge {
   private readonly comparison: Comparison;
+  private readonly plans = new Map<Rewrite, string>();
 
   /** @param serial numbers the queries of a round */
   constructor(
@@ -44,13 +48,16 @@ export class QueryJudge {
   }
 
   /** Throws `MismatchFound`, `Undecidable` before it has sent anything, or a database error. */
-  async run(database: Database): Promise<void> {
-    const { select, isModelled, isLarge = false, variants } = this.step;
+  async run(database: Database, hasUnchangedRows: boolean): Promise<void> {
+    const { select, isModelled, isLarge = false, variants, probe } = this.step;
     const mayFail = !isModelled && !isLarge;
     const start = startOf(database);
     // Without a model, the evaluation still bounds the cost of the query.
     const predicted = isLarge ? [] : evaluate(select, start);
-    const plain = await this.rowsOf({}, 'results', mayFail);
+    const edges = probe === undefined ? [] : edgeCasesOf(probe, database, hasUnchangedRows);
+    const meet = (how: Rewrite): void =>
+      this.transcript.meet(probe ? combinationsOf(probe, edges, this.plans.get(how)) : []);
+    const plain = await this.rowsOf(AS_WRITTEN, 'results', mayFail);
     if (plain === undefined) return;
     if (isModelled) this.compare('results', modelRows(predicted), plain);
     for (const variant of variants) {
@@ -64,9 +71,12 @@ export class QueryJudge {
           await this.rowsOf(variant.rewrite, 'partitions', mayFail || variant.usesLibrary),
         );
       } else if (await this.changesPlan(variant.rewrite)) {
-        this.compare('plans', plain, await this.rowsOf(variant.rewrite, 'plans', mayFail));
+        const rows = await this.rowsOf(variant.rewrite, 'plans', mayFail);
+        this.compare('plans', plain, rows);
+        if (rows !== undefined) meet(variant.rewrite);
       }
     }
+    meet(AS_WRITTEN);
   }
 
   /** Undefined if the server rejects a query that it may reject. */
@@ -100,19 +110,24 @@ export class QueryJudge {
 
   /** A hint that leaves the plan as it is would test nothing. */
   private async changesPlan(rewrite: Rewrite): Promise<boolean> {
-    const planOf = async (how: Rewrite): Promise<string> => {
-      const sql = `EXPLAIN ${selectSql(this.step.select, how)}`;
-      const rows = serverRows(await this.transcript.executeAside(sql));
-      // TiDB numbers its operators in the order in which it has considered them.
-      return rows.join('\n').replace(/[_#]\d+/g, '');
-    };
     try {
-      return (await planOf({})) !== (await planOf(rewrite));
+      return (await this.planOf(AS_WRITTEN)) !== (await this.planOf(rewrite));
     } catch (error) {
       // The query itself will show whether the error is a defect.
       if (isRejection(error) || isInternalError(error)) return true;
       throw error;
     }
+  }
+
+  private async planOf(how: Rewrite): Promise<string> {
+    const known = this.plans.get(how);
+    if (known !== undefined) return known;
+    const sql = `EXPLAIN ${selectSql(this.step.select, how)}`;
+    const rows = serverRows(await this.transcript.executeAside(sql));
+    // TiDB numbers its operators in the order in which it has considered them.
+    const plan = rows.join('\n').replace(/[_#]\d+/g, '');
+    this.plans.set(how, plan);
+    return plan;
   }
 
   private async withLittleMemory(variant: QuotaVariant, plain: TextRows): Promise<void> {

@@ -1,5 +1,6 @@
 /** Runs steps on a server and on the reference model, and compares the two. */
 import { counted } from '../../base/counted.ts';
+import { UNCHANGED } from '../../checker/generated-sql/combinations.ts';
 import { SqlError } from '../../cluster/shared/errors.ts';
 import type { QueryResult } from '../../cluster/shared/session.ts';
 import { isCancellation } from '../ledger/session-quota.ts';
@@ -8,6 +9,7 @@ import { QueryJudge } from './judge-query.ts';
 import { applyWrite, type Effect } from './model/apply-write.ts';
 import { type Database, ERROR, Undecidable } from './model/tables.ts';
 import { isDdl, isDelete, writeSql } from './model/write.ts';
+import { combinationsOf, edgeCasesOf, hasSameRows } from './probe.ts';
 import { firstDifference, scanTables } from './scan-tables.ts';
 import { beginSql, isInternalError, isRejection, isUnsupported, type Server } from './server.ts';
 import type { Control, ReadStep, SplitStep, Step, WriteStep } from './step.ts';
@@ -25,6 +27,8 @@ export class Judge {
   private savepoint: Database | undefined = undefined;
   /** An optimistic transaction has written a duplicate key, so its COMMIT must fail. */
   private isDoomed = false;
+  /** A probe of the open transaction has written rows with their own values. */
+  private hasUnchangedRows = false;
   private queries = 0;
 
   constructor(private readonly server: Server) {}
@@ -47,7 +51,10 @@ export class Judge {
       else if (step.kind === 'split') await this.split(step, transcript);
       else if (step.kind === 'read') await this.read(step, database, transcript);
       else if (step.kind !== 'query') await this.control(step.kind, transcript);
-      else await new QueryJudge(transcript, this.server, step, this.queries++).run(database);
+      else {
+        const judge = new QueryJudge(transcript, this.server, step, this.queries++);
+        await judge.run(database, this.hasUnchangedRows);
+      }
     } catch (error) {
       if (error instanceof Undecidable) return;
       if (isUnsupported(error) && this.server.supportsAll) throw refusal(step, error, transcript);
@@ -61,6 +68,7 @@ export class Judge {
     this.uncommitted = undefined;
     this.savepoint = undefined;
     this.isDoomed = false;
+    this.hasUnchangedRows = false;
   }
 
   private async control(control: Control, transcript: Transcript): Promise<void> {
@@ -108,6 +116,15 @@ export class Judge {
     this.isDoomed = mayDefer && !(response instanceof SqlError);
     if (!this.isDoomed) compareResponse(effect, response, transcript);
     this.uncommitted = effect.database;
+    if (step.probe === undefined || effect.error !== undefined) return;
+    const isSame = hasSameRows(write.table.name, database, effect.database);
+    const edges = edgeCasesOf(
+      step.probe,
+      database,
+      this.hasUnchangedRows || (isSame && !isDelete(write)),
+    );
+    this.hasUnchangedRows ||= edges.includes(UNCHANGED);
+    transcript.meet(combinationsOf(step.probe, edges));
   }
 
   private async commit(sql: string, effect: Effect, transcript: Transcript): Promise<void> {

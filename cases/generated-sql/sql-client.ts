@@ -67,11 +67,24 @@ export class SqlClient extends PacedClient {
     if (this.round) this.round.unread = [...this.round.judge.committed.keys()];
   }
 
-  async attempt(untilUs: number): Promise<boolean> {
+  /** Runs a probe, unless the tables must first be created, or read after an unknown outcome. */
+  probe(untilUs: number): Promise<boolean> {
+    return this.perform(untilUs, (round) =>
+      round.operations === 0 || round.judge.inDoubt !== undefined
+        ? nextOperation(round)
+        : round.generator.probe(round.judge.committed),
+    );
+  }
+
+  attempt(untilUs: number): Promise<boolean> {
+    return this.perform(untilUs, nextOperation);
+  }
+
+  private async perform(untilUs: number, choose: (round: Round) => Operation): Promise<boolean> {
     const session = await this.client.open(untilUs);
     if (session === undefined) return false;
     const round = this.currentRound();
-    const operation = nextOperation(round);
+    const operation = choose(round);
     const transcript = new Transcript(session, round.prefix);
     let mismatch: Mismatch | undefined;
     const begun = this.begun(operation.f, () => transcript.record(mismatch));

@@ -1,6 +1,7 @@
 /** The steps of which operations and scripts consist. They are data, so they can be repeated. */
 import type { Rewrite, Select } from './model/select.ts';
 import type { Write } from './model/write.ts';
+import type { Probe } from './probe.ts';
 
 /** Another way to run a query. */
 export type Variant =
@@ -25,6 +26,7 @@ export interface QueryStep {
   /** Its cost is bounded, but too high for the model. */
   readonly isLarge?: boolean;
   readonly variants: readonly Variant[];
+  readonly probe?: Probe;
 }
 
 /** Reads whole tables. */
@@ -40,6 +42,7 @@ export interface WriteStep {
   readonly write: Write;
   /** In a transaction on TiDB, a memory quota in bytes, which may cancel the write at any point. */
   readonly quota?: number;
+  readonly probe?: Probe;
 }
 
 /** Splits a region of a table or of one of its indexes, on TiDB. */
@@ -55,6 +58,6 @@ export type Step = QueryStep | WriteStep | SplitStep | ReadStep | { readonly kin
 
 /** One operation of the history. It commits at most once, unless it creates the tables. */
 export interface Operation {
-  readonly f: 'create' | 'alter' | 'write' | 'txn' | 'query' | 'library' | 'read';
+  readonly f: 'create' | 'alter' | 'write' | 'txn' | 'query' | 'library' | 'probe' | 'read';
   readonly steps: readonly Step[];
 }

@@ -17,6 +17,8 @@ export class Transcript {
   /** With the general table names, which a script uses. */
   readonly statements: string[] = [];
   readonly counts: Partial<Record<Counter, number>> = {};
+  /** The combinations of an operator and an edge case whose results were right. */
+  private readonly met = new Set<string>();
 
   constructor(
     readonly session: Session,
@@ -42,12 +44,17 @@ export class Transcript {
     this.counts[counter] = (this.counts[counter] ?? 0) + 1;
   }
 
+  meet(combinations: readonly string[]): void {
+    for (const each of combinations) this.met.add(each);
+  }
+
   /** The value of the operation in the history. */
   record(mismatch: Mismatch | undefined): SqlValue {
     const statements = this.statements.map((sql) =>
       this.named(sql.length > SQL_RECORDED ? `${sql.slice(0, SQL_RECORDED)}…` : sql),
     );
-    return { statements, counts: this.counts, ...(mismatch && { mismatch }) };
+    const met = this.met.size > 0 && { met: [...this.met] };
+    return { statements, counts: this.counts, ...met, ...(mismatch && { mismatch }) };
   }
 
   /** A mismatch in the response to the latest statement. */

@@ -131,6 +131,7 @@ function findingOf(op: Op, mismatch: Mismatch, script: ScriptValue | undefined):
 
 export class GeneratedSqlChecker implements HistoryChecker {
   private readonly progress: Op[] = [];
+  private readonly met = new Set<string>();
   private readonly seen: Comparisons = { counts: new Map(), mismatches: [], script: undefined };
 
   observe(op: Op): void {
@@ -138,7 +139,8 @@ export class GeneratedSqlChecker implements HistoryChecker {
     if (op.f === LEDGER_F.progress) this.progress.push(op);
     else if (op.f === SCRIPT) seen.script = op.value as ScriptValue;
     else {
-      const { counts, mismatch } = op.value as SqlValue;
+      const { counts, met = [], mismatch } = op.value as SqlValue;
+      for (const combination of met) this.met.add(combination);
       for (const [counter, n] of Object.entries(counts) as [Counter, number][]) {
         seen.counts.set(counter, (seen.counts.get(counter) ?? 0) + n);
       }
@@ -148,6 +150,9 @@ export class GeneratedSqlChecker implements HistoryChecker {
 
   conclude(): readonly CheckResult[] {
     const { progress } = this;
-    return [...runChecks(GENERATED_SQL_CHECKS, this.seen), runCheck(PROGRESS_CHECK, { progress })];
+    const results = runChecks(GENERATED_SQL_CHECKS, this.seen).map((result) =>
+      result.name === 'generated-sql.results' ? { ...result, combinations: [...this.met] } : result,
+    );
+    return [...results, runCheck(PROGRESS_CHECK, { progress })];
   }
 }

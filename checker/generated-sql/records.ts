@@ -42,6 +42,8 @@ export interface Mismatch {
 export interface SqlValue {
   readonly statements: readonly string[];
   readonly counts: Readonly<Partial<Record<Counter, number>>>;
+  /** The combinations of `combinations.ts` that its probes met; absent if there were none. */
+  readonly met?: readonly string[];
   readonly mismatch?: Mismatch;
 }
 

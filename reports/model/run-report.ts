@@ -153,6 +153,8 @@ export interface RunSummary {
   readonly memory?: MemorySummary;
   /** How much the run exercised; absent in runs of release 0.2.0 and earlier. */
   readonly coverage?: Coverage;
+  /** Of generated SQL: the operators and edge cases that met, as in `UNION: NULL on the left`. */
+  readonly sqlCombinations?: readonly string[];
   /** The result of each check. */
   readonly checks: readonly SummaryCheck[];
   /** Folder of the run. */

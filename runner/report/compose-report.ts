@@ -158,6 +158,7 @@ function summarize(input: ReportInput, headline: RunReport['headline']): RunSumm
   const { verdict, cause } = compose(result.checks);
   const seededDefects = options.bugs.map((name) => ({ name, effect: BUGS[name as BugName] }));
   const coverage = composeCoverage(result, options.case);
+  const sqlCombinations = result.checks.find((check) => check.combinations)?.combinations;
   const used = result.memory;
   const memory = used && { quota: used.quota, peakTracked: used.peakTracked, actions: used.counts };
   return {
@@ -188,6 +189,7 @@ function summarize(input: ReportInput, headline: RunReport['headline']): RunSumm
     ...(result.counters === undefined ? {} : { cluster: result.counters }),
     ...(memory === undefined ? {} : { memory }),
     coverage,
+    ...(sqlCombinations && { sqlCombinations }),
     checks: result.checks.map(summaryOfCheck),
     runDir: paths.folder,
     report: paths.html,

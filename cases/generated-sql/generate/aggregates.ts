@@ -13,6 +13,7 @@ import {
 } from '../model/values.ts';
 import { randomExpression } from './expressions.ts';
 import type { Scope } from './scope.ts';
+import { opaque } from './workarounds.ts';
 
 /** An expression over the rows of `cursor.group`. `compute` gets the values other than NULL. */
 function aggregate<Operand extends Value>(
@@ -42,7 +43,9 @@ export const COUNT_ALL: Expression = {
   value: ({ group = [] }) => whole(group.length),
 };
 
-export function extreme(name: 'MIN' | 'MAX', operand: Expression): Expression {
+/** MariaDB's shortcut of taking MIN or MAX from an index can ignore conditions and joins. */
+export function extreme(scope: Scope, name: 'MIN' | 'MAX', given: Expression): Expression {
+  const operand = opaque(scope, given);
   const wanted = name === 'MIN' ? -1 : 1;
   const better = (best: Value, next: Value): Value =>
     best === null || compare(operand.kind, next, best) === wanted ? next : best;
@@ -58,7 +61,7 @@ export function basicAggregate(scope: Scope): Expression {
   return choices.weighted([
     [2, () => COUNT_ALL],
     [1, () => aggregate('int', 'COUNT($)', operand, count)],
-    [3, () => extreme(choices.pick(['MIN', 'MAX']), operand)],
+    [3, () => extreme(scope, choices.pick(['MIN', 'MAX']), operand)],
     [3, () => (summed ? aggregate(summed.kind, 'SUM($)', summed, sum) : COUNT_ALL)],
   ]);
 }

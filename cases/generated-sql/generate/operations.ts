@@ -1,16 +1,21 @@
 /** Generates the operations of one round: its tables, then transactions and queries on them. */
+import {
+  SQL_OPERATOR_NAMES,
+  type SqlOperator,
+} from '../../../checker/generated-sql/combinations.ts';
 import { picksAmongEquals } from '../model/select.ts';
 import { type Contents, contentsOf, type Database, type Table } from '../model/tables.ts';
 import type { Features } from '../server.ts';
 import type { Operation, Step, WriteStep } from '../step.ts';
 import type { Choices } from './choices.ts';
 import { libraryQuery } from './library.ts';
+import { probeSteps } from './probes/probes.ts';
 import { largeQuery, randomQuery } from './queries.ts';
-import { NARROW, randomIndex, randomTables } from './schema.ts';
+import { NARROW, PROBED_TABLE, randomIndex, randomTables } from './schema.ts';
 import { Statement } from './scope.ts';
 import { randomSplit } from './splits.ts';
 import { randomVariants } from './variants.ts';
-import { initialRows, randomWrite, transientRow } from './writes.ts';
+import { initialRows, probedRows, randomWrite, transientRow } from './writes.ts';
 
 /** In one round of three, the first table is large enough for operators to spill. */
 const LARGE_ROWS = { least: 120, most: 600 };
@@ -20,6 +25,8 @@ export class OperationGenerator {
   readonly tables: readonly Table[];
   private readonly largeRows: number;
   private readonly spread: number;
+  /** The operators that this round has yet to probe. */
+  private unprobed: SqlOperator[] = [];
 
   constructor(
     private readonly choices: Choices,
@@ -38,7 +45,13 @@ export class OperationGenerator {
       const count = (at === 0 && this.largeRows) || choices.between(1, 24);
       return [
         { kind: 'write', write: { kind: 'create', table } },
-        { kind: 'write', write: initialRows(choices, table, count, spread) },
+        {
+          kind: 'write',
+          write:
+            at === PROBED_TABLE
+              ? probedRows(choices, table, spread)
+              : initialRows(choices, table, count, spread),
+        },
         ...(this.isForTidb && choices.oneIn(2) ? [randomSplit(choices, table, spread)] : []),
       ];
     });
@@ -50,10 +63,21 @@ export class OperationGenerator {
       [12, () => ({ f: 'query', steps: [this.query(database, false)] })],
       [this.largeRows > 0 ? 4 : 0, () => ({ f: 'query', steps: [this.largeQuery(database)] })],
       [5, () => ({ f: 'library', steps: [this.libraryQuery(database)] })],
+      [2, () => this.probe(database)],
       [3, () => ({ f: 'write', steps: [this.write(database)] })],
       [5, () => ({ f: 'txn', steps: this.transaction(database) })],
       [1, () => ({ f: 'alter', steps: [this.alteration(database)] })],
     ]);
+  }
+
+  /** Probes the operators in random order. */
+  probe(database: Database): Operation {
+    const { length } = SQL_OPERATOR_NAMES;
+    if (this.unprobed.length === 0)
+      this.unprobed = this.choices.some(SQL_OPERATOR_NAMES, length, length);
+    const contents = contentsOf(database, (this.tables[PROBED_TABLE] as Table).name);
+    const operator = this.unprobed.pop() as SqlOperator;
+    return { f: 'probe', steps: probeSteps(operator, contents, () => this.statement(database)) };
   }
 
   private transaction(database: Database): Step[] {

@@ -102,9 +102,7 @@ function groupedQuery(scope: Scope, aggregate: (scope: Scope) => Expression): Se
   const items = [...groupBy, ...choices.list(1, 3, () => aggregate(scope))];
   const having = (): Expression => {
     const some = basicAggregate(scope);
-    // Without GROUP BY, MariaDB takes MIN and MAX from an index even if the join is empty.
-    const isSafe = groupBy.length > 0 || scope.statement.dialect === 'tidb';
-    const left = NUMERIC.includes(some.kind) && isSafe ? some : COUNT_ALL;
+    const left = NUMERIC.includes(some.kind) ? some : COUNT_ALL;
     return comparison(left, choices.pick(OPERATORS), scope.literal(left.kind));
   };
   const select = { items, from: scope.sources, where: randomWhere(scope), groupBy };
@@ -184,39 +182,52 @@ function innerSelect(statement: Statement): Select {
 }
 
 function commonTable(statement: Statement): Relation {
-  if (statement.choices.oneIn(2)) return recursiveTable(statement);
-  const relation = derivedRelation(innerSelect(statement));
-  return { ...relation, sql: 'cte', definition: `cte AS ${relation.sql}` };
-}
-
-/** Paths of up to three steps through the rows of a table: `r0` is an id, `r1` the step. */
-function recursiveTable(statement: Statement): Relation {
-  const { choices } = statement;
-  const start = randomFrom(statement, 1, true);
-  const seed: Select = {
-    items: [start.columns[0] as Expression, constant('int', UNIT)],
+  if (statement.choices.oneIn(2)) return sharedTable(innerSelect(statement));
+  const [start, next] = [randomFrom(statement, 1, true), randomFrom(statement, 1, true)];
+  const ids = {
+    items: start.columns.slice(0, 1),
     from: start.sources,
     where: indexCondition(start),
   };
+  return recursiveTable(ids, next, next.find('int') as Expression, next.columns[0]);
+}
+
+export function sharedTable(select: Select): Relation {
+  const relation = derivedRelation(select);
+  return { ...relation, sql: 'cte', definition: `cte AS ${relation.sql}` };
+}
+
+/**
+ * Paths of up to three steps through the rows of `next`: `r0` is a value, `r1` the step. A step
+ * goes from a value to the `result` of each row whose `key` equals it.
+ */
+export function recursiveTable(
+  start: Select,
+  next: Scope,
+  key: Expression,
+  result = key,
+): Relation {
+  const { choices, statement } = next;
+  const seed: Select = { ...start, items: [...start.items, constant('int', UNIT)] };
   const { columns } = derivedRelation(seed);
   let latest: readonly Row[] = [];
   const earlier = statement.source({ sql: 'cte', columns, rows: () => latest });
   const [id, step] = columnsOf(earlier) as [Expression, Expression];
-  const next = randomFrom(statement, 1, true);
-  const link = comparison(next.find('int') as Expression, '=', id);
+  const link = comparison(key, '=', id);
   const on = choices.oneIn(3) ? logical(link, 'AND', randomCondition(next, 0)) : link;
   const value = (cursor: Cursor): bigint => (step.value(cursor) as bigint) + UNIT;
   const recursion: Select = {
-    items: [next.columns[0] as Expression, { kind: 'int', sql: `${step.sql} + 1`, value }],
+    items: [result, { kind: 'int', sql: `${step.sql} + 1`, value }],
     from: [earlier, { ...(next.sources[0] as Source), join: 'JOIN', on }],
     where: comparison(step, '<', constant('int', whole(3))),
   };
-  const union = choices.pick(['UNION', 'UNION ALL']);
+  // The outer query could tell which of several equal strings UNION has kept.
+  const union = COLLATED.includes(result.kind) || choices.oneIn(2) ? 'UNION ALL' : 'UNION';
   const rows = (outer: Cursor): Row[] => {
     const all: Row[] = [];
     // Rows of different steps always differ, so UNION removes duplicates only within a step.
     for (latest = evaluate(seed, outer); latest.length > 0; latest = evaluate(recursion, outer)) {
-      if (union === 'UNION') latest = distinctRows(['int', 'int'], latest);
+      if (union === 'UNION') latest = distinctRows([result.kind, 'int'], latest);
       all.push(...latest);
     }
     return all;

@@ -110,6 +110,11 @@ export function invalidValue(choices: Choices, { type, nullable }: Column): Valu
   return type.length === undefined ? (type.invalid?.[0] ?? null) : 'x'.repeat(type.length + 1);
 }
 
+/** Probes read this table, by a nullable column that has an index. The first table may be large. */
+export const PROBED_TABLE = 1;
+export const PROBED_COLUMN = 1;
+export const PROBED_INDEX = 'probed';
+
 /** Two or three tables. They draw on a few types, so that they have columns to join on. */
 export function randomTables(choices: Choices, hasCollations: boolean): Table[] {
   const possible = TYPES.filter(
@@ -119,9 +124,14 @@ export function randomTables(choices: Choices, hasCollations: boolean): Table[] 
   return choices.list(2, 3, (n) => {
     const id: Column = { name: 'id', type: INT, nullable: false, defaultValue: null };
     const others = choices.list(2, 5, (at) => randomColumn(choices, at + 1, choices.pick(types)));
-    const columns = [id, ...others];
+    const isProbed = (at: number): boolean => n === PROBED_TABLE && at === PROBED_COLUMN;
+    const columns = [id, ...others].map((each, at) =>
+      isProbed(at) ? { ...each, nullable: true } : each,
+    );
     const secondary = choices.list(0, 3, (at) => randomIndex(choices, columns, `k${at + 1}`));
     const indexes = [...identity(choices, columns), ...secondary];
+    if (n === PROBED_TABLE)
+      indexes.push({ name: PROBED_INDEX, kind: 'KEY', columns: [PROBED_COLUMN] });
     return { name: `${NAME_PREFIX}t${n}`, columns, indexes, hasSerial: choices.oneIn(6) };
   });
 }

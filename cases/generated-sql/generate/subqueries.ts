@@ -44,7 +44,11 @@ function scalar(query: Omit<Select, 'items'>, item: Expression): Expression {
 
 /** A scalar subquery for a select list. */
 export function subqueryValue(outer: Scope): Expression {
-  const [query, inner] = innerQuery(outer);
+  return scalarOver(...innerQuery(outer));
+}
+
+/** A random aggregate over the rows of a query. */
+export function scalarOver(query: Omit<Select, 'items'>, inner: Scope): Expression {
   const item = basicAggregate(inner);
   // MIN and MAX may return any of several equal strings.
   return scalar(query, COLLATED.includes(item.kind) ? COUNT_ALL : item);
@@ -56,36 +60,54 @@ export function subqueryCondition(outer: Scope): Expression {
   const candidate = outer.column();
   const item = inner.find(candidate.kind);
   const isNegated = choices.oneIn(3);
-  const negation = isNegated ? 'NOT ' : '';
   // MariaDB ignores the NULLs of a subquery if the candidate is out of the range of its column.
   const select = { ...query, items: [item ? widened(inner, item) : inner.column()] };
-  const condition = (words: string, holds: (values: Value[], own: Value) => Value): Expression => ({
-    kind: 'int',
-    sql: `(${words} (${selectSql(select)}))`,
-    value: (cursor) => holds(valuesOf(select, cursor), candidate.value(cursor)),
-  });
-  const exists = (): Expression =>
-    condition(`${negation}EXISTS`, (values) => truth(values.length > 0 !== isNegated));
-  if (item === undefined) return exists();
-  const tests = (values: Value[], own: Value, operator: Operator): Value[] =>
-    values.map((value) => test(candidate.kind, own, operator, value));
-  const among = (): Expression =>
-    condition(`${candidate.sql} ${negation}IN`, (values, own) => {
-      const found = anyOf(tests(values, own, '='));
-      return isNegated ? negated(found) : found;
-    });
-  const quantified = (): Expression => {
-    const operator = choices.pick(['=', '<>', '<', '>=']);
-    const [word, combine] = choices.pick([['ANY', anyOf] as const, ['ALL', allOf] as const]);
-    const holds = condition(`${candidate.sql} ${operator} ${word}`, (values, own) =>
-      combine(tests(values, own, operator)),
-    );
-    // MariaDB's rewrite to MIN or MAX ignores UNSIGNED, and a sort can turn NULL into 0.
-    return opaque(outer, holds);
-  };
+  if (item === undefined) return exists(select, isNegated);
   const withExtreme = (): Expression => {
-    const limit = scalar(query, extreme(choices.pick(['MIN', 'MAX']), item));
+    const limit = scalar(query, extreme(inner, choices.pick(['MIN', 'MAX']), item));
     return compared(outer, candidate, choices.pick(OPERATORS), limit);
   };
-  return choices.pick([exists, exists, among, among, among, quantified, withExtreme])();
+  return choices.weighted([
+    [2, () => exists(select, isNegated)],
+    [3, () => among(candidate, select, isNegated)],
+    [1, () => quantified(outer, candidate, choices.pick(['ANY', 'ALL']), select)],
+    [1, withExtreme],
+  ]);
+}
+
+function condition(words: string, select: Select, value: (cursor: Cursor) => Value): Expression {
+  return { kind: 'int', sql: `(${words} (${selectSql(select)}))`, value };
+}
+
+export function exists(select: Select, isNegated: boolean): Expression {
+  return condition(`${isNegated ? 'NOT ' : ''}EXISTS`, select, (cursor) =>
+    truth(evaluate(select, cursor).length > 0 !== isNegated),
+  );
+}
+
+/** Compares the candidate with each row of the subquery. */
+function tests(candidate: Expression, operator: Operator, select: Select, cursor: Cursor): Value[] {
+  const own = candidate.value(cursor);
+  return valuesOf(select, cursor).map((value) => test(candidate.kind, own, operator, value));
+}
+
+export function among(candidate: Expression, select: Select, isNegated: boolean): Expression {
+  return condition(`${candidate.sql} ${isNegated ? 'NOT ' : ''}IN`, select, (cursor) => {
+    const found = anyOf(tests(candidate, '=', select, cursor));
+    return isNegated ? negated(found) : found;
+  });
+}
+
+export function quantified(
+  outer: Scope,
+  candidate: Expression,
+  word: 'ANY' | 'ALL',
+  select: Select,
+): Expression {
+  const operator = outer.choices.pick(['=', '<>', '<', '>=']);
+  const holds = condition(`${candidate.sql} ${operator} ${word}`, select, (cursor) =>
+    (word === 'ANY' ? anyOf : allOf)(tests(candidate, operator, select, cursor)),
+  );
+  // MariaDB's rewrite to MIN or MAX ignores UNSIGNED, and a sort can turn NULL into 0.
+  return opaque(outer, holds);
 }

@@ -60,6 +60,13 @@ export function randomWindow(scope: Scope): Expression {
   ]);
 }
 
+/** A window function whose partitions, or whose peers, are the rows with equal keys. */
+export function windowOnKey(scope: Scope, key: Expression, id: Expression): Expression {
+  const descending = scope.choices.oneIn(2);
+  if (scope.choices.oneIn(2)) return over(peerCall(scope), [], [{ key, descending }]);
+  return over(rowCall(scope), [key], [{ key: id, descending }]);
+}
+
 const PEER_FRAMES = [
   { sql: '', rows: ({ rows, end }) => rows.slice(0, end) },
   {

@@ -5,6 +5,7 @@ import { type MariaDb, startMariaDb } from '../../../testing/servers/mariadb.ts'
 import { constant, type Expression } from '../model/expression.ts';
 import { selectSql } from '../model/select.ts';
 import { sessionSettings } from '../server.ts';
+import { extreme } from './aggregates.ts';
 import { Choices } from './choices.ts';
 import { libraryQuery } from './library.ts';
 import { randomQuery } from './queries.ts';
@@ -21,6 +22,7 @@ const TABLES = [
     's VARCHAR(6), KEY (a), KEY (small), KEY (u)) COLLATE utf8mb4_general_ci',
   "INSERT INTO t VALUES (1, NULL, NULL, -2.00, 7, 'a'), " +
     "(501, 1, 1, 0.50, 18446744073709551612, 'a ')",
+  'CREATE TABLE tiny (a TINYINT, b TINYINT, KEY (a, b)) SELECT 127 AS a, 127 AS b',
   'CREATE TABLE many (id INT PRIMARY KEY, a INT) SELECT seq AS id, seq AS a FROM seq_1_to_100',
 ];
 
@@ -41,6 +43,12 @@ const WRONG_RESULTS: [title: string, query: (scope: Scope) => string, rows: unkn
     (scope) =>
       `SELECT id FROM t WHERE ${opaque(scope, expression('11 < ALL (SELECT u FROM t)')).sql}`,
     [],
+  ],
+  [
+    'MIN from an index, with a value out of range',
+    (scope) =>
+      `SELECT ${extreme(scope, 'MIN', expression('b')).sql} FROM tiny WHERE a = 227 AND b = 325`,
+    [null],
   ],
   [
     'a remainder of zero',
@@ -148,7 +156,7 @@ describe('only TiDB is sent', () => {
     ['a JSON path with last', /\[last\]/],
     ['a hexadecimal literal', /x'61'/],
     ['a DISTINCT aggregate with little memory', /\(DISTINCT .*quota$/],
-    ['HAVING with MIN or MAX but without GROUP BY', /^(?!.*GROUP BY).* HAVING \((MIN|MAX)/],
+    ['MIN or MAX of a column', /(MIN|MAX)\(x\d/],
   ])('%s', (_, pattern) => {
     expect(forTidb.some((sql) => pattern.test(sql))).toBe(true);
     expect(forMysql.filter((sql) => pattern.test(sql))).toEqual([]);

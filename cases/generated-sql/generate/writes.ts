@@ -15,7 +15,7 @@ import type { Choices } from './choices.ts';
 import { comparison, inList, logical } from './comparisons.ts';
 import { indexCondition, joinCondition, randomExpression } from './expressions.ts';
 import { randomWhere } from './queries.ts';
-import { invalidValue, validValue } from './schema.ts';
+import { invalidValue, PROBED_COLUMN, validValue } from './schema.ts';
 import { Scope, type Statement } from './scope.ts';
 
 /** A table with fewer rows mostly gets INSERTs. */
@@ -27,6 +27,21 @@ export function initialRows(choices: Choices, table: Table, count: number, sprea
     table.columns.map((column, at) => (at === 0 ? whole(id) : validValue(choices, column, spread))),
   );
   return { kind: 'insert', verb: 'INSERT IGNORE', table, columns: [...table.columns.keys()], rows };
+}
+
+/** Like `initialRows`; the first rows have two NULLs and two equal values in the probed column. */
+export function probedRows(choices: Choices, table: Table, spread: number): Insert {
+  const insert = initialRows(choices, table, choices.between(8, 24), spread);
+  const twice = validValue(
+    choices,
+    { ...(table.columns[PROBED_COLUMN] as Column), nullable: false },
+    spread,
+  );
+  const keys = choices.some([null, null, twice, twice], 4, 4);
+  const rows = insert.rows.map((row, at) =>
+    at < keys.length ? row.with(PROBED_COLUMN, keys[at] ?? null) : row,
+  );
+  return { ...insert, rows };
 }
 
 export function randomWrite(statement: Statement, { table, rows }: Contents): Write {
