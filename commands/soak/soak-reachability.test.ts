@@ -1,8 +1,11 @@
 import { expect, test } from 'vitest';
+import { COMBINATIONS } from '../../checker/generated-sql/combinations.ts';
 import { FAULT_POINT_NAMES } from '../../cluster/shared/fault-points.ts';
 import { RARE_PATH_NAMES } from '../../cluster/shared/rare-paths.ts';
+import type { ClusterCounters } from '../../cluster/surface.ts';
+import { FAULT_PAIRS } from '../../nemesis/sequences.ts';
 import type { SeedResult } from '../../runner/soak/results-log.ts';
-import { reachedByRun } from '../../runner/soak/soak-reachability.ts';
+import { combinedInRun, reachedByRun } from '../../runner/soak/soak-reachability.ts';
 import { sampleResult, sampleSoakReport } from '../../testing/samples/sample-soak.ts';
 import { renderSoakText } from './soak-text.ts';
 
@@ -50,4 +53,24 @@ test('seeds of another release are left out, and the summary says so', () => {
   );
   expect(sampleSoakReport(others)).not.toHaveProperty('reachability');
   expect(textOf(...others)).toContain('never reached  not recorded');
+});
+
+test('a soak reports the second faults that acted, and the missed edge cases of SQL', () => {
+  const missed = 'LEFT JOIN by MergeJoin: NULL on the right';
+  const seed = (faultPairs: string[], sqlCombinations: string[]): SeedResult => ({
+    ...ALMOST_ALL,
+    ...combinedInRun({ cluster: { faultPairs } as unknown as ClusterCounters, sqlCombinations }),
+  });
+  const results = [
+    seed(
+      ['lock-wait > split', 'lock-wait > kill'],
+      COMBINATIONS.filter((name) => name !== missed),
+    ),
+    seed(['lock-wait > split', 'commit > kill'], []),
+  ];
+  expect(sampleSoakReport(results).reachability).toMatchObject({
+    faultPairs: { 'lock-wait > split': 2, 'lock-wait > kill': 1, 'retry > kill': 0 },
+  });
+  expect(textOf(...results)).toContain(`2 of ${FAULT_PAIRS.length} pairs reached, after 1 of`);
+  expect(textOf(...results)).toContain(` operator edge cases: ${missed}\n`);
 });

@@ -67,6 +67,10 @@ export interface SeedResult {
   readonly notExercised?: string;
   /** One bit for each rare path taken and fault point fired; `summary.json` has their names. */
   readonly reached?: string;
+  /** The second faults that acted, in the encoding of `name-list.ts`; absent if none did. */
+  readonly pairs?: string;
+  /** The edge cases that operators of generated SQL met, in the same encoding. */
+  readonly combinations?: string;
   /** Elapsed wall time of the soak, over all its sessions, when the seed finished. */
   readonly soakSeconds: number;
 }

@@ -19,7 +19,7 @@ import type { Reach, SeedResult } from './results-log.ts';
 import { coverageOfRun } from './soak-coverage.ts';
 import type { SoakPlan } from './soak-folder.ts';
 import { type Outcome, outcomeOfRun, verdictOfOutcome, worseOutcome } from './soak-outcome.ts';
-import { reachedByRun } from './soak-reachability.ts';
+import { combinedInRun, reachedByRun } from './soak-reachability.ts';
 import { signaturesOf } from './soak-signature.ts';
 
 /** The result of a seed before it is written to the results log. */
@@ -140,7 +140,7 @@ function result(
     ...(summary?.operations === undefined ? {} : { reach: reachOf(summary) }),
     ...(summary === undefined
       ? {}
-      : { ...coverageOfRun(summary), ...reachedByRun(summary.cluster) }),
+      : { ...coverageOfRun(summary), ...reachedByRun(summary.cluster), ...combinedInRun(summary) }),
   };
 }
 

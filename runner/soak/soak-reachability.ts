@@ -1,7 +1,11 @@
+import { COMBINATIONS } from '../../checker/generated-sql/combinations.ts';
 import { FAULT_POINT_NAMES } from '../../cluster/shared/fault-points.ts';
 import { RARE_PATH_NAMES } from '../../cluster/shared/rare-paths.ts';
 import { hashText } from '../../cluster/sim/rng.ts';
 import type { Reached } from '../../cluster/surface.ts';
+import { FAULT_PAIRS } from '../../nemesis/sequences.ts';
+import type { RunSummary } from '../../reports/model/run-report.ts';
+import { NameList } from './name-list.ts';
 import type { SeedResult } from './results-log.ts';
 
 /** The rare paths and fault points that a soak has reached, and those that it has not. */
@@ -16,6 +20,16 @@ export interface Reachability {
   readonly rarePaths: Readonly<Record<string, number>>;
   /** For each fault point, the number of seeds in which it fired. */
   readonly faultPoints: Readonly<Record<string, number>>;
+  /**
+   * For each event and second fault, such as `lock-wait > split`, the number of seeds in which that
+   * fault acted. Absent if no seed had one.
+   */
+  readonly faultPairs?: Readonly<Record<string, number>>;
+  /**
+   * For each SQL operator and edge case, such as `UNION: NULL on the left`, the number of seeds in
+   * which they met. Absent if no seed ran generated SQL.
+   */
+  readonly sqlCombinations?: Readonly<Record<string, number>>;
 }
 
 const NAMES: readonly string[] = [...RARE_PATH_NAMES, ...FAULT_POINT_NAMES];
@@ -34,6 +48,21 @@ export function reachedByRun(cluster: Reached | undefined): Pick<SeedResult, 're
   return { reached: PREFIX + digits };
 }
 
+const PAIRS = new NameList(FAULT_PAIRS);
+const SQL = new NameList(COMBINATIONS);
+
+/** The second faults and the edge cases of SQL operators that a run reached. */
+export function combinedInRun({
+  cluster,
+  sqlCombinations,
+}: Pick<RunSummary, 'cluster' | 'sqlCombinations'>): Pick<SeedResult, 'pairs' | 'combinations'> {
+  const { faultPairs = [] } = cluster ?? {};
+  return {
+    ...(faultPairs.length > 0 && { pairs: PAIRS.encode(faultPairs) }),
+    ...(sqlCombinations && { combinations: SQL.encode(sqlCombinations) }),
+  };
+}
+
 /** Undefined if no seed recorded it for the paths and points of this release. */
 export function reachabilityOfSoak(results: readonly SeedResult[]): Reachability | undefined {
   const totals = NAMES.map(() => 0);
@@ -50,11 +79,15 @@ export function reachabilityOfSoak(results: readonly SeedResult[]): Reachability
   const seedsOf = (name: string): number => totals[NAMES.indexOf(name)] ?? 0;
   const byName = (names: readonly string[]) =>
     Object.fromEntries(names.map((name) => [name, seedsOf(name)]));
+  const faultPairs = PAIRS.count(results.map(({ pairs }) => pairs));
+  const sqlCombinations = SQL.count(results.map(({ combinations }) => combinations));
   return {
     seeds,
     neverReached: RARE_PATH_NAMES.filter((name) => seedsOf(name) === 0),
     neverFired: FAULT_POINT_NAMES.filter((name) => seedsOf(name) === 0),
     rarePaths: byName(RARE_PATH_NAMES),
     faultPoints: byName(FAULT_POINT_NAMES),
+    ...(faultPairs && { faultPairs }),
+    ...(sqlCombinations && { sqlCombinations }),
   };
 }

@@ -113,11 +113,29 @@ function reachabilityRows({ reachability, seeds: { done } }: SoakReport): Row[] 
     return [['never reached', 'not recorded: it needs finished simulated runs of this release']];
   }
   const { seeds, neverReached, neverFired, rarePaths, faultPoints } = reachability;
+  const { faultPairs, sqlCombinations } = reachability;
   const among = amongSeeds(seeds, done);
   return [
     ['never reached', `${missing(neverReached, rarePaths, 'rare path')}${among}`],
     ['never fired', `${missing(neverFired, faultPoints, 'fault point')}${among}`],
+    ...(faultPairs === undefined ? [] : [pairRow(faultPairs)]),
+    ...(sqlCombinations === undefined ? [] : [sqlRow(sqlCombinations)]),
   ];
+}
+
+function sqlRow(combinations: Readonly<Record<string, number>>): Row {
+  const missed = Object.keys(combinations).filter((name) => combinations[name] === 0);
+  return ['SQL missed', missing(missed, combinations, 'operator edge case')];
+}
+
+/** How many pairs of an event and a second fault were reached, and after how many events. */
+function pairRow(faultPairs: Readonly<Record<string, number>>): Row {
+  const all = Object.keys(faultPairs);
+  const reached = all.filter((pair) => faultPairs[pair] !== 0);
+  const events = (pairs: string[]): number => new Set(pairs.map((pair) => pair.split(' ')[0])).size;
+  const pairs = `${count(reached.length)} of ${counted(all.length, 'pair')} reached`;
+  const after = `after ${count(events(reached))} of ${counted(events(all), 'event')}`;
+  return ['second faults', `${pairs}, ${after} (all in summary.json)`];
 }
 
 function missing(names: readonly string[], all: object, noun: string): string {
