@@ -1,4 +1,6 @@
 import type { Assertions } from '../cluster/checks/events/assertions.ts';
+import type { ResponseContext } from '../cluster/checks/responses/response-context.ts';
+import { Sampler } from '../cluster/checks/responses/sampler.ts';
 import { Collector } from '../rules/collector.ts';
 import { render } from '../rules/render.ts';
 
@@ -9,4 +11,13 @@ export function throwingAssertions(): Assertions {
     throw new Error(`${rule}: ${render(message)}`);
   };
   return { examined, skipped, fail };
+}
+
+/** The same for the rules on responses, all of which come from node 1. */
+export function throwingContext(
+  nowUs = (): number => 0,
+  newestTs = (): number => 0,
+): ResponseContext {
+  const [rules, sampler] = [throwingAssertions(), new Sampler(nowUs)];
+  return { rules, sampler, nowUs, newestTs, activeNode: () => 1, activeName: () => ['node 1'] };
 }

@@ -11,16 +11,17 @@ import { type Bugs, NO_BUGS } from '../cluster/shared/bugs.ts';
 import { Dictionary } from '../cluster/shared/columns/dictionary.ts';
 import { costsAtScale } from '../cluster/shared/costs.ts';
 import { type Key, keySpace, makeKey } from '../cluster/shared/key.ts';
+import type { Log } from '../cluster/shared/log.ts';
 import { PROFILES } from '../cluster/shared/profiles.ts';
 import { Disk, type Process, type Wait, World } from '../cluster/sim/index.ts';
-import { TxnClient, TxnStorage } from '../cluster/tidb/txn/index.ts';
+import { GcState, TxnClient, TxnStorage } from '../cluster/tidb/txn/index.ts';
 import { type Engine, Store, StoreStorage } from '../cluster/tikv/index.ts';
 import type { Peer } from '../cluster/tikv/peer.ts';
 
 const CLIENT = 9;
 /** A second client, whose changes the first one does not know about. */
 const OTHER_CLIENT = 8;
-const PD = 1;
+export const PD = 1;
 const STORES = [2, 3];
 
 /** The key space of all test keys: a string key and an integer value. */
@@ -40,6 +41,7 @@ export function keyOf(name: string): Key {
 /** A small cluster; keys from `m` are in a separate region on the second store. */
 export class KvCluster {
   readonly world: World;
+  readonly pd: PdMember;
   readonly client: TxnClient;
   readonly storage: TxnStorage;
   /** PD's knowledge of the regions. */
@@ -51,13 +53,17 @@ export class KvCluster {
   readonly observer = new Invariants(
     () => this.world.nowUs,
     (id) => `node ${id}`,
+    () => this.world.scheduler.activeNode,
   );
   readonly disks = new Map<number, Disk>();
   private readonly bugs: Bugs;
   private readonly costs = costsAtScale(1);
 
-  /** With `replicated`, both stores have both regions, and each leads one. */
-  constructor(seed = '1', bugs: Bugs = NO_BUGS, replicated = false) {
+  /**
+   * @param replicated both stores have both regions, and each leads one
+   * @param checksClient the rules on the client apply too
+   */
+  constructor(seed = '1', bugs: Bugs = NO_BUGS, replicated = false, checksClient = false) {
     this.bugs = bugs;
     this.world = new World(seed, { minUs: 80, tailUs: 20 });
     const dictionary = new Dictionary();
@@ -72,7 +78,7 @@ export class KvCluster {
         { startKey: middle, endKey: '', stores: replicated ? [two, one] : [two] },
       ],
     );
-    new PdMember({
+    this.pd = new PdMember({
       process: this.world.start(PD, 'pd-0'),
       storage: new EtcdStorage(),
       disk: new Disk(this.world, PD, { minUs: 250, tailUs: 100 }),
@@ -90,9 +96,9 @@ export class KvCluster {
       this.startStore(store);
     }
     const process = this.world.start(CLIENT, 'tidb-0');
-    this.client = new TxnClient(process, [PD], bugs, (level, _source, message) =>
-      this.log.push(`${level} ${message}`),
-    );
+    const log: Log = (level, _source, message) => this.log.push(`${level} ${message}`);
+    const observer = checksClient ? this.observer.clientObserver() : undefined;
+    this.client = new TxnClient(process, [PD], bugs, log, new GcState(), observer);
     this.storage = new TxnStorage(this.client);
     this.world.scheduler.runUntil(1_000_000);
   }

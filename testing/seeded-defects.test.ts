@@ -64,14 +64,15 @@ const DETECTIONS: Readonly<Partial<Record<BugName, Detection>>> = {
     settings: KILLED,
     plan: KILL,
     seed: '1',
-    check: 'ledger.no-phantom',
+    check: 'cluster.invariants',
   },
   'client.undeterminedAsSuccess': {
     settings: KILLED,
     plan: KILL,
     seed: '2',
-    check: 'ledger.acked-present',
+    check: 'cluster.invariants',
   },
+  'sql.insertLost': { settings: HOT, seed: '1', check: 'ledger.acked-present' },
   'sql.limitBeforeOrder': { settings: HOT, seed: '1', check: 'ledger.causality-unique' },
 };
 

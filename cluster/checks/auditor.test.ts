@@ -134,9 +134,9 @@ describe('the final audit finds what no client of the run has met', () => {
       (idle) => stores(idle).map(({ raft }) => Object.assign(raft.pd, { onResponse() {} })),
     ],
     [
-      'lock waiters that are not woken',
+      'deadlocks that are not reported',
       'liveness.transactions.waiters',
-      (idle) => stores(idle).map(({ locks }) => Object.assign(locks, { released() {} })),
+      (idle) => stores(idle).map(({ locks }) => Object.assign(locks, { deadlocked() {} })),
     ],
     [
       'resolved timestamps that reach no follower',

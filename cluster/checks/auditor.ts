@@ -42,6 +42,7 @@ export class Auditor implements Audit {
   }
 
   auditIfDue(): void {
+    this.cluster.invariants.throwIfViolated();
     if (this.cluster.world.scheduler.trace.events >= this.dueEvents) this.audit();
   }
 
@@ -57,7 +58,9 @@ export class Auditor implements Audit {
     for (const replicas of byId.values()) this.raft.audit(replicas);
     auditRegions(log, regions);
     const inTurn = current[this.audits++ % current.length];
-    if (inTurn !== undefined) auditData(log, inTurn);
+    if (cluster.invariants.sampler.isUnlimited) {
+      for (const replicas of current) auditData(log, replicas);
+    } else if (inTurn !== undefined) auditData(log, inTurn);
     auditPd(this, leader, current);
     auditClients(this);
     log.beginAudit();

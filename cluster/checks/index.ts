@@ -7,6 +7,9 @@
  *
  * - `events/`: *invariants*. Stores and PD report each step to an observer, and never read from it.
  *   A violation ends the run at that event.
+ * - `responses/`: invariants on each *response* of a store, of PD and of a transaction client: was
+ *   the node entitled to answer, and does the answer agree with the state at that moment? The
+ *   costly ones check a sample (`sampler.ts`).
  * - `state/`: *audits*. An invariant cannot see a step that is missing. An audit reads the nodes'
  *   memory and disks between two events, so it finds the effect of one. It also bounds how long a
  *   transient state lasts while no fault is active. `auditor.ts` decides when.

@@ -90,6 +90,10 @@ export class PdLeaders implements PdObserver {
     private readonly nowUs: () => number,
   ) {}
 
+  get responses(): PdObserver['responses'] {
+    return this.invariants.responses;
+  }
+
   granted(ts: number, count: number, savedMs: number, node: number): void {
     const nowUs = this.nowUs();
     const lastUs = virtualUs(ts);

@@ -1,9 +1,30 @@
-import type { RegionHeartbeat } from './heartbeat.ts';
+import type { EtcdCommand, EtcdResult, EtcdState } from './etcd-state.ts';
+import type { RegionHeartbeat, RegionHeartbeatResponse } from './heartbeat.ts';
 import type { BasicCluster } from './inventory/basic-cluster.ts';
+import type { RegionStorage } from './inventory/region-tree.ts';
 import type { Operator } from './operators/operator.ts';
+import type { PdReply, PdRequest } from './request.ts';
+
+/** The state that a member's responses are based on. */
+export interface PdView {
+  readonly regions: RegionStorage;
+  readonly config: { readonly maxReplicas: number };
+}
+
+/** Observes all that a member tells other nodes. */
+export interface PdResponseObserver {
+  responded(request: PdRequest, reply: PdReply, view: PdView): void;
+  /** A step is sent without a request. `known` is the region's latest heartbeat. */
+  pushed(step: RegionHeartbeatResponse, known: RegionHeartbeat | undefined, replicas: number): void;
+  /** An id is taken for a region or a peer. */
+  pooledId(id: number): void;
+  /** A member has applied entry `index` of etcd. */
+  transacted(index: number, command: EtcdCommand, before: EtcdState, result: EtcdResult): void;
+}
 
 /** Receives PD's timestamps and leases, for counters and invariants. PD never queries it. */
 export interface PdObserver {
+  readonly responses: PdResponseObserver;
   /** A member that believes it leads issued `count` timestamps up to `ts`. */
   granted(ts: number, count: number, savedMs: number, node: number): void;
   /** A member received a Raft message from another. */

@@ -40,7 +40,7 @@ export class Placement {
       config,
       nowUs,
       stream: (label) => new Rng(seed, `pd/${label}/${process.node}/${nowUs}`),
-      allocId: () => this.ids.take(),
+      allocId: () => this.allocateId(),
       knownRegions: regions.all().length,
       schedulers,
       tombstones,
@@ -66,6 +66,12 @@ export class Placement {
     this.show();
     this.arm();
     return steps.filter((step) => step !== undefined);
+  }
+
+  private allocateId(): number {
+    const id = this.ids.take();
+    this.observer.responses.pooledId(id);
+    return id;
   }
 
   private beforeHeartbeat({ region: { id, epoch } }: RegionHeartbeat): void {
@@ -113,7 +119,10 @@ export class Placement {
       this.process.after(10_000, () => this.tick(this.armedUs));
       return;
     }
+    const { cluster } = this.coordinator;
     for (const { store, response } of this.coordinator.tick(this.nowUs)) {
+      const known = cluster.region(response.region);
+      this.observer.responses.pushed(response, known, cluster.config.maxReplicas);
       this.process.send(store, { kind: 'operator-step', step: response }, response.region);
     }
     this.show();

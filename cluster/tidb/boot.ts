@@ -11,13 +11,21 @@ import { Server } from './server.ts';
 import { type Configuration, configurationOf } from './settings/configuration.ts';
 import { GlobalVariables } from './settings/global-variables.ts';
 import { parseDuration } from './settings/go-duration.ts';
-import { type GcSettings, GcState, GcWorker, TxnClient, TxnStorage } from './txn/index.ts';
+import {
+  type ClientObserver,
+  type GcSettings,
+  GcState,
+  GcWorker,
+  TxnClient,
+  TxnStorage,
+} from './txn/index.ts';
 
 export type { TidbShared } from './node.ts';
 
 /** Inputs for starting one incarnation of a TiDB node. */
 export interface BootContext extends Omit<NodeParts, 'storage'> {
   readonly pdNodes: readonly number[];
+  readonly clientObserver?: ClientObserver;
 }
 
 /** State that the TiDB nodes of a cluster share. It survives node kills. */
@@ -41,7 +49,7 @@ export function tidbShared(
 
 export function bootTidb(context: BootContext): void {
   const { process, pdNodes, shared, bugs, log } = context;
-  const client = new TxnClient(process, pdNodes, bugs, log, shared.gc);
+  const client = new TxnClient(process, pdNodes, bugs, log, shared.gc, context.clientObserver);
   const storage = new TxnStorage(client);
   // Listed, because a spread would give each incarnation another shape, and V8 would recompile.
   const { profile, memoryObserver, costs, configuration, files } = context;

@@ -77,4 +77,6 @@ export {
 export { storageKind } from './schema/catalog-type.ts';
 export type { ClientReply, ClientRequest } from './server.ts';
 export { type Configuration, configuredVariables } from './settings/configuration.ts';
+export type { ScanSpec } from './transaction.ts';
 export { BUDGET_MS, GcWorker, TxnClient, TxnStorage } from './txn/index.ts';
+export type * from './txn/observer.ts';

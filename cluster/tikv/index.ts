@@ -40,10 +40,13 @@
 export { Engine } from './columns/engine.ts';
 export type {
   Decision,
+  LockWaitObserver,
   ObservedPeer,
   PeerState,
   RaftObserver,
   RaftStatus,
+  ResponseObserver,
+  ServedRead,
   StoreObserver,
 } from './observer.ts';
 export { PeerStorage, StoreStorage } from './peer-storage.ts';

@@ -1,12 +1,26 @@
 import type { MvccReader } from '../mvcc/engine.ts';
+import type { Lock } from '../mvcc/records.ts';
+import type { KeyError } from '../mvcc/request.ts';
 import type { Raft, RaftMessage } from '../raft/index.ts';
 import type { Key } from '../shared/key.ts';
 import type { Engine } from './columns/engine.ts';
 import type { RaftCommand } from './command.ts';
 import type { Executed } from './commands.ts';
 import type { Lease } from './lease.ts';
+import type { Waiter } from './locks/lock-manager.ts';
 import type { PeerStorage } from './peer-storage.ts';
-import type { RegionInfo, WriteRequestBody } from './request.ts';
+import type { ScanResult } from './reading/coprocessor.ts';
+import type {
+  BatchGetRequest,
+  CopRequest,
+  GetRequest,
+  KvReply,
+  KvReplyBody,
+  KvRequest,
+  ReadIndexRequest,
+  RegionInfo,
+  WriteRequestBody,
+} from './request.ts';
 
 /** A transactional request and the leader's decision, which has not been applied yet. */
 export interface Decision {
@@ -15,6 +29,15 @@ export interface Decision {
   /** The locks and records before the decision. */
   readonly reader: MvccReader;
   /** The store calculates commit timestamps above this one. */
+  readonly maxTs: number;
+}
+
+/** A read and its result, with the state that it was served from. */
+export interface ServedRead {
+  readonly request: GetRequest | BatchGetRequest | CopRequest | ReadIndexRequest;
+  readonly reply: KvReplyBody | ScanResult;
+  readonly region: RegionInfo;
+  readonly engine: Engine;
   readonly maxTs: number;
 }
 
@@ -61,12 +84,31 @@ export interface RaftObserver {
   changedMembers(peer: ObservedPeer): void;
 }
 
+/** Observes the lock requests that wait. */
+export interface LockWaitObserver {
+  began(waiter: Waiter, timeoutUs: number): void;
+  /** A command of this store has removed a lock. */
+  released(lock: Lock): void;
+  ended(waiter: Waiter, error: KeyError): void;
+}
+
+/** Observes the responses of the stores. */
+export interface ResponseObserver {
+  readonly lockWaits: LockWaitObserver;
+  /** A peer is about to execute a read or a write command. */
+  serves(peer: ObservedPeer, request: KvRequest): void;
+  read(served: ServedRead): void;
+  /** A command that was decided gets its response. */
+  responded(decision: Decision, reply: KvReply): void;
+}
+
 /**
  * Observes the stores, for the counters and the invariants of a run. A store only notifies it and
  * never queries it, so an observer cannot affect the run.
  */
 export interface StoreObserver {
   readonly raft: RaftObserver;
+  readonly responses: ResponseObserver;
   /** A peer became leader of its region. */
   elected(region: RegionInfo, term: number, store: number): void;
   /** A peer refused a request because it is not the leader. */
@@ -96,8 +138,6 @@ export interface StoreObserver {
   readOnReplica(): void;
   /** A follower assumes that it has everything committed at or below `ts`. */
   safeTsAdvanced(at: PeerState, ts: number): void;
-  /** A leader grants a follower read. It calculates commit timestamps above `maxTs`. */
-  followerRead(region: RegionInfo, readTs: number, maxTs: number): void;
   /** A leader announces that nothing more will be committed at or below a timestamp. */
   resolved(at: PeerState, resolvedTs: number): void;
   /** All that is visible at `readTs` in a range of a region was read. */

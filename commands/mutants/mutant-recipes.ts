@@ -26,6 +26,7 @@ const OF_STALE_READ = '`cluster/tidb/txn/stale-read.test.ts`';
 const OF_STORE = 'the golden tests of `cluster/tikv`';
 const OF_PD = 'the golden tests of `cluster/pd`';
 const OF_COPR = '`cluster/tidb/copr/defects.test.ts`';
+const OF_RESPONSES = '`cluster/checks/responses/defects.test.ts`';
 const OF_GC = '`cluster/tidb/txn/gc-worker.test.ts`';
 
 /** Defects without a recipe, and the tests that detect each. A soak finds some of them. */
@@ -50,6 +51,19 @@ export const WITHOUT_RECIPE: Readonly<Partial<Record<BugName, string>>> = {
   'pd.mergeLimitIgnored': OF_PD,
   'pd.mergeOpHalfCancelled': OF_PD,
   'pd.operatorOnStaleRegion': OF_PD,
+  'pd.followerRoutes': OF_RESPONSES,
+  'pd.scanOmitsRegion': OF_RESPONSES,
+  'pd.idsReadBeforeSave': OF_RESPONSES,
+  'pd.renewalNotRecorded': OF_RESPONSES,
+  'pd.mergeWithoutMove': OF_RESPONSES,
+  'tso.lateCallerJoinsBatch': OF_RESPONSES,
+  'txn.ackBeforeApply': OF_RESPONSES,
+  'txn.waitersNotWoken': OF_RESPONSES,
+  'txn.lockNotRetried': OF_RESPONSES,
+  'txn.lockOnlyKeysNotSent': OF_RESPONSES,
+  'read.epochIgnored': OF_RESPONSES,
+  'read.scanDropsRow': OF_RESPONSES,
+  'read.retrySkipsRegions': OF_RESPONSES,
   'raft.commit-old-term-by-count': OF_RAFT,
   'raft.conf-change-while-pending': OF_RAFT,
   'raft.late-good-night': OF_RAFT,

@@ -21,6 +21,7 @@ import { PD_INVARIANTS } from './pd.ts';
 import { RAFT_INVARIANTS } from './raft.ts';
 import { REGION_INVARIANTS } from './regions.ts';
 import { REQUEST_RULES } from './requests.ts';
+import { RESPONSE_INVARIANTS } from './responses.ts';
 import { RUN_INVARIANTS, RUN_RULES } from './run.ts';
 import { STATE_RULES } from './state.ts';
 import { TRANSACTION_INVARIANTS } from './transactions.ts';
@@ -33,6 +34,7 @@ export const INVARIANTS = {
   ...PD_INVARIANTS,
   ...TRANSACTION_INVARIANTS,
   ...RUN_INVARIANTS,
+  ...RESPONSE_INVARIANTS,
 };
 
 /** Rules that the auditor of the simulated cluster evaluates. */

@@ -91,7 +91,7 @@ export const LIVENESS_RULES = declareRules(
       component: 'sql',
     },
     'liveness.transactions.waiters': {
-      text: 'a cycle of lock waits is detected, and a released lock wakes all its waiters',
+      text: 'a cycle of lock waits is detected',
       unit: 'probe',
       when: 'end',
       component: 'transaction',

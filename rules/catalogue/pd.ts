@@ -30,7 +30,7 @@ export const PD_INVARIANTS = declareRules(
       skips: 'another heartbeat of the same batch may have evicted the newer region',
     },
     'pd.ids': {
-      text: 'no id is used for two regions or peers',
+      text: 'an id is allocated once and only after etcd has reserved it, and the ids of regions and peers increase',
       unit: 'id',
     },
     'pd.operators': {

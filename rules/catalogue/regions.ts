@@ -23,7 +23,6 @@ export const REGION_INVARIANTS = declareRules(
     'region.key-range': {
       text: 'a region reads and writes only keys within its range',
       unit: 'request',
-      skips: 'the stores had already executed 4,000 commands',
     },
     'region.stale-write': {
       text: 'a write, a split, a merge or a membership change is applied only in the epoch in which it was proposed',

@@ -36,11 +36,6 @@ export const REQUEST_RULES = declareRules(
       text: 'a COMMIT does not repeat the writes of its transaction with a new start_ts',
       unit: 'commit',
     },
-    'requests.commit-confirmed': {
-      text: 'a COMMIT succeeds only after the stores have confirmed its prewrites and its primary key',
-      unit: 'commit',
-      component: 'client',
-    },
     'requests.rows-sent': {
       text: 'every row of a committed INSERT is prewritten',
       unit: 'table write',

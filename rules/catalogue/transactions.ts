@@ -1,4 +1,5 @@
 import { declareRules } from '../rule.ts';
+import { NOT_SAMPLED } from './responses.ts';
 
 /** Invariants of Percolator, garbage collection and a statement's end. */
 export const TRANSACTION_INVARIANTS = declareRules(
@@ -61,6 +62,10 @@ export const TRANSACTION_INVARIANTS = declareRules(
     'txn.max-ts.follower-read': {
       text: 'a follower read advances the max_ts of the leader',
       unit: 'follower read',
+    },
+    'txn.max-ts.read': {
+      text: 'a read, an existence check or a status check advances max_ts to its timestamp',
+      unit: 'response',
     },
     'txn.max-ts.sync': {
       text: 'a new leader syncs max_ts with PD before it calculates a commit_ts',
@@ -133,12 +138,11 @@ export const TRANSACTION_INVARIANTS = declareRules(
     'txn.decision.postcondition': {
       text: 'the response to a command describes the locks and records that it leaves, and it changes no others',
       unit: 'command',
-      skips: 'the stores had already executed 4,000 commands',
+      skips: NOT_SAMPLED,
     },
     'txn.decision.committer': {
       text: 'a client names one primary, marks retries, and prewrites all keys before it takes a commit_ts and commits',
-      unit: 'command',
-      skips: 'the stores had already executed 4,000 commands',
+      unit: 'commit',
     },
     'memory.baseline': {
       text: 'a finished statement holds no tracked memory and no temporary file',

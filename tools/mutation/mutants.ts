@@ -39,7 +39,8 @@ export type Mutant = Span &
 const COMPARISONS: ReadonlySet<string> = new Set<Comparison>(['<', '<=', '>', '>=']);
 
 /** Seeded defects, fault points and reports to the checks: the harness, not the database. */
-const HARNESS = /\b(?:bugs|observer|points|reach\w*|audit\w*)\??[.(]|\bthrow new \w*Error\b/;
+const HARNESS =
+  /\b(?:bugs|observer|watch|exchange|showRead|points|reach\w*|audit\w*)\??[.(]|\bthrow new \w*Error\b/;
 
 /** All mutants of a source file. */
 export function mutantsOf(file: string, text: string): Mutant[] {

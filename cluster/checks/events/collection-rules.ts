@@ -21,18 +21,18 @@ export class CollectionRules {
   constructor(private readonly rules: Assertions) {}
 
   /** A peer is about to run GC. Its leaves are copied on write, so keeping them is cheap. */
-  collecting(engine: Engine, region: RegionInfo): void {
+  collecting(engine: Engine, region: RegionInfo, isUnlimited: boolean): void {
     this.budget += BUDGET_PER_ROUND;
     const trees = [...engine.allTrees()];
     const records = trees.reduce(
       (sum, tree) => sum + tree.countRecords(...boundsIn(tree, region)),
       0,
     );
-    if (records > this.budget) {
+    if (records > this.budget && !isUnlimited) {
       this.rules.skipped['txn.garbage.reads']++;
       return;
     }
-    this.budget -= records;
+    this.budget = Math.max(0, this.budget - records);
     this.before = trees.map((tree) => ({ tree, leaves: tree.share(...boundsIn(tree, region)) }));
   }
 

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { PutWrite } from '../../mvcc/engine.ts';
 import { type Lock, WRITE_PUT } from '../../mvcc/records.ts';
 import { keySpace, makeKey } from '../../shared/key.ts';
-import type { Decision } from '../../tikv/index.ts';
+import type { Decision, ServedRead } from '../../tikv/index.ts';
 import { Invariants } from './invariants.ts';
 
 const REGION = {
@@ -70,9 +70,13 @@ test('resolved_ts does not pass the lock of an older transaction', () => {
 
 test('a follower read must not be above the max_ts of the leader', () => {
   const invariants = new Invariants(() => 0, String);
-  expect(() => invariants.followerRead(REGION, 20, 20)).not.toThrow();
-  expect(() => invariants.followerRead(REGION, 20, 19)).toThrow(
-    /the leader of region 1, granted a follower read at ts 20 without advancing its max_ts;/,
+  const request = { kind: 'read-index', readTs: 20, bypass: [], keys: [], ranges: [] } as const;
+  const served = { request, reply: { kind: 'read-index', index: 1 }, region: REGION };
+  const grantAt = (maxTs: number) => (): void =>
+    invariants.responses.read({ ...served, maxTs } as unknown as ServedRead);
+  expect(grantAt(20)).not.toThrow();
+  expect(grantAt(19)).toThrow(
+    /granted a follower read of region 1 at ts 20 without advancing its max_ts;/,
   );
 });
 

@@ -2,20 +2,22 @@ import { Collector } from '../../../rules/collector.ts';
 import { say } from '../../../rules/message.ts';
 import { violationOf } from '../../../rules/violation.ts';
 import { RegionCounters } from '../../inspect/region-counters.ts';
-import { MAX_TS } from '../../mvcc/engine.ts';
 import type { Key } from '../../shared/key.ts';
 import { LogWindow } from '../../shared/log-window.ts';
-import type { MemoryLeak } from '../../tidb/index.ts';
+import type { ClientObserver, MemoryLeak } from '../../tidb/index.ts';
 import type { RaftCommand } from '../../tikv/command.ts';
 import type { Decision, Engine, PeerState, StoreObserver } from '../../tikv/index.ts';
 import { isOlder } from '../../tikv/region/epoch.ts';
 import type { RegionInfo } from '../../tikv/request.ts';
 import { type Facts, findingOf } from '../facts.ts';
 import { borderChange, duration, held } from '../message-parts.ts';
+import { ClientResponses } from '../responses/client-responses.ts';
+import type { ResponseContext } from '../responses/response-context.ts';
+import { Sampler } from '../responses/sampler.ts';
+import { classOfCommand, StoreResponses } from '../responses/store-responses.ts';
 import { type Assertions, InvariantError } from './assertions.ts';
 import { CollectionRules } from './collection-rules.ts';
 import { CommandRules } from './command-rules.ts';
-import { CommitterRules } from './committer-rules.ts';
 import { LogRules } from './log-rules.ts';
 import { checkCalculatedTs } from './max-ts-rules.ts';
 import { PdRules } from './pd-rules.ts';
@@ -28,6 +30,7 @@ import {
   checkMerge,
   checkPeers,
   checkRead,
+  checkWrite,
   contains,
   type RegionChange,
   sameRange,
@@ -40,11 +43,6 @@ import { TransactionRules } from './transaction-rules.ts';
 const SQL_SHOWN = 120;
 /** Terms of a region that are remembered. */
 const TERMS_KEPT = 16;
-/**
- * The decisions of a run that are compared with the full specification. That costs as much as the
- * decision, so it covers most seeds of a soak, but only the beginning of a long run.
- */
-export const SPECIFIED_DECISIONS = 4000;
 
 /** The remembered state of one region. */
 class RegionState {
@@ -73,6 +71,8 @@ export class Invariants extends RegionCounters implements StoreObserver {
   readonly collector = new Collector();
   readonly raft: RaftRules;
   readonly pd: PdRules;
+  readonly responses: StoreResponses;
+  readonly sampler: Sampler;
   readonly transactions: TransactionRules;
   readonly garbage: SafePointRules;
   /** Since when no fault has been active, apart from mild ones. */
@@ -81,12 +81,12 @@ export class Invariants extends RegionCounters implements StoreObserver {
   private readonly rows: RowRules;
   private readonly reads: ReadRules;
   private readonly commands: CommandRules;
-  private readonly committers: CommitterRules;
   private readonly entries: LogRules;
   private readonly collections: CollectionRules;
   readonly rules: Assertions = this.assertions(() => ({}));
   private readonly inRegion: Assertions = this.assertions(() => ({ region: this.activeRegion }));
-  private decisions = 0;
+  private readonly context: ResponseContext;
+  private violated: InvariantError | undefined = undefined;
   /**
    * The last entry of each region that any peer has applied. Merged regions are kept too, because
    * their last peers may still have to apply old entries.
@@ -106,13 +106,22 @@ export class Invariants extends RegionCounters implements StoreObserver {
     const { rules, inRegion } = this;
     this.raft = new RaftRules(nameOf, nowUs, rules, (region) => this.stateOf(region).appliedTerm);
     const leads = (node: number): void => this.onTrigger('pd-leader', node);
-    this.pd = new PdRules(nameOf, nowUs, rules, leads);
+    this.sampler = new Sampler(nowUs);
+    this.context = {
+      rules,
+      sampler: this.sampler,
+      nowUs,
+      newestTs: () => this.pd.newestTs,
+      activeNode,
+      activeName: () => say`${{ node: nameOf(activeNode()) }}`,
+    };
+    this.pd = new PdRules(nameOf, this.context, leads);
+    this.responses = new StoreResponses(this.context);
     this.transactions = new TransactionRules(inRegion);
     this.garbage = new SafePointRules(this, inRegion);
     this.rows = new RowRules(inRegion);
     this.reads = new ReadRules(inRegion);
     this.commands = new CommandRules(this, inRegion);
-    this.committers = new CommitterRules(this, inRegion);
     this.entries = new LogRules(inRegion);
     this.collections = new CollectionRules(inRegion);
   }
@@ -125,7 +134,9 @@ export class Invariants extends RegionCounters implements StoreObserver {
       const finding = findingOf(message, { nodes, ...place(), ...facts });
       const atUs = this.nowUs();
       collector.report(rule, atUs, () => finding);
-      throw new InvariantError(violationOf(rule, atUs, finding));
+      const error = new InvariantError(violationOf(rule, atUs, finding));
+      this.violated ??= error;
+      throw error;
     };
     return { examined: collector.examined, skipped: collector.skipped, fail };
   }
@@ -184,8 +195,12 @@ export class Invariants extends RegionCounters implements StoreObserver {
     if (index > (this.appliedIndex.get(region.id) ?? 0)) {
       this.appliedIndex.set(region.id, index);
       this.entries.applied(region, index, command);
+      if (command?.kind === 'batch-split' || command?.kind === 'prepare-merge') {
+        state.reads.gaveAwayKeys(index, this.nowUs());
+      }
       if (command?.kind === 'gc') this.collections.collected(region, command.safePoint);
       if (command?.kind === 'write') {
+        this.responses.applied(region.id, command.modifies);
         this.rows.applied(command.modifies, this.garbage.safePoint);
         this.commands.applied(command.modifies);
         this.transactions.applied(command.modifies, this.garbage.safePoint);
@@ -199,14 +214,18 @@ export class Invariants extends RegionCounters implements StoreObserver {
 
   collecting({ region, applied }: PeerState, engine: Engine): void {
     const isFirst = applied === this.appliedIndex.get(region.id);
-    if (isFirst) this.collections.collecting(engine, region);
+    if (isFirst) this.collections.collecting(engine, region, this.sampler.isUnlimited);
   }
 
   read(region: RegionInfo, store: number, applied: number, requestedUs: number): void {
     const state = this.stateOf(region);
+    this.responses.leadershipConfirmed(region.id, store);
     this.rules.examined['raft.fresh-read']++;
-    const next = applied + 1;
-    const appliedUs = state.log.ledAt(next);
+    const { handOver } = state.reads;
+    // Another region may serve the keys as soon as any peer has applied such an entry.
+    const hasLostKeys = handOver.index > applied && handOver.atUs < requestedUs;
+    const next = hasLostKeys ? handOver.index : applied + 1;
+    const appliedUs = hasLostKeys ? handOver.atUs : state.log.ledAt(next);
     if (appliedUs === undefined || appliedUs >= requestedUs) return;
     const read = say`${{ node: this.nameOf(store) }} served a read of region ${region.id}`;
     const earlier = `${duration(requestedUs - appliedUs)} before the read began`;
@@ -220,29 +239,13 @@ export class Invariants extends RegionCounters implements StoreObserver {
 
   scanned({ region, applied }: PeerState, start: string, end: string, readTs: number): void {
     this.reads.scanned(this.stateOf(region).reads, applied, start, end, readTs);
-    if (this.decisions < SPECIFIED_DECISIONS) checkRead(region, start, end, this.inRegion);
-    else this.rules.skipped['region.key-range']++;
+    checkRead(region, start, end, this.inRegion);
   }
 
   readRow({ region, applied }: PeerState, key: Key, readTs: number): void {
     this.reads.readRow(this.stateOf(region).reads, applied, key, readTs);
     if (contains(region, key)) this.rules.examined['region.key-range']++;
     else checkRead(region, key.encoded, `${key.encoded}\0`, this.inRegion);
-  }
-
-  followerRead({ id }: RegionInfo, readTs: number, maxTs: number): void {
-    if (readTs === MAX_TS) return;
-    this.rules.examined['txn.max-ts.follower-read']++;
-    if (readTs <= maxTs) return;
-    const leader = say`${{ node: this.nameOf(this.activeNode()) }}, the leader of region ${id},`;
-    const read = `granted a follower read at ts ${readTs} without advancing its max_ts`;
-    const risk = 'a later commit could land below that read';
-    this.rules.fail('txn.max-ts.follower-read', say`${leader} ${read}; ${risk}`, {
-      expected: `max_ts of at least ${readTs}`,
-      observed: `the read was granted, but max_ts stayed at ${maxTs}`,
-      region: id,
-      transactions: [{ readTs, role: 'read on a follower' }],
-    });
   }
 
   resolved({ region, applied }: PeerState, resolvedTs: number): void {
@@ -305,6 +308,7 @@ export class Invariants extends RegionCounters implements StoreObserver {
 
   override decided(region: RegionInfo, decision: Decision): void {
     super.decided(region, decision);
+    this.responses.decided(region.id, decision);
     if (this.garbage.isForgotten(decision.body)) {
       this.rules.skipped['txn.decision']++;
       return;
@@ -323,14 +327,25 @@ export class Invariants extends RegionCounters implements StoreObserver {
     }
     if (isVoid) this.rules.skipped['txn.decision']++;
     else this.commands.decided(decision);
-    if (this.decisions++ >= SPECIFIED_DECISIONS) {
-      this.rules.skipped['txn.decision.postcondition']++;
-      if (kind === 'prewrite' || kind === 'commit') this.rules.skipped['txn.decision.committer']++;
-      this.rules.skipped['region.key-range']++;
-      return;
-    }
-    checkPostconditions(region, decision, this.inRegion);
-    this.committers.decided(decision);
+    checkWrite(region, decision, this.inRegion);
+    if (this.sampler.takes(classOfCommand(decision))) {
+      checkPostconditions(decision, this.inRegion);
+    } else this.rules.skipped['txn.decision.postcondition']++;
+  }
+
+  override storeDied(store: number): void {
+    super.storeDied(store);
+    this.responses.lockWaits.storeDied(store);
+  }
+
+  /** An observer for the transaction client of a TiDB process. */
+  clientObserver(): ClientObserver {
+    return new ClientResponses(this.context);
+  }
+
+  /** A node may take a violation for one of its own errors, and continue. This ends the run. */
+  throwIfViolated(): void {
+    if (this.violated !== undefined) throw this.violated;
   }
 
   commitTsOf(startTs: number): number | undefined {

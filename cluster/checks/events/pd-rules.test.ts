@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { SECOND_US } from '../../../base/time-units.ts';
-import { throwingAssertions } from '../../../testing/assertions.ts';
+import { throwingContext } from '../../../testing/assertions.ts';
 import type { RegionHeartbeat } from '../../pd/heartbeat.ts';
 import type { BasicCluster } from '../../pd/inventory/basic-cluster.ts';
 import { Operator, OperatorKind } from '../../pd/operators/operator.ts';
@@ -10,11 +10,9 @@ import { PdRules } from './pd-rules.ts';
 
 /** PD's invariants, with the clock fixed at `nowUs`. */
 function rulesAt(nowUs: number): PdRules {
-  const assertions = throwingAssertions();
   return new PdRules(
     (node) => `pd-${node}`,
-    () => nowUs,
-    assertions,
+    throwingContext(() => nowUs),
     () => {},
   );
 }

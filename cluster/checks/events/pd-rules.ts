@@ -6,6 +6,8 @@ import type { PdObserver } from '../../pd/observer.ts';
 import { type Operator, OperatorKind } from '../../pd/operators/operator.ts';
 import { physicalMs } from '../../shared/timestamp.ts';
 import { duration, older } from '../message-parts.ts';
+import { PdResponses } from '../responses/pd-responses.ts';
+import type { ResponseContext } from '../responses/response-context.ts';
 import type { Assertions } from './assertions.ts';
 import { HeartbeatRules } from './heartbeat-rules.ts';
 
@@ -14,6 +16,7 @@ const JUMP_MS = 100;
 
 /** Invariants of PD's timestamps, leadership and operators. */
 export class PdRules implements PdObserver {
+  readonly responses: PdResponses;
   /** The newest timestamp that was issued, and when. */
   newestTs = 0;
   issuedUs = 0;
@@ -31,14 +34,18 @@ export class PdRules implements PdObserver {
   private readonly inventories = new Map<number, BasicCluster>();
   private readonly deposed = new WeakSet<BasicCluster>();
   private hasDeposed = false;
+  private readonly nowUs: () => number;
+  private readonly rules: Assertions;
 
   constructor(
     private readonly nameOf: (node: number) => string,
-    private readonly nowUs: () => number,
-    private readonly rules: Assertions,
+    context: ResponseContext,
     private readonly onLeader: (node: number) => void,
   ) {
-    this.heartbeats = new HeartbeatRules(rules);
+    this.nowUs = context.nowUs;
+    this.rules = context.rules;
+    this.heartbeats = new HeartbeatRules(context.rules);
+    this.responses = new PdResponses(context, (node) => this.holdsLease(node));
   }
 
   holdsLease(node: number): boolean {

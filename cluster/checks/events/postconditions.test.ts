@@ -9,18 +9,17 @@ import { composeTs } from '../../shared/timestamp.ts';
 import { type Executed, execute } from '../../tikv/commands.ts';
 import { ConcurrencyManager } from '../../tikv/locks/concurrency-manager.ts';
 import type { RegionInfo, WriteRequestBody } from '../../tikv/request.ts';
-import { CommitterRules } from './committer-rules.ts';
 import { Invariants } from './invariants.ts';
 import { checkPostconditions } from './postconditions.ts';
 
-const [A, B] = [keyOf('a'), keyOf('b')];
+const A = keyOf('a');
 const EPOCH = { version: 1, confVer: 1 };
 const REGION: RegionInfo = { id: 1, startKey: '', endKey: '', epoch: EPOCH, peers: [] };
 
 const assertions = throwingAssertions();
 
-function prewrite(more: Partial<PrewriteRequest> = {}, key = A): PrewriteRequest {
-  const mutations = [{ op: 'put', key, value: [1], pessimisticLock: false }] as const;
+function prewrite(more: Partial<PrewriteRequest> = {}): PrewriteRequest {
+  const mutations = [{ op: 'put', key: A, value: [1], pessimisticLock: false }] as const;
   const times = { startTs: 10, forUpdateTs: 0, minCommitTs: 11, ttlMs: 3000 };
   return { kind: 'prewrite', mutations, primary: A, txnSize: 1, isRetry: false, ...times, ...more };
 }
@@ -41,13 +40,10 @@ const STATUS = {
 function play(requests: readonly WriteRequestBody[], change = (executed: Executed) => executed) {
   const reader = new MemoryEngine();
   const concurrency = new ConcurrencyManager(NO_BUGS);
-  const facts = { commitTsOf: () => undefined, ageMs: () => 0, calmMs: 0, newestTs: 15 };
-  const committers = new CommitterRules(facts, assertions);
   for (const [at, body] of requests.entries()) {
     const result = execute(reader, concurrency, body, NO_BUGS);
     const executed = at === requests.length - 1 ? change(result) : result;
-    checkPostconditions(REGION, { body, executed, reader, maxTs: 0 }, assertions);
-    committers.decided({ body, executed, reader, maxTs: 0 });
+    checkPostconditions({ body, executed, reader, maxTs: 0 }, assertions);
     reader.apply(executed.modifies);
   }
 }
@@ -93,24 +89,6 @@ describe('the response to a command must describe the state that it leaves', () 
   ])('%s', (says, requests, change) => {
     expect(() => play(requests)).not.toThrow();
     expect(() => play(requests, change)).toThrow(says);
-  });
-});
-
-describe('a client must follow the commit protocol', () => {
-  test.each<[says: string, WriteRequestBody[]]>([
-    ['with 1 of its 2 keys prewritten', [prewrite({ txnSize: 2 }), COMMIT]],
-    ['of its async commit lists 2', [prewrite({ secondaries: [B] }), COMMIT]],
-    ['in one phase with 1 of its 2 keys', [prewrite({ txnSize: 2, tryOnePc: true })]],
-    ['also named t(a) as its primary key', [prewrite(), prewrite({ primary: B }, B)]],
-    ['resent a prewrite without is_retry_request', [prewrite(), prewrite()]],
-    ['which PD had issued before its last prewrite', [prewrite(), { ...COMMIT, commitTs: 15 }]],
-  ])('%s', (says, requests) => {
-    expect(() => play(requests)).toThrow(says);
-  });
-
-  test('a prewrite may be duplicated by the network, and resent as a retry', () => {
-    const first = prewrite();
-    expect(() => play([first, first, prewrite({ isRetry: true }), COMMIT])).not.toThrow();
   });
 });
 

@@ -7,7 +7,7 @@ import { say, txn } from '../../../rules/message.ts';
 import type { Modify, MvccReader } from '../../mvcc/engine.ts';
 import { type Lock, WRITE_ROLLBACK } from '../../mvcc/records.ts';
 import type { Decision } from '../../tikv/index.ts';
-import type { RegionInfo, WriteRequestBody } from '../../tikv/request.ts';
+import type { WriteRequestBody } from '../../tikv/request.ts';
 import { keyPart } from '../message-parts.ts';
 import type { Assertions } from './assertions.ts';
 import { Effects, firstUnmet, sameValue, transactionOf, type Unmet, unmet } from './effects.ts';
@@ -25,31 +25,13 @@ import {
   checkStatus,
 } from './outcome-postconditions.ts';
 import { checkRefusal } from './refusal-postconditions.ts';
-import { contains } from './region-rules.ts';
+import { checkWriteLocks } from './write-locks.ts';
 
-export function checkPostconditions(
-  region: RegionInfo,
-  decision: Decision,
-  rules: Assertions,
-): void {
+export function checkPostconditions(decision: Decision, rules: Assertions): void {
   const { body, executed, reader } = decision;
   const startTs = transactionOf(body);
   const { modifies } = executed;
-  if (modifies.length > 0) rules.examined['region.key-range']++;
-  for (const modify of modifies) {
-    const { key } = modify.kind === 'put-lock' ? modify.lock : modify;
-    if (contains(region, key)) continue;
-    rules.fail(
-      'region.key-range',
-      say`region ${region.id} changed ${keyPart(key)}, outside its range`,
-      {
-        expected: 'EpochNotMatch',
-        observed: `a ${body.kind} request was executed`,
-        keys: [key],
-        transactions: [{ startTs, role: 'sent the request' }],
-      },
-    );
-  }
+  checkWriteLocks(decision, rules);
   rules.examined['txn.decision.postcondition']++;
   const found =
     firstUnmet(modifies, (modify) => checkOthersKept(modify, reader, startTs, body)) ??

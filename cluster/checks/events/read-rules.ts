@@ -31,6 +31,8 @@ export class RegionReads {
   scanTs = 0;
   /** The newest timestamp at which anything of the region was read. */
   readTs = 0;
+  /** The latest split or prepare-merge, and when the first peer applied it. */
+  handOver = { index: 0, atUs: 0 };
   /** In the order of the log. */
   readonly changes: Change[] = [];
   /** The leader's resolved timestamps, each with its applied index at the time. */
@@ -38,6 +40,10 @@ export class RegionReads {
 
   readUpTo(readTs: number): void {
     if (readTs > this.readTs) this.readTs = readTs;
+  }
+
+  gaveAwayKeys(index: number, atUs: number): void {
+    this.handOver = { index, atUs };
   }
 
   resolved(applied: number, ts: number): void {

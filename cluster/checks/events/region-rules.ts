@@ -1,8 +1,11 @@
 import { say } from '../../../rules/message.ts';
 import type { Key } from '../../shared/key.ts';
+import type { Decision } from '../../tikv/index.ts';
 import { isOlder, overlaps } from '../../tikv/region/epoch.ts';
 import type { RegionInfo } from '../../tikv/request.ts';
+import { keyPart } from '../message-parts.ts';
 import type { Assertions } from './assertions.ts';
+import { transactionOf } from './effects.ts';
 
 /** The step that gave a region its new epoch. */
 export type RegionChange = 'a split' | 'a merge' | 'a membership change';
@@ -108,6 +111,26 @@ export function checkRead(region: RegionInfo, start: string, end: string, rules:
     expected: 'EpochNotMatch',
     observed: `the read was served at (${epochOf(region)})`,
   });
+}
+
+export function checkWrite(
+  region: RegionInfo,
+  { body, executed }: Decision,
+  rules: Assertions,
+): void {
+  const { modifies } = executed;
+  if (modifies.length > 0) rules.examined['region.key-range']++;
+  for (const modify of modifies) {
+    const { key } = modify.kind === 'put-lock' ? modify.lock : modify;
+    if (contains(region, key)) continue;
+    const message = say`region ${region.id} changed ${keyPart(key)}, outside its range`;
+    rules.fail('region.key-range', message, {
+      expected: 'EpochNotMatch',
+      observed: `a ${body.kind} request was executed`,
+      keys: [key],
+      transactions: [{ startTs: transactionOf(body), role: 'sent the request' }],
+    });
+  }
 }
 
 export function epochOf({ epoch }: Pick<RegionInfo, 'epoch'>): string {

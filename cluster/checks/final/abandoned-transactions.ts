@@ -3,7 +3,7 @@ import { type Key, makeKey } from '../../shared/key.ts';
 import { composeTs } from '../../shared/timestamp.ts';
 import { Rng, type Wait } from '../../sim/index.ts';
 import { RECOVERY_BOUND_US } from '../state/bounds.ts';
-import { AUDIT_SPACE, lockOf, prewriteOf, send } from './audit-keys.ts';
+import { ASYNC_WINDOW_MS, AUDIT_SPACE, lockOf, prewriteOf, send } from './audit-keys.ts';
 import type { Probe, Probing } from './probe.ts';
 
 /** How far a client got with one key. `committed` needs all keys to be prewritten. */
@@ -23,9 +23,6 @@ const REMAINS: readonly (readonly [KeyState, KeyState, KeyState])[] = [
   ['async', 'prewritten', 'async'],
   ['untouched', 'async', 'async'],
 ];
-
-/** An async commit falls back to two-phase commit this long after its start, ms. */
-const ASYNC_WINDOW_MS = 2000;
 
 interface Abandoned {
   readonly keys: readonly [Key, ...Key[]];

@@ -23,6 +23,9 @@ function startOf(region: number): Key {
 /** The shortest TTL that a client uses. */
 const LOCK_TTL_MS = 3000;
 
+/** An async commit falls back to two-phase commit this long after its start, ms. */
+export const ASYNC_WINDOW_MS = 2000;
+
 /** Keys of an abandoned transaction; each is in a region of its own. */
 const TXN_SIZE = 3;
 

@@ -6,6 +6,7 @@ import type { AuditLog } from '../state/audit-log.ts';
 import { type Audit, type AuditedCluster, regionsOf } from '../state/audited-cluster.ts';
 import { AbandonedTransactions } from './abandoned-transactions.ts';
 import { REGION_KEYS } from './audit-keys.ts';
+import { commandProbe } from './command-walk.ts';
 import { gcProbe, lockProbe, sessionProbe } from './lock-probes.ts';
 import { lockWaitProbe } from './lock-wait-probe.ts';
 import { hurryOperators, operatorProbe } from './operator-probe.ts';
@@ -81,7 +82,7 @@ export class FinalAudit implements Probing {
     const timestamps = timestampProbe(this, SAVE_INTERVAL_MS * 1000);
     const safeTs = safeTsProbe(this, REGION_KEYS[0]);
     this.complete([splitProbe(this)]);
-    this.complete([lockWaitProbe(this), ...abandoned.probes(4)]);
+    this.complete([lockWaitProbe(this), commandProbe(this), ...abandoned.probes(4)]);
     this.complete([timestamps, safeTs, operatorProbe(this, REGION_KEYS), lockProbe(this)]);
     this.complete(abandoned.probes(3));
     this.complete([gcProbe(this)]);

@@ -14,15 +14,15 @@ const WAIT_MS = 1000;
 const ENQUEUE_US = SECOND_US / 100;
 
 /**
- * A lost wake-up or an undetected deadlock only costs a client its timeout, which faults cause too.
- * Here two transactions wait for a third, which then closes a cycle and gives up.
+ * An undetected deadlock only costs a client its timeout, which faults cause too. Here two
+ * transactions wait for a third, which then closes a cycle and gives up.
  */
 export function lockWaitProbe(probing: Probing): Probe {
   return {
     rule: 'liveness.transactions.waiters',
     boundUs: RECOVERY_BOUND_US,
     message: say`lock waits have ended only by their timeout`,
-    facts: { expected: 'a deadlock is detected, and a released lock wakes all its waiters' },
+    facts: { expected: 'a deadlock is detected' },
     attempt: () => contend(probing),
   };
 }
@@ -40,12 +40,11 @@ function* contend({ client, cluster, log }: Probing): Attempt {
     lock(client, a, bystander),
   ]);
   yield* release(client, b, rival);
-  const [cycle, ...waits] = results.map((result) => (result.ok ? result.value : 'an error'));
+  const [cycle] = results.map((result) => (result.ok ? result.value : 'an error'));
   if (cycle === 'Deadlock') log.examined['liveness.transactions.waiters']++;
   else if (canFindDetector(cluster)) return `a cycle of waits got ${cycle}`;
   else log.skipped['liveness.transactions.waiters']++;
-  const unwoken = waits.find((outcome) => outcome !== 'WriteConflict');
-  return unwoken && `a waiter for a released lock got ${unwoken}`;
+  return undefined;
 }
 
 function* closeCycle(client: TxnClient, held: Key, wanted: Key, startTs: number): Wait<string> {

@@ -1,7 +1,7 @@
-/** The rules of `request-audit.ts` on the requests of a COMMIT that succeeded. */
+/** The rule of `request-audit.ts` on the requests of a COMMIT that succeeded. */
 
 import { say } from '../../../rules/message.ts';
-import { isRow, keysOf, startTsOf, wasExecuted } from '../../inspect/store-requests.ts';
+import { keysOf, startTsOf } from '../../inspect/store-requests.ts';
 import type { SentStatement, StoreRequest } from '../../inspect/traffic.ts';
 import type { AuditedOperation, FaultyStatement } from './audited-operation.ts';
 
@@ -14,29 +14,9 @@ export function checkCommit(
     return undefined;
   const { atUs } = statement.response;
   const ended = statement.requests.filter(({ end }) => end !== undefined && end.atUs <= atUs);
-  const ofKind = (kind: string) => ended.filter(({ request }) => request.body.kind === kind);
-  const prewrites = ofKind('prewrite');
-  if (prewrites.length > 0) {
-    examined['requests.no-blind-retry']++;
-    examined['requests.commit-confirmed']++;
-  }
-  const isAsync = prewrites.some(
-    ({ request: { body } }) => 'secondaries' in body && body.secondaries,
-  );
-  return (
-    blindRetry(operation, statement, prewrites) ??
-    unconfirmed(operation, statement, prewrites) ??
-    (isAsync ? undefined : unconfirmed(operation, statement, primaryCommits(ofKind('commit'))))
-  );
-}
-
-/** The primary key is committed first, and one success decides the transaction. */
-function primaryCommits(commits: readonly StoreRequest[]): readonly StoreRequest[] {
-  return commits.some(hasSucceeded) ? [] : commits;
-}
-
-function hasSucceeded(request: StoreRequest): boolean {
-  return wasExecuted(request) && request.end?.error === undefined;
+  const prewrites = ended.filter(({ request }) => request.body.kind === 'prewrite');
+  if (prewrites.length > 0) examined['requests.no-blind-retry']++;
+  return blindRetry(operation, statement, prewrites);
 }
 
 function blindRetry(
@@ -53,26 +33,5 @@ function blindRetry(
     expected: `COMMIT fails when start_ts ${first} cannot commit`,
     observed: `the writes were prewritten again with start_ts ${second}`,
     keys: prewrites.slice(0, 1).flatMap(keysOf),
-  };
-}
-
-/** Each key of these requests needs a successful response. */
-function unconfirmed(
-  operation: string,
-  statement: SentStatement,
-  requests: readonly StoreRequest[],
-): FaultyStatement | undefined {
-  const succeeded = requests.filter(hasSucceeded);
-  const confirmed = new Set(succeeded.flatMap(keysOf).map(({ encoded }) => encoded));
-  const keys = requests.flatMap(keysOf).filter(({ encoded }) => !confirmed.has(encoded));
-  const kind = requests[0]?.request.body.kind;
-  if (kind === undefined || keys.length === 0) return undefined;
-  return {
-    statement,
-    rule: 'requests.commit-confirmed',
-    clause: say`reported the COMMIT of ${operation} as successful, although no store had confirmed its ${kind}`,
-    expected: 'an error, or an undetermined result',
-    observed: `success after ${requests.length - succeeded.length} failed ${kind} requests`,
-    keys: keys.some(isRow) ? keys.filter(isRow) : keys,
   };
 }

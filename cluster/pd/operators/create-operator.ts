@@ -90,7 +90,7 @@ export function mergeOperators(
   const stores = voterStores(target);
   const [from, to] = [source.region, target.region];
   const isAligned = from.peers.length === stores.length && stores.every((id) => peerOn(source, id));
-  const move = isAligned ? [] : routeTo(context, source, stores);
+  const move = isAligned || bugs.has('pd.mergeWithoutMove') ? [] : routeTo(context, source, stores);
   if (typeof move === 'string') return move;
   const counted = bugs.has('pd.mergeLimitIgnored') ? 0 : OperatorKind.merge;
   const steps = [...move, mergeRegion(from, to, false)];

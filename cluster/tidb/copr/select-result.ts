@@ -34,7 +34,10 @@ export class SelectResult implements ScanCursor {
       const response = yield* this.iterator.next();
       scan.release(this.size);
       this.size = 0;
-      if (response === undefined && !scan.closed) scan.responses?.read(undefined);
+      if (response === undefined && !scan.closed) {
+        scan.responses?.read(undefined);
+        scan.watch?.exhausted();
+      }
       if (response === undefined) return undefined;
       const { reply, details, encoded } = response;
       this.size = encoded;
@@ -42,6 +45,7 @@ export class SelectResult implements ScanCursor {
       if (!scan.closed) scan.responses?.read(reply);
       if (reply.error !== undefined) throw new SqlError(reply.error.code, reply.error.message);
       scan.reader?.consumed({ reply, details, copUs: world.nowUs - beganUs });
+      scan.watch?.returned(reply.rows);
       if (reply.rows > 0) return { columns: reply.columns, length: reply.rows };
     }
   }

@@ -36,4 +36,5 @@ export { BUDGET_MS } from './backoff.ts';
 export { TxnClient } from './client.ts';
 export { GcState } from './gc-state.ts';
 export { type GcSettings, GcWorker } from './gc-worker.ts';
+export type * from './observer.ts';
 export { TxnStorage } from './storage.ts';

@@ -132,17 +132,23 @@ test('it does not roll back an async commit whose prewrites may still arrive', (
   for (const name of ['a', 'z']) blocker.buffer.put(keyOf(name), [1], false);
   cluster.start(blocker.commit({ asyncCommit: true, onePc: false }));
   cluster.pass(20_000);
-  cluster.run(writeUnlocked(cluster, 'b', 'a'));
+  cluster.run(writeUnlocked(cluster, 'b', 'a', 1));
   expect(tap.of('check-secondary-locks')).toEqual([]);
   expect(cluster.run(read(cluster, 'z'))).toBe(1);
 });
 
 /** Locks one key and writes another without a lock, as for a non-unique index. */
-function* writeUnlocked(cluster: KvCluster, locked: string, unlocked: string): Wait<void> {
+function* writeUnlocked(
+  cluster: KvCluster,
+  locked: string,
+  unlocked: string,
+  value = 2,
+): Wait<void> {
   const txn = yield* cluster.storage.begin(true);
   const forUpdateTs = yield* txn.fetchForUpdateTs();
   const options = { forUpdateTs, waitUs: SECOND, returnValues: false, retry: false };
   yield* txn.lockKeys([keyOf(locked)], options);
-  for (const name of [locked, unlocked]) txn.buffer.put(keyOf(name), [2], false);
+  txn.buffer.put(keyOf(locked), [2], false);
+  txn.buffer.put(keyOf(unlocked), [value], false);
   yield* txn.commit();
 }

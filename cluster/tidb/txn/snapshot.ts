@@ -5,6 +5,7 @@ import { sleep, type Wait } from '../../sim/index.ts';
 import type { ReplicaRead } from '../transaction.ts';
 import { type Backoffer, BUDGET_MS } from './backoff.ts';
 import type { TxnClient } from './client.ts';
+import type { BatchGetWatch } from './observer.ts';
 import type { CachedRegion } from './region-cache.ts';
 
 export interface ReadSettings {
@@ -50,10 +51,13 @@ export function* snapshotBatchGet(
   }
   const values = new KeyMap<readonly Stored[] | undefined>();
   const backoff = client.backoff(BUDGET_MS.read, settings.weight);
-  const batch: BatchGet = { client, readTs, settings, columns, backoff, values, bypass: [] };
+  const watch = client.observer?.batchGet(readTs);
+  const batch: BatchGet = { client, readTs, settings, columns, backoff, values, watch, bypass: [] };
   yield* client.sender.onRegions(keys, (region, some) => getInRegion(batch, region, some));
   client.checkVisible(readTs);
-  return keys.map((key) => values.get(key));
+  const found = keys.map((key) => values.get(key));
+  watch?.returned(keys, found);
+  return found;
 }
 
 /** State that the requests of one batch get share. */
@@ -64,6 +68,7 @@ interface BatchGet {
   readonly columns: readonly number[] | undefined;
   readonly backoff: Backoffer;
   readonly values: KeyMap<readonly Stored[] | undefined>;
+  readonly watch: BatchGetWatch | undefined;
   bypass: readonly number[];
 }
 
@@ -72,6 +77,7 @@ function* getInRegion(batch: BatchGet, region: CachedRegion, keys: readonly Key[
   for (;;) {
     const body = { kind: 'batch-get' as const, keys, columns, readTs, bypass: batch.bypass };
     const reply = yield* client.sender.read(region, body, backoff, settings.replica);
+    batch.watch?.received(body, reply);
     if (reply === undefined) return false;
     if (reply.locked.length === 0) {
       for (let i = 0; i < keys.length; i++) values.set(keys[i] as Key, reply.values[i]);

@@ -1,5 +1,6 @@
-import { expect, test } from 'vitest';
+import { afterEach, expect, test, vi } from 'vitest';
 import { type CaseKind, kindNamed } from '../../../cases/index.ts';
+import { Sampler } from '../../../cluster/checks/responses/sampler.ts';
 import { createCluster } from '../../../cluster/cluster.ts';
 import type { SentStatement, StoreRequest } from '../../../cluster/inspect/traffic.ts';
 import type { Truth } from '../../../cluster/inspect/truth.ts';
@@ -38,6 +39,33 @@ test('a wrong total is traced to the lost update, and that to the missing lock',
     expect(text).toContain('expected      a pessimistic lock request');
     expect(text).toMatch(/rows {10}Balances in read #\d+/);
   }
+});
+
+afterEach(() => vi.restoreAllMocks());
+
+test.each([
+  ['read.scanDropsRow', 'txn.response.read', 'region', /^the read of ledger_accounts\S* at ts/],
+  ['txn.lockOnlyKeysNotSent', 'txn.client.mutations', 'transaction', /committed without the lock/],
+])('a symptom of %s is traced to a response outside the sample', async (bug, rule, part, says) => {
+  const load = { preset: 'hot', accounts: 10, concurrency: 5, quotaProbe: 'off' } as const;
+  const settings = { ...load, nemeses: [], runTimeUs: 300_000, bugs: [bug] };
+  const options = resolveOptions('ledger', settings, () => '1');
+  vi.spyOn(Sampler.prototype, 'takes').mockImplementation(function (this: Sampler) {
+    return this.isUnlimited;
+  });
+  const checked = await reportInMemory(options);
+  expect(checked.headline?.evidence?.kind).toBe('symptom');
+  const { headline, sequence } = await retracedInMemory(options, checked);
+  expect(headline?.symptom).toBe(checked.headline?.sentence);
+  expect(headline?.sentence).toMatch(says);
+  expect(headline?.evidence).toMatchObject({ kind: 'cause', component: part, subRule: rule });
+  expect(sequence?.events.filter(({ violating }) => violating)).toHaveLength(1);
+});
+
+test('a wrong timestamp is blamed on the PD client, not on the commit that uses it', async () => {
+  const settings = { ...LOST_UPDATE, bugs: ['tso.lateCallerJoinsBatch'] };
+  const { headline } = await reportInMemory(settings);
+  expect(headline).toMatchObject({ violated: 'tso.fresh', evidence: { component: 'pd' } });
 });
 
 test('a replay that is stopped adds nothing', async () => {

@@ -4,6 +4,9 @@
  *
  *     evidence ─▶ recorder ─▶ statements and requests ─┬▶ audit, follow-wait ─▶ headline
  *                                                      └▶ steps and sequence diagram
+ *
+ * A run checks a sample of its responses, and the replay checks all. If that finds an earlier
+ * violation, it becomes the headline, and is traced in a second replay.
  */
 import type { CaseKind } from '../../../cases/index.ts';
 import type { Op, Origin } from '../../../checker/history.ts';
@@ -14,6 +17,7 @@ import type { Sequence, SequenceEvent } from '../../../reports/model/sequence.ts
 import type { Evidence } from '../../../rules/evidence.ts';
 import { type Message, say } from '../../../rules/message.ts';
 import { render } from '../../../rules/render.ts';
+import type { Violation } from '../../../rules/violation.ts';
 import type { RunOptions } from '../../settings/options.ts';
 import { assemble } from '../../simulation/assemble.ts';
 import { withCircumstance } from '../../simulation/circumstance.ts';
@@ -34,6 +38,8 @@ const OMITTED_MAX = 5000;
 
 /** Extra time to simulate, because a commit is acknowledged before all stores apply it; µs. */
 const AFTER_US = 200_000;
+/** Very large responses and the data of all replicas are checked this long before a failure; µs. */
+const THOROUGH_US = 60_000_000;
 
 /** The part of a report that a replay starts from. */
 export type Failure = Pick<RunReport, 'nodes' | 'faults' | 'keyOperations' | 'memory'> & {
@@ -65,12 +71,14 @@ export interface RetraceRequest {
 
 /** The parts of the report that the replay adds or replaces; undefined if it was stopped. */
 export async function retrace(
-  { options, kind, failure, stopping }: RetraceRequest,
+  request: RetraceRequest,
   drain: () => Promise<void>,
 ): Promise<Pick<RunReport, 'headline' | 'retraced' | 'sequence'> | undefined> {
+  const { options, kind, failure, stopping } = request;
   const { worst } = failure.memory ?? {};
   const culprit = worst?.isCulprit === true ? worst : undefined;
   const { cluster, ...input } = assemble(options, UNWATCHED, drain, kind);
+  if (culprit === undefined) cluster.checkEveryResponse(failure.atUs - THOROUGH_US);
   // The memory trackers have already recorded such a statement; only its plan is missing.
   const tracer = culprit === undefined ? new Tracer(cluster, failure) : undefined;
   const operation = (op: Op, origin?: Origin): void => tracer?.completed(op, origin);
@@ -83,12 +91,32 @@ export async function retrace(
     if (!(error instanceof Halted)) throw error;
   });
   if (stopping()) return undefined;
+  const earlier = tracer && earlierFailure(failure, cluster.collector.violations);
+  if (earlier !== undefined) {
+    cluster.stop();
+    const traced = await retrace({ ...request, failure: earlier }, drain);
+    return {
+      ...traced,
+      headline: { ...(traced?.headline ?? earlier.headline), symptom: failure.headline.sentence },
+    };
+  }
   const plan = culprit && (await explain(cluster, culprit));
   const found = tracer?.conclude() ?? {
     retraced: { ops: [], steps: [], rows: [], ...(plan && { plan }) },
   };
   cluster.stop();
   return found;
+}
+
+/** The first violation of the replay that precedes the failure, and says more about it. */
+function earlierFailure(failure: Failure, violations: readonly Violation[]): Failure | undefined {
+  const isLocated = failure.headline.evidence.component !== 'unknown';
+  const first = violations.find(({ evidence }) => evidence.kind === 'cause' || !isLocated);
+  if (first?.atUs === undefined || first.atUs >= failure.atUs) return undefined;
+  const { rule, atUs, message, evidence: own } = first;
+  const evidence = { ...own, subRule: rule };
+  const sentence = render(withCircumstance(message, failure.faults, atUs), evidence);
+  return { ...failure, headline: { ...failure.headline, sentence, evidence }, message, atUs };
 }
 
 function isNamed({ index }: Op, { headline }: Failure): boolean {

@@ -1,0 +1,141 @@
+import { say, txn } from '../../../rules/message.ts';
+import type { Lock } from '../../mvcc/records.ts';
+import type { Key } from '../../shared/key.ts';
+import { physicalMs } from '../../shared/timestamp.ts';
+import type {
+  ClientObserver,
+  EndedTransaction,
+  ReportedOutcome,
+  ScanSpec,
+} from '../../tidb/index.ts';
+import type { KvRequestBody } from '../../tikv/request.ts';
+import { duration, lockPart, newerThan, older } from '../message-parts.ts';
+import { WatchedBatchGet, WatchedScan } from './client-reads.ts';
+import type { ResponseContext } from './response-context.ts';
+import { type Exchange, TransactionLog } from './transaction-log.ts';
+import { checkTransaction } from './transaction-specification.ts';
+
+/**
+ * Checks what the transaction client of one TiDB process reports to its statements, against the
+ * responses that it has received.
+ */
+export class ClientResponses implements ClientObserver {
+  /** The open transactions, by start timestamp. */
+  private readonly logs = new Map<number, TransactionLog>();
+  private lastTs = 0;
+
+  constructor(private readonly context: ResponseContext) {}
+
+  mark(): number {
+    return this.context.newestTs();
+  }
+
+  timestamp(ts: number, issuedTs: number): void {
+    const { rules, newestTs, activeName } = this.context;
+    rules.examined['tso.fresh']++;
+    const floor = Math.max(issuedTs, this.lastTs);
+    this.lastTs = ts;
+    if (ts > floor && ts <= newestTs()) return;
+    const earlier = ts <= issuedTs ? 'PD had issued before the request' : 'it had already returned';
+    const observed =
+      ts <= floor
+        ? `${older(ts, floor)} one that ${earlier}`
+        : `${newerThan(ts, newestTs())} PD's newest`;
+    rules.fail(
+      'tso.fresh',
+      say`the PD client of ${activeName()} returned a timestamp ${observed}`,
+      {
+        expected: `a timestamp above ${floor}, and at most ${newestTs()}`,
+        observed: `timestamp ${ts}`,
+      },
+    );
+  }
+
+  began(startTs: number): void {
+    this.logs.set(startTs, new TransactionLog(startTs, this.context.newestTs));
+  }
+
+  sent(body: KvRequestBody): Exchange | undefined {
+    switch (body.kind) {
+      case 'pessimistic-rollback':
+        this.checkIssued(body);
+        return undefined;
+      case 'pessimistic-lock':
+        this.checkIssued(body);
+        return this.logs.get(body.startTs)?.sent(body);
+      case 'prewrite':
+      case 'commit':
+      case 'batch-rollback':
+        return this.logs.get(body.startTs)?.sent(body);
+      default:
+        return undefined;
+    }
+  }
+
+  /** A for_update_ts from the future takes or releases the locks of statements still to come. */
+  private checkIssued(body: Extract<KvRequestBody, { kind: `pessimistic-${string}` }>): void {
+    const { rules, newestTs, activeName } = this.context;
+    const { kind, startTs, forUpdateTs, keys } = body;
+    if (forUpdateTs <= newestTs()) return;
+    const sent = say`${activeName()} sent a ${kind} for ${txn(startTs)}`;
+    rules.fail('txn.client.locks', say`${sent} with a for_update_ts that PD has not issued`, {
+      expected: `a for_update_ts of at most ${newestTs()}`,
+      observed: `for_update_ts ${forUpdateTs}`,
+      keys: keys.slice(0, 1),
+      transactions: [{ startTs, role: 'owns the lock' }],
+    });
+  }
+
+  locked(startTs: number, keys: readonly Key[], forUpdateTs: number): void {
+    const log = this.logs.get(startTs);
+    log?.requirements.push({ keys, forUpdateTs, step: log.steps++ });
+  }
+
+  abandoned(startTs: number, forUpdateTs: number): void {
+    this.logs.get(startTs)?.abandoned.push(forUpdateTs);
+  }
+
+  ended(ended: EndedTransaction, reported: ReportedOutcome): void {
+    const { rules, sampler, activeName } = this.context;
+    const { startTs, buffer } = ended;
+    const log = this.logs.get(startTs);
+    this.logs.delete(startTs);
+    if (log === undefined || (log.steps === 0 && buffer.size === 0)) return;
+    if (!sampler.takes(reported === 'committed' ? log.responseClass : reported)) {
+      rules.skipped['txn.client']++;
+      return;
+    }
+    const breach = checkTransaction(log, ended, reported, rules.examined);
+    if (breach === undefined) return;
+    const { rule, key, expected, observed } = breach;
+    rules.fail(rule, say`${txn(startTs)} on ${activeName()} ${observed}`, {
+      expected,
+      observed: say`it ${observed}`,
+      keys: key === undefined ? [] : [key],
+      transactions: [{ startTs, role: 'was run by the faulty client' }],
+    });
+  }
+
+  foundAlive(lock: Lock, ttlMs: number, issuedTs: number): void {
+    const { rules, activeName } = this.context;
+    rules.examined['txn.client.resolver']++;
+    const expiredMs = physicalMs(issuedTs) - physicalMs(lock.startTs) - ttlMs;
+    if (expiredMs <= 0) return;
+    const expired = `its TTL had expired ${duration(expiredMs * 1000)} earlier`;
+    const kept = say`the lock resolver of ${activeName()} left ${lockPart(lock)} in place`;
+    rules.fail('txn.client.resolver', say`${kept}, although ${expired}`, {
+      expected: 'the transaction is decided, and its lock is resolved',
+      observed: `the transaction was taken for alive, although ${expired}`,
+      keys: [lock.key],
+      transactions: [{ startTs: lock.startTs, role: 'left the lock' }],
+    });
+  }
+
+  batchGet(readTs: number): WatchedBatchGet {
+    return new WatchedBatchGet(this.context, readTs);
+  }
+
+  scan(spec: ScanSpec): WatchedScan {
+    return new WatchedScan(this.context, spec);
+  }
+}

@@ -1,0 +1,15 @@
+import type { Message } from '../../../rules/message.ts';
+import type { Assertions } from '../events/assertions.ts';
+import type { Sampler } from './sampler.ts';
+
+/** The means that the rules on responses share. */
+export interface ResponseContext {
+  readonly rules: Assertions;
+  readonly sampler: Sampler;
+  readonly nowUs: () => number;
+  /** The newest timestamp that PD has issued. */
+  readonly newestTs: () => number;
+  /** The node on which the current event happens, and its name. */
+  readonly activeNode: () => number;
+  readonly activeName: () => Message;
+}
