@@ -29,8 +29,10 @@ export class DataFolder {
     // A node writes its first file at startup. From then on its log can be followed, even if empty.
     this.inside(node, 'tidb.log', (path) => appendFileSync(path, ''));
     this.inside(node, file, (path) => {
-      if (text !== undefined) return writeFileSync(path, text);
-      rmSync(path, { force: true });
+      // A short-lived file appears too: `quota` recognizes a server's folder by its changes.
+      writeFileSync(path, text ?? '');
+      if (text !== undefined) return;
+      rmSync(path);
       if (readdirSync(dirname(path)).length === 0) rmdirSync(dirname(path));
     });
   }
