@@ -10,14 +10,16 @@ const { TEST_REPORT } = process.env;
 const LOADER = new URL('testing/loader/register.mjs', import.meta.url).href;
 await import(LOADER);
 
+const HAS_WORKERS_FLAG = process.argv.some((word) => /^--max-?workers/i.test(word));
+
 /** Files that replace a module, which takes Vite's module runner. */
 const ALONE = ['runner/run/run.test.ts'];
 
 /** Files that wait for servers, installations and timeouts more than they compute. */
 const WAITING =
-  /(?:real-servers|existing-servers|open-world|preflight|kubernetes|soak-target|soak-ends|soak-queue|soak-command|\/soak)\.test/;
+  /(?:real-servers|existing-servers|open-world|preflight|kubernetes|soak-target|soak-ends|soak-queue|soak-command|quota-contract|\/soak)\.test/;
 /** One of them is begun beside so many others: together they would leave the machine idle. */
-const SPACING = 4;
+const SPACING = 16;
 
 /** Begins long waits early, so that no test is left to wait for at the end. */
 class EarlyWaits extends BaseSequencer {
@@ -51,8 +53,8 @@ export default defineConfig({
     ],
     globalSetup: 'testing/program-folder.ts',
     sequence: { sequencer: EarlyWaits },
-    // More than there are cores, because some wait.
-    maxWorkers: Math.ceil(availableParallelism() * 1.5),
+    // More than there are cores, because some wait. Projects inherit it, and then ignore the flag.
+    ...(!HAS_WORKERS_FLAG && { maxWorkers: Math.ceil(availableParallelism() * 1.5) }),
     // Generous: a busy machine is no failure.
     testTimeout: 300_000,
     hookTimeout: 120_000,

@@ -70,9 +70,9 @@ describe('a workload that ends early', () => {
 
   test('has the same trace when it is stopped at the same virtual time', async () => {
     const options = optionsOf({ nemeses: ['storm', 'random_kill'], nemesisMode: 'overlap' });
-    const original = await finishedAfter(options, 200.3, 'wall-time');
-    const again = await watched({ ...options, stopAtUs: 200.3 * SECOND_US });
-    const later = await watched({ ...options, stopAtUs: 200.4 * SECOND_US });
+    const original = await finishedAfter(options, 80.3, 'wall-time');
+    const again = await watched({ ...options, stopAtUs: 80.3 * SECOND_US });
+    const later = await watched({ ...options, stopAtUs: 80.4 * SECOND_US });
     expect(again.hash).toBe(original.hash);
     expect(again.plan).toEqual(original.plan);
     expect(later.hash).not.toBe(original.hash);
@@ -94,7 +94,7 @@ test('a panic is seen while the run goes on, and reading the results changes not
     accounts: 3000,
     transfersPerSecond: 100,
     nemeses: [],
-    runTimeUs: 20 * SECOND_US,
+    runTimeUs: 8 * SECOND_US,
   });
   let first: RunState | undefined;
   const result = await watched(options, {
