@@ -169,7 +169,7 @@ describe('without a run', () => {
     expect(text).toMatch(/number of accounts \(default: 18750; bank, bank2, pbank: 8\)/);
   });
 
-  test('the version is that of the package, its lock file and the newest entry of the changelog', async () => {
+  test('the version is that of the package, the changelog and saved runs', async () => {
     const { exitCode, stdout } = await wavetank('--version');
     const files = ['package.json', 'package-lock.json'].map(repositoryText);
     const [, released] = /^## (\S+)/m.exec(repositoryText('CHANGELOG.md')) ?? [];

@@ -1,4 +1,4 @@
-/** What `wavetank list` prints. Help needs these names without loading the lists. */
+/** The lists of `wavetank list`. Help needs their names without loading them. */
 export const LIST_KINDS = {
   runs: 'saved runs, also those of soaks, newest first',
   cases: 'workloads with their checks, for run and soak',

@@ -1,5 +1,5 @@
 # A MariaDB Galera cluster of three nodes, from the packages mariadb-server, galera-4 and rsync.
-# npx wavetank run bank --target=processes:examples/galera.yaml --run-time=10m
+# npx wavetank run bank --target=processes:node_modules/wavetank/examples/galera.yaml --run-time=10m
 
 # Two of three nodes are a quorum.
 keep-up: 2

@@ -1,5 +1,5 @@
 # One MariaDB, from the packages mariadb-server and mariadb-client.
-# npx wavetank run ledger --target=processes:examples/mariadb.yaml --run-time=10m
+# npx wavetank run ledger --target=processes:node_modules/wavetank/examples/mariadb.yaml --run-time=10m
 
 servers:
   mariadb:

@@ -1,5 +1,5 @@
 # One MySQL 8 or 9, from the package mysql-server.
-# npx wavetank run ledger --target=processes:examples/mysql.yaml --run-time=10m
+# npx wavetank run ledger --target=processes:node_modules/wavetank/examples/mysql.yaml --run-time=10m
 
 servers:
   mysql:

@@ -1,4 +1,4 @@
-// A user-defined case: npx wavetank run examples/tickets.mjs --run-time=1m
+// A user-defined case: npx wavetank run node_modules/wavetank/examples/tickets.mjs --run-time=1m
 import { defineCase } from 'wavetank';
 
 export default defineCase({

@@ -1,5 +1,5 @@
 # A whole TiDB cluster: 3 PD, 4 TiKV, 2 TiDB, from pd-server, tikv-server and tidb-server on the PATH.
-# npx wavetank run ledger --target=processes:examples/tidb-cluster.yaml --run-time=1h \
+# npx wavetank run ledger --target=processes:node_modules/wavetank/examples/tidb-cluster.yaml --run-time=1h \
 #   --nemesis=random_kill,shuffle-leader-scheduler,shuffle-region-scheduler,random-merge-scheduler
 
 # At most one server is down at a time.

@@ -113,6 +113,21 @@ jobs:
           retention-days: 7
           overwrite: true
 
+  # The guides with their commands at full length; npm test shortens them.
+  guides:
+    runs-on: ubuntu-latest
+    timeout-minutes: 40
+    steps:
+      - uses: actions/checkout@v6
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 26
+          cache: npm
+      - run: npm ci
+      - run: npx vitest run tools/manual/guides
+        env:
+          FULL_GUIDES: 1
+
   # The drivers and ORMs of docs/3-reference/drivers.md.
   libraries:
     runs-on: ubuntu-latest
@@ -226,7 +241,7 @@ jobs:
 
   # Opens an issue, or comments on the one that is still open. A job that timed out is "cancelled".
   notify:
-    needs: [soak, ledger, reproduce, libraries, evidence, result]
+    needs: [soak, ledger, reproduce, guides, libraries, evidence, result]
     if: >-
       !cancelled() &&
       (contains(needs.*.result, 'failure') || contains(needs.*.result, 'cancelled'))

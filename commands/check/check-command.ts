@@ -11,7 +11,7 @@ import { signed } from '../../reports/wording.ts';
 import { oneNamed } from '../../runner/settings/suggest.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
 import { namesRun } from '../../runner/store/run-folder.ts';
-import { readEach, reportUnreadable } from '../shared/each-file.ts';
+import { readEach, reportUnreadable, type UnreadableFile } from '../shared/each-file.ts';
 import { terminal } from '../shared/output.ts';
 import { type CheckedHistory, type CheckRequest, checkHistory } from './check-history.ts';
 import type { CheckFlags } from './check-options.ts';
@@ -35,10 +35,19 @@ export async function checkCommand(files: readonly string[], flags: CheckFlags):
   const atBest = unreadable.length > 0 ? 'unknown' : 'valid';
   const verdict = histories.map((history) => history.verdict).reduce(worst, atBest);
   if (flags.json === true) {
-    const result = { schema: 'wavetank.check/1', verdict, histories, unreadable };
+    const result: CheckReport = { schema: 'wavetank.check/1', verdict, histories, unreadable };
     process.stdout.write(`${JSON.stringify(result)}\n`);
   }
   return unreadable.length > 0 && verdict !== 'invalid' ? EXIT.usage : EXIT[verdict];
+}
+
+/** The result of `wavetank check --json`. */
+export interface CheckReport {
+  readonly schema: 'wavetank.check/1';
+  /** The worst of all files, and at best `unknown` if one is unreadable. */
+  readonly verdict: CheckedHistory['verdict'];
+  readonly histories: readonly CheckedHistory[];
+  readonly unreadable: readonly UnreadableFile[];
 }
 
 /** A run needs the simulator, which takes longer to load than most histories take to check. */

@@ -130,9 +130,9 @@ export const HELP_PAGES: Readonly<Record<string, HelpPage>> = {
     common: ['workload', 'model', 'total', 'initial-value', 'json'],
     examples: ['check history.edn --model snapshot-isolation', 'check last'],
     notes: [
-      "A history is a file of operations as Jepsen writes them (EDN, JSON or its log), one of etcd's " +
-        "robustness tests, or one of Wavetank's. It may be compressed or incomplete. You can also " +
-        'name a folder that holds a history, last for the latest run, or - for standard input.',
+      'A history is a file of operations as Jepsen writes them (EDN, JSON or its log), one of ' +
+        "etcd's robustness tests, or one of Wavetank's. It may be compressed or incomplete. You " +
+        'can also name a folder with a history, last for the latest run, or - for standard input.',
       `Models: ${MODEL_NAMES.join(', ')}`,
     ],
   },

@@ -111,7 +111,7 @@ export interface RunSummary {
   readonly schema: 'wavetank.run/1';
   /** The worst verdict of all checks. */
   readonly verdict: VerdictKind;
-  /** The exit code of the process, see {@link import('../../runner/store/exit-code.ts').EXIT}. */
+  /** The exit code of the process; `wavetank --help` lists them. */
   readonly exitCode: number;
   /** Reason for the verdict, in one sentence. Never empty. */
   readonly cause: string;

@@ -14,7 +14,9 @@ const USER = process.getuid?.() === 0 ? ['--user=root'] : [];
  */
 export function newMariaDb(folder: string): string[] {
   const server = systemProgram('mariadbd', 'mariadb-server');
-  const template = join(inject('programs'), `mariadb-${process.pid}`);
+  // `npm run docs:guides` runs outside Vitest, and starts one server.
+  const shared = 'VITEST' in process.env ? inject('programs') : folder;
+  const template = join(shared, `mariadb-${process.pid}`);
   if (!existsSync(template)) {
     // By default, root is authenticated by the name of the operating system user.
     const login = ['--auth-root-authentication-method=normal', '--skip-name-resolve'];

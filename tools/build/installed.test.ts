@@ -1,5 +1,4 @@
 /** Installs the packed tarball, as a user would. Needs a current `npm run build`. */
-import { once } from 'node:events';
 import {
   existsSync,
   mkdtempSync,
@@ -14,7 +13,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { execa } from 'execa';
-import { createConnection } from 'mysql2/promise';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { buildProgram } from '../../commands/program.ts';
 import type { RunSummary } from '../../reports/model/run-report.ts';
@@ -23,6 +21,7 @@ import { freePorts } from '../../runner/target/processes/started-servers.ts';
 import { withPage } from '../../testing/browser.ts';
 import { BREACH_LOG } from '../../testing/samples/sample-breach.ts';
 import { RedisServer } from '../../testing/servers/redis.ts';
+import { guides } from '../manual/guides/follow.ts';
 
 const FAILING = 'bank --run-time=2s --nemesis=loss --bug=txn.pointGetSkipsLock --concurrency=4';
 const SOAK = `soak ${FAILING} --seeds=1..1 --no-shrink`;
@@ -48,9 +47,9 @@ const home = mkdtempSync(join(tmpdir(), 'wavetank-installed-'));
 let failed: RunSummary;
 
 /** Runs the installed command. */
-function wavetank(line: string, cwd = home) {
+function wavetank(line: string) {
   const program = join(home, 'node_modules', '.bin', 'wavetank');
-  return execa(program, line.split(' '), { cwd, reject: false, env: { GITHUB_ACTIONS: '' } });
+  return execa(program, line.split(' '), { cwd: home, reject: false, env: { GITHUB_ACTIONS: '' } });
 }
 
 function soakFolder(): string {
@@ -78,18 +77,13 @@ afterAll(() => rmSync(home, { recursive: true }));
 
 /** Command line, exit code and a part of the output. `RUN` and `NIGHT` stand for folders. */
 const COMMANDS: readonly (readonly [string, number, string | RegExp])[] = [
-  ['plan bank --seed=1 --run-time=1m', 0, 'fault: kill'],
-  ['report RUN --no-open', 0, /^report: \S+report\.html$/],
-  ['replay RUN', 0, /^same: hash/],
   ['check RUN', 1, '✗ invalid'],
-  ['shrink RUN --budget=2m --jobs=1', 0, 'bank.balances still fails'],
   [`${SOAK} --out=night`, 1, /report: night\/soak\/\S+report\.html/],
   ['soak merge NIGHT --out=merged', 1, /report: merged\/soak\/\S+report\.html/],
   ['mutants txn.lockRecordDropped --jobs=1', 0, 'killed'],
   ['quota query.sql --from=1KB --quiet', 0, /cancelled.*report: \S+report\.html/s],
   ['explain tidb.log', 0, 'quota'],
   ['export --chaos-mesh=plan.yaml', 0, 'kind: Workflow'],
-  ['list cases', 0, 'ledger'],
   ['completion bash', 0, 'complete -o default'],
 ];
 
@@ -132,39 +126,6 @@ describe('an installed copy', () => {
     expect(lines.filter((line) => line.length > 100)).toEqual([]);
   });
 
-  test('sets up a project, whose configuration then works', async () => {
-    const project = mkdtempSync(join(home, 'project-'));
-    expect(await wavetank('init', project)).toMatchObject({ exitCode: 0 });
-    expect(readdirSync(join(project, '.github', 'workflows'))).toEqual(['wavetank-nightly.yml']);
-    expect((await wavetank('plan --seed=1', project)).stdout).toContain('nemesis: random_kill');
-  });
-
-  test('serves the cluster at the failure', async () => {
-    const server = wavetank(`serve --port=0 --at=${failed.runDir}@failure`);
-    try {
-      const [banner] = await once(server.stdout, 'data');
-      const port = Number(/-P (\d+)/.exec(String(banner))?.[1]);
-      const connection = await createConnection({ host: '127.0.0.1', port, user: 'root' });
-      expect((await connection.query('SELECT 1 AS one'))[0]).toEqual([{ one: 1 }]);
-      await connection.end();
-    } finally {
-      server.kill('SIGTERM');
-    }
-    expect((await server).exitCode).toBe(0);
-  });
-
-  test('runs the preflight against a served cluster', async () => {
-    const server = wavetank('serve --port=0');
-    try {
-      const [banner] = await once(server.stdout, 'data');
-      const target = `mysql://root@127.0.0.1:${/-P (\d+)/.exec(String(banner))?.[1]}`;
-      expect(await wavetank(`preflight bank --target=${target}`)).toMatchObject({ exitCode: 0 });
-    } finally {
-      server.kill('SIGTERM');
-      await server;
-    }
-  });
-
   test('runs the seeds of a queue as a worker', async () => {
     const [port = 0] = await freePorts(1);
     const redis = new RedisServer(home, port);
@@ -193,14 +154,14 @@ describe('an installed copy', () => {
     expect(all).toContain('1 failed | 1 passed');
   });
 
-  test('has no command that these tests leave out', () => {
+  test('has no command that these tests and that of the guides leave out', () => {
+    const inGuides = guides().flatMap(
+      ({ text }) => text.match(/(?<=^\$ npx wavetank )\w+/gm) ?? [],
+    );
     const tested = [
-      'run',
       'reproduce',
-      'serve',
-      'preflight',
       'worker',
-      'init',
+      ...inGuides,
       ...COMMANDS.map(([line]) => line.split(' ')[0]),
     ];
     const commands = buildProgram(() => {}).commands.map((command) => command.name());

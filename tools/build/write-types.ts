@@ -4,6 +4,7 @@ import ts from 'typescript';
 import { defaultOf } from '../../commands/flags/setting-options.ts';
 import { camelCased } from '../../runner/request/parse-flags.ts';
 import { SETTING_LIST } from '../../runner/settings/settings.ts';
+import { writeJsonTypes } from './write-json-types.ts';
 
 const ENTRIES = ['library/index.ts', 'app/index.ts', 'app/setup.ts'];
 const FLAG_FILE = 'library/run-flags.ts';
@@ -27,6 +28,7 @@ export function writeTypes(root: string, folder: string): void {
     mkdirSync(dirname(target), { recursive: true });
     writeFileSync(target, text.replaceAll(IMPORT, '$1$2$3.js$2'));
   }
+  writeJsonTypes(root, folder);
 }
 
 function declarationsOf(fileName: string, text: string): string {

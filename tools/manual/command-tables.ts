@@ -1,10 +1,13 @@
 import type { Command, Option } from 'commander';
-import { defaultOf } from '../../commands/flags/setting-options.ts';
+import { pageOf } from '../../commands/help/help.ts';
 import { buildProgram } from '../../commands/program.ts';
 import { SETTING_LIST } from '../../runner/settings/settings.ts';
 import { code, table } from './markdown.ts';
 
 const COMMANDS = withSubcommands(buildProgram(() => {}));
+
+/** The page explains these once, for all commands. */
+const COMMON_FLAGS = ['json', 'quiet', 'verbose', 'config', 'no-config'];
 
 function withSubcommands(parent: Command, prefix = ''): [name: string, command: Command][] {
   return parent.commands.flatMap((command) => {
@@ -16,52 +19,28 @@ function withSubcommands(parent: Command, prefix = ''): [name: string, command: 
 export function commandTable(): string {
   const rows = COMMANDS.map(([name, command]) => {
     const given = command.usage().replace(/\[options\]| \[command\]/g, '');
-    const link = `[${code(`wavetank ${name}${given}`)}](#${name.replace(' ', '-')})`;
-    return [link, command.description()];
+    return [code(name + given), pageOf(command).summary];
   });
   return table(['command', 'purpose'], rows);
 }
 
-/** The flags of a command. Settings of a run have their own page, and are only listed by name. */
+/** The flags of a command, without the settings and the common flags. */
 export function optionTable(name: string): string {
-  const found = COMMANDS.find(([each]) => each === name);
-  if (found === undefined) throw new Error(`no command "${name}"`);
-  const options = found[1].options.filter(({ hidden }) => !hidden).map(describe);
-  const rows = options
-    .filter(({ setting }) => setting === undefined)
-    .map(({ flags, otherwise, help }) => [code(flags), otherwise, help]);
-  const parts = rows.length === 0 ? [] : [table(['flag', 'default', 'meaning'], rows)];
-  return [...parts, ...settingLines(options)].join('\n\n');
-}
-
-/** A flag as its help text describes it, with its internal name if it is a setting of a run. */
-function describe({ flags, long = '', description, defaultValue }: Option) {
-  const [, help = description, given = ''] = /^(.*) \(default: (.*)\)$/.exec(description) ?? [];
-  const otherwise = given === '' && typeof defaultValue === 'string' ? defaultValue : given;
-  const setting = SETTING_LIST.find(
-    ([, { flag, help: usual }]) => `--${flag}` === long && help.endsWith(usual),
-  );
-  return { flags, long, help, otherwise, setting: setting?.[0] };
-}
-
-/** The settings that a command takes; those whose default differs from a run's are in a table. */
-function settingLines(options: ReturnType<typeof describe>[]): string[] {
-  const byCondition = new Map<string, string[]>();
-  const byDefault = new Map<string, string[]>();
-  for (const { long, help, otherwise, setting } of options) {
-    if (setting === undefined) continue;
-    const [, condition = ''] = /^(only with --at): /.exec(help) ?? [];
-    const usual = otherwise === '' || otherwise === defaultOf(setting);
-    const [groups, key] = usual ? [byCondition, condition] : [byDefault, otherwise];
-    groups.set(key, [...(groups.get(key) ?? []), code(long)]);
-  }
-  const lines = [...byCondition]
-    .sort(([a], [b]) => (a < b ? -1 : 1))
-    .map(([condition, flags]) => {
-      const isAll = flags.length === SETTING_LIST.length;
-      const title = `[Settings](#configuration)${condition === '' ? '' : `, ${condition}`}`;
-      return `${title}: ${isAll ? 'all' : flags.join(', ')}.`;
+  const [, command] = COMMANDS.find(([each]) => each === name) ?? [];
+  if (command === undefined) throw new Error(`no command "${name}"`);
+  const rows = command.options
+    .filter((option) => !option.hidden && !COMMON_FLAGS.includes(option.name()))
+    .filter((option) => !isSetting(option))
+    .map(({ flags, description, defaultValue }) => {
+      const [, help = description, given = ''] = /^(.*) \(default: (.*)\)$/.exec(description) ?? [];
+      return [code(flags), typeof defaultValue === 'string' ? defaultValue : given, help];
     });
-  const rows = [...byDefault].map(([otherwise, flags]) => [flags.join(', '), otherwise]);
-  return rows.length === 0 ? lines : [...lines, table(['setting', 'default here'], rows)];
+  return table(['flag', 'default', 'meaning'], rows);
+}
+
+/** A command may give the name of a setting to a flag of its own. */
+function isSetting(option: Option): boolean {
+  return SETTING_LIST.some(
+    ([, { flag, help }]) => flag === option.name() && option.description.includes(help),
+  );
 }

@@ -1,7 +1,6 @@
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { execa } from 'execa';
 import { afterAll, describe, expect, test } from 'vitest';
 import { readArguments } from '../../commands/flags/arguments.ts';
 import { buildProgram } from '../../commands/program.ts';
@@ -14,8 +13,9 @@ import { parseConfig } from '../../runner/settings/config.ts';
 import { topologyFor } from '../../runner/settings/options.ts';
 import { readPlan } from '../../runner/settings/plan-file.ts';
 import { RUN_TIME_RANGE } from '../../runner/soak/swarm-run-time.ts';
+import { wavetankVersion } from '../../runner/store/version.ts';
 import { wavetankIn } from '../../testing/command-line.ts';
-import { PROGRAM } from '../../testing/program.ts';
+import { repositoryText } from '../../testing/conventions/repository.ts';
 import { membersOf } from './declarations.ts';
 import { pages } from './pages.ts';
 
@@ -24,7 +24,7 @@ const QUICK = /^npx wavetank (plan|list|export) /;
 /** Programs of others, with which a reader reaches a server or starts one. */
 const OTHERS = ['mysql', 'redis-server', 'kubectl'];
 
-/** Blocks of code without a language hold commands. */
+/** Blocks of code without a language hold commands. `guides/` runs those of `console` blocks. */
 const BLOCK = /^ *```(\w*)\n(.*?)^ *```$/gms;
 const WORD = /'[^']*'|"[^"]*"|[^\s'"]+/g;
 
@@ -40,7 +40,7 @@ describe('commands in the manual', () => {
 
   test.each(own)('$page: $text is understood', async ({ text, words }) => {
     const end = words.indexOf('>');
-    const { args } = readArguments(words.slice(2, end < 0 ? undefined : end));
+    const { args } = readArguments(words.slice(2, end < 0 ? undefined : end).map(inClone));
     const called: (readonly unknown[])[] = [];
     buildProgram((...call) => called.push(call)).parse(args, { from: 'user' });
     const [command, subject, flags = subject] = called[0]?.slice(0, -1) ?? [];
@@ -69,28 +69,24 @@ describe('commands in the manual', () => {
     }
   });
 
-  test.each([
-    ['README.md', 'npx wavetank run bank', /^✗ invalid\ntidb-\d did not lock bank/],
-    ['README.md', 'npx wavetank replay last', /^same: hash .* \(invalid\)$/],
-    ['README.md', 'npx wavetank shrink last', /^bank\.balances still fails\nbefore: .*\nnow: /],
-    ['docs/3-reference/memory.md', 'npx wavetank run ledger', /^✓ valid\n/],
-    ['docs/2-concepts/README.md', 'npx wavetank run list-append', /^✓ valid\n/],
-  ])('in %s, %s… prints what the page says', async (page, begin, printed) => {
-    const found = own.find((line) => line.page === page && line.text.startsWith(begin));
-    // A quarter of a minute ends as the whole one does.
-    const words = found?.words.slice(2).map((word) => word.replace('time=1m', 'time=15s')) ?? [];
-    const needsSeed = words[0] === 'run' && !words.includes('--seed');
-    const args = [...words, ...(needsSeed ? ['--seed=1'] : []), '--quiet'];
-    // Only to shrink a run takes processes.
-    const { stdout } =
-      words[0] === 'shrink'
-        ? await execa(process.execPath, [PROGRAM, ...args], { cwd: folder, reject: false })
-        : await wavetankIn(folder, ...args);
-    expect(stdout).toMatch(printed);
+  test('name examples where an installed copy has them', () => {
+    const { files } = JSON.parse(repositoryText('package.json')) as { files: string[] };
+    const paths = own.flatMap(({ text }) => text.match(/[\w/]*examples\/\S+/g) ?? []);
+    expect(paths).not.toHaveLength(0);
+    expect(files).toEqual(expect.arrayContaining(['docs', 'examples']));
+    for (const path of paths) {
+      expect(path).toMatch(/^node_modules\/wavetank\//);
+      expect(existsSync(join(packageRoot(), inClone(path))), path).toBe(true);
+    }
+  });
+
+  test('install the current version', () => {
+    const tarballs = LINES.flatMap(({ text }) => text.match(/wavetank-\d\S*/g) ?? []);
+    expect(new Set(tarballs)).toEqual(new Set([`wavetank-${wavetankVersion()}.tgz`]));
   });
 
   test('of other programs exist, with the files and scripts that they name', () => {
-    const { scripts } = JSON.parse(readFileSync(join(packageRoot(), 'package.json'), 'utf8')) as {
+    const { scripts } = JSON.parse(repositoryText('package.json')) as {
       scripts: Record<string, string>;
     };
     const scenarios = membersOf('tools/bench/scenarios.ts', 'SCENARIOS').map(({ name }) => name);
@@ -122,6 +118,10 @@ describe('configuration in the manual', () => {
     expect(Object.keys(read)).not.toEqual([]);
   });
 });
+
+function inClone(word: string): string {
+  return word.replace('node_modules/wavetank/', '');
+}
 
 interface ShellLine {
   /** Without comment. */

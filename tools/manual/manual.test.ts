@@ -3,6 +3,7 @@ import { dirname, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { packageRoot } from '../../reports/template.ts';
 import { repositoryFiles, repositoryText } from '../../testing/conventions/repository.ts';
+import { withCopiedFiles } from './guides/steps.ts';
 import { allMarkdown, pages } from './pages.ts';
 import { fillTables } from './tables.ts';
 
@@ -12,17 +13,11 @@ const ALL = pages();
 const MOVED = ['docs/generated-sql.md'];
 
 describe('the manual', () => {
-  test.each(ALL)('$name has up-to-date generated tables', ({ text }) => {
-    expect(fillTables(text), 'the page is out of date; regenerate it with: npm run docs').toBe(
-      text,
-    );
-  });
-
-  test('every JSON field has a description, which comes from its doc comment', () => {
-    const { text = '' } = ALL.find(({ name }) => name === 'docs/3-reference/results.md') ?? {};
-    const rows = text.split('\n').filter((line) => line.startsWith('| `'));
-    expect(rows).not.toHaveLength(0);
-    expect(rows.filter((row) => row.endsWith('|  |'))).toEqual([]);
+  test.each(ALL)('$name has up-to-date tables and example files', ({ text }) => {
+    expect(
+      withCopiedFiles(fillTables(text)),
+      'the page is out of date; regenerate it with: npm run docs',
+    ).toBe(text);
   });
 
   test('the README links to every page', () => {
@@ -34,6 +29,16 @@ describe('the manual', () => {
   test.each(allMarkdown())('every link and anchor of $name resolves', ({ path, text }) => {
     const broken = linksOf(text).filter((link) => !resolves(path, link));
     expect(broken).toEqual([]);
+  });
+
+  test('the package has every file that the manual links to', () => {
+    const { files } = JSON.parse(repositoryText('package.json')) as { files: string[] };
+    const linked = ALL.flatMap(({ name, text }) =>
+      linksOf(text).flatMap((link) => (link.startsWith('#') ? [] : join(dirname(name), link))),
+    );
+    const roots = new Set(linked.map((path) => path.replace(/[/#].*/, '')));
+    // npm always adds the README.
+    expect([...roots].filter((root) => !files.includes(root))).toEqual(['README.md']);
   });
 
   test('every page that the code or a workflow names exists', () => {

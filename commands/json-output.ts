@@ -1,0 +1,19 @@
+/**
+ * `wavetank/json`: the types of `--json` output, and of the lines of histories and results logs.
+ * Their comments are the reference of these formats.
+ */
+
+export type { Op } from '../checker/history.ts';
+export type { QuotaReport } from '../reports/model/quota-sweep.ts';
+export type { Reproduction } from '../reports/model/reproduction.ts';
+export type { RunSummary } from '../reports/model/run-report.ts';
+export type { ShrinkReport } from '../reports/model/shrink-report.ts';
+export type { ReplayAnswer } from '../runner/run/replay.ts';
+export type { SeedResult } from '../runner/soak/results-log.ts';
+export type { SoakReport } from '../runner/soak/soak-report.ts';
+export type { CheckReport } from './check/check-command.ts';
+export type { Explanation } from './explain/incident.ts';
+export type { BlindReport } from './mutants/blind.ts';
+export type { MutantsReport } from './mutants/mutants-report.ts';
+export type { PreflightResult } from './preflight/preflight-command.ts';
+export type { ServerReproduction } from './reproduce/on-server.ts';

@@ -1,0 +1,67 @@
+import { freePorts } from '../../../runner/target/processes/started-servers.ts';
+import { startExistingMariaDb } from '../../../testing/servers/existing-mariadb.ts';
+import { systemProgram } from '../../../testing/servers/system-package.ts';
+import { type Page, pages } from '../pages.ts';
+import { type Comparison, type Pace, shortened } from './shortening.ts';
+import { type CommandStep, stepsOf } from './steps.ts';
+import { Terminal } from './terminal.ts';
+
+/** A command of a guide that has run. */
+export interface Followed {
+  readonly step: CommandStep;
+  /** As the guide should show it. */
+  readonly output: string;
+  readonly comparison: Comparison;
+  /** For the message of a failed test. */
+  readonly stderr: string;
+}
+
+export function guides(): Page[] {
+  return pages().filter(({ name }) => name.startsWith('docs/1-guides/'));
+}
+
+/** Follows a guide from top to bottom in the folder of a project. */
+export async function* follow(
+  { text }: Page,
+  folder: string,
+  pace: Pace,
+): AsyncGenerator<Followed> {
+  if (text.includes('fuser')) systemProgram('fuser', 'psmisc');
+  // A MariaDB takes the place of the reader's own server.
+  const server = text.includes('address: mysql://') ? await startExistingMariaDb() : undefined;
+  const [port = 0] = server === undefined ? await freePorts(1) : [server.port];
+  const terminal = new Terminal(folder, port, pace);
+  try {
+    for (const step of stepsOf(text)) {
+      if (step.kind === 'file') terminal.write(step.name, step.text);
+      else yield await perform(step, terminal, pace);
+    }
+  } finally {
+    await terminal.close();
+    server?.stop();
+  }
+}
+
+async function perform(step: CommandStep, terminal: Terminal, pace: Pace): Promise<Followed> {
+  const { command, comparison } = shortened(step.command, pace);
+  if (step.readyAt !== undefined) {
+    return { step, comparison, output: await terminal.serve(command, step.readyAt), stderr: '' };
+  }
+  const { output, exitCode, stderr } = await terminal.run(command);
+  const shown = comparison === 'exit code' ? '' : excerpt(output, step);
+  return {
+    step,
+    comparison,
+    output: shown + (exitCode === 0 ? '' : `[exit ${exitCode}]\n`),
+    stderr,
+  };
+}
+
+/** All of the output if it lacks the lines, so that the comparison shows what came instead. */
+function excerpt(output: string, { excerpt: ends }: CommandStep): string {
+  if (ends === undefined) return output;
+  const lines = output.split('\n');
+  const first = lines.findIndex((line) => line.includes(ends[0]));
+  const last = lines.findIndex((line, i) => i >= first && line.includes(ends[1]));
+  return first < 0 || last < 0 ? output : `${lines.slice(first, last + 1).join('\n')}\n`;
+}

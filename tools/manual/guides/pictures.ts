@@ -1,0 +1,48 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { packageRoot } from '../../../reports/template.ts';
+import { withPage } from '../../../testing/browser.ts';
+import type { Followed } from './follow.ts';
+
+interface Picture {
+  /** In `docs/images/`. */
+  readonly file: string;
+  /** The picture is of the report of the guide's command that matches. */
+  readonly command: RegExp;
+  /** From the top of the page; pixels. */
+  readonly height: number;
+}
+
+const WIDTH = 1200;
+
+const PICTURES: readonly Picture[] = [
+  { file: 'ledger.webp', command: /run ledger --run-time 6h/, height: 760 },
+  { file: 'panic.webp', command: /run ledger .*v5\.5\.0-nightly/, height: 760 },
+  { file: 'soak.webp', command: /soak bank .*--bug/, height: 586 },
+  { file: 'failure.webp', command: /run bank .*--bug/, height: 900 },
+  { file: 'shrunk.webp', command: /wavetank shrink/, height: 900 },
+  { file: 'real-server.webp', command: /run ledger .*mariadb\.yaml/s, height: 760 },
+];
+
+/** A third of the size of a PNG, and text stays sharp. */
+const FORMAT = { format: 'webp', quality: 80 } as const;
+
+/** Takes the screenshot of a command that has just run in `folder`, if it has one. */
+export async function takePicture({ step, output }: Followed, folder: string): Promise<void> {
+  const picture = PICTURES.find(({ command }) => command.test(step.command));
+  const [, report] = /^report: (\S+)$/m.exec(output) ?? [];
+  if (picture === undefined || report === undefined) return;
+  await withPage(
+    async (page) => {
+      await page.goto(pathToFileURL(join(folder, report)).href);
+      await page.locator('h1').first().waitFor();
+      // Charts are drawn when the browser is idle.
+      await page.evaluate('new Promise((go) => setTimeout(() => requestIdleCallback(go), 1000))');
+      const browser = await page.context().newCDPSession(page);
+      const { data } = await browser.send('Page.captureScreenshot', FORMAT);
+      writeFileSync(join(packageRoot(), 'docs', 'images', picture.file), data, 'base64');
+    },
+    { viewport: { width: WIDTH, height: picture.height }, colorScheme: 'light' },
+  );
+}

@@ -1,0 +1,50 @@
+import {
+  cpSync,
+  mkdirSync,
+  mkdtempSync,
+  realpathSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { execa } from 'execa';
+import { packageRoot } from '../../../reports/template.ts';
+
+/** Packages that guides install. They are linked, so that no network is needed. */
+const LINKED = ['vitest', 'mysql2'];
+
+/** Empty projects in which the packed tarball is installed. Needs a current `npm run build`. */
+export class Projects {
+  private constructor(private readonly home: string) {}
+
+  static async install(): Promise<Projects> {
+    const home = realpathSync(mkdtempSync(join(tmpdir(), 'wavetank-guides-')));
+    const cwd = join(home, 'installed');
+    mkdirSync(cwd);
+    const pack = ['pack', '--ignore-scripts', '--json', '--pack-destination', cwd];
+    const { stdout } = await execa('npm', pack, { cwd: packageRoot() });
+    const [{ filename }] = JSON.parse(stdout) as [{ filename: string }];
+    writeFileSync(join(cwd, 'package.json'), '{}');
+    await execa('npm', ['install', '--offline', '--no-audit', '--save-dev', `./${filename}`], {
+      cwd,
+    });
+    for (const name of LINKED) {
+      symlinkSync(join(packageRoot(), 'node_modules', name), join(cwd, 'node_modules', name));
+    }
+    symlinkSync('../vitest/vitest.mjs', join(cwd, 'node_modules', '.bin', 'vitest'));
+    return new Projects(home);
+  }
+
+  /** Returns the folder of a new project. */
+  create(): string {
+    const folder = mkdtempSync(join(this.home, 'project-'));
+    cpSync(join(this.home, 'installed'), folder, { recursive: true, verbatimSymlinks: true });
+    return folder;
+  }
+
+  remove(): void {
+    rmSync(this.home, { recursive: true, force: true, maxRetries: 3 });
+  }
+}

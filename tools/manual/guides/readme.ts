@@ -1,0 +1,12 @@
+import { guides } from './follow.ts';
+import { commandsOf, withOutputs } from './steps.ts';
+
+/** The README's commands are those of guides, and show their output, so that none runs twice. */
+export function withGuideOutputs(readme: string): string {
+  const known = guides().flatMap(({ text }) => commandsOf(text));
+  return withOutputs(readme, ({ command }) => {
+    const same = known.find((step) => step.command === command);
+    if (same === undefined) throw new Error(`no guide has this command of the README: ${command}`);
+    return same.shown;
+  });
+}

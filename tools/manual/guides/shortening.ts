@@ -1,0 +1,80 @@
+/**
+ * The command that runs in place of a guide's, and how much of its output can be compared.
+ *
+ * `full` is the guide as printed, in minutes: `npm run docs:guides` and the nightly workflow.
+ * `quick` is part of `npm test`. It shortens each long command, so only its verdict is compared;
+ * a short command of the same kind, which is compared exactly, shows when a guide is out of date.
+ */
+export type Pace = 'full' | 'quick';
+
+/** `exit code`: the guide shows no output. */
+export type Comparison = 'exact' | 'verdict' | 'exit code';
+
+export interface Shortened {
+  readonly command: string;
+  readonly comparison: Comparison;
+}
+
+type Replacements = readonly (readonly [long: RegExp, short: string])[];
+
+/** Hours of wall time become seconds at either pace. */
+const WALL_TIME: Replacements = [
+  [/(soak.*--target.*)--for \d+h/s, '$1--run-time 2s --seeds 1..1'],
+  [/--run-time \d+h --for \d+h/, '--run-time 2s --accounts 100 --seeds 1..1'],
+  [/--for \d+h/, '--for 1s --accounts 100'],
+];
+
+const LONG_WORK: Replacements = [
+  [/(--target.*)--run-time \d+m/s, '$1--run-time 3s'],
+  [/--run-time \d+h/, '--run-time 2s --accounts 100'],
+  [/--seeds 1\.\.100\b/, '--seeds 1..1'],
+];
+
+/** These make the output independent of the number of cores and of the load of the machine. */
+const STEADY: Replacements = [
+  [/wavetank shrink\b/, '$& --jobs 1 --budget 10m'],
+  [/wavetank soak\b(?! merge)/, '$& --jobs 1'],
+  [/wavetank serve\b/, '$& --port 4000'],
+];
+
+export function shortened(given: string, pace: Pace): Shortened {
+  const steady = replaced(given, STEADY);
+  const brief = replaced(steady, WALL_TIME);
+  if (brief !== steady) return { command: brief, comparison: 'exit code' };
+  const command = pace === 'quick' ? replaced(steady, LONG_WORK) : steady;
+  // A run on real servers happens only once.
+  const isRepeatable = command === steady && !/wavetank run.*--target/s.test(given);
+  return { command, comparison: isRepeatable ? 'exact' : 'verdict' };
+}
+
+function replaced(command: string, replacements: Replacements): string {
+  const [long, short = ''] = replacements.find(([pattern]) => pattern.test(command)) ?? [];
+  return long === undefined ? command : command.replace(long, short);
+}
+
+const WALL = String.raw`[\d.]+ (?:µs|ms|s|min)(?: \d+ s)?`;
+
+/** Everything that differs between two runs of one seed. */
+const MASKS: Replacements = [
+  [/\d{8}T\d{6}Z/g, '<time>'],
+  [
+    new RegExp(
+      String.raw`\b(virtual time|simulated|tested|tried|healed) in ${WALL}( \([\d,.]+×\))?`,
+      'g',
+    ),
+    '$1',
+  ],
+  // A trial that takes too long is abandoned.
+  [/\d+ runs tried/g, 'runs tried'],
+  [/harness [\d.]+ [MG]iB/g, 'harness'],
+  [/MariaDB [\d.]+/g, 'MariaDB'],
+  // Vitest's own lines.
+  [/ \d+ms$/gm, ''],
+  [/^ +(Start at|Duration) .*$/gm, '$1'],
+];
+
+/** The part of an output that must be the same in the guide and in any run of its command. */
+export function comparable(output: string, comparison: Comparison): string {
+  if (comparison !== 'verdict') return MASKS.reduce((text, mask) => text.replace(...mask), output);
+  return [output.split('\n')[0], ...(output.match(/^\[exit \d+\]$/m) ?? [])].join('\n');
+}
