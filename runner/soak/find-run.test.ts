@@ -41,6 +41,7 @@ const earlier = runIn(join(night, 'runs', '9'), '02:00:00.100', 9);
 const later = runIn(join(night, 'runs', '10'), '02:00:00.900', 10);
 runIn(join(night, 'runs', '11'), '03:00:00.000', 11, false);
 const healthy = soakAt(join(out, 'soak', 'night-6'));
+writeFileSync(join(soakAt(join(out, 'soak', 'damaged')), 'soak.json'), '{');
 const merged = soakAt(join(root, 'merged'));
 const inMerged = runIn(join(merged, 'runs', '3'), '04:00:00.000', 3);
 
@@ -70,5 +71,6 @@ describe('a run is found', () => {
 
 test('a name without a run is refused with what to do', () => {
   expect(() => findRun(out, 'lost')).toThrow(/no run "lost": .*see: wavetank list runs/);
+  expect(() => findRun(out, join(own, 'run.json'))).toThrow(/expected a run folder/);
   expect(() => findRun(out, healthy)).toThrow(/has saved no run: .*--keep-passing/);
 });

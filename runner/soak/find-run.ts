@@ -1,9 +1,9 @@
 /** Finds saved runs by what users call them, among the runs of a store and those of its soaks. */
-import { existsSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { UsageError } from '../../base/usage-error.ts';
 import { FILES, foldersIn, RunFolder, runsIn } from '../store/run-folder.ts';
-import { SoakFolder } from './soak-folder.ts';
+import { SOAK_FILES, SoakFolder } from './soak-folder.ts';
 
 export const LAST = 'last';
 
@@ -19,7 +19,8 @@ export function findRun(out: string, name: string): RunFolder {
   const all = [...runsIn(out), ...soaks.flatMap(finishedRunsOf)];
   const found = newest(name === LAST ? all : all.filter((path) => basename(path) === name));
   if (found !== undefined) return found;
-  const folder = existsSync(name) ? name : soaks.find((path) => basename(path) === name);
+  const isFolder = existsSync(name) && statSync(name).isDirectory();
+  const folder = isFolder ? name : soaks.find((path) => basename(path) === name);
   const inside = folder && newest([...runsIn(folder), ...soaksIn(folder).flatMap(finishedRunsOf)]);
   if (inside) return inside;
   if (folder !== undefined && SoakFolder.isOne(folder)) {
@@ -42,10 +43,13 @@ function soaksIn(folder: string): string[] {
   return [...near, ...SoakFolder.all(folder)];
 }
 
-/** A running soak also has folders for its current seeds, and deletes most of them. */
+/**
+ * A running soak also has folders for its current seeds, and deletes most of them. The soak's own
+ * files are not read, so that a damaged one hides no run.
+ */
 function finishedRunsOf(soak: string): string[] {
-  return SoakFolder.open(soak)
-    .savedRunFolders()
+  return foldersIn(join(soak, SOAK_FILES.runs))
+    .flatMap(runsIn)
     .filter((run) => existsSync(join(run, FILES.report)));
 }
 
