@@ -51,7 +51,7 @@ export const DEFECT_EVIDENCE: Readonly<Partial<Record<BugName, Expected>>> = {
   'raft.snapshotNeverSent': ['raft', 0, 0, 'has stayed without a snapshot'],
   'raft.snapshotOmitsLocks': ['region', 1, 1, 'but tikv-3 does not'],
   'txn.heartbeatOutlivesTxn': ['transaction', 1, 1, 'still renews the lock TTL'],
-  'txn.missingPrimaryKept': ['transaction', 2, 1, 'had expired, but it was still there'],
+  'txn.missingPrimaryKept': ['transaction', 1, 1, 'although its TTL had expired'],
   'txn.rollbackLeavesNoRecord': ['transaction', 1, 1, 'wrote no rollback record'],
   'gc.dropsNewerVersions': ['gc', 1, 1, 'which a read at or above the safe point needs'],
   'tso.stallsAfterSave': ['pd', 0, 0, 'timestamps have not advanced'],
