@@ -26,6 +26,7 @@ function failures(executions: readonly Execution[], more: Partial<SweepEvidence>
     executions: [FIRST, ...executions],
     nondeterminism: { constructs: [], affectsRowCount: false },
     onlyLogs: false,
+    throttles: false,
     log: { state: 'examined' },
     tmpStorage: { state: 'examined' },
     ...more,
@@ -83,10 +84,11 @@ test('a log or folder that may be of another server confirms nothing and proves 
   ).toEqual(['quota.no-panic unknown', 'quota.no-leak unknown']);
 });
 
-test('a result far above its quota is invalid, unless the server only logs', () => {
+test('a result far above its quota is invalid, unless the server logs or throttles', () => {
   const unstopped = { ...SPILL, quotaBytes: 1024, memoryBytes: 16 * MIB };
   expect(failures([unstopped])).toEqual(['quota.enforced invalid']);
   expect(failures([unstopped], { onlyLogs: true })).toEqual([]);
+  expect(failures([unstopped], { throttles: true })).toEqual(['quota.enforced unknown']);
   // The largest excesses of a real v8.5.0.
   const sort = { ...SPILL, quotaBytes: 16 * MIB, memoryBytes: 23 * MIB };
   expect(failures([sort, { ...CANCEL, memoryBytes: 5.7 * MIB }])).toEqual([]);

@@ -32,6 +32,9 @@ const KILL_ERROR =
   'the query exceeded its quota but received error 1317 instead of 8175: ' +
   'either the server misreported the cancellation, or another session sent KILL';
 
+const THROTTLED =
+  'which throttling allows: set tidb_enable_rate_limit_action to OFF, and sweep again';
+
 export const NO_SPILL_COMPARED = 'no spilled result was compared';
 
 const MIB = 2 ** 20;
@@ -133,7 +136,8 @@ function checkEnforced(findings: Findings, sweep: SweepEvidence): number {
     if (memoryBytes <= allowed) continue;
     const expected = `a cancellation, or a peak of at most ${formatSize(allowed)}`;
     const observed = `held ${formatSize(memoryBytes)} and was not cancelled`;
-    blame(findings, sweep, execution, { expected, observed });
+    if (!sweep.throttles) blame(findings, sweep, execution, { expected, observed });
+    else findings.inconclusive(`${circumstances(execution)}, the query ${observed}, ${THROTTLED}`);
   }
   if (examined === 0) findings.note = 'no result under a quota came with its peak memory';
   return examined;

@@ -76,6 +76,8 @@ export interface SweepEvidence {
   readonly nondeterminism: Nondeterminism;
   /** Whether the server's OOM action is LOG, which enforces no quota. */
   readonly onlyLogs: boolean;
+  /** Whether a breach first throttles the readers, for as long as they have tokens. */
+  readonly throttles: boolean;
   readonly log: Source;
   readonly tmpStorage: Source;
   /** Why the sweep ended early, if it did. */

@@ -35,6 +35,7 @@ export async function judgeSweep(sweep: Sweep): Promise<TargetSweep> {
       ? { constructs: [], affectsRowCount: false }
       : target.nondeterminism,
     onlyLogs: target.onlyLogs,
+    throttles: target.throttles,
     log,
     tmpStorage,
     abortReason,

@@ -110,6 +110,7 @@ async function readSettings(session: Session) {
     quotaBytes: Math.max(0, Number(await variable('tidb_mem_quota_query'))),
     /** Whether a breach is only logged, so that no statement is ever cancelled. */
     onlyLogs: action?.toLowerCase() === 'log',
+    throttles: /^(?:1|on)$/i.test(await variable('tidb_enable_rate_limit_action')),
     tmpStoragePath: configured('tmp-storage-path'),
     /** Whether it is Wavetank's simulation, also if it was reached through `--target`. */
     isServed: (await variable('version_comment')).includes('simulated by Wavetank'),
