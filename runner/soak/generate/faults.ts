@@ -31,7 +31,8 @@ export function generateFaults(
   // Without it, regions never change in a short run.
   const shuffle = rng.chance(1, 2) && all.includes('region-shuffle') ? ['region-shuffle'] : [];
   const points = stream('points').chance(5, 6) && all.includes(FAULT_POINTS) ? [FAULT_POINTS] : [];
-  const background = [...shuffle, ...points];
+  const second = stream('sequences').chance(1, 2) && all.includes(SEQUENCES) ? [SEQUENCES] : [];
+  const background = [...shuffle, ...points, ...second];
   if (mix === 'none') return { nemeses: background };
   if (mix === 'others') return { nemeses: [...others, ...background] };
   const storm = { nemeses: ['storm', ...(mix === 'storm' ? [] : others), ...background] };
