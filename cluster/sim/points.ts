@@ -57,7 +57,7 @@ export class Points implements Faulty<PointFault> {
   activeFaults: readonly ActivePoint[] = [];
   isAnyOn = false;
   /** How often each point has fired, and how often each marked path was taken. */
-  readonly counts = new Map<string, number>();
+  readonly counts: Map<string, number> = new Map();
   /** Called for each point that fires and for each mark in the code, so that faults can follow. */
   onEvent: (name: string, subject: Subject | undefined) => void = () => {};
   private readonly byPoint = new Map<string, readonly ActivePoint[]>();
