@@ -67,10 +67,27 @@ function killApp(occasion: Occasion): Round {
   return withPause(occasion, untilTheLast([...delays, killAt(occasion, killUs)]));
 }
 
+/** The instance starts while it cannot connect, or while it loses every statement. */
+function startWithoutSql(occasion: Occasion): Round {
+  const { random, topology, startUs } = occasion;
+  const kill = killAt(occasion, startUs);
+  const specs = oneOf<FaultSpec[]>(random, [
+    nodesOfKind(topology, 'tidb').map(({ name }) => ({ fault: 'kill', target: name })),
+    [{ fault: 'cut', target: kill.target, parameters: { percent: 100 } }],
+  ]);
+  const untilUs = kill.untilUs + between(random, 100, 901) * MS_US;
+  const faults = specs.map((spec) => faultBetween(spec, startUs, untilUs));
+  return withPause(occasion, untilTheLast([kill, ...faults]));
+}
+
+function anyKill(occasion: Occasion): Round {
+  return oneOf(occasion.random, [killApp, startWithoutSql])(occasion);
+}
+
 /** Short faults are listed several times. An outage is left out if the run would end during it. */
 function appFaults(occasion: Occasion): Round {
   const { random, startUs, endUs = Number.POSITIVE_INFINITY } = occasion;
-  const short = [flakySql, flakySql, flakySql, flakySql, sqlErrors, sqlErrors, killApp];
+  const short = [flakySql, flakySql, flakySql, flakySql, sqlErrors, sqlErrors, anyKill];
   const fitsOutage = startUs + OUTAGE_SECONDS * SECOND_US <= endUs;
   const long = fitsOutage ? [blackHole, outage] : [blackHole];
   return oneOf(random, [...short, ...short, ...long])(occasion);
@@ -99,8 +116,9 @@ const ENTRIES = {
     generate: outage,
   },
   kill_app: {
-    summary: 'slow all SQL down, then kill one instance of the application for 1 s',
-    generate: killApp,
+    summary:
+      'kill one instance for 1 s: while all SQL is slow, or so that it starts without a database',
+    generate: anyKill,
   },
 } satisfies Record<string, NemesisEntry>;
 
