@@ -9,9 +9,9 @@ export interface Host {
   /** `setup`, or the name of the instance: `app-0`, `app-1`, … */
   readonly name: string;
   /**
-   * Imports a JavaScript or TypeScript file into this process. The file and the project's files
-   * that it imports are evaluated once for each process, so each has its own pool and timers. A
-   * relative path starts at the calling file. For types: `host.import<typeof import('./db.js')>`.
+   * Imports a JavaScript or TypeScript file into this process, which has its own packages, globals
+   * and environment. A relative path starts at the calling file. For types:
+   * `host.import<typeof import('./db.js')>`.
    */
   import<Module = Record<string, unknown>>(file: URL | string): Promise<Module>;
   /** Sends an HTTP request to the server that this process has started with `listen`. */
@@ -64,7 +64,7 @@ export type SkippableCheck =
   | 'no-nested-begin';
 
 /** An application, its clients, and its own rule. `App` is the result of `start`. */
-export interface AppDefinition<App> {
+export interface AppDefinition<App = Host> {
   /** Lower case with dashes. */
   readonly name: string;
   /**
@@ -84,14 +84,26 @@ export interface AppDefinition<App> {
   readonly killEveryMs?: number;
   /** External HTTP and HTTPS services, by origin: `https://api.example.com`. */
   readonly stubs?: Readonly<Record<string, Stub>>;
-  /** Packages with state of their own, which are evaluated for each process like your files. */
+  /** Has no effect: every process has its own packages. */
   readonly reload?: readonly string[];
   /** Built-in checks that do not apply. */
   readonly skip?: readonly SkippableCheck[];
-  /** Creates the schema and the first rows, in a process of its own and without faults. */
+  /** The folder in which commands run; default: that of the nearest `package.json`. */
+  readonly cwd?: string;
+  /** Environment variables of the application's processes, in addition to those of the test. */
+  readonly env?: Readonly<Record<string, string>>;
+  /**
+   * A command that creates the schema and the first rows, such as `node dist/migrate.js`. It runs
+   * once for all seeds.
+   */
+  readonly migrate?: string;
+  /** Prepares each run, after `migrate`, in a process of its own and without faults. */
   setup?(host: Host): unknown;
-  /** Starts an instance: at first, and again after each kill or crash. */
-  start(host: Host): App | Promise<App>;
+  /**
+   * Starts an instance: at first, and again after each kill or crash. A command, such as
+   * `node dist/main.js`, has started once it listens on a port, and its `App` is its host.
+   */
+  readonly start: string | ((host: Host) => App | Promise<App>);
   /** Generates the next request. `id` is unique within the run, and counts from 1. */
   request(random: CaseRandom, id: number): AppRequest<App>;
   /**

@@ -1,21 +1,26 @@
 /**
  * An application under faults: `import { defineApp, explore } from 'wavetank/app'`.
  *
- * The application runs unmodified, with its own driver, pool and timers, as the workload of a run.
+ * The application runs unmodified, as the workload of a run. Each instance is a child process,
+ * which runs only while the simulator waits for it.
  *
  * ```
- *   workload/   clients ─▶ instances ─▶ checks        explore/   seeds, shrink, confirm, report
- *                             │
- *   modules/    its files, evaluated once for each simulated process
- *   node/       clocks, timers, randomness and sockets, as that process sees them
- *   runtime/    processes, and their event loop between two events of the simulation
- *   network/    virtual sockets ─▶ sql/ (MySQL protocol, faults) ─▶ the simulated cluster
+ *   explore/     seeds, shrink, confirm, report
+ *   workload/    clients, instances and checks        command/, migration/   `start`, `migrate`
+ *   runtime/     simulated processes and their kernel ─▶ sql/ (faults) ─▶ the simulated cluster
+ *      │    └──  inline/   the definition's own functions, which run in the test's process
+ *   link/        calls and values between the two processes
+ *      │
+ *   child/       the preload of a child process       typescript/   hooks of Node's loader
+ *
+ *   node/        clocks, timers, randomness and sockets, for `inline/` and `child/` alike
  * ```
  *
  * Only the exports of this file are public.
  */
 import type { Application } from '../cases/case-definition.ts';
-import type { AppDefinition } from './definition.ts';
+import type { AppDefinition, Host } from './definition.ts';
+import { callerFile } from './node/source-positions.ts';
 import { problemOfApp } from './validate-definition.ts';
 import { kindOfApp } from './workload/app-case.ts';
 
@@ -40,8 +45,8 @@ export type { Explored, ExploreRequest, PinnedFault } from './explore/request.ts
  * Turns an application into a case for `explore`, `simulate`, `run` and the command line. Throws a
  * `TypeError` that names the missing or invalid member.
  */
-export function defineApp<App>(definition: AppDefinition<App>): Application {
+export function defineApp<App = Host>(definition: AppDefinition<App>): Application {
   const problem = problemOfApp(definition);
   if (problem !== undefined) throw new TypeError(`defineApp: ${problem}`);
-  return { name: definition.name, caseKind: kindOfApp(definition) };
+  return { name: definition.name, caseKind: kindOfApp(definition, callerFile()) };
 }

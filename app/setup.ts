@@ -3,6 +3,6 @@
  * before the first run may keep a reference to `Date.now` or `crypto.randomBytes`. With this file,
  * that reference follows the seed during a run, and behaves like Node's own outside of one.
  */
-import { interceptEarly } from './node/interception.ts';
+import { interceptEarly } from './inline/interception.ts';
 
 interceptEarly();

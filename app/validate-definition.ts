@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { problemOfCase } from '../cases/case-definition.ts';
 import { unknownName } from '../runner/settings/suggest.ts';
 import type { AppDefinition, SkippableCheck } from './definition.ts';
@@ -38,8 +39,23 @@ const RULES: Readonly<Record<Exclude<keyof AppDefinition<unknown>, 'name'>, Rule
   },
   reload: listOf('package names', (name) => typeof name === 'string'),
   skip: listOf(SKIPPABLE.join(', '), (name) => SKIPPABLE.some((known) => known === name)),
+  cwd: {
+    expected: 'the path of an existing folder',
+    accepts: (value) => typeof value === 'string' && existsSync(value),
+  },
+  env: {
+    expected: "an object with a string for each variable, such as { PORT: '3000' }",
+    accepts: (value) =>
+      typeof value === 'object' &&
+      Object.values(value ?? {}).every((text) => typeof text === 'string'),
+  },
+  migrate: { expected: "a command, such as 'node dist/migrate.js'", accepts: isCommand },
   setup: FUNCTION,
-  start: { ...FUNCTION, isRequired: true },
+  start: {
+    expected: "a function, or a command such as 'node dist/main.js'",
+    isRequired: true,
+    accepts: (value) => FUNCTION.accepts(value) || isCommand(value),
+  },
   request: { ...FUNCTION, isRequired: true },
   check: FUNCTION,
 };
@@ -71,6 +87,10 @@ function listOf(items: string, accepts: (item: unknown) => boolean): Rule {
     expected: `a list of ${items}`,
     accepts: (value) => Array.isArray(value) && value.every(accepts),
   };
+}
+
+function isCommand(value: unknown): boolean {
+  return typeof value === 'string' && value.trim() !== '';
 }
 
 function isOrigin(text: string): boolean {

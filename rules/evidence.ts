@@ -50,6 +50,8 @@ export interface Evidence {
   readonly script?: readonly string[];
   /** The chain of a wait, from the blocked client to the last known blocker. */
   readonly wait?: readonly WaitLink[];
+  /** The last lines that an instance of an application has written. */
+  readonly output?: readonly string[];
 }
 
 /** A transaction of a violation. It has a timestamp, an operation, or both. */

@@ -1,46 +1,110 @@
+/** Explains why two runs of one seed differ. */
 import { clockMs } from '../../base/virtual-time.ts';
-import { frameText, userFrames } from '../modules/source-positions.ts';
-import { type Statement, textOf } from '../sql/statement.ts';
-import { AppRun } from '../workload/app-run.ts';
-import type { SeedRun } from './seed-runner.ts';
+import { oneLine } from '../../reports/text/terminal.ts';
+import { frameText, userFrames } from '../node/source-positions.ts';
+import { parameterText } from '../sql/statement.ts';
+import type { AppRun } from '../workload/app-run.ts';
+import { appRunOf, type SeedRun } from './seed-runner.ts';
 
-/** Explains why two runs of one seed differ, in lines. */
-export function describeDivergence(first: SeedRun, second: SeedRun): string[] {
-  const [a = [], b = []] = [first, second].map((run) => appRunOf(run)?.observations.statements);
-  const lineOf = (statement: Statement | undefined): string =>
-    statement ? `${clockMs(statement.atUs)} ${statement.instance} ${textOf(statement)}` : 'nothing';
-  const at = (a.length > b.length ? a : b).findIndex((_, i) => lineOf(a[i]) !== lineOf(b[i]));
-  const difference =
-    at < 0
-      ? ['Their SQL is the same, but the results of their requests, or their timers, differ.']
-      : [
-          'The first statement that differs:',
-          `  first run:  ${lineOf(a[at])}`,
-          `  second run: ${lineOf(b[at])}`,
-        ];
-  return [...difference, '', ...causesOf(first)];
+/** Characters that are shown before the first one that differs, and in all. */
+const [BEFORE_CHARS, SHOWN_CHARS] = [60, 160];
+const CALLS_SHOWN = 3;
+
+/** Something that a run has done. */
+interface Step {
+  readonly atUs: number;
+  /** Its instance and its request. */
+  readonly label: string;
+  readonly text: string;
 }
 
-/** The usual causes of a run that does not repeat, with the packages that may hold state. */
-export function causesOf(run: SeedRun): string[] {
+/** The first difference and the calls that may have caused it, in lines. */
+export function describeDivergence(first: SeedRun, second: SeedRun): string[] {
+  const [a, b] = [appRunOf(first.result), appRunOf(second.result)];
+  if (a === undefined || b === undefined) return [];
+  const [x, y] = firstDifference(stepsOf(a), stepsOf(b));
+  const untilUs = Math.min(x?.atUs ?? Infinity, y?.atUs ?? Infinity);
+  const at = commonLength(x?.text ?? '', y?.text ?? '');
+  const difference =
+    (x ?? y) === undefined
+      ? ['Their SQL and the results of their requests are the same.']
+      : [
+          'The first difference:',
+          `  first run:  ${lineOf(x, at)}`,
+          `  second run: ${lineOf(y, at)}`,
+        ];
+  const calls = differingCalls(a, b, untilUs);
+  const causes =
+    calls.length === 0
+      ? usualCauses(a)
+      : ['Before it, these calls differ, the latest first:', ...calls];
+  return [...difference, '', ...causes];
+}
+
+function stepsOf({ observations }: AppRun<unknown>): Step[] {
+  const statements = observations.statements.map(({ atUs, instance, activity, sql, params }) => ({
+    atUs,
+    label: `${activity.name}, ${instance}`,
+    text: [sql, ...params.map(parameterText)].join(' · '),
+  }));
+  const results = observations.results.map(({ atUs, activity, text }) => ({
+    atUs,
+    label: `${activity.name}, ${activity.instance}`,
+    text: `returned ${text}`,
+  }));
+  return [...statements, ...results].sort((x, y) => x.atUs - y.atUs);
+}
+
+function firstDifference(a: readonly Step[], b: readonly Step[]): (Step | undefined)[] {
+  const isSame = (i: number): boolean => a[i]?.atUs === b[i]?.atUs && a[i]?.text === b[i]?.text;
+  const at = (a.length > b.length ? a : b).findIndex((_, i) => !isSame(i));
+  return [a[at], b[at]];
+}
+
+function commonLength(a: string, b: string): number {
+  let length = 0;
+  while (length < a.length && a[length] === b[length]) length++;
+  return length === a.length && length === b.length ? 0 : length;
+}
+
+/** Shows the part of a long text at which it differs. */
+function lineOf(step: Step | undefined, differsAt: number): string {
+  if (step === undefined) return 'nothing';
+  const { atUs, label, text } = step;
+  const from = differsAt < SHOWN_CHARS - BEFORE_CHARS ? 0 : differsAt - BEFORE_CHARS;
+  const end = from + SHOWN_CHARS;
+  const part = `${from > 0 ? '…' : ''}${text.slice(from, end)}${end < text.length ? '…' : ''}`;
+  return `${clockMs(atUs)} ${label}: ${oneLine(part)}`;
+}
+
+function differingCalls(a: AppRun<unknown>, b: AppRun<unknown>, untilUs: number): string[] {
+  const lines = new Map<string, string>();
+  for (const [i, call] of [...a.machine.calls.entries()].reverse()) {
+    const other = b.machine.calls[i];
+    if (call.atUs > untilUs || other === undefined || other.data === call.data) continue;
+    const text = call.describe();
+    if (!lines.has(text))
+      lines.set(text, `  ${clockMs(call.atUs)} ${call.instance}: ${oneLine(text)}`);
+  }
+  return [...lines.values()].slice(0, CALLS_SHOWN);
+}
+
+/** With the packages of the test's own process that may hold a pool of random bytes. */
+function usualCauses({ machine }: AppRun<unknown>): string[] {
   const packages = new Map<string, string>();
-  for (const draw of appRunOf(run)?.machine.draws ?? []) {
+  for (const draw of machine.draws) {
     const [frame] = userFrames(draw);
     if (frame === undefined || !frame.file.includes('node_modules')) continue;
     const text = frameText(frame);
     packages.set(text.replace(/^((?:@[^/]+\/)?[^/]+).*/, '$1'), text);
   }
-  const users =
-    packages.size === 0 ? [] : [`  These drew random values: ${[...packages.values()].join(', ')}`];
   return [
     'Some state outlives a run, or does not come from the seed. Usually it is one of these:',
-    '- A variable of the test, or a module that it imports statically: reset it in setup.',
-    "- A package with a counter or a pool of random bytes: list it in the definition's reload.",
-    ...users,
-    '- A package that kept Date.now or Math.random before the run: load wavetank/app/setup first.',
+    '- A variable of the test: reset it in setup.',
+    '- A module that the test imports statically: load it with host.import.',
+    ...(packages.size === 0
+      ? []
+      : [`  These drew random values: ${[...packages.values()].join(', ')}`]),
+    '- A file that the application writes, or randomness of a native add-on.',
   ];
-}
-
-function appRunOf({ result: { embedding } }: SeedRun): AppRun<unknown> | undefined {
-  return embedding instanceof AppRun ? embedding : undefined;
 }

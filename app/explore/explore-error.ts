@@ -8,7 +8,7 @@ export interface FailedSeed {
   readonly check: string;
   /** Path of the HTML report; empty if there is none. */
   readonly report: string;
-  /** Whether a fresh process gave the same trace. */
+  /** Whether a second run gave the same trace. */
   readonly isConfirmed: boolean;
 }
 

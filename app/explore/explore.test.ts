@@ -1,10 +1,13 @@
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { execa } from 'execa';
 import type { Pool } from 'mysql2/promise';
 import { afterAll, describe, expect, test, vi } from 'vitest';
 import { simulate } from '../../library/index.ts';
 import { createTable, faultOnApp, ONE_CLIENT, poolOf, SMALL } from '../../testing/application.ts';
+import { temporaryProjects } from '../../testing/projects.ts';
 import {
   type AppDefinition,
   defineApp,
@@ -12,12 +15,15 @@ import {
   type ExploreRequest,
   explore,
 } from '../index.ts';
+import { builtFile } from '../link/built-file.ts';
 import { readExploration } from './read-exploration.ts';
 import { runSeed } from './seed-runner.ts';
 import { shrinkHere } from './shrink-here.ts';
 
 const out = mkdtempSync(join(tmpdir(), 'wavetank-explore-'));
 afterAll(() => rmSync(out, { recursive: true }));
+
+const project = temporaryProjects();
 
 const IDLE = { ...ONE_CLIENT, start() {}, request: () => ({ f: 'nothing', perform() {} }) };
 
@@ -31,9 +37,7 @@ function adding(add: (pool: Pool, id: number) => Promise<unknown>): AppDefinitio
 }
 
 async function failureOf(request: ExploreRequest): Promise<ExploreError> {
-  const error = await explore({ ...SMALL, out, confirm: false, ...request }).catch(
-    (thrown) => thrown,
-  );
+  const error = await explore({ ...SMALL, out, ...request }).catch((thrown) => thrown);
   if (error instanceof ExploreError) return error;
   throw error;
 }
@@ -55,7 +59,7 @@ test('a failure is shown with its SQL, and the printed test repeats it', async (
   const { message, failure } = await failureOf({ case: sample, plan, shrink: false });
   expect(message).toMatch(/^seed \d+ is invalid \(app\.check\): added twice; add #\d+ lost its/);
   expect(message).toMatch(/^> .* INSERT INTO t .* → connection lost; it had committed$/m);
-  expect(message).toContain('Not confirmed in a fresh process: confirm is false.');
+  expect(message).toContain('Confirmed by a second run, with the same trace');
   expect(existsSync(failure.report)).toBe(true);
   const [, pinned] = /await explore\((\{.*\})\);/s.exec(message) ?? [];
   const request: ExploreRequest = new Function('sample', `return ${pinned}`)(sample);
@@ -82,7 +86,47 @@ test('state that outlives a run is reported with the first statement that differ
   const application = defineApp(adding((pool) => pool.execute('SELECT ?', [++counter])));
   const { message, failure } = await failureOf({ case: application });
   expect(failure).toMatchObject({ verdict: 'unknown', check: 'app.repeatable' });
-  expect(message).toMatch(/first run: .* SELECT 1\n +second run: .* SELECT \d\d?\n/);
+  expect(message).toMatch(/first run: .* SELECT \? · 1\n +second run: .* SELECT \? · \d\d?\n/);
+});
+
+test('a run that differs is traced to the call that is to blame', async () => {
+  const file = project('differing', {
+    'app.cjs': `
+      const { publicKey } = require('node:crypto').generateKeyPairSync('ed25519');
+      exports.key = () => 'x'.repeat(300) + publicKey.export({ format: 'jwk' }).x;`,
+  });
+  const application = defineApp({
+    ...IDLE,
+    start: (host) => host.import<{ key(): string }>(file),
+    request: () => ({ f: 'key', perform: (app) => app.key() }),
+  });
+  const { message } = await failureOf({ case: application });
+  expect(message).toMatch(/first run: .* key #0, app-0: …x{55,}[\w-]{40,}"\n/);
+  expect(message).toContain("app-0: crypto.generateKeyPairSync('ed25519'), at app.cjs:2:");
+});
+
+test('the seeds of a file run on several cores, and the lowest failing one counts', async () => {
+  const file = project('parallel', {
+    'case.mjs': `
+      import { defineApp } from ${JSON.stringify(pathToFileURL(builtFile('app.js')))};
+      export default defineApp({
+        ...${JSON.stringify(ONE_CLIENT)},
+        start() {},
+        request: () => ({ f: 'nothing', perform() {} }),
+        check: () => Math.random() < 0.15 && 'bad luck',
+      });`,
+  });
+  const script = `
+    import { explore } from ${JSON.stringify(pathToFileURL(builtFile('app.js')))};
+    const request = { ...${JSON.stringify({ ...SMALL, case: file, out, shrink: false })}, seed: 1 };
+    const seedOf = (jobs) => explore({ ...request, jobs, seeds: 30 }).catch((error) => error.failure.seed);
+    const seed = await seedOf(3);
+    const { seeds } = await explore({ ...request, jobs: 2, seeds: seed - 1 });
+    console.log(JSON.stringify([seed, await seedOf(1), seeds]));`;
+  const { stdout } = await execa(process.execPath, ['--input-type=module', '--eval', script]);
+  const [seed, alone, seeds] = JSON.parse(stdout);
+  expect([alone, seeds]).toEqual([seed, seed - 1]);
+  expect(seeds).toBeGreaterThan(1);
 });
 
 test('valid seeds return what they exercised', async () => {
@@ -110,13 +154,14 @@ test('killEveryMs adds kills to the plan, unless there are no faults at all', as
 describe('a mistake is refused:', () => {
   test.each([
     [{ name: 'My App' }, '"name" must be lower case'],
-    [{ start: undefined }, '"start" must be a function'],
+    [{ start: undefined }, '"start" must be a function, or a command'],
     [{ instances: 0 }, '"instances" must be an integer from 1 to 64'],
     [
       { stubs: { 'pay.example': () => {} } },
       '"stubs" must be an object with a function for each origin',
     ],
     [{ skip: ['sql'] }, '"skip" must be a list of no-crash'],
+    [{ env: { PORT: 3000 } }, '"env" must be an object with a string for each variable'],
     [{ instance: 2 }, 'instances'],
   ])('the definition %j', (change, message) => {
     expect(() => defineApp({ ...IDLE, ...change } as typeof IDLE)).toThrow(message);

@@ -1,10 +1,11 @@
 import type { RunReport } from '../../reports/model/run-report.ts';
+import { type Exercised, exercisedIn } from '../../runner/run/exercised.ts';
 import { SILENT } from '../../runner/run/progress.ts';
 import { run } from '../../runner/run/run.ts';
 import type { RunOptions } from '../../runner/settings/options.ts';
 import { addToIndex } from '../../runner/soak/write-index.ts';
-import { locationOf, userFrames } from '../modules/source-positions.ts';
-import { causesOf, describeDivergence } from './divergence.ts';
+import { userFrames } from '../node/source-positions.ts';
+import { describeDivergence } from './divergence.ts';
 import { ExploreError } from './explore-error.ts';
 import {
   headingOf,
@@ -14,17 +15,8 @@ import {
   shrinkLines,
   storyLines,
 } from './failure-text.ts';
-import {
-  type Answer,
-  answerAndEnd,
-  askFreshProcess,
-  type CallKey,
-  type EarlierFailure,
-  keyOfCall,
-  ownTask,
-  restartArguments,
-  type Task,
-} from './fresh-process.ts';
+import { runFirstSeed } from './first-seed.ts';
+import { firstNotValid } from './other-seeds.ts';
 import { type Exploration, readExploration } from './read-exploration.ts';
 import type { Explored, ExploreRequest } from './request.ts';
 import { inTurn, runSeed, type SeedRun } from './seed-runner.ts';
@@ -39,30 +31,17 @@ const wallMs = performance.now.bind(performance);
 
 const NOT_REPEATABLE = { verdict: 'unknown', check: 'app.repeatable' } as const;
 
-const earlier: Record<CallKey, EarlierFailure> = {};
-
-/** Runs the options in a fresh process, or says why it could not. */
-type Confirm = (options: RunOptions) => Promise<Answer | string>;
-
 /**
  * Runs an application under faults, seed after seed, and returns what was exercised. At the first
  * seed that is not valid it throws an `ExploreError`, after it has shrunk the failure, saved its
- * report and confirmed it in a fresh process. Throws a `UsageError` for an invalid option.
+ * report and confirmed it with a second run. Throws a `UsageError` for an invalid option.
  */
 export async function explore(request: ExploreRequest): Promise<Explored> {
   const call = new Error();
-  const key = keyOfCall(locationOf(call));
-  const args = restartArguments();
-  const exploration = await readExploration(request);
-  const task = ownTask();
-  if (task !== undefined) return inFreshProcess(exploration, key, task);
   try {
-    return await exploreSeeds(exploration, (options) =>
-      askFreshProcess(args, { key, options, earlier }),
-    );
+    return await exploreSeeds(await readExploration(request));
   } catch (error) {
     if (!(error instanceof ExploreError)) throw error;
-    earlier[key] = { message: error.message, failure: error.failure };
     // A test runner then shows the user's call, and not a line of this file.
     const frames = userFrames(call).map(({ file, position }) => `\n    at ${file}${position}`);
     error.stack = `${error.name}: ${error.message}${frames.slice(0, 1).join('')}`;
@@ -70,29 +49,37 @@ export async function explore(request: ExploreRequest): Promise<Explored> {
   }
 }
 
-async function exploreSeeds(exploration: Exploration, confirm: Confirm): Promise<Explored> {
-  const { options, given, seeds, name, stopping } = exploration;
+async function exploreSeeds(exploration: Exploration): Promise<Explored> {
+  const { options, name, stopping } = exploration;
+  const { run: first, seeds } = await runFirstSeed(exploration);
   const totals = new Totals();
   let shownMs = wallMs();
-  for (let i = 0; i < seeds; i++) {
-    const seed = String(BigInt.asUintN(64, BigInt(options.seed) + BigInt(i)));
-    const found = await runSeed({ ...options, seed }, given, stopping);
-    if (stopping()) throw new Error(`explore was aborted after ${i} of ${seeds} seeds`);
-    if (found.verdict === 'unknown') throw await inconclusive(exploration, found);
-    if (found.verdict === 'invalid') throw await failed(exploration, found, confirm);
-    if (i === 0) await requireRepeatable(exploration, found);
-    totals.add(found.result);
-    if (wallMs() - shownMs < PROGRESS_MS || i + 1 === seeds) continue;
+  const passed = (exercised: Exercised): void => {
+    totals.add(exercised);
+    if (wallMs() - shownMs < PROGRESS_MS || totals.seeds === seeds) return;
     shownMs = wallMs();
-    process.stderr.write(`${name}: ${i + 1} of ${seeds} seeds are valid so far\n`);
+    process.stderr.write(`${name}: ${totals.seeds} of ${seeds} seeds are valid so far\n`);
+  };
+  let found: SeedRun | undefined = first;
+  if (first.verdict === 'valid') {
+    await requireRepeatable(exploration, first);
+    passed(exercisedIn(first.result));
+    const others = Array.from({ length: seeds - 1 }, (_, i) => {
+      const seed = String(BigInt.asUintN(64, BigInt(options.seed) + BigInt(i + 1)));
+      return { ...options, seed, runTimeUs: first.options.runTimeUs };
+    });
+    found = await firstNotValid(exploration, others, passed);
   }
-  return { ...totals };
+  if (stopping()) throw new Error(`explore was aborted after ${totals.seeds} of ${seeds} seeds`);
+  if (found === undefined) return { ...totals };
+  throw await (found.verdict === 'unknown' ? inconclusive : failed)(exploration, found);
 }
 
 /** State that outlives a run shows when the first seed is run again. */
 async function requireRepeatable({ given, stopping }: Exploration, first: SeedRun): Promise<void> {
   const second = await runSeed(first.options, given, stopping);
-  if (second.result.hash === first.result.hash || stopping()) return;
+  if ((second.result.hash === first.result.hash && second.verdict === 'valid') || stopping())
+    return;
   const heading = headingOf({ ...first, ...NOT_REPEATABLE, cause: 'a second run differs' });
   const also = second.verdict === 'valid' ? [] : [`In the second run, ${headingOf(second)}`];
   const message = paragraphs([heading], describeDivergence(first, second), also);
@@ -116,27 +103,24 @@ async function inconclusive(exploration: Exploration, found: SeedRun): Promise<E
   });
 }
 
-async function failed(
-  exploration: Exploration,
-  found: SeedRun,
-  confirm: Confirm,
-): Promise<ExploreError> {
+async function failed(exploration: Exploration, found: SeedRun): Promise<ExploreError> {
   const { given, shrink, confirms, name, stopping } = exploration;
   const untilMs = wallMs() + shrink.ms;
   const isOver = (): boolean => stopping() || wallMs() >= untilMs;
   const shrunk = await shrinkHere(found, given, { events: shrink.events, isOver });
   const { options } = shrunk.after;
+  // The saved run is the second one.
   const report = await save(exploration, options);
-  const answer = confirms ? await confirm(options) : 'confirm is false';
-  const isConfirmed =
-    typeof answer === 'object' &&
-    answer.hash === report.summary.hash &&
-    answer.verdict === 'invalid';
+  const { hash, verdict: again } = report.summary;
+  const isConfirmed = hash === shrunk.run.result.hash && again === 'invalid';
   const confirmation = isConfirmed
-    ? [`Confirmed in a fresh process, with the same trace (${report.summary.hash}).`]
-    : notConfirmedLines(answer, found);
-  // A failure that needs the state of earlier seeds may be none of the application.
-  const isDoubtful = typeof answer === 'object' && answer.verdict !== 'invalid';
+    ? [`Confirmed by a second run, with the same trace (${hash}).`]
+    : [
+        `This run does not repeat: a second run is ${again}, with another trace.`,
+        ...describeDivergence(shrunk.run, await runSeed(options, given, stopping)),
+      ];
+  // A failure that needs the state of earlier runs may be none of the application.
+  const isDoubtful = confirms && again !== 'invalid';
   const { verdict, check } = isDoubtful
     ? NOT_REPEATABLE
     : { ...found, verdict: 'invalid' as const };
@@ -152,15 +136,6 @@ async function failed(
   return new ExploreError(message, failure);
 }
 
-function notConfirmedLines(answer: Answer | string, found: SeedRun): string[] {
-  if (typeof answer === 'string') return [`Not confirmed in a fresh process: ${answer}.`];
-  const outcome =
-    answer.check === found.check
-      ? 'fails the same check, but with another trace'
-      : `is ${answer.verdict}`;
-  return [`This run does not repeat: in a fresh process it ${outcome}.`, ...causesOf(found)];
-}
-
 async function save({ given, out }: Exploration, options: RunOptions): Promise<RunReport> {
   const report = await inTurn(run, {
     options,
@@ -171,15 +146,4 @@ async function save({ given, out }: Exploration, options: RunOptions): Promise<R
   });
   addToIndex(out, report.summary.runDir, SILENT.say);
   return report;
-}
-
-/** Other calls end as they did in the parent, so that the script takes the same path. */
-async function inFreshProcess({ given }: Exploration, key: CallKey, task: Task): Promise<Explored> {
-  if (key === task.key) {
-    const { verdict, check, result } = await runSeed(task.options, given, () => false);
-    answerAndEnd({ verdict, check, hash: result.hash });
-  }
-  const before = task.earlier[key];
-  if (before !== undefined) throw new ExploreError(before.message, before.failure);
-  return { ...new Totals() };
 }

@@ -1,10 +1,9 @@
-import { resolve } from 'node:path';
 import { inspect } from 'node:util';
 import type { RunReport } from '../../reports/model/run-report.ts';
 import { describeWait } from '../../reports/text/evidence-text.ts';
 import { formatRunSize } from '../../reports/text/shrink-text.ts';
 import { statementLines } from '../../reports/text/statements-text.ts';
-import { oneLine } from '../../reports/text/terminal.ts';
+import { oneLine, shortened } from '../../reports/text/terminal.ts';
 import { camelCased } from '../../runner/request/parse-flags.ts';
 import { isCodeFile } from '../../runner/settings/case-name.ts';
 import { formatDuration } from '../../runner/settings/duration.ts';
@@ -18,10 +17,11 @@ import type { Shrunk } from './shrink-here.ts';
 
 /** A fix changes the timing of a run, so a pinned plan is tried with this many seeds. */
 const PINNED_SEEDS = 20;
+const OUTPUT_CHARS = 200;
 
 /** The seed, the verdict and the cause. */
 export function headingOf({ options, verdict, check, cause }: SeedRun): string {
-  return `seed ${options.seed} is ${verdict} (${check}): ${oneLine(cause)}`;
+  return `seed ${options.seed} is ${verdict} (${check}): ${cause.split('\n').map(oneLine).join('\n  | ')}`;
 }
 
 /** The size of the smaller run and its cause; nothing if the run was not made smaller. */
@@ -39,11 +39,13 @@ export function storyLines({ sequence, headline, checks }: RunReport): string[] 
   const others = checks.filter(
     ({ name, verdict }) => verdict === 'invalid' && name !== headline?.violated,
   );
-  const { wait = [], expected = '', note } = headline?.evidence ?? {};
+  const { wait = [], expected = '', note, output = [] } = headline?.evidence ?? {};
   return [
     ...(expected.endsWith(SUSPECTS_SHOWN) ? [`${SUSPECTS_SHOWN}:`] : []),
     ...(sequence === undefined ? [] : statementLines(sequence)),
     ...wait.map((link) => oneLine(describeWait(link))),
+    ...(output.length === 0 ? [] : [`The last output of ${headline?.evidence?.nodes?.[0]}:`]),
+    ...output.map((line) => `  | ${shortened(oneLine(line), OUTPUT_CHARS)}`),
     ...(note === undefined ? [] : [`Note: ${note}`]),
     ...others.map(({ name, cause }) => `Also ${name}: ${oneLine(cause)}`),
   ];
@@ -51,7 +53,7 @@ export function storyLines({ sequence, headline, checks }: RunReport): string[] 
 
 export function reportLines({ summary, commands }: RunReport): string[] {
   return [
-    ...(summary.report === '' ? [] : [`Report: ${resolve(summary.report)}`]),
+    ...(summary.report === '' ? [] : [`Report: ${summary.report}`]),
     ...commands.slice(0, 2).map(({ purpose, command }) => `${purpose}: ${command}`),
   ];
 }

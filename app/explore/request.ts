@@ -21,13 +21,15 @@ export interface ExploreRequest extends Omit<RunRequest, 'case' | 'plan' | 'seed
   readonly case: Application | string;
   /** The first seed; default 1. */
   readonly seed?: string | number;
-  /** Number of consecutive seeds; default 20, or 1 if `seed` is given. */
+  /** Number of consecutive seeds; default 1 if `seed` is given, or else 20 virtual minutes. */
   readonly seeds?: number;
   /** The faults of every seed, or a plan file; default: generated from `nemesis` and the seed. */
   readonly plan?: readonly PinnedFault[] | string;
   /** Wall time for shrinking a failure, such as `2m`; default at most 30 s. `false`: none. */
   readonly shrink?: string | false;
-  /** `false` does not start a fresh process to confirm a failure. */
+  /** Seeds that run at the same time if `case` is a path; default: one for each core. */
+  readonly jobs?: number;
+  /** `false` reports a failure even if a second run does not confirm it. */
   readonly confirm?: boolean;
 }
 

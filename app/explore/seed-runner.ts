@@ -7,8 +7,9 @@ import type { PlannedOptions } from '../../runner/shrink/failing-run.ts';
 import { assemble } from '../../runner/simulation/assemble.ts';
 import { simulateOnNode } from '../../runner/simulation/simulate-on-node.ts';
 import { type SimulationResult, UNWATCHED } from '../../runner/simulation/simulation.ts';
+import { AppRun } from '../workload/app-run.ts';
 
-/** Runs of concurrent tests take turns, because they share the state of packages. */
+/** Runs of concurrent tests take turns, because they share the variables of their definitions. */
 export const inTurn = pLimit(1);
 
 /** A run in memory. */
@@ -22,12 +23,21 @@ export interface SeedRun extends Verdict {
 export function runSeed(
   requested: RunOptions,
   given: Given,
-  stopping: () => boolean,
+  stopping: (run: AppRun<unknown> | undefined) => boolean,
 ): Promise<SeedRun> {
   return inTurn(async () => {
     const { options, kind } = await loadDefinitions(requested, given);
-    const input = assemble(options, { ...UNWATCHED, stopping }, drain, kind);
+    const observer = { ...UNWATCHED, stopping: (): boolean => stopping(appRunOf(input)) };
+    const input = assemble(options, observer, drain, kind);
     const result = await simulateOnNode(input);
     return { ...compose(result.checks), options: { ...options, plan: input.plan }, result };
   });
+}
+
+export function appRunOf({
+  embedding,
+}: {
+  readonly embedding?: unknown;
+}): AppRun<unknown> | undefined {
+  return embedding instanceof AppRun ? embedding : undefined;
 }

@@ -3,7 +3,7 @@ import { type Given, kindOf } from '../../runner/run/load-definitions.ts';
 import { DEFAULTS } from '../../runner/settings/defaults.ts';
 import type { FailingRun, FirstFailing } from '../../runner/shrink/failing-run.ts';
 import { reduce } from '../../runner/shrink/reduce.ts';
-import { runSeed, type SeedRun } from './seed-runner.ts';
+import { appRunOf, runSeed, type SeedRun } from './seed-runner.ts';
 
 export interface ShrinkBudget {
   /** Simulated events of all trials. Unlike a time limit, it gives one result on every machine. */
@@ -11,9 +11,14 @@ export interface ShrinkBudget {
   isOver(): boolean;
 }
 
+/** Events that take as long as the start of a small child process. */
+const START_EVENTS = 7500;
+
 export interface Shrunk {
   readonly before: FailingRun;
   readonly after: FailingRun;
+  /** The run of `after`. */
+  readonly run: SeedRun;
 }
 
 /**
@@ -38,6 +43,7 @@ export async function shrinkHere(
     const when = failure?.atUs !== undefined && { violationAtUs: failure.atUs };
     return failure && { options: planned, operations: ok + fail + info, ...when };
   };
+  const runs = new WeakMap<FailingRun, SeedRun>();
   const tried = new Set<string>();
   let events = 0;
   const isOver = (): boolean => events >= budget.events || budget.isOver();
@@ -48,12 +54,15 @@ export async function shrinkHere(
       if (tried.has(key)) continue;
       tried.add(key);
       const trial = await runSeed(candidate, given, budget.isOver);
-      events += trial.result.events;
+      events += trial.result.events + START_EVENTS * (appRunOf(trial.result)?.machine.started ?? 0);
       const failing = asFailing(trial);
-      if (failing !== undefined && !budget.isOver()) return failing;
+      if (failing === undefined || budget.isOver()) continue;
+      runs.set(failing, trial);
+      return failing;
     }
     return undefined;
   };
   const before = asFailing({ ...found, options: explicit }) ?? { options: explicit, operations: 0 };
-  return { before, after: await reduce(before, firstFailing) };
+  const after = await reduce(before, firstFailing);
+  return { before, after, run: runs.get(after) ?? found };
 }

@@ -1,4 +1,4 @@
-import type { SimulationResult } from '../../runner/simulation/simulation.ts';
+import type { Exercised } from '../../runner/run/exercised.ts';
 import type { Explored } from './request.ts';
 
 /** Adds up what the valid seeds of an `explore` exercised. */
@@ -8,16 +8,14 @@ export class Totals implements Explored {
   readonly faults: Record<string, number> = {};
   readonly examined: Record<string, number> = {};
 
-  add({ tally, faults, checks }: SimulationResult): void {
+  add({ operations, faults, examined }: Exercised): void {
     this.seeds++;
     for (const outcome of ['ok', 'fail', 'info'] as const) {
-      this.requests[outcome] += tally.operations[outcome];
+      this.requests[outcome] += operations[outcome];
     }
-    for (const { fault, tookEffect } of faults) {
-      if (tookEffect) this.faults[fault] = (this.faults[fault] ?? 0) + 1;
-    }
-    for (const { name, examined } of checks) {
-      this.examined[name] = (this.examined[name] ?? 0) + examined;
+    for (const fault of faults) this.faults[fault] = (this.faults[fault] ?? 0) + 1;
+    for (const [name, cases] of Object.entries(examined)) {
+      this.examined[name] = (this.examined[name] ?? 0) + cases;
     }
   }
 }

@@ -1,11 +1,11 @@
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import { buffer } from 'node:stream/consumers';
 import type { Stub } from '../definition.ts';
-import { scopes } from '../node/scope.ts';
+import { headersOf } from '../node/fetch.ts';
+import { withoutSharedState } from '../node/listen.ts';
+import { activeScope } from '../node/scope.ts';
 import type { SimulatedProcess } from '../runtime/process.ts';
 import type { StubCall } from '../sql/statement.ts';
-import { headersOf } from './fetch.ts';
-import { withoutSharedState } from './listen.ts';
 
 /** Serves the stubs from a process that no fault kills. An error in a stub crashes it. */
 export function serveStubs(process: SimulatedProcess, stubs: Readonly<Record<string, Stub>>): void {
@@ -18,7 +18,7 @@ export function serveStubs(process: SimulatedProcess, stubs: Readonly<Record<str
         host,
         text: `${message.method} ${message.url}`,
       };
-      scopes.getStore()?.request?.calls.push(call);
+      process.activityOf(activeScope()?.request)?.calls.push(call);
       withoutSharedState(message, response);
       respond(stub, origin, message, response).then(
         () => {
@@ -27,7 +27,9 @@ export function serveStubs(process: SimulatedProcess, stubs: Readonly<Record<str
         (error: unknown) => process.crash(`failed for ${origin}:`, error),
       );
     });
-    process.machine.stubs.set(host, { process, server });
+    const port = process.machine.stubs.size + 1;
+    process.sockets.listen(port, server);
+    process.machine.stubs.set(host, { kernel: process.kernel, port });
   }
 }
 

@@ -1,8 +1,8 @@
 import type { Server, Socket } from 'node:net';
-import { dial, isLocal } from '../network/dial.ts';
-import { fetchIn } from '../network/fetch.ts';
-import { listen } from '../network/listen.ts';
-import type { Callback, InterceptedCall, Patches } from './patches.ts';
+import { isDatabaseHost, isLocal } from './address.ts';
+import { fetchIn } from './fetch.ts';
+import { listen } from './listen.ts';
+import type { Callback, InterceptedCall, Patches, Realm } from './patches.ts';
 
 const net = process.getBuiltinModule('node:net');
 
@@ -20,7 +20,7 @@ export function interceptNetwork(patches: Patches): void {
     const socket = self as Socket;
     const [{ host, port, path }, connected] = normalized(args);
     if (connected) socket.once('connect', connected);
-    dial(scope, socket, path || host || 'localhost', Number(port ?? 0));
+    scope.process.sockets.connect(scope, socket, path || host || 'localhost', Number(port ?? 0));
     return socket;
   });
   patches.intercept(net.Server.prototype, 'listen', ({ scope, args, self }) => {
@@ -28,15 +28,18 @@ export function interceptNetwork(patches: Patches): void {
     return listen(scope.process, self as Server, Number(port), listening);
   });
   patches.intercept(process.getBuiltinModule('node:tls'), 'connect', connectWithoutTls);
-  patches.intercept(globalThis, 'fetch', ({ scope, args }) => {
-    return fetchIn(scope, new Request(...(args as ConstructorParameters<typeof Request>)));
-  });
   // A virtual socket has write methods of its own, so these are real ones.
   for (const method of ['_write', '_writev']) {
     patches.intercept(net.Socket.prototype, method, refuseRealSocket);
   }
   interceptDatagrams(patches);
   interceptDns(patches);
+}
+
+export function interceptFetch(patches: Patches, realm: Realm): void {
+  patches.intercept(realm, 'fetch', async ({ scope, args }) => {
+    return fetchIn(scope, new Request(...(args as ConstructorParameters<typeof Request>)));
+  });
 }
 
 function normalized(args: unknown[]): [Address, Callback | null] {
@@ -50,7 +53,7 @@ function connectWithoutTls({ scope, args }: InterceptedCall): Socket {
   const socket = Object.assign(new net.Socket(), { encrypted: true, authorized: true });
   socket.once('connect', () => socket.emit('secureConnect'));
   if (secured) socket.once('secureConnect', secured);
-  dial(scope, socket, host, Number(port));
+  scope.process.sockets.connect(scope, socket, host, Number(port));
   return socket;
 }
 
@@ -76,11 +79,11 @@ function interceptDatagrams(patches: Patches): void {
   }
 }
 
-/** Only local names resolve. */
+/** Only local names and those of the database resolve. */
 function interceptDns(patches: Patches): void {
   const dns = process.getBuiltinModule('node:dns');
   const answer = async (method: string, [name, options]: unknown[]) => {
-    if (method !== 'lookup' || !isLocal(String(name))) {
+    if (method !== 'lookup' || !(isLocal(String(name)) || isDatabaseHost(String(name)))) {
       throw Object.assign(new Error(`${method} ENOTFOUND ${name}`), { code: 'ENOTFOUND' });
     }
     const found = { address: '127.0.0.1', family: 4 };

@@ -2,6 +2,9 @@ import { activeScope, type Scope } from './scope.ts';
 
 export type Callback = (...args: unknown[]) => unknown;
 
+/** The globals of a JavaScript realm. Jest runs each test file in one of its own. */
+export type Realm = typeof globalThis;
+
 /** A call of one of Node's functions from a simulated process. */
 export interface InterceptedCall {
   readonly scope: Scope;
@@ -32,6 +35,23 @@ export class Patches {
     this.set(owner, name, either);
   }
 
+  /** Like `intercept`, for a property that is read, not called. */
+  interceptValue(
+    owner: object,
+    name: string,
+    simulated: (scope: Scope, real: unknown) => unknown,
+  ): void {
+    const before = Object.getOwnPropertyDescriptor(owner, name);
+    if (before === undefined) return;
+    function get(this: unknown): unknown {
+      const scope = activeScope();
+      const real: unknown = before?.get === undefined ? before?.value : before.get.call(this);
+      return scope === undefined ? real : simulated(scope, real);
+    }
+    Object.defineProperty(owner, name, { get, configurable: true });
+    this.undos.push(() => Object.defineProperty(owner, name, before));
+  }
+
   set(owner: object, name: string, value: unknown): void {
     const before = Object.getOwnPropertyDescriptor(owner, name);
     const enumerable = before?.enumerable ?? false;
@@ -44,12 +64,12 @@ export class Patches {
     });
   }
 
-  setVariable(name: string, value: string): void {
-    const before = process.env[name];
-    process.env[name] = value;
+  setVariable(env: NodeJS.ProcessEnv, name: string, value: string): void {
+    const before = env[name];
+    env[name] = value;
     this.undos.push(() => {
-      if (before === undefined) delete process.env[name];
-      else process.env[name] = before;
+      if (before === undefined) delete env[name];
+      else env[name] = before;
     });
   }
 

@@ -1,13 +1,16 @@
 import type { CaseRandom } from '../../cases/case-definition.ts';
-import type { Callback, InterceptedCall, Patches } from './patches.ts';
-import { refilled } from './random-pools.ts';
+import type { Callback, InterceptedCall, Patches, Realm } from './patches.ts';
 import type { Scope } from './scope.ts';
 
-/** Makes `Math.random` and the random functions of `crypto` follow the seed. */
+export function interceptMath(patches: Patches, { Math: math }: Realm): void {
+  patches.intercept(math, 'random', ({ scope }) => numbersOf(scope).nextInt(2 ** 53) / 2 ** 53);
+}
+
+/** Makes the random functions of `crypto` follow the seed. */
 export function interceptRandomness(patches: Patches): void {
   const crypto = process.getBuiltinModule('node:crypto');
-  patches.intercept(Math, 'random', ({ scope }) => numbersOf(scope).nextInt(2 ** 53) / 2 ** 53);
   patches.intercept(crypto, 'randomUUID', uuid);
+  patches.intercept(crypto, 'randomUUIDv7', timeOrderedUuid);
   patches.intercept(crypto.webcrypto, 'randomUUID', uuid);
   patches.intercept(crypto.webcrypto, 'getRandomValues', (call) => fill(call.scope, call.real()));
   patches.intercept(crypto, 'randomFillSync', ({ scope, args, real }) =>
@@ -31,7 +34,7 @@ export function interceptRandomness(patches: Patches): void {
 }
 
 function numbersOf({ process, random }: Scope): CaseRandom {
-  process.machine.noteRandomDraw();
+  process.drewRandom();
   return random ?? process.numbers;
 }
 
@@ -43,15 +46,25 @@ function fill(scope: Scope, target: unknown, offset = 0, size?: number): unknown
   const bytes = new Uint8Array(view.buffer, view.byteOffset + offset * width, length);
   const random = scope.random ?? scope.process.bytes;
   for (let i = 0; i < length; i++) bytes[i] = random.nextInt(256);
-  scope.process.machine.noteRandomDraw();
-  refilled(view);
+  scope.process.drewRandom(view);
   return target;
 }
 
 function uuid({ scope }: InterceptedCall): string {
   const bytes = Buffer.alloc(16);
   fill(scope, bytes);
-  bytes.writeUInt8((bytes.readUInt8(6) & 0x0f) | 0x40, 6);
+  return uuidText(bytes, 4);
+}
+
+function timeOrderedUuid({ scope }: InterceptedCall): string {
+  const bytes = Buffer.alloc(16);
+  fill(scope, bytes);
+  bytes.writeUIntBE(scope.process.wallMs(), 0, 6);
+  return uuidText(bytes, 7);
+}
+
+function uuidText(bytes: Buffer, version: number): string {
+  bytes.writeUInt8((bytes.readUInt8(6) & 0x0f) | (version << 4), 6);
   bytes.writeUInt8((bytes.readUInt8(8) & 0x3f) | 0x80, 8);
   return bytes.toString('hex').replace(/(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-');
 }

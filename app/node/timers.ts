@@ -6,7 +6,7 @@
  */
 import { AsyncResource } from 'node:async_hooks';
 import { UsageError } from '../../base/usage-error.ts';
-import type { SimulatedProcess } from '../runtime/process.ts';
+import type { NodeProcess } from './node-process.ts';
 import type { Callback } from './patches.ts';
 
 export interface NodeTimeout extends NodeJS.Timeout {
@@ -24,11 +24,17 @@ export interface NodeImmediate {
 /** The longest delay that Node accepts, 25 days: the real timer never fires. */
 const NEVER_MS = 2 ** 31 - 1;
 
-export function adoptTimeout(owner: SimulatedProcess, timeout: NodeTimeout): void {
+export function adoptTimeout(owner: NodeProcess, timeout: NodeTimeout): void {
   const delayUs = Math.trunc(timeout._idleTimeout) * 1000;
   const args = timeout._timerArgs ?? [];
   const context = new AsyncResource('VirtualTimeout');
   let generation = 0;
+  let isReferenced = timeout.hasRef();
+  const hasRef = (): boolean => isReferenced;
+  const setRef = (value: boolean) => (): NodeTimeout => {
+    isReferenced = value;
+    return timeout;
+  };
   const fire = (): void => {
     const callback = timeout._onTimeout;
     if (timeout._repeat === null) {
@@ -41,18 +47,19 @@ export function adoptTimeout(owner: SimulatedProcess, timeout: NodeTimeout): voi
   const arm = (): NodeTimeout => {
     const armed = ++generation;
     const isLive = (): boolean => armed === generation && Boolean(timeout._onTimeout);
-    owner.addTimer(delayUs, { isLive, fire, discard: () => clearTimeout(timeout) });
+    owner.addTimer(delayUs, { isLive, hasRef, fire, discard: () => clearTimeout(timeout) });
     return timeout;
   };
   timeout._idleTimeout = NEVER_MS;
-  timeout.refresh = arm;
+  // The real timer must not keep Node's loop busy.
+  timeout.unref();
+  Object.assign(timeout, { refresh: arm, hasRef, ref: setRef(true), unref: setRef(false) });
   arm();
 }
 
 /** An immediate runs in Node's own loop, which the simulation waits for. */
-export function adoptImmediate(owner: SimulatedProcess, immediate: NodeImmediate): void {
+export function adoptImmediate(owner: NodeProcess, immediate: NodeImmediate): void {
   const callback = immediate._onImmediate;
-  owner.machine.loop.stir();
   immediate._onImmediate = (...args) => {
     const context = new AsyncResource('VirtualImmediate');
     owner.runImmediate(() => context.runInAsyncScope(callback, immediate, ...args));

@@ -1,30 +1,33 @@
 import type { SimulatedCluster } from '../../cluster/surface.ts';
-import type { RealWork } from './real-work.ts';
-import { TimerQueue } from './timer-queue.ts';
+import { RealWork } from '../inline/real-work.ts';
+import { Loop } from '../node/loop.ts';
 
 /** Taken at once, because a test may install fake timers later. */
 const { setImmediate: nextTurn, setTimeout: later } = process.getBuiltinModule('node:timers');
 
 /**
- * Runs the callbacks of all simulated processes between two events of the simulation. As in Node,
- * each callback gets a turn of its own, followed by its ticks and promises. No virtual time passes.
+ * Runs the callbacks of all simulated processes between two events of the simulation, so no virtual
+ * time passes. The turn of a child process is one such callback.
  */
-export class EventLoop {
-  readonly timers = new TimerQueue();
-  private readonly ready: (() => void)[] = [];
+export class EventLoop extends Loop {
+  readonly realWork = new RealWork();
   private isDraining = false;
-  /** Whether an immediate of the application was created since the last turn. */
+  /** Whether an immediate of the definition was created since the last turn. */
   private isStirred = false;
+  private pause: Promise<unknown> | undefined = undefined;
   /** When the simulation will next stop for a timer. */
   private wakeUs = Number.POSITIVE_INFINITY;
 
-  constructor(
-    private readonly cluster: SimulatedCluster,
-    private readonly realWork: RealWork,
-  ) {}
+  constructor(private readonly cluster: SimulatedCluster) {
+    super();
+  }
 
-  post(callback: () => void): void {
-    this.ready.push(callback);
+  nowUs(): number {
+    return this.cluster.nowUs();
+  }
+
+  override post(callback: () => void): void {
+    super.post(callback);
     if (!this.isDraining) this.cluster.world.scheduler.userWork = true;
   }
 
@@ -32,46 +35,53 @@ export class EventLoop {
     this.isStirred = true;
   }
 
+  /** Holds virtual time until some work outside this simulation has ended. */
+  pauseFor<T>(work: Promise<T>): Promise<T> {
+    this.pause = Promise.allSettled([work]);
+    return work;
+  }
+
   /** Resolves when no process can continue without an event of the simulation. */
   drain(): Promise<void> {
     this.isDraining = true;
     return new Promise((resolve) => {
       const turn = (): void => {
-        if (this.realWork.isPending()) later(turn, 1);
-        else if (this.isStirred || this.ready.length > 0 || this.postDueTimer()) {
-          const callback = this.isStirred ? undefined : this.ready.shift();
+        const { pause } = this;
+        this.pause = undefined;
+        if (pause !== undefined) void pause.then(() => nextTurn(turn));
+        else if (this.realWork.isPending()) later(turn, 1);
+        else {
+          const callback = this.isStirred ? () => {} : this.take();
           this.isStirred = false;
-          nextTurn(turn);
+          if (callback === undefined) this.finishDrain(resolve);
+          else nextTurn(turn);
           callback?.();
-        } else {
-          this.isDraining = false;
-          resolve();
         }
       };
       nextTurn(turn);
     });
   }
 
-  /** Posts the next timer if it is due; otherwise makes the simulation stop when it will be. */
-  private postDueTimer(): boolean {
-    const next = this.timers.peek();
-    if (next === undefined) return false;
-    const { dueUs, owner, timer } = next;
-    if (dueUs <= this.cluster.nowUs()) {
-      this.timers.removeNext();
-      owner.post(() => timer.isLive() && timer.fire(), timer.discard);
-      return true;
-    }
-    if (dueUs < this.wakeUs) {
-      this.wakeUs = dueUs;
-      this.cluster.at(dueUs, () => this.wake(dueUs));
-    }
-    return false;
+  stop(): void {
+    this.isStopped = true;
+    this.timers.discardAll();
+    this.realWork.stop();
   }
 
-  private wake(atUs: number): void {
-    if (atUs !== this.wakeUs) return;
-    this.wakeUs = Number.POSITIVE_INFINITY;
-    this.cluster.world.scheduler.userWork = true;
+  private finishDrain(resolve: () => void): void {
+    this.stopAtNextTimer();
+    this.isDraining = false;
+    resolve();
+  }
+
+  private stopAtNextTimer(): void {
+    const { dueUs = Number.POSITIVE_INFINITY } = this.timers.peek() ?? {};
+    if (dueUs >= this.wakeUs) return;
+    this.wakeUs = dueUs;
+    this.cluster.at(dueUs, () => {
+      if (dueUs !== this.wakeUs) return;
+      this.wakeUs = Number.POSITIVE_INFINITY;
+      this.cluster.world.scheduler.userWork = true;
+    });
   }
 }

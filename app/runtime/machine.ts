@@ -1,4 +1,3 @@
-import type { Server } from 'node:net';
 import type { CaseRandom } from '../../cases/case-definition.ts';
 import type { Profile } from '../../cluster/shared/profiles.ts';
 import { hashText } from '../../cluster/sim/rng.ts';
@@ -6,13 +5,15 @@ import { EVENT_HARNESS } from '../../cluster/sim/scheduler.ts';
 import type { SimulatedCluster } from '../../cluster/surface.ts';
 import type { LogLine } from '../../reports/model/run-report.ts';
 import type { DatabaseConnection } from '../sql/database-connection.ts';
-import type { Statement } from '../sql/statement.ts';
+import type { Activity, Statement } from '../sql/statement.ts';
 import { EventLoop } from './event-loop.ts';
-import type { SimulatedProcess } from './process.ts';
-import { RealWork } from './real-work.ts';
+import type { Child, SimulatedProcess } from './process.ts';
+import type { ProcessKernel } from './process-kernel.ts';
 
 /** Random draws whose call sites are kept, to explain a run that does not repeat. */
 const DRAWS_KEPT = 64;
+/** Calls that are kept for the same purpose. */
+const CALLS_KEPT = 20_000;
 const WATCH_US = 100_000;
 
 /** Receives everything that the checks of an application need to know. */
@@ -22,20 +23,29 @@ export interface MachineObserver {
   /** The cluster has returned an error, which may be a refusal of the simulator. */
   failed(sql: string, error: unknown): void;
   unrepeatable(cause: string): void;
-  /** A process tried to connect to an address that the simulation does not have. */
-  unreachable(address: string): void;
+  /** A process has asked for an address or a program that the simulation does not have. */
+  refused(what: string): void;
+  /** No TiDB node has accepted a connection. */
+  notConnected(attempt: Statement): void;
 }
 
 /** A stub server for an external host. */
 export interface StubServer {
-  readonly process: SimulatedProcess;
-  readonly server: Server;
+  readonly kernel: ProcessKernel;
+  readonly port: number;
+}
+
+/** A call whose result or arguments the seed does not decide. */
+export interface ObservedCall {
+  readonly atUs: number;
+  readonly instance: string;
+  /** The call with its source line. Formatting a stack is slow, so it is done on demand. */
+  describe(): string;
+  readonly data: string;
 }
 
 /** The machine that runs the processes of an application, in one run. */
 export class Machine {
-  isStopped = false;
-  readonly realWork = new RealWork();
   readonly loop: EventLoop;
   /** Decides how a lost connection ends. */
   readonly resets: CaseRandom;
@@ -43,11 +53,20 @@ export class Machine {
   readonly connections = new Set<DatabaseConnection>();
   /** By host name. */
   readonly stubs = new Map<string, StubServer>();
+  /** The databases that connections have named when they logged in. */
+  readonly databases = new Set<string>();
+  /** The requests of clients, by `RequestId`. */
+  readonly requests: Activity[] = [];
+  /** The real processes that are running. */
+  readonly children = new Set<Child>();
   readonly draws: Error[] = [];
+  readonly calls: ObservedCall[] = [];
   /** Number of connections that the load balancer has assigned. */
   balanced = 0;
   /** Number of processes so far. */
   lives = 0;
+  /** Number of real processes so far. */
+  started = 0;
   private logLines: LogLine[] = [];
 
   constructor(
@@ -56,7 +75,7 @@ export class Machine {
     readonly random: (label: string) => CaseRandom,
     readonly observer: MachineObserver,
   ) {
-    this.loop = new EventLoop(cluster, this.realWork);
+    this.loop = new EventLoop(cluster);
     this.resets = random('app/resets');
   }
 
@@ -64,10 +83,17 @@ export class Machine {
     return [...this.connections].filter((connection) => connection.process === process);
   }
 
+  /** Drivers would time out while a new cluster elects its leaders. */
+  async awaitLeaders(): Promise<void> {
+    const session = await this.cluster.source.connect();
+    await session.execute('BEGIN; ROLLBACK');
+    session.close();
+  }
+
   /** From now on, also an idle connection learns that its node has died. */
   watchNodes(): void {
     const { cluster } = this;
-    if (this.isStopped) return;
+    if (this.loop.isStopped) return;
     for (const connection of this.connections) {
       const { session } = connection;
       if (session === undefined || cluster.isAlive(session.node.id)) continue;
@@ -81,12 +107,16 @@ export class Machine {
     if (this.draws.length < DRAWS_KEPT) this.draws.push(new Error());
   }
 
-  log(node: string, text: string): void {
-    const atUs = this.cluster.nowUs();
-    for (const line of text.split('\n')) this.logLines.push({ atUs, node, line });
+  noteCall(instance: string, describe: () => string, data: string): void {
+    if (this.calls.length >= CALLS_KEPT) return;
+    this.calls.push({ atUs: this.cluster.nowUs(), instance, describe, data });
   }
 
-  /** The console output since the last call. */
+  log(node: string, line: string): void {
+    this.logLines.push({ atUs: this.cluster.nowUs(), node, line });
+  }
+
+  /** The output since the last call. */
   takeLogs(): LogLine[] {
     const lines = this.logLines;
     this.logLines = [];
@@ -95,9 +125,8 @@ export class Machine {
 
   /** No code of the application runs after this. Its sessions stay open, for `serve --at`. */
   stop(): void {
-    this.isStopped = true;
-    this.loop.timers.discardAll();
-    this.realWork.stop();
+    this.loop.stop();
+    for (const child of this.children) child.kill();
   }
 }
 

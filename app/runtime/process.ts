@@ -1,22 +1,20 @@
 import { EventEmitter } from 'node:events';
-import type { Server } from 'node:net';
-import type { CaseRandom } from '../../cases/case-definition.ts';
-import { VIRTUAL_EPOCH_US } from '../../cluster/shared/calendar.ts';
-import { locationOf } from '../modules/source-positions.ts';
-import { scopes, unscoped } from '../node/scope.ts';
+import { refilled } from '../inline/random-pools.ts';
+import type { RequestId } from '../node/kernel.ts';
+import { NodeProcess } from '../node/node-process.ts';
+import { activeScope, type Scope, scopes, unscoped } from '../node/scope.ts';
+import { errorText } from '../node/source-positions.ts';
 import { ConnectionFaults } from '../sql/connection-faults.ts';
 import type { Activity } from '../sql/statement.ts';
 import type { Machine } from './machine.ts';
-import type { Timer } from './timer-queue.ts';
-
-/** Immediates without another callback in between, after which a process counts as polling. */
-const IMMEDIATES_MAX = 200;
-const POLL_US = 1000;
-/** Number of clock reads in one callback after which a process counts as busy-waiting. */
-const CLOCK_READS_MAX = 100_000;
+import { ProcessKernel } from './process-kernel.ts';
 
 /** Name of the process that runs the code of the definition itself. */
 export const TEST_PROCESS = 'test';
+
+const FIRST_PID = 1000;
+/** Lines of output that a failure shows. */
+const OUTPUT_LINES = 12;
 
 /** The end of a process that no fault has killed. */
 export interface Crash {
@@ -24,58 +22,53 @@ export interface Crash {
   readonly cause: string;
   /** The request in whose code it happened. */
   readonly request: Activity | undefined;
+  readonly exitCode?: number | undefined;
 }
 
-/** One life of an instance, from its start to its death, which takes its timers and sockets. */
-export class SimulatedProcess {
-  isAlive = true;
-  /** Listeners that it has registered with `process.on`. */
+/** A part of a simulated process that runs in a real one. */
+export interface Child {
+  isRemote(value: unknown): boolean;
+  codeBytes(): number;
+  kill(): void;
+}
+
+/**
+ * One life of an instance, from its start to its death, which takes its timers and sockets. The
+ * application runs in its child process, and the functions of the definition run here.
+ */
+export class SimulatedProcess extends NodeProcess {
+  readonly kernel: ProcessKernel = new ProcessKernel(this, this.sockets);
+  /** Absent until the definition imports a file or runs a command. */
+  child: Child | undefined = undefined;
+  /** Whether its child outlives it, without timers and sockets, so that its exports stay usable. */
+  lingers = false;
+  /** Listeners that the definition has registered with `process.on`. */
   readonly events = new EventEmitter();
-  /** Its listening servers, by port. */
-  readonly servers = new Map<number, Server>();
+  /** The owners of its listening servers, by port. */
+  readonly servers = new Map<number, ProcessKernel>();
+  readonly onListen = new Set<() => void>();
   /** Called when it dies. */
   readonly onDeath = new Set<(crash: Crash | undefined) => void>();
-  readonly numbers: CaseRandom;
-  /** A stream of its own, so that refilling a pool of random bytes changes no other number. */
-  readonly bytes: CaseRandom;
-  /** Calls of `host.outside` in progress. */
-  outsideCalls = 0;
-  private readonly startedUs: number;
-  private immediates = 0;
-  private clockReads = 0;
-  /** Time that it has spent in busy waits, by which its clocks are ahead. */
-  private busyUs = 0;
+  /** Why it has ended, unless it was killed. */
+  ending: Crash | undefined = undefined;
+  /** The last lines that it has written. */
+  readonly output: string[] = [];
   /** The callbacks that it has missed while suspended. */
   private missed: (() => void)[] | undefined = undefined;
 
   constructor(
     readonly machine: Machine,
-    readonly name: string,
+    name: string,
     readonly faults = new ConnectionFaults(machine, name),
   ) {
     const life = ++machine.lives;
-    this.numbers = machine.random(`app/${name}/${life}`);
-    this.bytes = machine.random(`app/${name}/${life}/bytes`);
-    this.startedUs = machine.cluster.nowUs();
+    const identity = { name, pid: FIRST_PID + life, startedUs: machine.cluster.nowUs() };
+    super(identity, machine.loop, (label) => machine.random(`app/${name}/${life}/${label}`));
   }
 
-  /** Does not start at 0, because packages shared with other processes keep earlier values. */
-  monotonicUs(): number {
-    if (++this.clockReads > CLOCK_READS_MAX) this.busyUs += 100;
-    return this.machine.cluster.nowUs() + this.busyUs;
-  }
-
-  uptimeUs(): number {
-    return this.monotonicUs() - this.startedUs;
-  }
-
-  wallMs(): number {
-    return Math.floor((VIRTUAL_EPOCH_US + this.monotonicUs()) / 1000);
-  }
-
-  /** Runs a callback of the process now, unless it is dead. */
+  /** Does nothing if the process is dead. */
   run(callback: () => unknown): void {
-    if (!this.isAlive || this.machine.isStopped) return;
+    if (!this.isAlive || this.loop.isStopped) return;
     if (this.missed !== undefined) {
       this.missed.push(() => this.run(callback));
       return;
@@ -87,41 +80,12 @@ export class SimulatedProcess {
     }
   }
 
-  /** Runs a callback in a turn of its own, or `discard` if the process has died by then. */
-  post(callback: () => unknown, discard?: () => void): void {
-    this.machine.loop.post(() => {
-      this.immediates = 0;
-      this.clockReads = 0;
-      if (!this.isAlive) discard?.();
-      this.run(callback);
-    });
-  }
-
-  addTimer(delayUs: number, timer: Timer): void {
-    const dueUs = this.machine.cluster.nowUs() + delayUs;
-    this.machine.loop.timers.add({ dueUs, owner: this, timer });
-  }
-
-  after(delayUs: number, fire: () => void): void {
-    this.addTimer(delayUs, { isLive: () => true, fire });
-  }
-
-  /** Runs an immediate. If the process does nothing else, it is delayed so that time passes. */
-  runImmediate(callback: () => unknown): void {
-    if (++this.immediates <= IMMEDIATES_MAX) this.run(callback);
-    else {
-      this.after(POLL_US, () => {
-        this.immediates = IMMEDIATES_MAX;
-        callback();
-      });
-    }
-  }
-
   /** Runs work of the process. Rejects with a sentence if the process dies first. */
-  call<T>(work: () => T | Promise<T>, request?: Activity): Promise<T> {
+  call<T>(work: () => T | Promise<T>, activity?: Activity): Promise<T> {
+    const request = activity && this.machine.requests.push(activity) - 1;
     return new Promise((resolve, reject) => {
       const die = (crash?: Crash): void => reject(`${this.name} ${crash?.cause ?? 'was killed'}`);
-      if (!this.isAlive) return die();
+      if (!this.isAlive) return die(this.ending);
       this.onDeath.add(die);
       this.post(() => {
         const result = scopes.run({ process: this, request }, async () => work());
@@ -130,13 +94,18 @@ export class SimulatedProcess {
     });
   }
 
-  /** Stops virtual time for real work, and delivers the result in the order of the calls. */
-  waitFor<T>(work: Promise<T>): Promise<T> {
+  /** Also stops virtual time for the work. */
+  override waitFor<T>(work: Promise<T>): Promise<T> {
     // The simulation is waiting already, and delivers nothing until then.
     if (this.outsideCalls > 0) return work;
-    const release = this.machine.realWork.hold(this);
+    const release = this.machine.loop.realWork.hold(this);
     work.then(release, release);
-    return new Promise((resolve) => this.post(() => resolve(work)));
+    return super.waitFor(work);
+  }
+
+  override drewRandom(view?: ArrayBufferView): void {
+    this.machine.noteRandomDraw();
+    if (view !== undefined) refilled(view);
   }
 
   /** As SIGSTOP does. */
@@ -145,7 +114,7 @@ export class SimulatedProcess {
   }
 
   resume(): void {
-    for (const callback of this.missed ?? []) this.machine.loop.post(callback);
+    for (const callback of this.missed ?? []) this.loop.post(callback);
     this.missed = undefined;
   }
 
@@ -153,13 +122,16 @@ export class SimulatedProcess {
   kill(crash?: Crash): void {
     if (!this.isAlive) return;
     this.isAlive = false;
+    this.ending = crash;
     unscoped(() => {
+      if (!this.lingers) this.child?.kill();
+      this.sockets.abandon();
       for (const listener of this.onDeath) listener(crash);
     });
     this.onDeath.clear();
   }
 
-  /** Handles an error that nothing has caught, as Node does. */
+  /** Handles an error of the definition's code that nothing has caught, as Node does. */
   failed(
     event: 'uncaughtException' | 'unhandledRejection',
     error: unknown,
@@ -180,19 +152,33 @@ export class SimulatedProcess {
     }
   }
 
-  crash(how: string, error: unknown): void {
-    const isError = error instanceof Error;
-    if (isError) this.log(error.stack ?? error.message);
-    const text = isError ? error.message + locationOf(error) : String(error);
-    this.kill({ cause: `${how} ${text}`, request: scopes.getStore()?.request });
+  crash(how: string, error: unknown, exitCode?: number): void {
+    if (exitCode !== 0 && Object(error).stack !== undefined) this.log(String(Object(error).stack));
+    const request = this.activityOf(activeScope()?.request);
+    this.kill({ cause: `${how} ${errorText(error)}`, request, exitCode });
+  }
+
+  activityOf(request: RequestId | undefined): Activity | undefined {
+    return request === undefined ? undefined : this.machine.requests[request];
   }
 
   log(text: string): void {
-    if (this.isAlive) this.machine.log(this.name, text);
+    if (!this.isAlive) return;
+    for (const line of text.split('\n')) {
+      this.machine.log(this.name, line);
+      if (!isNoise(line) && this.output.push(line) > OUTPUT_LINES) this.output.shift();
+    }
   }
+}
 
-  /** Reports something that the seed does not control. */
-  escaped(what: string, at: Error): void {
-    this.machine.observer.unrepeatable(`${this.name} used ${what}${locationOf(at)}`);
-  }
+/** The owner of code that runs in the test's own process. */
+export function simulatedOf({ process }: Scope): SimulatedProcess {
+  return process as SimulatedProcess;
+}
+
+/** Empty lines, the frames of packages and of Node, and Node's last word after a crash. */
+function isNoise(line: string): boolean {
+  return /^\s*$|^\s+at .*(?:node_modules|node:|dist.bundle|<anonymous>|\(index)|^Node\.js v\d/.test(
+    line,
+  );
 }

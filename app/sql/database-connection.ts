@@ -3,12 +3,12 @@ import type { ProtocolSession } from '../../cluster/shared/session.ts';
 import type { NodeInfo } from '../../cluster/surface.ts';
 import { NONCE_LENGTH, WireConnection } from '../../cluster/wire/index.ts';
 import { DATABASE_HOST } from '../database-url.ts';
-import type { Peer, VirtualSocket } from '../network/virtual-socket.ts';
+import type { Endpoint, Peer } from '../network/peer.ts';
 import type { SimulatedProcess } from '../runtime/process.ts';
 import { ObservedSession } from './observed-session.ts';
-import type { Activity } from './statement.ts';
+import { type Activity, CONNECT, type Statement } from './statement.ts';
 
-/** `root` has no password, so no digest is ever computed. */
+/** Every login is accepted, so the account and the digests decide nothing. */
 const LOGIN = {
   account: { user: 'root', password: '', plugin: 'mysql_native_password' },
   digests: { sha1: () => new Uint8Array(20), sha256: () => new Uint8Array(32) },
@@ -26,13 +26,23 @@ export class DatabaseConnection implements Peer {
   request: Activity | undefined = undefined;
   private wire: WireConnection | undefined = undefined;
   private isClosed = false;
+  /** Set at once, whereas a black hole delays the close. */
+  private isAbandoned = false;
+  private hasFailed = false;
+  private node: NodeInfo | undefined = undefined;
 
+  /** @param opener the request that has asked for the connection */
   constructor(
     readonly process: SimulatedProcess,
-    private readonly socket: VirtualSocket,
+    private readonly socket: Endpoint,
+    private readonly opener: Activity | undefined,
   ) {
     this.openedUs = process.machine.cluster.nowUs();
     process.faults.pass(() => this.connect());
+  }
+
+  get isAdmitted(): boolean {
+    return this.wire?.isAdmitted === true;
   }
 
   receive(bytes: Buffer, request: Activity | undefined): void {
@@ -47,6 +57,8 @@ export class DatabaseConnection implements Peer {
   }
 
   receiveClose(): void {
+    this.isAbandoned = true;
+    if (this.process.isAlive) this.notConnected('no response; closed by the client');
     this.session?.abandon(this.process.isAlive ? 'closed by the client' : 'the process died');
     this.receiveEnd();
   }
@@ -63,7 +75,8 @@ export class DatabaseConnection implements Peer {
     const nodes = machine.cluster.nodes().filter(({ kind }) => kind === 'tidb');
     const live = nodes.filter(({ alive }) => alive);
     const node = live[machine.balanced++ % live.length];
-    const refuse = (): void => this.socket.fail('connect', 'ECONNREFUSED', `${DATABASE_HOST}:4000`);
+    const refuse = (): void => this.refuse();
+    this.node = node;
     if (node === undefined) refuse();
     else {
       const opening = machine.cluster.source.connect(nodes.indexOf(node));
@@ -71,8 +84,29 @@ export class DatabaseConnection implements Peer {
     }
   }
 
+  private refuse(): void {
+    this.notConnected('ECONNREFUSED');
+    this.socket.fail('connect', 'ECONNREFUSED', `${DATABASE_HOST}:4000`);
+  }
+
+  /** Records the attempt like a statement, because it may be the cause of a failure. */
+  private notConnected(text: string): void {
+    if (this.hasFailed || this.session !== undefined) return;
+    this.hasFailed = true;
+    const { machine, name: instance } = this.process;
+    const node = this.node ?? machine.cluster.nodes().find(({ kind }) => kind === 'tidb');
+    const attempt: Statement = {
+      ...{ atUs: this.openedUs, instance, node: node?.name ?? '', connection: 0 },
+      ...{ sql: CONNECT, params: [], inTransaction: false, startTs: undefined },
+      activity: this.opener ?? { name: 'background work', instance, statements: [], calls: [] },
+      response: { atUs: machine.cluster.nowUs(), outcome: 'lost', text },
+    };
+    attempt.activity.statements.push(attempt);
+    machine.observer.notConnected(attempt);
+  }
+
   private open(session: ProtocolSession, node: NodeInfo): void {
-    if (this.isClosed || this.socket.isDestroyed) {
+    if (this.isClosed || this.isAbandoned) {
       session.close();
       return;
     }
@@ -81,6 +115,7 @@ export class DatabaseConnection implements Peer {
       ...LOGIN,
       version: serverVersion(machine.profile.name, machine.cluster.database),
       connectionId: session.id,
+      namedDatabases: machine.databases,
     };
     this.session = new ObservedSession(this, session, node);
     this.wire = new WireConnection(options, this.session, {

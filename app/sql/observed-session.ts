@@ -12,7 +12,14 @@ import {
 } from '../../cluster/wire/backend.ts';
 import { addToTrace, type Machine } from '../runtime/machine.ts';
 import type { DatabaseConnection } from './database-connection.ts';
-import { kindOf, parameterText, type Statement, shapeOf, touchesRows } from './statement.ts';
+import {
+  CONNECT,
+  kindOf,
+  parameterText,
+  type Statement,
+  shapeOf,
+  touchesRows,
+} from './statement.ts';
 
 const ROLLBACK: TextToRun = { sql: 'ROLLBACK', params: [], single: true };
 const LOST: Reply = { kind: 'lost' };
@@ -122,7 +129,7 @@ export class ObservedSession implements Backend {
       instance,
       node: this.node.name,
       connection: this.id,
-      sql,
+      sql: connection.isAdmitted ? sql : CONNECT,
       params,
       activity: connection.request ?? this.begin?.activity ?? background,
       inTransaction,

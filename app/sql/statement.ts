@@ -43,6 +43,9 @@ export interface Statement {
   response?: SequenceResponse;
 }
 
+/** Stands for the SQL of an attempt to connect. */
+export const CONNECT = 'connect';
+
 /** Comments that tracing libraries put before a statement. */
 const COMMENTS = /^(?:\s|\(|\/\*.*?\*\/|(?:--|#)[^\n]*\n)*/s;
 
@@ -67,6 +70,11 @@ export function kindOf(sql: string): StatementKind {
     : 'read';
 }
 
+/** Whether the application has received an error for it, or has lost its connection. */
+export function hasFailed({ response }: Statement): boolean {
+  return response !== undefined && response.outcome !== 'ok';
+}
+
 export function touchesRows(sql: string): boolean {
   return ['write', 'locking read', 'read'].includes(kindOf(sql));
 }
@@ -74,6 +82,10 @@ export function touchesRows(sql: string): boolean {
 /** The statement without its values, by which two executions are recognized as the same. */
 export function shapeOf(sql: string): string {
   return sql.replace(/'(?:[^'\\]|\\.)*'|\b\d+\b/gs, '?');
+}
+
+export function quotedName(name: string): string {
+  return `\`${name.replaceAll('`', '``')}\``;
 }
 
 export function parameterText(value: Parameter): string {

@@ -1,3 +1,4 @@
+import { dirname, resolve } from 'node:path';
 import type { Deadline } from '../../cases/deadline.ts';
 import type { CaseContext, CaseKind, CaseRandom } from '../../cases/index.ts';
 import { ApplicationChecker } from '../../checker/application/checks.ts';
@@ -7,16 +8,20 @@ import type { SimulatedCluster } from '../../cluster/surface.ts';
 import type { EmbeddedCase, Embedding } from '../../runner/simulation/embedding.ts';
 import type { AppDefinition } from '../definition.ts';
 import { requireNodeTimers } from '../node/timers.ts';
+import { packageFolder } from '../typescript/project.ts';
 import { AppRun } from './app-run.ts';
 
 const DEFAULTS = { instances: 2, concurrency: 8, pauseMs: 1000, settleMs: 30_000 } as const;
 
 /** A definition with its defaults. */
-export type CompleteDefinition<App> = AppDefinition<App> & Record<keyof typeof DEFAULTS, number>;
+export type CompleteDefinition<App> = AppDefinition<App> &
+  Record<keyof typeof DEFAULTS, number> & { readonly cwd: string };
 
-export function kindOfApp<App>(definition: AppDefinition<App>): CaseKind {
+/** @param file that has the definition */
+export function kindOfApp<App>(definition: AppDefinition<App>, file: string): CaseKind {
+  const cwd = resolve(definition.cwd ?? packageFolder(dirname(file)) ?? dirname(file));
   const given = Object.entries(definition).filter(([, value]) => value !== undefined);
-  const complete = { ...DEFAULTS, ...Object.fromEntries(given) } as CompleteDefinition<App>;
+  const complete = { ...DEFAULTS, ...Object.fromEntries(given), cwd } as CompleteDefinition<App>;
   const { name, instances, concurrency, killEveryMs, database } = complete;
   return {
     summary: name,

@@ -5,7 +5,14 @@ import type { SequenceEvent } from '../../reports/model/sequence.ts';
 import type { Evidence } from '../../rules/evidence.ts';
 import type { Message } from '../../rules/message.ts';
 import { render } from '../../rules/render.ts';
-import { type Activity, kindOf, type Statement, textOf } from '../sql/statement.ts';
+import {
+  type Activity,
+  CONNECT,
+  hasFailed,
+  kindOf,
+  type Statement,
+  textOf,
+} from '../sql/statement.ts';
 
 /** A violation by the application, with the requests and statements that show it. */
 export interface AppFinding extends Pick<Evidence, 'kind' | 'expected' | 'observed' | 'wait'> {
@@ -17,15 +24,19 @@ export interface AppFinding extends Pick<Evidence, 'kind' | 'expected' | 'observ
   readonly activities: readonly Activity[];
   /** The statement that violated the rule, or the last one before the violation. */
   readonly statement?: Statement | undefined;
+  /** The last lines that the instance has written. */
+  readonly output?: readonly string[] | undefined;
 }
 
 /** Statements of one activity that a diagram shows at most. */
 const STATEMENTS_MAX = 24;
+const ERRORS_MAX = 3;
 const COMMITTED = 'it had committed';
 
 export function recordOf(finding: AppFinding, truth: Truth, note?: string): RecordedFinding {
   const { message, variant, kind, expected, observed, wait, instance, activities, statement } =
     finding;
+  const { output = [] } = finding;
   const nodes = [instance ?? statement?.instance, statement?.node].flatMap((name) => name ?? []);
   const transactions = activities.map((activity) => ({
     name: activity.name,
@@ -48,6 +59,7 @@ export function recordOf(finding: AppFinding, truth: Truth, note?: string): Reco
     ...(transactions.length > 0 && { transactions }),
     ...(involved && { statement: involved }),
     ...(wait && { wait }),
+    ...(output.length > 0 && { output: [...output] }),
   };
   const ops = activities.flatMap(({ op }) => op ?? []);
   return { cause: render(message, evidence), message, evidence, ops, ...(variant && { variant }) };
@@ -67,7 +79,7 @@ export function eventsOf(finding: AppFinding, truth: Truth): SequenceEvent[] {
       lane: statement.instance,
       to: statement.node,
       text: textOf(statement),
-      detail: `connection ${statement.connection}`,
+      ...(statement.connection !== 0 && { detail: `connection ${statement.connection}` }),
       transaction: statement.activity.name,
       ...(response && { response: { ...response, text: response.text + (fate && `; ${fate}`) } }),
       ...(statement === violating && { violating: true }),
@@ -89,14 +101,15 @@ function callsOf({ name, instance, calls }: Activity): SequenceEvent[] {
   }));
 }
 
-/** Leaves out the session settings of a new connection. */
+/** Keeps the first errors, however early. Leaves out the session settings of a new connection. */
 function latestOf(statements: readonly Statement[], violating: Statement | undefined): Statement[] {
   const isSetting = ({ sql, response }: Statement): boolean =>
     response?.outcome === 'ok' &&
-    /^(?:USE|SET (?:NAMES|collation_connection|time_zone))\b/i.test(sql);
+    (sql === CONNECT || /^(?:USE|SET (?:NAMES|time_zone))\b/i.test(sql));
   const own = statements.filter((statement) => !isSetting(statement));
   const at = violating === undefined ? -1 : own.indexOf(violating);
-  return (at < 0 ? own : own.slice(0, at + STATEMENTS_MAX / 2)).slice(-STATEMENTS_MAX);
+  const latest = (at < 0 ? own : own.slice(0, at + STATEMENTS_MAX / 2)).slice(-STATEMENTS_MAX);
+  return [...own.filter(hasFailed).slice(0, ERRORS_MAX), ...latest];
 }
 
 /** The true effect of a statement whose client cannot know it; otherwise empty. */
@@ -132,6 +145,7 @@ export function roleOf(activity: Activity, truth: Truth): string {
   const [verb = ''] = /[A-Z]+/.exec(failed.sql.toUpperCase()) ?? [];
   const { outcome, text = '' } = failed.response ?? {};
   if (outcome === undefined) return `got no response to its ${verb}`;
+  if (failed.sql === CONNECT) return `could not connect (${text})`;
   const later = statements.slice(statements.indexOf(failed) + 1);
   const hasWritten = later.some(({ effect }) => effect === 'wrote');
   const failure =

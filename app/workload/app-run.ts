@@ -2,7 +2,6 @@ import { SECOND_US } from '../../base/time-units.ts';
 import type { Deadline } from '../../cases/deadline.ts';
 import type { CaseContext, CaseRandom } from '../../cases/index.ts';
 import type { ExaminedRecord } from '../../checker/application/records.ts';
-import { VIRTUAL_EPOCH_US } from '../../cluster/shared/calendar.ts';
 import type { Profile } from '../../cluster/shared/profiles.ts';
 import type { SimulatedCluster } from '../../cluster/surface.ts';
 import { instanceNames } from '../../nemesis/targets.ts';
@@ -10,24 +9,26 @@ import type { LogLine } from '../../reports/model/run-report.ts';
 import type { SequenceEvent } from '../../reports/model/sequence.ts';
 import type { Embedding } from '../../runner/simulation/embedding.ts';
 import type { AppRequest } from '../definition.ts';
+import { interceptNode } from '../inline/interception.ts';
+import { migrate } from '../migration/migrate.ts';
 import { serveStubs } from '../network/stubs.ts';
-import { interceptNode } from '../node/interception.ts';
+import { NOT_SIMULATED } from '../node/programs.ts';
 import { scopes } from '../node/scope.ts';
 import { Machine } from '../runtime/machine.ts';
 import { type Crash, SimulatedProcess, TEST_PROCESS } from '../runtime/process.ts';
 import type { CompleteDefinition } from './app-case.ts';
 import { Client } from './client.ts';
 import { crashed } from './client-findings.ts';
+import { commandsIn, complete } from './commands.ts';
 import { checkClients, checkConnections, checkTransactions } from './final-checks.ts';
 import { hostOf } from './host.ts';
 import { Instance } from './instance.ts';
 import { Observations } from './observations.ts';
 import { runOwnCheck } from './own-check.ts';
+import { startFailure } from './start-failure.ts';
 
 /** Limit of `setup`, of `start`, of `check`, and of the recovery after the last fault. */
 const BOUND_US = 300 * SECOND_US;
-/** A failed statement within this time before a crash is shown with it. */
-const RECENT_US = SECOND_US;
 
 /** One run of an application: its processes, its clients, and the order of its checks. */
 export class AppRun<App> implements Embedding {
@@ -52,13 +53,19 @@ export class AppRun<App> implements Embedding {
     this.observations = new Observations(cluster, definition.skip ?? []);
     this.machine = new Machine(cluster, profile, random, this.observations);
     this.instances = instanceNames(definition.instances).map(
-      (name) => new Instance(this.machine, name, definition, (crash) => this.crashed(name, crash)),
+      (name) => new Instance(this.machine, name, definition, (...crash) => this.crashed(...crash)),
     );
     this.test = new SimulatedProcess(this.machine, TEST_PROCESS);
     this.testFailure = new Promise((_, reject) =>
       this.test.onDeath.add((crash) => reject(`the test's own code ${crash?.cause}`)),
     );
     this.testFailure.catch(() => {});
+  }
+
+  /** Size of the JavaScript that an instance loads; undefined until one has started. */
+  codeBytes(): number | undefined {
+    const process = this.instances[0]?.running?.process;
+    return process && (process.child?.codeBytes() ?? 0);
   }
 
   drain(): Promise<void> {
@@ -80,32 +87,22 @@ export class AppRun<App> implements Embedding {
   }
 
   async setup(ctx: CaseContext): Promise<void> {
-    const { definition, observations } = this;
+    const { definition, observations, machine } = this;
     observations.ctx = ctx;
     this.restoreNode = interceptNode();
-    if (new Date(VIRTUAL_EPOCH_US / 1000).getTimezoneOffset() !== 0) {
-      observations.unrepeatable(
-        'a worker thread cannot set its time zone: start the tests with TZ=UTC',
-      );
-    }
-    // Drivers would time out while a new cluster elects its leaders.
-    const session = await ctx.source.connect();
-    await session.execute('BEGIN; ROLLBACK');
-    session.close();
+    await machine.awaitLeaders();
     serveStubs(this.test, definition.stubs ?? {});
-    const process = new SimulatedProcess(this.machine, 'setup');
-    const host = hostOf(process, definition.reload);
-    try {
-      await this.bounded(
-        'setup',
-        process.call(() => definition.setup?.(host)),
-      );
-      process.kill();
-      for (const each of this.instances) await this.bounded(`start of ${each.name}`, each.start());
-    } catch (error) {
-      throw observations.refusal ?? error;
+    if (definition.migrate !== undefined) {
+      await migrate(commandsIn(definition.migrate, definition), machine, observations);
     }
-    this.machine.watchNodes();
+    const process = new SimulatedProcess(machine, 'setup');
+    process.lingers = true;
+    const setup = complete(process, () => definition.setup?.(hostOf(process, definition)));
+    await this.started('setup', setup, process);
+    for (const each of this.instances) {
+      await this.started(`start of ${each.name}`, each.start(), each.process);
+    }
+    machine.watchNodes();
   }
 
   async run(ctx: CaseContext, deadline: Deadline): Promise<void> {
@@ -146,12 +143,10 @@ export class AppRun<App> implements Embedding {
   }
 
   private examined(): ExaminedRecord {
-    const { statements, transactions, history, unreached } = this.observations;
+    const { statements, transactions, history, refusals } = this.observations;
     // Neither the test's own process nor that of the setup is an instance.
     const processes = { cases: this.machine.lives - 2 };
-    const refused = unreached.size > 0 && {
-      note: `refused connections to ${[...unreached].join('; ')}`,
-    };
+    const refused = refusals.size > 0 && { note: `refused ${[...refusals].join('; ')}` };
     const hasCheck = this.definition.check !== undefined;
     return {
       sql: { cases: statements.length },
@@ -177,21 +172,32 @@ export class AppRun<App> implements Embedding {
   private async bounded(name: string, work: Promise<unknown>): Promise<void> {
     const late = this.cluster.sleep(BOUND_US).then(() => false);
     if (await Promise.race([work.then(() => true), late, this.testFailure])) return;
-    throw new Error(`the ${name} did not return within 5 min of virtual time`);
+    const isCommand = name.startsWith('start') && typeof this.definition.start === 'string';
+    throw `the ${name} did not ${isCommand ? 'listen on a port' : 'return'} within 5 min of virtual time`;
   }
 
-  private crashed(instance: string, crash: Crash): void {
+  private async started(
+    name: string,
+    work: Promise<void>,
+    process?: SimulatedProcess,
+  ): Promise<void> {
+    try {
+      await this.bounded(name, work);
+    } catch (error) {
+      throw startFailure(error, process, this.observations);
+    }
+  }
+
+  private crashed(process: SimulatedProcess, crash: Crash): void {
     const { observations } = this;
     if (observations.isProbing) return;
-    const nowUs = this.cluster.nowUs();
-    const failed = observations.statements.findLast(
-      (each) => each.instance === instance && each.response?.outcome !== 'ok',
-    );
-    const isRecent = nowUs - (failed?.response?.atUs ?? nowUs) < RECENT_US;
-    observations.violated(
-      'no-crash',
-      crashed(instance, crash, isRecent ? failed : undefined, nowUs),
-    );
+    if (crash.cause.includes(NOT_SIMULATED))
+      observations.unrepeatable(`${process.name} ${crash.cause}`);
+    else
+      observations.violated(
+        'no-crash',
+        crashed(process, crash, observations.statementsOf(process)),
+      );
   }
 
   /** The instances are suspended meanwhile, so that all queries of the check see the same rows. */

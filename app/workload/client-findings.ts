@@ -1,27 +1,35 @@
 /** The violations that a client experiences. */
 
 import { counted } from '../../base/counted.ts';
+import { SECOND_US } from '../../base/time-units.ts';
 import { clockMs } from '../../base/virtual-time.ts';
 import type { WaitLink } from '../../rules/evidence.ts';
 import { say } from '../../rules/message.ts';
 import type { Machine } from '../runtime/machine.ts';
-import type { Crash } from '../runtime/process.ts';
-import { type Statement, textOf } from '../sql/statement.ts';
+import type { Crash, SimulatedProcess } from '../runtime/process.ts';
+import { hasFailed, type Statement, textOf } from '../sql/statement.ts';
 import type { AppFinding } from './app-finding.ts';
 import type { Client, SentRequest } from './client.ts';
 import { summaryOf } from './connection-findings.ts';
 
 /** Idle connections whose last requests are shown. */
 const IDLE_SHOWN = 3;
+/** A failed statement within this time before a crash is shown with it. */
+const RECENT_US = SECOND_US;
 
-/** @param failed a statement of the instance that failed just before */
+/** @param statements of the process */
 export function crashed(
-  instance: string,
+  { name: instance, output, loop }: SimulatedProcess,
   crash: Crash,
-  failed: Statement | undefined,
-  atUs: number,
+  statements: readonly Statement[],
 ): AppFinding {
-  const activity = crash.request ?? failed?.activity;
+  const atUs = loop.nowUs();
+  const recent = statements.filter(
+    ({ response }) => response?.outcome !== 'ok' && atUs - (response?.atUs ?? atUs) < RECENT_US,
+  );
+  // Its death has abandoned the statements that were still running.
+  const failed = recent.findLast(hasFailed) ?? recent.at(-1);
+  const activities = [crash.request, failed?.activity].flatMap((activity) => activity ?? []);
   return {
     kind: 'cause',
     atUs,
@@ -30,7 +38,9 @@ export function crashed(
     expected: 'the application handles the error and keeps running',
     observed: `the process ${crash.cause}`,
     instance,
-    activities: activity === undefined ? [] : [activity],
+    activities: [...new Set(activities)],
+    statement: failed && hasFailed(failed) ? failed : undefined,
+    output,
   };
 }
 
@@ -73,13 +83,25 @@ export function hung<App>(client: Client<App>, request: SentRequest, machine: Ma
   };
 }
 
-export function notRecovered<App>(client: Client<App>, atUs: number): AppFinding {
+/** @param statements of the latest process of the client's instance */
+export function notRecovered<App>(
+  client: Client<App>,
+  statements: readonly Statement[],
+  atUs: number,
+): AppFinding {
   const { failure, attempts, healedUs, options } = client;
-  const { name: instance, trouble } = options.instance;
+  const { name: instance, trouble, process } = options.instance;
   const isDown = failure === undefined || attempts === 0;
   const state = isDown
     ? `${instance} ${trouble}`
     : `${failure.activity.name} on ${instance} still fails: ${failure.error}`;
+  // A process that fails without SQL has not got over an earlier error, often one of its start.
+  const own = isDown ? [] : failure.activity.statements;
+  const statement = own.findLast(hasFailed) ?? statements.findLast(hasFailed);
+  const isEarlier = statement !== undefined && !own.includes(statement);
+  const since = isEarlier
+    ? `; its last SQL error was ${summaryOf(statement)}, at ${clockMs(statement.atUs)}`
+    : '';
   const wait = {
     waiter: `client ${options.number}`,
     waitsFor: 'a successful request',
@@ -90,11 +112,13 @@ export function notRecovered<App>(client: Client<App>, atUs: number): AppFinding
   return {
     kind: 'symptom',
     atUs,
-    message: say`5 min after the last fault, ${state}`,
+    message: say`5 min after the last fault, ${state}${since}`,
     expected: 'a request succeeds once the database is healthy',
     observed: isDown ? state : `${counted(attempts, 'request')} in a row threw`,
     instance,
     activities: isDown ? [] : [failure.activity],
+    statement,
+    output: process?.output,
     wait: [wait],
   };
 }

@@ -2,6 +2,7 @@ import { SECOND_US } from '../../base/time-units.ts';
 import type { CaseContext, CaseRandom } from '../../cases/index.ts';
 import type { Op } from '../../checker/history.ts';
 import type { AppRequest } from '../definition.ts';
+import { snapshot } from '../link/snapshot.ts';
 import type { Activity } from '../sql/statement.ts';
 import type { Instance, Running } from './instance.ts';
 import type { Observations } from './observations.ts';
@@ -79,8 +80,10 @@ export class Client<App> {
     const isAfterHeal = sent.invokedAtUs >= this.healedUs;
     if (isAfterHeal) this.attempts++;
     this.pending = sent;
+    // The history outlives the process, and with it the objects of the application.
+    const isRemote = (part: unknown): boolean => process.child?.isRemote(part) === true;
     const ending = await process
-      .call(async () => endingOf(await request.perform(app, host)), activity)
+      .call(async () => endingOf(snapshot(await request.perform(app, host), isRemote)), activity)
       .catch((error: unknown): Ending => ({ outcome: 'info', error: textOf(error) }));
     if (this.isStopped) return;
     const { outcome, error = '' } = ending;

@@ -29,7 +29,9 @@ export function checkClients<App>(
   const failing = stuck.find((client) => !isHung(client));
   if (failing === undefined) return;
   if (observations.history.some(({ outcome }) => outcome !== 'info')) {
-    observations.violated('recovers', notRecovered(failing, nowUs));
+    const { process } = failing.options.instance;
+    const statements = process === undefined ? [] : observations.statementsOf(process);
+    observations.violated('recovers', notRecovered(failing, statements, nowUs));
   } else observations.doubt('recovers', `no request ever succeeded: ${failing.failure?.error}`);
 }
 

@@ -1,29 +1,50 @@
+import { existsSync } from 'node:fs';
 import { isAbsolute } from 'node:path';
-import { pathToFileURL } from 'node:url';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import { moduleResolve } from 'import-meta-resolve';
+import { environmentOf } from '../command/environment.ts';
 import { DATABASE_URL } from '../database-url.ts';
-import type { Host } from '../definition.ts';
-import { ModuleRegistry } from '../modules/registry.ts';
-import { userFrames } from '../modules/source-positions.ts';
-import { fetchIn } from '../network/fetch.ts';
-import { scopes } from '../node/scope.ts';
+import type { AppDefinition, Host } from '../definition.ts';
+import { testEnvironment } from '../inline/interception.ts';
+import { fetchIn } from '../node/fetch.ts';
+import { activeScope, unscoped } from '../node/scope.ts';
+import { callerFile } from '../node/source-positions.ts';
+import { ChildProcess } from '../runtime/child-process.ts';
 import type { SimulatedProcess } from '../runtime/process.ts';
+import { findSource } from '../typescript/project.ts';
 
-export function hostOf(process: SimulatedProcess, reload: readonly string[] = []): Host {
-  const modules = new ModuleRegistry(process, reload);
+const IMPORT_CONDITIONS = new Set(['node', 'import', 'module-sync']);
+
+export function hostOf(
+  process: SimulatedProcess,
+  { env = {} }: Pick<AppDefinition<unknown>, 'env'>,
+): Host {
+  const { PORT: preferred } = env;
   return {
     url: DATABASE_URL,
     name: process.name,
-    import<Module>(file: URL | string) {
-      const specifier = typeof file === 'string' && isAbsolute(file) ? pathToFileURL(file) : file;
-      return modules.import(String(specifier), callerUrl()) as Promise<Module>;
+    async import<Module>(file: URL | string) {
+      const url = unscoped(() => resolve(String(file), callerFile()));
+      if (process.child === undefined && process.isAlive) {
+        const cwd = globalThis.process.cwd();
+        const command = {
+          args: [],
+          cwd,
+          env: environmentOf(testEnvironment(), env),
+          hasTypeScript: false,
+        };
+        unscoped(() => new ChildProcess(process, command));
+      }
+      return (await (process.child as ChildProcess).import(url)) as Module;
     },
     async fetch(path, init) {
-      const [port] = process.servers.keys();
+      const ports = [...process.servers.keys()];
+      const port = ports.find((each) => String(each) === preferred) ?? ports[0];
       if (port === undefined) {
         throw new Error(`${process.name} has no HTTP server: start must return after its listen`);
       }
       const request = new Request(new URL(path, `http://localhost:${port}`), init);
-      return fetchIn({ process, request: scopes.getStore()?.request }, request);
+      return fetchIn({ process, request: activeScope()?.request }, request);
     },
     outside<T>(work: () => Promise<T>) {
       const working = Promise.resolve().then(work);
@@ -34,8 +55,15 @@ export function hostOf(process: SimulatedProcess, reload: readonly string[] = []
   };
 }
 
-/** The file that has called `host.import`, from which relative paths and packages are resolved. */
-function callerUrl(): string {
-  const { file = `${process.cwd()}/` } = userFrames(new Error())[0] ?? {};
-  return file.startsWith('file:') ? file : pathToFileURL(file).href;
+/** Relative paths and packages start at the file that has called `host.import`. */
+function resolve(specifier: string, caller: string): string {
+  const name = specifier.startsWith('file:') ? fileURLToPath(specifier) : specifier;
+  try {
+    if (isAbsolute(name) && existsSync(name)) return pathToFileURL(name).href;
+    return moduleResolve(specifier, pathToFileURL(caller), IMPORT_CONDITIONS, false).href;
+  } catch (error) {
+    const path = findSource(name, caller);
+    if (path === undefined) throw error;
+    return pathToFileURL(path).href;
+  }
 }

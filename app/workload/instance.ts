@@ -1,14 +1,17 @@
 import { SECOND_US } from '../../base/time-units.ts';
 import { messageOf } from '../../checker/error-message.ts';
 import type { InstanceSurface } from '../../nemesis/inject/instance-faults.ts';
-import type { AppDefinition, Host } from '../definition.ts';
+import type { Host } from '../definition.ts';
 import type { Machine } from '../runtime/machine.ts';
 import { type Crash, SimulatedProcess } from '../runtime/process.ts';
 import { ConnectionFaults } from '../sql/connection-faults.ts';
+import type { CompleteDefinition } from './app-case.ts';
+import { commandsIn, serve } from './commands.ts';
 import { hostOf } from './host.ts';
 
-/** Time between the end of a process and the next start. */
+/** Time between the end of a process and the next start. It doubles with each failed start. */
 const RESTART_US = SECOND_US;
+const RESTART_MAX_US = 64 * SECOND_US;
 const STARTING = 'has not finished its start';
 
 /** A process whose `start` has returned. */
@@ -27,12 +30,13 @@ export class Instance<App> implements InstanceSurface {
   running: Running<App> | undefined = undefined;
   /** Why it is not running, as a clause. */
   trouble = STARTING;
+  private restartUs = RESTART_US;
 
   constructor(
     private readonly machine: Machine,
     readonly name: string,
-    private readonly definition: AppDefinition<App>,
-    private readonly onCrash: (crash: Crash) => void,
+    private readonly definition: CompleteDefinition<App>,
+    private readonly onCrash: (process: SimulatedProcess, crash: Crash) => void,
   ) {
     this.connections = new ConnectionFaults(machine, name);
   }
@@ -43,17 +47,24 @@ export class Instance<App> implements InstanceSurface {
     const process = new SimulatedProcess(machine, this.name, this.connections);
     this.process = process;
     process.onDeath.add((crash) => {
-      if (crash !== undefined && this.running !== undefined) this.onCrash(crash);
+      if (crash !== undefined && this.running !== undefined) this.onCrash(process, crash);
       this.running = undefined;
-      void machine.cluster.sleep(RESTART_US).then(() => {
+      void machine.cluster.sleep(this.restartUs).then(() => {
         if (this.process === process && !this.isKilled) this.restart();
       });
+      if (!this.isKilled) this.restartUs = Math.min(2 * this.restartUs, RESTART_MAX_US);
     });
-    const host = hostOf(process, definition.reload);
+    const host = hostOf(process, definition);
+    const { start } = definition;
     try {
-      const app = await process.call(() => definition.start(host));
-      if (process.isAlive) this.running = { process, host, app };
+      const app = await process.call(async () => {
+        if (typeof start === 'function') return start.call(definition, host);
+        await serve(process, commandsIn(start, definition));
+        return host;
+      });
+      if (process.isAlive) this.running = { process, host, app: app as App };
       this.trouble = STARTING;
+      this.restartUs = RESTART_US;
     } catch (error) {
       if (!this.isKilled) this.trouble = `fails to start: ${messageOf(error)}`;
       process.kill();

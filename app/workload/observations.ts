@@ -12,6 +12,7 @@ import type { SequenceEvent } from '../../reports/model/sequence.ts';
 import type { CompletedRequest } from '../definition.ts';
 import { unscoped } from '../node/scope.ts';
 import { addToTrace, type MachineObserver } from '../runtime/machine.ts';
+import type { SimulatedProcess } from '../runtime/process.ts';
 import { differenceNote } from '../sql/differences.ts';
 import { refusalOf } from '../sql/refusal.ts';
 import { type Activity, kindOf, type Statement } from '../sql/statement.ts';
@@ -22,10 +23,20 @@ import { nestedBegin } from './connection-findings.ts';
 export class Observations implements MachineObserver {
   readonly history: CompletedRequest[] = [];
   readonly statements: Statement[] = [];
+  /** The outcome and the value of each request, as the trace has them. */
+  readonly results: {
+    readonly atUs: number;
+    readonly activity: Activity;
+    readonly text: string;
+  }[] = [];
   /** The requests, by their index in the history. */
   readonly activities = new Map<number, Activity>();
-  /** Addresses outside the simulation that the application tried to reach, with source lines. */
-  readonly unreached = new Set<string>();
+  /** Attempts to connect that no node has accepted. */
+  readonly failedConnects: Statement[] = [];
+  /** Addresses and programs that the application has asked for in vain, with source lines. */
+  readonly refusals = new Set<string>();
+  /** Why a check is unknown. */
+  readonly doubts = new Map<ApplicationCheck, string>();
   transactions = 0;
   /** The first statement that the simulator refused, as a sentence. */
   refusal: string | undefined = undefined;
@@ -60,15 +71,34 @@ export class Observations implements MachineObserver {
     this.doubt('repeatable', `the run may not repeat: ${cause}`);
   }
 
-  unreachable(address: string): void {
-    this.unreached.add(address);
+  refused(what: string): void {
+    this.refusals.add(what);
+  }
+
+  notConnected(attempt: Statement): void {
+    this.failedConnects.push(attempt);
+  }
+
+  /** Takes over what an earlier simulation has left open, such as that of the migration. */
+  adopt({ refusals, doubts }: Pick<Observations, 'refusals' | 'doubts'>): void {
+    for (const what of refusals) this.refused(what);
+    for (const [check, doubt] of doubts) this.doubt(check, doubt);
+  }
+
+  /** The statements of the latest process of an instance, with its failed attempts to connect. */
+  statementsOf({ name, identity }: SimulatedProcess): Statement[] {
+    return [...this.statements, ...this.failedConnects]
+      .filter(({ instance, atUs }) => instance === name && atUs >= identity.startedUs)
+      .sort((a, b) => a.atUs - b.atUs);
   }
 
   completed(op: Omit<CompletedRequest, 'index' | 'completedAtUs'>, activity: Activity): void {
     const { request: _, ...plain } = op;
     const value = inJson(op.value);
     const index = this.record({ ...plain, value });
-    addToTrace(this.cluster, `${op.f} ${op.outcome} ${JSON.stringify(value)}`);
+    const text = `${op.outcome} ${JSON.stringify(value)}`;
+    addToTrace(this.cluster, `${op.f} ${text}`);
+    this.results.push({ atUs: this.cluster.nowUs(), activity, text });
     this.history.push({ ...op, index, completedAtUs: this.cluster.nowUs() });
     this.activities.set(index, Object.assign(activity, { name: `${op.f} #${index}`, op: index }));
   }
@@ -86,6 +116,7 @@ export class Observations implements MachineObserver {
   doubt(check: ApplicationCheck, doubt: string): void {
     if (this.violations.has(check) || this.skipped.includes(check)) return;
     this.violations.set(check, undefined);
+    this.doubts.set(check, doubt);
     this.recordFinding({ check, doubt });
   }
 

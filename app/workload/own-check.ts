@@ -9,7 +9,9 @@ import { say } from '../../rules/message.ts';
 import type { AppDefinition, Query } from '../definition.ts';
 import { unscoped } from '../node/scope.ts';
 import type { SimulatedProcess } from '../runtime/process.ts';
+import { quotedName } from '../sql/statement.ts';
 import { type AppFinding, roleOf, turningPoint } from './app-finding.ts';
+import { backgroundWorkFor } from './background-work.ts';
 import type { Observations } from './observations.ts';
 import { SUSPECTS_SHOWN, suspectsIn } from './suspects.ts';
 
@@ -21,9 +23,11 @@ export async function runOwnCheck(
   process: SimulatedProcess,
   observations: Observations,
 ): Promise<void> {
-  const { cluster } = process.machine;
+  const { cluster, databases } = process.machine;
   const session = await cluster.source.connect();
   try {
+    const [database = 'test'] = databases.has('test') ? [] : databases;
+    if (database !== 'test') await session.execute(`USE ${quotedName(database)}`);
     const query = queryOn(session, observations);
     const result = process.call(() => check(query, observations.history));
     const breach = breachIn(await result.catch(failedAssertion));
@@ -88,7 +92,8 @@ function findingOfBreach(
     const activities = suspectsIn(observations.statements, truth).slice(-ACTIVITIES_MAX);
     return { ...base, expected, message: [cause], atUs: cluster.nowUs(), activities };
   }
-  const activities = named.slice(0, ACTIVITIES_MAX);
+  const requests = named.slice(0, ACTIVITIES_MAX);
+  const activities = [...requests, ...backgroundWorkFor(requests, observations.statements)];
   const [statement] = activities.flatMap((activity) => turningPoint(activity, truth) ?? []);
   const course = statement && `; ${statement.activity.name} ${roleOf(statement.activity, truth)}`;
   const last = observations.history.findLast(({ index }) => ops.includes(index));

@@ -2,16 +2,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { createPool, type PoolConnection } from 'mysql2/promise';
 
 const { DATABASE_URL: uri = 'mysql://root@localhost:4000/test' } = process.env;
-const pool = createPool({ uri, connectionLimit: 5 });
+export const pool = createPool({ uri, connectionLimit: 5 });
 
 const TRANSIENT = ['PROTOCOL_CONNECTION_LOST', 'ECONNRESET', 'ECONNREFUSED', 'ER_LOCK_DEADLOCK'];
 const ATTEMPTS = 5;
-
-export async function migrate(): Promise<void> {
-  await pool.query('CREATE TABLE wallets (id INT PRIMARY KEY, cents BIGINT NOT NULL)');
-  await pool.query('CREATE TABLE payments (id CHAR(36) PRIMARY KEY, order_id INT NOT NULL)');
-  await pool.query('INSERT INTO wallets VALUES ?', [[0, 1, 2].map((id) => [id, 1_000_000])]);
-}
 
 /** Runs a transaction, and retries it with backoff after a transient error. */
 export async function transaction(work: (db: PoolConnection) => Promise<void>): Promise<void> {

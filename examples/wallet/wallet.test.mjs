@@ -1,8 +1,4 @@
-// In this folder: npx vitest run. The first test fails on purpose, to show a finding.
 import { test } from 'vitest';
 import { explore } from 'wavetank/app';
-import { walletWith } from './wallet.mjs';
 
-test('pay.ts pays an order once', () => explore({ case: walletWith('./pay.ts') }));
-
-test('pay-once.ts pays an order once', () => explore({ case: walletWith('./pay-once.ts') }));
+test('an order is paid once', { timeout: 600_000 }, () => explore({ case: './wallet.mjs' }));

@@ -59,6 +59,7 @@ export function evidenceLines(evidence: Evidence): string[] {
     ['transactions', transactions.map(describeTransaction)],
     ['statement', statement === undefined ? [] : [shortened(oneLine(statement.sql))]],
     ['wait', wait.map(describeWait)],
+    ['output', evidence.output ?? []],
     ['rows', rows === undefined ? [] : rowLines(rows)],
     ['script', scriptLines(evidence)],
   ];

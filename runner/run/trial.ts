@@ -5,6 +5,7 @@ import { assemble } from '../simulation/assemble.ts';
 import { simulateOnNode } from '../simulation/simulate-on-node.ts';
 import { type Observer, type SimulationInput, UNWATCHED } from '../simulation/simulation.ts';
 import { type Failure, failuresIn } from './anomaly.ts';
+import { type Exercised, exercisedIn } from './exercised.ts';
 import { loadDefinitions } from './load-definitions.ts';
 import { drain } from './run.ts';
 
@@ -16,6 +17,7 @@ export interface TrialAnswer {
   readonly failures: readonly Failure[];
   /** Operations of the workload, whatever their outcome. */
   readonly operations: number;
+  readonly exercised?: Exercised;
   /** CPU time of the trial. */
   readonly cpuSeconds?: number;
   /** An interrupted trial is inconclusive. */
@@ -50,7 +52,8 @@ export async function trial(
   const loaded = await loadDefinitions(options);
   const assembled = assemble(loaded.options, observer, drain, loaded.kind);
   const input = branch === undefined ? assembled : branching(assembled, options.seed, branch);
-  const { checks, tally, planStartUs } = await simulateOnNode(input);
+  const result = await simulateOnNode(input);
+  const { checks, tally, planStartUs } = result;
   const { ok, fail, info } = tally.operations;
   const { user, system } = process.cpuUsage(before);
   return {
@@ -58,6 +61,7 @@ export async function trial(
     verdict: compose(checks).verdict,
     failures: failuresIn(checks, planStartUs),
     operations: ok + fail + info,
+    exercised: exercisedIn(result),
     cpuSeconds: (user + system) / 1e6,
     interrupted,
   };

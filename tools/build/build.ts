@@ -16,14 +16,15 @@ const isLinked = command === 'exec' && existsSync(join(DIST, 'bundle', 'cli.js')
 if (!isLinked) {
   const { buildPages } = await import('./build-page.ts');
   const { bundle } = await import('./bundle.ts');
+  const { bundleApplicationFiles } = await import('./application-files.ts');
   const { writeTypes } = await import('./write-types.ts');
   const entries = {
     cli: 'cli.ts',
     library: 'library/index.ts',
-    app: 'app/index.ts',
-    'app-setup': 'app/setup.ts',
+    'app-core': 'app/core.ts',
   };
   await Promise.all([buildPages(), bundle(entries, join(DIST, 'bundle'))]);
+  await bundleApplicationFiles(join(DIST, 'bundle'));
   writeTypes(ROOT, join(DIST, 'types'));
   // A TypeScript loader would distort the benchmarks.
   if (process.argv[2] === 'bench')

@@ -8,8 +8,8 @@ import { licenceNotices } from './licences.ts';
 const REQUIRE =
   "const require = process.getBuiltinModule('module').createRequire(import.meta.url);";
 
-/** Packages that are bundled into the HTML pages. */
-const IN_PAGES = ['node_modules/preact/', 'node_modules/uplot/'];
+/** Packages that are bundled into the HTML pages, or into the compiler for applications. */
+const IN_OTHER_FILES = ['preact', 'uplot', 'typescript'].map((name) => `node_modules/${name}/`);
 
 /** Dynamic imports that start without the simulator. */
 const LIGHT = /^runner.settings|(-command|command-line|report-soak|check-run)\.ts$/;
@@ -77,7 +77,6 @@ export async function bundle(entries: Record<string, string>, folder: string): P
     format: 'esm',
     target: 'node20',
     banner: { js: REQUIRE },
-    // The TypeScript compiler, which `app/modules/` uses, looks at its own file name.
     define: { __filename: 'import.meta.filename', __dirname: 'import.meta.dirname' },
     plugins: [FEW_FILES, LAZY_BUILT_INS],
     // Its Node build is CommonJS, which cannot be tree-shaken.
@@ -90,7 +89,7 @@ export async function bundle(entries: Record<string, string>, folder: string): P
     const path = join(packageRoot(), output);
     writeFileSync(path, escapeNonAscii(restoreConstants(readFileSync(path, 'utf8'))));
   }
-  const files = [...Object.keys(metafile.inputs), ...IN_PAGES];
+  const files = [...Object.keys(metafile.inputs), ...IN_OTHER_FILES];
   writeFileSync(join(folder, 'LICENCES.txt'), licenceNotices(packageRoot(), files));
 }
 

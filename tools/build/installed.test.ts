@@ -6,7 +6,6 @@ import {
   readFileSync,
   renameSync,
   rmSync,
-  symlinkSync,
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -26,22 +25,25 @@ import { guides } from '../manual/guides/follow.ts';
 const FAILING = 'bank --run-time=2s --nemesis=loss --bug=txn.pointGetSkipsLock --concurrency=4';
 const SOAK = `soak ${FAILING} --seeds=1..1 --no-shrink`;
 
-const WALLET_TEST = `
-  import { expect, test } from 'vitest';
-  import { defineApp, explore } from 'wavetank/app';
-  import wallet from './node_modules/wavetank/examples/wallet/wallet.mjs';
-
-  const plan = [{ at: '0s', until: '3s', fault: 'cut', target: 'app-0', parameters: { percent: 15 } }];
-  const small = { runTime: '3s', tikvReplicas: 1, pdReplicas: 1 };
-  test('pays once (with a name to escape)', () =>
-    explore({ case: wallet, seed: 3, seeds: 20, plan, shrink: false, ...small }));
-
+/** `wavetank/app/setup` makes a reference to the clock virtual that was taken before the run. */
+const CLOCK_TEST = `
   const { now } = Date;
-  test('the setup file makes an early reference virtual', () => {
-    const start = () => expect(now()).toBe(Date.now());
+  test('an application runs', () => {
+    const start = () => assert.equal(now(), Date.now());
     const request = () => ({ f: 'nothing', perform() {} });
     return explore({ case: defineApp({ name: 'clock', start, request }), runTime: '1s', seeds: 1 });
   });`;
+
+const CLOCK_IMPORTS = {
+  mjs: `import 'wavetank/app/setup';
+    import assert from 'node:assert';
+    import { test } from 'node:test';
+    import { defineApp, explore } from 'wavetank/app';`,
+  cjs: `require('wavetank/app/setup');
+    const assert = require('node:assert');
+    const { test } = require('node:test');
+    const { defineApp, explore } = require('wavetank/app');`,
+};
 
 const home = mkdtempSync(join(tmpdir(), 'wavetank-installed-'));
 let failed: RunSummary;
@@ -139,19 +141,11 @@ describe('an installed copy', () => {
     expect(soak.exitCode).toBe(1);
   });
 
-  test('confirms the failure of the example application in a fresh Vitest process', async () => {
-    for (const name of ['mysql2', 'vitest']) {
-      symlinkSync(join(packageRoot(), 'node_modules', name), join(home, 'node_modules', name));
-    }
-    writeFileSync(join(home, 'wallet.test.mjs'), WALLET_TEST);
-    const config = { test: { setupFiles: ['wavetank/app/setup'], testTimeout: 300_000 } };
-    writeFileSync(join(home, 'vitest.config.mjs'), `export default ${JSON.stringify(config)}`);
-    const args = ['node_modules/vitest/vitest.mjs', 'run'];
-    const options = { cwd: home, reject: false, all: true, env: { NO_COLOR: '1' } } as const;
-    const { all } = await execa(process.execPath, args, options);
-    expect(all).toContain('COMMIT → connection lost; it had committed');
-    expect(all).toContain('Confirmed in a fresh process');
-    expect(all).toContain('1 failed | 1 passed');
+  test.each(Object.entries(CLOCK_IMPORTS))('has wavetank/app for a test.%s', async (type, head) => {
+    writeFileSync(join(home, `clock.test.${type}`), head + CLOCK_TEST);
+    const args = ['--test', '--test-reporter=tap', `clock.test.${type}`];
+    const { stdout } = await execa(process.execPath, args, { cwd: home, reject: false });
+    expect(stdout).toContain('# pass 1\n# fail 0');
   });
 
   test('has no command that these tests and that of the guides leave out', () => {

@@ -4,6 +4,7 @@ import { MemoryCloseUp } from '../memory/memory-close-up.tsx';
 import { Panics } from '../memory/panics.tsx';
 import type { Run } from '../run/run.ts';
 import { AccountEntries } from './account-entries.tsx';
+import { LastOutput } from './last-output.tsx';
 import { Leaders } from './leaders.tsx';
 import { Operations } from './operations.tsx';
 import { RowDifferences } from './row-differences.tsx';
@@ -16,7 +17,7 @@ import { WaitChain } from './wait-chain.tsx';
 export function Pictures(run: Run): JSX.Element {
   const { report, view } = run;
   const { firstViolation: first, memory, retraced, checks, headline, sequence } = report;
-  const { rows, wait = [], statement, kind, nodes, script } = headline?.evidence ?? {};
+  const { rows, wait = [], statement, kind, nodes, script, output } = headline?.evidence ?? {};
   const { chain } = checks.find(({ name }) => name === headline?.violated) ?? {};
   const culprit = memory?.worst?.isCulprit === true ? memory.worst : undefined;
   const hasSteps = (retraced?.steps.length ?? 0) > 0;
@@ -49,6 +50,7 @@ export function Pictures(run: Run): JSX.Element {
         />
       )}
       {!isTraced && diagram}
+      {output && <LastOutput lines={output} />}
       {first?.scene && <Leaders {...run} scene={first.scene} atUs={first.atUs} />}
       <Statements {...run} />
       {!sequence && !first?.scene && !culprit && !hasSteps && <Operations {...run} />}

@@ -1,5 +1,5 @@
 import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { packageRoot } from '../../../reports/template.ts';
 import { withPage } from '../../../testing/browser.ts';
@@ -22,6 +22,7 @@ const PICTURES: readonly Picture[] = [
   { file: 'soak.webp', command: /soak bank .*--bug/, height: 586 },
   { file: 'failure.webp', command: /run bank .*--bug/, height: 900 },
   { file: 'shrunk.webp', command: /wavetank shrink/, height: 900 },
+  { file: 'application.webp', command: /vitest run/, height: 900 },
   { file: 'real-server.webp', command: /run ledger .*mariadb\.yaml/s, height: 760 },
 ];
 
@@ -31,11 +32,11 @@ const FORMAT = { format: 'webp', quality: 80 } as const;
 /** Takes the screenshot of a command that has just run in `folder`, if it has one. */
 export async function takePicture({ step, output }: Followed, folder: string): Promise<void> {
   const picture = PICTURES.find(({ command }) => command.test(step.command));
-  const [, report] = /^report: (\S+)$/m.exec(output) ?? [];
+  const [, report] = /^report: (\S+)$/im.exec(output) ?? [];
   if (picture === undefined || report === undefined) return;
   await withPage(
     async (page) => {
-      await page.goto(pathToFileURL(join(folder, report)).href);
+      await page.goto(pathToFileURL(resolve(folder, report)).href);
       await page.locator('h1').first().waitFor();
       // Charts are drawn when the browser is idle.
       await page.evaluate('new Promise((go) => setTimeout(() => requestIdleCallback(go), 1000))');

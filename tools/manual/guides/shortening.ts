@@ -28,6 +28,11 @@ const LONG_WORK: Replacements = [
   [/(--target.*)--run-time \d+m/s, '$1--run-time 3s'],
   [/--run-time \d+h/, '--run-time 2s --accounts 100'],
   [/--seeds 1\.\.100\b/, '--seeds 1..1'],
+  // The first time, the failure is not shrunk. The second time, one seed passes.
+  [
+    /npx vitest run/,
+    `sed -i 's/shrink: false/seeds: 1/; t; s/case:/shrink: false, case:/' *.test.mjs; $&`,
+  ],
 ];
 
 /** These make the output independent of the number of cores and of the load of the machine. */

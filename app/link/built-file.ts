@@ -1,0 +1,7 @@
+import { join } from 'node:path';
+import { packageRoot } from '../../reports/template.ts';
+
+/** The path of a file of the bundle, which other processes and threads load even from source. */
+export function builtFile(name: string): string {
+  return join(packageRoot(), 'dist', 'bundle', name);
+}

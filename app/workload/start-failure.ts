@@ -1,0 +1,22 @@
+import { messageOf } from '../../checker/error-message.ts';
+import type { SimulatedProcess } from '../runtime/process.ts';
+import { hasFailed } from '../sql/statement.ts';
+import { summaryOf } from './connection-findings.ts';
+import type { Observations } from './observations.ts';
+
+/** Explains why a migration, the setup or the first start of an instance has failed. */
+export function startFailure(
+  error: unknown,
+  process: SimulatedProcess | undefined,
+  observations: Observations,
+): string {
+  if (observations.refusal !== undefined) return observations.refusal;
+  if (process === undefined) return messageOf(error);
+  const last = observations.statementsOf(process).at(-1);
+  const { output } = process;
+  return [
+    messageOf(error),
+    ...(last !== undefined && hasFailed(last) ? [`its last statement was ${summaryOf(last)}`] : []),
+    ...(output.length > 0 ? [`its last output was:\n${output.join('\n')}`] : []),
+  ].join('; ');
+}

@@ -1,0 +1,19 @@
+import type { SimulationResult } from '../simulation/simulation.ts';
+
+/** The work that a run has done, by which a valid result can be weighed. */
+export interface Exercised {
+  readonly operations: { readonly ok: number; readonly fail: number; readonly info: number };
+  /** The kind of each fault that took effect. */
+  readonly faults: readonly string[];
+  /** Cases that each check examined, by its name. */
+  readonly examined: Readonly<Record<string, number>>;
+}
+
+export function exercisedIn({ tally, faults, checks }: SimulationResult): Exercised {
+  const { ok, fail, info } = tally.operations;
+  return {
+    operations: { ok, fail, info },
+    faults: faults.filter(({ tookEffect }) => tookEffect).map(({ fault }) => fault),
+    examined: Object.fromEntries(checks.map(({ name, examined }) => [name, examined])),
+  };
+}
