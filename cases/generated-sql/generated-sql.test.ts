@@ -134,7 +134,7 @@ describe('each other check detects a seeded defect on its own', () => {
   }
 
   test.each<[SqlCheck, BugName, string]>([
-    ['contents', 'sql.indexEntryLeft', '1'],
+    ['contents', 'sql.indexEntryLeft', '3'],
     ['results', 'sql.limitBeforeOrder', '1'],
     ['plans', 'sql.limitBeforeOrder', '1'],
     ['partitions', 'sql.limitBeforeOrder', '1'],
@@ -150,7 +150,9 @@ describe('each other check detects a seeded defect on its own', () => {
     const search = async (): Promise<void> => {
       for (const step of generator.first().steps) await judge.run(step, transcript);
       for (let turn = 0; turn < 200; turn++) {
-        const { steps } = generator.next(judge.committed);
+        const { f, steps } = generator.next(judge.committed);
+        // Without its ROLLBACK, a probe would empty the table.
+        if (f === 'probe') continue;
         for (const step of steps.flatMap((each) => stepsFor(check, each, tables, turn))) {
           await judge.run(step, transcript);
         }

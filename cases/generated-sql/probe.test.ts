@@ -1,44 +1,29 @@
 import { expect, test } from 'vitest';
-import { COMBINATIONS, SQL_OPERATOR_NAMES } from '../../checker/generated-sql/combinations.ts';
+import { COMBINATIONS } from '../../checker/generated-sql/combinations.ts';
 import { Rng } from '../../cluster/sim/rng.ts';
-import { SimulatedSql } from '../../testing/sql/simulated-sql.ts';
+import { drain } from '../../runner/run/run.ts';
+import { assemble } from '../../runner/simulation/assemble.ts';
+import { simulateOnNode } from '../../runner/simulation/simulate-on-node.ts';
+import { UNWATCHED } from '../../runner/simulation/simulation.ts';
+import { optionsOfPlainSeed } from '../../tools/mutation/plain-seed.ts';
 import { Choices } from './generate/choices.ts';
-import { OperationGenerator } from './generate/operations.ts';
 import { operandOf, type Part } from './generate/probes/operand.ts';
 import { NARROW, PROBED_TABLE, randomTables } from './generate/schema.ts';
 import { Statement } from './generate/scope.ts';
-import { Judge } from './judge.ts';
 import type { Table } from './model/tables.ts';
 import { whole } from './model/values.ts';
 import { combinationsOf, edgeCasesOf } from './probe.ts';
-import { Transcript } from './transcript.ts';
 
-const SERVER = {
-  dialect: 'tidb',
-  savepoints: true,
-  collations: true,
-  isOptimistic: false,
-  limitsMemory: false,
-} as const;
-
-test('probes can reach every combination, and their results agree with the model', async () => {
-  const sql = new SimulatedSql();
-  const connection = await sql.connect();
-  const session = { id: 1, execute: (text: string) => sql.execute(connection, text), close() {} };
-  const choices = new Choices(new Rng('1', 'probes'));
+test("the opening probes of a soak's first 100 seeds alone meet every combination", async () => {
+  const seeds = Array.from({ length: 100 }, (_, at) => optionsOfPlainSeed(at + 1));
   const missed = new Set(COMBINATIONS);
-  for (let round = 0; round < 12 && missed.size > 0; round++) {
-    const generator = new OperationGenerator(choices, SERVER, 4);
-    const judge = new Judge(SERVER);
-    const transcript = new Transcript(session, `round${round}_`);
-    for (const step of generator.first().steps) await judge.run(step, transcript);
-    for (const _ of SQL_OPERATOR_NAMES) {
-      const { steps } = generator.probe(judge.committed);
-      const operator = steps.flatMap((step) => ('probe' in step && step.probe?.operator) || [])[0];
-      if (![...missed].some((name) => name.startsWith(operator as string))) continue;
-      for (const step of steps) await judge.run(step, transcript);
-    }
-    for (const name of transcript.record(undefined).met ?? []) missed.delete(name);
+  for (const options of seeds.filter((each) => each.case === 'generated-sql')) {
+    const caseOverrides = { ...options.caseOverrides, concurrency: 1 };
+    const opening = { ...options, caseOverrides, runTimeUs: 1, nemeses: [], tikv: 1, pd: 1 };
+    const { checks } = await simulateOnNode(assemble(opening, UNWATCHED, drain));
+    expect(checks.filter(({ verdict }) => verdict === 'invalid')).toEqual([]);
+    for (const name of checks.flatMap((check) => check.combinations ?? [])) missed.delete(name);
+    if (missed.size === 0) break;
   }
   expect(missed).toEqual(new Set());
 });

@@ -3,8 +3,9 @@ import {
   type QueryOperator,
   SQL_OPERATORS,
 } from '../../../../checker/generated-sql/combinations.ts';
-import type { Expression } from '../../model/expression.ts';
+import { constant, type Expression } from '../../model/expression.ts';
 import { columnsOf, type Select, type SetOperator, type Source } from '../../model/select.ts';
+import { UNIT } from '../../model/values.ts';
 import type { QueryStep, Variant } from '../../step.ts';
 import { anyAggregate, COUNT_ALL, extreme } from '../aggregates.ts';
 import { comparison, logical, type Operator } from '../comparisons.ts';
@@ -63,6 +64,13 @@ function sorted({ keys, scope }: Operand): Select {
   return { ...keys, orderBy: [{ at: 0, descending: scope.choices.oneIn(2) }] };
 }
 
+function fewRows({ scope: { choices } }: Operand): Select['limit'] {
+  return { offset: choices.between(0, 2), count: choices.between(1, 4) };
+}
+
+/** More rows than the model would visit. */
+const ALL_ROWS = 100_000;
+
 const QUERIES: Readonly<Record<QueryOperator, Build>> = {
   JOIN: join('JOIN'),
   'LEFT JOIN': join('LEFT JOIN'),
@@ -100,11 +108,12 @@ const QUERIES: Readonly<Record<QueryOperator, Build>> = {
   }),
   DISTINCT: ({ keys }) => ({ ...keys, distinct: true }),
   'ORDER BY': sorted,
-  LIMIT: (input) => {
-    const { choices } = input.scope;
-    const limit = { offset: choices.between(0, 2), count: choices.between(1, 4) };
-    return { ...sorted(input), limit };
-  },
+  'ORDER BY with LIMIT': (input) => ({ ...sorted(input), limit: fewRows(input) }),
+  // Without an order, the result is determined only if all rows are returned, or all are equal.
+  LIMIT: (input) =>
+    input.scope.choices.oneIn(2)
+      ? { ...input.keys, limit: { offset: 0, count: ALL_ROWS } }
+      : { ...input.keys, items: [constant('int', UNIT)], limit: fewRows(input) },
   window: ({ keys, scope, key, id }) => ({
     ...keys,
     items: [id, windowOnKey(scope, key, id)],
@@ -133,7 +142,6 @@ const HINTS: Readonly<Record<string, readonly [hint: string, usesIndex: boolean]
   StreamAgg: ['STREAM_AGG()', true],
   Sort: ['', false],
   TopN: ['', false],
-  Limit: ['', true],
 };
 
 export function queryProbe(operator: QueryOperator, left: Operand, right: Operand): QueryStep {
