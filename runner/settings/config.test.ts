@@ -130,7 +130,7 @@ describe('a configuration', () => {
         `${FILE}:1:1 seed: expected a whole number from 0 to 18446744073709551615, got -1`,
         `${FILE}:3:3 cluster.scale: ${SCALE}, got "1/3"`,
         `${FILE}:4:3 cluster.pdd: unknown key "pdd": did you mean cluster.pd?`,
-        `${FILE}:5:1 preset: expected one of oom, hot, got "hott"`,
+        `${FILE}:5:1 preset: expected one of oom, hot, got "hott"; did you mean hot?`,
       ],
     ],
     ['a key twice', 'seed: 1\nseed: 2\n', [`${FILE}:2:1 Map keys must be unique`]],

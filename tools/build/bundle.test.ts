@@ -41,7 +41,7 @@ describe('the bundled program', () => {
 
   test('prints help and usage errors', async () => {
     const help = await wavetank('--help');
-    expect(help.stdout).toContain('wavetank reproduce 32624');
+    expect(help.stdout).toContain('npx wavetank run ledger');
     const mistake = await wavetank('rum');
     expect(mistake).toMatchObject({ exitCode: 2 });
     expect(mistake.stderr).toContain('Did you mean run?');

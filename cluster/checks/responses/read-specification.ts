@@ -1,6 +1,6 @@
 /**
- * The result that a read must have, computed record by record from the data of the replica that served it.
- * It shares no code with `tikv/reading/`, and uses none of its caches.
+ * The result that a read must have, computed record by record from the data of the replica that
+ * served it. It shares no code with `tikv/reading/`, and uses none of its caches.
  */
 import { type Lock, WRITE_DELETE, WRITE_PUT } from '../../mvcc/records.ts';
 import { type Key, makeKey, type Stored } from '../../shared/key.ts';
