@@ -36,8 +36,10 @@ export class ActionAudit {
   private hasSoftAction = false;
   private couldSpill = false;
   private hasLogged = false;
-  /** Consecutive requests for a spill that could not end the breach. */
+  /** Requests for a spill that could not end the breach, each after the statement had grown. */
   private futileRequests = 0;
+  /** The most bytes that one of those spills would have left. */
+  private unspillable = 0;
   /** Consumption after an allocation that has yet to trigger the actions. */
   private untriggeredAt: number | undefined = undefined;
 
@@ -128,9 +130,15 @@ export class ActionAudit {
     const { quota } = this.statement;
     if (limited === undefined || quota <= 0) return;
     const freed = action.untried(limited)?.bytes;
-    const isFutile = freed !== undefined && limited.consumed - freed >= quota;
-    this.futileRequests = isFutile ? this.futileRequests + 1 : 0;
-    if (this.futileRequests <= MAX_FUTILE_REQUESTS) return;
+    const left = freed === undefined ? 0 : limited.consumed - freed;
+    if (left < quota) {
+      this.futileRequests = 0;
+      this.unspillable = 0;
+    }
+    // A statement that spills again and again at the same size is slow, but bounded.
+    if (left < quota || left <= this.unspillable) return;
+    this.unspillable = left;
+    if (++this.futileRequests <= MAX_FUTILE_REQUESTS) return;
     this.fail('quota.audit.spill', {
       expected: 'spills that cannot end a breach give way to the next action',
       observed:

@@ -4,25 +4,26 @@ import { Rng } from '../../sim/index.ts';
 import { Coordinator } from '../coordinator.ts';
 import { scheduleConfig } from '../schedule-config.ts';
 
-/** The operator for a region with an orphan learner, whose leader reports all others as down. */
-function operatorWith(liveStores: readonly number[], removedStore = 0): string | undefined {
+function coordinator(): Coordinator {
   const stream = (label: string): Rng => new Rng('1', label);
-  const pd = new Coordinator({
-    config: scheduleConfig(),
-    nowUs: 0,
-    stream,
-    allocId: () => 99,
-    schedulers: [],
-  });
-  const peers = [1, 2, 3, 4].map(
+  const config = scheduleConfig();
+  return new Coordinator({ config, nowUs: 0, stream, allocId: () => 99, schedulers: [] });
+}
+
+/** Stores 1 to 3 have a voter; any other has a learner. */
+function reportRegion(pd: Coordinator, stores: readonly number[], downPeers: number[]): void {
+  const peers = stores.map(
     (id) => ({ id, store: id, role: id < 4 ? 'voter' : 'learner' }) as const,
   );
   const region = { id: 10, startKey: '', endKey: '', epoch: { version: 1, confVer: 2 }, peers };
   const sizes = { approximateSizeBytes: 0, approximateKeys: 0 };
-  pd.regionHeartbeat(
-    { region, leader: 1, term: 6, downPeers: [2, 3, 4], pendingPeers: [], ...sizes },
-    0,
-  );
+  pd.regionHeartbeat({ region, leader: 1, term: 6, downPeers, pendingPeers: [], ...sizes }, 0);
+}
+
+/** The operator for a region with an orphan learner, whose leader reports all others as down. */
+function operatorWith(liveStores: readonly number[], removedStore = 0): string | undefined {
+  const pd = coordinator();
+  reportRegion(pd, [1, 2, 3, 4], [2, 3, 4]);
   const nowUs = 60 * SECOND_US;
   for (const store of liveStores)
     pd.cluster.storeHeartbeat({ store, regionCount: 1, leaderCount: 0 }, nowUs);
@@ -38,4 +39,19 @@ test('the orphan learner of a hibernating region is removed, unless a voter is r
 
 test('a voter on a store that is being removed does not count as down', () => {
   expect(operatorWith([1, 2, 3, 4], 3)).toBe('remove-orphan-peer');
+});
+
+test('a voter that is reported after its store became a tombstone is replaced', () => {
+  const pd = coordinator();
+  const nowUs = 60 * SECOND_US;
+  const report = (store: number): void =>
+    pd.cluster.storeHeartbeat({ store, regionCount: 0, leaderCount: 0 }, nowUs);
+  for (const store of [1, 2, 3, 4]) report(store);
+  pd.cluster.removeStore(3);
+  report(3);
+  expect(pd.cluster.store(3)?.isTombstone).toBe(true);
+
+  reportRegion(pd, [1, 2, 3], []);
+  pd.tick(nowUs);
+  expect(pd.operators.operatorOf(10)?.description).toBe('replace-offline-replica');
 });
