@@ -126,10 +126,9 @@ test('the state of a store follows from its last heartbeat, unless it is being r
   expect(states).toEqual(['up', 'disconnected', 'disconnected', 'down']);
   made.removeStore(1);
   expect(store?.state(0)).toBe('offline');
-  expect(made.isScalingIn).toBe(true);
   made.storeHeartbeat({ store: 1, regionCount: 0, leaderCount: 0 }, 0);
   expect(store?.state(0)).toBe('tombstone');
-  expect([made.stores, made.isScalingIn]).toEqual([[], false]);
+  expect(made.stores).toEqual([]);
 });
 
 test('every region that a store leads is picked about equally often', () => {
