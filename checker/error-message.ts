@@ -7,9 +7,14 @@ const EXTERNAL_FRAME = /node:|[\\/]node_modules[\\/]|[\\/]dist[\\/]bundle[\\/]/;
 
 /** The message of an error in user code, with its source location. */
 export function messageOf(error: unknown): string {
-  if (!(error instanceof Error)) return String(error);
+  if (!isError(error)) return String(error);
   const location = locationOf(error);
   return location === undefined ? error.message : `${error.message}, at ${location}`;
+}
+
+/** Jest runs a test in a realm of its own, whose errors fail `instanceof`. */
+function isError(value: unknown): value is Error {
+  return value instanceof Error || Object.prototype.toString.call(value) === '[object Error]';
 }
 
 function locationOf(error: Error): string | undefined {

@@ -128,10 +128,10 @@ jobs:
         env:
           FULL_GUIDES: 1
 
-  # The drivers and ORMs of docs/3-reference/drivers.md.
+  # The drivers, ORMs and frameworks of docs/3-reference/drivers.md.
   libraries:
     runs-on: ubuntu-latest
-    timeout-minutes: 60
+    timeout-minutes: 120
     strategy:
       fail-fast: false
       matrix:
@@ -144,6 +144,23 @@ jobs:
           cache: npm
       - run: npm ci
       - run: npm run test:libraries
+
+  # An application's test under Jest and node:test.
+  runners:
+    runs-on: ubuntu-latest
+    timeout-minutes: 20
+    strategy:
+      fail-fast: false
+      matrix:
+        node: [20, 22, 24, 26]
+    steps:
+      - uses: actions/checkout@v6
+      - uses: actions/setup-node@v6
+        with:
+          node-version: ${{ matrix.node }}
+          cache: npm
+      - run: npm ci
+      - run: npm run test:runners
 
   # The evidence of every seeded defect that has a recipe.
   evidence:
@@ -241,7 +258,7 @@ jobs:
 
   # Opens an issue, or comments on the one that is still open. A job that timed out is "cancelled".
   notify:
-    needs: [soak, ledger, reproduce, guides, libraries, evidence, result]
+    needs: [soak, ledger, reproduce, guides, libraries, runners, evidence, result]
     if: >-
       !cancelled() &&
       (contains(needs.*.result, 'failure') || contains(needs.*.result, 'cancelled'))

@@ -1,4 +1,5 @@
 /** Runs the `check` of an application's definition. */
+import { stripVTControlCharacters } from 'node:util';
 import { messageOf } from '../../checker/error-message.ts';
 import type { Breach } from '../../checker/rule.ts';
 import type { Datum } from '../../cluster/shared/datum.ts';
@@ -59,10 +60,12 @@ function plain(value: Datum = null): unknown {
   return typeof value === 'object' && value !== null ? Number(datumText(value)) : value;
 }
 
-/** An assertion of Vitest, Chai or `node:assert` is a violation; any other error is a defect. */
+/** An assertion of a test runner or `node:assert` is a violation; any other error is a defect. */
 function failedAssertion(error: unknown): string {
-  if (Object(error).name !== 'AssertionError') throw error;
-  return messageOf(error).replace(/\s+/g, ' ');
+  // Jest's error has the name `Error`.
+  const isAssertion = Object(error).name === 'AssertionError' || 'matcherResult' in Object(error);
+  if (!isAssertion) throw error;
+  return stripVTControlCharacters(messageOf(error)).replace(/\s+/g, ' ');
 }
 
 function breachIn(result: unknown): Breach | undefined {

@@ -1,6 +1,7 @@
 /**
  * `npm run test:libraries [-- --seeds N --batch N name…]`: runs an application on each supported
- * library under faults, and compares each seed's trace hash in a warm and in a fresh process.
+ * library, and each third-party program, under faults. It compares each seed's trace hash in a warm
+ * and in a fresh process.
  */
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
@@ -10,13 +11,28 @@ import { execa } from 'execa';
 import { packageRoot } from '../../reports/template.ts';
 import { judge, totals } from './judge.ts';
 import type { SeedResult } from './seed-result.ts';
-import { APPS, supportedLibraries } from './supported.ts';
+import { APPS, programs, supportedLibraries } from './supported.ts';
 
 /** Inside the package, where `wavetank` resolves to the build. */
 const PROGRAM = join(packageRoot(), 'dist', 'libraries', 'run-seeds.js');
 const LIMITER = 'rate-limiter-flexible';
+/** The check that a real bug of a program violates. The seeds must find it. */
+const KNOWN_BUGS = new Map([
+  ['better-auth', 'app.check'],
+  ['express-session', 'app.check'],
+  ['keyv', 'app.recovers'],
+]);
+/** The programs' cases are loaded as TypeScript by Node itself, and one package needs it too. */
+const PROGRAMS_NODE = 24;
 
 const applications = supportedLibraries().set(LIMITER, join(APPS, `${LIMITER}.ts`));
+if (Number.parseInt(process.versions.node, 10) >= PROGRAMS_NODE) {
+  for (const [name, file] of programs()) applications.set(name, file);
+} else {
+  process.stdout.write(
+    `not run, without Node ${PROGRAMS_NODE}: ${[...programs().keys()].join(', ')}\n`,
+  );
+}
 const { values, positionals } = parseArgs({
   allowPositionals: true,
   options: {
@@ -52,7 +68,7 @@ async function check(name: string): Promise<void> {
   for (let at = 0; at < seeds.length; at += batch) {
     fresh.push(...(await inOneProcess(file, seeds.slice(at, at + batch).reverse())));
   }
-  const { errors, findings } = judge(warm, fresh);
+  const { errors, findings } = judge(warm, fresh, KNOWN_BUGS.get(name));
   const hashes = createHash('sha256').update(warm.map(({ hash }) => hash).join());
   const figures = [
     `${warm.length} seeds on Node ${process.versions.node}`,

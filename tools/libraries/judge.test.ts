@@ -28,3 +28,12 @@ test("a library's own defect is a finding; refused SQL and wrong data are errors
   expect(problem('app.sql', 'unknown').errors).toHaveLength(1);
   expect(problem('bank.check', 'invalid').errors).toHaveLength(1);
 });
+
+test("a program's known bug is a finding, and seeds that miss it are an error", () => {
+  const problems = [{ name: 'auth.check', verdict: 'invalid', cause: 'why' }];
+  const found = [{ ...PASSED, problems }];
+  expect(judge(found, found, 'auth.check').errors).toEqual([]);
+  expect(judge([PASSED], [PASSED], 'auth.check').errors).toEqual([
+    'no seed found the known bug, which violates auth.check',
+  ]);
+});

@@ -11,16 +11,23 @@ export interface Judgement {
 }
 
 /** Judges the same seeds of one library, run in a warm process and in fresh ones. */
-export function judge(warm: readonly SeedResult[], fresh: readonly SeedResult[]): Judgement {
+export function judge(
+  warm: readonly SeedResult[],
+  fresh: readonly SeedResult[],
+  knownBug?: string,
+): Judgement {
   const errors: string[] = [];
   const findings: string[] = [];
   for (const { seed, hash, problems } of warm) {
     const other = fresh.find((result) => result.seed === seed)?.hash;
     if (other !== hash) errors.push(`seed ${seed}: hash ${hash} when warm, ${other} when fresh`);
     for (const { name, verdict, cause } of problems) {
-      const isFinding = verdict === 'invalid' && LIBRARY_CHECKS.test(name);
+      const isFinding = verdict === 'invalid' && (LIBRARY_CHECKS.test(name) || name === knownBug);
       (isFinding ? findings : errors).push(`seed ${seed}: ${name} is ${verdict}: ${cause}`);
     }
+  }
+  if (knownBug !== undefined && !findings.some((text) => text.includes(`: ${knownBug} is `))) {
+    errors.push(`no seed found the known bug, which violates ${knownBug}`);
   }
   for (const [name, count] of totals(warm)) if (count === 0) errors.push(`no seed had ${name}`);
   if (new Set(warm.map(({ hash }) => hash)).size < warm.length) {

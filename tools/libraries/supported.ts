@@ -10,3 +10,10 @@ export function supportedLibraries(): Map<string, string> {
   const folder = join(APPS, 'libraries');
   return new Map(readdirSync(folder).map((file) => [basename(file, '.ts'), join(folder, file)]));
 }
+
+/** The case of each third-party program, by the program's name. */
+export function programs(): Map<string, string> {
+  const folder = join(APPS, 'programs');
+  const names = readdirSync(folder).filter((name) => !name.endsWith('.ts'));
+  return new Map(names.map((name) => [name, join(folder, name, 'case.ts')]));
+}

@@ -1,15 +1,29 @@
 /** `run-seeds <file of an application> <seed>…`: prints a line with the result of each seed. */
 import { pathToFileURL } from 'node:url';
-import { simulate } from 'wavetank';
+import { type Op, simulate } from 'wavetank';
+import { type Application, defineApp } from 'wavetank/app';
 import type { SeedResult } from '../seed-result.ts';
 import { bankCase, bankCounts } from './bank-case.ts';
 import { limiterCase, limiterCounts } from './limiter-case.ts';
 
+interface Subject {
+  readonly application: Application;
+  readonly countsOf: (succeeded: readonly Op[]) => Record<string, number>;
+  readonly runTime: string;
+}
+
+async function subjectOf(file: URL): Promise<Subject> {
+  if (file.pathname.endsWith('/case.ts')) {
+    const application = defineApp((await import(file.href)).definition);
+    return { application, countsOf: ({ length }) => ({ requests: length }), runTime: '30s' };
+  }
+  return file.pathname.endsWith('/rate-limiter-flexible.ts')
+    ? { application: limiterCase(file), countsOf: limiterCounts, runTime: '30s' }
+    : { application: bankCase(file), countsOf: bankCounts, runTime: '8s' };
+}
+
 const [file = '', ...seeds] = process.argv.slice(2);
-const { caseOf, countsOf, runTime } = file.endsWith('rate-limiter-flexible.ts')
-  ? { caseOf: limiterCase, countsOf: limiterCounts, runTime: '30s' }
-  : { caseOf: bankCase, countsOf: bankCounts, runTime: '8s' };
-const application = caseOf(pathToFileURL(file));
+const { application, countsOf, runTime } = await subjectOf(pathToFileURL(file));
 
 for (const seed of seeds) {
   const { hash, checks, history } = await simulate({ case: application, seed, runTime });
