@@ -112,6 +112,33 @@ describe('an audit objects to a wrong state before it has harmed anyone', () => 
   });
 });
 
+describe('an audit objects to a cluster that is stuck although no fault is active', () => {
+  test.each<Damage>([
+    [
+      'a PD member that stays down',
+      'liveness.pd.leader',
+      ({ cluster, auditor }) => [...auditor.cluster.members.keys()].map((id) => cluster.kill(id)),
+    ],
+    [
+      'a leader that ignores the acknowledgements of its entries',
+      'liveness.regions.commit',
+      ({ leader: { raft } }) => {
+        const step = raft.step.bind(raft);
+        raft.step = (message) => (message.kind === 'append-response' ? undefined : step(message));
+        raft.propose(undefined as never, 0);
+      },
+    ],
+  ])('%s: %s', (_, rule, damage) => {
+    const idle = idleCluster();
+    damage(idle);
+    for (let minutes = 1; minutes <= 10 && !idle.auditor.log.hasFinding; minutes++) {
+      idle.cluster.world.scheduler.runUntil(minutes * 60 * SECOND_US);
+      idle.auditor.audit();
+    }
+    expect(idle.rules()).toEqual([rule]);
+  });
+});
+
 describe('the final audit finds what no client of the run has met', () => {
   const stores = ({ auditor }: ReturnType<typeof idleCluster>) => [
     ...auditor.cluster.stores.values(),

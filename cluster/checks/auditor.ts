@@ -8,7 +8,7 @@ import { FinalAudit } from './final/final-audit.ts';
 import { AuditLog } from './state/audit-log.ts';
 import { type Audit, type AuditedCluster, pdLeaderOf, regionsOf } from './state/audited-cluster.ts';
 import { auditClients } from './state/client-state.ts';
-import { watchPd } from './state/pd-liveness.ts';
+import { watchPd, watchPdElection } from './state/pd-liveness.ts';
 import { auditPd } from './state/pd-state.ts';
 import { RaftState } from './state/raft-state.ts';
 import { watchRegion, watchRequests } from './state/region-liveness.ts';
@@ -66,7 +66,8 @@ export class Auditor implements Audit {
     log.beginAudit();
     if (cluster.invariants.calmMs < 0) return;
     for (const replicas of current) watchRegion(this, replicas);
-    if (leader !== undefined) watchPd(this, leader, current);
+    if (leader === undefined) watchPdElection(this);
+    else watchPd(this, leader, current);
     if (isIdle) watchRequests(this, current);
   }
 

@@ -13,6 +13,11 @@ export const LIVENESS_RULES = declareRules(
       unit: 'leaderless state',
       component: 'raft',
     },
+    'liveness.regions.commit': {
+      text: 'a leader with uncommitted entries commits one within 8 min',
+      unit: 'uncommitted state',
+      component: 'raft',
+    },
     'liveness.regions.write': {
       text: 'every region accepts a write within 8 min',
       unit: 'probe',
@@ -41,8 +46,13 @@ export const LIVENESS_RULES = declareRules(
       skips: 'the seed was not one of the quarter with this probe',
     },
     'liveness.pd': {
-      text: 'without faults, timestamps advance, operators end, and PD learns and repairs every region',
+      text: 'without faults, PD has a leader, timestamps advance, operators end, and PD learns and repairs every region',
       unit: 'PD state',
+      component: 'pd',
+    },
+    'liveness.pd.leader': {
+      text: 'PD elects a leader within 5 min',
+      unit: 'leaderless state',
       component: 'pd',
     },
     'liveness.pd.timestamps': {

@@ -20,6 +20,8 @@ export class PdRules implements PdObserver {
   /** The newest timestamp that was issued, and when. */
   newestTs = 0;
   issuedUs = 0;
+  /** How often a member has taken or renewed the leader lease. */
+  leases = 0;
   /** The last member that issued timestamps, and the end of its window. */
   private issuer = -1;
   private savedMs = 0;
@@ -131,6 +133,7 @@ export class PdRules implements PdObserver {
     if (node !== this.pdLeader) this.onLeader(node);
     this.pdLeader = node;
     this.pdLeaseUntilUs = untilUs;
+    this.leases++;
   }
 
   released(node: number): void {

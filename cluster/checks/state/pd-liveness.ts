@@ -1,4 +1,4 @@
-/** The transient states of PD: its timestamps, its operators, and its knowledge of regions. */
+/** The transient states of PD: its leadership, timestamps, operators and knowledge of regions. */
 
 import { SECOND_US } from '../../../base/time-units.ts';
 import { say } from '../../../rules/message.ts';
@@ -8,7 +8,13 @@ import { physicalMs, virtualUs } from '../../shared/timestamp.ts';
 import { isOlder } from '../../tikv/region/epoch.ts';
 import type { AuditLog } from './audit-log.ts';
 import { type Audit, leaderOf, type PdLeader, type Replicas } from './audited-cluster.ts';
-import { HEARTBEAT_BOUND_US, OPERATOR_GRACE_US, REPAIR_BOUND_US, TSO_BOUND_US } from './bounds.ts';
+import {
+  ELECTION_BOUND_US,
+  HEARTBEAT_BOUND_US,
+  OPERATOR_GRACE_US,
+  REPAIR_BOUND_US,
+  TSO_BOUND_US,
+} from './bounds.ts';
 
 export function watchPd(audit: Audit, leader: PdLeader, current: readonly Replicas[]): void {
   const { log } = audit;
@@ -16,6 +22,15 @@ export function watchPd(audit: Audit, leader: PdLeader, current: readonly Replic
   watchTimestamps(audit, leader);
   watchOperators(log, leader);
   for (const replicas of current) watchView(log, leader, replicas);
+}
+
+export function watchPdElection({ cluster: { invariants, members }, log }: Audit): void {
+  log.transient(`pd election ${invariants.pd.leases}`, {
+    rule: 'liveness.pd.leader',
+    boundUs: ELECTION_BOUND_US,
+    message: say`PD has had no leader`,
+    facts: { expected: 'an election succeeds', nodes: [...members.keys()].map(invariants.nameOf) },
+  });
 }
 
 /** The oracle is stalled if it keeps issuing one physical time that lies behind a correct clock. */

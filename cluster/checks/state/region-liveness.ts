@@ -2,6 +2,7 @@
 
 import { say } from '../../../rules/message.ts';
 import type { Store } from '../../tikv/index.ts';
+import type { Peer } from '../../tikv/peer.ts';
 import type { AuditLog } from './audit-log.ts';
 import { type Audit, leaderOf, type Replicas } from './audited-cluster.ts';
 import { ELECTION_BOUND_US, RECOVERY_BOUND_US } from './bounds.ts';
@@ -10,7 +11,9 @@ export function watchRegion({ cluster, log }: Audit, replicas: Replicas): void {
   log.examined['liveness.regions']++;
   const { region, applied, merging } = replicas[0].storage;
   const { id } = region;
-  if (leaderOf(replicas) === undefined) watchElection(log, replicas);
+  const leader = leaderOf(replicas);
+  if (leader === undefined) watchElection(log, replicas);
+  else watchCommit(log, leader);
   if (merging !== undefined) {
     log.transient(`merge ${id} ${merging.commit}`, {
       rule: 'liveness.regions.merge',
@@ -44,6 +47,18 @@ function watchElection(log: AuditLog, replicas: Replicas): void {
     boundUs: ELECTION_BOUND_US,
     message: say`region ${region.id} has had no leader`,
     facts: { component: 'raft', expected: 'an election succeeds', nodes, region: region.id },
+  });
+}
+
+function watchCommit(log: AuditLog, { id, region, raft, store }: Peer): void {
+  const { term, commit, lastIndex } = raft;
+  if (commit === lastIndex) return;
+  const { name } = store.process;
+  log.transient(`commit ${id} ${term} ${commit}`, {
+    rule: 'liveness.regions.commit',
+    boundUs: RECOVERY_BOUND_US,
+    message: say`${{ node: name }}, the leader of region ${region.id}, has not committed entry ${commit + 1}`,
+    facts: { expected: 'a quorum acknowledges the entry', nodes: [name], region: region.id },
   });
 }
 
