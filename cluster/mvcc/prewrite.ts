@@ -224,9 +224,7 @@ function checkNewerVersion(
   if (newest.commitTs > startTs) {
     return conflict(key, startTs, newest, isOptimistic ? 'Optimistic' : 'LazyUniquenessCheck');
   }
-  if (isOptimistic && isOwnRollback(newest, startTs)) {
-    return conflict(key, startTs, newest, 'SelfRolledBack');
-  }
+  if (isOwnRollback(newest, startTs)) return conflict(key, startTs, newest, 'SelfRolledBack');
   return mustBeAbsent && existsAt(newest) ? { kind: 'AlreadyExist', key } : undefined;
 }
 
