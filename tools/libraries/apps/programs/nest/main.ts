@@ -7,8 +7,8 @@ import { DATABASE_URL } from '../database.ts';
 
 @Entity()
 class Ticket {
-  @PrimaryColumn('int') id!: number;
-  @Column('int') seat!: number;
+  @PrimaryColumn('int') id = 0;
+  @Column('int') seat = 0;
 }
 
 @Controller('tickets')
