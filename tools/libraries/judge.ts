@@ -26,7 +26,10 @@ export function judge(
       (isFinding ? findings : errors).push(`seed ${seed}: ${name} is ${verdict}: ${cause}`);
     }
   }
-  if (knownBug !== undefined && !findings.some((text) => text.includes(`: ${knownBug} is `))) {
+  const hasKnownBug = warm.some(({ problems }) =>
+    problems.some(({ name, verdict }) => name === knownBug && verdict === 'invalid'),
+  );
+  if (knownBug !== undefined && !hasKnownBug) {
     errors.push(`no seed found the known bug, which violates ${knownBug}`);
   }
   for (const [name, count] of totals(warm)) if (count === 0) errors.push(`no seed had ${name}`);
