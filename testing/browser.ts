@@ -5,7 +5,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Browser, type BrowserContextOptions, chromium, type Page } from 'playwright-core';
-import { installPackage } from './servers/system-package.ts';
+import { missingPackage } from './servers/system-package.ts';
 
 const NAMES = ['chromium', 'chromium-browser', 'google-chrome', 'Google Chrome'];
 const FOLDERS = [
@@ -55,18 +55,12 @@ export async function withPage<T>(
 
 /** Starts a headless browser. */
 export function startBrowser(): Promise<Browser> {
-  return chromium.launch({ executablePath: findChromium() ?? install(), args: FLAGS });
+  const executablePath = findChromium();
+  if (executablePath === undefined) throw missingPackage('Chromium', 'chromium');
+  return chromium.launch({ executablePath, args: FLAGS });
 }
 
 function searchFolders(): string[] {
   const { PATH = '' } = process.env;
   return [...PATH.split(':'), ...FOLDERS].filter((folder) => folder !== '');
-}
-
-function install(): string {
-  installPackage('chromium');
-  const path = findChromium();
-  if (path === undefined)
-    throw new Error('the package chromium is installed but has no `chromium`');
-  return path;
 }

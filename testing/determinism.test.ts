@@ -1,10 +1,7 @@
-import { fileURLToPath } from 'node:url';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { NEMESES } from '../nemesis/index.ts';
-import { bundleForBrowser } from '../reports/browser-script.ts';
 import { drain } from '../runner/run/run.ts';
 import { generateSettings } from '../runner/soak/swarm.ts';
-import { withPage } from './browser.ts';
 import { type ShortRun, shortLedger } from './determinism.ts';
 import { runInMemory } from './run-in-memory.ts';
 
@@ -26,16 +23,6 @@ describe('the same seed gives the same trace', () => {
     const other = await shortLedger('1', drain);
     expect(other.hash).not.toBe(first.hash);
     expect(await shortLedger(SEED, drain)).toEqual(first);
-  });
-
-  test('in a browser', async () => {
-    const entry = fileURLToPath(new URL('./determinism.ts', import.meta.url));
-    const script = await bundleForBrowser(entry);
-    const there = await withPage(async (page) => {
-      await page.addScriptTag({ content: script });
-      return page.evaluate(`wavetank.shortLedger('${SEED}')`);
-    });
-    expect(there).toEqual(first);
   });
 });
 

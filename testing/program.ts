@@ -1,13 +1,7 @@
-import { join } from 'node:path';
-import { inject } from 'vitest';
-import { bundle } from '../tools/build/bundle.ts';
-
-const folder = join(inject('programs'), String(process.pid));
+import { builtFile } from '../app/link/built-file.ts';
 
 /**
- * The program as users run it, bundled from the current sources once per test process. Starting it
- * from source takes six times as long.
+ * The program as users run it; `setup/current-build.ts` builds it from the current sources.
+ * Starting it from source takes six times as long.
  */
-export const PROGRAM = join(folder, 'cli.js');
-
-await bundle({ cli: 'cli.ts' }, folder);
+export const PROGRAM = builtFile('cli.js');

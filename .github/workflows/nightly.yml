@@ -113,7 +113,7 @@ jobs:
           retention-days: 7
           overwrite: true
 
-  # The guides with their commands at full length; npm test shortens them.
+  # The guides with their commands at full length; npm run test:system shortens them.
   guides:
     runs-on: ubuntu-latest
     timeout-minutes: 40
@@ -124,7 +124,8 @@ jobs:
           node-version: 26
           cache: npm
       - run: npm ci
-      - run: npx vitest run tools/manual/guides
+      - run: sudo apt-get update && sudo apt-get install -y mariadb-server psmisc
+      - run: npm run test:system -- tools/manual/guides
         env:
           FULL_GUIDES: 1
 

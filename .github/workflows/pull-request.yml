@@ -27,11 +27,10 @@ jobs:
         with:
           node-version: ${{ matrix.node }}
           cache: npm
-      # CI is set, so npm test installs the other programs that it needs.
+      # .ci/run installs the other programs that the system tests need.
       - uses: mamba-org/setup-micromamba@v2
         with:
           micromamba-binary-path: ${{ runner.temp }}/bin/micromamba
           init-shell: none
       - run: echo "$RUNNER_TEMP/bin" >> "$GITHUB_PATH"
-      - run: npm ci
-      - run: npm test
+      - run: .ci/run

@@ -1,10 +1,8 @@
-import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, describe, expect, test } from 'vitest';
-import { systemProgram } from '../../testing/servers/system-package.ts';
 import { type CheckedHistory, checkHistory } from './check-history.ts';
 import { STRONGEST } from './check-options.ts';
 import { historyChunks } from './history-files.ts';
@@ -83,22 +81,6 @@ test('the readable part of a truncated compressed file is checked', async () => 
   expect(verdict).toBe('valid');
   expect(operations.ok).toBeGreaterThan(5);
   expect(operations.ok).toBeLessThan(40);
-});
-
-test.each([
-  ['zstd', 'zstd'],
-  ['xz', 'xz-utils'],
-  ['bzip2', 'bzip2'],
-])('an error in a file compressed by %s ends the check', async (program, packageName) => {
-  const torn = '{:type :ok, :f :read, :process 0, :value [1 2}\n'.repeat(4000);
-  const packed = new Uint8Array(
-    execFileSync(systemProgram(program, packageName), ['-c'], { input: torn }),
-  );
-  await expect(checked(`torn.${program}`, packed)).rejects.toThrow('line 1: unmatched "}"');
-  const broken = packed.subarray(0, 8);
-  await expect(checked(`broken.${program}`, broken)).rejects.toThrow(
-    `${program} cannot decompress`,
-  );
 });
 
 test('a folder is searched for its history', async () => {

@@ -1,91 +1,13 @@
 /** `wavetank quota` over `mysql://`, with a served cluster in the role of the user's server. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
-import { afterAll, afterEach, expect, test, vi } from 'vitest';
-import type { ProfileName } from '../../cluster/shared/profiles.ts';
-import type { QuotaReport } from '../../reports/model/quota-sweep.ts';
-import { MysqlSession } from '../../runner/target/mysql-session.ts';
-import { withPage } from '../../testing/browser.ts';
-import { wavetankIn } from '../../testing/command-line.ts';
-import { startExistingMariaDb } from '../../testing/servers/existing-mariadb.ts';
-import { startHaproxy } from '../../testing/servers/haproxy.ts';
-import { DataFolder } from '../serve/data-folder.ts';
-import { HURRY_US } from '../serve/hurry.ts';
-import { liveWorld, serve } from '../serve/serve.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'wavetank-quota-'));
-afterAll(() => rmSync(folder, { recursive: true }));
-const stops: (() => unknown)[] = [];
-afterEach(async () => {
-  for (const stop of stops.splice(0)) await stop();
-});
+import { expect, test, vi } from 'vitest';
+import { GROUPS, quotaCommand, SETUP, SORT } from '../../testing/quota-command.ts';
 
-const SETUP = `
-  CREATE TABLE digit (d INT PRIMARY KEY);
-  INSERT INTO digit VALUES (0), (1), (2), (3), (4), (5), (6), (7), (8), (9);
-  CREATE TABLE visit (id INT PRIMARY KEY, device CHAR(32) NOT NULL);
-  INSERT INTO visit SELECT id, MD5(id) FROM (
-    SELECT a.d + 10 * b.d + 100 * c.d + 1000 * d.d AS id
-    FROM digit a, digit b, digit c, digit d WHERE d.d < 6) ids;`;
-const GROUPS = 'SELECT /*+ HASH_AGG() */ device, MAX(device), COUNT(*) FROM visit GROUP BY device';
-const SORT = 'SELECT device FROM visit ORDER BY device';
 const ENDLESS = 'SELECT COUNT(*) FROM visit a, visit b, visit c WHERE a.id + b.id > c.id';
 /** MD5(0), a value in the result. */
 const DEVICE = 'cfcd208495d565ef66e7dff9f98764da';
 
-/** A server whose database `test` has the tables of `SETUP`. */
-async function server(bugs: string[] = [], profile: ProfileName = 'v8.5.0', setup = SETUP) {
-  const data = new DataFolder(expect.unreachable);
-  data.open(folder, '1');
-  const cluster = { seed: '1', tidb: 1, tikv: 1, pd: 1, scaleDenominator: 1, onBroken() {} };
-  const serving = await serve({
-    world: () => liveWorld({ ...cluster, profile, bugs, dataFolder: data.path }),
-    host: '127.0.0.1',
-    port: 0,
-    hurryUs: HURRY_US,
-    account: { user: 'root', password: '', plugin: 'mysql_native_password' },
-    log: (node, line) => data.log(node, line),
-    record: (...file) => data.record(...file),
-    say() {},
-  });
-  const { port } = serving;
-  const session = await MysqlSession.open({
-    host: '127.0.0.1',
-    port,
-    user: 'root',
-    connectTimeout: 0,
-  });
-  stops.push(
-    () => session.close(),
-    () => serving.stop(),
-  );
-  await session.execute(setup);
-  const target = `--target=mysql://root@127.0.0.1:${port}/test`;
-  const files = [
-    `--log=${data.path}/tidb-0/tidb.log`,
-    `--tmp-storage-path=${data.path}/tidb-0/tmp-storage`,
-  ];
-  const valuesOf = async (sql: string) => (await session.execute(sql)).rows.flat();
-  return { port, target, flags: [target, ...files, '--yes'], valuesOf };
-}
-
-function quota(sql: string, ...flags: readonly string[]) {
-  writeFileSync(join(folder, 'query.sql'), sql);
-  return wavetankIn(folder, 'quota', 'query.sql', ...flags);
-}
-
-async function sweep(sql: string, ...flags: readonly string[]) {
-  const { stdout, stderr, exitCode } = await quota(sql, ...flags, '--json');
-  expect(stdout, stderr).not.toBe('');
-  const report: QuotaReport = JSON.parse(stdout);
-  expect(report.exitCode).toBe(exitCode);
-  const executions = report.targets.flatMap((target) => target.executions);
-  const checks = report.targets.flatMap((target) => target.checks);
-  const invalid = checks.filter(({ verdict }) => verdict === 'invalid').map(({ name }) => name);
-  return { ...report, stdout, executions, checks, invalid };
-}
+const { server, quota, sweep } = quotaCommand();
 
 test('on v8.5.0 the query spills, is cancelled, and passes every check', async () => {
   const { flags, valuesOf } = await server();
@@ -104,29 +26,6 @@ test('on v8.5.0 the query spills, is cancelled, and passes every check', async (
   expect(tried.size + (targets[0]?.untriedRemedies?.length ?? 0)).toBe(4);
   expect(stdout).not.toContain(DEVICE);
   expect(await valuesOf('SELECT @@global.tidb_mem_quota_query')).toEqual([String(2 ** 30)]);
-});
-
-test('each target has a column, and v5.5.0-nightly is invalid for its panic', async () => {
-  const targets = [(await server([], 'v5.5.0-nightly')).target, (await server()).target];
-  const sql = `${SORT} /* </script><b> */ LIMIT 100000`;
-  const { exitCode, stdout, stderr } = await quota(
-    sql,
-    ...targets,
-    '--yes',
-    '--no-remedies',
-    '--rounds=1',
-  );
-  expect(exitCode).toBe(1);
-  expect(stderr).toContain('Use a staging server');
-  expect(stdout).toMatch(/│ simulated TiDB v5\.5\.0-nightly +│ simulated TiDB v8\.5\.0 +│/);
-  expect(stdout).toMatch(/│ panicked \(1105\) +│ spilled; result: same +│/);
-  expect(stdout).toContain('not examined: runtime errors in the log: add --log');
-  await withPage(async (page) => {
-    await page.goto(pathToFileURL(join(folder, /^report: (.*)/m.exec(stdout)?.[1] ?? '')).href);
-    expect(await page.locator('#verdict').textContent()).toContain('invalid');
-    expect(await page.locator('figure svg').count()).toBe(2);
-    expect(await page.locator('#query pre').textContent()).toBe(sql);
-  });
 });
 
 test.each([
@@ -179,21 +78,6 @@ test("the time limit of an old server is not taken for another session's KILL", 
     { ending: 'timed out', error: expect.stringMatching(/^1317 /) },
   ]);
   expect(cause).toContain("raise the server's max_execution_time");
-});
-
-test('behind HAProxy with three servers, KILL reaches the statement', async () => {
-  const setup = 'CREATE TABLE visit (device INT); INSERT INTO visit VALUES (1), (2)';
-  const servers = await Promise.all(
-    [1, 2, 3].map(() => server(['mem.cancelHangs'], 'v8.5.0', setup)),
-  );
-  const proxy = await startHaproxy(
-    folder,
-    servers.map(({ port }) => port),
-  );
-  stops.push(proxy.stop);
-  const flags = [`--target=mysql://root@127.0.0.1:${proxy.port}/test`, '--yes'];
-  const limits = ['--from=1KB', '--timeout=1s', '--kill-timeout=200ms'];
-  expect((await sweep(GROUPS, ...flags, ...limits)).invalid).toEqual(['quota.ends']);
 });
 
 test('tables with a foreign key are dropped at once, and what was ignored is named', async () => {
@@ -265,18 +149,6 @@ test("setup runs only in Wavetank's own database, and only after confirmation", 
     exitCode: 2,
     stderr: expect.stringMatching(/query\.sql:1: .* 1146 /),
   });
-});
-
-test('MariaDB is refused, because it has no such quota', async () => {
-  const mariadb = await startExistingMariaDb();
-  stops.push(() => mariadb.stop());
-  const { exitCode, stderr } = await quota(
-    SORT,
-    `--target=mysql://root@127.0.0.1:${mariadb.port}`,
-    '--yes',
-  );
-  expect(exitCode).toBe(2);
-  expect(stderr).toMatch(/is MariaDB [\d.]+, which has no memory quota for a query/);
 });
 
 test('without a target it is an estimate, and gives no advice on settings', async () => {

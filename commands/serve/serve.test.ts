@@ -1,7 +1,6 @@
 import { type Connection, createConnection } from 'mysql2/promise';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { UsageError } from '../../base/usage-error.ts';
-import { mariadbShell } from '../../testing/servers/mariadb-shell.ts';
 import { HURRY_US } from './hurry.ts';
 import { liveWorld, type ServeOptions, type Serving, serve } from './serve.ts';
 
@@ -262,37 +261,5 @@ describe('connections', () => {
     await expect(doomed.stop()).rejects.toThrow('time is broken');
     const next = await serve({ ...OPTIONS, port: doomed.port });
     await next.stop();
-  });
-});
-
-describe('the mariadb command-line client', () => {
-  const mariadb = (password: string, sql: string, ...flags: string[]): Promise<string> =>
-    mariadbShell({ port: serving.port, password }, sql, ...flags);
-
-  test('logs in, lists tables, and prints results', async () => {
-    const sql =
-      "CREATE TABLE cli (id BIGINT PRIMARY KEY, d DECIMAL(8,2), v VARCHAR(9)); INSERT INTO cli VALUES (9007199254740993, 1.5, 'a'), (2, NULL, 'é'); SHOW TABLES LIKE 'cli'; SELECT * FROM cli ORDER BY id";
-    const utf8 = '--default-character-set=utf8mb4';
-    expect(await mariadb('secret', sql, utf8)).toBe(
-      [
-        'Tables_in_test (cli)',
-        'cli',
-        'id\td\tv',
-        '2\tNULL\té',
-        '9007199254740993\t1.50\ta',
-        '',
-      ].join('\n'),
-    );
-  });
-
-  test('completes names and prints its status', async () => {
-    const status = await mariadb('secret', 'status', '--auto-rehash');
-    expect(status).toMatch(/Server version:\s+8\.0\.11-TiDB-v8\.5\.0/);
-    expect(status).toMatch(/Uptime:/);
-  });
-
-  test('prints error and SQLSTATE, and is refused with a wrong password', async () => {
-    await expect(mariadb('secret', 'SELECT bad')).rejects.toThrow(/ERROR 1054 \(42S22\) at line 1/);
-    await expect(mariadb('wrong', 'SELECT 1')).rejects.toThrow(/ERROR 1045 \(28000\)/);
   });
 });

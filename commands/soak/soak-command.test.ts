@@ -1,8 +1,6 @@
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { gunzipSync } from 'node:zlib';
-import { execa } from 'execa';
 import fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { NEMESES } from '../../nemesis/index.ts';
@@ -11,9 +9,7 @@ import { resolveOptions } from '../../runner/settings/options.ts';
 import { replayCommand } from '../../runner/settings/replay-command.ts';
 import { optionsOfSeed } from '../../runner/soak/generate-run.ts';
 import { SoakFolder } from '../../runner/soak/soak-folder.ts';
-import type { SoakReport } from '../../runner/soak/soak-report.ts';
 import { ANY_RUNS, SHORT_RUNS } from '../../runner/soak/swarm-run-time.ts';
-import { PROGRAM } from '../../testing/program.ts';
 import { buildProgram } from '../program.ts';
 import { type ResolvedSoak, resolveSoak } from './resolve-soak.ts';
 import type { SoakFlags } from './soak-options.ts';
@@ -25,15 +21,6 @@ beforeEach(() => {
 afterEach(() => {
   rmSync(folder, { recursive: true });
 });
-
-function pause(): Promise<void> {
-  return new Promise((go) => setTimeout(go, 50));
-}
-
-function wavetank(...args: string[]) {
-  const options = { cwd: folder, reject: false } as const;
-  return execa(process.execPath, [PROGRAM, ...args], options);
-}
 
 /** Resolves a soak from a command line, using the real parser. */
 async function resolved(line: string): Promise<ResolvedSoak> {
@@ -221,95 +208,4 @@ test.each([
 function flagValue(flag: string): [name: string, value: string] {
   const [, name = '', value = ''] = /^--([^=]*)=?(.*)$/.exec(flag) ?? [];
   return [name.replace(/-(.)/g, (_, letter: string) => letter.toUpperCase()), value];
-}
-
-/** Generous, because a busy machine is slow to start processes. */
-const TIMEOUT_MS = 240_000;
-
-describe('a soak from the command line', { timeout: TIMEOUT_MS }, () => {
-  const SHORT = ['--run-time', '5s', '--nemesis', 'none', '--preset', 'oom', '--scale', '1/1024'];
-  const SMALL = ['--accounts', '3', '--concurrency', '2', '--interval', '1s', '--jobs', '2'];
-
-  test('writes results log, summary, JUnit file and index, and prints JSON', async () => {
-    const args = ['--seeds', '7', '--check-determinism', '--json', '--quiet'];
-    const { stdout, stderr, exitCode } = await wavetank('soak', ...args, ...SHORT, ...SMALL);
-    const report = JSON.parse(stdout) as SoakReport;
-    expect(report).toMatchObject({
-      schema: 'wavetank.soak/1',
-      verdict: 'valid',
-      seeds: { asked: 1, done: 1, outcomes: { valid: 1 } },
-      determinism: { compared: 1, mismatches: 0 },
-      coverage: { passedSeeds: 1, notExercised: expect.arrayContaining(['faults.healed']) },
-    });
-    expect(report.coverage?.totals.operations).toBeGreaterThan(0);
-    expect([exitCode, stdout.split('\n').length]).toEqual([0, 1]);
-    expect(stderr).not.toMatch(/seeds/);
-    const files = readdirSync(join(folder, report.folder)).sort();
-    expect(files).toEqual([
-      'junit.xml',
-      'ledger.ndjson',
-      'report.html',
-      'runs',
-      'soak.json',
-      'summary.json',
-      'summary.txt',
-    ]);
-    expect(readdirSync(join(folder, report.folder, 'runs'))).toEqual([]);
-    const text = readFileSync(join(folder, report.folder, 'summary.txt'), 'utf8');
-    expect(text).toMatch(/✓ valid\n1 valid, 0 invalid, 0 unknown\n/);
-  });
-
-  test('merged from shards has commands that work after the shards are gone', async () => {
-    const failing = ['bank', '--run-time=1s', '--nemesis=none', '--bug=txn.commitsAtStart'];
-    const shard = ['--seeds=1', '--shard=1/1', '--folder=shard-1', '--jobs=1', '--no-config'];
-    await wavetank('soak', ...failing, ...shard);
-    const merge = await wavetank('soak', 'merge', 'shard-1', "--folder=it's merged", '--json');
-    rmSync(join(folder, 'shard-1'), { recursive: true });
-    const [{ report = '', smallest } = {}] = (JSON.parse(merge.stdout) as SoakReport).failures;
-    const page = readFileSync(join(folder, report), 'utf8');
-    const data = dataOf(join(folder, report));
-    expect(`${page}${data}${merge.stdout}`).not.toContain('shard-1');
-    const replay = JSON.parse(/"npx wavetank replay [^"]*"/.exec(data)?.[0] ?? '') as string;
-    const inShell = (command = '') => {
-      const line = command.replace('npx wavetank', `'${process.execPath}' '${PROGRAM}'`);
-      return execa('sh', ['-c', line], { cwd: folder, reject: false });
-    };
-    expect((await inShell(replay)).stdout).toMatch(/^same: hash/);
-    expect((await inShell(smallest?.command)).stdout).toContain('✗ invalid');
-  });
-
-  test('has workers that stop when their parent is gone', async () => {
-    const args = ['--tied', '--no-config', '--json', '--run-time', '300h', ...SHORT.slice(2)];
-    const worker = wavetank('run', ...args, ...SMALL.slice(0, -2));
-    while (!existsSync(join(folder, 'store', 'ledger'))) await pause();
-    worker.stdin?.end();
-    const { exitCode, stdout } = await worker;
-    expect(JSON.parse(stdout)).toMatchObject({
-      verdict: 'unknown',
-      cause: expect.stringMatching(/^interrupted/),
-    });
-    expect(exitCode).toBe(3);
-  });
-
-  test('has a page while it runs; Ctrl-C checks its seeds and says how to resume', async () => {
-    const args = ['ledger', '--seeds=1..9', '--jobs=1', '--run-time=300h', '--folder=night'];
-    const running = wavetank('soak', ...args, ...SHORT.slice(2), ...SMALL.slice(0, -2));
-    const page = join(folder, 'night', 'report.html');
-    while (!existsSync(page) || !/"part":0\.\d*[1-9]/.test(dataOf(page))) await pause();
-    expect(readFileSync(page, 'utf8')).toContain('<title>running · soak of ledger');
-    running.kill('SIGINT');
-    const { exitCode, stdout, stderr } = await running;
-    expect(stderr).toMatch(/healing and checking the running seeds/);
-    expect(stdout).toMatch(/^\? unknown\n1 valid, .*; the soak was interrupted\n1 seed \(1 ended/);
-    expect(stdout).toMatch(/\nresume: node .*cli\.js soak --resume \/\S+\/night$/);
-    expect(exitCode).toBe(3);
-    expect(JSON.parse(dataOf(page))).not.toHaveProperty('running');
-    expect(readdirSync(join(folder, 'night', 'runs'))).toEqual([]);
-  });
-});
-
-/** The JSON that a page embeds. */
-function dataOf(page: string): string {
-  const packed = /id="data">([^<]*)/.exec(readFileSync(page, 'utf8'))?.[1] ?? '';
-  return gunzipSync(new Uint8Array(Buffer.from(packed, 'base64'))).toString('utf8');
 }

@@ -1,16 +1,6 @@
-import { execFileSync } from 'node:child_process';
 import { expect, test } from 'vitest';
-import { wrap, wrapCommand } from './wrap.ts';
+import { wrap } from './wrap.ts';
 
 test('wrapping keeps the indentation of a line, and indents its continuation', () => {
   expect(wrap('one\n  two three four', 12)).toBe('one\n  two three\n    four');
-});
-
-test('a wrapped command fits the width, and a shell reads the same words from it', () => {
-  const command =
-    "echo run --seed=1 --nemesis=loss,delay,random_kill,storm '--out=a, b' --no-config";
-  const wrapped = wrapCommand(command, 28);
-  expect(wrapped.split('\n').filter((line) => line.length > 28)).toEqual([]);
-  const output = (text: string) => execFileSync('sh', ['-c', text], { encoding: 'utf8' });
-  expect(output(wrapped)).toBe(output(command));
 });

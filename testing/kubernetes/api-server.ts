@@ -14,7 +14,7 @@ import {
 } from '@kubernetes/client-node';
 import { Guard } from '../../runner/target/processes/guard.ts';
 import { freePorts } from '../../runner/target/processes/started-servers.ts';
-import { findProgram, install } from '../servers/system-package.ts';
+import { findProgram, missingProgram } from '../servers/system-package.ts';
 import type { Certificate } from './kubelet.ts';
 
 type User = 'admin' | 'wavetank' | 'viewer';
@@ -164,7 +164,6 @@ function programOf(name: string): string {
   const path = join(PACKAGES, 'bin', name);
   const known = findProgram(name) ?? (existsSync(path) ? path : undefined);
   if (known !== undefined) return known;
-  const packages = ['-c', 'conda-forge', 'kubernetes-server', 'etcd'];
-  install(['micromamba', 'create', '-y', '-p', PACKAGES, ...packages]);
-  return path;
+  const packages = '-c conda-forge kubernetes-server etcd';
+  throw missingProgram(name, `micromamba create -y -p ${PACKAGES} ${packages}`);
 }

@@ -1,7 +1,6 @@
 import { execFile } from 'node:child_process';
-import { existsSync } from 'node:fs';
 import { promisify } from 'node:util';
-import { installPackage } from './system-package.ts';
+import { systemProgram } from './system-package.ts';
 
 const LARGEST_OUTPUT = 2 ** 26;
 
@@ -19,16 +18,7 @@ export async function mariadbShell(
 ): Promise<string> {
   const where = ['-h', '127.0.0.1', '-P', String(port), '-u', 'root', `--password=${password}`];
   const all = ['--no-defaults', ...where, ...flags, '-e', sql, 'test'];
-  const { stdout } = await promisify(execFile)(program(), all, { maxBuffer: LARGEST_OUTPUT });
+  const program = systemProgram('mariadb', 'mariadb-client');
+  const { stdout } = await promisify(execFile)(program, all, { maxBuffer: LARGEST_OUTPUT });
   return stdout;
-}
-
-function program(): string {
-  const { PATH = '' } = process.env;
-  const find = (): string | undefined =>
-    PATH.split(':')
-      .map((folder) => `${folder}/mariadb`)
-      .find((path) => existsSync(path));
-  if (find() === undefined) installPackage('mariadb-client');
-  return find() ?? 'mariadb';
 }

@@ -1,40 +1,27 @@
-import { describe, expect, test } from 'vitest';
-import { installPackage, type Machine, MissingProgram } from './system-package.ts';
+import { basename, dirname } from 'node:path';
+import { afterEach, expect, test, vi } from 'vitest';
+import { MissingProgram, optionalProgram, systemProgram } from './system-package.ts';
 
-/** The commands that installing `sl` runs on a machine. */
-function commandsOn(machine: Omit<Machine, 'run'>): string[] {
-  const commands: string[] = [];
-  installPackage('sl', { ...machine, run: (...command) => commands.push(command.join(' ')) });
-  return commands;
-}
+afterEach(() => vi.unstubAllEnvs());
 
-describe('a missing package', () => {
-  test('is installed by root without sudo, under a lock and without prompts', () => {
-    const apt = 'DEBIAN_FRONTEND=noninteractive apt-get -qq';
-    expect(commandsOn({ isRoot: true, isCi: false })).toEqual([
-      expect.stringMatching(`^flock .*lock sh -c ${apt} update && ${apt} install -y .* sl$`),
-    ]);
-  });
+test('a missing program skips the test, and is named with its install command', () => {
+  vi.stubEnv('CI', '');
+  expect(() => systemProgram('absentd', 'absent')).toThrow(
+    new MissingProgram('absentd: sudo apt-get install absent'),
+  );
+});
 
-  test('is installed through sudo in CI', () => {
-    expect(commandsOn({ isRoot: false, isCi: true })).toEqual([
-      expect.stringMatching(/^sudo -n flock /),
-    ]);
-  });
+test('in CI a missing program fails the test, unless it is optional', () => {
+  vi.stubEnv('CI', 'true');
+  expect(() => systemProgram('absentd', 'absent')).toThrow(
+    new Error('absentd is missing; run: sudo apt-get install absent'),
+  );
+  expect(() => optionalProgram('absentd', 'build it')).toThrow(
+    new MissingProgram('absentd (optional): build it'),
+  );
+});
 
-  test('is never installed for an ordinary user, who gets the command instead', () => {
-    const machine = { isRoot: false, isCi: false, run: () => expect.unreachable() };
-    expect(() => installPackage('sl', machine)).toThrow(
-      new MissingProgram('sudo apt-get install sl'),
-    );
-  });
-
-  test('fails the test if the installation fails', () => {
-    const run = (): never => {
-      throw new Error('apt-get: not found');
-    };
-    expect(() => installPackage('sl', { isRoot: true, isCi: false, run })).toThrow(
-      'could not be installed; run: sudo apt-get install sl',
-    );
-  });
+test('an optional program is used if it is on the PATH', () => {
+  vi.stubEnv('PATH', dirname(process.execPath));
+  expect(optionalProgram(basename(process.execPath), 'build it')).toBe(process.execPath);
 });

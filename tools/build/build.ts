@@ -9,11 +9,13 @@ import { packageRoot } from '../../reports/template.ts';
 const ROOT = packageRoot();
 const DIST = join(ROOT, 'dist');
 
+const { npm_command, npm_config_ignore_scripts, npm_lifecycle_event } = process.env;
 // On first use in a checkout, npx links it into its cache and runs `prepare` again.
-const { npm_command: command } = process.env;
-const isLinked = command === 'exec' && existsSync(join(DIST, 'bundle', 'cli.js'));
+const isLinked = npm_command === 'exec' && existsSync(join(DIST, 'bundle', 'cli.js'));
+// npm 10 runs `prepare` even for `npm pack --ignore-scripts`.
+const isIgnored = npm_command === 'pack' && npm_config_ignore_scripts === 'true';
 
-if (!isLinked) {
+if (npm_lifecycle_event !== 'prepare' || !(isLinked || isIgnored)) {
   const { buildPages } = await import('./build-page.ts');
   const { bundle } = await import('./bundle.ts');
   const { bundleApplicationFiles } = await import('./application-files.ts');

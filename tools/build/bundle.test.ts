@@ -9,7 +9,6 @@ import { resolveOptions } from '../../runner/settings/options.ts';
 import { assemble } from '../../runner/simulation/assemble.ts';
 import { simulate } from '../../runner/simulation/simulate.ts';
 import { UNWATCHED } from '../../runner/simulation/simulation.ts';
-import { wavetankIn } from '../../testing/command-line.ts';
 import { PROGRAM } from '../../testing/program.ts';
 
 const SETTINGS = {
@@ -57,15 +56,6 @@ describe('the bundled program', () => {
     const code = files.map((url) => readFileSync(new URL(url), 'utf8')).join('');
     const packages = new Set(code.match(/(?<=node_modules\/)(commander|zod|cli-table3)/g));
     expect([...packages]).toEqual(['commander']);
-  });
-
-  test('prints shell completions for its commands and flags', async () => {
-    const { stdout: script } = await wavetankIn(folder, 'completion', 'bash');
-    const ask = 'COMP_WORDS=(wavetank run --mem-); COMP_CWORD=2; _wavetank; echo $COMPREPLY';
-    const { stdout } = await execa('bash', ['-c', `${script}\n${ask}`]);
-    expect(stdout).toBe('--mem-quota');
-    const unknown = await wavetankIn(folder, 'completion', 'tcsh');
-    expect(unknown).toMatchObject({ exitCode: 2 });
   });
 
   test('gives the same trace as the unbundled modules, and writes a run folder', async () => {

@@ -1,16 +1,10 @@
-/**
- * Each script runs on the simulator and on a real server, with the same expected output. That is
- * MariaDB, or, for all scripts, the MySQL 8 whose socket `MYSQL_SOCKET` names.
- */
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+/** `mysql.system.test.ts` runs the same scripts on a real server. */
+import { describe, expect, test } from 'vitest';
 import { runGoldenScripts } from '../../../testing/golden-script.ts';
-import { type MariaDb, startMariaDb } from '../../../testing/servers/mariadb.ts';
-import { InnodbServer } from '../../../testing/sql/innodb-server.ts';
 import { SessionWorld, simulatedServer } from '../../../testing/sql/session-world.ts';
 import { SimulatedSql } from '../../../testing/sql/simulated-sql.ts';
 import { ConnectionLost } from '../../shared/errors.ts';
 
-const { MYSQL_SOCKET } = process.env;
 const COMMON = new URL('./testdata/', import.meta.url);
 const UNLIKE_MARIADB = new URL('./testdata/unlike-mariadb/', import.meta.url);
 
@@ -51,22 +45,4 @@ describe('on the simulator', () => {
     expect((await sql.execute(other, take)).rows).toEqual([[2]]);
     expect((await sql.execute(other, 'DELETE FROM jobs WHERE id = 1')).affectedRows).toBe(1);
   });
-});
-
-describe('on a real server', () => {
-  let mariaDb: MariaDb | undefined;
-  let server: InnodbServer;
-
-  beforeAll(async () => {
-    if (MYSQL_SOCKET === undefined) mariaDb = await startMariaDb();
-    server = new InnodbServer(MYSQL_SOCKET ?? (mariaDb as MariaDb).socket);
-  });
-
-  afterAll(async () => {
-    server?.close();
-    await mariaDb?.stop();
-  });
-
-  runGoldenScripts(COMMON, () => new SessionWorld(server));
-  if (MYSQL_SOCKET !== undefined) runGoldenScripts(UNLIKE_MARIADB, () => new SessionWorld(server));
 });

@@ -11,25 +11,23 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { packageRoot } from '../../../reports/template.ts';
+import { packInto } from '../../build/pack.ts';
 
 /** Packages that guides install. They are linked, so that no network is needed. */
 const LINKED = ['vitest', 'mysql2'];
 
-/** Empty projects in which the packed tarball is installed. Needs a current `npm run build`. */
+/** Empty projects in which the packed tarball is installed. */
 export class Projects {
   private constructor(private readonly home: string) {}
 
-  static async install(): Promise<Projects> {
+  /** @param tarball by default, the existing build is packed */
+  static async install(tarball?: string): Promise<Projects> {
     const home = realpathSync(mkdtempSync(join(tmpdir(), 'wavetank-guides-')));
     const cwd = join(home, 'installed');
     mkdirSync(cwd);
-    const pack = ['pack', '--ignore-scripts', '--json', '--pack-destination', cwd];
-    const { stdout } = await execa('npm', pack, { cwd: packageRoot() });
-    const [{ filename }] = JSON.parse(stdout) as [{ filename: string }];
+    const packed = tarball ?? (await packInto(cwd));
     writeFileSync(join(cwd, 'package.json'), '{}');
-    await execa('npm', ['install', '--offline', '--no-audit', '--save-dev', `./${filename}`], {
-      cwd,
-    });
+    await execa('npm', ['install', '--offline', '--no-audit', '--save-dev', packed], { cwd });
     for (const name of LINKED) {
       symlinkSync(join(packageRoot(), 'node_modules', name), join(cwd, 'node_modules', name));
     }

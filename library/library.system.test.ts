@@ -10,7 +10,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, inject, test } from 'vitest';
 import type { ShrinkReport } from '../reports/model/shrink-report.ts';
 import { packageRoot } from '../reports/template.ts';
 import { wavetankIn } from '../testing/command-line.ts';
@@ -21,12 +21,9 @@ const ROOT = packageRoot();
 let home = '';
 beforeAll(async () => {
   home = mkdtempSync(join(tmpdir(), 'wavetank-library-'));
-  const pack = ['pack', '--ignore-scripts', '--json', '--pack-destination', home];
-  const { stdout } = await execa('npm', pack, { cwd: ROOT });
-  const [{ filename }] = JSON.parse(stdout) as [{ filename: string }];
   const installed = join(home, 'node_modules', 'wavetank');
   mkdirSync(installed, { recursive: true });
-  await execa('tar', ['xzf', join(home, filename), '-C', installed, '--strip-components=1']);
+  await execa('tar', ['xzf', inject('tarball'), '-C', installed, '--strip-components=1']);
   writeFileSync(join(home, 'package.json'), '{ "type": "module" }');
   cpSync(join(ROOT, 'examples', 'tickets.mjs'), join(home, 'tickets.mjs'));
 });

@@ -2,7 +2,7 @@
  * Differential test against MariaDB, with about 300 random queries and DML statements.
  * `testing/sql/sql-oracle.ts` lists the allowed differences. To run more:
  *
- *     SQL_ORACLE_WORLDS=1000 SQL_ORACLE_SEED=7 npx vitest run cluster/tidb/mariadb.test.ts
+ *     SQL_ORACLE_WORLDS=1000 SQL_ORACLE_SEED=7 npx vitest run cluster/tidb/mariadb.system.test.ts
  */
 import * as fc from 'fast-check';
 import { afterAll, beforeAll, expect, test } from 'vitest';

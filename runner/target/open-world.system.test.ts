@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -9,7 +9,7 @@ import { LedgerCase } from '../../cases/ledger/ledger.ts';
 import type { Op } from '../../checker/history.ts';
 import { LEDGER_F } from '../../checker/ledger/ledger-ops.ts';
 import { startExistingMariaDb } from '../../testing/servers/existing-mariadb.ts';
-import { installPackage, systemProgram } from '../../testing/servers/system-package.ts';
+import { systemProgram } from '../../testing/servers/system-package.ts';
 import { parseAddress } from '../settings/address.ts';
 import { resolveOptions } from '../settings/options.ts';
 import { simulate } from '../simulation/simulate.ts';
@@ -43,7 +43,7 @@ function fileWithTls(): ClusterFile {
 let servers: StartedServers;
 let port = 0;
 beforeAll(async () => {
-  if (!existsSync('/usr/sbin/mariadbd')) installPackage('mariadb-server');
+  systemProgram('mariadbd', 'mariadb-server');
   const file = { ...fileWithTls(), 'set-up': ['CREATE DATABASE prepared'] };
   servers = await StartedServers.start(file, () => {});
   port = servers.address.servers[0]?.port ?? 0;

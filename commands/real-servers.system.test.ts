@@ -1,4 +1,4 @@
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -6,14 +6,14 @@ import { execa } from 'execa';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { RunReport } from '../reports/model/run-report.ts';
 import { PROGRAM } from '../testing/program.ts';
-import { installPackage } from '../testing/servers/system-package.ts';
+import { systemProgram } from '../testing/servers/system-package.ts';
 
 const EXAMPLE = fileURLToPath(new URL('../examples/mariadb.yaml', import.meta.url));
 
 let folder = '';
 beforeAll(() => {
   folder = mkdtempSync(join(tmpdir(), 'wavetank-real-'));
-  if (!existsSync('/usr/sbin/mariadbd')) installPackage('mariadb-server');
+  systemProgram('mariadbd', 'mariadb-server');
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 

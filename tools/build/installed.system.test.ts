@@ -1,4 +1,4 @@
-/** Installs the packed tarball, as a user would. Needs a current `npm run build`. */
+/** Installs the packed tarball, as a user would. */
 import {
   existsSync,
   mkdtempSync,
@@ -12,10 +12,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { execa } from 'execa';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, inject, test } from 'vitest';
 import { buildProgram } from '../../commands/program.ts';
 import type { RunSummary } from '../../reports/model/run-report.ts';
-import { packageRoot } from '../../reports/template.ts';
 import { freePorts } from '../../runner/target/processes/started-servers.ts';
 import { withPage } from '../../testing/browser.ts';
 import { BREACH_LOG } from '../../testing/samples/sample-breach.ts';
@@ -59,11 +58,8 @@ function soakFolder(): string {
 }
 
 beforeAll(async () => {
-  const pack = ['pack', '--ignore-scripts', '--json', '--pack-destination', home];
-  const { stdout } = await execa('npm', pack, { cwd: packageRoot() });
-  const [{ filename }] = JSON.parse(stdout) as [{ filename: string }];
   writeFileSync(join(home, 'package.json'), '{}');
-  await execa('npm', ['install', '--offline', '--no-audit', `./${filename}`], { cwd: home });
+  await execa('npm', ['install', '--offline', '--no-audit', inject('tarball')], { cwd: home });
   const table = "CREATE TABLE t (a TEXT); INSERT INTO t VALUES (REPEAT('a', 9999))";
   writeFileSync(join(home, 'query.sql'), `${table}; SELECT a FROM t ORDER BY a`);
   writeFileSync(join(home, 'tidb.log'), BREACH_LOG.join('\n'));

@@ -5,30 +5,38 @@ import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { mariadbShell } from '../../testing/servers/mariadb-shell.ts';
-import { install, installPackage, systemProgram } from '../../testing/servers/system-package.ts';
+import {
+  missingPackage,
+  missingProgram,
+  systemProgram,
+} from '../../testing/servers/system-package.ts';
 import { HURRY_US } from './hurry.ts';
-import { liveWorld, type Serving, serve } from './serve.ts';
+import { liveWorld, type ServeOptions, type Serving, serve } from './serve.ts';
 
 const PROGRAMS = fileURLToPath(new URL('../../testing/clients/', import.meta.url));
 const VERSION = '8.0.11-TiDB-v8.5.0';
 /** The first build of Go's driver takes half a minute of CPU time. */
 const TIME_LIMIT_MS = 180_000;
 
-let serving: Serving;
-beforeAll(async () => {
+function start(account: ServeOptions['account']): Promise<Serving> {
   const nodes = { tidb: 2, tikv: 3, pd: 1, profile: 'v8.5.0', scaleDenominator: 1 } as const;
-  serving = await serve({
+  return serve({
     world: () => liveWorld({ seed: '1', ...nodes, bugs: [] }),
     port: 0,
     host: '127.0.0.1',
     hurryUs: HURRY_US,
-    account: { user: 'root', password: 'p', plugin: 'mysql_native_password' },
+    account,
     log: () => {},
     record: () => {},
     say: () => {},
   });
+}
+
+let serving: Serving;
+beforeAll(async () => {
+  serving = await start({ user: 'root', password: 'p', plugin: 'mysql_native_password' });
 });
 afterAll(async () => {
   await serving.stop();
@@ -49,6 +57,44 @@ function works(program: string, ...flags: readonly string[]): boolean {
     return false;
   }
 }
+
+describe('the mariadb command-line client', () => {
+  let sha2: Serving;
+  beforeAll(async () => {
+    sha2 = await start({ user: 'root', password: 'secret', plugin: 'caching_sha2_password' });
+  });
+  afterAll(() => sha2.stop());
+
+  const mariadb = (password: string, sql: string, ...flags: string[]): Promise<string> =>
+    mariadbShell({ port: sha2.port, password }, sql, ...flags);
+
+  test('logs in, lists tables, and prints results', async () => {
+    const sql =
+      "CREATE TABLE cli (id BIGINT PRIMARY KEY, d DECIMAL(8,2), v VARCHAR(9)); INSERT INTO cli VALUES (9007199254740993, 1.5, 'a'), (2, NULL, 'é'); SHOW TABLES LIKE 'cli'; SELECT * FROM cli ORDER BY id";
+    const utf8 = '--default-character-set=utf8mb4';
+    expect(await mariadb('secret', sql, utf8)).toBe(
+      [
+        'Tables_in_test (cli)',
+        'cli',
+        'id\td\tv',
+        '2\tNULL\té',
+        '9007199254740993\t1.50\ta',
+        '',
+      ].join('\n'),
+    );
+  });
+
+  test('completes names and prints its status', async () => {
+    const status = await mariadb('secret', 'status', '--auto-rehash');
+    expect(status).toMatch(/Server version:\s+8\.0\.11-TiDB-v8\.5\.0/);
+    expect(status).toMatch(/Uptime:/);
+  });
+
+  test('prints error and SQLSTATE, and is refused with a wrong password', async () => {
+    await expect(mariadb('secret', 'SELECT bad')).rejects.toThrow(/ERROR 1054 \(42S22\) at line 1/);
+    await expect(mariadb('wrong', 'SELECT 1')).rejects.toThrow(/ERROR 1045 \(28000\)/);
+  });
+});
 
 test('the mariadb shell reads back the output of mariadb-dump', async () => {
   const target = { port: serving.port, password: 'p' };
@@ -89,7 +135,7 @@ test('sysbench prepares its table, changes it and reads it', async () => {
 test('PyMySQL and SQLAlchemy', async () => {
   const python = '/usr/bin/python3';
   const missing = !works(python, '-c', 'import pymysql, sqlalchemy');
-  if (missing) installPackage('python3-pymysql python3-sqlalchemy');
+  if (missing) throw missingPackage('PyMySQL or SQLAlchemy', 'python3-pymysql python3-sqlalchemy');
   expect(await lines(python, join(PROGRAMS, 'shop.py'), String(serving.port))).toEqual([
     `${VERSION} ü' None`,
     '1 north 1.50 True',
@@ -106,8 +152,8 @@ test('Connector/J', { timeout: TIME_LIMIT_MS }, async () => {
   // Running a source file takes a JDK, not only a runtime.
   systemProgram('javac', 'default-jdk-headless');
   if (connectorJ() === undefined) {
-    const driver = ['-Dartifact=com.mysql:mysql-connector-j:9.1.0', '-Dtransitive=false'];
-    install([systemProgram('mvn', 'maven'), 'dependency:get', ...driver]);
+    const driver = 'com.mysql:mysql-connector-j:9.1.0';
+    throw missingProgram('Connector/J', `mvn dependency:get -Dartifact=${driver}`);
   }
   const program = join(PROGRAMS, 'Shop.java');
   // The program is too short for the optimising compiler to pay off.

@@ -2,7 +2,7 @@
  * Follows each guide in an installed copy. `shortening.ts` says how commands of hours are shortened
  * and what is masked; with `FULL_GUIDES=1` only limits on wall time are shortened.
  */
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, inject, test } from 'vitest';
 import { readPage } from '../pages.ts';
 import { follow, guides } from './follow.ts';
 import { Projects } from './project.ts';
@@ -16,7 +16,7 @@ const OUTDATED = 'if the change is intended: npm run build && npm run docs:guide
 describe('in an empty project with the packed tarball', { timeout: 1_800_000 }, () => {
   let projects: Projects;
   beforeAll(async () => {
-    projects = await Projects.install();
+    projects = await Projects.install(inject('tarball'));
   });
   afterAll(() => projects.remove());
 

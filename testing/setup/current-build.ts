@@ -1,0 +1,35 @@
+import { execFileSync } from 'node:child_process';
+import { createHash } from 'node:crypto';
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { dirname } from 'node:path';
+import type { TestProject } from 'vitest/node';
+import { builtFile } from '../../app/link/built-file.ts';
+import { REPOSITORY, repositoryFiles, repositoryText } from '../conventions/repository.ts';
+
+const NOT_BUILT = /^(?:testing|docs|examples)\/|\/testdata\/|\.test\.ts$|\.md$/;
+
+/** Child processes and pages are loaded from `dist/`, so it has to match the sources under test. */
+export default function setUp(project: TestProject): void {
+  buildIfChanged();
+  project.onTestsRerun(buildIfChanged);
+}
+
+function buildIfChanged(): void {
+  // Every build removes this folder, and the tarball omits it.
+  const stamp = builtFile(`.cache/sources-${hashOfSources()}`);
+  if (existsSync(stamp)) return;
+  execFileSync(process.execPath, ['--import=tsx', 'tools/build/build.ts'], {
+    cwd: REPOSITORY,
+    stdio: 'inherit',
+  });
+  mkdirSync(dirname(stamp), { recursive: true });
+  writeFileSync(stamp, '');
+}
+
+function hashOfSources(): string {
+  const hash = createHash('sha1');
+  for (const path of repositoryFiles()) {
+    if (!NOT_BUILT.test(path)) hash.update(path).update(repositoryText(path));
+  }
+  return hash.digest('hex');
+}

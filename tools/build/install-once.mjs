@@ -1,0 +1,8 @@
+// Lets `npm start` and `npm test` work in a fresh clone, where nothing can compile TypeScript yet.
+import { spawnSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
+
+if (!existsSync('node_modules')) {
+  // On Windows, npm is a batch file, which only a shell can start.
+  process.exitCode = spawnSync('npm ci', { shell: true, stdio: 'inherit' }).status ?? 1;
+}
