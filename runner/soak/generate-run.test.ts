@@ -15,6 +15,7 @@ import { assemble } from '../simulation/assemble.ts';
 import { simulateOnNode } from '../simulation/simulate-on-node.ts';
 import { UNWATCHED } from '../simulation/simulation.ts';
 import { ALL_CASES } from './all-cases.ts';
+import { ROTATION } from './generate/rotation.ts';
 import { optionsOfSeed } from './generate-run.ts';
 import { GENERATOR_VERSION, NOT_GENERATED } from './swarm.ts';
 import { ANY_RUNS, SHORT_RUNS } from './swarm-run-time.ts';
@@ -41,7 +42,7 @@ describe('a soak of all cases', () => {
 
   test('covers every case within a few seeds, in every shard', () => {
     for (const machines of [1, 2, 4, 8]) {
-      const own = all.filter((_, i) => i % machines === 0).slice(0, 23);
+      const own = all.filter((_, i) => i % machines === 0).slice(0, ROTATION.length);
       const cases = new Set(own.map((options) => options.case));
       expect(cases).toEqual(new Set(Object.keys(CASES)));
     }

@@ -55,7 +55,7 @@ export interface Swarm {
   /** Only of an application, whose seeds are those of `explore`: nothing else is generated. */
   readonly application?: Deployment;
   /** Version of the generator that began the soak; absent in soaks of 0.1.0. */
-  readonly draws?: 2 | 3 | typeof GENERATOR_VERSION;
+  readonly draws?: number;
 }
 
 /** The generator version of new soaks. */

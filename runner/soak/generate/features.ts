@@ -4,6 +4,7 @@ import type { ProfileName } from '../../../cluster/shared/profiles.ts';
 import { pick, type Swarm } from '../swarm.ts';
 import type { Streams } from './draws.ts';
 import { pinsBreaches } from './memory.ts';
+import { caseOfSeed } from './rotation.ts';
 
 /** The choices that a seed's other settings are sized for. */
 export interface Features {
@@ -26,20 +27,6 @@ export interface Features {
 const WEIGHTED_PROFILES = ['v8.5.0', 'v8.5.0', 'v8.5.0', 'v6.5.0', 'v5.5.0-nightly'] as const;
 
 /**
- * Seeds rotate through these, so that a few seeds cover every case. The length is prime, so that
- * every shard gets all of them. The ledger has the most settings, and only generated SQL deletes
- * rows and violates constraints.
- */
-// biome-ignore format: a word list is easier to scan in rows
-const ROTATION: readonly CaseName[] = [
-  'bank', 'ledger', 'list-append', 'generated-sql', 'register',
-  'ledger', 'rw-register', 'generated-sql', 'long-fork', 'ledger',
-  'bank2', 'ledger', 'generated-sql', 'monotonic', 'ledger',
-  'pbank', 'list-append', 'generated-sql', 'ledger', 'sequential',
-  'ledger', 'generated-sql', 'bank',
-];
-
-/**
  * The case, the version and the memory pressure are independent of each other.
  *
  * @param named the case of every seed; absent: the cases rotate
@@ -50,7 +37,7 @@ export function generateFeatures(
   { pins }: Swarm,
   named?: CaseName,
 ): Features {
-  const name = named ?? (ROTATION[Number(BigInt(seed) % BigInt(ROTATION.length))] as CaseName);
+  const name = named ?? caseOfSeed(seed);
   const profile = pins.profile ?? pick(stream('profile'), WEIGHTED_PROFILES);
   const mayBreach = cancelsWithoutPanic(profile) || !pinsBreaches(pins);
   const hasReaders =

@@ -1,0 +1,37 @@
+/** Seeds rotate through the cases, so that a few seeds cover all of them. */
+import { CASES, type CaseName } from '../../../cases/index.ts';
+
+/**
+ * The first turns, of any number; a case that is not listed gets one after them. The ledger has the
+ * most settings, and only generated SQL deletes rows and violates constraints.
+ */
+// biome-ignore format: a word list is easier to scan in rows
+const TURNS: readonly CaseName[] = [
+  'bank', 'ledger', 'list-append', 'generated-sql', 'register',
+  'ledger', 'rw-register', 'generated-sql', 'long-fork', 'ledger',
+  'bank2', 'ledger', 'generated-sql', 'monotonic', 'ledger',
+  'pbank', 'list-append', 'generated-sql', 'ledger', 'sequential',
+  'ledger', 'generated-sql', 'bank',
+];
+
+export const ROTATION = rotationOf(TURNS, Object.keys(CASES) as CaseName[]);
+
+export function caseOfSeed(seed: string): CaseName {
+  return ROTATION[Number(BigInt(seed) % BigInt(ROTATION.length))] as CaseName;
+}
+
+/**
+ * A shard takes every n-th seed, and would miss cases if n and the rotation's length had a common
+ * factor. So the first turns are repeated until the length has no factors.
+ */
+export function rotationOf<T>(turns: readonly T[], cases: readonly T[]): readonly T[] {
+  const all = [...turns, ...cases.filter((name) => !turns.includes(name))];
+  let length = all.length;
+  while (hasFactor(length)) length++;
+  return [...all, ...all].slice(0, length);
+}
+
+function hasFactor(count: number): boolean {
+  for (let factor = 2; factor < count; factor++) if (count % factor === 0) return true;
+  return false;
+}
