@@ -52,6 +52,8 @@ export interface BriefViolation extends Pick<Violation, 'rule' | 'atUs'> {
 
 /** Checks a history one operation at a time, live or from disk. */
 export interface HistoryChecker {
+  /** Whether an operation that a partial history lacks could explain a violation in it. */
+  readonly needsWholeHistory?: boolean;
   /** Takes the next operation; keeps the data it needs. */
   observe(op: Op): void;
   /**

@@ -17,6 +17,7 @@ const OPS_SHOWN = 6;
 
 /** Checks a user-defined case: its own rules, and whether its clients recover. */
 export class RuleChecker implements HistoryChecker {
+  readonly needsWholeHistory = true;
   private readonly checks: readonly Check<History>[];
   private readonly history: Op[] = [];
   private readonly progress: Op[] = [];

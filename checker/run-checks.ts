@@ -5,6 +5,9 @@ import type { Collector } from '../rules/collector.ts';
 import { NO_TIME, type Violation } from '../rules/violation.ts';
 import { type Check, defineCheck, type Findings } from './check.ts';
 
+/** The cause of the undecided checks in a report that is saved during a run. */
+export const STILL_GOING = 'the run is still going';
+
 interface Completion {
   /** Phases that began. */
   readonly phases: number;

@@ -53,6 +53,7 @@ export class WorkloadChecker implements HistoryChecker {
   private readonly progress: Op[] = [];
   private dialect: SetupValue['dialect'] = 'tidb';
   private latestError = '';
+  private provisional: CheckResult | undefined = undefined;
   /** Why the history cannot be checked, if it cannot. */
   private unreadable: string | undefined = undefined;
 
@@ -93,12 +94,28 @@ export class WorkloadChecker implements HistoryChecker {
     }
   }
 
-  conclude(): readonly CheckResult[] {
-    const history = defineCheck(this.rule, (findings) => this.checkHistory(findings), this.name);
-    return [runCheck(history, undefined), runCheck(PROGRESS_CHECK, { progress: this.progress })];
+  /** Only a read of the bank is wrong on its own. */
+  get needsWholeHistory(): boolean {
+    return this.workload !== 'bank';
   }
 
-  private checkHistory(findings: Findings): number {
+  soFar(): readonly CheckResult[] {
+    if (this.needsWholeHistory) return [];
+    // Where the money went is traced only at the end, when no transfer is in flight.
+    if (this.provisional?.verdict !== 'invalid') this.provisional = this.result(undefined);
+    return [this.provisional];
+  }
+
+  conclude(): readonly CheckResult[] {
+    return [this.result(this.losses), runCheck(PROGRESS_CHECK, { progress: this.progress })];
+  }
+
+  private result(losses: BankLosses | undefined): CheckResult {
+    const run = (findings: Findings): number => this.checkHistory(findings, losses);
+    return runCheck(defineCheck(this.rule, run, this.name), undefined);
+  }
+
+  private checkHistory(findings: Findings, losses: BankLosses | undefined): number {
     if (this.unreadable !== undefined) {
       findings.inconclusive(this.unreadable);
       return 0;
@@ -108,7 +125,7 @@ export class WorkloadChecker implements HistoryChecker {
     const [worst] = forbidden;
     if (worst !== undefined) {
       const names = forbidden.map((anomaly) => `${anomaly.name} × ${anomaly.count}`);
-      const traced = worst.name === 'wrong-total' ? this.losses?.explain() : undefined;
+      const traced = worst.name === 'wrong-total' ? losses?.explain() : undefined;
       const finding = traced ?? findingOf(worst, this.model);
       const message = say`${finding.message}${{ detail: say` (${names.join(', ')})` }}`;
       findings.add(this.seenAtUs(worst), () => ({ ...finding, message, variant: worst.name }));

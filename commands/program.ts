@@ -59,10 +59,10 @@ export function buildProgram(
     .option('--json', 'print JSON instead of YAML');
   withReportOptions(add(INVESTIGATE, 'report [run]'));
   withOutput(withOut(add(INVESTIGATE, 'replay [run]')))
-    .description('repeat a run in a new process, and compare the traces')
+    .description('repeat a run, and compare its trace, history and verdict')
     .addOption(tied);
   withShrinkOptions(add(INVESTIGATE, 'shrink [run]'));
-  withCheckOptions(add(CHECK, 'check <files...>'));
+  withOut(withCheckOptions(add(CHECK, 'check <files...>')));
   withMutantsOptions(add(OTHER, 'mutants [names...]'));
   withReproduceOptions(add(TEST, 'reproduce <issue>'));
   withQuotaOptions(add(TEST, 'quota <query.sql>'));

@@ -1,12 +1,14 @@
 import { count } from '../base/counted.ts';
 import { githubNoteOfRun } from '../reports/ci/github.ts';
 import type { RunSummary } from '../reports/model/run-report.ts';
+import { fitted, joined } from '../reports/text/terminal.ts';
 import { renderText } from '../reports/text/text.ts';
 import type { OutputFlags, RunFlags } from '../runner/request/common-flags.ts';
 import { type OutFlags, resolve } from '../runner/request/resolve.ts';
 import { wallLimitMs } from '../runner/request/run-length-flags.ts';
 import { loadDefinitions } from '../runner/run/load-definitions.ts';
 import { type Progress, progressOn, SILENT } from '../runner/run/progress.ts';
+import type { ReplayResult } from '../runner/run/replay.ts';
 import { warn } from '../runner/run/warn.ts';
 import { decidePlan } from '../runner/settings/decide-plan.ts';
 import { writePlan } from '../runner/settings/write-yaml.ts';
@@ -85,7 +87,7 @@ function reportingToSupervisor(progress: Progress): Progress {
 }
 
 /**
- * `wavetank replay`. Exit code 0 if the trace is the same, 1 if it is not. For a run of another
+ * `wavetank replay`. Exit code 0 if the run is the same, 1 if it is not. For a run of another
  * trace version, the outcome decides instead.
  */
 export async function replayCommand(
@@ -101,20 +103,31 @@ export async function replayCommand(
   interrupt.dispose();
   for (const warning of result.warnings) progress.say(`warning: ${warning}`);
   const interrupted = interrupt.asked;
-  const { same, original, hash, events, difference, otherVersion } = result;
-  printResult(flags, replayAnswer(result, interrupted), () => {
-    if (interrupted) return 'interrupted: the rest of the trace was not compared\n';
-    if (otherVersion !== undefined) {
-      const { reproduced, recorded, current, outcome } = otherVersion;
-      const versions = `saved with trace version ${recorded}, run with ${current}`;
-      return `${reproduced ? 'reproduced' : 'not reproduced'} (${versions})\n${outcome}\n`;
-    }
-    return same
-      ? `same: hash ${hash} after ${events} events, as in ${folder.path} (${original.verdict})\n`
-      : `different: hash ${hash}, but ${folder.path} has ${original.hash}\n${difference}\n`;
-  });
+  printResult(flags, replayAnswer(result, interrupted), (look) =>
+    interrupted
+      ? 'interrupted: the rest of the trace was not compared\n'
+      : `${fitted(look, describeReplay(result, folder.path))}\n`,
+  );
   if (interrupted) return EXIT.unknown;
-  return (otherVersion?.reproduced ?? same) ? EXIT.valid : EXIT.invalid;
+  return (result.otherVersion?.reproduced ?? result.same) ? EXIT.valid : EXIT.invalid;
+}
+
+function describeReplay(result: ReplayResult, folder: string): string {
+  const { same, verdict, outcome, original, hash, events, difference, otherVersion } = result;
+  if (otherVersion !== undefined) {
+    const { reproduced, recorded, current } = otherVersion;
+    const versions = `saved with trace version ${recorded}, run with ${current}`;
+    return `${reproduced ? 'reproduced' : 'not reproduced'} (${versions})\n${outcome}`;
+  }
+  if (same) {
+    const line = `same: hash ${hash} after ${events} events, as in ${folder} (${verdict})`;
+    return verdict === original.verdict && verdict !== 'unknown' ? line : `${line}\n${outcome}`;
+  }
+  const change =
+    verdict === original.verdict
+      ? `is still ${verdict}`
+      : `was ${original.verdict}, and is now ${verdict}`;
+  return joined([`different: ${folder} ${change}`, verdict !== 'valid' && outcome, difference]);
 }
 
 /** `wavetank plan`: prints the faults of a run on standard output, without running anything. */

@@ -59,7 +59,7 @@ describe('a full disk is reported in one line, with exit code 5 and no printed v
     expect(recordIn(runFolder() ?? '').summary).toBeUndefined();
     const again = await wavetankIn(folder, 'replay', 'last', '--quiet');
     expect(again.exitCode).toBe(2);
-    expect(again.stderr).toMatch(/the run did not finish, so there is no trace to compare$/);
+    expect(again.stderr).toMatch(/or its disk was full, so there is no trace to compare$/);
   });
 
   test('after it: the verdict is on disk already', async () => {

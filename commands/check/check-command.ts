@@ -26,7 +26,7 @@ export async function checkCommand(files: readonly string[], flags: CheckFlags):
   const look = terminal();
   const histories: CheckedHistory[] = [];
   const unreadable = await readEach(files, async (file) => {
-    const history = await checkFile(file, request);
+    const history = await checkFile(file, request, flags);
     histories.push(history);
     if (flags.json !== true)
       process.stdout.write(fitted(look, renderHistory(history, look.colour)));
@@ -51,11 +51,15 @@ export interface CheckReport {
 }
 
 /** A run needs the simulator, which takes longer to load than most histories take to check. */
-async function checkFile(file: string, request: CheckRequest): Promise<CheckedHistory> {
+async function checkFile(
+  file: string,
+  request: CheckRequest,
+  flags: CheckFlags,
+): Promise<CheckedHistory> {
   const folder = isSegment(file) ? dirname(file) : file;
   if (!namesRun(folder)) return checkHistory(file, historyChunks(file), request);
   const { checkRun } = await import('./check-run.ts');
-  return checkRun(folder, request);
+  return checkRun(folder, request, flags);
 }
 
 function requestOf({ workload, model, total, initialValue }: CheckFlags): CheckRequest {

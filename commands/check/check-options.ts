@@ -3,9 +3,11 @@ import type { ModelName } from '../../checker/isolation/models.ts';
 import { WORKLOAD_NAMES } from '../../checker/workloads.ts';
 import type { OutputFlags } from '../../runner/request/common-flags.ts';
 import type { Texts } from '../../runner/request/parse-flags.ts';
+import type { OutFlags } from '../../runner/request/resolve.ts';
 
 export type CheckFlags = Texts<'workload' | 'model' | 'total' | 'initialValue'> &
-  Pick<OutputFlags, 'json'>;
+  Pick<OutputFlags, 'json'> &
+  OutFlags;
 
 /** The default model: it allows no anomaly. */
 export const STRONGEST: ModelName = 'strict-serializable';

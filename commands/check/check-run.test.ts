@@ -38,7 +38,7 @@ function save(
   name: string,
   caseOverrides: object,
   operations: readonly object[],
-  summary?: object,
+  summary: object = { verdict: 'valid' },
 ): string {
   const folder = mkdtempSync(join(store, 'run-'));
   const record = { schema: 'wavetank.record/1', options: { case: name, caseOverrides }, summary };

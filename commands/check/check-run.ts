@@ -1,12 +1,16 @@
 import { UsageError } from '../../base/usage-error.ts';
-import { compose, type HistoryChecker } from '../../checker/checker.ts';
+import { type CheckResult, compose, type HistoryChecker } from '../../checker/checker.ts';
+import type { Op } from '../../checker/history.ts';
 import { WorkloadChecker } from '../../checker/workload-checker.ts';
-import { outOf } from '../../runner/request/resolve.ts';
+import type { OutFlags } from '../../runner/request/resolve.ts';
+import { isConclusive } from '../../runner/run/check-partial-run.ts';
 import { kindOf } from '../../runner/run/load-definitions.ts';
 import { isForeign, labelOf } from '../../runner/settings/case-name.ts';
 import type { RunOptions } from '../../runner/settings/options.ts';
-import { findRun } from '../../runner/soak/find-run.ts';
+import { quoted } from '../../runner/settings/replay-command.ts';
 import { readHistory } from '../../runner/store/history-files.ts';
+import { type RunStatus, readRunStatus, whyUnfinished } from '../../runner/store/run-status.ts';
+import { runNamed } from '../shared/saved-run.ts';
 import { type CheckedHistory, type CheckRequest, checkHistory } from './check-history.ts';
 import { historyChunks } from './history-files.ts';
 
@@ -16,13 +20,51 @@ import { historyChunks } from './history-files.ts';
  * @param name a run folder, or `last`
  * @param request overrides the workload or model of the run
  */
-export async function checkRun(name: string, request: CheckRequest): Promise<CheckedHistory> {
-  const folder = findRun(await outOf({}), name);
-  const { options, summary } = folder.readRecord();
-  const checked = await checkAgain(folder.path, options, request);
-  if (summary?.verdict !== 'invalid' || checked.verdict === 'invalid') return checked;
-  const note = `the run itself was invalid, for a reason outside its history: ${summary.cause}`;
+export async function checkRun(
+  name: string,
+  request: CheckRequest,
+  flags: OutFlags = {},
+): Promise<CheckedHistory> {
+  const folder = await runNamed(name, flags);
+  const status = readRunStatus(folder);
+  if (status.partialHistory) return checkPart(folder.path, status, request);
+  const checked = await checkAgain(folder.path, status.options, request);
+  if (status.verdict !== 'invalid' || checked.verdict === 'invalid') return checked;
+  const note = `the run itself was invalid, for a reason outside its history: ${status.cause}`;
   return { ...checked, runVerdict: 'invalid', notes: [...checked.notes, note] };
+}
+
+/** A partial history is never valid, and the violation that its run has saved decides. */
+async function checkPart(
+  path: string,
+  status: RunStatus,
+  request: CheckRequest,
+): Promise<CheckedHistory> {
+  const { options } = status;
+  const problem = `the history is incomplete: ${whyUnfinished(status) ?? 'its end was not saved'}`;
+  const isEmpty = (await firstOperation(path)) === undefined;
+  const checked = isEmpty
+    ? historyOf([], { all: 0, ok: 0 }, path, labelOf(options.case))
+    : await checkAgain(path, options, request);
+  const invalid = { ...checked, verdict: 'invalid', problem: '' } as const;
+  if (status.verdict === 'invalid') {
+    return { ...invalid, notes: [...checked.notes, problem, `the run found: ${status.cause}`] };
+  }
+  if (checked.verdict !== 'invalid') return { ...checked, verdict: 'unknown', problem };
+  if (isConclusive(await checkerOf(options), options)) {
+    return { ...invalid, notes: [...checked.notes, problem] };
+  }
+  const doubt = `the missing operations may explain what follows; to decide: npx wavetank replay ${quoted(path)}`;
+  return { ...checked, verdict: 'unknown', problem, notes: [...checked.notes, doubt] };
+}
+
+async function checkerOf(options: RunOptions): Promise<HistoryChecker> {
+  return (await kindOf(options.case)).make(options).checker();
+}
+
+async function firstOperation(path: string): Promise<Op | undefined> {
+  for await (const op of readHistory(path)) return op;
+  return undefined;
 }
 
 async function checkAgain(
@@ -33,13 +75,11 @@ async function checkAgain(
   if (isForeign(options.case) && request.workload !== undefined) {
     return checkHistory(path, historyChunks(path), request);
   }
-  const checker = (await kindOf(options.case)).make(options).checker();
+  const checker = await checkerOf(options);
   if (!(checker instanceof WorkloadChecker)) return checkWith(checker, path, labelOf(options.case));
   // The model depends on the SQL dialect, which the first operation records.
-  for await (const op of readHistory(path)) {
-    checker.observe(op);
-    break;
-  }
+  const first = await firstOperation(path);
+  if (first !== undefined) checker.observe(first);
   const { workload, model, hints } = checker;
   return checkHistory(path, historyChunks(path), {
     workload,
@@ -63,7 +103,15 @@ async function checkWith(
     if (op.outcome === 'ok') operations.ok++;
   }
   if (operations.all === 0) throw new UsageError(`${file}: no operations found`);
-  const results = checker.conclude();
+  return historyOf(checker.conclude(), operations, file, workload);
+}
+
+function historyOf(
+  results: readonly CheckResult[],
+  operations: CheckedHistory['operations'],
+  file: string,
+  workload: string,
+): CheckedHistory {
   const { verdict, cause } = compose(results);
   const invalid = results.filter((result) => result.verdict === 'invalid');
   return {

@@ -100,7 +100,7 @@ export const HELP_PAGES: Readonly<Record<string, HelpPage>> = {
     notes: ['Without an argument: the newest run, soak or reproduction. last: the newest run.'],
   },
   replay: {
-    summary: 'repeat a run, and compare the traces',
+    summary: 'repeat a run, and compare the results',
     common: ['out', 'json'],
     examples: ['replay', 'replay 20261121T070000Z-7'],
     notes: [RUN_ARGUMENT],

@@ -2,11 +2,14 @@ import { existsSync, readdirSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { UsageError } from '../../base/usage-error.ts';
 import type { Reproduction } from '../../reports/model/reproduction.ts';
+import { oneLine } from '../../reports/text/terminal.ts';
 import { readReportFile } from '../../runner/report/stored-report.ts';
 import { type OutFlags, outOf } from '../../runner/request/resolve.ts';
+import { quoted } from '../../runner/settings/replay-command.ts';
 import { findRun } from '../../runner/soak/find-run.ts';
 import { SoakFolder } from '../../runner/soak/soak-folder.ts';
 import { FILES, RunFolder, runsIn } from '../../runner/store/run-folder.ts';
+import { readRunStatus } from '../../runner/store/run-status.ts';
 import { REPRODUCTIONS } from '../reproduce/write-reproduction.ts';
 
 /** A saved result that has a page. That of a store is its index. */
@@ -41,9 +44,11 @@ function hasReport(folder: string): boolean {
 
 function resultIn(folder: string): SavedResult {
   if (!hasReport(folder)) {
+    const { state, verdict, cause } = readRunStatus(new RunFolder(folder));
+    const result = state === 'finished' ? `the run is ${verdict}: ${oneLine(cause)}` : cause;
     throw new UsageError(
-      `${folder} has no ${FILES.report}: the run is still in progress, or was killed\n` +
-        `to check the history that it has written: npx wavetank check ${folder}`,
+      `${folder} has no ${FILES.report}: ${result}\n` +
+        `to check the history that it has written: npx wavetank check ${quoted(folder)}`,
     );
   }
   if (existsSync(join(folder, FILES.run))) return { kind: 'run', folder };

@@ -48,22 +48,6 @@ describe('wavetank report', () => {
     expect(await report()).toEqual({ exitCode: 2, stdout: '', stderr });
   });
 
-  it.each([
-    [0, 'this run is still in progress'],
-    [600_000, 'has written nothing for 10 min'],
-  ])('says that a run last updated %i ms ago has not ended', async (ageMs, message) => {
-    const saved = JSON.parse(readFileSync(at(VALID, 'report.json'), 'utf8'));
-    const running = { updatedAt: new Date(Date.now() - ageMs).toISOString() };
-    writeFileSync(at(VALID, 'report.json'), JSON.stringify({ ...saved, running }));
-    writeFileSync(at(VALID, 'report.html'), 'written by the run');
-    const stdout = `report: ${VALID}/report.html`;
-    expect(await report('last')).toMatchObject({
-      stdout,
-      stderr: expect.stringContaining(message),
-    });
-    expect(readFileSync(at(VALID, 'report.html'), 'utf8')).toBe('written by the run');
-  });
-
   it('tells a running soak from a killed one, and leaves its results log alone', async () => {
     appendFileSync(at(SOAK, 'ledger.ndjson'), '{"seed":');
     const release = await lockFolder(at(SOAK, 'soak.pid'), () => {});

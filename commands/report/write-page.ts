@@ -1,8 +1,7 @@
 import { existsSync, mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
-import { span } from '../../base/virtual-time.ts';
-import type { Running } from '../../reports/model/run-report.ts';
+import { oneLine } from '../../reports/text/terminal.ts';
 import { pageOf } from '../../runner/report/render.ts';
 import { isRepeatable, readStoredReport } from '../../runner/report/stored-report.ts';
 import { quoted } from '../../runner/settings/replay-command.ts';
@@ -10,6 +9,7 @@ import { SOAK_FILES, SoakFolder } from '../../runner/soak/soak-folder.ts';
 import { INDEX, writeIndex } from '../../runner/soak/write-index.ts';
 import { replaceFile } from '../../runner/store/replace-file.ts';
 import { FILES, RunFolder } from '../../runner/store/run-folder.ts';
+import { type RunStatus, readRunStatus, whyUnfinished } from '../../runner/store/run-status.ts';
 import { StoreError } from '../../runner/store/store-error.ts';
 import { reproductionPage } from '../reproduce/write-reproduction.ts';
 import { renderSoakPage } from '../soak/soak-page.ts';
@@ -18,9 +18,6 @@ import { readSoak } from './soak-state.ts';
 
 /** The page of a run of another trace version, beside its original one. */
 const RENDERED_AGAIN = 'report-current.html';
-
-/** A run rewrites its report far more often than this; wall ms. */
-const SILENCE_MS = 120_000;
 
 type Notify = (text: string) => void;
 
@@ -44,23 +41,23 @@ function runPage(folder: string, notify: Notify): string {
   const report = readStoredReport(folder);
   const { running, summary } = report;
   if (running !== undefined) {
-    notify(describeRunning(folder, running));
+    notify('this run is still in progress; its page reloads until it ends');
     // The run rewrites its page, and its last version must not be replaced by an older one.
     if (existsSync(summary.report)) return summary.report;
   }
+  const status = existsSync(join(folder, FILES.run)) && readRunStatus(new RunFolder(folder));
+  if (status && status.state === 'killed') notify(describeKilled(folder, status));
   const html = pageOf(new RunFolder(folder), report);
   // The original page contains the only simulator that can repeat such a run.
   const isKept = !isRepeatable(report) && existsSync(summary.report);
   return save(isKept ? join(folder, RENDERED_AGAIN) : summary.report, html, notify);
 }
 
-function describeRunning(folder: string, { updatedAt }: Running): string {
-  const silentMs = Date.now() - Date.parse(updatedAt);
-  if (silentMs < SILENCE_MS) return 'this run is still in progress; its page reloads until it ends';
-  return (
-    `this run has not ended, and has written nothing for ${span(silentMs * 1000)}: it was ` +
-    `probably killed. To check its history: npx wavetank check ${quoted(folder)}`
-  );
+function describeKilled(folder: string, status: RunStatus): string {
+  const { verdict, cause, options } = status;
+  if (verdict === 'invalid') return `${whyUnfinished(status)}; it is invalid: ${oneLine(cause)}`;
+  const command = options.target === undefined ? 'replay' : 'check';
+  return `${cause}. To check the part that ran: npx wavetank ${command} ${quoted(folder)}`;
 }
 
 function soakPage(path: string, notify: Notify): string {

@@ -26,7 +26,7 @@ export interface Past extends ServedWorld {
  * whether it still fails, and when. Throws a `UsageError` if `failure` no longer exists.
  */
 export async function timeInRun(
-  { options, summary, traceChange }: Omit<StoredRun, 'versions'>,
+  { options, summary, traceChange }: Pick<StoredRun, 'options' | 'summary' | 'traceChange'>,
   { atUs, isFailure }: Moment,
   progress: Progress,
 ): Promise<number> {

@@ -4,7 +4,8 @@ import { SECOND_US } from '../../base/time-units.ts';
 import { UsageError } from '../../base/usage-error.ts';
 import type { RunReport } from '../../reports/model/run-report.ts';
 import type { Anomaly, ShrinkReport } from '../../reports/model/shrink-report.ts';
-import { render } from '../../runner/report/render.ts';
+import { pageOf, render } from '../../runner/report/render.ts';
+import { readStoredReport } from '../../runner/report/stored-report.ts';
 import { anomalyOf } from '../../runner/run/anomaly.ts';
 import { loadDefinitions } from '../../runner/run/load-definitions.ts';
 import type { TrialAnswer } from '../../runner/run/trial.ts';
@@ -16,6 +17,7 @@ import { reduce } from '../../runner/shrink/reduce.ts';
 import { sizeOfRun } from '../../runner/shrink/reduce-load.ts';
 import { endedAfter } from '../../runner/shrink/timeline.ts';
 import { FILES, type RunFolder } from '../../runner/store/run-folder.ts';
+import { whyUnfinished } from '../../runner/store/run-status.ts';
 import {
   shrunkFolder,
   writeShrinkReport,
@@ -152,14 +154,24 @@ export async function shrink(request: ShrinkRequest): Promise<ShrinkReport | Not
     };
     writeShrinkReport(report);
     // An older page embeds the only simulator that can repeat its run, so it is left alone.
-    const original = traceChange === undefined ? reportOf(folder) : undefined;
-    for (const warning of (original && render(folder, original).summary.warnings) ?? [])
-      warn(warning);
+    if (traceChange === undefined) addToPage(folder, warn);
     return report;
   } finally {
     limits.cancel();
     await trials.close();
   }
+}
+
+/** Renders the run's page again, which then shows the shrunk run. A running run does so itself. */
+function addToPage(folder: RunFolder, warn: ShrinkRequest['warn']): void {
+  const original = reportOf(folder);
+  if (original === undefined) return;
+  if (original.running === undefined) {
+    for (const warning of render(folder, original).summary.warnings ?? []) warn(warning);
+    return;
+  }
+  const report = readStoredReport(folder.path);
+  if (report.running === undefined) folder.write(FILES.html, pageOf(folder, report));
 }
 
 function quotaChange({ quotaBytes: before }: FailingRun, best: FailingRun): ShrinkReport['quota'] {
@@ -193,7 +205,8 @@ interface SavedFailure {
 
 /** Reads a saved run, and turns its nemeses into an explicit plan. */
 async function failureIn(folder: RunFolder): Promise<SavedFailure> {
-  const { options, summary, traceChange } = await readStoredRun(folder);
+  const stored = await readStoredRun(folder);
+  const { options, summary, traceChange } = stored;
   if (options.target !== undefined) {
     throw new UsageError(
       `${folder.path}: the run used real servers (${options.target}): ` +
@@ -202,8 +215,8 @@ async function failureIn(folder: RunFolder): Promise<SavedFailure> {
   }
   const anomaly = summary && anomalyOf(summary);
   if (summary === undefined || anomaly === undefined) {
-    const ending = summary === undefined ? 'was killed before its end' : `ended ${summary.verdict}`;
-    throw new UsageError(`${folder.path}: the run ${ending}: there is no failure to shrink`);
+    const ending = whyUnfinished(stored) ?? `the run ended ${stored.verdict}`;
+    throw new UsageError(`${folder.path}: ${ending}: there is no failure to shrink`);
   }
   const { ok, fail, info } = summary.operations;
   const loaded = await loadDefinitions(options);
@@ -212,7 +225,7 @@ async function failureIn(folder: RunFolder): Promise<SavedFailure> {
   const { concurrency } = loaded.kind.defaults(options);
   const caseOverrides = { concurrency, ...options.caseOverrides };
   const quotaBytes = anomaly.check.startsWith('quota.') ? (summary.memory?.quota ?? 0) : 0;
-  const plan = isOpenEnded(options) ? await savedPlan(folder, options) : decidePlan(loaded.options);
+  const plan = isOpenEnded(options) ? await savedPlan(folder, stored) : decidePlan(loaded.options);
   const planned = { ...options, ...NO_NEMESES, caseOverrides, plan };
   const start: FailingRun = {
     // A run that ended early is shrunk as one with that run time.
@@ -235,7 +248,7 @@ function violationTime(folder: RunFolder, { check }: Anomaly): number | undefine
   return atUs === undefined || safety === undefined ? undefined : atUs - safety.fromUs;
 }
 
-/** The report of a saved run; undefined if the run was killed. */
+/** The report of a saved run; undefined if it wrote none. */
 function reportOf(folder: RunFolder): RunReport | undefined {
   const file = folder.file(FILES.report);
   return existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as RunReport) : undefined;

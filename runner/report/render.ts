@@ -21,7 +21,7 @@ export function render(folder: RunFolder, given: RunReport): RunReport {
   const script = report.headline?.evidence?.script;
   if (script !== undefined) folder.write(FILES.script, `${script.join('\n')}\n`);
   const warnings = [
-    ...tryWrite(folder, FILES.html, () => pageOf(folder, report)),
+    ...tryWrite(folder, FILES.html, () => pageOf(folder, report, true)),
     ...tryWrite(folder, FILES.junit, () => renderJunit(withExistingPage(folder, report))),
   ];
   if (warnings.length === 0) return report;
@@ -50,13 +50,8 @@ function tryWrite(folder: RunFolder, file: string, toText: () => string): string
 }
 
 /** The page of a report, with links to what is in its folder. */
-export function pageOf(folder: RunFolder, report: RunReport): string {
-  return renderHtml(
-    report,
-    undefined,
-    shrunkRun(folder),
-    filesOf(folder.path, report.running === undefined),
-  );
+export function pageOf(folder: RunFolder, report: RunReport, willHaveJunit = false): string {
+  return renderHtml(report, undefined, shrunkRun(folder), filesOf(folder.path, willHaveJunit));
 }
 
 /** The smallest run with the same failure, if the run was shrunk. */

@@ -10,11 +10,14 @@ const DEPTHS = [2, 3, 4, 5, 6];
 const HEAD_BYTES = 2048;
 
 /** The files that the page of a run links to, relative to its folder. */
-export function filesOf(folder: string, hasEnded: boolean): RunFiles {
+export function filesOf(folder: string, willHaveJunit: boolean): RunFiles {
   const logs = join(folder, FILES.logs);
   const listed = readdirSync(folder, { withFileTypes: true }).filter((entry) => entry.isFile());
   // The JUnit file is written after the page.
-  const names = new Set([...listed.map(({ name }) => name), ...(hasEnded ? [FILES.junit] : [])]);
+  const names = new Set([
+    ...listed.map(({ name }) => name),
+    ...(willHaveJunit ? [FILES.junit] : []),
+  ]);
   const index = indexOf(folder);
   return {
     logs: (existsSync(logs) ? readdirSync(logs).sort() : []).map((name) => `${FILES.logs}/${name}`),

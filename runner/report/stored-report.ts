@@ -1,4 +1,6 @@
 /** Reads the saved report of a run of any release, in the form that today's viewer expects. */
+
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { UsageError } from '../../base/usage-error.ts';
 import { compose } from '../../checker/checker.ts';
@@ -6,7 +8,8 @@ import type { Headline, NextCommand, RunReport } from '../../reports/model/run-r
 import { textOf } from '../../rules/catalogue/index.ts';
 import { FILE_LIMITS, readExactly } from '../settings/read-text.ts';
 import { quoted } from '../settings/replay-command.ts';
-import { FILES } from '../store/run-folder.ts';
+import { FILES, RunFolder } from '../store/run-folder.ts';
+import { finalReport, readRunStatus } from '../store/run-status.ts';
 import { TRACE_VERSION } from '../store/version.ts';
 import { markPanics } from './mark-panics.ts';
 
@@ -41,7 +44,7 @@ export function readStoredReport(folder: string): RunReport {
   const { options, ...saved } = checked(readReportFile(folder), join(folder, FILES.report));
   const headline = saved.headline ?? headlineOf(saved);
   const todays = saved.checks.map(({ name }) => [name, textOf(name)]);
-  return markPanics({
+  const report = markPanics({
     ...saved,
     ...(headline && { headline }),
     ...(options && isRepeatable(saved) && { options }),
@@ -49,6 +52,8 @@ export function readStoredReport(folder: string): RunReport {
     rules: { ...Object.fromEntries(todays), ...saved.rules },
     commands: commandsIn(folder, saved),
   });
+  const isOpen = report.running !== undefined && existsSync(join(folder, FILES.run));
+  return isOpen ? finalReport(report, readRunStatus(new RunFolder(folder))) : report;
 }
 
 function checked(value: unknown, path: string): SavedReport {

@@ -1,5 +1,5 @@
 import { runCheck } from '../../checker/check.ts';
-import { compose } from '../../checker/checker.ts';
+import { compose, type HistoryChecker } from '../../checker/checker.ts';
 import type { Op } from '../../checker/history.ts';
 import { ClientQuotaView } from '../../checker/quota/client-view.ts';
 import { COMPLETE_CHECK } from '../../checker/run-checks.ts';
@@ -19,23 +19,28 @@ import { type LogStore, windowOf } from '../store/log-files.ts';
 import { LogSample } from '../store/log-sample.ts';
 import { FILES, type RunFolder } from '../store/run-folder.ts';
 import { StoreError } from '../store/store-error.ts';
-import { type Given, loadDefinitions } from './load-definitions.ts';
+import { loadDefinitions } from './load-definitions.ts';
 
 /** The log files survive, but the virtual times of their lines were lost with the process. */
 const NO_LOGS: LogStore = { add() {}, sample: new LogSample(), window: () => windowOf([], 0) };
 
 /**
- * Checks the history of a run that ended without a verdict, because its process died or its disk
- * was full. A violation in a partial history still counts, so it gets a report in the run's
- * folder. Returns undefined if there is no violation.
+ * Whether a violation in a partial history counts. If missing operations could explain it, a
+ * simulated run is repeated instead, which a run on real servers cannot be.
  */
-export async function checkPartialRun(
-  folder: RunFolder,
-  given?: Given,
-): Promise<RunReport | undefined> {
+export function isConclusive(checker: HistoryChecker, { target }: RunOptions): boolean {
+  return checker.needsWholeHistory !== true || target !== undefined;
+}
+
+/**
+ * Checks the history of a run whose process died. A violation in it gets a report in the run's
+ * folder. Returns undefined if there is none.
+ */
+export async function checkPartialRun(folder: RunFolder): Promise<RunReport | undefined> {
   const { options: recorded, versions } = folder.readRecord();
-  const { options, kind } = await loadDefinitions(recorded, given);
+  const { options, kind } = await loadDefinitions(recorded);
   const workload = caseFor(options, kind);
+  if (!isConclusive(workload.checker(), options)) return undefined;
   const result = await checkHistory(folder, workload, bucketLengthUs(options.runTimeUs));
   if (compose(result.checks).verdict !== 'invalid') return undefined;
   const generated = generatorOf(options)?.until(result.simulatedUs);
@@ -63,7 +68,12 @@ export async function checkPartialRun(
  */
 function save(folder: RunFolder, report: RunReport, options: RunOptions, plan?: Plan): RunReport {
   try {
-    folder.writeJson(FILES.run, { ...folder.readRecord(), options, summary: report.summary });
+    folder.writeJson(FILES.run, {
+      ...folder.readRecord(),
+      options,
+      summary: report.summary,
+      partialHistory: true,
+    });
     if (plan !== undefined) folder.write(FILES.plan, writePlan(plan));
     return render(folder, report);
   } catch (error) {

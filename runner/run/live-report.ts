@@ -18,12 +18,18 @@ export class LiveReport {
     private readonly folder: RunFolder,
     private readonly compose: (result: SimulationResult) => Promise<RunReport>,
     private readonly warn: (text: string) => void,
+    /** If false, only violations are saved. */
+    private readonly isPeriodic: boolean,
   ) {}
+
+  lacksViolationOf(state: RunState): boolean {
+    return state.violations.length > this.violations;
+  }
 
   /** A new violation is saved at once, so that it survives a kill. */
   updateIfDue(state: RunState): Promise<void> | undefined {
-    const isNew = state.violations.length > this.violations;
-    if (!isNew && performance.now() < this.dueMs) return undefined;
+    const isDue = this.isPeriodic && performance.now() >= this.dueMs;
+    if (!isDue && !this.lacksViolationOf(state)) return undefined;
     this.violations = state.violations.length;
     return this.update(state);
   }

@@ -1,48 +1,44 @@
+import { counted } from '../../base/counted.ts';
+import { SECOND_US } from '../../base/time-units.ts';
 import { UsageError } from '../../base/usage-error.ts';
+import type { VerdictKind } from '../../checker/checker.ts';
 import type { Checkpoint } from '../../cluster/sim/trace.ts';
 import type { RunSummary } from '../../reports/model/run-report.ts';
 import { isForeign } from '../settings/case-name.ts';
 import { formatDuration } from '../settings/duration.ts';
 import { assemble } from '../simulation/assemble.ts';
 import { simulateOnNode } from '../simulation/simulate-on-node.ts';
-import { UNWATCHED } from '../simulation/simulation.ts';
+import { type Observer, UNWATCHED } from '../simulation/simulation.ts';
 import type { RunFolder } from '../store/run-folder.ts';
-import { describeTraceChange, readStoredRun, type TraceChange } from '../store/stored-run.ts';
+import { whyUnfinished } from '../store/run-status.ts';
+import {
+  describeTraceChange,
+  readStoredRun,
+  type StoredRun,
+  type TraceChange,
+} from '../store/stored-run.ts';
 import { versions } from '../store/version.ts';
+import { HistoryComparison } from './history-comparison.ts';
 import { loadDefinitions } from './load-definitions.ts';
 import type { Progress } from './progress.ts';
-import { type Recurrence, rerun } from './rerun.ts';
+import { type Recurrence, recurrenceOf, rerun, stopReasonOf } from './rerun.ts';
 import { drain } from './run.ts';
-
-export interface ReplayResult {
-  /** Whether the trace hashes are equal. */
-  readonly same: boolean;
-  /** The summary of the original run. */
-  readonly original: RunSummary;
-  readonly hash: string;
-  readonly events: number;
-  /** Where the traces diverge, as one sentence; empty if they are the same. */
-  readonly difference: string;
-  /** Changes since the original run that may explain a difference. */
-  readonly warnings: readonly string[];
-  /** Only for a run of another trace version. */
-  readonly otherVersion?: TraceChange & Recurrence;
-}
-
-/** Hint for the author of a nondeterministic case. */
-const NOT_BY_SEED = 'the case may use Date.now(), Math.random() or a file instead of `random`';
 
 /** Output of `replay --json`. */
 export interface ReplayAnswer {
   /** Name and version of this format. */
   readonly schema: 'wavetank.replay/1';
-  /** Whether the trace hashes are equal. */
+  /** Whether the trace, the history and the verdict are those of the saved run. */
   readonly same: boolean;
+  /** The verdict that the replay reached. */
+  readonly verdict: VerdictKind;
+  /** How that compares with the saved verdict, in one sentence. */
+  readonly outcome: string;
   /** Trace hash of the replay. */
   readonly hash: string;
   /** Number of events in the replay. */
   readonly events: number;
-  /** Where the traces diverge; empty if they are the same. */
+  /** The first difference; empty if the runs are the same. */
   readonly difference: string;
   /** An interrupted replay did not compare the traces to their end. */
   readonly interrupted: boolean;
@@ -53,68 +49,112 @@ export interface ReplayAnswer {
   readonly otherVersion?: TraceChange & Recurrence;
 }
 
+export interface ReplayResult extends Omit<ReplayAnswer, 'schema' | 'interrupted'> {
+  /** The summary of the original run. */
+  readonly original: RunSummary;
+  /** What was not compared, and changes since the original run that may explain a difference. */
+  readonly warnings: readonly string[];
+}
+
+/** Hint for the author of a case. */
+const NOT_BY_SEED =
+  'if you changed nothing, the case may use Date.now(), Math.random() or a file instead of `random`';
+
 export function replayAnswer(result: ReplayResult, interrupted: boolean): ReplayAnswer {
-  const { same, hash, events, difference, otherVersion } = result;
-  const schema = 'wavetank.replay/1';
-  return {
-    schema,
-    same,
-    hash,
-    events,
-    difference,
-    interrupted,
-    ...(otherVersion && { otherVersion }),
-  };
+  const { original: _, warnings: __, ...answer } = result;
+  return { schema: 'wavetank.replay/1', ...answer, interrupted };
 }
 
 /**
- * Runs a saved run again, in memory, and compares the traces. An interrupted run is repeated up to
- * its interruption. For a run of another trace version, the outcomes are compared instead. Throws a
- * `UsageError` for a run that did not finish.
+ * Runs a saved run again, in memory, and compares the traces, histories and verdicts. A run that
+ * did not finish is compared up to its latest report. For a run of another trace version, only the
+ * outcomes are compared. Throws a `UsageError` for a run that saved no result.
  */
 export async function replay(
   folder: RunFolder,
   progress: Progress,
   stopping: () => boolean,
 ): Promise<ReplayResult> {
-  const record = await readStoredRun(folder);
-  const { summary: original, traceChange } = record;
-  if (original !== undefined && traceChange !== undefined) {
-    progress.say(describeTraceChange(traceChange));
-    const saved = { options: record.options, summary: original };
-    const { hash, events, reproduced, verdict, outcome } = await rerun(saved, progress, stopping);
-    const same = hash === original.hash;
-    const difference = same ? '' : 'the trace versions differ';
-    const otherVersion = { ...traceChange, reproduced, verdict, outcome };
-    return { same, original, hash, events, difference, warnings: [], otherVersion };
+  const stored = await readStoredRun(folder);
+  const { summary: original, traceChange } = stored;
+  if (original === undefined) {
+    throw new UsageError(`${folder.path}: ${stored.cause}, so there is no trace to compare`);
   }
-  if (original === undefined || original.hash === '') {
-    throw new UsageError(`${folder.path}: the run did not finish, so there is no trace to compare`);
+  const saved = { ...stored, summary: original };
+  const unfinished = whyUnfinished(stored);
+  if (unfinished !== undefined) progress.say(`${unfinished}: repeating it up to its latest report`);
+  if (traceChange === undefined) return replayTrace(folder, saved, progress, stopping);
+  progress.say(describeTraceChange(traceChange));
+  const { hash, events, reproduced, verdict, outcome } = await rerun(saved, progress, stopping);
+  const same = hash === original.hash && reproduced;
+  const difference = same ? '' : 'the trace versions differ';
+  const otherVersion = { ...traceChange, reproduced, verdict, outcome };
+  return { same, verdict, outcome, original, hash, events, difference, warnings: [], otherVersion };
+}
+
+type SavedRun = StoredRun & { readonly summary: RunSummary };
+
+async function replayTrace(
+  folder: RunFolder,
+  saved: SavedRun,
+  progress: Progress,
+  stopping: () => boolean,
+): Promise<ReplayResult> {
+  const { summary: original } = saved;
+  const history = new HistoryComparison(folder.path);
+  const { hash, events, checks, checkpoints } = await repeat(saved, history, progress, stopping);
+  const { reproduced, verdict, outcome } = recurrenceOf(original, checks);
+  // A verdict that was recovered from a history has no hash.
+  const hasDiverged = hash !== original.hash && original.hash !== '';
+  const change =
+    history.difference ||
+    (hasDiverged ? describeDivergence(folder.readCheckpoints(), checkpoints) : '');
+  const wasUndecided = saved.state !== 'finished' && saved.verdict === 'unknown';
+  const same = change === '' && (reproduced || wasUndecided);
+  const hint = isForeign(saved.options.case) ? `; ${NOT_BY_SEED}` : '';
+  const difference = same ? '' : (change || 'the same history gets another result') + hint;
+  const warnings = warningsOf(saved.versions);
+  if (same && history.isExhausted) {
+    warnings.push(
+      `the saved history has only ${counted(history.compared, 'operation')} to compare`,
+    );
   }
-  const untilUs = Math.round(original.simulatedSeconds * 1e6);
-  const { options, kind } = await loadDefinitions(record.options);
-  const input = assemble(
-    options,
-    {
-      ...UNWATCHED,
-      step: (state) => {
-        progress.update(state);
-        reachedUs = state.nowUs;
-      },
-      stopping: () => reachedUs >= untilUs || stopping(),
-    },
-    drain,
-    kind,
+  return { same, verdict, outcome, original, hash, events, difference, warnings };
+}
+
+/** An unfinished run is healed and checked, but its hash is taken where the saved one was. */
+async function repeat(
+  saved: SavedRun,
+  history: HistoryComparison,
+  progress: Progress,
+  stopping: () => boolean,
+) {
+  const untilUs = Math.round(saved.summary.simulatedSeconds * SECOND_US);
+  const isAborted = saved.summary.checks.some(
+    ({ name, cause }) => name === 'run.complete' && cause.startsWith('interrupted in'),
   );
   let reachedUs = 0;
-  const { hash, events } = await simulateOnNode(input);
+  let atReport: { readonly hash: string; readonly events: number } | undefined;
+  const observer: Observer = {
+    ...UNWATCHED,
+    operation(op) {
+      if (atReport === undefined) history.add(op);
+    },
+    step(state) {
+      progress.update(state);
+      reachedUs = state.nowUs;
+      if (saved.state !== 'finished' && reachedUs >= untilUs) atReport ??= state.resultSoFar();
+      return history.compareIfDue();
+    },
+    stopping: () => (isAborted && reachedUs >= untilUs) || stopping(),
+  };
+  const { options, kind } = await loadDefinitions(saved.options);
+  const input = assemble(options, observer, drain, kind);
+  const result = await simulateOnNode({ ...input, stopReason: stopReasonOf(saved.summary) });
+  await history.close();
   progress.done();
-  const same = hash === original.hash;
-  const saved = folder.readCheckpoints();
-  const divergence = same ? '' : describeDivergence(saved, input.cluster.checkpoints);
-  const difference =
-    same || !isForeign(options.case) ? divergence : `${NOT_BY_SEED}: ${divergence}`;
-  return { same, original, hash, events, difference, warnings: warningsOf(record.versions) };
+  const { hash, events } = atReport ?? result;
+  return { hash, events, checks: result.checks, checkpoints: input.cluster.checkpoints };
 }
 
 function warningsOf(then: { readonly wavetank: string; readonly node: string }): string[] {

@@ -1,5 +1,5 @@
-import { compose, type VerdictKind } from '../../checker/checker.ts';
-import type { RunSummary } from '../../reports/model/run-report.ts';
+import { type CheckResult, compose, type VerdictKind } from '../../checker/checker.ts';
+import type { EarlyEndReason, RunSummary } from '../../reports/model/run-report.ts';
 import { oneLine } from '../../reports/text/terminal.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { assemble } from '../simulation/assemble.ts';
@@ -37,28 +37,39 @@ export async function rerun(
 ): Promise<Rerun> {
   const { options, kind } = await loadDefinitions(saved.options);
   const observer = { ...UNWATCHED, step: progress.update.bind(progress), stopping };
-  const { checks, hash, events } = await simulateOnNode(assemble(options, observer, drain, kind));
+  const input = assemble(options, observer, drain, kind);
+  const stopReason = stopReasonOf(saved.summary);
+  const { checks, hash, events } = await simulateOnNode({ ...input, stopReason });
   progress.done();
-  const { verdict, cause } = compose(checks);
-  const failures = failuresIn(checks, 0);
-  const times = failures.flatMap(({ atUs }) => atUs ?? []);
-  const run = {
-    verdict,
+  const times = failuresIn(checks, 0).flatMap(({ atUs }) => atUs ?? []);
+  return {
+    ...recurrenceOf(saved.summary, checks),
     hash,
     events,
     ...(times.length > 0 && { violationAtUs: Math.min(...times) }),
   };
+}
+
+/** A run that is unknown because it was cut short covers no more when it is repeated. */
+export function stopReasonOf({ verdict, endedEarly }: RunSummary): EarlyEndReason | undefined {
+  return verdict === 'unknown' ? (endedEarly?.reason ?? 'interrupt') : undefined;
+}
+
+/** Compares the checks of a new run with the result of a saved one. */
+export function recurrenceOf(saved: RunSummary, checks: readonly CheckResult[]): Recurrence {
+  const { verdict, cause } = compose(checks);
   const now = verdict === 'valid' ? verdict : `${verdict} (${oneLine(cause)})`;
-  const anomaly = anomalyOf(saved.summary);
+  const anomaly = anomalyOf(saved);
   if (anomaly === undefined) {
-    const reproduced = verdict === saved.summary.verdict;
-    const change = reproduced ? 'is still' : `was ${saved.summary.verdict} and is now`;
-    return { ...run, reproduced, outcome: `the run ${change} ${now}` };
+    const reproduced = verdict === saved.verdict;
+    const change = reproduced ? 'is still' : `was ${saved.verdict} and is now`;
+    return { verdict, reproduced, outcome: `the run ${change} ${now}` };
   }
   const name = anomalyName(anomaly);
-  if (findFailure(anomaly, { failures }) === undefined) {
-    return { ...run, reproduced: false, outcome: `${name} does not fail again: the run is ${now}` };
+  if (findFailure(anomaly, { failures: failuresIn(checks, 0) }) === undefined) {
+    const outcome = `${name} does not fail again: the run is ${now}`;
+    return { verdict, reproduced: false, outcome };
   }
   const newCause = checks.find((check) => check.name === anomaly.check)?.cause ?? cause;
-  return { ...run, reproduced: true, outcome: `${name} fails again: ${oneLine(newCause)}` };
+  return { verdict, reproduced: true, outcome: `${name} fails again: ${oneLine(newCause)}` };
 }

@@ -5,6 +5,7 @@ import type { Observer, RunState } from '../simulation/simulation.ts';
 import { HistoryFiles } from '../store/history-files.ts';
 import { LogFiles } from '../store/log-files.ts';
 import { FILES, type RunFolder } from '../store/run-folder.ts';
+import { StoreError } from '../store/store-error.ts';
 import { spareMemory } from './compiler.ts';
 import type { LiveReport } from './live-report.ts';
 import type { Progress } from './progress.ts';
@@ -39,6 +40,7 @@ export class RunObserver implements Observer {
   private loadBeganMs: number | undefined = undefined;
   private isOutOfTime = false;
   private shortage: Shortage | undefined = undefined;
+  private failure: StoreError | undefined = undefined;
 
   constructor(
     private readonly folder: RunFolder,
@@ -49,11 +51,11 @@ export class RunObserver implements Observer {
   }
 
   operation(op: Op): void {
-    this.history.append(op);
+    this.write(() => this.history.append(op));
   }
 
   log(line: LogLine): void {
-    this.logs.add(line);
+    this.write(() => this.logs.add(line));
   }
 
   say(text: string): void {
@@ -65,6 +67,7 @@ export class RunObserver implements Observer {
   }
 
   finishing(): EarlyEndReason | undefined {
+    if (this.hasFailed) return 'disk';
     const timeUp = this.isOutOfTime ? 'wall-time' : undefined;
     return this.control.finishing?.() ?? timeUp ?? this.shortage?.reason;
   }
@@ -75,16 +78,56 @@ export class RunObserver implements Observer {
     this.say(describeEnding(end));
   }
 
+  /** A violation is saved before it is printed, so that no kill loses one that was seen. */
   step(state: RunState): Promise<void> | undefined {
-    const { progress, wallLimitMs = Number.POSITIVE_INFINITY } = this.control;
+    const { progress } = this.control;
+    const saving = this.saveIfDue(state);
+    if (saving !== undefined) return saving.then(() => progress.update(state));
     progress.update(state);
+    return undefined;
+  }
+
+  /** Whether the history or a log could not be written. */
+  get hasFailed(): boolean {
+    return this.failure !== undefined;
+  }
+
+  /** Closes the files, and throws the first `StoreError` of the run. */
+  async close(): Promise<void> {
+    for (const files of [this.history, this.logs]) {
+      try {
+        await files.close();
+      } catch (error) {
+        this.fail(error);
+      }
+    }
+    if (this.failure !== undefined) throw this.failure;
+  }
+
+  /** After a write error the run ends its workload, and is checked in memory. */
+  private write(action: () => void): void {
+    try {
+      if (!this.hasFailed) action();
+    } catch (error) {
+      this.fail(error);
+    }
+  }
+
+  private fail(error: unknown): void {
+    if (!(error instanceof StoreError)) throw error;
+    this.failure ??= error;
+  }
+
+  private saveIfDue(state: RunState): Promise<void> | undefined {
+    const { wallLimitMs = Number.POSITIVE_INFINITY } = this.control;
     const ms = performance.now();
     if (state.safety !== undefined) this.loadBeganMs ??= ms;
     this.isOutOfTime = ms - (this.loadBeganMs ?? ms) >= wallLimitMs;
-    if (ms - this.flushedMs < FLUSH_MS) return undefined;
+    if (ms - this.flushedMs < FLUSH_MS && !this.liveReport?.lacksViolationOf(state))
+      return undefined;
     this.flushedMs = ms;
-    this.history.flush();
-    this.logs.flush();
+    this.write(() => this.history.flush());
+    this.write(() => this.logs.flush());
     spareMemory(this.peakMemoryBytes(), ms - (this.loadBeganMs ?? ms));
     if (state.phase === 'safety' && ms - this.measuredMs >= MEASURE_MS) {
       this.measuredMs = ms;

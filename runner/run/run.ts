@@ -12,9 +12,9 @@ import { stoppedAt } from '../simulation/early-end.ts';
 import { simulateOnNode } from '../simulation/simulate-on-node.ts';
 import type { Observer, SimulationInput, SimulationResult } from '../simulation/simulation.ts';
 import { FILES, RunFolder, type RunRecord } from '../store/run-folder.ts';
+import { RunMarker } from '../store/run-marker.ts';
 import { StoreError } from '../store/store-error.ts';
 import { versions } from '../store/version.ts';
-import { checkPartialRun } from './check-partial-run.ts';
 import { LiveReport } from './live-report.ts';
 import { type Given, type Loaded, loadDefinitions } from './load-definitions.ts';
 import { type RunControl, RunObserver } from './run-observer.ts';
@@ -35,7 +35,7 @@ import { type RunControl, RunObserver } from './run-observer.ts';
  *    and `inject.ts` executes the plan. Nothing up to here uses files or wall time.
  * 4. `run-observer.ts` saves the history and the logs during the run, and ends it on wall time or
  *    when resources run short. This file saves the report; `run-folder.ts` has the layout.
- * 5. `replay.ts` repeats a run without saving anything, and compares the traces.
+ * 5. `replay.ts` repeats a run without saving anything, and compares the two.
  */
 
 /** Time limit for the replay of a failure; wall ms. */
@@ -49,7 +49,7 @@ export interface RunRequest extends RunControl {
   /** A case and nemeses that a program defines, instead of names or files in the options. */
   readonly given?: Given;
   readonly out: string;
-  /** Rewrites the report every few seconds while the run goes on. */
+  /** Rewrites the report every few seconds while the run goes on, not only after a violation. */
   readonly isLive?: boolean;
   /** Skips the step-by-step trace of a failure, for a report that nobody will read. */
   readonly isBrief?: boolean;
@@ -85,9 +85,29 @@ export function drain(): Promise<void> {
 export async function run(request: RunRequest): Promise<RunReport> {
   const startedMs = performance.now();
   const loaded = await loadDefinitions(request.options, request.given);
-  let record = newRecord(loaded.options);
+  const record = newRecord(loaded.options);
   const folder = RunFolder.create(request.out, record.options, record.startedAt);
-  folder.writeJson(FILES.run, record);
+  const marker = new RunMarker(folder);
+  try {
+    folder.writeJson(FILES.run, record);
+    return await runInFolder(request, { loaded, record, folder, marker, startedMs });
+  } finally {
+    marker.remove();
+  }
+}
+
+/** A run that has its folder. */
+interface Started {
+  readonly loaded: Loaded;
+  readonly record: RunRecord;
+  readonly folder: RunFolder;
+  readonly marker: RunMarker;
+  readonly startedMs: number;
+}
+
+async function runInFolder(request: RunRequest, started: Started): Promise<RunReport> {
+  const { loaded, folder, marker, startedMs } = started;
+  let { record } = started;
   const observer = new RunObserver(folder, request);
   const { history, logs } = observer;
   const input = await inputOf(loaded, observer, request.isUnattended).catch((error: unknown) => {
@@ -108,22 +128,21 @@ export async function run(request: RunRequest): Promise<RunReport> {
       find: (indices) => history.find(indices),
       paths: { folder: folder.path, html: folder.file(FILES.html), plan: folder.file(FILES.plan) },
     });
-  if (request.isLive) observer.liveReport = new LiveReport(folder, reportOf, request.progress.say);
+  const { isLive = false, isBrief, progress } = request;
+  if (!isBrief) observer.liveReport = new LiveReport(folder, reportOf, progress.say, isLive);
   observer.onEarlyEnd = (end) => {
     record = { ...record, options: stoppedAt(record.options, end) };
   };
-  let result: SimulationResult;
-  try {
-    result = await simulateOnNode(input);
-  } catch (error) {
+  const result = await simulateOnNode(input).catch(async (error: unknown) => {
     await input.cluster.stop();
-    return rescue(folder, error, request);
-  }
+    throw error;
+  });
   const write = tolerantWriter(compose(result.checks).verdict, request);
-  await write(() => history.close());
-  await write(() => logs.close());
-  if (input.generator) await write(() => folder.write(FILES.plan, writePlan(result.plan)));
+  await write(() => observer.close());
+  if (observer.hasFailed) record = { ...record, partialHistory: true };
   const report = await reportOf(result);
+  marker.releaseSpace();
+  if (input.generator) await write(() => folder.write(FILES.plan, writePlan(result.plan)));
   await write(() => folder.writeJson(FILES.run, { ...record, summary: report.summary }));
   request.onVerdict?.(report.summary);
   if (request.discardsValid && report.summary.verdict === 'valid') {
@@ -169,15 +188,6 @@ async function retraceFailure(
     performance.now() + Math.max(RETRACE_MS, isSymptom ? SYMPTOM_FACTOR * neededMs : 0);
   const isOver = (): boolean => stopping() || performance.now() > untilMs;
   return retrace({ options, kind, failure, stopping: isOver }, drain);
-}
-
-/** The report of a run whose history filled the disk; throws if it has no violation. */
-async function rescue(folder: RunFolder, error: unknown, request: RunRequest): Promise<RunReport> {
-  const found =
-    error instanceof StoreError ? await checkPartialRun(folder, request.given) : undefined;
-  if (found === undefined) throw error;
-  request.unwritable?.(error as StoreError);
-  return found;
 }
 
 /** Wraps the writes of a finished run. For an invalid run, the first error is only reported. */

@@ -2,7 +2,7 @@ import { SECOND_US } from '../../base/time-units.ts';
 import { runCheck } from '../../checker/check.ts';
 import type { CheckResult } from '../../checker/checker.ts';
 import { type BreachCounts, countByOutcome } from '../../checker/quota/breaches.ts';
-import { COMPLETE_CHECK } from '../../checker/run-checks.ts';
+import { COMPLETE_CHECK, STILL_GOING } from '../../checker/run-checks.ts';
 import type { Inspection } from '../../cluster/surface.ts';
 import type { RunChecker } from './run-checker.ts';
 import type { FirstViolation } from './simulation.ts';
@@ -11,8 +11,6 @@ import type { FirstViolation } from './simulation.ts';
 const POLL_EVENTS = 16_384;
 /** On real servers, after this much time. */
 const POLL_US = SECOND_US;
-
-const PENDING = 'the run is still going';
 
 /** The findings of a run that is still going. Reading them changes no result and no trace. */
 export class LiveFindings {
@@ -57,10 +55,10 @@ export class LiveFindings {
 
   /** The checks for a report of the run so far: a violation, or else undecided. */
   provisionalChecks(): CheckResult[] {
-    const pending = { verdict: 'unknown', cause: PENDING, ops: [] } as const;
+    const pending = { verdict: 'unknown', cause: STILL_GOING, ops: [] } as const;
     const checks = this.checker.soFar();
     return [
-      runCheck(COMPLETE_CHECK, { phases: 0, abortReason: PENDING }),
+      runCheck(COMPLETE_CHECK, { phases: 0, abortReason: STILL_GOING }),
       ...checks.map((check) => (check.verdict === 'invalid' ? check : { ...check, ...pending })),
     ];
   }

@@ -328,7 +328,7 @@ class Simulation {
   private reasonToEnd(elapsedUs: number): EarlyEndReason | undefined {
     const { observer, finishesOnPanic, stopAtUs = Number.POSITIVE_INFINITY } = this.input;
     if (finishesOnPanic && this.checker.hasNewPanic) return 'panic';
-    return elapsedUs >= stopAtUs ? 'stop-at' : observer.finishing?.();
+    return elapsedUs >= stopAtUs ? (this.input.stopReason ?? 'stop-at') : observer.finishing?.();
   }
 
   /** Generates the rounds that begin within the next step, unless the plan is full. */

@@ -50,6 +50,8 @@ export interface SimulationInput {
   readonly runTimeUs: number;
   /** Ends the safety phase early, this long after it began; µs. */
   readonly stopAtUs?: number | undefined;
+  /** Why the run that is being repeated ended there; default `stop-at`. */
+  readonly stopReason?: EarlyEndReason | undefined;
   /** The first session panic ends the safety phase early. */
   readonly finishesOnPanic?: boolean;
   /** The quota panic of TiDB before v7.6 is counted, and is not a violation. */

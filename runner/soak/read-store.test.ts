@@ -51,7 +51,7 @@ test('runs come newest first, including those saved by soaks', () => {
     ['8', name, '', `soak/${name}/runs/8/ledger/20261121T100000Z-8`],
     ['7', '', '', 'ledger/20261121T090000Z-7'],
   ]);
-  expect(runs[0]).toMatchObject({ verdict: 'unknown', cause: 'not finished' });
+  expect(runs[0]).toMatchObject({ verdict: 'unknown', cause: expect.stringContaining('killed') });
   expect(runs[0]).toMatchObject({ configuration: 'hot, no nemesis', commit: '01234567' });
 });
 

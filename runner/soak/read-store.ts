@@ -9,13 +9,14 @@ import type {
 } from '../../reports/model/store-index.ts';
 import { labelOf } from '../settings/case-name.ts';
 import { FILES, RunFolder, runsIn } from '../store/run-folder.ts';
+import { readRunStatus } from '../store/run-status.ts';
 import { SOAK_FILES, SoakFolder } from './soak-folder.ts';
 import { noveltyOf, readSummary } from './soak-history.ts';
 import { signaturesOf } from './soak-signature.ts';
 import { shownBy } from './soak-totals.ts';
 
 const COMMIT_CHARS = 8;
-/** Cause shown for a run or a soak that is still running or was killed. */
+/** Cause shown for a soak that is still running or was killed. */
 const UNFINISHED = 'not finished';
 
 /**
@@ -53,8 +54,8 @@ function newestFirst(a: Indexed, b: Indexed): number {
 
 /** The index row of a run; empty if its record cannot be read. */
 export function indexRun(out: string, path: string, soak: string): IndexedRun[] {
-  return readable(() => new RunFolder(path).readRecord()).map((record) => {
-    const { options, startedAt, summary, versions } = record;
+  return readable(() => readRunStatus(new RunFolder(path))).map((status) => {
+    const { options, startedAt, summary, versions, state, verdict, cause } = status;
     // With an explicit plan or a short run, the nemeses that ran differ from those requested.
     const ran = new Set(summary?.faults.map(({ nemesis }) => nemesis) ?? options.nemeses);
     const defects = summary?.seededDefects?.map(({ name }) => name).join(', ');
@@ -65,8 +66,8 @@ export function indexRun(out: string, path: string, soak: string): IndexedRun[] 
       soak,
       case: labelOf(options.case),
       seed: options.seed,
-      verdict: summary?.verdict ?? 'unknown',
-      cause: summary?.cause ?? UNFINISHED,
+      verdict,
+      cause: state !== 'finished' && verdict === 'invalid' ? `(${state}) ${cause}` : cause,
       simulatedSeconds: summary?.simulatedSeconds ?? 0,
       wallSeconds: summary?.wallSeconds ?? 0,
       configuration: `${options.preset}, ${nemeses}`,

@@ -1,16 +1,12 @@
 import type { Plan } from '../../nemesis/plan.ts';
-import type { RunSummary, Versions } from '../../reports/model/run-report.ts';
-import { type RunOptions, topologyFor } from '../settings/options.ts';
+import { topologyFor } from '../settings/options.ts';
 import { FILE_LIMITS, readText } from '../settings/read-text.ts';
 import { FILES, type RunFolder } from './run-folder.ts';
+import { type RunStatus, readRunStatus } from './run-status.ts';
 import { TRACE_VERSION } from './version.ts';
 
 /** A saved run, ready to be run again. */
-export interface StoredRun {
-  readonly options: RunOptions;
-  /** Absent if the process was killed. */
-  readonly summary?: RunSummary;
-  readonly versions: Versions;
+export interface StoredRun extends RunStatus {
   /** Present if the run has another trace version, so that its events cannot be repeated. */
   readonly traceChange?: TraceChange;
 }
@@ -26,20 +22,24 @@ export interface TraceChange {
  * run gets its saved plan. Throws a `UsageError` if a file is missing or malformed.
  */
 export async function readStoredRun(folder: RunFolder): Promise<StoredRun> {
-  const record = folder.readRecord();
+  const record = readRunStatus(folder);
   const { options } = record;
   const { trace: recorded = 1 } = record.versions;
   if (recorded === TRACE_VERSION || options.target !== undefined) return record;
   const traceChange = { recorded, current: TRACE_VERSION };
   return {
     ...record,
-    options: { ...options, plan: await savedPlan(folder, options) },
+    options: { ...options, plan: await savedPlan(folder, record) },
     traceChange,
   };
 }
 
 /** The faults of a saved run. Throws a `UsageError` if its plan is missing or malformed. */
-export async function savedPlan(folder: RunFolder, options: RunOptions): Promise<Plan> {
+export async function savedPlan(
+  folder: RunFolder,
+  { options, planSoFar }: RunStatus,
+): Promise<Plan> {
+  if (planSoFar !== undefined) return planSoFar;
   if (options.plan !== undefined) return options.plan;
   const { readPlan } = await import('../settings/plan-file.ts');
   const file = folder.file(FILES.plan);

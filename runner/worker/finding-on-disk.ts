@@ -1,8 +1,9 @@
 import type { RunSummary } from '../../reports/model/run-report.ts';
 import type { RunOptions } from '../settings/options.ts';
-import { RunFolder, type RunRecord, runsIn } from '../store/run-folder.ts';
+import { RunFolder, runsIn } from '../store/run-folder.ts';
+import { type RunStatus, readRunStatus } from '../store/run-status.ts';
 
-/** The latest violation that a dead process left in `out`, in its record or in its history. */
+/** The latest violation that a dead process left in `out`, in its record, report or history. */
 export async function findingOnDisk(
   out: string,
   { since = '', options }: { readonly since?: string; readonly options?: RunOptions } = {},
@@ -13,7 +14,8 @@ export async function findingOnDisk(
     const record = recordOf(folder);
     if (record === undefined || record.startedAt < since) continue;
     if (wanted !== undefined && textOf(record.options) !== wanted) continue;
-    const summary = record.summary ?? (await checkHistory(folder));
+    const isDecided = record.state === 'finished' || record.verdict === 'invalid';
+    const summary = isDecided ? record.summary : await checkHistory(folder);
     if (summary?.verdict === 'invalid') return { options: record.options, summary };
   }
   return undefined;
@@ -30,9 +32,9 @@ async function checkHistory(folder: RunFolder): Promise<RunSummary | undefined> 
   return (await checkPartialRun(folder))?.summary;
 }
 
-function recordOf(folder: RunFolder): RunRecord | undefined {
+function recordOf(folder: RunFolder): RunStatus | undefined {
   try {
-    return folder.readRecord();
+    return readRunStatus(folder);
   } catch {
     return undefined;
   }

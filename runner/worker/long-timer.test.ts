@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { setLongTimeout } from './long-timer.ts';
+import { setAwakeTimeout, setLongTimeout } from './long-timer.ts';
 
 const DAY_MS = 86_400_000;
 
@@ -24,4 +24,14 @@ test('a timer can be cancelled after it has been re-armed', () => {
   vi.advanceTimersByTime(30 * DAY_MS);
   cancel();
   expect(vi.getTimerCount()).toBe(0);
+});
+
+test('a suspension that outlasts a timeout does not use it up', async () => {
+  vi.useRealTimers();
+  const fired: string[] = [];
+  const awake = new Promise((resolve) => setAwakeTimeout(() => resolve(fired.push('awake')), 270));
+  setLongTimeout(() => fired.push('wall'), 280);
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 300);
+  await awake;
+  expect(fired).toEqual(['wall', 'awake']);
 });

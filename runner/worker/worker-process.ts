@@ -1,5 +1,5 @@
 import { type ChildProcess, spawn } from 'node:child_process';
-import { setLongTimeout } from './long-timer.ts';
+import { setAwakeTimeout } from './long-timer.ts';
 import type {
   FinishReason,
   FromWorker,
@@ -29,7 +29,7 @@ export function ownProgram(): WorkerProgram {
 }
 
 export interface TaskLimits {
-  /** Wall time until the worker is asked to stop, in ms. */
+  /** Wall time until the worker is asked to stop, in ms, without the time in suspension. */
   readonly timeoutMs: number;
   /** Wall time between asking the worker to stop and killing it, in ms. */
   readonly graceMs: number;
@@ -94,14 +94,14 @@ export class WorkerProcess {
     this.tasks++;
     this.stderr = '';
     let late: string | undefined;
-    let killer: NodeJS.Timeout | undefined;
+    let cancelKill: (() => void) | undefined;
     const end = (): void => {
       this.send('stop');
-      killer ??= setTimeout(this.kill, graceMs);
+      cancelKill ??= setAwakeTimeout(this.kill, graceMs);
     };
     this.stopTask = end;
     const limitTo = (ms: number, cause: string): (() => void) =>
-      setLongTimeout(() => {
+      setAwakeTimeout(() => {
         late ??= cause;
         end();
       }, ms);
@@ -127,7 +127,7 @@ export class WorkerProcess {
     if (kill?.aborted) this.kill();
     const result = await Promise.race([answer, this.gone]);
     for (const cancel of timeouts) cancel();
-    clearTimeout(killer);
+    cancelKill?.();
     finish?.removeEventListener('abort', finishEarly);
     stop.removeEventListener('abort', end);
     kill?.removeEventListener('abort', this.kill);
