@@ -14,4 +14,4 @@ COPY --from=build /build/harness.config.yaml .
 COPY --from=build /build/examples/nightly.yml examples/
 USER node
 WORKDIR /tmp
-ENTRYPOINT ["node", "--max-semi-space-size=32", "/wavetank/dist/bundle/cli.js"]
+ENTRYPOINT ["node", "/wavetank/dist/bundle/cli.js"]

@@ -1,4 +1,4 @@
-#!/usr/bin/env -S node --max-semi-space-size=32
+#!/usr/bin/env node
 import { Module } from 'node:module';
 import { fileURLToPath } from 'node:url';
 import { outliveStandardStreams } from './commands/standard-streams.ts';

@@ -21,7 +21,13 @@ import { writeGithubNote } from './shared/github-output.ts';
 import { Interrupt } from './shared/interrupt.ts';
 import { printResult } from './shared/output.ts';
 import { runNamed } from './shared/saved-run.ts';
-import { attachToSupervisor, isSupervised, MANY_ACCOUNTS, supervise } from './supervised-run.ts';
+import {
+  attachToSupervisor,
+  isSupervised,
+  MANY_ACCOUNTS,
+  receiveInterrupts,
+  supervise,
+} from './supervised-run.ts';
 
 const FINISHING = 'finishing the run with all its checks (press Ctrl-C again to stop at once)';
 
@@ -42,6 +48,7 @@ export async function runCommand(caseName: string | undefined, flags: RunFlags):
   let exitCode: number = EXIT.unknown;
   const notify = (): void => progress.say(FINISHING);
   const interrupt = new Interrupt(notify, flags.tied, () => process.exit(exitCode));
+  if (isLarge) receiveInterrupts();
   const update = (state: RunState): void => {
     if (state.violations.length > 0) exitCode = EXIT.invalid;
     progress.update(state);

@@ -9,6 +9,7 @@ import type { RunRecord } from '../runner/store/run-folder.ts';
 import { wavetankIn } from '../testing/command-line.ts';
 import { onFullDisk } from '../testing/full-disk.ts';
 import { PROGRAM } from '../testing/program.ts';
+import { MANY_ACCOUNTS } from './supervised-run.ts';
 
 const CALM = ['--no-config', '--preset', 'hot', '--nemesis', 'none', '--seed', '7', '--quiet'];
 const SMALL = [...CALM, '--accounts', '10', '--concurrency', '1'];
@@ -133,6 +134,20 @@ test('a run whose heap fills up ends with all checks, and says how to run longer
   expect(run.stderr).toMatch(/the heap holds \d+ MiB of 176 MiB; .*--max-old-space-size=352/);
   expect(run.stdout).toContain('ended early because memory was running out; all checks passed');
   expect(run.exitCode).toBe(3);
+});
+
+test('Ctrl-C keeps the verdict of a large run where a sent signal kills, as on Windows', async () => {
+  const windows = `import { ChildProcess } from 'node:child_process';
+    const { kill } = ChildProcess.prototype;
+    ChildProcess.prototype.kill = function () { return kill.call(this, 'SIGKILL'); };`;
+  const preload = `--import=data:text/javascript,${encodeURIComponent(windows)}`;
+  const flags = ['--no-config', '--nemesis=none', '--run-time=300h', `--accounts=${MANY_ACCOUNTS}`];
+  const args = [preload, PROGRAM, 'run', 'ledger', ...flags, '--json'];
+  const running = execa(process.execPath, args, { cwd: folder, reject: false });
+  for await (const line of running.iterable({ from: 'stderr' })) {
+    if (/ [1-9][\d,]* transfers/.test(line) && !running.killed) running.kill('SIGINT');
+  }
+  expect(JSON.parse((await running).stdout)).toMatchObject({ endedEarly: { reason: 'interrupt' } });
 });
 
 describe('a run that is busy loading ten million accounts', () => {

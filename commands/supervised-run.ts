@@ -41,12 +41,14 @@ export async function supervise(): Promise<number> {
     if (isLoaded || !child.kill('SIGKILL')) return;
     warn('interrupted while loading the accounts: nothing was checked');
   };
+  // A message, because on Windows any signal from another process kills at once.
+  const forward = (): boolean => child.send('interrupt', () => {});
   const stop = (): void => {
-    child.kill('SIGINT');
+    forward();
     setTimeout(killIfLoading, STOP_GRACE_MS).unref();
   };
   const interrupt = new Interrupt(stop, false, () => {
-    child.kill('SIGINT');
+    forward();
     setTimeout(() => child.kill('SIGKILL'), EXIT_GRACE_MS);
   });
   const [code, signal] = await once(child, 'exit');
@@ -66,4 +68,11 @@ export function attachToSupervisor(): () => void {
     if (!isSent && process.connected) process.send?.('loaded', () => {});
     isSent = true;
   };
+}
+
+/** In the child, treats each interrupt that the parent forwards as its own. */
+export function receiveInterrupts(): void {
+  process.on('message', () => process.emit('SIGINT'));
+  // The listener must not keep the child alive.
+  process.channel?.unref();
 }

@@ -10,7 +10,7 @@ export type WriteProject = (name: string, files: Readonly<Record<string, string>
 /** Projects that can use this repository's packages, and are removed after the test file. */
 export function temporaryProjects(): WriteProject {
   const root = realpathSync(mkdtempSync(join(tmpdir(), 'wavetank-projects-')));
-  symlinkSync(join(packageRoot(), 'node_modules'), join(root, 'node_modules'));
+  symlinkSync(join(packageRoot(), 'node_modules'), join(root, 'node_modules'), 'junction');
   afterAll(() => rmSync(root, { recursive: true }));
   return (name, files) => {
     const paths = Object.entries(files).map(([file, text]) => {

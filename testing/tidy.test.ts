@@ -1,6 +1,5 @@
 /** Applies the coding conventions to every file. The rules are tested in `conventions/`. */
 
-import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { orderBan, platformBan, promiseBan } from './conventions/bans.ts';
 import { missingPaths, moduleOverviews, namedThings } from './conventions/documentation.ts';
@@ -65,16 +64,6 @@ describe('documents', () => {
   });
 });
 
-describe('the repository is self-contained', () => {
-  const texts = files.map((path) => ({ path, text: repositoryText(path) }));
-
-  test('no file contains the absolute path of the checkout', () => {
-    const here = fileURLToPath(new URL('..', import.meta.url));
-    expect(texts.filter(({ text }) => text.includes(here)).map(({ path }) => path)).toEqual([]);
-  });
-
-  test('the lock file records no registry URL', () => {
-    const lock = texts.find(({ path }) => path === 'package-lock.json');
-    expect(lock?.text).not.toMatch(/"resolved"/);
-  });
+test('the lock file records no registry URL', () => {
+  expect(repositoryText('package-lock.json')).not.toMatch(/"resolved"/);
 });

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { builtFile } from '../../app/link/built-file.ts';
 import { packageRoot } from '../../reports/template.ts';
 import { drain } from '../../runner/run/run.ts';
 import { resolveOptions } from '../../runner/settings/options.ts';
@@ -18,6 +19,9 @@ const SETTINGS = {
   concurrency: 1,
   scaleDenominator: 1024,
 };
+
+/** esbuild names each module in a comment. */
+const BUNDLED_PACKAGE = /^\/\/ \S*node_modules\/((?:@[\w.-]+\/)?[\w.-]+)\//gm;
 
 let folder = '';
 beforeAll(() => {
@@ -36,6 +40,18 @@ describe('the bundled program', () => {
       readFileSync(join(packageRoot(), 'package.json'), 'utf8'),
     ) as object;
     expect(manifest).not.toHaveProperty('dependencies');
+  });
+
+  test('has the licence of every package in any of its files', () => {
+    const read = (name: string): string => readFileSync(builtFile(name), 'utf8');
+    const scripts = readdirSync(builtFile('.')).filter((name) => /\.c?js$/.test(name));
+    const bundled = scripts.flatMap((name) => [...read(name).matchAll(BUNDLED_PACKAGE)]);
+    const packages = [...new Set(bundled.map(([, name]) => name))];
+    const notices = read('LICENCES.txt');
+    const withText: string[] = notices.match(/^\S+(?= \S+, licence: .*\n\n\S)/gm) ?? [];
+    expect(packages).toContain('typescript');
+    expect(packages.filter((name = '') => !withText.includes(name))).toEqual([]);
+    expect(notices).toContain('TypeScript ThirdPartyNotices');
   });
 
   test('prints help and usage errors', async () => {

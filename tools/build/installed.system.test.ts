@@ -1,4 +1,5 @@
 /** Installs the packed tarball, as a user would. */
+
 import {
   existsSync,
   mkdtempSync,
@@ -19,6 +20,7 @@ import { freePorts } from '../../runner/target/processes/started-servers.ts';
 import { withPage } from '../../testing/browser.ts';
 import { BREACH_LOG } from '../../testing/samples/sample-breach.ts';
 import { RedisServer } from '../../testing/servers/redis.ts';
+import { systemProgram } from '../../testing/servers/system-package.ts';
 import { guides } from '../manual/guides/follow.ts';
 
 const FAILING = 'bank --run-time=2s --nemesis=loss --bug=txn.pointGetSkipsLock --concurrency=4';
@@ -96,6 +98,15 @@ describe('an installed copy', () => {
       expect(await page.locator('#rerun li').first().getAttribute('data-hash')).toBe(failed.hash);
       expect(errors).toEqual([]);
     });
+  });
+
+  test("starts through BusyBox's env, as on Alpine", async () => {
+    const program = join(home, 'node_modules', '.bin', 'wavetank');
+    // The kernel passes the rest of the line as one argument.
+    const [, argument = ''] = /^#!\/usr\/bin\/env (.*)/.exec(readFileSync(program, 'utf8')) ?? [];
+    const busybox = systemProgram('busybox', 'busybox');
+    const { stdout } = await execa(busybox, ['env', argument, program, '--help']);
+    expect(stdout).toContain('npx wavetank run ledger');
   });
 
   test.each(COMMANDS)('runs %s', async (line, exitCode, output) => {
