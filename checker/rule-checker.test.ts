@@ -16,8 +16,8 @@ const READ: Op = {
 test.each([
   ['a string', 'one is odd', 'invalid', 'one is odd'],
   ['a cause with operations', { cause: 'odd', ops: [0] }, 'invalid', 'odd'],
-  ['nothing', undefined, 'valid', ''],
-  ['false, from a short-circuited condition', false, 'valid', ''],
+  ['nothing', undefined, 'valid', /^$/],
+  ['false, from a short-circuited condition', false, 'valid', /^$/],
   ['a promise', Promise.resolve(), 'unknown', /^the rule must return/],
   ['no cause', { ops: [0] }, 'unknown', /^the rule must return/],
 ])('a rule may return %s', (_, returned, verdict, cause) => {

@@ -1,6 +1,13 @@
 /** A rule takes its declaration and its reporting site, and nothing else. */
 import { expect, test } from 'vitest';
-import { AUDIT_RULES, hasSubRules, INVARIANTS, idsOf, RULES } from '../rules/catalogue/index.ts';
+import {
+  AUDIT_RULES,
+  hasSubRules,
+  INVARIANTS,
+  idsOf,
+  isRuleId,
+  RULES,
+} from '../rules/catalogue/index.ts';
 import { REQUEST_RULES } from '../rules/catalogue/requests.ts';
 import { repositoryFiles, repositoryText } from './conventions/repository.ts';
 
@@ -21,11 +28,14 @@ test('the example of the page for contributors is all the code of its rule', () 
   expect(blocks.flatMap(filesWith).sort()).toEqual(filesWith("'region.members'").sort());
 });
 
-test('every rule is declared in one place', () => {
-  const declarations = SOURCES.filter(({ path }) => path.startsWith('rules/catalogue/')).flatMap(
-    ({ text }) => text.match(/^ {4}'?[\w.-]+'?: \{$/gm) ?? [],
+test('every rule is declared in one place', async () => {
+  const files = SOURCES.filter(({ path }) => /^rules\/catalogue\/(?!index)/.test(path));
+  const modules: Record<string, object>[] = await Promise.all(
+    files.map(({ path }) => import(`../${path}`)),
   );
-  expect(declarations).toHaveLength(idsOf(RULES).length);
+  const groups = modules.flatMap((module) => Object.values(module));
+  const declared = groups.flatMap((group) => Object.keys(group)).filter(isRuleId);
+  expect(declared.sort()).toEqual(idsOf(RULES).sort());
 });
 
 test('every rule of the cluster is reported somewhere, and counts its cases', () => {

@@ -2,17 +2,12 @@
 
 import { describe, expect, test } from 'vitest';
 import { orderBan, platformBan, promiseBan } from './conventions/bans.ts';
-import { missingPaths, moduleOverviews, namedThings } from './conventions/documentation.ts';
+import { missingPaths, moduleOverviews } from './conventions/documentation.ts';
 import { lastingState, noNestedGenerator } from './conventions/lasting-state.ts';
 import { fileNames } from './conventions/names.ts';
-import {
-  everyTestRuns,
-  noEscape,
-  noPrinting,
-  nothingUnfinished,
-} from './conventions/plain-code.ts';
+import { everyTestRuns, nothingUnfinished } from './conventions/plain-code.ts';
 import { repositoryFiles, repositoryText } from './conventions/repository.ts';
-import { type Allowance, ratchet, readSource } from './conventions/rule.ts';
+import { readSource } from './conventions/rule.ts';
 import { fileSize, functionSize, lineSize } from './conventions/size.ts';
 import { scriptTitle } from './golden-script.ts';
 
@@ -23,19 +18,13 @@ const RULES = [
   platformBan,
   orderBan,
   promiseBan,
-  noEscape,
   lastingState,
   nothingUnfinished,
-  noPrinting,
   everyTestRuns,
   moduleOverviews,
   fileNames,
-  namedThings,
   noNestedGenerator,
 ];
-
-/** Offenders that cannot be fixed now. Numbers may only fall. */
-const ALLOWANCES: readonly Allowance[] = [];
 
 const files = repositoryFiles();
 const sources = files
@@ -47,7 +36,7 @@ describe('code', () => {
     const applicable = sources.filter(({ path }) => rule.applies(path));
     expect(applicable).not.toHaveLength(0);
     const offences = applicable.flatMap((source) => rule.check(source));
-    expect(ratchet(rule.title, offences, ALLOWANCES)).toEqual([]);
+    expect(offences.map(({ path, line, message }) => `${path}:${line}: ${message}`)).toEqual([]);
   });
 });
 

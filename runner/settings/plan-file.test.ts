@@ -60,7 +60,7 @@ describe('a plan file', () => {
     }
   });
 
-  test('of every nemesis stays one when faults are deleted, moved and copied', () => {
+  test('from any nemesis stays valid when its faults are deleted, moved or copied', () => {
     const whole = topologyOf({ tidb: 2, tikv: 3, pd: 3 });
     for (const nemesis of NEMESES) {
       const lengthUs = (LENGTHS[nemesis.name] ?? 1000) * SECOND_US;

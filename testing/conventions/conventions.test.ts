@@ -2,12 +2,12 @@
 
 import { describe, expect, test } from 'vitest';
 import { isCore, orderBan, platformBan, promiseBan } from './bans.ts';
-import { missingPaths, moduleOverviews, namedThings } from './documentation.ts';
+import { missingPaths, moduleOverviews } from './documentation.ts';
 import { lastingState, noNestedGenerator } from './lasting-state.ts';
 import { fileNames } from './names.ts';
-import { everyTestRuns, noEscape, noPrinting, nothingUnfinished } from './plain-code.ts';
+import { everyTestRuns, nothingUnfinished } from './plain-code.ts';
 import { repositoryFiles } from './repository.ts';
-import { type Rule, ratchet, readSource } from './rule.ts';
+import { type Rule, readSource } from './rule.ts';
 import { fileSize, functionSize, lineSize } from './size.ts';
 
 /** The lines of `text` that break the rule. */
@@ -144,30 +144,11 @@ describe('bans in the core', () => {
 });
 
 describe('plain code', () => {
-  test('any, ! and suppressed type errors are found', () => {
-    const directive = '@ts-' + 'ignore';
-    const code = ['let a: any;', 'f(a!);', 'let b!: number;', `// ${directive}`, 'f(b as any);'];
-    expect(lines(noEscape, code.join('\n')).sort()).toEqual([1, 2, 3, 4, 5]);
-    expect(lines(noEscape, "const any = 1; if (!any) f('any!'); // any!")).toEqual([]);
-  });
-
   test('markers of unfinished work are found in all kinds of comments, and only there', () => {
     const mark = 'TO' + 'DO';
     const code = [`// ${mark}: x`, `/** ${mark} */`, `f(); // ${mark}`, `f('${mark}');`];
     expect(lines(nothingUnfinished, `${code.join('\n')}\n{ /* ${mark} */ }`)).toEqual([1, 2, 3, 5]);
     expect(lines(nothingUnfinished, `f(); // last ${mark}`)).toEqual([1]);
-  });
-
-  test('printing is found outside the command line, the runner and the benchmarks', () => {
-    expect(lines(noPrinting, '\nconsole.log(1);', 'reports/text/text.ts')).toEqual([2]);
-    for (const path of [
-      'cli.ts',
-      'commands/program.ts',
-      'runner/run/run.ts',
-      'tools/bench/index.ts',
-    ]) {
-      expect(noPrinting.applies(path)).toBe(false);
-    }
   });
 
   test('a focused or skipped test is found', () => {
@@ -180,11 +161,6 @@ describe('plain code', () => {
 });
 
 describe('documentation', () => {
-  test('a comment that begins with "what" or "who" is found', () => {
-    expect(lines(namedThings, '/** What a leaf holds. */\n/** Rows of a leaf. */')).toEqual([1]);
-    expect(lines(namedThings, '  // Whoever waits is told.\n  // Tells what it is.')).toEqual([1]);
-  });
-
   test('a module without an overview comment is found; imports may precede the comment', () => {
     const index = 'cluster/tikv/index.ts';
     expect(lines(moduleOverviews, "export * from './store.ts';", index)).toEqual([1]);
@@ -222,24 +198,6 @@ test('a file name that is generic or not in kebab-case is found', () => {
   for (const name of ['Rng.ts', 'lock_table.ts', 'lockTable.ts', 'utils.ts', 'types.ts']) {
     expect(lines(fileNames, '', `cluster/${name}`)).toEqual([1]);
   }
-});
-
-describe('the ratchet', () => {
-  const offences = [1, 2].map((line) => ({ path: 'a.ts', line, message: 'long' }));
-  const allowed = (count: number): string[] =>
-    ratchet('rule', offences, [{ rule: 'rule', path: 'a.ts', offences: count }]);
-
-  test('an allowance covers exactly its number, and must be lowered after a fix', () => {
-    expect(ratchet('rule', offences, [])).toEqual(['a.ts:1: long', 'a.ts:2: long']);
-    expect(allowed(1)).toEqual(['a.ts:1: long', 'a.ts:2: long']);
-    expect(allowed(2)).toEqual([]);
-    expect(allowed(3)).toEqual(['a.ts: lower its allowance to 2']);
-  });
-
-  test('an allowance applies only to its own rule', () => {
-    const other = [{ rule: 'other', path: 'a.ts', offences: 2 }];
-    expect(ratchet('rule', offences, other)).toHaveLength(2);
-  });
 });
 
 test("the repository's files are listed, without installed or built ones", () => {

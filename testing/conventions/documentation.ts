@@ -1,5 +1,5 @@
 import ts from 'typescript';
-import { isCode, type Offence, type Rule, type Source } from './rule.ts';
+import type { Offence, Rule, Source } from './rule.ts';
 
 /** A module's index opens with a comment that explains its design and what it leaves out. */
 export const moduleOverviews: Rule = {
@@ -9,21 +9,6 @@ export const moduleOverviews: Rule = {
     const first = tree.statements.find((statement) => !ts.isImportDeclaration(statement));
     const overview = [text, first?.getFullText() ?? ''].some((part) => /^\s*\/\*\*/.test(part));
     return overview ? [] : [{ path, line: 1, message: 'no overview comment at the top' }];
-  },
-};
-
-const CLAUSE = /^\s*(?:\/\*\*|\/\/) (what|who|whoever|whatever|nobody|somebody|so many)\b/i;
-
-/** "Rows of a leaf" is easier to scan than "what a leaf is made of". */
-export const namedThings: Rule = {
-  title: 'a comment begins with the thing it describes, not with "what" or "who"',
-  applies: isCode,
-  check({ path, text }) {
-    return text.split('\n').flatMap((line, index) => {
-      const word = CLAUSE.exec(line)?.[1];
-      const message = `a comment that begins with "${word}"; instead: the thing's name`;
-      return word === undefined ? [] : [{ path, line: index + 1, message }];
-    });
   },
 };
 

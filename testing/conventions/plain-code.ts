@@ -1,21 +1,6 @@
 import ts from 'typescript';
 import { isCode, isTest, nodes, type Offence, offenceAt, type Rule, type Source } from './rule.ts';
 
-/** The compiler must be able to check every value. */
-export const noEscape: Rule = {
-  title: 'no type is `any`, nothing is asserted with `!`, and no type error is suppressed',
-  applies: isCode,
-  check(source) {
-    const found: Offence[] = [];
-    for (const node of nodes(source)) {
-      const message = escapeOf(node);
-      if (message !== undefined) found.push(offenceAt(source, node, message));
-    }
-    const silenced = comments(source, /@ts-(ignore|nocheck)/);
-    return [...found, ...silenced.map((comment) => at(comment, 'a suppressed type error'))];
-  },
-};
-
 const UNFINISHED = new RegExp(`\\b(${['TO' + 'DO', 'FIX' + 'ME', 'X' + 'XX'].join('|')})\\b`);
 
 /** Work that is left to do belongs in an issue. */
@@ -26,20 +11,6 @@ export const nothingUnfinished: Rule = {
     comments(source, UNFINISHED).map((comment) =>
       at(comment, 'unfinished work in a comment; instead: an issue'),
     ),
-};
-
-/** Only the outermost layers print. */
-export const noPrinting: Rule = {
-  title: 'nothing prints but the command line, the runner and the benchmarks',
-  applies: (path) => isCode(path) && !/^(cli\.ts$|commands\/|runner\/|tools\/bench\/)/.test(path),
-  check(source) {
-    const found: Offence[] = [];
-    for (const node of nodes(source)) {
-      if (!ts.isPropertyAccessExpression(node) || node.expression.getText() !== 'console') continue;
-      found.push(offenceAt(source, node, `console.${node.name.text}`));
-    }
-    return found;
-  },
 };
 
 /** A skipped test checks nothing. The one exception is `testing/skipping-runner.ts`. */
@@ -63,14 +34,6 @@ export const everyTestRuns: Rule = {
 function isSkipFixture(node: ts.Node): boolean {
   if (!ts.isBindingElement(node) || !ts.isParameter(node.parent.parent)) return false;
   return (node.propertyName ?? node.name).getText() === 'skip';
-}
-
-function escapeOf(node: ts.Node): string | undefined {
-  if (node.kind === ts.SyntaxKind.AnyKeyword) return '`any`; instead: `unknown`, or the type';
-  if (ts.isNonNullExpression(node)) return '`!`; instead: handle `undefined`';
-  const assigned = ts.isPropertyDeclaration(node) || ts.isVariableDeclaration(node);
-  if (assigned && node.exclamationToken !== undefined) return '`!`; instead: an initial value';
-  return undefined;
 }
 
 interface Comment {

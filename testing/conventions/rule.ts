@@ -69,31 +69,3 @@ export function nodes(source: Source): readonly ts.Node[] {
   walked.set(source, found);
   return found;
 }
-
-/** An offender that cannot be fixed now, with its present number of offences. */
-export interface Allowance {
-  readonly rule: string;
-  readonly path: string;
-  readonly offences: number;
-}
-
-/**
- * Applies allowances to offences. A file with exactly its allowed number passes, a file with more
- * reports all of them, and an allowance that is too high must be lowered.
- */
-export function ratchet(
-  rule: string,
-  offences: readonly Offence[],
-  allowances: readonly Allowance[],
-): string[] {
-  const own = allowances.filter((allowance) => allowance.rule === rule);
-  const count = (path: string): number => offences.filter((o) => o.path === path).length;
-  const allowed = (path: string): number => own.find((a) => a.path === path)?.offences ?? 0;
-  const stale = own.filter(({ path, offences: limit }) => count(path) < limit);
-  return [
-    ...offences
-      .filter(({ path }) => count(path) > allowed(path))
-      .map(({ path, line, message }) => `${path}:${line}: ${message}`),
-    ...stale.map(({ path }) => `${path}: lower its allowance to ${count(path)}`),
-  ];
-}
