@@ -150,6 +150,22 @@ export const IMPORT_RULES: readonly IForbiddenRuleType[] = [
     to: { path: TIDB, pathNot: ['^cluster/tidb/index\\.ts$', LANGUAGE] },
   },
   {
+    name: 'checks-import-no-predicate-of-a-node',
+    comment: 'a mistake in a predicate that a node and its check share would hide itself',
+    severity: 'error',
+    from: { path: '^cluster/checks/', pathNot: TESTS },
+    to: {
+      path: '^cluster/(?:mvcc|tikv|pd)/',
+      pathNot: [
+        // The encodings of records and keys.
+        '^cluster/(?:mvcc/(?:records|engine)|tikv/columns/bound|tikv/region/snapshot)\\.ts$',
+        // The kinds of operator, and timeouts that a check waits for.
+        '^cluster/pd/(?:operators/(?:operator|steps)|tso)\\.ts$',
+      ],
+      dependencyTypesNot: ['type-only'],
+    },
+  },
+  {
     name: 'no-cycle',
     comment: 'type-only imports load nothing, so they cannot form a cycle',
     severity: 'error',

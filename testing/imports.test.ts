@@ -45,6 +45,7 @@ const inline = (path: string): string => `import { type A } from '${path}';\nexp
 
 test.each([
   ['a store that uses a TiDB node', 'cluster/tikv/a.ts', 'cluster/tidb/b.ts', 'tikv-imports'],
+  ['a check that uses a store', 'cluster/checks/a.ts', 'cluster/tikv/b.ts', 'checks-import-no'],
   ['a TiDB node that uses a store', 'cluster/tidb/a.ts', 'cluster/tikv/b.ts', 'tidb-knows-types'],
   [
     'a simulator that uses shared definitions',

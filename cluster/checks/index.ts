@@ -25,7 +25,8 @@
  *
  * Every rule is declared in `rules/catalogue/`, and counts its cases in the cluster's collector. A
  * case is counted after the conditions that exempt it, so a count of 0 means that the rule tested
- * nothing. No check uses the code that it checks, so no seeded defect can affect one.
+ * nothing. Checks have their own predicates and lease lengths. From the nodes they import only
+ * what `testing/import-rules.ts` lists: encodings, names, timeouts to wait for, and TiDB's client.
  *
  * The checks of the clients' history are in `checker/`.
  */

@@ -1,7 +1,7 @@
 import { say } from '../../../rules/message.ts';
 import type { RegionHeartbeat } from '../../pd/heartbeat.ts';
 import type { BasicCluster } from '../../pd/inventory/basic-cluster.ts';
-import { isOlder, overlaps } from '../../tikv/region/epoch.ts';
+import { isOlder, overlaps } from '../region-predicates.ts';
 import type { Assertions } from './assertions.ts';
 import { epochOf } from './region-rules.ts';
 

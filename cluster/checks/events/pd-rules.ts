@@ -1,5 +1,4 @@
 import { say } from '../../../rules/message.ts';
-import { LEASE_US } from '../../pd/etcd.ts';
 import type { RegionHeartbeat } from '../../pd/heartbeat.ts';
 import type { BasicCluster } from '../../pd/inventory/basic-cluster.ts';
 import type { PdObserver } from '../../pd/observer.ts';
@@ -10,6 +9,9 @@ import { PdResponses } from '../responses/pd-responses.ts';
 import type { ResponseContext } from '../responses/response-context.ts';
 import type { Assertions } from './assertions.ts';
 import { HeartbeatRules } from './heartbeat-rules.ts';
+
+/** PD's `lease`. Not imported, so that a member's longer lease is found. */
+const LEASE_US = 3_000_000;
 
 /** Smaller differences are not clock jumps, because the oracle reads its clock only every 50 ms. */
 const JUMP_MS = 100;

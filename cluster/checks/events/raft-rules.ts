@@ -3,7 +3,6 @@ import type { InvariantId } from '../../../rules/catalogue/index.ts';
 import { type Message, say } from '../../../rules/message.ts';
 import type { RaftMessage } from '../../raft/index.ts';
 import type { ObservedPeer, RaftObserver, RaftStatus } from '../../tikv/index.ts';
-import { LEASE_US } from '../../tikv/lease.ts';
 import type { RegionInfo } from '../../tikv/request.ts';
 import type { Facts } from '../facts.ts';
 import { duration } from '../message-parts.ts';
@@ -14,6 +13,8 @@ import { ElectionRules } from './election-rules.ts';
 const INITIAL_INDEX = 5;
 /** A peer rejects votes for this long after a message from its leader: 10 ticks, less a margin. */
 const VOTE_LEASE_US = 8_000_000;
+/** TiKV's `raft-store-max-leader-lease`. Not imported, so that a store's longer lease is found. */
+const LEASE_US = 9_000_000;
 const NEVER = Number.NEGATIVE_INFINITY;
 
 /** A peer's history, against which its later steps are checked. */

@@ -1,9 +1,9 @@
 import { say } from '../../../rules/message.ts';
 import type { Key } from '../../shared/key.ts';
 import type { Decision } from '../../tikv/index.ts';
-import { isOlder, overlaps } from '../../tikv/region/epoch.ts';
 import type { RegionInfo } from '../../tikv/request.ts';
 import { keyPart } from '../message-parts.ts';
+import { isOlder, overlaps } from '../region-predicates.ts';
 import type { Assertions } from './assertions.ts';
 import { transactionOf } from './effects.ts';
 

@@ -2,10 +2,9 @@
 
 import { SECOND_US } from '../../../base/time-units.ts';
 import { say } from '../../../rules/message.ts';
-import { isReplicated } from '../../pd/inventory/region-view.ts';
 import { fastStepUs } from '../../pd/operators/steps.ts';
 import { physicalMs, virtualUs } from '../../shared/timestamp.ts';
-import { isOlder } from '../../tikv/region/epoch.ts';
+import { hasOnlyVoters, isOlder } from '../region-predicates.ts';
 import type { AuditLog } from './audit-log.ts';
 import { type Audit, leaderOf, type PdLeader, type Replicas } from './audited-cluster.ts';
 import {
@@ -86,7 +85,7 @@ function watchView(log: AuditLog, { name, coordinator, routes }: PdLeader, repli
         region: id,
       },
     });
-  } else if (!isReplicated(report, coordinator.cluster.config.maxReplicas)) {
+  } else if (!hasOnlyVoters(report.region, coordinator.cluster.config.maxReplicas)) {
     const roles = region.peers.map(({ role }) => role).join(', ');
     log.transient(`replicas ${id} ${epoch.confVer}`, {
       rule: 'liveness.pd.replicas',

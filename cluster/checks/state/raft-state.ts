@@ -3,8 +3,8 @@ import { type Message, say } from '../../../rules/message.ts';
 import type { ConfState, HardState } from '../../raft/index.ts';
 import type { PeerStorage } from '../../tikv/index.ts';
 import type { Peer } from '../../tikv/peer.ts';
-import { isOlder } from '../../tikv/region/epoch.ts';
 import type { PeerRole, RegionInfo } from '../../tikv/request.ts';
+import { isOlder } from '../region-predicates.ts';
 import type { AuditLog } from './audit-log.ts';
 import type { Replica, Replicas } from './audited-cluster.ts';
 

@@ -2,10 +2,10 @@
 
 import { say, txn } from '../../../rules/message.ts';
 import type { PeerStorage } from '../../tikv/index.ts';
-import { isOlder, overlaps } from '../../tikv/region/epoch.ts';
 import type { RegionInfo } from '../../tikv/request.ts';
 import { contains, samePeers, sameRange } from '../events/region-rules.ts';
 import { keyPart } from '../message-parts.ts';
+import { isOlder, overlaps } from '../region-predicates.ts';
 import type { AuditLog } from './audit-log.ts';
 import type { Regions, Replica, Replicas } from './audited-cluster.ts';
 
