@@ -141,11 +141,16 @@ test('Ctrl-C keeps the verdict of a large run where a sent signal kills, as on W
     const { kill } = ChildProcess.prototype;
     ChildProcess.prototype.kill = function () { return kill.call(this, 'SIGKILL'); };`;
   const preload = `--import=data:text/javascript,${encodeURIComponent(windows)}`;
-  const flags = ['--no-config', '--nemesis=none', '--run-time=300h', `--accounts=${MANY_ACCOUNTS}`];
+  const flags = [
+    '--no-config',
+    '--nemesis=none',
+    '--quota-probe=off',
+    `--accounts=${MANY_ACCOUNTS}`,
+  ];
   const args = [preload, PROGRAM, 'run', 'ledger', ...flags, '--json'];
   const running = execa(process.execPath, args, { cwd: folder, reject: false });
   for await (const line of running.iterable({ from: 'stderr' })) {
-    if (/ [1-9][\d,]* transfers/.test(line) && !running.killed) running.kill('SIGINT');
+    if (line.startsWith('safety') && !running.killed) running.kill('SIGINT');
   }
   expect(JSON.parse((await running).stdout)).toMatchObject({ endedEarly: { reason: 'interrupt' } });
 });

@@ -34,3 +34,55 @@ jobs:
           init-shell: none
       - run: echo "$RUNNER_TEMP/bin" >> "$GITHUB_PATH"
       - run: .ci/run
+
+  # The first tier, which includes applications in child processes, and the command itself.
+  desktop:
+    runs-on: ${{ matrix.system }}
+    timeout-minutes: 30
+    strategy:
+      fail-fast: false
+      matrix:
+        system: [macos-latest, windows-latest]
+    steps:
+      - uses: actions/checkout@v6
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 24
+          cache: npm
+      - run: npm ci
+      - run: npm test
+      - run: npx wavetank run ledger --run-time 1m --seed 1
+
+  alpine:
+    runs-on: ubuntu-latest
+    container: node:24-alpine
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v6
+      - run: npm ci
+      - run: npm test
+      - run: npx wavetank run ledger --run-time 1m --seed 1
+
+  # pnpm starts a command through a shell script, from a linked folder.
+  pnpm:
+    runs-on: ubuntu-latest
+    timeout-minutes: 10
+    steps:
+      - uses: actions/checkout@v6
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 24
+          cache: npm
+      - run: npm ci --ignore-scripts
+      - run: npm pack --pack-destination "$RUNNER_TEMP"
+      - run: npm install --global pnpm@10
+      - name: the ledger and the wallet in a new project
+        working-directory: ${{ runner.temp }}
+        run: |
+          mkdir project && cd project
+          echo '{ "type": "module" }' > package.json
+          pnpm add ../wavetank-*.tgz mysql2
+          pnpm exec wavetank run ledger --run-time 1m --seed 1
+          cp node_modules/wavetank/examples/wallet/* .
+          cp pay-once.ts pay.ts
+          pnpm exec wavetank run ./wallet.mjs --run-time 10s --seed 1

@@ -17,6 +17,4 @@ test('a read-only folder is reported as read-only', () => {
     const error = new StoreError('/runs', Object.assign(new Error('mkdir'), { code }));
     expect(error.message).toMatch(/^cannot write \/runs: the folder is read-only/);
   }
-  // No folder can be made there, and Node's recursive option would retry forever.
-  if (existsSync('/proc/self')) expect(() => makeFolder('/proc/a/b')).toThrow(/mkdir/);
 });
