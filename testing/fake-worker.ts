@@ -161,7 +161,8 @@ function summary(seed, runDir, verdict, exitCode, name, cause) {
   return {
     schema: 'wavetank.run/1', verdict, exitCode, cause, seed, runDir, hash: 'abc' + seed,
     simulatedSeconds: 100, wallSeconds: 2, peakMemoryBytes: 1000,
-    checks: [{ name, verdict, cause }],
+    check: verdict === 'valid' ? '' : name, checks: [{ name, verdict, cause }],
+    ...(cause.startsWith('interrupted') && { interrupted: true }),
   };
 }
 `;

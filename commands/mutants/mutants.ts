@@ -2,10 +2,12 @@ import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import pLimit from 'p-limit';
 import { cached } from '../../base/cached.ts';
+import { decidingCheck } from '../../checker/checker.ts';
 import type { ReportedCheck, RunReport, RunSummary } from '../../reports/model/run-report.ts';
 import { anomalyIn } from '../../runner/run/anomaly.ts';
 import { replayCommand } from '../../runner/settings/replay-command.ts';
 import { writePlan } from '../../runner/settings/write-yaml.ts';
+import { decidingCheckOf } from '../../runner/store/deciding-check.ts';
 import { FILES } from '../../runner/store/run-folder.ts';
 import { StoreError } from '../../runner/store/store-error.ts';
 import { type RunEnd, runInWorker } from '../../runner/worker/run-in-worker.ts';
@@ -186,9 +188,9 @@ function finding(end: RunEnd): Detection {
   if (end.kind !== 'verdict') {
     return { ...nothing, verdict: 'failed', check: 'worker', cause: end.cause };
   }
-  const { verdict, cause, wallSeconds, runDir, checks } = end.summary;
+  const { verdict, cause, wallSeconds, runDir } = end.summary;
   if (verdict !== 'invalid') {
-    const culprit = checks.find((check) => check.verdict !== 'valid' && check.cause === cause);
+    const culprit = decidingCheckOf(end.summary);
     return { ...nothing, verdict, check: culprit?.name ?? '', cause, wallSeconds };
   }
   const report = JSON.parse(readFileSync(join(runDir, FILES.report), 'utf8')) as RunReport;
@@ -207,7 +209,7 @@ function firstAlarm(
   const { cause } = report.summary;
   const invalid = report.checks.filter(({ verdict }) => verdict === 'invalid');
   const alarms = invalid.map(alarmOf);
-  const culprit = invalid.find((check) => check.cause === cause);
+  const culprit = decidingCheck(invalid);
   const atUs = culprit?.atUs;
   const check = culprit === undefined ? 'run' : alarmOf(culprit);
   const startUs = report.phases.find((phase) => phase.name === 'safety')?.fromUs ?? 0;

@@ -115,6 +115,8 @@ export interface RunSummary {
   readonly exitCode: number;
   /** Reason for the verdict, in one sentence. Never empty. */
   readonly cause: string;
+  /** The check that decided the verdict; empty if the run is valid, absent before 0.4.0. */
+  readonly check?: string;
   /** Name of the case. */
   readonly case: string;
   /** The simulated TiDB version, such as `v8.5.0`, or the product and version of real servers. */
@@ -135,6 +137,8 @@ export interface RunSummary {
   readonly simulatedSeconds: number;
   /** Present if the workload ended before the run time was over. */
   readonly endedEarly?: EarlyEnd;
+  /** Present if an interrupt kept the run from completing; absent before 0.4.0. */
+  readonly interrupted?: true;
   /** Wall time that the run took. */
   readonly wallSeconds: number;
   /** Number of simulated events; 0 on real servers. */

@@ -155,7 +155,7 @@ function canRunInPage({ result, options }: ReportInput): boolean {
 
 function summarize(input: ReportInput, headline: RunReport['headline']): RunSummary {
   const { options, result, paths } = input;
-  const { verdict, cause } = compose(result.checks);
+  const { verdict, cause, check } = compose(result.checks);
   const seededDefects = options.bugs.map((name) => ({ name, effect: BUGS[name as BugName] }));
   const coverage = composeCoverage(result, options.case);
   const sqlCombinations = result.checks.find((check) => check.combinations)?.combinations;
@@ -166,6 +166,7 @@ function summarize(input: ReportInput, headline: RunReport['headline']): RunSumm
     verdict,
     exitCode: result.crashed ? EXIT.crashed : exitCodeOf(verdict, result.checks),
     cause: cause === '' ? evidenceOfValid(input, coverage) : cause,
+    check,
     case: labelOf(options.case),
     profile: input.version,
     scale: formatScale(options.scaleDenominator),
@@ -176,6 +177,7 @@ function summarize(input: ReportInput, headline: RunReport['headline']): RunSumm
     hash: result.hash,
     simulatedSeconds: result.simulatedUs / SECOND_US,
     ...(result.endedEarly && { endedEarly: result.endedEarly }),
+    ...(result.interrupted && { interrupted: true }),
     wallSeconds: input.wallSeconds,
     events: result.events,
     peakMemoryBytes: input.peakMemoryBytes,

@@ -3,6 +3,7 @@ import type { RunSummary, SummaryCheck } from '../../reports/model/run-report.ts
 import type { Anomaly } from '../../reports/model/shrink-report.ts';
 import { oneLine } from '../../reports/text/terminal.ts';
 import { isRuleId, isSubRule, mainRuleOf } from '../../rules/catalogue/index.ts';
+import { decidingCheckOf } from '../store/deciding-check.ts';
 
 /** Two runs fail in the same way if they violate the same rule. */
 
@@ -13,9 +14,10 @@ export interface Failure extends Anomaly {
 }
 
 /** The anomaly that decided the verdict of an invalid run; undefined for any other run. */
-export function anomalyOf({ verdict, cause, checks, headline }: RunSummary): Anomaly | undefined {
+export function anomalyOf(summary: RunSummary): Anomaly | undefined {
+  const { verdict, cause, headline } = summary;
   if (verdict !== 'invalid') return undefined;
-  const culprit = checks.find((check) => check.verdict === 'invalid' && check.cause === cause);
+  const culprit = decidingCheckOf(summary);
   if (culprit === undefined || culprit.rule !== undefined) return culprit && anomalyIn(culprit);
   // Older releases saved no rule. Their format is fixed: an invariant's name begins the cause.
   const [invariant = ''] = cause.split(':');

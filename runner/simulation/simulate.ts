@@ -61,6 +61,7 @@ interface Ending {
   /** Why the run cannot continue, if it cannot. */
   readonly why: string | undefined;
   readonly crashed: boolean;
+  readonly interrupted?: boolean;
 }
 
 const FINISHED: Ending = { why: undefined, crashed: false };
@@ -113,7 +114,9 @@ class Simulation {
       events: outcome.events,
     });
     const breaches = this.checker.breaches();
-    const result = { ...outcome, breaches, checks: [...checks, ...compared] };
+    const { interrupted = ending.why === undefined && this.earlyEnd?.reason === 'interrupt' } =
+      ending;
+    const result = { ...outcome, breaches, interrupted, checks: [...checks, ...compared] };
     const audited = this.withShortfall(this.withFinalAudit(result));
     return { ...audited, scene: inspection && composeScene(audited.checks, inspection) };
   }
@@ -274,7 +277,8 @@ class Simulation {
         observer.stopping() || (name === 'setup' && observer.finishing?.() === 'interrupt');
       if (isStopping || obstacle !== undefined) {
         this.stopped = true;
-        box.ending ??= this.aborted(obstacle ?? 'interrupted', name);
+        const interrupted = obstacle === undefined;
+        box.ending ??= { ...this.aborted(obstacle ?? 'interrupted', name), interrupted };
       }
       const timeoutUs = PHASE_TIMEOUT_US + PHASE_TIMEOUT_SHARE * fromUs;
       const isOverdue = cluster.nowUs() > phase.untilUs + timeoutUs;

@@ -153,4 +153,6 @@ export interface SimulationResult {
   readonly simulatedUs: number;
   /** Whether the run ended because the code of the case threw. */
   readonly crashed: boolean;
+  /** Whether an interrupt kept it from completing. */
+  readonly interrupted?: boolean;
 }

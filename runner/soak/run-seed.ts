@@ -3,6 +3,7 @@ import { warn } from '../run/warn.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { replayCommand } from '../settings/replay-command.ts';
 import { stoppedAt } from '../simulation/early-end.ts';
+import { decidingCheckOf } from '../store/deciding-check.ts';
 import { runsIn } from '../store/run-folder.ts';
 import { StoreError } from '../store/store-error.ts';
 import { findingOnDisk } from '../worker/finding-on-disk.ts';
@@ -190,10 +191,10 @@ async function replayed(
 
 function findingOfRun(end: Exclude<RunEnd, { readonly kind: 'stopped' }>): Ending {
   if (end.kind !== 'verdict') return { outcome: end.kind, check: 'worker', cause: end.cause };
-  const { cause, checks, headline } = end.summary;
+  const { cause, headline } = end.summary;
   const outcome = passedUntilInterrupt(end.summary) ? 'valid' : outcomeOfRun(end.summary);
   if (outcome === 'valid') return { outcome, check: '', cause };
-  const culprit = checks.find((check) => check.verdict !== 'valid' && check.cause === cause);
+  const culprit = decidingCheckOf(end.summary);
 
   return {
     outcome,

@@ -1,7 +1,9 @@
 /** Seeds with equal signatures have probably found the same defect. */
+
 import type { Signatures } from '../../reports/causes.ts';
 import type { RunSummary, SummaryCheck } from '../../reports/model/run-report.ts';
 import { isInvariant, isSubRule } from '../../rules/catalogue/index.ts';
+import { type DecidedRun, decidingCheckOf } from '../store/deciding-check.ts';
 import type { SeedResult } from './results-log.ts';
 
 /** Longer texts are truncated. */
@@ -38,12 +40,10 @@ function signatureOfCheck({ name, cause, rule, variant }: SummaryCheck): string 
 }
 
 /** The signatures of a run: that of the deciding check, and those of the other violations. */
-export function signaturesOf(
-  summary: Pick<RunSummary, 'verdict' | 'cause' | 'checks' | 'headline'>,
-): Signatures {
+export function signaturesOf(summary: DecidedRun & Pick<RunSummary, 'headline'>): Signatures {
   const { verdict, cause, checks, headline } = summary;
   if (verdict === 'valid') return { signature: '' };
-  const deciding = checks.find((check) => check.verdict === verdict && check.cause === cause);
+  const deciding = decidingCheckOf(summary);
   const also = checks
     .filter((check) => check.verdict === 'invalid' && check !== deciding)
     .map(signatureOfCheck);

@@ -62,11 +62,8 @@ export function passedUntilInterrupt({ endedEarly, checks }: RunSummary): boolea
 }
 
 /** Whether a run was interrupted before it found a violation. */
-function wasInterrupted({ verdict, checks }: RunSummary): boolean {
-  if (verdict !== 'unknown') return false;
-  return checks.some(
-    ({ name, cause }) => name === 'run.complete' && cause.startsWith('interrupted'),
-  );
+function wasInterrupted({ verdict, interrupted }: RunSummary): boolean {
+  return verdict === 'unknown' && interrupted === true;
 }
 
 /** Appends the standard error of a failed worker to `worker.log`. */
