@@ -136,7 +136,7 @@ test('a run whose heap fills up ends with all checks, and says how to run longer
   expect(run.exitCode).toBe(3);
 });
 
-test('Ctrl-C keeps the verdict of a large run where a sent signal kills, as on Windows', async () => {
+test('Ctrl-C keeps the verdict of a large run even if signals kill, as on Windows', async () => {
   const windows = `import { ChildProcess } from 'node:child_process';
     const { kill } = ChildProcess.prototype;
     ChildProcess.prototype.kill = function () { return kill.call(this, 'SIGKILL'); };`;

@@ -1,4 +1,5 @@
 import { SECOND_US } from '../../base/time-units.ts';
+import { PD_DELAYS } from '../shared/background-work.ts';
 
 const MINUTE_US = 60 * SECOND_US;
 const MIB = 1024 * 1024;
@@ -43,7 +44,7 @@ function defaults(denominator: number, mergeMib: number) {
     maxMergeRegionBytes: shrink(mergeMib * MIB),
     maxMergeRegionKeys: shrink(mergeMib * 10_000),
     /** It also skips regions that were split within this time, and all regions after PD's start. */
-    splitMergeIntervalUs: 60 * MINUTE_US,
+    splitMergeIntervalUs: PD_DELAYS.splitMergeIntervalUs,
     /** A region may not be merged into a neighbour larger than this. */
     maxMergeTargetBytes: shrink(500 * MIB),
     /** Merge only with the next region, never with the one before. */
@@ -51,7 +52,7 @@ function defaults(denominator: number, mergeMib: number) {
     /** Time without a heartbeat after which a store is disconnected and gets no more work. */
     storeDisconnectedUs: 20 * SECOND_US,
     /** Time without a heartbeat after which a store is down and its peers are replaced. */
-    maxStoreDownTimeUs: 30 * MINUTE_US,
+    maxStoreDownTimeUs: PD_DELAYS.maxStoreDownTimeUs,
     /** How often PD checks for operators that need to be pushed. */
     pushIntervalUs: 500_000,
     /** Time after which a new PD leader schedules even if too few regions have reported. */

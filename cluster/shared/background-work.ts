@@ -1,3 +1,5 @@
+import { SECOND_US } from '../../base/time-units.ts';
+
 /**
  * The delays of background work, µs. By default they are ten minutes or more, which a short run
  * never reaches.
@@ -10,3 +12,9 @@ export interface BackgroundWork {
   /** PD's `max-store-down-time`, and TiKV's `max-peer-down-duration`. */
   readonly maxStoreDownTimeUs?: number;
 }
+
+/** PD's defaults. That of the GC lifetime is in the catalogue of system variables. */
+export const PD_DELAYS = {
+  splitMergeIntervalUs: 60 * 60 * SECOND_US,
+  maxStoreDownTimeUs: 30 * 60 * SECOND_US,
+} satisfies BackgroundWork;

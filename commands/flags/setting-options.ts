@@ -1,10 +1,11 @@
 import { type Command, Option } from 'commander';
 import { CASES, PRESET_SCALES } from '../../cases/index.ts';
+import { PD_DELAYS } from '../../cluster/shared/background-work.ts';
 import { costsAtScale } from '../../cluster/shared/costs.ts';
 import { PROFILES } from '../../cluster/shared/profiles.ts';
 import { GlobalVariables } from '../../cluster/tidb/language.ts';
 import { groupBy } from '../../reports/group-by.ts';
-import { DEFAULTS } from '../../runner/settings/defaults.ts';
+import { DEFAULTS, PANIC_DEFAULTS } from '../../runner/settings/defaults.ts';
 import { formatDuration } from '../../runner/settings/duration.ts';
 import { VARIABLES } from '../../runner/settings/options.ts';
 import { printed } from '../../runner/settings/replay-command.ts';
@@ -71,11 +72,6 @@ export function settingOption(setting: Setting<unknown>, otherwise = (): string 
 const WITHOUT_VALUE: Partial<Record<SettingName, string>> = {
   seed: 'a new one for each run',
   tmpStorageQuotaBytes: 'no limit',
-  onPanic: 'continue',
-  knownPanic: 'fail',
-  gcLifeTimeUs: '10m',
-  splitMergeIntervalUs: '1h',
-  maxStoreDownTimeUs: '30m',
   memoryMix: 'no readers',
   quotaProbe: 'on for the ledger and generated-sql from TiDB v7.6, otherwise off',
 };
@@ -84,6 +80,12 @@ const WITHOUT_VALUE: Partial<Record<SettingName, string>> = {
 export function defaultOf(name: SettingName): string {
   return WITHOUT_VALUE[name] ?? usualValue(name);
 }
+
+/** Settings whose default is that of a system variable. */
+const FROM_VARIABLE: Partial<Record<SettingName, string>> = {
+  ...VARIABLES,
+  gcLifeTimeUs: 'tidb_gc_life_time',
+};
 
 /** A longer list of cases is shortened to "other cases". */
 const CASES_NAMED = 3;
@@ -98,9 +100,9 @@ let variables: GlobalVariables | undefined;
 function usualValue(name: SettingName): string {
   const { preset, profile } = DEFAULTS;
   const scaleDenominator = PRESET_SCALES[preset];
-  const fixed: Settings = { ...DEFAULTS, scaleDenominator };
+  const fixed: Settings = { ...DEFAULTS, ...PANIC_DEFAULTS, ...PD_DELAYS, scaleDenominator };
   if (fixed[name] !== undefined) return printed(name, fixed[name]);
-  const variable = Object.entries(VARIABLES).find(([setting]) => setting === name)?.[1];
+  const variable = FROM_VARIABLE[name];
   if (variable === undefined) return valueByCase(name, scaleDenominator);
   variables ??= new GlobalVariables(PROFILES[profile], costsAtScale(scaleDenominator));
   const value = SETTINGS[name].scalar.parse(variables.get(variable).toLowerCase());

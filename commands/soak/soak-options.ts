@@ -2,6 +2,7 @@ import { availableParallelism } from 'node:os';
 import type { Command } from 'commander';
 import type { OutputFlags } from '../../runner/request/common-flags.ts';
 import type { RawFlags, Texts } from '../../runner/request/parse-flags.ts';
+import { formatDuration } from '../../runner/settings/duration.ts';
 import { SETTING_LIST, type SettingName } from '../../runner/settings/settings.ts';
 import { isGenerated, SWARM_DIMENSIONS } from '../../runner/soak/swarm.ts';
 import {
@@ -65,7 +66,7 @@ export function withSoakOptions(command: Command): Command {
     .option('--check-determinism', 'run each seed twice and compare the traces')
     .option(
       '--timeout <duration>',
-      'wall time limit for one seed (default: its longest run time, at least 15m)',
+      `wall time limit for one seed (default: its longest run time, at least ${formatDuration(SOAK_DEFAULTS.timeoutMs * 1000)})`,
     )
     .option('--keep-passing', 'also save valid runs')
     .option('--no-shrink', 'do not shrink failures (shrinking takes at most 10m)')

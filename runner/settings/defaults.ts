@@ -18,6 +18,12 @@ export const DEFAULTS = {
   out: 'store',
 } as const satisfies Settings;
 
+/** Apart from the others, because a run stores these settings only if they are given. */
+export const PANIC_DEFAULTS = {
+  onPanic: 'continue',
+  knownPanic: 'fail',
+} as const satisfies Settings;
+
 /** An application notices a fault within seconds, so many short runs find more than a long one. */
 const APPLICATION_DEFAULTS = {
   ...DEFAULTS,

@@ -14,6 +14,7 @@ import { PROFILES } from '../../cluster/shared/profiles.ts';
 import { Rng } from '../../cluster/sim/rng.ts';
 import type { ClusterOptions, LoadableCluster } from '../../cluster/surface.ts';
 import { decidePlan, generatorOf } from '../settings/decide-plan.ts';
+import { PANIC_DEFAULTS } from '../settings/defaults.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { systemVariables } from '../settings/options.ts';
 import { type Embedding, isEmbedded } from './embedding.ts';
@@ -76,8 +77,8 @@ export function assemble(
     generator: generatorOf(options),
     runTimeUs,
     stopAtUs: options.stopAtUs,
-    finishesOnPanic: memory.onPanic === 'finish',
-    expectsKnownPanic: memory.knownPanic === 'expect',
+    finishesOnPanic: (memory.onPanic ?? PANIC_DEFAULTS.onPanic) === 'finish',
+    expectsKnownPanic: (memory.knownPanic ?? PANIC_DEFAULTS.knownPanic) === 'expect',
     random,
     observer,
   };
