@@ -27,7 +27,7 @@ type Outcome = Omit<CheckResult, 'name' | 'examined' | 'unit'>;
 export class Findings extends Collector {
   /** Remark that is reported if the check is valid. */
   note: string | undefined = undefined;
-  private doubt: Outcome | undefined = undefined;
+  private unknownOutcome: Outcome | undefined = undefined;
 
   constructor(private readonly rule: RuleId) {
     super();
@@ -45,15 +45,15 @@ export class Findings extends Collector {
   }
 
   copy(): Findings {
-    const { rule, note, doubt } = this;
-    const copy: Findings = Object.assign(new Findings(rule), { note, doubt });
+    const { rule, note, unknownOutcome } = this;
+    const copy: Findings = Object.assign(new Findings(rule), { note, unknownOutcome });
     copy.adopt(this);
     return copy;
   }
 
   /** Makes the verdict `unknown`, unless a violation is found. */
   inconclusive(cause: string, ops: readonly number[] = []): void {
-    this.doubt = { verdict: 'unknown', cause, ops };
+    this.unknownOutcome = { verdict: 'unknown', cause, ops };
   }
 
   outcome(): Outcome {
@@ -66,7 +66,7 @@ export class Findings extends Collector {
     const [first, ...others] = violations;
     if (first === undefined) {
       const valid = { verdict: 'valid', cause: '', ops: [], ...(note && { note }) } as const;
-      return { ...(this.doubt ?? valid), ...counts };
+      return { ...(this.unknownOutcome ?? valid), ...counts };
     }
     const total = violations.reduce((sum, one) => sum + this.timesViolated(one.rule), 0);
     const cause = renderCause(first, total);

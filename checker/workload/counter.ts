@@ -38,7 +38,7 @@ export class CounterChecker extends StreamingChecker {
   /** Whether the format omits `:final?`, as a log does. */
   private lacksFinalMarks = false;
   /** The first read outside its bounds, if it is unknown whether that read had to be correct. */
-  private doubt: string | undefined = undefined;
+  private unknownCause: string | undefined = undefined;
 
   constructor(
     scalars: Scalars,
@@ -92,7 +92,7 @@ export class CounterChecker extends StreamingChecker {
       },
     });
     if (this.finalReads.size === 0)
-      return reads > 0 ? this.doubt : 'no read of a counter succeeded';
+      return reads > 0 ? this.unknownCause : 'no read of a counter succeeded';
     const which = this.lacksFinalMarks ? 'after "Waiting for recovery"' : 'marked :final?';
     this.log.notes.push(`only the reads ${which} were checked, as Maelstrom does`);
     return reads > 0 ? undefined : 'no final read of a counter succeeded';
@@ -117,7 +117,7 @@ export class CounterChecker extends StreamingChecker {
     };
     if (isFinal || !this.lacksFinalMarks) this.log.add('wrong-count', [read], explain);
     else {
-      this.doubt ??=
+      this.unknownCause ??=
         `${explain(this.operations.name(read))}, but Maelstrom checks only final reads, ` +
         'and this format does not mark them: check history.edn of the same run';
     }

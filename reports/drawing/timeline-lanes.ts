@@ -127,12 +127,12 @@ const SHORTEST_US = 1_000_000;
  * that time.
  */
 export function drawScene(
-  { reigns }: Scene,
+  { reigns: periods }: Scene,
   { faults, headline }: Pick<RunReport, 'faults' | 'headline'>,
   atUs: number,
 ): TimeWindow & { readonly lanes: readonly Lane[] } {
   const blamed = headline?.evidence?.nodes ?? [];
-  const shown = reigns.slice(-TERMS_DRAWN);
+  const shown = periods.slice(-TERMS_DRAWN);
 
   const nodes = [...new Set([...shown.map(({ node }) => node), ...blamed])].sort();
   const hits = faults.filter((fault) => fault.tookEffect && fault.atUs <= atUs);

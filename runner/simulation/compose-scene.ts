@@ -19,8 +19,8 @@ export function composeScene(
   const { component, region = 0 } = evidence;
   const { leaders, borders, leases, issues } = cluster.leadership(region);
   if (component === 'pd') {
-    const reigns = leases.map((lease) => periodOf(lease, atUs, PD_LEADER));
-    return sceneOf('PD', reigns, issues.map(issued));
+    const periods = leases.map((lease) => periodOf(lease, atUs, PD_LEADER));
+    return sceneOf('PD', periods, issues.map(issued));
   }
   if ((component !== 'raft' && component !== 'region') || leaders.length === 0) return undefined;
   const subject = `region ${region}`;
@@ -29,17 +29,17 @@ export function composeScene(
     node: '',
     text: `${subject} has ${change.text}`,
   }));
-  const reigns = leaders.map((leader) => periodOf(leader, atUs, `term ${leader.term}`));
-  return sceneOf(subject, reigns, changes);
+  const periods = leaders.map((leader) => periodOf(leader, atUs, `term ${leader.term}`));
+  return sceneOf(subject, periods, changes);
 }
 
-function sceneOf(subject: string, reigns: LeaderPeriod[], others: SceneStep[]): Scene {
-  const elections = reigns.map(({ node, fromUs: atUs, label }) => {
+function sceneOf(subject: string, periods: LeaderPeriod[], others: SceneStep[]): Scene {
+  const elections = periods.map(({ node, fromUs: atUs, label }) => {
     const term = label === PD_LEADER ? '' : ` in ${label}`;
     return { node, atUs, text: `became leader of ${subject}${term}` };
   });
   const steps = [...elections, ...others].sort((a, b) => a.atUs - b.atUs).slice(-STEPS);
-  return { title: `Leader history of ${subject}`, reigns, steps };
+  return { title: `Leader history of ${subject}`, reigns: periods, steps };
 }
 
 function periodOf(

@@ -140,9 +140,9 @@ function movableRegion(context: ScheduleContext, source: StoreInfo): RegionHeart
   const isSmall = cluster.regionCount < SMALL_CLUSTER;
   const draw = (role: RoleOnStore) =>
     cluster.randomRegion(source, role, rng, (one) => {
-      const isWell = role === 'pending' ? one.downPeers.length === 0 : isHealthy(one);
-      const isWorthy = isSmall || one.approximateSizeBytes > config.emptyRegionBytes;
-      return isWell && isWorthy && isReplicated(one, config.maxReplicas);
+      const isHealthyEnough = role === 'pending' ? one.downPeers.length === 0 : isHealthy(one);
+      const isLargeEnough = isSmall || one.approximateSizeBytes > config.emptyRegionBytes;
+      return isHealthyEnough && isLargeEnough && isReplicated(one, config.maxReplicas);
     });
   return draw('pending') ?? draw('followers') ?? draw('leaders');
 }
