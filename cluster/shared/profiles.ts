@@ -153,7 +153,7 @@ const MEMORY = {
    * quota panics, or each one does (from v6.3).
    */
   panics: ['once', 'always', 'always'],
-  /** Error of a cancelled statement: 1105 with a short message, or 8175 and 8176 (from v7.6). */
+  /** Error of a cancelled statement: 1105 (`short`), or 8175 and 8176 (`typed`, from v7.6). */
   quotaError: ['short', 'short', 'typed'],
   /** Folder of TiDB's packages in stack traces (`pkg/` from v7.4). */
   packageRoot: ['', '', 'pkg/'],
@@ -173,7 +173,7 @@ const MEMORY = {
 const OPERATORS = {
   /**
    * Parallel aggregations (`tidb_enable_parallel_hashagg_spill`) and sorts can spill to disk (from
-   * v8.0; see `FlaggedSpill`).
+   * v8.0).
    */
   flaggedSpill: [false, false, true],
   /** Factor applied to the tracked size of Go map buckets. */
