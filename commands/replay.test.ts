@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { wavetankIn } from '../testing/command-line.ts';
 import { counterCase, newProject, SHORT } from '../testing/own-case.ts';
 
-test('replay notices a changed bound value, result or rule, and prints the new verdict', async () => {
+test('replay notices a changed bound value, result or rule, and prints the verdict', async () => {
   const project = newProject();
   const after = (change: Parameters<typeof counterCase>[0], ...args: string[]) => {
     writeFileSync(join(project, 'steps.mjs'), counterCase(change));

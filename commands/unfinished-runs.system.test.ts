@@ -57,7 +57,7 @@ test('a violation outside the history survives a full disk', async () => {
   await expectEverywhere(project, 'invalid');
 });
 
-test('a suspended run is in progress; once killed, its partial history proves nothing', async () => {
+test('a suspended run is in progress; if killed, its partial history proves nothing', async () => {
   const project = newProject();
   writeFileSync(join(project, 'steps.mjs'), counterCase({ step: 1 }));
   const run = start(project, 'run', './steps.mjs', ...ENDLESS);
