@@ -12,6 +12,10 @@ export interface Capabilities {
   readonly checksTable?: boolean;
   /** It locks rows without changing them, which TiDB's embedded store gets wrong. */
   readonly locksUnchangedRows?: boolean;
+  /**
+   * It tries to make one TiDB node fail, which it observes itself. On real servers it is the fault.
+   */
+  readonly searchesMemory?: boolean;
   /** Its operations that do not count as load, besides those of every case. */
   readonly housekeeping?: readonly string[];
   /** Gaps that its checks do not cover, one sentence each. */
@@ -39,5 +43,14 @@ export const GENERATED_SQL_CAPABILITIES: Capabilities = {
     'Isolation: clients share only one table, on which they compete for unique keys.',
     'Functions: most date, string, mathematical and JSON functions are compared only between ' +
       'equivalent queries, so a function that is always wrong is not detected.',
+  ],
+};
+
+export const MEMORY_CAPABILITIES: Capabilities = {
+  searchesMemory: true,
+  requiresQuota: true,
+  notChecked: [
+    'Results: a statement is compared only with itself, so one that is always wrong is not detected.',
+    'Commits: every write is rolled back.',
   ],
 };

@@ -3,6 +3,7 @@ import type { HistorySink } from '../checker/history.ts';
 import type { SessionSource } from '../cluster/shared/session.ts';
 import type { CaseRandom } from './case-definition.ts';
 import type { Deadline } from './deadline.ts';
+import type { ServerAccess } from './memory/server-access.ts';
 
 /** Everything that a case may use: sessions, time, randomness and the history. */
 export interface CaseContext {
@@ -17,6 +18,12 @@ export interface CaseContext {
   readonly isVirtual: boolean;
   /** Absent on real servers. */
   readonly simulatedSql?: SimulatedSql | undefined;
+  /** A TiDB node with its evidence, for a case that searches for memory defects. */
+  readonly server?: ServerAccess | undefined;
+  /**
+   * Whether a fault has been active since that time, or so shortly before that it may still act.
+   */
+  hadFaultSince?(us: number): boolean;
   /** The random stream with this label. Request each label only once. */
   rng(label: string): CaseRandom;
   /** Whether the run is being aborted; clients must then start no new operation. */

@@ -14,6 +14,7 @@ import {
   type Capabilities,
   GENERATED_SQL_CAPABILITIES,
   LEDGER_CAPABILITIES,
+  MEMORY_CAPABILITIES,
 } from './capabilities.ts';
 import type { Case } from './case.ts';
 import type { Application, CaseDefinition, Deployment } from './case-definition.ts';
@@ -27,6 +28,7 @@ import {
   type LedgerPreset,
 } from './ledger/ledger-options.ts';
 import { LONG_FORK } from './long-fork.ts';
+import { MemoryCase } from './memory/index.ts';
 import { MONOTONIC } from './monotonic.ts';
 import { REGISTER } from './register.ts';
 import { SEQUENTIAL } from './sequential.ts';
@@ -105,6 +107,14 @@ export const CASES = {
       new GeneratedSqlCase({ ...generatedSqlDefaults(request), ...request.caseOverrides }),
     capabilities: GENERATED_SQL_CAPABILITIES,
   },
+  memory: {
+    summary:
+      'generated statements under memory pressure; each must degrade, and leave nothing behind',
+    takes: ['transfersPerSecond'],
+    defaults: memoryDefaults,
+    make: (request) => new MemoryCase({ ...memoryDefaults(request), ...request.caseOverrides }),
+    capabilities: MEMORY_CAPABILITIES,
+  },
 } as const satisfies Readonly<Record<string, CaseKind>>;
 
 /** A user-defined case has none. */
@@ -144,6 +154,11 @@ const PACED = { transfersPerSecond: 30 } as const;
 /** An operation of this case has several statements, each parsed and planned separately. */
 function generatedSqlDefaults({ preset }: Pick<CaseRequest, 'preset'>) {
   return { ...GENERATED_SQL_DEFAULTS, transfersPerSecond: preset === 'hot' ? undefined : 2 };
+}
+
+/** A statement of this case is executed about ten times. */
+function memoryDefaults({ preset }: Pick<CaseRequest, 'preset'>) {
+  return { concurrency: 1, transfersPerSecond: preset === 'hot' ? undefined : 0.05 };
 }
 
 function kindOf<Options extends TransactionOptions>(workload: Workload<Options>): CaseKind {

@@ -83,3 +83,9 @@ export function numberOf(datum: Datum | undefined): number {
 export function integerOrNull(datum: Datum | undefined): number | bigint | null {
   return datum === null ? null : integerOf(datum);
 }
+
+/** For a statement whose failure changes nothing. Rethrows any error but that of the database. */
+export function ignoreFailure(error: unknown): undefined {
+  failureText(error);
+  return undefined;
+}

@@ -4,7 +4,14 @@ import { withRunLength } from '../runner/request/run-length-flags.ts';
 import { splitList } from '../runner/settings/settings.ts';
 import { wavetankVersion } from '../runner/store/version.ts';
 import { withCheckOptions } from './check/check-options.ts';
-import { withOut, withOutput, withSettings, withVerbose } from './flags/setting-options.ts';
+import {
+  withOtherTarget,
+  withOut,
+  withOutput,
+  withSettings,
+  withVerbose,
+  withYes,
+} from './flags/setting-options.ts';
 import { withHelp } from './help/help.ts';
 import { withMutantsOptions } from './mutants/mutants-options.ts';
 import { withQuotaOptions } from './quota/quota-options.ts';
@@ -41,11 +48,11 @@ export function buildProgram(
   const add = (heading: string, usage: string) => program.command(usage).helpGroup(heading);
   // For the workers of a soak, which must not outlive it.
   const tied = new Option('--tied', 'stop when standard input closes').hideHelp();
-  withVerbose(withOutput(withSettings(withRunLength(add(TEST, 'run [case]')))))
+  withVerbose(withOutput(withYes(withSettings(withRunLength(add(TEST, 'run [case]'))))))
     .description('run a case under faults and check its history')
     .option('--plan <file>', 'inject the faults of this plan file')
     .addOption(tied);
-  const soak = withSoakOptions(add(TEST, 'soak [case]'));
+  const soak = withYes(withSoakOptions(add(TEST, 'soak [case]')));
   const merge = soak
     .command('merge <folders...>')
     .description('merge the shards of a soak into one result');
@@ -58,10 +65,10 @@ export function buildProgram(
     .option('--plan <file>', 'validate this plan file and print it')
     .option('--json', 'print JSON instead of YAML');
   withReportOptions(add(INVESTIGATE, 'report [run]'));
-  withOutput(withOut(add(INVESTIGATE, 'replay [run]')))
+  withOutput(withOtherTarget(withOut(add(INVESTIGATE, 'replay [run]'))))
     .description('repeat a run, and compare its trace, history and verdict')
     .addOption(tied);
-  withShrinkOptions(add(INVESTIGATE, 'shrink [run]'));
+  withOtherTarget(withShrinkOptions(add(INVESTIGATE, 'shrink [run]')));
   withOut(withCheckOptions(add(CHECK, 'check <files...>')));
   withMutantsOptions(add(OTHER, 'mutants [names...]'));
   withReproduceOptions(add(TEST, 'reproduce <issue>'));

@@ -1,4 +1,5 @@
 import { count } from '../base/counted.ts';
+import { capabilitiesOf } from '../cases/index.ts';
 import { githubNoteOfRun } from '../reports/ci/github.ts';
 import type { RunSummary } from '../reports/model/run-report.ts';
 import { fitted, joined } from '../reports/text/terminal.ts';
@@ -17,6 +18,7 @@ import { addToIndex } from '../runner/soak/write-index.ts';
 import { EXIT } from '../runner/store/exit-code.ts';
 import type { StoreError } from '../runner/store/store-error.ts';
 import { pasteable } from './flags/pasteable.ts';
+import { confirmPressure } from './shared/confirm.ts';
 import { writeGithubNote } from './shared/github-output.ts';
 import { Interrupt } from './shared/interrupt.ts';
 import { printResult } from './shared/output.ts';
@@ -34,6 +36,7 @@ const FINISHING = 'finishing the run with all its checks (press Ctrl-C again to 
 /** `wavetank run`: runs a case, prints the result, and returns the verdict's exit code. */
 export async function runCommand(caseName: string | undefined, flags: RunFlags): Promise<number> {
   const { options, out } = await resolve(caseName, flags);
+  if (capabilitiesOf(options.case).searchesMemory) await confirmPressure(options.target, flags);
   const { accounts = 0 } = options.caseOverrides;
   const isLarge = accounts >= MANY_ACCOUNTS && options.target === undefined;
   if (isLarge && !isSupervised()) return supervise();
@@ -101,6 +104,8 @@ export async function replayCommand(
   run: string | undefined,
   flags: OutputFlags & OutFlags,
 ): Promise<number> {
+  const saved = await (await import('./findings/saved-findings.ts')).savedFindings(run, flags);
+  if (saved) return (await import('./findings/replay-findings.ts')).replayFindings(saved, flags);
   const folder = await runNamed(run, flags);
   // Imported late, so that usage errors appear at once.
   const { replay, replayAnswer } = await import('../runner/run/replay.ts');

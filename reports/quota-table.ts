@@ -2,7 +2,7 @@
 
 import { counted } from '../base/counted.ts';
 import { span } from '../base/virtual-time.ts';
-import type { Comparison, Execution } from '../checker/quota/sweep.ts';
+import type { Comparison, Execution } from '../checker/contract/execution.ts';
 import { groupBy } from './group-by.ts';
 import type { QuotaReport, TargetSweep } from './model/quota-sweep.ts';
 import { bytes } from './wording.ts';
@@ -122,6 +122,10 @@ export function conclusionsOf(target: TargetSweep): string[] {
   const rows = executions.find(({ result }) => result === 'reference')?.rows;
   const spilled = largest('spilled');
   const cancelled = largest('cancelled', 'panicked');
+  const wrong = Math.max(
+    0,
+    ...plain.filter(({ result }) => result === 'different').map((one) => one.quotaBytes),
+  );
   const tried = new Set(executions.flatMap(({ remedy }) => remedy ?? [])).size;
   const returns = rows === undefined ? '' : ` It returns ${counted(rows, 'row')}.`;
   const needsMore = sufficient === undefined && cancelled > 0;
@@ -132,6 +136,7 @@ export function conclusionsOf(target: TargetSweep): string[] {
     needsMore &&
       `No quota that was tried is enough: add --up-to=${bytes(8 * cancelled).replace(' ', '')} to try larger ones.`,
     inMemory === undefined && spilled > 0 && `It spilled to disk even at ${bytes(spilled)}.`,
+    wrong > 0 && `Its result first differed at ${bytes(wrong)}.`,
     cancelled > 0 && `It first ran out of memory at ${bytes(cancelled)}.`,
     ...(cancelled > 0 ? spillSwitchesOff : []).map(
       (setting) => `${setting} is off: turn it on, so that the query can spill to disk.`,

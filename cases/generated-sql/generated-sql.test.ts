@@ -9,7 +9,7 @@ import { drain } from '../../runner/run/run.ts';
 import type { Settings } from '../../runner/settings/settings.ts';
 import { runInMemory } from '../../testing/run-in-memory.ts';
 import { SimulatedSql } from '../../testing/sql/simulated-sql.ts';
-import { Choices } from './generate/choices.ts';
+import { Choices } from '../choices.ts';
 import { OperationGenerator } from './generate/operations.ts';
 import { Judge } from './judge.ts';
 import type { Step } from './step.ts';

@@ -6,7 +6,7 @@ import { assemble } from '../../runner/simulation/assemble.ts';
 import { simulateOnNode } from '../../runner/simulation/simulate-on-node.ts';
 import { UNWATCHED } from '../../runner/simulation/simulation.ts';
 import { optionsOfPlainSeed } from '../../tools/mutation/plain-seed.ts';
-import { Choices } from './generate/choices.ts';
+import { Choices } from '../choices.ts';
 import { operandOf, type Part } from './generate/probes/operand.ts';
 import { NARROW, PROBED_TABLE, randomTables } from './generate/schema.ts';
 import { Statement } from './generate/scope.ts';

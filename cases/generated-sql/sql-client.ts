@@ -1,10 +1,10 @@
 import type { Mismatch } from '../../checker/generated-sql/records.ts';
 import { classifyFailure } from '../../cluster/shared/errors.ts';
 import type { Session } from '../../cluster/shared/session.ts';
+import type { Choices } from '../choices.ts';
 import type { Client } from '../client.ts';
 import { type ArrivalSchedule, PacedClient } from '../pacing.ts';
 import { COMMITTED, giveUp, type TransactionEnd } from '../responses.ts';
-import type { Choices } from './generate/choices.ts';
 import { OperationGenerator } from './generate/operations.ts';
 import { Judge } from './judge.ts';
 import { type Server, sessionSettings } from './server.ts';

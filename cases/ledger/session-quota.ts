@@ -1,5 +1,5 @@
 import { ER } from '../../base/error-codes.ts';
-import { quotaEnding } from '../../checker/quota/quota-errors.ts';
+import { quotaEnding } from '../../checker/contract/errors.ts';
 import { ConnectionLost, SqlError } from '../../cluster/shared/errors.ts';
 import type { Session } from '../../cluster/shared/session.ts';
 import { failureText } from '../responses.ts';

@@ -1,5 +1,5 @@
+import { NO_SPACE } from '../contract/errors.ts';
 import { isSessionPanic } from './quota.ts';
-import { NO_SPACE } from './quota-errors.ts';
 import {
   type Episode,
   episodesOf,

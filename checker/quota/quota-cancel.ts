@@ -3,7 +3,7 @@ import type { ActionEvent, StatementEvent } from '../../cluster/tidb/index.ts';
 import { type Message, say } from '../../rules/message.ts';
 import { type StatementProblem, sqlDetail } from '../../rules/statement-problem.ts';
 import type { Findings } from '../check.ts';
-import { NO_SPACE } from './quota-errors.ts';
+import { NO_SPACE } from '../contract/errors.ts';
 import {
   atLeast,
   cancelsWithoutPanic,
@@ -13,6 +13,7 @@ import {
   percentOf,
 } from './quota-evidence.ts';
 import { blame } from './quota-problem.ts';
+import { objectionTo, recordOfStatement } from './simulated-record.ts';
 
 /**
  * Errors of a cancelled statement. Their messages continue, and end with the connection id. `OLD`
@@ -69,7 +70,7 @@ export function cancelProblem(
   version: string,
 ): StatementProblem | undefined {
   const rule = 'quota.clean-cancel';
-  const { errorCode, errorText = '', inTransaction } = statement;
+  const { errorCode, errorText = '' } = statement;
   const typed = statement.picked ? [SERVER, QUERY] : [QUERY];
   const errors = cancelsWithoutPanic(version) ? typed : [OLD];
   const codes = errors.map(({ code }) => code).join(' or ');
@@ -80,13 +81,8 @@ export function cancelProblem(
     const observed = errorText === '' ? 'it succeeded' : errorText;
     return { rule, text: `cancelled, but no error was sent: ${observed}`, expected, observed };
   }
-  if (inTransaction.before && !inTransaction.after) {
-    return {
-      rule,
-      text: 'cancelling the statement also ended its transaction',
-      ...TRANSACTION_ENDED,
-    };
-  }
+  const ended = objectionTo(recordOfStatement(statement), rule);
+  if (ended !== undefined) return ended;
   if (OTHERS.has(errorCode) || NO_SPACE.has(errorText)) return undefined;
   const prefix = `cancelled with error ${errorCode}`;
   const observed = `error ${errorCode}: ${errorText}`;
@@ -97,11 +93,6 @@ export function cancelProblem(
   const text = `${prefix}, but with the message of another error or connection: ${errorText}`;
   return { rule, text, expected: `error ${errorCode}: ${message} …${ending}`, observed };
 }
-
-export const TRANSACTION_ENDED = {
-  expected: 'the transaction is still open after the cancellation',
-  observed: 'the transaction had ended',
-};
 
 /** Actions of the hard limit that are tried before a statement is cancelled. */
 const DEGRADING: ReadonlySet<string> = new Set(['rate-limit', 'delegate', 'spill', 'sort-spill']);

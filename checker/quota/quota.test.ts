@@ -171,7 +171,7 @@ describe('no panic', () => {
       { actions: [] },
     ];
     for (const other of others) {
-      expect(outcomeOf('no-panic', { ...known, ...other })).toContain('caused a panic');
+      expect(outcomeOf('no-panic', { ...known, ...other })).toMatch(/^invalid: .* panic: /);
     }
   });
 
@@ -286,9 +286,9 @@ describe('a clean cancellation', () => {
 describe('no leak', () => {
   it('is violated by a leaked request or file', () => {
     const statements = [statement({ left: { ...statement({}).left, requests: 1, files: 2 } })];
-    expect(outcomeOf('no-leak', { statements })).toContain(
-      'leaked 1 request and 2 temporary files: select sum',
-    );
+    expect(outcomeOf('no-leak', { statements })).toContain('leaked 2 temporary files: select sum');
+    const asking = [statement({ left: { ...statement({}).left, requests: 1 } })];
+    expect(outcomeOf('no-leak', { statements: asking })).toContain('leaked 1 request: select sum');
   });
 
   it('is violated by a token that a reader never returns', () => {

@@ -1,6 +1,6 @@
 /**
  * The contract of a memory quota, checked against the reports of the simulated TiDB nodes on their
- * statements. `client-view.ts` checks the part of it that is visible on real servers.
+ * statements. The clauses that real servers share are decided by `checker/contract/judge.ts`.
  */
 
 import { counted } from '../../base/counted.ts';
@@ -8,9 +8,9 @@ import type { PanicEvent, StatementEvent } from '../../cluster/tidb/index.ts';
 import { say } from '../../rules/message.ts';
 import { type StatementProblem, sqlDetail } from '../../rules/statement-problem.ts';
 import { type Check, defineCheck, type Findings } from '../check.ts';
+import { isPanicError, NO_SPACE } from '../contract/errors.ts';
 import { checkAudit, checkOvershoot } from './quota-audit.ts';
 import { checkCleanCancel, checkNoNeedlessCancel, checkOrder, OLD } from './quota-cancel.ts';
-import { isPanicError, NO_SPACE } from './quota-errors.ts';
 import {
   cancelsWithoutPanic,
   type Episode,
@@ -20,6 +20,7 @@ import {
 } from './quota-evidence.ts';
 import { blame } from './quota-problem.ts';
 import { checkServerLimit } from './server-limit.ts';
+import { objectionTo, recordOfPanic, recordOfStatement } from './simulated-record.ts';
 
 export const QUOTA_CHECKS: readonly Check<Episodes>[] = [
   defineCheck('quota.no-panic', checkNoPanic),
@@ -42,7 +43,7 @@ function checkNoLeak(findings: Findings, { statements, measured }: Episodes): nu
   for (const statement of statements) {
     const { left, endedUs, sql } = statement;
     if (Object.values(left).every((amount) => amount === 0)) continue;
-    for (const leak of leaksOf(left)) {
+    for (const leak of leaksOf(statement)) {
       blame(findings, statement, endedUs, { ...leak, text: say`${leak.text}${sqlDetail(sql)}` });
     }
   }
@@ -53,15 +54,17 @@ function checkNoLeak(findings: Findings, { statements, measured }: Episodes): nu
   return measured;
 }
 
-function leaksOf({ requests, files, tokens, unasked }: StatementEvent['left']): StatementProblem[] {
+function leaksOf(statement: StatementEvent): StatementProblem[] {
+  const { requests, tokens, unasked } = statement.left;
   const leaked: string[] = [];
   if (requests !== 0) leaked.push(counted(requests, 'request'));
-  if (files !== 0) leaked.push(counted(files, 'temporary file'));
+
   if (tokens !== 0) leaked.push(counted(tokens, 'token'));
-  const problems: StatementProblem[] = [];
+  const files = objectionTo(recordOfStatement(statement), 'quota.no-leak.files');
+  const problems: StatementProblem[] = files ? [{ ...files, rule: 'quota.no-leak.resources' }] : [];
   if (leaked.length > 0) {
     const text = `leaked ${leaked.join(' and ')}`;
-    const expected = 'no request, temporary file or token is left at its end';
+    const expected = 'no request or token is left at its end';
     problems.push({ text, expected, rule: 'quota.no-leak.resources' });
   }
   if (unasked !== 0) {
@@ -106,31 +109,28 @@ function checkNoPanic(findings: Findings, episodes: Episodes): number {
   const { statements, panics, version, expectsKnownPanic = false } = episodes;
   const known = new Set<string>();
   const ended = new Map(statements.map((statement) => [nameOf(statement), statement]));
-  const expected = 'error 8175 or 8176, and the session stays usable';
-  for (const panic of panics.filter(isSessionPanic)) {
-    const { atUs, message, errorCode, errorText } = panic;
+  for (const panic of panics) {
+    const problem = objectionTo(recordOfPanic(panic), 'quota.no-panic');
+    if (problem === undefined) continue;
+    const { atUs, message, errorCode } = panic;
     const statement = ended.get(nameOf(panic));
     if (expectsKnownPanic && isKnownPanic(panic, statement, version)) {
       known.add(nameOf(panic));
       continue;
     }
     blame(findings, statement ?? panic, atUs, {
-      rule: 'quota.no-panic',
-      text: `exceeding the memory quota caused a panic: "${withoutAdvice(errorText)}"`,
+      ...problem,
       expected: 'its workers stop with the typed error 8175 or 8176',
       observed: `a worker panicked with the generic error ${errorCode}, and logged "${message}"`,
     });
   }
-  for (const statement of statements) {
-    const { cancel, errorCode, errorText, endedUs } = statement;
-    if (cancel === undefined || errorCode !== undefined || errorText === undefined) continue;
-    const text = `exceeding the memory quota closed the connection: ${errorText}`;
-    blame(findings, statement, endedUs, {
-      rule: 'quota.no-panic',
-      text,
-      expected,
-      observed: 'the connection was closed',
-    });
+  for (const statement of statements.filter(({ cancel }) => cancel !== undefined)) {
+    blame(
+      findings,
+      statement,
+      statement.endedUs,
+      objectionTo(recordOfStatement(statement), 'quota.no-panic'),
+    );
   }
   findings.skipped['quota.no-panic'] += known.size;
   const accepted = findings.skipped['quota.no-panic'];
@@ -138,11 +138,6 @@ function checkNoPanic(findings: Findings, episodes: Episodes): number {
     findings.note = `${counted(accepted, 'statement')} ended in the known panic of ${version}`;
   }
   return statements.filter((one) => isBreach(one) && !known.has(nameOf(one))).length;
-}
-
-/** A quota error without the advice and the connection id that follow its first sentence. */
-function withoutAdvice(errorText: string): string {
-  return errorText.replace(/ Please try .*|\[conn(?:_id)?=\d+\]$/, '');
 }
 
 /**

@@ -1,34 +1,42 @@
 import { expect, test } from 'vitest';
-import { runChecks } from '../check.ts';
-import { type Execution, endingByUsage, type SweepEvidence } from './sweep.ts';
-import { SWEEP_CHECKS } from './sweep-checks.ts';
+import { type ExecutionRecord, endingByUsage } from '../contract/execution.ts';
+import type { SweepEvidence } from './sweep.ts';
+import { checkSweep } from './sweep-checks.ts';
 
 const MIB = 2 ** 20;
-const FIRST: Execution = {
+const FIRST: ExecutionRecord = {
+  sql: 'SELECT 1',
+  referenceRows: 10,
   quotaBytes: 64 * MIB,
-  seconds: 1,
+
   ending: 'completed',
   rows: 10,
   result: 'reference',
 };
-const SPILL: Execution = { ...FIRST, quotaBytes: 8 * MIB, ending: 'spilled', result: 'same' };
-const CANCEL: Execution = { quotaBytes: MIB, seconds: 1, ending: 'cancelled', session: 'usable' };
-const LOST: Execution = { quotaBytes: MIB, seconds: 1, ending: 'disconnected' };
-const WRONG: Execution = { ...SPILL, result: 'different' };
+const SPILL: ExecutionRecord = { ...FIRST, quotaBytes: 8 * MIB, ending: 'spilled', result: 'same' };
+const CANCEL: ExecutionRecord = {
+  quotaBytes: MIB,
+  sql: 'SELECT 1',
+  ending: 'cancelled',
+  session: 'usable',
+};
+const LOST: ExecutionRecord = { quotaBytes: MIB, sql: 'SELECT 1', ending: 'disconnected' };
+const WRONG: ExecutionRecord = { ...SPILL, result: 'different' };
 const WITH_LIMIT = { nondeterminism: { constructs: ['LIMIT'], affectsRowCount: false } };
+const EXAMINED = { state: 'examined' } as const;
 const DOUBTFUL = { state: 'doubtful', remark: 'another server' } as const;
 
 /** The checks that did not pass, after a first execution that completed. */
-function failures(executions: readonly Execution[], more: Partial<SweepEvidence> = {}): string[] {
-  const results = runChecks(SWEEP_CHECKS, {
-    server: 'db:4000',
-    sql: 'SELECT 1',
+function failures(
+  executions: readonly ExecutionRecord[],
+  more: Partial<SweepEvidence> = {},
+): string[] {
+  const { checks: results } = checkSweep({
     executions: [FIRST, ...executions],
     nondeterminism: { constructs: [], affectsRowCount: false },
     onlyLogs: false,
     throttles: false,
-    log: { state: 'examined' },
-    tmpStorage: { state: 'examined' },
+    sources: { log: EXAMINED, tmpStorage: EXAMINED, statusPort: EXAMINED },
     ...more,
   });
   return results.flatMap(({ name, verdict }) => (verdict === 'valid' ? [] : `${name} ${verdict}`));
@@ -57,8 +65,10 @@ test('a different result is invalid only if no correct server could return it', 
 });
 
 test('a runtime error in the log is invalid, though the client saw a cancellation', () => {
-  const loggedPanic = 'runtime error: invalid memory address or nil pointer dereference';
-  expect(failures([{ ...CANCEL, loggedPanic }])).toEqual(['quota.no-panic invalid']);
+  const value = 'runtime error: invalid memory address or nil pointer dereference';
+  expect(
+    failures([{ ...CANCEL, panics: [{ message: 'executor panicked', value, stack: '' }] }]),
+  ).toEqual(['quota.no-panic invalid']);
 });
 
 test('the error of KILL is a cancellation only if the statement exceeded its quota', () => {
@@ -70,17 +80,20 @@ test('the error of KILL is a cancellation only if the statement exceeded its quo
   expect(endingByUsage({ ...killed, memoryBytes: 3 * MIB })).toBe('cancelled');
   expect(endingByUsage({ ...killed, memoryBytes: MIB / 2 })).toBe('failed');
   expect(endingByUsage(killed)).toBe('failed');
-  expect(failures([{ ...CANCEL, error: killed.error }])).toEqual(['quota.clean-cancel unknown']);
+  expect(failures([{ ...CANCEL, error: killed.error }])).toEqual(['quota.clean-cancel invalid']);
+  expect(failures([SPILL, killed])).toEqual(['quota.clean-cancel unknown']);
 });
 
-test('one lost connection is unknown, and a second one invalid', () => {
-  expect(failures([SPILL, LOST])).toEqual(['quota.clean-cancel unknown']);
-  expect(failures([SPILL, LOST, LOST])).toEqual(['quota.clean-cancel invalid']);
+test('a lost connection is invalid, unless the query never completed', () => {
+  expect(failures([SPILL, LOST])).toEqual(['quota.no-panic invalid']);
+  expect(failures([], { executions: [CANCEL, LOST] })).toEqual(['quota.no-panic unknown']);
 });
 
 test('a log or folder that may be of another server confirms nothing and proves nothing', () => {
   expect(
-    failures([{ ...CANCEL, leakedFiles: 1 }], { log: DOUBTFUL, tmpStorage: DOUBTFUL }),
+    failures([{ ...CANCEL, leakedFiles: 1 }], {
+      sources: { log: DOUBTFUL, tmpStorage: DOUBTFUL, statusPort: EXAMINED },
+    }),
   ).toEqual(['quota.no-panic unknown', 'quota.no-leak unknown']);
 });
 

@@ -1,8 +1,8 @@
 import { counted } from '../../base/counted.ts';
 import { span } from '../../base/virtual-time.ts';
 import { bytes } from '../../reports/wording.ts';
+import { parseBytes } from '../../runner/target/evidence/log-entry.ts';
 import type { Incident } from './incident.ts';
-import { parseBytes } from './log-entry.ts';
 
 /** The file `running_sql` that TiDB writes at a memory alarm: its statements, the largest first. */
 

@@ -2,11 +2,11 @@ import { count, counted } from '../../base/counted.ts';
 import { span } from '../../base/virtual-time.ts';
 import { shortened } from '../../reports/text/terminal.ts';
 import { bytes } from '../../reports/wording.ts';
+import { parseBytes } from '../../runner/target/evidence/log-entry.ts';
 import type { LoggedBreach } from './breach.ts';
 import type { EntryKind } from './entry-kind.ts';
 import type { Incident } from './incident.ts';
 import type { Limit } from './limit-error.ts';
-import { parseBytes } from './log-entry.ts';
 
 /** Describes a breach, without any figure or ending that the log does not have. */
 

@@ -1,6 +1,6 @@
+import { type LogEntry, withoutSpaces } from '../../runner/target/evidence/log-entry.ts';
 import type { EntryKind } from './entry-kind.ts';
 import type { LimitError } from './limit-error.ts';
-import { type LogEntry, withoutSpaces } from './log-entry.ts';
 
 /** A statement that held this much is reported even without a breach. It is the default quota. */
 export const LARGE_STATEMENT_BYTES = 2 ** 30;

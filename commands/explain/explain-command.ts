@@ -1,6 +1,7 @@
 import { UsageError } from '../../base/usage-error.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
 import { linesIn } from '../../runner/store/lines-in.ts';
+import { withoutRotationTime } from '../../runner/target/evidence/log-time.ts';
 import { fileChunks } from '../check/history-files.ts';
 import { readEach, reportUnreadable, type UnreadableFile } from '../shared/each-file.ts';
 import type { Explanation, LogExtent } from './incident.ts';
@@ -8,7 +9,6 @@ import { renderExplanation } from './incident-text.ts';
 import { Incidents } from './incidents.ts';
 import { filesInArchive, isArchive, type LogFile } from './log-archive.ts';
 import { LogReader, MAX_RECORD_BYTES } from './log-reader.ts';
-import { withoutRotationTime } from './log-time.ts';
 
 /**
  * `wavetank explain`: reports the memory incidents in logs. Among several files, one that is not a

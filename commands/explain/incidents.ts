@@ -1,10 +1,10 @@
 import { sqlDigest } from '../../cluster/tidb/language.ts';
 import { shortened } from '../../reports/text/terminal.ts';
+import type { LogEntry } from '../../runner/target/evidence/log-entry.ts';
 import type { LoggedBreach } from './breach.ts';
 import { breachIncident, endingOf } from './breach-incident.ts';
 import { type EntryKind, kindOfMessage } from './entry-kind.ts';
 import type { Explanation, Incident, IncidentsOfStatement, UnrecognizedLines } from './incident.ts';
-import type { LogEntry } from './log-entry.ts';
 import { LogReader, type LogSink } from './log-reader.ts';
 import { type Findings, remember, ServerLog } from './server-log.ts';
 import { type SlowQuery, slowQueryIncident } from './slow-log.ts';

@@ -1,5 +1,9 @@
-import { logsQuotaPanic } from '../../checker/quota/quota-errors.ts';
-import { type LogEntry, withoutSpaces } from './log-entry.ts';
+import { logsQuotaPanic } from '../../checker/contract/errors.ts';
+import {
+  ERROR_FIELDS,
+  type LogEntry,
+  withoutSpaces,
+} from '../../runner/target/evidence/log-entry.ts';
 
 /** The limit that a statement reached. `spill`: its temporary file could not be used. */
 export type Limit =
@@ -49,23 +53,6 @@ const MAY_HAVE_ERROR =
 /** `Error 8175 (HY000): `, `(8175, '`, `errno: 1105` and JDBC's exceptions. */
 const DRIVER_FORMAT = /\berr(?:or|no)\W{0,3}(?:1105|81\d\d)\b|\((?:1105|81\d\d),|SQL\w*Exception/i;
 const GENERIC_ERROR = /(?<![=\d])1105\b/;
-
-/** Fields that hold an error, or the value of a panic. */
-const ERROR_FIELDS = [
-  'err',
-  'error',
-  'r',
-  'recover',
-  'recover()',
-  'recover message',
-  'recoveryErr',
-  'panic',
-  'panicValue',
-  'panicInfo',
-  'reason',
-  'fail reason',
-  'text',
-] as const;
 
 /** The rest of a longer error is its stack. */
 const ERROR_CHARS = 2000;

@@ -1,9 +1,9 @@
 import { stripVTControlCharacters } from 'node:util';
 import { UsageError } from '../../base/usage-error.ts';
+import type { LogEntry } from '../../runner/target/evidence/log-entry.ts';
 import { alarmRecordIncident, hasStatement, isAlarmRecord } from './alarm-record.ts';
 import type { Incident } from './incident.ts';
 import { jsonOf, recordsOf } from './json-records.ts';
-import type { LogEntry } from './log-entry.ts';
 import { LogText, type ReadLog } from './log-text.ts';
 import { SlowLog, type SlowQuery } from './slow-log.ts';
 

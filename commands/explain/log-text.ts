@@ -1,9 +1,9 @@
+import { LogEntry } from '../../runner/target/evidence/log-entry.ts';
+import { timeAt, withoutRotationTime } from '../../runner/target/evidence/log-time.ts';
 import type { LogExtent } from './incident.ts';
 import { parseLimitError } from './limit-error.ts';
 import { openAfter, unquoted, unwrapped } from './line-repair.ts';
-import { LogEntry } from './log-entry.ts';
 import { LogOrder } from './log-order.ts';
-import { timeAt, withoutRotationTime } from './log-time.ts';
 import { isAboutMemory, mentionsMemory } from './memory-mention.ts';
 import { parseKillLine } from './oom-kills.ts';
 import { ThrottleRuns } from './throttle-runs.ts';

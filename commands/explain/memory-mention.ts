@@ -1,5 +1,5 @@
+import type { LogEntry } from '../../runner/target/evidence/log-entry.ts';
 import { errorsIn } from './limit-error.ts';
-import type { LogEntry } from './log-entry.ts';
 
 /**
  * No list of messages is complete. A line that mentions memory and has no known meaning is

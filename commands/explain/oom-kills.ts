@@ -1,6 +1,6 @@
 import { bytes } from '../../reports/wording.ts';
+import { systemTimeIn } from '../../runner/target/evidence/log-time.ts';
 import type { Incident } from './incident.ts';
-import { systemTimeIn } from './log-time.ts';
 
 /** The lines of one kill, in the order in which they are logged. Each may be missing. */
 const STAGES = [

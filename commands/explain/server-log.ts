@@ -1,3 +1,5 @@
+import type { LogEntry } from '../../runner/target/evidence/log-entry.ts';
+import { CONNECTION_FIELDS } from '../../runner/target/evidence/log-entry.ts';
 import {
   LARGE_STATEMENT_BYTES,
   LoggedBreach,
@@ -14,7 +16,6 @@ import {
   limitErrorIn,
   runtimeErrorIn,
 } from './limit-error.ts';
-import type { LogEntry } from './log-entry.ts';
 import { isAboutMemory, mentionsMemory } from './memory-mention.ts';
 import { killsTidb, OomKills, parseKillLine } from './oom-kills.ts';
 import { eventIncident, type ServerEvent } from './server-incident.ts';
@@ -27,8 +28,6 @@ const STARTUP_MS = 10_000;
 /** A restart later than this after a memory shortage is not linked to it. */
 const SHORTAGE_MS = 3_600_000;
 const MAX_REMEMBERED = 10_000;
-
-export const CONNECTION_FIELDS = ['conn', 'conn_id', 'connID', 'connection ID', 'uid'] as const;
 
 /** Receives what a server's log shows. */
 export interface Findings {

@@ -2,9 +2,9 @@ import { counted } from '../../base/counted.ts';
 import { span } from '../../base/virtual-time.ts';
 import { shortened } from '../../reports/text/terminal.ts';
 import { bytes } from '../../reports/wording.ts';
+import { epochMsIn, timeIn } from '../../runner/target/evidence/log-time.ts';
 import { LARGE_STATEMENT_BYTES } from './breach.ts';
 import type { Incident } from './incident.ts';
-import { epochMsIn, timeIn } from './log-time.ts';
 
 /** A record of the slow-query log. Sizes are in bytes. */
 export interface SlowQuery {

@@ -1,7 +1,7 @@
+import type { LogEntry } from '../../runner/target/evidence/log-entry.ts';
 import { LoggedBreach } from './breach.ts';
 import type { EntryKind } from './entry-kind.ts';
 import { type LimitError, runtimeErrorIn } from './limit-error.ts';
-import type { LogEntry } from './log-entry.ts';
 
 /** Entries further apart than this belong to different statements, unless a start time is known. */
 export const PAUSE_MS = 60_000;

@@ -7,7 +7,7 @@ import { GlobalVariables } from '../../cluster/tidb/language.ts';
 import { groupBy } from '../../reports/group-by.ts';
 import { DEFAULTS, PANIC_DEFAULTS } from '../../runner/settings/defaults.ts';
 import { formatDuration } from '../../runner/settings/duration.ts';
-import { VARIABLES } from '../../runner/settings/options.ts';
+import { EVIDENCE_SETTINGS, VARIABLES } from '../../runner/settings/options.ts';
 import { printed } from '../../runner/settings/replay-command.ts';
 import {
   SETTING_LIST,
@@ -38,6 +38,30 @@ export function withConfig(command: Command, help = CONFIG_HELP): Command {
 export function withOut(command: Command): Command {
   command.addOption(settingOption(SETTINGS.out, () => defaultOf('out')));
   return withConfig(command, 'configuration file; this command reads only its "out"');
+}
+
+export function withYes(command: Command): Command {
+  return command.option(
+    '--yes',
+    'do not ask before memory defects are provoked on an existing server; required without a terminal',
+  );
+}
+
+/** Gives a command the flags that say where an existing TiDB shows what its statements did. */
+export function withEvidence(command: Command): Command {
+  for (const name of ['passwordFile', ...EVIDENCE_SETTINGS] as const)
+    command.addOption(settingOption(SETTINGS[name]));
+  return withYes(command);
+}
+
+/** For a command that repeats the findings of real servers. */
+export function withOtherTarget(command: Command): Command {
+  return withEvidence(
+    command.option(
+      '--target <where>',
+      "repeat the findings of real servers on this TiDB (default: the run's)",
+    ),
+  );
 }
 
 export function withOutput(command: Command): Command {

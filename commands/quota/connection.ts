@@ -2,13 +2,16 @@ import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { span } from '../../base/virtual-time.ts';
-import { ConnectionLost, SqlError } from '../../cluster/shared/errors.ts';
+import { BLOCKED_AFTER_KILL } from '../../cases/memory/execute/supervisor.ts';
+import type { ConnectionLost, SqlError } from '../../cluster/shared/errors.ts';
 import type { Session } from '../../cluster/shared/session.ts';
+import type { ServerMonitor } from '../../runner/target/evidence/server-monitor.ts';
 import {
   MysqlSession,
   type RowSink,
   type SessionOptions,
 } from '../../runner/target/mysql-session.ts';
+import { isServerFailure, rowsOrNone } from '../../runner/target/server-queries.ts';
 
 /** A load balancer may send a new connection to another TiDB instance. */
 const CONNECT_ATTEMPTS = 32;
@@ -17,16 +20,24 @@ const INTERRUPT_WAIT_MS = 5_000;
 /** Time limit of the statements that find and kill another one. */
 const KILL_STATEMENT_MS = 5_000;
 
+const DUMP_INTERVAL_MS = 1_000;
+
 export interface Limits {
   readonly timeoutMs: number;
   readonly killTimeoutMs: number;
   readonly stop: AbortSignal;
+  /** With goroutine dumps, a blocked statement need not wait for its time limits. */
+  readonly monitor?: Pick<ServerMonitor<never>, 'blockedStacks'>;
 }
 
 /** How a statement ended: by itself, with or without an error, or by Wavetank's KILL. */
 export type Outcome =
   | { readonly kind: 'response'; readonly error?: SqlError | ConnectionLost }
-  | { readonly kind: 'timed out' | 'hung' | 'interrupted'; readonly detail: string };
+  | {
+      readonly kind: 'timed out' | 'hung' | 'interrupted';
+      readonly detail: string;
+      readonly blocked?: readonly string[];
+    };
 
 /** The connection on which the user's statements run, one at a time and under a time limit. */
 export class Connection {
@@ -73,8 +84,9 @@ export class Connection {
       (): Outcome => ({ kind: 'response' }),
       (error: SqlError | ConnectionLost): Outcome => ({ kind: 'response', error }),
     );
-    const outcome = await within(response, timeoutMs, stop);
-    return outcome ?? this.kill(response, limits).finally(() => this.session.close());
+    const outcome = await untilBlocked(response, timeoutMs, limits);
+    if (outcome !== undefined && !Array.isArray(outcome)) return outcome;
+    return this.kill(response, limits).finally(() => this.session.close());
   }
 
   /** Kills this connection if its statement is still running; returns whether it was. */
@@ -82,14 +94,21 @@ export class Connection {
     return this.onOwnInstance(`KILL TIDB ${this.id}`);
   }
 
-  private async kill(response: Promise<unknown>, limits: Limits): Promise<Outcome> {
+  private async kill(response: Promise<Outcome>, limits: Limits): Promise<Outcome> {
     const { timeoutMs, killTimeoutMs, stop } = limits;
     const wasInterrupted = stop.aborted;
     const wasSent = await this.onOwnInstance(`KILL TIDB QUERY ${this.id}`);
     const waited = wasInterrupted
       ? within(response, INTERRUPT_WAIT_MS)
-      : within(response, killTimeoutMs, stop);
-    const hasEnded = (await waited) !== undefined;
+      : untilBlocked(response, killTimeoutMs, limits);
+    const end = await waited;
+    if (Array.isArray(end) && wasSent)
+      return {
+        kind: 'hung',
+        detail: `${BLOCKED_AFTER_KILL} (connection ${this.id})`,
+        blocked: end,
+      };
+    const hasEnded = end !== undefined && !Array.isArray(end);
     const isInterrupted = stop.aborted;
     const limit = `its limit of ${span(timeoutMs * 1000)}`;
     if (hasEnded && isInterrupted)
@@ -136,23 +155,24 @@ export class Connection {
   }
 }
 
-export function isServerFailure(error: unknown): error is SqlError | ConnectionLost {
-  return error instanceof SqlError || error instanceof ConnectionLost;
-}
-
-/** The rows of a statement that some versions or accounts cannot run; none if it is refused. */
-export async function rowsOrNone(session: Session, sql: string) {
-  try {
-    return (await session.execute(sql)).rows;
-  } catch (error) {
-    if (error instanceof SqlError) return [];
-    throw error;
+/** Like `within`, but it ends early with the stacks of a statement that cannot go on. */
+async function untilBlocked(
+  response: Promise<Outcome>,
+  ms: number,
+  { stop, monitor }: Limits,
+): Promise<Outcome | string[] | undefined> {
+  const untilMs = performance.now() + ms;
+  while (!stop.aborted && performance.now() < untilMs) {
+    const outcome = await within(
+      response,
+      Math.min(DUMP_INTERVAL_MS, Math.max(1, untilMs - performance.now())),
+      stop,
+    );
+    if (outcome !== undefined) return outcome;
+    const blocked = await monitor?.blockedStacks(true);
+    if (blocked !== undefined) return (await within(response, 1)) ?? blocked;
   }
-}
-
-/** The value of a system variable; empty if the server lacks or hides it. */
-export async function variableOf(session: Session, name: string): Promise<string> {
-  return String((await rowsOrNone(session, `SELECT @@${name}`))[0]?.[0] ?? '');
+  return undefined;
 }
 
 /** The value of a promise; undefined if the time passes or the signal fires first. */

@@ -8,22 +8,26 @@ import {
   setQuota,
   transactionState,
 } from '../../cases/ledger/session-quota.ts';
-import { failureText } from '../../cases/responses.ts';
-import { quotaEnding } from '../../checker/quota/quota-errors.ts';
+import { planOf } from '../../cases/memory/execute/scenario-runner.ts';
+import { failureText, ignoreFailure } from '../../cases/responses.ts';
+import { quotaEnding } from '../../checker/contract/errors.ts';
 import {
   type Ending,
   type Execution,
+  type ExecutionRecord,
   endingByUsage,
   hasKillError,
-} from '../../checker/quota/sweep.ts';
+} from '../../checker/contract/execution.ts';
 import { ConnectionLost, SqlError } from '../../cluster/shared/errors.ts';
 import { shortened } from '../../reports/text/terminal.ts';
-import { Connection, type Limits, rowsOrNone, variableOf } from './connection.ts';
+import { StatementUsage } from '../../runner/target/evidence/statement-usage.ts';
+import { rowsOrNone, variableOf } from '../../runner/target/server-queries.ts';
+import { Connection, type Limits } from './connection.ts';
 import { isOrdered } from './guard/nondeterminism.ts';
 import type { QueryFile } from './guard/query-file.ts';
 import { ResultChecksum } from './observe/result-checksum.ts';
-import { StatementUsage } from './observe/statement-usage.ts';
 import { runAll } from './setup.ts';
+import { definitionsFor } from './sweep-scenario.ts';
 import { type SweepSettings, timeLimitMs } from './sweep-settings.ts';
 import type { Target } from './target.ts';
 
@@ -38,7 +42,9 @@ const SPILL_SWITCHES = [
 /** A session variable with a value. */
 export type Remedy = readonly [variable: string, value: string];
 
-type Observed = Omit<Execution, 'quotaBytes' | 'seconds'>;
+export type SweepRecord = ExecutionRecord & Execution;
+
+type Observed = Omit<ExecutionRecord, 'quotaBytes' | 'sql'>;
 
 /**
  * Executes the query on one connection and in one transaction, so that all results come from the
@@ -67,12 +73,25 @@ export class QueryRunner {
       const usage = await StatementUsage.of(session, file.query.sql);
       await session.execute('BEGIN OPTIMISTIC');
       const startTs = await currentTs(session);
-      target.log?.follow(connection.id);
+
       return new QueryRunner(target, file, settings, stop, connection, usage, startTs);
     } catch (error) {
       session.close();
       throw error;
     }
+  }
+
+  /** The parts of a bug report that only the server knows. */
+  async describe(): Promise<{ plan: string; definitions: string[] }> {
+    const { connection, file } = this;
+    const { session } = connection;
+    // EXPLAIN would otherwise run a subquery without a time limit, and print its value.
+    const variable = 'tidb_opt_enable_non_eval_scalar_subquery';
+    const isSafe =
+      (await variableOf(session, variable)) !== '' || !/\(\s*SELECT/i.test(file.query.sql);
+    await rowsOrNone(session, `SET SESSION ${variable} = ON`);
+    const plan = isSafe ? await planOf(session, file.query.sql).catch(ignoreFailure) : '';
+    return { plan: plan ?? '', definitions: await definitionsFor(session, file) };
   }
 
   /** The settings that keep operators from spilling in this session. */
@@ -104,30 +123,53 @@ export class QueryRunner {
       throw error;
     }
     await work();
-    await session.execute(`SET SESSION ${variable} = ${Number(before)}`);
+    // The session may have been lost meanwhile.
+    await session.execute(`SET SESSION ${variable} = ${Number(before)}`).catch(ignoreFailure);
     return undefined;
   }
 
   /** Rejects only if the server fails before the query is sent. */
-  async execute(quotaBytes: number): Promise<Execution> {
+  async execute(quotaBytes: number, measuresHeap: boolean): Promise<SweepRecord> {
     const { connection, settings, stop, target } = this;
     const { session } = connection;
-    const limits = { ...settings, timeoutMs: timeLimitMs(settings, this.reference?.ms), stop };
+    const limits = {
+      ...settings,
+      timeoutMs: timeLimitMs(settings, this.reference?.ms),
+      stop,
+      monitor: target.monitor,
+    };
     const serverLimitMs = await connection.limitOnServer(limits);
     await inspect(session, () => this.usage.before(session));
     await setQuota(session, quotaBytes || NO_QUOTA);
-    target.spills?.beforeExecution();
+    const endProfile = measuresHeap ? await target.monitor.profileHeap() : undefined;
     const startedMs = performance.now();
     const observed = await this.observe(limits, startedMs, serverLimitMs);
     const seconds = Math.round(performance.now() - startedMs) / 1000;
+    const liveMemory = await endProfile?.();
     const usage = await inspect(session, () => this.usage.after(session));
-    if (observed.error !== undefined && (target.log ?? target.spills)) await sleep(WORKERS_MS);
-    const loggedPanic = target.log?.newPanic();
-    const execution = { quotaBytes, seconds, ...observed, ...usage };
+    if (
+      observed.error !== undefined &&
+      (target.monitor.has('log') || target.monitor.has('tmpStorage'))
+    )
+      await sleep(WORKERS_MS);
+    const { panics = [], ...logged } = target.monitor.logged(
+      observed.ending === 'cancelled' ? connection.id : undefined,
+    );
+    const execution = {
+      sql: this.file.query.sql,
+      quotaBytes,
+      seconds,
+      ...observed,
+      ...usage,
+      ...(liveMemory && { liveMemory }),
+      ...logged,
+      // Workers log their panics without a connection.
+      panics: panics.filter((panic) => (panic.connection ?? connection.id) === connection.id),
+    };
     const ending = endingByUsage(execution);
-    const isCancelled = ending === 'cancelled' || ending === 'panicked';
-    const state = isCancelled && { session: await this.sessionState() };
-    return { ...execution, ending, ...state, ...(loggedPanic && { loggedPanic }) };
+    const hasError = ending === 'cancelled' || ending === 'panicked' || ending === 'failed';
+    const state = hasError && { session: await this.sessionState() };
+    return { ...execution, ending, ...state };
   }
 
   /** After a lost connection: kills the query if it still runs, and returns whether it did. */
@@ -148,11 +190,21 @@ export class QueryRunner {
     const { sql, tokens } = this.file.query;
     const checksum = new ResultChecksum();
     const outcome = await this.connection.run(sql, limits, checksum);
-    if (outcome.kind !== 'response') return { ending: outcome.kind, error: outcome.detail };
+    if (outcome.kind !== 'response')
+      return {
+        ending: outcome.kind,
+        error: outcome.detail,
+        ...(outcome.blocked && { blocked: outcome.blocked }),
+      };
     if (outcome.error === undefined) {
       this.reference ??= { checksum, ms: performance.now() - startedMs };
       const result = checksum.comparedWith(this.reference.checksum, isOrdered(tokens));
-      return { ending: 'completed', rows: checksum.rows, result };
+      return {
+        ending: 'completed',
+        rows: checksum.rows,
+        referenceRows: this.reference.checksum.rows,
+        result,
+      };
     }
     const error = shortened(failureText(outcome.error), ERROR_CHARACTERS);
     // Up to v7.1, `max_execution_time` ends a statement with an ordinary KILL.
@@ -167,7 +219,11 @@ export class QueryRunner {
 
   private async sessionState(): Promise<NonNullable<Execution['session']>> {
     const state = await transactionState(this.connection.session, this.startTs);
-    if (state === undefined) return 'unusable';
+    if (state === undefined)
+      return this.connection.session.ping().then(
+        () => 'unusable' as const,
+        () => 'closed' as const,
+      );
     return state === 'open' ? 'usable' : 'transaction ended';
   }
 }

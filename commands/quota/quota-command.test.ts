@@ -32,7 +32,7 @@ test.each([
   ['mem.sortPartitionLost', 'quota.same-answer'],
   ['mem.tmpFileKept', 'quota.no-leak'],
   ['mem.cancelEndsTransaction', 'quota.clean-cancel'],
-  ['mem.quotaDropsConnection', 'quota.clean-cancel'],
+  ['mem.quotaDropsConnection', 'quota.no-panic'],
   ['mem.cancelUntyped', 'quota.no-panic'],
   ['mem.killSignalKept', 'quota.clean-cancel'],
 ])('the seeded defect %s violates %s', async (bug, check) => {

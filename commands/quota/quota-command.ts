@@ -1,19 +1,21 @@
 import { UsageError } from '../../base/usage-error.ts';
 import type { TargetSweep } from '../../reports/model/quota-sweep.ts';
 import { labelOf, summaryOf } from '../../reports/quota-table.ts';
+import { printable } from '../../reports/text/printable.ts';
 import { renderQuotaText } from '../../reports/text/quota-text.ts';
-import { camelCased, parseFlag } from '../../runner/request/parse-flags.ts';
-import { outOf } from '../../runner/request/resolve.ts';
+import { camelCased, parseFlag, parseSettings } from '../../runner/request/parse-flags.ts';
+import { outOf, readConfig } from '../../runner/request/resolve.ts';
 import { DEFAULTS } from '../../runner/settings/defaults.ts';
 import { SETTINGS } from '../../runner/settings/settings.ts';
 import { Interrupted } from '../../runner/simulation/interrupted.ts';
+import { withRates } from '../../runner/target/findings/measure-rates.ts';
 import { readPassword } from '../../runner/target/password.ts';
+import { isServerFailure } from '../../runner/target/server-queries.ts';
 import { LongWork } from '../shared/long-work.ts';
 import { printResult } from '../shared/output.ts';
-import { confirm } from './confirm.ts';
-import { isServerFailure } from './connection.ts';
+import { composeSweep } from './compose-sweep.ts';
+import { confirmSweep } from './confirm.ts';
 import type { QueryFile } from './guard/query-file.ts';
-import { judgeSweep } from './judge-sweep.ts';
 import type { QuotaFlags } from './quota-options.ts';
 import { composeQuotaReport, saveQuotaReport } from './quota-report.ts';
 import { readQueryFile } from './read-query-file.ts';
@@ -24,10 +26,14 @@ import { inspectTarget, type Target, targetRequests } from './target.ts';
 
 /** `wavetank quota`: runs a query under falling memory quotas, and checks how it degrades. */
 export async function quotaCommand(name: string, flags: QuotaFlags): Promise<number> {
-  const settings = sweepSettingsOf(flags);
   // Here these two are not the settings of a run.
   const { target: _target, tidbVersion: _version, ...others } = flags;
   const out = await outOf(others);
+  const { expectedFindings } = {
+    ...(await readConfig(flags.config)).settings,
+    ...parseSettings(others),
+  };
+  const settings = { ...sweepSettingsOf(flags), expectedFindings };
   const file = await readQueryFile(name);
   const startedAt = new Date().toISOString();
   const isEstimate = flags.target === undefined;
@@ -44,16 +50,20 @@ async function measure(file: QueryFile, settings: SweepSettings, flags: QuotaFla
     throw new UsageError('--tidb-version: only for the simulation, not with --target');
   }
   const targets: Target[] = [];
-  for (const request of targetRequests(flags, readPassword(flags.passwordFile))) {
+  for (const request of targetRequests(
+    flags,
+    parseSettings({ ...flags, target: undefined }),
+    readPassword(flags.passwordFile),
+  )) {
     targets.push(await inspectTarget(request, file));
   }
-  await confirm(targets, file, flags);
+  await confirmSweep(targets, file, flags);
   return sweepAll(targets, file, settings, flags);
 }
 
 async function estimate(file: QueryFile, settings: SweepSettings, flags: QuotaFlags) {
   const given: Readonly<Record<string, unknown>> = { ...flags };
-  const misplaced = ['log', 'tmp-storage-path', 'password-file'].find(
+  const misplaced = ['log', 'tmp-storage-path', 'status-address', 'password-file'].find(
     (flag) => given[camelCased(flag)] !== undefined,
   );
   if (misplaced !== undefined) throw new UsageError(`--${misplaced} works only with --target`);
@@ -97,7 +107,18 @@ async function sweepAll(
       else if (work.stop.aborted) sweep.abortReason = 'interrupted';
       else await runWithSetup(sweep, sweeps.length === 0);
       hasHung ||= sweep.hasHung;
-      sweeps.push(await judgeSweep(sweep));
+      const swept = await composeSweep(sweep, flags.passwordFile);
+      const { findings = [], settings: where } = swept;
+      running = `${target.name} · repetitions`;
+      const control = {
+        say: (text: string) => work.say(printable(text)),
+        stopping: () => work.stop.aborted,
+      };
+      sweeps.push(
+        where && !target.isServed
+          ? { ...swept, findings: await withRates(findings, where, control) }
+          : swept,
+      );
     }
   } finally {
     work.end();

@@ -4,7 +4,13 @@ import type { Texts } from '../../runner/request/parse-flags.ts';
 import type { OutFlags } from '../../runner/request/resolve.ts';
 import { formatDuration } from '../../runner/settings/duration.ts';
 import { SETTINGS } from '../../runner/settings/settings.ts';
-import { defaultOf, settingOption, withOut, withOutput } from '../flags/setting-options.ts';
+import {
+  defaultOf,
+  settingOption,
+  withEvidence,
+  withOut,
+  withOutput,
+} from '../flags/setting-options.ts';
 
 export type QuotaFlags = OutputFlags &
   OutFlags &
@@ -29,19 +35,15 @@ const duration = (ms: number): string => formatDuration(ms * 1000);
 export function withQuotaOptions(command: Command): Command {
   const { rounds, timeoutMs, slowdown, minTimeoutMs, killTimeoutMs } = QUOTA_DEFAULTS;
   const adaptive = `${slowdown} times the first execution, from ${duration(minTimeoutMs)} to ${duration(timeoutMs)}`;
-  command
-    .description('run your query under falling memory quotas, and check that it degrades cleanly')
-    .option('--target <address,…>', 'mysql://user@host:port/database; each one gets a column')
-    .addOption(settingOption(SETTINGS.passwordFile))
-    .option('--yes', 'do not ask for confirmation; required without a terminal')
-    .option('--log <file,…>', 'tidb.log of each target, to check for runtime errors')
-    .option(
-      '--tmp-storage-path <folder,…>',
-      'that folder of each target, to check for leaked files',
-    )
+  withEvidence(
+    command
+      .description('run your query under falling memory quotas, and check that it degrades cleanly')
+      .option('--target <address,…>', 'mysql://user@host:port/database; each one gets a column'),
+  )
+    .addOption(settingOption(SETTINGS.expectedFindings))
     .option('--from <size>', "first quota (default: the server's tidb_mem_quota_query)")
     .option('--up-to <size>', 'if the first quota is too small, double it up to this size')
-    .option('--down-to <size>', 'last quota (default: the second in a row that always fails)')
+    .option('--down-to <size>', 'last quota (default: 1 % of the memory that it needs)')
     .option('--rounds <n>', `executions under each quota (default: ${rounds})`)
     .option('--no-remedies', 'try no session variables that may save the query')
     .option('--deterministic', 'the query has one correct result, despite LIMIT or the like')

@@ -1,17 +1,16 @@
-import { writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { counted } from '../../base/counted.ts';
 import { compose } from '../../checker/checker.ts';
-import { hasComparedSpill, isBreaching } from '../../checker/quota/sweep.ts';
+import { isBreaching } from '../../checker/contract/execution.ts';
+import { hasComparedSpill } from '../../checker/quota/sweep.ts';
 import { NO_SPILL_COMPARED, SWEEP_CHECKS } from '../../checker/quota/sweep-checks.ts';
 import type { QuotaReport } from '../../reports/model/quota-sweep.ts';
-import { renderQuotaHtml } from '../../reports/quota-html.ts';
 import { textOf } from '../../rules/catalogue/index.ts';
 import { warn } from '../../runner/run/warn.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
 import { newFolder } from '../../runner/store/make-folder.ts';
-import { FILES } from '../../runner/store/run-folder.ts';
 import { StoreError } from '../../runner/store/store-error.ts';
+import { SWEEPS, writeSweep } from './saved-sweep.ts';
 
 type Facts = Omit<QuotaReport, 'schema' | 'verdict' | 'exitCode' | 'cause' | 'rules' | 'report'>;
 
@@ -24,6 +23,7 @@ export function composeQuotaReport(facts: Facts): QuotaReport {
   );
   const { verdict, cause } = compose(checks);
   const breaches = targets.flatMap(({ executions }) => executions).filter(isBreaching);
+  const isAnyExpected = targets.some(({ findings = [] }) => findings.length > 0);
   const without = targets.filter(({ executions }) => !hasComparedSpill(executions));
   const where =
     without.length < targets.length ? ` on ${without.map((one) => one.server).join(', ')}` : '';
@@ -32,9 +32,11 @@ export function composeQuotaReport(facts: Facts): QuotaReport {
     schema: 'wavetank.quota/1',
     verdict,
     exitCode: EXIT[verdict],
-    cause: cause || `no violation was found in ${counted(breaches.length, 'quota breach')}${gap}`,
+    cause:
+      cause ||
+      `no ${isAnyExpected ? 'unexpected ' : ''}violation was found in ${counted(breaches.length, 'quota breach')}${gap}`,
     ...facts,
-    rules: Object.fromEntries(SWEEP_CHECKS.map(({ name, rule }) => [name, textOf(rule)])),
+    rules: Object.fromEntries(SWEEP_CHECKS.map((name) => [name, textOf(name)])),
     report: '',
   };
 }
@@ -45,13 +47,7 @@ export function saveQuotaReport(out: string, report: QuotaReport): QuotaReport {
     .replaceAll(/[^\w.-]+/g, '-')
     .slice(0, 40);
   try {
-    const folder = newFolder(join(out, 'quota'), name, report.startedAt);
-    const saved = { ...report, report: join(folder, FILES.html) };
-    StoreError.guard(folder, () => {
-      writeFileSync(join(folder, FILES.report), `${JSON.stringify(saved, null, 2)}\n`);
-      writeFileSync(saved.report, renderQuotaHtml(saved));
-    });
-    return saved;
+    return writeSweep(newFolder(join(out, SWEEPS), name, report.startedAt), report);
   } catch (error) {
     if (!(error instanceof StoreError)) throw error;
     warn(error.message);

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Ending } from '../../checker/quota/sweep.ts';
+import type { Ending } from '../../checker/contract/execution.ts';
 import {
   nextBetween,
   nextHigher,

@@ -1,6 +1,7 @@
 /** Chooses the quotas of a sweep, from the executions so far. */
 import { SERVER_LIMIT_EXCEEDED } from '../../cases/ledger/session-quota.ts';
-import { type Execution, hasResult } from '../../checker/quota/sweep.ts';
+import { type Aftermath, type Execution, hasResult } from '../../checker/contract/execution.ts';
+import { panicProblem } from '../../checker/contract/panics.ts';
 import type { SweepSettings } from './sweep-settings.ts';
 
 const MIN_QUOTA_BYTES = 1024;
@@ -67,7 +68,7 @@ export function nextLower(
 export function nextBetween(steps: readonly Step[]): number | undefined {
   const hasSpill = steps.flat().some(({ ending }) => ending === 'spilled');
   const precision = hasSpill ? PRECISION : PRECISION_WITHOUT_SPILL;
-  for (const passes of [hasResult, isPlain]) {
+  for (const passes of [hasResult, isRight, isPlain]) {
     const { below, above } = boundaryOf(steps, passes);
     if (below === 0 || above === undefined) continue;
     if (above - below > Math.max(1, precision * below)) {
@@ -77,9 +78,9 @@ export function nextBetween(steps: readonly Step[]): number | undefined {
   return undefined;
 }
 
-/** The smallest quota at and above which every execution completed. */
+/** The smallest quota at and above which every execution had the right result. */
 export function sufficientQuota(steps: readonly Step[]): number | undefined {
-  return finite(boundaryOf(steps, hasResult).above);
+  return finite(boundaryOf(steps, isRight).above);
 }
 
 /** The smallest quota at and above which every execution is known to have completed in memory. */
@@ -95,8 +96,36 @@ function boundaryOf(steps: readonly Step[], passes: (execution: Execution) => bo
   return { below, above: larger.length === 0 ? undefined : Math.min(...larger) };
 }
 
-function isPlain({ ending }: Execution): boolean {
-  return ending === 'completed';
+function isPlain(execution: Execution): boolean {
+  return execution.ending === 'completed' && isRight(execution);
+}
+
+/** Only such an execution supports advice. */
+export function isRight(execution: Execution & Aftermath): boolean {
+  return (
+    hasResult(execution) &&
+    execution.result !== 'different' &&
+    !execution.panics?.some(panicProblem)
+  );
+}
+
+/**
+ * Further quotas, from the memory that the query needs down to 1 % of it, each 3/4 of the last.
+ * They give no advice, but many defects are races that show only in a narrow range of quotas.
+ */
+export function probingQuotas(
+  steps: readonly Step[],
+  { from = Infinity, downTo = MIN_QUOTA_BYTES }: Bounds,
+): number[] {
+  const need = steps.flat().find(hasResult)?.memoryBytes ?? 0;
+  const quotas: number[] = [];
+  for (
+    let quota = Math.floor(need * 0.9);
+    quota >= Math.max(downTo, need / 100);
+    quota = Math.floor(quota * 0.75)
+  )
+    quotas.push(quota);
+  return quotas.filter((quota) => quota < from);
 }
 
 function finite(quota: number | undefined): number | undefined {

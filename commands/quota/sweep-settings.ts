@@ -14,6 +14,7 @@ export interface SweepSettings {
   /** Undefined: it adapts to the query. */
   readonly timeoutMs: number | undefined;
   readonly killTimeoutMs: number;
+  readonly expectedFindings?: readonly string[] | undefined;
 }
 
 /** Node's timers and TiDB's `max_execution_time` overflow after 24 days. */

@@ -1,14 +1,25 @@
 /**
  * The sweep of one server: the first quota, higher ones if that fails, lower ones until the query
- * is cancelled, a search between those, and then the remedies. It ends at once when a statement
- * hangs, times out or loses its session.
+ * is cancelled, a search between those, the remedies, and then quotas down to 1 % of the need.
+ * It goes on after a finding, on a new connection if necessary, but ends when a statement hangs or
+ * times out: the server is the user's, and each hung statement would stay on it.
  */
-import { type Execution, hasKillError, hasResult } from '../../checker/quota/sweep.ts';
+
+import { type Execution, hasKillError, hasResult } from '../../checker/contract/execution.ts';
+import { panicProblem } from '../../checker/contract/panics.ts';
 import type { TargetSweep } from '../../reports/model/quota-sweep.ts';
-import { isServerFailure } from './connection.ts';
+import { isServerFailure } from '../../runner/target/server-queries.ts';
 import type { QueryFile } from './guard/query-file.ts';
-import { QueryRunner, type Remedy } from './query-runner.ts';
-import { nextBetween, nextHigher, nextLower, quotaForRemedies, type Step } from './quota-steps.ts';
+import { QueryRunner, type Remedy, type SweepRecord } from './query-runner.ts';
+import {
+  isRight,
+  nextBetween,
+  nextHigher,
+  nextLower,
+  probingQuotas,
+  quotaForRemedies,
+  type Step,
+} from './quota-steps.ts';
 import { failureOf } from './setup.ts';
 import type { SweepSettings } from './sweep-settings.ts';
 import type { Target } from './target.ts';
@@ -24,6 +35,11 @@ const REMEDIES: readonly Remedy[] = [
 /** Endings vary near a boundary, which could make the search long. */
 const MAX_SEARCH_STEPS = 10;
 
+const MAX_LOST_SESSIONS = 5;
+
+/** Two profiles of the heap fit only into an execution of this length. */
+const PROFILED_SECONDS = 0.2;
+
 export interface SweepRequest {
   readonly file: QueryFile;
   readonly settings: SweepSettings;
@@ -36,7 +52,12 @@ export interface SweepRequest {
 class SweepEnded extends Error {}
 
 export class Sweep {
-  readonly executions: Execution[] = [];
+  readonly executions: SweepRecord[] = [];
+  plan = '';
+  definitions: readonly string[] = [];
+  /** Undefined after its session was lost. */
+  private runner: QueryRunner | undefined = undefined;
+  private lostSessions = 0;
   /** The quotas whose rounds all ran, without remedies. */
   readonly steps: Step[] = [];
   readonly remedies: TargetSweep['remedies'][number][] = [];
@@ -55,67 +76,78 @@ export class Sweep {
 
   /** Throws a `UsageError` if the query fails at first for another reason than memory. */
   async run(): Promise<void> {
+    this.target.monitor.logged();
+    await this.target.monitor.ignorePresent();
     const runner = await this.connect();
     try {
+      Object.assign(this, await runner.describe());
       this.spillSwitchesOff = await runner.spillSwitchesOff();
-      await this.sweepQuotas(runner);
+      await this.sweepQuotas();
       // Just below the boundary, a query may complete by chance.
       const failing = quotaForRemedies(this.steps);
-      await this.searchBoundaries(runner);
-      if (this.request.settings.triesRemedies && failing) await this.tryRemedies(runner, failing);
+      await this.searchBoundaries();
+      if (this.request.settings.triesRemedies && failing) await this.tryRemedies(failing);
+      const isProbed = !this.target.isServed && !this.target.onlyLogs;
+      for (const quota of isProbed ? probingQuotas(this.steps, this.request.settings) : [])
+        await this.step(quota);
     } catch (error) {
       if (error instanceof SweepEnded) this.abortReason = error.message;
       else if (isServerFailure(error)) this.abortReason = `the server failed: ${error.message}`;
       else throw error;
     } finally {
-      runner.close();
+      this.runner?.close();
     }
   }
 
-  private connect(): Promise<QueryRunner> {
+  private async connect(): Promise<QueryRunner> {
     const { file, settings, stop } = this.request;
-    return QueryRunner.open(this.target, file, settings, stop);
+    const runner = await QueryRunner.open(this.target, file, settings, stop);
+    this.runner = runner;
+    // A new transaction has a new snapshot, and so needs a reference of its own.
+    const reference = this.executions.find(hasResult);
+    if (reference !== undefined) await this.execute(reference.quotaBytes);
+    return runner;
   }
 
-  private async sweepQuotas(runner: QueryRunner): Promise<void> {
+  private async sweepQuotas(): Promise<void> {
     const { settings } = this.request;
     const { steps, target } = this;
     // Two results under the same quota show whether the query is deterministic.
-    const first = await this.step(runner, settings.from ?? target.quotaBytes, 2);
+    const first = await this.step(settings.from ?? target.quotaBytes, 2);
     for (let quota = nextHigher(steps, settings); quota; quota = nextHigher(steps, settings)) {
-      await this.step(runner, quota, 2);
+      await this.step(quota, 2);
     }
     const falling = [first];
     for (;;) {
       const quota = nextLower(falling, settings, target.onlyLogs);
       if (quota === undefined) return;
-      falling.push(await this.step(runner, quota));
+      falling.push(await this.step(quota));
     }
   }
 
-  private async searchBoundaries(runner: QueryRunner): Promise<void> {
+  private async searchBoundaries(): Promise<void> {
     for (let tried = 0; tried < MAX_SEARCH_STEPS; tried++) {
       const quota = nextBetween(this.steps);
       if (quota === undefined) return;
-      await this.step(runner, quota);
+      await this.step(quota);
     }
   }
 
-  private async step(runner: QueryRunner, quotaBytes: number, minRounds = 1): Promise<Step> {
-    const step: [Execution, ...Execution[]] = [await this.execute(runner, quotaBytes)];
+  private async step(quotaBytes: number, minRounds = 1): Promise<Step> {
+    const step: [Execution, ...Execution[]] = [await this.execute(quotaBytes)];
     const rounds = Math.max(minRounds, this.request.settings.rounds);
-    while (step.length < rounds) step.push(await this.execute(runner, quotaBytes));
+    while (step.length < rounds) step.push(await this.execute(quotaBytes));
     this.steps.push(step);
     return step;
   }
 
-  private async tryRemedies(runner: QueryRunner, quotaBytes: number): Promise<void> {
+  private async tryRemedies(quotaBytes: number): Promise<void> {
     for (const remedy of REMEDIES) {
       const setting = remedy.join('=');
-      const why = await runner.withRemedy(remedy, async () => {
+      const why = await (this.runner ?? (await this.connect())).withRemedy(remedy, async () => {
         for (let round = 0; round < Math.max(2, this.request.settings.rounds); round++) {
-          const execution = await this.execute(runner, quotaBytes, setting);
-          if (!hasResult(execution) || this.isSuspect(execution)) return;
+          const execution = await this.execute(quotaBytes, setting);
+          if (!isRight(execution)) return;
         }
         this.remedies.push({ setting, quotaBytes });
       });
@@ -123,54 +155,63 @@ export class Sweep {
     }
   }
 
-  /** A setting under which the server misbehaves is no remedy. */
-  private isSuspect({ result, loggedPanic }: Execution): boolean {
-    const mayDiffer = this.target.nondeterminism.constructs.length > 0;
-    return loggedPanic !== undefined || (result === 'different' && !mayDiffer);
-  }
-
-  private async execute(runner: QueryRunner, quotaBytes: number, remedy?: string) {
+  private async execute(quotaBytes: number, remedy?: string) {
+    const runner = this.runner ?? (await this.connect());
     const execution = await this.record(runner, quotaBytes, remedy);
     const { ending, error = '', session = 'usable' } = execution;
     if (ending === 'failed' && hasKillError(execution)) {
       throw new SweepEnded('the sweep stopped, because another session may have killed the query');
     }
-    if (ending === 'failed' && this.executions.length === 1) {
+    if (
+      ending === 'failed' &&
+      this.executions.length === 1 &&
+      !execution.panics?.some(panicProblem)
+    ) {
       throw failureOf(this.target, this.request.file.query, error);
     }
     if (ending === 'interrupted') throw new SweepEnded(`interrupted: ${error}`);
-    if (ending === 'disconnected') await this.repeatOnNewConnection(runner, execution);
+
     if (ending === 'hung') {
       throw new SweepEnded('the sweep stopped at the hang; the server may need a restart');
     }
     if (ending === 'timed out') throw new SweepEnded('the sweep stopped at the time limit');
     if (ending === 'disconnected' || session !== 'usable') {
-      throw new SweepEnded('the sweep stopped, because its transaction was lost');
-    }
-    return execution;
-  }
-
-  private async record(runner: QueryRunner, quotaBytes: number, remedy?: string) {
-    const named = remedy === undefined ? {} : { remedy };
-    this.request.progress(this.target, { quotaBytes, ...named });
-    const execution: Execution = { ...(await runner.execute(quotaBytes)), ...named };
-    this.executions.push(execution);
-    this.request.progress(this.target, execution);
-    return execution;
-  }
-
-  /** Only a second loss tells a server that drops the connection from a network that does. */
-  private async repeatOnNewConnection(lost: QueryRunner, { quotaBytes, remedy }: Execution) {
-    // The server may not have noticed the loss, and only one statement may run at a time.
-    if (await lost.killLeftover()) return;
-    if (remedy !== undefined || !this.executions.some(hasResult)) return;
-    const runner = await this.connect();
-    try {
-      // Its snapshot is newer, so its result cannot be compared.
-      const { result: _, ...repeated } = await runner.execute(quotaBytes);
-      this.executions.push(repeated);
-    } finally {
       runner.close();
+      this.runner = undefined;
+      const isHopeless =
+        ++this.lostSessions === MAX_LOST_SESSIONS || !this.executions.some(hasResult);
+      if (isHopeless || execution.errorCaveat)
+        throw new SweepEnded('the sweep stopped, because its transaction was lost');
     }
+    return execution;
+  }
+
+  private async record(
+    runner: QueryRunner,
+    quotaBytes: number,
+    remedy?: string,
+  ): Promise<SweepRecord> {
+    const { target, executions } = this;
+    const named = remedy === undefined ? {} : { remedy };
+    this.request.progress(target, { quotaBytes, ...named });
+    const last = executions.at(-1);
+    const measuresHeap = last !== undefined && hasResult(last) && last.seconds >= PROFILED_SECONDS;
+    const executed = await runner.execute(quotaBytes, measuresHeap);
+    // The server may not have noticed the loss, and only one statement may run at a time.
+    const isLostOnTheWay = executed.ending === 'disconnected' && (await runner.killLeftover());
+    const execution = {
+      ...executed,
+      ...named,
+      ...(isLostOnTheWay && {
+        errorCaveat:
+          'the server was still running the query, so the network or a proxy has closed it',
+      }),
+    };
+    await (execution.ending === 'hung'
+      ? target.monitor.ignoreNew()
+      : target.monitor.attribute(executions.length));
+    executions.push(execution);
+    this.request.progress(target, execution);
+    return execution;
   }
 }

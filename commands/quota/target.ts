@@ -1,18 +1,23 @@
 import { UsageError } from '../../base/usage-error.ts';
 import type { Session } from '../../cluster/shared/session.ts';
+import { warn } from '../../runner/run/warn.ts';
 import { type Address, parseAddress } from '../../runner/settings/address.ts';
-import { splitList } from '../../runner/settings/settings.ts';
+import { EVIDENCE_SETTINGS, type NamedEvidence } from '../../runner/settings/options.ts';
+import {
+  assertOneForEach,
+  configured,
+  openEvidence,
+} from '../../runner/target/evidence/open-evidence.ts';
+import { ServerMonitor } from '../../runner/target/evidence/server-monitor.ts';
 import { MysqlSession, type SessionOptions } from '../../runner/target/mysql-session.ts';
 import { MysqlSource } from '../../runner/target/mysql-source.ts';
 import { nameOf } from '../../runner/target/open-servers.ts';
-import { readServerVersion } from '../../runner/target/server-info.ts';
-import { DEFAULT_DATABASE } from '../../runner/target/test-database.ts';
-import { isServerFailure, variableOf } from './connection.ts';
+import { assertHasQuota, readServerVersion } from '../../runner/target/server-info.ts';
+import { isServerFailure, variableOf } from '../../runner/target/server-queries.ts';
+import { DEFAULT_DATABASE, hungConnectionIn } from '../../runner/target/test-database.ts';
 import { nondeterminismOf } from './guard/nondeterminism.ts';
 import type { QueryFile } from './guard/query-file.ts';
 import { guardedViews } from './guard/views.ts';
-import { LogWatch } from './observe/log-watch.ts';
-import { SpillWatch } from './observe/spill-watch.ts';
 import type { QuotaFlags } from './quota-options.ts';
 
 /** The database of setup statements, unless the address names another of Wavetank's. */
@@ -28,30 +33,31 @@ export interface TargetRequest {
   readonly address: Address;
   readonly password: string;
   readonly isSimulated?: true;
-  readonly log?: LogWatch | undefined;
-  readonly spills?: SpillWatch | undefined;
+  /** Its own entry of each list. */
+  readonly evidence?: NamedEvidence;
 }
 
 /** A server that has passed the guards. Nothing has been changed on it yet. */
 export type Target = Awaited<ReturnType<typeof inspectTarget>>;
 
 /** The servers of `--target`, each with its log and folder. Throws a `UsageError`. */
-export function targetRequests(flags: QuotaFlags, password: string): TargetRequest[] {
+export function targetRequests(
+  flags: QuotaFlags,
+  named: NamedEvidence,
+  password: string,
+): TargetRequest[] {
   const addresses = (flags.target ?? '')
     .split(NEXT_ADDRESS)
     .map(parseAddress)
     .flatMap((address) => address.servers.map((server) => ({ ...address, servers: [server] })));
-  const oneEach = (flag: string, text: string | undefined): string[] => {
-    const paths = text === undefined ? [] : splitList(text);
-    if (text === undefined || paths.length === addresses.length) return paths;
-    throw new UsageError(`--${flag}: give one for each of the targets, in their order`);
-  };
-  const logs = oneEach('log', flags.log).map((path) => new LogWatch(path));
-  const folders = oneEach('tmp-storage-path', flags.tmpStoragePath);
-  const spills = folders.map((path) => new SpillWatch(path));
+  assertOneForEach(named, addresses.length);
   return addresses.map((address, i) => {
     const name = address.servers.map(nameOf).join();
-    return { name, address, password, log: logs[i], spills: spills[i] };
+    const own = EVIDENCE_SETTINGS.filter((setting) => named[setting]).map((setting) => [
+      setting,
+      named[setting]?.slice(i, i + 1),
+    ]);
+    return { name, address, password, evidence: Object.fromEntries(own) };
   });
 }
 
@@ -62,25 +68,50 @@ export async function inspectTarget(request: TargetRequest, file: QueryFile) {
   const [server] = address.servers.map(source.optionsFor) as [SessionOptions];
   const hasSetup = file.setup.length > 0;
   const isOwn = address.database?.startsWith(DEFAULT_DATABASE) === true;
-  const database = hasSetup && !isOwn ? SETUP_DATABASE : (file.database ?? address.database);
-  const options = database === undefined ? server : { ...server, database };
+  const named = hasSetup && !isOwn ? SETUP_DATABASE : (file.database ?? address.database);
+  const inDatabase = (database: string | undefined): SessionOptions =>
+    database === undefined ? server : { ...server, database };
   let session: Session | undefined;
   try {
-    session = await MysqlSession.open(hasSetup ? server : options);
-    const { product, name: version } = await readServerVersion(session);
-    if (product !== 'TiDB') {
-      throw new UsageError(
-        `--target: ${name} is ${version}, which has no memory quota for a query ` +
-          '(tidb_mem_quota_query): name a TiDB server',
-      );
-    }
+    session = await MysqlSession.open(inDatabase(hasSetup ? undefined : named));
+    const found = await readServerVersion(session);
+    assertHasQuota(found, name);
+    const { name: version, build = '' } = found;
+    const database = hasSetup && named ? await unblockedDatabase(session, named) : named;
+    const options = inDatabase(database);
+    const connect = (): Promise<Session> => MysqlSession.open(server);
+    const monitor = new ServerMonitor<number>(
+      await openEvidence({ connect, named: request.evidence ?? {}, index: 0 }),
+    );
     const nondeterminism = await applyGuards(session, file, database);
     const settings = await readSettings(session);
-    return { ...request, source, options, database, version, nondeterminism, ...settings };
+    return {
+      ...request,
+      source,
+      options,
+      database,
+      version,
+      build,
+      monitor,
+      nondeterminism,
+      ...settings,
+    };
   } catch (error) {
     throw isServerFailure(error) ? new UsageError(`--target: ${name}: ${error.message}`) : error;
   } finally {
     session?.close();
+  }
+}
+
+/** The first of `name`, `name_2`, … in which no statement of an earlier sweep hangs. */
+async function unblockedDatabase(session: Session, name: string): Promise<string> {
+  for (let number = 1; ; number++) {
+    const database = number === 1 ? name : `${name}_${number}`;
+    const connection = await hungConnectionIn(session, database);
+    if (connection === undefined) return database;
+    warn(
+      `connection ${connection} still runs a statement in database ${database}, so another one is used`,
+    );
   }
 }
 
@@ -103,15 +134,15 @@ async function applyGuards(session: Session, file: QueryFile, database: string |
 async function readSettings(session: Session) {
   const variable = (name: string): Promise<string> => variableOf(session, name);
   const config = await variable('tidb_config');
-  const configured = (key: string) => new RegExp(`"${key}": ?"([^"]+)"`).exec(config)?.[1];
-  const action = (await variable('tidb_mem_oom_action')) || configured('oom-action');
+
+  const action = (await variable('tidb_mem_oom_action')) || configured(config, 'oom-action');
   return {
     /** 0 if it has none. */
     quotaBytes: Math.max(0, Number(await variable('tidb_mem_quota_query'))),
     /** Whether a breach is only logged, so that no statement is ever cancelled. */
     onlyLogs: action?.toLowerCase() === 'log',
     throttles: /^(?:1|on)$/i.test(await variable('tidb_enable_rate_limit_action')),
-    tmpStoragePath: configured('tmp-storage-path'),
+
     /** Whether it is Wavetank's simulation, also if it was reached through `--target`. */
     isServed: (await variable('version_comment')).includes('simulated by Wavetank'),
   };

@@ -1,6 +1,7 @@
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { UsageError } from '../../base/usage-error.ts';
+import type { QuotaReport } from '../../reports/model/quota-sweep.ts';
 import type { Reproduction } from '../../reports/model/reproduction.ts';
 import { oneLine } from '../../reports/text/terminal.ts';
 import { readReportFile } from '../../runner/report/stored-report.ts';
@@ -10,12 +11,14 @@ import { findRun } from '../../runner/soak/find-run.ts';
 import { SoakFolder } from '../../runner/soak/soak-folder.ts';
 import { FILES, RunFolder, runsIn } from '../../runner/store/run-folder.ts';
 import { readRunStatus } from '../../runner/store/run-status.ts';
+import { readSweep, sweepsIn } from '../quota/saved-sweep.ts';
 import { REPRODUCTIONS } from '../reproduce/write-reproduction.ts';
 
 /** A saved result that has a page. That of a store is its index. */
 export type SavedResult =
   | { readonly kind: 'run'; readonly folder: string }
   | { readonly kind: 'reproduction'; readonly folder: string; readonly report: Reproduction }
+  | { readonly kind: 'sweep'; readonly folder: string; readonly report: QuotaReport }
   | { readonly kind: 'soak' | 'store'; readonly folder: string };
 
 /**
@@ -35,7 +38,9 @@ export async function findResult(name: string | undefined, flags: OutFlags): Pro
   const isNamed = (path: string): boolean => basename(path) === name;
   const soak = SoakFolder.all(out).find(isNamed);
   if (soak !== undefined) return { kind: 'soak', folder: soak };
-  return resultIn(reproductionsIn(out).find(isNamed) ?? findRun(out, name).path);
+  return resultIn(
+    [...reproductionsIn(out), ...sweepsIn(out)].find(isNamed) ?? findRun(out, name).path,
+  );
 }
 
 function hasReport(folder: string): boolean {
@@ -52,6 +57,8 @@ function resultIn(folder: string): SavedResult {
     );
   }
   if (existsSync(join(folder, FILES.run))) return { kind: 'run', folder };
+  const sweep = readSweep(folder);
+  if (sweep !== undefined) return { kind: 'sweep', folder, report: sweep };
   const report = readReportFile(folder) as Reproduction | null;
   if (report?.schema === 'wavetank.reproduce/1') return { kind: 'reproduction', folder, report };
   return { kind: 'run', folder };
@@ -64,8 +71,8 @@ function reproductionsIn(out: string): string[] {
 }
 
 /**
- * The run or soak that began last, whether or not it has ended or has a page: an older one would be
- * mistaken for it. A run that is part of a reproduction stands for that.
+ * The run, soak or sweep that began last, whether or not it has ended or has a page: an older one
+ * would be mistaken for it. A run that is part of a reproduction stands for that.
  */
 function newestIn(out: string): SavedResult {
   const run = runsIn(out).at(-1);
@@ -74,6 +81,9 @@ function newestIn(out: string): SavedResult {
     .map((path) => SoakFolder.open(path))
     .sort((a, b) => (a.record.startedAt < b.record.startedAt ? -1 : 1))
     .at(-1);
+  const [sweep] = sweepsIn(out).slice(-1).map(resultIn);
+  const sweepAt = sweep?.kind === 'sweep' ? sweep.report.startedAt : '';
+  if (sweep && sweepAt > runAt && sweepAt > (soak?.record.startedAt ?? '')) return sweep;
   if (soak !== undefined && soak.record.startedAt > runAt) {
     return { kind: 'soak', folder: soak.path };
   }

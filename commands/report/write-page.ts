@@ -1,6 +1,7 @@
 import { existsSync, mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
+import { renderQuotaHtml } from '../../reports/quota-html.ts';
 import { oneLine } from '../../reports/text/terminal.ts';
 import { pageOf } from '../../runner/report/render.ts';
 import { isRepeatable, readStoredReport } from '../../runner/report/stored-report.ts';
@@ -31,6 +32,8 @@ export function writePage(result: SavedResult, notify: Notify): string {
     writeIndex(folder, [], notify);
     return join(folder, INDEX);
   }
+  if (result.kind === 'sweep')
+    return save(join(folder, FILES.html), renderQuotaHtml(result.report), notify);
   if (result.kind === 'reproduction') {
     return save(join(folder, FILES.html), reproductionPage(folder, result.report), notify);
   }

@@ -2,7 +2,7 @@ import { SECOND_US } from '../../base/time-units.ts';
 import { UsageError } from '../../base/usage-error.ts';
 import { createLedger, DROP_TABLE, insertAccounts, VERIFY } from '../../cases/ledger/ledger-sql.ts';
 import { failureText } from '../../cases/responses.ts';
-import { quotaEnding } from '../../checker/quota/quota-errors.ts';
+import { quotaEnding } from '../../checker/contract/errors.ts';
 import { cancelsWithoutPanic } from '../../checker/quota/quota-evidence.ts';
 import { SqlError } from '../../cluster/shared/errors.ts';
 import type { Session } from '../../cluster/shared/session.ts';

@@ -24,7 +24,7 @@ export function withShrinkOptions(command: Command): Command {
     .description('find the smallest run that fails in the same way as a saved one')
     .option(
       '--budget <duration>',
-      `wall time limit (default: 1m, or ${FULL_TRIALS} times the wall time up to the failure)`,
+      `wall time limit (default: 1m, or ${FULL_TRIALS} times the wall time up to the failure; 2m for each finding of a real server)`,
     )
     .addOption(jobsOption());
 }

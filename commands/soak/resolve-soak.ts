@@ -45,6 +45,7 @@ import {
 } from '../../runner/soak/swarm.ts';
 import { ANY_RUNS, REAL_RUNS, RUN_TIME_RANGE } from '../../runner/soak/swarm-run-time.ts';
 import { MAX_UNKNOWN } from '../../runner/soak/tolerance.ts';
+import { confirmPressure } from '../shared/confirm.ts';
 import { REDIS_ADDRESS } from './queue/redis-address.ts';
 import { SOAK_DEFAULTS, type SoakFlags } from './soak-options.ts';
 
@@ -265,6 +266,9 @@ async function realServers(
   const { possibleOn } = await import('../../runner/soak/generate-on-target.ts');
   const { openWorld } = await import('../../runner/target/open-world.ts');
   const { target = '', passwordFile, ...rest } = options;
+  const { checksTable, searchesMemory } = capabilitiesOf(options.case);
+  if (searchesMemory) await confirmPressure(target, flags);
+  const { assertHasQuota } = await import('../../runner/target/server-info.ts');
   // Starting the servers can take a minute.
   say(`checking which faults ${target} supports`);
   const onServers = await withTopology({ ...rest, target });
@@ -277,7 +281,9 @@ async function realServers(
       flags.nemesis === undefined ? { ...onServers, seed: '1', nemeses: possible } : onServers,
     ),
     isSample: true,
-    checksTable: capabilitiesOf(options.case).checksTable,
+    checksTable,
+    evidence: options,
+    ...(searchesMemory && { checkServer: (version) => assertHasQuota(version) }),
     say,
   });
   await world.stop();

@@ -1,5 +1,7 @@
 import type { CheckResult, VerdictKind } from '../../checker/checker.ts';
-import type { Execution } from '../../checker/quota/sweep.ts';
+import type { Execution } from '../../checker/contract/execution.ts';
+import type { ContractFinding } from '../../checker/contract/finding.ts';
+import type { FindingOrigin } from './finding-origin.ts';
 
 /** The result of `wavetank quota`. */
 export interface QuotaReport {
@@ -43,7 +45,9 @@ export interface TargetSweep {
   readonly verdict: VerdictKind;
   /** Every execution of the query, in order. */
   readonly executions: readonly Execution[];
-  /** The smallest quota at and above which every execution completed; absent if none did. */
+  /**
+   * The smallest quota at and above which every execution had the right result; absent if none did.
+   */
   readonly sufficientQuotaBytes?: number;
   /** The smallest quota at and above which no execution spilled or failed; absent if unknown. */
   readonly inMemoryQuotaBytes?: number;
@@ -55,6 +59,14 @@ export interface TargetSweep {
   readonly untriedRemedies?: readonly { readonly setting: string; readonly why: string }[];
   /** The results of its checks. */
   readonly checks: readonly CheckResult[];
+  /** Its violations of the quota contract, by signature and worst first. */
+  readonly findings?: readonly ContractFinding[];
+  /** The server and the command, as its bug reports name them. */
+  readonly origin?: FindingOrigin;
+  /**
+   * The flags with which `replay` and `shrink` reach a real server, by the names of their settings.
+   */
+  readonly settings?: { readonly target: string };
   /** Each kind of evidence that could not be examined, with the reason. */
   readonly notExamined: readonly string[];
 }

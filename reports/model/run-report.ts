@@ -1,4 +1,6 @@
 import type { CheckResult, VerdictKind } from '../../checker/checker.ts';
+import type { BriefFinding } from '../../checker/contract/finding.ts';
+import type { ContractSummary } from '../../checker/contract/run-contract.ts';
 import type { Op } from '../../checker/history.ts';
 import type { ClusterCounters } from '../../cluster/surface.ts';
 import type { MemoryLevel, StatementEvent } from '../../cluster/tidb/index.ts';
@@ -7,6 +9,7 @@ import type { TargetKind } from '../../nemesis/targets.ts';
 import type { RuleCounts } from '../../rules/collector.ts';
 import type { Evidence } from '../../rules/evidence.ts';
 import type { Coverage } from './coverage.ts';
+import type { FindingOrigin } from './finding-origin.ts';
 import type { Sequence } from './sequence.ts';
 
 /**
@@ -50,6 +53,7 @@ export interface RunReport {
   readonly keyOperations: readonly KeyOperation[];
   /** Gaps that the checks do not cover, one sentence each. */
   readonly notChecked: readonly string[];
+  readonly contract?: ContractSummary & { readonly origin: FindingOrigin };
   readonly replayCommand: string;
   /**
    * The run's options, which the page uses to repeat it; absent if the run is valid, used real
@@ -159,6 +163,11 @@ export interface RunSummary {
   readonly coverage?: Coverage;
   /** Of generated SQL: the operators and edge cases that met, as in `UNION: NULL on the left`. */
   readonly sqlCombinations?: readonly string[];
+  /**
+   * The findings of the quota contract, worst first: on real TiDB servers, and of the case
+   * `memory`.
+   */
+  readonly findings?: readonly BriefFinding[];
   /** The result of each check. */
   readonly checks: readonly SummaryCheck[];
   /** Folder of the run. */

@@ -5,14 +5,18 @@
  */
 import type { JSX } from 'preact';
 import { useLayoutEffect, useMemo } from 'preact/hooks';
+import { countFindings } from '../findings/findings-text.ts';
 import type { PageData } from '../page-data.ts';
 import { busiest, timesOf } from './charts/operation-charts.tsx';
 import { Finding } from './evidence/finding.tsx';
 import { Pictures } from './evidence/pictures.tsx';
+import { CoverageMatrix } from './findings/coverage-matrix.tsx';
+import { FindingCards } from './findings/finding-cards.tsx';
 import { hasMemorySection, Memory } from './memory/memory.tsx';
 import { mount } from './parts/mount.tsx';
 import { useObserved } from './parts/observable.ts';
 import { RunningNote } from './parts/running-note.tsx';
+import { Section } from './parts/section.tsx';
 import type { SectionLink } from './parts/sections.ts';
 import { TopBar } from './parts/top-bar.tsx';
 import { AtCursor } from './run/at-cursor.tsx';
@@ -36,6 +40,7 @@ function Page(data: PageData): JSX.Element {
   // The rows have changed, so the cursor returns to the failure among them.
   useLayoutEffect(() => (showsAll ? goToFailure(run) : undefined), [run]);
   const { report, view, operations, ledger } = run;
+  const { contract } = report;
   useLayoutEffect(() => followAddress(view), []);
   const series = operations[busiest(operations, report.phases)];
   const load = { atUs: series ? timesOf(series, 0) : [], rates: series?.ok ?? [] };
@@ -54,6 +59,16 @@ function Page(data: PageData): JSX.Element {
         {report.running !== undefined && <RunningNote what="run" {...report.running} />}
         <Verdict {...run} />
         {ledger !== undefined && <LedgerResults {...run} ledger={ledger} />}
+        {contract !== undefined && contract.findings.length > 0 && (
+          <Section
+            id="findings"
+            title="Findings"
+            hint={`${countFindings(contract.findings)}, worst first`}
+          >
+            <FindingCards {...contract} />
+          </Section>
+        )}
+        {contract !== undefined && contract.matrix.length > 0 && <CoverageMatrix {...contract} />}
         <div class="workspace">
           <Finding {...run} />
           <div class="views">
@@ -76,6 +91,8 @@ function Page(data: PageData): JSX.Element {
 function sectionsOf({ report, log }: Run): SectionLink[] {
   const sections: (SectionLink | false)[] = [
     ['summary', 'Summary'],
+    (report.contract?.findings.length ?? 0) > 0 && ['findings', 'Findings'],
+    (report.contract?.matrix.length ?? 0) > 0 && ['coverage', 'Coverage'],
     (report.retraced?.steps.length ?? 0) > 0 && ['statements', 'Statements'],
     ['timeline', 'Timeline'],
     hasMemorySection(report) && ['memory', 'Memory'],

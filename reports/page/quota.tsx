@@ -2,6 +2,7 @@
 import type { JSX } from 'preact';
 import type { QuotaReport } from '../model/quota-sweep.ts';
 import { ESTIMATE_NOTICE, verdictLabel } from '../quota-table.ts';
+import { FindingCards } from './findings/finding-cards.tsx';
 import { Banner } from './parts/banner.tsx';
 import { mount } from './parts/mount.tsx';
 import { Section } from './parts/section.tsx';
@@ -28,6 +29,10 @@ function Page(report: QuotaReport): JSX.Element {
           <Banner verdict={verdict} label={verdictLabel(report)} context={context} headline={cause}>
             {isEstimate && <p id="estimate">{ESTIMATE_NOTICE}</p>}
           </Banner>
+          {targets.map(
+            ({ findings = [], origin }, i) =>
+              origin && <FindingCards key={i} findings={findings} origin={origin} />,
+          )}
           {targets.map((target, i) => (
             <SweepCard key={i} target={target} range={range} isEstimate={isEstimate} />
           ))}

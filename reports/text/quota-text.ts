@@ -1,4 +1,5 @@
 import { checkCounts, isNotExercised, whyNotExercised } from '../check-counts.ts';
+import { findingsLines } from '../findings/findings-text.ts';
 import type { QuotaReport, TargetSweep } from '../model/quota-sweep.ts';
 import {
   conclusionsOf,
@@ -19,6 +20,9 @@ export function renderQuotaText(report: QuotaReport, options: TextOptions): stri
   const last = [
     painted(options, verdict, signed(verdict, verdictLabel(report))),
     wrap(oneLine(report.cause)),
+    report.report !== '' &&
+      targets.some((target) => target.findings?.length) &&
+      `bug reports: ${report.report.replace(/report\.html$/, 'findings')}`,
     report.report !== '' && `report: ${report.report}`,
   ];
   const parts = [
@@ -79,6 +83,7 @@ function findings(target: TargetSweep, options: TextOptions): string {
     ...conclusionsOf(target),
     `checks: ${checkCounts(checks)}`,
     ...failed,
+    ...findingsLines(target.findings),
     ...unexercised,
     ...notExamined.map((text) => `not examined: ${oneLine(text)}`),
   ];

@@ -1,5 +1,6 @@
 import { clock, clockMs, span } from '../../base/virtual-time.ts';
 import { withSides } from '../bridges.ts';
+import { findingsLines } from '../findings/findings-text.ts';
 import type { NextCommand, RunReport } from '../model/run-report.ts';
 import { isKnownIssue, KNOWN_ISSUE, panicLine } from '../panics.ts';
 import { earlyEndOf, standingOf } from '../standing.ts';
@@ -35,6 +36,11 @@ export function resultLines(report: RunReport, options: TextOptions): string {
   return joined([
     label,
     ...prose.map((line) => fitted(options, oneLine(line))),
+    ...findingsLines(summary.findings),
+    ...(report.contract?.notExamined ?? []).map((text) =>
+      fitted(options, `not examined: ${oneLine(text)}`),
+    ),
+    Boolean(summary.findings?.length) && !isRunning && `bug reports: ${summary.runDir}/findings`,
     summary.report !== '' && `report: ${summary.report}`,
     ...next.map(({ purpose, command }) => `${purpose}: ${command}`),
   ]);

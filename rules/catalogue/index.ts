@@ -16,7 +16,7 @@ import { APPLICATION_RULES } from './application.ts';
 import { GENERATED_SQL_RULES } from './generated-sql.ts';
 import { LEDGER_RULES } from './ledger.ts';
 import { LIVENESS_RULES } from './liveness.ts';
-import { QUOTA_RULES, SWEEP_RULES } from './memory.ts';
+import { CLIENT_QUOTA_RULES, QUOTA_RULES } from './memory.ts';
 import { PD_INVARIANTS } from './pd.ts';
 import { RAFT_INVARIANTS } from './raft.ts';
 import { REGION_INVARIANTS } from './regions.ts';
@@ -57,7 +57,7 @@ const DECLARED = {
   ...INVARIANTS,
   ...CASE_RULES,
   ...WORKLOAD_RULES,
-  ...SWEEP_RULES,
+  ...CLIENT_QUOTA_RULES,
   ...REQUEST_RULES,
 };
 
@@ -105,8 +105,8 @@ export function checkOf(id: RuleId): string {
 
 const PARTS = new Map<string, RuleId[]>();
 for (const id of idsOf(RULES)) {
-  // The sweep reports its rules by itself.
-  if (checkOf(id) === id || id in SWEEP_RULES) continue;
+  // The simulated nodes do not report these.
+  if (checkOf(id) === id || id in CLIENT_QUOTA_RULES) continue;
   PARTS.set(checkOf(id), [...(PARTS.get(checkOf(id)) ?? []), id]);
 }
 

@@ -114,8 +114,11 @@ export const QUOTA_RULES = declareRules(
   },
 );
 
-/** Further rules of `wavetank quota`, which runs one query under falling quotas. */
-export const SWEEP_RULES = declareRules(
+/**
+ * Further rules of the contract as a client sees it: in `wavetank quota`, `memory` and on real
+ * servers.
+ */
+export const CLIENT_QUOTA_RULES = declareRules(
   { when: 'end', component: 'memory' },
   {
     'quota.ends': {
@@ -123,16 +126,25 @@ export const SWEEP_RULES = declareRules(
       unit: 'execution',
     },
     'quota.same-answer': {
-      text: 'a query returns the same rows under every quota at which it completes',
+      text: 'a statement has the same result under every quota, and one that fails changes nothing',
       unit: 'result',
     },
     'quota.enforced': {
-      text: 'a statement that grows far beyond its quota is cancelled',
+      text: 'a statement that grows far beyond its quota is cancelled, and tracks what it holds',
       unit: 'result',
     },
     'quota.no-leak.files': {
       text: 'a statement leaves no temporary file behind',
       unit: 'quota breach',
+    },
+    'quota.no-leak.goroutines': {
+      text: 'a statement leaves no goroutine behind',
+      unit: 'quota breach',
+    },
+    'memory.searched': {
+      text: 'the search exceeded a quota, and did not end early',
+      unit: 'quota breach',
+      skips: 'the statement failed without pressure, or a fault interrupted its preparation',
     },
     'quota.sweep-complete': {
       text: 'the sweep exceeded a quota, and did not end early',

@@ -1,6 +1,7 @@
 import { SECOND_US } from '../../base/time-units.ts';
 import { type Case, capabilitiesOf, kindNamed } from '../../cases/index.ts';
 import { type CheckResult, compose, decidingCheck } from '../../checker/checker.ts';
+import { briefFinding } from '../../checker/contract/finding.ts';
 import type { Op } from '../../checker/history.ts';
 import { cancelsWithoutPanic } from '../../checker/quota/quota-evidence.ts';
 import { BUGS, type BugName } from '../../cluster/shared/bugs.ts';
@@ -16,6 +17,7 @@ import type {
   WorstStatement,
 } from '../../reports/model/run-report.ts';
 import { skippedCases } from '../../reports/rule-counts.ts';
+import { asSentence } from '../../reports/wording.ts';
 import { isInProgram, labelOf } from '../settings/case-name.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { quoted, replayCommand, shownSettings } from '../settings/replay-command.ts';
@@ -37,18 +39,30 @@ import { sampleLogs } from './sample-logs.ts';
 const NAMES_A_FILE = /(?:[ =,]|processes:)'?\//;
 
 /**
- * Commands for investigating a run. A run on real servers cannot be replayed, only repeated.
+ * Commands for investigating a run. Of a run on real servers, only the findings can be replayed.
  *
  * @param replay command that repeats the run from its options, without its folder
  */
-function nextCommands({ options, paths }: ReportInput, replay: string, hasFailure: boolean) {
+function nextCommands(
+  { options, paths, result }: ReportInput,
+  replay: string,
+  hasFailure: boolean,
+) {
   // Only the program that defined such a case can run it again.
   if (isInProgram(options.case)) return [];
   const where = NAMES_A_FILE.test(replay) ? 'in any folder' : 'on any machine';
   const again = { purpose: `Run it ${where}`, command: replay };
-  if (options.target !== undefined) return [again];
+
   const step = (purpose: string, words: string) => ({ purpose, command: `npx wavetank ${words}` });
   const folder = quoted(paths.folder);
+  if (options.target !== undefined) {
+    if (!result.contract?.findings.some(({ scenario }) => scenario !== undefined)) return [again];
+    return [
+      step('Repeat the findings', `replay ${folder}`),
+      step('Find smaller scripts', `shrink ${folder}`),
+      again,
+    ];
+  }
   const closer = [
     step('Open a SQL prompt at the failure', `serve --at ${quoted(`${paths.folder}@failure`)}`),
     step('Find a smaller run that fails', `shrink ${folder}`),
@@ -75,6 +89,7 @@ export interface ReportInput {
   readonly case: Case;
   /** Profile of the simulated nodes, or product and version of real servers. */
   readonly version: string;
+  readonly build?: string | undefined;
   readonly result: SimulationResult;
   readonly wallSeconds: number;
   readonly peakMemoryBytes: number;
@@ -102,6 +117,12 @@ export async function composeReport(input: ReportInput): Promise<RunReport> {
     (deciding && sequenceOf(result, deciding, suspects, memory?.worst));
   const reachedUs = result.simulatedUs - result.planStartUs;
   const replay = replayCommand(withEnd(options, reachedUs), paths.plan);
+  const origin = {
+    version: input.version,
+    build: input.build ?? '',
+    quotedFolder: quoted(paths.folder),
+    command: replay,
+  };
   return markPanics({
     summary: summarize(input, headline),
     configuration: configuration(input),
@@ -117,6 +138,7 @@ export async function composeReport(input: ReportInput): Promise<RunReport> {
     ...(result.outages === undefined ? {} : { outages: result.outages }),
     series: result.series,
     ...(memory === undefined ? {} : { memory }),
+    ...(result.contract && { contract: { ...result.contract, origin } }),
     checks: result.checks,
     ...(headline === undefined ? {} : { headline }),
     rules: rulesOf(result.checks),
@@ -192,6 +214,7 @@ function summarize(input: ReportInput, headline: RunReport['headline']): RunSumm
     ...(memory === undefined ? {} : { memory }),
     coverage,
     ...(sqlCombinations && { sqlCombinations }),
+    ...(result.contract && { findings: result.contract.findings.map(briefFinding) }),
     checks: result.checks.map(summaryOfCheck),
     runDir: paths.folder,
     report: paths.html,
@@ -240,7 +263,8 @@ function notChecked({ result, options }: ReportInput): string[] {
     result.memory === undefined
       ? [SERVER_INTERNALS]
       : [LOGS_NOT_SCANNED, ...skippedCases(result.checks)];
-  return [...gaps, ...(capabilitiesOf(options.case).notChecked ?? [])];
+  const unseen = (result.contract?.notExamined ?? []).map((text) => `${asSentence(text)}.`);
+  return [...gaps, ...unseen, ...(capabilitiesOf(options.case).notChecked ?? [])];
 }
 
 function configuration({ options, case: workload }: ReportInput): RunReport['configuration'] {

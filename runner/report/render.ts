@@ -1,8 +1,10 @@
 import { existsSync } from 'node:fs';
+import { briefFinding, type ContractFinding } from '../../checker/contract/finding.ts';
 import { renderJunit } from '../../reports/ci/junit.ts';
 import { renderHtml } from '../../reports/html.ts';
 import type { RunReport } from '../../reports/model/run-report.ts';
 import type { ShrunkRun } from '../../reports/page-data.ts';
+import { writeFindings } from '../store/finding-files.ts';
 import { FILES, type RunFolder } from '../store/run-folder.ts';
 import { readShrinkReport } from '../store/shrunk-files.ts';
 import { StoreError } from '../store/store-error.ts';
@@ -20,6 +22,7 @@ export function render(folder: RunFolder, given: RunReport): RunReport {
   folder.write(FILES.report, JSON.stringify(report));
   const script = report.headline?.evidence?.script;
   if (script !== undefined) folder.write(FILES.script, `${script.join('\n')}\n`);
+  if (report.contract) writeFindings(folder.path, report.contract.findings, report.contract.origin);
   const warnings = [
     ...tryWrite(folder, FILES.html, () => pageOf(folder, report, true)),
     ...tryWrite(folder, FILES.junit, () => renderJunit(withExistingPage(folder, report))),
@@ -29,6 +32,17 @@ export function render(folder: RunFolder, given: RunReport): RunReport {
   folder.write(FILES.report, JSON.stringify(degraded));
   folder.writeJson(FILES.run, { ...folder.readRecord(), summary: degraded.summary });
   return degraded;
+}
+
+/** The report with the same findings, after they were repeated or shrunk. */
+export function withFindings(report: RunReport, findings: readonly ContractFinding[]): RunReport {
+  const { contract, summary } = report;
+  if (contract === undefined) return report;
+  return {
+    ...report,
+    contract: { ...contract, findings },
+    summary: { ...summary, findings: findings.map(briefFinding) },
+  };
 }
 
 /** Clears the path of the HTML report unless the file exists, so that no output names it. */

@@ -51,6 +51,12 @@ export function readStoredReport(folder: string): RunReport {
     summary: { ...saved.summary, runDir: folder, report: join(folder, FILES.html) },
     rules: { ...Object.fromEntries(todays), ...saved.rules },
     commands: commandsIn(folder, saved),
+    ...(saved.contract && {
+      contract: {
+        ...saved.contract,
+        origin: { ...saved.contract.origin, quotedFolder: quoted(folder) },
+      },
+    }),
   });
   const isOpen = report.running !== undefined && existsSync(join(folder, FILES.run));
   return isOpen ? finalReport(report, readRunStatus(new RunFolder(folder))) : report;

@@ -2,6 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { existsSync, statSync } from 'node:fs';
 import { dirname, resolve as resolvePath } from 'node:path';
 import { UsageError } from '../../base/usage-error.ts';
+import { capabilitiesOf } from '../../cases/index.ts';
 import { deploymentOf, type Given } from '../run/load-definitions.ts';
 import { isCodeFile } from '../settings/case-name.ts';
 import type { FileSettings } from '../settings/config.ts';
@@ -12,6 +13,7 @@ import {
   resolveOptions,
   settingsFor,
   topologyFor,
+  without,
 } from '../settings/options.ts';
 import { FILE_LIMITS, isThere, readText } from '../settings/read-text.ts';
 import { SETTINGS, type SettingName, type Settings, setAmong } from '../settings/settings.ts';
@@ -49,7 +51,11 @@ export async function resolve(
   const application = await deploymentOf(named, definition);
   // The hour of node kills that suits the ledger would test little of an application.
   const isForeignFile = application !== undefined && !isSameCase;
-  const inFile = isForeignFile ? setAmong(['out'], file.settings) : file.settings;
+  // Nor would it leave the case `memory` much time on a real server.
+  const isOwnFault = capabilitiesOf(named).searchesMemory === true && !isSameCase;
+  const inFile = isForeignFile
+    ? setAmong(['out'], file.settings)
+    : without(file.settings, isOwnFault ? ['nemeses', 'preset'] : []);
   const settings = located({ ...settingsFor(target, inFile), ...given });
   const drawSeed = (): string => randomBytes(8).readBigUInt64LE().toString();
   const resolved = resolveOptions(named, settings, drawSeed, application);

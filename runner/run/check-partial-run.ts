@@ -1,7 +1,8 @@
 import { runCheck } from '../../checker/check.ts';
 import { compose, type HistoryChecker } from '../../checker/checker.ts';
+import { comparisonIn, failureIn } from '../../checker/contract/from-history.ts';
+import { RunContract } from '../../checker/contract/run-contract.ts';
 import type { Op } from '../../checker/history.ts';
-import { ClientQuotaView } from '../../checker/quota/client-view.ts';
 import { COMPLETE_CHECK } from '../../checker/run-checks.ts';
 import type { Plan } from '../../nemesis/plan.ts';
 import type { RunReport } from '../../reports/model/run-report.ts';
@@ -41,7 +42,7 @@ export async function checkPartialRun(folder: RunFolder): Promise<RunReport | un
   const { options, kind } = await loadDefinitions(recorded);
   const workload = caseFor(options, kind);
   if (!isConclusive(workload.checker(), options)) return undefined;
-  const result = await checkHistory(folder, workload, bucketLengthUs(options.runTimeUs));
+  const result = await checkHistory(folder, workload, options);
   if (compose(result.checks).verdict !== 'invalid') return undefined;
   const generated = generatorOf(options)?.until(result.simulatedUs);
   const plan = generated === undefined ? decidePlan(options) : { faults: generated };
@@ -85,16 +86,20 @@ function save(folder: RunFolder, report: RunReport, options: RunOptions, plan?: 
 async function checkHistory(
   { path }: RunFolder,
   workload: ReturnType<typeof caseFor>,
-  bucketUs: number,
+  { runTimeUs, expectedFindings, memory }: RunOptions,
 ): Promise<Omit<SimulationResult, 'plan'>> {
   const checker = workload.checker();
   const tally = new Tally(workload.name);
-  const series = new SeriesCollector(bucketUs);
-  const quota = new ClientQuotaView();
+  const series = new SeriesCollector(bucketLengthUs(runTimeUs));
+  const quota = new RunContract({
+    expectedFindings,
+    expectsKnownPanic: memory.knownPanic === 'expect',
+  });
   let simulatedUs = 0;
   for await (const op of readHistory(path)) {
     checker.observe(op);
-    quota.observe(op);
+    const record = comparisonIn(workload.name, op) ?? failureIn(op);
+    if (record !== undefined) quota.observe(record, op.invokedAtUs, op.completedAtUs);
     tally.add(op);
     series.add(op);
     simulatedUs = op.completedAtUs;
@@ -111,10 +116,11 @@ async function checkHistory(
     crashed: false,
     series: series.until(simulatedUs),
     breaches: quota.breaches,
+    contract: quota.summary(undefined),
     checks: [
       runCheck(COMPLETE_CHECK, { phases: 0, abortReason: 'the process died before the run ended' }),
       // The faults were not recorded, so only a violation can be trusted.
-      ...quota.conclude([]).filter(({ verdict }) => verdict === 'invalid'),
+      ...quota.results().filter(({ verdict }) => verdict === 'invalid'),
       ...checker.conclude(),
     ],
   };

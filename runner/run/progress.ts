@@ -116,9 +116,10 @@ function describe(state: RunState, rates: Rates): string[] {
 }
 
 /** The worst news comes first, because a narrow terminal drops the last parts. */
-function findings({ violations, breaches }: RunState): string[] {
+function findings({ violations, breaches, findings = 0 }: RunState): string[] {
   const { spilled, cancelled, panicked } = breaches;
   const verdict = violations.length > 0 ? ['✗ invalid'] : [];
+  if (findings > 0) verdict.push(counted(findings, 'finding'));
   if (spilled + cancelled + panicked === 0) return verdict;
   return [
     ...verdict,

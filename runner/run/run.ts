@@ -3,7 +3,7 @@ import { capabilitiesOf } from '../../cases/index.ts';
 import { compose, type VerdictKind } from '../../checker/checker.ts';
 import type { RunReport, RunSummary } from '../../reports/model/run-report.ts';
 import { composeReport } from '../report/compose-report.ts';
-import { render, withExistingPage } from '../report/render.ts';
+import { render, withExistingPage, withFindings } from '../report/render.ts';
 import { failureOf, retrace } from '../report/retrace/retrace.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { writePlan } from '../settings/write-yaml.ts';
@@ -122,6 +122,7 @@ async function runInFolder(request: RunRequest, started: Started): Promise<RunRe
       logs,
       case: input.case,
       version: input.version,
+      build: input.build,
       versions: record.versions,
       wallSeconds: (performance.now() - startedMs) / 1000,
       peakMemoryBytes: observer.peakMemoryBytes(),
@@ -155,11 +156,40 @@ async function runInFolder(request: RunRequest, started: Started): Promise<RunRe
   const save = async (draft: RunReport): Promise<RunReport> =>
     (await write(() => render(folder, draft))) ?? withExistingPage(folder, draft);
   const saved = await save(report);
-  const traced = await retraceFailure(report, { ...loaded, options: record.options }, request);
-  if (traced === undefined) return saved;
-  const summary = { ...report.summary, ...(traced.headline && { headline: traced.headline }) };
-  await write(() => folder.writeJson(FILES.run, { ...record, summary }));
-  return save({ ...report, ...traced, summary });
+  const explained = await explain(report, { ...loaded, options: record.options }, request);
+  if (explained === undefined) return saved;
+  await write(() =>
+    folder.writeJson(FILES.run, { ...folder.readRecord(), summary: explained.summary }),
+  );
+  return save(explained);
+}
+
+/**
+ * Adds what only repeating a failure shows: its steps on the simulation, its rates on real servers.
+ */
+async function explain(
+  report: RunReport,
+  loaded: Loaded,
+  request: RunRequest,
+): Promise<RunReport | undefined> {
+  const { target } = loaded.options;
+  if (target === undefined) {
+    const traced = await retraceFailure(report, loaded, request);
+    const summary = { ...report.summary, ...(traced?.headline && { headline: traced.headline }) };
+    return traced && { ...report, ...traced, summary };
+  }
+  // The seeds of a soak find the same defects again and again, and have a time limit.
+  if (!report.contract?.findings.length || request.isUnattended) return undefined;
+  const { withRates } = await import('../target/findings/measure-rates.ts');
+  const control = { say: request.progress.say, stopping: () => isInterrupted(request) };
+  return withFindings(
+    report,
+    await withRates(report.contract.findings, { ...loaded.options, target }, control),
+  );
+}
+
+function isInterrupted(request: RunRequest): boolean {
+  return request.stopping() || request.finishing?.() === 'interrupt';
 }
 
 /** Replays a failed run to trace the events that led to its violation, within a time limit. */
@@ -169,10 +199,9 @@ async function retraceFailure(
   request: RunRequest,
 ): ReturnType<typeof retrace> {
   const { progress, isBrief = false } = request;
-  const stopping = (): boolean => request.stopping() || request.finishing?.() === 'interrupt';
+  const stopping = (): boolean => isInterrupted(request);
   const failure = failureOf(report);
-  if (isBrief || failure === undefined || options.target !== undefined || stopping())
-    return undefined;
+  if (isBrief || failure === undefined || stopping()) return undefined;
   // An application records its statements as it runs.
   if (options.application !== undefined) return undefined;
   // The audit knows only simple statements, and a mismatch of generated SQL has its script.

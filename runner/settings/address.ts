@@ -56,6 +56,15 @@ export function parseAddress(given: string): Address {
   return { ...accountOf(login, database, query), servers: hosts.split(',').map(parseServer) };
 }
 
+/** The text from which `parseAddress` reads an address. */
+export function formatAddress({ user, servers, database = '', tls, ca }: Address): string {
+  const hosts = servers.map(
+    ({ host, port }) => `${host.includes(':') ? `[${host}]` : host}:${port}`,
+  );
+  const query = String(new URLSearchParams({ ...(tls !== 'off' && { tls, ...(ca && { ca }) }) }));
+  return `mysql://${encodeURIComponent(user)}@${hosts.join()}/${database}${query && `?${query}`}`;
+}
+
 const CLUSTER_FORM = 'kubernetes:user@namespace/cluster/database?tls=off|on|verify&ca=<file>';
 const LABEL = '[a-z\\d](?:[a-z\\d.-]*[a-z\\d])?';
 const CLUSTER = new RegExp(

@@ -2,6 +2,7 @@ import { UsageError } from '../../base/usage-error.ts';
 import type { Deployment } from '../../cases/case-definition.ts';
 import {
   CASES,
+  capabilitiesOf,
   kindNamed,
   type LedgerPreset,
   OPTIONS_OF_DEFINED,
@@ -58,6 +59,19 @@ export const MEMORY_SETTINGS = [
 /** Memory settings that were set explicitly; an absent setting is the version's default. */
 type MemoryOverrides = Pick<Settings, (typeof MEMORY_SETTINGS)[number]>;
 
+/** Where existing TiDB servers show what their statements did. Wavetank never guesses these. */
+export const EVIDENCE_SETTINGS = ['logFiles', 'tmpStoragePaths', 'statusAddresses'] as const;
+
+export type NamedEvidence = Pick<Settings, (typeof EVIDENCE_SETTINGS)[number]>;
+
+/** Settings that only real servers have. */
+export const TARGET_SETTINGS = [
+  'target',
+  'passwordFile',
+  'expectedFindings',
+  ...EVIDENCE_SETTINGS,
+] as const;
+
 const COMMIT_SETTINGS = ['asyncCommit', 'onePhaseCommit'] as const;
 
 const BACKGROUND_SETTINGS = ['gcLifeTimeUs', 'splitMergeIntervalUs', 'maxStoreDownTimeUs'] as const;
@@ -66,7 +80,7 @@ const BACKGROUND_SETTINGS = ['gcLifeTimeUs', 'splitMergeIntervalUs', 'maxStoreDo
  * Everything that decides the trace of a run, with nothing left to a default. Two runs with equal
  * options have equal hashes. Plain JSON.
  */
-export interface RunOptions {
+export interface RunOptions extends NamedEvidence {
   /** Name of a case, or the absolute path of the file that defines it. */
   readonly case: string;
   /** A 64-bit number as a decimal string. */
@@ -99,6 +113,8 @@ export interface RunOptions {
   /** The real servers of the run, without a password; absent: the simulated cluster. */
   readonly target?: string;
   readonly passwordFile?: string;
+  /** Signatures of findings on real servers that do not fail the run. */
+  readonly expectedFindings?: readonly string[];
   /** The nodes of a target; absent: those of the simulated cluster. */
   readonly topology?: Topology;
   /** The processes of an application; absent for any other case. */
@@ -132,13 +148,16 @@ export function resolveOptions(
     // Real servers have full-size memory, so a scale model would test nothing there.
     ...(real ? { preset: 'hot' as const } : {}),
     // Existing servers get no faults unless they are requested.
-    ...(isExistingServer(settings.target) || isOnKubernetes(settings.target)
+    ...(isExistingServer(settings.target) ||
+    isOnKubernetes(settings.target) ||
+    (real && capabilitiesOf(caseName).searchesMemory)
       ? { nemeses: [] }
       : {}),
     ...settings,
   };
   if (application !== undefined) rejectForApplication(settings, application);
   if (real) rejectSimulationSettings(settings);
+  else rejectTargetSettings(settings);
   if (isExistingServer(merged.target)) parseAddress(merged.target);
   if (isOnKubernetes(merged.target)) parseClusterAddress(merged.target);
   const nemeses = listed('nemeses', merged.nemeses);
@@ -173,7 +192,7 @@ export function resolveOptions(
     memory: memoryOverridesOf(settings, profile),
     ...(Object.keys(commit).length === 0 ? {} : { commit }),
     ...(Object.keys(background).length === 0 ? {} : { background }),
-    ...(real ? setAmong(['target', 'passwordFile'], settings) : {}),
+    ...(real ? setAmong(TARGET_SETTINGS, settings) : {}),
     ...(application && { application }),
   };
 }
@@ -231,16 +250,22 @@ function isExistingServer(target: string | undefined): boolean {
 
 /** The settings of a file that apply to a target: it may also describe the simulated cluster. */
 export function settingsFor(target: string | undefined, file: Settings): Settings {
-  if (target === undefined || target === DEFAULTS.target) return file;
+  if (target === undefined || target === DEFAULTS.target)
+    return without(file, [...EVIDENCE_SETTINGS, 'expectedFindings']);
   // An existing cluster gets only the faults that were configured for it.
   const withoutFaults =
     isExistingServer(target) || (isOnKubernetes(target) && file.target !== target);
   const foreign: readonly string[] = [
     ...SIMULATION_SETTINGS,
     ...(file.target === target ? [] : ['memQuotaBytes']),
+    ...((file.target ?? target) === target ? [] : EVIDENCE_SETTINGS),
     ...(withoutFaults ? ['nemeses', 'nemesisMode'] : []),
   ];
-  return Object.fromEntries(Object.entries(file).filter(([name]) => !foreign.includes(name)));
+  return without(file, foreign);
+}
+
+export function without(settings: Settings, names: readonly string[]): Settings {
+  return Object.fromEntries(Object.entries(settings).filter(([name]) => !names.includes(name)));
 }
 
 /**
@@ -281,6 +306,13 @@ function rejectSimulationSettings(settings: Settings): void {
   throw new UsageError(
     `--${flag} works only with the simulated cluster: leave out this flag or --target`,
   );
+}
+
+function rejectTargetSettings(settings: Settings): void {
+  const name = ([...EVIDENCE_SETTINGS, 'expectedFindings'] as const).find(
+    (each) => settings[each] !== undefined,
+  );
+  if (name !== undefined) throw new UsageError(`--${SETTINGS[name].flag} works only with --target`);
 }
 
 /** The system variable of each setting; `tmp-storage-quota` is in TiDB's configuration file. */

@@ -218,6 +218,23 @@ export const SETTINGS = {
     someText('a file'),
     'file with the password of the user in --target; or set WAVETANK_PASSWORD',
   ),
+  logFiles: many('log', 'tidb.log of each existing TiDB in --target, to check for panics', {
+    value: '<file,…>',
+  }),
+  tmpStoragePaths: many(
+    'tmp-storage-path',
+    'that folder of each existing TiDB, to check for leaked files',
+    { value: '<folder,…>' },
+  ),
+  statusAddresses: many(
+    'status-address',
+    'status port of each existing TiDB, to check for hangs, leaked goroutines and untracked memory',
+    { value: '<host:port,…>' },
+  ),
+  expectedFindings: many(
+    'expected-findings',
+    'signatures of findings on real servers that are shown, but do not fail a run',
+  ),
   out: one('out', someText('a folder'), 'the store: the folder of all runs and soaks', {
     value: '<folder>',
   }),

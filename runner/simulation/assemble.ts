@@ -19,6 +19,7 @@ import type { RunOptions } from '../settings/options.ts';
 import { systemVariables } from '../settings/options.ts';
 import { type Embedding, isEmbedded } from './embedding.ts';
 import { IMPORTED_ACCOUNTS, importAccounts } from './import-accounts.ts';
+import { SimulatedAccess } from './simulated-access.ts';
 import type { Observer, SimulationInput } from './simulation.ts';
 import { simulated } from './world.ts';
 
@@ -73,6 +74,9 @@ export function assemble(
     version: profile,
     simulatedSql: PROFILES[profile].sql,
     case: workload,
+    server: capabilitiesOf(options.case).searchesMemory
+      ? new SimulatedAccess(cluster.source)
+      : undefined,
     plan: decidePlan(options),
     generator: generatorOf(options),
     runTimeUs,

@@ -16,6 +16,7 @@ test('each rule of a check is listed once, when it is first violated', () => {
   });
   const checker = {
     settle() {},
+    contractSummary: () => undefined,
     breachCounts: () => countByOutcome([]),
     soFar: () => [runCheck(check, violated)],
   };

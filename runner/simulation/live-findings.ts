@@ -16,12 +16,16 @@ const POLL_US = SECOND_US;
 export class LiveFindings {
   violations: readonly FirstViolation[] = [];
   breaches: BreachCounts = countByOutcome([]);
+  findings = 0;
   private polledEvents = 0;
   private polledUs = 0;
 
   /** @param inspection undefined on real servers */
   constructor(
-    private readonly checker: Pick<RunChecker, 'settle' | 'breachCounts' | 'soFar'>,
+    private readonly checker: Pick<
+      RunChecker,
+      'settle' | 'breachCounts' | 'soFar' | 'contractSummary'
+    >,
     private readonly inspection: Inspection | undefined,
   ) {}
 
@@ -36,6 +40,13 @@ export class LiveFindings {
     this.polledUs = nowUs;
     checker.settle(nowUs);
     this.breaches = checker.breachCounts();
+    const findings = checker.contractSummary()?.findings ?? [];
+    this.findings = findings.length;
+    for (const { rule, signature, firstAtUs, isExpected } of findings) {
+      const isNew = !isExpected && !this.violations.some(({ cause }) => cause === signature);
+      if (isNew)
+        this.violations = [...this.violations, { check: rule, cause: signature, atUs: firstAtUs }];
+    }
     for (const check of checker.soFar()) {
       if (check.verdict !== 'invalid') continue;
       for (const { rule = check.name, cause, atUs = nowUs } of [

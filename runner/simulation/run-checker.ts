@@ -1,14 +1,16 @@
 import { capabilitiesOf } from '../../cases/index.ts';
-import { runCheck, runChecks } from '../../checker/check.ts';
+import { notExercised, runCheck, runChecks } from '../../checker/check.ts';
 import type { CheckResult, HistoryChecker } from '../../checker/checker.ts';
+import { worst } from '../../checker/checker.ts';
+import { comparisonIn } from '../../checker/contract/from-history.ts';
+import { type ContractSummary, RunContract } from '../../checker/contract/run-contract.ts';
 import type { Op } from '../../checker/history.ts';
 import {
   type BreachCounts,
   countByOutcome,
   type QuotaBreach,
 } from '../../checker/quota/breaches.ts';
-import { ClientQuotaView } from '../../checker/quota/client-view.ts';
-import { isSessionPanic } from '../../checker/quota/quota.ts';
+import { isSessionPanic, QUOTA_CHECKS } from '../../checker/quota/quota.ts';
 import { QuotaChecker } from '../../checker/quota/quota-checker.ts';
 import { COMPLETE_CHECK, FAULT_CHECKS, INVARIANT_CHECK } from '../../checker/run-checks.ts';
 import {
@@ -21,11 +23,13 @@ import { AT_REST_CHECK, ORDER_CHECK, REPLICA_CHECK } from '../../checker/truth/c
 import { ROWS_CHECK, RowsRead } from '../../checker/truth/rows-read.ts';
 import type { Inspection } from '../../cluster/surface.ts';
 import type { FaultRecord } from '../../nemesis/fault.ts';
-import type { LogLine } from '../../reports/model/run-report.ts';
 import type { Collector } from '../../rules/collector.ts';
 import type { Violation } from '../../rules/violation.ts';
 import { withCircumstance } from './circumstance.ts';
+import type { FaultPeriods } from './fault-periods.ts';
 import type { SimulationInput } from './simulation.ts';
+
+const NEEDS_TRACKERS = 'needs the memory trackers of the simulated cluster';
 
 /** How a run ended. */
 export interface RunEnd {
@@ -54,10 +58,13 @@ export class RunChecker {
   private readonly history: HistoryChecker;
   /** Only in a simulated run. */
   private readonly truth: TruthObservers | undefined;
-  /** Only on real TiDB servers. */
-  private readonly clientQuota: ClientQuotaView | undefined;
+  /** On real TiDB servers, and for a case that records its own executions. */
+  private readonly contract: RunContract | undefined;
 
-  constructor(private readonly input: SimulationInput) {
+  constructor(
+    private readonly input: SimulationInput,
+    private readonly faultPeriods: FaultPeriods,
+  ) {
     const { inspection, version, expectsKnownPanic } = input;
     this.history = input.case.checker();
     this.truth = inspection && {
@@ -67,21 +74,19 @@ export class RunChecker {
       quota: new QuotaChecker({ version, expectsKnownPanic }),
     };
     this.truth?.inspection.memory().copyEventsTo(this.truth.quota.pending);
-    const isRealTidb = !input.cluster.isVirtual && version.startsWith('TiDB');
-    this.clientQuota = isRealTidb ? new ClientQuotaView() : undefined;
+    this.contract = (input.cluster.contract ?? input.server) && new RunContract(input);
   }
 
   observe(op: Op): void {
     this.truth?.outcomes.add(op);
     this.truth?.rows.add(op);
-    this.clientQuota?.observe(op);
+    const record = this.contract && comparisonIn(this.input.case.name, op);
+    if (record !== undefined) this.contract?.observe(record, op.invokedAtUs, op.completedAtUs);
     this.history.observe(op);
   }
 
-  observeLog({ atUs, node, line }: LogLine): void {
-    if (this.clientQuota === undefined) return;
-    const kind = this.input.cluster.nodes().find(({ name }) => name === node)?.kind;
-    if (kind !== 'tikv' && kind !== 'pd') this.clientQuota.observeLog(atUs, node, line);
+  contractSummary(): ContractSummary | undefined {
+    return this.contract?.summary(this.input.cluster.contract?.sources());
   }
 
   /** Whether a session has panicked recently. */
@@ -92,16 +97,16 @@ export class RunChecker {
   /** Checks and drops the records that can no longer change. */
   settle(nowUs: number): void {
     this.truth?.quota.settle(nowUs);
+    this.judgeRecords(false);
   }
 
   /** The checks that can fail while the run goes on. A violation among them is final. */
   soFar(): CheckResult[] {
     const { truth } = this;
     const ofHistory = this.history.soFar?.() ?? [];
-    // The faults decide only whether a check is inconclusive.
-    if (truth === undefined) return [...(this.clientQuota?.conclude([]) ?? []), ...ofHistory];
+    if (truth === undefined) return [...this.quotaChecks(), ...ofHistory];
     return [
-      ...this.simulatedQuotaChecks(truth),
+      ...this.quotaChecks(),
       ...ofHistory,
       runCheck(OUTCOME_CHECK_SO_FAR, truth.outcomes),
       runCheck(ORDER_CHECK, truth.inspection.truth),
@@ -110,8 +115,8 @@ export class RunChecker {
   }
 
   breaches(): readonly QuotaBreach[] {
-    const { truth, clientQuota } = this;
-    return truth?.quota.breaches(truth.inspection.memory()) ?? clientQuota?.breaches ?? [];
+    const { truth, contract } = this;
+    return truth?.quota.breaches(truth.inspection.memory()) ?? contract?.breaches ?? [];
   }
 
   breachCounts(): BreachCounts {
@@ -136,14 +141,14 @@ export class RunChecker {
 
   /** The checks of the run itself, of the quota, and of the case. */
   conclude(end: RunEnd): CheckResult[] {
-    const { truth, clientQuota } = this;
-    const quota = truth ? this.simulatedQuotaChecks(truth) : clientQuota?.conclude(end.faults);
+    const { truth } = this;
+    this.judgeRecords(true);
     return [
       runCheck(COMPLETE_CHECK, end),
       ...(truth === undefined ? [] : [checkInvariants(end, truth.inspection.collector)]),
       ...runChecks(FAULT_CHECKS, end.faults),
       ...(this.input.cluster.findings?.() ?? []),
-      ...(quota ?? []),
+      ...this.quotaChecks(),
       ...this.history.conclude(),
     ];
   }
@@ -152,6 +157,29 @@ export class RunChecker {
   audits(): CheckResult[] {
     const { inspection, auditing } = this.input;
     return inspection && auditing ? runChecks(AUDIT_CHECKS, inspection.collector) : [];
+  }
+
+  private judgeRecords(isLast: boolean): void {
+    for (const { record, fromUs, untilUs } of this.input.cluster.contract?.takeRecords(isLast) ??
+      []) {
+      const isNearFault = this.faultPeriods.overlaps(fromUs, untilUs);
+      this.contract?.observe({ isNearFault, ...record }, fromUs, untilUs);
+    }
+  }
+
+  /** A check that both the nodes and the client have evidence for gets the worse result. */
+  private quotaChecks(): CheckResult[] {
+    const { truth, contract } = this;
+    const ofNodes = truth && this.simulatedQuotaChecks(truth);
+    if (contract === undefined) return ofNodes ?? [];
+    const hidden = QUOTA_CHECKS.map((check) => notExercised(check, NEEDS_TRACKERS));
+    const results = new Map((ofNodes ?? hidden).map((result) => [result.name, result]));
+    for (const result of contract.results(this.input.cluster.contract?.sources())) {
+      const known = truth && results.get(result.name)?.verdict;
+      if (known === undefined || worst(known, result.verdict) !== known)
+        results.set(result.name, result);
+    }
+    return [...results.values()];
   }
 
   /** A case that does not require the quota is checked only if it used memory. */

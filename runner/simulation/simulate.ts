@@ -12,6 +12,7 @@ import type { EarlyEnd, EarlyEndReason, Phase, PhaseName } from '../../reports/m
 import type { Violation } from '../../rules/violation.ts';
 import { composeScene } from './compose-scene.ts';
 import { noteOf, shortfallOf } from './early-end.ts';
+import { FaultPeriods } from './fault-periods.ts';
 import { LiveFindings } from './live-findings.ts';
 import { explainOutages, Waits } from './outages.ts';
 import { checkInvariants, RunChecker } from './run-checker.ts';
@@ -76,6 +77,7 @@ class Simulation {
   private readonly live: LiveFindings;
   private readonly tally: Tally;
   private readonly series: SeriesCollector;
+  private readonly faultPeriods = new FaultPeriods();
   private readonly waits = new Waits();
   private readonly phases: Phase[] = [];
   private injector: Injector | undefined = undefined;
@@ -87,7 +89,7 @@ class Simulation {
   private observerError: { readonly error: unknown } | undefined = undefined;
 
   constructor(private readonly input: SimulationInput) {
-    this.checker = new RunChecker(input);
+    this.checker = new RunChecker(input, this.faultPeriods);
     this.live = new LiveFindings(this.checker, input.inspection);
     this.tally = new Tally(input.case.name);
     this.series = new SeriesCollector(bucketLengthUs(input.runTimeUs));
@@ -114,9 +116,18 @@ class Simulation {
       events: outcome.events,
     });
     const breaches = this.checker.breaches();
+
     const { interrupted = ending.why === undefined && this.earlyEnd?.reason === 'interrupt' } =
       ending;
-    const result = { ...outcome, breaches, interrupted, checks: [...checks, ...compared] };
+    const contract = this.checker.contractSummary();
+    const result = {
+      ...outcome,
+      breaches,
+      interrupted,
+      contract,
+      checks: [...checks, ...compared],
+    };
+
     const audited = this.withShortfall(this.withFinalAudit(result));
     return { ...audited, scene: inspection && composeScene(audited.checks, inspection) };
   }
@@ -169,6 +180,7 @@ class Simulation {
       phases: this.phases.map(untilNow),
       faults: this.injector?.records(nowUs) ?? [],
       breaches: this.checker.breaches(),
+      contract: this.checker.contractSummary(),
       checks: this.live.provisionalChecks(),
       crashed: false,
     };
@@ -267,6 +279,7 @@ class Simulation {
         const why = `${name} failed: a promise was rejected but not awaited: ${messageOf(stray.error)}`;
         box.ending = { why, crashed: true };
       }
+      this.faultPeriods.update(cluster.nowUs(), this.injector);
       this.live.update(cluster.nowUs());
       const saving = observer.step(this.state(name));
       if (saving instanceof Promise) await saving;
@@ -361,6 +374,11 @@ class Simulation {
       nowUs: () => cluster.nowUs(),
       isVirtual: cluster.isVirtual === true,
       simulatedSql: this.input.simulatedSql,
+      server: this.input.server,
+      hadFaultSince: (us) => {
+        this.faultPeriods.update(cluster.nowUs(), this.injector);
+        return this.faultPeriods.overlaps(us, cluster.nowUs());
+      },
       rng: random,
       // Does not call `observer.stopping()`: that can change in the middle of a step, which a
       // replay could not reproduce.
@@ -387,11 +405,7 @@ class Simulation {
   private drainLogs(): void {
     const { cluster, observer } = this.input;
     const nowUs = cluster.nowUs();
-    cluster.drainLogs((node, line, atUs = nowUs) => {
-      const entry = { atUs, node, line };
-      this.checker.observeLog(entry);
-      observer.log(entry);
-    });
+    cluster.drainLogs((node, line, atUs = nowUs) => observer.log({ atUs, node, line }));
     for (const entry of this.input.embedding?.takeLogs() ?? []) observer.log(entry);
   }
 
@@ -414,6 +428,7 @@ class Simulation {
       faults: { begun, running, planned },
       events: inspection?.events ?? 0,
       breaches: this.live.breaches,
+      findings: this.live.findings,
       violations: this.live.violations,
       resultSoFar: this.resultSoFar,
     };

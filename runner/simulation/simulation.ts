@@ -1,6 +1,8 @@
 import type { Case, SimulatedSql } from '../../cases/case.ts';
 import type { CaseRandom } from '../../cases/case-definition.ts';
+import type { ServerAccess } from '../../cases/memory/server-access.ts';
 import type { CheckResult } from '../../checker/checker.ts';
+import type { ContractSummary } from '../../checker/contract/run-contract.ts';
 import type { Op, Origin } from '../../checker/history.ts';
 import type { BreachCounts, QuotaBreach } from '../../checker/quota/breaches.ts';
 import type { MemoryUsage } from '../../cluster/inspect/memory-record.ts';
@@ -39,8 +41,13 @@ export interface SimulationInput {
   readonly source?: SessionSource;
   /** The TiDB version, simulated or real. */
   readonly version: string;
+  /** The output of `tidb_version()` on a real server. */
+  readonly build?: string | undefined;
   readonly simulatedSql?: SimulatedSql;
   readonly case: Case;
+  /** Only for a case that searches for memory defects. */
+  readonly server?: ServerAccess | undefined;
+  readonly expectedFindings?: readonly string[] | undefined;
   /** Only of an application. */
   readonly embedding?: Embedding;
   readonly plan: Plan;
@@ -108,6 +115,8 @@ export interface RunState {
   };
   readonly events: number;
   readonly breaches: BreachCounts;
+  /** Signatures of the quota contract so far; absent where there are none. */
+  readonly findings?: number;
   /** The first violation of each rule so far, in the order in which they were found. */
   readonly violations: readonly FirstViolation[];
   /** The result of the run so far, in which every check without a violation is `unknown`. */
@@ -138,6 +147,8 @@ export interface SimulationResult {
   readonly checks: readonly CheckResult[];
   readonly tally: Tally;
   readonly breaches: readonly QuotaBreach[];
+  /** Only on real TiDB servers, and of the case `memory`. */
+  readonly contract?: ContractSummary | undefined;
   /** Absent on real servers. */
   readonly counters?: ClusterCounters;
   readonly memory?: MemoryUsage;

@@ -1,4 +1,6 @@
 import type { CheckResult } from '../../checker/checker.ts';
+import type { Sources } from '../../checker/contract/contract-checker.ts';
+import type { ExecutionRecord } from '../../checker/contract/execution.ts';
 import type { SessionSource } from '../../cluster/shared/session.ts';
 import type { Auditing, Inspection } from '../../cluster/surface.ts';
 import { type FaultHost, simulatedSite } from '../../nemesis/inject/index.ts';
@@ -30,10 +32,25 @@ export interface World extends Pick<FaultHost, 'nowUs'> {
   lostControl?(): string | undefined;
   /** Periods in which a real server did not respond; absent in the simulated cluster. */
   outagesSeen?(): readonly SeenOutage[];
+  /** Only of real TiDB servers. */
+  readonly contract?: ContractEvidence | undefined;
   /** Results of the target's own checks, once the run is over. */
   findings?(): readonly CheckResult[];
   /** Cleans up after the run: pending sessions reject, servers started for it are stopped. */
   stop(): void | Promise<void>;
+}
+
+export interface TimedRecord {
+  readonly record: ExecutionRecord;
+  readonly fromUs: number;
+  readonly untilUs: number;
+}
+
+/** The executions under pressure that were observed on real servers. */
+export interface ContractEvidence {
+  /** @param isLast whether the servers have stopped, so that no more evidence will come */
+  takeRecords(isLast: boolean): readonly TimedRecord[];
+  sources(): Sources;
 }
 
 /** The parts of `SimulationInput` that a simulated cluster provides. */

@@ -3,13 +3,19 @@ import { type Case, type CaseKind, capabilitiesOf } from '../../cases/index.ts';
 import { Rng } from '../../cluster/sim/rng.ts';
 import { decidePlan } from '../settings/decide-plan.ts';
 import type { RunOptions } from '../settings/options.ts';
+import { EVIDENCE_SETTINGS } from '../settings/options.ts';
 import { SETTINGS, type Settings } from '../settings/settings.ts';
 import { caseFor } from '../simulation/assemble.ts';
 import type { Observer, SimulationInput } from '../simulation/simulation.ts';
 import { EMBEDDED_STORE_WARNING, withEmbeddedStoreNote } from './embedded-store.ts';
 import { openWorld } from './open-world.ts';
-import { withMemoryQuota } from './quota-source.ts';
-import { RESERVED_CONNECTIONS, type ServerVersion, TIDB_ONLY } from './server-info.ts';
+import { sessionsOfCase } from './quota-source.ts';
+import {
+  assertHasQuota,
+  RESERVED_CONNECTIONS,
+  type ServerVersion,
+  TIDB_ONLY,
+} from './server-info.ts';
 
 /** A single client has nobody to conflict with. */
 const MIN_CLIENTS = 2;
@@ -28,13 +34,14 @@ export async function assembleTarget(
   let workload = caseFor(options, kind);
   const { target = '', passwordFile, runTimeUs } = options;
   const plan = decidePlan(options);
-  const { checksTable, locksUnchangedRows } = capabilitiesOf(workload.name);
+  const { checksTable, locksUnchangedRows, searchesMemory } = capabilitiesOf(workload.name);
   const world = await openWorld({
     target,
     passwordFile,
     plan,
     checksTable,
     isUnattended,
+    evidence: options,
     checkServer(version, connections) {
       workload = caseOnServer(options, kind, version, connections, isUnattended);
     },
@@ -50,7 +57,10 @@ export async function assembleTarget(
     cluster: world,
     faults: world,
     version: world.version.name,
-    source: memQuotaBytes ? withMemoryQuota(world.source, memQuotaBytes) : world.source,
+    build: world.version.build,
+    source: sessionsOfCase(world, memQuotaBytes),
+    server: searchesMemory ? world.contract?.exclusiveAccess() : undefined,
+    expectedFindings: options.expectedFindings,
     case: workload,
     plan,
     runTimeUs,
@@ -70,7 +80,8 @@ export function caseOnServer(
   connections: number,
   isUnattended = false,
 ): Case {
-  assertSupported({ ...options.caseOverrides, ...options.memory }, version);
+  if (capabilitiesOf(options.case).searchesMemory) assertHasQuota(version);
+  assertSupported({ ...options, ...options.caseOverrides, ...options.memory }, version);
   const wanted = Number(new Map(caseFor(options, kind).settings).get('concurrency'));
   const isFixed = options.caseOverrides.concurrency !== undefined && !isUnattended;
   if (wanted > connections && (connections < MIN_CLIENTS || isFixed)) {
@@ -93,7 +104,9 @@ function tooFewConnections(free: number, wanted: number): UsageError {
 }
 
 function assertSupported(overrides: Settings, { product, name }: ServerVersion): void {
-  const setting = TIDB_ONLY.find((each) => (overrides[each] ?? 'off') !== 'off');
+  const setting = [...TIDB_ONLY, ...EVIDENCE_SETTINGS].find(
+    (each) => (overrides[each] ?? 'off') !== 'off',
+  );
   if (product === 'TiDB' || setting === undefined) return;
   throw new UsageError(`--${SETTINGS[setting].flag} needs TiDB, but the server is ${name}`);
 }

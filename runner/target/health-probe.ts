@@ -39,7 +39,7 @@ export class HealthProbe {
   private pendingSinceMs: number | undefined = undefined;
   /** When the latest successful check started. */
   private healthyAtMs = Number.NEGATIVE_INFINITY;
-  private isStopped = false;
+  isStopped = false;
   private readonly timer: NodeJS.Timeout;
 
   /** @param name of the server, as the report shows it */

@@ -1,4 +1,5 @@
 import { connect, isIP, type Socket } from 'node:net';
+import type { PressureSession } from '../../cases/memory/server-access.ts';
 import { ConnectionLost, SqlError } from '../../cluster/shared/errors.ts';
 import type { QueryResult, Session, SessionSource } from '../../cluster/shared/session.ts';
 import type { Address, ServerAddress } from '../settings/address.ts';
@@ -18,6 +19,10 @@ const REFUSED_LIMIT_MS = 30_000;
 const SILENT_LIMIT_MS = 180_000;
 
 const PROBE_LIMITS = { connectTimeout: 2_000, statementTimeout: 1_000 };
+
+export interface RealSession extends PressureSession, Pick<MysqlSession, 'ping'> {
+  isInTransaction(): boolean | undefined;
+}
 
 /** Sessions on real servers, through mysql2. */
 export class MysqlSource implements SessionSource {
@@ -56,7 +61,7 @@ export class MysqlSource implements SessionSource {
     this.nodeCount = servers.length;
   }
 
-  async connect(node = 0): Promise<Session> {
+  async connect(node = 0): Promise<RealSession> {
     const options = this.servers[node % this.nodeCount];
     if (options === undefined) throw new Error('no server to connect to');
     const { database } = this;
@@ -77,7 +82,14 @@ export class MysqlSource implements SessionSource {
       });
     };
     if (this.initialSql !== undefined) await execute(this.initialSql);
-    return { id: opened.id, execute, close };
+    return {
+      id: opened.id,
+      execute,
+      close,
+      digest: (...statement) => opened.digest(...statement),
+      ping: () => opened.ping(),
+      isInTransaction: () => opened.isInTransaction,
+    };
   }
 
   /** Reads a table if there is one: a server without a quorum still responds to `SELECT 1`. */

@@ -3,6 +3,7 @@ import { ConnectionLost } from '../../cluster/shared/errors.ts';
 import type { Session } from '../../cluster/shared/session.ts';
 import type { Plan } from '../../nemesis/plan.ts';
 import { type Address, isOnKubernetes, type ServerAddress } from '../settings/address.ts';
+import type { NamedEvidence } from '../settings/options.ts';
 import { enforce } from './diagnosis.ts';
 import { undoLeftovers } from './existing/undo-journal.ts';
 import { MysqlSource } from './mysql-source.ts';
@@ -25,12 +26,18 @@ export interface WorldRequest {
   readonly passwordFile: string | undefined;
   /** A plan that cannot be carried out there is refused before anything is changed. */
   readonly plan?: Plan;
+  /** If given, TiDB servers are observed for the quota contract. */
+  readonly evidence?: NamedEvidence;
   /** See `Intent`. */
   readonly isSample?: boolean;
   /** The case runs ADMIN CHECK TABLE. */
   readonly checksTable?: boolean | undefined;
   /** Waits for servers that are down, and leaves no tables behind. */
   readonly isUnattended?: boolean;
+  /**
+   * Removes the database afterwards, if it has created it and the caller has dropped its tables.
+   */
+  readonly leavesNothing?: boolean;
   /** Throws a `UsageError` if the server does not suit the run. */
   checkServer?(version: ServerVersion, freeConnections: number): void;
   say(text: string): void;
@@ -79,9 +86,12 @@ async function connect(request: WorldRequest, servers: Servers, patienceMs: numb
       await assertAdminCheck(first, database.ownerTable);
     }
     source.closeSessions();
-    const cleanup = isUnattended && !servers.isTemporary ? 'everything' : 'owner';
+    const wanted = isUnattended ? 'everything' : request.leavesNothing ? 'acquired' : 'owner';
+    const cleanup = servers.isTemporary ? 'owner' : wanted;
     world = new RealWorld(version, source, servers, database, cleanup);
     await world.assertHealthy(Math.max(patienceMs, RESPONSE_MS));
+    if (request.evidence && version.product === 'TiDB')
+      await world.observeContract(request.evidence);
     return world;
   } catch (error) {
     await (world === undefined ? database?.release('acquired') : world.stop());

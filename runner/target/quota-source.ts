@@ -1,21 +1,25 @@
 import { setQuota } from '../../cases/ledger/session-quota.ts';
 import type { SessionSource } from '../../cluster/shared/session.ts';
+import type { RealWorld } from './real-world.ts';
 
-/** Applies `--mem-quota` to every session, so that the server's global setting stays as it is. */
-export function withMemoryQuota(
-  source: Required<Omit<SessionSource, 'memoryQuota'>>,
-  memoryQuota: number,
+/**
+ * The sessions of a case. On TiDB they are observed for the quota contract. Each gets
+ * `--mem-quota`, so that the server's global setting stays as it is.
+ */
+export function sessionsOfCase(
+  { source, contract }: RealWorld,
+  memoryQuota: number | undefined,
 ): SessionSource {
   return {
     nodeCount: source.nodeCount,
     dialect: source.dialect,
     room: source.room,
-    memoryQuota,
+    ...(memoryQuota && { memoryQuota }),
     beginWith: (sql) => source.beginWith(sql),
     async connect(node) {
-      const session = await source.connect(node);
+      const session = await (contract ?? source).connect(node);
       try {
-        await setQuota(session, memoryQuota);
+        if (memoryQuota) await setQuota(session, memoryQuota);
       } catch (error) {
         session.close();
         throw error;

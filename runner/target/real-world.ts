@@ -3,8 +3,10 @@ import { UsageError } from '../../base/usage-error.ts';
 import type { CheckResult } from '../../checker/checker.ts';
 import type { FaultSite } from '../../nemesis/inject/index.ts';
 import type { Target } from '../../nemesis/targets.ts';
+import type { NamedEvidence } from '../settings/options.ts';
 import type { SeenOutage } from '../simulation/outages.ts';
 import type { World } from '../simulation/world.ts';
+import { RealContract } from './contract/real-contract.ts';
 import type { HealthProbe } from './health-probe.ts';
 import type { MysqlSource } from './mysql-source.ts';
 import type { ServerVersion } from './server-info.ts';
@@ -16,6 +18,8 @@ import { WallClock } from './wall-clock.ts';
 export class RealWorld extends WallClock implements World, FaultSite {
   /** Failure detectors and cloud APIs take a while to show the effect of a fault. */
   readonly settleUs = 60_000_000;
+  /** Only on TiDB, after `observeContract`. */
+  contract: RealContract | undefined = undefined;
   private readonly probes: readonly HealthProbe[];
 
   constructor(
@@ -29,12 +33,21 @@ export class RealWorld extends WallClock implements World, FaultSite {
     this.probes = servers.watch(source);
   }
 
+  /** Throws a `UsageError` if the named evidence does not fit the servers. */
+  async observeContract(named: NamedEvidence): Promise<void> {
+    this.contract = await RealContract.open(this.source, this.servers, named, () => this.nowUs());
+  }
+
   nodes(): readonly Target[] {
     return this.servers.nodes;
   }
 
   drainLogs(sink: (node: string, line: string) => void): void {
-    this.servers.drainLogs?.(sink);
+    this.servers.drainLogs?.((node, line) => {
+      const kind = this.nodes().find(({ name }) => name === node)?.kind;
+      if (kind !== 'tikv' && kind !== 'pd') this.contract?.addCollectedLine(line);
+      sink(node, line);
+    });
   }
 
   outagesSeen(): readonly SeenOutage[] {
@@ -73,10 +86,12 @@ export class RealWorld extends WallClock implements World, FaultSite {
 
   override async stop(): Promise<void> {
     super.stop();
+    this.contract?.endRun();
     this.source.closeSessions();
     // Lets the case record its operations in flight as indeterminate.
     await setImmediate();
     await this.servers.restore?.();
+    await this.contract?.finish();
     for (const probe of this.probes) probe.stop();
     await this.database.release(this.cleanup);
     this.source.close();

@@ -1,3 +1,4 @@
+import { UsageError } from '../../base/usage-error.ts';
 import { SqlError } from '../../cluster/shared/errors.ts';
 import type { Session } from '../../cluster/shared/session.ts';
 
@@ -23,6 +24,8 @@ export interface ServerVersion {
   readonly name: string;
   /** Whether it is a TiDB that runs on unistore instead of TiKV. */
   readonly hasEmbeddedStore: boolean;
+  /** The output of `tidb_version()`; absent if there is none. */
+  readonly build?: string;
 }
 
 /** How many clients this account can still connect at the same time. */
@@ -48,7 +51,12 @@ export async function readServerVersion(session: Session): Promise<ServerVersion
     /^Release Version: (v?\d[\w.-]*)/m.exec(build)?.[1] ?? /-TiDB-([\w.-]+)/.exec(text)?.[1];
   if (build !== '' || release !== undefined) {
     const hasEmbeddedStore = (await storeOf(session, build)) === 'unistore';
-    return { product: 'TiDB', name: `TiDB ${release ?? 'of unknown version'}`, hasEmbeddedStore };
+    return {
+      product: 'TiDB',
+      name: `TiDB ${release ?? 'of unknown version'}`,
+      hasEmbeddedStore,
+      ...(build && { build }),
+    };
   }
   const number = /^(?:5\.5\.5-)?([\d.]+)/.exec(text)?.[1] ?? text;
   const product = /mariadb/i.test(text) ? 'MariaDB' : 'MySQL';
@@ -69,4 +77,13 @@ async function textOf(session: Session, sql: string): Promise<string> {
     if (error instanceof SqlError) return '';
     throw error;
   }
+}
+
+/** Throws a `UsageError` for MySQL and MariaDB. */
+export function assertHasQuota({ product, name }: ServerVersion, server = 'the server'): void {
+  if (product === 'TiDB') return;
+  throw new UsageError(
+    `--target: ${server} is ${name}, which has no memory quota for a query ` +
+      '(tidb_mem_quota_query): name a TiDB server',
+  );
 }

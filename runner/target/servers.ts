@@ -16,6 +16,21 @@ export interface Intent {
   readonly isSample?: boolean;
 }
 
+/** A SQL server that Wavetank has started. */
+export interface OwnServer {
+  readonly folder: string;
+  readonly logFiles: readonly string[];
+  /** Its port named `status`, if it has one. */
+  readonly statusPort: number | undefined;
+  /**
+   * Restarts it with these keys in TiDB's configuration, runs a statement, and resolves to whether
+   * its data was deleted. From then on the caller must take its exits, and restart it after each.
+   */
+  restart(config: Readonly<Record<string, number>>, sql: string): Promise<boolean>;
+  /** How it has exited without being killed, if it has since the last call. */
+  takeExit(): string | undefined;
+}
+
 /**
  * The real servers behind `--target`. Methods are listed in the order in which a run calls them.
  */
@@ -31,6 +46,8 @@ export interface Servers {
   inspect?(intent: Intent): Promise<readonly Diagnosis[]>;
   /** Takes control of them for a plan. Throws a `UsageError` if that is not possible. */
   prepare?(plan: Plan): Promise<void>;
+  /** The server at that position of the address, if Wavetank has started it. */
+  own?(index: number): OwnServer;
   /** Starts a health probe for each node. */
   watch(source: MysqlSource): readonly HealthProbe[];
   /** Runs a fault's undo command while the fault is not active; resolves to its error, if any. */

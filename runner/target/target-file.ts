@@ -41,3 +41,8 @@ function asserting(problemOf: (fault: PlannedFault) => string | undefined) {
     }
   };
 }
+
+/** Whether Wavetank starts the servers of a target, so that they are its own. */
+export function startsServers(target: string): boolean {
+  return 'toStart' in (readTargetFile(target)?.file ?? {});
+}

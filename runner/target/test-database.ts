@@ -6,6 +6,7 @@ import { SqlError } from '../../cluster/shared/errors.ts';
 import type { Session, SessionSource } from '../../cluster/shared/session.ts';
 import { lives, thisPlace } from '../store/live-process.ts';
 import { assertPrivileges, isDenied, PRIVILEGES, privilegeError, READ_ONLY } from './privileges.ts';
+import { rowsOrNone } from './server-queries.ts';
 import { markOf } from './table-marks.ts';
 import { withTimeout } from './timeout.ts';
 
@@ -193,7 +194,8 @@ export class TestDatabase {
 
   private async cleanUp(session: Session, cleanup: Cleanup): Promise<void> {
     const { name, ownerTable, id, created } = this;
-    if (cleanup === 'owner' || (cleanup === 'acquired' && created === undefined)) {
+    const isKept = cleanup === 'owner' || (cleanup === 'acquired' && created === undefined);
+    if (isKept || (await hungConnectionIn(session, name)) !== undefined) {
       await session.execute(`DELETE FROM ${ownerTable} WHERE id = '${id}'`);
       return;
     }
@@ -232,6 +234,27 @@ export class TestDatabase {
   private disconnect(): void {
     this.session?.close();
     this.session = undefined;
+  }
+}
+
+/** A statement that is still running after this time will not end because its client has left. */
+const HUNG_MS = 3_000;
+
+/** A connection that hangs in a database. DROP TABLE would wait for its metadata lock forever. */
+export async function hungConnectionIn(
+  session: Session,
+  database: string,
+): Promise<string | undefined> {
+  const untilMs = Date.now() + HUNG_MS;
+  for (;;) {
+    // Only TiDB has the column `mem`.
+    const [[id] = []] = await rowsOrNone(
+      session,
+      `SELECT id, mem FROM information_schema.processlist
+       WHERE db = '${database}' AND info IS NOT NULL AND id <> CONNECTION_ID()`,
+    );
+    if (id === undefined || Date.now() > untilMs) return id?.toString();
+    await sleep(HUNG_MS / 10);
   }
 }
 

@@ -3,7 +3,7 @@
  * the two responses directly. Both must also agree with the model.
  * `docs/3-reference/generated-sql.md` lists the differences that are allowed.
  */
-import type { Choices } from '../../cases/generated-sql/generate/choices.ts';
+import type { Choices } from '../../cases/choices.ts';
 import { OperationGenerator } from '../../cases/generated-sql/generate/operations.ts';
 import { Judge } from '../../cases/generated-sql/judge.ts';
 import { comparisonOf, differenceOf, serverRows } from '../../cases/generated-sql/results.ts';

@@ -51,7 +51,7 @@ describe('commands in the manual', () => {
     const settings = command === 'soak' || runTime === undefined ? rest : { ...rest, runTime };
     // The targets of a sweep are a list, and no setting of a run.
     if (command === 'quota' && 'target' in rest) {
-      expect(targetRequests(flags as QuotaFlags, '')).not.toEqual([]);
+      expect(targetRequests(flags as QuotaFlags, {}, '')).not.toEqual([]);
     } else expect(parseSettings(settings)).toBeDefined();
     // Files of these names are written by the reader.
     if (text.includes('./my-')) return;

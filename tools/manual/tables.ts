@@ -21,7 +21,7 @@ const TABLES: Readonly<Record<string, (...words: string[]) => string>> = {
   'sweep-checks': () =>
     table(
       ['check', 'rule'],
-      SWEEP_CHECKS.map(({ name, rule }) => [code(name), RULES[rule].text]),
+      SWEEP_CHECKS.map((name) => [code(name), RULES[name].text]),
     ),
   invariants: () =>
     ruleTable(

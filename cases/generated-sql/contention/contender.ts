@@ -1,10 +1,10 @@
 import { ER } from '../../../base/error-codes.ts';
 import { classifyFailure, SqlError } from '../../../cluster/shared/errors.ts';
 import type { Session } from '../../../cluster/shared/session.ts';
+import type { Choices } from '../../choices.ts';
 import type { Client } from '../../client.ts';
 import { type ArrivalSchedule, PacedClient } from '../../pacing.ts';
 import { COMMITTED, failureText, giveUp, numberOf } from '../../responses.ts';
-import type { Choices } from '../generate/choices.ts';
 import { NAME_PREFIX } from '../model/tables.ts';
 import { beginSql, isInternalError, type Server, sessionSettings } from '../server.ts';
 import { MismatchFound, Transcript } from '../transcript.ts';

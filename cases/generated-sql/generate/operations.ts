@@ -3,11 +3,11 @@ import {
   SQL_OPERATOR_NAMES,
   type SqlOperator,
 } from '../../../checker/generated-sql/combinations.ts';
+import type { Choices } from '../../choices.ts';
 import { picksAmongEquals } from '../model/select.ts';
 import { type Contents, contentsOf, type Database, type Table } from '../model/tables.ts';
 import type { Features } from '../server.ts';
 import type { Operation, Step, WriteStep } from '../step.ts';
-import type { Choices } from './choices.ts';
 import { libraryQuery } from './library.ts';
 import { probeSteps } from './probes/probes.ts';
 import { largeQuery, randomQuery } from './queries.ts';

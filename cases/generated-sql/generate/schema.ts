@@ -1,4 +1,6 @@
 /** Generates tables and their values. */
+
+import type { Choices } from '../../choices.ts';
 import {
   type Column,
   type ColumnType,
@@ -8,7 +10,6 @@ import {
   type Table,
 } from '../model/tables.ts';
 import { CENT, COLLATED, type Kind, UNIT, type Value, whole } from '../model/values.ts';
-import type { Choices } from './choices.ts';
 
 function integer(sql: string, kind: Kind, bits: bigint): ColumnType {
   const least = kind === 'unsigned' ? 0n : -(2n ** (bits - 1n));

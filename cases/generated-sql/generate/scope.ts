@@ -1,9 +1,9 @@
 import type { Dialect } from '../../../cluster/shared/session.ts';
+import type { Choices } from '../../choices.ts';
 import { constant, type Expression } from '../model/expression.ts';
 import { columnsOf, type Relation, type Source, tableRelation } from '../model/select.ts';
 import type { Table } from '../model/tables.ts';
 import type { Kind } from '../model/values.ts';
-import type { Choices } from './choices.ts';
 import { randomValue } from './schema.ts';
 
 /** The state of the generator within one statement. */

@@ -1,7 +1,7 @@
+import type { Choices } from '../../choices.ts';
 import type { Table } from '../model/tables.ts';
 import { literalOf } from '../model/values.ts';
 import type { SplitStep } from '../step.ts';
-import type { Choices } from './choices.ts';
 import { randomValue } from './schema.ts';
 
 /** Splits a table or an index among its rows, so that scans and transactions span regions. */

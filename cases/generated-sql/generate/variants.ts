@@ -1,7 +1,8 @@
 /** Generates other ways to run a query, all of which must return the same rows. */
+
+import type { Choices } from '../../choices.ts';
 import type { Select, Source } from '../model/select.ts';
 import type { Variant } from '../step.ts';
-import type { Choices } from './choices.ts';
 import { randomCondition } from './expressions.ts';
 import { libraryCondition } from './library.ts';
 import type { Statement } from './scope.ts';

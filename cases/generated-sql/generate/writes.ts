@@ -1,4 +1,6 @@
 /** Generates INSERT, REPLACE, UPDATE and DELETE statements. Some of them violate a constraint. */
+
+import type { Choices } from '../../choices.ts';
 import { columnAt, constant, type Expression, strictCall } from '../model/expression.ts';
 import { columnsOf, type Source, tableRelation } from '../model/select.ts';
 import type { Column, Contents, Table } from '../model/tables.ts';
@@ -11,7 +13,6 @@ import {
   TARGET_SLOT,
   type Write,
 } from '../model/write.ts';
-import type { Choices } from './choices.ts';
 import { comparison, inList, logical } from './comparisons.ts';
 import { indexCondition, joinCondition, randomExpression } from './expressions.ts';
 import { randomWhere } from './queries.ts';

@@ -14,6 +14,9 @@ export interface Statement extends Parsed {
 const ONE_QUERY = 'on your own tables, the file may contain only SET, USE and one SELECT';
 const MAX_REFUSALS = 10;
 
+/** The header of mysqldump and mariadb-dump, and the version comments that Dumpling writes too. */
+const DUMP_MARK = /^(?:-- (?:MySQL|MariaDB) dump|\/\*!40\d{3} )/m;
+
 /**
  * The input of `wavetank quota`: one read-only query, and the SET statements before it. If the file
  * creates tables, it may also have setup statements. No statement reaches a server except through
@@ -29,6 +32,8 @@ export class QueryFile {
   readonly database: string | undefined;
   /** The parts of the file that are not sent. */
   readonly ignored: readonly string[];
+  /** Whether a dump program has written it, so that its rows are those of the user's tables. */
+  readonly isDump: boolean;
   private readonly statements: readonly Statement[];
   private readonly text: string;
 
@@ -39,6 +44,7 @@ export class QueryFile {
   ) {
     const { sql, database, ignored } = readScript(name, text);
     this.text = sql;
+    this.isDump = DUMP_MARK.test(text);
     this.database = database;
     this.ignored = ignored;
     this.statements = this.split();

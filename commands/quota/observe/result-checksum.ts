@@ -1,5 +1,5 @@
 import { Hash64 } from '../../../cases/ledger/result-digest.ts';
-import type { Comparison } from '../../../checker/quota/sweep.ts';
+import type { Comparison } from '../../../checker/contract/execution.ts';
 import type { RowSink } from '../../../runner/target/mysql-session.ts';
 
 /** FLOAT and DOUBLE in the MySQL protocol. */

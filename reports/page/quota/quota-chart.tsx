@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import type { Execution } from '../../../checker/quota/sweep.ts';
+import type { Execution } from '../../../checker/contract/execution.ts';
 import { labelOf, peakOf, summaryOf } from '../../quota-table.ts';
 import { bytes } from '../../wording.ts';
 import { ScrollBox } from '../parts/scroll-box.tsx';

@@ -1,5 +1,5 @@
 /** Seeds rotate through the cases, so that a few seeds cover all of them. */
-import { CASES, type CaseName } from '../../../cases/index.ts';
+import { CASES, type CaseName, capabilitiesOf } from '../../../cases/index.ts';
 
 /**
  * The first turns, of any number; a case that is not listed gets one after them. The ledger has the
@@ -14,7 +14,10 @@ const TURNS: readonly CaseName[] = [
   'ledger', 'generated-sql', 'bank',
 ];
 
-export const ROTATION = rotationOf(TURNS, Object.keys(CASES) as CaseName[]);
+export const ROTATION = rotationOf(
+  TURNS,
+  (Object.keys(CASES) as CaseName[]).filter((name) => !capabilitiesOf(name).searchesMemory),
+);
 
 export function caseOfSeed(seed: string): CaseName {
   return ROTATION[Number(BigInt(seed) % BigInt(ROTATION.length))] as CaseName;

@@ -1,0 +1,42 @@
+import { SECOND_US } from '../../../base/time-units.ts';
+import type { Scenario } from '../../../checker/contract/scenario.ts';
+import { ignoreFailure } from '../../responses.ts';
+import type { PressureSession } from '../server-access.ts';
+import type { Surroundings } from './supervisor.ts';
+
+/** With the statement's own session, the server limit has one to kill and two to spare. */
+const SESSIONS = 2;
+
+/** A session that is still busy after this time is left to the checks of the server's state. */
+const END_LIMIT_US = 10 * SECOND_US;
+
+/**
+ * Runs the same query on other connections, under a tight `tidb_server_memory_limit`. Resolves to
+ * the function that waits for them and restores the limit.
+ */
+export async function busySessions(
+  around: Surroundings,
+  scenario: Scenario,
+  needBytes: number,
+): Promise<() => Promise<void>> {
+  const sessions: PressureSession[] = [];
+  const close = (): void => {
+    for (const session of sessions) session.close();
+  };
+  try {
+    while (sessions.length < SESSIONS) sessions.push(await around.server.connect());
+    for (const session of sessions) {
+      for (const sql of scenario.settings) await session.execute(sql);
+    }
+    const restore = await around.server.tightenMemoryLimit?.(needBytes);
+    const running = sessions.map((one) => one.digest(scenario.sql, 'text', 0).catch(ignoreFailure));
+    return async () => {
+      await Promise.race([Promise.all(running), around.sleepUs(END_LIMIT_US)]);
+      close();
+      await restore?.().catch(ignoreFailure);
+    };
+  } catch (error) {
+    close();
+    throw error;
+  }
+}

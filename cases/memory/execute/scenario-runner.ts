@@ -1,0 +1,197 @@
+import { SECOND_US } from '../../../base/time-units.ts';
+import {
+  type Aftermath,
+  type ExecutionRecord,
+  endingByUsage,
+} from '../../../checker/contract/execution.ts';
+import { CURSOR, operatorsIn } from '../../../checker/contract/operators.ts';
+import type { Scenario } from '../../../checker/contract/scenario.ts';
+import type { Session } from '../../../cluster/shared/session.ts';
+import { failureText } from '../../responses.ts';
+import type { PressureSession } from '../server-access.ts';
+import { AMPLE_QUOTA_BYTES } from './ample-quota.ts';
+import type { RowDigest } from './row-digest.ts';
+import { ScenarioTables } from './scenario-tables.ts';
+import type { Surroundings } from './supervisor.ts';
+import { type Observed, Trial, type TrialLimits } from './trial.ts';
+
+/**
+ * A statement under pressure may take this many times as long as without, and at least this long.
+ */
+const SLOWDOWN = { factor: 10, leastUs: 5 * SECOND_US };
+
+/** Assumed peak memory on a server whose statement summary is disabled. */
+const ASSUMED_NEED_BYTES = 4 * 2 ** 20;
+
+export interface ExplainedScenario {
+  readonly scenario: Scenario;
+  readonly plan: string;
+  readonly operators: readonly string[];
+}
+
+export interface Executed {
+  readonly record: ExecutionRecord;
+  readonly observed: Observed;
+}
+
+/** An execution without pressure. It has failed if `observed` has no digest. */
+export interface Reference extends ExplainedScenario, Executed {
+  readonly needBytes: number;
+}
+
+/** The pressure of one execution. */
+export type Pressure = Pick<Scenario, 'quotaBytes' | 'event' | 'eventAt'>;
+
+/**
+ * Executes scenarios, for the search and for `replay` and `shrink`. Rejects with database errors.
+ */
+export class ScenarioRunner {
+  readonly tables: ScenarioTables;
+
+  constructor(private readonly around: Surroundings) {
+    this.tables = new ScenarioTables(around.server);
+  }
+
+  async explain(scenario: Scenario): Promise<ExplainedScenario> {
+    const { tables } = this;
+    await tables.prepare(scenario);
+    const plan = await tables.withSession(async (session) => {
+      // Earlier writes add a UnionScan, and only a transaction locks.
+      const writes = scenario.past
+        .filter((sql) => /^(?:BEGIN|INSERT|UPDATE)/.test(sql))
+        .slice(0, 2);
+      for (const sql of [...scenario.settings, ...writes]) await session.execute(tables.named(sql));
+      const text = await planOf(session, tables.named(scenario.sql), (cell) =>
+        tables.unnamed(cell),
+      );
+      if (writes.length > 0) await session.execute('ROLLBACK');
+      return text;
+    });
+    const operators = [...operatorsIn(plan), ...(scenario.protocol === 'cursor' ? [CURSOR] : [])];
+    return { scenario, plan, operators };
+  }
+
+  async reference(explained: ExplainedScenario, limitUs: number): Promise<Reference> {
+    const limits = { limitUs, measuresHeap: false };
+    const { record, observed } = await this.trial(
+      explained,
+      { quotaBytes: AMPLE_QUOTA_BYTES },
+      limits,
+    );
+    const needBytes = observed.memoryBytes || ASSUMED_NEED_BYTES;
+    return { ...explained, observed, needBytes, record: { ...record, result: 'reference' } };
+  }
+
+  /** Executes the statement under pressure, and compares what it did with its reference. */
+  async execute(reference: Reference, pressure: Pressure, measuresHeap = false): Promise<Executed> {
+    const { observed: right, needBytes, scenario } = reference;
+    const limitUs = Math.max(SLOWDOWN.leastUs, SLOWDOWN.factor * right.tookUs);
+    const { record, observed } = await this.trial(reference, pressure, {
+      limitUs,
+      measuresHeap,
+      needBytes,
+    });
+    const { digest, contentsAfter } = observed;
+    if (digest === undefined) {
+      const contents = areEqual(contentsAfter, right.contentsBefore) ? 'unchanged' : 'changed';
+      return { observed, record: { ...record, ...(contentsAfter && { contents }) } };
+    }
+    const agrees = (other: Observed): boolean =>
+      areEqual(other.digest, right.digest, scenario.isOrdered) &&
+      areEqual(other.contentsAfter, right.contentsAfter);
+    if (right.digest === undefined) return { record, observed };
+    const result = agrees(observed) ? 'same' : 'different';
+    // A result that also varies without pressure is not known to be wrong because of it.
+    for (let again = 0; result === 'different' && again < 2; again++) {
+      if (!agrees((await this.reference(reference, limitUs)).observed)) return { record, observed };
+    }
+    return { observed, record: { ...record, result, referenceRows: right.digest.rows } };
+  }
+
+  private async trial(
+    { scenario: given, plan, operators }: ExplainedScenario,
+    pressure: Pressure,
+    limits: TrialLimits,
+  ): Promise<Executed> {
+    const { around, tables } = this;
+    const { event: _event, eventAt: _eventAt, ...plain } = given;
+    const scenario = { ...plain, ...pressure };
+    await tables.prepare(scenario);
+    const fromUs = around.nowUs();
+    const { connection, observed } = await this.observe(scenario, limits);
+    const aftermath = await around.server.aftermath(connection, observed.ending);
+    this.recover(scenario, observed, aftermath);
+    const { digest, tookUs, contentsBefore, contentsAfter, allocations, wasForced, ...seen } =
+      observed;
+    const record: ExecutionRecord = {
+      sql: scenario.sql,
+      quotaBytes: scenario.quotaBytes,
+      scenario,
+      plan,
+      operators,
+      ...seen,
+      ...(digest && { rows: digest.rows }),
+      ...aftermath,
+      ...(around.hadFaultSince?.(fromUs) && { isNearFault: true }),
+    };
+    return { observed, record: { ...record, ending: endingByUsage(record) } };
+  }
+
+  /** An execution is `interrupted` if another statement of it failed. */
+  private async observe(
+    scenario: Scenario,
+    limits: TrialLimits,
+  ): Promise<{ connection: string; observed: Observed }> {
+    const { around, tables } = this;
+    const { sql, past, contents } = scenario;
+    const named = {
+      ...scenario,
+      sql: tables.named(sql),
+      past: past.map((each) => tables.named(each)),
+      ...(contents && { contents: tables.named(contents) }),
+    };
+    let connection = '';
+    const run = async (session: PressureSession, control: Session): Promise<Observed> => {
+      connection = String((await session.execute('SELECT CONNECTION_ID()')).rows[0]?.[0]);
+      return new Trial(around, named, session, control, connection).run(limits);
+    };
+    const observed = await tables
+      .withSession((control) => tables.withSession((session) => run(session, control)))
+      .catch(
+        (error: unknown): Observed => ({
+          ending: 'interrupted',
+          error: failureText(error),
+          tookUs: 0,
+        }),
+      );
+    return { connection, observed };
+  }
+
+  /** Keeps what a failed execution has left from counting against the next. */
+  private recover({ past }: Scenario, { ending }: Observed, { crash }: Aftermath): void {
+    if (crash !== undefined) this.tables.reset();
+    if (ending !== 'hung') return;
+    if (past.length > 0) this.tables.abandon();
+    else this.tables.keep();
+  }
+}
+
+/** A result that could not be read contradicts nothing. */
+function areEqual(a: RowDigest | undefined, b: RowDigest | undefined, isOrdered = false): boolean {
+  return a === undefined || b === undefined || a.equals(b, isOrdered);
+}
+
+/** The output of EXPLAIN, in aligned columns. */
+export async function planOf(
+  session: Session,
+  sql: string,
+  edit: (cell: string) => string = String,
+): Promise<string> {
+  const rows = (await session.execute(`EXPLAIN ${sql}`)).rows.map((row) =>
+    row.map((cell) => edit(String(cell))),
+  );
+  const widthOf = (column: number): number =>
+    Math.max(...rows.map((row) => String(row[column]).length));
+  const lines = rows.map((row) => row.map((cell, column) => cell.padEnd(widthOf(column))));
+  return lines.map((cells) => cells.join('  ').trimEnd()).join('\n');
+}

@@ -1,0 +1,87 @@
+import type { Scenario } from '../../../checker/contract/scenario.ts';
+import type { PressureSession, ServerAccess } from '../server-access.ts';
+import { AMPLE_QUOTA_BYTES, quotaSql } from './ample-quota.ts';
+
+const CREATED_TABLE = /^\s*CREATE\s+TABLE\s+(?:IF\s+NOT\s+EXISTS\s+)?`?([\p{L}\d_$]+)/iu;
+const STRING_OR_WORD = /'(?:\\.|[^'\\])*'|[\p{L}\d_$]+/gu;
+
+export function createdTable(sql: string): string | undefined {
+  return CREATED_TABLE.exec(sql)?.[1];
+}
+
+/** Keeps a server in the state that a scenario starts from: its settings and its tables. */
+export class ScenarioTables {
+  private settings = '';
+  private setup: string | undefined = undefined;
+  private names: ReadonlySet<string> = new Set();
+  private suffix = '';
+  /** The tables that can be dropped without waiting for a hung statement. */
+  private droppable: string[] = [];
+
+  constructor(private readonly server: ServerAccess) {}
+
+  async prepare({
+    setup,
+    server: settings = {},
+  }: Pick<Scenario, 'setup' | 'server'>): Promise<void> {
+    if (this.settings !== JSON.stringify(settings)) {
+      if (await this.server.configure?.(settings)) this.abandon();
+      this.settings = JSON.stringify(settings);
+    }
+    if (this.setup === setup.join()) return;
+    await this.drop();
+    await this.withSession(async (session) => {
+      // An earlier run may have left tables that a hung statement still holds.
+      this.suffix = `_w${session.id}`;
+      this.names = new Set(setup.flatMap((sql) => createdTable(sql) ?? []));
+      this.droppable = [...this.names].map((name) => this.named(name));
+      const named = setup.map((sql) => this.named(sql));
+      for (const sql of [quotaSql(AMPLE_QUOTA_BYTES), ...named]) await session.execute(sql);
+    });
+    this.setup = setup.join();
+  }
+
+  /** The text with the names that the tables have now. */
+  named(sql: string): string {
+    return sql.replaceAll(STRING_OR_WORD, (word) =>
+      this.names.has(word) ? word + this.suffix : word,
+    );
+  }
+
+  /** The reverse of `named`. */
+  unnamed(text: string): string {
+    return text.replaceAll(this.suffix, '');
+  }
+
+  /** A statement hangs on the tables, so they can be read, but no longer dropped. */
+  keep(): void {
+    this.droppable = [];
+  }
+
+  /** The next scenario gets tables under new names, as when rows of these may still be locked. */
+  abandon(): void {
+    this.keep();
+    this.setup = undefined;
+  }
+
+  /** The next scenario configures the server again, which restarts a real one of our own. */
+  reset(): void {
+    this.settings = '';
+  }
+
+  async drop(): Promise<void> {
+    const tables = this.droppable.toReversed().join(', ');
+    this.abandon();
+    if (tables !== '')
+      await this.withSession((session) => session.execute(`DROP TABLE IF EXISTS ${tables}`));
+  }
+
+  async withSession<T>(work: (session: PressureSession) => Promise<T>): Promise<T> {
+    const session = await this.server.connect();
+    try {
+      return await work(session);
+    } finally {
+      session.close();
+    }
+  }
+}

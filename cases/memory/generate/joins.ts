@@ -1,0 +1,93 @@
+/** Joins and subqueries. One side is a table with nearly unique keys, which bounds the result. */
+import { type Generator, payload, type Query, select, termOf } from './query.ts';
+import { DIGITS, JOIN_KEYS, type Relation } from './tables.ts';
+
+const ALGORITHMS = [
+  'HASH_JOIN(t, u)',
+  'HASH_JOIN_BUILD(t)',
+  'HASH_JOIN_BUILD(u)',
+  'MERGE_JOIN(t, u)',
+  'INL_JOIN(u)',
+  'INL_HASH_JOIN(u)',
+];
+
+/** Above the id of any row of a table. */
+const ID_RANGE = 100_000;
+
+/** Rows of an outer query that runs its subquery once for each of them. */
+const APPLIED_ROWS = 60;
+
+function otherSide({ choices, tables }: Generator, input: Relation) {
+  const kind = choices.pick(['integer', 'integer', 'string']);
+  return {
+    other: choices.pick([tables.large, tables.small]),
+    left: termOf(choices, input, kind).sql,
+    right: `u.${choices.pick(JOIN_KEYS[kind])}`,
+  };
+}
+
+export function join(generator: Generator, input: Relation): Query {
+  const { choices } = generator;
+  const { other, left, right } = otherSide(generator, input);
+  const type = choices.pick(['JOIN', 'JOIN', 'LEFT JOIN', 'RIGHT JOIN']);
+  const residual = choices.oneIn(3) ? ' AND (t.id + u.id) % 3 > 0' : '';
+  return select({
+    hint: choices.pick(ALGORITHMS),
+    id: `IFNULL(t.id + 1, 0) + IFNULL(u.id + 1, 0) * ${idRangeOf(input)}`,
+    terms: [...payload(choices, input), ...payload(choices, other, 'u')],
+    from: `${input.sql} t ${type} ${other.sql} u ON ${left} = ${right}${residual}`,
+  });
+}
+
+/** A derived table may itself be a join. */
+function idRangeOf({ sql }: Relation): number {
+  return sql.startsWith('(') ? ID_RANGE * ID_RANGE : ID_RANGE;
+}
+
+/** Semi-joins and anti-joins, as a condition or as a value. */
+export function semiJoin(generator: Generator, input: Relation): Query {
+  const { choices } = generator;
+  const { other, left, right } = otherSide(generator, input);
+  const rows = `FROM ${other.sql} u WHERE u.id % 3 > 0`;
+  const exists = `EXISTS (SELECT 1 ${rows} AND ${left} = ${right}${choices.oneIn(2) ? ' AND u.note > MD5(t.id)' : ''})`;
+  const terms = payload(choices, input);
+  if (choices.oneIn(4)) {
+    return select({ terms: [...terms, { sql: exists, kind: 'small' }], from: `${input.sql} t` });
+  }
+  const list = `IN (SELECT ${right} ${rows} AND ${right} IS NOT NULL)`;
+  const condition = choices.pick([
+    exists,
+    `NOT ${exists}`,
+    `${left} ${list}`,
+    `${left} NOT ${list}`,
+  ]);
+  return select({ terms, from: `${input.sql} t WHERE ${condition}` });
+}
+
+/** A correlated subquery that cannot become a join, so that its operators are opened many times. */
+export function apply(generator: Generator, input: Relation): Query {
+  const { choices, tables } = generator;
+  const rows = `FROM ${tables.small.sql} u WHERE u.id < 300 AND u.n <> t.id % 7`;
+  const subquery = choices.pick([
+    `SELECT MAX(u.note) ${rows}`,
+    `SELECT u.note ${rows} ORDER BY CONCAT(u.code, u.note) LIMIT 200, 1`,
+    `SELECT MIN(u.note) ${rows} GROUP BY u.label ORDER BY 1 LIMIT 1`,
+  ]);
+  return select({
+    terms: [...payload(choices, input), { sql: `(${subquery})`, kind: 'wide' }],
+    from: `(SELECT * FROM ${input.sql} t ORDER BY t.id LIMIT ${APPLIED_ROWS}) t`,
+  });
+}
+
+/** Several times the rows, each with a new wide value: far more data than the tables hold. */
+export function multiplied({ choices }: Generator, input: Relation): Query {
+  const { sql } = termOf(choices, input, 'wide');
+  return select({
+    id: 't.id * 10 + u.d',
+    terms: [
+      termOf(choices, input),
+      { sql: `CONCAT(u.d, REPEAT(${sql}, ${choices.between(2, 12)}))`, kind: 'wide' },
+    ],
+    from: `${input.sql} t JOIN ${DIGITS} u ON u.d < ${choices.between(2, 5)}`,
+  });
+}

@@ -1,0 +1,88 @@
+/** The parts from which queries are built. Any query can be the input of another. */
+import type { Choices } from '../../choices.ts';
+import type { Column, Relation, Tables, ValueKind } from './tables.ts';
+
+export interface Generator {
+  readonly choices: Choices;
+  readonly tables: Tables;
+  /** Only the SQL that the simulation supports. */
+  readonly isSimulated: boolean;
+}
+
+/** A query with one right result. Its first column is the unique `id`. */
+export interface Query {
+  readonly sql: string;
+  readonly columns: readonly Column[];
+  readonly isOrdered?: boolean;
+}
+
+/** Builds a query on an input, which it gives the alias `t`. */
+export type QueryBuilder = (generator: Generator, input: Relation) => Query;
+
+export interface Term {
+  readonly sql: string;
+  readonly kind: ValueKind;
+}
+
+export function termsOf({ columns }: Relation, alias = 't'): Term[] {
+  return columns.map(({ name, kind }) => ({ sql: `${alias}.${name}`, kind }));
+}
+
+/** A column of one of the kinds; if the input has none, an expression of its id. */
+export function termOf(choices: Choices, input: Relation, ...kinds: readonly ValueKind[]): Term {
+  const fitting = termsOf(input).filter(({ kind }) => kinds.length === 0 || kinds.includes(kind));
+  if (fitting.length > 0) return choices.pick(fitting);
+  if (kinds.includes('string')) return { sql: 'MD5(t.id)', kind: 'string' };
+  return kinds.includes('integer')
+    ? { sql: 't.id', kind: 'integer' }
+    : { sql: 't.id % 97', kind: 'small' };
+}
+
+/** Columns that are passed on. Wide rows make an operator, and not its reader, hold the memory. */
+export function payload(choices: Choices, input: Relation, alias = 't'): Term[] {
+  const terms = termsOf(input, alias);
+  const wide = choices.oneIn(2) ? terms.filter(({ kind }) => kind === 'wide') : [];
+  return [...new Set([...choices.some(terms, 1, 3), ...wide])];
+}
+
+/** Keys to group, partition or sort by. An expression keeps an operator out of the stores. */
+export function keysOf(choices: Choices, input: Relation): Term[] {
+  const keys = choices.some(termsOf(input), 1, 2);
+  if (!choices.oneIn(3)) return keys;
+  const { sql } = termOf(choices, input, 'string', 'wide');
+  return [
+    { sql: `CONCAT(${sql}, t.id % ${choices.pick([2, 1000])})`, kind: 'wide' },
+    ...keys.slice(1),
+  ];
+}
+
+export function listOf(terms: readonly Term[]): string {
+  return terms.map(({ sql }) => sql).join(', ');
+}
+
+/** An order without ties. */
+export function totalOrder(choices: Choices, input: Relation): string {
+  const keys = keysOf(choices, input).map(({ sql }) => (choices.oneIn(3) ? `${sql} DESC` : sql));
+  return `ORDER BY ${[...keys, 't.id'].join(', ')}`;
+}
+
+interface Select {
+  readonly hint?: string;
+  /** Absent: that of the input. */
+  readonly id?: string;
+  readonly terms: readonly Term[];
+  /** The text after FROM. */
+  readonly from: string;
+}
+
+export function select({ hint, id = 't.id', terms, from }: Select): Query {
+  const items = [`${id} AS id`, ...terms.map(({ sql }, at) => `${sql} AS c${at}`)];
+  return {
+    sql: `SELECT ${hint ? `/*+ ${hint} */ ` : ''}${items.join(', ')} FROM ${from}`,
+    columns: terms.map(({ kind }, at) => ({ name: `c${at}`, kind })),
+  };
+}
+
+export function derived({ sql, columns }: Query): Relation {
+  return { sql: `(${sql})`, columns };
+}

@@ -1,0 +1,95 @@
+import type { Choices } from '../../choices.ts';
+
+/** `other` can only be compared, grouped and passed on. `small` is an integer below 100. */
+export type ValueKind =
+  | 'integer'
+  | 'small'
+  | 'fraction'
+  | 'string'
+  | 'wide'
+  | 'time'
+  | 'json'
+  | 'other';
+
+export interface Column {
+  readonly name: string;
+  readonly kind: ValueKind;
+}
+
+/** An item of a FROM clause. Besides its columns it has the unique integer `id`, to break ties. */
+export interface Relation {
+  readonly sql: string;
+  readonly columns: readonly Column[];
+}
+
+export interface Tables {
+  readonly setup: readonly string[];
+  readonly large: Relation;
+  /** The table that transactions write and lock. */
+  readonly small: Relation;
+  /** Rows of the large table. */
+  readonly rows: number;
+}
+
+export const DIGITS = 'digit';
+
+/** The small table has this fraction of the rows. */
+export const SMALL_SHARE = 4;
+
+/** Indexed columns whose values occur at most a few times, so that a join on them stays small. */
+export const JOIN_KEYS = { integer: ['id', 'k'], string: ['label'] } as const;
+
+type Definition = readonly [name: string, kind: ValueKind, type: string, valueOfRow: string];
+
+/**
+ * Floating-point values are multiples of 1/4, so their sums are exact in any order. No two
+ * different strings are equal in their collation, so a group has only one representative.
+ */
+function definitions(choices: Choices, rows: number): Definition[] {
+  const sometimesNull = (value: string): string =>
+    `IF(i % ${choices.pick([3, 7, 13])}, ${value}, NULL)`;
+  return [
+    ['k', 'integer', 'INT', `i * 7919 % ${Math.floor(rows / choices.between(2, 3)) + 1}`],
+    ['skew', 'integer', 'BIGINT', sometimesNull('IF(i % 2, i % 5, i)')],
+    ['n', 'small', 'TINYINT', sometimesNull('i * 31 % 97')],
+    ['amount', 'fraction', 'DECIMAL(20,2)', sometimesNull('i * 37 % 9973 / 100')],
+    ['ratio', 'fraction', choices.pick(['DOUBLE', 'FLOAT']), sometimesNull('i * 13 % 8191 / 4')],
+    ['label', 'string', 'VARCHAR(40)', sometimesNull('MD5(i DIV 2)')],
+    ['code', 'string', 'CHAR(8) COLLATE utf8mb4_general_ci', 'LEFT(MD5(i), i % 6)'],
+    ['note', 'wide', 'TEXT', 'REPEAT(MD5(i), IF(i % 499, 1 + i % 6, 200))'],
+    ['raw', 'other', 'VARBINARY(16)', sometimesNull('LEFT(MD5(-i), 9)')],
+    ['seen', 'time', 'DATETIME(3)', sometimesNull("'2024-01-01' + INTERVAL i * 7 % 15013 MINUTE")],
+    ['due', 'time', 'DATE', "'2000-01-01' + INTERVAL i % 7001 DAY"],
+    ['took', 'time', 'TIME', sometimesNull('SEC_TO_TIME(i % 12007)')],
+    ['doc', 'json', 'JSON', sometimesNull("JSON_OBJECT('v', i % 9001)")],
+    ['grade', 'other', "ENUM('a','b','c')", sometimesNull('1 + i % 3')],
+  ];
+}
+
+/** Two tables with NULLs, skew and wide values, in a few lines of SQL. */
+export function generateTables(choices: Choices, rows: number): Tables {
+  const defined = definitions(choices, rows);
+  const columns = defined.map(([name, kind]) => ({ name, kind }));
+  const [large, small] = ['t1', 't2'];
+  const create = (table: string, count: number): string[] => [
+    `CREATE TABLE ${table} (id INT PRIMARY KEY ${choices.pick(['CLUSTERED', 'NONCLUSTERED'])}, ` +
+      `${defined.map(([name, , type]) => `${name} ${type}`).join(', ')}, ` +
+      `KEY k (k), KEY skew (skew), KEY label (label))${choices.oneIn(4) ? ' PARTITION BY HASH (id) PARTITIONS 4' : ''}`,
+    `INSERT INTO ${table} SELECT i, ${defined.map(([, , , value]) => value).join(', ')} FROM ${numbers(count)}`,
+    `ANALYZE TABLE ${table}`,
+  ];
+  const setup = [
+    `CREATE TABLE ${DIGITS} (d INT PRIMARY KEY)`,
+    `INSERT INTO ${DIGITS} VALUES (0), (1), (2), (3), (4), (5), (6), (7), (8), (9)`,
+    ...create(large, rows),
+    ...create(small, Math.ceil(rows / SMALL_SHARE)),
+  ];
+  return { setup, large: { sql: large, columns }, small: { sql: small, columns }, rows };
+}
+
+/** The integers from 0 below `count`, as the column `i`. */
+function numbers(count: number): string {
+  const places = [...String(count - 1)].map((_, at) => at);
+  const sum = places.map((at) => `1${'0'.repeat(at)} * d${at}.d`).join(' + ');
+  return `(SELECT ${sum} AS i FROM ${places.map((at) => `${DIGITS} d${at}`).join(', ')}) s WHERE i < ${count}`;
+}

@@ -1,0 +1,67 @@
+/** Writes, locking reads, and what a transaction has done before. All use the small table. */
+import { AMPLE_QUOTA_BYTES, quotaSql } from '../execute/ample-quota.ts';
+import { checksum, queryOn } from './queries.ts';
+import { derived, type Generator, listOf, payload, select, termsOf, totalOrder } from './query.ts';
+import { SMALL_SHARE } from './tables.ts';
+
+/** A condition for the first rows of the small table. */
+function someRows({ choices, tables }: Generator): string {
+  return `t.id < ${Math.ceil(tables.rows / SMALL_SHARE / choices.pick([2, 5, 5, 50]))}`;
+}
+
+export function generateWrite(generator: Generator): string {
+  const { choices, tables } = generator;
+  const { small, large, rows } = tables;
+  const condition = someRows(generator);
+  const copy = (id: string): string =>
+    `INTO ${small.sql} SELECT ${id}, ${listOf(termsOf(large))} FROM ${large.sql} t WHERE ${condition}`;
+  const change = choices.pick([
+    "t.note = CONCAT(t.note, 'f')",
+    't.k = t.k + 1',
+    't.label = MD5(t.id), t.n = 1',
+  ]);
+  const joined = (): string =>
+    `${small.sql} t JOIN ${derived(queryOn(generator, large)).sql} u ON t.id = u.id`;
+  const first = `${totalOrder(choices, small)} LIMIT ${Math.ceil(rows / 20)}`;
+  return choices.pick([
+    () => `INSERT ${copy(`t.id + ${rows}`)}`,
+    () => `INSERT IGNORE ${copy('t.id * 4')}`,
+    () => `INSERT ${copy('t.id * 4')} ON DUPLICATE KEY UPDATE note = VALUES(note)`,
+    () => `REPLACE ${copy('t.id * 4')}`,
+    () => `UPDATE ${small.sql} t SET ${change} WHERE ${condition}`,
+    () => `UPDATE ${small.sql} t SET ${change} ${first}`,
+    () => `UPDATE ${joined()} SET ${change} WHERE ${condition}`,
+    () => `DELETE t FROM ${small.sql} t WHERE ${condition}`,
+    () => `DELETE FROM ${small.sql} ${first.replaceAll(/\bt\./g, '')}`,
+    () => `DELETE t FROM ${joined()} WHERE ${condition}`,
+  ])();
+}
+
+export function generateLockingRead(generator: Generator): string {
+  const { choices, tables } = generator;
+  const order = choices.oneIn(3) ? ` ${totalOrder(choices, tables.small)}` : '';
+  const from = `${tables.small.sql} t WHERE ${someRows(generator)}${order} FOR UPDATE`;
+  return select({ terms: payload(choices, tables.small), from }).sql;
+}
+
+/** The start of a transaction: any of a write, locks and a cancellation, in any order. */
+export function generatePast(generator: Generator): string[] {
+  const { choices, tables } = generator;
+  const table = tables.small.sql;
+  const steps = [
+    [`INSERT INTO ${table} (id, k, note) VALUES (${tables.rows - 1}, 1, 'f')`],
+    [`UPDATE ${table} t SET t.n = 2 WHERE ${someRows(generator)}`],
+    [`SELECT COUNT(*) FROM (SELECT * FROM ${table} t WHERE ${someRows(generator)} FOR UPDATE) s`],
+    [quotaSql(1), `SELECT note FROM ${table} WHERE id < 9`, quotaSql(AMPLE_QUOTA_BYTES)],
+  ];
+  const mode = choices.oneIn(4) ? 'OPTIMISTIC' : 'PESSIMISTIC';
+  return [`BEGIN ${mode}`, ...choices.some(steps, 0, 3).flat()];
+}
+
+/** A checksum of the columns that writes change. */
+export function contentsQuery({ tables: { small } }: Generator): string {
+  const terms = termsOf(small).filter(({ sql }) =>
+    ['t.k', 't.n', 't.label', 't.note'].includes(sql),
+  );
+  return checksum(select({ terms, from: `${small.sql} t` })).sql;
+}

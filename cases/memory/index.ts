@@ -1,0 +1,63 @@
+/**
+ * The case `memory`: generated statements under memory pressure, each compared with itself under an
+ * ample quota. The models are SQLite's out-of-memory tests and Velox's fuzzers.
+ *
+ *     generate/ ─▶ scenario ─▶ execute/ ─▶ record ─▶ the judge (`checker/contract/`)
+ *         ▲                       ▲           │
+ *         └───── steering.ts ── pressure.ts ◀─┘
+ *
+ * One statement runs at a time, each execution on a new connection. So whatever appears in the
+ * server's log, temporary storage or goroutines belongs to it. Transactions are rolled back, so the
+ * tables never change, and a scenario repeats its execution on an empty database.
+ */
+import { SECOND_US } from '../../base/time-units.ts';
+import type { HistoryChecker } from '../../checker/checker.ts';
+import { MemoryChecker } from '../../checker/memory/memory-checker.ts';
+import type { Case, CaseContext } from '../case.ts';
+import { proveProgress } from '../case-client.ts';
+import { Client, executeWithRetry } from '../client.ts';
+import type { Deadline } from '../deadline.ts';
+import { MemorySearch } from './search.ts';
+
+export interface MemoryOptions {
+  /** Statements that are generated per second; undefined: one right after the other. */
+  readonly transfersPerSecond: number | undefined;
+}
+
+/** Covers a statement that hangs at the heal, a restart, and new tables. */
+const LIVENESS_BOUND_US = 300 * SECOND_US;
+
+export class MemoryCase implements Case {
+  readonly name = 'memory';
+  readonly settings: readonly (readonly [string, string])[];
+  private search: MemorySearch | undefined = undefined;
+
+  constructor(private readonly options: MemoryOptions) {
+    this.settings = [['transfers-per-second', String(options.transfersPerSecond ?? 'unpaced')]];
+  }
+
+  async setup(ctx: CaseContext): Promise<void> {
+    if (ctx.server === undefined) throw new Error('the case memory needs access to a TiDB node');
+    const { transfersPerSecond: rate } = this.options;
+    const client = new Client(ctx, { process: 0, processes: 1, node: 0, spread: false });
+    // Waits until the cluster serves requests.
+    await executeWithRetry(client, 'BEGIN');
+    client.close();
+    this.search = new MemorySearch(client, ctx.server, rate ? Math.ceil(SECOND_US / rate) : 0);
+    await this.search.setup();
+  }
+
+  async run(_ctx: CaseContext, deadline: Deadline): Promise<void> {
+    await Promise.race([this.search?.start(deadline), deadline.reached()]);
+  }
+
+  async finish(): Promise<void> {
+    const { search } = this;
+    if (search !== undefined && (await proveProgress(search, LIVENESS_BOUND_US)))
+      await search.cleanUp();
+  }
+
+  checker(): HistoryChecker {
+    return new MemoryChecker();
+  }
+}

@@ -1,0 +1,210 @@
+import { SECOND_US } from '../../base/time-units.ts';
+import { EXECUTION, type ExecutionRecord, wroteToDisk } from '../../checker/contract/execution.ts';
+import type { ContractProblem } from '../../checker/contract/finding.ts';
+import { judge } from '../../checker/contract/judge.ts';
+import type { ServerSettings } from '../../checker/contract/scenario.ts';
+import { EXHAUSTED, SKIPPED } from '../../checker/memory/memory-checker.ts';
+import { CaseClient } from '../case-client.ts';
+import { Choices } from '../choices.ts';
+import type { Client } from '../client.ts';
+import type { Deadline } from '../deadline.ts';
+import { failureText, ignoreFailure } from '../responses.ts';
+import { Damage } from './execute/damage.ts';
+import {
+  type ExplainedScenario,
+  type Reference,
+  ScenarioRunner,
+} from './execute/scenario-runner.ts';
+import {
+  generateScenario,
+  generateServerSettings,
+  VARIED_VARIABLES,
+} from './generate/scenarios.ts';
+import { generateTables, type Tables } from './generate/tables.ts';
+import { PressureSteps } from './pressure.ts';
+import type { ServerAccess } from './server-access.ts';
+import { Steering } from './steering.ts';
+
+/** Rows of the large table. More found nothing more on a real server, and fewer no wrong result. */
+const ROWS = { real: [12_000, 20_000], simulated: [1000, 2000] } as const;
+
+/** A round has its own tables and server settings. */
+const STATEMENTS_PER_ROUND = 30;
+
+/** Statements whose plans are compared before one is chosen. */
+const CANDIDATES = 2;
+
+/** Executions of one statement, the further ones if it spills, and the first that have no event. */
+const EXECUTIONS = { least: 6, afterSpill: 8, withoutEvent: 3 };
+
+/** No statement takes more of the run than this, and one that needs half of it once is skipped. */
+const STATEMENT_LIMIT_US = 10 * SECOND_US;
+
+/** Two profiles of the heap fit only into a slow statement. */
+const PROFILED_US = SECOND_US;
+
+const RETRY_US = SECOND_US / 2;
+
+/** Generates statements, and executes each under many kinds of pressure. */
+export class MemorySearch extends CaseClient {
+  private readonly choices: Choices;
+  private readonly runner: ScenarioRunner;
+  private readonly steering: Steering;
+  private damage = new Damage();
+  private variables: ReadonlySet<string> = new Set();
+  private round: { readonly tables: Tables; readonly server: ServerSettings };
+  private statements = 0;
+
+  /** @param pauseUs between two statements */
+  constructor(
+    client: Client,
+    private readonly server: ServerAccess,
+    private readonly pauseUs: number,
+  ) {
+    super('memory-search', client);
+    this.choices = new Choices(this.ctx.rng('memory'));
+    this.runner = new ScenarioRunner({ ...this.ctx, server });
+    this.steering = new Steering(new Choices(this.ctx.rng('memory-steering')));
+    this.round = this.newRound();
+  }
+
+  /** Creates the first tables, and finds the variables that this version has. */
+  async setup(): Promise<void> {
+    const { tables } = this.runner;
+    await tables.prepare({ setup: this.round.tables.setup });
+    const { rows } = await tables.withSession((session) =>
+      session.execute("SHOW SESSION VARIABLES LIKE 'tidb%'"),
+    );
+    this.variables = new Set(
+      VARIED_VARIABLES.filter((name) => rows.some(([known]) => known === name)),
+    );
+  }
+
+  /** After the heal, the server must complete a statement without pressure. */
+  attempt(): Promise<boolean> {
+    return this.searchStatement(() => !this.ctx.isVirtual);
+  }
+
+  async cleanUp(): Promise<void> {
+    await this.runner.tables.drop().catch(ignoreFailure);
+  }
+
+  protected async loop(deadline: Deadline): Promise<void> {
+    const isOver = (): boolean => deadline.hasPassed || this.ctx.stopping();
+    let pauseUs = 0;
+    while (await this.pause(pauseUs, deadline)) {
+      pauseUs = (await this.searchStatement(isOver)) ? this.pauseUs : RETRY_US;
+      const { excess } = this.damage;
+      if (excess !== undefined && this.server.configure === undefined) {
+        this.record({
+          f: EXHAUSTED,
+          outcome: 'fail',
+          value: null,
+          invokedAtUs: this.ctx.nowUs(),
+          error: excess,
+        });
+        return;
+      }
+      if (++this.statements % STATEMENTS_PER_ROUND === 0 || excess !== undefined)
+        this.round = this.newRound();
+    }
+  }
+
+  private newRound(): { readonly tables: Tables; readonly server: ServerSettings } {
+    const { choices } = this;
+    const tables = generateTables(
+      choices,
+      choices.pick(ROWS[this.ctx.isVirtual ? 'simulated' : 'real']),
+    );
+    if (this.server.configure === undefined) return { tables, server: {} };
+    this.runner.tables.reset();
+    this.damage = new Damage();
+    const number = Math.floor(this.statements / STATEMENTS_PER_ROUND);
+    return { tables, server: generateServerSettings(choices, number, tables.rows) };
+  }
+
+  /** Whether the statement had a reference result. */
+  private async searchStatement(isOver: () => boolean): Promise<boolean> {
+    const { ctx, runner, choices, round } = this;
+    const invokedAtUs = ctx.nowUs();
+    const generator = { choices, tables: round.tables, isSimulated: ctx.isVirtual };
+    const candidates: ExplainedScenario[] = [];
+    let sql = '';
+    try {
+      while (candidates.length < CANDIDATES) {
+        const scenario = { ...generateScenario(generator, this.variables), server: round.server };
+        sql = scenario.sql;
+        candidates.push(await runner.explain(scenario));
+      }
+      const reference = await runner.reference(
+        this.steering.chooseStatement(candidates),
+        STATEMENT_LIMIT_US / 2,
+      );
+      this.report(reference.record, invokedAtUs);
+      if (reference.observed.digest === undefined) return false;
+      await this.applyPressure(reference, isOver);
+      return true;
+    } catch (thrown) {
+      // A statement may also kill the server while it is planned, or long after its end.
+      const error = failureText(thrown);
+      const record: ExecutionRecord = {
+        sql,
+        quotaBytes: 0,
+        ending: 'interrupted',
+        error,
+        ...(await this.server.aftermath('', 'interrupted')),
+      };
+      if (record.crash !== undefined) runner.tables.reset();
+      this.report(
+        { ...record, ...(ctx.hadFaultSince?.(invokedAtUs) && { isNearFault: true }) },
+        invokedAtUs,
+      );
+      return false;
+    }
+  }
+
+  private async applyPressure(reference: Reference, isOver: () => boolean): Promise<void> {
+    const { ctx, choices, steering } = this;
+    const steps = new PressureSteps(choices, reference);
+    const untilUs = ctx.nowUs() + STATEMENT_LIMIT_US;
+    const isProfiled =
+      reference.observed.tookUs >= PROFILED_US && reference.scenario.past.length === 0;
+    let allowed = EXECUTIONS.least;
+    let hasSpilled = false;
+    for (let done = 0; done < allowed && ctx.nowUs() < untilUs && !isOver(); done++) {
+      const hasEvent = done >= EXECUTIONS.withoutEvent && choices.oneIn(2);
+      const pressure = steps.next(
+        hasEvent ? steering.chooseEvent(reference, this.server.events) : undefined,
+      );
+      const invokedAtUs = ctx.nowUs();
+      const executed = await this.runner.execute(reference, pressure, isProfiled && done === 0);
+      const { record } = executed;
+      steps.learn(executed);
+      allowed += steering.learn(record, this.report(record, invokedAtUs));
+      if (!hasSpilled && wroteToDisk(record)) {
+        hasSpilled = true;
+        allowed += EXECUTIONS.afterSpill;
+      }
+    }
+  }
+
+  /** Only a record with a problem keeps its plan and its steps, which are most of its size. */
+  private report(record: ExecutionRecord, invokedAtUs: number): ContractProblem[] {
+    const problems = judge(record);
+    const { scenario, plan, panics, liveMemory, ...brief } = record;
+    const { error = '', ending, result } = record;
+    this.damage.add(record);
+    const isSkipped = ending === 'interrupted' || (result === 'reference' && error !== '');
+    this.record({
+      f: isSkipped && problems.length === 0 ? SKIPPED : EXECUTION,
+      outcome: error === '' ? 'ok' : 'fail',
+      value:
+        problems.length > 0
+          ? record
+          : { ...brief, ...(liveMemory && { liveMemory: { ...liveMemory, stack: '' } }) },
+      invokedAtUs,
+      error,
+    });
+    return problems;
+  }
+}

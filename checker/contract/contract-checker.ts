@@ -1,0 +1,149 @@
+import { formatSize } from '../../base/size.ts';
+import { checkOf } from '../../rules/catalogue/index.ts';
+import { say } from '../../rules/message.ts';
+import { type Finding, NO_TIME } from '../../rules/violation.ts';
+import { defineCheck, type Findings, runCheck } from '../check.ts';
+import type { CheckResult } from '../checker.ts';
+import { type ExecutionRecord, hasResult, isBreaching } from './execution.ts';
+import type { ContractFinding, ContractProblem } from './finding.ts';
+import { FindingGroups } from './finding-groups.ts';
+import { judge } from './judge.ts';
+import { UNTYPED_CANCELLATION } from './panics.ts';
+
+/** Evidence from outside the connection. */
+export interface Source {
+  /** `not given`: the user named none. `doubtful`: it may not show what the statements did. */
+  readonly state: 'examined' | 'not given' | 'doubtful';
+  /** Why it was not examined. */
+  readonly remark?: string;
+}
+
+export type Sources = Readonly<Record<'log' | 'tmpStorage' | 'statusPort', Source>>;
+
+const SHOWN_BY: Readonly<Record<keyof Sources, string>> = {
+  log: 'runtime errors in the log',
+  tmpStorage: 'leaked temporary files',
+  statusPort: 'leaked goroutines, stacks of hangs and untracked memory',
+};
+
+/** Each kind of evidence that could not be seen, with the reason. */
+export function notExamined(sources: Sources): string[] {
+  const names = Object.keys(SHOWN_BY) as (keyof Sources)[];
+  return names
+    .filter((name) => sources[name].state !== 'examined')
+    .map((name) => `${SHOWN_BY[name]}: ${sources[name].remark}`);
+}
+
+/** The checks of the contract, each with the executions that could fail it. */
+const EXAMINES = {
+  'quota.ends': ({ ending, isNearFault }) => ending !== 'interrupted' && !isNearFault,
+  'quota.same-answer': ({ result = 'reference', contents }) =>
+    result !== 'reference' || contents !== undefined,
+  'quota.enforced': (record) =>
+    record.quotaBytes > 0 &&
+    record.memoryBytes !== undefined &&
+    (record.liveMemory !== undefined || (record.enforcement !== undefined && hasResult(record))),
+  'quota.no-panic': isBreaching,
+  'quota.clean-cancel': ({ session, error }) => session !== undefined && error !== undefined,
+  'quota.no-leak': (record) => isBreaching(record) && !record.isNearFault,
+} as const satisfies Record<string, (record: ExecutionRecord) => boolean>;
+
+type ContractCheck = keyof typeof EXAMINES;
+
+export const CONTRACT_CHECKS = Object.keys(EXAMINES) as readonly ContractCheck[];
+
+export interface Expectations {
+  /** Signatures that are shown, but do not fail a run. */
+  readonly expectedFindings?: readonly string[] | undefined;
+  /** Whether the quota panic of TiDB before v7.6 is accepted. */
+  readonly expectsKnownPanic?: boolean | undefined;
+}
+
+/** Judges executions one at a time, and gives each check of the contract its verdict. */
+export class ContractChecker {
+  readonly groups: FindingGroups;
+  private readonly examined = new Map<string, number>();
+  /** For each check, the first problem that may be no defect. */
+  private readonly undecided = new Map<string, string>();
+
+  constructor(private readonly expectations: Expectations = {}) {
+    this.groups = new FindingGroups(expectations.expectedFindings ?? []);
+  }
+
+  /** Returns the problems of the execution that are findings. */
+  add(record: ExecutionRecord, atUs: number): ContractProblem[] {
+    const isAccepted = ({ symptom }: ContractProblem): boolean =>
+      this.expectations.expectsKnownPanic === true && symptom === UNTYPED_CANCELLATION;
+    const problems = judge(record).filter((problem) => !isAccepted(problem));
+    for (const check of CONTRACT_CHECKS) {
+      const isCase =
+        EXAMINES[check](record) || problems.some(({ rule }) => checkOf(rule) === check);
+      if (isCase) this.examined.set(check, (this.examined.get(check) ?? 0) + 1);
+    }
+    for (const problem of problems) {
+      const { rule, observed, caveat } = problem;
+      if (caveat === undefined) this.groups.add(problem, record, atUs);
+      else this.leaveUndecided(checkOf(rule), `${under(record)}${observed}, but ${caveat}`);
+    }
+    return problems.filter(({ caveat }) => caveat === undefined);
+  }
+
+  /** Makes a check unknown, unless it has a finding. */
+  leaveUndecided(check: string, cause: string): void {
+    if (!this.undecided.has(check)) this.undecided.set(check, cause);
+  }
+
+  /** @param sources absent if the records have all their evidence in them */
+  results(sources?: Sources): CheckResult[] {
+    const all = this.groups.findings();
+    const decide = (findings: Findings, check: ContractCheck): number => {
+      const own = all.filter(({ rule }) => checkOf(rule) === check);
+      for (const finding of own.filter(({ isExpected }) => !isExpected)) {
+        // The earliest violation decides a verdict, so only the worst finding has a time.
+        const atUs = finding === all[0] ? finding.firstAtUs : NO_TIME;
+        findings.report(finding.rule, atUs, () => violationOf(finding));
+      }
+      const cause = this.undecided.get(check);
+      if (cause !== undefined) findings.inconclusive(cause);
+      const isVisible = sources === undefined || noteSources(findings, check, sources);
+      if (own.length > 0) findings.note = `expected: ${own.map((one) => one.signature).join('; ')}`;
+      return isVisible ? (this.examined.get(check) ?? 0) : 0;
+    };
+    // Their other sub-rules need the trackers of the simulated cluster.
+    return CONTRACT_CHECKS.map((check) => runCheck(defineCheck(check, decide), check)).map(
+      ({ rules: _, ...result }) => result,
+    );
+  }
+}
+
+/** Returns whether the check had any evidence. */
+function noteSources(findings: Findings, check: ContractCheck, sources: Sources): boolean {
+  const { log, tmpStorage, statusPort } = sources;
+  if (check === 'quota.no-panic') {
+    if (log.state === 'doubtful') findings.inconclusive(log.remark ?? '');
+    findings.note =
+      log.state === 'examined'
+        ? "checked from client errors and TiDB's log"
+        : `checked from client errors only: ${log.remark}`;
+  }
+  if (check !== 'quota.no-leak') return true;
+  for (const { state, remark = '' } of [statusPort, tmpStorage]) {
+    if (state === 'doubtful') findings.inconclusive(remark);
+    if (state !== 'examined') findings.note = remark;
+  }
+  return tmpStorage.state === 'examined' || statusPort.state === 'examined';
+}
+
+/** The start of a sentence about an execution. */
+export function under({ quotaBytes }: Pick<ExecutionRecord, 'quotaBytes'>): string {
+  return quotaBytes > 0 ? `under a quota of ${formatSize(quotaBytes)}, ` : '';
+}
+
+function violationOf(finding: ContractFinding): Finding {
+  const { signature, name, expected, observed, sql } = finding;
+  return {
+    message: say`${under(finding)}${observed}${{ detail: say` (${signature})` }}`,
+    variant: name,
+    evidence: { kind: 'symptom', expected, observed, ...(sql !== '' && { statement: { sql } }) },
+  };
+}

@@ -1,0 +1,91 @@
+/**
+ * The definition of a clean cancellation, for every command and every version of TiDB.
+ *
+ * TiDB stops a statement at a memory limit with a Go panic, which it recovers. Up to v7.5 the value
+ * of that panic is a string, so the client receives the generic error 1105: a *session panic*. From
+ * v7.6 it is the typed error 8175 or 8176: a *clean cancellation*. Only the type decides, because
+ * v6.5.4 and v7.1 already gave the string the wording of the typed errors.
+ * Source: TiDB `util/memory/action.go` and `util/sqlkiller`.
+ */
+
+import { ER } from '../../base/error-codes.ts';
+
+/** The errors of the query quota and of the server limit. */
+const TYPED_CODES: ReadonlySet<number> = new Set([
+  ER.MEMORY_EXCEED_FOR_QUERY,
+  ER.MEMORY_EXCEED_FOR_INSTANCE,
+]);
+
+/**
+ * The type in the text of an error: `[executor:8175]`, also in the JSON of a log field. A spill
+ * worker passes a typed error on as such a text, with code 1105 (`util/chunk/row_container.go`).
+ */
+const TYPE_IN_TEXT = /executor:817[56]/;
+
+/** The messages of the memory limits. Spaces are optional, because line wrapping removes them. */
+const MEMORY_MESSAGE =
+  /Out ?Of ?(?:Memory ?Quota|Global ?Memory ?Limit)!|exceeding ?the ?allowed ?memory ?limit/;
+
+/** Errors of a spill that exceeds the disk quota. They are untyped in every version. */
+export const NO_SPACE: ReadonlySet<string> = new Set([
+  'Out Of Quota For Local Temporary Space!',
+  'Out Of Global Storage Quota!',
+]);
+
+/** The hash join of v8.4 gives up if a partition still does not fit after several spills. */
+const TOO_MANY_SPILLS = 'Exceed max spill round';
+
+/** The tracker also stops a statement that was killed: by KILL, a time limit or a runaway rule. */
+const KILL_IN_TEXT = /executor:(1317|3024|8253)\]/;
+
+/** The messages of Go's `runtime.Error`, and of misused synchronization. */
+const RUNTIME_ERROR =
+  /runtime error|interface conversion:|(?:send on|close of) (?:closed|nil) channel|entry in nil map|\bsync: |\breflect[.:]/;
+
+/** Whether a response, as a history records it, carries the value of a Go runtime panic. */
+export function isRuntimeError(error: string): boolean {
+  return codeOf(error) === ER.UNKNOWN_ERROR && RUNTIME_ERROR.test(error);
+}
+
+/** The code of an error. For a kill that a spill worker passed on as text, it is the original. */
+export function codeOf(error: string): number {
+  return Number.parseInt(KILL_IN_TEXT.exec(error)?.[1] ?? error, 10);
+}
+
+export function isOutOfSpace(error: string): boolean {
+  return [...NO_SPACE].some((message) => error.includes(message));
+}
+
+/** Whether the value of a panic is one with which TiDB stops a statement on purpose. */
+export function isIntendedPanic(value: string): boolean {
+  return TYPE_IN_TEXT.test(value) || KILL_IN_TEXT.test(value) || isOutOfSpace(value);
+}
+
+/** Whether an error that ended a statement at a limit is anything but a clean cancellation. */
+export function isPanicError(code: number, message: string): boolean {
+  return !TYPED_CODES.has(code) && !TYPE_IN_TEXT.test(message) && !NO_SPACE.has(message);
+}
+
+/**
+ * How a memory limit ended a statement; undefined for any other error.
+ *
+ * @param error as a history records it: the code, then the message
+ * @param isUnderQuota whether its quota was lowered on purpose, which explains a runtime error
+ */
+export function quotaEnding(
+  error: string,
+  isUnderQuota: boolean,
+): 'panicked' | 'cancelled' | undefined {
+  const code = Number.parseInt(error, 10);
+  if (TYPED_CODES.has(code)) return 'cancelled';
+  if (code !== ER.UNKNOWN_ERROR) return undefined;
+  if (isUnderQuota && isRuntimeError(error)) return 'panicked';
+  if (logsQuotaPanic(error)) return 'panicked';
+  const isSpillRefused = isOutOfSpace(error) || error.includes(TOO_MANY_SPILLS);
+  return isSpillRefused || TYPE_IN_TEXT.test(error) ? 'cancelled' : undefined;
+}
+
+/** Whether text from TiDB's log shows a session panic, or a cancellation that nothing recovered. */
+export function logsQuotaPanic(text: string): boolean {
+  return MEMORY_MESSAGE.test(text) && (!TYPE_IN_TEXT.test(text) || text.startsWith('panic: '));
+}

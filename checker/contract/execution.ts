@@ -1,0 +1,150 @@
+import { ER } from '../../base/error-codes.ts';
+import type { Scenario, SecondEvent } from './scenario.ts';
+
+/**
+ * How an execution ended. `timed out`: it reached its time limit, and is not known to have survived
+ * KILL. `hung`: it was still in the process list long after KILL.
+ */
+export type Ending =
+  | 'completed'
+  | 'spilled'
+  | 'cancelled'
+  | 'panicked'
+  | 'failed'
+  | 'disconnected'
+  | 'timed out'
+  | 'hung'
+  | 'interrupted';
+
+/**
+ * A result compared with the first one. `reordered`: the same rows in another order, despite ORDER
+ * BY. `approximate`: they differ only in floating-point columns, letter case or trailing spaces.
+ */
+export type Comparison = 'reference' | 'same' | 'reordered' | 'approximate' | 'different';
+
+/** One execution of the query. */
+export interface Execution {
+  /** Its `tidb_mem_quota_query` in bytes; 0 if it had no quota. */
+  readonly quotaBytes: number;
+  /** The remedy that it ran with, such as `tidb_executor_concurrency=1`. */
+  readonly remedy?: string;
+  /** How it ended. */
+  readonly ending: Ending;
+  /** Its wall time, including the wait after KILL. */
+  readonly seconds: number;
+  /** Its peak memory, if the statement summary reported it. */
+  readonly memoryBytes?: number;
+  /** Its peak usage of temporary storage, if the statement summary reported it. */
+  readonly diskBytes?: number;
+  /** The code and message of its error, or why it has no response. */
+  readonly error?: string;
+  /** Number of rows in its result. */
+  readonly rows?: number;
+  /** Its result, compared with the first one. */
+  readonly result?: Comparison;
+  /** The state of its session after an error. */
+  readonly session?: 'usable' | 'transaction ended' | 'unusable' | 'closed';
+  /** An excerpt of the first panic or runtime error that the server logged while it ran. */
+  readonly loggedPanic?: string;
+  /** Number of its temporary files that still existed after the sweep. */
+  readonly leakedFiles?: number;
+}
+
+type Observation = Omit<Execution, 'seconds' | 'loggedPanic'>;
+
+/** A panic in the server's log. */
+export interface LoggedPanic {
+  /** The message of the entry, which tells where the panic was recovered. */
+  readonly message: string;
+  /** Empty if it was not logged. */
+  readonly value: string;
+  readonly stack: string;
+  readonly connection?: string;
+}
+
+/** The evidence from outside the connection. */
+export interface Aftermath {
+  readonly panics?: readonly LoggedPanic[];
+  /** The end of the server's process. Its `message` is the exit status, if that is known. */
+  readonly crash?: LoggedPanic;
+  /** The operators that logged a spill, even one of no bytes. */
+  readonly spilledBy?: readonly string[];
+  readonly leakedFiles?: number;
+  /** The stacks of the goroutines that remain after its connection has closed. */
+  readonly leakedGoroutines?: readonly string[];
+}
+
+/** Memory that stayed allocated across a garbage collection while a statement ran. */
+export interface LiveMemory {
+  readonly bytes: number;
+  /** Where most of it was allocated. */
+  readonly stack: string;
+}
+
+/** An execution under pressure, with all that is known about it. */
+export interface ExecutionRecord extends Observation, Aftermath {
+  /** Empty for evidence that belongs to no known statement. */
+  readonly sql: string;
+  readonly scenario?: Scenario;
+  /** The output of EXPLAIN. */
+  readonly plan?: string;
+  /** The operators of that plan which hold memory. */
+  readonly operators?: readonly string[];
+  readonly referenceRows?: number;
+  /** How its result differs, where more is known than the numbers of rows. */
+  readonly difference?: string;
+  /** The second event that reached it while it ran. */
+  readonly event?: SecondEvent;
+  /** The rows of its transaction after an error, compared with those before the statement. */
+  readonly contents?: 'unchanged' | 'changed';
+  /** Of a hung statement: the stacks of its goroutines, that of the connection first. */
+  readonly blocked?: readonly string[];
+  readonly liveMemory?: LiveMemory;
+  /** How the server enforces the quota. Absent if `memoryBytes` is not all that counts for it. */
+  readonly enforcement?: 'cancels' | 'throttles';
+  /** A fault was active, which may explain any error, a lost connection or a long wait. */
+  readonly isNearFault?: boolean;
+  /** Why a correct server could have returned another result. */
+  readonly resultCaveat?: string;
+  /** Why its error or the loss of its connection may have nothing to do with the quota. */
+  readonly errorCaveat?: string;
+}
+
+/** The operation of a history whose value is an `ExecutionRecord`. */
+export const EXECUTION = 'execution';
+
+/** Whether it received the error of KILL. */
+export function hasKillError({ error = '' }: Pick<Execution, 'error'>): boolean {
+  return error.startsWith(`${ER.QUERY_INTERRUPTED} `);
+}
+
+/**
+ * The ending, with what only the server's figures show: a spill, or a cancellation that v8.5.0
+ * reports with the error of KILL because a coprocessor reader noticed it first.
+ */
+export function endingByUsage(execution: Omit<ExecutionRecord, 'sql'>): Ending {
+  const { ending, event } = execution;
+  if (ending === 'completed' && wroteToDisk(execution)) return 'spilled';
+  const isMisreported =
+    ending === 'failed' && event === undefined && hasKillError(execution) && isBreaching(execution);
+  return isMisreported ? 'cancelled' : ending;
+}
+
+export function hasResult({ ending }: Observation): boolean {
+  return ending === 'completed' || ending === 'spilled';
+}
+
+/** Whether a memory limit is known to have affected an execution. */
+export function isBreaching({ ending, quotaBytes, memoryBytes = 0 }: Observation): boolean {
+  if (ending === 'spilled' || ending === 'cancelled' || ending === 'panicked') return true;
+  return quotaBytes > 0 && memoryBytes > quotaBytes;
+}
+
+/** Whether it began to spill, however it ended. */
+export function wroteToDisk({
+  ending,
+  diskBytes = 0,
+  spilledBy = [],
+}: Observation & Aftermath): boolean {
+  return ending === 'spilled' || diskBytes > 0 || spilledBy.length > 0;
+}

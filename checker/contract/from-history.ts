@@ -1,0 +1,53 @@
+import type { SqlValue } from '../generated-sql/records.ts';
+import type { Op } from '../history.ts';
+import type { ProbeValue } from '../ledger/ledger-ops.ts';
+import { withoutHash } from '../ledger/same-result.ts';
+import { quotaEnding } from './errors.ts';
+import { EXECUTION, type ExecutionRecord } from './execution.ts';
+
+/** The record of an operation that has compared a result under a quota with one without. */
+export function comparisonIn(caseName: string, { f, value }: Op): ExecutionRecord | undefined {
+  if (caseName === 'memory') return f === EXECUTION ? (value as ExecutionRecord) : undefined;
+  if (caseName === 'ledger') return ofLedger((value ?? {}) as Partial<ProbeValue>);
+  return caseName === 'generated-sql'
+    ? ofGeneratedSql((value ?? {}) as Partial<SqlValue>)
+    : undefined;
+}
+
+function ofLedger({
+  quota,
+  answer,
+  unlimited,
+  diskBytes,
+  mismatch,
+}: Partial<ProbeValue>): ExecutionRecord | undefined {
+  if (answer === undefined || unlimited === undefined) return undefined;
+  return {
+    sql: mismatch?.statement.sql ?? '',
+    quotaBytes: quota ?? 0,
+    ending: diskBytes ? 'spilled' : 'completed',
+    result: answer === unlimited ? 'same' : 'different',
+    difference: `${withoutHash(answer)} instead of ${withoutHash(unlimited)}`,
+  };
+}
+
+function ofGeneratedSql({ counts = {}, mismatch }: Partial<SqlValue>): ExecutionRecord | undefined {
+  if (counts.quota === undefined) return undefined;
+  const record = {
+    sql: '',
+    quotaBytes: 0,
+    ending: counts.spilled ? 'spilled' : 'completed',
+  } as const;
+  if (mismatch?.check !== 'quota' || mismatch.code !== undefined)
+    return { ...record, result: 'same' };
+  const { sql, observed, expected } = mismatch;
+  return { ...record, sql, result: 'different', difference: `${observed} instead of ${expected}` };
+}
+
+/**
+ * The record of an operation that a memory limit or a panic has ended, for want of a better one.
+ */
+export function failureIn({ error = '' }: Op): ExecutionRecord | undefined {
+  const ending = quotaEnding(error, true);
+  return ending && { sql: '', quotaBytes: 0, ending, error };
+}

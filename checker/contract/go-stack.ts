@@ -1,0 +1,48 @@
+/** Go's stack traces: a line for each function, followed by an indented line for its file. */
+
+/** Packages moved into `pkg/` in v7.4. A signature is the same on both sides. */
+const TIDB_FUNCTION = /^github\.com\/pingcap\/tidb\/(?:pkg\/)?(.+)$/;
+
+/** Code that every operator calls to track, wait or allocate, so that it tells no defects apart. */
+const PLUMBING =
+  /^util(?:\/(?:memory|sqlkiller|channel|syncutil))?\.|^executor\/internal\/exec\.|^parser\/terror\./;
+
+const PANIC_FRAME = /^(?:runtime\.gopanic|panic)$/;
+
+/** The functions of a stack, innermost first, without their arguments. */
+export function functionsOf(stack: string): string[] {
+  return stack
+    .split('\n')
+    .filter((line) => /^\S/.test(line) && !/^(?:goroutine|created by) /.test(line))
+    .map((line) => line.trim().replace(/\([^()]*\)$/, ''));
+}
+
+/** Whether a stack was taken while a panic unwound. */
+export function isPanicking(stack: string): boolean {
+  return functionsOf(stack).some((name) => PANIC_FRAME.test(name));
+}
+
+/**
+ * TiDB's functions, below the original panic if there is one:
+ * `executor/sortexec.(*SortExec).Close`.
+ */
+export function tidbFrames(stack: string): string[] {
+  const functions = functionsOf(stack);
+  return functions
+    .slice(functions.findLastIndex((name) => PANIC_FRAME.test(name)) + 1)
+    .flatMap((name) => TIDB_FUNCTION.exec(name)?.[1] ?? []);
+}
+
+/**
+ * The top TiDB frame as a signature has it: `sortexec.SortExec.Close`. It has no line or number of
+ * a closure, which would change with every build.
+ *
+ * @param within preferred packages
+ */
+export function topFrame(stack: string, within?: RegExp): string | undefined {
+  const frames = tidbFrames(stack).filter((frame) => !PLUMBING.test(frame));
+  return (frames.find((frame) => within?.test(frame)) ?? frames[0])
+    ?.replaceAll(/\[.*\]|[(*)]/g, '')
+    .replace(/^.*\//, '')
+    .replace(/(?:\.(?:func|gowrap|deferwrap)?\d+|-fm|-range\d+)+$/, '');
+}

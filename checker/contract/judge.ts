@@ -1,0 +1,267 @@
+/**
+ * # The quota contract
+ *
+ * Every statement under memory pressure becomes one record, and one function judges it:
+ *
+ *     the case `memory`                 ─┐
+ *     any other case, on a real server  ─┼─▶ ExecutionRecord ─▶ judge ─▶ problems ─▶ findings
+ *     `wavetank quota`                  ─┤   execution.ts      this file            by signature
+ *     the simulated nodes' own reports  ─┘
+ *
+ * Those on the left only observe. A record leaves out what its observer could not see, and the
+ * judge concludes nothing from an absent field. `contract-checker.ts` counts what was examined and
+ * groups the problems. The rules that need a node's memory trackers are in `checker/quota/`.
+ */
+
+import { counted } from '../../base/counted.ts';
+import { ER } from '../../base/error-codes.ts';
+import { formatSize } from '../../base/size.ts';
+import { codeOf, isRuntimeError, quotaEnding } from './errors.ts';
+import { type ExecutionRecord, hasResult } from './execution.ts';
+import { type ContractProblem, signatureOf, symptomOfText, worstFirst } from './finding.ts';
+import { topFrame } from './go-stack.ts';
+import { suspectsAmong } from './operators.ts';
+import { crashProblem, NO_PANIC, panicProblem } from './panics.ts';
+import type { SecondEvent } from './scenario.ts';
+
+const MIB = 2 ** 20;
+const EXECUTOR = /^executor\b/;
+
+/** The problems of an execution, worst first. The consequences of a panic are not listed again. */
+export function judge(record: ExecutionRecord): ContractProblem[] {
+  if (record.crash !== undefined) return [crashProblem(record.crash)];
+  const panics = panicsOf(record);
+  const hasSessionPanic = panics.some(({ kind }) => kind === 'session panic');
+  const problems = [
+    wrongResult(record),
+    partialWrite(record),
+    ...panics,
+    lostSession(record, hasSessionPanic),
+    hang(record),
+    ...leaks(record),
+    unenforcedQuota(record),
+    untrackedMemory(record),
+    panics.length === 0 ? (wrongError(record) ?? earlyCancellation(record)) : undefined,
+  ];
+  return problems.filter((problem) => problem !== undefined).sort(worstFirst);
+}
+
+function suspectsOf({ operators, spilledBy }: ExecutionRecord): readonly string[] {
+  return suspectsAmong(operators, spilledBy);
+}
+
+function wrongResult(record: ExecutionRecord): ContractProblem | undefined {
+  const { result, rows = 0, referenceRows = 0, resultCaveat } = record;
+  if (result !== 'different' && result !== 'approximate') return undefined;
+  const difference =
+    rows === referenceRows
+      ? `the same number of rows (${rows}), with other values`
+      : `${counted(rows, 'row')} instead of ${counted(referenceRows, 'row')}`;
+  return {
+    kind: 'wrong result',
+    rule: 'quota.same-answer',
+    symptom: rows < referenceRows ? 'missing rows' : 'different rows',
+    suspects: suspectsOf(record),
+    expected: 'the same result as with ample memory, or an error',
+    observed: `the statement returned a different result: ${record.difference ?? difference}`,
+    caveat: resultCaveat,
+  };
+}
+
+function partialWrite({ contents, error, session }: ExecutionRecord): ContractProblem | undefined {
+  if (contents !== 'changed' || session !== 'usable') return undefined;
+  return {
+    kind: 'wrong result',
+    rule: 'quota.same-answer',
+    symptom: 'a failed statement changed rows',
+    expected: 'a failed statement changes nothing',
+    observed: `the rows of the transaction changed, although the statement failed: error ${error}`,
+  };
+}
+
+/** The log has the stack, so a response counts only if the log shows nothing. */
+function panicsOf({ panics = [], error = '' }: ExecutionRecord): ContractProblem[] {
+  const value = error.replace(/^\d+ /, '');
+  const logged = panics.flatMap((panic) => panicProblem(panic) ?? []);
+  const distinct = [...new Map(logged.map((one) => [signatureOf(one), one])).values()];
+  if (distinct.length > 0 || quotaEnding(error, true) !== 'panicked') return distinct;
+  const problem = panicProblem({
+    message: 'the response was a Go runtime error',
+    value,
+    stack: '',
+  });
+  return problem === undefined ? [] : [problem];
+}
+
+function lostSession(record: ExecutionRecord, hasPanicked: boolean): ContractProblem | undefined {
+  const { ending, session, error, event, isNearFault, errorCaveat } = record;
+  const facts = { kind: 'session panic', rule: 'quota.clean-cancel' } as const;
+  if (session === 'transaction ended') {
+    return {
+      ...facts,
+      symptom: 'transaction ended',
+      expected: 'the transaction is still open after the cancellation',
+      observed: 'cancelling the statement also ended its transaction',
+    };
+  }
+  if (isNearFault || event === 'disconnect') return undefined;
+  if (session === 'unusable') {
+    return {
+      ...facts,
+      symptom: 'next statement failed',
+      expected: 'the session is usable after the statement',
+      observed: 'the next statement of the session failed, although it had ample memory',
+    };
+  }
+  if (hasPanicked || (ending !== 'disconnected' && session !== 'closed')) return undefined;
+  if (event === 'KILL' || event === 'time limit') {
+    return {
+      kind: 'wrong error',
+      rule: 'quota.clean-cancel',
+      symptom: 'killing the query closed its connection',
+      expected: 'KILL QUERY and max_execution_time leave the connection open',
+      observed: `the connection was closed after the ${event}`,
+    };
+  }
+  return {
+    ...NO_PANIC,
+    kind: 'session panic',
+    symptom: 'connection lost',
+    observed: `exceeding the memory quota closed the connection${error ? `: ${error}` : ''}`,
+    caveat: ending === 'disconnected' ? errorCaveat : undefined,
+  };
+}
+
+function hang(record: ExecutionRecord): ContractProblem | undefined {
+  const { ending, error, blocked = [], isNearFault } = record;
+  if (ending !== 'hung' || isNearFault) return undefined;
+  const frame = topFrame(blocked[0] ?? '');
+  return {
+    kind: 'hang',
+    rule: 'quota.ends',
+    symptom: frame ?? 'KILL has no effect',
+    ...(frame === undefined ? { suspects: suspectsOf(record) } : { stack: blocked.join('\n\n') }),
+    expected: 'a result, a cancellation, or an end after KILL',
+    observed: `the statement never ended: ${error}`,
+  };
+}
+
+/** A statement that is still running has a right to its files and goroutines. */
+function leaks(record: ExecutionRecord): ContractProblem[] {
+  const { ending, leakedFiles = 0, leakedGoroutines: stacks = [], isNearFault } = record;
+  if (ending === 'hung' || isNearFault) return [];
+  const problems: ContractProblem[] = [];
+  if (leakedFiles > 0) {
+    problems.push({
+      kind: 'leak',
+      rule: 'quota.no-leak.files',
+      symptom: 'temporary files',
+      suspects: suspectsOf(record),
+      expected: 'no temporary file remains after the statement',
+      observed: `the statement leaked ${counted(leakedFiles, 'temporary file')}`,
+    });
+  }
+  if (stacks.length > 0) {
+    problems.push({
+      kind: 'leak',
+      rule: 'quota.no-leak.goroutines',
+      symptom: `goroutines in ${topFrame(stacks[0] ?? '', EXECUTOR)}`,
+      expected: 'no goroutine of the statement remains after its connection has closed',
+      observed: 'the statement left goroutines that stay blocked',
+      stack: stacks.join('\n\n'),
+    });
+  }
+  return problems;
+}
+
+/**
+ * On a real v8.5.0, under quotas of 1 MiB and more, a statement that completed held at most 1.45
+ * times its quota, and at most 7 MiB more than it. A smaller quota may be less than one chunk of
+ * rows, so only the second figure applies. The factor also allows for one response just below the
+ * quota, together with the somewhat larger copy that an operator makes of it. A cancelled statement
+ * has no such bound: its peak includes all responses that were in flight.
+ */
+function unenforcedQuota(record: ExecutionRecord): ContractProblem | undefined {
+  const { quotaBytes, memoryBytes = 0, enforcement } = record;
+  const allowed = quotaBytes < MIB ? 8 * MIB : 2.25 * quotaBytes + MIB;
+  if (!enforcement || quotaBytes === 0 || !hasResult(record) || memoryBytes <= allowed)
+    return undefined;
+  const throttled =
+    'throttling allows that: set tidb_enable_rate_limit_action to OFF, and try again';
+  return {
+    kind: 'excess memory',
+    rule: 'quota.enforced',
+    symptom: 'not cancelled',
+    suspects: suspectsOf(record),
+    expected: `a cancellation, or a peak of at most ${formatSize(allowed)}`,
+    observed: `the statement held ${formatSize(memoryBytes)} and was not cancelled`,
+    caveat: enforcement === 'throttles' ? throttled : undefined,
+  };
+}
+
+/** Trackers estimate, and leave out the buffers of readers and the chunks between operators. */
+const UNTRACKED = { factor: 3, bytes: 32 * MIB };
+
+function untrackedMemory(record: ExecutionRecord): ContractProblem | undefined {
+  const { liveMemory, memoryBytes, quotaBytes } = record;
+  if (liveMemory === undefined || memoryBytes === undefined || quotaBytes === 0) return undefined;
+  const { bytes, stack } = liveMemory;
+  if (bytes <= Math.max(quotaBytes, UNTRACKED.factor * memoryBytes) + UNTRACKED.bytes)
+    return undefined;
+  return {
+    kind: 'excess memory',
+    rule: 'quota.enforced',
+    symptom: `untracked in ${topFrame(stack, EXECUTOR)}`,
+    expected: 'the memory that a statement holds counts against its quota',
+    observed: `the statement held at least ${formatSize(bytes)}, of which it tracked ${formatSize(memoryBytes)}`,
+    stack,
+  };
+}
+
+/** Up to v7.1, `max_execution_time` ends a statement with an ordinary KILL. */
+const ERRORS_OF_EVENT: Readonly<Partial<Record<SecondEvent, readonly number[]>>> = {
+  KILL: [ER.QUERY_INTERRUPTED],
+  'time limit': [ER.QUERY_TIMEOUT, ER.QUERY_INTERRUPTED],
+};
+
+/** Whether an error is the right response to the second event. */
+export function isCausedBy(event: SecondEvent | undefined, error: string): boolean {
+  return event !== undefined && ERRORS_OF_EVENT[event]?.includes(codeOf(error)) === true;
+}
+
+function wrongError(record: ExecutionRecord): ContractProblem | undefined {
+  const { ending, error, event, isNearFault, errorCaveat } = record;
+  if (error === undefined || (ending !== 'failed' && ending !== 'cancelled') || isNearFault)
+    return undefined;
+  // Without pressure, it may just be SQL that this version lacks.
+  if (record.result === 'reference') return undefined;
+  if (quotaEnding(error, false) || isRuntimeError(error) || isCausedBy(event, error))
+    return undefined;
+  const [code] = (event && ERRORS_OF_EVENT[event]) ?? [];
+  return {
+    kind: 'wrong error',
+    rule: 'quota.clean-cancel',
+    symptom: symptomOfText(error),
+    expected: `a result, or the error of a memory limit${code ? `, or ${code} for the ${event}` : ''}`,
+    observed: `the statement failed with error ${error}`,
+    caveat: errorCaveat,
+  };
+}
+
+/**
+ * On a real v8.5.0 every cancelled statement had reached its quota. The margin is for the memory
+ * that its session holds besides it.
+ */
+function earlyCancellation(record: ExecutionRecord): ContractProblem | undefined {
+  const { error = '', quotaBytes, memoryBytes = 0, enforcement } = record;
+  if (!enforcement || codeOf(error) !== ER.MEMORY_EXCEED_FOR_QUERY || memoryBytes === 0)
+    return undefined;
+  if (memoryBytes >= quotaBytes - Math.max(quotaBytes / 10, MIB / 16)) return undefined;
+  return {
+    kind: 'wrong error',
+    rule: 'quota.clean-cancel',
+    symptom: 'cancelled below the quota',
+    expected: 'a cancellation only at the quota',
+    observed: `the statement was cancelled although it held only ${formatSize(memoryBytes)}`,
+  };
+}

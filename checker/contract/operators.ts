@@ -1,0 +1,47 @@
+/**
+ * The operators that hold memory, by their names in EXPLAIN. Source: the executors of TiDB v8.5
+ * that create a `memory.Tracker`, and those that keep rows without one (Window, Shuffle, Union,
+ * UnionScan, SelectLock).
+ */
+// biome-ignore format: a word list is easier to scan in rows
+export const MEMORY_OPERATORS = [
+  'HashAgg', 'StreamAgg', 'Expand', 'Sort', 'TopN', 'Window', 'Shuffle', 'HashJoin', 'MergeJoin',
+  'IndexJoin', 'IndexHashJoin', 'Apply', 'CTE', 'Union', 'Projection', 'Selection', 'TableReader',
+  'IndexReader', 'IndexLookUp', 'IndexMerge', 'UnionScan', 'SelectLock', 'Insert', 'Update', 'Delete',
+] as const;
+
+/** A cursor is in no plan, but keeps its result as they keep their rows. */
+export const CURSOR = 'Cursor';
+
+/** The name under which the log shows a spill of any of {@link CONTAINER_USERS}. */
+export const ROW_CONTAINER = 'RowContainer';
+
+const CONTAINER_USERS: readonly string[] = ['HashJoin', 'MergeJoin', 'CTE', CURSOR];
+const SPILLING: readonly string[] = ['HashAgg', 'Sort', 'TopN', ...CONTAINER_USERS];
+
+/** Nearly every plan has these. */
+const UBIQUITOUS = /^(?:Projection|Selection|TableReader|IndexReader)$/;
+
+/** The operators of a plan that run in TiDB and hold memory, in the order of the list above. */
+export function operatorsIn(plan: string): string[] {
+  const atRoot = plan.split('\n').filter((line) => /\sroot\b/.test(line));
+  const names = new Set(atRoot.map((line) => /[A-Za-z]+/.exec(line)?.[0]));
+  return MEMORY_OPERATORS.filter((name) => names.has(name));
+}
+
+/** The operators that a symptom without a stack may come from: as few as the evidence allows. */
+export function suspectsAmong(
+  operators: readonly string[] = [],
+  spilledBy: readonly string[] = [],
+): readonly string[] {
+  const hasSpilled = (name: string): boolean =>
+    spilledBy.includes(name) ||
+    (spilledBy.includes(ROW_CONTAINER) && CONTAINER_USERS.includes(name));
+  const candidates = [
+    operators.filter(hasSpilled),
+    SPILLING.filter((name) => spilledBy.includes(name)),
+    operators.filter((name) => SPILLING.includes(name)),
+    operators.filter((name) => !UBIQUITOUS.test(name)),
+  ];
+  return candidates.find(({ length }) => length > 0) ?? operators;
+}

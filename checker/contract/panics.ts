@@ -1,0 +1,54 @@
+/** The clause "no panic other than a known cancellation", which `explain` applies to logs too. */
+import { isIntendedPanic, logsQuotaPanic } from './errors.ts';
+import type { LoggedPanic } from './execution.ts';
+import { type ContractProblem, symptomOfText } from './finding.ts';
+import { tidbFrames, topFrame } from './go-stack.ts';
+
+export const NO_PANIC = {
+  rule: 'quota.no-panic',
+  expected: 'a result or the typed error 8175 or 8176, and the session stays usable',
+} as const;
+
+/** The symptom of TiDB issue 32624. Its frame is only that of the last allocation. */
+export const UNTYPED_CANCELLATION = 'untyped cancellation';
+
+/** The last recover site of a connection, which closes it. Source: TiDB `server/conn.go`. */
+const CONNECTION_LOOP = 'connection running loop panic';
+
+/** The code that cancels a statement by panicking. */
+const CANCELLING_FRAME = /^util\/memory\.|PanicOnExceed\)\.Action$/;
+
+/** Undefined if the panic is how TiDB cancels a statement, and a worker has recovered it. */
+export function panicProblem({ message, value, stack }: LoggedPanic): ContractProblem | undefined {
+  const symptom = topFrame(stack) ?? symptomOfText(value || message);
+  const facts = { ...NO_PANIC, symptom, ...(stack !== '' && { stack }) };
+  const quoted = value === '' ? '' : `: "${withoutAdvice(value)}"`;
+  if (logsQuotaPanic(value) && message !== CONNECTION_LOOP) {
+    const observed = `exceeding the memory quota caused a panic${quoted}`;
+    return { ...facts, kind: 'session panic', symptom: UNTYPED_CANCELLATION, observed };
+  }
+  if (message === CONNECTION_LOOP) {
+    const observed = `the session panicked, and the server closed its connection${quoted}`;
+    return { ...facts, kind: 'session panic', observed };
+  }
+  // Some recover sites log only the stack.
+  const isCancellation =
+    value === '' ? CANCELLING_FRAME.test(tidbFrames(stack)[0] ?? '') : isIntendedPanic(value);
+  if (isCancellation) return undefined;
+  return { ...facts, kind: 'worker panic', observed: `${message}${quoted}` };
+}
+
+export function crashProblem({ message, value, stack }: LoggedPanic): ContractProblem {
+  return {
+    ...NO_PANIC,
+    kind: 'dead server',
+    symptom: topFrame(stack) ?? symptomOfText(value || message),
+    observed: `the server died: ${[withoutAdvice(value), message].filter(Boolean).join('; ')}`,
+    ...(stack !== '' && { stack }),
+  };
+}
+
+/** A quota error without the advice and the connection id that follow its first sentence. */
+function withoutAdvice(error: string): string {
+  return error.replace(/ Please try .*|\[conn(?:_id)?=\d+\]$/, '');
+}

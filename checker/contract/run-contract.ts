@@ -1,0 +1,45 @@
+import type { QuotaBreach } from '../quota/breaches.ts';
+import { ContractChecker, notExamined, type Sources } from './contract-checker.ts';
+import { CoverageMatrix, type MatrixCell } from './coverage-matrix.ts';
+import { type ExecutionRecord, isBreaching, wroteToDisk } from './execution.ts';
+import type { ContractFinding } from './finding.ts';
+import { MEMORY_OPERATORS } from './operators.ts';
+
+/** The findings of a run, and how much it has searched and seen. */
+export interface ContractSummary {
+  readonly findings: readonly ContractFinding[];
+  readonly matrix: readonly MatrixCell[];
+  readonly unreachedOperators: readonly string[];
+  readonly notExamined: readonly string[];
+}
+
+/** The quota contract over the executions of a run. */
+export class RunContract extends ContractChecker {
+  readonly breaches: QuotaBreach[] = [];
+  private readonly matrix = new CoverageMatrix();
+
+  observe(record: ExecutionRecord, fromUs: number, untilUs: number): void {
+    const problems = this.add(record, untilUs);
+    this.matrix.add(record, problems);
+    if (!isBreaching(record)) return;
+    const { ending } = record;
+    const hasPanicked = problems.some(({ kind }) => kind === 'session panic');
+    const outcome = hasPanicked
+      ? 'panicked'
+      : ending === 'spilled' || ending === 'cancelled'
+        ? ending
+        : 'other';
+    this.breaches.push({ fromUs, untilUs, outcome, hasSpilled: wroteToDisk(record) });
+  }
+
+  summary(sources: Sources | undefined): ContractSummary {
+    const matrix = this.matrix.cells((problem) => this.groups.resolve(problem));
+    const reached = new Set(matrix.map(({ operator }) => operator));
+    return {
+      findings: this.groups.findings(),
+      matrix,
+      unreachedOperators: MEMORY_OPERATORS.filter((name) => !reached.has(name)),
+      notExamined: sources === undefined ? [] : notExamined(sources),
+    };
+  }
+}

@@ -1,0 +1,58 @@
+/** Something that happens to a statement besides its breach. */
+export const SECOND_EVENTS = [
+  'full storage',
+  'KILL',
+  'time limit',
+  'disconnect',
+  'slow reader',
+  'server limit',
+  'forced spill',
+  'forced cancellation',
+] as const;
+
+export type SecondEvent = (typeof SECOND_EVENTS)[number];
+
+/** Settings of the whole server, which Wavetank changes only on servers of its own. */
+export interface ServerSettings {
+  /** `tmp-storage-quota` of the configuration file, in bytes; absent: ample. */
+  readonly tmpStorageQuotaBytes?: number;
+  /** Assignments of global variables, such as `tidb_enable_tmp_storage_on_oom = OFF`. */
+  readonly globals?: readonly string[];
+}
+
+/** How a client receives a result: as text, from a prepared statement, or through a cursor. */
+export type Protocol = 'text' | 'prepared' | 'cursor';
+
+/** Everything that repeats an execution on an empty database. */
+export interface Scenario {
+  /** Statements that create and fill its tables. */
+  readonly setup: readonly string[];
+  /** Present if `setup` only defines the tables, because their rows are the user's. */
+  readonly lacksRows?: true;
+  /** SET statements of its session. */
+  readonly settings: readonly string[];
+  /** The earlier statements of its transaction, from BEGIN on; none under autocommit. */
+  readonly past: readonly string[];
+  /** The statement under pressure. */
+  readonly sql: string;
+  /** Whether the order of its rows is part of the result. */
+  readonly isOrdered?: boolean;
+  /** A query for a checksum of the rows that its transaction has written. */
+  readonly contents?: string;
+  /** Absent: `text`. */
+  readonly protocol?: Protocol;
+  /** Its `tidb_mem_quota_query`, in bytes. */
+  readonly quotaBytes: number;
+  /** Its second event, if it has one. */
+  readonly event?: SecondEvent;
+  /** When that happens: after so many ms, or at that allocation if it is forced. */
+  readonly eventAt?: number;
+  /** The settings that the server needs. */
+  readonly server?: ServerSettings;
+}
+
+/** Whether a SQL client can repeat it alone. */
+export function isPlainSql({ event, protocol }: Scenario): boolean {
+  const isSetting = event === undefined || event === 'full storage' || event === 'time limit';
+  return isSetting && protocol !== 'cursor';
+}

@@ -1,0 +1,109 @@
+import { existsSync } from 'node:fs';
+import { basename, dirname, join, normalize } from 'node:path';
+import { UsageError } from '../../base/usage-error.ts';
+import type { ContractFinding } from '../../checker/contract/finding.ts';
+import type { QuotaReport } from '../../reports/model/quota-sweep.ts';
+import { render, withFindings } from '../../runner/report/render.ts';
+import { readStoredReport } from '../../runner/report/stored-report.ts';
+import { parseSettings } from '../../runner/request/parse-flags.ts';
+import type { OutFlags } from '../../runner/request/resolve.ts';
+import { DEFAULTS } from '../../runner/settings/defaults.ts';
+import { TARGET_SETTINGS } from '../../runner/settings/options.ts';
+import { SETTINGS, setAmong } from '../../runner/settings/settings.ts';
+import { FILES, type RunFolder } from '../../runner/store/run-folder.ts';
+import type { RepeatTarget } from '../../runner/target/findings/repeater.ts';
+import { readSweep, writeSweep } from '../quota/saved-sweep.ts';
+import { runNamed } from '../shared/saved-run.ts';
+
+/** The findings of a run or a sweep on real servers. */
+export interface SavedFindings {
+  readonly folder: string;
+  readonly findings: readonly ContractFinding[];
+  readonly where: RepeatTarget;
+  /** Replaces the findings with the same names, in the report and in `findings/`. */
+  update(changed: readonly ContractFinding[]): void;
+}
+
+/**
+ * The findings that an argument names: those of a run or a sweep, or one by its folder. Undefined
+ * for a simulated run. Throws a `UsageError` if there is nothing to repeat.
+ */
+export async function savedFindings(
+  name: string | undefined,
+  flags: OutFlags,
+): Promise<SavedFindings | undefined> {
+  const path = normalize(name ?? '');
+  const isOne = basename(dirname(path)) === FILES.findings;
+  const parent = isOne ? dirname(dirname(path)) : name;
+  const sweep = parent === undefined ? undefined : readSweep(parent);
+  const saved = sweep ? ofSweep(parent as string, sweep) : ofRun(await runNamed(parent, flags));
+  const given = setAmong(TARGET_SETTINGS, parseSettings(flags));
+  if (saved === undefined) {
+    const misplaced = TARGET_SETTINGS.find((setting) => setting in given);
+    if (misplaced === undefined) return undefined;
+    throw new UsageError(
+      `--${SETTINGS[misplaced].flag}: this run was simulated, and has no findings of a real server: leave out the flag`,
+    );
+  }
+  if (given.target === DEFAULTS.target)
+    throw new UsageError('--target: findings are repeated on a real TiDB: name one');
+  const findings = saved.findings.filter((finding) => !isOne || finding.name === basename(path));
+  if (findings.length === 0)
+    throw new UsageError(`no finding ${name}: see ${join(saved.folder, FILES.findings)}`);
+  // The evidence and the password of one server are not those of another.
+  const where =
+    given.target === undefined ? { ...saved.where, ...given } : { ...given, target: given.target };
+  return { ...saved, findings, where };
+}
+
+function ofRun(folder: RunFolder): SavedFindings | undefined {
+  const record = folder.readRecord();
+  const { target } = record.options;
+  if (target === undefined) return undefined;
+  let report = existsSync(folder.file(FILES.report)) ? readStoredReport(folder.path) : undefined;
+  const findings = report?.contract?.findings ?? [];
+  if (findings.length === 0) {
+    const again = report === undefined ? '' : `\nto run it again: ${report.replayCommand}`;
+    throw new UsageError(
+      `${folder.path}: the run used real servers, so it has no trace, and it has no finding of the quota contract to repeat${again}`,
+    );
+  }
+  return {
+    folder: folder.path,
+    findings,
+    where: { ...setAmong(TARGET_SETTINGS, record.options), target },
+    update(changed) {
+      report &&= render(folder, withFindings(report, replaced(findings, changed)));
+      if (record.summary !== undefined)
+        folder.writeJson(FILES.run, { ...record, summary: report?.summary });
+    },
+  };
+}
+
+/** Of several targets, the first with a finding is the default. */
+function ofSweep(folder: string, report: QuotaReport): SavedFindings {
+  const where = report.targets.find(({ findings = [] }) => findings.length > 0)?.settings;
+  if (where === undefined)
+    throw new UsageError(
+      `${folder}: the sweep has no finding on a real server, so there is nothing to repeat`,
+    );
+  return {
+    folder,
+    findings: report.targets.flatMap(({ findings = [] }) => findings),
+    where,
+    update(changed) {
+      const targets = report.targets.map((target) => ({
+        ...target,
+        findings: replaced(target.findings ?? [], changed),
+      }));
+      writeSweep(folder, { ...report, targets });
+    },
+  };
+}
+
+function replaced(
+  findings: readonly ContractFinding[],
+  changed: readonly ContractFinding[],
+): ContractFinding[] {
+  return findings.map((finding) => changed.find(({ name }) => name === finding.name) ?? finding);
+}

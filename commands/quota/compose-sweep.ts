@@ -1,0 +1,157 @@
+import { compose } from '../../checker/checker.ts';
+import { notExamined } from '../../checker/contract/contract-checker.ts';
+import { type Execution, hasResult } from '../../checker/contract/execution.ts';
+import { operatorsIn } from '../../checker/contract/operators.ts';
+import { panicProblem } from '../../checker/contract/panics.ts';
+import { checkSweep } from '../../checker/quota/sweep-checks.ts';
+import type { TargetSweep } from '../../reports/model/quota-sweep.ts';
+import { shortened } from '../../reports/text/terminal.ts';
+import { formatAddress } from '../../runner/settings/address.ts';
+import { quoted } from '../../runner/settings/replay-command.ts';
+import type { SweepRecord } from './query-runner.ts';
+import { quotaWithoutSpill, sufficientQuota } from './quota-steps.ts';
+import type { Sweep } from './sweep.ts';
+import { scenarioOf } from './sweep-scenario.ts';
+
+const SIMULATED = { state: 'not given', remark: 'that needs a real server' } as const;
+const NO_SOURCES = { log: SIMULATED, tmpStorage: SIMULATED, statusPort: SIMULATED };
+const NO_USAGE =
+  'the statement summary is disabled, or has other executions of the same query mixed in; ' +
+  '"completed" may hide a spill';
+
+/** Gathers the evidence from outside the connection, and runs the checks. */
+export async function composeSweep(
+  sweep: Sweep,
+  passwordFile: string | undefined,
+): Promise<TargetSweep> {
+  const { target, request, remedies, untriedRemedies, abortReason } = sweep;
+  const records = await completeRecords(sweep);
+  const executions = records.map(storedPartOf);
+  const hasSpilled = executions.some(
+    ({ diskBytes = 0, leakedFiles = 0 }) => diskBytes + leakedFiles > 0,
+  );
+  const sources = target.isSimulated ? NO_SOURCES : target.monitor.sources(hasSpilled);
+  const { checks, findings } = checkSweep({
+    executions: records,
+    expectedFindings: request.settings.expectedFindings,
+    nondeterminism: request.settings.isDeterministic
+      ? { constructs: [], affectsRowCount: false }
+      : target.nondeterminism,
+    onlyLogs: target.onlyLogs,
+    throttles: target.throttles,
+    sources,
+    abortReason,
+  });
+  const lacksUsage = executions.some((one) => hasResult(one) && one.memoryBytes === undefined);
+  const gaps = [
+    // The simulation has no status port.
+    ...notExamined(target.isServed ? { ...sources, statusPort: { state: 'examined' } } : sources),
+    lacksUsage && `memory and disk usage of some executions: ${NO_USAGE}`,
+    target.onlyLogs && 'cancellation: the OOM action of the server is LOG, so it cancels nothing',
+  ].filter((text) => text !== false);
+  const isServed = target.isServed && target.isSimulated !== true;
+  const version = isServed ? `simulated ${target.version}` : target.version;
+  const sufficientQuotaBytes = sufficientQuota(sweep.steps);
+  const inMemoryQuotaBytes = quotaWithoutSpill(sweep.steps);
+  return {
+    server: target.name,
+    version,
+    ...(isServed && { isServed }),
+    verdict: compose(checks).verdict,
+    executions,
+    ...(sufficientQuotaBytes !== undefined && { sufficientQuotaBytes }),
+    ...(inMemoryQuotaBytes !== undefined && { inMemoryQuotaBytes }),
+    spillSwitchesOff: sweep.spillSwitchesOff,
+    remedies,
+    ...(untriedRemedies.length > 0 && { untriedRemedies }),
+    checks,
+    findings,
+    ...originOf(sweep, version, passwordFile),
+    notExamined: gaps,
+  };
+}
+
+/** The things that a bug report and `replay` need to know about the server. */
+function originOf(
+  { target, request }: Sweep,
+  version: string,
+  passwordFile: string | undefined,
+): Pick<TargetSweep, 'origin' | 'settings'> {
+  const settings = target.isSimulated
+    ? undefined
+    : {
+        target: formatAddress({
+          ...target.address,
+          ...(target.database && { database: target.database }),
+        }),
+        ...target.evidence,
+        passwordFile,
+      };
+  const words = [
+    'npx',
+    'wavetank',
+    'quota',
+    request.file.name,
+    ...(settings ? [`--target=${settings.target}`] : []),
+  ];
+  const command = words.map(quoted).join(' ');
+  return {
+    origin: { version, build: target.build, quotedFolder: '', command },
+    ...(settings && { settings }),
+  };
+}
+
+/** Adds the leaks, which show only after the connection has closed, and the steps. */
+async function completeRecords({
+  target,
+  executions,
+  request,
+  definitions,
+  plan,
+}: Sweep): Promise<SweepRecord[]> {
+  const last = executions.length - 1;
+  const leaks = last < 0 ? undefined : await target.monitor.leaks(last);
+  const late = (target.monitor.logged().panics ?? []).filter(
+    ({ connection }) => connection === undefined,
+  );
+  return executions.map((execution, at) => ({
+    ...execution,
+    ...(isOver(execution) && leaks?.get(at)),
+    ...(at === last && { panics: [...(execution.panics ?? []), ...late] }),
+    ...(plan !== '' && { plan, operators: operatorsIn(plan) }),
+    scenario: scenarioOf(request.file, definitions, execution),
+  }));
+}
+
+/** A statement that may still be running has a right to its files. */
+function isOver(execution: Execution): boolean {
+  return (
+    hasResult(execution) ||
+    execution.session !== undefined ||
+    ['failed', 'cancelled'].includes(execution.ending)
+  );
+}
+
+/** The stacks and the steps are saved once, with each finding. */
+function storedPartOf(record: SweepRecord): Execution {
+  const {
+    sql,
+    scenario,
+    plan,
+    operators,
+    referenceRows,
+    panics = [],
+    crash,
+    spilledBy,
+    leakedGoroutines,
+    blocked,
+    liveMemory,
+    errorCaveat,
+    ...execution
+  } = record;
+  const panic = crash ?? panics.find(panicProblem);
+  return {
+    ...execution,
+    ...(panic && { loggedPanic: shortened(`${panic.message}: ${panic.value}`, 240) }),
+  };
+}

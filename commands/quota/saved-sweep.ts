@@ -1,0 +1,48 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import type { QuotaReport } from '../../reports/model/quota-sweep.ts';
+import { renderQuotaHtml } from '../../reports/quota-html.ts';
+import { readReportFile } from '../../runner/report/stored-report.ts';
+import { quoted } from '../../runner/settings/replay-command.ts';
+import { writeFindings } from '../../runner/store/finding-files.ts';
+import { replaceFile } from '../../runner/store/replace-file.ts';
+import { FILES, foldersIn } from '../../runner/store/run-folder.ts';
+
+/** The folder of a store that holds its sweeps. */
+export const SWEEPS = 'quota';
+
+/** Oldest first: the names begin with the time. */
+export function sweepsIn(out: string): string[] {
+  return foldersIn(join(out, SWEEPS))
+    .filter((folder) => existsSync(join(folder, FILES.report)))
+    .sort();
+}
+
+/** The sweep in a folder, with the paths that it has now; undefined for any other folder. */
+export function readSweep(folder: string): QuotaReport | undefined {
+  if (!existsSync(join(folder, FILES.report)) || existsSync(join(folder, FILES.run)))
+    return undefined;
+  const report = readReportFile(folder) as QuotaReport | null;
+  return report?.schema === 'wavetank.quota/1' ? locatedIn(folder, report) : undefined;
+}
+
+/** Writes the report, its page and its findings. Throws a `StoreError`. */
+export function writeSweep(folder: string, report: QuotaReport): QuotaReport {
+  const saved = locatedIn(folder, report);
+  replaceFile(join(folder, FILES.report), `${JSON.stringify(saved, null, 2)}\n`);
+  // Of two targets with the same signature, the first keeps the folder.
+  for (const { findings = [], origin } of saved.targets.toReversed()) {
+    if (origin !== undefined) writeFindings(folder, findings, origin);
+  }
+  replaceFile(saved.report, renderQuotaHtml(saved));
+  return saved;
+}
+
+function locatedIn(folder: string, report: QuotaReport): QuotaReport {
+  const targets = report.targets.map((target) =>
+    target.origin
+      ? { ...target, origin: { ...target.origin, quotedFolder: quoted(folder) } }
+      : target,
+  );
+  return { ...report, targets, report: join(folder, FILES.html) };
+}

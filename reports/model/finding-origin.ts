@@ -1,0 +1,11 @@
+/** The run or sweep that has made a finding. */
+export interface FindingOrigin {
+  /** `TiDB v8.5.0`. */
+  readonly version: string;
+  /** The output of `tidb_version()`; empty if it is not known. */
+  readonly build: string;
+  /** Its folder, as a word of a shell command. */
+  readonly quotedFolder: string;
+  /** The command that runs all of it again. */
+  readonly command: string;
+}

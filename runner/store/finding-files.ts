@@ -1,0 +1,25 @@
+import { mkdirSync } from 'node:fs';
+import { join } from 'node:path';
+import type { ContractFinding } from '../../checker/contract/finding.ts';
+import { folderNameOf } from '../../checker/contract/finding.ts';
+import { issueText } from '../../reports/findings/issue-text.ts';
+import { reproScript } from '../../reports/findings/repro-script.ts';
+import type { FindingOrigin } from '../../reports/model/finding-origin.ts';
+import { replaceFile } from './replace-file.ts';
+import { FILES } from './run-folder.ts';
+import { StoreError } from './store-error.ts';
+
+/** Writes `findings/<name>/` for each finding of a run or a sweep. Throws a `StoreError`. */
+export function writeFindings(
+  folder: string,
+  findings: readonly ContractFinding[],
+  origin: FindingOrigin,
+): void {
+  for (const finding of findings) {
+    // The name comes from a saved report, which may have been edited.
+    const path = join(folder, FILES.findings, folderNameOf(finding.name));
+    StoreError.guard(path, () => mkdirSync(path, { recursive: true }));
+    replaceFile(join(path, 'repro.sql'), reproScript(finding, origin));
+    replaceFile(join(path, 'issue.md'), issueText(finding, origin));
+  }
+}

@@ -1,0 +1,104 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Aftermath, Ending } from '../../../checker/contract/execution.ts';
+import type { SecondEvent, ServerSettings } from '../../../checker/contract/scenario.ts';
+import type { ServerMonitor } from '../evidence/server-monitor.ts';
+import type { MysqlSource } from '../mysql-source.ts';
+import { rowsOrNone } from '../server-queries.ts';
+import type { OwnServer } from '../servers.ts';
+import { RealAccess } from './real-access.ts';
+
+const MIB = 2 ** 20;
+
+/** Bounds of a server that is being made to leak. */
+const TMP_STORAGE_BYTES = 1024 * MIB;
+const MEMORY_BOUND = "tidb_server_memory_limit = '3GB'";
+
+/** TiDB accepts no lower limit. */
+const TIGHT_LIMIT_MIB = 512;
+
+/** Below the default `max_allowed_packet`. */
+const BALLAST_MIB = 32;
+
+/** The connection of a process closes before its exit is reported. */
+const EXIT_MS = 200;
+
+/** A TiDB server that Wavetank has started, and may therefore configure and restart. */
+export class OwnAccess extends RealAccess {
+  override readonly events: readonly SecondEvent[] = [
+    'KILL',
+    'time limit',
+    'disconnect',
+    'slow reader',
+    'server limit',
+  ];
+
+  /** @param reopen gives the monitor the files of the new process */
+  constructor(
+    source: MysqlSource,
+    monitor: ServerMonitor<unknown>,
+    private readonly own: OwnServer,
+    private readonly reopen: () => Promise<void>,
+  ) {
+    super(source, monitor);
+  }
+
+  async configure({
+    tmpStorageQuotaBytes = TMP_STORAGE_BYTES,
+    globals = [],
+  }: ServerSettings): Promise<boolean> {
+    const create = `CREATE DATABASE IF NOT EXISTS \`${this.source.database}\``;
+    const isEmptied = await this.own.restart({ 'tmp-storage-quota': tmpStorageQuotaBytes }, create);
+    await this.setGlobals(MEMORY_BOUND, 'tidb_enable_tmp_storage_on_oom = ON', ...globals);
+    await this.reopen();
+    return isEmptied;
+  }
+
+  /** An idle session fills the heap with variables, which no tracker counts and no kill frees. */
+  async tightenMemoryLimit(): Promise<() => Promise<void>> {
+    const ballast = await this.connect();
+    const [[usedBytes] = []] = await rowsOrNone(
+      ballast,
+      'SELECT memory_current FROM information_schema.memory_usage',
+    );
+    // About half of what is in use may be garbage.
+    for (let mib = Number(usedBytes) / MIB / 2; mib < TIGHT_LIMIT_MIB; mib += BALLAST_MIB) {
+      await ballast.execute(
+        `SET @ballast${Math.round(mib)} = REPEAT(SPACE(1024), ${BALLAST_MIB * 1024})`,
+      );
+    }
+    await this.setGlobals(
+      'tidb_server_memory_limit_sess_min_size = 128',
+      `tidb_server_memory_limit = '${TIGHT_LIMIT_MIB}MB'`,
+    );
+    return async () => {
+      ballast.close();
+      await this.setGlobals(MEMORY_BOUND, 'tidb_server_memory_limit_sess_min_size = DEFAULT');
+    };
+  }
+
+  override async aftermath(connection: string, ending: Ending): Promise<Aftermath> {
+    if (ending === 'disconnected' || ending === 'interrupted') await sleep(EXIT_MS);
+    const seen = await super.aftermath(connection, ending);
+    if (seen.crash !== undefined) await sleep(EXIT_MS);
+    const message = this.own.takeExit();
+    if (message === undefined) return seen;
+    return {
+      crash: { value: '', stack: '', ...(seen.crash ?? this.monitor.logged().crash), message },
+    };
+  }
+
+  /** Nobody else uses the server. */
+  protected override isOurs(): boolean {
+    return true;
+  }
+
+  /** An older version may lack a variable. */
+  private async setGlobals(...assignments: readonly string[]): Promise<void> {
+    const session = await this.connect();
+    try {
+      for (const assignment of assignments) await rowsOrNone(session, `SET GLOBAL ${assignment}`);
+    } finally {
+      session.close();
+    }
+  }
+}

@@ -1,0 +1,69 @@
+/** The goroutines of statements in a dump of `/debug/pprof/goroutine?debug=2`. */
+
+import { functionsOf, tidbFrames } from '../../../checker/contract/go-stack.ts';
+import { groupBy } from '../../../reports/group-by.ts';
+
+export interface Goroutine {
+  readonly id: string;
+  /** Go names it from 1.21 on. */
+  readonly parent: string | undefined;
+  /** `connection`: it executes a client's command. `internal`: a statement of the server's own. */
+  readonly role: 'connection' | 'internal' | 'worker';
+  /** Whether only another goroutine of its statement could wake it. */
+  readonly isBlocked: boolean;
+  /** Its state and its frames, without addresses. */
+  readonly stack: string;
+}
+
+const IN_COMMAND = '.(*clientConn).dispatch(';
+const IN_EXECUTOR =
+  /pingcap\/tidb\/(?:pkg\/)?(?:executor|distsql|store\/copr|util\/chunk)[\w/]*\.(?!\(\*MPPFailed|go:)/;
+const OWNS_SESSION = /^(?:server|session|domain|ddl|statistics|ttl|timer|disttask|bindinfo)\b/;
+
+/**
+ * Go's wait reasons for channels and locks. Sleep, I/O and the garbage collector end by themselves.
+ */
+const BLOCKED = /^(?:chan |select|semacquire|sync\.)/;
+
+/** The runtime's own frames, above the code that waits. */
+const RUNTIME = /^(?:runtime|sync|internal)\b/;
+
+export function statementGoroutines(dump: string): Goroutine[] {
+  return dump
+    .split('\n\n')
+    .filter((text) => text.includes(IN_COMMAND) || IN_EXECUTOR.test(text))
+    .map(parse);
+}
+
+function parse(text: string): Goroutine {
+  const [, id = '', state = ''] = /^goroutine (\d+) .*?\[([^,\]]+)/.exec(text) ?? [];
+  const frames = text
+    .slice(text.indexOf('\n') + 1)
+    .replaceAll(/\([^()\n]*\)$| \+0x[\da-f]+$| in goroutine \d+$/gm, '');
+  // A wait in the client library or in the embedded store ends with a response or a timeout.
+  const waiter = functionsOf(frames).find((name) => !RUNTIME.test(name)) ?? '';
+  const isInTidb = waiter.includes('pingcap/tidb/') && !waiter.includes('unistore');
+  const isThrottled = waiter.endsWith('(*RateLimit).GetToken');
+  const isInternal = tidbFrames(frames).some((frame) => OWNS_SESSION.test(frame));
+  return {
+    id,
+    parent: / in goroutine (\d+)$/m.exec(text)?.[1],
+    role: text.includes(IN_COMMAND) ? 'connection' : isInternal ? 'internal' : 'worker',
+    isBlocked: BLOCKED.test(state) && (isInTidb || isThrottled),
+    stack: `goroutine [${state}]:\n${frames.trimEnd()}`,
+  };
+}
+
+const STACKS_SHOWN = 6;
+
+/** Each distinct stack once, with its number: the connection's, then operators', then readers'. */
+export function distinctStacks(goroutines: readonly Goroutine[]): string[] {
+  const rankOf = ({ role, stack }: Goroutine): string => {
+    const operator = tidbFrames(stack).find((frame) => frame.startsWith('executor'));
+    return role === 'connection' ? '' : (operator ?? `~${tidbFrames(stack)[0]}`);
+  };
+  const ordered = goroutines.toSorted((a, b) => (rankOf(a) < rankOf(b) ? -1 : 1));
+  return [...groupBy(ordered, ({ stack }) => stack)]
+    .slice(0, STACKS_SHOWN)
+    .map(([stack, { length }]) => stack.replace('goroutine ', `goroutine ×${length} `));
+}

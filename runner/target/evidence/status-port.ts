@@ -1,0 +1,49 @@
+import { UsageError } from '../../../base/usage-error.ts';
+import { type Goroutine, statementGoroutines } from './goroutines.ts';
+import { type HeapProfile, parseHeapProfile } from './heap-profile.ts';
+
+const RESPONSE_MS = 10_000;
+
+/** The HTTP status port of a TiDB server. A request that fails gives undefined. */
+export class StatusPort {
+  /** @param address host and port */
+  constructor(readonly address: string) {}
+
+  /**
+   * Throws a `UsageError` unless it belongs to the server with this `tmp-storage-path`, in which
+   * TiDB encodes its addresses. Another server's goroutines would confirm nothing.
+   */
+  async assertBelongsTo(tmpStoragePath: string | undefined): Promise<void> {
+    const settings = await this.get('/settings');
+    const remedy = 'name the host and status-port of the server in --target';
+    if (settings?.includes('"tmp-storage-path"') !== true) {
+      throw new UsageError(
+        `--status-address: no TiDB responds to HTTP at ${this.address}: ${remedy}`,
+      );
+    }
+    if (tmpStoragePath === undefined || settings.includes(tmpStoragePath)) return;
+    throw new UsageError(`--status-address: ${this.address} belongs to another TiDB: ${remedy}`);
+  }
+
+  async goroutines(): Promise<Goroutine[] | undefined> {
+    const dump = await this.get('/debug/pprof/goroutine?debug=2');
+    return dump === undefined ? undefined : statementGoroutines(dump);
+  }
+
+  /** Makes the server collect its garbage first. */
+  async heap(): Promise<HeapProfile | undefined> {
+    const profile = await this.get('/debug/pprof/heap?gc=1&debug=1');
+    return profile === undefined ? undefined : parseHeapProfile(profile);
+  }
+
+  private async get(path: string): Promise<string | undefined> {
+    try {
+      const signal = AbortSignal.timeout(RESPONSE_MS);
+      const response = await fetch(`http://${this.address}${path}`, { signal, redirect: 'error' });
+      const text = await response.text();
+      return response.ok ? text : undefined;
+    } catch {
+      return undefined;
+    }
+  }
+}

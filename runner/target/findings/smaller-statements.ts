@@ -1,0 +1,69 @@
+/**
+ * Shorter variants of a statement. They are cut from its text without a grammar, so many are
+ * invalid, which the server says at once. No cut removes a tie-breaker, so a variant of a statement
+ * with one right result has one right result.
+ */
+const LEXEME =
+  /\/\*.*?\*\/|(?:-- |#)[^\n]*\n|'(?:\\.|[^'\\])*'|"(?:\\.|[^"\\])*"|`[^`]*`|\w+|\s+|./gs;
+
+/** The words that end a select list or a condition. */
+const CLAUSE = /^(?:FROM|WHERE|GROUP|HAVING|WINDOW|ORDER|LIMIT|UNION|EXCEPT|INTERSECT|FOR|ON)$/i;
+
+type Range = readonly [from: number, until: number];
+
+/** The shortest first. */
+export function smallerStatements(sql: string): string[] {
+  const lexemes = lexemesOf(sql);
+  const text = ([from, until]: Range): string => lexemes.slice(from, until).join('');
+  const replaced = ([from, until]: Range, by = ''): string =>
+    text([0, from]) + by + text([until, lexemes.length]);
+  const variants = lexemes.flatMap((lexeme, at): string[] => {
+    if (lexeme.startsWith('/*+')) return [replaced([at, at + 2])];
+    if (/^(?:WHERE|HAVING)$/i.test(lexeme)) return [replaced([at, endOf(lexemes, at + 1, CLAUSE)])];
+    if (/^SELECT$/i.test(lexeme))
+      return cutsOfList(lexemes, at).map((range) => replaced(range, ' '));
+    if (lexeme !== '(' || !/^(?:SELECT|WITH)$/i.test(lexemes[at + 1] ?? '')) return [];
+    return [text([at + 1, endOf(lexemes, at + 1)])];
+  });
+  return [...new Set(variants.map(tidied))].sort((a, b) => a.length - b.length);
+}
+
+/** The items of the list that begins after `at`, such as the definitions of a table's columns. */
+export function itemsAfter(lexemes: readonly string[], at: number): Range[] {
+  const end = endOf(lexemes, at + 1, CLAUSE);
+  const items: Range[] = [];
+  for (let from = at + 1; from < end; from = (items.at(-1)?.[1] ?? end) + 1) {
+    items.push([from, Math.min(end, endOf(lexemes, from, /^,$/))]);
+  }
+  return items;
+}
+
+export function lexemesOf(sql: string): string[] {
+  return sql.match(LEXEME) ?? [];
+}
+
+/** Each item of a select list with one of its commas. The first keeps the hint before it. */
+function cutsOfList(lexemes: readonly string[], select: number): Range[] {
+  const start = /^(?:\/\*\+|DISTINCT$)/i.test(lexemes[select + 2] ?? '') ? select + 2 : select;
+  const items = itemsAfter(lexemes, start);
+  if (items.length < 2) return [];
+  return items.map(([from, until], at) => (at === 0 ? [from, until + 1] : [from - 1, until]));
+}
+
+/**
+ * The first lexeme from `from` on that closes the enclosing parenthesis, or is a `stop` within it.
+ */
+function endOf(lexemes: readonly string[], from: number, stop?: RegExp): number {
+  for (let at = from, depth = 0; at < lexemes.length; at++) {
+    const lexeme = lexemes[at] as string;
+    if (depth === 0 && (lexeme === ')' || stop?.test(lexeme))) return at;
+    depth += Number(lexeme === '(') - Number(lexeme === ')');
+  }
+  return lexemes.length;
+}
+
+function tidied(sql: string): string {
+  const lexemes = lexemesOf(sql.trim());
+  const spaceAt = (at: number): string => (/^[,)]$/.test(lexemes[at + 1] ?? '') ? '' : ' ');
+  return lexemes.map((lexeme, at) => (/^ +$/.test(lexeme) ? spaceAt(at) : lexeme)).join('');
+}
