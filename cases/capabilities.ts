@@ -10,8 +10,8 @@ export interface Capabilities {
   readonly verifiesTransfers?: boolean;
   /** It runs ADMIN CHECK TABLE on TiDB, which needs the SUPER privilege. */
   readonly checksTable?: boolean;
-  /** It locks rows without changing them, which TiDB's embedded store gets wrong. */
-  readonly locksUnchangedRows?: boolean;
+  /** The known limit of TiDB's embedded store that it avoids there, and how. */
+  readonly onEmbeddedStore?: string;
   /**
    * It tries to make one TiDB node fail, which it observes itself. On real servers it is the fault.
    */
@@ -27,7 +27,9 @@ export const LEDGER_CAPABILITIES: Capabilities = {
   requiresQuota: true,
   verifiesTransfers: true,
   checksTable: true,
-  locksUnchangedRows: true,
+  onEmbeddedStore:
+    "TiDB's embedded store (unistore) forgets the lock on an unchanged row at commit, so " +
+    'transfers also update the rows that they lock; use TiKV to test such locks',
   housekeeping: ['load', 'admin-check', 'read', 'probe'],
   notChecked: [
     'Memory: only the queries of the quota probe and of --memory-mix are repeated without a ' +
@@ -39,6 +41,9 @@ export const LEDGER_CAPABILITIES: Capabilities = {
 export const GENERATED_SQL_CAPABILITIES: Capabilities = {
   probesQuota: true,
   explainsMismatches: true,
+  onEmbeddedStore:
+    "TiDB's embedded store (unistore) fails a deferred uniqueness check with error 8141 instead " +
+    'of 1062, so no pessimistic transaction defers one; use TiKV to test that',
   notChecked: [
     'Isolation: clients share only one table, on which they compete for unique keys.',
     'Functions: most date, string, mathematical and JSON functions are compared only between ' +

@@ -41,6 +41,8 @@ export interface CheckResult extends Partial<Violation> {
   readonly rules?: readonly RuleCounts[];
   /** Of generated SQL: the operators and edge cases that met, as in `UNION: NULL on the left`. */
   readonly combinations?: readonly string[];
+  /** Of generated SQL: the script of a known defect that the run met, which is no violation. */
+  readonly knownDefectScript?: readonly string[];
   /** The first violation of each of its other sub-rules; absent if there is none. */
   readonly alsoViolated?: readonly BriefViolation[];
 }

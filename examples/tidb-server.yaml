@@ -1,5 +1,6 @@
 # One TiDB with its embedded store, from a tidb-server on the PATH.
-# npx wavetank run ledger --accounts=200000 --concurrency=10 --run-time=10m \
+# npx wavetank run memory --for 20m --target=processes:examples/tidb-server.yaml
+# npx wavetank run ledger --accounts=20000 --concurrency=10 --transfers-per-second=50 --run-time=3m \
 #   --target=processes:examples/tidb-server.yaml
 
 servers:

@@ -15,7 +15,7 @@
 import { SECOND_US } from '../../base/time-units.ts';
 import type { HistoryChecker } from '../../checker/checker.ts';
 import { GeneratedSqlChecker } from '../../checker/generated-sql/checks.ts';
-import { SCRIPT } from '../../checker/generated-sql/records.ts';
+import { OVERCOUNT, SCRIPT, type ScriptValue } from '../../checker/generated-sql/records.ts';
 import type { Case, CaseContext } from '../case.ts';
 import { proveProgress } from '../case-client.ts';
 import { Choices } from '../choices.ts';
@@ -25,6 +25,8 @@ import { ArrivalSchedule, periodOf } from '../pacing.ts';
 import type { TransactionOptions } from '../transactions/workload.ts';
 import { Contender, sharedTableSql } from './contention/contender.ts';
 import { SharedRows } from './contention/shared-rows.ts';
+import { ignoreFailure } from '../responses.ts';
+import { overcountScript } from './overcount.ts';
 import { ScriptReducer } from './reduce-script.ts';
 import { featuresOf, type Server, sessionSettings } from './server.ts';
 import { type Failure, SqlClient } from './sql-client.ts';
@@ -59,7 +61,7 @@ export class GeneratedSqlCase implements Case {
   private server: Server | undefined = undefined;
   private clients: readonly SqlClient[] = [];
   private contenders: readonly Contender[] = [];
-  private hasConflict = false;
+  private isOver = false;
   private failure: Failure | undefined = undefined;
   private isFinishing = false;
 
@@ -85,6 +87,7 @@ export class GeneratedSqlCase implements Case {
     const server = {
       ...(await featuresOf(session, dialect, ctx.simulatedSql)),
       supportsAll: ctx.simulatedSql !== undefined,
+      countsFoundRows: ctx.simulatedSql === undefined,
       isOptimistic: dialect === 'tidb' && txnMode === 'optimistic',
       limitsMemory: dialect === 'mysql' || quotaProbe === 'on',
     };
@@ -118,19 +121,31 @@ export class GeneratedSqlCase implements Case {
       contender.client.close();
     };
     await Promise.all([...this.clients.map(recover), ...this.contenders.map(readShared)]);
-    const { failure, server } = this;
-    if (failure === undefined || server === undefined) return;
-    ctx.log('reducing the first mismatch to a short SQL script');
+    const hasOvercount = this.clients.some((each) => each.hasOvercount);
+    if (hasOvercount) ctx.log(`warning: the run met ${OVERCOUNT}`);
+    if (this.failure === undefined && !hasOvercount) return;
     const client = this.client(ctx, this.processes - 1);
     const invokedAtUs = ctx.nowUs();
-    const reducer = new ScriptReducer(client, server, failure, invokedAtUs + BOUND_US);
-    await Promise.race([reducer.reduce(), ctx.sleepUs(BOUND_US)]);
-    client.record({ f: SCRIPT, outcome: 'ok', value: reducer.script, invokedAtUs });
+    const value = await this.script(client, invokedAtUs + BOUND_US);
+    if (value !== undefined) client.record({ f: SCRIPT, outcome: 'ok', value, invokedAtUs });
     client.close();
   }
 
   checker(): HistoryChecker {
     return new GeneratedSqlChecker();
+  }
+
+  /** The script of the first mismatch or, without one, of the known defect. */
+  private async script(client: Client, untilUs: number): Promise<ScriptValue | undefined> {
+    const { failure, server } = this;
+    if (failure === undefined || server === undefined) {
+      const session = await client.open(untilUs);
+      return session && overcountScript(session).catch(ignoreFailure);
+    }
+    client.ctx.log('reducing the first mismatch to a short SQL script');
+    const reducer = new ScriptReducer(client, server, failure, untilUs);
+    await Promise.race([reducer.reduce(), client.ctx.sleepUs(BOUND_US)]);
+    return reducer.script;
   }
 
   private sqlClient(ctx: CaseContext, server: Server, number: number): SqlClient {
@@ -142,6 +157,9 @@ export class GeneratedSqlCase implements Case {
       schedule: this.schedule(ctx),
       found: (failure) => {
         this.failure ??= failure;
+        // The search for findings of the quota contract goes on, on new tables.
+        const isRealTidb = server.dialect === 'tidb' && !ctx.isVirtual;
+        this.isOver ||= !isRealTidb || failure.mismatch.check !== 'quota';
       },
     });
   }
@@ -151,7 +169,7 @@ export class GeneratedSqlCase implements Case {
     const { concurrency } = this.options;
     const rows = new SharedRows(ctx.nowUs, server.dialect === 'mysql' && ctx.source.nodeCount > 1);
     const found = (): void => {
-      this.hasConflict = true;
+      this.isOver = true;
     };
     return Array.from({ length: concurrency }, (_, number) => {
       const client = this.client(this.untilFailure(ctx), concurrency + number);
@@ -168,8 +186,7 @@ export class GeneratedSqlCase implements Case {
   }
 
   private untilFailure(ctx: CaseContext): CaseContext {
-    const hasFailed = (): boolean => this.failure !== undefined || this.hasConflict;
-    return { ...ctx, stopping: () => ctx.stopping() || (hasFailed() && !this.isFinishing) };
+    return { ...ctx, stopping: () => ctx.stopping() || (this.isOver && !this.isFinishing) };
   }
 
   private schedule(ctx: CaseContext): ArrivalSchedule | undefined {

@@ -1,10 +1,10 @@
 /** Runs steps on a server and on the reference model, and compares the two. */
-import { counted } from '../../base/counted.ts';
 import { UNCHANGED } from '../../checker/generated-sql/combinations.ts';
 import { SqlError } from '../../cluster/shared/errors.ts';
 import type { QueryResult } from '../../cluster/shared/session.ts';
 import { isCancellation } from '../ledger/session-quota.ts';
 import { failureText, numberOf, throwIfInvalidStatement } from '../responses.ts';
+import { compareResponse } from './compare-response.ts';
 import { QueryJudge } from './judge-query.ts';
 import { applyWrite, type Effect } from './model/apply-write.ts';
 import { type Database, ERROR, Undecidable } from './model/tables.ts';
@@ -114,7 +114,7 @@ export class Judge {
     if (response === undefined) return transcript.count('cancelledWrites');
     const mayDefer = this.server.isOptimistic && effect.error === ERROR.duplicate;
     this.isDoomed = mayDefer && !(response instanceof SqlError);
-    if (!this.isDoomed) compareResponse(effect, response, transcript);
+    if (!this.isDoomed) compareResponse(effect, response, transcript, this.server);
     this.uncommitted = effect.database;
     if (step.probe === undefined || effect.error !== undefined) return;
     const isSame = hasSameRows(write.table.name, database, effect.database);
@@ -129,7 +129,7 @@ export class Judge {
 
   private async commit(sql: string, effect: Effect, transcript: Transcript): Promise<void> {
     this.inDoubt = effect.database;
-    compareResponse(effect, await responseTo(sql, transcript), transcript);
+    compareResponse(effect, await responseTo(sql, transcript), transcript, this.server);
     this.inDoubt = undefined;
     this.committed = effect.database;
     if (effect.error === undefined) this.commits++;
@@ -182,28 +182,4 @@ async function underQuota(quota: number, sql: string, transcript: Transcript) {
   );
   await transcript.execute(`SET tidb_mem_quota_query = ${numberOf(usual)}`);
   return response;
-}
-
-function compareResponse(
-  { error, affected }: Effect,
-  response: QueryResult | SqlError,
-  transcript: Transcript,
-): void {
-  transcript.count('writes');
-  const success = (rows: number | undefined): string =>
-    rows === undefined ? 'success' : `${counted(rows, 'row')} affected`;
-  const expected = error === undefined ? success(affected?.[0]) : `error ${error}`;
-  if (response instanceof SqlError) {
-    if (error === undefined || isInternalError(response)) {
-      const observed = `error ${failureText(response)}`;
-      throw transcript.mismatch({ check: 'writes', expected, observed, code: response.code });
-    }
-    transcript.count('violations');
-  } else if (error !== undefined || affected?.includes(response.affectedRows) === false) {
-    throw transcript.mismatch({
-      check: 'writes',
-      expected,
-      observed: success(response.affectedRows),
-    });
-  }
 }

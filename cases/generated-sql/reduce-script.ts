@@ -39,7 +39,7 @@ export class ScriptReducer {
   get script(): ScriptValue {
     const { best, replays } = this;
     const { check } = this.failure.mismatch;
-    return { check, replays, ...(best && { lines: scriptLines(best) }) };
+    return { check, replays, ...(best && { lines: scriptLines(best.statements, best.mismatch) }) };
   }
 
   async reduce(): Promise<void> {
@@ -164,7 +164,7 @@ function simplerSelects(select: Select): Select[] {
   return changes.flatMap((change) => (change ? { ...select, ...change } : []));
 }
 
-function scriptLines({ statements, mismatch }: Replay): string[] {
+export function scriptLines(statements: readonly string[], mismatch: Mismatch): string[] {
   const { expected, observed, rows } = mismatch;
   const differing = (rows?.rows ?? []).flatMap((row) => [
     ...(row.expected ? [`expected row: ${row.expected.join(' | ')}`] : []),

@@ -20,6 +20,8 @@ export interface Server extends Features {
   readonly limitsMemory: boolean;
   /** It is known to support all generated SQL, so that a refusal is a violation. */
   readonly supportsAll?: boolean;
+  /** Its connections set CLIENT_FOUND_ROWS, as those to real servers do. */
+  readonly countsFoundRows?: boolean;
 }
 
 /** The model assumes these settings, whatever the server's defaults are. */
@@ -112,12 +114,15 @@ const INCONSISTENT: ReadonlySet<number> = new Set([
   ER.ASSERTION_FAILED,
   ER.DATA_INCONSISTENT,
 ]);
-const CRASH = /runtime error|Can't find column|inconsistent/;
+const INTERNAL_MESSAGE = /Can't find column|inconsistent/;
 
-/** Whether the error is a defect of the server, whatever the statement was. */
+/**
+ * Whether the error is a defect of the server, whatever the statement was. A Go runtime error is
+ * one too, but the quota contract reports it.
+ */
 export function isInternalError(error: unknown): error is SqlError {
   if (!(error instanceof SqlError)) return false;
   return (
-    INCONSISTENT.has(error.code) || (error.code === ER.UNKNOWN_ERROR && CRASH.test(error.message))
+    INCONSISTENT.has(error.code) || (error.code === ER.UNKNOWN_ERROR && INTERNAL_MESSAGE.test(error.message))
   );
 }

@@ -48,6 +48,8 @@ interface Round {
  * rounds, each on new tables. A round also ends if a commit stays in doubt.
  */
 export class SqlClient extends PacedClient {
+  /** Whether it has met the known defect of `overcount.ts`. */
+  hasOvercount = false;
   private round: Round | undefined = undefined;
   private rounds = 0;
   /** Tables that may exist. */
@@ -106,6 +108,7 @@ export class SqlClient extends PacedClient {
         end = { ...COMMITTED, sessionUsable: false };
       } else end = await this.failed(round, operation, session, error);
     }
+    this.hasOvercount ||= transcript.counts.overcounted !== undefined;
     // An operation that rolls back, or whose COMMIT fails as the model predicts, also succeeds.
     if (end.outcome === 'ok' && round.judge.commits === commits) this.client.takeTransaction();
     return this.complete(begun, end);

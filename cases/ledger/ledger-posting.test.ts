@@ -13,12 +13,12 @@ function posting(): Posting {
   return { group: '9007199254740993', a: 17, b: 3, amount: 7, cidA: null, cidB: null };
 }
 
-async function post(answer: (sql: string) => ScriptedResponse) {
+async function post(answer: (sql: string) => ScriptedResponse, updatesLocked = false) {
   const database = new ScriptedDatabase(answer);
   const request = posting();
   const work = async () => {
     const session = await database.context.source.connect();
-    return await performPosting(session, request);
+    return await performPosting(session, request, updatesLocked);
   };
   const end = await database.during(work());
   return { end, request, sent: database.seen.map(({ sql }) => sql) };
@@ -30,6 +30,12 @@ function failing(start: string, error: Error): (sql: string) => ScriptedResponse
 }
 
 describe('a posting', () => {
+  it('also changes the rows that it has locked, on the embedded store', async () => {
+    expect((await post(healthy, true)).sent[3]).toMatch(
+      /^UPDATE .*"acc17" AND causality_id = 4\) OR .*"acc3" AND causality_id = 9\)$/,
+    );
+  });
+
   it('locks both latest rows, appends to both chains in one INSERT and commits', async () => {
     const { end, request, sent } = await post(healthy);
     expect(end).toEqual({ outcome: 'ok', error: '', sessionUsable: true });

@@ -12,7 +12,7 @@ import {
   UnexpectedAnswer,
 } from '../responses.ts';
 import type { LedgerOptions } from './ledger-options.ts';
-import { insertPosting, type PostingSide, selectLast } from './ledger-sql.ts';
+import { insertPosting, type PostingSide, selectLast, updateLocked } from './ledger-sql.ts';
 
 /** Amounts are below this, as in tipocket. */
 const AMOUNTS = 100;
@@ -56,12 +56,13 @@ export class LedgerWorker extends PacedClient {
     const posting: Posting = { group, a, b, amount, cidA: null, cidB: null };
     const value = (): TransferValue => ({ ...posting, server: client.server });
     const begun = this.begun(LEDGER_F.transfer, value);
-    return this.complete(begun, await performPosting(session, posting));
+    const { hasEmbeddedStore } = this.ctx.source;
+    return this.complete(begun, await performPosting(session, posting, hasEmbeddedStore));
   }
 }
 
 /** Runs one transfer in one transaction. Rejects only for errors that are not database errors. */
-export async function performPosting(session: Session, posting: Posting): Promise<TransactionEnd> {
+export async function performPosting(session: Session, posting: Posting, updatesLocked = false): Promise<TransactionEnd> {
   let commitSent = false;
   try {
     await session.execute('BEGIN');
@@ -69,6 +70,7 @@ export async function performPosting(session: Session, posting: Posting): Promis
     posting.cidA = a.cid;
     const b = await readLast(session, posting.b);
     posting.cidB = b.cid;
+    if (updatesLocked) await session.execute(updateLocked(posting.group, a, b));
     await session.execute(insertPosting(posting.group, posting.amount, a, b));
     commitSent = true;
     await session.execute('COMMIT');

@@ -102,6 +102,18 @@ VALUES (
 )`;
 }
 
+/**
+ * Changes an unused column of the two locked rows. TiDB's embedded store records the commit of an
+ * unchanged row only if it is the transaction's primary key (`unistore/tikv/write.go`), so a
+ * transaction that waited for another lock would miss the conflict, and reuse the causality id.
+ */
+export function updateLocked(group: string, ...sides: readonly PostingSide[]): string {
+  const rows = sides.map(
+    ({ account, cid }) => `(account_id = "acc${account}" AND causality_id = ${cid - 1})`,
+  );
+  return `UPDATE ledger_accounts SET scheme = "${group}" WHERE ${rows.join(' OR ')}`;
+}
+
 export const REPEATABLE_READ = 'SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ';
 
 /** Keeps the verification off TiFlash and other engines; sent inside its transaction. */

@@ -13,6 +13,7 @@ import { PROGRESS_CHECK } from '../progress.ts';
 import {
   type Counter,
   type Mismatch,
+  OVERCOUNT,
   SCRIPT,
   type ScriptValue,
   type SqlCheck,
@@ -41,6 +42,7 @@ const WORDING: Readonly<Record<SqlCheck, Wording>> = {
     notes: [
       ['violations', 'violated a constraint'],
       ['cancelledWrites', 'more were cancelled by a quota'],
+      ['overcounted', `met ${OVERCOUNT}`],
     ],
   },
   contents: {
@@ -150,9 +152,13 @@ export class GeneratedSqlChecker implements HistoryChecker {
 
   conclude(): readonly CheckResult[] {
     const { progress } = this;
-    const results = runChecks(GENERATED_SQL_CHECKS, this.seen).map((result) =>
-      result.name === 'generated-sql.results' ? { ...result, combinations: [...this.met] } : result,
-    );
+    const { mismatches, script } = this.seen;
+    const knownDefectScript = mismatches.length === 0 ? script?.lines : undefined;
+    const results = runChecks(GENERATED_SQL_CHECKS, this.seen).map((result) => ({
+      ...result,
+      ...(result.name === 'generated-sql.results' && { combinations: [...this.met] }),
+      ...(result.name === 'generated-sql.writes' && knownDefectScript && { knownDefectScript }),
+    }));
     return [...results, runCheck(PROGRESS_CHECK, { progress })];
   }
 }

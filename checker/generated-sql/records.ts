@@ -18,6 +18,8 @@ export type Counter =
   | 'violations'
   /** Writes that a memory quota cancelled. */
   | 'cancelledWrites'
+  /** UPDATEs in which TiDB counted an unchanged row once for each of its partners in a join. */
+  | 'overcounted'
   /** Reads after a commit with an unknown outcome. */
   | 'doubts'
   /** Queries with SQL that the server lacks. */
@@ -26,6 +28,9 @@ export type Counter =
   | 'rejected'
   | 'spilled'
   | 'cancelled';
+
+/** The meaning of the counter `overcounted`. */
+export const OVERCOUNT = 'a known defect of TiDB: with CLIENT_FOUND_ROWS, an UPDATE with a join counts an unchanged row repeatedly';
 
 /** A response that contradicts the reference model, or an equivalent query. */
 export interface Mismatch {

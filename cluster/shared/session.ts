@@ -96,6 +96,8 @@ export interface SessionSource {
   readonly nodeCount: number;
   /** The SQL dialect of the server; absent: TiDB's. */
   readonly dialect?: Dialect;
+  /** Whether it is a TiDB that runs on unistore instead of TiKV. */
+  readonly hasEmbeddedStore?: boolean;
   /** How many clients may be connected at the same time; absent: any number. */
   readonly room?: number;
   /** `tidb_mem_quota_query` of new sessions in bytes; absent: the server's global value. */

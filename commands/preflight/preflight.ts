@@ -14,7 +14,6 @@ import {
   subjectOf,
   warning,
 } from '../../runner/target/diagnosis.ts';
-import { EMBEDDED_STORE_WARNING } from '../../runner/target/embedded-store.ts';
 import { undoLeftovers } from '../../runner/target/existing/undo-journal.ts';
 import type { HealthProbe } from '../../runner/target/health-probe.ts';
 import { MysqlSource } from '../../runner/target/mysql-source.ts';
@@ -135,8 +134,9 @@ class Preflight {
     } catch (error) {
       this.rows.push(failure('case', error));
     }
-    if (capabilitiesOf(options.case).locksUnchangedRows && version.hasEmbeddedStore) {
-      this.rows.push(warning('storage engine', EMBEDDED_STORE_WARNING));
+    const { onEmbeddedStore } = capabilitiesOf(options.case);
+    if (onEmbeddedStore && version.hasEmbeddedStore) {
+      this.rows.push(warning('storage engine', onEmbeddedStore));
     }
   }
 

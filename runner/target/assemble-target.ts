@@ -7,7 +7,6 @@ import { EVIDENCE_SETTINGS } from '../settings/options.ts';
 import { SETTINGS, type Settings } from '../settings/settings.ts';
 import { caseFor } from '../simulation/assemble.ts';
 import type { Observer, SimulationInput } from '../simulation/simulation.ts';
-import { EMBEDDED_STORE_WARNING, withEmbeddedStoreNote } from './embedded-store.ts';
 import { openWorld } from './open-world.ts';
 import { sessionsOfCase } from './quota-source.ts';
 import {
@@ -34,7 +33,7 @@ export async function assembleTarget(
   let workload = caseFor(options, kind);
   const { target = '', passwordFile, runTimeUs } = options;
   const plan = decidePlan(options);
-  const { checksTable, locksUnchangedRows, searchesMemory } = capabilitiesOf(workload.name);
+  const { checksTable, onEmbeddedStore, searchesMemory } = capabilitiesOf(workload.name);
   const world = await openWorld({
     target,
     passwordFile,
@@ -48,10 +47,7 @@ export async function assembleTarget(
     say: (text) => observer.say(text),
     stopping: () => observer.stopping(),
   });
-  if (locksUnchangedRows && world.version.hasEmbeddedStore) {
-    observer.say(`warning: ${EMBEDDED_STORE_WARNING}`);
-    workload = withEmbeddedStoreNote(workload);
-  }
+  if (onEmbeddedStore && world.version.hasEmbeddedStore) observer.say(`warning: ${onEmbeddedStore}`);
   const { memQuotaBytes } = options.memory;
   return {
     cluster: world,

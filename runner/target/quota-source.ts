@@ -7,12 +7,13 @@ import type { RealWorld } from './real-world.ts';
  * `--mem-quota`, so that the server's global setting stays as it is.
  */
 export function sessionsOfCase(
-  { source, contract }: RealWorld,
+  { source, contract, version }: RealWorld,
   memoryQuota: number | undefined,
 ): SessionSource {
   return {
     nodeCount: source.nodeCount,
     dialect: source.dialect,
+    hasEmbeddedStore: version.hasEmbeddedStore,
     room: source.room,
     ...(memoryQuota && { memoryQuota }),
     beginWith: (sql) => source.beginWith(sql),

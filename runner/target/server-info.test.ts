@@ -24,3 +24,29 @@ test('the simulation answers tidb_version() in the format of TiDB', async () => 
   const { rows } = await server.execute(await server.connect(), 'SELECT tidb_version()');
   expect(rows[0]?.[0]).toMatch(/^Release Version: v6\.5\.0\nEdition: Community\n/);
 });
+
+/** The formats are those of real servers. */
+function tidb(version: string, configuration?: string): Session {
+  const values: Record<string, string | undefined> = {
+    'SELECT VERSION()': '8.0.11-TiDB-v8.5.0',
+    'SELECT tidb_version()': `Race Enabled: false\nCheck Table Before Drop: false${version}`,
+    'SELECT @@tidb_config': configuration,
+  };
+  const execute = async (sql: string) => {
+    if (values[sql] === undefined) throw new SqlError(1227, 'Access denied');
+    return { rows: [[values[sql]]] };
+  };
+  return { execute } as unknown as Session;
+}
+
+test.each([
+  [tidb('\nStore: unistore'), true],
+  [tidb('\nStore: tikv'), false],
+  [tidb('', '{\n\t"store": "unistore",\n\t"stores-refresh-interval": 60\n}'), true],
+  [tidb(''), false],
+])(
+  'the embedded store is recognised by the version or the configuration (%#)',
+  async (session, is) => {
+    expect((await readServerVersion(session)).hasEmbeddedStore).toBe(is);
+  },
+);

@@ -100,13 +100,16 @@ export class Contender extends PacedClient {
     if (!autocommits) await transcript.execute('COMMIT');
   }
 
-  /** Every second client defers the uniqueness checks of pessimistic transactions to the commit. */
+  /**
+   * Every second client defers the uniqueness checks of pessimistic transactions to the commit.
+   * The embedded store omits those (`prewritePessimistic` in `unistore/tikv/mvcc.go`).
+   */
   private async prepare(transcript: Transcript): Promise<void> {
     const { number, server } = this.options;
     if (this.prepared === transcript.session) return;
     for (const sql of sessionSettings(server.dialect)) await transcript.executeAside(sql);
     try {
-      if (server.dialect === 'tidb' && number % 2 === 1) {
+      if (server.dialect === 'tidb' && number % 2 === 1 && !this.ctx.source.hasEmbeddedStore) {
         await transcript.execute('SET tidb_constraint_check_in_place_pessimistic = OFF');
       }
     } catch (error) {

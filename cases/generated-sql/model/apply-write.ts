@@ -25,8 +25,16 @@ export interface Effect {
   readonly database: Database;
   /** The error with which the statement must fail. Of several, a server may report any. */
   readonly error?: number;
-  /** The correct counts of affected rows; absent if servers count differently. */
-  readonly affected?: readonly number[] | undefined;
+  /** The counts of affected rows; absent if servers count differently. */
+  readonly affected?: Affected | undefined;
+}
+
+interface Affected {
+  readonly changed: number;
+  /** Of an UPDATE: the rows that match, which a client may ask for instead. */
+  readonly found?: number;
+  /** The same, if an unchanged row counts once for each of its partners in a join. */
+  readonly foundInJoin?: number;
 }
 
 class Rejected extends Error {
@@ -117,7 +125,7 @@ function assigned(table: Table, cursor: Cursor, set: readonly Assignment[], igno
   return row;
 }
 
-function insert(write: Insert, keyed: KeyedRows, start: Cursor): number[] | undefined {
+function insert(write: Insert, keyed: KeyedRows, start: Cursor): Affected | undefined {
   const { verb, columns, query, onDuplicate } = write;
   const { table } = keyed;
   const rows = (query ? evaluate(query, start) : write.rows).map((given) =>
@@ -142,10 +150,10 @@ function insert(write: Insert, keyed: KeyedRows, start: Cursor): number[] | unde
     keyed.add(row);
     added++;
   }
-  return verb === 'REPLACE' || onDuplicate ? undefined : [added];
+  return verb === 'REPLACE' || onDuplicate ? undefined : { changed: added };
 }
 
-function modify(write: Modify, keyed: KeyedRows, start: Cursor): number[] | undefined {
+function modify(write: Modify, keyed: KeyedRows, start: Cursor): Affected | undefined {
   const { assignments, ignore = false, limit } = write;
   const matches = filtered(joined(write.from, start), write.where);
   let targets = [...new Set(matches.map(({ rows }) => rows[TARGET_SLOT] as Row))];
@@ -155,7 +163,7 @@ function modify(write: Modify, keyed: KeyedRows, start: Cursor): number[] | unde
   }
   if (assignments === undefined) {
     for (const row of targets) keyed.remove(row);
-    return [targets.length];
+    return { changed: targets.length };
   }
   const updates = targets.map((before) => {
     const after = assigned(keyed.table, withRow(start, TARGET_SLOT, before), assignments, ignore);
@@ -168,6 +176,12 @@ function modify(write: Modify, keyed: KeyedRows, start: Cursor): number[] | unde
   for (const { after } of updates) keyed.add(after);
   if (collides) throw new Undecidable('a key is free only if another row is updated first');
   const changed = updates.filter(({ before, after }) => after.some((v, at) => v !== before[at]));
-  // A client may ask for the rows that were found instead of those that were changed.
-  return [changed.length, targets.length];
+  const unchanged = new Set(targets);
+  for (const { before } of changed) unchanged.delete(before);
+  const visits = matches.filter(({ rows }) => unchanged.has(rows[TARGET_SLOT] as Row));
+  return {
+    changed: changed.length,
+    found: targets.length,
+    foundInJoin: changed.length + visits.length,
+  };
 }
