@@ -123,6 +123,7 @@ const INTERNAL_MESSAGE = /Can't find column|inconsistent/;
 export function isInternalError(error: unknown): error is SqlError {
   if (!(error instanceof SqlError)) return false;
   return (
-    INCONSISTENT.has(error.code) || (error.code === ER.UNKNOWN_ERROR && INTERNAL_MESSAGE.test(error.message))
+    INCONSISTENT.has(error.code) ||
+    (error.code === ER.UNKNOWN_ERROR && INTERNAL_MESSAGE.test(error.message))
   );
 }

@@ -62,7 +62,11 @@ export class LedgerWorker extends PacedClient {
 }
 
 /** Runs one transfer in one transaction. Rejects only for errors that are not database errors. */
-export async function performPosting(session: Session, posting: Posting, updatesLocked = false): Promise<TransactionEnd> {
+export async function performPosting(
+  session: Session,
+  posting: Posting,
+  updatesLocked = false,
+): Promise<TransactionEnd> {
   let commitSent = false;
   try {
     await session.execute('BEGIN');

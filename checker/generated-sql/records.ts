@@ -30,7 +30,8 @@ export type Counter =
   | 'cancelled';
 
 /** The meaning of the counter `overcounted`. */
-export const OVERCOUNT = 'a known defect of TiDB: with CLIENT_FOUND_ROWS, an UPDATE with a join counts an unchanged row repeatedly';
+export const OVERCOUNT =
+  'a known defect of TiDB: with CLIENT_FOUND_ROWS, an UPDATE with a join counts an unchanged row repeatedly';
 
 /** A response that contradicts the reference model, or an equivalent query. */
 export interface Mismatch {

@@ -7,6 +7,7 @@ import type { LoggedBreach } from './breach.ts';
 import type { EntryKind } from './entry-kind.ts';
 import type { Incident } from './incident.ts';
 import type { Limit } from './limit-error.ts';
+import { closesConnection, runtimeErrorOf } from './logged-problems.ts';
 
 /** Describes a breach, without any figure or ending that the log does not have. */
 
@@ -23,7 +24,7 @@ const KNOWN_CRASH: readonly Line[] = [
 ];
 
 export function breachIncident(breach: LoggedBreach, node: string): Incident {
-  const { connection, sql, digest, crash, first, runtimeError } = breach;
+  const { connection, sql, digest, crash, first } = breach;
   const ending = endingOf(breach);
   const subject = connection === '' ? 'a statement' : `connection ${connection}`;
   const isKnownCrash = crash?.text('text')?.includes('indexMergeTableScanWorker') === true;
@@ -33,7 +34,7 @@ export function breachIncident(breach: LoggedBreach, node: string): Incident {
     ['progress', progress(breach)],
     ...serverMemory(breach),
     ...timeline(breach),
-    ['bug', runtimeError ?? ''],
+    ['bug', bugOf(breach) ?? ''],
     ['note', breach.hasInferredEntries ? INFERRED : ''],
     ...(isKnownCrash ? KNOWN_CRASH : []),
     ['end', end(breach, ending)],
@@ -42,6 +43,16 @@ export function breachIncident(breach: LoggedBreach, node: string): Incident {
   const title = `${subject} ${causeOf(breach)}${resultOf(breach, ending)}`;
   const story = lines.filter(([, text]) => text !== '');
   return { time: first.time, node, digest, ending, title, story };
+}
+
+/** The value of a panic that was no cancellation. */
+function bugOf({ panics, failure }: LoggedBreach): string | undefined {
+  const panic = panics.find((each) => !closesConnection(each));
+  return panic ? shortened(panic.value || panic.message, ERROR_CHARS) : runtimeErrorOf(failure);
+}
+
+function hasBug(breach: LoggedBreach): boolean {
+  return breach.panics.length > 0 || bugOf(breach) !== undefined;
 }
 
 function limitOf({ selection, error, steps }: LoggedBreach): Limit {
@@ -53,8 +64,8 @@ export function endingOf(breach: LoggedBreach): Ending {
   const { crash, error, failure, hasEnded, steps } = breach;
   const limit = limitOf(breach);
   if (crash !== undefined) return 'crashed';
-  if (!hasEnded && breach.hungMs > 0) return 'hung';
-  if (breach.runtimeError !== undefined) return 'panicked';
+  if (breach.isHung) return 'hung';
+  if (hasBug(breach)) return 'panicked';
   if (limit === 'server' || limit === 'server quota') return hasEnded ? 'killed' : 'unknown';
   if (error?.isPanic === true && (hasEnded || steps.has('worker panic'))) return 'panicked';
   if (!hasEnded) return 'unknown';
@@ -75,9 +86,10 @@ const CAUSES: Readonly<Record<Limit, string>> = {
 };
 
 function causeOf(breach: LoggedBreach): string {
-  if (breach.isOnlyLarge) return `held ${bytes(breach.peak)}`;
+  if (breach.hasNoLimit)
+    return breach.peak > 0 ? `held ${bytes(breach.peak)}` : 'reached no logged limit';
   const limit = limitOf(breach);
-  if (limit === 'spill' && breach.runtimeError !== undefined) return 'was spilling to disk';
+  if (limit === 'spill' && hasBug(breach)) return 'was spilling to disk';
   const tiflash = /(?:maximum|data computing) ?: (.*)/.exec(breach.error?.text ?? '')?.[1];
   const sizes: Partial<Record<Limit, number | undefined>> = {
     quota: breach.quota,
@@ -92,13 +104,14 @@ function resultOf(breach: LoggedBreach, ending: Ending): string {
   const { error, failure, outcome, survivedMs, hungMs } = breach;
   switch (ending) {
     case 'answered':
-      return breach.isOnlyLarge ? '' : ', and no error was logged';
+      return breach.hasNoLimit ? '' : ', and no error was logged';
     case 'cancelled':
       return ' and was cancelled';
     case 'killed':
       return error?.isPanic === true ? ' and was killed with a panic' : ' and was killed';
     case 'panicked':
-      return breach.runtimeError === undefined ? ' and panicked' : ' and hit a runtime error';
+      if (breach.panics.some(closesConnection)) return ' and ended in a session panic';
+      return bugOf(breach) === undefined ? ' and panicked' : ' and hit a runtime error';
     case 'crashed':
       return ' and crashed the server';
     case 'hung':
@@ -111,7 +124,7 @@ function resultOf(breach: LoggedBreach, ending: Ending): string {
     default:
       if (survivedMs > 0) return `, and was still running ${span(survivedMs * 1000)} later`;
       if (outcome === 'server ended') return ', and then the server ended';
-      return breach.isOnlyLarge ? '' : ', and its end is not in the log';
+      return breach.hasNoLimit ? '' : ', and its end is not in the log';
   }
 }
 
@@ -193,12 +206,14 @@ function end(breach: LoggedBreach, ending: Ending): string {
   const logged = failure?.text('err')?.split('\n')[0]?.trim() ?? error?.text ?? '';
   const text = shortened(logged, ERROR_CHARS);
   if (ending === 'crashed') return text;
+  if (breach.panics.some(closesConnection))
+    return `the server closed the connection after: ${text}`;
   if (failure !== undefined) return `the client received: ${text || 'an error'}`;
   if (steps.has('client error')) return `a client reported: ${text}`;
   const signal = text === '' ? '' : `; the logged error was: ${text}`;
   if (outcome === 'connection continued') return `its connection ran another statement${signal}`;
   if (breach.hasEnded) return `the response to the client is not in the log${signal}`;
-  if (breach.isOnlyLarge) return 'not in the log, nor whether this exceeded its quota';
+  if (breach.hasNoLimit) return 'not in the log, nor whether this exceeded its quota';
   return `not in the log${signal}`;
 }
 
@@ -212,8 +227,9 @@ const REMEDIES: Readonly<Partial<Record<Limit, string>>> = {
 function advice(breach: LoggedBreach, ending: Ending): string[] {
   const { sql, peak, error, serverLimit } = breach;
   if (ending === 'hung') return ['report it as a TiDB bug, with a goroutine dump of the server'];
-  if (breach.runtimeError !== undefined) {
-    return ['report it as a TiDB bug, with the stack trace: a breach should not cause this error'];
+  if (hasBug(breach)) {
+    const reason = breach.hasNoLimit ? '' : ': a breach should not cause this error';
+    return [`report it as a TiDB bug, with the stack trace${reason}`];
   }
   if (ending === 'killed' && serverLimit !== undefined && peak > 0 && !breach.isSmallVictim) {
     const sooner = `tidb_mem_quota_query below ${bytes(peak)}, which spills or cancels it sooner`;

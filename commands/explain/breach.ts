@@ -1,3 +1,4 @@
+import type { LoggedPanic } from '../../checker/contract/execution.ts';
 import { type LogEntry, withoutSpaces } from '../../runner/target/evidence/log-entry.ts';
 import type { EntryKind } from './entry-kind.ts';
 import type { LimitError } from './limit-error.ts';
@@ -47,8 +48,8 @@ export class LoggedBreach {
   /** The latest entry with the statistics of the statement. */
   progress: LogEntry | undefined;
   error: LimitError | undefined;
-  /** The error `runtime error: …` of one of its workers. */
-  runtimeError: string | undefined;
+  /** The panics of its session and its workers, other than cancellations. */
+  readonly panics: LoggedPanic[] = [];
   /** The entry with the error that the client received. */
   failure: LogEntry | undefined;
   /** The panic with which it crashed the server. */
@@ -79,12 +80,9 @@ export class LoggedBreach {
     return this.peak > 0 && this.peak <= (this.serverLimit ?? 0) * SMALL_VICTIM;
   }
 
-  /** Whether the log shows only that it was large, and no limit. */
-  get isOnlyLarge(): boolean {
-    const kinds = [...this.steps.keys()];
-    return (
-      (this.error ?? this.runtimeError) === undefined && kinds.every((kind) => kind === 'failed')
-    );
+  /** Whether the log shows no limit, but only that it was large or panicked. */
+  get hasNoLimit(): boolean {
+    return this.error === undefined && [...this.steps.keys()].every((kind) => kind === 'failed');
   }
 
   /** When the server first tried to stop it. */
@@ -97,6 +95,10 @@ export class LoggedBreach {
   get hungMs(): number {
     const ms = this.runningMs - (this.stopMs ?? Number.POSITIVE_INFINITY);
     return ms >= HANG_MS ? ms : 0;
+  }
+
+  get isHung(): boolean {
+    return !this.hasEnded && this.hungMs > 0;
   }
 
   /** Whether an entry shows that it has ended. */
@@ -148,7 +150,6 @@ export class LoggedBreach {
     this.peak = Math.max(this.peak, part.peak);
     this.sql ||= part.sql;
     this.error ??= part.error;
-    this.runtimeError ??= part.runtimeError;
     this.throttles.push(...part.throttles);
     this.hasInferredEntries = this.connection !== '';
   }

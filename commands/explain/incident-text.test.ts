@@ -5,6 +5,7 @@ import { renderExplanation } from './incident-text.ts';
 const LOG = { file: 'tidb.log', from: '10:00', to: '11:00', unread: 0, firstUnread: '' };
 const NOTHING: Explanation = {
   schema: 'wavetank.incidents/1',
+  findings: [],
   incidents: [],
   untold: 0,
   statements: [],

@@ -1,14 +1,24 @@
 import { count, counted } from '../../base/counted.ts';
+import { tidbFrames } from '../../checker/contract/go-stack.ts';
 import { groupBy } from '../../reports/group-by.ts';
 import { framed } from '../../reports/text/framed.ts';
 import { oneLine, shortened } from '../../reports/text/terminal.ts';
 import { bytes } from '../../reports/wording.ts';
-import type { Explanation, Incident, LogExtent, UnrecognizedLines } from './incident.ts';
+import type {
+  Explanation,
+  Incident,
+  LogExtent,
+  LoggedFinding,
+  UnrecognizedLines,
+} from './incident.ts';
 
 /** Up to this many incidents are printed one by one. */
 const FEW = 5;
 /** With more, at most this many kinds of incidents and of unrecognized lines are printed. */
 const MAX_KINDS = 20;
+const STACK_FRAMES = 5;
+/** Endings that are printed before the others, even without a signature. */
+const SERIOUS: ReadonlySet<Incident['ending']> = new Set(['crashed', 'restarted', 'panicked']);
 const SQL_CHARS = 40;
 /** Enough of a digest to find it in INFORMATION_SCHEMA with LIKE. */
 const DIGEST_CHARS = 16;
@@ -21,18 +31,41 @@ export function renderIncident({ time, node, title, story }: Incident): string {
   return `${oneLine(head.join('  '))}\n${lines.join('')}`;
 }
 
-/** Many incidents are counted by statement, and one of each kind is printed. */
+/** Findings come first. Many incidents are counted by statement, and one of each kind is printed. */
 export function renderExplanation(explanation: Explanation): string {
-  const { incidents, untold, statements, unrecognized, logs } = explanation;
+  const { findings, incidents, untold, statements, unrecognized, logs } = explanation;
   const unread = logs.filter((log) => log.unread > 0).map(renderUnread);
   const rest = [...renderUnrecognized(unrecognized), ...unread];
   if (incidents.length === 0) {
     return [`${nothingFound(explanation)}\n`, ...logs.map(renderExtent), ...rest].join('');
   }
-  if (incidents.length <= FEW) return [...incidents.map(renderIncident), ...rest].join('\n');
+  const worst = findings.length === 0 ? [] : [renderSignatures(findings)];
+  if (incidents.length <= FEW)
+    return [...worst, ...incidents.map(renderIncident), ...rest].join('\n');
+  const examples = findings.slice(0, MAX_KINDS).map(renderFinding);
   const all = `${counted(incidents.length + untold, 'incident')}; --json has the details of each\n`;
   const tables = statements.length === 0 ? [] : [renderStatements(statements)];
-  return [all, ...tables, ...renderKinds(incidents), ...rest].join('\n');
+  const others = incidents
+    .filter(({ signature }) => signature === undefined)
+    .sort((a, b) => Number(SERIOUS.has(b.ending)) - Number(SERIOUS.has(a.ending)));
+  return [...worst, ...examples, all, ...tables, ...renderKinds(others), ...rest].join('\n');
+}
+
+function renderSignatures(findings: readonly LoggedFinding[]): string {
+  const width = findings.reduce((most, each) => Math.max(most, count(each.count).length), 0);
+  const lines = findings.map(
+    (each) => `  ${count(each.count).padStart(width)} × ${oneLine(each.signature)}\n`,
+  );
+  const order = findings.length > 1 ? ', the worst first' : '';
+  return `${counted(findings.length, 'finding')}${order}:\n${lines.join('')}`;
+}
+
+function renderFinding({ signature, count: times, example, stack }: LoggedFinding): string {
+  const frames = tidbFrames(stack)
+    .slice(0, STACK_FRAMES)
+    .map((frame, at) => [at === 0 ? 'stack' : '', frame] as const);
+  const details = renderIncident({ ...example, story: [...example.story, ...frames] });
+  return `${oneLine(signature)} (${counted(times, 'incident')})\n${details}`;
 }
 
 /** The all-clear requires that everything was read and understood. */

@@ -1,3 +1,4 @@
+import type { FindingKind } from '../../checker/contract/finding.ts';
 import type { UnreadableFile } from '../shared/each-file.ts';
 
 /**
@@ -20,10 +21,26 @@ export interface Incident {
    * `restarted` are events of the server.
    */
   readonly ending: Ending | 'failed' | 'hung' | 'unknown' | 'alarm' | 'restarted';
+  /** The worst of its `findings`; absent if it has none. */
+  readonly signature?: string;
   /** One-line summary. */
   readonly title: string;
   /** Label and text of each line. */
   readonly story: readonly (readonly [label: string, text: string])[];
+}
+
+/** The incidents with one signature of the quota contract. */
+export interface LoggedFinding {
+  /** As in the findings of a run: its kind, then the top TiDB frame or the symptom. */
+  readonly signature: string;
+  /** How bad it is, from `dead server` to `worker panic`. */
+  readonly kind: FindingKind;
+  /** Number of incidents with this signature. */
+  readonly count: number;
+  /** The most detailed of them. */
+  readonly example: Incident;
+  /** The stack of its panic; empty if the log has none. */
+  readonly stack: string;
 }
 
 /** Incidents of all statements with the same digest. */
@@ -72,6 +89,8 @@ export interface UnrecognizedLines {
 export interface Explanation {
   /** Name and version of this format. */
   readonly schema: 'wavetank.incidents/1';
+  /** Crashes, panics and hangs, the worst first. They include the `untold` incidents. */
+  readonly findings: readonly LoggedFinding[];
   /** In order of time. */
   readonly incidents: readonly Incident[];
   /** Number of further incidents, which are only counted. */

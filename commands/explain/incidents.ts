@@ -1,11 +1,19 @@
+import { type ContractProblem, signatureOf, worstFirst } from '../../checker/contract/finding.ts';
 import { sqlDigest } from '../../cluster/tidb/language.ts';
 import { shortened } from '../../reports/text/terminal.ts';
 import type { LogEntry } from '../../runner/target/evidence/log-entry.ts';
 import type { LoggedBreach } from './breach.ts';
 import { breachIncident, endingOf } from './breach-incident.ts';
 import { type EntryKind, kindOfMessage } from './entry-kind.ts';
-import type { Explanation, Incident, IncidentsOfStatement, UnrecognizedLines } from './incident.ts';
+import type {
+  Explanation,
+  Incident,
+  IncidentsOfStatement,
+  LoggedFinding,
+  UnrecognizedLines,
+} from './incident.ts';
 import { LogReader, type LogSink } from './log-reader.ts';
+import { problemsOf } from './logged-problems.ts';
 import { type Findings, remember, ServerLog } from './server-log.ts';
 import { type SlowQuery, slowQueryIncident } from './slow-log.ts';
 
@@ -22,6 +30,7 @@ export class Incidents implements LogSink, Findings {
   private readonly servers = new Map<string, ServerLog>();
   private readonly incidents: { readonly ms: number; readonly incident: Incident }[] = [];
   private readonly statements = new Map<string, IncidentsOfStatement>();
+  private readonly findings = new Map<string, LoggedFinding>();
   private readonly lines = new Map<string, UnrecognizedLines>();
   /** Slow queries wait until the end, because a server log may describe them better. */
   private readonly slowQueries: SlowQuery[] = [];
@@ -48,15 +57,20 @@ export class Incidents implements LogSink, Findings {
     else this.addSlowQuery(query);
   }
 
-  event(ms: number, incident: () => Incident): void {
-    if (this.incidents.length < MAX_INCIDENTS) this.incidents.push({ ms, incident: incident() });
-    else this.omitted++;
+  event(ms: number, describe: () => Incident, problems: readonly ContractProblem[] = []): void {
+    const [worst] = problems;
+    const isKept = this.incidents.length < MAX_INCIDENTS;
+    if (!isKept) this.omitted++;
+    if (!isKept && worst === undefined) return;
+    const incident = { ...describe(), ...(worst && { signature: signatureOf(worst) }) };
+    if (isKept) this.incidents.push({ ms, incident });
+    for (const problem of problems) this.countFinding(problem, incident);
   }
 
   breach(breach: LoggedBreach, node: string): void {
     const { connection, sql, peak, lastMs, runningMs } = breach;
     breach.digest ||= this.digestOf(sql);
-    this.event(breach.fromMs, () => breachIncident(breach, node));
+    this.event(breach.fromMs, () => breachIncident(breach, node), problemsOf(breach));
     this.countStatement(breach.digest, sql, peak, endingOf(breach));
     if (this.omitted > 0) return;
     const times = this.breachTimes.get(connection) ?? [];
@@ -73,13 +87,20 @@ export class Incidents implements LogSink, Findings {
     this.lines.set(key, { ...first, count: first.count + 1 });
   }
 
-  end(): Pick<Explanation, 'incidents' | 'statements' | 'untold' | 'unrecognized'> {
+  end(): Pick<Explanation, 'findings' | 'incidents' | 'statements' | 'untold' | 'unrecognized'> {
     for (const server of this.servers.values()) server.end();
     this.servers.clear();
     for (const query of this.slowQueries.splice(0)) this.addSlowQuery(query);
     const incidents = this.incidents.sort((a, b) => a.ms - b.ms).map(({ incident }) => incident);
     const statements = [...this.statements.values()].sort((a, b) => b.count - a.count);
-    return { incidents, statements, untold: this.omitted, unrecognized: [...this.lines.values()] };
+    const findings = [...this.findings.values()].sort(worstFirst);
+    return {
+      findings,
+      incidents,
+      statements,
+      untold: this.omitted,
+      unrecognized: [...this.lines.values()],
+    };
   }
 
   private addSlowQuery(query: SlowQuery): void {
@@ -90,6 +111,15 @@ export class Incidents implements LogSink, Findings {
     const incident = slowQueryIncident(query, query.digest || this.digestOf(sql));
     this.event(ms, () => incident);
     this.countStatement(incident.digest, sql, memory, incident.ending);
+  }
+
+  private countFinding(problem: ContractProblem, example: Incident): void {
+    const { kind, stack = '' } = problem;
+    const signature = signatureOf(problem);
+    const before = this.findings.get(signature);
+    const isBetter = before === undefined || example.story.length > before.example.story.length;
+    const best = isBetter ? { signature, kind, example, stack } : before;
+    this.findings.set(signature, { ...best, count: (before?.count ?? 0) + 1 });
   }
 
   private countStatement(digest: string, sql: string, peak: number, ending: Incident['ending']) {

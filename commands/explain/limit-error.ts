@@ -71,7 +71,7 @@ export function limitErrorIn(entry: LogEntry): LimitError | undefined {
   }
   // Some workers log only their stack. The global limits have another action.
   if (!/\(\*PanicOnExceed\)/.test(entry.text('stack', 'stack trace') ?? '')) return undefined;
-  if (runtimeErrorIn(entry) !== undefined) return undefined;
+  if (entry.has(/runtime error/)) return undefined;
   return {
     limit: 'quota',
     // Later versions have the same stack for a clean cancellation, and moved it to `pkg/` in v7.4.
@@ -107,19 +107,6 @@ export function fileErrorIn(entry: LogEntry): LimitError | undefined {
   const isLocal = /^(?:open|write|read|mkdir|stat) \//.test(text);
   if (!isLocal || !FILE_ERROR.test(withoutSpaces(text))) return undefined;
   return { limit: 'spill', isPanic: false, isFromClient: false, text, connection: undefined };
-}
-
-/** A bug in TiDB's code, such as a nil pointer dereference. */
-export function runtimeErrorIn(entry: LogEntry): string | undefined {
-  if (!entry.has(/runtime error/)) return undefined;
-  const errors = errorsIn(entry).map(firstLine);
-  return errors.map((error) => /runtime error: .*/.exec(error)?.[0]).find(Boolean);
-}
-
-/** Whether the message or the stack of a runtime error shows that it happened in a spill. */
-export function isInSpill(entry: LogEntry): boolean {
-  const texts = [entry.message, entry.text('stack', 'stack trace', 'errorVerbose', 'err') ?? ''];
-  return texts.some((text) => /spill|InDisk/i.test(text));
 }
 
 function firstLine(error: string): string {

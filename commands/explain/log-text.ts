@@ -16,7 +16,7 @@ import { ThrottleRuns } from './throttle-runs.ts';
  */
 
 const RELEVANT =
-  /emory|EMORY|uota|OOM|oom|panic|Welcome|signal|expensive_query|dispatched|KILL|[kp]ill|runtime error|[mM]em[-_ ]|not alloc|_alloc|InDisk|tmp-storage|:81\d\d\]/;
+  /emory|EMORY|uota|OOM|oom|[pP]anic|Welcome|signal|expensive_query|dispatched|KILL|[kp]ill|runtime error|[mM]em[-_ ]|not alloc|_alloc|InDisk|tmp-storage|:81\d\d\]/;
 
 /** The start of an entry: its time, or its caller if a viewer shows time and level separately. */
 const HEAD = /\[\d{4}\/\d\d\/\d\d\s+\d\d:\d\d|\[[\w.-]+\.(?:go|rs|cpp|cc|h):\d+\]\s*\[/;

@@ -1,3 +1,5 @@
+import type { ContractProblem } from '../../checker/contract/finding.ts';
+import { crashProblem } from '../../checker/contract/panics.ts';
 import { bytes } from '../../reports/wording.ts';
 import { systemTimeIn } from '../../runner/target/evidence/log-time.ts';
 import type { Incident } from './incident.ts';
@@ -54,7 +56,11 @@ export class OomKills {
 
   constructor(
     private readonly node: string,
-    private readonly report: (ms: number, incident: () => Incident) => void,
+    private readonly report: (
+      ms: number,
+      incident: () => Incident,
+      problems: ContractProblem[],
+    ) => void,
   ) {}
 
   /** @param ms the position of the line among the entries of the server */
@@ -67,7 +73,9 @@ export class OomKills {
 
   flush(): void {
     const { lines, node } = this;
-    if (lines.length > 0) this.report(this.atMs, () => killIncident(lines, node));
+    const isOfTidb = lines.some((line) => line.name !== undefined && killsTidb(line));
+    const problems = isOfTidb ? [crashProblem({ message: 'OOM kill', value: '', stack: '' })] : [];
+    if (lines.length > 0) this.report(this.atMs, () => killIncident(lines, node), problems);
     this.lines = [];
   }
 

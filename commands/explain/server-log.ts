@@ -1,3 +1,6 @@
+import type { LoggedPanic } from '../../checker/contract/execution.ts';
+import type { ContractProblem } from '../../checker/contract/finding.ts';
+import { crashProblem } from '../../checker/contract/panics.ts';
 import type { LogEntry } from '../../runner/target/evidence/log-entry.ts';
 import { CONNECTION_FIELDS } from '../../runner/target/evidence/log-entry.ts';
 import {
@@ -9,20 +12,14 @@ import {
 } from './breach.ts';
 import type { EntryKind } from './entry-kind.ts';
 import type { Incident } from './incident.ts';
-import {
-  fileErrorIn,
-  isInSpill,
-  type LimitError,
-  limitErrorIn,
-  runtimeErrorIn,
-} from './limit-error.ts';
+import { fileErrorIn, type LimitError, limitErrorIn } from './limit-error.ts';
+import { closesConnection, crashIn, defectIn, runtimeErrorOf } from './logged-problems.ts';
 import { isAboutMemory, mentionsMemory } from './memory-mention.ts';
 import { killsTidb, OomKills, parseKillLine } from './oom-kills.ts';
 import { eventIncident, type ServerEvent } from './server-incident.ts';
 import { PAUSE_MS, UnattributedEntries } from './unattributed.ts';
+import { AFTERMATH_MS, UnclaimedPanics } from './unclaimed-panics.ts';
 
-/** Workers may log their panic this long before or after the session logs the error. */
-const AFTERMATH_MS = 5000;
 /** A starting server logs for up to this long before its welcome message. */
 const STARTUP_MS = 10_000;
 /** A restart later than this after a memory shortage is not linked to it. */
@@ -32,7 +29,7 @@ const MAX_REMEMBERED = 10_000;
 /** Receives what a server's log shows. */
 export interface Findings {
   breach(breach: LoggedBreach, node: string): void;
-  event(ms: number, incident: () => Incident): void;
+  event(ms: number, incident: () => Incident, problems?: readonly ContractProblem[]): void;
   /** An entry that mentions memory and has no known meaning. */
   unrecognized(entry: LogEntry): void;
 }
@@ -46,9 +43,7 @@ export class ServerLog {
   private readonly expensive = new Map<string, LogEntry>();
   private readonly unattributed: UnattributedEntries;
   private readonly kills: OomKills;
-  /** Recent runtime errors that no statement has claimed yet. */
-  private runtimeErrors: { readonly entry: LogEntry; readonly ms: number }[] = [];
-  private latest: LoggedBreach | undefined;
+  private readonly panics: UnclaimedPanics;
   private victim: LoggedBreach | undefined;
   private risk: LogEntry | undefined;
   private firstMs = Number.NaN;
@@ -65,7 +60,8 @@ export class ServerLog {
     private readonly node: string,
     private readonly findings: Findings,
   ) {
-    this.kills = new OomKills(node, (ms, incident) => findings.event(ms, incident));
+    this.kills = new OomKills(node, (...event) => findings.event(...event));
+    this.panics = new UnclaimedPanics((breach) => findings.breach(breach, node));
     this.unattributed = new UnattributedEntries(
       (breach) => this.open.get(breach.connection) === breach,
       (breach) => findings.breach(breach, node),
@@ -81,7 +77,12 @@ export class ServerLog {
   take(entry: LogEntry, kind: EntryKind | undefined): void {
     const ms = entry.ms || this.nowMs || 0;
     if (Number.isNaN(this.firstMs)) this.firstMs = ms;
-    if (kind === undefined) this.readOther(entry, ms);
+    this.releasePanics(ms);
+    const mayPanic = kind === undefined || kind === 'spill failed' || kind === 'failed';
+    const panic = mayPanic ? defectIn(entry) : undefined;
+    if (kind === 'failed' || (panic && closesConnection(panic))) this.readFailure(entry, ms, panic);
+    else if (panic) this.panics.add({ panic, entry, ms, connection: connectionOf(entry) ?? '' });
+    else if (kind === undefined) this.readOther(entry, ms);
     else this.read(kind, entry, ms);
     this.hasRun ||= kind !== undefined || ms - this.firstMs > STARTUP_MS;
     this.nowMs = ms;
@@ -115,9 +116,6 @@ export class ServerLog {
       case 'kill finished':
         this.open.get(connectionOf(entry) ?? '')?.record(kind, entry, ms);
         break;
-      case 'failed':
-        this.readFailure(entry, ms);
-        break;
       case 'risk':
         this.risk = entry;
         this.readEvent('alarm', entry, ms);
@@ -141,14 +139,13 @@ export class ServerLog {
     }
   }
 
-  /** An entry that matters only if it has a limit error or a runtime error, or mentions memory. */
+  /** An entry that matters only if it has a limit error, or mentions memory. */
   private readOther(entry: LogEntry, ms: number, kind?: EntryKind): void {
     const error = limitErrorIn(entry);
     if (error?.limit === 'tiflash' && entry.level === 'FATAL') {
       this.readEvent('TiFlash crashed', entry, ms);
     } else if (error !== undefined)
       this.readError(kind ?? kindOfError(entry, error), entry, ms, error);
-    else if (runtimeErrorIn(entry) !== undefined) this.readRuntimeError(entry, ms);
     else if (isAboutMemory(entry)) this.findings.unrecognized(entry);
   }
 
@@ -171,38 +168,11 @@ export class ServerLog {
     if (isClient) this.close(breach, 'failed');
   }
 
-  private readRuntimeError(entry: LogEntry, ms: number): void {
-    const connection = connectionOf(entry);
-    const breach = connection === undefined ? this.latest : this.open.get(connection);
-    if (breach !== undefined && ms - breach.lastMs < AFTERMATH_MS) {
-      breach.runtimeError ??= runtimeErrorIn(entry);
-      breach.hasInferredEntries ||= connection === undefined;
-      return;
-    }
-    this.releaseRuntimeErrors(ms - AFTERMATH_MS);
-    this.runtimeErrors.push({ entry, ms });
-  }
-
-  private releaseRuntimeErrors(untilMs: number): void {
-    const { runtimeErrors } = this;
-    const isFull = runtimeErrors.length >= MAX_REMEMBERED;
-    while (runtimeErrors[0] !== undefined && (isFull || runtimeErrors[0].ms < untilMs)) {
-      const { entry, ms } = runtimeErrors[0];
-      if (isInSpill(entry)) this.reportSpillBug(entry, ms);
-      else if (isAboutMemory(entry)) this.findings.unrecognized(entry);
-      runtimeErrors.shift();
-    }
-  }
-
-  /** A worker's panic whose statement is not in the log. Its other workers often repeat it. */
-  private reportSpillBug(entry: LogEntry, ms: number): void {
-    const breach = new LoggedBreach(connectionOf(entry) ?? '', entry, ms);
-    breach.runtimeError = runtimeErrorIn(entry);
-    breach.record('spill failed', entry, ms);
-    const key = `${breach.connection} ${breach.runtimeError}`;
-    if (ms - (this.endedMs.get(key) ?? Number.NaN) < AFTERMATH_MS) return;
-    remember(this.endedMs, key, ms);
-    this.findings.breach(breach, this.node);
+  /** A statement that has not ended, such as a hung one, may own the panics that are overdue. */
+  private releasePanics(ms: number): void {
+    if (!this.panics.isOverdue(ms)) return;
+    for (const breach of [...this.open.values()].reverse()) this.panics.claim(breach);
+    this.panics.release(ms);
   }
 
   private readExpensive(kind: EntryKind, entry: LogEntry, ms: number): void {
@@ -250,18 +220,19 @@ export class ServerLog {
     breach.selection ??= entry;
   }
 
-  private readFailure(entry: LogEntry, ms: number): void {
-    // A file error or a runtime error right after a spill is taken to be the end of that spill.
+  private readFailure(entry: LogEntry, ms: number, own: LoggedPanic | undefined): void {
+    // A file error right after a spill is taken to be the end of that spill.
     const isAfterSpill = this.unattributed.hasSpillSince(ms - AFTERMATH_MS);
     const error = limitErrorIn(entry) ?? (isAfterSpill ? fileErrorIn(entry) : undefined);
-    const isSpillBug = runtimeErrorIn(entry) !== undefined && (isAfterSpill || isInSpill(entry));
     const connection = connectionOf(entry) ?? error?.connection ?? '';
+    const panic = own ?? this.panics.causeOf(entry.text('err'), connection, ms);
+    const isBug = (panic ?? runtimeErrorOf(entry)) !== undefined;
     const known = this.open.get(connection);
     // A limit error ends the statement that reached the limit, however its SQL is spelled.
     const lastSeenMs = Math.max(known?.lastMs ?? ms, known?.runningMs ?? 0);
     const isKnown = error !== undefined && ms - lastSeenMs < 2 * PAUSE_MS;
     if (!isKnown && known?.precedes(entry, ms) === true) this.close(known, 'connection continued');
-    if (error === undefined && !isSpillBug && !this.open.has(connection)) {
+    if (error === undefined && !isBug && !this.open.has(connection)) {
       this.expensive.delete(connection);
       if (isAboutMemory(entry)) this.findings.unrecognized(entry);
       return;
@@ -269,9 +240,9 @@ export class ServerLog {
     const breach = (isKnown ? known : undefined) ?? this.breachOf(connection, entry, ms);
     this.expensive.delete(connection);
     breach.error = error ?? breach.error;
-    breach.runtimeError ??= runtimeErrorIn(entry);
+    if (panic !== undefined) breach.panics.push(panic);
     breach.failure = entry;
-    if (breach.isOnlyLarge && !isSpillBug) breach.record('failed', entry, ms);
+    if (breach.hasNoLimit && !(isBug && isAfterSpill)) breach.record('failed', entry, ms);
     else this.assign(breach, 'failed', entry, ms);
     this.close(breach, 'failed');
     remember(this.endedMs, connection, ms);
@@ -314,7 +285,8 @@ export class ServerLog {
     if (!isRepeated && !isExpected) {
       const sinceMs = ms - this.shortageMs;
       const event = { kind, entry, sinceShortageMs: sinceMs > SHORTAGE_MS ? undefined : sinceMs };
-      this.findings.event(ms, () => eventIncident(event, this.node));
+      const problems = kind === 'crashed' ? [crashProblem(crashIn(entry))] : [];
+      this.findings.event(ms, () => eventIncident(event, this.node), problems);
     }
     if (kind === 'no victim') this.noVictimMs = ms;
     this.shortageMs = kind === 'started' ? Number.NEGATIVE_INFINITY : ms;
@@ -344,22 +316,13 @@ export class ServerLog {
 
   /** Gives a statement an entry, and the earlier entries without a connection that fit it. */
   private assign(breach: LoggedBreach, kind: EntryKind, entry: LogEntry, ms: number): void {
-    this.latest = breach;
     this.unattributed.claim(breach, ms);
     breach.record(kind, entry, ms);
-    const fromMs = Math.max(ms - AFTERMATH_MS, breach.startMs ?? 0);
-    this.runtimeErrors = this.runtimeErrors.filter((error) => {
-      const connection = connectionOf(error.entry) ?? breach.connection;
-      if (error.ms < fromMs || connection !== breach.connection) return true;
-      breach.runtimeError ??= runtimeErrorIn(error.entry);
-      breach.hasInferredEntries = true;
-      return false;
-    });
   }
 
   private closeAll(outcome: LoggedBreach['outcome']): void {
     this.unattributed.release(Number.POSITIVE_INFINITY);
-    this.releaseRuntimeErrors(Number.POSITIVE_INFINITY);
+    this.releasePanics(Number.POSITIVE_INFINITY);
     for (const breach of [...this.open.values()]) this.close(breach, outcome);
   }
 
@@ -367,7 +330,7 @@ export class ServerLog {
     breach.outcome = outcome;
     breach.canSpill = this.canSpill;
     this.open.delete(breach.connection);
-    if (this.latest === breach) this.latest = undefined;
+    this.panics.claim(breach);
     if (this.victim === breach) this.victim = undefined;
     this.findings.breach(breach, this.node);
   }

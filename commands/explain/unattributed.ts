@@ -1,7 +1,7 @@
 import type { LogEntry } from '../../runner/target/evidence/log-entry.ts';
 import { LoggedBreach } from './breach.ts';
 import type { EntryKind } from './entry-kind.ts';
-import { type LimitError, runtimeErrorIn } from './limit-error.ts';
+import type { LimitError } from './limit-error.ts';
 
 /** Entries further apart than this belong to different statements, unless a start time is known. */
 export const PAUSE_MS = 60_000;
@@ -48,7 +48,6 @@ export class UnattributedEntries {
       this.release(ms - CLAIM_MS);
       part = new LoggedBreach('', entry, ms);
       part.error = error;
-      part.runtimeError = runtimeErrorIn(entry);
       this.groups.push({ part, previous: this.lastClaimant, isOther });
     }
     part.record(kind, entry, ms);

@@ -20,7 +20,9 @@ export function render(folder: RunFolder, given: RunReport): RunReport {
   const { warnings: _earlier, ...summary } = given.summary;
   const report = { ...given, summary };
   folder.write(FILES.report, JSON.stringify(report));
-  const script = report.checks.map((check) => check.evidence?.script ?? check.knownDefectScript).find(Boolean);
+  const script = report.checks
+    .map((check) => check.evidence?.script ?? check.knownDefectScript)
+    .find(Boolean);
   if (script !== undefined) folder.write(FILES.script, `${script.join('\n')}\n`);
   if (report.contract) writeFindings(folder.path, report.contract.findings, report.contract.origin);
   const warnings = [

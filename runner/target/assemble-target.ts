@@ -47,7 +47,8 @@ export async function assembleTarget(
     say: (text) => observer.say(text),
     stopping: () => observer.stopping(),
   });
-  if (onEmbeddedStore && world.version.hasEmbeddedStore) observer.say(`warning: ${onEmbeddedStore}`);
+  if (onEmbeddedStore && world.version.hasEmbeddedStore)
+    observer.say(`warning: ${onEmbeddedStore}`);
   const { memQuotaBytes } = options.memory;
   return {
     cluster: world,

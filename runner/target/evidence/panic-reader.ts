@@ -82,7 +82,7 @@ export class PanicReader {
 }
 
 /** Go prints the goroutine that crashed first. */
-function crashOf([first = '', ...rest]: readonly string[]): LoggedPanic {
+export function crashOf([first = '', ...rest]: readonly string[]): LoggedPanic {
   const entry = entryOf(first);
   if (entry !== undefined)
     return { message: '', value: entry.message, stack: entry.whole('stack') ?? '' };

@@ -1,0 +1,57 @@
+/** Passes what a log shows to the judge of the quota contract, which gives it its signatures. */
+import { ER } from '../../base/error-codes.ts';
+import { isRuntimeError } from '../../checker/contract/errors.ts';
+import type { LoggedPanic } from '../../checker/contract/execution.ts';
+import type { ContractProblem } from '../../checker/contract/finding.ts';
+import { judge } from '../../checker/contract/judge.ts';
+import { panicProblem, UNTYPED_CANCELLATION } from '../../checker/contract/panics.ts';
+import type { LogEntry } from '../../runner/target/evidence/log-entry.ts';
+import { crashOf, panicIn } from '../../runner/target/evidence/panic-reader.ts';
+import type { LoggedBreach } from './breach.ts';
+import { parseLimitError } from './limit-error.ts';
+
+/** A cheap filter: `panicIn` reads every stack of an entry. */
+const MAY_HAVE_PANIC = /panic|runtime error|spill/i;
+
+/** The panic of an entry, unless it only stops a statement at a limit or after KILL. */
+export function defectIn(entry: LogEntry): LoggedPanic | undefined {
+  const panic = entry.has(MAY_HAVE_PANIC) ? panicIn(entry) : undefined;
+  if (panic === undefined || panicProblem(panic) === undefined) return undefined;
+  const isLimit = (parseLimitError(panic.value)?.limit ?? 'spill') !== 'spill';
+  return isLimit && !closesConnection(panic) ? undefined : panic;
+}
+
+export function closesConnection(panic: LoggedPanic): boolean {
+  const problem = panicProblem(panic);
+  return problem?.kind === 'session panic' && problem.symptom !== UNTYPED_CANCELLATION;
+}
+
+/** The error of a failed statement, if it is a Go runtime error. */
+export function runtimeErrorOf(failure: LogEntry | undefined): string | undefined {
+  const error = failure?.text('err') ?? '';
+  // An error with a type, such as `[kv:1062]`, may quote any text of the user.
+  return !error.startsWith('[') && isRuntimeError(asResponse(error)) ? error : undefined;
+}
+
+export function crashIn(entry: LogEntry): LoggedPanic {
+  return crashOf((entry.text('text') ?? '').trim().split('\n'));
+}
+
+/** Worst first. */
+export function problemsOf(breach: LoggedBreach): ContractProblem[] {
+  const { sql, quota, panics, crash, error, failure, isHung } = breach;
+  const value = runtimeErrorOf(failure) ?? (error?.isPanic ? error.text : '');
+  return judge({
+    sql,
+    quotaBytes: quota,
+    // A log does not show whether any other error was the right one.
+    ending: isHung ? 'hung' : 'interrupted',
+    error: asResponse(value),
+    panics,
+    ...(crash && { crash: crashIn(crash) }),
+  });
+}
+
+function asResponse(untypedError: string): string {
+  return `${ER.UNKNOWN_ERROR} ${untypedError}`;
+}
