@@ -7,7 +7,10 @@ import { NO_RESPONSE } from '../mysql-session.ts';
 import type { RealSession } from '../mysql-source.ts';
 import type { TableJournal } from './table-journal.ts';
 
-const SETS_QUOTA = /^SET .*\btidb_mem_quota_query = (\S+?)(?:,|$)/i;
+const SETS_QUOTA = /\btidb_mem_quota_query\s*=\s*([^\s,;]+)/i;
+
+/** A repetition must not change the settings of the whole server. */
+const SETS_GLOBAL = /\bGLOBAL\b/i;
 
 /** The statements that do not end a transaction, whether they succeed or not. */
 const KEEPS_TRANSACTION = /^\W*(?:SELECT|WITH|INSERT|REPLACE|UPDATE|DELETE)\b/i;
@@ -17,6 +20,12 @@ const DIAGNOSTIC = /^(?:EXPLAIN|SHOW|SELECT @@)|information_schema/i;
 
 /** A quota from here on is no pressure: it is TiDB's default. */
 const DEFAULT_QUOTA_BYTES = 2 ** 30;
+
+export interface SessionObserver {
+  failed(record: ExecutionRecord, tookMs: number): Promise<void>;
+  /** A statement has completed under a lowered quota. It may still have leaked. */
+  completed(describe: () => ExecutionRecord): Promise<void>;
+}
 
 /**
  * A session of any case on a real TiDB. It makes a record of each statement that a memory limit
@@ -35,7 +44,7 @@ export class ObservedSession implements Session {
   constructor(
     private readonly session: RealSession,
     private readonly journal: TableJournal,
-    private readonly report: (record: ExecutionRecord, tookMs: number) => Promise<void>,
+    private readonly observer: SessionObserver,
   ) {
     this.id = session.id;
   }
@@ -45,23 +54,26 @@ export class ObservedSession implements Session {
     const wasInTransaction = this.session.isInTransaction() === true;
     this.running = sql;
     try {
-      const result = await this.session.execute(sql);
-      this.remember(sql);
+      const result = await this.session.execute(sql).finally(() => {
+        this.running = undefined;
+      });
+      if (this.isUnderPressure && KEEPS_TRANSACTION.test(sql)) {
+        await this.observer.completed(() => ({ ...this.stepsOf(sql), ending: 'completed' }));
+      }
+      this.remember(sql.trim().replace(/;$/, ''));
       return result;
     } catch (thrown) {
       const record = await this.recordOf(sql, thrown, wasInTransaction);
-      if (record !== undefined) await this.report(record, performance.now() - fromMs);
+      if (record !== undefined) await this.observer.failed(record, performance.now() - fromMs);
       if (/^COMMIT/i.test(sql)) this.past = [];
       throw thrown;
-    } finally {
-      this.running = undefined;
     }
   }
 
   /** A client that gives up on a statement leaves it running. */
   close(): void {
     if (this.running !== undefined && !this.isClosed && this.isUnderPressure) {
-      void this.report(
+      void this.observer.failed(
         { ...this.stepsOf(this.running), ending: 'timed out', error: NO_RESPONSE },
         0,
       );
@@ -75,7 +87,8 @@ export class ObservedSession implements Session {
   }
 
   private remember(sql: string): void {
-    if (/^SET /i.test(sql)) {
+    if (/^SET\s/i.test(sql)) {
+      if (SETS_GLOBAL.test(sql)) return;
       const quota = SETS_QUOTA.exec(sql)?.[1];
       if (quota !== undefined) this.quotaBytes = Math.max(0, Number(quota) || 0);
       if (quota !== undefined && !sql.includes(',')) return;
