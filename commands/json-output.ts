@@ -5,6 +5,7 @@
 
 export type { Op } from '../checker/history.ts';
 export type { QuotaReport } from '../reports/model/quota-sweep.ts';
+export type { RepeatedFindings } from '../reports/model/repeated-findings.ts';
 export type { Reproduction } from '../reports/model/reproduction.ts';
 export type { RunSummary } from '../reports/model/run-report.ts';
 export type { ShrinkReport } from '../reports/model/shrink-report.ts';

@@ -5,7 +5,8 @@ import { AMPLE_QUOTA_BYTES } from './execute/ample-quota.ts';
 import type { Executed, Pressure, Reference } from './execute/scenario-runner.ts';
 
 /** Hangs and leaks mostly need quotas far below the edge. */
-const WHOLE_RANGE_ONE_IN = 3;
+const WHOLE_RANGE_ONE_IN = 2;
+const AT_THE_EDGE_FIRST = 2;
 
 /** From 1 % of the need to all of it, each doubling is equally likely. */
 const DOUBLINGS = [10, 20, 40, 80, 160, 320, 500];
@@ -18,6 +19,7 @@ const STALL_MS = { least: 120, most: 400 };
  */
 export class PressureSteps {
   private edgeBytes: number;
+private steps = 0;
   /** How long the statement takes near the edge, so that an event can fall into any phase. */
   private tookUs: number;
 
@@ -49,7 +51,7 @@ export class PressureSteps {
         eventAt: this.percentOf(this.tookUs / 1000, 1, 90),
       };
     }
-    if (!choices.oneIn(WHOLE_RANGE_ONE_IN)) return { quotaBytes: this.edgeBytes };
+    if (this.steps++ < AT_THE_EDGE_FIRST || !choices.oneIn(WHOLE_RANGE_ONE_IN)) return { quotaBytes: this.edgeBytes };
     const perMille = choices.pick(DOUBLINGS);
     return { quotaBytes: this.percentOf(reference.needBytes / 10, perMille, 2 * perMille) };
   }

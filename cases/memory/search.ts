@@ -26,7 +26,7 @@ import type { ServerAccess } from './server-access.ts';
 import { Steering } from './steering.ts';
 
 /** Rows of the large table. More found nothing more on a real server, and fewer no wrong result. */
-const ROWS = { real: [12_000, 20_000], simulated: [1000, 2000] } as const;
+const ROWS = { real: [12_000, 12_000, 20_000], simulated: [1000, 2000] } as const;
 
 /** A round has its own tables and server settings. */
 const STATEMENTS_PER_ROUND = 30;
@@ -34,8 +34,14 @@ const STATEMENTS_PER_ROUND = 30;
 /** Statements whose plans are compared before one is chosen. */
 const CANDIDATES = 2;
 
-/** Executions of one statement, the further ones if it spills, and the first that have no event. */
-const EXECUTIONS = { least: 6, afterSpill: 8, withoutEvent: 3 };
+/**
+ * Executions of one statement, the further ones if it spills, and the first that have no event. The
+ * first round goes for breadth: a defect that needs no race shows in the first spill.
+ */
+const EXECUTIONS = {
+firstRound: { least: 2, afterSpill: 2, withoutEvent: 4 },
+later: { least: 5, afterSpill: 7, withoutEvent: 2 },
+};
 
 /** No statement takes more of the run than this, and one that needs half of it once is skipped. */
 const STATEMENT_LIMIT_US = 10 * SECOND_US;
@@ -169,10 +175,12 @@ export class MemorySearch extends CaseClient {
     const untilUs = ctx.nowUs() + STATEMENT_LIMIT_US;
     const isProfiled =
       reference.observed.tookUs >= PROFILED_US && reference.scenario.past.length === 0;
-    let allowed = EXECUTIONS.least;
+    const isFirstRound = !ctx.isVirtual && this.statements < STATEMENTS_PER_ROUND;
+const executions = isFirstRound ? EXECUTIONS.firstRound : EXECUTIONS.later;
+let allowed = executions.least;
     let hasSpilled = false;
     for (let done = 0; done < allowed && ctx.nowUs() < untilUs && !isOver(); done++) {
-      const hasEvent = done >= EXECUTIONS.withoutEvent && choices.oneIn(2);
+      const hasEvent = done >= executions.withoutEvent && choices.oneIn(2);
       const pressure = steps.next(
         hasEvent ? steering.chooseEvent(reference, this.server.events) : undefined,
       );
@@ -183,7 +191,7 @@ export class MemorySearch extends CaseClient {
       allowed += steering.learn(record, this.report(record, invokedAtUs));
       if (!hasSpilled && wroteToDisk(record)) {
         hasSpilled = true;
-        allowed += EXECUTIONS.afterSpill;
+        allowed += executions.afterSpill;
       }
     }
   }

@@ -94,7 +94,7 @@ const AGGREGATES: readonly Aggregate[] = [
 ];
 
 /** One DISTINCT makes a whole aggregation serial, so it is rare. */
-const DISTINCT_ONE_IN = 8;
+const DISTINCT_ONE_IN = 12;
 
 /** @param over the OVER clause of a window function, with a leading space */
 export function aggregateCall(

@@ -17,7 +17,7 @@ import type { Relation } from './tables.ts';
 
 /** Weights follow the number of algorithms and functions that an operator has. */
 const BUILDERS: readonly (readonly [weight: number, build: QueryBuilder])[] = [
-  [12, aggregation],
+  [16, aggregation],
   [1, wholeAggregation],
   [1, rollup],
   [4, sort],
@@ -62,7 +62,7 @@ function aggregation(generator: Generator, input: Relation): Query {
   return select({
     hint: choices.oneIn(8) ? 'STREAM_AGG()' : 'HASH_AGG()',
     id: 'MIN(t.id)',
-    terms: [...keys, ...choices.list(0, 3, () => aggregateCall(generator, input))],
+    terms: [...keys, ...choices.list(1, 4, () => aggregateCall(generator, input))],
     from: `${input.sql} t GROUP BY ${listOf(keys)}${having}`,
   });
 }
