@@ -19,7 +19,7 @@ const STALL_MS = { least: 120, most: 400 };
  */
 export class PressureSteps {
   private edgeBytes: number;
-private steps = 0;
+  private steps = 0;
   /** How long the statement takes near the edge, so that an event can fall into any phase. */
   private tookUs: number;
 
@@ -27,7 +27,7 @@ private steps = 0;
     private readonly choices: Choices,
     private readonly reference: Reference,
   ) {
-    this.edgeBytes = this.percentOf(reference.needBytes, 65, 95);
+    this.edgeBytes = this.percentOf(reference.needBytes, 70, 95);
     this.tookUs = reference.observed.tookUs;
   }
 
@@ -51,7 +51,8 @@ private steps = 0;
         eventAt: this.percentOf(this.tookUs / 1000, 1, 90),
       };
     }
-    if (this.steps++ < AT_THE_EDGE_FIRST || !choices.oneIn(WHOLE_RANGE_ONE_IN)) return { quotaBytes: this.edgeBytes };
+    if (this.steps++ < AT_THE_EDGE_FIRST || !choices.oneIn(WHOLE_RANGE_ONE_IN))
+      return { quotaBytes: this.edgeBytes };
     const perMille = choices.pick(DOUBLINGS);
     return { quotaBytes: this.percentOf(reference.needBytes / 10, perMille, 2 * perMille) };
   }

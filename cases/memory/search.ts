@@ -20,7 +20,7 @@ import {
   generateServerSettings,
   VARIED_VARIABLES,
 } from './generate/scenarios.ts';
-import { generateTables, type Tables } from './generate/tables.ts';
+import { DIGITS, generateTables, type Tables } from './generate/tables.ts';
 import { PressureSteps } from './pressure.ts';
 import type { ServerAccess } from './server-access.ts';
 import { Steering } from './steering.ts';
@@ -39,15 +39,12 @@ const CANDIDATES = 2;
  * first round goes for breadth: a defect that needs no race shows in the first spill.
  */
 const EXECUTIONS = {
-firstRound: { least: 2, afterSpill: 2, withoutEvent: 4 },
-later: { least: 5, afterSpill: 7, withoutEvent: 2 },
+  firstRound: { least: 2, afterSpill: 2, withoutEvent: 4 },
+  later: { least: 5, afterSpill: 7, withoutEvent: 2 },
 };
 
 /** No statement takes more of the run than this, and one that needs half of it once is skipped. */
 const STATEMENT_LIMIT_US = 10 * SECOND_US;
-
-/** Two profiles of the heap fit only into a slow statement. */
-const PROFILED_US = SECOND_US;
 
 const RETRY_US = SECOND_US / 2;
 
@@ -116,6 +113,10 @@ export class MemorySearch extends CaseClient {
     }
   }
 
+  private get isFirstRound(): boolean {
+    return !this.ctx.isVirtual && this.statements < STATEMENTS_PER_ROUND;
+  }
+
   private newRound(): { readonly tables: Tables; readonly server: ServerSettings } {
     const { choices } = this;
     const tables = generateTables(
@@ -137,7 +138,7 @@ export class MemorySearch extends CaseClient {
     const candidates: ExplainedScenario[] = [];
     let sql = '';
     try {
-      while (candidates.length < CANDIDATES) {
+      while (candidates.length < (this.isFirstRound ? 1 : CANDIDATES)) {
         const scenario = { ...generateScenario(generator, this.variables), server: round.server };
         sql = scenario.sql;
         candidates.push(await runner.explain(scenario));
@@ -173,11 +174,11 @@ export class MemorySearch extends CaseClient {
     const { ctx, choices, steering } = this;
     const steps = new PressureSteps(choices, reference);
     const untilUs = ctx.nowUs() + STATEMENT_LIMIT_US;
-    const isProfiled =
-      reference.observed.tookUs >= PROFILED_US && reference.scenario.past.length === 0;
-    const isFirstRound = !ctx.isVirtual && this.statements < STATEMENTS_PER_ROUND;
-const executions = isFirstRound ? EXECUTIONS.firstRound : EXECUTIONS.later;
-let allowed = executions.least;
+    // Only multiplied rows are enough to show in a profile of the heap.
+    const { sql, past } = reference.scenario;
+    const isProfiled = sql.includes(DIGITS) && past.length === 0;
+    const executions = this.isFirstRound ? EXECUTIONS.firstRound : EXECUTIONS.later;
+    let allowed = executions.least;
     let hasSpilled = false;
     for (let done = 0; done < allowed && ctx.nowUs() < untilUs && !isOver(); done++) {
       const hasEvent = done >= executions.withoutEvent && choices.oneIn(2);

@@ -14,7 +14,7 @@ const PENALTY = { hang: 12, other: 2 };
 /**
  * The most novel choice is at most this many times as likely, as some cells can never be filled.
  */
-const MAX_PREFERENCE = 4;
+const MAX_PREFERENCE = 3;
 
 /** Directs the search to empty cells of the coverage matrix, and away from known findings. */
 export class Steering {

@@ -9,6 +9,18 @@ const PLUMBING =
 
 const PANIC_FRAME = /^(?:runtime\.gopanic|panic)$/;
 
+const BLOCKED_HEADER = /^goroutine .*\[(?!running)/;
+
+/**
+ * The workers of readers, projections and joins, which remain whenever their parent is not closed.
+ */
+const PASSIVE =
+  /^created by .*(?:store\/copr|ProjectionExec|IndexLookUp|IndexMergeReader)|\)\.(?:getNewJoinResult|getProbeSideResource|waitJoinWorkers)/m;
+
+export function isPassiveWorker(stack: string): boolean {
+  return PASSIVE.test(stack);
+}
+
 /** The functions of a stack, innermost first, without their arguments. */
 export function functionsOf(stack: string): string[] {
   return stack
@@ -28,9 +40,11 @@ export function isPanicking(stack: string): boolean {
  */
 export function tidbFrames(stack: string): string[] {
   const functions = functionsOf(stack);
-  return functions
-    .slice(functions.findLastIndex((name) => PANIC_FRAME.test(name)) + 1)
-    .flatMap((name) => TIDB_FUNCTION.exec(name)?.[1] ?? []);
+  // A blocked goroutine matters where it waits, even if that is in the handler of a panic.
+  const origin = BLOCKED_HEADER.test(stack)
+    ? -1
+    : functions.findLastIndex((name) => PANIC_FRAME.test(name));
+  return functions.slice(origin + 1).flatMap((name) => TIDB_FUNCTION.exec(name)?.[1] ?? []);
 }
 
 /**

@@ -19,8 +19,8 @@ import { formatSize } from '../../base/size.ts';
 import { codeOf, isRuntimeError, quotaEnding } from './errors.ts';
 import { type ExecutionRecord, hasResult } from './execution.ts';
 import { type ContractProblem, signatureOf, symptomOfText, worstFirst } from './finding.ts';
-import { topFrame } from './go-stack.ts';
-import { suspectsAmong } from './operators.ts';
+import { isPassiveWorker, topFrame } from './go-stack.ts';
+import { holdersAmong, suspectsAmong } from './operators.ts';
 import { crashProblem, NO_PANIC, panicProblem } from './panics.ts';
 import type { SecondEvent } from './scenario.ts';
 
@@ -83,7 +83,8 @@ function partialWrite({ contents, error, session }: ExecutionRecord): ContractPr
 function panicsOf({ panics = [], error = '' }: ExecutionRecord): ContractProblem[] {
   const value = error.replace(/^\d+ /, '');
   const logged = panics.flatMap((panic) => panicProblem(panic) ?? []);
-  const distinct = [...new Map(logged.map((one) => [signatureOf(one), one])).values()];
+  const signatures = logged.map(signatureOf);
+  const distinct = logged.filter((one, at) => signatures.indexOf(signatureOf(one)) === at);
   if (distinct.length > 0 || quotaEnding(error, true) !== 'panicked') return distinct;
   const problem = panicProblem({
     message: 'the response was a Go runtime error',
@@ -162,10 +163,12 @@ function leaks(record: ExecutionRecord): ContractProblem[] {
     });
   }
   if (stacks.length > 0) {
+    const stuck = stacks.find((stack) => !isPassiveWorker(stack));
     problems.push({
       kind: 'leak',
       rule: 'quota.no-leak.goroutines',
-      symptom: `goroutines in ${topFrame(stacks[0] ?? '', EXECUTOR)}`,
+      symptom: stuck === undefined ? 'goroutines' : `goroutines at ${topFrame(stuck, EXECUTOR)}`,
+      ...(stuck === undefined && { suspects: suspectsOf(record) }),
       expected: 'no goroutine of the statement remains after its connection has closed',
       observed: 'the statement left goroutines that stay blocked',
       stack: stacks.join('\n\n'),
@@ -211,7 +214,9 @@ function untrackedMemory(record: ExecutionRecord): ContractProblem | undefined {
   return {
     kind: 'excess memory',
     rule: 'quota.enforced',
-    symptom: `untracked in ${topFrame(stack, EXECUTOR)}`,
+    // The stack is that of the allocation, which is seldom in the operator that keeps the rows.
+    symptom: 'untracked',
+    suspects: holdersAmong(record.operators),
     expected: 'the memory that a statement holds counts against its quota',
     observed: `the statement held at least ${formatSize(bytes)}, of which it tracked ${formatSize(memoryBytes)}`,
     stack,

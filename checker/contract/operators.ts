@@ -45,3 +45,11 @@ export function suspectsAmong(
   ];
   return candidates.find(({ length }) => length > 0) ?? operators;
 }
+
+const WITHOUT_TRACKER: readonly string[] = ['Window', 'Shuffle'];
+
+/** The operators that may hold untracked memory. */
+export function holdersAmong(operators: readonly string[] = []): readonly string[] {
+  const untracked = operators.filter((name) => WITHOUT_TRACKER.includes(name));
+  return untracked.length > 0 ? untracked : suspectsAmong(operators);
+}

@@ -50,6 +50,11 @@ export async function savedFindings(
   const findings = saved.findings.filter((finding) => !isOne || finding.name === basename(path));
   if (findings.length === 0)
     throw new UsageError(`no finding ${name}: see ${join(saved.folder, FILES.findings)}`);
+  if (findings.every(({ scenario }) => scenario === undefined || scenario.lacksRows)) {
+    throw new UsageError(
+      `the rows of its tables were not saved, so no finding can be repeated: ${join(saved.folder, FILES.findings)}/*/issue.md has the command that finds each again`,
+    );
+  }
   // The evidence and the password of one server are not those of another.
   const where =
     given.target === undefined ? { ...saved.where, ...given } : { ...given, target: given.target };

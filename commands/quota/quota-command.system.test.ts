@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect, test } from 'vitest';
 import { withPage } from '../../testing/browser.ts';
+import { wavetankIn } from '../../testing/command-line.ts';
 import { GROUPS, quotaCommand, SORT } from '../../testing/quota-command.ts';
 import { startExistingMariaDb } from '../../testing/servers/existing-mariadb.ts';
 import { startHaproxy } from '../../testing/servers/haproxy.ts';
@@ -56,4 +57,15 @@ test('MariaDB is refused, because it has no such quota', async () => {
   );
   expect(exitCode).toBe(2);
   expect(stderr).toMatch(/is MariaDB [\d.]+, which has no memory quota for a query/);
+  const run = await wavetankIn(
+    folder,
+    'run',
+    'memory',
+    `--target=mysql://root@127.0.0.1:${mariadb.port}`,
+    '--yes',
+  );
+  expect(run).toMatchObject({
+    exitCode: 2,
+    stderr: expect.stringContaining('has no memory quota'),
+  });
 });

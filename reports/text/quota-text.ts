@@ -1,3 +1,4 @@
+import { counted } from '../../base/counted.ts';
 import { checkCounts, isNotExercised, whyNotExercised } from '../check-counts.ts';
 import { findingsLines } from '../findings/findings-text.ts';
 import type { QuotaReport, TargetSweep } from '../model/quota-sweep.ts';
@@ -5,6 +6,7 @@ import {
   conclusionsOf,
   ESTIMATE_NOTICE,
   labelOf,
+  type QuotaRow,
   quotaRows,
   summaryOf,
   verdictLabel,
@@ -35,8 +37,32 @@ export function renderQuotaText(report: QuotaReport, options: TextOptions): stri
   return `${joined(parts, '\n\n')}\n`;
 }
 
-function table({ targets, isEstimate }: QuotaReport): string {
-  const rows = quotaRows(targets);
+function table(report: QuotaReport): string {
+  const all = quotaRows(report.targets);
+  const isRepetitive = (at: number): boolean =>
+    [-2, -1, 0, 1].every((by) => isCleanlyCancelled(all[at + by]));
+  const rows = all.filter((_, at) => !isRepetitive(at));
+  const omitted = all.length - rows.length;
+  return joined([
+    tableOf(rows, report),
+    omitted > 0 && `not shown: ${counted(omitted, 'quota')} at which every round was cancelled`,
+  ]);
+}
+
+function isCleanlyCancelled(row: QuotaRow | undefined): boolean {
+  return (
+    row !== undefined &&
+    row.remedy === undefined &&
+    row.cells
+      .flat()
+      .every(
+        ({ ending, session, leakedFiles, loggedPanic }) =>
+          ending === 'cancelled' && session === 'usable' && !leakedFiles && !loggedPanic,
+      )
+  );
+}
+
+function tableOf(rows: readonly QuotaRow[], { targets, isEstimate }: QuotaReport): string {
   if (rows.length === 0) return '';
   const labels = rows.map((row) => labelOf(row).replace(' with ', ' with\n'));
   if (targets.length === 1) {

@@ -40,7 +40,9 @@ function signatureOfCheck({ name, cause, rule, variant }: SummaryCheck): string 
 }
 
 /** The signatures of a run: that of the deciding check, and those of the other violations. */
-export function signaturesOf(summary: DecidedRun & Pick<RunSummary, 'headline'>): Signatures {
+export function signaturesOf(
+  summary: DecidedRun & Pick<RunSummary, 'findings' | 'headline'>,
+): Signatures {
   const { verdict, cause, checks, headline } = summary;
   if (verdict === 'valid') return { signature: '' };
   const deciding = decidingCheckOf(summary);
@@ -51,7 +53,12 @@ export function signaturesOf(summary: DecidedRun & Pick<RunSummary, 'headline'>)
     deciding?.rule === undefined
       ? signatureOfSeed({ check: deciding?.name ?? 'run', cause, ...(headline && { headline }) })
       : signatureOfCheck(deciding);
-  return { signature, ...(also.length > 0 && { also }) };
+  // A check names only its worst finding, and a new one must not hide behind a known one.
+  const found = (summary.findings ?? [])
+    .filter(({ isExpected }) => !isExpected)
+    .map(({ rule, name }) => `${rule}: ${name}`);
+  const others = [...new Set([...also, ...found])].filter((other) => other !== signature);
+  return { signature, ...(others.length > 0 && { also: others }) };
 }
 
 /** Older releases stored no signature. Their headline, if they had one, names the violated rule. */

@@ -86,7 +86,7 @@ export function multiplied({ choices }: Generator, input: Relation): Query {
     id: 't.id * 10 + u.d',
     terms: [
       termOf(choices, input),
-      { sql: `CONCAT(u.d, REPEAT(${sql}, ${choices.between(2, 12)}))`, kind: 'wide' },
+      { sql: `CONCAT(u.d, REPEAT(${sql}, ${choices.between(4, 20)}))`, kind: 'wide' },
     ],
     from: `${input.sql} t JOIN ${DIGITS} u ON u.d < ${choices.between(2, 5)}`,
   });

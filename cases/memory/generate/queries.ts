@@ -10,6 +10,7 @@ import {
   type Query,
   type QueryBuilder,
   select,
+  type Term,
   termsOf,
   totalOrder,
 } from './query.ts';
@@ -17,7 +18,7 @@ import type { Relation } from './tables.ts';
 
 /** Weights follow the number of algorithms and functions that an operator has. */
 const BUILDERS: readonly (readonly [weight: number, build: QueryBuilder])[] = [
-  [16, aggregation],
+  [18, aggregation],
   [1, wholeAggregation],
   [1, rollup],
   [4, sort],
@@ -57,12 +58,24 @@ export function checksum(query: Query): Query {
 
 function aggregation(generator: Generator, input: Relation): Query {
   const { choices } = generator;
-  const keys = keysOf(choices, input);
+  // Only an aggregation with many groups holds enough to spill.
+  const spread: Term[] = choices.oneIn(4)
+    ? []
+    : [
+        {
+          sql: `t.id % ${Math.floor(generator.tables.rows / choices.between(1, 3))}`,
+          kind: 'integer',
+        },
+      ];
+  const keys = [...keysOf(choices, input), ...spread];
   const having = choices.oneIn(8) ? ' HAVING COUNT(*) < 3' : '';
   return select({
     hint: choices.oneIn(8) ? 'STREAM_AGG()' : 'HASH_AGG()',
     id: 'MIN(t.id)',
-    terms: [...keys, ...choices.list(1, 4, () => aggregateCall(generator, input))],
+    terms: [
+      ...choices.some(keys, 0, 2),
+      ...choices.list(1, 3, () => aggregateCall(generator, input)),
+    ],
     from: `${input.sql} t GROUP BY ${listOf(keys)}${having}`,
   });
 }

@@ -9,7 +9,7 @@ export interface Generator {
   readonly isSimulated: boolean;
 }
 
-/** A query with one right result. Its first column is the unique `id`. */
+/** A query with one right result. One of its columns is the unique `id`. */
 export interface Query {
   readonly sql: string;
   readonly columns: readonly Column[];
@@ -76,7 +76,7 @@ interface Select {
 }
 
 export function select({ hint, id = 't.id', terms, from }: Select): Query {
-  const items = [`${id} AS id`, ...terms.map(({ sql }, at) => `${sql} AS c${at}`)];
+  const items = [...terms.map(({ sql }, at) => `${sql} AS c${at}`), `${id} AS id`];
   return {
     sql: `SELECT ${hint ? `/*+ ${hint} */ ` : ''}${items.join(', ')} FROM ${from}`,
     columns: terms.map(({ kind }, at) => ({ name: `c${at}`, kind })),

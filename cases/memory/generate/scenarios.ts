@@ -11,10 +11,11 @@ const VARIABLES: readonly (readonly [
   oneIn: number,
   values: readonly (string | number)[],
 ])[] = [
-  ['tidb_executor_concurrency', 2, [1, 2, 2, 16]],
+  ['tidb_executor_concurrency', 2, [1, 2, 2, 3, 16]],
   ['tidb_max_chunk_size', 2, [32, 128, 128, 4096]],
   ['tidb_distsql_scan_concurrency', 5, [1, 2]],
-  ['tidb_max_paging_size', 2, [128, 1024]],
+  // With small pages an operator sees its input arrive, as it does with a large table.
+  ['tidb_max_paging_size', 1, [128, 128, 1024, 50000]],
   ['tidb_enable_paging', 16, ['OFF']],
   ['tidb_enable_rate_limit_action', 8, ['ON']],
   ['tidb_enable_parallel_hashagg_spill', 16, ['OFF']],
@@ -53,7 +54,7 @@ export function generateScenario(generator: Generator, known: ReadonlySet<string
     };
   };
   const statement = choices.weighted<Pick<Scenario, 'sql' | 'past'>>([
-    [15, () => ({ ...query(), past: [] })],
+    [18, () => ({ ...query(), past: [] })],
     [2, () => ({ ...query(), ...inTransaction() })],
     [3, () => ({ sql: generateWrite(generator), ...inTransaction() })],
     [2, () => ({ sql: generateLockingRead(generator), ...inTransaction() })],

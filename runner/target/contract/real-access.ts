@@ -42,7 +42,9 @@ export class RealAccess implements ServerAccess {
     const endProfile = measuresHeap ? await this.monitor.profileHeap() : undefined;
     return async () => {
       const liveMemory = await endProfile?.();
-      const figures = await usage.after(observer).catch(ignoreFailure);
+      const read = () => usage.after(observer).catch(ignoreFailure);
+      // The server sends the last row before it adds the statement to its summary.
+      const figures = (await read()) ?? (await sleep(2 * WORKERS_MS).then(read));
       observer.close();
       this.hasSpilled ||= (figures?.diskBytes ?? 0) > 0;
       return { ...figures, ...(liveMemory && { liveMemory }) };

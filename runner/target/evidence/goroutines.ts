@@ -1,6 +1,11 @@
 /** The goroutines of statements in a dump of `/debug/pprof/goroutine?debug=2`. */
 
-import { functionsOf, tidbFrames } from '../../../checker/contract/go-stack.ts';
+import {
+  functionsOf,
+  isPassiveWorker,
+  tidbFrames,
+  topFrame,
+} from '../../../checker/contract/go-stack.ts';
 import { groupBy } from '../../../reports/group-by.ts';
 
 export interface Goroutine {
@@ -59,8 +64,7 @@ const STACKS_SHOWN = 6;
 /** Each distinct stack once, with its number: the connection's, then operators', then readers'. */
 export function distinctStacks(goroutines: readonly Goroutine[]): string[] {
   const rankOf = ({ role, stack }: Goroutine): string => {
-    const operator = tidbFrames(stack).find((frame) => frame.startsWith('executor'));
-    return role === 'connection' ? '' : (operator ?? `~${tidbFrames(stack)[0]}`);
+    return role === 'connection' ? '' : `${Number(isPassiveWorker(stack))} ${topFrame(stack)}`;
   };
   const ordered = goroutines.toSorted((a, b) => (rankOf(a) < rankOf(b) ? -1 : 1));
   return [...groupBy(ordered, ({ stack }) => stack)]

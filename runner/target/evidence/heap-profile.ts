@@ -1,4 +1,7 @@
-/** The memory of statements in profiles of `/debug/pprof/heap?gc=1&debug=1`. */
+/** The memory of statements in the profiles of `/debug/pprof/heap`. */
+import { gunzipSync } from 'node:zlib';
+import { Profile } from 'pprof-format';
+import { cached } from '../../../base/cached.ts';
 import type { LiveMemory } from '../../../checker/contract/execution.ts';
 
 interface Site {
@@ -6,55 +9,70 @@ interface Site {
   live: number;
   /** Bytes since the start of the process. */
   allocated: number;
-  readonly text: string;
 }
 
-/** The allocations of executors, by the addresses of their stacks. */
+/** The allocations of executors, by their stacks. */
 export type HeapProfile = ReadonlyMap<string, Site>;
 
-const RECORD = /^\d+: (\d+) \[(\d+): (\d+)\] @ (0x.*)/m;
+/** The positions of a sample's values. Source: Go `runtime/pprof/protomem.go`. */
+const ALLOC_SPACE = 1;
+const INUSE_SPACE = 3;
 
-export function parseHeapProfile(profile: string): HeapProfile {
-  // The header has twice the sampling interval. Source: Go `runtime/pprof/pprof.go`.
-  const interval = Number(/@ heap\/(\d+)/.exec(profile)?.[1]) / 2;
+/** Enough frames to reach the operator, and few enough to be the same under any parent. */
+const FRAMES = 12;
+
+export function parseHeapProfile(compressed: Uint8Array): HeapProfile {
+  const profile = Profile.decode(gunzipSync(compressed));
+  const { strings } = profile.stringTable;
+  const functions = new Map(
+    profile.function.map(({ id, name, filename }) => [
+      id,
+      `${strings[Number(name)]}\n\t${strings[Number(filename)]}`,
+    ]),
+  );
+  const locations = new Map(
+    profile.location.map(({ id, line }) => [
+      id,
+      line.map((one) => `${functions.get(one.functionId)}:${one.line}`).join('\n'),
+    ]),
+  );
   const sites = new Map<string, Site>();
-  for (const text of profile.split('\n\n')) {
+  for (const { locationId, value } of profile.sample) {
+    const stack = locationId
+      .slice(0, FRAMES)
+      .map((id) => locations.get(id))
+      .join('\n');
     // The embedded store's caches would be in TiKV's process.
-    if (!text.includes('/executor') || text.includes('unistore')) continue;
-    const [, live, objects, allocated, addresses] = RECORD.exec(text) ?? [];
-    if (addresses === undefined || objects === '0') continue;
-    // A small object is less likely to be sampled, so it stands for more.
-    const scale = 1 / (1 - Math.exp(-Number(allocated) / Number(objects) / interval));
-    const site = sites.get(addresses) ?? { live: 0, allocated: 0, text };
-    site.live += scale * Number(live);
-    site.allocated += scale * Number(allocated);
-    sites.set(addresses, site);
+    if (!stack.includes('/executor') || stack.includes('unistore')) continue;
+    const site = cached(sites, stack, () => ({ live: 0, allocated: 0 }));
+    site.live += Number(value[INUSE_SPACE]);
+    site.allocated += Number(value[ALLOC_SPACE]);
   }
   return sites;
 }
 
 /**
- * A lower bound of the memory that a statement held between two collections. Go counts all that is
- * allocated during a collection as live, so only what was allocated before the first is certain.
+ * A lower bound of the most memory that a statement held between two collections. Go counts all
+ * that is allocated during a collection as live, so only what is older than the previous is
+ * certain.
  *
- * @param before from before the statement
+ * @param profiles in order, the first from before the statement
  */
-export function heldBetween(
-  before: HeapProfile,
-  first: HeapProfile,
-  second: HeapProfile,
-): LiveMemory {
-  let bytes = 0;
-  let largest = { held: 0, text: '' };
-  for (const [addresses, { live, allocated, text }] of second) {
-    const recent = allocated - (first.get(addresses)?.allocated ?? 0);
-    const held = Math.max(0, live - recent - (before.get(addresses)?.live ?? 0));
-    bytes += held;
-    if (held > largest.held) largest = { held, text };
-  }
-  const frames = [...largest.text.matchAll(/^#\t0x\w+\t(.+?)\+0x\w+\t+(.+)/gm)];
-  return {
-    bytes: Math.round(bytes),
-    stack: frames.map(([, name, file]) => `${name}\n\t${file}`).join('\n'),
-  };
+export function peakHeld(profiles: readonly HeapProfile[]): LiveMemory | undefined {
+  const [before] = profiles;
+  const held = profiles.slice(2).map((profile, at): LiveMemory => {
+    const sites = [...profile].map(([stack, { live, allocated }]) => {
+      const recent = allocated - (profiles[at + 1]?.get(stack)?.allocated ?? 0);
+      return { stack, bytes: Math.max(0, live - recent - (before?.get(stack)?.live ?? 0)) };
+    });
+    return {
+      bytes: sites.reduce((sum, { bytes }) => sum + bytes, 0),
+      stack: largest(sites)?.stack ?? '',
+    };
+  });
+  return largest(held);
+}
+
+function largest(all: readonly LiveMemory[]): LiveMemory | undefined {
+  return all.toSorted((a, b) => b.bytes - a.bytes)[0];
 }

@@ -4,7 +4,7 @@ import type { Source, Sources } from '../../../checker/contract/contract-checker
 import type { Aftermath, LiveMemory } from '../../../checker/contract/execution.ts';
 import { topFrame } from '../../../checker/contract/go-stack.ts';
 import { distinctStacks, type Goroutine } from './goroutines.ts';
-import { heldBetween } from './heap-profile.ts';
+import { parseHeapProfile, peakHeld } from './heap-profile.ts';
 import type { LogWatch } from './log-watch.ts';
 import { PanicReader } from './panic-reader.ts';
 import type { SpillWatch } from './spill-watch.ts';
@@ -32,6 +32,8 @@ export interface Patience {
 }
 
 const PATIENCE: Patience = { firstMs: 4000, againMs: 150, busyMs: 20_000 };
+
+const MAX_PROFILES = 30;
 
 type Leak = Pick<Aftermath, 'leakedFiles' | 'leakedGoroutines'>;
 
@@ -153,21 +155,21 @@ export class ServerMonitor<Origin> {
    */
   async profileHeap(): Promise<() => Promise<LiveMemory | undefined>> {
     const { status } = this.evidence;
-    const before = await status?.heap();
-    let isOver = false;
+    const profiles = [await status?.heap()];
+    let isOver = status === undefined;
     const sample = async (): Promise<LiveMemory | undefined> => {
-      let peak: LiveMemory | undefined;
       // Each profile costs the server a collection, so they become rarer.
-      for (let first = before, pauseMs = 10; before && first && !isOver; pauseMs *= 1.5) {
+      for (let pauseMs = 5; !isOver && profiles.length < MAX_PROFILES; pauseMs *= 1.5) {
         await sleep(Math.min(pauseMs, this.patience.firstMs));
-        const second = await status?.heap();
-        const held = second && heldBetween(before, first, second);
-        const running = (await this.newGoroutines()).filter(({ role }) => role === 'connection');
+        const [profile, goroutines] = await Promise.all([status?.heap(), this.newGoroutines()]);
         // A profile does not tell whose memory it is.
-        if (held && running.length <= 1 && held.bytes >= (peak?.bytes ?? 0)) peak = held;
-        first = second;
+        if (goroutines.filter(({ role }) => role === 'connection').length <= 1)
+          profiles.push(profile);
       }
-      return peak;
+      const isComplete = profiles.length > 2 && profiles.every((profile) => profile !== undefined);
+      return isComplete
+        ? peakHeld(profiles.map((profile) => parseHeapProfile(profile as Buffer)))
+        : undefined;
     };
     const sampled = sample();
     return () => {

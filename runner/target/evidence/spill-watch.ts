@@ -35,9 +35,10 @@ export class SpillWatch {
 
   /** Whether it is the server's folder: the server names it, or it has changed since. */
   belongsTo(configuredPath: string | undefined): boolean {
-    const modifiedMs = this.readModifiedMs();
-    if (modifiedMs === undefined) return false;
-    return this.folder === configuredPath || modifiedMs !== this.modifiedMs;
+    return (
+      this.folder === configuredPath ||
+      (this.readModifiedMs() ?? this.modifiedMs) !== this.modifiedMs
+    );
   }
 
   private readModifiedMs(): number | undefined {

@@ -1,6 +1,5 @@
 import { UsageError } from '../../../base/usage-error.ts';
 import { type Goroutine, statementGoroutines } from './goroutines.ts';
-import { type HeapProfile, parseHeapProfile } from './heap-profile.ts';
 
 const RESPONSE_MS = 10_000;
 
@@ -14,7 +13,7 @@ export class StatusPort {
    * TiDB encodes its addresses. Another server's goroutines would confirm nothing.
    */
   async assertBelongsTo(tmpStoragePath: string | undefined): Promise<void> {
-    const settings = await this.get('/settings');
+    const settings = (await this.get('/settings'))?.toString();
     const remedy = 'name the host and status-port of the server in --target';
     if (settings?.includes('"tmp-storage-path"') !== true) {
       throw new UsageError(
@@ -27,21 +26,20 @@ export class StatusPort {
 
   async goroutines(): Promise<Goroutine[] | undefined> {
     const dump = await this.get('/debug/pprof/goroutine?debug=2');
-    return dump === undefined ? undefined : statementGoroutines(dump);
+    return dump === undefined ? undefined : statementGoroutines(dump.toString());
   }
 
-  /** Makes the server collect its garbage first. */
-  async heap(): Promise<HeapProfile | undefined> {
-    const profile = await this.get('/debug/pprof/heap?gc=1&debug=1');
-    return profile === undefined ? undefined : parseHeapProfile(profile);
+  /** A compressed profile, for which the server collects its garbage first. */
+  heap(): Promise<Buffer | undefined> {
+    return this.get('/debug/pprof/heap?gc=1');
   }
 
-  private async get(path: string): Promise<string | undefined> {
+  private async get(path: string): Promise<Buffer | undefined> {
     try {
       const signal = AbortSignal.timeout(RESPONSE_MS);
       const response = await fetch(`http://${this.address}${path}`, { signal, redirect: 'error' });
-      const text = await response.text();
-      return response.ok ? text : undefined;
+      const body = Buffer.from(await response.arrayBuffer());
+      return response.ok ? body : undefined;
     } catch {
       return undefined;
     }

@@ -1,0 +1,155 @@
+/** The files of `testdata/` are excerpts of the log and the goroutine dumps of TiDB v8.5.0. */
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { notExamined } from '../../../checker/contract/contract-checker.ts';
+import type { ExecutionRecord } from '../../../checker/contract/execution.ts';
+import { signatureOf } from '../../../checker/contract/finding.ts';
+import { judge } from '../../../checker/contract/judge.ts';
+import { statementGoroutines } from './goroutines.ts';
+import { peakHeld } from './heap-profile.ts';
+import { type EvidenceSources, ServerMonitor } from './server-monitor.ts';
+import { SpillWatch } from './spill-watch.ts';
+
+const recorded = (name: string): string =>
+  readFileSync(new URL(`testdata/${name}`, import.meta.url), 'utf8');
+const IDLE = recorded('idle.goroutines');
+const HANG = recorded('sort-hang.goroutines');
+const LEAK = recorded('topn-leak.goroutines');
+
+/** A server that gives the dumps of `dumps` in turn, and then keeps giving the last. */
+async function watched(evidence: Partial<EvidenceSources> = {}) {
+  const folder = mkdtempSync(join(tmpdir(), 'wavetank-monitor-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const spill = (name: string): void => writeFileSync(join(folder, name), '');
+  spill('_dir.lock');
+  const dumps: string[] = [];
+  const goroutines = async () =>
+    statementGoroutines(`${IDLE}\n${(dumps.length > 1 ? dumps.shift() : dumps[0]) ?? ''}`);
+  const monitor = new ServerMonitor<string>(
+    {
+      logs: [],
+      spills: new SpillWatch(folder),
+      status: { address: 'db:10080', goroutines, heap: async () => undefined },
+      tmpStoragePath: folder,
+      othersMayBeSpilling: async () => false,
+      ...evidence,
+    },
+    { firstMs: 30, againMs: 3, busyMs: 100 },
+  );
+  await monitor.ignorePresent();
+  return { monitor, dumps, spill };
+}
+
+function signaturesOf(seen: Partial<ExecutionRecord> | undefined): string[] {
+  return judge({ sql: 'SELECT 1', quotaBytes: 1024, ending: 'cancelled', ...seen }).map(
+    signatureOf,
+  );
+}
+
+async function logged(text: string): Promise<Partial<ExecutionRecord>> {
+  const { monitor } = await watched();
+  for (const line of text.split('\n')) monitor.reader.push(line);
+  return monitor.logged();
+}
+
+test('the panics of a clean cancellation are read, and are no finding', async () => {
+  const seen = await logged(recorded('cancellation.log'));
+  expect(seen.panics?.length).toBeGreaterThanOrEqual(2);
+  expect(signaturesOf(seen)).toEqual([]);
+});
+
+test('the same panic is a finding if it reaches the loop of the connection', async () => {
+  const seen = { ...(await logged(recorded('session-panic.log'))), session: 'closed' } as const;
+  expect(signaturesOf(seen)).toEqual([
+    'session panic: session.session.SetMemoryFootprintChangeHook',
+  ]);
+});
+
+test('a panic with any other text is a finding, and the log names the operator that spilled', async () => {
+  const seen = await logged(recorded('worker-panic.log'));
+  expect(signaturesOf(seen)).toEqual(['worker panic: serialization.SerializeInterface']);
+  expect(seen.spilledBy).toEqual(['HashAgg']);
+});
+
+test('a panic that nothing recovers is a dead server, with the frame of its goroutine', async () => {
+  const seen = await logged(`panic: close of closed channel\n\n${HANG}`);
+  expect(signaturesOf(seen)).toEqual(['dead server: sortexec.SortExec.Close']);
+});
+
+test('a statement hangs if its goroutines stay blocked in the same places', async () => {
+  const { monitor, dumps } = await watched();
+  dumps.push(HANG);
+  const blocked = (await monitor.blockedStacks(true)) ?? [];
+  expect(signaturesOf({ ending: 'hung', blocked })).toEqual(['hang: sortexec.SortExec.Close']);
+});
+
+test.each([
+  ['a worker can run', [`${HANG}\n${LEAK.replace(/\[.*\]:/, '[runnable]:')}`]],
+  [
+    'it waits for a store',
+    [HANG.replace(/\n.*/, '\ngithub.com/tikv/client-go/v2/internal/client.sendBatchRequest()')],
+  ],
+  ['it has moved on', [HANG, HANG.replace('(*SortExec).Close', '(*SortExec).Next')]],
+  ['it has ended', [HANG, HANG, '']],
+])('a statement does not hang if %s', async (_, series) => {
+  const { monitor, dumps } = await watched();
+  dumps.push(...series);
+  expect(await monitor.blockedStacks(true)).toBeUndefined();
+});
+
+test('files and goroutines count once, for the execution that left them', async () => {
+  const { monitor, dumps, spill } = await watched();
+  spill('chunk-1');
+  await monitor.attribute('first');
+  dumps.push(LEAK);
+  const leaks = await monitor.leaks('second');
+  expect(leaks.get('first')).toEqual({ leakedFiles: 1 });
+  expect(signaturesOf({ ...leaks.get('second'), operators: ['TopN'] })).toEqual([
+    'leak: goroutines in TopN',
+  ]);
+  expect((await monitor.leaks('third')).size).toBe(0);
+});
+
+test('workers that end a little after their statement are no leak', async () => {
+  const { monitor, dumps } = await watched();
+  dumps.push(LEAK, '');
+  expect((await monitor.leaks('first')).size).toBe(0);
+});
+
+test('the files and goroutines of a hung statement count against no later one', async () => {
+  const { monitor, dumps, spill } = await watched();
+  dumps.push(HANG);
+  spill('chunk-1');
+  await monitor.ignorePresent();
+  spill('chunk-2');
+  expect(await monitor.blockedStacks(true)).toBeUndefined();
+  expect([...(await monitor.leaks('later'))]).toEqual([['later', { leakedFiles: 1 }]]);
+});
+
+test('what another statement may own is no finding, and the result says so', async () => {
+  const { monitor, dumps, spill } = await watched({ othersMayBeSpilling: async () => true });
+  spill('chunk-1');
+  expect((await monitor.leaks('first')).size).toBe(0);
+  dumps.push(HANG);
+  expect((await monitor.leaks('second')).size).toBe(0);
+  expect(notExamined(monitor.sources(true))).toEqual([
+    expect.stringContaining('add --log'),
+    expect.stringContaining('may belong to another session'),
+    expect.stringContaining('a statement was still running'),
+  ]);
+});
+
+test('only memory of this statement that survives a whole collection counts as held', () => {
+  const profile = (kept: number, garbage: number) =>
+    new Map([
+      ['kept', { live: 500 + kept, allocated: 500 + kept }],
+      ['garbage', { live: Math.min(garbage, 900), allocated: garbage }],
+    ]);
+  expect(peakHeld([profile(0, 0), profile(70, 1000), profile(90, 2000)])).toEqual({
+    bytes: 70,
+    stack: 'kept',
+  });
+  expect(peakHeld([profile(0, 0), profile(70, 1000)])).toBeUndefined();
+});

@@ -1,0 +1,107 @@
+/** Runs if a `tidb-server` is on the PATH. The defects are those of v8.5.0. */
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { Choices } from '../../../cases/choices.ts';
+import type { Reference } from '../../../cases/memory/execute/scenario-runner.ts';
+import { generateTables } from '../../../cases/memory/generate/tables.ts';
+import type { ContractFinding } from '../../../checker/contract/finding.ts';
+import type { Scenario } from '../../../checker/contract/scenario.ts';
+import { Rng } from '../../../cluster/sim/rng.ts';
+import type { RunReport } from '../../../reports/model/run-report.ts';
+import { wavetankIn } from '../../../testing/command-line.ts';
+import { optionalProgram } from '../../../testing/servers/system-package.ts';
+import { Repeater } from './repeater.ts';
+
+const { setup } = generateTables(new Choices(new Rng('1', 'tables')), 12_000);
+const SORT = 'SELECT id, note FROM t1 ORDER BY note, id';
+const SMALL_PAGES = 'SET tidb_max_paging_size = 128, tidb_max_chunk_size = 128';
+
+function target(): string {
+  optionalProgram('tidb-server', 'put a tidb-server v8.5.0 on the PATH');
+  return `processes:${join(import.meta.dirname, '../../../examples/tidb-server.yaml')}`;
+}
+
+function withServer(work: (repeater: Repeater) => Promise<void>): Promise<void> {
+  return Repeater.using({ target: target() }, { say() {}, stopping: () => false }, work);
+}
+
+async function referenceOf(repeater: Repeater, steps: Partial<Scenario>): Promise<Reference> {
+  const reference = await repeater.referenceOf({
+    setup,
+    settings: [SMALL_PAGES],
+    past: [],
+    sql: SORT,
+    quotaBytes: 0,
+    ...steps,
+  });
+  return typeof reference === 'string' ? expect.unreachable(reference) : reference;
+}
+
+test('text, a prepared statement and a cursor deliver all rows', () =>
+  withServer(async (repeater) => {
+    for (const protocol of ['text', 'prepared', 'cursor'] as const) {
+      expect((await referenceOf(repeater, { protocol })).record.rows).toBe(12_000);
+    }
+  }));
+
+/** Each with its quota as a share of the need. */
+const DEFECTS: readonly (readonly [string, number, Partial<Scenario>])[] = [
+  [
+    'wrong result: missing rows in HashAgg',
+    0.7,
+    { sql: 'SELECT ROUND(STDDEV_POP(n)) FROM t1 GROUP BY note' },
+  ],
+  [
+    'worker panic: serialization.SerializeInterface',
+    0.6,
+    { sql: 'SELECT JSON_LENGTH(JSON_ARRAYAGG(label)) FROM t1 GROUP BY note' },
+  ],
+  [
+    'hang: sortexec.SortExec.Close',
+    0.15,
+    { settings: ['SET tidb_executor_concurrency = 16, tidb_max_chunk_size = 32'] },
+  ],
+  ['leak: temporary files in Sort', 0.6, { server: { tmpStorageQuotaBytes: 50_000 } }],
+];
+
+test('the log, the temporary storage and the status port show the defects without any flag', ({
+  skip,
+}) =>
+  withServer(async (repeater) => {
+    if (repeater.world.version.name !== 'TiDB v8.5.0') skip();
+    for (const [signature, share, steps] of DEFECTS) {
+      const reference = await referenceOf(repeater, steps);
+      const scenario = {
+        ...reference.scenario,
+        quotaBytes: Math.ceil(share * reference.needBytes),
+      };
+      const { rate, others } = await repeater.execute(
+        { signature } as ContractFinding,
+        { ...reference, scenario },
+        ({ failed }) => failed > 0,
+      );
+      expect.soft(rate.failed, `${signature}, but ${others}`).toBe(1);
+    }
+  }));
+
+test('run memory exceeds quotas, fills its matrix, and sees all the evidence', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'wavetank-tidb-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const { stdout } = await wavetankIn(
+    folder,
+    'run',
+    'memory',
+    `--target=${target()}`,
+    '--for=5s',
+    '--seed=1',
+    '--json',
+  );
+  const { summary, contract }: RunReport = JSON.parse(
+    readFileSync(join(folder, JSON.parse(stdout).runDir, 'report.json'), 'utf8'),
+  );
+  expect(summary.coverage?.breaches.total).toBeGreaterThan(0);
+  expect(contract?.matrix.length).toBeGreaterThan(0);
+  expect(contract?.notExamined).toEqual([]);
+});
