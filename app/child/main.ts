@@ -3,6 +3,7 @@
  * sockets, and then leaves the application to Node's own module loader.
  */
 
+import { interceptLogTransports } from './log-transports.ts';
 import { syncBuiltinESMExports } from 'node:module';
 import { readFrom, writeTo } from '../link/descriptor.ts';
 import type { Pipe } from '../link/link.ts';
@@ -32,6 +33,7 @@ function start(settings: ChildSettings): void {
   interceptGlobals(patches, globalThis);
   interceptIdentity(patches, own);
   interceptExit(patches, own);
+  interceptLogTransports(patches);
   syncBuiltinESMExports();
   ownAllCode(own);
   timerHook().enable();

@@ -1,3 +1,5 @@
+import { interceptTls } from './tls.ts';
+import { normalized } from './socket-arguments.ts';
 import type { Server, Socket } from 'node:net';
 import { isDatabaseHost, isLocal } from './address.ts';
 import { fetchIn } from './fetch.ts';
@@ -5,13 +7,6 @@ import { listen } from './listen.ts';
 import type { Callback, InterceptedCall, Patches, Realm } from './patches.ts';
 
 const net = process.getBuiltinModule('node:net');
-
-/** Options of `connect` and `listen`, as Node normalizes their arguments. */
-interface Address {
-  readonly host?: string;
-  readonly port?: number | string;
-  readonly path?: string;
-}
 
 /** Keeps simulated processes off the real network: every connection is virtual, or refused. */
 export function interceptNetwork(patches: Patches): void {
@@ -27,7 +22,7 @@ export function interceptNetwork(patches: Patches): void {
     const [{ port = 0 }, listening] = normalized(args);
     return listen(scope.process, self as Server, Number(port), listening);
   });
-  patches.intercept(process.getBuiltinModule('node:tls'), 'connect', connectWithoutTls);
+  interceptTls(patches);
   // A virtual socket has write methods of its own, so these are real ones.
   for (const method of ['_write', '_writev']) {
     patches.intercept(net.Socket.prototype, method, refuseRealSocket);
@@ -40,21 +35,6 @@ export function interceptFetch(patches: Patches, realm: Realm): void {
   patches.intercept(realm, 'fetch', async ({ scope, args }) => {
     return fetchIn(scope, new Request(...(args as ConstructorParameters<typeof Request>)));
   });
-}
-
-function normalized(args: unknown[]): [Address, Callback | null] {
-  const normalize = Reflect.get(net, '_normalizeArgs') as Callback;
-  return (Array.isArray(args[0]) ? args[0] : normalize(args)) as [Address, Callback | null];
-}
-
-/** A stub speaks plain HTTP, so an `https` client gets a socket that only claims encryption. */
-function connectWithoutTls({ scope, args }: InterceptedCall): Socket {
-  const [{ host = 'localhost', port }, secured] = normalized(args);
-  const socket = Object.assign(new net.Socket(), { encrypted: true, authorized: true });
-  socket.once('connect', () => socket.emit('secureConnect'));
-  if (secured) socket.once('secureConnect', secured);
-  scope.process.sockets.connect(scope, socket, host, Number(port));
-  return socket;
 }
 
 /** A connection that was opened before the run, such as that of a Redis client of the test. */

@@ -5,12 +5,20 @@ import type { InterceptedCall, Patches } from './patches.ts';
 import { activeScope, type Scope } from './scope.ts';
 import { locationOf } from './source-positions.ts';
 
+const REMEDIES = {
+  'cluster.fork': 'start the file of a worker directly, and set "instances" to their number',
+  'a child process': 'start the service directly, as in node dist/main.js, or turn that feature off',
+  'a worker thread': 'configure the service to do that work in its main thread',
+} as const;
+
 export function interceptPrograms(patches: Patches): void {
   const programs = process.getBuiltinModule('node:child_process');
   // `spawn`, `exec`, `execFile`, `fork` and `cluster.fork` all end here.
-  patches.intercept(programs.ChildProcess.prototype, 'spawn', ({ scope, real }) =>
-    refuseConcurrent(scope, 'a child process', real),
-  );
+  patches.intercept(programs.ChildProcess.prototype, 'spawn', ({ scope, args, real }) => {
+    const { envPairs = [] }: { envPairs?: string[] } = Object(args[0]);
+    const isWorker = envPairs.some((pair) => pair.startsWith('NODE_UNIQUE_ID='));
+    return refuseConcurrent(scope, isWorker ? 'cluster.fork' : 'a child process', real);
+  });
   for (const name of ['spawnSync', 'execSync', 'execFileSync']) {
     patches.intercept(programs, name, (call) => refuseSynchronous(name, call));
   }
@@ -25,10 +33,10 @@ export function interceptPrograms(patches: Patches): void {
 }
 
 /** The work of the program would be missing from the run, so the run proves nothing. */
-function refuseConcurrent<T>({ process }: Scope, what: string, real: () => T): T {
+function refuseConcurrent<T>({ process }: Scope, what: keyof typeof REMEDIES, real: () => T): T {
   if (process.outsideCalls > 0) return real();
-  const error = refusal(what);
-  process.escaped(what, error);
+  const error = refusal(what, `: ${REMEDIES[what]}`);
+  process.kernel.escaped(`${what}${locationOf(error)}, which is not simulated: ${REMEDIES[what]}`);
   throw error;
 }
 
@@ -46,8 +54,8 @@ function refuseSynchronous(name: string, { scope, args, real }: InterceptedCall)
 /** Part of the message of every refusal. */
 export const NOT_SIMULATED = 'is not simulated by Wavetank';
 
-function refusal(what: string): Error {
-  return Object.assign(new Error(`${what} ${NOT_SIMULATED}`), { code: 'ERR_ACCESS_DENIED' });
+function refusal(what: string, remedy = ''): Error {
+  return Object.assign(new Error(`${what} ${NOT_SIMULATED}${remedy}`), { code: 'ERR_ACCESS_DENIED' });
 }
 
 /** A change of a file would arrive at any time, so a watcher never reports one. */

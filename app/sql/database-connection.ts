@@ -13,6 +13,7 @@ const LOGIN = {
   account: { user: 'root', password: '', plugin: 'mysql_native_password' },
   digests: { sha1: () => new Uint8Array(20), sha256: () => new Uint8Array(32) },
   nonce: new Uint8Array(NONCE_LENGTH).fill(7),
+  claimsTls: true,
   peerHost: 'client',
   statistics: () => '',
 } as const;

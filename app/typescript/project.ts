@@ -30,7 +30,13 @@ export function packageFolder(folder: string): string | undefined {
 }
 
 export function manifestIn(folder: string): Readonly<Record<string, unknown>> {
-  return JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8').replace(/^\ufeff/, ''));
+  const path = join(folder, 'package.json');
+  const text = readFileSync(path, 'utf8').replace(/^\ufeff/, '');
+  try {
+    return JSON.parse(text);
+  } catch (cause) {
+    throw new Error(`${path} is not JSON in UTF-8: ${(cause as Error).message}`, { cause });
+  }
 }
 
 export function formatOf(path: string): Format {

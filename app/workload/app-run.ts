@@ -19,7 +19,7 @@ import { type Crash, SimulatedProcess, TEST_PROCESS } from '../runtime/process.t
 import type { CompleteDefinition } from './app-case.ts';
 import { Client } from './client.ts';
 import { crashed } from './client-findings.ts';
-import { commandsIn, complete } from './commands.ts';
+import { complete, preparationOf } from './commands.ts';
 import { checkClients, checkConnections, checkTransactions } from './final-checks.ts';
 import { hostOf } from './host.ts';
 import { Instance } from './instance.ts';
@@ -92,9 +92,8 @@ export class AppRun<App> implements Embedding {
     this.restoreNode = interceptNode();
     await machine.awaitLeaders();
     serveStubs(this.test, definition.stubs ?? {});
-    if (definition.migrate !== undefined) {
-      await migrate(commandsIn(definition.migrate, definition), machine, observations);
-    }
+    const preparation = preparationOf(definition);
+    if (preparation.length > 0) await migrate(preparation, machine, observations);
     const process = new SimulatedProcess(machine, 'setup');
     process.lingers = true;
     const setup = complete(process, () => definition.setup?.(hostOf(process, definition)));

@@ -6,7 +6,7 @@ import type { Machine } from '../runtime/machine.ts';
 import { type Crash, SimulatedProcess } from '../runtime/process.ts';
 import { ConnectionFaults } from '../sql/connection-faults.ts';
 import type { CompleteDefinition } from './app-case.ts';
-import { commandsIn, serve } from './commands.ts';
+import { serve } from './commands.ts';
 import { hostOf } from './host.ts';
 
 /** Time between the end of a process and the next start. It doubles with each failed start. */
@@ -59,7 +59,7 @@ export class Instance<App> implements InstanceSurface {
     try {
       const app = await process.call(async () => {
         if (typeof start === 'function') return start.call(definition, host);
-        await serve(process, commandsIn(start, definition));
+        await serve(process, definition);
         return host;
       });
       if (process.isAlive) this.running = { process, host, app: app as App };

@@ -22,6 +22,9 @@ export const CAPABILITY = {
 
 export const SERVER_CAPABILITIES = Object.values(CAPABILITY).reduce((all, flag) => all | flag);
 
+/** Announced only with `WireOptions.claimsTls`. */
+export const TLS_CAPABILITY = 1 << 11;
+
 /** Flags that travel with OK and EOF. Source: MySQL's `SERVER_STATUS_…`. */
 export const STATUS = {
   inTransaction: 1 << 0,

@@ -1,7 +1,7 @@
 import { type AuthPlugin, NONCE_LENGTH } from './auth.ts';
 import type { ByteReader } from './byte-reader.ts';
 import type { ByteWriter } from './byte-writer.ts';
-import { CAPABILITY, SERVER_CAPABILITIES, STATUS } from './capabilities.ts';
+import { CAPABILITY, SERVER_CAPABILITIES, STATUS, TLS_CAPABILITY } from './capabilities.ts';
 import { UTF8MB4_BIN } from './column-type.ts';
 import type { WireOptions } from './connection.ts';
 
@@ -10,16 +10,17 @@ const PROTOCOL_VERSION = 10;
 const NONCE_HEAD = 8;
 const RESERVED_GREETING = 10;
 const RESERVED_RESPONSE = 23;
+const TLS_REQUEST_BYTES = 32;
 
 /** Writes `HandshakeV10`, the server's first packet. */
 export function writeGreeting(out: ByteWriter, options: WireOptions): void {
-  const { version, connectionId, nonce, account } = options;
+  const { version, connectionId, nonce, account, claimsTls } = options;
   out.u8(PROTOCOL_VERSION);
   out.zeroEnded(version);
   out.u32(connectionId);
   out.raw(nonce.subarray(0, NONCE_HEAD));
   out.u8(0);
-  out.u16(SERVER_CAPABILITIES & 0xffff);
+  out.u16((SERVER_CAPABILITIES & 0xffff) | (claimsTls ? TLS_CAPABILITY : 0));
   out.u8(UTF8MB4_BIN);
   out.u16(STATUS.autocommit);
   out.u16(SERVER_CAPABILITIES >>> 16);
@@ -42,6 +43,11 @@ export interface Login {
   readonly plugin: string | undefined;
   /** Number of the collation that the client's literals have. */
   readonly collation: number;
+}
+
+/** `SSLRequest` is a handshake response that ends before the user's name. */
+export function isTlsRequest(payload: Uint8Array): boolean {
+  return payload.length === TLS_REQUEST_BYTES;
 }
 
 /** Reads `HandshakeResponse41`. */
