@@ -25,7 +25,7 @@ export interface Host {
 
 /** One request of a client. */
 export interface AppRequest<App> {
-  /** Its name in the history: `pay`. */
+  /** Its kind, and its name in the history: `pay`. Give each route a name of its own. */
   readonly f: string;
   /** Its arguments, for the history. */
   readonly value?: unknown;
@@ -61,7 +61,8 @@ export type SkippableCheck =
   | 'recovers'
   | 'no-leaked-connection'
   | 'no-open-transaction'
-  | 'no-nested-begin';
+  | 'no-nested-begin'
+  | 'sql-succeeds';
 
 /** An application, its clients, and its own rule. `App` is the result of `start`. */
 export interface AppDefinition<App = Host> {
@@ -69,7 +70,8 @@ export interface AppDefinition<App = Host> {
   readonly name: string;
   /**
    * Whose behaviour the database has; default `tidb`. `mysql` gives SKIP LOCKED, shared locks,
-   * SERIALIZABLE, one AUTO_INCREMENT counter, the snapshot at the first read, and MySQL's errors.
+   * SERIALIZABLE, one AUTO_INCREMENT counter, the snapshot at the first read, CHECK, and MySQL's
+   * collation and errors.
    */
   readonly database?: 'mysql' | 'tidb';
   /** Number of processes that run the application; default 2. */
@@ -101,7 +103,7 @@ export interface AppDefinition<App = Host> {
   setup?(host: Host): unknown;
   /**
    * Starts an instance: at first, and again after each kill or crash. A command, such as
-   * `node dist/main.js`, has started once it listens on a port, and its `App` is its host.
+   * `npm start`, has started once it listens on a port, and its `App` is its host.
    */
   readonly start: string | ((host: Host) => App | Promise<App>);
   /** Generates the next request. `id` is unique within the run, and counts from 1. */

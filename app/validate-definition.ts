@@ -10,6 +10,7 @@ const SKIPPABLE: readonly SkippableCheck[] = [
   'no-leaked-connection',
   'no-open-transaction',
   'no-nested-begin',
+  'sql-succeeds',
 ];
 
 interface Rule {

@@ -19,6 +19,8 @@ export const ONE_CLIENT = {
   concurrency: 1,
   pauseMs: 200,
   settleMs: 0,
+  // Many of these applications need no database.
+  skip: ['sql-succeeds'] as const,
 };
 
 export function poolOf({ url }: Host, connectionLimit = 3): Pool {

@@ -51,6 +51,7 @@ export async function explore(request: ExploreRequest): Promise<Explored> {
 
 async function exploreSeeds(exploration: Exploration): Promise<Explored> {
   const { options, name, stopping } = exploration;
+  if (stopping()) throw aborted('before its first seed');
   const { run: first, seeds } = await runFirstSeed(exploration);
   const totals = new Totals();
   let shownMs = wallMs();
@@ -61,7 +62,7 @@ async function exploreSeeds(exploration: Exploration): Promise<Explored> {
     process.stderr.write(`${name}: ${totals.seeds} of ${seeds} seeds are valid so far\n`);
   };
   let found: SeedRun | undefined = first;
-  if (first.verdict === 'valid') {
+  if (first.verdict === 'valid' && !stopping()) {
     await requireRepeatable(exploration, first);
     passed(exercisedIn(first.result));
     const others = Array.from({ length: seeds - 1 }, (_, i) => {
@@ -70,9 +71,16 @@ async function exploreSeeds(exploration: Exploration): Promise<Explored> {
     });
     found = await firstNotValid(exploration, others, passed);
   }
-  if (stopping()) throw new Error(`explore was aborted after ${totals.seeds} of ${seeds} seeds`);
-  if (found === undefined) return { ...totals };
+  if (stopping()) throw aborted(`after ${totals.seeds} of ${seeds} seeds`);
+  if (found === undefined) {
+    process.stderr.write(`${name}: ${totals.lines().join('\n  ')}\n`);
+    return { ...totals };
+  }
   throw await (found.verdict === 'unknown' ? inconclusive : failed)(exploration, found);
+}
+
+function aborted(when: string): Error {
+  return Object.assign(new Error(`explore was aborted ${when}`), { name: 'AbortError' });
 }
 
 /** State that outlives a run shows when the first seed is run again. */
@@ -126,7 +134,7 @@ async function failed(exploration: Exploration, found: SeedRun): Promise<Explore
     : { ...found, verdict: 'invalid' as const };
   const message = paragraphs(
     [headingOf({ ...found, verdict, check })],
-    shrinkLines(shrunk, report),
+    shrink.ms === 0 ? [] : shrinkLines(shrunk, report),
     storyLines(report),
     [...confirmation, ...reportLines(report)],
     isDoubtful ? [] : pinLines(options, name),

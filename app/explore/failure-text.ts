@@ -10,7 +10,7 @@ import { formatDuration } from '../../runner/settings/duration.ts';
 import { changedSettings } from '../../runner/settings/replay-command.ts';
 import type { PlannedOptions } from '../../runner/shrink/failing-run.ts';
 import { sizeOfRun } from '../../runner/shrink/reduce-load.ts';
-import { SUSPECTS_SHOWN } from '../workload/suspects.ts';
+import { NO_SUSPECTS, SUSPECTS_SHOWN } from '../workload/suspects/suspects.ts';
 import type { PinnedFault } from './request.ts';
 import type { SeedRun } from './seed-runner.ts';
 import type { Shrunk } from './shrink-here.ts';
@@ -24,9 +24,12 @@ export function headingOf({ options, verdict, check, cause }: SeedRun): string {
   return `seed ${options.seed} is ${verdict} (${check}): ${cause.split('\n').map(oneLine).join('\n  | ')}`;
 }
 
-/** The size of the smaller run and its cause; nothing if the run was not made smaller. */
-export function shrinkLines({ before, after }: Shrunk, report: RunReport): string[] {
-  if (before === after) return [];
+/** The size of the smaller run and its cause, or why there is none. */
+export function shrinkLines({ before, after, isComplete }: Shrunk, report: RunReport): string[] {
+  if (before === after) {
+    const advice = " in its time. To allow more, pass a limit such as shrink: '5m'";
+    return [`Shrinking found no smaller run that fails${isComplete ? '' : advice}.`];
+  }
   return [
     `Shrunk from ${formatRunSize(sizeOfRun(before))}`,
     `         to ${formatRunSize(sizeOfRun(after))}:`,
@@ -42,6 +45,7 @@ export function storyLines({ sequence, headline, checks }: RunReport): string[] 
   const { wait = [], expected = '', note, output = [] } = headline?.evidence ?? {};
   return [
     ...(expected.endsWith(SUSPECTS_SHOWN) ? [`${SUSPECTS_SHOWN}:`] : []),
+    ...(expected.endsWith(NO_SUSPECTS) ? [`${NO_SUSPECTS}.`] : []),
     ...(sequence === undefined ? [] : statementLines(sequence)),
     ...wait.map((link) => oneLine(describeWait(link))),
     ...(output.length === 0 ? [] : [`The last output of ${headline?.evidence?.nodes?.[0]}:`]),

@@ -7,6 +7,8 @@ import type { Exploration } from './read-exploration.ts';
 import { runSeed, type SeedRun } from './seed-runner.ts';
 
 const LIMITS = { timeoutMs: 24 * 3_600_000, graceMs: 1000 } as const;
+/** Time until the workers learn of the caller's signal; wall ms. */
+const WATCH_MS = 100;
 
 /**
  * Returns the lowest seed that is not valid, so the result does not depend on the number of jobs.
@@ -42,10 +44,14 @@ export async function firstNotValid(
   const work = async (perform: typeof here): Promise<void> => {
     for (let at = next++; isNeeded(at); at = next++) await perform(runs[at] as RunOptions, at);
   };
+  const watch = setInterval(() => {
+    if (stopping()) for (const abort of aborts) abort.abort();
+  }, WATCH_MS);
   try {
     await Promise.all(Array.from({ length: jobs }, (_, job) => work(job === 0 ? here : inWorker)));
     return found?.run;
   } finally {
+    clearInterval(watch);
     await pool.close();
   }
 }

@@ -31,6 +31,8 @@ export interface ExploreRequest extends Omit<RunRequest, 'case' | 'plan' | 'seed
   readonly jobs?: number;
   /** `false` reports a failure even if a second run does not confirm it. */
   readonly confirm?: boolean;
+  /** An `AbortSignal`, such as the test's. It ends all runs, and `explore` throws an `AbortError`. */
+  readonly signal?: { readonly aborted: boolean };
 }
 
 /** Totals over the seeds of an `explore` that found nothing. */
@@ -42,4 +44,6 @@ export interface Explored {
   readonly faults: Readonly<Record<string, number>>;
   /** Cases that each check examined, by its name. A check with none was not exercised. */
   readonly examined: Readonly<Record<string, number>>;
+  /** Remarks of the checks, such as a kind of request that was too rare, with their numbers of seeds. */
+  readonly notes: Readonly<Record<string, number>>;
 }

@@ -19,6 +19,8 @@ export interface Shrunk {
   readonly after: FailingRun;
   /** The run of `after`. */
   readonly run: SeedRun;
+  /** False if the budget has ended it. */
+  readonly isComplete: boolean;
 }
 
 /**
@@ -64,5 +66,5 @@ export async function shrinkHere(
   };
   const before = asFailing({ ...found, options: explicit }) ?? { options: explicit, operations: 0 };
   const after = await reduce(before, firstFailing);
-  return { before, after, run: runs.get(after) ?? found };
+  return { before, after, run: runs.get(after) ?? found, isComplete: !isOver() };
 }

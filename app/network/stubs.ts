@@ -7,6 +7,9 @@ import { activeScope } from '../node/scope.ts';
 import type { SimulatedProcess } from '../runtime/process.ts';
 import type { StubCall } from '../sql/statement.ts';
 
+/** The part of a body by which two calls are recognized as the same. */
+const BODY_BYTES = 2000;
+
 /** Serves the stubs from a process that no fault kills. An error in a stub crashes it. */
 export function serveStubs(process: SimulatedProcess, stubs: Readonly<Record<string, Stub>>): void {
   const { cluster } = process.machine;
@@ -20,7 +23,7 @@ export function serveStubs(process: SimulatedProcess, stubs: Readonly<Record<str
       };
       process.activityOf(activeScope()?.request)?.calls.push(call);
       withoutSharedState(message, response);
-      respond(stub, origin, message, response).then(
+      respond(stub, origin, message, response, call).then(
         () => {
           call.response = { atUs: cluster.nowUs(), ...outcomeOf(response) };
         },
@@ -38,11 +41,12 @@ function outcomeOf({ destroyed, statusCode }: ServerResponse) {
   return { outcome: statusCode < 400 ? 'ok' : 'error', text: `HTTP ${statusCode}` } as const;
 }
 
-async function respond(stub: Stub, origin: string, message: IncomingMessage, out: ServerResponse) {
+async function respond(stub: Stub, origin: string, message: IncomingMessage, out: ServerResponse, call: StubCall) {
   const { method = 'GET', url = '/' } = message;
   const body = await buffer(message).catch(() => undefined);
   // The client died before its request was complete.
   if (body === undefined) return;
+  call.body = body.toString('utf8', 0, BODY_BYTES);
   const init = { method, headers: headersOf(message), ...(body.length > 0 && { body }) };
   const response = await stub(new Request(new URL(url, origin), init));
   if (!(response instanceof Response)) throw new Error('a stub must return a Response');

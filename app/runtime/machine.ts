@@ -55,7 +55,7 @@ export class Machine {
   readonly stubs = new Map<string, StubServer>();
   /** The databases that connections have named when they logged in. */
   readonly databases = new Set<string>();
-  /** The requests of clients, by `RequestId`. */
+  /** The requests of clients, and the background work that calls stubs, by `RequestId`. */
   readonly requests: Activity[] = [];
   /** The real processes that are running. */
   readonly children = new Set<Child>();

@@ -29,7 +29,8 @@ export class ProcessKernel implements Kernel {
     const stub = process.machine.stubs.get(host);
     if (own !== undefined) this.attach(socket, own.accept(client, port, request, 0));
     else if (stub !== undefined) {
-      this.attach(socket, stub.kernel.accept(client, stub.port, request, STUB_LATENCY_US));
+      const caller = request ?? this.backgroundCaller();
+      this.attach(socket, stub.kernel.accept(client, stub.port, caller, STUB_LATENCY_US));
     } else if (address.isDatabase) {
       if (this === process.kernel) this.requireUtc();
       this.attach(socket, new DatabaseConnection(process, client, process.activityOf(request)));
@@ -74,6 +75,12 @@ export class ProcessKernel implements Kernel {
 
   observed(call: string, result: string): void {
     this.process.machine.noteCall(this.process.name, () => call, result);
+  }
+
+  /** Lets a stub record a call that belongs to no request. */
+  private backgroundCaller(): RequestId {
+    const { name: instance, machine } = this.process;
+    return machine.requests.push({ name: 'background work', instance, statements: [], calls: [] }) - 1;
   }
 
   /** A driver in the test's own process formats a `Date` in the time zone of that process. */

@@ -1,3 +1,4 @@
+import { LostConnections } from '../sql/lost-connections.ts';
 import { EventEmitter } from 'node:events';
 import { refilled } from '../inline/random-pools.ts';
 import type { RequestId } from '../node/kernel.ts';
@@ -46,6 +47,7 @@ export class SimulatedProcess extends NodeProcess {
   readonly events = new EventEmitter();
   /** The owners of its listening servers, by port. */
   readonly servers = new Map<number, ProcessKernel>();
+  readonly lostConnections = new LostConnections();
   readonly onListen = new Set<() => void>();
   /** Called when it dies. */
   readonly onDeath = new Set<(crash: Crash | undefined) => void>();

@@ -94,6 +94,7 @@ export class DatabaseConnection implements Peer {
   private notConnected(text: string): void {
     if (this.hasFailed || this.session !== undefined) return;
     this.hasFailed = true;
+    this.process.lostConnections.add();
     const { machine, name: instance } = this.process;
     const node = this.node ?? machine.cluster.nodes().find(({ kind }) => kind === 'tidb');
     const attempt: Statement = {
@@ -135,6 +136,9 @@ export class DatabaseConnection implements Peer {
   private ended(): void {
     const { machine, faults } = this.process;
     machine.connections.delete(this);
+    if (this.session?.isLost || this.session?.last?.response?.outcome === 'lost') {
+      this.process.lostConnections.add(this.session.shapes);
+    }
     const isReset = this.session?.isLost === true && machine.resets.nextInt(2) === 0;
     faults.pass(() =>
       isReset ? this.socket.fail('read', 'ECONNRESET') : this.socket.receiveEnd(),

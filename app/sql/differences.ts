@@ -1,4 +1,5 @@
 /** Finds what an application used that TiDB and MySQL do differently, for a note on its failure. */
+import { errorCodeOf, FIRST_TIDB_CODE } from './failures.ts';
 import type { Database } from '../../cluster/shared/profiles.ts';
 import { kindOf, type Statement, shapeOf } from './statement.ts';
 
@@ -47,12 +48,9 @@ const DIFFERENCES: readonly Difference[] = [
 
 const AUTO_COLUMN = /^\s*create\s+table\b.*?(\w+)`?\s+\w*int(?:eger)?\b[^,]*\bauto_increment\b/is;
 
-/** TiDB's own error codes begin here. */
-const FIRST_TIDB_CODE = 8000;
-
 /** One line on the differences that may bear on a failure; undefined if there is none. */
 export function differenceNote(database: Database, usage: Usage): string | undefined {
-  const used = DIFFERENCES.filter(({ isUsed }) => isUsed(usage));
+  const used = database === 'tidb' ? DIFFERENCES.filter(({ isUsed }) => isUsed(usage)) : [];
   const clauses = used.map(({ feature, inTidb }) => `${feature}, which ${inTidb} in TiDB`);
   const codes = new Set(usage.involved.flat().map(errorCodeOf));
   const own = [...codes].filter((code) => code >= FIRST_TIDB_CODE);
@@ -60,10 +58,7 @@ export function differenceNote(database: Database, usage: Usage): string | undef
     ...(used.length === 0 ? [] : [`used ${clauses.join(', and ')}`]),
     ...(own.length === 0 ? [] : [`got TiDB's error ${own.join(' and ')}`]),
   ];
-  const advice =
-    database === 'tidb'
-      ? "If it runs on MySQL, set database: 'mysql' in its definition."
-      : "This run had MySQL's behaviour (database: 'mysql').";
+  const advice = "If it runs on MySQL, set database: 'mysql' in its definition.";
   const sentences = [
     ...(facts.length === 0 ? [] : [`The application ${facts.join('; it also ')}. ${advice}`]),
     ...(needsGapLocks(usage)
@@ -82,14 +77,9 @@ function setsSerializable({ sql }: Statement): boolean {
   return /^\s*set\b.*isolation.*serializable/is.test(sql);
 }
 
-/** NaN unless the statement failed. */
-function errorCodeOf({ response }: Statement): number {
-  return response?.outcome === 'error' ? Number.parseInt(response.text, 10) : Number.NaN;
-}
-
 /** Whether a statement sorts or bounds by an AUTO_INCREMENT column. Its usual name is `id`. */
 function reliesOnIdOrder(all: readonly Statement[]): boolean {
-  if (!all.some(({ hasInsertId }) => hasInsertId)) return false;
+  if (!all.some(({ insertId }) => insertId !== undefined)) return false;
   const declared = all.flatMap(({ sql }) => AUTO_COLUMN.exec(sql)?.[1] ?? []);
   const names = [...new Set(['id', ...declared])].join('|');
   const column = `(?:\`?\\w+\`?\\.)?\`?\\b(?:${names})\\b\`?`;

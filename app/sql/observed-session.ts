@@ -147,11 +147,16 @@ export class ObservedSession implements Backend {
     const { failure, results } = reply;
     const hasWritten = results.some(({ affectedRows }) => affectedRows > 0);
     statement.effect = failure !== undefined ? 'failed' : hasWritten ? 'wrote' : 'read';
-    statement.hasInsertId = results.some(({ lastInsertId }) => lastInsertId > 0);
+    statement.insertId = results.find(({ lastInsertId }) => lastInsertId > 0)?.lastInsertId.toString();
     const { sql } = statement;
     if (failure !== undefined) this.machine.observer.failed(sql, failure);
     if (kindOf(sql) === 'begin' && failure === undefined) this.begin = statement;
-    if (touchesRows(sql) && this.shapes.size < SHAPES_MAX) this.shapes.add(shapeOf(sql));
+    const shape = shapeOf(sql);
+    if (touchesRows(sql) && this.shapes.size < SHAPES_MAX) this.shapes.add(shape);
+    // One that has a response already was abandoned.
+    if (sql !== CONNECT && statement.response === undefined) {
+      this.connection.process.lostConnections.executed(shape);
+    }
   }
 
   private respond(statement: Statement, reply: Reply, done: Done): void {

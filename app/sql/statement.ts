@@ -19,6 +19,8 @@ export interface StubCall {
   readonly host: string;
   /** Method and path: `POST /charge`. */
   readonly text: string;
+  /** The start of the request's body. */
+  body?: string;
   response?: SequenceResponse;
 }
 
@@ -37,8 +39,8 @@ export interface Statement {
   readonly startTs: number | undefined;
   /** Known to the simulation even if the response is lost; absent if its node died first. */
   effect?: 'not sent' | 'failed' | 'read' | 'wrote';
-  /** Whether it inserted a row with an AUTO_INCREMENT column. */
-  hasInsertId?: boolean;
+  /** The AUTO_INCREMENT value of the first row that it inserted. */
+  insertId?: string | undefined;
   /** The response that the application received; absent while it waits. */
   response?: SequenceResponse;
 }
@@ -73,6 +75,10 @@ export function kindOf(sql: string): StatementKind {
 /** Whether the application has received an error for it, or has lost its connection. */
 export function hasFailed({ response }: Statement): boolean {
   return response !== undefined && response.outcome !== 'ok';
+}
+
+export function isWrite({ sql }: Statement): boolean {
+  return kindOf(sql) === 'write';
 }
 
 export function touchesRows(sql: string): boolean {

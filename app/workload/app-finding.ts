@@ -139,7 +139,8 @@ export function turningPoint({ statements }: Activity, truth: Truth): Statement 
 export function roleOf(activity: Activity, truth: Truth): string {
   const { statements } = activity;
   const failed = turningPoint(activity, truth);
-  if (statements.length === 0) return 'sent no SQL';
+  const [call] = activity.calls;
+  if (statements.length === 0) return call === undefined ? 'sent no SQL' : `called ${call.host}`;
   if (failed === undefined)
     return `ran ${counted(statements.length, 'statement')} without an error`;
   const [verb = ''] = /[A-Z]+/.exec(failed.sql.toUpperCase()) ?? [];

@@ -1,3 +1,7 @@
+import { checkClients } from './recovery/check-clients.ts';
+import { Recovery } from './recovery/recovery.ts';
+import { checkSqlSucceeds } from './sql-succeeds.ts';
+import { isAboutRefusal, withRefusedConnections } from './refused-connections.ts';
 import { SECOND_US } from '../../base/time-units.ts';
 import type { Deadline } from '../../cases/deadline.ts';
 import type { CaseContext, CaseRandom } from '../../cases/index.ts';
@@ -20,7 +24,7 @@ import type { CompleteDefinition } from './app-case.ts';
 import { Client } from './client.ts';
 import { crashed } from './client-findings.ts';
 import { complete, preparationOf } from './commands.ts';
-import { checkClients, checkConnections, checkTransactions } from './final-checks.ts';
+import { checkConnections, checkTransactions } from './final-checks.ts';
 import { hostOf } from './host.ts';
 import { Instance } from './instance.ts';
 import { Observations } from './observations.ts';
@@ -41,6 +45,8 @@ export class AppRun<App> implements Embedding {
   private readonly testFailure: Promise<never>;
   private clients: readonly Client<App>[] = [];
   private clientsDone: Promise<unknown> = Promise.resolve();
+  private readonly recovery: Recovery;
+  private clientsStartUs = 0;
   private requests = 0;
   private restoreNode: (() => void) | undefined = undefined;
 
@@ -55,6 +61,8 @@ export class AppRun<App> implements Embedding {
     this.instances = instanceNames(definition.instances).map(
       (name) => new Instance(this.machine, name, definition, (...crash) => this.crashed(...crash)),
     );
+    const isSkipped = definition.skip?.includes('recovers');
+    this.recovery = new Recovery(isSkipped ? [] : this.instances.map(({ name }) => name));
     this.test = new SimulatedProcess(this.machine, TEST_PROCESS);
     this.testFailure = new Promise((_, reject) =>
       this.test.onDeath.add((crash) => reject(`the test's own code ${crash?.cause}`)),
@@ -105,11 +113,14 @@ export class AppRun<App> implements Embedding {
   }
 
   async run(ctx: CaseContext, deadline: Deadline): Promise<void> {
-    const { definition, instances, observations } = this;
+    const { definition, instances, observations, recovery } = this;
+    const step = Math.min(definition.concurrency, instances.length);
+    this.clientsStartUs = ctx.nowUs();
     this.clients = Array.from({ length: definition.concurrency }, (_, number) => {
       return new Client(ctx, {
         number,
-        instance: instances[number % instances.length] as Instance<App>,
+        instances: instances.filter((_, at) => at % step === number % step),
+        recovery,
         pauseUs: definition.pauseMs * 1000,
         observations,
         nextRequest: (random) => this.nextRequest(random),
@@ -121,17 +132,17 @@ export class AppRun<App> implements Embedding {
 
   async finish(ctx: CaseContext): Promise<void> {
     const { definition, observations, machine, clients, instances } = this;
-    for (const client of clients) client.healedUs = ctx.nowUs();
+    this.recovery.healedUs = ctx.nowUs();
     await Promise.race([this.clientsDone, this.testFailure, ctx.sleepUs(BOUND_US)]);
     for (const client of clients) client.stop();
-    checkClients(clients, machine, observations);
+    const hasRecovered = checkClients(clients, this.recovery, machine, observations);
     await Promise.race([this.testFailure, ctx.sleepUs(definition.settleMs * 1000)]);
     await checkTransactions(machine, observations);
-    const examined = this.examined();
+    const examined = { ...this.examined(), 'sql-succeeds': this.checkSql() };
     await this.checkRows();
     const random = ctx.rng('app/probe');
     const isProbed =
-      clients.every(({ hasRecovered }) => hasRecovered) &&
+      hasRecovered &&
       !definition.skip?.includes('no-leaked-connection');
     const cases = isProbed
       ? await checkConnections(instances, observations, () => this.nextRequest(random))
@@ -141,18 +152,32 @@ export class AppRun<App> implements Embedding {
     observations.conclude({ ...examined, 'no-leaked-connection': { cases } });
   }
 
+  private checkSql() {
+    const { PORT: port } = this.definition.env ?? {};
+    const ports = [...(this.instances[0]?.process?.servers.keys() ?? [])];
+    return checkSqlSucceeds(this.observations, {
+      fromUs: this.clientsStartUs,
+      starts: this.starts,
+      ports: ports.includes(Number(port)) ? [] : ports,
+    });
+  }
+
+  /** Neither the test's own process nor that of the setup is an instance. */
+  private get starts(): number {
+    return this.machine.lives - 2;
+  }
+
   private examined(): ExaminedRecord {
     const { statements, transactions, history, refusals } = this.observations;
-    // Neither the test's own process nor that of the setup is an instance.
-    const processes = { cases: this.machine.lives - 2 };
-    const refused = refusals.size > 0 && { note: `refused ${[...refusals].join('; ')}` };
+    const processes = { cases: this.starts };
+    const refused = refusals.size > 0 && { note: [...refusals].map((what) => `refused ${what}`).join('; ') };
     const hasCheck = this.definition.check !== undefined;
     return {
       sql: { cases: statements.length },
       repeatable: { ...processes, ...refused },
       'no-crash': processes,
       answers: { cases: history.length },
-      recovers: { cases: this.clients.length },
+      recovers: { cases: this.clients.length, note: this.recovery.note() },
       'no-open-transaction': { cases: transactions },
       'no-nested-begin': { cases: transactions },
       check: hasCheck ? { cases: history.length } : { cases: 0, note: 'the definition has none' },
@@ -192,6 +217,8 @@ export class AppRun<App> implements Embedding {
     if (observations.isProbing) return;
     if (crash.cause.includes(NOT_SIMULATED))
       observations.unrepeatable(`${process.name} ${crash.cause}`);
+    else if (isAboutRefusal(crash.cause, observations))
+      observations.doubt('repeatable', withRefusedConnections(`${process.name} ${crash.cause}`, observations));
     else
       observations.violated(
         'no-crash',

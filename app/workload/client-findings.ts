@@ -1,5 +1,7 @@
 /** The violations that a client experiences. */
 
+import type { Instance } from './instance.ts';
+import type { LastingFailure } from './recovery/recovery.ts';
 import { counted } from '../../base/counted.ts';
 import { SECOND_US } from '../../base/time-units.ts';
 import { clockMs } from '../../base/virtual-time.ts';
@@ -46,7 +48,7 @@ export function crashed(
 
 export function hung<App>(client: Client<App>, request: SentRequest, machine: Machine): AppFinding {
   const { activity, invokedAtUs: sinceUs } = request;
-  const { name: instance, process } = client.options.instance;
+  const { name: instance, process } = client.instance;
   const last = activity.statements.at(-1);
   const waiter = `client ${client.options.number}`;
   const waiting: WaitLink = { waiter, waitsFor: activity.name, on: instance, sinceUs };
@@ -83,40 +85,42 @@ export function hung<App>(client: Client<App>, request: SentRequest, machine: Ma
   };
 }
 
-/** @param statements of the latest process of the client's instance */
+/**
+ * @param failure undefined if the instance is not running
+ * @param statements of its latest process
+ */
 export function notRecovered<App>(
-  client: Client<App>,
+  { name: instance, trouble, process }: Instance<App>,
+  failure: LastingFailure | undefined,
   statements: readonly Statement[],
-  atUs: number,
+  [healedUs, atUs]: readonly [number, number],
 ): AppFinding {
-  const { failure, attempts, healedUs, options } = client;
-  const { name: instance, trouble, process } = options.instance;
-  const isDown = failure === undefined || attempts === 0;
+  const isDown = failure === undefined;
   const state = isDown
     ? `${instance} ${trouble}`
-    : `${failure.activity.name} on ${instance} still fails: ${failure.error}`;
+    : `${failure.attempt.activity.name} on ${instance} still fails: ${failure.reason}`;
   // A process that fails without SQL has not got over an earlier error, often one of its start.
-  const own = isDown ? [] : failure.activity.statements;
+  const own = isDown ? [] : failure.attempt.activity.statements;
   const statement = own.findLast(hasFailed) ?? statements.findLast(hasFailed);
   const isEarlier = statement !== undefined && !own.includes(statement);
   const since = isEarlier
     ? `; its last SQL error was ${summaryOf(statement)}, at ${clockMs(statement.atUs)}`
     : '';
   const wait = {
-    waiter: `client ${options.number}`,
+    waiter: 'a client',
     waitsFor: 'a successful request',
     on: instance,
     sinceUs: healedUs,
-    ...(!isDown && { attempts, lastError: failure.error }),
+    ...(!isDown && { attempts: failure.count, lastError: failure.reason }),
   };
   return {
     kind: 'symptom',
     atUs,
     message: say`5 min after the last fault, ${state}${since}`,
-    expected: 'a request succeeds once the database is healthy',
-    observed: isDown ? state : `${counted(attempts, 'request')} in a row threw`,
+    expected: 'every kind of request works again once the database is healthy',
+    observed: isDown ? state : `${counted(failure.count, 'such request')} failed`,
     instance,
-    activities: isDown ? [] : [failure.activity],
+    activities: isDown ? [] : [failure.attempt.activity],
     statement,
     output: process?.output,
     wait: [wait],

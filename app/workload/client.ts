@@ -1,3 +1,5 @@
+import type { Recovery } from './recovery/recovery.ts';
+import type { Attempt } from './recovery/request-kind.ts';
 import { SECOND_US } from '../../base/time-units.ts';
 import type { CaseContext, CaseRandom } from '../../cases/index.ts';
 import type { Op } from '../../checker/history.ts';
@@ -10,6 +12,8 @@ import type { Observations } from './observations.ts';
 /** Minimum pause of a client: during the faults, and while it still fails after them. */
 const PAUSE_MIN_US = 1000;
 const RETRY_US = SECOND_US / 2;
+/** Time after the heal until which a client moves on to another instance. */
+const VISITS_US = 200 * SECOND_US;
 const ERROR_CHARS = 300;
 
 /** A request that has been sent. */
@@ -22,7 +26,9 @@ export interface SentRequest {
 
 export interface ClientOptions<App> {
   readonly number: number;
-  readonly instance: Instance<App>;
+  /** Its own, and then those without a client, which it visits after the heal. */
+  readonly instances: readonly Instance<App>[];
+  readonly recovery: Recovery;
   readonly pauseUs: number;
   readonly observations: Observations;
   nextRequest(random: CaseRandom): AppRequest<App>;
@@ -34,33 +40,42 @@ interface Ending {
   readonly error?: string;
 }
 
-/** Sends one request at a time to its instance, until one succeeds after the faults are over. */
+/** Sends one request at a time to its instance, until that has recovered from the faults. */
 export class Client<App> {
   /** The request that it waits for. */
   pending: SentRequest | undefined = undefined;
   /** Its latest request, if that one threw. */
-  failure: (SentRequest & { readonly error: string }) | undefined = undefined;
+  failure: Attempt | undefined = undefined;
   /** Requests that it has sent since the heal. */
   attempts = 0;
   hasRecovered = false;
-  /** Set when all faults are healed. */
-  healedUs = Number.POSITIVE_INFINITY;
+  instance: Instance<App>;
   private isStopped = false;
 
   constructor(
     private readonly ctx: CaseContext,
     readonly options: ClientOptions<App>,
-  ) {}
+  ) {
+    this.instance = options.instances[0] as Instance<App>;
+  }
 
   async run(): Promise<void> {
     const { ctx, options } = this;
     const random = ctx.rng(`app/client-${options.number}`);
-    while (!this.hasRecovered) {
-      const leastUs = ctx.nowUs() >= this.healedUs ? RETRY_US : PAUSE_MIN_US;
-      await ctx.sleepUs(Math.max(leastUs, random.nextInt(2 * options.pauseUs + 1)));
-      if (this.isStopped || ctx.stopping()) return;
-      const { running } = options.instance;
-      if (running !== undefined) await this.send(options.nextRequest(random), running);
+    const { recovery } = options;
+    for (const instance of options.instances) {
+      Object.assign(this, { instance, hasRecovered: false, attempts: 0 });
+      while (!this.hasRecovered || recovery.needsRequests(instance.name)) {
+        const leastUs = ctx.nowUs() >= recovery.healedUs ? RETRY_US : PAUSE_MIN_US;
+        const isExtra = this.hasRecovered || instance !== options.instances[0];
+        const pauseUs = isExtra ? RETRY_US : options.pauseUs;
+        await ctx.sleepUs(Math.max(leastUs, random.nextInt(2 * pauseUs + 1)));
+        if (this.isStopped || ctx.stopping()) return;
+        const { running } = instance;
+        if (running !== undefined) await this.send(options.nextRequest(random), running);
+      }
+      // The next one would have too little time.
+      if (ctx.nowUs() - recovery.healedUs > VISITS_US) return;
     }
   }
 
@@ -77,7 +92,7 @@ export class Client<App> {
     const { f, value = null } = request;
     const activity = { name: f, instance: process.name, statements: [], calls: [] };
     const sent = { f, value, invokedAtUs: this.ctx.nowUs(), activity };
-    const isAfterHeal = sent.invokedAtUs >= this.healedUs;
+    const isAfterHeal = sent.invokedAtUs >= this.options.recovery.healedUs;
     if (isAfterHeal) this.attempts++;
     this.pending = sent;
     // The history outlives the process, and with it the objects of the application.
@@ -88,8 +103,10 @@ export class Client<App> {
     if (this.isStopped) return;
     const { outcome, error = '' } = ending;
     this.pending = undefined;
-    this.failure = outcome === 'info' ? { ...sent, error } : undefined;
-    this.hasRecovered = isAfterHeal && outcome !== 'info';
+    const attempt = { ...sent, outcome, error, hasResponse: process.isAlive };
+    this.failure = outcome === 'info' ? attempt : undefined;
+    this.hasRecovered ||= isAfterHeal && outcome !== 'info';
+    this.options.recovery.observe(attempt, process.lostConnections);
     this.record(sent, ending);
   }
 

@@ -1,10 +1,11 @@
 /** Runs the `check` of an application's definition. */
+import type { Machine } from '../runtime/machine.ts';
+import type { Sql } from '../sql/statement-parts.ts';
 import { stripVTControlCharacters } from 'node:util';
 import { messageOf } from '../../checker/error-message.ts';
 import type { Breach } from '../../checker/rule.ts';
 import type { Datum } from '../../cluster/shared/datum.ts';
 import type { Session } from '../../cluster/shared/session.ts';
-import type { SimulatedCluster } from '../../cluster/surface.ts';
 import { datumText } from '../../cluster/wire/rows.ts';
 import { say } from '../../rules/message.ts';
 import type { AppDefinition, Query } from '../definition.ts';
@@ -12,9 +13,9 @@ import { unscoped } from '../node/scope.ts';
 import type { SimulatedProcess } from '../runtime/process.ts';
 import { quotedName } from '../sql/statement.ts';
 import { type AppFinding, roleOf, turningPoint } from './app-finding.ts';
-import { backgroundWorkFor } from './background-work.ts';
+import { backgroundWorkFor, withAdjacentSteps } from './suspects/background-work.ts';
 import type { Observations } from './observations.ts';
-import { SUSPECTS_SHOWN, suspectsIn } from './suspects.ts';
+import { NO_SUSPECTS, SUSPECTS_SHOWN, suspectsIn } from './suspects/suspects.ts';
 
 /** Requests whose statements are shown. */
 const ACTIVITIES_MAX = 4;
@@ -29,10 +30,11 @@ export async function runOwnCheck(
   try {
     const [database = 'test'] = databases.has('test') ? [] : databases;
     if (database !== 'test') await session.execute(`USE ${quotedName(database)}`);
-    const query = queryOn(session, observations);
+    const queries: Sql[] = [];
+    const query = queryOn(session, observations, queries);
     const result = process.call(() => check(query, observations.history));
     const breach = breachIn(await result.catch(failedAssertion));
-    if (breach) observations.violated('check', findingOfBreach(breach, observations, cluster));
+    if (breach) observations.violated('check', findingOfBreach(breach, queries, observations, process.machine));
   } catch (error) {
     observations.doubt('check', `the application's check failed: ${messageOf(error)}`);
   } finally {
@@ -40,13 +42,15 @@ export async function runOwnCheck(
   }
 }
 
-function queryOn(session: Session, observations: Observations): Query {
+/** @param queries receives each one */
+function queryOn(session: Session, observations: Observations, queries: Sql[]): Query {
   return async <Row>(...[sql, params]: Parameters<Query>) => {
     const values = params?.map((value) =>
       typeof value === 'number' && !Number.isInteger(value)
         ? ({ kind: 'real', value } as const)
         : value,
     );
+    queries.push({ sql, params: values ?? [] });
     const { columns, rows } = await unscoped(() => session.execute(sql, values)).catch((error) => {
       observations.failed(sql, error);
       throw error;
@@ -78,12 +82,14 @@ function breachIn(result: unknown): Breach | undefined {
 
 function findingOfBreach(
   breach: Breach,
+  queries: readonly Sql[],
   observations: Observations,
-  cluster: SimulatedCluster,
+  { cluster, requests: callers }: Machine,
 ): AppFinding {
   const { cause, ops = [] } = breach;
   const { truth } = cluster;
   const named = ops.flatMap((index) => observations.activities.get(index) ?? []);
+  const statements = [...observations.statements, ...observations.failedConnects].sort((a, b) => a.atUs - b.atUs);
   const base = {
     kind: 'symptom',
     expected: "the application's check passes",
@@ -91,12 +97,14 @@ function findingOfBreach(
     variant: cause,
   } as const;
   if (named.length === 0) {
-    const expected = `${base.expected}. ${SUSPECTS_SHOWN}`;
-    const activities = suspectsIn(observations.statements, truth).slice(-ACTIVITIES_MAX);
+    const suspects = suspectsIn({ cause, queries }, { statements, callers }, truth);
+    const activities = withAdjacentSteps(suspects.slice(0, ACTIVITIES_MAX), statements, callers);
+    const expected = `${base.expected}. ${suspects.length > 0 ? SUSPECTS_SHOWN : NO_SUSPECTS}`;
     return { ...base, expected, message: [cause], atUs: cluster.nowUs(), activities };
   }
   const requests = named.slice(0, ACTIVITIES_MAX);
-  const activities = [...requests, ...backgroundWorkFor(requests, observations.statements)];
+  const related = [...requests, ...backgroundWorkFor(requests, statements)];
+  const activities = withAdjacentSteps(related, statements, callers);
   const [statement] = activities.flatMap((activity) => turningPoint(activity, truth) ?? []);
   const course = statement && `; ${statement.activity.name} ${roleOf(statement.activity, truth)}`;
   const last = observations.history.findLast(({ index }) => ops.includes(index));

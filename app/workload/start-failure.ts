@@ -1,3 +1,5 @@
+import { withRefusedConnections } from './refused-connections.ts';
+import { NOT_SIMULATED } from '../node/programs.ts';
 import { messageOf } from '../../checker/error-message.ts';
 import type { SimulatedProcess } from '../runtime/process.ts';
 import { hasFailed } from '../sql/statement.ts';
@@ -14,8 +16,11 @@ export function startFailure(
   if (process === undefined) return messageOf(error);
   const last = observations.statementsOf(process).at(-1);
   const { output } = process;
+  // The process may have hidden the error of a refused thread or program.
+  const escaped = observations.doubts.get('repeatable');
   return [
-    messageOf(error),
+    ...(escaped === undefined || messageOf(error).includes(NOT_SIMULATED) ? [] : [escaped]),
+    withRefusedConnections(messageOf(error), observations),
     ...(last !== undefined && hasFailed(last) ? [`its last statement was ${summaryOf(last)}`] : []),
     ...(output.length > 0 ? [`its last output was:\n${output.join('\n')}`] : []),
   ].join('; ');

@@ -24,7 +24,7 @@ export const APPLICATION_RULES = declareRules(
       unit: 'request',
     },
     'app.recovers': {
-      text: 'every client succeeds again within 5 min after the last fault',
+      text: 'every client, and every kind of request on every instance, works again within 5 min after the last fault',
       unit: 'client',
     },
     'app.no-leaked-connection': {
@@ -39,6 +39,10 @@ export const APPLICATION_RULES = declareRules(
       text: 'no BEGIN is sent inside a transaction, which would commit it',
       unit: 'transaction',
       when: 'event',
+    },
+    'app.sql-succeeds': {
+      text: 'the requests send SQL, and no statement fails every time',
+      unit: 'distinct statement',
     },
     'app.check': {
       text: "the application's own check of its rows and its history passes",

@@ -7,6 +7,8 @@ export interface Exercised {
   readonly faults: readonly string[];
   /** Cases that each check examined, by its name. */
   readonly examined: Readonly<Record<string, number>>;
+  /** The remarks of the checks that have one, by their names. */
+  readonly notes: Readonly<Record<string, string>>;
 }
 
 export function exercisedIn({ tally, faults, checks }: SimulationResult): Exercised {
@@ -15,5 +17,6 @@ export function exercisedIn({ tally, faults, checks }: SimulationResult): Exerci
     operations: { ok, fail, info },
     faults: faults.filter(({ tookEffect }) => tookEffect).map(({ fault }) => fault),
     examined: Object.fromEntries(checks.map(({ name, examined }) => [name, examined])),
+    notes: Object.fromEntries(checks.flatMap(({ name, note }) => (note ? [[name, note]] : []))),
   };
 }

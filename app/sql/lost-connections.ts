@@ -1,0 +1,22 @@
+/** The connections that a process has lost, and has not been seen to replace. */
+export class LostConnections {
+  /** Whether no statement has reached the database since the latest loss. */
+  private isDisconnected = false;
+  /** The shapes of each one's statements. If one of them runs again, it was replaced. */
+  private shapes: ReadonlySet<string>[] = [];
+
+  add(shapes: ReadonlySet<string> = new Set()): void {
+    this.isDisconnected = true;
+    if (shapes.size > 0) this.shapes.push(shapes);
+  }
+
+  executed(shape: string): void {
+    this.isDisconnected = false;
+    this.shapes = this.shapes.filter((lost) => !lost.has(shape));
+  }
+
+  /** Whether the process may have no connection for such a statement. */
+  affects(shape: string): boolean {
+    return this.isDisconnected || this.shapes.some((lost) => lost.has(shape));
+  }
+}
