@@ -78,7 +78,9 @@ class TransportStream extends EventEmitter {
   unref(): void {}
 
   private async open({ filename, workerData }: TransportOptions): Promise<void> {
-    let build = await importFile(filename.startsWith('file:') ? filename : pathToFileURL(filename).href);
+    let build = await importFile(
+      filename.startsWith('file:') ? filename : pathToFileURL(filename).href,
+    );
     while (typeof build === 'object') build = Object(build).default;
     const destination = (await (build as Callback)(workerData)) as Writable;
     destination.on('error', (error) => this.emit('error', error));

@@ -3,7 +3,6 @@
  * sockets, and then leaves the application to Node's own module loader.
  */
 
-import { interceptLogTransports } from './log-transports.ts';
 import { syncBuiltinESMExports } from 'node:module';
 import { readFrom, writeTo } from '../link/descriptor.ts';
 import type { Pipe } from '../link/link.ts';
@@ -14,6 +13,7 @@ import { ownAllCode } from '../node/scope.ts';
 import { hookImports, hookRequire } from '../typescript/hooks.ts';
 import { interceptExit } from './exit.ts';
 import { interceptIdentity } from './identity.ts';
+import { interceptLogTransports } from './log-transports.ts';
 import { OwnProcess } from './own-process.ts';
 
 const kill = process.kill.bind(process, process.pid, 'SIGKILL');

@@ -1,6 +1,7 @@
 /** The commands of a definition, which are written as in the `scripts` of `package.json`. */
-import type { Command, Surroundings } from './command.ts';
+
 import { parse, quote } from 'shell-quote';
+import type { Command, Surroundings } from './command.ts';
 import { executableOf } from './executable.ts';
 import { nodeCommand } from './node-arguments.ts';
 import { scriptCalledBy } from './package-script.ts';

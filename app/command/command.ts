@@ -11,4 +11,3 @@ export interface Command {
 
 /** The folder and the variables that every command of an application starts with. */
 export type Surroundings = Pick<Command, 'cwd' | 'env'>;
-

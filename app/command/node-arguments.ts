@@ -4,7 +4,8 @@ import type { Command, Surroundings } from './command.ts';
 
 const LOADER =
   /(?<=^|\s)(?:--import|--require|-r|--(?:experimental-)?loader)[= ](?:tsx|ts-node)(?:\/[\w./-]+)?(?=\s|$)/g;
-const NEEDLESS_FLAG = /^(?:--watch(?:-path=.*|-preserve-output)?|--transpile-only|-T|--esm|--files)$/;
+const NEEDLESS_FLAG =
+  /^(?:--watch(?:-path=.*|-preserve-output)?|--transpile-only|-T|--esm|--files)$/;
 const FLAG_WITH_VALUE =
   /^(?:-r|-C|--(?:import|require|(?:experimental-)?loader|conditions|env-file(?:-if-exists)?))$/;
 
@@ -20,7 +21,8 @@ export function nodeCommand(
   }
   const { NODE_OPTIONS: options = '' } = env;
   const otherOptions = options.replace(LOADER, '');
-  let hasTypeScript = runner.startsWith('ts') || otherOptions !== options || rest.some(isTypeScript);
+  let hasTypeScript =
+    runner.startsWith('ts') || otherOptions !== options || rest.some(isTypeScript);
   const flags: string[] = [];
   while (rest[0]?.startsWith('-')) {
     const flag = rest.splice(0, FLAG_WITH_VALUE.test(rest[0]) ? 2 : 1);

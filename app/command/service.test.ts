@@ -1,10 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { runApp } from '../../testing/application.ts';
+import { faultOnApp, inProcess, runApp } from '../../testing/application.ts';
 import { temporaryProjects } from '../../testing/projects.ts';
 import type { AppDefinition, Host } from '../index.ts';
-import { commandsOf } from './command.ts';
 
 const project = temporaryProjects();
 
@@ -102,24 +101,105 @@ test('a service that never gets over a start without SQL is found, with that err
   expect(cause).toMatch(/still fails: HTTP 500; its last SQL error was connect → connection lost/);
 });
 
-describe('a command', () => {
-  const surroundings = { cwd: folder, env: {} };
+const NOTES = {
+  'package.json': JSON.stringify({
+    type: 'module',
+    scripts: {
+      prestart: 'node migrate.js',
+      start: 'node --import tsx main.ts',
+      poststart: 'node absent.js',
+    },
+  }),
+  'pool.js': `
+    import { createPool } from 'mysql2/promise';
+    export default createPool({ uri: process.env.DATABASE_URL, ssl: { verifyIdentity: true } });`,
+  'migrate.js': `
+    import pool from './pool.js';
+    await pool.query(\`CREATE TABLE notes (text VARCHAR(9) UNIQUE CHECK (text <> ''),
+      tags JSON DEFAULT (JSON_ARRAY('"')), FULLTEXT (text))\`);
+    await pool.query('CREATE VIEW texts AS SELECT text FROM notes');
+    await pool.end();`,
+  'main.ts': `
+    import { createServer } from 'node:http';
+    import pool from './pool.js';
+    const sql: string = process.env.SQL ?? "INSERT IGNORE INTO notes (text) VALUES ('a'), ('A'), ('')";
+    if (process.env.METRICS) createServer((_, response) => response.end()).listen(9464);
+    await pool.query('SELECT 1');
+    createServer((_, response) => {
+      pool.query(sql).then(() => response.end(), () => response.writeHead(500).end());
+    }).listen(3000);`,
+};
 
-  test('may name the executable of a package, or a TypeScript runner', () => {
-    const [bin, runner] = commandsOf(
-      'npx vitest run && cross-env A=1 tsx src/main.ts',
-      surroundings,
-    );
-    expect(bin?.args).toEqual([expect.stringMatching(/vitest\.mjs$/), 'run']);
-    expect(runner).toMatchObject({ env: { A: '1' }, hasTypeScript: true });
+describe('a service with scripts, TLS and the SQL of MySQL', () => {
+  const cwd = dirname(project('notes', NOTES));
+  const notes = {
+    cwd,
+    database: 'mysql',
+    start: 'npm start',
+    request: SHOP.request,
+    skip: [],
+  } as const;
+
+  test('starts with npm start, and each run has the whole schema of prestart', async () => {
+    const rows: unknown[] = [];
+    const check: AppDefinition['check'] = async (query) =>
+      void rows.push(...(await query('SELECT * FROM notes')));
+    const { cause } = await runApp({ ...notes, check }, { plan: [faultOnApp('cut', 50)] });
+    expect([cause, rows]).toEqual(['', [{ text: 'a', tags: '["\\""]' }]]);
   });
 
+  test('is refused once it reads its view', async () => {
+    const { cause } = await runApp({ ...notes, env: { SQL: 'SELECT * FROM texts' } });
+    expect(cause).toMatch(/^Wavetank does not simulate the use of the view texts/);
+  });
+
+  test('needs env.PORT if a metrics server listens first', async () => {
+    const without = await runApp({ ...notes, env: { METRICS: '1' } });
+    expect(without.cause).toMatch(/^no request sent any SQL.* 9464 and 3000.* set env\.PORT/);
+    expect((await runApp({ ...notes, env: { METRICS: '1', PORT: '3000' } })).verdict).toBe('valid');
+  });
+});
+
+test("a transport of pino gets its lines in the service's own thread", async () => {
+  const file = project('logging', {
+    'main.cjs': `
+      const ThreadStream = require('thread-stream');
+      const stream = new ThreadStream({ filename: __dirname + '/transport.mjs', workerData: { mark: '>' } });
+      globalThis.lines = [];
+      stream.write('early');
+      stream.on('ready', () => (stream.write('late'), stream.end()));
+      exports.lines = () => require('events').once(stream, 'close').then(() => lines);`,
+    'transport.mjs': `
+      import { Writable } from 'node:stream';
+      import { setTimeout } from 'node:timers/promises';
+      export default ({ mark }) =>
+        setTimeout(50, new Writable({ write: (line, _, done) => (lines.push(mark + line), done()) }));`,
+  });
+  const { value, run } = await inProcess(async (host) =>
+    (await host.import<{ lines(): string[] }>(file)).lines(),
+  );
+  expect([value, run.verdict]).toEqual([['>early', '>late'], 'valid']);
+});
+
+describe('the first line names the limit and its remedy:', () => {
+  const serving = (handler: string) =>
+    `require('http').createServer((_, response) => ${handler}).listen(3000)`;
+  const redis = "require('net').connect(6379)";
+  const withoutRedis = /Redis is not simulated: configure the service without it/;
+
   test.each([
-    ['npm start', 'copy the command from the scripts of package.json'],
-    ['node main.js | pino-pretty', '"|" needs a shell'],
-    ['python3 app.py', '"python3" is not a Node program'],
-    ['node', 'node needs a file'],
-  ])('such as %s is refused', (line, message) => {
-    expect(() => commandsOf(line, surroundings)).toThrow(message);
+    ['cluster', "require('cluster').fork()", /cluster\.fork.* not simulated.*"instances"/],
+    ['Redis at the start', redis, withoutRedis],
+    ['Redis in a crash', serving(redis), withoutRedis],
+    ['Redis behind a hang', serving(`${redis}.on('error', () => {})`), withoutRedis],
+    [
+      'another host',
+      serving("fetch('http://mail.invalid').catch(() => response.writeHead(500).end())"),
+      /mail\.invalid:80.*"stubs"/,
+    ],
+  ])('%s', async (name, source, expected) => {
+    const cwd = dirname(project(name, { 'main.cjs': source }));
+    const { verdict, cause } = await runApp({ cwd, start: 'node main.cjs', request: SHOP.request });
+    expect([verdict, cause.split('\n')[0]]).toEqual(['unknown', expect.stringMatching(expected)]);
   });
 });

@@ -140,7 +140,29 @@ test('valid seeds return what they exercised', async () => {
     seeds: 2,
     faults: { kill: 2 },
     examined: { 'app.no-crash': 4, 'app.sql': 0 },
+    notes: { 'app.recovers: "nothing" worked again on every instance': 2 },
   });
+});
+
+test('a signal ends the seed that is running, and no other starts', async () => {
+  const abort = new AbortController();
+  const setup = vi.fn();
+  const application = defineApp({
+    ...IDLE,
+    setup,
+    request: () => ({ f: 'abort', perform: () => abort.abort() }),
+  });
+  const exploring = explore({ ...SMALL, case: application, runTime: '10h', signal: abort.signal });
+  await expect(exploring).rejects.toMatchObject({ name: 'AbortError' });
+  expect(setup).toHaveBeenCalledOnce();
+});
+
+test('shrinking that achieves nothing in its time names the option', async () => {
+  const { message } = await failureOf({
+    case: defineApp({ ...IDLE, check: () => 'wrong' }),
+    shrink: '1ms',
+  });
+  expect(message).toMatch(/^Shrinking found no smaller run .* shrink: '5m'/m);
 });
 
 test('killEveryMs adds kills to the plan, unless there are no faults at all', async () => {

@@ -38,8 +38,12 @@ export class Totals implements Explored {
       counted(this.examined['app.sql'] ?? 0, 'statement'),
       counted(faults, 'fault'),
     ];
-    const idle = Object.entries(this.examined).filter(isOfApplication).filter(([, cases]) => cases === 0);
-    const notes = Object.entries(this.notes).map(([text, seeds]) => `${oneLine(text)} (${counted(seeds, 'seed')})`);
+    const idle = Object.entries(this.examined)
+      .filter(isOfApplication)
+      .filter(([, cases]) => cases === 0);
+    const notes = Object.entries(this.notes).map(
+      ([text, seeds]) => `${oneLine(text)} (${counted(seeds, 'seed')})`,
+    );
     return [
       figures.join(', '),
       ...notes.slice(0, NOTES_SHOWN),

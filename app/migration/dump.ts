@@ -22,10 +22,18 @@ export async function dump(session: Session): Promise<Dump> {
     const creation = await definitionOf(session, `DATABASE ${quotedName(database)}`);
     statements.push([creation.replace('DATABASE', 'DATABASE IF NOT EXISTS')], [use]);
     await session.execute(use);
-    for (const table of (await names('SHOW TABLES')).map(quotedName)) {
+    for (const [name, kind] of (await session.execute('SHOW FULL TABLES')).rows) {
+      if (kind === 'VIEW') continue;
+      const table = quotedName(String(name));
       statements.push([await definitionOf(session, `TABLE ${table}`)]);
       statements.push(...(await insertsOf(session, table)));
     }
+  }
+  const views = 'SELECT table_schema, table_name, view_definition FROM information_schema.views';
+  for (const [database, name, query] of (await session.execute(views)).rows) {
+    statements.push([
+      `CREATE VIEW ${quotedName(String(database))}.${quotedName(String(name))} AS ${query}`,
+    ]);
   }
   return statements;
 }

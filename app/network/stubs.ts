@@ -41,7 +41,13 @@ function outcomeOf({ destroyed, statusCode }: ServerResponse) {
   return { outcome: statusCode < 400 ? 'ok' : 'error', text: `HTTP ${statusCode}` } as const;
 }
 
-async function respond(stub: Stub, origin: string, message: IncomingMessage, out: ServerResponse, call: StubCall) {
+async function respond(
+  stub: Stub,
+  origin: string,
+  message: IncomingMessage,
+  out: ServerResponse,
+  call: StubCall,
+) {
   const { method = 'GET', url = '/' } = message;
   const body = await buffer(message).catch(() => undefined);
   // The client died before its request was complete.

@@ -1,10 +1,10 @@
-import { interceptTls } from './tls.ts';
-import { normalized } from './socket-arguments.ts';
 import type { Server, Socket } from 'node:net';
 import { isDatabaseHost, isLocal } from './address.ts';
 import { fetchIn } from './fetch.ts';
 import { listen } from './listen.ts';
 import type { Callback, InterceptedCall, Patches, Realm } from './patches.ts';
+import { normalized } from './socket-arguments.ts';
+import { interceptTls } from './tls.ts';
 
 const net = process.getBuiltinModule('node:net');
 

@@ -7,7 +7,8 @@ import { locationOf } from './source-positions.ts';
 
 const REMEDIES = {
   'cluster.fork': 'start the file of a worker directly, and set "instances" to their number',
-  'a child process': 'start the service directly, as in node dist/main.js, or turn that feature off',
+  'a child process':
+    'start the service directly, as in node dist/main.js, or turn that feature off',
   'a worker thread': 'configure the service to do that work in its main thread',
 } as const;
 
@@ -55,7 +56,9 @@ function refuseSynchronous(name: string, { scope, args, real }: InterceptedCall)
 export const NOT_SIMULATED = 'is not simulated by Wavetank';
 
 function refusal(what: string, remedy = ''): Error {
-  return Object.assign(new Error(`${what} ${NOT_SIMULATED}${remedy}`), { code: 'ERR_ACCESS_DENIED' });
+  return Object.assign(new Error(`${what} ${NOT_SIMULATED}${remedy}`), {
+    code: 'ERR_ACCESS_DENIED',
+  });
 }
 
 /** A change of a file would arrive at any time, so a watcher never reports one. */

@@ -80,7 +80,9 @@ export class ProcessKernel implements Kernel {
   /** Lets a stub record a call that belongs to no request. */
   private backgroundCaller(): RequestId {
     const { name: instance, machine } = this.process;
-    return machine.requests.push({ name: 'background work', instance, statements: [], calls: [] }) - 1;
+    return (
+      machine.requests.push({ name: 'background work', instance, statements: [], calls: [] }) - 1
+    );
   }
 
   /** A driver in the test's own process formats a `Date` in the time zone of that process. */

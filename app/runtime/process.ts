@@ -1,4 +1,3 @@
-import { LostConnections } from '../sql/lost-connections.ts';
 import { EventEmitter } from 'node:events';
 import { refilled } from '../inline/random-pools.ts';
 import type { RequestId } from '../node/kernel.ts';
@@ -6,6 +5,7 @@ import { NodeProcess } from '../node/node-process.ts';
 import { activeScope, type Scope, scopes, unscoped } from '../node/scope.ts';
 import { errorText } from '../node/source-positions.ts';
 import { ConnectionFaults } from '../sql/connection-faults.ts';
+import { LostConnections } from '../sql/lost-connections.ts';
 import type { Activity } from '../sql/statement.ts';
 import type { Machine } from './machine.ts';
 import { ProcessKernel } from './process-kernel.ts';

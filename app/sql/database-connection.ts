@@ -1,3 +1,4 @@
+import { collationOf, defaultCollation } from '../../cluster/shared/charsets.ts';
 import { serverVersion } from '../../cluster/shared/profiles.ts';
 import type { ProtocolSession } from '../../cluster/shared/session.ts';
 import type { NodeInfo } from '../../cluster/surface.ts';
@@ -116,6 +117,7 @@ export class DatabaseConnection implements Peer {
     const options = {
       ...LOGIN,
       version: serverVersion(machine.profile.name, machine.cluster.database),
+      collation: collationOf(defaultCollation(machine.cluster.database), machine.profile.name).id,
       connectionId: session.id,
       namedDatabases: machine.databases,
     };

@@ -14,7 +14,7 @@ function noteOn(...texts: (string | Partial<Statement>)[]): string | undefined {
   return differenceNote('tidb', { all, involved: [all] });
 }
 
-const INSERT = { sql: 'INSERT INTO t (n) VALUES (1)', insertId: "1" };
+const INSERT = { sql: 'INSERT INTO t (n) VALUES (1)', insertId: '1' };
 const CANCELLED = {
   atUs: 0,
   outcome: 'error',

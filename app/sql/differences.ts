@@ -1,6 +1,7 @@
 /** Finds what an application used that TiDB and MySQL do differently, for a note on its failure. */
-import { errorCodeOf, FIRST_TIDB_CODE } from './failures.ts';
+
 import type { Database } from '../../cluster/shared/profiles.ts';
+import { errorCodeOf, FIRST_TIDB_CODE } from './failures.ts';
 import { kindOf, type Statement, shapeOf } from './statement.ts';
 
 /** The statements of the whole run, and those of each activity that the failure names. */
@@ -63,6 +64,9 @@ export function differenceNote(database: Database, usage: Usage): string | undef
     ...(facts.length === 0 ? [] : [`The application ${facts.join('; it also ')}. ${advice}`]),
     ...(needsGapLocks(usage)
       ? ['MySQL would also lock gaps between rows; Wavetank does not.']
+      : []),
+    ...(mentions(usage.all, /^\s*lock\s+tables?\b/i)
+      ? ['LOCK TABLES locks nothing in Wavetank, unlike in MySQL.']
       : []),
   ];
   return sentences.length === 0 ? undefined : sentences.join(' ');

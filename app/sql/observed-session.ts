@@ -147,7 +147,9 @@ export class ObservedSession implements Backend {
     const { failure, results } = reply;
     const hasWritten = results.some(({ affectedRows }) => affectedRows > 0);
     statement.effect = failure !== undefined ? 'failed' : hasWritten ? 'wrote' : 'read';
-    statement.insertId = results.find(({ lastInsertId }) => lastInsertId > 0)?.lastInsertId.toString();
+    statement.insertId = results
+      .find(({ lastInsertId }) => lastInsertId > 0)
+      ?.lastInsertId.toString();
     const { sql } = statement;
     if (failure !== undefined) this.machine.observer.failed(sql, failure);
     if (kindOf(sql) === 'begin' && failure === undefined) this.begin = statement;

@@ -1,5 +1,6 @@
 import { ER } from '../../base/error-codes.ts';
 import { refusedClause, SqlError } from '../../cluster/shared/errors.ts';
+import { unsupportedMysqlSyntax } from '../../cluster/tidb/language.ts';
 import { textOf } from './statement.ts';
 
 /**
@@ -13,7 +14,8 @@ export function refusalOf(error: unknown, sql: string): string | undefined {
   const [near = ''] = /near ".{0,30}/.exec(error.message) ?? [];
   const reason =
     clause === undefined
-      ? `a syntax error, or syntax that Wavetank does not simulate, ${near}`
+      ? (unsupportedMysqlSyntax(sql)?.message ??
+        `a syntax error, or syntax that Wavetank does not simulate, ${near}`)
       : error.message;
   return `${reason}, in: ${textOf({ sql, params: [] })}`;
 }

@@ -1,8 +1,9 @@
 /** The tables and values of a statement, by which a finding relates it to others. */
+
+import { cached } from '../../base/cached.ts';
+import type { Expression, Statement as Tree } from '../../cluster/tidb/sql/ast/ast.ts';
 import { parse } from '../../cluster/tidb/sql/parser/parser.ts';
 import { conjuncts, nodesIn } from '../../cluster/tidb/sql/planner/walk.ts';
-import type { Expression, Statement as Tree } from '../../cluster/tidb/sql/ast/ast.ts';
-import { cached } from '../../base/cached.ts';
 import { parameterText, type Statement } from './statement.ts';
 
 export type Sql = Pick<Statement, 'sql' | 'params'>;
@@ -62,7 +63,9 @@ function treeOf(sql: string): Tree | undefined {
 function tablesOf(tree: Tree | undefined): string[] {
   if (tree?.kind === 'insert') return [tree.table.name.toLowerCase()];
   const source = tree?.kind === 'update' || tree?.kind === 'delete' ? tree.from : tree;
-  return nodesIn(source).flatMap((node) => (node.kind === 'table' ? node.table.name.toLowerCase() : []));
+  return nodesIn(source).flatMap((node) =>
+    node.kind === 'table' ? node.table.name.toLowerCase() : [],
+  );
 }
 
 type Pin = [column: string, values: readonly Expression[]];
@@ -87,7 +90,8 @@ function isConstant({ kind }: Expression): boolean {
 
 function constantsIn(part: unknown, { params }: Sql): string[] {
   return nodesIn(part).flatMap((node) => {
-    const value = node.kind === 'parameter' ? params[node.index] : node.kind === 'literal' ? node.value : null;
+    const value =
+      node.kind === 'parameter' ? params[node.index] : node.kind === 'literal' ? node.value : null;
     if (value === null || value === undefined) return [];
     return typeof value === 'string' ? value : parameterText(value);
   });

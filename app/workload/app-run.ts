@@ -1,7 +1,4 @@
-import { checkClients } from './recovery/check-clients.ts';
-import { Recovery } from './recovery/recovery.ts';
-import { checkSqlSucceeds } from './sql-succeeds.ts';
-import { isAboutRefusal, withRefusedConnections } from './refused-connections.ts';
+import { CrashLoop } from './recovery/crash-loop.ts';
 import { SECOND_US } from '../../base/time-units.ts';
 import type { Deadline } from '../../cases/deadline.ts';
 import type { CaseContext, CaseRandom } from '../../cases/index.ts';
@@ -29,6 +26,10 @@ import { hostOf } from './host.ts';
 import { Instance } from './instance.ts';
 import { Observations } from './observations.ts';
 import { runOwnCheck } from './own-check.ts';
+import { checkClients } from './recovery/check-clients.ts';
+import { Recovery } from './recovery/recovery.ts';
+import { isAboutRefusal, withRefusedConnections } from './refused-connections.ts';
+import { checkSqlSucceeds } from './sql-succeeds.ts';
 import { startFailure } from './start-failure.ts';
 
 /** Limit of `setup`, of `start`, of `check`, and of the recovery after the last fault. */
@@ -46,6 +47,7 @@ export class AppRun<App> implements Embedding {
   private clients: readonly Client<App>[] = [];
   private clientsDone: Promise<unknown> = Promise.resolve();
   private readonly recovery: Recovery;
+  private readonly crashLoop = new CrashLoop();
   private clientsStartUs = 0;
   private requests = 0;
   private restoreNode: (() => void) | undefined = undefined;
@@ -133,17 +135,15 @@ export class AppRun<App> implements Embedding {
   async finish(ctx: CaseContext): Promise<void> {
     const { definition, observations, machine, clients, instances } = this;
     this.recovery.healedUs = ctx.nowUs();
-    await Promise.race([this.clientsDone, this.testFailure, ctx.sleepUs(BOUND_US)]);
+    await Promise.race([this.clientsDone, this.testFailure, this.crashLoop.found, ctx.sleepUs(BOUND_US)]);
     for (const client of clients) client.stop();
-    const hasRecovered = checkClients(clients, this.recovery, machine, observations);
+    const hasRecovered = !this.crashLoop.isFound && checkClients(clients, this.recovery, machine, observations);
     await Promise.race([this.testFailure, ctx.sleepUs(definition.settleMs * 1000)]);
     await checkTransactions(machine, observations);
     const examined = { ...this.examined(), 'sql-succeeds': this.checkSql() };
     await this.checkRows();
     const random = ctx.rng('app/probe');
-    const isProbed =
-      hasRecovered &&
-      !definition.skip?.includes('no-leaked-connection');
+    const isProbed = hasRecovered && !definition.skip?.includes('no-leaked-connection');
     const cases = isProbed
       ? await checkConnections(instances, observations, () => this.nextRequest(random))
       : 0;
@@ -170,14 +170,16 @@ export class AppRun<App> implements Embedding {
   private examined(): ExaminedRecord {
     const { statements, transactions, history, refusals } = this.observations;
     const processes = { cases: this.starts };
-    const refused = refusals.size > 0 && { note: [...refusals].map((what) => `refused ${what}`).join('; ') };
+    const refused = refusals.size > 0 && {
+      note: [...refusals].map((what) => `refused ${what}`).join('; '),
+    };
     const hasCheck = this.definition.check !== undefined;
     return {
       sql: { cases: statements.length },
       repeatable: { ...processes, ...refused },
       'no-crash': processes,
       answers: { cases: history.length },
-      recovers: { cases: this.clients.length, note: this.recovery.note() },
+      recovers: this.crashLoop.isFound ? { cases: 0, note: 'an instance kept crashing' } : { cases: this.clients.length, note: this.recovery.note() },
       'no-open-transaction': { cases: transactions },
       'no-nested-begin': { cases: transactions },
       check: hasCheck ? { cases: history.length } : { cases: 0, note: 'the definition has none' },
@@ -215,10 +217,15 @@ export class AppRun<App> implements Embedding {
   private crashed(process: SimulatedProcess, crash: Crash): void {
     const { observations } = this;
     if (observations.isProbing) return;
+    const isHealed = this.cluster.nowUs() > this.recovery.healedUs;
+    if (isHealed && !this.definition.skip?.includes('no-crash')) this.crashLoop.add();
     if (crash.cause.includes(NOT_SIMULATED))
       observations.unrepeatable(`${process.name} ${crash.cause}`);
     else if (isAboutRefusal(crash.cause, observations))
-      observations.doubt('repeatable', withRefusedConnections(`${process.name} ${crash.cause}`, observations));
+      observations.doubt(
+        'repeatable',
+        withRefusedConnections(`${process.name} ${crash.cause}`, observations),
+      );
     else
       observations.violated(
         'no-crash',

@@ -17,6 +17,7 @@ const insert = (db: Pool | PoolConnection, id: number) =>
 function run(handler: Handler, plan: PinnedFault[], more: Partial<AppDefinition<Pool>> = {}) {
   return runApp<Pool>(
     {
+      skip: [],
       setup: createTable,
       start: (host) => poolOf(host),
       request: (_, id) => ({
@@ -63,7 +64,7 @@ describe('a correct application', () => {
     const { verdict, result } = await run(correct, plan, { concurrency: 3, pauseMs: 100, check });
     expect(verdict).toBe('valid');
     const own = result.checks.filter(({ name }) => name.startsWith('app.'));
-    expect(own.filter(({ examined }) => examined > 0)).toHaveLength(9);
+    expect(own.filter(({ examined }) => examined > 0)).toHaveLength(10);
     expect(
       result.faults.map(({ effect }) => effect.replace(/[1-9]\d* (\w+?)s?$/, 'some $1')),
     ).toEqual([

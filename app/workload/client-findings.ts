@@ -1,7 +1,5 @@
 /** The violations that a client experiences. */
 
-import type { Instance } from './instance.ts';
-import type { LastingFailure } from './recovery/recovery.ts';
 import { counted } from '../../base/counted.ts';
 import { SECOND_US } from '../../base/time-units.ts';
 import { clockMs } from '../../base/virtual-time.ts';
@@ -13,6 +11,8 @@ import { hasFailed, type Statement, textOf } from '../sql/statement.ts';
 import type { AppFinding } from './app-finding.ts';
 import type { Client, SentRequest } from './client.ts';
 import { summaryOf } from './connection-findings.ts';
+import type { Instance } from './instance.ts';
+import type { LastingFailure } from './recovery/recovery.ts';
 
 /** Idle connections whose last requests are shown. */
 const IDLE_SHOWN = 3;

@@ -1,5 +1,3 @@
-import type { Recovery } from './recovery/recovery.ts';
-import type { Attempt } from './recovery/request-kind.ts';
 import { SECOND_US } from '../../base/time-units.ts';
 import type { CaseContext, CaseRandom } from '../../cases/index.ts';
 import type { Op } from '../../checker/history.ts';
@@ -8,6 +6,8 @@ import { snapshot } from '../link/snapshot.ts';
 import type { Activity } from '../sql/statement.ts';
 import type { Instance, Running } from './instance.ts';
 import type { Observations } from './observations.ts';
+import type { Recovery } from './recovery/recovery.ts';
+import type { Attempt } from './recovery/request-kind.ts';
 
 /** Minimum pause of a client: during the faults, and while it still fails after them. */
 const PAUSE_MIN_US = 1000;

@@ -1,12 +1,12 @@
 /** Runs the `start` and `migrate` commands of a definition. */
 import { SECOND_US } from '../../base/time-units.ts';
-import type { Machine } from '../runtime/machine.ts';
 import type { Command } from '../command/command.ts';
 import { commandsOf } from '../command/command-line.ts';
 import { DATABASE_VARIABLES, environmentOf } from '../command/environment.ts';
 import { testEnvironment } from '../inline/interception.ts';
 import { unscoped } from '../node/scope.ts';
 import { ChildProcess } from '../runtime/child-process.ts';
+import type { Machine } from '../runtime/machine.ts';
 import type { SimulatedProcess } from '../runtime/process.ts';
 import type { CompleteDefinition } from './app-case.ts';
 
@@ -46,7 +46,8 @@ export function serve(process: SimulatedProcess, definition: Commands): Promise<
       resolve();
     };
     process.onListen.add(() => {
-      if (!Number(port) || ignoringPort.has(machine) || process.servers.has(Number(port))) resolve();
+      if (!Number(port) || ignoringPort.has(machine) || process.servers.has(Number(port)))
+        resolve();
       else process.after(OTHER_PORT_US, giveUp);
     });
     unscoped(() => new ChildProcess(process, command));

@@ -1,6 +1,5 @@
 /** Runs the `check` of an application's definition. */
-import type { Machine } from '../runtime/machine.ts';
-import type { Sql } from '../sql/statement-parts.ts';
+
 import { stripVTControlCharacters } from 'node:util';
 import { messageOf } from '../../checker/error-message.ts';
 import type { Breach } from '../../checker/rule.ts';
@@ -10,11 +9,13 @@ import { datumText } from '../../cluster/wire/rows.ts';
 import { say } from '../../rules/message.ts';
 import type { AppDefinition, Query } from '../definition.ts';
 import { unscoped } from '../node/scope.ts';
+import type { Machine } from '../runtime/machine.ts';
 import type { SimulatedProcess } from '../runtime/process.ts';
 import { quotedName } from '../sql/statement.ts';
+import type { Sql } from '../sql/statement-parts.ts';
 import { type AppFinding, roleOf, turningPoint } from './app-finding.ts';
-import { backgroundWorkFor, withAdjacentSteps } from './suspects/background-work.ts';
 import type { Observations } from './observations.ts';
+import { backgroundWorkFor, withAdjacentSteps } from './suspects/background-work.ts';
 import { NO_SUSPECTS, SUSPECTS_SHOWN, suspectsIn } from './suspects/suspects.ts';
 
 /** Requests whose statements are shown. */
@@ -34,7 +35,11 @@ export async function runOwnCheck(
     const query = queryOn(session, observations, queries);
     const result = process.call(() => check(query, observations.history));
     const breach = breachIn(await result.catch(failedAssertion));
-    if (breach) observations.violated('check', findingOfBreach(breach, queries, observations, process.machine));
+    if (breach)
+      observations.violated(
+        'check',
+        findingOfBreach(breach, queries, observations, process.machine),
+      );
   } catch (error) {
     observations.doubt('check', `the application's check failed: ${messageOf(error)}`);
   } finally {
@@ -89,7 +94,9 @@ function findingOfBreach(
   const { cause, ops = [] } = breach;
   const { truth } = cluster;
   const named = ops.flatMap((index) => observations.activities.get(index) ?? []);
-  const statements = [...observations.statements, ...observations.failedConnects].sort((a, b) => a.atUs - b.atUs);
+  const statements = [...observations.statements, ...observations.failedConnects].sort(
+    (a, b) => a.atUs - b.atUs,
+  );
   const base = {
     kind: 'symptom',
     expected: "the application's check passes",

@@ -1,7 +1,8 @@
 /** Faults test nothing in a service that sends no SQL, or whose SQL is wrong. */
-import { oneLine, shortened } from '../../reports/text/terminal.ts';
+
 import { cached } from '../../base/cached.ts';
 import { counted } from '../../base/counted.ts';
+import { oneLine, shortened } from '../../reports/text/terminal.ts';
 import { failureOf } from '../sql/failures.ts';
 import { isWrite, type Statement, shapeOf, touchesRows } from '../sql/statement.ts';
 import { partsOf } from '../sql/statement-parts.ts';
@@ -38,28 +39,44 @@ export function checkSqlSucceeds(observations: Observations, workload: Workload)
     if (last === undefined || all.some(hasSucceeded)) continue;
     if (isDefect(errors, working, workload)) {
       const attempts = counted(all.length, 'attempt');
-      observations.doubt('sql-succeeds', `a statement never succeeded in ${attempts}: ${summaryOf(last)}. ${SKIP}`);
+      observations.doubt(
+        'sql-succeeds',
+        `a statement never succeeded in ${attempts}: ${summaryOf(last)}. ${SKIP}`,
+      );
     } else notes.push(`never succeeded: ${shortened(oneLine(shape), 80)}`);
   }
   return { cases: shapes.size, ...(notes.length > 0 && { note: notes.join('; ') }) };
 }
 
-function checkAnySql(observations: Observations, sent: readonly Statement[], { fromUs, ports }: Workload): void {
+function checkAnySql(
+  observations: Observations,
+  sent: readonly Statement[],
+  { fromUs, ports }: Workload,
+): void {
   const last = observations.history.at(-1);
   const isAmbiguous = ports.length > 1;
   // A request may leave its SQL to background work.
   const counts = (each: Statement): boolean =>
     isOfRequest(each) || (each.atUs > fromUs && isWrite(each) && !isAmbiguous);
-  if (last === undefined || sent.some(counts) || observations.failedConnects.some(isOfRequest)) return;
+  if (last === undefined || sent.some(counts) || observations.failedConnects.some(isOfRequest))
+    return;
   const advice = isAmbiguous
     ? `the service listens on the ports ${ports.join(' and ')}, and the first got the requests: set env.PORT to the right one`
     : `the last one, "${last.f}", ended with ${last.error ?? last.outcome}. ${SKIP}`;
-  observations.doubt('sql-succeeds', withRefusedConnections(`no request sent any SQL; ${advice}`, observations));
+  observations.doubt(
+    'sql-succeeds',
+    withRefusedConnections(`no request sent any SQL; ${advice}`, observations),
+  );
 }
 
-function isDefect(errors: readonly Statement[], working: readonly Statement[], { starts }: Workload): boolean {
+function isDefect(
+  errors: readonly Statement[],
+  working: readonly Statement[],
+  { starts }: Workload,
+): boolean {
   const wrong = errors.filter((each) => failureOf(each) === 'statement');
-  if (wrong.length > starts || wrong.some((each) => isOfRequest(each) && !changesSchema(each))) return true;
+  if (wrong.length > starts || wrong.some((each) => isOfRequest(each) && !changesSchema(each)))
+    return true;
   const allowed = REJECTIONS_MAX + (errors.some(isOfRequest) ? 0 : starts);
   if (errors.length <= allowed) return false;
   // Invalid input may have a shape of its own, such as one with NULL.
@@ -69,7 +86,11 @@ function isDefect(errors: readonly Statement[], working: readonly Statement[], {
 
 function actionOf(statement: Statement): string {
   const { tables, assigned } = partsOf(statement);
-  return JSON.stringify([/insert|update|delete|select/i.exec(statement.sql)?.[0], tables, assigned]);
+  return JSON.stringify([
+    /insert|update|delete|select/i.exec(statement.sql)?.[0],
+    tables,
+    assigned,
+  ]);
 }
 
 /** Whether its request also creates something, probably what it found missing. */

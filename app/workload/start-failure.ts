@@ -1,10 +1,10 @@
-import { withRefusedConnections } from './refused-connections.ts';
-import { NOT_SIMULATED } from '../node/programs.ts';
 import { messageOf } from '../../checker/error-message.ts';
+import { NOT_SIMULATED } from '../node/programs.ts';
 import type { SimulatedProcess } from '../runtime/process.ts';
 import { hasFailed } from '../sql/statement.ts';
 import { summaryOf } from './connection-findings.ts';
 import type { Observations } from './observations.ts';
+import { withRefusedConnections } from './refused-connections.ts';
 
 /** Explains why a migration, the setup or the first start of an instance has failed. */
 export function startFailure(

@@ -1,6 +1,6 @@
 import { ER } from '../../base/error-codes.ts';
 import { SqlError } from './errors.ts';
-import { PROFILES, type ProfileName } from './profiles.ts';
+import { type Database, PROFILES, type ProfileName } from './profiles.ts';
 
 export interface Charset {
   readonly name: string;
@@ -84,6 +84,17 @@ export function charsetOf(name: string): Charset {
   if (found === undefined)
     throw new SqlError(ER.UNKNOWN_CHARACTER_SET, `Unknown character set: '${name}'`);
   return found;
+}
+
+const MYSQL_DEFAULTS: Readonly<Record<string, string>> = {
+  utf8: 'utf8_general_ci',
+  utf8mb4: 'utf8mb4_0900_ai_ci',
+};
+
+/** The collation of a character set for which none is named. Throws 1115. */
+export function defaultCollation(database: Database, charset = 'utf8mb4'): string {
+  const { name, collation } = charsetOf(charset);
+  return database === 'mysql' ? (MYSQL_DEFAULTS[name] ?? collation) : collation;
 }
 
 /** The collation of a name, if the version supports it. Throws 1273. */

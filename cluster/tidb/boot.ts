@@ -1,4 +1,5 @@
 import { cached } from '../../base/cached.ts';
+import { defaultCollation } from '../shared/charsets.ts';
 import type { Costs } from '../shared/costs.ts';
 import type { Profile } from '../shared/profiles.ts';
 import { DdlLock } from './ddl/ddl-lock.ts';
@@ -36,7 +37,7 @@ export function tidbShared(
 ): TidbShared {
   return {
     onBroken,
-    schema: new SchemaStore(),
+    schema: new SchemaStore(defaultCollation(profile.database)),
     ddlLock: new DdlLock(),
     globals: new GlobalVariables(profile, costs),
     gc: new GcState(),

@@ -9,6 +9,7 @@ export { formatBytes } from './memory/format-bytes.ts';
 export { TRACKER_NAMES } from './memory/labels.ts';
 export { LEVEL_US, snapshotOf } from './memory/observer.ts';
 export { GlobalVariables } from './settings/global-variables.ts';
+export { unsupportedMysqlSyntax } from './sql/not-simulated-mysql.ts';
 export { keyword, symbol } from './sql/parser/keywords.ts';
 export { type SqlToken, tokenize } from './sql/parser/tokenizer.ts';
 export { sqlDigest } from './statement/sql-digest.ts';

@@ -21,7 +21,7 @@ export function writeGreeting(out: ByteWriter, options: WireOptions): void {
   out.raw(nonce.subarray(0, NONCE_HEAD));
   out.u8(0);
   out.u16((SERVER_CAPABILITIES & 0xffff) | (claimsTls ? TLS_CAPABILITY : 0));
-  out.u8(UTF8MB4_BIN);
+  out.u8(options.collation ?? UTF8MB4_BIN);
   out.u16(STATUS.autocommit);
   out.u16(SERVER_CAPABILITIES >>> 16);
   out.u8(NONCE_LENGTH + 1);

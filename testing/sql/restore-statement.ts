@@ -79,6 +79,8 @@ function restoreStatement(restorer: Restorer, node: Statement): string {
     case 'drop-database':
     case 'alter-table':
     case 'rename-tables':
+    case 'create-view':
+    case 'drop-view':
     case 'truncate-table':
       return restoreDefinition(restorer, node);
     default:
@@ -161,6 +163,9 @@ function restoreDefinition(restorer: Restorer, node: Definition): string {
       return `DROP INDEX ${when}${restoreName(node.name)} ON ${restoreTableName(node.table)}`;
     case 'drop-database':
       return `DROP DATABASE ${when}${restoreName(node.name)}`;
+    case 'create-view':
+    case 'drop-view':
+      throw new Error("only TiDB's dialect is restored");
     case 'truncate-table':
       return `TRUNCATE TABLE ${restoreTableName(node.table)}`;
     case 'rename-tables': {

@@ -26,23 +26,36 @@ export function checkClients<App>(
     const { f } = oldest.pending;
     if (recovery.hasWorked(f) || !hasRefusedRedis(observations)) {
       observations.violated('answers', hung(oldest, oldest.pending, machine));
-    } else observations.doubt('answers', withRefusedConnections(`no "${f}" ever returned`, observations));
+    } else
+      observations.doubt(
+        'answers',
+        withRefusedConnections(`no "${f}" ever returned`, observations),
+      );
   }
   const report = (instance: Instance<App>, failure: LastingFailure | undefined): void => {
     const statements = instance.process ? observations.statementsOf(instance.process) : [];
-    observations.violated('recovers', notRecovered(instance, failure, statements, [recovery.healedUs, nowUs]));
+    observations.violated(
+      'recovers',
+      notRecovered(instance, failure, statements, [recovery.healedUs, nowUs]),
+    );
   };
   const failures = recovery.lastingFailures(nowUs);
   for (const failure of failures.filter(({ attempt }) => recovery.hasWorked(attempt.f))) {
-    const client = clients.find(({ instance }) => instance.name === failure.attempt.activity.instance);
+    const client = clients.find(
+      ({ instance }) => instance.name === failure.attempt.activity.instance,
+    );
     if (client !== undefined) report(client.instance, failure);
   }
   const stuck = clients.find((client) => !client.hasRecovered && !waiting.includes(client));
-  const doubt = (text: string): void => observations.doubt('recovers', withRefusedConnections(text, observations));
+  const doubt = (text: string): void =>
+    observations.doubt('recovers', withRefusedConnections(text, observations));
   if (stuck !== undefined) {
     const { instance, failure: attempt, attempts: count } = stuck;
     if (observations.history.some(({ outcome }) => outcome !== 'info')) {
-      report(instance, attempt && count > 0 ? { attempt, count, reason: attempt.error } : undefined);
+      report(
+        instance,
+        attempt && count > 0 ? { attempt, count, reason: attempt.error } : undefined,
+      );
     } else doubt(`no request ever succeeded: ${attempt?.error}`);
   }
   const [never] = failures;

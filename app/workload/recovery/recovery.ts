@@ -82,20 +82,27 @@ export class Recovery {
       .filter(({ hasWorked, undecided }) => !hasWorked && undecided < UNDECIDED_MAX)
       .flatMap(({ failure }) => failure ?? [])
       .filter(({ attempt }) => this.counts.has(attempt.f))
-      .filter(({ attempt, count }) => count >= FAILURES_MIN && attempt.invokedAtUs > (this.healedUs + nowUs) / 2);
+      .filter(
+        ({ attempt, count }) =>
+          count >= FAILURES_MIN && attempt.invokedAtUs > (this.healedUs + nowUs) / 2,
+      );
   }
 
   /** What a valid result has shown of each kind. */
   note(): string {
     const names = [...this.counts.keys()].sort();
     const notes = names.slice(0, KINDS_NOTED).map((f) => {
-      const open = this.instances.map((name) => this.progressOf(name, f)).find(({ hasWorked }) => !hasWorked);
+      const open = this.instances
+        .map((name) => this.progressOf(name, f))
+        .find(({ hasWorked }) => !hasWorked);
       if (open === undefined) return `"${f}" worked again on every instance`;
       return open.undecided > 0
         ? `"${f}" responded again, but did not need its lost connection`
         : `"${f}" was not checked, because it was too rare after the faults`;
     });
-    return [...notes, ...(names.length > KINDS_NOTED ? ['more kinds are not listed'] : [])].join('; ');
+    return [...notes, ...(names.length > KINDS_NOTED ? ['more kinds are not listed'] : [])].join(
+      '; ',
+    );
   }
 
   private progressOf(instance: string, f: string): Progress {

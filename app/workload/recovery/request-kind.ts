@@ -6,7 +6,15 @@
 import type { Op } from '../../../checker/history.ts';
 import { failureOf } from '../../sql/failures.ts';
 import type { LostConnections } from '../../sql/lost-connections.ts';
-import { type Activity, CONNECT, hasFailed, kindOf, type Statement, shapeOf, touchesRows } from '../../sql/statement.ts';
+import {
+  type Activity,
+  CONNECT,
+  hasFailed,
+  kindOf,
+  type Statement,
+  shapeOf,
+  touchesRows,
+} from '../../sql/statement.ts';
 import { summaryOf } from '../connection-findings.ts';
 
 /** A completed request. */
@@ -50,7 +58,9 @@ export class RequestKind {
     if (failed) return { result: 'failed', reason: `${response}, after ${summaryOf(failed)}` };
     const shapes = shapesOf(activity.statements);
     const isMissing = (shape: string): boolean => !shapes.includes(shape) && lost.affects(shape);
-    if (this.necessarySql?.some(isMissing)) {
+    const { necessarySql = [] } = this;
+    // With other statements it has taken another path, and has not broken off the usual one.
+    if (necessarySql.some(isMissing) && shapes.every((shape) => necessarySql.includes(shape))) {
       const reason = `${response}, without the SQL that it sent before its connection was lost`;
       return this.resemblesError(attempt) ? { result: 'failed', reason } : { result: 'undecided' };
     }
@@ -71,7 +81,9 @@ export class RequestKind {
   private resemblesError(attempt: Attempt): boolean {
     if (this.refusals.has(refusalOf(attempt))) return false;
     const { errorStatuses, successes } = this;
-    return errorStatuses.size > 0 ? errorStatuses.has(statusOf(attempt)) : successes >= SUCCESSES_MIN;
+    return errorStatuses.size > 0
+      ? errorStatuses.has(statusOf(attempt))
+      : successes >= SUCCESSES_MIN;
   }
 
   /** A failure that no retry has made up for. One that always occurs is not due to a fault. */

@@ -12,20 +12,32 @@ const STEP_US = 25_000;
  * The work that names a key that only these requests have written. Without such a key, the first
  * work that wrote to their rows after them.
  */
-export function backgroundWorkFor(requests: readonly Activity[], all: readonly Statement[]): Activity[] {
+export function backgroundWorkFor(
+  requests: readonly Activity[],
+  all: readonly Statement[],
+): Activity[] {
   const writes = requests.flatMap(({ statements }) => statements.filter(isWrite));
   const fromUs = Math.min(...writes.map(({ atUs }) => atUs));
   const later = all.filter(({ activity, atUs }) => isBackground(activity) && atUs >= fromUs);
   if (later.length === 0) return [];
-  const foreign = all.filter(({ activity }) => !isBackground(activity) && !requests.includes(activity));
+  const foreign = all.filter(
+    ({ activity }) => !isBackground(activity) && !requests.includes(activity),
+  );
   const common = new Set(foreign.filter(isWrite).flatMap((each) => partsOf(each).values));
-  const keysOf = (write: Statement): string[] => partsOf(write).values.filter((value) => !common.has(value));
-  const byKey = later.filter((each) => writes.some((write) => namesRow(each, write, keysOf(write))));
-  const byRows = later.filter((each) => each.effect === 'wrote' && writes.some((write) => mayShareRows(each, write)));
+  const keysOf = (write: Statement): string[] =>
+    partsOf(write).values.filter((value) => !common.has(value));
+  const byKey = later.filter((each) =>
+    writes.some((write) => namesRow(each, write, keysOf(write))),
+  );
+  const byRows = later.filter(
+    (each) => each.effect === 'wrote' && writes.some((write) => mayShareRows(each, write)),
+  );
   const related = [...new Set((byKey.length > 0 ? byKey : byRows).map(({ activity }) => activity))];
   if (byKey.length === 0) return related.slice(0, ACTIVITIES_MAX);
   const failures = later.filter(hasFailed);
-  const troubled = related.filter((one) => one.statements.some(hasFailed) || failureBefore(one, failures));
+  const troubled = related.filter(
+    (one) => one.statements.some(hasFailed) || failureBefore(one, failures),
+  );
   return [...new Set([...troubled, ...related])].slice(0, ACTIVITIES_MAX);
 }
 
@@ -33,7 +45,9 @@ function namesRow(statement: Statement, write: Statement, keys: readonly string[
   const { values, pinned } = partsOf(statement);
   if (values.some((value) => value.length >= KEY_CHARS && keys.includes(value))) return true;
   const ids = write.insertId === undefined ? keys : [write.insertId];
-  return mayShareRows(statement, write) && pinned.get('id')?.some((id) => ids.includes(id)) === true;
+  return (
+    mayShareRows(statement, write) && pinned.get('id')?.some((id) => ids.includes(id)) === true
+  );
 }
 
 /**
@@ -47,21 +61,29 @@ export function withAdjacentSteps(
 ): Activity[] {
   const failures = all.filter(hasFailed);
   const calls = callers.filter(isBackground);
-  const steps = shown.filter(isBackground).flatMap((activity) => [
-    failureBefore(activity, failures),
-    calls.findLast((call) => follows(activity, call)),
-    activity.calls.length > 0 ? failures.find((each) => follows(each.activity, activity))?.activity : undefined,
-  ]);
+  const steps = shown
+    .filter(isBackground)
+    .flatMap((activity) => [
+      failureBefore(activity, failures),
+      calls.findLast((call) => follows(activity, call)),
+      activity.calls.length > 0
+        ? failures.find((each) => follows(each.activity, activity))?.activity
+        : undefined,
+    ]);
   return [...new Set([...shown, ...steps.flatMap((step) => step ?? [])])];
 }
 
 /** The failed background work to which some other work may have reacted. */
-export function failureBefore(activity: Activity, failures: readonly Statement[]): Activity | undefined {
+export function failureBefore(
+  activity: Activity,
+  failures: readonly Statement[],
+): Activity | undefined {
   return failures.findLast((each) => follows(activity, each.activity))?.activity;
 }
 
 function follows(next: Activity, previous: Activity): boolean {
-  if (next.instance !== previous.instance || !isBackground(next) || !isBackground(previous)) return false;
+  if (next.instance !== previous.instance || !isBackground(next) || !isBackground(previous))
+    return false;
   const first = next.statements[0] ?? next.calls[0];
   const end = (previous.statements.at(-1) ?? previous.calls.at(-1))?.response;
   if (first === undefined || end === undefined) return false;

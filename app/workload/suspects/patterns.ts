@@ -1,7 +1,14 @@
 /** The ways in which applications most often write a wrong result. */
 import { cached } from '../../../base/cached.ts';
 import type { Truth } from '../../../cluster/inspect/truth.ts';
-import { type Activity, hasFailed, isWrite, kindOf, type Statement, shapeOf } from '../../sql/statement.ts';
+import {
+  type Activity,
+  hasFailed,
+  isWrite,
+  kindOf,
+  type Statement,
+  shapeOf,
+} from '../../sql/statement.ts';
 import { mayShareRows, partsOf } from '../../sql/statement-parts.ts';
 import { hasCommittedUnseen, turningPoint } from '../app-finding.ts';
 import { failureBefore } from './background-work.ts';
@@ -20,8 +27,13 @@ interface Patterns {
   readonly risks: readonly Writer[][][];
 }
 
-export function patternsIn(writers: readonly Writer[], all: readonly Statement[], truth: Truth): Patterns {
-  const each = (test: (writer: Writer) => boolean): Writer[][] => writers.filter(test).map((writer) => [writer]);
+export function patternsIn(
+  writers: readonly Writer[],
+  all: readonly Statement[],
+  truth: Truth,
+): Patterns {
+  const each = (test: (writer: Writer) => boolean): Writer[][] =>
+    writers.filter(test).map((writer) => [writer]);
   const failures = all.filter(hasFailed);
   return {
     bugs: [
@@ -41,12 +53,18 @@ export function patternsIn(writers: readonly Writer[], all: readonly Statement[]
 
 /** Whether it wrote beside its own open transaction, which it then did not commit. */
 function escapesTransaction({ activity: { statements }, writes }: Writer): boolean {
-  const isBoundary = ({ sql }: Statement): boolean => ['begin', 'commit', 'rollback'].includes(kindOf(sql));
+  const isBoundary = ({ sql }: Statement): boolean =>
+    ['begin', 'commit', 'rollback'].includes(kindOf(sql));
   return writes.filter(isAutocommitted).some((write) => {
     const at = statements.indexOf(write);
-    const [begin, end] = [statements.slice(0, at).findLast(isBoundary), statements.slice(at).find(isBoundary)];
+    const [begin, end] = [
+      statements.slice(0, at).findLast(isBoundary),
+      statements.slice(at).find(isBoundary),
+    ];
     const isCommitted = end !== undefined && kindOf(end.sql) === 'commit' && end.effect === 'read';
-    return begin !== undefined && kindOf(begin.sql) === 'begin' && !hasFailed(begin) && !isCommitted;
+    return (
+      begin !== undefined && kindOf(begin.sql) === 'begin' && !hasFailed(begin) && !isCommitted
+    );
   });
 }
 
@@ -77,7 +95,12 @@ function racesOf(writers: readonly Writer[], counts: (write: Statement) => boole
       const before = statements.slice(0, statements.indexOf(write));
       const read = before.findLast((each) => mayShareRows(each, write));
       if (read === undefined || kindOf(read.sql) !== 'read') continue;
-      const key = JSON.stringify([read.sql, partsOf(read).values, read.response?.text, shapeOf(write.sql)]);
+      const key = JSON.stringify([
+        read.sql,
+        partsOf(read).values,
+        read.response?.text,
+        shapeOf(write.sql),
+      ]);
       const earlier = latest.get(key) ?? writer;
       const endUs = earlier.activity.statements.at(-1)?.response?.atUs ?? 0;
       if (earlier !== writer && read.atUs < endUs) pairs.push([earlier, writer]);
@@ -92,16 +115,22 @@ function racesOf(writers: readonly Writer[], counts: (write: Statement) => boole
  *
  * @param words of the check's message; a call that has one of its numbers is preferred
  */
-export function repeatedCalls(callers: readonly Activity[], words: ReadonlySet<string>): Activity[] {
+export function repeatedCalls(
+  callers: readonly Activity[],
+  words: ReadonlySet<string>,
+): Activity[] {
   const senders = new Map<string, Activity[]>();
   for (const caller of callers) {
     for (const { host, text, body = '' } of caller.calls) {
-      if (text.startsWith('POST ')) cached(senders, `${host} ${text} ${body}`, () => []).push(caller);
+      if (text.startsWith('POST '))
+        cached(senders, `${host} ${text} ${body}`, () => []).push(caller);
     }
   }
   const repeated = [...senders].filter(([, { length }]) => length > 1);
   const numbers = [...words].filter((word) => /\d/.test(word));
-  const [named] = numbers.flatMap((word) => repeated.filter(([call]) => call.split(/\W+/).includes(word)));
+  const [named] = numbers.flatMap((word) =>
+    repeated.filter(([call]) => call.split(/\W+/).includes(word)),
+  );
   const [, group = []] = named ?? (2 * repeated.length < senders.size ? repeated[0] : []) ?? [];
   return [...new Set(group)];
 }

@@ -28,6 +28,7 @@ import {
   withoutForeignKey,
 } from '../schema/foreign-keys.ts';
 import { dependencyOn } from '../schema/generated-columns.ts';
+import { checksRenamed } from '../schema/mysql-elements.ts';
 import { collationClauses, resolveCollation } from '../schema/resolve-collation.ts';
 import type { StatementSession } from '../session/statement-session.ts';
 import type {
@@ -199,11 +200,7 @@ function* setOptions({ session, name }: Altering, all: readonly DefinitionOption
       yield* resetCounter(session, { ...table, idCache }, schema.ids.of(table.autoIdKey).last);
     } else {
       // The character set follows from the collation.
-      const collation = resolveCollation(
-        collationClauses(all),
-        table.collation,
-        session.profile.name,
-      );
+      const collation = resolveCollation(collationClauses(all), table.collation, session.profile);
       schema.put({ ...table, collation });
     }
   }
@@ -321,7 +318,7 @@ function renamedTable(session: StatementSession, table: TableInfo, to: TableName
     throw new SqlError(ER.ERROR_ON_RENAME, `Error on rename of ${names} ${reason}`);
   }
   if (schema.find(database, to.name) !== undefined) throw tableExists(database, to.name);
-  return withKeySpaces({ ...table, database, name: to.name });
+  return withKeySpaces({ ...table, ...checksRenamed(table, to.name), database, name: to.name });
 }
 
 export function tableExists(database: string, name: string): SqlError {

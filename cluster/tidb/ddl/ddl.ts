@@ -2,19 +2,23 @@ import { ER } from '../../../base/error-codes.ts';
 import { toInt } from '../../shared/datum.ts';
 import { SqlError } from '../../shared/errors.ts';
 import type { Wait } from '../../sim/index.ts';
+import { compileChecks } from '../executor/write/check-constraints.ts';
 import { generatedColumns } from '../executor/write/generate.ts';
 import { capacityOf, counterOption } from '../schema/auto-random.ts';
 import { checkChangeable, databaseOf } from '../schema/catalog.ts';
 import { buildTable, withKeySpaces } from '../schema/catalog-build.ts';
 import { checkName } from '../schema/check-name.ts';
+import { checksRenamed, withMysqlElements } from '../schema/mysql-elements.ts';
 import { collationClauses, resolveCollation } from '../schema/resolve-collation.ts';
 import type { StatementSession } from '../session/statement-session.ts';
 import type { CreateTable, DropTable, SchemaStatement, TableName } from '../sql/index.ts';
+import { alterMysqlTable } from './alter-mysql-table.ts';
 import { alterTable, renameTables, tableExists } from './alter-table.ts';
 import { checkDropped, checkForeignKeys, checkTruncated } from './foreign-key-checks.ts';
 import { addIndex, indexed, withOldMessage, withoutIndex } from './indexes.ts';
 import { partitioned } from './partitioning.ts';
 import { contextOf, existing, splitTableRegions, warnOfCheck } from './table-context.ts';
+import { createView, dropViews } from './views.ts';
 
 /**
  * Runs a DDL statement, which takes effect on all nodes at once. Throws 1050, 1051, 1091, 1146,
@@ -45,7 +49,11 @@ function* change(session: StatementSession, statement: SchemaStatement): Wait<vo
       );
       return;
     case 'alter-table':
-      return yield* alterTable(session, statement);
+      return yield* (statement.mysql ? alterMysqlTable : alterTable)(session, statement);
+    case 'create-view':
+      return createView(session, statement);
+    case 'drop-view':
+      return dropViews(session, statement);
     case 'rename-tables':
       return renameTables(session, statement.tables);
     case 'create-database': {
@@ -53,7 +61,7 @@ function* change(session: StatementSession, statement: SchemaStatement): Wait<vo
       const collation = resolveCollation(
         collationClauses(statement.options),
         serverCollation,
-        session.version,
+        session.profile,
       );
       tryChange(session, statement.ifNotExists, () =>
         schema.createDatabase(statement.name, collation),
@@ -107,7 +115,7 @@ function* createTable(session: StatementSession, statement: CreateTable): Wait<v
   const { name } = statement.table;
   checkChangeable('CREATE', database, name);
   checkName('table', name);
-  if (schema.find(database, name) !== undefined) {
+  if ((schema.find(database, name) ?? schema.views.find(database, name)) !== undefined) {
     if (statement.like === undefined && !statement.ifNotExists) {
       buildTable(0, statement, contextOf(session, database));
     }
@@ -117,10 +125,21 @@ function* createTable(session: StatementSession, statement: CreateTable): Wait<v
   const { process } = session.node.parts;
   const like = statement.like && existing(session, statement.like);
   const table = like
-    ? withKeySpaces({ ...like, id, autoIdKey: id, database, name, foreignKeys: [] })
+    ? withKeySpaces({
+        ...like,
+        ...checksRenamed(like, name),
+        id,
+        autoIdKey: id,
+        database,
+        name,
+        foreignKeys: [],
+      })
     : withOldMessage(session, 'duplicate key name', () =>
         partitioned(
-          buildTable(id, statement, contextOf(session, database)),
+          withMysqlElements(
+            buildTable(id, statement, contextOf(session, database)),
+            statement.mysql,
+          ),
           statement.partitions,
           session.profile,
         ),
@@ -128,6 +147,7 @@ function* createTable(session: StatementSession, statement: CreateTable): Wait<v
   checkForeignKeys(session, table);
   // An expression that cannot be computed fails now, not at the first INSERT.
   generatedColumns(table, session);
+  compileChecks(table, session);
   for (const column of like ? [] : table.columns.filter(({ autoRandom }) => autoRandom)) {
     const message = `Available implicit allocation times: ${capacityOf(column)}`;
     session.warnings.push({ level: 'Note', code: ER.UNKNOWN_ERROR, message });

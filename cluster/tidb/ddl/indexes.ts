@@ -87,6 +87,8 @@ export function withoutIndex(
     const text = 'Unsupported drop primary key when the table is using clustered index';
     throw new SqlError(ER.UNSUPPORTED_DDL_OPERATION, text);
   }
+  const fulltextKeys = table.fulltextKeys?.filter(({ name }) => name.toLowerCase() !== lower) ?? [];
+  if (fulltextKeys.length < (table.fulltextKeys?.length ?? 0)) return { ...table, fulltextKeys };
   const indexes = table.indexes.filter((each) => each.name.toLowerCase() !== lower);
   if (indexes.length === table.indexes.length) {
     const missing = lower === 'primary' ? "Can't DROP 'PRIMARY'; check that column/key exists" : '';

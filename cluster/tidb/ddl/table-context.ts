@@ -3,14 +3,23 @@ import type { Parameter } from '../../shared/datum.ts';
 import { notSimulated, SqlError } from '../../shared/errors.ts';
 import { type Stored, tablePrefix } from '../../shared/key.ts';
 import type { Wait } from '../../sim/index.ts';
+import { NO_ROW } from '../executor/context.ts';
 import { dateInError } from '../executor/expression/coerce.ts';
 import { lacksMonthOrDay, partialDate } from '../executor/expression/dates/parse-datetime.ts';
 import { ZERO_DATETIME } from '../executor/expression/dates/temporal.ts';
 import { toStoredZone } from '../executor/expression/dates/zoned.ts';
 import { storedDatum, textOf } from '../executor/expression/stored-datum.ts';
-import { type ColumnDefault, databaseOf, type TableInfo } from '../schema/catalog.ts';
+import { assign } from '../executor/write/assign.ts';
+import { compileOverRow } from '../executor/write/generate.ts';
+import {
+  type ColumnDefault,
+  type ColumnInfo,
+  databaseOf,
+  type TableInfo,
+} from '../schema/catalog.ts';
 import type { TableContext } from '../schema/catalog-build.ts';
 import type { SqlType } from '../schema/catalog-type.ts';
+import { dependsOnlyOnRow } from '../schema/generated-columns.ts';
 import type { StatementSession } from '../session/statement-session.ts';
 import type { Expression, LiteralValue, TableName } from '../sql/index.ts';
 
@@ -37,6 +46,7 @@ export function contextOf(
 
 /** CHECK constraints are parsed and ignored, as in TiDB unless enabled (from v7.2). */
 export function warnOfCheck({ profile, warnings }: StatementSession): void {
+  if (profile.database === 'mysql') return;
   warnings.push(
     profile.shown.newWords
       ? { level: 'Warning', code: ER.UNKNOWN_ERROR, message: 'tidb_enable_check_constraint is off' }
@@ -71,7 +81,7 @@ function defaultClause(
 ): ColumnDefault {
   if (value.kind === 'function' && NOW.test(value.name)) return { kind: 'now' };
   if (value.kind !== 'literal' && value.kind !== 'unary') {
-    throw notSimulated('a DEFAULT that has to be computed');
+    return computedDefault(session, column, type, value);
   }
   const negative = value.kind === 'unary' && value.operator === '-';
   const node = negative ? value.operand : value;
@@ -103,6 +113,30 @@ function defaultClause(
   const text = type.kind === 'decimal' && given !== null ? textOf(given as Parameter) : undefined;
   const held = toStoredZone(stored, type, session.settings.zone);
   return { kind: 'value', value: held as Stored, text };
+}
+
+/** With MySQL's behaviour, JSON and TEXT take an expression whose value never changes. */
+function computedDefault(
+  session: StatementSession,
+  name: string,
+  type: SqlType,
+  value: Expression,
+): ColumnDefault {
+  if (session.profile.database === 'mysql' && dependsOnlyOnRow(value)) {
+    if (/TEXT|JSON/.test(type.name)) {
+      const ctx = Object.assign(session.newContext(), { strict: true });
+      const compiled = compileOverRow(value, undefined, session);
+      const column = { name, type, nullable: true } as ColumnInfo;
+      const site = { statement: 'INSERT', row: 1 } as const;
+      return {
+        kind: 'value',
+        value: assign(compiled.evaluate(ctx, NO_ROW, 0), compiled.type, column, ctx, site),
+      };
+    }
+    if (value.kind === 'convert-using' && !/BLOB/.test(type.name))
+      return defaultClause(session, name, type, value.operand);
+  }
+  throw notSimulated('a DEFAULT that has to be computed');
 }
 
 /** A literal's value, negated if it has a minus sign. */

@@ -3,6 +3,7 @@ import { toSessionZone } from '../executor/expression/dates/zoned.ts';
 import { fromStored, valueText } from '../executor/expression/value.ts';
 import {
   type ColumnInfo,
+  columnNamed,
   columnsAt,
   primaryKey,
   type TableInfo,
@@ -20,6 +21,8 @@ export interface DescribedKey {
   /** Prefix length of each column, in characters; undefined if the whole column is indexed. */
   readonly prefixes: readonly (number | undefined)[];
   readonly comment: string;
+  /** Absent for a B-tree. */
+  readonly type?: 'FULLTEXT';
 }
 
 export function columnsOfTable(table: TableInfo, zone: Zone): DescribedColumn[] {
@@ -36,14 +39,28 @@ export function columnsOfTable(table: TableInfo, zone: Zone): DescribedColumn[] 
 }
 
 export function keysOf(table: TableInfo): DescribedKey[] {
-  const keys = table.indexes.map(({ name, unique, primary, columns, prefixes, comment }) => ({
-    name: primary ? 'PRIMARY' : name,
-    unique,
-    clustered: false,
-    prefixes,
-    comment,
-    columns: columnsAt(table, columns),
-  }));
+  const keys: DescribedKey[] = table.indexes.map(
+    ({ name, unique, primary, columns, prefixes, comment }) => ({
+      name: primary ? 'PRIMARY' : name,
+      unique,
+      clustered: false,
+      prefixes,
+      comment,
+      columns: columnsAt(table, columns),
+    }),
+  );
+  for (const { name, columns: names } of table.fulltextKeys ?? []) {
+    const columns = names.flatMap((each) => columnNamed(table, each) ?? []);
+    keys.push({
+      name,
+      type: 'FULLTEXT',
+      unique: false,
+      clustered: false,
+      prefixes: [],
+      comment: '',
+      columns,
+    });
+  }
   if (!table.clustered) return keys;
   const columns = columnsAt(table, table.handle);
   const unnamed = { name: 'PRIMARY', unique: true, clustered: true, prefixes: [], comment: '' };

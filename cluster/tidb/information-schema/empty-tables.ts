@@ -2,12 +2,6 @@ import { defined, type SchemaTable } from './definition.ts';
 
 /** Tables of features that are not simulated. Clients query them, so they exist but are empty. */
 export const EMPTY_TABLES: readonly SchemaTable[] = Object.entries({
-  VIEWS: `
-    TABLE_CATALOG varchar(512) not null, TABLE_SCHEMA varchar(64) not null,
-    TABLE_NAME varchar(64) not null, VIEW_DEFINITION longtext not null,
-    CHECK_OPTION varchar(8) not null, IS_UPDATABLE varchar(3) not null,
-    DEFINER varchar(77) not null, SECURITY_TYPE varchar(7) not null,
-    CHARACTER_SET_CLIENT varchar(32) not null, COLLATION_CONNECTION varchar(32) not null`,
   TRIGGERS: `
     TRIGGER_CATALOG varchar(512), TRIGGER_SCHEMA varchar(64), TRIGGER_NAME varchar(64),
     EVENT_MANIPULATION varchar(6), EVENT_OBJECT_CATALOG varchar(512),

@@ -6,6 +6,7 @@
  * directly, which takes no time and cannot fail. Source: TiDB `infoschema/tables.go`,
  * `executor/infoschema_reader.go`.
  */
+
 import { PROFILE_NAMES } from '../../shared/profiles.ts';
 import type { Value } from '../executor/expression/value.ts';
 import type { TidbNode } from '../node.ts';
@@ -34,6 +35,7 @@ import { STATEMENTS_SUMMARY, STATEMENTS_SUMMARY_HISTORY } from './statements-sum
 import { PARTITIONS, TABLES, tableRow } from './tables.ts';
 import { DATA_LOCK_WAITS, DEADLOCKS, TIDB_TRX } from './transactions.ts';
 import { VARIABLES_INFO } from './variables-info.ts';
+import { VIEWS } from './views.ts';
 
 /** The port in `INSTANCE`. */
 const STATUS_PORT = 10_080;
@@ -65,6 +67,7 @@ const SCHEMA_TABLES: readonly SchemaTable[] = [
   PARTITIONS,
   REFERENTIAL_CONSTRAINTS,
   DATA_LOCK_WAITS,
+  VIEWS,
   ...EMPTY_TABLES,
   ...NODE_TABLES,
   ...NODE_TABLES.map(clusterTable),

@@ -14,7 +14,7 @@ export const STATISTICS: SchemaTable = {
     IS_VISIBLE varchar(3), Expression varchar(64)
   `),
   rows: forTables((table, node) =>
-    keysOf(table).flatMap(({ name, unique, columns, prefixes, comment }) =>
+    keysOf(table).flatMap(({ name, unique, columns, prefixes, comment, type = 'BTREE' }) =>
       columns.map((column, at) => [
         CATALOG,
         table.database,
@@ -29,7 +29,7 @@ export const STATISTICS: SchemaTable = {
         prefixes[at] ?? null,
         null,
         column.nullable ? 'YES' : '',
-        'BTREE',
+        type,
         '',
         comment,
         'YES',
@@ -108,7 +108,7 @@ export const REFERENTIAL_CONSTRAINTS: SchemaTable = {
   ),
 };
 
-/** Primary, unique and foreign keys. */
+/** Primary, unique and foreign keys, and CHECK constraints. */
 export const TABLE_CONSTRAINTS: SchemaTable = {
   name: 'TABLE_CONSTRAINTS',
   columns: defined(`
@@ -120,7 +120,12 @@ export const TABLE_CONSTRAINTS: SchemaTable = {
     const place = (name: string) => [CATALOG, database, name, database, table.name];
     const kindOf = (name: string) => (name === 'PRIMARY' ? 'PRIMARY KEY' : 'UNIQUE');
     const unique = constraintsOf(table).map(({ name }) => [...place(name), kindOf(name)]);
-    return [...unique, ...foreignKeys.map(({ name }) => [...place(name), 'FOREIGN KEY'])];
+    const checks = (table.checks ?? []).map(({ name }) => [...place(name), 'CHECK']);
+    return [
+      ...unique,
+      ...foreignKeys.map(({ name }) => [...place(name), 'FOREIGN KEY']),
+      ...checks,
+    ];
   }),
 };
 

@@ -1,5 +1,6 @@
 import { ER } from '../../../base/error-codes.ts';
 import { ConnectionLost, notSimulated, refusedClause, SqlError } from '../../shared/errors.ts';
+import { unsupportedMysqlName } from '../sql/not-simulated-mysql.ts';
 
 /** TiDB's own error codes begin here, and those of its stores and of PD at `FIRST_STORE_CODE`. */
 const FIRST_TIDB_CODE = 8000;
@@ -34,7 +35,7 @@ export function clientError(error: unknown): unknown {
     return new ConnectionLost();
   }
   const isLimit = code === ER.NOT_SUPPORTED_YET && refusedClause(error) === undefined;
-  if (code < FIRST_TIDB_CODE && !isLimit) return error;
+  if (code < FIRST_TIDB_CODE && !isLimit) return unsupportedMysqlName(error) ?? error;
   const own = MYSQL_CODES.get(code);
   const replacement =
     own === undefined

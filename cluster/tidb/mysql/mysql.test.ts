@@ -34,6 +34,29 @@ describe('on the simulator', () => {
     await expect(altered).rejects.toThrow(/^Wavetank does not simulate MySQL's result/);
   });
 
+  test.each([
+    [
+      'SELECT y FROM t LEFT JOIN LATERAL (SELECT a AS y) b ON TRUE',
+      "LATERAL.* mode: 'planetscale'",
+    ],
+    ["SELECT * FROM JSON_TABLE('[]', '$[*]' COLUMNS (a INT PATH '$')) j", 'JSON_TABLE'],
+    ["SELECT JSON_VALUE('1', '$')", 'the function JSON_VALUE'],
+    ["SELECT * FROM t WHERE MATCH (a) AGAINST ('x')", 'FULLTEXT search'],
+    ['SELECT * FROM v', 'the use of the view v'],
+    ['CREATE TRIGGER g BEFORE INSERT ON t FOR EACH ROW SET NEW.a = 1', 'triggers'],
+    ['CREATE DEFINER = `a`@`b` FUNCTION f() RETURNS INT RETURN 1', 'stored procedures'],
+    ['CREATE TABLE u (place POINT)', 'spatial types'],
+    ['CREATE TABLE u (a TEXT COLLATE utf8mb4_0900_as_cs)', 'the collation'],
+    ['CREATE TABLE u (a JSON DEFAULT (JSON_ARRAY(NOW())))', 'a DEFAULT'],
+  ])("%s is refused as Wavetank's limit", async (statement, feature) => {
+    const sql = simulatedMysql();
+    const session = await sql.connect();
+    await sql.execute(session, 'CREATE VIEW v AS SELECT 1; CREATE TABLE t (a TEXT, FULLTEXT (a))');
+    await expect(sql.execute(session, statement)).rejects.toThrow(
+      new RegExp(`^Wavetank does not simulate ${feature}`),
+    );
+  });
+
   test('the rows that a dead node had locked are skipped until its locks expire', async () => {
     const sql = simulatedMysql();
     const [dying, other] = [await sql.connect(0), await sql.connect(1)];

@@ -59,7 +59,7 @@ export function buildTable(id: number, statement: CreateTable, context: TableCon
   const collation = resolveCollation(
     collationClauses(statement.options),
     context.collation,
-    profile.name,
+    profile,
   );
   const keys = keysOf(statement);
   const primary = keys.find(({ type }) => type === 'primary');

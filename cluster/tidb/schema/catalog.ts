@@ -21,13 +21,21 @@
 import { ER } from '../../../base/error-codes.ts';
 import { SqlError } from '../../shared/errors.ts';
 import type { KeySpace, Stored } from '../../shared/key.ts';
-import type { AutoRandom, Generation, ReferenceAction, TableName } from '../sql/ast/ast.ts';
+import type {
+  AutoRandom,
+  FulltextDefinition,
+  Generation,
+  MysqlCheck,
+  ReferenceAction,
+  TableName,
+} from '../sql/ast/ast.ts';
 import { IdCounters } from './auto-ids.ts';
 import type { SqlType } from './catalog-type.ts';
 import { checkName } from './check-name.ts';
 import type { Partitioning } from './partitions.ts';
 import { DEFAULT_COLLATION } from './resolve-collation.ts';
 import { UnsupportedTables } from './unsupported-tables.ts';
+import { Views } from './views.ts';
 
 /** Name of the hidden column that is the handle of tables without a clustered key. */
 export const ROW_ID = '_tidb_rowid';
@@ -89,6 +97,11 @@ export interface ForeignKey {
   readonly onUpdate: ReferenceAction | undefined;
 }
 
+export type CheckConstraint = MysqlCheck & { readonly name: string };
+
+/** It has no entries, because a search is refused. */
+export type FulltextKey = FulltextDefinition & { readonly name: string };
+
 export interface TableInfo {
   readonly id: number;
   readonly database: string;
@@ -108,6 +121,9 @@ export interface TableInfo {
   readonly keyNames: 'alone' | 'with-table';
   readonly indexes: readonly IndexInfo[];
   readonly foreignKeys: readonly ForeignKey[];
+  /** These two only with MySQL's behaviour. */
+  readonly checks?: readonly CheckConstraint[];
+  readonly fulltextKeys?: readonly FulltextKey[];
   readonly partitioning?: Partitioning;
   /** Number of foreign keys ever created, used to generate names. */
   readonly foreignKeyCount: number;
@@ -199,10 +215,12 @@ export class SchemaStore {
   private currentVersion = 1;
   readonly ids = new IdCounters();
   readonly unsupported = new UnsupportedTables();
+  readonly views = new Views();
   /** Ids of tables that were rewritten or truncated. */
   readonly retired = new Set<number>();
 
-  constructor() {
+  /** @param collation of the databases that exist from the start */
+  constructor(private readonly collation = DEFAULT_COLLATION) {
     for (const name of ['mysql', 'test']) this.databases.set(name, new Map());
   }
 
@@ -231,7 +249,7 @@ export class SchemaStore {
 
   /** The default collation of a database. */
   collationOf(database: string): string {
-    return this.collations.get(database.toLowerCase()) ?? DEFAULT_COLLATION;
+    return this.collations.get(database.toLowerCase()) ?? this.collation;
   }
 
   /** Adds a database. Throws 1007 when there is one of that name. */
@@ -257,6 +275,7 @@ export class SchemaStore {
       );
     }
     this.unsupported.forgetAll(name);
+    for (const view of this.views.of(name)) this.views.drop(view);
     this.currentVersion++;
   }
 
@@ -281,7 +300,9 @@ export class SchemaStore {
     const found = this.find(database, name);
     if (found === undefined) {
       const missing = new SqlError(ER.NO_SUCH_TABLE, `Table '${database}.${name}' doesn't exist`);
-      throw this.unsupported.errorFor(database, name) ?? missing;
+      throw (
+        this.views.errorFor(database, name) ?? this.unsupported.errorFor(database, name) ?? missing
+      );
     }
     return found;
   }

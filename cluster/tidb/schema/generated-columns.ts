@@ -3,7 +3,7 @@
 import { ER } from '../../../base/error-codes.ts';
 import { SqlError } from '../../shared/errors.ts';
 import { namesIn } from '../../shared/names-in.ts';
-import type { ColumnDefinition } from '../sql/ast/ast.ts';
+import type { ColumnDefinition, Expression } from '../sql/ast/ast.ts';
 import { columnsIn, isQuery, nodesIn } from '../sql/planner/walk.ts';
 import { type ColumnInfo, columnsAt, type ForeignKey } from './catalog.ts';
 
@@ -13,6 +13,14 @@ const DISALLOWED: ReadonlySet<string> = namesIn(`
   FOUND_ROWS GET_LOCK IS_FREE_LOCK IS_USED_LOCK LAST_INSERT_ID LOCALTIME LOCALTIMESTAMP NOW RAND
   RELEASE_ALL_LOCKS RELEASE_LOCK ROW_COUNT SCHEMA SESSION_USER SLEEP SYSDATE SYSTEM_USER
   UNIX_TIMESTAMP USER UTC_DATE UTC_TIME UTC_TIMESTAMP UUID VERSION`);
+
+export function dependsOnlyOnRow(expression: Expression): boolean {
+  return !nodesIn(expression).some((node) =>
+    node.kind === 'function'
+      ? DISALLOWED.has(node.name)
+      : isQuery(node) || /variable|inserted-value|parameter/.test(node.kind),
+  );
+}
 
 export function unsupportedOnGenerated(action: string): SqlError {
   return new SqlError(
@@ -32,12 +40,7 @@ export function checkGeneration(column: ColumnDefinition): void {
       : onUpdate && 'ON UPDATE';
   if (clause)
     throw new SqlError(ER.WRONG_USAGE, `Incorrect usage of ${clause} and generated column`);
-  const isDisallowed = nodesIn(generated.expression).some((node) =>
-    node.kind === 'function'
-      ? DISALLOWED.has(node.name)
-      : isQuery(node) || /variable|inserted-value|parameter/.test(node.kind),
-  );
-  if (!isDisallowed) return;
+  if (dependsOnlyOnRow(generated.expression)) return;
   const text = `Expression of generated column '${name}' contains a disallowed function.`;
   throw new SqlError(ER.GENERATED_COLUMN_FUNCTION_IS_NOT_ALLOWED, text);
 }

@@ -1,10 +1,10 @@
 /** Resolves the character sets and collations named in definitions and statements. */
 
 import { ER } from '../../../base/error-codes.ts';
-import { charsetName, charsetOf, collationOf } from '../../shared/charsets.ts';
+import { charsetName, charsetOf, collationOf, defaultCollation } from '../../shared/charsets.ts';
 import { sortKey } from '../../shared/collations/sort-key.ts';
 import { notSimulated, SqlError } from '../../shared/errors.ts';
-import type { Profile, ProfileName } from '../../shared/profiles.ts';
+import type { Profile } from '../../shared/profiles.ts';
 import type { ColumnDefinition, DefinitionOption } from '../sql/ast/ast.ts';
 import type { SqlType } from './catalog-type.ts';
 
@@ -16,7 +16,7 @@ interface CollationClauses {
   readonly byCode?: true;
 }
 
-/** The default collation. */
+/** TiDB's default collation, which a type does not name. */
 export const DEFAULT_COLLATION = 'utf8mb4_bin';
 
 /** Throws 1115, and 1235 for character sets other than UTF-8. */
@@ -37,11 +37,11 @@ export function wrongCharset(collation: string, charset: string): SqlError {
 export function resolveCollation(
   { charset, collation, byCode }: CollationClauses,
   fallback: string,
-  version: ProfileName,
+  { name: version, database }: Profile,
 ): string {
   if (charset !== undefined) checkCharset(charset);
   if (collation === undefined) {
-    const usual = charset === undefined ? fallback : charsetOf(charset).collation;
+    const usual = charset === undefined ? fallback : defaultCollation(database, charset);
     return byCode === true ? charsetOf(charsetName(usual)).collation : usual;
   }
   const { name, charset: own } = collationOf(collation, version);
@@ -65,7 +65,7 @@ export function withCollation(
   { name, type: given }: ColumnDefinition,
   { collation: fallback, profile }: { readonly collation: string; readonly profile: Profile },
 ): SqlType {
-  const collation = resolveCollation(given, fallback, profile.name);
+  const collation = resolveCollation(given, fallback, profile);
   const keys = type.members?.map((member) => sortKey(member, collation)) ?? [];
   const twice = keys.findIndex((key, i) => keys.indexOf(key) < i);
   if (twice >= 0) {

@@ -1,4 +1,5 @@
 import { ER } from '../../../base/error-codes.ts';
+import { defaultCollation } from '../../shared/charsets.ts';
 import type { Costs } from '../../shared/costs.ts';
 import { notSimulated, SqlError } from '../../shared/errors.ts';
 import {
@@ -140,14 +141,19 @@ export function validate(variable: Variable, value: string, context: SetContext)
   return checked;
 }
 
-/** `version` and `version_comment`. */
+/** The variables in which TiDB and MySQL differ. */
 function serverVariables({ name, mysqlVersion, database }: Profile) {
   const compatible = mysqlVersion.slice(0, 3);
   const comment =
     database === 'mysql'
       ? 'MySQL, simulated by Wavetank'
       : `TiDB Server ${name}, simulated by Wavetank, MySQL ${compatible} compatible`;
+  const collation = { value: defaultCollation(database) };
   return new Map([
+    ['collation_server', collation],
+    ['collation_database', collation],
+    ['collation_connection', collation],
+    ['default_collation_for_utf8mb4', collation],
     ['version', { value: serverVersion(name, database) }],
     ['version_comment', { value: comment }],
   ]);

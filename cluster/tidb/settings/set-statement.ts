@@ -1,5 +1,5 @@
 import { ER } from '../../../base/error-codes.ts';
-import { charsetOf, collationOf } from '../../shared/charsets.ts';
+import { charsetOf, collationOf, defaultCollation } from '../../shared/charsets.ts';
 import { type Datum, MAX_SIGNED } from '../../shared/datum.ts';
 import { notSimulated, SqlError } from '../../shared/errors.ts';
 import type { Wait } from '../../sim/index.ts';
@@ -62,10 +62,10 @@ function setNames(
   session: StatementSession,
   { names, charset = 'utf8mb4', collation }: SetNames,
 ): void {
-  const { name, collation: defaultCollation } = charsetOf(charset);
+  const { name } = charsetOf(charset);
   const { globals } = session.node.parts.shared;
   const found = collation === undefined ? undefined : collationOf(collation, globals.tidbVersion);
-  const chosen = found?.name ?? defaultCollation;
+  const chosen = found?.name ?? defaultCollation(globals.database, name);
   if (found !== undefined && found.charset !== name) throw wrongCharset(chosen, name);
   const connectionCharset = names ? name : globals.get('character_set_database');
   const connectionCollation = names ? chosen : globals.get('collation_database');

@@ -1,4 +1,5 @@
-import { charsetName, charsetOf } from '../../shared/charsets.ts';
+import { charsetName, charsetOf, defaultCollation } from '../../shared/charsets.ts';
+import type { Database } from '../../shared/profiles.ts';
 import { quoted } from '../../shared/quoted.ts';
 import { collationOfType } from '../information-schema/columns.ts';
 import {
@@ -23,7 +24,13 @@ export function createTableText(table: TableInfo, session: StatementSession): st
   const foreign = table.foreignKeys
     .map((key) => constraintText(table, key, { separator: ',', qualified }))
     .map((text) => (qualified ? `${text} /* FOREIGN KEY INVALID */` : text));
-  const lines = [...columns, ...keysOf(table).map(keyText), ...foreign].map((line) => `  ${line}`);
+  const checks = (table.checks ?? []).map(
+    ({ name, text, enforced }) =>
+      `CONSTRAINT ${quoted(name)} CHECK (${text})${enforced ? '' : ' /*!80016 NOT ENFORCED */'}`,
+  );
+  const lines = [...columns, ...keysOf(table).map(keyText), ...foreign, ...checks].map(
+    (line) => `  ${line}`,
+  );
   const head = `CREATE TABLE ${quoted(table.name)} (\n`;
   const { collation } = table;
   const tail = `) ENGINE=InnoDB DEFAULT CHARSET=${charsetName(collation)} COLLATE=${collation}`;
@@ -43,10 +50,15 @@ function nextIdText(table: TableInfo, { schema }: StatementSession): string {
   return ` /*T![auto_rand_base] AUTO_RANDOM_BASE=${next} */`;
 }
 
-export function createDatabaseText(name: string, collation: string, ifMissing: boolean): string {
+export function createDatabaseText(
+  name: string,
+  collation: string,
+  ifMissing: boolean,
+  database: Database,
+): string {
   const condition = ifMissing ? 'IF NOT EXISTS ' : '';
   const charset = charsetName(collation);
-  const order = collation === charsetOf(charset).collation ? '' : `COLLATE ${collation} `;
+  const order = collation === defaultCollation(database, charset) ? '' : `COLLATE ${collation} `;
   const texts = `/*!40100 DEFAULT CHARACTER SET ${charset} ${order}*/`;
   return `CREATE DATABASE ${condition}${quoted(name)} ${texts}`;
 }
@@ -71,7 +83,10 @@ function columnText(column: ColumnInfo, table: TableInfo, session: StatementSess
   if (!column.nullable) parts.push('NOT NULL');
   const value = defaultClause(column, session.settings.zone);
   if (column.nullable && column.type.name === 'TIMESTAMP' && value === 'NULL') parts.push('NULL');
-  if (value !== undefined) parts.push(`DEFAULT ${value}`);
+  const isComputed = session.profile.database === 'mysql' && /TEXT|JSON/.test(column.type.name);
+  const text = isComputed ? defaultText(column, session.settings.zone) : null;
+  if (text !== null) parts.push(`DEFAULT ('${escaped(text.replaceAll('\\', '\\\\'))}')`);
+  else if (value !== undefined) parts.push(`DEFAULT ${value}`);
   if (autoRandom !== undefined) {
     const range = autoRandom.rangeBits === 64 ? '' : `, ${autoRandom.rangeBits}`;
     parts.push(`/*T![auto_rand] AUTO_RANDOM(${autoRandom.shardBits}${range}) */`);
@@ -99,7 +114,15 @@ function defaultClause(column: ColumnInfo, zone: Zone): string | undefined {
     : `'${escaped(text)}'`;
 }
 
-function keyText({ name, unique, clustered, columns, prefixes, comment }: DescribedKey): string {
+function keyText({
+  name,
+  unique,
+  clustered,
+  columns,
+  prefixes,
+  comment,
+  type,
+}: DescribedKey): string {
   const parts = columns.map((column, i) => {
     const length = prefixes[i] === undefined ? '' : `(${prefixes[i]})`;
     return `${quoted(column.name)}${length}`;
@@ -108,5 +131,6 @@ function keyText({ name, unique, clustered, columns, prefixes, comment }: Descri
   if (name === 'PRIMARY') {
     return `PRIMARY KEY ${list} /*T![clustered_index] ${clustered ? '' : 'NON'}CLUSTERED */`;
   }
+  if (type !== undefined) return `${type} KEY ${quoted(name)} ${list}`;
   return `${unique ? 'UNIQUE KEY' : 'KEY'} ${quoted(name)} ${list}${commentText(comment, ' ')}`;
 }

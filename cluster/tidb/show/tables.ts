@@ -24,6 +24,7 @@ export function tables(session: StatementSession, show: Show): Listing {
   const head = columnHeader(`Tables_in_${database}`, show.like, node.parts.profile);
   const own = node.parts.shared.schema.tablesOf(database);
   const rows: Value[][] = own.map(({ name }) => [name, 'BASE TABLE']);
+  for (const { name } of session.schema.views.of(database)) rows.push([name, 'VIEW']);
   for (const name of systemTableNames(node, database)) rows.push([name, 'SYSTEM VIEW']);
   const names = rows.map((row) => row.slice(0, 1));
   return show.full ? listing([head, 'Table_type'], rows) : listing([head], names);
@@ -76,7 +77,7 @@ export function indexes(session: StatementSession, show: Show): Listing {
       key.prefixes[at] ?? null,
       null,
       nullable ? 'YES' : '',
-      'BTREE',
+      key.type ?? 'BTREE',
       '',
       key.comment,
       'YES',
@@ -116,11 +117,11 @@ export function createTable(session: StatementSession, show: Show): Listing {
 }
 
 /** SHOW CREATE DATABASE. Throws 1049. */
-export function createDatabase({ schema }: StatementSession, show: Show): Listing {
+export function createDatabase({ schema, profile }: StatementSession, show: Show): Listing {
   const { subject, database = '' } = show;
   const name = schema.nameOf(database);
   const ifMissing = subject === 'create-missing-database';
-  const text = createDatabaseText(name, schema.collationOf(name), ifMissing);
+  const text = createDatabaseText(name, schema.collationOf(name), ifMissing, profile.database);
   return listing(['Database', 'Create Database'], [[name, text]]);
 }
 

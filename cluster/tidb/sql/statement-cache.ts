@@ -17,7 +17,9 @@
  * start and end at token boundaries of SQL that the parser accepted, and the literals between them
  * are read by the same scanner that the tokenizer uses.
  */
+
 import { MAX_SIGNED } from '../../shared/datum.ts';
+import type { Database } from '../../shared/profiles.ts';
 import type { LiteralValue, Statement } from './ast/ast.ts';
 import { isDigit, isQuote, LiteralScanner, type ScannedType } from './parser/literal-scanner.ts';
 import { parse } from './parser/parser.ts';
@@ -60,7 +62,10 @@ export class StatementCache {
   misses = 0;
 
   /** @param capacity number of shapes kept; at least 1 */
-  constructor(private readonly capacity = DEFAULT_CAPACITY) {}
+  constructor(
+    private readonly capacity = DEFAULT_CAPACITY,
+    private readonly dialect: Database = 'tidb',
+  ) {}
 
   /** The trees of `text` and its literals. Throws ParseError; errors are not cached. */
   lookup(text: string): CachedText {
@@ -102,7 +107,7 @@ export class StatementCache {
   }
 
   #parse(text: string, key: number): CachedText {
-    const { statements, freeLiterals, parameterCount } = parse(text);
+    const { statements, freeLiterals, parameterCount } = parse(text, this.dialect);
     const pieces: string[] = [];
     const types: ScannedType[] = [];
     let at = 0;

@@ -39,8 +39,8 @@ export interface WriteSite {
 }
 
 /**
- * Applies assignments to a row. In ON DUPLICATE KEY UPDATE each sees the earlier ones; in UPDATE
- * all see the old row, unlike in MySQL.
+ * Applies assignments to a row. In ON DUPLICATE KEY UPDATE each sees the earlier ones; so it does
+ * in MySQL's UPDATE, whereas in TiDB's all see the old row.
  */
 export function assignAll(
   ctx: StatementContext,
@@ -49,7 +49,8 @@ export function assignAll(
   site: WriteSite,
 ): Stored[] {
   const after = [...row];
-  const chunk = rowChunk(site.statement.startsWith('UPDATE') ? row : after);
+  const seesOldRow = site.statement.startsWith('UPDATE') && ctx.session.profile.database === 'tidb';
+  const chunk = rowChunk(seesOldRow ? row : after);
   for (const { at, column, value } of assignments) {
     after[at] = assign(value.evaluate(ctx, chunk, 0), value.type, column, ctx, site);
   }

@@ -1,24 +1,31 @@
 /** Computes generated columns. Source: TiDB `executor/insert_common.go`, `fillRow`. */
+
 import { notSimulated } from '../../../shared/errors.ts';
 import type { Stored } from '../../../shared/key.ts';
 import { type ColumnInfo, columnNamed, type TableInfo } from '../../schema/catalog.ts';
-import type { SessionView, StatementContext } from '../context.ts';
+import type { Expression } from '../../sql/ast/ast.ts';
+import type { Compiled, SessionView, StatementContext } from '../context.ts';
 import { columnInSessionZone } from '../expression/dates/zoned.ts';
 import { compile, type Resolver } from '../expression/expression.ts';
 import { columnAt } from '../expression/expression-constant.ts';
 import { type Assigned, assign, rowChunk, type WriteSite } from './assign.ts';
 
-/** Compiles a table's generated columns over its rows, in order. Throws 1111, 1235, 1305, … */
-export function generatedColumns(table: TableInfo, session: SessionView): Assigned[] {
+/** Compiles an expression of a table's definition over its rows. Throws 1111, 1235, 1305, … */
+export function compileOverRow(
+  expression: Expression,
+  table: TableInfo | undefined,
+  session: SessionView,
+): Compiled {
   const refuse = (): never => {
-    throw notSimulated('this expression in a generated column');
+    throw notSimulated("this expression in a table's definition");
   };
   const resolver: Resolver = {
     session,
     paramTypes: [],
     variableTypes: new Map(),
     column: ({ name, table: owner }) => {
-      if (owner !== undefined) refuse();
+      if (table === undefined || (owner !== undefined && session.profile.database === 'tidb'))
+        return refuse();
       const { offset, type } = columnNamed(table, name) as ColumnInfo;
       return columnInSessionZone(columnAt(offset, type), session.settings.zone);
     },
@@ -28,9 +35,18 @@ export function generatedColumns(table: TableInfo, session: SessionView): Assign
     defaultValue: refuse,
     volatile: refuse,
   };
+  return compile(expression, resolver);
+}
+
+/** Compiles a table's generated columns, in order. */
+export function generatedColumns(table: TableInfo, session: SessionView): Assigned[] {
   return table.columns.flatMap((column) => {
     if (column.generated === undefined) return [];
-    return { at: column.offset, column, value: compile(column.generated.expression, resolver) };
+    return {
+      at: column.offset,
+      column,
+      value: compileOverRow(column.generated.expression, table, session),
+    };
   });
 }
 

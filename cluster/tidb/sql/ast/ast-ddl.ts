@@ -76,6 +76,23 @@ export interface CheckDefinition {
   readonly condition: Expression;
 }
 
+/** A CHECK constraint in MySQL's dialect, of a table or of a column. */
+export interface MysqlCheck extends CheckDefinition {
+  readonly name: string | undefined;
+  /** The condition as written. */
+  readonly text: string;
+  readonly enforced: boolean;
+}
+
+export interface FulltextDefinition {
+  readonly type: 'fulltext';
+  readonly name: string | undefined;
+  readonly columns: readonly string[];
+}
+
+/** What a statement adds to a table only in MySQL's dialect, in the order written. */
+export type MysqlElement = MysqlCheck | FulltextDefinition;
+
 /** `name = value` after a table or database definition; the name is in upper case. */
 export interface DefinitionOption {
   readonly name: string;
@@ -152,12 +169,19 @@ export type SchemaStatements = Tagged<{
     partitions: PartitionClause | undefined;
     /** Set for CREATE TABLE t LIKE other; columns and indexes are then empty. */
     like: TableName | undefined;
+    mysql?: readonly MysqlElement[];
   };
   'drop-table': { ifExists: boolean; tables: readonly TableName[] };
   'truncate-table': { table: TableName };
   'create-index': { ifNotExists: boolean; table: TableName; index: IndexDefinition };
   'drop-index': { ifExists: boolean; table: TableName; name: string };
-  'alter-table': { table: TableName; changes: readonly TableChange[] };
+  'alter-table': {
+    table: TableName;
+    changes: readonly TableChange[];
+    mysql?: readonly MysqlElement[];
+  };
+  'create-view': { view: TableName; replaces: boolean; query: string };
+  'drop-view': { ifExists: boolean; views: readonly TableName[] };
   'rename-tables': { tables: readonly { readonly from: TableName; readonly to: TableName }[] };
   'create-database': { ifNotExists: boolean; name: string; options: readonly DefinitionOption[] };
   'drop-database': { ifExists: boolean; name: string };

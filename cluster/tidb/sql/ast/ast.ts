@@ -39,6 +39,8 @@ export interface Insert {
   readonly columns: readonly string[];
   readonly source: InsertSource;
   readonly onDuplicate: readonly Assignment[];
+  /** MySQL's `AS new [(a, b)]`: names for the row that would have been inserted. */
+  readonly rowAlias?: { readonly name: string; readonly columns: readonly string[] };
 }
 
 export type InsertSource =
