@@ -28,6 +28,8 @@ export function environmentOf(
     TZ: 'UTC',
     // With one thread, the jobs of the pool end in the order of their starts.
     UV_THREADPOOL_SIZE: '1',
+    // Node would parse the certificates at each start, and no connection needs them.
+    NODE_EXTRA_CA_CERTS: undefined,
     UV_USE_IO_URING: '0',
     DATABASE_URL,
     ...given,

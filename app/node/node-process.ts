@@ -62,6 +62,10 @@ export abstract class NodeProcess {
     return Math.floor((VIRTUAL_EPOCH_US + this.monotonicUs()) / 1000);
   }
 
+  listensOn(port: number): boolean {
+    return this.sockets.servers.has(port);
+  }
+
   /** Runs a callback of the process now. */
   abstract run(callback: () => unknown): void;
 

@@ -1,5 +1,5 @@
 import { type Server, Socket } from 'node:net';
-import { isDatabase } from './address.ts';
+import { isDatabase, isLocal } from './address.ts';
 import type { RequestId, SocketEvents } from './kernel.ts';
 import type { NodeProcess } from './node-process.ts';
 import { type Scope, scopes, unscoped } from './scope.ts';
@@ -24,8 +24,8 @@ export class Sockets implements SocketEvents {
     const descriptor = ++this.opened;
     // A pool reuses a connection, so its events do not belong to the request that opened it.
     this.open.set(descriptor, new VirtualSocket({ process }, socket, descriptor, port));
-    const isOwn = this.servers.has(port);
-    const isSql = isDatabase(host, port);
+    const isOwn = isLocal(host) && process.listensOn(port);
+    const isSql = !isOwn && isDatabase(host, port);
     const location = isOwn || isSql ? '' : locationOf(new Error());
     const address = { host, port, isDatabase: isSql, location };
     unscoped(() => process.kernel.connect(descriptor, address, request));

@@ -105,6 +105,11 @@ export class SimulatedProcess extends NodeProcess {
     return super.waitFor(work);
   }
 
+  /** Includes the servers of its child. */
+  override listensOn(port: number): boolean {
+    return this.servers.has(port);
+  }
+
   override drewRandom(view?: ArrayBufferView): void {
     this.machine.noteRandomDraw();
     if (view !== undefined) refilled(view);
