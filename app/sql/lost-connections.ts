@@ -16,8 +16,8 @@ export class LostConnections {
   executed(shape: string): void {
     this.isDisconnected = false;
     for (const lost of this.shapes.filter((each) => each.has(shape))) {
- for (const each of lost) this.replaced.add(each);
-}
+      for (const each of lost) this.replaced.add(each);
+    }
     this.shapes = this.shapes.filter((lost) => !lost.has(shape));
   }
 

@@ -1,4 +1,3 @@
-import { CrashLoop } from './recovery/crash-loop.ts';
 import { SECOND_US } from '../../base/time-units.ts';
 import type { Deadline } from '../../cases/deadline.ts';
 import type { CaseContext, CaseRandom } from '../../cases/index.ts';
@@ -27,6 +26,7 @@ import { Instance } from './instance.ts';
 import { Observations } from './observations.ts';
 import { runOwnCheck } from './own-check.ts';
 import { checkClients } from './recovery/check-clients.ts';
+import { CrashLoop } from './recovery/crash-loop.ts';
 import { Recovery } from './recovery/recovery.ts';
 import { isAboutRefusal, withRefusedConnections } from './refused-connections.ts';
 import { checkSqlSucceeds } from './sql-succeeds.ts';
@@ -135,9 +135,15 @@ export class AppRun<App> implements Embedding {
   async finish(ctx: CaseContext): Promise<void> {
     const { definition, observations, machine, clients, instances } = this;
     this.recovery.healedUs = ctx.nowUs();
-    await Promise.race([this.clientsDone, this.testFailure, this.crashLoop.found, ctx.sleepUs(BOUND_US)]);
+    await Promise.race([
+      this.clientsDone,
+      this.testFailure,
+      this.crashLoop.found,
+      ctx.sleepUs(BOUND_US),
+    ]);
     for (const client of clients) client.stop();
-    const hasRecovered = !this.crashLoop.isFound && checkClients(clients, this.recovery, machine, observations);
+    const hasRecovered =
+      !this.crashLoop.isFound && checkClients(clients, this.recovery, machine, observations);
     await Promise.race([this.testFailure, ctx.sleepUs(definition.settleMs * 1000)]);
     await checkTransactions(machine, observations);
     const examined = { ...this.examined(), 'sql-succeeds': this.checkSql() };
@@ -179,7 +185,9 @@ export class AppRun<App> implements Embedding {
       repeatable: { ...processes, ...refused },
       'no-crash': processes,
       answers: { cases: history.length },
-      recovers: this.crashLoop.isFound ? { cases: 0, note: 'an instance kept crashing' } : { cases: this.clients.length, note: this.recovery.note() },
+      recovers: this.crashLoop.isFound
+        ? { cases: 0, note: 'an instance kept crashing' }
+        : { cases: this.clients.length, note: this.recovery.note() },
       'no-open-transaction': { cases: transactions },
       'no-nested-begin': { cases: transactions },
       check: hasCheck ? { cases: history.length } : { cases: 0, note: 'the definition has none' },

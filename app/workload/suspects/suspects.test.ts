@@ -111,12 +111,16 @@ test.each([true, false])(
 
 test('both calls of a stub are shown if background work charges twice', async () => {
   const charges: string[] = [];
-  const lines = await shown(insert, {
-    concurrency: 1,
-    start: worker((_, id) => fetch(`https://pay.example/${id}`, { method: 'POST' })),
-    stubs: { 'https://pay.example': ({ url }) => Response.json(charges.push(url)) },
-    check: () => charges.find((url, at) => charges.indexOf(url) < at),
-  }, [faultOnApp('cut', 15), { ...faultOnApp('cut', 25), at: '1600ms', until: '2s' }]);
+  const lines = await shown(
+    insert,
+    {
+      concurrency: 1,
+      start: worker((_, id) => fetch(`https://pay.example/${id}`, { method: 'POST' })),
+      stubs: { 'https://pay.example': ({ url }) => Response.json(charges.push(url)) },
+      check: () => charges.find((url, at) => charges.indexOf(url) < at),
+    },
+    [faultOnApp('cut', 15), { ...faultOnApp('cut', 25), at: '1600ms', until: '2s' }],
+  );
   const [first, second] = lines.filter((line) => line.startsWith('POST'));
   expect([second, lines.join()]).toEqual([
     first,

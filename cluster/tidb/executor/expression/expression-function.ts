@@ -282,7 +282,8 @@ function resultType(
   if (type.kind !== 'string' || type.bytes === true) return type;
   if (OF_SYSTEM.test(name)) return { ...type, coercibility: Coercibility.system };
   // MySQL compares the text of a JSON value by its code points, whatever the connection's collation.
-  if (name === 'JSON_UNQUOTE' && session.profile.database === 'mysql') return { ...type, coercibility: Coercibility.literal };
+  if (name === 'JSON_UNQUOTE' && session.profile.database === 'mysql')
+    return { ...type, coercibility: Coercibility.literal };
   const parts = PARTS[name]?.(args);
   if (parts === undefined) return literalIn(type, session);
   const types = parts.flatMap((part) => part?.type ?? []);
