@@ -31,6 +31,8 @@ export interface Application {
 
 /** The processes of an application, as far as a plan depends on them. */
 export interface Deployment {
+  /** The application's own name; absent in the runs of 0.3.0. */
+  readonly name?: string;
   /** Number of instances, named `app-0`, `app-1`, … */
   readonly instances: number;
   /** Mean time between additional kills of an instance, in µs; absent: there are none. */

@@ -68,7 +68,9 @@ class TransportStream extends EventEmitter {
     else this.once('ready', () => setImmediate(done));
   }
 
-  /** Called at the exit. If the transport has not loaded, these lines may say why the start failed. */
+  /**
+   * Called at the exit. If the transport has not loaded, these lines may say why the start failed.
+   */
   flushSync(): void {
     for (const line of this.early.splice(0)) process.stdout.write(line);
   }

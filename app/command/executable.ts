@@ -8,7 +8,9 @@ interface Executable {
 }
 
 const NODE_SHEBANG = /^#!.*\b(?:node|tsx)\b/;
-/** Instead of a link, pnpm writes a shell script that ends in such a call. So does npm on Windows. */
+/**
+ * Instead of a link, pnpm writes a shell script that ends in such a call. So does npm on Windows.
+ */
 const SHIM_CALL = /\bnode(?:\.exe)?"? .*"\$basedir\w*\/([^"]+)" +"\$@"/;
 const SHIM_MODULES = /\bNODE_PATH="([^"$]+)"/;
 

@@ -1,4 +1,6 @@
-/** Wavetank compiles TypeScript and restarts an instance itself, so flags for either are dropped. */
+/**
+ * Wavetank compiles TypeScript and restarts an instance itself, so flags for either are dropped.
+ */
 import { isTypeScript } from '../typescript/project.ts';
 import type { Command, Surroundings } from './command.ts';
 

@@ -127,6 +127,7 @@ test('the seeds of a file run on several cores, and the lowest failing one count
   const [seed, alone, seeds] = JSON.parse(stdout);
   expect([alone, seeds]).toEqual([seed, seed - 1]);
   expect(seeds).toBeGreaterThan(1);
+  expect(['sample', 'case'].filter((name) => existsSync(join(out, name)))).toEqual(['sample']);
 });
 
 test('valid seeds return what they exercised', async () => {

@@ -31,7 +31,9 @@ export interface ExploreRequest extends Omit<RunRequest, 'case' | 'plan' | 'seed
   readonly jobs?: number;
   /** `false` reports a failure even if a second run does not confirm it. */
   readonly confirm?: boolean;
-  /** An `AbortSignal`, such as the test's. It ends all runs, and `explore` throws an `AbortError`. */
+  /**
+   * An `AbortSignal`, such as the test's. It ends all runs, and `explore` throws an `AbortError`.
+   */
   readonly signal?: { readonly aborted: boolean };
 }
 
@@ -44,6 +46,9 @@ export interface Explored {
   readonly faults: Readonly<Record<string, number>>;
   /** Cases that each check examined, by its name. A check with none was not exercised. */
   readonly examined: Readonly<Record<string, number>>;
-  /** Remarks of the checks, such as a kind of request that was too rare, with their numbers of seeds. */
+  /**
+   * Remarks of the checks, such as a kind of request that was too rare, with their numbers of
+   * seeds.
+   */
   readonly notes: Readonly<Record<string, number>>;
 }

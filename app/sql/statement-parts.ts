@@ -1,9 +1,13 @@
 /** The tables and values of a statement, by which a finding relates it to others. */
 
 import { cached } from '../../base/cached.ts';
-import type { Expression, Statement as Tree } from '../../cluster/tidb/sql/ast/ast.ts';
-import { parse } from '../../cluster/tidb/sql/parser/parser.ts';
-import { conjuncts, nodesIn } from '../../cluster/tidb/sql/planner/walk.ts';
+import {
+  conjuncts,
+  type Expression,
+  nodesIn,
+  parse,
+  type Statement as Tree,
+} from '../../cluster/tidb/index.ts';
 import { parameterText, type Statement } from './statement.ts';
 
 export type Sql = Pick<Statement, 'sql' | 'params'>;

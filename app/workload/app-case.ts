@@ -30,6 +30,7 @@ export function kindOfApp<App>(definition: AppDefinition<App>, file: string): Ca
     make: ({ caseOverrides }) =>
       new AppCase({ ...complete, concurrency: caseOverrides.concurrency ?? concurrency }),
     deployment: {
+      name,
       instances,
       ...(database === 'mysql' && { database }),
       ...(killEveryMs !== undefined && { killEveryUs: killEveryMs * 1000 }),

@@ -122,6 +122,7 @@ export class AppRun<App> implements Embedding {
       return new Client(ctx, {
         number,
         instances: instances.filter((_, at) => at % step === number % step),
+        isFirst: number < step,
         recovery,
         pauseUs: definition.pauseMs * 1000,
         observations,

@@ -28,6 +28,8 @@ export interface ClientOptions<App> {
   readonly number: number;
   /** Its own, and then those without a client, which it visits after the heal. */
   readonly instances: readonly Instance<App>[];
+  /** Only the first client of an instance continues until every kind of request has worked. */
+  readonly isFirst: boolean;
   readonly recovery: Recovery;
   readonly pauseUs: number;
   readonly observations: Observations;
@@ -65,7 +67,7 @@ export class Client<App> {
     const { recovery } = options;
     for (const instance of options.instances) {
       Object.assign(this, { instance, hasRecovered: false, attempts: 0 });
-      while (!this.hasRecovered || recovery.needsRequests(instance.name)) {
+      while (!this.hasRecovered || (options.isFirst && recovery.needsRequests(instance.name))) {
         const leastUs = ctx.nowUs() >= recovery.healedUs ? RETRY_US : PAUSE_MIN_US;
         const isExtra = this.hasRecovered || instance !== options.instances[0];
         const pauseUs = isExtra ? RETRY_US : options.pauseUs;

@@ -1,4 +1,6 @@
-/** A service rarely says that it fails because the simulation has refused one of its connections. */
+/**
+ * A service rarely says that it fails because the simulation has refused one of its connections.
+ */
 import type { Observations } from './observations.ts';
 
 type Refusals = Pick<Observations, 'refusals'>;

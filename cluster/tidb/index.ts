@@ -77,6 +77,9 @@ export {
 export { storageKind } from './schema/catalog-type.ts';
 export type { ClientReply, ClientRequest } from './server.ts';
 export { type Configuration, configuredVariables } from './settings/configuration.ts';
+export type { Expression, Statement } from './sql/index.ts';
+export { parse } from './sql/parser/parser.ts';
+export { conjuncts, nodesIn } from './sql/planner/walk.ts';
 export type { ScanSpec } from './transaction.ts';
 export { BUDGET_MS, GcWorker, TxnClient, TxnStorage } from './txn/index.ts';
 export type * from './txn/observer.ts';

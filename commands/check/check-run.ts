@@ -5,7 +5,7 @@ import { WorkloadChecker } from '../../checker/workload-checker.ts';
 import type { OutFlags } from '../../runner/request/resolve.ts';
 import { isConclusive } from '../../runner/run/check-partial-run.ts';
 import { kindOf } from '../../runner/run/load-definitions.ts';
-import { isForeign, labelOf } from '../../runner/settings/case-name.ts';
+import { isForeign, labelOfRun } from '../../runner/settings/case-name.ts';
 import type { RunOptions } from '../../runner/settings/options.ts';
 import { quoted } from '../../runner/settings/replay-command.ts';
 import { readHistory } from '../../runner/store/history-files.ts';
@@ -44,7 +44,7 @@ async function checkPart(
   const problem = `the history is incomplete: ${whyUnfinished(status) ?? 'its end was not saved'}`;
   const isEmpty = (await firstOperation(path)) === undefined;
   const checked = isEmpty
-    ? historyOf([], { all: 0, ok: 0 }, path, labelOf(options.case))
+    ? historyOf([], { all: 0, ok: 0 }, path, labelOfRun(options))
     : await checkAgain(path, options, request);
   const invalid = { ...checked, verdict: 'invalid', problem: '' } as const;
   if (status.verdict === 'invalid') {
@@ -76,7 +76,7 @@ async function checkAgain(
     return checkHistory(path, historyChunks(path), request);
   }
   const checker = await checkerOf(options);
-  if (!(checker instanceof WorkloadChecker)) return checkWith(checker, path, labelOf(options.case));
+  if (!(checker instanceof WorkloadChecker)) return checkWith(checker, path, labelOfRun(options));
   // The model depends on the SQL dialect, which the first operation records.
   const first = await firstOperation(path);
   if (first !== undefined) checker.observe(first);

@@ -1,4 +1,6 @@
 import { test } from 'vitest';
 import { explore } from 'wavetank/app';
 
-test('an order is paid once', { timeout: 600_000 }, () => explore({ case: './wallet.mjs' }));
+test('an order is paid once', { timeout: 600_000 }, ({ signal }) =>
+  explore({ case: './wallet.mjs', signal }),
+);

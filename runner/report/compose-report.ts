@@ -18,7 +18,7 @@ import type {
 } from '../../reports/model/run-report.ts';
 import { skippedCases } from '../../reports/rule-counts.ts';
 import { asSentence } from '../../reports/wording.ts';
-import { isInProgram, labelOf } from '../settings/case-name.ts';
+import { isInProgram, labelOfRun } from '../settings/case-name.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { quoted, replayCommand, shownSettings } from '../settings/replay-command.ts';
 import { isOpenEnded, withEnd } from '../settings/run-length.ts';
@@ -189,7 +189,7 @@ function summarize(input: ReportInput, headline: RunReport['headline']): RunSumm
     exitCode: result.crashed ? EXIT.crashed : exitCodeOf(verdict, result.checks),
     cause: cause === '' ? evidenceOfValid(input, coverage) : cause,
     check,
-    case: labelOf(options.case),
+    case: labelOfRun(options),
     profile: input.version,
     scale: formatScale(options.scaleDenominator),
     preset: options.preset,

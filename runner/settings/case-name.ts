@@ -25,3 +25,11 @@ export function labelOf(name: string): string {
   if (isCodeFile(name)) return name.replace(/^.*[\\/]/, '').replace(/\.\w+$/, '');
   return isInProgram(name) ? name.slice(IN_PROGRAM.length) : name;
 }
+
+/** The same for a run. An application has its own name, whatever its file is called. */
+export function labelOfRun(options: {
+  readonly case: string;
+  readonly application?: { readonly name?: string };
+}): string {
+  return options.application?.name ?? labelOf(options.case);
+}

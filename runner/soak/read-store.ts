@@ -7,7 +7,7 @@ import type {
   IndexedSoak,
   StoreIndex,
 } from '../../reports/model/store-index.ts';
-import { labelOf } from '../settings/case-name.ts';
+import { labelOf, labelOfRun } from '../settings/case-name.ts';
 import { FILES, RunFolder, runsIn } from '../store/run-folder.ts';
 import { readRunStatus } from '../store/run-status.ts';
 import { SOAK_FILES, SoakFolder } from './soak-folder.ts';
@@ -64,7 +64,7 @@ export function indexRun(out: string, path: string, soak: string): IndexedRun[] 
       name: basename(path),
       startedAt,
       soak,
-      case: labelOf(options.case),
+      case: labelOfRun(options),
       seed: options.seed,
       verdict,
       cause: state !== 'finished' && verdict === 'invalid' ? `(${state}) ${cause}` : cause,

@@ -8,7 +8,9 @@ import { type Attempt, RequestKind } from './request-kind.ts';
 
 /** A kind is no longer awaited after this many of its mean intervals, or this many requests. */
 const [INTERVALS_MAX, REQUESTS_MAX] = [15, 300];
-/** Undecided responses in a row that are accepted: without a failure since the heal, and after one. */
+/**
+ * Undecided responses in a row that are accepted: without a failure since the heal, and after one.
+ */
 const [UNDECIDED_MAX, UNDECIDED_AFTER_FAILURE_MAX] = [20, 100];
 /** Fewer failures of a rare kind may be chance. */
 const FAILURES_MIN = 3;
@@ -75,7 +77,9 @@ export class Recovery {
     });
   }
 
-  /** The kinds that have not worked since the heal, and still failed in the later half of that time. */
+  /**
+   * The kinds that have not worked since the heal, and still failed in the later half of that time.
+   */
   lastingFailures(nowUs: number): LastingFailure[] {
     const all = [...this.progress.values()].flatMap((kinds) => [...kinds.values()]);
     return all

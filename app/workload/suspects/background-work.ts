@@ -5,7 +5,9 @@ import { mayShareRows, partsOf } from '../../sql/statement-parts.ts';
 const ACTIVITIES_MAX = 4;
 /** A shorter value identifies a row only as the id in its own table. */
 const KEY_CHARS = 6;
-/** Code takes no virtual time, so its next step follows after at most a connect or a stub's latency. */
+/**
+ * Code takes no virtual time, so its next step follows after at most a connect or a stub's latency.
+ */
 const STEP_US = 25_000;
 
 /**

@@ -29,7 +29,7 @@ async function shown(
       query('SELECT n FROM stock WHERE id = ?', [1]).then(() => 'the stock is wrong'),
     ...more,
   };
-  const { check, result } = await runApp(definition, { plan });
+  const { check, result } = await runApp(definition, { plan, runTime: plan[0]?.until ?? '1s' });
   expect(check).toBe('app.check');
   const events = result.embedding?.eventsOf(check) ?? [];
   return events.flatMap((event) =>
@@ -119,11 +119,11 @@ test('both calls of a stub are shown if background work charges twice', async ()
       stubs: { 'https://pay.example': ({ url }) => Response.json(charges.push(url)) },
       check: () => charges.find((url, at) => charges.indexOf(url) < at),
     },
-    [faultOnApp('cut', 15), { ...faultOnApp('cut', 25), at: '1600ms', until: '2s' }],
+    [{ ...faultOnApp('cut', 20), until: '6s' }],
   );
   const [first, second] = lines.filter((line) => line.startsWith('POST'));
   expect([second, lines.join()]).toEqual([
     first,
-    expect.stringMatching(/POST.*UPDATE t .* never reached/),
+    expect.stringMatching(/UPDATE t .* never reached.*POST/),
   ]);
 });

@@ -1,4 +1,6 @@
-/** CHECK constraints and FULLTEXT keys. Source: the MySQL 8.4 manual, and that server's behaviour. */
+/**
+ * CHECK constraints and FULLTEXT keys. Source: the MySQL 8.4 manual, and that server's behaviour.
+ */
 import { ER } from '../../../base/error-codes.ts';
 import { SqlError } from '../../shared/errors.ts';
 import type { FulltextDefinition, MysqlCheck, MysqlElement } from '../sql/ast/ast.ts';

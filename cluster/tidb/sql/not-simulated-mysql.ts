@@ -1,4 +1,7 @@
-/** SQL that MySQL has and TiDB lacks. With `database: 'mysql'` it is Wavetank's limit, not a mistake. */
+/**
+ * SQL that MySQL has and TiDB lacks. With `database: 'mysql'` it is Wavetank's limit, not a
+ * mistake.
+ */
 import { notSimulated, type SqlError } from '../../shared/errors.ts';
 import { tokenize } from './parser/tokenizer.ts';
 

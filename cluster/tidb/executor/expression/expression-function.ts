@@ -281,7 +281,7 @@ function resultType(
   if (type.name === 'BIT' || type.truth === true) return { ...BIGINT, unsigned: type.unsigned };
   if (type.kind !== 'string' || type.bytes === true) return type;
   if (OF_SYSTEM.test(name)) return { ...type, coercibility: Coercibility.system };
-  // MySQL compares the text of a JSON value by its code points, whatever the connection's collation.
+  // MySQL compares the text of a JSON value by code points, whatever the connection's collation.
   if (name === 'JSON_UNQUOTE' && session.profile.database === 'mysql')
     return { ...type, coercibility: Coercibility.literal };
   const parts = PARTS[name]?.(args);
