@@ -14,14 +14,16 @@ export function startFailure(
 ): string {
   if (observations.refusal !== undefined) return observations.refusal;
   if (process === undefined) return messageOf(error);
-  const last = observations.statementsOf(process).at(-1);
+  const statements = observations.statementsOf(process);
+  const failed = statements.findLast(hasFailed);
+  const label = failed === statements.at(-1) ? 'statement' : 'SQL error';
   const { output } = process;
   // The process may have hidden the error of a refused thread or program.
   const escaped = observations.doubts.get('repeatable');
   return [
     ...(escaped === undefined || messageOf(error).includes(NOT_SIMULATED) ? [] : [escaped]),
     withRefusedConnections(messageOf(error), observations),
-    ...(last !== undefined && hasFailed(last) ? [`its last statement was ${summaryOf(last)}`] : []),
+    ...(failed !== undefined ? [`its last ${label} was ${summaryOf(failed)}`] : []),
     ...(output.length > 0 ? [`its last output was:\n${output.join('\n')}`] : []),
   ].join('; ');
 }

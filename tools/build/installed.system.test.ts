@@ -32,7 +32,8 @@ const CLOCK_TEST = `
   test('an application runs', () => {
     const start = () => assert.equal(now(), Date.now());
     const request = () => ({ f: 'nothing', perform() {} });
-    return explore({ case: defineApp({ name: 'clock', start, request }), runTime: '1s', seeds: 1 });
+    const clock = defineApp({ name: 'clock', start, request, skip: ['sql-succeeds'] });
+    return explore({ case: clock, runTime: '1s', seeds: 1 });
   });`;
 
 const CLOCK_IMPORTS = {
