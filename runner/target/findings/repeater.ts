@@ -3,6 +3,7 @@ import { type Reference, ScenarioRunner } from '../../../cases/memory/execute/sc
 import { failureText, ignoreFailure } from '../../../cases/responses.ts';
 import {
   type ContractFinding,
+  type ContractProblem,
   hasSymptomOf,
   type Rate,
   signatureOf,
@@ -141,15 +142,22 @@ export class Repeater {
       if (executed === undefined) break;
       const { record } = executed;
       const problems = judge(record);
-      const same = problems.find((problem) => hasSymptomOf(problem, original.signature));
+      const exact = problems.find((problem) => hasSymptomOf(problem, original.signature));
+      const same = exact ?? problems.find((problem) => this.lacksOnlyStack(problem, original));
       for (const problem of problems) if (problem !== same) others.add(signatureOf(problem));
       if (record.ending === 'hung') hangsLeft--;
-      if (same !== undefined && rate.failed++ === 0)
+      if (same !== undefined && rate.failed++ === 0 && same === exact)
         finding = { ...original, ...exampleOf(same, record) };
       if (same !== undefined || record.ending !== 'interrupted') rate.of++;
       else obstacle = `its preparation failed: ${record.error}`;
     }
     return { rate, finding, others: [...others], ...(rate.of === 0 && { obstacle }) };
+  }
+
+  /** Without a log file, a session panic shows only as a lost connection. */
+  private lacksOnlyStack(problem: ContractProblem, { kind, stack }: ContractFinding): boolean {
+    const wasLogged = kind === 'session panic' && stack !== undefined;
+    return wasLogged && !this.access.has('log') && problem.symptom === 'connection lost';
   }
 
   get isOwn(): boolean {
