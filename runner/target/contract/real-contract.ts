@@ -26,8 +26,6 @@ export class RealContract implements ContractEvidence {
   private readonly journal = new TableJournal();
   private access: RealAccess | undefined = undefined;
   private hasCollectedLog = false;
-  /** As of the end of the run: the folders of our own servers are removed afterwards. */
-  private finalSources: Sources | undefined = undefined;
 
   private constructor(
     private readonly source: MysqlSource,
@@ -94,7 +92,6 @@ export class RealContract implements ContractEvidence {
   async finish(): Promise<void> {
     if (this.access === undefined)
       await Promise.all(this.watched.map(({ sessions }) => sessions.finish()));
-    this.finalSources = this.sources();
   }
 
   /** Of each kind of evidence, the state of the server that shows the least. */
@@ -108,7 +105,7 @@ export class RealContract implements ContractEvidence {
       };
     return {
       log: this.hasCollectedLog ? { state: 'examined' } : least('log'),
-      tmpStorage: this.finalSources?.tmpStorage ?? least('tmpStorage'),
+      tmpStorage: least('tmpStorage'),
       statusPort: least('statusPort'),
     };
   }

@@ -22,7 +22,9 @@ export interface Goroutine {
 
 const IN_COMMAND = '.(*clientConn).dispatch(';
 const IN_EXECUTOR =
-  /pingcap\/tidb\/(?:pkg\/)?(?:executor|distsql|store\/copr|util\/chunk)[\w/]*\.(?!\(\*MPPFailed|go:)/;
+  /pingcap\/tidb\/(?:pkg\/)?(?:executor|distsql|store\/copr|util\/chunk)[\w/]*\.(?!go:)/;
+/** The loops that these packages start with the server. After a restart they have new ids. */
+const BACKGROUND = /^created by \S+\(\*MPP(?:FailedStoreProber|CoordinatorManager)\)\.Run\b/m;
 const OWNS_SESSION = /^(?:server|session|domain|ddl|statistics|ttl|timer|disttask|bindinfo)\b/;
 
 /**
@@ -37,6 +39,7 @@ export function statementGoroutines(dump: string): Goroutine[] {
   return dump
     .split('\n\n')
     .filter((text) => text.includes(IN_COMMAND) || IN_EXECUTOR.test(text))
+    .filter((text) => !BACKGROUND.test(text))
     .map(parse);
 }
 

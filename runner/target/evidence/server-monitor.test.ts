@@ -153,3 +153,7 @@ test('only memory of this statement that survives a whole collection counts as h
   });
   expect(peakHeld([profile(0, 0), profile(70, 1000)])).toBeUndefined();
 });
+
+test('the background loops of a restarted server belong to no statement', () => {
+  expect(statementGoroutines(IDLE)).toEqual([]);
+});
