@@ -5,7 +5,7 @@ const TIDB_FUNCTION = /^github\.com\/pingcap\/tidb\/(?:pkg\/)?(.+)$/;
 
 /** Code that every operator calls to track, wait or allocate, so that it tells no defects apart. */
 const PLUMBING =
-  /^util(?:\/(?:memory|sqlkiller|channel|syncutil))?\.|^executor\/internal\/exec\.|^parser\/terror\./;
+  /^util(?:\/(?:memory|sqlkiller|channel|syncutil))?\.|^executor\/internal\/exec\.|^parser\/terror\.|PanicOnExceed/;
 
 const PANIC_FRAME = /^(?:runtime\.gopanic|panic)$/;
 

@@ -8,6 +8,7 @@ import { isRepeatable, readStoredReport } from '../../runner/report/stored-repor
 import { quoted } from '../../runner/settings/replay-command.ts';
 import { SOAK_FILES, SoakFolder } from '../../runner/soak/soak-folder.ts';
 import { INDEX, writeIndex } from '../../runner/soak/write-index.ts';
+import { writeFindings } from '../../runner/store/finding-files.ts';
 import { replaceFile } from '../../runner/store/replace-file.ts';
 import { FILES, RunFolder } from '../../runner/store/run-folder.ts';
 import { type RunStatus, readRunStatus, whyUnfinished } from '../../runner/store/run-status.ts';
@@ -50,6 +51,9 @@ function runPage(folder: string, notify: Notify): string {
   }
   const status = existsSync(join(folder, FILES.run)) && readRunStatus(new RunFolder(folder));
   if (status && status.state === 'killed') notify(describeKilled(folder, status));
+  // A killed run has saved its findings only in its report.
+  if (report.contract && !existsSync(join(folder, FILES.findings)))
+    writeFindings(folder, report.contract.findings, report.contract.origin);
   const html = pageOf(new RunFolder(folder), report);
   // The original page contains the only simulator that can repeat such a run.
   const isKept = !isRepeatable(report) && existsSync(summary.report);

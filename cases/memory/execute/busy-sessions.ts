@@ -1,24 +1,27 @@
 import { SECOND_US } from '../../../base/time-units.ts';
 import type { Scenario } from '../../../checker/contract/scenario.ts';
+import type { Session } from '../../../cluster/shared/session.ts';
 import { ignoreFailure } from '../../responses.ts';
 import type { PressureSession } from '../server-access.ts';
 import type { Surroundings } from './supervisor.ts';
+import { type Overdue, Supervisor } from './supervisor.ts';
 
 /** With the statement's own session, the server limit has one to kill and two to spare. */
 const SESSIONS = 2;
 
-/** A session that is still busy after this time is left to the checks of the server's state. */
+/** A session that is still busy after this time is killed. */
 const END_LIMIT_US = 10 * SECOND_US;
 
 /**
  * Runs the same query on other connections, under a tight `tidb_server_memory_limit`. Resolves to
- * the function that waits for them and restores the limit.
+ * the function that waits for them, restores the limit, and tells if one of them hangs.
  */
 export async function busySessions(
   around: Surroundings,
   scenario: Scenario,
   needBytes: number,
-): Promise<() => Promise<void>> {
+  control: Session,
+): Promise<() => Promise<Overdue | undefined>> {
   const sessions: PressureSession[] = [];
   const close = (): void => {
     for (const session of sessions) session.close();
@@ -31,9 +34,17 @@ export async function busySessions(
     const restore = await around.server.tightenMemoryLimit?.(needBytes);
     const running = sessions.map((one) => one.digest(scenario.sql, 'text', 0).catch(ignoreFailure));
     return async () => {
-      await Promise.race([Promise.all(running), around.sleepUs(END_LIMIT_US)]);
+      let hang: Overdue | undefined;
+      for (const [at, { id }] of sessions.entries()) {
+        const supervisor = new Supervisor(around, control, String(id));
+        const overdue = await supervisor
+          .awaitResponse(running[at] as Promise<unknown>, END_LIMIT_US)
+          .catch(ignoreFailure);
+        if (overdue?.ending === 'hung') hang = overdue;
+      }
       close();
       await restore?.().catch(ignoreFailure);
+      return hang;
     };
   } catch (error) {
     close();

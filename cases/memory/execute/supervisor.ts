@@ -45,6 +45,10 @@ export class Supervisor {
     return false;
   }
 
+  awaitResponse(response: Promise<unknown>, limitUs: number): Promise<Overdue | undefined> {
+    return this.awaitEnd((us) => this.endsWithin(response, us), limitUs);
+  }
+
   /** Waits for the end of a statement, and kills one that is blocked or over its time. */
   async awaitEnd(
     endsWithin: (us: number) => Promise<boolean>,

@@ -10,7 +10,7 @@ import type { PressureSession, StatementFigures } from '../server-access.ts';
 import { AMPLE_QUOTA_BYTES, quotaSql } from './ample-quota.ts';
 import { busySessions } from './busy-sessions.ts';
 import type { RowDigest } from './row-digest.ts';
-import { Supervisor, type Surroundings } from './supervisor.ts';
+import { type Overdue, Supervisor, type Surroundings } from './supervisor.ts';
 
 export interface TrialLimits {
   /** The statement is killed after this time. */
@@ -43,7 +43,7 @@ export class Trial {
     private readonly around: Surroundings,
     private readonly scenario: Scenario,
     private readonly session: PressureSession,
-    control: Session,
+    private readonly control: Session,
     connection: string,
   ) {
     this.supervisor = new Supervisor(around, control, connection);
@@ -59,18 +59,27 @@ export class Trial {
     await session.execute(quotaSql(quotaBytes));
     const figures = await around.server.watch(session, scenario, measuresHeap);
     const relieve =
-      event === 'server limit' ? await busySessions(around, scenario, needBytes ?? 0) : undefined;
-    const response = await this.execute(limitUs).finally(relieve);
-    const observed = { ...response, ...(await figures()) };
+      event === 'server limit'
+        ? await busySessions(around, scenario, needBytes ?? 0, this.control)
+        : undefined;
+    let otherHang: Overdue | undefined;
+    const response = await this.execute(limitUs).finally(async () => {
+      otherHang = await relieve?.();
+    });
+    const observed = { ...response, ...otherHang, ...(await figures()) };
     const reached = observed.event ?? eventOf(observed, scenario);
     const isAnswered = !['disconnected', 'hung', 'timed out'].includes(observed.ending);
-    const state = isAnswered ? await this.sessionState(startTs) : undefined;
+    const next = isAnswered ? this.sessionState(startTs) : undefined;
+    // A statement can also hang in its cleanup, after it has sent its response.
+    const overdue = next && (await this.supervisor.awaitResponse(next, limitUs));
+    const state = overdue === undefined ? await next : undefined;
     // An error here must not lose what the statement itself has shown.
     const contentsAfter =
       state === 'usable' ? await this.contents().catch(ignoreFailure) : undefined;
     if (state !== undefined && startTs !== undefined) await rollBack(session);
     return {
       ...observed,
+      ...overdue,
       ...(reached && { event: reached }),
       ...(state && { session: state }),
       ...(contentsBefore && { contentsBefore }),
