@@ -8,7 +8,7 @@ import type { Op } from './history.ts';
 import { isForbiddenBy, type ModelName } from './isolation/models.ts';
 import { LEDGER_F } from './ledger/ledger-ops.ts';
 import { PROGRESS_CHECK } from './progress.ts';
-import type { Anomaly } from './recorded/anomaly.ts';
+import type { HistoryAnomaly } from './recorded/anomaly.ts';
 import { OpFeed, type RecordedChecker } from './recorded/checker.ts';
 import { Scalars } from './recorded/scalars.ts';
 import { BankLosses } from './workload/bank-losses.ts';
@@ -140,7 +140,7 @@ export class WorkloadChecker implements HistoryChecker {
   }
 
   /** The last completion among the evidence of an anomaly; infinite if all are indeterminate. */
-  private seenAtUs({ name, witnesses }: Anomaly): number {
+  private seenAtUs({ name, witnesses }: HistoryAnomaly): number {
     const { position, completedAt, length } = this.checker.operations;
     // The other operations are concurrent with the first, which fails however they complete.
     const needed = name === 'not-linearizable' ? witnesses.slice(0, 1) : witnesses;
@@ -166,7 +166,7 @@ const CHECKED: Readonly<Partial<Record<WorkloadName, string>>> = {
   kv: 'linearizable',
 };
 
-function findingOf(anomaly: Anomaly, model: ModelName): Finding {
+function findingOf(anomaly: HistoryAnomaly, model: ModelName): Finding {
   const { name, witnesses, reasons, keys, values } = anomaly;
   const [expected, observed] = values ?? [
     `no anomaly that ${model} forbids`,
@@ -192,7 +192,7 @@ function findingOf(anomaly: Anomaly, model: ModelName): Finding {
  * Describes an anomaly in one sentence. The most common cycle is a fractured read: one transaction
  * saw one write of another and missed a second.
  */
-function messageOf({ text, reasons, witnesses }: Anomaly): Message {
+function messageOf({ text, reasons, witnesses }: HistoryAnomaly): Message {
   if (reasons.length === 0) return [text];
   const nameOf = (at: number): string => `operation ${witnesses[at % witnesses.length]?.position}`;
   const steps = reasons.map(({ describe }, at) => describe(nameOf(at), nameOf(at + 1))).join('; ');

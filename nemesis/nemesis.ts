@@ -35,7 +35,7 @@ export interface FaultOfRound extends Omit<UncheckedFault, 'nemesis' | 'paramete
 }
 
 /** Project that the name and the behaviour come from: tipocket, Jepsen, or this one. */
-export type Origin = 'tipocket' | 'jepsen' | 'wavetank';
+export type NemesisOrigin = 'tipocket' | 'jepsen' | 'wavetank';
 
 /**
  * A generator of faults. A nemesis is a pure function: it injects nothing itself, and only decides
@@ -44,7 +44,7 @@ export type Origin = 'tipocket' | 'jepsen' | 'wavetank';
 export interface Nemesis {
   /** Name on the command line, spelled as in tipocket. */
   readonly name: string;
-  readonly origin: Origin;
+  readonly origin: NemesisOrigin;
   /** One line for `wavetank list nemeses`. */
   readonly summary: string;
   /** Minimum number of PD members that it needs; 1 if absent. */

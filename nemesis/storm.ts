@@ -1,5 +1,5 @@
 import { SECOND_US } from '../base/time-units.ts';
-import type { Step } from '../cluster/shared/trigger-event.ts';
+import type { TriggerStep } from '../cluster/shared/trigger-event.ts';
 import type { AwaitedEvent, UncheckedFault } from './fault.ts';
 import { FAULT_KINDS, type FaultKind, isFaultName } from './fault-kinds.ts';
 import type { FaultOfRound, Nemesis, RandomSource } from './nemesis.ts';
@@ -9,7 +9,7 @@ import { nodesOfKind, someOf, type Topology } from './targets.ts';
 import { THERE } from './trigger-events.ts';
 
 /** The largest `nth` for each event that a fault may wait for. */
-const MAX_NTH: Readonly<Record<Step, number>> = {
+const MAX_NTH: Readonly<Record<TriggerStep, number>> = {
   leader: 8,
   split: 4,
   merge: 4,

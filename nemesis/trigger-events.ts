@@ -1,13 +1,13 @@
 import { isFaultPoint } from '../cluster/shared/fault-points.ts';
 import { MARKED_PATH_NAMES } from '../cluster/shared/rare-paths.ts';
-import type { Step, Suspension, TriggerEvent } from '../cluster/shared/trigger-event.ts';
+import type { Suspension, TriggerEvent, TriggerStep } from '../cluster/shared/trigger-event.ts';
 
 /**
  * Events that a fault can wait for. Around them the cluster's invariants are hardest to maintain,
  * but only for milliseconds, so a fault at a fixed time rarely hits one. A fault can also
  * wait for a rare path or for a fault point.
  */
-export const TRIGGER_EVENTS: Readonly<Record<Step | Suspension, string>> = {
+export const TRIGGER_EVENTS: Readonly<Record<TriggerStep | Suspension, string>> = {
   leader: 'a region elects a leader',
   split: 'a region is split',
   merge: 'a region is merged into another',

@@ -10,7 +10,7 @@ const WORST_FIRST: readonly VerdictKind[] = ['invalid', 'unknown', 'valid'];
 type Result = IndexedRun | IndexedSoak;
 
 /** The results of a store's last night. */
-export interface Latest {
+export interface LatestResults {
   /** The worst of their verdicts, so that a valid soak does not hide a failed run beside it. */
   readonly verdict: VerdictKind;
   readonly headline: string;
@@ -24,7 +24,7 @@ export interface Latest {
  * Selects the soaks and standalone runs of the last night; undefined if the store is empty. A later
  * soak of the same case supersedes an earlier one.
  */
-export function latestOf({ runs, soaks }: StoreIndex): Latest | undefined {
+export function latestOf({ runs, soaks }: StoreIndex): LatestResults | undefined {
   const newestOfCase = soaks.filter((soak) => soaks.find((s) => s.case === soak.case) === soak);
   const all = [...newestOfCase, ...runs.filter(({ soak }) => soak === '')];
   const startOf = ({ startedAt }: Result): number => Date.parse(startedAt);

@@ -26,10 +26,13 @@ export function actionCounts({ memory, coverage }: RunSummary): [action: string,
   return [...milder, [PANIC, panicked]];
 }
 
-type Facts = Pick<RunReport, 'summary' | 'headline' | 'memory'>;
+type ReportWithMemory = Pick<RunReport, 'summary' | 'headline' | 'memory'>;
 
 /** The statement whose session panic is the main finding of a run, if it is one. */
-export function panickedStatement({ headline, memory }: Facts): WorstStatement | undefined {
+export function panickedStatement({
+  headline,
+  memory,
+}: ReportWithMemory): WorstStatement | undefined {
   const worst = memory?.worst;
   return headline?.violated === 'quota.no-panic' && worst?.isCulprit === true ? worst : undefined;
 }
@@ -45,7 +48,7 @@ export const KNOWN_ISSUE = {
  * Whether the main finding is the panic of {@link KNOWN_ISSUE}: the statement reached its own
  * quota, and ended with the error of the issue. A seeded defect of memory control can imitate that.
  */
-export function isKnownIssue(report: Facts): boolean {
+export function isKnownIssue(report: ReportWithMemory): boolean {
   const statement = panickedStatement(report);
   if (statement === undefined) return false;
   const { errorCode, errorText, connection, quota, maxConsumed } = statement;
@@ -56,7 +59,7 @@ export function isKnownIssue(report: Facts): boolean {
 }
 
 /** How many panics there were, and whether they are known; empty if there was none. */
-export function panicLine(report: Facts): string {
+export function panicLine(report: ReportWithMemory): string {
   const panics = describePanics(report.summary);
   const issue = isKnownIssue(report) ? `This is ${KNOWN_ISSUE.name}. ${KNOWN_ISSUE.fixed}` : '';
   return `${panics && `${panics} in this run.`} ${issue}`.trim();

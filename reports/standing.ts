@@ -5,7 +5,7 @@ import { describeCoverage } from './coverage.ts';
 import type { RunReport } from './model/run-report.ts';
 import { asSentence } from './wording.ts';
 
-type Facts = Pick<RunReport, 'summary' | 'running' | 'headline' | 'checks'>;
+type ReportWithChecks = Pick<RunReport, 'summary' | 'running' | 'headline' | 'checks'>;
 
 export interface Standing {
   /** `running`: it has found no violation yet. */
@@ -16,7 +16,7 @@ export interface Standing {
   readonly isFinding: boolean;
 }
 
-export function standingOf(report: Facts): Standing {
+export function standingOf(report: ReportWithChecks): Standing {
   const { summary, running, headline } = report;
   if (running !== undefined && summary.verdict !== 'invalid') {
     const sentence = `no violation so far${evidenceOf(report)}`;
@@ -36,13 +36,13 @@ export function standingOf(report: Facts): Standing {
 const COMPLETE = 'run.complete';
 
 /** Whether a run is unknown only because its workload was ended sooner than planned. */
-function hasPassedUntilItsEnd({ summary, checks }: Facts): boolean {
+function hasPassedUntilItsEnd({ summary, checks }: ReportWithChecks): boolean {
   if (summary.endedEarly === undefined || summary.verdict !== 'unknown') return false;
   return checks.every(({ name, verdict }) => verdict === 'valid' || name === COMPLETE);
 }
 
 /** Why a run ended early, as a sentence; empty if it did not, or if its cause already says so. */
-export function earlyEndOf({ summary, running, checks }: Facts): string {
+export function earlyEndOf({ summary, running, checks }: ReportWithChecks): string {
   const complete = checks.find(({ name }) => name === COMPLETE);
   // A violated invariant always ends its run.
   const isImplied = checks.some(
@@ -66,7 +66,7 @@ export function isMoneyConserved({
 }
 
 /** `: 12,832 transfers under 31 faults; …`. Verifications count only once they were checked. */
-function evidenceOf(report: Facts): string {
+function evidenceOf(report: ReportWithChecks): string {
   const { coverage } = report.summary;
   if (coverage === undefined) return '';
   const verifications = isMoneyConserved(report) ? coverage.verifications : 0;

@@ -1,17 +1,23 @@
-import { type Call, IGNORED, ILLEGAL, ObjectModel, TextStates } from '../linear/object-model.ts';
+import {
+  IGNORED,
+  ILLEGAL,
+  type ObjectCall,
+  ObjectModel,
+  TextStates,
+} from '../linear/object-model.ts';
 import type { OperationEvent } from '../recorded/event-reader.ts';
 import { HistoryError } from '../recorded/tape.ts';
 import {
   apply,
+  type EtcdStore,
+  type EtcdTransaction,
   type HashedText,
   type KeyValue,
   NEW_STORE,
   plainValue,
   type Request,
   type Response,
-  type Store,
   type StoreOperation,
-  type Transaction,
   textOfRequest,
   textOfResults,
 } from './store.ts';
@@ -45,7 +51,7 @@ export class EtcdModel extends ObjectModel {
     [WATCH]: IGNORED,
   };
   private readonly exchanges: Exchange[] = [];
-  private readonly states = new TextStates<Store>();
+  private readonly states = new TextStates<EtcdStore>();
   /** The revisions of acknowledged changes, and the highest revision in any response. */
   private readonly taken = new Set<number>();
   private last = 0;
@@ -55,7 +61,11 @@ export class EtcdModel extends ObjectModel {
   /** The key and value that were put at each revision, if a response shows them. */
   private readonly puts = new Map<number, string>();
 
-  parse(call: Call, { tape, value, response: node }: OperationEvent, isCompletion: boolean): void {
+  parse(
+    call: ObjectCall,
+    { tape, value, response: node }: OperationEvent,
+    isCompletion: boolean,
+  ): void {
     if (call.kind === IGNORED) return;
     if (!isCompletion) {
       const request = tape.plainAt(value) as Request;
@@ -101,7 +111,7 @@ export class EtcdModel extends ObjectModel {
   }
 
   step(state: number, _kind: number, a: number): number {
-    const store = this.states.contents[state] as Store;
+    const store = this.states.contents[state] as EtcdStore;
     const { request, response, results, hasVersions } = this.exchanges[a] as Exchange;
     const { ClientError = '', Revision = 0 } = response;
     const stale = request.Range?.Revision ?? 0;
@@ -170,14 +180,17 @@ export class EtcdModel extends ObjectModel {
     this.seen.set(put, (this.seen.get(put) ?? new Set()).add(ModRevision));
   }
 
-  private stateOf(store: Store): number {
+  private stateOf(store: EtcdStore): number {
     const { revision, compacted, leases, entries } = store;
     const text = JSON.stringify([revision, compacted, ...leases, ...entries]);
     return this.states.stateOf(text, store);
   }
 }
 
-function operationsOf({ OperationsOnSuccess, OperationsOnFailure }: Transaction): StoreOperation[] {
+function operationsOf({
+  OperationsOnSuccess,
+  OperationsOnFailure,
+}: EtcdTransaction): StoreOperation[] {
   return [...(OperationsOnSuccess ?? []), ...(OperationsOnFailure ?? [])];
 }
 

@@ -31,7 +31,7 @@ export interface StoreOperation {
 /** A number, or a string of digits if a double would round it. */
 export type LeaseId = number | string;
 
-export interface Transaction {
+export interface EtcdTransaction {
   readonly Conditions?: readonly Condition[] | null;
   readonly OperationsOnSuccess?: readonly StoreOperation[] | null;
   readonly OperationsOnFailure?: readonly StoreOperation[] | null;
@@ -40,7 +40,7 @@ export interface Transaction {
 export interface Request {
   readonly Type: string;
   readonly Range?: (RangeOptions & { readonly Revision?: number }) | null;
-  readonly Txn?: Transaction | null;
+  readonly Txn?: EtcdTransaction | null;
   readonly LeaseGrant?: { readonly LeaseID: LeaseId } | null;
   readonly LeaseRevoke?: { readonly LeaseID: LeaseId } | null;
   readonly Compact?: { readonly Revision: number } | null;
@@ -131,22 +131,22 @@ interface Entry {
 }
 
 /** The state of etcd. Every request that changes a key increments the revision. */
-export interface Store {
+export interface EtcdStore {
   readonly revision: number;
   readonly compacted: number;
   readonly entries: ReadonlyMap<string, Entry>;
   readonly leases: ReadonlySet<LeaseId>;
 }
 
-export const NEW_STORE: Store = {
+export const NEW_STORE: EtcdStore = {
   revision: 1,
   compacted: -1,
   entries: new Map(),
   leases: new Set(),
 };
 
-export interface Outcome {
-  readonly store: Store;
+export interface EtcdOutcome {
+  readonly store: EtcdStore;
   readonly failure: boolean;
   readonly results: readonly Result[];
   /** Whether the requested revision is compacted or in the future. */
@@ -154,7 +154,7 @@ export interface Outcome {
 }
 
 /** Applies a request as a single etcd without faults would. */
-export function apply(store: Store, { Txn, Range, ...request }: Request): Outcome {
+export function apply(store: EtcdStore, { Txn, Range, ...request }: Request): EtcdOutcome {
   const nothing = { store, failure: false, results: [] };
   if (Txn) return transact(store, Txn);
   if (Range) return { ...nothing, results: [read(store, Range)] };
@@ -174,7 +174,7 @@ export function apply(store: Store, { Txn, Range, ...request }: Request): Outcom
     : { ...nothing, store: { ...store, compacted } };
 }
 
-function transact(store: Store, transaction: Transaction): Outcome {
+function transact(store: EtcdStore, transaction: EtcdTransaction): EtcdOutcome {
   const failure = (transaction.Conditions ?? []).some((condition) => {
     const { modified = 0, version = 0 } = store.entries.get(condition.Key) ?? {};
     const { ExpectedVersion = 0, ExpectedRevision = 0 } = condition;
@@ -202,7 +202,7 @@ function transact(store: Store, transaction: Transaction): Outcome {
   return { store: hasChanged ? next : store, failure, results };
 }
 
-function revoke(store: Store, lease: LeaseId): Store {
+function revoke(store: EtcdStore, lease: LeaseId): EtcdStore {
   const kept = [...store.entries].filter(([, entry]) => entry.lease !== lease);
   const leases = new Set(store.leases);
   leases.delete(lease);
@@ -210,7 +210,7 @@ function revoke(store: Store, lease: LeaseId): Store {
   return { ...store, revision, leases, entries: new Map(kept) };
 }
 
-function read({ entries }: Store, options: NonNullable<Request['Range']>): Result {
+function read({ entries }: EtcdStore, options: NonNullable<Request['Range']>): Result {
   const { Start, End = '', Limit = 0, KeysOnly = false } = options;
   const matches = (key: string): boolean =>
     End === '' ? key === Start : key >= Start && key < End;

@@ -1,6 +1,6 @@
 import { clockMs } from '../../base/virtual-time.ts';
 import type { CycleEdge } from '../recorded/anomaly.ts';
-import type { Step } from './cycles.ts';
+import type { CycleStep } from './cycles.ts';
 import { eachSuccessor, PROCESS, REAL_TIME, RW, type VersionOrder, WR, WW } from './digraph.ts';
 import { type Transactions, UNKNOWN } from './transactions.ts';
 import type { ListOrder } from './version-order.ts';
@@ -10,7 +10,7 @@ const KINDS = { ww: WW, wr: WR, rw: RW, process: PROCESS, realtime: REAL_TIME };
 export function explainCycle(
   data: Transactions,
   order: VersionOrder,
-  steps: readonly Step[],
+  steps: readonly CycleStep[],
 ): CycleEdge[] {
   return steps.map((step, at) => ({
     kind: Object.entries(KINDS).find(([, bit]) => (step.kind & bit) !== 0)?.[0] ?? '',
@@ -22,7 +22,7 @@ export function explainCycle(
 function reasonFor(
   data: Transactions,
   order: VersionOrder,
-  { from, to, kind }: Step,
+  { from, to, kind }: CycleStep,
   a: string,
   b: string,
 ): Pick<CycleEdge, 'text' | 'key'> {

@@ -20,7 +20,7 @@
  * the version order, and an indeterminate operation may hide an anomaly.
  */
 
-import { type Analysis, type Anomaly, AnomalyLog } from '../recorded/anomaly.ts';
+import { type Analysis, AnomalyLog, type HistoryAnomaly } from '../recorded/anomaly.ts';
 import type { RecordedChecker } from '../recorded/checker.ts';
 import { FAIL } from '../recorded/operations.ts';
 import { findCycles } from './cycles.ts';
@@ -62,7 +62,7 @@ export function searchAll(
   data: Transactions,
   positions: ListPositions | undefined,
   hasStart: boolean,
-): Anomaly[] {
+): HistoryAnomaly[] {
   const { operations } = data;
   const lists = positions && orderLists(data, positions);
   const log = new AnomalyLog(operations, (each) => describeTransaction(data, lists, each));
@@ -73,7 +73,7 @@ export function searchAll(
   checkForeignReads(context, hasStart);
   checkLostUpdates(context);
   const cycles = findCycles(dependencies(data, order), operations.length).map(
-    ({ name, components, shortest }): Anomaly => ({
+    ({ name, components, shortest }): HistoryAnomaly => ({
       name,
       count: components,
       text: `dependency cycle of ${shortest.length} transactions`,

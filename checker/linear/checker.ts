@@ -5,7 +5,7 @@ import type { RecordedChecker } from '../recorded/checker.ts';
 import type { OperationEvent } from '../recorded/event-reader.ts';
 import { FAIL, OK, Operations } from '../recorded/operations.ts';
 import { NIL, type Scalars } from '../recorded/scalars.ts';
-import { ANY_STATE, type Call, IGNORED, type ObjectModel } from './object-model.ts';
+import { ANY_STATE, IGNORED, type ObjectCall, type ObjectModel } from './object-model.ts';
 import { type Calls, type DeadEnd, OrderSearch } from './search.ts';
 
 /** Search states to visit over all keys. */
@@ -101,7 +101,7 @@ export class LinearChecker implements RecordedChecker {
   }
 
   private parse(operation: number, event: OperationEvent, isCompletion: boolean): void {
-    const call: Call = {
+    const call: ObjectCall = {
       key: this.key.at(operation),
       kind: this.kinds.get(event.f) ?? IGNORED,
       a: this.a.at(operation),

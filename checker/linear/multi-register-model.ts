@@ -1,6 +1,6 @@
 import type { OperationEvent } from '../recorded/event-reader.ts';
 import { NIL } from '../recorded/scalars.ts';
-import { ANY_STATE, type Call, ILLEGAL, ObjectModel, TextStates } from './object-model.ts';
+import { ANY_STATE, ILLEGAL, type ObjectCall, ObjectModel, TextStates } from './object-model.ts';
 import type { RegistersModel } from './register-checker.ts';
 
 interface Access {
@@ -24,7 +24,7 @@ export class MultiRegisterModel extends ObjectModel implements RegistersModel {
   /** A state maps each key to the code of its value; a key is absent while that is unknown. */
   private readonly states = new TextStates<ReadonlyMap<number, number>>();
 
-  parse(call: Call, { tape, value }: OperationEvent, isCompletion: boolean): void {
+  parse(call: ObjectCall, { tape, value }: OperationEvent, isCompletion: boolean): void {
     if (isCompletion) call.kind = COMPLETED;
     call.a = tape.codeAt(value);
     if (this.accesses.has(call.a)) return;

@@ -10,7 +10,7 @@ export const ANY_STATE = -2;
 export const IGNORED = 255;
 
 /** An operation as codes: its key, its kind and up to two arguments. */
-export interface Call {
+export interface ObjectCall {
   key: number;
   kind: number;
   a: number;
@@ -27,7 +27,7 @@ export abstract class ObjectModel {
   constructor(protected readonly scalars: Scalars) {}
 
   /** Fills in the key and arguments of a call from its invocation or completion. */
-  abstract parse(call: Call, event: OperationEvent, isCompletion: boolean): void;
+  abstract parse(call: ObjectCall, event: OperationEvent, isCompletion: boolean): void;
 
   abstract step(state: number, kind: number, a: number, b: number): number;
 
@@ -62,7 +62,7 @@ export abstract class ObjectModel {
 
 /** The node of the value of an event. For `[key value]`, also sets the key of the call. */
 export function keyedValue(
-  call: Pick<Call, 'key'>,
+  call: Pick<ObjectCall, 'key'>,
   { tape, f, value, key }: OperationEvent,
 ): number {
   call.key = key;

@@ -1,9 +1,9 @@
-import { NIL, type Scalar, type Scalars } from '../recorded/scalars.ts';
+import { NIL, type RecordedScalar, type Scalars } from '../recorded/scalars.ts';
 import { LinearChecker, type Linearization, type UnorderedKey } from './checker.ts';
 import { ANY_STATE, type ObjectModel } from './object-model.ts';
 
 /** The value of every register or counter before the first write. `any`: each may have its own. */
-export type InitialValue = { readonly value: Scalar } | 'any';
+export type InitialValue = { readonly value: RecordedScalar } | 'any';
 
 export interface RegistersModel extends ObjectModel {
   /** The state in which every register holds the value with this code. */

@@ -5,10 +5,10 @@ import { NIL, type Scalars } from '../recorded/scalars.ts';
 import { HistoryError, LIST } from '../recorded/tape.ts';
 import {
   ANY_STATE,
-  type Call,
   IGNORED,
   ILLEGAL,
   keyedValue,
+  type ObjectCall,
   ObjectModel,
   TextStates,
 } from './object-model.ts';
@@ -21,7 +21,7 @@ export class MutexModel extends ObjectModel {
   readonly kinds = { acquire: ACQUIRE, lock: ACQUIRE, release: RELEASE, unlock: RELEASE };
 
   /** An invocation with `[key value]` selects a lock. Completions may hold fencing tokens. */
-  parse(call: Call, { tape, value, key }: OperationEvent, isCompletion: boolean): void {
+  parse(call: ObjectCall, { tape, value, key }: OperationEvent, isCompletion: boolean): void {
     if (isCompletion) return;
     const isKeyed = tape.isCollection(value) && tape.kinds[value] === LIST;
     call.key = isKeyed ? tape.codeAt(value + 1) : key;
@@ -55,7 +55,7 @@ const DEQUEUE = 1;
 export class QueueModel extends ObjectModel {
   readonly kinds = { enqueue: ENQUEUE, dequeue: DEQUEUE };
 
-  parse(call: Call, { tape, value }: OperationEvent): void {
+  parse(call: ObjectCall, { tape, value }: OperationEvent): void {
     call.key = value < 0 ? NIL : tape.codeAt(value);
     call.a = call.key;
     if (call.key !== NIL) return;
@@ -94,7 +94,7 @@ export class CounterModel extends ObjectModel {
     super(scalars);
   }
 
-  parse(call: Call, event: OperationEvent): void {
+  parse(call: ObjectCall, event: OperationEvent): void {
     const node = keyedValue(call, event);
     this.hasFinal ||= event.isFinal === true;
     call.a = node < 0 ? NIL : event.tape.codeAt(node);

@@ -20,7 +20,7 @@ export interface CycleEdge {
 }
 
 /** Behaviour that some consistency model forbids, with the evidence for it. */
-export interface Anomaly {
+export interface HistoryAnomaly {
   /** Adya's name where there is one: `G1a`, `G-single`, `lost-update`, … */
   readonly name: string;
   /** Number of occurrences; for cycles, the number of strongly connected components with one. */
@@ -37,12 +37,12 @@ export interface Anomaly {
 }
 
 /** The first occurrence of an anomaly: its text, with or without further facts. */
-type Explanation = string | Pick<Anomaly, 'text' | 'keys' | 'values'>;
+type Explanation = string | Pick<HistoryAnomaly, 'text' | 'keys' | 'values'>;
 
 /** The result of checking a history. */
 export interface Analysis {
   readonly succeeded: number;
-  readonly anomalies: readonly Anomaly[];
+  readonly anomalies: readonly HistoryAnomaly[];
   /** Why the verdict is unknown, if it is. */
   readonly problem: string | undefined;
   /** Assumptions that the verdict depends on, and what was not checked. */
@@ -52,7 +52,7 @@ export interface Analysis {
 /** Counts anomalies by name, and keeps the evidence of the first of each name. */
 export class AnomalyLog {
   readonly notes: string[] = [];
-  private readonly found = new Map<string, Anomaly>();
+  private readonly found = new Map<string, HistoryAnomaly>();
 
   /** @param describe formats an operation for the report */
   constructor(

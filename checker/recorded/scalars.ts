@@ -5,7 +5,7 @@
  */
 
 /** A value that is neither a list nor a map. */
-export type Scalar = string | number | boolean | null;
+export type RecordedScalar = string | number | boolean | null;
 
 const INLINE_LIMIT = 2 ** 30;
 
@@ -15,7 +15,7 @@ export class Scalars {
   private readonly named: (string | number | boolean)[] = [];
   private readonly codes = new Map<string | number | boolean, number>();
 
-  codeOf(scalar: Scalar): number {
+  codeOf(scalar: RecordedScalar): number {
     if (scalar === null) return NIL;
     if (typeof scalar === 'number' && isInline(scalar)) return scalar;
     const known = this.codes.get(scalar);
@@ -31,9 +31,9 @@ export class Scalars {
     return code - INLINE_LIMIT;
   }
 
-  scalarOf(code: number): Scalar {
+  scalarOf(code: number): RecordedScalar {
     if (code === NIL) return null;
-    return code < INLINE_LIMIT ? code : (this.named[code - INLINE_LIMIT] as Scalar);
+    return code < INLINE_LIMIT ? code : (this.named[code - INLINE_LIMIT] as RecordedScalar);
   }
 
   /** The numeric value of a code; NaN if it is not a number. */
@@ -62,7 +62,7 @@ function isInline(value: number): boolean {
 }
 
 /** Maps the codes of a few known words to small numbers. */
-export class WordTable {
+export class KnownWords {
   private readonly numbers: Uint8Array;
 
   /** @param words each with its number from 1 to 255 */

@@ -1,5 +1,5 @@
 import { resized } from '../growing.ts';
-import { NIL, type Scalar, type Scalars } from './scalars.ts';
+import { NIL, type RecordedScalar, type Scalars } from './scalars.ts';
 
 /** The history is malformed; the message says where and why. */
 export class HistoryError extends Error {}
@@ -52,7 +52,7 @@ export class Tape {
   /** Appends a plain JSON value and returns its node. */
   pushPlain(value: unknown): number {
     if (typeof value !== 'object' || value === null) {
-      return this.push(SCALAR, this.scalars.codeOf((value ?? null) as Scalar));
+      return this.push(SCALAR, this.scalars.codeOf((value ?? null) as RecordedScalar));
     }
     const node = this.push(Array.isArray(value) ? LIST : MAP, 0);
     if (Array.isArray(value)) for (const one of value) this.pushPlain(one);

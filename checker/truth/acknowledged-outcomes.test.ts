@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Fate } from '../../cluster/checks/events/transaction-rules.ts';
+import type { TransactionOutcome } from '../../cluster/checks/events/transaction-rules.ts';
 import { NOTHING_KNOWN } from '../../testing/clockwork.ts';
 import { runCheck } from '../check.ts';
 import type { Op } from '../history.ts';
@@ -7,7 +7,7 @@ import { AcknowledgedOutcomes, OUTCOME_CHECK } from './acknowledged-outcomes.ts'
 
 /** The check's result for operations, each with the fate of its transaction. */
 function check(
-  ops: readonly (readonly [outcome: Op['outcome'], fate: Fate | undefined])[],
+  ops: readonly (readonly [outcome: Op['outcome'], fate: TransactionOutcome | undefined])[],
   { locked = [] as readonly number[], unanswered = [] as readonly number[], isOver = true } = {},
 ) {
   const acknowledged = new AcknowledgedOutcomes({

@@ -1,5 +1,5 @@
 /** Checks of the simulated cluster's own state at the end of a run. */
-import type { HeldRows } from '../../cluster/inspect/held-rows.ts';
+import type { InspectedRows } from '../../cluster/inspect/held-rows.ts';
 import type { Truth } from '../../cluster/inspect/truth.ts';
 import { say, txn } from '../../rules/message.ts';
 import { NO_TIME } from '../../rules/violation.ts';
@@ -78,7 +78,7 @@ export const AT_REST_CHECK: Check<Statements> = defineCheck(
   },
 );
 
-function digestOf(held: HeldRows, names: readonly string[], readTs: number): string {
+function digestOf(held: InspectedRows, names: readonly string[], readTs: number): string {
   let rows = 0;
   let sum = 0;
   held.each(names, readTs, (columns, row) => {

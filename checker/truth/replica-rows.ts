@@ -1,5 +1,5 @@
 import { counted } from '../../base/counted.ts';
-import type { HeldRows } from '../../cluster/inspect/held-rows.ts';
+import type { InspectedRows } from '../../cluster/inspect/held-rows.ts';
 import type { DifferingRows, Evidence } from '../../rules/evidence.ts';
 import { differingRows } from '../evidence-parts.ts';
 
@@ -7,8 +7,8 @@ import { differingRows } from '../evidence-parts.ts';
 export interface DivergedReplicas {
   readonly region: number;
   /** The replica that has applied the most; its rows count as the expected ones. */
-  readonly latest: HeldRows;
-  readonly other: HeldRows;
+  readonly latest: InspectedRows;
+  readonly other: InspectedRows;
   readonly columns: readonly string[];
   readonly readTs: number;
 }

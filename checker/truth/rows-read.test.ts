@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { HeldRows } from '../../cluster/inspect/held-rows.ts';
+import type { InspectedRows } from '../../cluster/inspect/held-rows.ts';
 import { newColumn } from '../../cluster/shared/columns/column.ts';
 import { Dictionary } from '../../cluster/shared/columns/dictionary.ts';
 import { NOTHING_KNOWN } from '../../testing/clockwork.ts';
@@ -16,7 +16,7 @@ const ROWS: readonly Row[] = [
 ];
 
 /** A replica on this store that lacks rows committed after `completeTs`. */
-function replica(store: string, rows: readonly Row[], completeTs = 100): HeldRows {
+function replica(store: string, rows: readonly Row[], completeTs = 100): InspectedRows {
   const dictionary = new Dictionary();
   const kinds = ['string', 'int', 'int', 'int', 'int'] as const;
   const columns = kinds.map((kind) => newColumn(kind, dictionary, rows.length));
@@ -31,7 +31,7 @@ function replica(store: string, rows: readonly Row[], completeTs = 100): HeldRow
   };
 }
 
-function check(read: readonly Row[], replicas: readonly [HeldRows, ...HeldRows[]]) {
+function check(read: readonly Row[], replicas: readonly [InspectedRows, ...InspectedRows[]]) {
   const rowsRead = new RowsRead({ ...NOTHING_KNOWN, held: () => [{ id: 4, replicas }] });
   const value = {
     attempt: 1,

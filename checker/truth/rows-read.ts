@@ -1,5 +1,5 @@
 import { counted } from '../../base/counted.ts';
-import type { HeldRows } from '../../cluster/inspect/held-rows.ts';
+import type { InspectedRows } from '../../cluster/inspect/held-rows.ts';
 import type { Truth } from '../../cluster/inspect/truth.ts';
 import type { Column } from '../../cluster/shared/columns/column.ts';
 import { say } from '../../rules/message.ts';
@@ -170,7 +170,7 @@ function describeReplicas(replicas: DivergedReplicas): Finding {
 }
 
 /** The rows of a replica, added to `accounts` one by one. */
-function digestOf(held: HeldRows, readTs: number, accounts?: Accounts): Digest {
+function digestOf(held: InspectedRows, readTs: number, accounts?: Accounts): Digest {
   const digest = new Digest();
   held.each(COLUMNS, readTs, (columns, row) => {
     let hash = 0;

@@ -12,7 +12,7 @@ import type { PeerStorage, StoreStorage } from '../tikv/index.ts';
 export type RowVisitor = (columns: readonly Column[], row: number) => void;
 
 /** The rows of a table that one replica of a region holds. */
-export interface HeldRows {
+export interface InspectedRows {
   readonly store: string;
   /** Last entry of the region's log that it has applied. */
   readonly applied: number;
@@ -25,7 +25,7 @@ export interface HeldRows {
 /** Rows that the replicas of one region hold; the first has applied the most. */
 export interface HeldRegion {
   readonly id: number;
-  readonly replicas: readonly [HeldRows, ...HeldRows[]];
+  readonly replicas: readonly [InspectedRows, ...InspectedRows[]];
 }
 
 /**
@@ -59,7 +59,7 @@ export function heldRows(
   return regions;
 }
 
-class Replica implements HeldRows {
+class Replica implements InspectedRows {
   completeTs = Number.POSITIVE_INFINITY;
 
   constructor(

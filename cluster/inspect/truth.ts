@@ -1,6 +1,6 @@
 import { CommitOrder, type Misorder } from '../checks/events/commit-order.ts';
 import type { Invariants } from '../checks/events/invariants.ts';
-import type { Fate } from '../checks/events/transaction-rules.ts';
+import type { TransactionOutcome } from '../checks/events/transaction-rules.ts';
 import type { Key } from '../shared/key.ts';
 import { virtualUs } from '../shared/timestamp.ts';
 import type { TidbShared } from '../tidb/index.ts';
@@ -19,7 +19,7 @@ export interface TableShape {
 /** The true outcome of transactions, which no client can see. */
 export interface Truth {
   /** The outcome of a recent transaction; undefined if none of its records was seen. */
-  fateOf(startTs: number): Fate | undefined;
+  fateOf(startTs: number): TransactionOutcome | undefined;
   /** Its commit timestamp, if it is one of those and was committed. */
   commitTsOf(startTs: number): number | undefined;
   /** Start timestamps of transactions that still hold a lock. */
@@ -54,7 +54,7 @@ export class ClusterTruth implements Truth {
     private readonly shared: () => TidbShared,
   ) {}
 
-  fateOf(startTs: number): Fate | undefined {
+  fateOf(startTs: number): TransactionOutcome | undefined {
     return this.invariants.transactions.fateOf(startTs);
   }
 

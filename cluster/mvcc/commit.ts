@@ -1,7 +1,7 @@
 import type { Key } from '../shared/key.ts';
 import type { MvccReader } from './engine.ts';
 import type { BatchRollbackRequest, CommitRequest, ResolveLockRequest } from './request.ts';
-import { type CommandResult, findCommitRecord, MvccTxn, SOUND } from './txn.ts';
+import { findCommitRecord, MvccTxn, SOUND, type TxnCommandResult } from './txn.ts';
 
 /**
  * Second phase: replaces this transaction's locks with write records at `commitTs`. The transaction
@@ -10,7 +10,11 @@ import { type CommandResult, findCommitRecord, MvccTxn, SOUND } from './txn.ts';
  * Errors: `CommitTsExpired` (a reader pushed the lock: fetch a newer commitTs), `TxnLockNotFound`
  * (rolled back, or never prewritten). Source: TiKV `actions/commit.rs`.
  */
-export function commit(reader: MvccReader, request: CommitRequest, rules = SOUND): CommandResult {
+export function commit(
+  reader: MvccReader,
+  request: CommitRequest,
+  rules = SOUND,
+): TxnCommandResult {
   const { keys, startTs, commitTs } = request;
   const txn = new MvccTxn(reader, startTs, rules.bugs);
   return txn.eachKey(keys, (key) => {
@@ -30,7 +34,7 @@ export function batchRollback(
   reader: MvccReader,
   { keys, startTs }: BatchRollbackRequest,
   rules = SOUND,
-): CommandResult {
+): TxnCommandResult {
   const txn = new MvccTxn(reader, startTs, rules.bugs);
   return txn.eachKey(keys, (key) => txn.rollback(key));
 }
@@ -49,7 +53,7 @@ export function resolveLock(
   reader: MvccReader,
   { keys, startTs, commitTs }: ResolveLockKeys,
   rules = SOUND,
-): CommandResult {
+): TxnCommandResult {
   const txn = new MvccTxn(reader, startTs, rules.bugs);
   return txn.eachKey(keys, (key) => {
     if (commitTs === 0) return txn.rollback(key);

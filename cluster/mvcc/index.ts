@@ -116,5 +116,5 @@ export { type PrewriteResult, prewrite } from './prewrite.ts';
 export { blockingLock, blocksRead, visibleValue } from './reader.ts';
 export * from './records.ts';
 export type * from './request.ts';
-export type { CommandResult, Rules } from './txn.ts';
+export type { Rules, TxnCommandResult } from './txn.ts';
 export { checkSecondaryLocks, checkTxnStatus, txnHeartBeat } from './txn-status.ts';

@@ -8,10 +8,10 @@ import type {
   PessimisticLockRequest,
   PessimisticRollbackRequest,
 } from './request.ts';
-import { type CommandResult, NONE, type Rules, SOUND } from './txn.ts';
+import { NONE, type Rules, SOUND, type TxnCommandResult } from './txn.ts';
 
 /** Result of a lock request. `values` is parallel to the keys, and empty unless requested. */
-export interface AcquireResult extends CommandResult {
+export interface AcquireResult extends TxnCommandResult {
   readonly values: readonly LockedValue[];
 }
 
@@ -136,7 +136,7 @@ function pessimisticLock(request: PessimisticLockRequest, key: Key, held: Lock |
 export function pessimisticRollback(
   reader: MvccReader,
   request: PessimisticRollbackRequest,
-): CommandResult {
+): TxnCommandResult {
   const modifies: Modify[] = [];
   const { keys, startTs, forUpdateTs } = request;
   for (const key of keys) {

@@ -3,12 +3,19 @@ import { MAX_TS, type Modify, type MvccReader } from './engine.ts';
 import { conflict, existsAt, isOwnRollback } from './reader.ts';
 import { changedLock, type Lock, WRITE_ROLLBACK } from './records.ts';
 import type { KeyError, Mutation, PrewriteRequest } from './request.ts';
-import { type CommandResult, findCommitRecord, MvccTxn, NONE, type Rules, SOUND } from './txn.ts';
+import {
+  findCommitRecord,
+  MvccTxn,
+  NONE,
+  type Rules,
+  SOUND,
+  type TxnCommandResult,
+} from './txn.ts';
 
 /**
  * A class, because V8 would migrate each object literal that has a 0 where others have a timestamp.
  */
-export class PrewriteResult implements CommandResult {
+export class PrewriteResult implements TxnCommandResult {
   constructor(
     readonly modifies: readonly Modify[],
     readonly errors: readonly KeyError[],

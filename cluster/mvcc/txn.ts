@@ -72,7 +72,7 @@ export class MvccTxn {
   ) {}
 
   /** The first error ends the command, and nothing is changed. */
-  eachKey(keys: readonly Key[], act: (key: Key) => KeyError | undefined): CommandResult {
+  eachKey(keys: readonly Key[], act: (key: Key) => KeyError | undefined): TxnCommandResult {
     for (const key of keys) {
       const error = act(key);
       if (error !== undefined) return { modifies: NONE, errors: [error] };
@@ -198,7 +198,7 @@ export const SOUND: Rules = { bugs: NO_BUGS };
  * Result of a command that returns only errors. A command is atomic, so with an error there are no
  * modifies.
  */
-export interface CommandResult {
+export interface TxnCommandResult {
   readonly modifies: readonly Modify[];
   readonly errors: readonly KeyError[];
 }

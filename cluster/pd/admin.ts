@@ -1,8 +1,8 @@
 import {
   mergeOperators,
   movePeerOperator,
+  type OperatorRefusal,
   operatorAlong,
-  type Refusal,
   transferLeaderOperator,
 } from './operators/create-operator.ts';
 import { type Operator, OperatorKind, Priority } from './operators/operator.ts';
@@ -28,7 +28,7 @@ export type AdminRequest =
 export function adminOperators(
   context: ScheduleContext,
   request: AdminRequest,
-): Operator | readonly Operator[] | Refusal {
+): Operator | readonly Operator[] | OperatorRefusal {
   const region = context.cluster.region(request.region);
   if (region === undefined) return `no region ${request.region}`;
   const description = `admin-${request.kind}`;

@@ -6,14 +6,14 @@ import type { Operator } from './operators/operator.ts';
 import type { PdReply, PdRequest } from './request.ts';
 
 /** The state that a member's responses are based on. */
-export interface PdView {
+export interface ObservedPd {
   readonly regions: RegionStorage;
   readonly config: { readonly maxReplicas: number };
 }
 
 /** Observes all that a member tells other nodes. */
 export interface PdResponseObserver {
-  responded(request: PdRequest, reply: PdReply, view: PdView): void;
+  responded(request: PdRequest, reply: PdReply, view: ObservedPd): void;
   /** A step is sent without a request. `known` is the region's latest heartbeat. */
   pushed(step: RegionHeartbeatResponse, known: RegionHeartbeat | undefined, replicas: number): void;
   /** An id is taken for a region or a peer. */

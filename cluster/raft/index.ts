@@ -101,8 +101,8 @@ export {
   type PeerChange,
 } from './membership.ts';
 export type { MessageKind, RaftMessage, Snapshot, SnapshotMeta } from './message.ts';
-export type { Role } from './node.ts';
-export type { Progress } from './progress.ts';
+export type { RaftRole } from './node.ts';
+export type { FollowerProgress } from './progress.ts';
 export { Raft } from './raft.ts';
 export type { ReadState } from './read-queue.ts';
 export type { Ready, SoftState } from './ready.ts';

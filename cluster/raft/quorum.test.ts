@@ -1,13 +1,13 @@
 import { describe, expect, test } from 'vitest';
 import { type ConfState, confOf } from './membership.ts';
-import { Progress } from './progress.ts';
+import { FollowerProgress } from './progress.ts';
 import { isQuorumActive, majority, quorumMatch, voteResult } from './quorum.ts';
 
 /** Members by the index they hold: `incoming` and `outgoing` voters; the same id may be in both. */
 function members(incoming: Record<number, number>, outgoing: Record<number, number> = {}) {
   const ids = new Set([...Object.keys(incoming), ...Object.keys(outgoing)].map(Number));
   return [...ids].map((id) => {
-    const peer = new Progress(id, 1);
+    const peer = new FollowerProgress(id, 1);
     peer.voter = id in incoming;
     peer.outgoing = id in outgoing;
     peer.match = incoming[id] ?? outgoing[id] ?? 0;
@@ -43,7 +43,7 @@ test('in a joint configuration both halves must hold an entry', () => {
 });
 
 test('learners are not counted', () => {
-  const learner = new Progress(4, 1);
+  const learner = new FollowerProgress(4, 1);
   learner.match = 9;
   expect(quorumMatch([...members({ 1: 3, 2: 2, 3: 1 }), learner])).toBe(2);
 });

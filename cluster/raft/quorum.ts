@@ -4,7 +4,7 @@
  */
 
 import type { ConfState } from './membership.ts';
-import type { Progress } from './progress.ts';
+import type { FollowerProgress } from './progress.ts';
 
 /** How many of `count` voters are a majority. */
 export function majority(count: number): number {
@@ -12,12 +12,12 @@ export function majority(count: number): number {
 }
 
 /** The highest log index that a quorum holds. */
-export function quorumMatch(peers: readonly Progress[]): number {
+export function quorumMatch(peers: readonly FollowerProgress[]): number {
   return Math.min(reached(peers, true, false), reached(peers, false, false));
 }
 
 /** The latest heartbeat round that a quorum has acknowledged. */
-export function quorumRound(peers: readonly Progress[]): number {
+export function quorumRound(peers: readonly FollowerProgress[]): number {
   return Math.min(reached(peers, true, true), reached(peers, false, true));
 }
 
@@ -25,7 +25,7 @@ export function quorumRound(peers: readonly Progress[]): number {
 const scratch: number[] = [];
 
 /** The number that a majority of one half has reached; no limit if the half is empty. */
-function reached(peers: readonly Progress[], incoming: boolean, rounds: boolean): number {
+function reached(peers: readonly FollowerProgress[], incoming: boolean, rounds: boolean): number {
   let count = 0;
   for (const peer of peers) {
     if (!(incoming ? peer.voter : peer.outgoing)) continue;
@@ -41,8 +41,8 @@ function reached(peers: readonly Progress[], incoming: boolean, rounds: boolean)
 }
 
 /** Whether a quorum has responded recently; the leader counts itself. */
-export function isQuorumActive(peers: readonly Progress[], self: number): boolean {
-  const isActive = (half: readonly Progress[]): boolean =>
+export function isQuorumActive(peers: readonly FollowerProgress[], self: number): boolean {
+  const isActive = (half: readonly FollowerProgress[]): boolean =>
     half.filter(({ id, recentActive }) => recentActive || id === self).length * 2 > half.length;
   const outgoing = peers.filter((peer) => peer.outgoing);
   return (

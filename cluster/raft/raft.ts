@@ -6,8 +6,8 @@ import { hibernate, wakeGroup } from './hibernation.ts';
 import type { RaftLog } from './log.ts';
 import type { ConfChange, ConfState } from './membership.ts';
 import type { RaftMessage, Snapshot } from './message.ts';
-import { begin, broken, progressOf, RaftNode, type Role, send } from './node.ts';
-import type { Progress } from './progress.ts';
+import { begin, broken, progressOf, RaftNode, type RaftRole, send } from './node.ts';
+import type { FollowerProgress } from './progress.ts';
 import { readIndex } from './reads.ts';
 import { type Ready, ReadyCollector } from './ready.ts';
 import { appendEntry, countSelf, transferLeader } from './replication.ts';
@@ -43,7 +43,7 @@ export class Raft<P> {
     return this.node.vote;
   }
 
-  get role(): Role {
+  get role(): RaftRole {
     return this.node.role;
   }
 
@@ -89,7 +89,7 @@ export class Raft<P> {
   }
 
   /** The leader's progress of a member; undefined on other peers, and for non-members. */
-  progress(id: number): Readonly<Progress> | undefined {
+  progress(id: number): Readonly<FollowerProgress> | undefined {
     return progressOf(this.node, id);
   }
 

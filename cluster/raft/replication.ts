@@ -8,7 +8,7 @@ import type { Entry } from './entry.ts';
 import { members } from './membership.ts';
 import type { RaftMessage } from './message.ts';
 import { begin, commitTo, progressOf, type RaftNode, send } from './node.ts';
-import { Progress } from './progress.ts';
+import { FollowerProgress } from './progress.ts';
 import { quorumMatch } from './quorum.ts';
 
 /** Puts an entry at the end of the leader's log. */
@@ -25,7 +25,7 @@ export function appendEntry<P>(node: RaftNode<P>, entry: Entry<P>): number {
 export function trackMembers<P>(node: RaftNode<P>): void {
   const { conf, log } = node;
   node.peers = members(conf).map((id) => {
-    const peer = progressOf(node, id) ?? new Progress(id, log.lastIndex + 1);
+    const peer = progressOf(node, id) ?? new FollowerProgress(id, log.lastIndex + 1);
     peer.voter = conf.voters.includes(id);
     peer.outgoing = conf.outgoing.includes(id);
     return peer;
@@ -79,7 +79,7 @@ export function sendAppends<P>(node: RaftNode<P>): void {
 /**
  * Sends one append from `next` on; false if the entries were compacted and a snapshot is needed.
  */
-function sendAppend<P>(node: RaftNode<P>, peer: Progress): boolean {
+function sendAppend<P>(node: RaftNode<P>, peer: FollowerProgress): boolean {
   const { log, commit } = node;
   const index = peer.next - 1;
   const logTerm = log.term(index);
@@ -130,7 +130,7 @@ export function handleAppendResponse<P>(node: RaftNode<P>, message: RaftMessage<
 }
 
 /** The successor may campaign as soon as it has the whole log (thesis §3.10). */
-export function sendTimeoutNowIfReady<P>(node: RaftNode<P>, peer: Progress): void {
+export function sendTimeoutNowIfReady<P>(node: RaftNode<P>, peer: FollowerProgress): void {
   if (peer.match === node.log.lastIndex) {
     send(node, begin(node, 'timeout-now', peer.id));
     return;

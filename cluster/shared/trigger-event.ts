@@ -4,7 +4,7 @@ import type { FaultPointName } from './fault-points.ts';
 import type { RarePath } from './rare-paths.ts';
 
 /** A step of normal operation, which the cluster's observer reports. */
-export type Step =
+export type TriggerStep =
   | 'leader'
   | 'split'
   | 'merge'
@@ -27,7 +27,7 @@ export type Suspension =
   | 'pd-operator';
 
 /** An event that a fault can wait for: also a rare path, or a fault point that fires. */
-export type TriggerEvent = Step | Suspension | RarePath | FaultPointName;
+export type TriggerEvent = TriggerStep | Suspension | RarePath | FaultPointName;
 
 export type TriggerListener = (event: TriggerEvent, node: number, subject?: Subject) => void;
 

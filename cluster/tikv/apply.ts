@@ -14,13 +14,17 @@ import { applySplit } from './region/split.ts';
 import type { RegionError } from './request.ts';
 
 /** Outcome of applying an entry: done, rejected because the region changed, or not possible yet. */
-export type Outcome = 'done' | 'wait' | RegionError;
+export type ApplyOutcome = 'done' | 'wait' | RegionError;
 
 /**
  * Applies one committed entry to a peer's region. The outcome depends only on earlier entries, so
  * it is the same on every peer. Source: TiKV `raftstore::store::fsm::apply`.
  */
-export function applyCommand(peer: Peer, entry: Entry<RaftCommand>, released?: Lock[]): Outcome {
+export function applyCommand(
+  peer: Peer,
+  entry: Entry<RaftCommand>,
+  released?: Lock[],
+): ApplyOutcome {
   const { payload } = entry;
   if (payload === undefined) return 'done';
   const fits = commandFits(payload, peer.region);

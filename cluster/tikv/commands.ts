@@ -1,7 +1,6 @@
 import {
   acquirePessimisticLock,
   batchRollback,
-  type CommandResult,
   checkSecondaryLocks,
   checkTxnStatus,
   commit,
@@ -14,6 +13,7 @@ import {
   prewrite,
   type Rules,
   resolveLock,
+  type TxnCommandResult,
   txnHeartBeat,
 } from '../mvcc/index.ts';
 import type { Bugs } from '../shared/bugs.ts';
@@ -121,7 +121,7 @@ type KeyErrorKind = Extract<KvReplyBody, { errors: unknown }>['kind'];
 
 function keyErrors(
   kind: Exclude<KeyErrorKind, 'pessimistic-lock' | 'prewrite'>,
-  { modifies, errors }: CommandResult,
+  { modifies, errors }: TxnCommandResult,
 ): Executed {
   return decided({ kind, errors }, modifies);
 }

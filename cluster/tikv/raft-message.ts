@@ -40,7 +40,7 @@ interface WantRollbackMergeMessage {
   readonly commit: number;
 }
 
-export type StoreMessage =
+export type InterStoreMessage =
   | RegionMessage
   | GcPeerMessage
   | CheckStalePeerMessage
@@ -52,7 +52,7 @@ export type StoreMessage =
  */
 export interface BatchRaftMessage {
   readonly kind: 'batch-raft';
-  readonly messages: readonly StoreMessage[];
+  readonly messages: readonly InterStoreMessage[];
 }
 
 /** Enough to distinguish batches in the trace. */

@@ -30,4 +30,4 @@
 export type { Account, AuthPlugin, Digests } from './auth.ts';
 export { NONCE_LENGTH } from './auth.ts';
 export { SessionBackend } from './backend.ts';
-export { type Peer, WireConnection } from './connection.ts';
+export { WireConnection, type WirePeer } from './connection.ts';

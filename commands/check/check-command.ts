@@ -4,7 +4,7 @@ import { UsageError } from '../../base/usage-error.ts';
 import { worst } from '../../checker/checker.ts';
 import { MODEL_NAMES } from '../../checker/isolation/models.ts';
 import type { InitialValue } from '../../checker/linear/register-checker.ts';
-import type { Anomaly } from '../../checker/recorded/anomaly.ts';
+import type { HistoryAnomaly } from '../../checker/recorded/anomaly.ts';
 import { WORKLOAD_NAMES } from '../../checker/workloads.ts';
 import { fitted, oneLine, painted } from '../../reports/text/terminal.ts';
 import { signed } from '../../reports/wording.ts';
@@ -107,7 +107,11 @@ export function renderHistory(history: CheckedHistory, colour: boolean): string 
   return `${lines.join('\n')}\n`;
 }
 
-function anomalyLines({ allowed }: CheckedHistory, anomaly: Anomaly, colour: boolean): string[] {
+function anomalyLines(
+  { allowed }: CheckedHistory,
+  anomaly: HistoryAnomaly,
+  colour: boolean,
+): string[] {
   const { name, count: times, text, witnesses, reasons } = anomaly;
   const occurrences = times > 1 ? ` × ${count(times)}` : '';
   const allowance = allowed.includes(name) ? ' (allowed)' : '';

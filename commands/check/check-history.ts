@@ -2,7 +2,7 @@ import { UsageError } from '../../base/usage-error.ts';
 import type { VerdictKind } from '../../checker/checker.ts';
 import { WorkloadDetector } from '../../checker/detect-workload.ts';
 import { isForbiddenBy, type RuledOut, ruledOutBy } from '../../checker/isolation/models.ts';
-import type { Anomaly } from '../../checker/recorded/anomaly.ts';
+import type { HistoryAnomaly } from '../../checker/recorded/anomaly.ts';
 import { HistoryReader } from '../../checker/recorded/history-reader.ts';
 import { Scalars } from '../../checker/recorded/scalars.ts';
 import { HistoryError } from '../../checker/recorded/tape.ts';
@@ -30,7 +30,7 @@ export interface CheckedHistory {
   /** Number of operations, and of successful ones. */
   readonly operations: { readonly all: number; readonly ok: number };
   /** The anomalies that were found. */
-  readonly anomalies: readonly Anomaly[];
+  readonly anomalies: readonly HistoryAnomaly[];
   /** Names of the anomalies that the model allows. */
   readonly allowed: readonly string[];
   /** Consistency models that the anomalies rule out: the weakest, and all stronger ones. */

@@ -42,7 +42,7 @@ export const ISSUE_LOG: readonly (readonly [kind: MemoryLineKind, detail: string
   ['failed', ''],
 ];
 
-export interface Column {
+export interface ScenarioColumn {
   readonly title: string;
   readonly settings: Settings;
   /** The verdict that is required for the issue to count as reproduced. */
@@ -55,7 +55,7 @@ export interface Column {
  * The affected version; the current version with the same table; and the current version with its
  * default clustered table, whose rows are ordered by account.
  */
-export const COLUMNS: readonly Column[] = [
+export const COLUMNS: readonly ScenarioColumn[] = [
   {
     title: 'v5.5.0-nightly',
     settings: { profile: 'v5.5.0-nightly', primaryKey: 'nonclustered', onPanic: 'finish' },

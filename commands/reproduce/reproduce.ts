@@ -11,7 +11,7 @@ import { replayCommand } from '../../runner/settings/replay-command.ts';
 import { keepStderr, runInWorker } from '../../runner/worker/run-in-worker.ts';
 import { WorkerPool } from '../../runner/worker/worker-pool.ts';
 import type { WorkerProgram } from '../../runner/worker/worker-process.ts';
-import { type Column, ISSUE_LOG } from './issue-32624.ts';
+import { ISSUE_LOG, type ScenarioColumn } from './issue-32624.ts';
 import { runsOf } from './memory-lines.ts';
 import type { Scenario } from './scenario.ts';
 import { reportOf } from './write-reproduction.ts';
@@ -89,7 +89,7 @@ export async function reproduce(request: ReproduceRequest): Promise<Reproduction
 
 async function runColumn(
   request: ReproduceRequest,
-  column: Column,
+  column: ScenarioColumn,
   pool: WorkerPool,
 ): Promise<ColumnResult> {
   const { seed, out, timeoutMs, stop } = request;

@@ -3,13 +3,13 @@ import { LEDGER_PRESETS } from '../../cases/index.ts';
 import { formatDuration } from '../../runner/settings/duration.ts';
 import { formatScale } from '../../runner/settings/scalar.ts';
 import type { Settings } from '../../runner/settings/settings.ts';
-import { COLUMNS, type Column, ISSUE_RUN, QUICK } from './issue-32624.ts';
+import { COLUMNS, ISSUE_RUN, QUICK, type ScenarioColumn } from './issue-32624.ts';
 
 /** The runs of a reproduction. */
 export interface Scenario {
   /** Shared by all columns. */
   readonly settings: Settings;
-  readonly columns: readonly Column[];
+  readonly columns: readonly ScenarioColumn[];
   /** How a quick scenario differs from the full one. */
   readonly quick?: readonly string[];
 }

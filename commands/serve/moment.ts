@@ -11,7 +11,7 @@ const FAILURE = 'failure';
 const CLOCK = /^(\d+):([0-5]\d):([0-5]\d(?:\.\d{1,6})?)$/;
 const EXPECTED = 'a time such as 1:54:48.250 or 1h54m48s, or <run>@<time>, or <run>@failure';
 
-export interface Moment {
+export interface ServedMoment {
   /** The saved run; absent if other flags describe the run. */
   readonly folder?: RunFolder;
   /** Virtual µs from the start of the run. */
@@ -26,7 +26,7 @@ export interface Moment {
  *
  * @param out the folder of all runs
  */
-export function readMoment(out: string, text: string): Moment {
+export function readMoment(out: string, text: string): ServedMoment {
   const at = text.lastIndexOf('@');
   const time = text.slice(at + 1);
   const folder = at < 0 ? undefined : findRun(out, text.slice(0, at));

@@ -13,7 +13,7 @@ import { assemble } from '../../runner/simulation/assemble.ts';
 import { Halted, simulate } from '../../runner/simulation/simulate.ts';
 import { UNWATCHED } from '../../runner/simulation/simulation.ts';
 import { describeTraceChange, type StoredRun } from '../../runner/store/stored-run.ts';
-import type { Moment } from './moment.ts';
+import type { ServedMoment } from './moment.ts';
 import type { ServedWorld } from './serve.ts';
 
 export interface Past extends ServedWorld {
@@ -27,7 +27,7 @@ export interface Past extends ServedWorld {
  */
 export async function timeInRun(
   { options, summary, traceChange }: Pick<StoredRun, 'options' | 'summary' | 'traceChange'>,
-  { atUs, isFailure }: Moment,
+  { atUs, isFailure }: ServedMoment,
   progress: Progress,
 ): Promise<number> {
   if (traceChange === undefined) return atUs;

@@ -1,10 +1,15 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { type Column, rowsToKeep, type Series, type TimeWindow } from './downsample.ts';
+import {
+  type Measurements,
+  rowsToKeep,
+  type SampledSeries,
+  type TimeWindow,
+} from './downsample.ts';
 
 const value = fc.option(fc.integer({ min: -1000, max: 1000 }), { nil: null });
 
-const series: fc.Arbitrary<Series> = fc
+const series: fc.Arbitrary<SampledSeries> = fc
   .array(fc.tuple(fc.integer({ min: 1, max: 50 }), value, value), { maxLength: 400 })
   .map((rows) => {
     let at = 0;
@@ -17,7 +22,7 @@ const series: fc.Arbitrary<Series> = fc
     };
   });
 
-function extremes(column: Column): [number, number] {
+function extremes(column: Measurements): [number, number] {
   const values = column.filter((v): v is number => v !== null);
   return [Math.min(...values), Math.max(...values)];
 }
@@ -81,7 +86,7 @@ describe('downsampling', () => {
 });
 
 /** The series with only the rows `rowsToKeep` names. */
-function downsample(series: Series, limit: number, keep?: TimeWindow): Series {
+function downsample(series: SampledSeries, limit: number, keep?: TimeWindow): SampledSeries {
   const rows = rowsToKeep(series, limit, keep);
   return {
     atUs: rows.map((row) => series.atUs[row] as number),

@@ -10,13 +10,13 @@ import type { MemoryReport, Phase } from '../model/run-report.ts';
  */
 
 /** One column of measurements; null where nothing was measured. */
-export type Column = readonly (number | null)[];
+export type Measurements = readonly (number | null)[];
 
 /** Columns of equal length over one ascending time axis. */
-export interface Series {
+export interface SampledSeries {
   /** Virtual time in µs. */
   readonly atUs: readonly number[];
-  readonly columns: readonly Column[];
+  readonly columns: readonly Measurements[];
 }
 
 /** A closed interval of virtual time, in µs. */
@@ -29,7 +29,7 @@ export interface TimeWindow {
  * The indices to keep, ascending: at most about `limit` outside `keep`, and all of those inside.
  * A series that is short enough is kept whole.
  */
-export function rowsToKeep(series: Series, limit: number, keep?: TimeWindow): number[] {
+export function rowsToKeep(series: SampledSeries, limit: number, keep?: TimeWindow): number[] {
   const rows = series.atUs.length;
   if (rows <= limit) return Array.from({ length: rows }, (_, row) => row);
   const perBucket = 1 + 2 * series.columns.length;
@@ -46,7 +46,12 @@ export function rowsToKeep(series: Series, limit: number, keep?: TimeWindow): nu
   return [...chosen].sort((a, b) => a - b);
 }
 
-function chooseExtremes(series: Series, start: number, end: number, chosen: Set<number>): void {
+function chooseExtremes(
+  series: SampledSeries,
+  start: number,
+  end: number,
+  chosen: Set<number>,
+): void {
   chosen.add(start);
   for (const column of series.columns) {
     let low = -1;

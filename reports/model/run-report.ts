@@ -24,7 +24,7 @@ export interface RunReport {
   /** Present while the run is in progress: its verdict and checks are then only those so far. */
   readonly running?: Running;
   /** Every resolved option, in the order of the help text, as name and printed value. */
-  readonly configuration: readonly Setting[];
+  readonly configuration: readonly ReportedSetting[];
   readonly versions: Versions;
   readonly nodes: readonly ReportedNode[];
   readonly phases: readonly Phase[];
@@ -323,7 +323,7 @@ export interface MemorySummary {
   readonly actions: Readonly<Record<string, number>>;
 }
 
-export interface Setting {
+export interface ReportedSetting {
   readonly name: string;
   readonly value: string;
 }

@@ -8,7 +8,7 @@ import { decidingCheckOf } from '../store/deciding-check.ts';
 /** Two runs fail in the same way if they violate the same rule. */
 
 /** A failed check of a run. */
-export interface Failure extends Anomaly {
+export interface FailedCheck extends Anomaly {
   /** Time of the first violation, in virtual µs from the start of the safety phase. */
   readonly atUs?: number;
 }
@@ -38,7 +38,7 @@ export function anomalyIn({ name, rule = name }: Pick<SummaryCheck, 'name' | 'ru
  *
  * @param startUs start of the safety phase
  */
-export function failuresIn(checks: readonly CheckResult[], startUs: number): Failure[] {
+export function failuresIn(checks: readonly CheckResult[], startUs: number): FailedCheck[] {
   const { check: deciding } = compose(checks);
   return checks
     .filter(({ verdict }) => verdict === 'invalid')
@@ -52,8 +52,8 @@ export function failuresIn(checks: readonly CheckResult[], startUs: number): Fai
 /** The failure that matches an anomaly, if any. That of an older release may lack its sub-rule. */
 export function findFailure(
   { check, rule, subRule }: Anomaly,
-  { failures }: { readonly failures: readonly Failure[] },
-): Failure | undefined {
+  { failures }: { readonly failures: readonly FailedCheck[] },
+): FailedCheck | undefined {
   return failures.find(
     (failure) =>
       failure.check === check &&

@@ -4,7 +4,7 @@ import type { RunOptions } from '../settings/options.ts';
 import { assemble } from '../simulation/assemble.ts';
 import { simulateOnNode } from '../simulation/simulate-on-node.ts';
 import { type Observer, type SimulationInput, UNWATCHED } from '../simulation/simulation.ts';
-import { type Failure, failuresIn } from './anomaly.ts';
+import { type FailedCheck, failuresIn } from './anomaly.ts';
 import { type Exercised, exercisedIn } from './exercised.ts';
 import { loadDefinitions } from './load-definitions.ts';
 import { drain } from './run.ts';
@@ -14,7 +14,7 @@ export interface TrialAnswer {
   readonly schema: 'wavetank.trial/1';
   readonly verdict: VerdictKind;
   /** Every failed check, starting with the one that decides the verdict. */
-  readonly failures: readonly Failure[];
+  readonly failures: readonly FailedCheck[];
   /** Operations of the workload, whatever their outcome. */
   readonly operations: number;
   readonly exercised?: Exercised;

@@ -18,7 +18,7 @@ const MAX_DEPTH = 100;
 /** Problems that one error lists. */
 export const MAX_PROBLEMS = 20;
 
-type Problem = readonly [offset: number, message: string];
+type YamlProblem = readonly [offset: number, message: string];
 
 export interface ParsedYaml {
   readonly document: Document;
@@ -37,7 +37,7 @@ export function parseYaml(file: string, text: string): ParsedYaml {
   const composer = new Composer({ intAsBigInt: true, uniqueKeys: false });
   const [first, second] = composer.compose(tokensOf(text, lines, at), true, text.length);
   const document = first as Document;
-  const problems: Problem[] =
+  const problems: YamlProblem[] =
     second === undefined
       ? problemsOf(document, text)
       : [[second.range[0], 'the file has a second YAML document: remove it']];
@@ -75,13 +75,13 @@ function* tokensOf(text: string, lines: LineCounter, at: ParsedYaml['at']): Gene
 }
 
 /** Syntax errors; without any, duplicate keys, dangling aliases and undecodable text. */
-function problemsOf(document: Document, text: string): Problem[] {
+function problemsOf(document: Document, text: string): YamlProblem[] {
   if (document.errors.length > 0) {
     const tab = text.search(/^ *\t/m);
     if (tab >= 0) return [[tab, 'this line is indented with a tab: use spaces']];
     return document.errors.map(({ pos, message }) => [pos[0], clipped(message)]);
   }
-  const found: Problem[] = [];
+  const found: YamlProblem[] = [];
   /** An alias refers to the latest anchor of its name. */
   const anchors = new Map<string, Node>();
   const dangling = new Set<string>();

@@ -32,7 +32,7 @@ import type { SimulationInput } from './simulation.ts';
 const NEEDS_TRACKERS = 'needs the memory trackers of the simulated cluster';
 
 /** How a run ended. */
-export interface RunEnd {
+export interface SimulationEnd {
   /** Phases that began. */
   readonly phases: number;
   /** Why the run ended early, if it did. */
@@ -140,7 +140,7 @@ export class RunChecker {
   }
 
   /** The checks of the run itself, of the quota, and of the case. */
-  conclude(end: RunEnd): CheckResult[] {
+  conclude(end: SimulationEnd): CheckResult[] {
     const { truth } = this;
     this.judgeRecords(true);
     return [
@@ -191,7 +191,7 @@ export class RunChecker {
 }
 
 export function checkInvariants(
-  { violation, faults, events }: Pick<RunEnd, 'violation' | 'faults' | 'events'>,
+  { violation, faults, events }: Pick<SimulationEnd, 'violation' | 'faults' | 'events'>,
   collector: Collector,
 ): CheckResult {
   const explained = violation && {

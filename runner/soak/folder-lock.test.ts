@@ -3,11 +3,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { type Holder, lockFolder } from './folder-lock.ts';
+import { type FolderOwner, lockFolder } from './folder-lock.ts';
 
 /** Two containers with the same process id in different namespaces. */
-const HERE: Holder = { pid: 7, place: 'a container' };
-const THERE: Holder = { pid: 7, place: 'another container' };
+const HERE: FolderOwner = { pid: 7, place: 'a container' };
+const THERE: FolderOwner = { pid: 7, place: 'another container' };
 const HEARTBEAT = { everyMs: 100, timeoutMs: 1500 };
 
 let folder = '';

@@ -15,7 +15,7 @@ import { StoreError } from '../store/store-error.ts';
  *    differ. The second soak polls the file until the counter changes or the timeout expires.
  */
 
-export interface Holder {
+export interface FolderOwner {
   readonly pid: number;
   /** Machine, boot and process namespace. */
   readonly place: string;
@@ -41,7 +41,7 @@ const POLL_MS = 250;
 export async function lockFolder(
   path: string,
   lost: () => void,
-  me: Holder = { pid: process.pid, place: thisPlace() },
+  me: FolderOwner = { pid: process.pid, place: thisPlace() },
   heartbeat: Heartbeat = HEARTBEAT,
 ): Promise<() => void> {
   const signature = `${me.pid}\n${me.place}\n`;
@@ -78,7 +78,7 @@ export function lockState(path: string): 'free' | 'held' | 'abandoned' {
 /** Throws a `UsageError` if the holder is alive. On return, another soak may hold the lock. */
 async function removeIfAbandoned(
   path: string,
-  me: Holder,
+  me: FolderOwner,
   { timeoutMs }: Heartbeat,
 ): Promise<void> {
   const text = read(path);
@@ -118,7 +118,7 @@ function read(path: string): string {
   }
 }
 
-function isAlive(pid: number, me: Holder): boolean {
+function isAlive(pid: number, me: FolderOwner): boolean {
   return Number.isSafeInteger(pid) && pid > 0 && pid !== me.pid && lives(pid);
 }
 

@@ -27,9 +27,9 @@ export type ToWorker = { readonly task: WorkerTask } | FinishReason | 'stop' | '
 export type FinishReason = Extract<EarlyEndReason, 'wall-time' | 'interrupt'>;
 
 /** Messages from a worker: progress during a task, and its result. */
-export type FromWorker = Reached | Answered | Unwritable;
+export type FromWorker = TaskProgress | Answered | Unwritable;
 
-export interface Reached {
+export interface TaskProgress {
   /** Completed fraction of the safety phase, 0 to 1. */
   readonly reached: number;
   readonly run?: RunSoFar;

@@ -3,7 +3,6 @@ import {
   batchRollback,
   blockingLock,
   type CheckTxnStatusRequest,
-  type CommandResult,
   checkSecondaryLocks,
   checkTxnStatus,
   commit,
@@ -18,6 +17,7 @@ import {
   prewrite,
   type Rules,
   resolveLock,
+  type TxnCommandResult,
   txnHeartBeat,
   visibleValue,
 } from '../../cluster/mvcc/index.ts';
@@ -319,7 +319,7 @@ export class MvccScript implements CommandRunner {
     return session;
   }
 
-  private apply({ modifies, errors }: CommandResult): readonly string[] {
+  private apply({ modifies, errors }: TxnCommandResult): readonly string[] {
     if (errors.length > 0) throw refusal(errors);
     this.engine.apply(modifies);
     return [];

@@ -2,7 +2,6 @@ import {
   acquirePessimisticLock,
   batchRollback,
   blockingLock,
-  type CommandResult,
   commit,
   type KeyError,
   type Lock,
@@ -11,6 +10,7 @@ import {
   type Mutation,
   type PrewriteResult,
   prewrite,
+  type TxnCommandResult,
   visibleValue,
   WRITE_ROLLBACK,
 } from '../../cluster/mvcc/index.ts';
@@ -324,7 +324,7 @@ export class MvccClient {
   }
 
   /** Commits one key. */
-  commit(name: string, commitTs: number): CommandResult {
+  commit(name: string, commitTs: number): TxnCommandResult {
     const { engine, bugs } = this.world;
     const { startTs } = this;
     const request = { kind: 'commit', keys: [keyOf(name)], startTs, commitTs } as const;
@@ -332,7 +332,7 @@ export class MvccClient {
   }
 
   /** Rolls one key back. */
-  rollback(name: string): CommandResult {
+  rollback(name: string): TxnCommandResult {
     const { engine, bugs } = this.world;
     const { startTs } = this;
     const request = { kind: 'batch-rollback', keys: [keyOf(name)], startTs } as const;

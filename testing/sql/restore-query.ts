@@ -1,10 +1,10 @@
 /** Restores queries, and the clauses they share with UPDATE and DELETE, to SQL text. */
 import type {
   Expression,
-  Limit,
   LockClause,
   OrderItem,
   Query,
+  RowLimit,
   Select,
   SelectItem,
   TableName,
@@ -55,14 +55,14 @@ export function restoreWith(restorer: Restorer, clause: With | undefined): strin
 /** ` ORDER BY … LIMIT …` or nothing. */
 export function restoreTail(
   restorer: Restorer,
-  tail: { readonly orderBy: readonly OrderItem[]; readonly limit: Limit | undefined },
+  tail: { readonly orderBy: readonly OrderItem[]; readonly limit: RowLimit | undefined },
 ): string {
   return (
     restoreOrderItems(restorer, ' ORDER BY ', tail.orderBy) + restoreLimit(restorer, tail.limit)
   );
 }
 
-function restoreLimit(restorer: Restorer, limit: Limit | undefined): string {
+function restoreLimit(restorer: Restorer, limit: RowLimit | undefined): string {
   if (limit === undefined) return '';
   const offset =
     limit.offset === undefined ? '' : ` OFFSET ${restoreExpression(restorer, limit.offset)}`;

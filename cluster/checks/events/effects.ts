@@ -12,7 +12,7 @@ export interface Unmet {
 }
 
 /** The record of a transaction on a key. A commit timestamp of 0 is a rollback. */
-export interface Outcome {
+export interface KeyOutcome {
   readonly commitTs: number;
   readonly isProtected: boolean;
 }
@@ -57,7 +57,7 @@ export class Effects {
     return this.writes.get(key.encoded);
   }
 
-  outcomeBefore(key: Key): Outcome | undefined {
+  outcomeBefore(key: Key): KeyOutcome | undefined {
     const cursor = this.reader.writes(key, MAX_TS);
     for (; cursor.valid && cursor.commitTs >= this.startTs; cursor.next()) {
       const outcome = this.outcomeIn(cursor);
@@ -66,7 +66,7 @@ export class Effects {
     return undefined;
   }
 
-  outcomeAfter(key: Key): Outcome | undefined {
+  outcomeAfter(key: Key): KeyOutcome | undefined {
     const write = this.written(key)?.write;
     return (write && this.outcomeIn(write)) ?? this.outcomeBefore(key);
   }
@@ -92,7 +92,7 @@ export class Effects {
     return undefined;
   }
 
-  private outcomeIn(write: PutWrite['write']): Outcome | undefined {
+  private outcomeIn(write: PutWrite['write']): KeyOutcome | undefined {
     const { type, startTs, commitTs, overlappedRollback, protectedRollback } = write;
     if (startTs === this.startTs) {
       return { commitTs: type === WRITE_ROLLBACK ? 0 : commitTs, isProtected: protectedRollback };

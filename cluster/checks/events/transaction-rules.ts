@@ -7,7 +7,7 @@ import { commitTime, keyPart, older } from '../message-parts.ts';
 import type { Assertions } from './assertions.ts';
 
 /** Outcome of a transaction. */
-export type Fate = 'committed' | 'rolled back';
+export type TransactionOutcome = 'committed' | 'rolled back';
 
 const TRANSACTIONS_KEPT = 100_000;
 /** Replaces the commit timestamp of a transaction that was rolled back. */
@@ -43,7 +43,7 @@ export class TransactionRules {
   }
 
   /** Outcome of a recent transaction; undefined if none of its records was seen. */
-  fateOf(startTs: number): Fate | undefined {
+  fateOf(startTs: number): TransactionOutcome | undefined {
     if (this.fates.get(startTs) === undefined) return undefined;
     return this.commitTsOf(startTs) === undefined ? 'rolled back' : 'committed';
   }

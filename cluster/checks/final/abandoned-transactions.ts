@@ -4,7 +4,7 @@ import { composeTs } from '../../shared/timestamp.ts';
 import { Rng, type Wait } from '../../sim/index.ts';
 import { RECOVERY_BOUND_US } from '../state/bounds.ts';
 import { ASYNC_WINDOW_MS, AUDIT_SPACE, lockOf, prewriteOf, send } from './audit-keys.ts';
-import type { Probe, Probing } from './probe.ts';
+import type { ClusterProbe, Probing } from './probe.ts';
 
 /** How far a client got with one key. `committed` needs all keys to be prewritten. */
 type KeyState = 'untouched' | 'locked' | 'prewritten' | 'async' | 'committed';
@@ -44,7 +44,7 @@ export class AbandonedTransactions {
     this.rng = new Rng(probing.cluster.world.seed, 'audit/abandoned');
   }
 
-  probes(count: number): Probe[] {
+  probes(count: number): ClusterProbe[] {
     return Array.from({ length: count }, () => {
       const states = REMAINS[this.rng.nextInt(REMAINS.length)] ?? [];
       return {

@@ -7,7 +7,7 @@ import type { TxnClient } from '../../tidb/index.ts';
 import type { KvRequestBody } from '../../tikv/request.ts';
 import { RECOVERY_BOUND_US } from '../state/bounds.ts';
 import { ASYNC_WINDOW_MS, AUDIT_SPACE, lockOf, prewriteOf, send } from './audit-keys.ts';
-import type { Attempt, Probe, Probing } from './probe.ts';
+import type { ClusterProbe, ProbeAttempt, Probing } from './probe.ts';
 
 const STEPS = 200;
 /** The transactions that take steps. Those that have ended still resend their requests. */
@@ -30,7 +30,7 @@ interface Walker {
  * requests. Here transactions on one key take seeded steps, and resend earlier requests as a slow
  * network would. The invariants check each response.
  */
-export function commandProbe({ client, cluster }: Probing): Probe {
+export function commandProbe({ client, cluster }: Probing): ClusterProbe {
   const rng = new Rng(cluster.world.seed, 'audit/commands');
   return {
     rule: 'liveness.regions.write',
@@ -49,7 +49,7 @@ class CommandWalk {
     private readonly rng: Rng,
   ) {}
 
-  *run(): Attempt {
+  *run(): ProbeAttempt {
     const { walkers, rng } = this;
     for (let step = 0; step < STEPS; step++) {
       if (walkers.length < TRANSACTIONS) yield* this.begin();

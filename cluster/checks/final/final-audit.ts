@@ -10,7 +10,7 @@ import { commandProbe } from './command-walk.ts';
 import { gcProbe, lockProbe, sessionProbe } from './lock-probes.ts';
 import { lockWaitProbe } from './lock-wait-probe.ts';
 import { hurryOperators, operatorProbe } from './operator-probe.ts';
-import { type Probe, type Probing, RunningProbe } from './probe.ts';
+import { type ClusterProbe, type Probing, RunningProbe } from './probe.ts';
 import {
   followerProbe,
   safeTsProbe,
@@ -93,12 +93,12 @@ export class FinalAudit implements Probing {
     return this.log.hasFinding;
   }
 
-  private writeProbes(): Probe[] {
+  private writeProbes(): ClusterProbe[] {
     return regionsOf(this.cluster).current.map(([{ storage }]) => writeProbe(this, storage.region));
   }
 
   /** Runs probes side by side, until all have succeeded or one is overdue. */
-  private complete(probes: readonly Probe[]): void {
+  private complete(probes: readonly ClusterProbe[]): void {
     if (this.hasFinding) return;
     const { world } = this.cluster;
     const sinceUs = world.nowUs;

@@ -9,7 +9,7 @@ import { GcWorker } from '../../tidb/index.ts';
 import { lockPart } from '../message-parts.ts';
 import { type AuditedCluster, leaderOf, regionsOf } from '../state/audited-cluster.ts';
 import { RECOVERY_BOUND_US } from '../state/bounds.ts';
-import type { Attempt, Probe, Probing } from './probe.ts';
+import type { ClusterProbe, ProbeAttempt, Probing } from './probe.ts';
 
 /** A lock that expires later, because PD's clock was once ahead, is left to GC. */
 const MAX_WAIT_US = 30 * SECOND_US;
@@ -21,7 +21,7 @@ const RESOLUTIONS = 3;
 const MAX_GC_LEAVES = 500;
 
 /** Disconnects all clients, so that every remaining lock is abandoned. */
-export function sessionProbe(probing: Probing): Probe {
+export function sessionProbe(probing: Probing): ClusterProbe {
   return {
     rule: 'liveness.transactions.sessions',
     boundUs: RECOVERY_BOUND_US,
@@ -31,7 +31,7 @@ export function sessionProbe(probing: Probing): Probe {
   };
 }
 
-function* killSessions({ client, cluster, log }: Probing): Attempt {
+function* killSessions({ client, cluster, log }: Probing): ProbeAttempt {
   const nodes = [...cluster.tidb.instances.values()].filter(({ parts }) => parts.process.alive);
   const sessions = () => nodes.flatMap((node) => [...node.sessions.values()]);
   log.examined['liveness.transactions.sessions'] += sessions().length;
@@ -42,7 +42,7 @@ function* killSessions({ client, cluster, log }: Probing): Attempt {
 }
 
 /** Waits until all locks have expired, and then resolves them as a reader would. */
-export function lockProbe(probing: Probing): Probe {
+export function lockProbe(probing: Probing): ClusterProbe {
   const resolutions = new Map<string, number>();
   return {
     rule: 'liveness.transactions.locks',
@@ -53,7 +53,7 @@ export function lockProbe(probing: Probing): Probe {
   };
 }
 
-function* resolveAll(probing: Probing, resolutions: Map<string, number>): Attempt {
+function* resolveAll(probing: Probing, resolutions: Map<string, number>): ProbeAttempt {
   const { client, cluster } = probing;
   const expiryOf = ({ startTs, ttlMs }: Lock): number => virtualUs(startTs) + ttlMs * 1000;
   const all = locksOf(cluster);
@@ -95,7 +95,7 @@ function reportUnresolved({ log }: Probing, lock: Lock): void {
 }
 
 /** One round of GC at the current timestamp. An invariant checks which versions it drops. */
-export function gcProbe(probing: Probing): Probe {
+export function gcProbe(probing: Probing): ClusterProbe {
   return {
     rule: 'liveness.transactions.gc',
     boundUs: RECOVERY_BOUND_US,
@@ -105,7 +105,7 @@ export function gcProbe(probing: Probing): Probe {
   };
 }
 
-function* collect({ client, cluster, log }: Probing): Attempt {
+function* collect({ client, cluster, log }: Probing): ProbeAttempt {
   const safePoint = yield* client.pd.timestamp();
   const worker = new GcWorker(client, () => ({ enabled: true, lifeMs: 0, intervalMs: 0 }));
   yield* worker.resolveLocks(safePoint);

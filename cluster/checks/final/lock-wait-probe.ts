@@ -6,7 +6,7 @@ import type { TxnClient } from '../../tidb/index.ts';
 import { type AuditedCluster, regionsOf } from '../state/audited-cluster.ts';
 import { RECOVERY_BOUND_US } from '../state/bounds.ts';
 import { AUDIT_SPACE, lockOf, send } from './audit-keys.ts';
-import type { Attempt, Probe, Probing } from './probe.ts';
+import type { ClusterProbe, ProbeAttempt, Probing } from './probe.ts';
 
 /** `wait-for-lock-timeout`. */
 const WAIT_MS = 1000;
@@ -17,7 +17,7 @@ const ENQUEUE_US = SECOND_US / 100;
  * An undetected deadlock only costs a client its timeout, which faults cause too. Here two
  * transactions wait for a third, which then closes a cycle and gives up.
  */
-export function lockWaitProbe(probing: Probing): Probe {
+export function lockWaitProbe(probing: Probing): ClusterProbe {
   return {
     rule: 'liveness.transactions.waiters',
     boundUs: RECOVERY_BOUND_US,
@@ -27,7 +27,7 @@ export function lockWaitProbe(probing: Probing): Probe {
   };
 }
 
-function* contend({ client, cluster, log }: Probing): Attempt {
+function* contend({ client, cluster, log }: Probing): ProbeAttempt {
   const victim = yield* client.pd.timestamp();
   const rival = yield* client.pd.timestamp();
   const bystander = yield* client.pd.timestamp();

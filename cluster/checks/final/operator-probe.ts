@@ -13,7 +13,7 @@ import {
   regionsOf,
 } from '../state/audited-cluster.ts';
 import { RECOVERY_BOUND_US } from '../state/bounds.ts';
-import type { Attempt, Probe, Probing } from './probe.ts';
+import type { ClusterProbe, ProbeAttempt, Probing } from './probe.ts';
 
 /** An undisturbed operator on an empty region takes a few round trips. */
 const OPERATOR_US = SECOND_US / 50;
@@ -24,7 +24,7 @@ const OPERATIONS = ['transfer-leader', 'merge-region'] as const;
  * An operator that times out ends too, so only a probe shows that operators take effect. It has a
  * seeded operator change the region of the first key, which the region of the second key follows.
  */
-export function operatorProbe(probing: Probing, keys: readonly [Key, Key]): Probe {
+export function operatorProbe(probing: Probing, keys: readonly [Key, Key]): ClusterProbe {
   const rng = new Rng(probing.cluster.world.seed, 'audit/operator');
   const kind = OPERATIONS[rng.nextInt(OPERATIONS.length)] ?? 'transfer-leader';
   const from = leaderAt(probing.cluster, keys[0]);
@@ -43,7 +43,7 @@ function* operate(
   kind: (typeof OPERATIONS)[number],
   [key, nextKey]: readonly [Key, Key],
   from: Peer | undefined,
-): Attempt {
+): ProbeAttempt {
   const [leader, next] = [leaderAt(cluster, key), leaderAt(cluster, nextKey)];
   const pd = pdLeaderOf(cluster);
   if (leader === undefined || next === undefined || pd === undefined) return 'no leader';

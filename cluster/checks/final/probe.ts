@@ -12,11 +12,11 @@ export interface Probing extends Audit {
 }
 
 /** Returns why it failed, or undefined. */
-export type Attempt = Wait<Message | string | undefined>;
+export type ProbeAttempt = Wait<Message | string | undefined>;
 
 /** Work that a healthy cluster completes. The state describes a cluster that does not. */
-export interface Probe extends Transient {
-  attempt(): Attempt;
+export interface ClusterProbe extends Transient {
+  attempt(): ProbeAttempt;
 }
 
 /** Repeats a probe until it succeeds. */
@@ -25,7 +25,7 @@ export class RunningProbe {
   lastFailure: Message | string | undefined = undefined;
 
   constructor(
-    readonly probe: Probe,
+    readonly probe: ClusterProbe,
     { process }: TxnClient,
   ) {
     process.spawn(this.repeat(process));

@@ -12,7 +12,7 @@ import type { KvReply, KvRequest, RegionError, RegionInfo } from '../../tikv/req
 import { claimedLeadersOf } from '../state/audited-cluster.ts';
 import { ELECTION_BOUND_US, RECOVERY_BOUND_US } from '../state/bounds.ts';
 import { AUDIT_SPACE, prewriteOf, REGION_KEYS, send } from './audit-keys.ts';
-import type { Attempt, Probe, Probing } from './probe.ts';
+import type { ClusterProbe, ProbeAttempt, Probing } from './probe.ts';
 
 const RPC_TIMEOUT_US = 3 * SECOND_US;
 
@@ -21,7 +21,7 @@ const RPC_TIMEOUT_US = 3 * SECOND_US;
  * write has two halves: an existence check passes the routing, the latches, the lease and the
  * max_ts sync, and an empty command passes through Raft.
  */
-export function writeProbe(probing: Probing, { id, startKey }: RegionInfo): Probe {
+export function writeProbe(probing: Probing, { id, startKey }: RegionInfo): ClusterProbe {
   const key = new Key(`${startKey}\0`, AUDIT_SPACE, [id, 0]);
   probing.log.examined['liveness.regions']++;
   probing.log.examined['liveness.regions.write']++;
@@ -34,7 +34,7 @@ export function writeProbe(probing: Probing, { id, startKey }: RegionInfo): Prob
   };
 }
 
-function* write({ client, cluster }: Probing, key: Key): Attempt {
+function* write({ client, cluster }: Probing, key: Key): ProbeAttempt {
   const check = prewriteOf(key, key, yield* client.pd.timestamp(), 'check-not-exists');
   const { region } = yield* send(client, key, { ...check, txnSize: 1, secondaries: [] });
   const [leader] = claimedLeadersOf(cluster, region.id);
@@ -51,7 +51,7 @@ function* emptyWrite(peer: Peer): Wait<RegionError | undefined> {
 }
 
 /** Timestamps must reach a time in the future; one window ahead, that needs a save. */
-export function timestampProbe(probing: Probing, aheadUs: number): Probe {
+export function timestampProbe(probing: Probing, aheadUs: number): ClusterProbe {
   const goalUs = probing.cluster.world.nowUs + aheadUs;
   probing.log.examined['liveness.pd.timestamps']++;
   return {
@@ -63,14 +63,14 @@ export function timestampProbe(probing: Probing, aheadUs: number): Probe {
   };
 }
 
-function* passTime({ client, cluster: { world } }: Probing, goalUs: number): Attempt {
+function* passTime({ client, cluster: { world } }: Probing, goalUs: number): ProbeAttempt {
   yield* sleep(client.process, Math.max(0, goalUs - world.nowUs));
   const ts = yield* client.pd.timestamp();
   return virtualUs(ts) >= goalUs ? undefined : `the newest is ${ts}`;
 }
 
 /** A member that has lost the leadership must refuse even requests that it could answer. */
-export function followerProbe(probing: Probing): Probe {
+export function followerProbe(probing: Probing): ClusterProbe {
   return {
     rule: 'state.pd.follower',
     boundUs: ELECTION_BOUND_US,
@@ -80,7 +80,7 @@ export function followerProbe(probing: Probing): Probe {
   };
 }
 
-function* askFollowers({ client, cluster, log }: Probing): Attempt {
+function* askFollowers({ client, cluster, log }: Probing): ProbeAttempt {
   const { pd, nameOf } = cluster.invariants;
   for (const node of cluster.members.keys()) {
     if (pd.holdsLease(node)) continue;
@@ -102,7 +102,7 @@ function* askFollowers({ client, cluster, log }: Probing): Attempt {
   return undefined;
 }
 
-export function splitProbe(probing: Probing): Probe {
+export function splitProbe(probing: Probing): ClusterProbe {
   probing.log.examined['liveness.pd.split']++;
   return {
     rule: 'liveness.pd.split',
@@ -113,13 +113,13 @@ export function splitProbe(probing: Probing): Probe {
   };
 }
 
-function* split({ client }: Probing): Attempt {
+function* split({ client }: Probing): ProbeAttempt {
   yield* new TxnStorage(client).splitRegions(REGION_KEYS.map(({ encoded }) => encoded));
   return undefined;
 }
 
 /** A follower must come to serve a stale read by itself. The key's region has no locks yet. */
-export function safeTsProbe(probing: Probing, key: Key): Probe {
+export function safeTsProbe(probing: Probing, key: Key): ClusterProbe {
   const readTs = probing.cluster.invariants.newestTs;
   return {
     rule: 'liveness.regions.safe-ts',
@@ -130,7 +130,7 @@ export function safeTsProbe(probing: Probing, key: Key): Probe {
   };
 }
 
-function* readStale({ client, log }: Probing, key: Key, readTs: number): Attempt {
+function* readStale({ client, log }: Probing, key: Key, readTs: number): ProbeAttempt {
   const body = { kind: 'get', key, readTs, bypass: [] } as const;
   // A read on the leader brings the cached region up to date.
   yield* send(client, key, body);

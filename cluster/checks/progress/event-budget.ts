@@ -10,7 +10,7 @@ import { isStackOverflow } from '../../shared/errors.ts';
 import { CHECKPOINT_EVENTS, type FiredEvent, type Watchdog } from '../../sim/index.ts';
 import type { Assertions } from '../events/assertions.ts';
 import { duration } from '../message-parts.ts';
-import { type Loop, Loops, RETRY_LIMIT } from './loops.ts';
+import { type BusyLoop, Loops, RETRY_LIMIT } from './loops.ts';
 import { type NameOf, stepOf } from './steps.ts';
 
 interface Terms {
@@ -98,7 +98,7 @@ export class EventBudget implements Watchdog {
     this.fail(loop, say`the call stack overflowed when ${this.describe(loop)}`);
   }
 
-  private describe({ step, times, sinceUs }: Loop): Message {
+  private describe({ step, times, sinceUs }: BusyLoop): Message {
     const { node, request, key, error, peer } = step;
     const subject = key === undefined ? '' : say` for ${{ key }}`;
     const action = peer === undefined ? say`ran ${request}` : say`sent ${request}${subject}`;
@@ -109,7 +109,7 @@ export class EventBudget implements Watchdog {
     return say`${{ node }} ${action}${route}${repeats}${result}`;
   }
 
-  private fail({ step, times, sinceUs }: Loop, message: Message): never {
+  private fail({ step, times, sinceUs }: BusyLoop, message: Message): never {
     const { node, peer, request, key, keys, region, error, component } = step;
     const waitsFor = key === undefined ? request : `${request} for ${key}`;
     const attempts = { attempts: times, ...(error && { lastError: error }) };

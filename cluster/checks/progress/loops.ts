@@ -1,6 +1,6 @@
 import { cached } from '../../../base/cached.ts';
 import { SECOND_US } from '../../../base/time-units.ts';
-import type { Step } from './steps.ts';
+import type { LoopStep } from './steps.ts';
 
 /**
  * This many consecutive failures within the window are a retry without backoff. One with backoff
@@ -10,22 +10,22 @@ export const RETRY_LIMIT = 1000;
 const RETRY_WINDOW_US = 10 * SECOND_US;
 
 /** A step that is repeated. */
-export interface Loop {
+export interface BusyLoop {
   /** The latest repetition. */
-  step: Step;
+  step: LoopStep;
   times: number;
   readonly sinceUs: number;
 }
 
 /** Counts the repetitions among steps. */
 export class Loops {
-  private readonly all = new Map<string, Loop>();
+  private readonly all = new Map<string, BusyLoop>();
   /** The failures of each sender since it last succeeded, by request and key. */
-  private readonly failures = new Map<unknown, Map<string, Loop>>();
+  private readonly failures = new Map<unknown, Map<string, BusyLoop>>();
   private sweptUs = 0;
 
   /** Counts any step, whoever takes it. */
-  tally(step: Step, nowUs: number): void {
+  tally(step: LoopStep, nowUs: number): void {
     const id = [step.node, step.request, step.key, step.error].join();
     repeat(
       cached(this.all, id, () => ({ step, times: 0, sinceUs: nowUs })),
@@ -33,12 +33,12 @@ export class Loops {
     );
   }
 
-  busiest(): Loop | undefined {
+  busiest(): BusyLoop | undefined {
     return [...this.all.values()].sort((a, b) => b.times - a.times)[0];
   }
 
   /** Counts a step that failed, and returns its sender's consecutive failures. */
-  retried(step: Step, nowUs: number): Loop | undefined {
+  retried(step: LoopStep, nowUs: number): BusyLoop | undefined {
     const { sender, request, key, error, obstacle } = step;
     if (sender === undefined) return undefined;
     if (nowUs - this.sweptUs > RETRY_WINDOW_US) {
@@ -50,7 +50,7 @@ export class Loops {
       this.failures.get(sender)?.delete(id);
       return undefined;
     }
-    const own = cached(this.failures, sender, () => new Map<string, Loop>());
+    const own = cached(this.failures, sender, () => new Map<string, BusyLoop>());
     if (own.get(id)?.step.obstacle !== obstacle) own.delete(id);
     return repeat(
       cached(own, id, () => ({ step, times: 0, sinceUs: nowUs })),
@@ -59,7 +59,7 @@ export class Loops {
   }
 }
 
-function repeat(loop: Loop, step: Step): Loop {
+function repeat(loop: BusyLoop, step: LoopStep): BusyLoop {
   loop.step = step;
   loop.times++;
   return loop;

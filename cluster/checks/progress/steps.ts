@@ -10,7 +10,7 @@ import type { KvReply, KvRequest } from '../../tikv/request.ts';
 
 export type NameOf = (node: number) => string;
 
-export interface Step {
+export interface LoopStep {
   readonly node: string;
   readonly component: Component;
   /** The kind of request or message. */
@@ -28,14 +28,14 @@ export interface Step {
   readonly obstacle?: string | undefined;
 }
 
-export function stepOf({ node, target, payload }: FiredEvent, nameOf: NameOf): Step {
+export function stepOf({ node, target, payload }: FiredEvent, nameOf: NameOf): LoopStep {
   if (target instanceof Call) return responseStep(target, payload, nameOf);
   const ofMessage = target instanceof Delivery ? messageStep(target, nameOf) : undefined;
   const request = payload instanceof Call ? 'a request handler' : 'a timer';
   return ofMessage ?? { node: nameOf(node), component: 'unknown', request };
 }
 
-function responseStep(call: Call, reply: unknown, nameOf: NameOf): Step {
+function responseStep(call: Call, reply: unknown, nameOf: NameOf): LoopStep {
   const route = { node: nameOf(call.caller.node), peer: nameOf(call.to), sender: call.task };
   const request = call.request as KvRequest | PdRequest | ClientRequest;
   const failure = isRpcError(reply) ? reply.reason : undefined;
@@ -66,7 +66,7 @@ function errorIn(reply: PdReply | ClientReply | undefined): string | undefined {
 }
 
 /** A batch is represented by a rejection, or else by its first message. */
-function messageStep({ from, to, message: sent }: Delivery, nameOf: NameOf): Step | undefined {
+function messageStep({ from, to, message: sent }: Delivery, nameOf: NameOf): LoopStep | undefined {
   const messages = raftMessagesIn(sent);
   const one = messages.find(({ message }) => message.reject) ?? messages[0];
   if (one === undefined) return undefined;

@@ -5,13 +5,13 @@ import type { SentStatement } from '../../inspect/traffic.ts';
 import type { Key } from '../../shared/key.ts';
 
 /** A state of some session of the run, under which some rules do not apply. */
-export type Setting = 'weak isolation' | 'stale reads' | 'schema changes';
+export type SessionCondition = 'weak isolation' | 'stale reads' | 'schema changes';
 
 /** The input of every rule, besides the statements. */
 export interface AuditedOperation extends Pick<Collector, 'examined' | 'skipped'> {
   /** Its name in the evidence: `transfer #12`. */
   readonly operation: string;
-  readonly settings: ReadonlySet<Setting>;
+  readonly settings: ReadonlySet<SessionCondition>;
 }
 
 /** A statement whose requests violate a rule. */

@@ -12,13 +12,13 @@ import { involvedStatement } from '../../inspect/sent-statements.ts';
 import type { SentStatement } from '../../inspect/traffic.ts';
 import type { Truth } from '../../inspect/truth.ts';
 import { nameOfKey } from '../message-parts.ts';
-import type { AuditedOperation, Setting } from './audited-operation.ts';
+import type { AuditedOperation, SessionCondition } from './audited-operation.ts';
 import { checkCommit } from './commit-rules.ts';
 import { READ_RULES } from './read-rules.ts';
 import { checkWrites } from './write-rules.ts';
 
 /** Statements after which some rules no longer apply. To be safe, that goes for all sessions. */
-const SETTINGS: Readonly<Record<Setting, RegExp>> = {
+const SETTINGS: Readonly<Record<SessionCondition, RegExp>> = {
   'weak isolation': /read[ -](un)?committed/i,
   'stale reads': /staleness|as of timestamp|tidb_snapshot|low_resolution/i,
   'schema changes': /^\s*(alter table|create (unique )?index|drop index)/i,
@@ -27,14 +27,14 @@ const SETTINGS: Readonly<Record<Setting, RegExp>> = {
 export class RequestAudit {
   /** Only its counts are used, because any operation may be the one behind a symptom. */
   readonly collector = new Collector();
-  private readonly settings = new Set<Setting>();
+  private readonly settings = new Set<SessionCondition>();
 
   constructor(private readonly truth: Truth) {}
 
   /** Must see every statement of the run. */
   observe({ sql }: SentStatement): void {
     for (const [setting, pattern] of Object.entries(SETTINGS)) {
-      if (pattern.test(sql)) this.settings.add(setting as Setting);
+      if (pattern.test(sql)) this.settings.add(setting as SessionCondition);
     }
   }
 

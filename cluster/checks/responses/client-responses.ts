@@ -12,7 +12,7 @@ import type { KvRequestBody } from '../../tikv/request.ts';
 import { duration, lockPart, newerThan, older } from '../message-parts.ts';
 import { WatchedBatchGet, WatchedScan } from './client-reads.ts';
 import type { ResponseContext } from './response-context.ts';
-import { type Exchange, TransactionLog } from './transaction-log.ts';
+import { type LoggedRequest, TransactionLog } from './transaction-log.ts';
 import { checkTransaction } from './transaction-specification.ts';
 
 /**
@@ -55,7 +55,7 @@ export class ClientResponses implements ClientObserver {
     this.logs.set(startTs, new TransactionLog(startTs, this.context.newestTs));
   }
 
-  sent(body: KvRequestBody): Exchange | undefined {
+  sent(body: KvRequestBody): LoggedRequest | undefined {
     switch (body.kind) {
       case 'pessimistic-rollback':
         this.checkIssued(body);

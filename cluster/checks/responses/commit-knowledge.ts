@@ -1,19 +1,19 @@
 import type { Mutation, PrewriteRequest } from '../../mvcc/request.ts';
 import { KeyMap } from '../../shared/key-map.ts';
-import type { Exchange, TransactionLog } from './transaction-log.ts';
+import type { LoggedRequest, TransactionLog } from './transaction-log.ts';
 
 /** The prewrite of one key, as the responses show it to the client. */
 export interface KnownPrewrite {
   readonly mutation: Mutation;
   /** Its first successful prewrite. */
-  confirmed: Exchange<PrewriteRequest> | undefined;
+  confirmed: LoggedRequest<PrewriteRequest> | undefined;
   /** An attempt whose outcome is unknown may have let the store calculate a commit_ts. */
   mayBeCalculated: boolean;
 }
 
 /** The conclusions that a client can draw about its commit from the responses to it. */
 export class CommitKnowledge {
-  readonly prewrites: readonly Exchange<PrewriteRequest>[];
+  readonly prewrites: readonly LoggedRequest<PrewriteRequest>[];
   readonly commits;
   readonly keys = new KeyMap<KnownPrewrite>();
   /** The greatest commit_ts that a store has calculated. */
@@ -57,7 +57,7 @@ export class CommitKnowledge {
     return outcome;
   }
 
-  private learn(prewrite: Exchange<PrewriteRequest>): void {
+  private learn(prewrite: LoggedRequest<PrewriteRequest>): void {
     const { body, reply, hasSucceeded, isUnknown, errors } = prewrite;
     if (hasSucceeded && reply?.kind === 'prewrite') {
       const commitTs = reply.onePcCommitTs || reply.minCommitTs;

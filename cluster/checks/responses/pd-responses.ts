@@ -1,7 +1,7 @@
 import { say } from '../../../rules/message.ts';
 import type { EtcdCommand, EtcdResult, EtcdState } from '../../pd/etcd-state.ts';
 import type { RegionHeartbeat, RegionHeartbeatResponse } from '../../pd/heartbeat.ts';
-import type { PdResponseObserver, PdView } from '../../pd/observer.ts';
+import type { ObservedPd, PdResponseObserver } from '../../pd/observer.ts';
 import type { PdReply, PdRequest, RegionRoute } from '../../pd/request.ts';
 import { flawOfStep } from './operator-steps.ts';
 import type { ResponseContext } from './response-context.ts';
@@ -25,7 +25,7 @@ export class PdResponses implements PdResponseObserver {
     private readonly holdsLease: (node: number) => boolean,
   ) {}
 
-  responded(request: PdRequest, reply: PdReply, view: PdView): void {
+  responded(request: PdRequest, reply: PdReply, view: ObservedPd): void {
     // Timestamps have rules of their own, and an id is valid once etcd has reserved it.
     if (reply.kind === 'not-leader' || reply.kind === 'error' || reply.kind === 'tso') return;
     if (reply.kind === 'id') {
@@ -76,7 +76,7 @@ export class PdResponses implements PdResponseObserver {
     });
   }
 
-  private checkRoutes(request: PdRequest, routes: readonly RegionRoute[], view: PdView): void {
+  private checkRoutes(request: PdRequest, routes: readonly RegionRoute[], view: ObservedPd): void {
     const { rules, sampler, activeName } = this.context;
     const known = view.regions.all();
     if (!sampler.takes(request.kind, 1 + Math.floor(known.length / ROUTES_PER_COST))) {

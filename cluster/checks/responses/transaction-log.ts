@@ -3,7 +3,7 @@ import type { Key } from '../../shared/key.ts';
 import type { KvReply, KvReplyBody, KvRequestBody } from '../../tikv/request.ts';
 
 /** A request of a transaction, and what its client learned. Steps number the events of the log. */
-export class Exchange<Body extends KvRequestBody = KvRequestBody> {
+export class LoggedRequest<Body extends KvRequestBody = KvRequestBody> {
   /** Undefined unless the store has executed the request and responded. */
   reply: KvReplyBody | undefined = undefined;
   /** The client cannot know whether it was executed. */
@@ -52,7 +52,7 @@ export interface Requirement {
  * read the log when the transaction ends, so the sampler knows by then whether it was retried.
  */
 export class TransactionLog {
-  readonly exchanges: Exchange[] = [];
+  readonly exchanges: LoggedRequest[] = [];
   readonly requirements: Requirement[] = [];
   /** The for_update_ts of statement attempts that were given up, and need none of their locks. */
   readonly abandoned: number[] = [];
@@ -64,14 +64,14 @@ export class TransactionLog {
     readonly newestTs: () => number,
   ) {}
 
-  sent(body: KvRequestBody): Exchange {
-    const exchange = new Exchange(this, body, this.steps++);
+  sent(body: KvRequestBody): LoggedRequest {
+    const exchange = new LoggedRequest(this, body, this.steps++);
     this.exchanges.push(exchange);
     return exchange;
   }
 
   ofKind<Kind extends KvRequestBody['kind']>(kind: Kind) {
-    type Wanted = Exchange<Extract<KvRequestBody, { kind: Kind }>>;
+    type Wanted = LoggedRequest<Extract<KvRequestBody, { kind: Kind }>>;
     return this.exchanges.filter((one): one is Wanted => one.body.kind === kind);
   }
 }

@@ -11,7 +11,7 @@ import { CommitKnowledge } from './commit-knowledge.ts';
 import type { TransactionLog } from './transaction-log.ts';
 
 /** A rule that a client has violated. */
-export interface Breach {
+export interface ClientViolation {
   readonly rule: InvariantId;
   readonly key: Key | undefined;
   readonly expected: string;
@@ -26,7 +26,7 @@ export function checkTransaction(
   txn: EndedTransaction,
   reported: ReportedOutcome,
   examined: Counts,
-): Breach | undefined {
+): ClientViolation | undefined {
   const unlocked = txn.pessimistic ? checkGranted(log, examined) : undefined;
   if (unlocked !== undefined || reported === 'rolled back') return unlocked;
   const known = new CommitKnowledge(log);
@@ -38,7 +38,7 @@ export function checkTransaction(
 }
 
 /** The client reports a key as locked only after a store has granted the lock. */
-function checkGranted(log: TransactionLog, examined: Counts): Breach | undefined {
+function checkGranted(log: TransactionLog, examined: Counts): ClientViolation | undefined {
   if (log.requirements.length === 0) return undefined;
   const grantedAt = new KeyMap<number>();
   for (const { body, hasSucceeded, endStep } of log.ofKind('pessimistic-lock')) {
@@ -55,7 +55,7 @@ function checkGranted(log: TransactionLog, examined: Counts): Breach | undefined
   return undefined;
 }
 
-function checkProtocol(known: CommitKnowledge, examined: Counts): Breach | undefined {
+function checkProtocol(known: CommitKnowledge, examined: Counts): ClientViolation | undefined {
   const { prewrites } = known;
   const primary = prewrites[0]?.body.primary;
   if (primary === undefined) return undefined;
@@ -85,7 +85,7 @@ function checkProtocol(known: CommitKnowledge, examined: Counts): Breach | undef
   return checkSecondPhase(known, primary);
 }
 
-function checkSecondPhase(known: CommitKnowledge, primary: Key): Breach | undefined {
+function checkSecondPhase(known: CommitKnowledge, primary: Key): ClientViolation | undefined {
   const { commits, prewrites, keys, calculatedTs, isTwoPhase } = known;
   const [first] = commits;
   if (first === undefined) return undefined;
@@ -119,7 +119,7 @@ function isAsync({ prewrites }: CommitKnowledge): boolean {
   return prewrites.every(({ body }) => body.secondaries !== undefined);
 }
 
-function offProtocol(key: Key, expected: string, observed: Message | string): Breach {
+function offProtocol(key: Key, expected: string, observed: Message | string): ClientViolation {
   return { rule: 'txn.decision.committer', key, expected, observed };
 }
 
@@ -129,7 +129,7 @@ function checkOutcome(
   known: CommitKnowledge,
   reported: ReportedOutcome,
   examined: Counts,
-): Breach | undefined {
+): ClientViolation | undefined {
   const key = known.prewrites[0]?.body.primary;
   if (key === undefined) return undefined;
   const { outcome } = known;
@@ -167,7 +167,7 @@ function checkMutations(
   { keys }: CommitKnowledge,
   { buffer, pessimistic }: EndedTransaction,
   examined: Counts,
-): Breach | undefined {
+): ClientViolation | undefined {
   if (buffer.size > 0 || requirements.length > 0) examined['txn.client.mutations']++;
   const rule = 'txn.client.mutations';
   for (const { key, values } of buffer.all()) {

@@ -16,7 +16,7 @@ interface Earlier {
 }
 
 /** A violated rule, what it expects, and what the peer has instead. */
-type Problem =
+type PeerViolation =
   | readonly [rule: AuditRuleId, expected: Message | string, observed: Message | string]
   | undefined;
 
@@ -44,7 +44,7 @@ export class RaftState {
     }
   }
 
-  private regression(storage: PeerStorage): Problem {
+  private regression(storage: PeerStorage): PeerViolation {
     const { hardState, applied, region } = storage;
     const was = this.earlier.get(storage);
     if (was?.hardState === hardState && was.applied === applied && was.region === region) return;
@@ -65,7 +65,7 @@ function describeDisk({ hardState: { term, vote }, applied, region: { epoch } }:
   return `(term ${term}, vote ${vote}, applied ${applied}, version ${version}, conf_ver ${confVer})`;
 }
 
-function logProblem({ log, applied, appliedTerm, hardState }: PeerStorage): Problem {
+function logProblem({ log, applied, appliedTerm, hardState }: PeerStorage): PeerViolation {
   const term = log.term(applied);
   if (term !== appliedTerm) {
     const found = term === undefined ? 'outside of its log' : `of term ${term} in its log`;
@@ -82,7 +82,7 @@ const INCOMING: readonly PeerRole[] = ['voter', 'incoming-voter'];
 const OUTGOING: readonly PeerRole[] = ['voter', 'demoting-voter'];
 const LEARNERS: readonly PeerRole[] = ['learner'];
 
-function confProblem(conf: ConfState, region: RegionInfo, where: string): Problem {
+function confProblem(conf: ConfState, region: RegionInfo, where: string): PeerViolation {
   const { voters, outgoing, learners } = conf;
   const isJoint = region.peers.some(({ role }) => role !== 'voter' && role !== 'learner');
   const matches =
@@ -106,7 +106,7 @@ function lists(ids: readonly number[], { peers }: RegionInfo, roles: readonly Pe
   return listed === ids.length;
 }
 
-function memoryProblem(peer: Peer): Problem {
+function memoryProblem(peer: Peer): PeerViolation {
   const { raft, storage, region, store } = peer;
   const role = peer.peerById(peer.id)?.role;
   if (role === undefined || (role === 'learner' && peer.isLeader)) {
@@ -141,7 +141,7 @@ function progressProblem(
   { examined }: AuditLog,
   { raft, isLeader }: Peer,
   replicas: readonly Replica[],
-): Problem {
+): PeerViolation {
   if (!isLeader) return undefined;
   for (const { storage, name } of replicas) {
     const { log, hardState, peer } = storage;

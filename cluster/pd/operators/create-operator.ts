@@ -18,18 +18,20 @@ import { Operator, OperatorKind, type Purpose } from './operator.ts';
 import {
   addLearner,
   mergeRegion,
+  type OperatorStep,
   type PeerLocation,
   promoteLearner,
   removePeer,
-  type Step,
   transferLeader,
 } from './steps.ts';
 
 /** Why no operator could be created. */
-export type Refusal = string;
+export type OperatorRefusal = string;
 
 /** For schedulers and checkers, which do not need the reason. */
-export function unlessRefused(made: Operator | readonly Operator[] | Refusal): readonly Operator[] {
+export function unlessRefused(
+  made: Operator | readonly Operator[] | OperatorRefusal,
+): readonly Operator[] {
   if (typeof made === 'string') return [];
   return made instanceof Operator ? [made] : made;
 }
@@ -38,8 +40,8 @@ export function operatorAlong(
   { nowUs, config }: ScheduleContext,
   purpose: Purpose,
   region: RegionHeartbeat,
-  steps: readonly Step[] | Refusal,
-): Operator | Refusal {
+  steps: readonly OperatorStep[] | OperatorRefusal,
+): Operator | OperatorRefusal {
   if (typeof steps === 'string') return steps;
   return new Operator(purpose, region, steps, nowUs, config);
 }
@@ -50,7 +52,7 @@ export function transferLeaderOperator(
   purpose: Purpose,
   region: RegionHeartbeat,
   store: number,
-): Operator | Refusal {
+): Operator | OperatorRefusal {
   const peer = peerOn(region, store);
   if (peer === undefined || !isVoter(peer)) return `no voter on store ${store}`;
   if (isDownOrPending(region, peer.id)) return 'the voter is down or pending';
@@ -66,7 +68,7 @@ export function movePeerOperator(
   region: RegionHeartbeat,
   from: number,
   to: number,
-): Operator | Refusal {
+): Operator | OperatorRefusal {
   if (peerOn(region, from) === undefined) return `no peer on store ${from}`;
   if (peerOn(region, to) !== undefined) return `a peer is already on store ${to}`;
   const stores = voterStores(region).map((store) => (store === from ? to : store));
@@ -82,7 +84,7 @@ export function mergeOperators(
   purpose: Purpose,
   source: RegionHeartbeat,
   target: RegionHeartbeat,
-): readonly [Operator, Operator] | Refusal {
+): readonly [Operator, Operator] | OperatorRefusal {
   const { bugs, nowUs, config } = context;
   // TiKV relies on this: a source would wait forever for a target peer that was never created.
   const abnormal = [source, target].find((one) => !isIntact(one, config.maxReplicas));
@@ -95,7 +97,7 @@ export function mergeOperators(
   const counted = bugs.has('pd.mergeLimitIgnored') ? 0 : OperatorKind.merge;
   const steps = [...move, mergeRegion(from, to, false)];
   const { description, priority } = purpose;
-  const half = (kind: number, region: RegionHeartbeat, its: readonly Step[]): Operator =>
+  const half = (kind: number, region: RegionHeartbeat, its: readonly OperatorStep[]): Operator =>
     new Operator({ description, kind, priority }, region, its, nowUs, config);
   const active = half(purpose.kind | counted, source, steps);
   const passive = half(active.kind, target, [mergeRegion(from, to, true)]);
@@ -120,7 +122,7 @@ export function routeTo(
   context: ScheduleContext,
   region: RegionHeartbeat,
   stores: readonly number[],
-): Step[] | Refusal {
+): OperatorStep[] | OperatorRefusal {
   if (isInJointState(region)) return 'the region is in a joint state';
   const leader = chooseLeader(context, region, stores);
   if (leader === undefined) return 'no store may lead the region';
@@ -149,7 +151,7 @@ export function routeTo(
 export function routeOutOfJoint(
   context: ScheduleContext,
   region: RegionHeartbeat,
-): Step[] | Refusal {
+): OperatorStep[] | OperatorRefusal {
   const { peers } = region.region;
   const promote = peers.filter(({ role }) => role === 'incoming-voter');
   const demote = peers.filter(({ role }) => role === 'demoting-voter');
@@ -164,7 +166,7 @@ function transferSteps(
   region: RegionHeartbeat,
   peers: readonly PeerLocation[],
   to: number,
-): Step[] {
+): OperatorStep[] {
   const from = leaderStore(region);
   const peer = peers.find(({ store }) => store === to);
   return peer === undefined || from === to ? [] : [transferLeader(from, peer)];

@@ -1,6 +1,6 @@
 import type { Rng } from '../../sim/index.ts';
 import type { Operator } from './operator.ts';
-import type { Step } from './steps.ts';
+import type { OperatorStep } from './steps.ts';
 
 /** Weights of the buckets by priority: low, medium, high, urgent. */
 const WEIGHTS = [1, 4, 9, 16] as const;
@@ -56,7 +56,7 @@ export class NotifyQueue {
   private readonly slow = new Map<Operator, number>();
 
   /** Moves an operator to the end of the queue of its delay. */
-  put(operator: Operator, step: Step | undefined, nowUs: number): void {
+  put(operator: Operator, step: OperatorStep | undefined, nowUs: number): void {
     this.delete(operator);
     if (step?.isFast === true) this.fast.set(operator, nowUs + FAST_NOTIFY_US);
     else this.slow.set(operator, nowUs + SLOW_NOTIFY_US);

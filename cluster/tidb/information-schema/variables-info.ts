@@ -1,9 +1,9 @@
 import { toInt } from '../../shared/datum.ts';
 import type { Value } from '../executor/expression/value.ts';
-import type { Scope } from '../settings/catalog.ts';
+import type { DeclaredScope } from '../settings/catalog.ts';
 import { defined, type SchemaTable } from './definition.ts';
 
-const SCOPES: Readonly<Record<Scope, string>> = {
+const SCOPES: Readonly<Record<DeclaredScope, string>> = {
   none: 'NONE',
   global: 'GLOBAL',
   session: 'SESSION',

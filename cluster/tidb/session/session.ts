@@ -39,9 +39,9 @@ import { TICK_US } from '../statement/expensive-query.ts';
 import { explainPlan, explainStatement } from '../statement/explain-statement.ts';
 import { isPlannable, PreparedStatements } from '../statement/prepared-statements.ts';
 import {
-  type Execution,
-  type Outcome,
   okResult,
+  type StatementExecution,
+  type StatementOutcome,
   StatementRunner,
 } from '../statement/run-statement.ts';
 import { runUnplanned } from '../statement/unplanned-statement.ts';
@@ -58,7 +58,7 @@ const MULTI_STATEMENT_DISABLED =
   'after you understand the security risk';
 
 /** The raw outcome of a statement: a plan's outcome, a result, or nothing. */
-type Ending = Outcome | QueryResult | undefined;
+type Ending = StatementOutcome | QueryResult | undefined;
 
 const WITH_ROWS: ReadonlySet<Statement['kind']> = new Set(['select', 'set-operation', 'explain']);
 
@@ -377,7 +377,7 @@ export class SqlSession implements StatementSession {
     return this.planned === undefined ? okResult() : explainPlan(this, format, this.planned);
   }
 
-  private runPlannable(statement: Plannable, bound: BoundStatement): Wait<Outcome> {
+  private runPlannable(statement: Plannable, bound: BoundStatement): Wait<StatementOutcome> {
     this.planned = bound;
     const { selectLimit } = this.settings;
     const execution = this.execution(withSelectLimit(statement, selectLimit), bound);
@@ -390,16 +390,19 @@ export class SqlSession implements StatementSession {
     );
   }
 
-  private execution(statement: Plannable, bound: BoundStatement): Execution {
+  private execution(statement: Plannable, bound: BoundStatement): StatementExecution {
     return this.executionOf(this.node.plan(statement, this, bound.params), bound);
   }
 
-  private executionOf(planned: Planned, { literals, params }: BoundStatement): Execution {
+  private executionOf(planned: Planned, { literals, params }: BoundStatement): StatementExecution {
     const memory = this.memory.statement;
     return { planned, literals, params, warnings: this.warnings, memory };
   }
 
-  private runInTransaction(statement: Plannable, execution: Execution): Wait<Outcome> {
+  private runInTransaction(
+    statement: Plannable,
+    execution: StatementExecution,
+  ): Wait<StatementOutcome> {
     const readsNoTable =
       statement.kind === 'select' &&
       statement.from === undefined &&
@@ -415,9 +418,9 @@ export class SqlSession implements StatementSession {
   /** Runs an autocommit statement as a stale read. */
   private *runStaleRead(
     statement: Plannable,
-    execution: Execution,
+    execution: StatementExecution,
     ts: Wait<number>,
-  ): Wait<Outcome> {
+  ): Wait<StatementOutcome> {
     const txn = this.node.parts.storage.snapshot(yield* ts, 'stale');
     return yield* this.withTimeLimit(statement, execution.planned, this.runner.run(execution, txn));
   }

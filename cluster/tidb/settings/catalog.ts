@@ -27,28 +27,28 @@ import { SIMULATED } from './catalog/simulated.ts';
 import { type Domain, parseDomain } from './domain.ts';
 
 /** Effect of SET on a variable; see above. */
-export type Effect = 'simulated' | 'inapplicable' | 'constant' | 'ignored';
+export type VariableEffect = 'simulated' | 'inapplicable' | 'constant' | 'ignored';
 
 /**
  * Scope of a variable. A per-server variable is `instance`, set with or without GLOBAL, or in v5.5
  * `process`, set only without.
  */
-export type Scope = 'none' | 'global' | 'session' | 'both' | 'instance' | 'process';
+export type DeclaredScope = 'none' | 'global' | 'session' | 'both' | 'instance' | 'process';
 
 /** A system variable of one version. */
 export interface Variable {
   readonly name: string;
-  readonly scope: Scope;
+  readonly scope: DeclaredScope;
   readonly readOnly: boolean;
   readonly domain: Domain;
   /** Value in a new cluster, and after SET GLOBAL … = DEFAULT. */
   readonly value: string;
-  readonly effect: Effect;
+  readonly effect: VariableEffect;
   /** For a simulated variable, the file that reads it, relative to `cluster/tidb`. */
   readonly readBy: string | undefined;
 }
 
-const TABLES: readonly (readonly [Effect, string])[] = [
+const TABLES: readonly (readonly [VariableEffect, string])[] = [
   ['simulated', SIMULATED],
   ['inapplicable', INAPPLICABLE],
   ['constant', CONSTANT],
@@ -69,7 +69,7 @@ export function catalogOf(version: ProfileName): ReadonlyMap<string, Variable> {
 
 const LINE = /^([^#\s]+) (\(\S+)? *\| (.+?) +\| (.+?) +\|(.*?)(?: \| (.*))?$/gm;
 
-function variablesIn(table: string, effect: Effect, version: ProfileName): Variable[] {
+function variablesIn(table: string, effect: VariableEffect, version: ProfileName): Variable[] {
   const found: Variable[] = [];
   const inRange = new Map<string, boolean>();
   const domains = new Map<string, Domain>();
@@ -79,7 +79,7 @@ function variablesIn(table: string, effect: Effect, version: ProfileName): Varia
     if (!cached(inRange, versions, () => inVersionRange(version, versions))) continue;
     found.push({
       name,
-      scope: scope.replace(' read-only', '') as Scope,
+      scope: scope.replace(' read-only', '') as DeclaredScope,
       readOnly: scope === 'none' || scope.endsWith('read-only'),
       domain: cached(domains, domain, () => parseDomain(domain)),
       value: value.trim(),

@@ -14,17 +14,21 @@ export interface SetContext {
 }
 
 /** A validated value. */
-export interface Checked {
+export interface ValidatedValue {
   readonly text: string;
   /** Set if the value was adjusted, or is accepted with a caveat. */
   readonly warning?: Warning;
 }
 
 /** Validates a value and returns the one to store. Throws if it is invalid. */
-export type Check = (name: string, value: string, context: SetContext) => Checked;
+export type VariableValidator = (
+  name: string,
+  value: string,
+  context: SetContext,
+) => ValidatedValue;
 
 /** A value that was clamped to a bound, with warning 1292. */
-export function clamped(name: string, value: string, text: string): Checked {
+export function clamped(name: string, value: string, text: string): ValidatedValue {
   return {
     text,
     warning: { level: 'Warning', code: ER.TRUNCATED_WRONG_VALUE, message: truncated(name, value) },
@@ -73,7 +77,7 @@ export function deprecated(name: string, replacement: string): Warning {
 }
 
 /** Accepts ON, OFF, 1 or 0; some variables also read any negative number as ON. */
-export function onOrOff(negativeIsOn: boolean): Check {
+export function onOrOff(negativeIsOn: boolean): VariableValidator {
   return (name, value) => {
     const upper = value.toUpperCase();
     if (upper === 'ON' || upper === 'OFF') return { text: upper };
@@ -87,7 +91,7 @@ export function onOrOff(negativeIsOn: boolean): Check {
 const LARGEST = { int: 2n ** 63n - 1n, uint: 2n ** 64n - 1n } as const;
 
 /** Accepts integers, and clamps them to the range. */
-export function integerWithin(kind: 'int' | 'uint', low: bigint, high: bigint): Check {
+export function integerWithin(kind: 'int' | 'uint', low: bigint, high: bigint): VariableValidator {
   return (name, value) => {
     if (!/^[+-]?\d+$/.test(value)) throw wrongType(name);
     const number = BigInt(value);
@@ -98,7 +102,7 @@ export function integerWithin(kind: 'int' | 'uint', low: bigint, high: bigint): 
 }
 
 /** Accepts numbers, and clamps them to the range. */
-export function floatWithin(low: string, high: string): Check {
+export function floatWithin(low: string, high: string): VariableValidator {
   return (name, value) => {
     const number = Number(value);
     if (value.trim() === '' || Number.isNaN(number)) throw wrongType(name);
@@ -108,7 +112,7 @@ export function floatWithin(low: string, high: string): Check {
 }
 
 /** Accepts durations in Go's syntax. */
-export function durationFrom(lowMs: number): Check {
+export function durationFrom(lowMs: number): VariableValidator {
   return (name, value) => {
     const ms = parseDuration(value);
     if (ms === undefined) throw wrongType(name);
@@ -117,13 +121,13 @@ export function durationFrom(lowMs: number): Check {
 }
 
 /** Accepts `15:04` or `15:04 +0000`, and stores the latter form. */
-export function timeOfDay(name: string, value: string): Checked {
+export function timeOfDay(name: string, value: string): ValidatedValue {
   if (!/^([01]?\d|2[0-3]):[0-5]\d( [+-]\d{4})?$/.test(value)) throw wrongValue(name, value);
   return { text: value.includes(' ') ? value : `${value.padStart(5, '0')} +0000` };
 }
 
 /** Accepts a member's name or index. Members in brackets are not simulated. */
-export function oneOf(members: readonly string[]): Check {
+export function oneOf(members: readonly string[]): VariableValidator {
   const names = members.map((member) => member.replace(/[[\]]/g, ''));
   return (name, value) => {
     const lower = value.toLowerCase();

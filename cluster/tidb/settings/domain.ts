@@ -3,7 +3,6 @@ import { charsetOf, collationOf } from '../../shared/charsets.ts';
 import { notSimulated, SqlError } from '../../shared/errors.ts';
 import type { Warning } from '../../shared/session.ts';
 import {
-  type Check,
   checkNoopFeature,
   clamped,
   deprecated,
@@ -13,6 +12,7 @@ import {
   oneOf,
   onOrOff,
   timeOfDay,
+  type VariableValidator,
   wrongValue,
 } from './checks.ts';
 import { parseDuration } from './go-duration.ts';
@@ -22,7 +22,7 @@ import { zoneOf } from './time-zone.ts';
 /** Allowed values of a variable. */
 export interface Domain {
   readonly kind: 'text' | 'bool' | 'int' | 'uint' | 'float' | 'enum' | 'duration' | 'time';
-  readonly check: Check;
+  readonly check: VariableValidator;
   /** The range of a numeric variable, as INFORMATION_SCHEMA shows it. */
   readonly bounds?: readonly [low: string, high: string];
   readonly members?: readonly string[];
@@ -35,7 +35,7 @@ export function parseDomain(text: string): Domain {
   const domain = plainDomain(spec, alternative === 'negative');
   const own = alternative === 'empty' ? '' : alternative === 'negative' ? undefined : alternative;
   if (own === undefined && replacement === undefined) return domain;
-  const check: Check = (name, given, context) => {
+  const check: VariableValidator = (name, given, context) => {
     const checked = given === own ? { text: given } : domain.check(name, given, context);
     if (replacement === undefined) return checked;
     return { warning: deprecated(name, replacement), ...checked };
@@ -70,12 +70,12 @@ function plainDomain(spec: string, negativeIsOn: boolean): Domain {
   }
 }
 
-const charset: Check = (name, value) => {
+const charset: VariableValidator = (name, value) => {
   if (value === '') throw wrongValue(name, 'NULL');
   return { text: charsetOf(value).name };
 };
 
-const collation: Check = (_, value, { tidbVersion }) => {
+const collation: VariableValidator = (_, value, { tidbVersion }) => {
   return { text: collationOf(value, tidbVersion).name };
 };
 
@@ -84,7 +84,7 @@ const LEVELS = ['READ-UNCOMMITTED', 'READ-COMMITTED', 'REPEATABLE-READ', 'SERIAL
 /**
  * TiDB supports only two levels; `tidb_skip_isolation_level_check` turns the error into a warning.
  */
-const isolation: Check = (name, value, context) => {
+const isolation: VariableValidator = (name, value, context) => {
   const text = LEVELS[Number(value)] ?? value.toUpperCase();
   if (!LEVELS.includes(text)) throw wrongValue(name, value);
   if (context.database === 'mysql') return { text };
@@ -98,7 +98,7 @@ const isolation: Check = (name, value, context) => {
 };
 
 /** A switch that is a no-op in TiDB: ON requires `tidb_enable_noop_functions`. */
-function noopSwitch(feature: string): Check {
+function noopSwitch(feature: string): VariableValidator {
   return (name, value, context) => {
     const upper = value.toUpperCase();
     const text = upper === '1' ? 'ON' : upper === '0' ? 'OFF' : upper;
@@ -110,7 +110,7 @@ function noopSwitch(feature: string): Check {
 }
 
 /** Engines to read from. TiKV must be among them, since no other engine is simulated. */
-const engines: Check = (name, value) => {
+const engines: VariableValidator = (name, value) => {
   const requested = value.split(',').map((engine) => engine.trim().toLowerCase());
   const unknown = requested.find((engine) => !['tikv', 'tiflash', 'tidb'].includes(engine));
   if (unknown !== undefined) throw wrongValue(name, value);
@@ -122,7 +122,7 @@ const PACKET_UNIT = 1024;
 const PACKET_SIZE = integerWithin('uint', 1024n, 1_073_741_824n);
 
 /** A multiple of 1 KiB; the session's value is fixed when it connects. */
-const packet: Check = (name, value, context) => {
+const packet: VariableValidator = (name, value, context) => {
   if (!context.global) {
     throw new SqlError(
       ER.VARIABLE_IS_READONLY,
@@ -135,7 +135,7 @@ const packet: Check = (name, value, context) => {
 };
 
 /** Staleness in seconds, as a non-positive number; v5.5 validates only the sign. */
-const past: Check = (name, value) => {
+const past: VariableValidator = (name, value) => {
   if (Number(value) <= 0) return { text: value };
   throw new SqlError(ER.UNKNOWN_ERROR, `${name}'s value should be less than 0`);
 };
@@ -143,7 +143,7 @@ const past: Check = (name, value) => {
 const SWITCH = oneOf(['OFF', 'ON', 'AUTO']);
 
 /** A switch that is always ON; setting it to OFF gives a warning. */
-function staysOn(warning: (name: string) => Warning): Check {
+function staysOn(warning: (name: string) => Warning): VariableValidator {
   return (name, value, context) => {
     const { text } = SWITCH(name, value, context);
     return text === 'OFF' ? { text: 'ON', warning: warning(name) } : { text: 'ON' };
@@ -161,7 +161,7 @@ const alwaysOn = staysOn((name) => {
 
 const CLUSTERING = oneOf(['OFF', 'ON', 'INT_ONLY']);
 
-const clustering: Check = (name, value, context) => {
+const clustering: VariableValidator = (name, value, context) => {
   const { text } = CLUSTERING(name, value, context);
   return text === 'INT_ONLY' ? { text, warning: deprecated(text, "'ON' or 'OFF'") } : { text };
 };

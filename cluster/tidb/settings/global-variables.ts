@@ -12,7 +12,7 @@ import {
 import type { Warning } from '../../shared/session.ts';
 import type { SqlType } from '../schema/catalog-type.ts';
 import { catalogOf, type Variable } from './catalog.ts';
-import type { Checked, SetContext } from './checks.ts';
+import type { SetContext, ValidatedValue } from './checks.ts';
 import { formatDuration } from './go-duration.ts';
 import { memoryVariables } from './memory-variables.ts';
 import type { StatementSettings } from './statement-settings.ts';
@@ -132,7 +132,7 @@ export function writable(variable: Variable): Variable {
 }
 
 /** Validates a new value. Throws where TiDB does, and if its effect is not simulated. */
-export function validate(variable: Variable, value: string, context: SetContext): Checked {
+export function validate(variable: Variable, value: string, context: SetContext): ValidatedValue {
   const { name, domain, effect } = variable;
   const checked = domain.check(name, value, context);
   if (effect === 'constant' && checked.text.toLowerCase() !== context.get(name).toLowerCase()) {

@@ -4,7 +4,7 @@ import type { Costs } from '../../shared/costs.ts';
 import { SqlError } from '../../shared/errors.ts';
 import type { Profile } from '../../shared/profiles.ts';
 import type { Variable } from './catalog.ts';
-import { type Check, clamped, truncated, wrongValue } from './checks.ts';
+import { clamped, truncated, type VariableValidator, wrongValue } from './checks.ts';
 import { type Domain, parseDomain } from './domain.ts';
 
 /** Overrides of a variable's catalog entry. */
@@ -37,7 +37,7 @@ function isBelowMinimum(bytes: number): boolean {
 export function memoryVariables(profile: Profile, costs: Costs): ReadonlyMap<string, Override> {
   const quota = { value: String(costs.memQuotaBytes) };
   if (profile.memory.serverLimit === 'none') return new Map([['tidb_mem_quota_query', quota]]);
-  const checkLimit: Check = (name, value) => {
+  const checkLimit: VariableValidator = (name, value) => {
     const limit = parseMemoryLimit(value, costs, profile.memory.serverLimit === 'v8');
     if (limit === undefined) throw new SqlError(ER.TRUNCATED_WRONG_VALUE, truncated(name, value));
     return limit.raised ? clamped(name, value, limit.text) : { text: limit.text };
@@ -55,7 +55,7 @@ export function memoryVariables(profile: Profile, costs: Costs): ReadonlyMap<str
 }
 
 /** Accepts bytes, or a number with a unit. Anything else fails with Go's parse error. */
-const checkSize: Check = (name, value) => {
+const checkSize: VariableValidator = (name, value) => {
   const bytes = parseByteSize(value, true);
   if (bytes === undefined) {
     throw new SqlError(ER.UNKNOWN_ERROR, `strconv.ParseUint: parsing "${value}": invalid syntax`);
@@ -73,7 +73,7 @@ const TRIGGER_RANGE = [0.51, 1] as const;
 const MIN_GAP = 0.05;
 
 /** `0.8` or `80%`. */
-const checkTrigger: Check = (name, value, context) => {
+const checkTrigger: VariableValidator = (name, value, context) => {
   const percent = /^([1-9]\d?)%$/.exec(value)?.[1];
   const part = percent === undefined ? Number(value) : Number(percent) / 100;
   if (value.trim() === '' || Number.isNaN(part)) {
@@ -89,7 +89,7 @@ const checkTrigger: Check = (name, value, context) => {
   return { text: String(part) };
 };
 
-const checkTuner: Check = (name, value, context) => {
+const checkTuner: VariableValidator = (name, value, context) => {
   const checked = FRACTION.check(name, value, context);
   if (Number(context.get(GC_TRIGGER)) < Number(checked.text) + MIN_GAP) {
     throw new SqlError(

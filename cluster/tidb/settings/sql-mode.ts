@@ -1,7 +1,7 @@
 import { ER } from '../../../base/error-codes.ts';
 import { notSimulated, SqlError } from '../../shared/errors.ts';
 import { namesIn } from '../../shared/names-in.ts';
-import { type Checked, wrongValue } from './checks.ts';
+import { type ValidatedValue, wrongValue } from './checks.ts';
 
 /** The `sql_mode` flags that affect values. */
 export function sqlModesOf(text: string) {
@@ -34,7 +34,7 @@ const TRADITIONAL = namesIn(`
   NO_AUTO_CREATE_USER NO_ENGINE_SUBSTITUTION`);
 
 /** Normalizes `sql_mode` to a comma-separated list in upper case, without duplicates. */
-export function checkSqlMode(_: string, value: string): Checked {
+export function checkSqlMode(_: string, value: string): ValidatedValue {
   const modes = new Set<string>();
   for (const mode of value.trimEnd().toUpperCase().split(',')) {
     if (mode === '') continue;

@@ -18,7 +18,7 @@
  */
 
 import { reach } from '../../shared/rare-paths.ts';
-import type { Outcome } from '../apply.ts';
+import type { ApplyOutcome } from '../apply.ts';
 import type { RaftCommand } from '../command.ts';
 import type { Peer } from '../peer.ts';
 import { IGNORE_OUTCOME } from '../proposer.ts';
@@ -163,7 +163,7 @@ export function rollBackMerge(source: Peer | undefined, commit: number): void {
  * The target absorbs the source. If the source's local peer lags, it is given the missing entries;
  * if it does not exist yet, the target waits for it.
  */
-export function applyCommitMerge(target: Peer, command: CommitMerge): Outcome {
+export function applyCommitMerge(target: Peer, command: CommitMerge): ApplyOutcome {
   const { store, storage } = target;
   const source = store.peers.get(command.source.id);
   if (source === undefined || !catchUp(source, command)) return 'wait';

@@ -6,7 +6,7 @@ import { keysOf } from '../../../cluster/inspect/store-requests.ts';
 import type { Evidence } from '../../../rules/evidence.ts';
 import { render } from '../../../rules/render.ts';
 import type { Violation } from '../../../rules/violation.ts';
-import type { Diagnosis } from './diagnosis.ts';
+import type { TracedCause } from './diagnosis.ts';
 import type { NamedTrace, Trace } from './recorder.ts';
 
 /** Operations that the evidence does not name are audited this long before the violation; µs. */
@@ -53,7 +53,7 @@ export class CauseFinder {
   }
 
   /** @param traces of the operations that the evidence names */
-  diagnosis(traces: readonly NamedTrace[]): Diagnosis | undefined {
+  diagnosis(traces: readonly NamedTrace[]): TracedCause | undefined {
     if (this.cause === undefined) return this.suspicion(traces);
     const own = diagnosisOf(this.cause);
     const { keys = [], transactions: culprits = [] } = own.evidence;
@@ -69,7 +69,7 @@ export class CauseFinder {
   }
 
   /** The operations of the symptom need not be connected with a suspect, so they are left out. */
-  private suspicion(traces: readonly NamedTrace[]): Diagnosis | undefined {
+  private suspicion(traces: readonly NamedTrace[]): TracedCause | undefined {
     const touched = new Set(traces.flatMap(keysIn));
     const near = this.suspects.findLast(({ violation }) =>
       violation.evidence.keys?.some((key) => touched.has(key)),
@@ -82,7 +82,7 @@ export class CauseFinder {
   }
 }
 
-function diagnosisOf({ violation, trace }: Found): Diagnosis {
+function diagnosisOf({ violation, trace }: Found): TracedCause {
   const { rule, message, evidence } = violation;
   const { keys = [], transactions = [] } = evidence;
   return {

@@ -9,7 +9,7 @@ import type { Lock } from '../../../cluster/mvcc/records.ts';
 import { virtualUs } from '../../../cluster/shared/timestamp.ts';
 import { shortened } from '../../../reports/text/terminal.ts';
 import type { WaitLink } from '../../../rules/evidence.ts';
-import type { Diagnosis } from './diagnosis.ts';
+import type { TracedCause } from './diagnosis.ts';
 import type { Trace } from './recorder.ts';
 import {
   type Blocker,
@@ -18,7 +18,7 @@ import {
   errorOfRequest,
   failingCalls,
   linkOf,
-  type Scene,
+  type WaitContext,
 } from './wait-for-leader.ts';
 
 /** A request that has been open for less than this is not stuck; µs. */
@@ -32,7 +32,11 @@ const SQL_SHOWN = 60;
  *
  * @param first the link that the check knows
  */
-export function followWait(first: WaitLink, client: number, scene: Scene): Diagnosis | undefined {
+export function followWait(
+  first: WaitLink,
+  client: number,
+  scene: WaitContext,
+): TracedCause | undefined {
   const nowUs = scene.cluster.nowUs();
   const traces = scene.recorder.latestOf(client);
   const isStuck = (one: SentStatement): boolean =>
@@ -58,7 +62,7 @@ export function followWait(first: WaitLink, client: number, scene: Scene): Diagn
   };
 }
 
-function blockerOf(statement: SentStatement, scene: Scene, depth: number): Blocker {
+function blockerOf(statement: SentStatement, scene: WaitContext, depth: number): Blocker {
   const calls = failingCalls(scene.recorder.pdCalls.get(statement.to) ?? []);
   const [first] = calls;
   if (first && scene.cluster.nowUs() - first.atUs > STUCK_US)
@@ -89,7 +93,7 @@ function failingRequests({ requests }: SentStatement): StoreRequest[] {
   return [...attempts.values()].at(-1) ?? [];
 }
 
-function blockedByLock(lock: Lock, scene: Scene, depth: number): Blocker {
+function blockedByLock(lock: Lock, scene: WaitContext, depth: number): Blocker {
   const { startTs, key, ttlMs } = lock;
   const name = `T${depth + 1}`;
   const trace = scene.recorder.traceOf(startTs);
@@ -122,7 +126,7 @@ function blockedByLock(lock: Lock, scene: Scene, depth: number): Blocker {
   };
 }
 
-function stateOf(startTs: number, trace: Trace | undefined, { cluster }: Scene): string {
+function stateOf(startTs: number, trace: Trace | undefined, { cluster }: WaitContext): string {
   const fate = cluster.truth.fateOf(startTs);
   if (fate !== undefined) return `its transaction was ${fate}`;
   const isRunning = trace !== undefined && trace.op === undefined;
@@ -130,7 +134,7 @@ function stateOf(startTs: number, trace: Trace | undefined, { cluster }: Scene):
 }
 
 /** No request explains the wait, so the statement hangs or fails in its own node. */
-function blockedInNode(statement: SentStatement, { cluster }: Scene): Blocker {
+function blockedInNode(statement: SentStatement, { cluster }: WaitContext): Blocker {
   const { to: node, requests, acceptedUs, atUs } = statement;
   const quietUs =
     cluster.nowUs() - Math.max(atUs, ...requests.slice(-1).map(({ end }) => end?.atUs ?? 0));

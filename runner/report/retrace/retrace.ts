@@ -25,7 +25,7 @@ import { Halted, simulate } from '../../simulation/simulate.ts';
 import { UNWATCHED } from '../../simulation/simulation.ts';
 import { composeSequence } from '../compose-sequence.ts';
 import { composeSteps } from './compose-steps.ts';
-import type { Diagnosis } from './diagnosis.ts';
+import type { TracedCause } from './diagnosis.ts';
 import { explain } from './explain.ts';
 import { CauseFinder } from './find-cause.ts';
 import { followWait } from './follow-wait.ts';
@@ -127,7 +127,7 @@ function isNamed({ index }: Op, { headline }: Failure): boolean {
 class Tracer {
   private readonly recorder: Recorder;
   private readonly causes: CauseFinder;
-  private wait: Diagnosis | undefined = undefined;
+  private wait: TracedCause | undefined = undefined;
 
   constructor(
     private readonly cluster: LoadableCluster,
@@ -191,7 +191,7 @@ class Tracer {
   }
 }
 
-function diagnosed(headline: Headline, { sentence, evidence }: Diagnosis): Failure['headline'] {
+function diagnosed(headline: Headline, { sentence, evidence }: TracedCause): Failure['headline'] {
   if (evidence.kind === 'suspect') return { ...headline, evidence, suspect: sentence };
   return { ...headline, sentence, evidence, symptom: headline.sentence };
 }

@@ -10,7 +10,7 @@ import type { NamedTrace, Recorder } from './recorder.ts';
 /** With this many attempts, a client should have found the leader. */
 const ATTEMPTS_TO_FIND = 5;
 
-export interface Scene {
+export interface WaitContext {
   readonly recorder: Recorder;
   readonly cluster: SimulatedCluster;
 }
@@ -50,7 +50,11 @@ export function linkOf(
   return { waiter, waitsFor, on, sinceUs, attempts: all.length, lastError };
 }
 
-export function blockedByPd(first: PdCall, calls: readonly PdCall[], { cluster }: Scene): Blocker {
+export function blockedByPd(
+  first: PdCall,
+  calls: readonly PdCall[],
+  { cluster }: WaitContext,
+): Blocker {
   const wantsTs = calls.some(({ request }) => request.kind === 'tso');
   const error = calls.map(errorOfCall).findLast(Boolean) ?? 'no response';
   const link = linkOf(first, calls, wantsTs ? 'a timestamp' : first.request.kind, error);
@@ -64,7 +68,7 @@ export function blockedByPd(first: PdCall, calls: readonly PdCall[], { cluster }
 export function blockedByStore(
   first: StoreRequest,
   requests: readonly StoreRequest[],
-  { cluster }: Scene,
+  { cluster }: WaitContext,
 ): Blocker {
   const { region, body } = (requests.at(-1) ?? first).request;
   const error = requests.map(errorOfRequest).findLast(Boolean) ?? 'no response';

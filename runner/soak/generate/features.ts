@@ -7,7 +7,7 @@ import { pinsBreaches } from './memory.ts';
 import { caseOfSeed } from './rotation.ts';
 
 /** The choices that a seed's other settings are sized for. */
-export interface Features {
+export interface SeedFeatures {
   readonly case: CaseName;
   readonly profile: ProfileName;
   /** The ledger reads a large table with little memory, instead of being write-heavy. */
@@ -36,7 +36,7 @@ export function generateFeatures(
   stream: Streams,
   { pins }: Swarm,
   named?: CaseName,
-): Features {
+): SeedFeatures {
   const name = named ?? caseOfSeed(seed);
   const profile = pins.profile ?? pick(stream('profile'), WEIGHTED_PROFILES);
   const mayBreach = cancelsWithoutPanic(profile) || !pinsBreaches(pins);

@@ -5,7 +5,7 @@ import { generateSettings, pick, type Swarm } from '../swarm.ts';
 import type { RunTimeRange } from '../swarm-run-time.ts';
 import { type Generated, logUniform, type Streams } from './draws.ts';
 import { generateFaults } from './faults.ts';
-import type { Features } from './features.ts';
+import type { SeedFeatures } from './features.ts';
 import { generateReaders, knownTo, minQuotaBytes } from './memory.ts';
 
 /** Approximate total of accounts read by all verifications of one ledger run. */
@@ -35,7 +35,7 @@ export function generateLoad(
   seed: string,
   stream: Streams,
   swarm: Swarm,
-  features: Features,
+  features: SeedFeatures,
 ): Generated {
   const { case: name, profile, hasReaders, mayBreach, hasQuotaProbe } = features;
   const { pins } = swarm;

@@ -12,7 +12,7 @@ import {
   type SqlType,
   TEXT,
 } from '../../schema/catalog-type.ts';
-import type { Case, Expression } from '../../sql/ast/ast.ts';
+import type { CaseExpression, Expression } from '../../sql/ast/ast.ts';
 import type { Compiled, SessionView } from '../context.ts';
 import { cast, isTemporal, operandTruth, toDecimal } from './coerce.ts';
 import { withDerivedCollation } from './collation.ts';
@@ -101,7 +101,7 @@ export function withNumbers(type: SqlType, types: readonly SqlType[]): SqlType {
 }
 
 export function caseWhen(
-  node: Case,
+  node: CaseExpression,
   sub: (node: Expression) => Compiled,
   session: SessionView,
 ): Compiled {

@@ -27,7 +27,7 @@ import type {
   FunctionCall,
   InList,
   Literal,
-  Parameter,
+  ParameterMarker,
   Query,
   Unary,
 } from '../../sql/ast/ast.ts';
@@ -362,7 +362,7 @@ function bareOf(value: Literal['value']): Value {
   return value.kind === 'real' ? value.value : value;
 }
 
-function parameter({ index }: Parameter, paramTypes: readonly SqlType[]): Compiled {
+function parameter({ index }: ParameterMarker, paramTypes: readonly SqlType[]): Compiled {
   const type = paramTypes[index] ?? NULL_TYPE;
   return constant(type, (ctx) => bareOf(ctx.params[index] ?? null));
 }

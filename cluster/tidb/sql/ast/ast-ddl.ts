@@ -13,7 +13,7 @@ export interface ColumnDefinition {
   readonly autoRandom: AutoRandom | undefined;
   readonly generated: Generation | undefined;
   /** An inline REFERENCES clause, which TiDB parses and ignores, as MySQL 8 does. */
-  readonly references: Reference | undefined;
+  readonly references: ReferenceClause | undefined;
   readonly primaryKey: boolean;
   /** CLUSTERED or NONCLUSTERED after PRIMARY KEY; undefined without either. */
   readonly clustered: boolean | undefined;
@@ -57,14 +57,14 @@ export interface IndexDefinition {
 export type ReferenceAction = 'RESTRICT' | 'CASCADE' | 'SET NULL' | 'NO ACTION' | 'SET DEFAULT';
 
 /** `FOREIGN KEY (a) REFERENCES …`. */
-export interface ForeignKeyDefinition extends Reference {
+export interface ForeignKeyDefinition extends ReferenceClause {
   readonly type: 'foreign';
   readonly name: string | undefined;
   readonly columns: readonly string[];
 }
 
 /** `REFERENCES t (b) ON DELETE … ON UPDATE …`. */
-export interface Reference {
+export interface ReferenceClause {
   readonly table: TableName;
   readonly referenced: readonly string[];
   readonly onDelete: ReferenceAction | undefined;

@@ -225,13 +225,13 @@ export type Expressions = Tagged<{
 export type Expression = Expressions[keyof Expressions];
 
 export type Literal = Expressions['literal'];
-export type Parameter = Expressions['parameter'];
+export type ParameterMarker = Expressions['parameter'];
 export type ColumnReference = Expressions['column'];
 export type Unary = Expressions['unary'];
 export type Binary = Expressions['binary'];
 export type InList = Expressions['in-list'];
 export type Is = Expressions['is'];
-export type Case = Expressions['case'];
+export type CaseExpression = Expressions['case'];
 export type FunctionCall = Expressions['function'];
 export type AggregateCall = Expressions['aggregate'];
 export type Trim = Expressions['trim'];

@@ -30,7 +30,7 @@ export interface DerivedTable {
 }
 
 /** A join. A comma and a CROSS JOIN are inner joins without a condition. */
-export interface Join {
+export interface JoinClause {
   readonly kind: 'join';
   readonly type: 'inner' | 'left' | 'right';
   readonly left: TableReference;
@@ -44,7 +44,7 @@ export interface Join {
 }
 
 /** Anything that can appear in FROM. */
-export type TableReference = TableSource | DerivedTable | Join;
+export type TableReference = TableSource | DerivedTable | JoinClause;
 
 /** `*` or `[schema.]table.*` in a select list. */
 export interface Wildcard {
@@ -64,7 +64,7 @@ export interface SelectExpression {
 export type SelectItem = Wildcard | SelectExpression;
 
 /** `LIMIT count OFFSET offset`; each is a non-negative integer literal or a parameter. */
-export interface Limit {
+export interface RowLimit {
   readonly count: Expression;
   readonly offset: Expression | undefined;
 }
@@ -103,7 +103,7 @@ export interface Select {
   readonly having: Expression | undefined;
   readonly windows: readonly NamedWindow[];
   readonly orderBy: readonly OrderItem[];
-  readonly limit: Limit | undefined;
+  readonly limit: RowLimit | undefined;
   readonly lock: LockClause | undefined;
 }
 
@@ -116,7 +116,7 @@ export interface SetOperation {
   readonly left: Query;
   readonly right: Query;
   readonly orderBy: readonly OrderItem[];
-  readonly limit: Limit | undefined;
+  readonly limit: RowLimit | undefined;
 }
 
 /** Anything that returns rows and can be a subquery. */

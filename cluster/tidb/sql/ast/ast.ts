@@ -11,7 +11,7 @@
  */
 import type { SchemaStatement } from './ast-ddl.ts';
 import type { ColumnReference, Expression, OrderItem } from './ast-expression.ts';
-import type { Limit, Query, TableName, TableReference, With } from './ast-query.ts';
+import type { Query, RowLimit, TableName, TableReference, With } from './ast-query.ts';
 import type { SessionStatement } from './ast-session.ts';
 
 export type * from './ast-ddl.ts';
@@ -57,7 +57,7 @@ export interface Update {
   readonly assignments: readonly Assignment[];
   readonly where: Expression | undefined;
   readonly orderBy: readonly OrderItem[];
-  readonly limit: Limit | undefined;
+  readonly limit: RowLimit | undefined;
 }
 
 /** DELETE. `targets` is empty for `DELETE FROM t …`, else the tables of the multi-table form. */
@@ -70,5 +70,5 @@ export interface Delete {
   readonly from: TableReference;
   readonly where: Expression | undefined;
   readonly orderBy: readonly OrderItem[];
-  readonly limit: Limit | undefined;
+  readonly limit: RowLimit | undefined;
 }

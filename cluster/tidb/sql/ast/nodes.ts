@@ -1,6 +1,12 @@
 /** Constructors for syntax tree nodes, including synthetic ones, and a walk over FROM. */
 import type { Binary, BinaryOperator, ColumnReference, Expression } from './ast-expression.ts';
-import type { Join, Limit, Select, SelectExpression, TableReference } from './ast-query.ts';
+import type {
+  JoinClause,
+  RowLimit,
+  Select,
+  SelectExpression,
+  TableReference,
+} from './ast-query.ts';
 
 export function columnNode(name: string, table?: string, schema?: string): ColumnReference {
   return { kind: 'column', schema, table, name };
@@ -22,11 +28,15 @@ export function itemNode(expression: Expression, text = ''): SelectExpression {
   return { kind: 'expression', expression, alias: undefined, text };
 }
 
-export function limitNode(value: number): Limit {
+export function limitNode(value: number): RowLimit {
   return { count: { kind: 'literal', type: 'int', value, ordinal: undefined }, offset: undefined };
 }
 
-export function innerJoin(left: TableReference, right: TableReference, on?: Expression): Join {
+export function innerJoin(
+  left: TableReference,
+  right: TableReference,
+  on?: Expression,
+): JoinClause {
   return {
     kind: 'join',
     type: 'inner',

@@ -39,7 +39,7 @@ import { locksRows, withImpliedLock } from './locking.ts';
 import {
   type PlanEnvironment,
   type PlannedQuery,
-  type PlanRequest,
+  type PlannerRequest,
   PlanState,
   type WantedColumns,
 } from './scope.ts';
@@ -66,7 +66,7 @@ export interface Planned
 }
 
 /** Plans a statement. Throws the errors of name resolution, and 1235 for unsupported forms. */
-export function planStatement(statement: Plannable, request: PlanRequest): Planned {
+export function planStatement(statement: Plannable, request: PlannerRequest): Planned {
   const state = new PlanState();
   const env: PlanEnvironment = {
     ...request,

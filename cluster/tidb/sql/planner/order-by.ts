@@ -7,7 +7,7 @@ import type { SortKey } from '../../executor/sort/order.ts';
 import { Sort } from '../../executor/sort/sort.ts';
 import { TopN } from '../../executor/sort/top-n.ts';
 import { BIGINT } from '../../schema/catalog-type.ts';
-import type { Expression, Limit as LimitClause, Select } from '../ast/ast.ts';
+import type { Expression, RowLimit as LimitClause, Select } from '../ast/ast.ts';
 import { inClause } from './clause.ts';
 import { type PushedLimit, withLimit } from './reading/table-leaf.ts';
 import { type PlanEnvironment, ScopeResolver } from './scope.ts';

@@ -1,6 +1,6 @@
 import { SqlError } from '../../../shared/errors.ts';
 import type { SqlType } from '../../schema/catalog-type.ts';
-import type { DerivedTable, Expression, Join, Query, Select } from '../ast/ast.ts';
+import type { DerivedTable, Expression, JoinClause, Query, Select } from '../ast/ast.ts';
 import {
   allOf,
   binaryNode,
@@ -132,7 +132,7 @@ function eliminateMaxMin(select: Select, env: PlanEnvironment): Select {
  * Converts an outer join to an inner join if WHERE rejects all NULL-extended rows. Source: TiDB
  * `rule_outer_to_inner_join.go`.
  */
-export function simplifyOuterJoin(join: Join, pool: Pool): Join {
+export function simplifyOuterJoin(join: JoinClause, pool: Pool): JoinClause {
   if (join.type === 'inner' || join.natural || join.using.length > 0) return join;
   const optional = new Set(aliasesIn(join.type === 'left' ? join.right : join.left));
   const rejectsPadding = [...pool].some((condition) => rejectsNull(condition, optional));

@@ -14,7 +14,7 @@ import type {
   ColumnReference,
   DerivedTable,
   Expression,
-  Join,
+  JoinClause,
   Query,
   Select,
   TableReference,
@@ -86,7 +86,7 @@ function planGroup(
  * The columns of both sides. ON may reference only these, even if it is evaluated later. Throws
  * 1054, 1066 for a duplicate table name, and 1105 for an IN, ANY or ALL subquery in ON.
  */
-function joinedScope({ on }: Join, left: Scope, right: Scope, env: PlanEnvironment): Scope {
+function joinedScope({ on }: JoinClause, left: Scope, right: Scope, env: PlanEnvironment): Scope {
   // Columns that a derived table reads but does not output belong to no table.
   const given = left.filter(({ name }) => name !== '');
   const names = new Set(given.map(({ database, table }) => `${database}.${table}`));
@@ -237,7 +237,7 @@ function named(
 }
 
 /** Plans a join that cannot be reordered: outer, USING, NATURAL or STRAIGHT_JOIN. */
-function planJoin(join: Join, pool: Pool, usage: Usage, env: PlanEnvironment): Source {
+function planJoin(join: JoinClause, pool: Pool, usage: Usage, env: PlanEnvironment): Source {
   const { type } = join;
   // ON conditions that involve only the NULL-extended side are pushed down to it.
   const own: Pool = new Set(conjuncts(join.on));
@@ -274,7 +274,7 @@ function usingPair(name: string, ...sides: [Scope, Scope]): EqualPair {
   throw new SqlError(ER.BAD_FIELD_ERROR, `Unknown column '${name}' in 'from clause'`);
 }
 
-function sharedNames(join: Join, left: Scope, right: Scope): readonly string[] {
+function sharedNames(join: JoinClause, left: Scope, right: Scope): readonly string[] {
   if (!join.natural) return join.using;
   const bare = (scope: Scope) => scope.filter(({ hidden, shadowed }) => !hidden && !shadowed);
   const names = new Set(bare(left).map(({ name }) => name));

@@ -1,6 +1,10 @@
 import { ER } from '../../../../../base/error-codes.ts';
 import { logarithm2 } from '../../../executor/expression/functions/exponential.ts';
-import { type ColumnCondition, type Limit, RangeBuilder } from '../../../executor/read/ranges.ts';
+import {
+  type ColumnCondition,
+  RangeBuilder,
+  type RangeLimit,
+} from '../../../executor/read/ranges.ts';
 import {
   hasIntHandle,
   type IndexInfo,
@@ -160,7 +164,7 @@ function keyBounds(
 
 /** Intersects the intervals on one column. */
 function intersection(bounds: readonly Bounding[]): Bounding | undefined {
-  const limits = (end: 'low' | 'high'): Limit[] =>
+  const limits = (end: 'low' | 'high'): RangeLimit[] =>
     bounds.flatMap(({ condition }) => (condition.kind === 'interval' ? condition[end] : []));
   const condition = { kind: 'interval', low: limits('low'), high: limits('high') } as const;
   return bounds[0] && { ...bounds[0], condition };

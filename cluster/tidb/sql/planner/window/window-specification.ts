@@ -12,7 +12,11 @@ import {
 import { compile } from '../../../executor/expression/expression.ts';
 import { constant } from '../../../executor/expression/expression-constant.ts';
 import type { SortKey } from '../../../executor/sort/order.ts';
-import { type Frame, type FrameEnd, illegalFrame } from '../../../executor/window/window-frame.ts';
+import {
+  type FrameEnd,
+  illegalFrame,
+  type PlannedFrame,
+} from '../../../executor/window/window-frame.ts';
 import { BIGINT } from '../../../schema/catalog-type.ts';
 import type {
   Expression,
@@ -193,7 +197,7 @@ export function plannedFrame(
   { name, frame }: ResolvedWindow,
   orderBy: readonly SortKey[],
   env: PlanEnvironment,
-): Frame | undefined {
+): PlannedFrame | undefined {
   if (frame === undefined) return undefined;
   const { unit, start, end } = frame;
   if (unit === 'GROUPS') throw new Error('GROUPS should have been rejected earlier');
