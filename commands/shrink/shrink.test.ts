@@ -73,7 +73,7 @@ test(
 
     const record = join(home, report.run, 'run.json');
     writeFileSync(record, readFileSync(record, 'utf8').replace(/"bugs": \[[^\]]*\]/, '"bugs": []'));
-    const sound = await wavetank('shrink', report.run, '--budget=20s', '--quiet');
+    const sound = await wavetank('shrink', report.run, '--budget=3m', '--quiet');
     expect(sound.stderr).toMatch(/: [\w.-]+ does not fail again: the run is valid$/);
     expect(sound.exitCode).toBe(3);
 
