@@ -3,6 +3,7 @@ import type { HistorySink } from '../checker/history.ts';
 import type { SessionSource } from '../cluster/shared/session.ts';
 import type { CaseRandom } from './case-definition.ts';
 import type { Deadline } from './deadline.ts';
+import type { LivenessClock } from './liveness-clock.ts';
 import type { ServerAccess } from './memory/server-access.ts';
 
 /** Everything that a case may use: sessions, time, randomness and the history. */
@@ -14,6 +15,8 @@ export interface CaseContext {
   sleepUs(us: number): Promise<void>;
   /** Virtual time in µs. */
   nowUs(): number;
+  /** Shared by all clients of the run. */
+  readonly liveness: LivenessClock;
   /** Whether time is simulated rather than wall-clock time. */
   readonly isVirtual: boolean;
   /** Absent on real servers. */

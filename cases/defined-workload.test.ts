@@ -51,6 +51,11 @@ test.each([
   ['COMMIT', true],
   ['UPDATE k SET v = 1; commit', true],
   ['CREATE TABLE later (id INT)', true],
+  ['/* done */ COMMIT', true],
+  ['SET @@session.autocommit = 1', true],
+  ['ROLLBACK; UPDATE k SET v = 1', true],
+  ['ROLLBACK;', false],
+  ["SELECT '; commit'", false],
   ['SELECT created FROM k', false],
 ])('an operation that sends %s may have committed: %s', async (sql, expected) => {
   const database = new ScriptedDatabase(() => []);
@@ -58,4 +63,25 @@ test.each([
   const given = new OperationSession(session, database.context, 'add');
   await database.during(given.execute(sql));
   expect(given.mayHaveCommitted).toBe(expected);
+});
+
+const CIRCULAR: unknown[] = [];
+CIRCULAR.push(CIRCULAR);
+
+test.each([
+  ['an instance of Map', { by: new Map([[1, 2]]) }],
+  ['an instance of Set', [new Set()]],
+  ['an instance of Error', new Error('lost')],
+  ['NaN', { n: Number.NaN }],
+  ['a function', { f() {} }],
+  ['a circular reference', CIRCULAR],
+])('a value with %s is refused, because saving would lose it', (what, value) => {
+  const client = () => () => ({ f: 'read', value, perform() {} });
+  expect(() => operationOf(client)).toThrow(`the value of "read" contains ${what}, which`);
+});
+
+test('rules see a value as it is saved', () => {
+  const value = { at: new Date(0), absent: undefined, list: [undefined] };
+  const operation = operationOf(() => () => ({ f: 'read', value, perform() {} }));
+  expect(operation.value).toStrictEqual(JSON.parse(JSON.stringify(value)));
 });

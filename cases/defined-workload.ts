@@ -1,6 +1,10 @@
+import { describeAssertion, isFailedAssertion } from '../checker/assertion.ts';
+import { LEDGER_F } from '../checker/ledger/ledger-ops.ts';
 import { RuleChecker } from '../checker/rule-checker.ts';
-import { toInt } from '../cluster/shared/datum.ts';
+import { SETUP } from '../checker/workload-checker.ts';
 import type { CaseDefinition, Operation } from './case-definition.ts';
+import { jsonValue } from './json-value.ts';
+import { UnexpectedAnswer } from './responses.ts';
 import type { Workload } from './transactions/workload.ts';
 
 export function workloadOf(definition: CaseDefinition): Workload {
@@ -10,6 +14,7 @@ export function workloadOf(definition: CaseDefinition): Workload {
     summary,
     checkedAs: () => new RuleChecker(name, rules),
     defaults: concurrency === undefined ? {} : { concurrency },
+    mayBeRejected: true,
     tables: () => tables,
     start: () => ({
       client(random, client) {
@@ -22,27 +27,25 @@ export function workloadOf(definition: CaseDefinition): Workload {
   };
 }
 
-/** Wraps an operation so that its values can be stored as JSON. */
+/** Wraps an operation so that its values can be stored, and a failed assertion is recorded. */
 function recordable(operation: Operation): Operation {
   const { f, value, perform } = operation;
   if (typeof f !== 'string' || typeof perform !== 'function') {
     throw new Error('an operation must have a name "f" and a function "perform"');
   }
+  if (f === SETUP || f === LEDGER_F.progress) {
+    throw new Error(`the history reserves the name "${f}": give the operation another "f"`);
+  }
   return {
     f,
-    value: inJson(value),
-    perform: async (session) => inJson(await operation.perform(session)),
+    value: jsonValue(value, `the value of "${f}"`),
+    async perform(session) {
+      try {
+        return jsonValue(await operation.perform(session), `the result of "${f}"`);
+      } catch (error) {
+        if (!isFailedAssertion(error)) throw error;
+        throw new UnexpectedAnswer(describeAssertion(error));
+      }
+    },
   };
-}
-
-/** Converts bigints at any depth; those beyond 2^53 become strings. */
-function inJson(value: unknown): unknown {
-  if (typeof value === 'bigint') {
-    const int = toInt(value);
-    return typeof int === 'number' ? int : String(int);
-  }
-  if (Array.isArray(value)) return value.map(inJson);
-  if (typeof value !== 'object' || value === null) return value;
-  if (Object.getPrototypeOf(value) !== Object.prototype) return value;
-  return Object.fromEntries(Object.entries(value).map(([name, part]) => [name, inJson(part)]));
 }

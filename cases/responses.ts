@@ -13,6 +13,22 @@ export const INVALID_STATEMENT: ReadonlySet<number> = new Set([
 /** The server responded, but without the row or the integer that the statement must return. */
 export class UnexpectedAnswer extends Error {}
 
+/** SQLSTATE classes of cardinality, data, constraint, transaction state and syntax errors. */
+const REJECTING_STATES = /^(01|21|22|23|25|42)/;
+/** Errors of that kind which have the general state. */
+const REJECTING_CODES: ReadonlySet<number> = new Set([
+  ER.NO_DEFAULT_FOR_FIELD,
+  ER.TRUNCATED_WRONG_VALUE_FOR_FIELD,
+  ER.UNKNOWN_SYSTEM_VARIABLE,
+  ER.UNSUPPORTED_ISOLATION_LEVEL,
+]);
+
+/** Whether the database did its work, and the statement, the data or the case said no. */
+export function isRejection(error: unknown): boolean {
+  if (!(error instanceof SqlError)) return error instanceof UnexpectedAnswer;
+  return REJECTING_STATES.test(error.sqlState) || REJECTING_CODES.has(error.code);
+}
+
 /** Formats a database error for the history: code, then message. Rethrows any other error. */
 export function failureText(error: unknown): string {
   if (error instanceof SqlError) return `${error.code} ${error.message}`;

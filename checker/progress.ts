@@ -5,6 +5,9 @@ import { symptom } from './evidence-parts.ts';
 import type { Op } from './history.ts';
 import { type ProgressValue, VERIFIER } from './ledger/ledger-ops.ts';
 
+/** The client that makes the final reads. */
+export const FINAL_READER = 'final reader';
+
 /**
  * After all faults were healed, every client succeeded again in time. A stuck worker makes the run
  * invalid. A stuck verifier makes it only unknown, because a memory quota may correctly cancel its
@@ -15,7 +18,17 @@ function checkProgress(findings: Findings, { progress }: { progress: readonly Op
   for (const op of progress) {
     const { index, process, outcome, value, error = '', invokedAtUs, completedAtUs } = op;
     if (outcome === 'ok') continue;
-    const { client: role, boundUs = 0, attempts = 0 }: Partial<ProgressValue> = value ?? {};
+    const {
+      client: role,
+      boundUs = 0,
+      attempts = 0,
+      isRejected,
+    }: Partial<ProgressValue> = value ?? {};
+    if (isRejected) {
+      if (role === FINAL_READER)
+        findings.inconclusive(`a final read was rejected: ${error}`, [index]);
+      continue;
+    }
     const isVerifier = role === VERIFIER;
     // By its number in the history, as in every diagram and table of the report.
     const client = `client ${process}`;

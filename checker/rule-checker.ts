@@ -1,5 +1,5 @@
 import { cached } from '../base/cached.ts';
-import { NO_TIME } from '../rules/violation.ts';
+import { describeAssertion, hasFailedAssertion, isFailedAssertion } from './assertion.ts';
 import { type Check, defineCheck, type Findings, runCheck, runChecks } from './check.ts';
 import type { CheckResult, HistoryChecker } from './checker.ts';
 import { messageOf } from './error-message.ts';
@@ -7,7 +7,7 @@ import { involved, symptom } from './evidence-parts.ts';
 import type { Op } from './history.ts';
 import { LEDGER_F } from './ledger/ledger-ops.ts';
 import { PROGRESS_CHECK } from './progress.ts';
-import type { Rule } from './rule.ts';
+import type { Breach, Rule } from './rule.ts';
 import { SETUP } from './workload-checker.ts';
 
 type History = readonly Op[];
@@ -23,7 +23,10 @@ export class RuleChecker implements HistoryChecker {
   private readonly progress: Op[] = [];
 
   /** @param name of the case; the prefix of the names of its checks */
-  constructor(name: string, rules: Readonly<Record<string, Rule>>) {
+  constructor(
+    private readonly name: string,
+    rules: Readonly<Record<string, Rule>>,
+  ) {
     this.checks = Object.entries(rules).map(([rule, find]) =>
       defineCheck(
         'case.own-rule',
@@ -40,9 +43,21 @@ export class RuleChecker implements HistoryChecker {
 
   conclude(): readonly CheckResult[] {
     return [
-      ...runChecks([...this.checks, EACH_OPERATION_CHECK], this.history),
+      ...runChecks([...this.assertionChecks(), ...this.checks, EACH_OPERATION_CHECK], this.history),
       runCheck(PROGRESS_CHECK, { progress: this.progress }),
     ];
+  }
+
+  /** Assertions inside operations are visible only when they fail. */
+  private assertionChecks(): Check<History>[] {
+    const failed = this.history.find(hasFailedAssertion);
+    if (failed === undefined) return [];
+    const run = (findings: Findings, history: History): number => {
+      const breach = { cause: failed.error ?? '', ops: [failed.index] };
+      report(findings, history, breach, 'every assertion holds', 'made the assertion');
+      return history.length;
+    };
+    return [defineCheck('case.own-rule', run, `${this.name}.assertions`)];
   }
 }
 
@@ -51,31 +66,79 @@ function applyRule(findings: Findings, history: History, name: string, rule: Rul
     findings.inconclusive('no operation succeeded');
     return 0;
   }
-  let found: ReturnType<Rule>;
-  try {
-    // In plain JavaScript, `condition && 'cause'` returns false.
-    found = rule(history) || undefined;
-  } catch (error) {
-    findings.inconclusive(`the rule failed: ${messageOf(error)}`);
-    return 0;
-  }
+  const found = evaluate(rule, history);
   if (found === undefined) return history.length;
-  const { cause, ops = [] } = typeof found === 'string' ? { cause: found } : found;
-  if (typeof cause !== 'string') {
-    findings.inconclusive('the rule must return undefined, a string or { cause, ops }');
+  if ('problem' in found) {
+    findings.inconclusive(found.problem);
     return 0;
   }
+  const expected = `the rule "${name}" holds`;
+  if (found.ops.length > 0) report(findings, history, found, expected, 'was named by the rule');
+  else {
+    const located = { ...found, ops: [turningPoint(rule, history, found.cause).index] };
+    report(findings, history, located, expected, 'ends a part of the history that already fails');
+  }
+  return history.length;
+}
+
+function evaluate(
+  rule: Rule,
+  history: History,
+): Required<Breach> | { readonly problem: string } | undefined {
+  let found: unknown;
+  try {
+    // A copy, because a rule may sort it.
+    found = rule([...history]);
+  } catch (error) {
+    if (isFailedAssertion(error)) return { cause: describeAssertion(error), ops: [] };
+    return { problem: `the rule failed: ${messageOf(error)}` };
+  }
+  if (found === undefined || found === null || found === '') return undefined;
+  if (typeof found === 'string') return { cause: found, ops: [] };
+  const { cause, ops = [] } = found as { cause?: unknown; ops?: readonly (number | Op)[] };
+  if (typeof cause === 'string') {
+    const indices = [ops].flat().map((op) => (typeof op === 'number' ? op : op?.index));
+    return { cause, ops: [...new Set(indices)].filter(Number.isInteger) };
+  }
+  // Its rejection would otherwise end the process.
+  if (found instanceof Promise) found.catch(() => {});
+  const got =
+    typeof found === 'object' ? `an instance of ${found.constructor?.name}` : String(found);
+  return {
+    problem: `the rule must return undefined, a string or { cause, ops }, but returned ${got}; write: isViolated ? 'what is wrong' : undefined`,
+  };
+}
+
+/** For a rule that names no operation: bisects for one with which the same cause appears. */
+function turningPoint(rule: Rule, history: History, cause: string): Op {
+  let [passing, failing] = [0, history.length];
+  while (failing - passing > 1) {
+    const middle = Math.floor((passing + failing) / 2);
+    const found = evaluate(rule, history.slice(0, middle));
+    if (found !== undefined && 'cause' in found && found.cause === cause) failing = middle;
+    else passing = middle;
+  }
+  return history[failing - 1] as Op;
+}
+
+function report(
+  findings: Findings,
+  history: History,
+  { cause, ops }: Required<Breach>,
+  expected: string,
+  role: string,
+): void {
   const named = ops
     .slice(0, OPS_SHOWN)
     .flatMap((at) => history.find(({ index }) => index === at) ?? []);
-  const transactions = named.map((op) => involved(op, 'was named by the rule'));
-  findings.add(named[0]?.completedAtUs ?? NO_TIME, () => ({
+  const transactions = named.map((op) => involved(op, role));
+  const ends = (named.length > 0 ? named : history.slice(-1)).map((op) => op.completedAtUs);
+  findings.add(Math.max(...ends), () => ({
     message: [cause],
     variant: cause,
     ops,
-    evidence: { ...symptom(`the rule "${name}" holds`, cause), transactions },
+    evidence: { ...symptom(expected, cause), transactions },
   }));
-  return history.length;
 }
 
 /** Consecutive failures that faults alone may cause. */

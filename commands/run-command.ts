@@ -12,6 +12,7 @@ import { type Progress, progressOn, SILENT } from '../runner/run/progress.ts';
 import type { ReplayResult } from '../runner/run/replay.ts';
 import { warn } from '../runner/run/warn.ts';
 import { decidePlan } from '../runner/settings/decide-plan.ts';
+import { portable } from '../runner/settings/project-path.ts';
 import { writePlan } from '../runner/settings/write-yaml.ts';
 import type { RunState } from '../runner/simulation/simulation.ts';
 import { addToIndex } from '../runner/soak/write-index.ts';
@@ -44,7 +45,7 @@ export async function runCommand(caseName: string | undefined, flags: RunFlags):
   const limitMs = options.target === undefined ? wallLimitMs(flags) : undefined;
   const shown = flags.quiet === true ? SILENT : progressOn(process.stderr, undefined, limitMs);
   const progress = isLarge ? reportingToSupervisor(shown) : shown;
-  progress.say(`${options.case}, seed ${options.seed}`);
+  progress.say(`${portable(options).case}, seed ${options.seed}`);
   if (isLarge) progress.say(`loading ${count(accounts)} accounts`);
   // Imported late, so that usage errors and the first line appear at once.
   const { run } = await import('../runner/run/run.ts');

@@ -1,5 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 import type { CaseContext } from '../cases/case.ts';
+import { LivenessClock } from '../cases/liveness-clock.ts';
 import type { Op } from '../checker/history.ts';
 import type { Datum } from '../cluster/shared/datum.ts';
 import type { QueryResult, Session } from '../cluster/shared/session.ts';
@@ -52,6 +53,7 @@ export class ScriptedDatabase {
       history: { record: (op) => this.ops.push({ index: this.ops.length, ...op }) },
       sleepUs: (us) => this.sleep(us),
       nowUs: () => this.nowUs,
+      liveness: new LivenessClock(),
       isVirtual: true,
       rng: (label) => new Rng('scripted', label),
       stopping: () => this.stopping,

@@ -24,6 +24,7 @@ import type { Deadline } from '../deadline.ts';
 import { ArrivalSchedule, periodOf } from '../pacing.ts';
 import { ignoreFailure } from '../responses.ts';
 import type { TransactionOptions } from '../transactions/workload.ts';
+import { modeOf } from '../txn-mode.ts';
 import { Contender, sharedTableSql } from './contention/contender.ts';
 import { SharedRows } from './contention/shared-rows.ts';
 import { overcountScript } from './overcount.ts';
@@ -148,7 +149,8 @@ export class GeneratedSqlCase implements Case {
     return reducer.script;
   }
 
-  private sqlClient(ctx: CaseContext, server: Server, number: number): SqlClient {
+  private sqlClient(ctx: CaseContext, shared: Server, number: number): SqlClient {
+    const server = this.inModeOf(number, shared);
     return new SqlClient(this.client(this.untilFailure(ctx), number), {
       number,
       server,
@@ -156,6 +158,8 @@ export class GeneratedSqlCase implements Case {
       choices: new Choices(ctx.rng(`${this.name}-client-${number}`)),
       schedule: this.schedule(ctx),
       found: (failure) => {
+        // The script is reduced in the mode in which it failed.
+        if (this.failure === undefined) this.server = server;
         this.failure ??= failure;
         // The search for findings of the quota contract goes on, on new tables.
         const isRealTidb = server.dialect === 'tidb' && !ctx.isVirtual;
@@ -176,13 +180,18 @@ export class GeneratedSqlCase implements Case {
       const choices = new Choices(ctx.rng(`${this.name}-contender-${number}`));
       return new Contender(client, {
         number,
-        server,
+        server: this.inModeOf(number, server),
         choices,
         rows,
         schedule: this.schedule(ctx),
         found,
       });
     });
+  }
+
+  private inModeOf(client: number, server: Server): Server {
+    const mode = modeOf(this.options.txnMode, client);
+    return { ...server, isOptimistic: server.dialect === 'tidb' && mode === 'optimistic' };
   }
 
   private untilFailure(ctx: CaseContext): CaseContext {

@@ -1,6 +1,7 @@
 import { LEDGER_F, type LoadValue } from '../../checker/ledger/ledger-ops.ts';
 import type { CaseContext } from '../case.ts';
 import { type Client, executeWithRetry } from '../client.ts';
+import { modeOf } from '../txn-mode.ts';
 import type { LedgerOptions } from './ledger-options.ts';
 import { createLedger, DROP_TABLE, insertAccounts, setTxnMode } from './ledger-sql.ts';
 
@@ -13,7 +14,8 @@ export type LoadAccounts = typeof loadAccounts;
 
 /** Sets the transaction mode and creates the empty table. */
 export async function createTable(client: Client, options: LedgerOptions): Promise<void> {
-  const { txnMode, primaryKey } = options;
+  const { primaryKey } = options;
+  const txnMode = modeOf(options.txnMode, 0);
   const { source } = client.ctx;
   const { dialect } = source;
   if (dialect !== 'mysql' && source.beginWith !== undefined) {

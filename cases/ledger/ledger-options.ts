@@ -1,4 +1,5 @@
 import { SECOND_US } from '../../base/time-units.ts';
+import type { TxnMode } from '../txn-mode.ts';
 import { formatMemoryMix, type MemoryMix } from './memory-mix.ts';
 
 /** Values of `--primary-key`. */
@@ -20,7 +21,7 @@ export interface LedgerOptions {
   /** Pause between the end of one verification and the start of the next, in µs. */
   readonly intervalUs: number;
   /** Value of the global `tidb_txn_mode`. */
-  readonly txnMode: 'pessimistic' | 'optimistic';
+  readonly txnMode: TxnMode;
   /**
    * The row key: the primary key (`clustered`) or a hidden row id (`nonclustered`). `default`
    * leaves it to the TiDB version.

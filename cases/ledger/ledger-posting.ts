@@ -24,6 +24,7 @@ export type Posting = { -readonly [Field in keyof TransferValue]: TransferValue[
 export class LedgerWorker extends PacedClient {
   private readonly random: CaseRandom;
   private readonly accounts: number;
+  private readonly mixesModes: boolean;
 
   constructor(client: Client, options: LedgerOptions) {
     const { accounts, concurrency, transfersPerSecond, together = 1 } = options;
@@ -40,6 +41,7 @@ export class LedgerWorker extends PacedClient {
     }
     super(`worker-${process}`, client, schedule);
     this.random = random;
+    this.mixesModes = options.txnMode === 'mixed' && client.ctx.source.dialect !== 'mysql';
     this.accounts = accounts;
   }
 
@@ -57,7 +59,9 @@ export class LedgerWorker extends PacedClient {
     const value = (): TransferValue => ({ ...posting, server: client.server });
     const begun = this.begun(LEDGER_F.transfer, value);
     const { hasEmbeddedStore } = this.ctx.source;
-    return this.complete(begun, await performPosting(session, posting, hasEmbeddedStore));
+    const isOptimistic = this.mixesModes && random.nextInt(2) === 1;
+    const begin = isOptimistic ? 'BEGIN OPTIMISTIC' : 'BEGIN';
+    return this.complete(begun, await performPosting(session, posting, hasEmbeddedStore, begin));
   }
 }
 
@@ -66,10 +70,11 @@ export async function performPosting(
   session: Session,
   posting: Posting,
   updatesLocked = false,
+  begin = 'BEGIN',
 ): Promise<TransactionEnd> {
   let commitSent = false;
   try {
-    await session.execute('BEGIN');
+    await session.execute(begin);
     const a = await readLast(session, posting.a);
     posting.cidA = a.cid;
     const b = await readLast(session, posting.b);

@@ -1,6 +1,7 @@
 import type { HistoryChecker } from '../../checker/checker.ts';
 import type { HistoryHints, WorkloadName } from '../../checker/workloads.ts';
 import type { CaseRandom, NextOperation, Operation } from '../case-definition.ts';
+import type { TxnMode } from '../txn-mode.ts';
 
 /** Isolation levels that a session can set with SET TRANSACTION ISOLATION LEVEL. */
 export const ISOLATION_LEVELS = [
@@ -24,7 +25,7 @@ export interface TransactionOptions {
   /** Whether sessions set `tidb_replica_read` to `follower`. */
   readonly followerRead: 'on' | 'off';
   /** TiDB's transaction mode: whether conflicts block on locks, or are detected at commit. */
-  readonly txnMode: 'pessimistic' | 'optimistic';
+  readonly txnMode: TxnMode;
   /** Transactions started per second over all clients; undefined: unpaced. */
   readonly transfersPerSecond: number | undefined;
   /** Maximum think time before a statement, in µs. */
@@ -59,6 +60,8 @@ export interface Workload<Options extends TransactionOptions = TransactionOption
   readonly summary: string;
   /** The `wavetank check` workload that its histories are checked as, or a custom checker. */
   readonly checkedAs: WorkloadName | (() => HistoryChecker);
+  /** Whether operations may fail for good on a healthy cluster, as when a stock is sold out. */
+  readonly mayBeRejected?: true;
   /** Facts about the initial rows that the checker needs. */
   hints?(options: Options): HistoryHints;
   /** Defaults of its own options, and overrides of the shared defaults. */

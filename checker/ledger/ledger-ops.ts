@@ -70,6 +70,8 @@ export interface ProgressValue {
   readonly attempts: number;
   /** The time limit, in virtual µs. */
   readonly boundUs: number;
+  /** The database responded, but the statements, the data or the user's case said no. */
+  readonly isRejected?: boolean;
 }
 
 /** One query at one snapshot, first under a quota, then without any. */

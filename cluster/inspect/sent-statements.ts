@@ -4,6 +4,7 @@ import { counted } from '../../base/counted.ts';
 import type { InvolvedStatement } from '../../rules/evidence.ts';
 import type { QueryResult } from '../shared/session.ts';
 import { textOf } from '../tidb/language.ts';
+import { withValues } from '../wire/bound-values.ts';
 import type { SentStatement } from './traffic.ts';
 
 /** Maximum number of characters shown of a result's rows. */
@@ -11,12 +12,9 @@ const RESULT_CHARS = 160;
 /** Maximum number of characters shown of a statement. */
 const SQL_CHARS = 600;
 
-/** On one line, without comments. */
-export function sqlOf({ sql }: Pick<SentStatement, 'sql'>): string {
-  const line = sql
-    .replace(/--\s.*$/gm, '')
-    .replace(/\s+/g, ' ')
-    .trim();
+/** On one line, with its bound values. */
+export function sqlOf({ sql, params = [] }: Pick<SentStatement, 'sql' | 'params'>): string {
+  const line = withValues(sql, params);
   return line.length > SQL_CHARS ? `${line.slice(0, SQL_CHARS)}…` : line;
 }
 

@@ -60,7 +60,16 @@ export class TrafficTap implements Tap {
       const request = call.request as ClientRequest;
       if (request.kind !== 'execute') return;
       const { connection, sql } = request;
-      const statement = { ...route, connection, sql, issuedTs: known.newestTs, requests: [] };
+      // The caller may reuse its array.
+      const params = [...request.params];
+      const statement = {
+        ...route,
+        connection,
+        sql,
+        params,
+        issuedTs: known.newestTs,
+        requests: [],
+      };
       this.exchanges.set(call, statement);
       this.listener.statement(statement);
     }

@@ -1,6 +1,7 @@
 /** The traffic between clients and nodes, as the replay of a failure records it. Times are µs. */
 import type { PdReply, PdRequest } from '../pd/request.ts';
 import type { RaftMessage } from '../raft/index.ts';
+import type { Parameter } from '../shared/datum.ts';
 import type { RpcError } from '../sim/index.ts';
 import type { ClientReply } from '../tidb/index.ts';
 import type { KvReply, KvRequest } from '../tikv/request.ts';
@@ -22,6 +23,7 @@ export interface Exchange<Reply> {
 export interface SentStatement extends Exchange<ClientReply> {
   readonly connection: number;
   readonly sql: string;
+  readonly params?: readonly Parameter[];
   /** PD's newest timestamp when it was sent, and when it ended. */
   readonly issuedTs: number;
   endTs?: number;

@@ -110,7 +110,11 @@ export class ClusterTruth implements Truth {
     return heldRows(this.stores, this.shared().schema.table('test', table), this.invariants.nameOf);
   }
   rowAt(key: Key, readTs: number): { store: string; row: string }[] {
-    const table = this.shared().schema.table('test', key.space.name);
+    const table = this.shared()
+      .schema.tablesOf('test')
+      .find(({ name }) => name === key.space.name);
+    // A user lock, or a row of another database or of a dropped table.
+    if (table === undefined) return [];
     const replicas = rowAt(this.stores, table, key, readTs);
     return replicas.map(({ store, row }) => ({ store: this.invariants.nameOf(store), row }));
   }

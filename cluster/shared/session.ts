@@ -69,6 +69,8 @@ export interface Session {
   readonly transaction?: number | undefined;
   /** Timestamp of the snapshot that its open transaction reads, where that is known. */
   readonly snapshot?: number | undefined;
+  /** As of the last response, where that is known. */
+  readonly state?: SessionState | undefined;
   execute(sql: string, params?: readonly Parameter[]): Promise<QueryResult>;
   close(): void;
 }

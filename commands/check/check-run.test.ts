@@ -41,7 +41,11 @@ function save(
   summary: object = { verdict: 'valid' },
 ): string {
   const folder = mkdtempSync(join(store, 'run-'));
-  const record = { schema: 'wavetank.record/1', options: { case: name, caseOverrides }, summary };
+  const record = {
+    schema: 'wavetank.record/1',
+    options: { case: name, nemeses: [], caseOverrides },
+    summary,
+  };
   writeFileSync(join(folder, 'run.json'), JSON.stringify(record));
   const lines = operations.map((operation, index) => {
     const invokedAtUs = 10 * (index === 2 ? 1 : index);

@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
@@ -19,11 +19,12 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
-test('the printed command gives the same run in a folder with another configuration', async () => {
+test('the printed command gives the same run in a checkout with another configuration', async () => {
   const node = [process.execPath, PROGRAM];
   const args = ['run', '--plan', 'my plan.yaml', '--quiet', '--verbose'];
   const first = await execa({ cwd: join(folder, 'here') })`${node} ${args}`;
-  const [, command = ''] = /^Run it in any folder: (.*)$/m.exec(first.stdout) ?? [];
+  const [, command = ''] = /^Run it in this project: (.*)$/m.exec(first.stdout) ?? [];
+  cpSync(join(folder, 'here', 'store'), join(folder, 'there', 'store'), { recursive: true });
   const again = await execa(`${command} --quiet --verbose`, {
     shell: true,
     cwd: join(folder, 'there'),

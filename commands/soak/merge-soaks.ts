@@ -42,7 +42,7 @@ export function mergeSoaks(
   const ranges = new Set(sources.map(({ record }) => record.seeds));
   const merged = SoakFolder.create(out, path, first.record.plan, [...ranges].join(','));
   const found = sources.flatMap((source) => {
-    const renames = sourceRenames(source.plan, merged.plan);
+    const renames = sourceRenames(source.originalPlan, merged.plan);
     return readResultsLog(source.file(SOAK_FILES.results)).map((one) => renamePaths(one, renames));
   });
   const results = sortBySeed(worstPerSeed(found));
@@ -78,7 +78,7 @@ function assertSamePlan(first: SoakFolder, source: SoakFolder): void {
 function copyRuns(source: SoakFolder, merged: SoakFolder): void {
   const [from, to] = [source.file(SOAK_FILES.runs), merged.file(SOAK_FILES.runs)];
   if (existsSync(from)) StoreError.guard(to, () => cpSync(from, to, { recursive: true }));
-  const renames = sourceRenames(source.plan, merged.plan);
+  const renames = sourceRenames(source.originalPlan, merged.plan);
   for (const run of source.savedRunFolders())
     relocateRun(merged.file(source.relative(run)), renames);
 }

@@ -39,7 +39,7 @@ export interface ShrinkReport extends Anomaly {
   readonly config: string;
   /** Its HTML report, relative to `run`; absent if nothing was removed, or the budget ran out. */
   readonly report?: string;
-  /** Shell command that runs it from any folder. */
+  /** Shell command that runs it in any checkout of the project. */
   readonly command: string;
 }
 

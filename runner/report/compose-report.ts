@@ -35,8 +35,11 @@ import { composeSequence, memoryEvents, operationEvents } from './compose-sequen
 import { markPanics } from './mark-panics.ts';
 import { sampleLogs } from './sample-logs.ts';
 
-/** Matches an absolute path to a plan, or to a user-defined case or nemesis. */
-const NAMES_A_FILE = /(?:[ =,]|processes:)'?\//;
+/** Where a command works, by the paths in it. */
+function scopeOf(command: string): string {
+  if (/[ =,]'?\.\.?\/|--plan=[^/]/.test(command)) return 'in this project';
+  return /(?:[ =,]|processes:)'?\//.test(command) ? 'in any folder' : 'on any machine';
+}
 
 /**
  * Commands for investigating a run. Of a run on real servers, only the findings can be replayed.
@@ -50,9 +53,7 @@ function nextCommands(
 ) {
   // Only the program that defined such a case can run it again.
   if (isInProgram(options.case)) return [];
-  const where = NAMES_A_FILE.test(replay) ? 'in any folder' : 'on any machine';
-  const again = { purpose: `Run it ${where}`, command: replay };
-
+  const again = { purpose: `Run it ${scopeOf(replay)}`, command: replay };
   const step = (purpose: string, words: string) => ({ purpose, command: `npx wavetank ${words}` });
   const folder = quoted(paths.folder);
   if (options.target !== undefined) {

@@ -5,6 +5,7 @@ import type { RunReport } from '../../reports/model/run-report.ts';
 import { DEFECT_EVIDENCE, QUICK_DEFECTS } from '../../testing/defect-evidence.ts';
 import { reportInMemory, retracedInMemory } from '../../testing/failure-in-memory.ts';
 import { checkScript } from '../../testing/ledger-notation.ts';
+import { resolveOptions } from '../settings/options.ts';
 import { composeHeadline } from './compose-headline.ts';
 
 /** `npm run test:evidence` runs every recipe in full. */
@@ -31,6 +32,29 @@ function valuesOf(key: string): string[] {
   return values.filter((value) => value !== 'NULL');
 }
 
+/** Statements, locks and commits that a diagram has more than once, under any name. */
+function drawnTwice(sequence: RunReport['sequence']): string[] {
+  const events = (sequence?.whole ?? sequence)?.events ?? [];
+  const drawn = events
+    .filter(({ kind }) => ['operation', 'statement', 'lock', 'commit'].includes(kind))
+    .map(
+      ({ atUs, lane, text, transaction = '' }) =>
+        `${atUs} ${lane} ${text.replace(transaction, '')}`,
+    );
+  return drawn.filter((event, at) => drawn.indexOf(event) !== at);
+}
+
+test('a transaction that commits below its own read is drawn once, with both roles', async () => {
+  const settings = { runTimeUs: 1e6, nemeses: [], concurrency: 1, bugs: ['txn.commitsAtStart'] };
+  const options = resolveOptions('list-append', settings, () => '1');
+  const { headline, sequence } = await retracedInMemory(options, await reportInMemory(options));
+  expect(headline?.evidence?.transactions).toMatchObject([
+    { name: 'T1', role: 'prewrote the key, and itself had already read the region' },
+  ]);
+  expect(drawnTwice(sequence)).toEqual([]);
+  expect(JSON.stringify(sequence)).not.toContain('T2');
+});
+
 test('the evidence of every recipe is specified', () => {
   expect(Object.keys(DEFECT_EVIDENCE).sort()).toEqual(
     MUTANT_RECIPES.map(({ bugs }) => bugs[0]).sort(),
@@ -49,6 +73,9 @@ test.each(RECIPES.map((recipe) => [recipe.bugs[0], recipe] as const))(
     expect(JSON.stringify(headline)).not.toContain('[object Object]');
     expect(JSON.stringify([headline, sequence])).not.toContain(bug);
     expect(sequence?.events.filter(({ violating }) => violating)).toHaveLength(1);
+    expect(drawnTwice(sequence)).toEqual([]);
+    const starts = transactions.flatMap(({ startTs }) => startTs ?? []);
+    expect(starts).toEqual([...new Set(starts)]);
     // The transactions of the final audit have no statements that a replay could show.
     if (retraced === undefined || keys[0]?.startsWith('audit(')) return;
     // The replay is an independent witness: it finds these transactions, and they use these keys.

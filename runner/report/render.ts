@@ -6,7 +6,7 @@ import type { RunReport } from '../../reports/model/run-report.ts';
 import type { ShrunkRun } from '../../reports/page-data.ts';
 import { writeFindings } from '../store/finding-files.ts';
 import { FILES, type RunFolder } from '../store/run-folder.ts';
-import { readShrinkReport } from '../store/shrunk-files.ts';
+import { readShrinkReport, shrunkPaths } from '../store/shrunk-files.ts';
 import { StoreError } from '../store/store-error.ts';
 import { contributionRow } from './contribution-row.ts';
 import { filesOf } from './run-files.ts';
@@ -32,7 +32,7 @@ export function render(folder: RunFolder, given: RunReport): RunReport {
   if (warnings.length === 0) return report;
   const degraded = withExistingPage(folder, { ...report, summary: { ...summary, warnings } });
   folder.write(FILES.report, JSON.stringify(degraded));
-  folder.writeJson(FILES.run, { ...folder.readRecord(), summary: degraded.summary });
+  folder.writeRecord({ ...folder.readRecord(), summary: degraded.summary });
   return degraded;
 }
 
@@ -73,5 +73,7 @@ export function pageOf(folder: RunFolder, report: RunReport, willHaveJunit = fal
 /** The smallest run with the same failure, if the run was shrunk. */
 function shrunkRun({ path }: RunFolder): ShrunkRun | undefined {
   const found = readShrinkReport(path);
-  return found && { ...found, words: found.contributions.map(contributionRow) };
+  return (
+    found && { ...found, ...shrunkPaths(path), words: found.contributions.map(contributionRow) }
+  );
 }

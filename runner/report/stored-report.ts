@@ -6,8 +6,9 @@ import { UsageError } from '../../base/usage-error.ts';
 import { compose } from '../../checker/checker.ts';
 import type { Headline, NextCommand, RunReport } from '../../reports/model/run-report.ts';
 import { textOf } from '../../rules/catalogue/index.ts';
+import { isCodeFile } from '../settings/case-name.ts';
 import { FILE_LIMITS, readExactly } from '../settings/read-text.ts';
-import { quoted } from '../settings/replay-command.ts';
+import { quoted, replayCommand } from '../settings/replay-command.ts';
 import { FILES, RunFolder } from '../store/run-folder.ts';
 import { finalReport, readRunStatus } from '../store/run-status.ts';
 import { TRACE_VERSION } from '../store/version.ts';
@@ -85,9 +86,20 @@ function commandsIn(folder: string, saved: SavedReport): NextCommand[] {
   const { runDir } = saved.summary;
   const { commands = [{ purpose: 'Run it again', command: saved.replayCommand }] } = saved;
   return commands.map(({ purpose, command }) => {
+    if (command === saved.replayCommand) return { purpose, command: fromHere(folder, command) };
     const suffix = ['@failure', ''].find((end) => command.endsWith(` ${quoted(runDir + end)}`));
     if (suffix === undefined) return { purpose, command };
     const start = command.slice(0, -quoted(runDir + suffix).length);
     return { purpose, command: start + quoted(folder + suffix) };
   });
+}
+
+/** The command that starts the run again, with the paths that its case and its plan have now. */
+function fromHere(path: string, command: string): string {
+  const folder = new RunFolder(path);
+  if (!existsSync(folder.file(FILES.run))) return command;
+  const { options, state } = readRunStatus(folder);
+  const namesFiles = isCodeFile(options.case) || options.plan !== undefined;
+  const isMovable = namesFiles && options.target === undefined && state !== 'running';
+  return isMovable ? replayCommand(options, folder.file(FILES.plan)) : command;
 }

@@ -15,8 +15,10 @@ import {
   topologyFor,
   without,
 } from '../settings/options.ts';
+import { findSource } from '../settings/project-path.ts';
 import { FILE_LIMITS, isThere, readText } from '../settings/read-text.ts';
 import { SETTINGS, type SettingName, type Settings, setAmong } from '../settings/settings.ts';
+import { isShrunkConfig } from '../store/shrunk-files.ts';
 import { DEFAULT_CASE, type RunFlags } from './common-flags.ts';
 import { parseSettings, type RawFlags } from './parse-flags.ts';
 import { withLength } from './run-length-flags.ts';
@@ -87,7 +89,9 @@ export async function readConfig(config: string | false | undefined): Promise<Fi
   if (file === false) return { settings: {} };
   // Schemas take a tenth of a start, and are loaded when there is a file to check.
   const { parseConfig } = await import('../settings/config.ts');
-  return parseConfig(file, readText('--config', file));
+  const read = parseConfig(file, readText('--config', file));
+  if (read.case === undefined || !isCodeFile(read.case) || !isShrunkConfig(file)) return read;
+  return { ...read, case: findSource(read.case, dirname(file)) };
 }
 
 export type OutFlags = RawFlags & { readonly config?: string | false };

@@ -69,7 +69,7 @@ export async function checkPartialRun(folder: RunFolder): Promise<RunReport | un
  */
 function save(folder: RunFolder, report: RunReport, options: RunOptions, plan?: Plan): RunReport {
   try {
-    folder.writeJson(FILES.run, {
+    folder.writeRecord({
       ...folder.readRecord(),
       options,
       summary: report.summary,

@@ -16,7 +16,7 @@ import { RunMarker } from '../store/run-marker.ts';
 import { StoreError } from '../store/store-error.ts';
 import { versions } from '../store/version.ts';
 import { LiveReport } from './live-report.ts';
-import { type Given, type Loaded, loadDefinitions } from './load-definitions.ts';
+import { type Given, kindOf, type Loaded, loadDefinitions } from './load-definitions.ts';
 import { type RunControl, RunObserver } from './run-observer.ts';
 
 /**
@@ -89,7 +89,7 @@ export async function run(request: RunRequest): Promise<RunReport> {
   const folder = RunFolder.create(request.out, record.options, record.startedAt);
   const marker = new RunMarker(folder);
   try {
-    folder.writeJson(FILES.run, record);
+    folder.writeRecord(record);
     return await runInFolder(request, { loaded, record, folder, marker, startedMs });
   } finally {
     marker.remove();
@@ -144,7 +144,7 @@ async function runInFolder(request: RunRequest, started: Started): Promise<RunRe
   const report = await reportOf(result);
   marker.releaseSpace();
   if (input.generator) await write(() => folder.write(FILES.plan, writePlan(result.plan)));
-  await write(() => folder.writeJson(FILES.run, { ...record, summary: report.summary }));
+  await write(() => folder.writeRecord({ ...record, summary: report.summary }));
   request.onVerdict?.(report.summary);
   if (request.discardsValid && report.summary.verdict === 'valid') {
     return withExistingPage(folder, report);
@@ -159,7 +159,7 @@ async function runInFolder(request: RunRequest, started: Started): Promise<RunRe
   const explained = await explain(report, { ...loaded, options: record.options }, request);
   if (explained === undefined) return saved;
   await write(() =>
-    folder.writeJson(FILES.run, { ...folder.readRecord(), summary: explained.summary }),
+    folder.writeRecord({ ...folder.readRecord(), summary: explained.summary }),
   );
   return save(explained);
 }
@@ -174,7 +174,7 @@ async function explain(
 ): Promise<RunReport | undefined> {
   const { target } = loaded.options;
   if (target === undefined) {
-    const traced = await retraceFailure(report, loaded, request);
+    const traced = await retraceFailure(report, loaded.options, request);
     const summary = { ...report.summary, ...(traced?.headline && { headline: traced.headline }) };
     return traced && { ...report, ...traced, summary };
   }
@@ -195,7 +195,7 @@ function isInterrupted(request: RunRequest): boolean {
 /** Replays a failed run to trace the events that led to its violation, within a time limit. */
 async function retraceFailure(
   report: RunReport,
-  { options, kind }: Loaded,
+  options: RunOptions,
   request: RunRequest,
 ): ReturnType<typeof retrace> {
   const { progress, isBrief = false } = request;
@@ -216,7 +216,9 @@ async function retraceFailure(
   const untilMs =
     performance.now() + Math.max(RETRACE_MS, isSymptom ? SYMPTOM_FACTOR * neededMs : 0);
   const isOver = (): boolean => stopping() || performance.now() > untilMs;
-  return retrace({ options, kind, failure, stopping: isOver }, drain);
+  // Loaded again, to reset the variables of a user's case.
+  const kind = await kindOf(options.case, request.given?.definition).catch(() => undefined);
+  return kind && retrace({ options, kind, failure, stopping: isOver }, drain);
 }
 
 /** Wraps the writes of a finished run. For an invalid run, the first error is only reported. */

@@ -4,23 +4,25 @@ import { formatByteSize } from '../../cluster/shared/byte-size.ts';
 import { defaultsFor } from './defaults.ts';
 import { formatDuration } from './duration.ts';
 import { type RunOptions, SIMULATION_SETTINGS } from './options.ts';
+import { portable, portablePath } from './project-path.ts';
 import { isOpenEnded, OPEN_ENDED_US } from './run-length.ts';
 import { formatScale } from './scalar.ts';
 import { SETTING_LIST, type SettingName, type Settings } from './settings.ts';
 
 /**
- * The shell command that repeats a run in any folder, with only the package installed: the seed,
- * every option that is not at its default, and no configuration file.
+ * The shell command that repeats a run in any checkout of the project: the seed, every option that
+ * is not at its default, and no configuration file.
  *
  * @param planFile path of the plan, for a run whose plan was given by hand
  */
-export function replayCommand(options: RunOptions, planFile: string): string {
+export function replayCommand(given: RunOptions, planFile: string): string {
+  const options = portable(given);
   const flags = changedSettings(options).map(
     ({ name, flag, value }) => `--${flag}=${inAnyFolder(name, value)}`,
   );
   const { stopAtUs } = options;
   if (stopAtUs !== undefined) flags.push(`--stop-at=${formatDuration(stopAtUs)}`);
-  const plan = options.plan === undefined ? [] : [`--plan=${resolve(planFile)}`];
+  const plan = options.plan === undefined ? [] : [`--plan=${portablePath(planFile)}`];
   const words = ['npx', 'wavetank', 'run', options.case, ...flags, ...plan, '--no-config'];
   return words.map(quoted).join(' ');
 }

@@ -1,5 +1,6 @@
 import { SECOND_US } from '../../base/time-units.ts';
 import { ISOLATION_LEVELS, PRIMARY_KEYS, READ_LOCKS, VERIFY_FROM } from '../../cases/index.ts';
+import { TXN_MODES } from '../../cases/txn-mode.ts';
 import { PROFILE_NAMES } from '../../cluster/shared/profiles.ts';
 import { NEMESIS_MODES } from '../../nemesis/plan.ts';
 import { ownAddress } from './address.ts';
@@ -255,7 +256,7 @@ export const SETTINGS = {
     durationOf(0),
     'maximum pause of a client before a statement; one statement in sixteen is delayed',
   ),
-  txnMode: one('ledger.txn-mode', oneOf(['pessimistic', 'optimistic']), 'transaction mode'),
+  txnMode: one('ledger.txn-mode', oneOf(TXN_MODES), 'transaction mode; mixed: both at once'),
   primaryKey: one(
     'ledger.primary-key',
     oneOf(PRIMARY_KEYS),

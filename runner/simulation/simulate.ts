@@ -2,6 +2,7 @@ import { SECOND_US } from '../../base/time-units.ts';
 import { clockMs } from '../../base/virtual-time.ts';
 import type { CaseContext } from '../../cases/case.ts';
 import { Deadline } from '../../cases/deadline.ts';
+import { LivenessClock } from '../../cases/liveness-clock.ts';
 import type { CheckResult } from '../../checker/checker.ts';
 import { messageOf } from '../../checker/error-message.ts';
 import type { Op, Origin } from '../../checker/history.ts';
@@ -372,6 +373,7 @@ class Simulation {
       history: { record: (op, origin) => this.record({ index: this.operations++, ...op }, origin) },
       sleepUs: (us) => cluster.sleep(us),
       nowUs: () => cluster.nowUs(),
+      liveness: new LivenessClock(),
       isVirtual: cluster.isVirtual === true,
       simulatedSql: this.input.simulatedSql,
       server: this.input.server,

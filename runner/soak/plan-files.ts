@@ -38,7 +38,7 @@ export function sourceRenames(there: SoakPlan, here: SoakPlan): Renames {
   return new Map(filesOf(there).map((file, i) => [file, local[i] ?? file]));
 }
 
-function withFiles(plan: SoakPlan, rename: (file: string) => string): SoakPlan {
+export function withFiles(plan: SoakPlan, rename: (file: string) => string): SoakPlan {
   const name = (each: string): string => (isCodeFile(each) ? rename(each) : each);
   const { pins } = plan.swarm;
   const nemeses = pins.nemeses?.map(name);

@@ -11,7 +11,7 @@ import { formatDuration } from '../settings/duration.ts';
 import { quoted } from '../settings/replay-command.ts';
 import { EXIT } from '../store/exit-code.ts';
 import { FILES } from '../store/run-folder.ts';
-import { readShrinkReport } from '../store/shrunk-files.ts';
+import { readShrinkReport, shrunkPaths } from '../store/shrunk-files.ts';
 import type { Reach, SeedResult } from './results-log.ts';
 import type { SoakEnd, SoakEnding } from './soak.ts';
 import { coverageOfSoak, type SoakCoverage } from './soak-coverage.ts';
@@ -344,8 +344,7 @@ function smallestOf(runDir: string): Pick<FailureGroup, 'smallest'> {
   const shrunk = readShrinkReport(runDir);
   if (shrunk === undefined) return {};
   const { after, contributions, noReturn } = shrunk;
-  // With the folder as it was given, the command also works in a download from CI.
-  const command = shrunk.command.replaceAll(resolve(runDir), () => runDir);
+  const { command } = shrunkPaths(runDir);
   return {
     smallest: { after, command, contributions, ...(noReturn === undefined ? {} : { noReturn }) },
   };

@@ -1,8 +1,9 @@
 import { existsSync, readFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { join, resolve, sep } from 'node:path';
 import type { Plan } from '../../nemesis/plan.ts';
 import type { ShrinkReport } from '../../reports/model/shrink-report.ts';
 import type { RunOptions } from '../settings/options.ts';
+import { portable, portablePath } from '../settings/project-path.ts';
 import { quoted } from '../settings/replay-command.ts';
 import { writeConfig, writePlan } from '../settings/write-yaml.ts';
 import { makeFolder } from './make-folder.ts';
@@ -24,10 +25,22 @@ export function shrunkFolder(runDir: string): string {
 /** Writes the plan and the configuration of a shrunk run. */
 export function writeShrunkRun(runDir: string, options: RunOptions & { plan: Plan }): ShrunkPaths {
   const folder = resolve(runDir, SHRUNK);
-  const [plan, config] = [join(folder, FILES.plan), join(folder, FILES.config)];
+  const paths = shrunkPaths(runDir);
   StoreError.guard(folder, () => makeFolder(folder));
-  replaceFile(plan, writePlan(options.plan));
-  replaceFile(config, writeConfig(options));
+  replaceFile(paths.plan, writePlan(options.plan));
+  replaceFile(paths.config, writeConfig(portable(options)));
+  return paths;
+}
+
+/** Whether a configuration file is that of a shrunk run. */
+export function isShrunkConfig(file: string): boolean {
+  return resolve(file).endsWith(join(sep, SHRUNK, FILES.config));
+}
+
+/** The paths from here, which differ from the saved ones if the run was moved. */
+export function shrunkPaths(runDir: string): ShrunkPaths {
+  const plan = portablePath(join(runDir, SHRUNK, FILES.plan));
+  const config = portablePath(join(runDir, SHRUNK, FILES.config));
   const words = ['npx', 'wavetank', 'run', `--config=${config}`, `--plan=${plan}`];
   return { plan, config, command: words.map(quoted).join(' ') };
 }

@@ -38,7 +38,7 @@ export interface Recording {
 }
 
 /** Arranges the statements, store requests and row states of the operations in time order. */
-export function composeSteps(recording: Recording): Retraced {
+export function composeSteps(recording: Recording, most = STEPS): Retraced {
   const { traces, truth, endUs } = recording;
   const rows = traces.flatMap(requestsOf).flatMap(keysOf).filter(isRow);
   const keys = [...new Map(rows.map((key) => [key.encoded, key])).values()].slice(0, ROWS);
@@ -50,7 +50,7 @@ export function composeSteps(recording: Recording): Retraced {
   return {
     ops: traces.flatMap(({ op }) => op?.index ?? []),
     rows: keys.map(nameOfKey),
-    steps: steps.slice(-STEPS).map(({ trace, statement }) => {
+    steps: steps.slice(-most).map(({ trace, statement }) => {
       const { atUs: untilUs = endUs, outcome, text = 'no response yet' } = endOf(statement) ?? {};
       return {
         who: whoOf(trace),

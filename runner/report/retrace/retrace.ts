@@ -18,6 +18,7 @@ import type { Evidence } from '../../../rules/evidence.ts';
 import { type Message, say } from '../../../rules/message.ts';
 import { render } from '../../../rules/render.ts';
 import type { Violation } from '../../../rules/violation.ts';
+import { isForeign } from '../../settings/case-name.ts';
 import type { RunOptions } from '../../settings/options.ts';
 import { assemble } from '../../simulation/assemble.ts';
 import { withCircumstance } from '../../simulation/circumstance.ts';
@@ -26,11 +27,13 @@ import { UNWATCHED } from '../../simulation/simulation.ts';
 import { composeSequence } from '../compose-sequence.ts';
 import { composeSteps } from './compose-steps.ts';
 import type { TracedCause } from './diagnosis.ts';
+import { distinctTransactions } from './distinct-transactions.ts';
 import { explain } from './explain.ts';
 import { CauseFinder } from './find-cause.ts';
 import { followWait } from './follow-wait.ts';
 import { leaderEvents, nodeEvents } from './node-events.ts';
 import { type NamedTrace, Recorder } from './recorder.ts';
+import { SURROUNDING_STEPS, Surroundings } from './surroundings.ts';
 import { transactionEvents } from './transaction-events.ts';
 
 /** More omitted events than this are the retries of a long wait, which nobody reads. */
@@ -42,7 +45,10 @@ const AFTER_US = 200_000;
 const THOROUGH_US = 60_000_000;
 
 /** The part of a report that a replay starts from. */
-export type Failure = Pick<RunReport, 'nodes' | 'faults' | 'keyOperations' | 'memory'> & {
+export type Failure = Pick<
+  RunReport,
+  'summary' | 'nodes' | 'faults' | 'keyOperations' | 'memory'
+> & {
   readonly headline: Headline & { readonly evidence: Evidence };
   readonly message: Message;
   /** When the violation was seen. */
@@ -79,18 +85,26 @@ export async function retrace(
   const culprit = worst?.isCulprit === true ? worst : undefined;
   const { cluster, ...input } = assemble(options, UNWATCHED, drain, kind);
   if (culprit === undefined) cluster.checkEveryResponse(failure.atUs - THOROUGH_US);
+  const surroundings = isForeign(options.case)
+    ? new Surroundings(failure.summary, failure.atUs)
+    : undefined;
   // The memory trackers have already recorded such a statement; only its plan is missing.
-  const tracer = culprit === undefined ? new Tracer(cluster, failure) : undefined;
-  const operation = (op: Op, origin?: Origin): void => tracer?.completed(op, origin);
+  const tracer = culprit === undefined ? new Tracer(cluster, failure, surroundings) : undefined;
+  let hasDiverged = false;
+  const operation = (op: Op, origin?: Origin): void => {
+    hasDiverged ||= differsFromSaved(op, failure);
+    tracer?.completed(op, origin);
+  };
   const ends = failure.keyOperations
     .filter(({ op }) => isNamed(op, failure))
     .map(({ op }) => op.completedAtUs);
-  const haltUs = (culprit?.endedUs ?? Math.max(failure.atUs, ...ends)) + AFTER_US;
+  const haltUs =
+    (culprit?.endedUs ?? Math.max(surroundings?.untilUs ?? failure.atUs, ...ends)) + AFTER_US;
   const observer = { ...UNWATCHED, operation, stopping };
   await simulate({ ...input, cluster, observer, haltUs }).catch((error) => {
     if (!(error instanceof Halted)) throw error;
   });
-  if (stopping()) return undefined;
+  if (stopping() || hasDiverged) return undefined;
   const earlier = tracer && earlierFailure(failure, cluster.collector.violations);
   if (earlier !== undefined) {
     cluster.stop();
@@ -119,6 +133,12 @@ function earlierFailure(failure: Failure, violations: readonly Violation[]): Fai
   return { ...failure, headline: { ...failure.headline, sentence, evidence }, message, atUs };
 }
 
+/** The replay of a case that is not deterministic would show the statements of another run. */
+function differsFromSaved(op: Op, { keyOperations }: Failure): boolean {
+  const saved = keyOperations.find((one) => one.op.index === op.index);
+  return saved !== undefined && JSON.stringify(saved.op) !== JSON.stringify(op);
+}
+
 function isNamed({ index }: Op, { headline }: Failure): boolean {
   return headline.evidence.transactions?.some(({ op }) => op === index) === true;
 }
@@ -132,6 +152,7 @@ class Tracer {
   constructor(
     private readonly cluster: LoadableCluster,
     private readonly failure: Failure,
+    private readonly surroundings: Surroundings | undefined,
   ) {
     const {
       headline: { evidence },
@@ -149,6 +170,7 @@ class Tracer {
       keyOperations,
     } = this.failure;
     const trace = this.recorder.completed(op, origin);
+    this.surroundings?.add(trace);
     const [link] = evidence.wait ?? [];
     if (link === undefined) this.causes.completed(op, trace);
     else if (
@@ -166,11 +188,13 @@ class Tracer {
     const { cluster, recorder, failure } = this;
     const involved = recorder.involved();
     const diagnosis = this.wait ?? this.causes.diagnosis(involved);
-    const traces = diagnosis?.traces ?? involved;
-    const headline = diagnosis
+    const stated = diagnosis
       ? diagnosed(failure.headline, diagnosis)
-      : withServer(failure, traces);
-    const { evidence } = headline;
+      : withServer(failure, involved);
+    const { traces, evidence } = distinctTransactions(
+      diagnosis?.traces ?? involved,
+      stated.evidence,
+    );
     const recording = {
       traces,
       related: recorder.related,
@@ -187,7 +211,11 @@ class Tracer {
     const long = omitted > 0 && omitted <= OMITTED_MAX ? diagramOf(all()) : undefined;
     const whole = long && { whole: long.whole ?? long };
     const sequence = { ...short, omitted: short.omitted + omitted, ...whole };
-    return { headline, retraced: composeSteps(recording), sequence };
+    const around = this.surroundings?.around(traces);
+    const retraced = around
+      ? composeSteps({ ...recording, traces: around }, SURROUNDING_STEPS)
+      : composeSteps(recording);
+    return { headline: { ...stated, evidence }, retraced, sequence };
   }
 }
 

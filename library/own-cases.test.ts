@@ -1,0 +1,80 @@
+import { equal } from 'node:assert';
+import { expect, test } from 'vitest';
+import { type CaseDefinition, type Session, simulate, UnexpectedAnswer } from './index.ts';
+
+type Perform = (session: Session, coin: number) => Promise<unknown>;
+
+function simulated(perform: Perform, more: Partial<CaseDefinition> = {}) {
+  const definition: CaseDefinition = {
+    name: 'mine',
+    summary: '',
+    concurrency: 4,
+    tables: ['CREATE TABLE t (id INT PRIMARY KEY, n INT)', 'INSERT INTO t VALUES (0, 0), (1, 0)'],
+    client: (random) => () => ({
+      f: 'add',
+      value: null,
+      perform: (session) => perform(session, random.nextInt(2)),
+    }),
+    rules: { holds: () => undefined },
+    ...more,
+  };
+  return simulate({ case: definition, seed: 1, runTime: '200ms', nemesis: [] });
+}
+
+const ADD = 'UPDATE t SET n = n + 1 WHERE id = 1';
+
+test('a deadlock that the case catches is not a lost transaction', async () => {
+  const { verdict, history } = await simulated(async (session, first) => {
+    const add = (id: number) => session.execute('UPDATE t SET n = n + 1 WHERE id = ?', [id]);
+    await add(first);
+    return add(1 - first).then(
+      () => 'crossed',
+      () => 'victim',
+    );
+  });
+  expect(verdict).toBe('valid');
+  const claims = (value: string) =>
+    new Set(history.filter((op) => op.value === value).map((op) => 'startTs' in op));
+  expect([claims('crossed'), claims('victim')]).toEqual([new Set([true]), new Set([false])]);
+});
+
+test.each([
+  ['rolls back', [ADD, 'ROLLBACK'], 'fail'],
+  ['rolls back to a savepoint', ['SAVEPOINT s', ADD, 'ROLLBACK TO s'], 'fail'],
+  ['writes after its rollback', [ADD, 'ROLLBACK', ADD], 'info'],
+  ['commits', [ADD, '/* early */ COMMIT'], 'info'],
+  ['begins again', [ADD, 'BEGIN'], 'info'],
+])('the cluster is not blamed if an operation %s', async (_, statements, outcome) => {
+  const { cause, history } = await simulated(async (session, coin) => {
+    for (const sql of statements) await session.execute(sql);
+    if (coin === 1) throw new UnexpectedAnswer('declined');
+  });
+  expect(cause).toBe('');
+  expect(history.find(({ error }) => error === 'declined')?.outcome).toBe(outcome);
+});
+
+test.each([
+  ['sleeps with a lock for longer than the liveness bound', [ADD, 'SELECT SLEEP(130)']],
+  ['can succeed only once', ['INSERT INTO t VALUES (2, 0)']],
+])('an operation that %s is no lack of progress', async (_, statements) => {
+  const perform: Perform = async (session) => {
+    for (const sql of statements) await session.execute(sql);
+  };
+  expect(await simulated(perform, { concurrency: 2 })).toMatchObject({ cause: '' });
+});
+
+test('a final read with wrong SQL makes the run unknown', async () => {
+  const perform = (session: Session) => session.execute('SELECT m FROM t');
+  const finalReads = [{ f: 'add', value: null, perform }];
+  expect(await simulated((session) => session.execute(ADD), { finalReads })).toMatchObject({
+    verdict: 'unknown',
+    cause: expect.stringMatching(/^a final read was rejected: 1054 /),
+  });
+});
+
+test('an assertion that fails in an operation is a violation', async () => {
+  expect(await simulated(async (_, coin) => equal(coin, 0, 'tails'))).toMatchObject({
+    verdict: 'invalid',
+    cause: expect.stringMatching(/^an assertion failed: tails, at own-cases\.test\.ts:/),
+  });
+});
