@@ -40,4 +40,6 @@ export interface Origin {
 /** Receives the operations of a history. The runner streams them to disk; tests keep them. */
 export interface HistorySink {
   record(op: Omit<Op, 'index'>, origin?: Origin): void;
+  /** An operation of the workload begins (1) or ends (-1). */
+  inFlight?(change: 1 | -1): void;
 }

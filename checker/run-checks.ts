@@ -47,7 +47,9 @@ export const INVARIANT_CHECK = defineCheck(
 
 export const FAULT_CHECKS: readonly Check<readonly FaultRecord[]>[] = [
   defineCheck('faults.took-effect', (findings, faults) => {
-    const injected = faults.filter(({ tookEffect, crowdedOut }) => tookEffect || !crowdedOut);
+    const injected = faults.filter(
+      ({ tookEffect, crowdedOut, wasIdle }) => tookEffect || !(crowdedOut || wasIdle),
+    );
     const failed = injected.find(({ tookEffect }) => !tookEffect);
     reportFault(findings, failed);
     findings.skipped['faults.took-effect'] += faults.length - injected.length;

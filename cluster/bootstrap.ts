@@ -15,7 +15,7 @@ const FIRST_REGION = 1;
 export function bootstrapCluster(
   stores: ReadonlyMap<number, StoreStorage>,
   members: Iterable<RegionStorage>,
-  ranges: readonly FirstRange[] = [{ startKey: '', endKey: '', stores: firstOf(stores) }],
+  ranges: readonly FirstRange[] = oneRange(stores, MAX_REPLICAS),
 ): void {
   let id = FIRST_REGION;
   for (const { startKey, endKey, stores: nodes } of ranges) {
@@ -41,6 +41,10 @@ export interface FirstRange {
   readonly stores: readonly number[];
 }
 
-function firstOf(stores: ReadonlyMap<number, StoreStorage>): number[] {
-  return [...stores.keys()].slice(0, MAX_REPLICAS);
+/** All keys, on the first stores. */
+export function oneRange(
+  stores: ReadonlyMap<number, StoreStorage>,
+  replicas: number,
+): FirstRange[] {
+  return [{ startKey: '', endKey: '', stores: [...stores.keys()].slice(0, replicas) }];
 }

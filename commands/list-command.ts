@@ -23,6 +23,7 @@ import { soaksOf } from '../runner/soak/find-run.ts';
 import { readStore } from '../runner/soak/read-store.ts';
 import { EXIT } from '../runner/store/exit-code.ts';
 import { LIST_KINDS, type ListKind } from './list-kinds.ts';
+import { terminal } from './shared/output.ts';
 
 type Row = readonly string[];
 
@@ -45,7 +46,9 @@ const FORMER_KINDS: ReadonlyMap<string, ListKind> = new Map([
   ['profiles', 'versions'],
 ]);
 
+/** Without a terminal. */
 const CAUSE_SHOWN = 70;
+const GAP = '  ';
 
 /** `wavetank list`: names and one line about each. */
 export async function listCommand(given: string | undefined, flags: OutFlags): Promise<number> {
@@ -58,22 +61,31 @@ export async function listCommand(given: string | undefined, flags: OutFlags): P
   return EXIT.valid;
 }
 
-function aligned(rows: readonly Row[]): string {
-  const widths = (rows[0] ?? []).map((_, column) =>
+function widthsOf(rows: readonly Row[]): number[] {
+  return (rows[0] ?? []).map((_, column) =>
     rows.reduce((widest, row) => Math.max(widest, row[column]?.length ?? 0), 0),
   );
+}
+
+function aligned(rows: readonly Row[]): string {
+  const widths = widthsOf(rows);
   const padded = (row: Row): string[] => row.map((cell, i) => cell.padEnd(widths[i] ?? 0));
-  return rows.map((row) => `${padded(row).join('  ').trimEnd()}\n`).join('');
+  return rows.map((row) => `${padded(row).join(GAP).trimEnd()}\n`).join('');
 }
 
 function runRows(out: string): Row[] {
   const { runs } = readStore(out, soaksOf(out));
   if (runs.length === 0) warn(`no runs in ${out}/`);
-  return runs.map(({ name, verdict, case: caseName, soak, cause }) =>
-    [name, verdict, joined([caseName, soak], ' in soak '), shortened(cause, CAUSE_SHOWN)].map(
-      oneLine,
-    ),
+  const labels = runs.map(({ name, verdict, case: caseName, soak }) =>
+    [name, verdict, joined([caseName, soak], ' in soak ')].map(oneLine),
   );
+  const used = widthsOf(labels).reduce((sum, width) => sum + width + GAP.length, 0);
+  const { columns = used + CAUSE_SHOWN } = terminal();
+  const room = columns - used;
+  return runs.map(({ cause }, at) => [
+    ...(labels[at] ?? []),
+    room > 1 ? shortened(oneLine(cause), room) : '',
+  ]);
 }
 
 function nemesisRow({ name, origin, summary, leastPd }: Nemesis): Row {

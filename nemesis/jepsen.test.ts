@@ -29,3 +29,11 @@ test.each([
     expect.stringMatching(expected),
   ]);
 });
+
+test('in a ring every node reaches a majority, and no two the same one', () => {
+  const reached = faultsOf('partition-ring').map(({ parameters: { from } = {} }) =>
+    topology.nodes.map(({ name }) => name).filter((name) => !String(from).includes(name)),
+  );
+  expect(reached.map(({ length }) => length)).toEqual(Array(8).fill(5));
+  expect(new Set(reached.map(String)).size).toBe(8);
+});

@@ -3,8 +3,8 @@
  * Wavetank's durations. A soak does not choose among them, because the other nemeses cover them.
  */
 
-import type { Nemesis, NemesisEntry } from './nemesis.ts';
-import { roundOf } from './round.ts';
+import type { Nemesis, NemesisEntry, Occasion } from './nemesis.ts';
+import { type FaultSpec, roundOf } from './round.ts';
 import { nodesOfKind, oneOf, someOf, type TargetKind } from './targets.ts';
 import { TIPOCKET_NEMESES } from './tipocket.ts';
 
@@ -39,6 +39,10 @@ const ENTRIES: Readonly<Record<string, NemesisEntry>> = {
   'pause-kv': onComponent('pause', 'tikv', 'TiKV store'),
   'pause-pd': onComponent('pause', 'pd', 'PD member'),
   ...PARTITIONS,
+  'partition-ring': {
+    summary: 'each node reaches only its neighbours on a ring, a majority, for 60 to 179 s',
+    generate: (occasion) => roundOf(occasion, ringOf(occasion)),
+  },
   partition: anyOf(PARTITIONS),
   ...SCHEDULERS,
   schedules: anyOf(SCHEDULERS),
@@ -71,6 +75,22 @@ function onComponent(fault: 'kill' | 'pause', kind: TargetKind, noun: string): N
       return roundOf(occasion, [{ fault, target: name }]);
     },
   };
+}
+
+/** Every node sees a majority, and no two see the same one. */
+function ringOf({ random, topology }: Occasion): FaultSpec[] {
+  const ring = someOf(random, topology.nodes, topology.nodes.length).map(({ name }) => name);
+  const cut = (target: string, far: readonly string[]): FaultSpec => ({
+    ...partitionOf(target),
+    parameters: { direction: 'both', from: far.join(',') },
+  });
+  const [first = '', ...others] = ring;
+  if (ring.length < 3) return [partitionOf(first)];
+  // Three nodes are all neighbours, so their ring is opened.
+  if (ring.length === 3) return [cut(first, others.slice(1))];
+  const reach = Math.ceil(Math.floor(ring.length / 2) / 2);
+  const twice = [...ring, ...ring];
+  return ring.map((name, at) => cut(name, twice.slice(at + reach + 1, at + ring.length - reach)));
 }
 
 function partitionOf(target: string) {

@@ -3,6 +3,7 @@ import type { UncheckedFault } from './fault.ts';
 import { FAULT_KINDS, type FaultKind, isFaultName, unknownFault } from './fault-kinds.ts';
 import type { Topology } from './targets.ts';
 import { isAimed, isTriggerEvent, THERE, TRIGGER_EVENTS } from './trigger-events.ts';
+import { isRandomNode } from './templates.ts';
 
 /** Why a plan cannot be executed; `index` is the position of the fault in the plan. */
 export interface PlanProblem {
@@ -70,7 +71,7 @@ function checkKind(planned: UncheckedFault, kind: FaultKind, topology: Topology,
   if (names.length === 0) {
     report('target', `${fault} needs ${kind.target.expected}, and this run has none`);
   } else if (unknown !== undefined && !canAim(planned, names)) {
-    const noNode = `no node "${unknown}", expected one of ${names.join(', ')}`;
+    const noNode = isRandomNode(unknown) ? `no node is left for ${unknown}: ${fault} needs ${kind.target.expected}, each only once` : `no node "${unknown}", expected one of ${names.join(', ')}`;
     report('target', kind.target.unknown?.(unknown) ?? noNode);
   }
 
@@ -95,6 +96,9 @@ function checkKind(planned: UncheckedFault, kind: FaultKind, topology: Topology,
       wrong(`${name}: expected ${rule.expected}, got ${value}`);
     }
   }
+  if (fault === 'slow_disk' && !('factor' in parameters || 'latencyUs' in parameters)) {
+    wrong('slow_disk needs factor, such as 50, or latencyUs, such as 20ms');
+  }
   const delays = isFaultPoint(target) ? FAULT_POINTS[target].delayUs > 0 : undefined;
   if (fault === 'point' && delays !== undefined && delays !== 'delayUs' in parameters) {
     wrong(
@@ -102,6 +106,13 @@ function checkKind(planned: UncheckedFault, kind: FaultKind, topology: Topology,
     );
   }
   for (const name of Object.keys(parameters)) {
-    if (!Object.hasOwn(kind.parameters, name)) wrong(`${fault} has no parameter "${name}"`);
+    if (!Object.hasOwn(kind.parameters, name)) {
+      const meant = Object.keys(kind.parameters).find(
+        (known) => known === `${name.replace(/Ms$/, '')}Us`,
+      );
+      const hint =
+        meant === undefined ? '' : `; did you mean ${meant}? It takes a duration such as 20ms`;
+      wrong(`${fault} has no parameter "${name}"${hint}`);
+    }
   }
 }

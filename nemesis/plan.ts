@@ -1,5 +1,5 @@
 import { SECOND_US } from '../base/time-units.ts';
-import type { PlannedFault } from './fault.ts';
+import type { PlannedFault, Template } from './fault.ts';
 import { isFaultName, unknownFault } from './fault-kinds.ts';
 import type { FaultOfRound, Nemesis, RandomSource } from './nemesis.ts';
 import type { Topology } from './targets.ts';
@@ -10,7 +10,12 @@ import type { Topology } from './targets.ts';
  */
 export interface Plan {
   readonly faults: readonly PlannedFault[];
+  /** Only of an open-ended run: faults that are added as it goes on. */
+  readonly repeated?: readonly Template[];
 }
+
+/** Adds faults to an open-ended run. */
+export type FaultSource = Pick<PlanGenerator, 'until'>;
 
 /**
  * How several nemeses share the time. `round-robin`: one at a time, in turn, as in tipocket.

@@ -57,9 +57,17 @@ describe('settings from flags', () => {
   test.each([
     ['scale', '0', '--scale: expected 1 or 1/N with N a power of two, such as 1/64, got "0"'],
     ['runTime', '10', '--run-time: expected a duration such as 90s, 1h30m or 250ms, got "10"'],
-    ['runTime', '0s', '--run-time: expected a duration such as 90s, 1h30m or 250ms, got "0s"'],
+    ['runTime', '0s', '--run-time: expected a duration of at least 1ms, got "0s"'],
+    ['interval', '0s', '--interval: expected a duration of at least 1us, got "0s"'],
+    ['thinkTime', '2h', '--think-time: expected a duration from 0s to 1h, got "2h"'],
+    ['memQuota', '0', '--mem-quota: expected a whole number of bytes from 1 to 8191TB, got "0"'],
+    [
+      'scale',
+      '1/2097152',
+      '--scale: expected 1/N with N a power of two from 1 to 1048576, got "1/2097152"',
+    ],
     ['pdReplicas', '0', '--pd-replicas: expected a whole number from 1 to 64, got "0"'],
-    ['txnMode', 'hopeful', '--txn-mode: expected one of pessimistic, optimistic, got "hopeful"'],
+    ['txnMode', 'hopeful', '--txn-mode: expected one of pessimistic, optimistic, mixed, got "hopeful"'],
   ])('--%s %s is refused', (flag, value, message) => {
     expect(() => parseSettings({ [flag]: value })).toThrow(message);
   });

@@ -231,7 +231,7 @@ async function failureIn(folder: RunFolder): Promise<SavedFailure> {
     // A run that ended early is shrunk as one with that run time.
     options:
       options.stopAtUs === undefined ? planned : endedAfter(planned, safetyLengthUs(options)),
-    operations: ok + fail + info,
+    operations: ok + fail + info + (summary.unfinishedOperations ?? 0),
     ...(violationAtUs === undefined ? {} : { violationAtUs }),
     ...(quotaBytes > 0 && { quotaBytes }),
   };

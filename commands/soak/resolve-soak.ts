@@ -46,6 +46,7 @@ import {
 import { ANY_RUNS, REAL_RUNS, RUN_TIME_RANGE } from '../../runner/soak/swarm-run-time.ts';
 import { MAX_UNKNOWN } from '../../runner/soak/tolerance.ts';
 import { confirmPressure } from '../shared/confirm.ts';
+import { withGivenFaults } from './given-faults.ts';
 import { REDIS_ADDRESS } from './queue/redis-address.ts';
 import { SOAK_DEFAULTS, type SoakFlags } from './soak-options.ts';
 
@@ -162,7 +163,7 @@ async function resumed(
   flags: SoakFlags,
 ): Promise<Place> {
   const settings = SETTING_LIST.map(([, { flag }]) => flag).filter((flag) => flag !== 'out');
-  const fixed = [...settings, 'config', 'exclude-nemesis', 'check-determinism', 'folder'];
+  const fixed = [...settings, 'config', 'plan', 'exclude-nemesis', 'check-determinism', 'folder'];
   const extra = fixed.find((flag) => flags[camelCased(flag)] !== undefined);
   if (extra !== undefined || caseName !== undefined) {
     const excess = extra === undefined ? `case ${caseName}` : `--${extra}`;
@@ -239,7 +240,10 @@ async function planOf(
   const checkDeterminism = flags.checkDeterminism === true;
   const generated = flags.config === undefined ? overriddenKeys(file.settings, ofFile) : [];
   return {
-    plan: fromProject({ case: named, swarm, checkDeterminism }, process.cwd()),
+    plan: fromProject(
+      { case: named, swarm: await withGivenFaults(swarm, flags, options), checkDeterminism },
+      process.cwd(),
+    ),
     out,
     generated,
   };

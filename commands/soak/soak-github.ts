@@ -21,7 +21,7 @@ import {
   shownBy,
   summaryRows,
 } from '../../runner/soak/soak-totals.ts';
-import { FAILURES_SHOWN, moreFailures } from './soak-text.ts';
+import { FAILURES_SHOWN, moreFailures, undetectedDefects } from './soak-text.ts';
 
 /**
  * A soak for GitHub Actions, in the order of its page: the verdict, each distinct failure, then
@@ -38,7 +38,10 @@ export function githubNoteOfSoak(report: SoakReport, shard?: Shard): GithubNote 
   const part = shard === undefined ? '' : `shard ${formatShard(shard)} of the `;
   const title = `${part}soak of ${caseOf(report)}, ${seedsOf(report)}`;
   return {
-    summary: jobSummary(verdict, title, [markdown(cause), ...(shard === undefined ? details : [])]),
+    summary: jobSummary(verdict, title, [
+      markdown(joined([cause, undetectedDefects(report)], '; ')),
+      ...(shard === undefined ? details : []),
+    ]),
     annotations: shown
       .map((group) =>
         annotation(group.verdict, `${group.check}, seed ${group.seeds[0]}`, group.cause),

@@ -23,7 +23,7 @@ import {
 export type SoakFlags = RawFlags &
   OutputFlags &
   Texts<'seeds' | 'shard' | 'queue' | 'runTime' | 'excludeNemesis' | 'jobs' | 'for' | 'timeout'> &
-  Texts<'folder' | 'resume' | 'target' | 'nemesis' | 'maxUnknown'> & {
+  Texts<'plan' | 'folder' | 'resume' | 'target' | 'nemesis' | 'maxUnknown'> & {
     readonly config?: string | false;
     readonly untilFailure?: true;
     readonly checkDeterminism?: true;
@@ -58,6 +58,7 @@ export function withSoakOptions(command: Command): Command {
     )
     .addOption(jobsOption())
     .option('--for <duration>', 'end after this wall time; long runs then heal and check')
+    .option('--plan <file>', 'inject the faults of this plan file in every seed')
     .option('--until-failure', 'end after the first failure')
     .option(
       '--max-unknown <percent>',

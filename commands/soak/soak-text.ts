@@ -2,6 +2,7 @@ import { count, counted } from '../../base/counted.ts';
 import { headlineLines } from '../../reports/text/evidence-text.ts';
 import { describeNoReturn, formatRunSize } from '../../reports/text/shrink-text.ts';
 import {
+  fitted,
   joined,
   oneLine,
   painted,
@@ -27,15 +28,28 @@ export function renderSoakText(
   options: TextOptions & { readonly verbose?: boolean },
 ): string {
   const { verdict, cause, page = report.index } = report;
-  const head = `${painted(options, verdict, signed(verdict))}\n${cause}`;
+  const prose = (lines: readonly string[]): string => fitted(options, joined(lines));
+  const head = prose([
+    painted(options, verdict, signed(verdict)),
+    cause,
+    undetectedDefects(report),
+  ]);
   const tail = joined([page && `report: ${page}`, ...nextCommands(report)]);
-  if (options.verbose !== true) return `${joined([head, ...brief(report, options), tail])}\n`;
+  if (options.verbose !== true) return `${joined([head, prose(brief(report, options)), tail])}\n`;
   const failures = report.failures
     .slice(0, FAILURES_SHOWN)
-    .map((group) => joined([titleOf(report, group, options), ...detailsOf(group)], '\n  '));
+    .map((group) =>
+      joined([fitted(options, titleOf(report, group, options)), ...detailsOf(group)], '\n  '),
+    );
   const found = joined([...failures, ...moreFailures(report, FAILURES_SHOWN)]);
   const rows = summaryRows(report).map(([name, value]) => `${name.padEnd(15)}${oneLine(value)}`);
-  return `${joined([head, found, joined(rows), tail], '\n\n')}\n`;
+  return `${joined([head, found, prose(rows), tail], '\n\n')}\n`;
+}
+
+/** A soak that passes with `--bug` must not read like one of a healthy cluster. */
+export function undetectedDefects({ seededDefects, verdict }: SoakReport): string {
+  if (seededDefects === undefined || verdict === 'invalid') return '';
+  return `seeded defect, not detected: ${seededDefects.join(', ')}`;
 }
 
 /** A line that counts the failures that are not shown, if there are any. */
@@ -55,7 +69,9 @@ function brief(report: SoakReport, options: TextOptions): string[] {
 }
 
 function nextCommands({ resume, failures: [worst], verdict }: SoakReport): string[] {
-  const next = resume === '' ? [] : [`resume: ${resume}`];
+  // A CI runner is gone by the time its log is read.
+  const { CI } = process.env;
+  const next = resume === '' || (CI && CI !== 'false') ? [] : [`resume: ${resume}`];
   if (worst === undefined || verdict === 'valid') return next;
   const { smallest, command, seeds } = worst;
   if (smallest === undefined) return [`run seed ${seeds[0]} again: ${command}`, ...next];

@@ -1,5 +1,5 @@
 import type { NodeKind } from '../../cluster/shared/node-kind.ts';
-import type { NodeInfo, RegionOperationProgress } from '../../cluster/surface.ts';
+import type { NodeInfo, PdView, RegionOperationProgress } from '../../cluster/surface.ts';
 import type { PlannedFault } from '../fault.ts';
 import { isRegionOperation } from '../fault-kinds.ts';
 import {
@@ -62,15 +62,31 @@ export const scheduler: FaultHandler = (host, planned) => {
   const name = stringParameter(planned, 'scheduler');
   const { pdControl } = host;
   const runs = (): boolean | undefined => pdControl.schedulers()?.includes(name);
+  const obstacle = obstacleTo(name, pdControl.view());
   return {
     hit: name,
     state: `scheduler ${name}`,
+    whyIdle: () => obstacle && obstacleTo(name, pdControl.view()),
     inject: () => pdControl.addScheduler(name),
     heal: () => void pdControl.removeScheduler(name),
     isActive: () => runs() === true,
     isOver: () => runs() === false,
   };
 };
+
+/** Why a scheduler can move nothing in a cluster of this size. A store that has left counts too. */
+function obstacleTo(name: string, view: PdView | undefined): string | undefined {
+  if (view === undefined || view.regions.length === 0) return undefined;
+  const stores = view.stores.length;
+  const replicas = view.regions.map(({ region }) => region.peers.length);
+  if (name === 'shuffle-region-scheduler' && replicas.every((count) => count === stores)) {
+    return `no peer can move, because every store has every region: use --tikv-replicas=${stores + 1}`;
+  }
+  if (name === 'shuffle-leader-scheduler' && replicas.every((count) => count === 1)) {
+    return 'no leader can move, because no region has a follower';
+  }
+  return undefined;
+}
 
 /**
  * tipocket's target is the region that contains this key: the first one in a cluster with tables.
@@ -105,6 +121,7 @@ export const regionOperation: FaultHandler = (host, planned, _label, aim) => {
     isActive: () => progress !== undefined,
     isOver: () => true,
     hasActed: () => progress?.status().startsWith('refused') === false,
+    whyIdle: () => (progress?.status().startsWith('refused') ? progress.status() : undefined),
     effect: () => (progress === undefined ? '' : `${progress.description}: ${progress.status()}`),
   };
 };

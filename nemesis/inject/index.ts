@@ -51,7 +51,8 @@ const HANDLERS: Readonly<Record<FaultName, FaultHandler>> = {
   strobe: onClock,
   slow_disk: onHardware(DISK, 'slowed', (planned) => ({
     kind: 'slow' as const,
-    factor: integerParameter(planned, 'factor'),
+    factor: integerParameter(planned, 'factor', 1),
+    latencyUs: integerParameter(planned, 'latencyUs', 0),
   })),
   stall_disk: onHardware(DISK, 'stalled', () => ({ kind: 'stall' })),
   scheduler,

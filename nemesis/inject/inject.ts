@@ -37,6 +37,7 @@ interface FaultState {
   healed: boolean;
   effect: string;
   note: string;
+  whyIdle?: string | undefined;
 }
 
 /**
@@ -243,6 +244,7 @@ export class Injector {
     } else if (fault.stage === 'running') {
       fault.stage = 'ending';
       fault.effect = fault.armed?.effect?.() ?? '';
+      fault.whyIdle = fault.armed?.whyIdle?.();
       const pair = pairOf(fault.planned);
       const hasActed = fault.tookEffect && fault.armed?.hasActed?.() !== false;
       if (pair !== undefined && hasActed) this.actedPairs.add(pair);
@@ -337,6 +339,10 @@ function recordOf(fault: FaultState, nowUs = fault.atUs): FaultRecord {
   const hit = fault.armed?.hit ?? fault.target;
   // A fault that still runs (an interrupted run) has no end yet.
   const untilUs = fault.untilUs < 0 ? nowUs : fault.untilUs;
-  const seen = { tookEffect, crowdedOut, healed, effect, note };
+  const idle =
+    fault.whyIdle !== undefined &&
+    healed &&
+    ({ tookEffect: false, wasIdle: true, note: fault.whyIdle } as const);
+  const seen = { tookEffect, crowdedOut, healed, effect, note, ...idle };
   return { nemesis, fault: kind, target, ...(after && { after }), hit, atUs, untilUs, ...seen };
 }

@@ -151,6 +151,8 @@ export interface RunSummary {
   readonly peakMemoryBytes: number;
   /** Number of workload operations by outcome. */
   readonly operations: { readonly ok: number; readonly fail: number; readonly info: number };
+  /** Operations in flight when the run was stopped; absent if there were none. */
+  readonly unfinishedOperations?: number;
   /** Number of ledger verifications that returned a total, and that failed. */
   readonly verifications: { readonly ok: number; readonly failed: number };
   /** The faults that were injected. */
@@ -249,6 +251,8 @@ export interface SummaryFault {
   readonly tookEffect: boolean;
   /** Whether another fault prevented it. */
   readonly crowdedOut: boolean;
+  /** Present if it had nothing to act on, such as a scheduler that can move no peer. */
+  readonly wasIdle?: true;
   /** Whether it was observed to end after it was healed. */
   readonly healed: boolean;
 }

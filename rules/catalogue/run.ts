@@ -40,7 +40,7 @@ export const RUN_RULES = declareRules(
     'faults.took-effect': {
       text: 'every fault affected its target, unless another fault prevented it',
       unit: 'fault',
-      skips: 'another fault prevented it',
+      skips: 'another fault prevented it, or PD had nothing to move',
     },
     'faults.healed': {
       text: 'every fault was observed to end after it was healed',

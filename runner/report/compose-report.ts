@@ -205,6 +205,7 @@ function summarize(input: ReportInput, headline: RunReport['headline']): RunSumm
     events: result.events,
     peakMemoryBytes: input.peakMemoryBytes,
     operations: result.tally.operations,
+    ...(result.tally.unfinished > 0 && { unfinishedOperations: result.tally.unfinished }),
     verifications: result.tally.verifications,
     faults: result.faults.map(({ atUs, untilUs, effect: _, note: __, ...fault }) => ({
       ...fault,
@@ -243,7 +244,9 @@ function evidenceOfValid(input: ReportInput, coverage: Coverage): string {
   const { outages } = input.result;
   const hint = coverage.breaches.total === 0 ? probeHint(input) : '';
   const seen = outages === undefined ? '' : `; ${describeOutages(outages)}`;
-  return `${describeCoverage(coverage)}${hint}${seen}`;
+  const idle = input.result.faults.find(({ fault, wasIdle }) => fault === 'scheduler' && wasIdle);
+  const unused = idle === undefined ? '' : `; ${idle.hit} had no effect (${idle.note})`;
+  return `${describeCoverage(coverage)}${hint}${seen}${unused}`;
 }
 
 /** How to exercise the quota, if the ledger ran on TiDB without the quota probe. */

@@ -1,5 +1,11 @@
 import { UsageError } from '../../base/usage-error.ts';
-import { durationOf, readScalar, type Scalar, suggestionFor } from '../settings/scalar.ts';
+import {
+  durationOf,
+  expectedFor,
+  readScalar,
+  type Scalar,
+  suggestionFor,
+} from '../settings/scalar.ts';
 import { hasPassword } from '../settings/secrets.ts';
 import { type Settings, settingsFrom, splitList } from '../settings/settings.ts';
 
@@ -12,7 +18,7 @@ export function parseFlag<T>(flag: string, scalar: Scalar<T>, text?: string): T 
   const value = readScalar(scalar, text);
   if (value !== undefined) return value;
   const given = hasPassword(text) ? '' : `, got "${text}"${suggestionFor(scalar, text)}`;
-  throw new UsageError(`--${flag}: expected ${scalar.expected}${given}`);
+  throw new UsageError(`--${flag}: expected ${expectedFor(scalar, text)}${given}`);
 }
 
 /** Wall time of at least `leastMs`, in ms. */

@@ -66,7 +66,7 @@ export async function resolve(
   if (flags.plan === undefined) return { options, out };
   const text = readText('--plan', flags.plan, FILE_LIMITS.plan);
   const { readPlan } = await import('../settings/plan-file.ts');
-  const plan = readPlan(flags.plan, text, topologyFor(options), options.runTimeUs);
+  const plan = readPlan(flags.plan, text, topologyFor(options), options.runTimeUs, options.seed);
   return { options: { ...options, plan }, out };
 }
 

@@ -8,9 +8,9 @@ import type { Plan } from '../../nemesis/plan.ts';
 import type { RunReport } from '../../reports/model/run-report.ts';
 import { composeReport } from '../report/compose-report.ts';
 import { render, withExistingPage } from '../report/render.ts';
-import { decidePlan, generatorOf } from '../settings/decide-plan.ts';
+import { planUntil } from '../settings/decide-plan.ts';
 import type { RunOptions } from '../settings/options.ts';
-import { withEnd } from '../settings/run-length.ts';
+import { isOpenEnded, withEnd } from '../settings/run-length.ts';
 import { writePlan } from '../settings/write-yaml.ts';
 import { caseFor } from '../simulation/assemble.ts';
 import { bucketLengthUs, SeriesCollector, Tally } from '../simulation/series.ts';
@@ -44,8 +44,7 @@ export async function checkPartialRun(folder: RunFolder): Promise<RunReport | un
   if (!isConclusive(workload.checker(), options)) return undefined;
   const result = await checkHistory(folder, workload, options);
   if (compose(result.checks).verdict !== 'invalid') return undefined;
-  const generated = generatorOf(options)?.until(result.simulatedUs);
-  const plan = generated === undefined ? decidePlan(options) : { faults: generated };
+  const plan = planUntil(options, result.simulatedUs);
   const report = await composeReport({
     options,
     result: { ...result, plan },
@@ -59,7 +58,12 @@ export async function checkPartialRun(folder: RunFolder): Promise<RunReport | un
     paths: { folder: folder.path, html: folder.file(FILES.html), plan: folder.file(FILES.plan) },
   });
   const ended = withEnd(recorded, result.simulatedUs);
-  return save(folder, report, ended, generated && plan);
+  return save(
+    folder,
+    report,
+    ended,
+    isOpenEnded(options) && options.plan === undefined ? plan : undefined,
+  );
 }
 
 /**

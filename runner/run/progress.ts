@@ -11,6 +11,8 @@ const TERMINAL_MS = 100;
 const PLAIN = { leastMs: 5000, ofElapsed: 0.05, mostMs: 60_000 };
 export const ERASE_LINE = '\r\u001b[2K';
 const BETWEEN = ' · ';
+/** Columns that the full line needs to reach its faults. */
+const WIDE = 150;
 
 /** Where progress is printed: standard error, or a mock. */
 export interface ProgressStream {
@@ -68,12 +70,14 @@ export function progressOn(
       if (state.safety !== undefined) first ??= { ms, nowUs: state.nowUs };
       if (ms - last.ms < (isTerminal ? TERMINAL_MS : plainMs(ms))) return;
       const seconds = (ms - last.ms) / 1000;
-      const parts = describe(state, {
+      const rates = {
         eventsPerSecond: (state.events - last.events) / seconds,
         speed: (state.nowUs - last.nowUs) / 1e6 / seconds,
         meanSpeed: first === undefined ? 0 : (state.nowUs - first.nowUs) / 1e3 / (ms - first.ms),
         wallLeftMs: wallLimitMs - (ms - (first?.ms ?? ms)),
-      });
+      };
+      const isNarrow = isTerminal && (stream.columns || WIDE) < WIDE;
+      const parts = isNarrow ? describeBriefly(state, rates) : describe(state, rates);
       last = { ms, events: state.events, nowUs: state.nowUs };
       stream.write(isTerminal ? replaceable(parts, stream) : `${parts.join(BETWEEN)}\n`);
     },
@@ -115,6 +119,23 @@ function describe(state: RunState, rates: Rates): string[] {
   ];
 }
 
+/** Operations, faults and breaches within 80 columns. */
+function describeBriefly(state: RunState, rates: Rates): string[] {
+  const { ok, fail, info } = state.tally.operations;
+  const { spilled, cancelled, panicked } = state.breaches;
+  const [left = state.phase] = timeLeft(state, rates);
+  const parts = [
+    left,
+    state.violations.length > 0 && '✗ invalid',
+    panicked > 0 && counted(panicked, 'panic'),
+    `${count(ok + fail + info)} ops`,
+    counted(state.faults.begun, 'fault'),
+    spilled + cancelled > 0 && `${count(spilled)} spilled, ${count(cancelled)} cancelled`,
+    position(state),
+  ];
+  return parts.filter((part) => part !== false);
+}
+
 /** The worst news comes first, because a narrow terminal drops the last parts. */
 function findings({ violations, breaches, findings = 0 }: RunState): string[] {
   const { spilled, cancelled, panicked } = breaches;
@@ -135,7 +156,7 @@ function timeLeft(state: RunState, { meanSpeed, wallLeftMs }: Rates): string[] {
   const isKnown = meanSpeed > 0 && !hasNoEnd(state);
   const byRunTimeUs = isKnown ? (safety.untilUs - nowUs) / meanSpeed : Number.POSITIVE_INFINITY;
   const leftUs = Math.max(0, Math.min(byRunTimeUs, wallLeftMs * 1000));
-  return Number.isFinite(leftUs) ? [`${span(leftUs)} left`] : [];
+  return Number.isFinite(leftUs) && leftUs > 0 ? [`${span(leftUs)} left`] : [];
 }
 
 function hasNoEnd({ safety }: RunState): boolean {

@@ -143,7 +143,9 @@ async function runInFolder(request: RunRequest, started: Started): Promise<RunRe
   if (observer.hasFailed) record = { ...record, partialHistory: true };
   const report = await reportOf(result);
   marker.releaseSpace();
-  if (input.generator) await write(() => folder.write(FILES.plan, writePlan(result.plan)));
+  // A given plan keeps its `every`, with which the printed command gives the same trace.
+  if (input.generator && !record.options.plan)
+    await write(() => folder.write(FILES.plan, writePlan(result.plan)));
   await write(() => folder.writeRecord({ ...record, summary: report.summary }));
   request.onVerdict?.(report.summary);
   if (request.discardsValid && report.summary.verdict === 'valid') {

@@ -15,7 +15,7 @@ export interface TrialAnswer {
   readonly verdict: VerdictKind;
   /** Every failed check, starting with the one that decides the verdict. */
   readonly failures: readonly FailedCheck[];
-  /** Operations of the workload, whatever their outcome. */
+  /** Operations of the workload, whatever their outcome, and those still in flight. */
   readonly operations: number;
   readonly exercised?: Exercised;
   /** CPU time of the trial. */
@@ -60,7 +60,7 @@ export async function trial(
     schema: 'wavetank.trial/1',
     verdict: compose(checks).verdict,
     failures: failuresIn(checks, planStartUs),
-    operations: ok + fail + info,
+    operations: ok + fail + info + tally.unfinished,
     exercised: exercisedIn(result),
     cpuSeconds: (user + system) / 1e6,
     interrupted,

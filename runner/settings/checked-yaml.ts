@@ -1,7 +1,7 @@
 import { type Document, isMap, isNode } from 'yaml';
 import * as z from 'zod';
 import { clipped, listProblems, MAX_PROBLEMS, parseYaml } from './parse-yaml.ts';
-import { readScalar, type Scalar, suggestionFor } from './scalar.ts';
+import { expectedFor, readScalar, type Scalar, suggestionFor } from './scalar.ts';
 
 /**
  * Validates hand-written YAML against a schema. Each problem is one line that starts with
@@ -18,7 +18,7 @@ export function scalarSchema<T>(scalar: Scalar<T>): z.ZodType<T> {
     const parsed = isScalar ? readScalar(scalar, String(value)) : undefined;
     if (parsed !== undefined) return parsed;
     const hint = isScalar ? suggestionFor(scalar, String(value)) : '';
-    const message = `expected ${scalar.expected}, got ${show(value)}${hint}`;
+    const message = `expected ${isScalar ? expectedFor(scalar, String(value)) : scalar.expected}, got ${show(value)}${hint}`;
     context.issues.push({ code: 'custom', message, input: value });
     return z.NEVER;
   });

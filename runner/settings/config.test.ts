@@ -6,7 +6,7 @@ import { DEFAULTS } from './defaults.ts';
 
 const FILE = 'harness.config.yaml';
 const DURATION = 'expected a duration such as 90s, 1h30m or 250ms';
-const SCALE = 'expected 1 or 1/N with N a power of two, such as 1/64';
+const SCALE = 'expected 1/N with N a power of two from 1 to 1048576';
 
 /** The lines a person sees for a configuration with mistakes. */
 function complaints(text: string): string[] {

@@ -4,6 +4,7 @@ import { CASES } from '../../cases/index.ts';
 import { BUGS } from '../../cluster/shared/bugs.ts';
 import { ALL_NEMESES } from '../../nemesis/index.ts';
 import { isCodeFile } from './case-name.ts';
+import { refuseChaosMesh } from './chaos-mesh-file.ts';
 import { type CheckedYaml, readCheckedYaml, scalarSchema } from './checked-yaml.ts';
 import { NONE } from './options.ts';
 import { someText } from './scalar.ts';
@@ -42,6 +43,7 @@ function valueSchema(setting: Setting<unknown>): z.ZodType {
 
 /** Throws a `UsageError` with one line `file:line:column path: …` for each problem. */
 export function parseConfig(file: string, text: string): FileSettings {
+  refuseChaosMesh(file, text);
   const read: CheckedYaml<FileValue> = readCheckedYaml(file, text, SCHEMA, suggestKey);
   checkNames(read);
   const { value } = read;

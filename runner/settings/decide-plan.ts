@@ -2,9 +2,12 @@ import { count } from '../../base/counted.ts';
 import { UsageError } from '../../base/usage-error.ts';
 import { Rng } from '../../cluster/sim/rng.ts';
 import { periodicKills } from '../../nemesis/application.ts';
+import type { Template } from '../../nemesis/fault.ts';
 import { findNemesis } from '../../nemesis/index.ts';
 import type { Nemesis } from '../../nemesis/nemesis.ts';
 import {
+  type FaultSource,
+  inOrder,
   MAX_FAULTS,
   makePlan,
   type Plan,
@@ -12,6 +15,7 @@ import {
   type PlanRequest,
   PlanTooLarge,
 } from '../../nemesis/plan.ts';
+import { expand, Repeater } from '../../nemesis/templates.ts';
 import { formatDuration } from './duration.ts';
 import { type RunOptions, topologyFor } from './options.ts';
 import { isOpenEnded } from './run-length.ts';
@@ -35,10 +39,26 @@ export function decidePlan(options: RunOptions, nemeses = builtInNemeses(options
   }
 }
 
-/** The source of the faults of an open-ended run that was given no plan. */
-export function generatorOf(options: RunOptions): PlanGenerator | undefined {
+/** The source of the faults of an open-ended run: its nemeses, or the repetitions in its plan. */
+export function generatorOf(options: RunOptions): FaultSource | undefined {
+  const { repeated } = options.plan ?? {};
+  if (repeated !== undefined) return new Repeater(repeated, requestOf(options, []));
   if (options.plan !== undefined || !isOpenEnded(options)) return undefined;
   return new PlanGenerator(requestOf(options, builtInNemeses(options)));
+}
+
+/** The faults of a run up to a time of its safety phase, including those that it generates. */
+export function planUntil(options: RunOptions, untilUs: number): Plan {
+  const generated = generatorOf(options)?.until(untilUs) ?? [];
+  return { faults: [...decidePlan(options).faults, ...generated].sort(inOrder) };
+}
+
+/** The plan that the faults of a file give for a run. Identical faults count once. */
+export function planFrom(templates: readonly Template[], options: RunOptions): Plan {
+  const chance = requestOf(options, []);
+  const all = templates.flatMap((template) => expand(template, options.runTimeUs, chance));
+  const distinct = new Map(all.map((fault) => [JSON.stringify(fault), fault]));
+  return { faults: [...distinct.values()].sort(inOrder) };
 }
 
 function builtInNemeses({ nemeses }: RunOptions): Nemesis[] {

@@ -102,6 +102,8 @@ export interface RunOptions extends NamedEvidence {
   readonly tidb: number;
   readonly tikv: number;
   readonly pd: number;
+  /** Replicas of each region; absent: 3, or all stores if there are fewer. */
+  readonly maxReplicas?: number;
   readonly profile: ProfileName;
   readonly bugs: readonly string[];
   readonly caseOverrides: CaseOverrides;
@@ -158,6 +160,7 @@ export function resolveOptions(
   if (application !== undefined) rejectForApplication(settings, application);
   if (real) rejectSimulationSettings(settings);
   else rejectTargetSettings(settings);
+  if (!real) rejectUnsimulated(caseName, merged);
   if (isExistingServer(merged.target)) parseAddress(merged.target);
   if (isOnKubernetes(merged.target)) parseClusterAddress(merged.target);
   const nemeses = listed('nemeses', merged.nemeses);
@@ -187,6 +190,7 @@ export function resolveOptions(
     pd,
     profile,
     bugs,
+    ...setAmong(['maxReplicas'], settings),
     scaleDenominator: settings.scaleDenominator ?? PRESET_SCALES[preset],
     caseOverrides: setAmong(settingsOfCase(caseName), settings),
     memory: memoryOverridesOf(settings, profile),
@@ -195,6 +199,26 @@ export function resolveOptions(
     ...(real ? setAmong(TARGET_SETTINGS, settings) : {}),
     ...(application && { application }),
   };
+}
+
+/** Whether there is a store for each replica. As by default, a cluster may have fewer than 3. */
+export function hasStoresForReplicas({ maxReplicas = 0, tikv = 0 }: Settings): boolean {
+  return maxReplicas <= Math.max(tikv, DEFAULTS.tikv);
+}
+
+function rejectUnsimulated(caseName: string, settings: Settings): void {
+  const { isolation, maxReplicas } = settings;
+  const isMissing = isolation === 'serializable' || isolation === 'read-uncommitted';
+  if (isMissing && settingsOfCase(caseName).includes('isolation')) {
+    throw new UsageError(
+      `--isolation: the simulated TiDB lacks ${isolation}, as TiDB does: use read-committed or repeatable-read`,
+    );
+  }
+  if (!hasStoresForReplicas(settings)) {
+    throw new UsageError(
+      `--max-replicas: each replica needs a store: add --tikv-replicas=${maxReplicas}`,
+    );
+  }
 }
 
 /** A nemesis without a target would silently inject nothing. */
@@ -291,6 +315,7 @@ export const SIMULATION_SETTINGS = [
   'tidb',
   'tikv',
   'pd',
+  'maxReplicas',
   'profile',
   'bugs',
   // The quota is a session variable, so it can be set on any TiDB.

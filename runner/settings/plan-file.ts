@@ -1,14 +1,18 @@
 import * as z from 'zod';
 import { SECOND_US } from '../../base/time-units.ts';
 import { UsageError } from '../../base/usage-error.ts';
-import type { AwaitedEvent, PlannedFault, UncheckedFault } from '../../nemesis/fault.ts';
-import { FAULT_KINDS, type FaultKind, isFaultName } from '../../nemesis/fault-kinds.ts';
-import { MAX_FAULTS, type Plan } from '../../nemesis/plan.ts';
+import { Rng } from '../../cluster/sim/rng.ts';
+import type { PlannedFault, Template, UncheckedFault } from '../../nemesis/fault.ts';
+import { isFaultName } from '../../nemesis/fault-kinds.ts';
+import { inOrder, MAX_FAULTS, type Plan } from '../../nemesis/plan.ts';
 import { type PlanProblem, planProblems } from '../../nemesis/plan-problems.ts';
-import type { Topology } from '../../nemesis/targets.ts';
-import { readCheckedYaml, scalarSchema } from './checked-yaml.ts';
+import { ANY_SIZE, type Topology } from '../../nemesis/targets.ts';
+import { expand, hasRandomNodes, timesOf } from '../../nemesis/templates.ts';
+import { refuseChaosMesh } from './chaos-mesh-file.ts';
+import { type CheckedYaml, readCheckedYaml, scalarSchema } from './checked-yaml.ts';
 import { DURATION_EXPECTED, parseDuration } from './duration.ts';
 import { clipped, listProblems } from './parse-yaml.ts';
+import { OPEN_ENDED_US } from './run-length.ts';
 import { durationOf, type Scalar, someText, wholeNumber } from './scalar.ts';
 import { splitList } from './settings.ts';
 
@@ -19,10 +23,21 @@ import { splitList } from './settings.ts';
 
 const TOO_MANY = `a plan has at most ${MAX_FAULTS.toLocaleString('en')} faults`;
 
+const BY_HAND = 'by_hand';
 const NAME = someText('a name');
 const TIME = scalarSchema(durationOf(0)).optional();
 const MICROSECONDS = scalarSchema(wholeNumber(0, Number.MAX_SAFE_INTEGER)).optional();
 const PARAMETER: Scalar<string> = { expected: 'a number or a word', parse: (text) => text };
+
+/** A plan that repeats without an end is validated for this many turns of each fault. */
+const TURNS_VALIDATED = 100;
+
+/** Nodes may be a YAML list, or one text with commas. */
+function orList(scalar: Scalar<string>) {
+  const isNames = (value: unknown): value is string[] =>
+    Array.isArray(value) && value.length > 0 && value.every((item) => typeof item === 'string');
+  return z.preprocess((value) => (isNames(value) ? value.join(',') : value), scalarSchema(scalar));
+}
 
 const FAULT = z.strictObject({
   after: z
@@ -36,8 +51,8 @@ const FAULT = z.strictObject({
   every: scalarSchema(durationOf(SECOND_US)).optional(),
   nemesis: scalarSchema(NAME).optional(),
   fault: scalarSchema(NAME),
-  target: scalarSchema(NAME),
-  parameters: z.record(z.string(), scalarSchema(PARAMETER)).nullish(),
+  target: orList(NAME),
+  parameters: z.record(z.string(), orList(PARAMETER)).nullish(),
   atUs: MICROSECONDS,
   untilUs: MICROSECONDS,
 });
@@ -54,41 +69,90 @@ const FILE = z.strictObject({
 /**
  * Reads a plan for a cluster and a safety phase of `lengthUs` µs. Throws a `UsageError` with one
  * line for each problem, whether in the syntax or in the faults.
+ *
+ * @param seed chooses the random nodes; without it they are refused
  */
-export function readPlan(file: string, text: string, topology: Topology, lengthUs: number): Plan {
+export function readPlan(
+  file: string,
+  text: string,
+  topology: Topology,
+  lengthUs: number,
+  seed?: string,
+): Plan {
+  return readPlanFile(file, text, topology, lengthUs, seed).plan;
+}
+
+/** Like {@link readPlan}, and also returns the faults as they were written. */
+export function readPlanFile(
+  file: string,
+  text: string,
+  topology: Topology,
+  lengthUs: number,
+  seed?: string,
+): { readonly plan: Plan; readonly templates: Template[] } {
+  refuseChaosMesh(file, text);
   // Parsing that many would take many seconds.
   const keys = text.replace(/#.*/g, '').match(/\bfault"?:/g) ?? [];
   if (keys.length > MAX_FAULTS) throw new UsageError(`${file}: ${TOO_MANY}: remove some`);
   const { value, locate } = readCheckedYaml(file, text, FILE);
+  const written = value.faults.map(templateOf);
+  const chance = { topology, stream: (label: string) => new Rng(seed ?? '', label) };
+  const isEndless = (template?: Template<UncheckedFault>): boolean =>
+    lengthUs === OPEN_ENDED_US && template?.everyUs !== undefined;
   // Identical faults count once.
   const byText = new Map<string, { readonly fault: UncheckedFault; readonly index: number }>();
   let count = 0;
-  for (const [index, written] of value.faults.entries()) {
-    count += timesOf(written, lengthUs) * splitList(written.target).length;
-    if (count > MAX_FAULTS) {
-      const message = `${TOO_MANY}: repeat them less often, or shorten the run time`;
-      throw new UsageError(locate(['faults', index], message));
+  for (const [index, template] of written.entries()) {
+    if (template === undefined) continue;
+    const refuse = (message: string) => new UsageError(locate(['faults', index], message));
+    const { atUs, everyUs = 0, after, target } = template;
+    const untilUs = isEndless(template)
+      ? Math.min(lengthUs, atUs + TURNS_VALIDATED * everyUs)
+      : lengthUs;
+    count += timesOf(template, untilUs) * splitList(target).length;
+    if (count > MAX_FAULTS)
+      throw refuse(`${TOO_MANY}: repeat them less often, or shorten the run time`);
+    if (isEndless(template) && after !== undefined) {
+      throw refuse('a fault with both "after" and "every" needs an end: add --run-time');
     }
-    for (const fault of faultsOf(written, lengthUs)) {
+    if (hasRandomNodes(template) && (seed === undefined || topology === ANY_SIZE)) {
+      throw refuse(
+        'random nodes cannot be chosen here: use the output of wavetank plan --plan <file>',
+      );
+    }
+    for (const fault of expand(template, untilUs, chance)) {
       const text = JSON.stringify(fault);
       if (!byText.has(text)) byText.set(text, { fault, index });
     }
   }
   const unique = [...byText.values()];
-  const plan = { faults: unique.map(({ fault }) => fault) };
+  const all = { faults: unique.map(({ fault }) => fault) };
   const problems = [
     ...value.faults.flatMap(missingTimes),
-    ...planProblems(plan, topology, lengthUs).map((problem) => ({
+    ...planProblems(all, topology, lengthUs).map((problem) => ({
       ...problem,
       index: unique[problem.index]?.index ?? 0,
     })),
   ];
-  if (problems.length === 0) {
-    const faults = plan.faults.filter((each): each is PlannedFault => isFaultName(each.fault));
-    return { faults: faults.sort((a, b) => a.atUs - b.atUs || a.untilUs - b.untilUs) };
-  }
+  if (problems.length > 0) throw errorOf(problems, locate);
+  const templates = written.filter(isKnown);
+  const fixed = unique.filter(({ index }) => !isEndless(written[index]));
+  const faults = fixed
+    .map(({ fault }) => fault)
+    .filter(isKnown)
+    .sort(inOrder);
+  const used = [...new Set(unique.map(({ index }) => written[index]))];
+  const repeated = used.filter(isKnown).filter(isEndless);
+  return { plan: { faults, ...(repeated.length > 0 && { repeated }) }, templates };
+}
+
+function isKnown(fault: UncheckedFault | undefined): fault is PlannedFault {
+  return fault !== undefined && isFaultName(fault.fault);
+}
+
+function errorOf(problems: readonly PlanProblem[], locate: CheckedYaml<unknown>['locate']): Error {
   const distinct = new Map(problems.map((problem) => [JSON.stringify(problem), problem]));
-  throw listProblems([...distinct.values()], ({ index, field, message }) =>
+  return listProblems([...distinct.values()], ({ index, field, message }) =>
     locate(['faults', index, field], clipped(message, 1000)),
   );
 }
@@ -99,28 +163,27 @@ function missingTimes(fault: WrittenFault, index: number): PlanProblem[] {
     .map((field) => ({ index, field, message: `expected ${DURATION_EXPECTED}, got nothing` }));
 }
 
-/** How often a fault begins before the run time is over. */
-function timesOf({ at, atUs = 0, every }: WrittenFault, lengthUs: number): number {
-  return every === undefined ? 1 : Math.max(1, Math.ceil((lengthUs - (at ?? atUs)) / every));
-}
-
-/** One fault for each target and each time; none if its times are missing. */
-function faultsOf(written: WrittenFault, lengthUs: number): UncheckedFault[] {
-  const { fault, nemesis = 'by_hand', every = 0 } = written;
+/** Undefined if its times are missing. */
+function templateOf(written: WrittenFault, index: number): Template<UncheckedFault> | undefined {
+  const { fault, nemesis = BY_HAND, every: everyUs } = written;
   // The event's name is validated with the rest of the fault.
   const { event, nth = 1 } = written.after ?? {};
-  const after = event === undefined ? undefined : ({ event, nth } as AwaitedEvent);
   const atUs = written.at ?? written.atUs;
   const untilUs = written.until ?? written.untilUs;
-  if (atUs === undefined || untilUs === undefined) return [];
-  const kind: FaultKind | undefined = isFaultName(fault) ? FAULT_KINDS[fault] : undefined;
-  const names = splitList(written.target);
-  const targets = kind?.target.asOne === true ? [names.join(',')] : names;
-  const parameters = valuesOf(written.parameters ?? {});
-  return Array.from({ length: timesOf(written, lengthUs) }, (_, i) => {
-    const when = { ...(after && { after }), atUs: atUs + i * every, untilUs: untilUs + i * every };
-    return targets.map((target) => ({ ...when, nemesis, fault, target, parameters }));
-  }).flat();
+  if (atUs === undefined || untilUs === undefined) return undefined;
+  const template = {
+    ...(event !== undefined && { after: { event, nth } }),
+    atUs,
+    untilUs,
+    nemesis,
+    fault,
+    target: splitList(written.target).join(','),
+    parameters: valuesOf(written.parameters ?? {}),
+    ...(everyUs !== undefined && { everyUs }),
+  };
+  // Faults of one nemesis must not overlap on a node, and chance cannot promise that.
+  const isIndependent = written.nemesis === undefined && hasRandomNodes(template);
+  return isIndependent ? { ...template, nemesis: `${BY_HAND}_${index + 1}` } : template;
 }
 
 /** Parses numeric parameters; times may be written as durations. */

@@ -1,6 +1,6 @@
 import { type MemoryMix, parseMemoryMix } from '../../cases/index.ts';
 import { BYTE_UNITS, formatByteSize } from '../../cluster/shared/byte-size.ts';
-import { DURATION_EXPECTED, parseDuration } from './duration.ts';
+import { DURATION_EXPECTED, formatDuration, parseDuration } from './duration.ts';
 import { nearMatches } from './suggest.ts';
 
 const BYTES_EXPECTED = 'a number of bytes, or a size such as 512KB, 16MB or 1GB';
@@ -30,6 +30,8 @@ export interface Scalar<T> {
   readonly placeholder?: string;
   /** Words that it accepts, from which a mistyped one gets a suggestion. */
   readonly words?: readonly string[];
+  /** Replaces `expected` for a text that has the right form, and so must be out of range. */
+  range?(text: string): string | undefined;
   /** The value, or undefined if the text is invalid. */
   parse(text: string): T | undefined;
 }
@@ -37,6 +39,11 @@ export interface Scalar<T> {
 /** Parses a text, ignoring surrounding whitespace. */
 export function readScalar<T>(scalar: Scalar<T>, text: string): T | undefined {
   return scalar.parse(text.trim());
+}
+
+/** Completes `expected …` for an invalid text. */
+export function expectedFor(scalar: Scalar<unknown>, text: string): string {
+  return scalar.range?.(text.trim()) ?? scalar.expected;
 }
 
 /** The end of the message about an invalid text: `; did you mean hot?`, or nothing. */
@@ -59,6 +66,10 @@ export function wholeNumber(min: number, max: number): Scalar<number> {
 /** A rate per second. */
 export const RATE: Scalar<number> = {
   expected: 'a number greater than 0, such as 0.5',
+  range: (text) =>
+    /^[\d.]+$/.test(text) && Number(text) > 0
+      ? 'a number from 0.000000001 to 999999999, with at most 9 decimals'
+      : undefined,
   placeholder: '<n>',
   parse(text) {
     const value = /^\d{1,9}(\.\d{1,9})?$/.test(text) ? Number(text) : 0;
@@ -66,14 +77,18 @@ export const RATE: Scalar<number> = {
   },
 };
 
-/** Virtual time of at least `minUs` µs, in µs. */
-export function durationOf(minUs: number): Scalar<number> {
+/** Virtual time within these bounds, in µs. */
+export function durationOf(minUs: number, maxUs?: number): Scalar<number> {
+  const least = formatDuration(minUs);
+  const bounds =
+    maxUs === undefined ? `of at least ${least}` : `from ${least} to ${formatDuration(maxUs)}`;
   return {
     expected: DURATION_EXPECTED,
     placeholder: '<duration>',
+    range: (text) => (parseDuration(text) === undefined ? undefined : `a duration ${bounds}`),
     parse(text) {
       const value = parseDuration(text);
-      return value !== undefined && value >= minUs ? value : undefined;
+      return value !== undefined && value >= minUs && value <= (maxUs ?? value) ? value : undefined;
     },
   };
 }
@@ -105,6 +120,8 @@ export function someText(expected: string): Scalar<string> {
 export const SCALE: Scalar<number> = {
   expected: '1 or 1/N with N a power of two, such as 1/64',
   placeholder: '<1/N>',
+  range: (text) =>
+    /^1\/\d+$/.test(text) ? `1/N with N a power of two from 1 to ${DENOMINATOR_MAX}` : undefined,
   parse: parseScale,
 };
 
@@ -118,6 +135,7 @@ export const SEED: Scalar<string> = {
 export const BYTES: Scalar<number> = {
   expected: BYTES_EXPECTED,
   placeholder: '<size>',
+  range: (text) => (SIZE.test(text) ? 'a whole number of bytes from 1 to 8191TB' : undefined),
   parse: parseBytes,
 };
 

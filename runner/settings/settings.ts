@@ -61,6 +61,9 @@ export const SHORTEST_RUN_US = 1000;
 const NODES_MAX = 64;
 const NODE_COUNT = wholeNumber(1, NODES_MAX);
 
+/** TiDB stops renewing the locks of a transaction after an hour (`max-txn-ttl`). */
+const THINK_MAX_US = 3600 * SECOND_US;
+
 const BACKGROUND_DELAY: Scalar<number> = {
   ...durationOf(SECOND_US),
   expected: 'a duration of at least 1s, such as 30s or 10m',
@@ -128,6 +131,11 @@ export const SETTINGS = {
   tidb: one('cluster.tidb', NODE_COUNT, 'number of TiDB nodes', { flag: 'tidb-replicas' }),
   tikv: one('cluster.tikv', NODE_COUNT, 'number of TiKV stores', { flag: 'tikv-replicas' }),
   pd: one('cluster.pd', NODE_COUNT, 'number of PD members', { flag: 'pd-replicas' }),
+  maxReplicas: one(
+    'cluster.max-replicas',
+    wholeNumber(1, 7),
+    'max-replicas: replicas of each region; more than 3 need as many stores',
+  ),
   profile: one(
     'cluster.tidb-version',
     oneOf(PROFILE_NAMES),
@@ -253,7 +261,7 @@ export const SETTINGS = {
   ),
   thinkUs: one(
     'ledger.think-time',
-    durationOf(0),
+    durationOf(0, THINK_MAX_US),
     'maximum pause of a client before a statement; one statement in sixteen is delayed',
   ),
   txnMode: one('ledger.txn-mode', oneOf(TXN_MODES), 'transaction mode; mixed: both at once'),

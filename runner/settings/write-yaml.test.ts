@@ -31,7 +31,7 @@ test.each<[string, string, Settings]>([
   ['nothing but a seed', 'ledger', { seed: '7' }],
   ['one defect and one nemesis', 'ledger', { bugs: ['txn.amendAlways'], nemeses: ['loss'] }],
   ['everything', 'ledger', EVERYTHING],
-  ['another case', 'list-append', { isolation: 'serializable', keyCount: 3, runTimeUs: 1000 }],
+  ['another case', 'list-append', { isolation: 'read-committed', keyCount: 3, runTimeUs: 1000 }],
 ])('a run with %s set is the same when its configuration is read back', (_, name, settings) => {
   const options = resolveOptions(name, settings, () => '7');
   const read = parseConfig('config.yaml', writeConfig(options));

@@ -1,4 +1,5 @@
 import { stringify } from 'yaml';
+import type { Template } from '../../nemesis/fault.ts';
 import type { Plan } from '../../nemesis/plan.ts';
 import { formatDuration } from './duration.ts';
 import type { RunOptions } from './options.ts';
@@ -14,11 +15,12 @@ const HEADING = `# The faults of one run. Times count from the start of the safe
 
 /** A plan as YAML that `readPlan` reads back to the same plan. */
 export function writePlan(plan: Plan): string {
-  const faults = plan.faults.map((planned) => {
+  const faults = [...plan.faults, ...(plan.repeated ?? [])].map((planned: Template) => {
     const { after, nemesis, fault, target } = planned;
     const [at, until] = [planned.atUs, planned.untilUs].map(formatDuration);
     const parameters = Object.keys(planned.parameters).length > 0 ? planned.parameters : undefined;
-    return { after, at, until, nemesis, fault, target, parameters };
+    const every = planned.everyUs && formatDuration(planned.everyUs);
+    return { after, at, until, every, nemesis, fault, target, parameters };
   });
   return HEADING + stringify({ faults }, { aliasDuplicateObjects: false });
 }

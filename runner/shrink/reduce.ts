@@ -1,5 +1,5 @@
 import { planProblems } from '../../nemesis/plan-problems.ts';
-import { topologyFor } from '../settings/options.ts';
+import { hasStoresForReplicas, topologyFor } from '../settings/options.ts';
 import { SHORTEST_RUN_US } from '../settings/settings.ts';
 import type { FailingRun, FirstFailing, PlannedOptions } from './failing-run.ts';
 import { lowerQuota } from './lower-quota.ts';
@@ -44,7 +44,7 @@ async function round(start: FailingRun, firstFailing: FirstFailing): Promise<Fai
 /** A reduction may remove the target of a fault, or leave no time for a fault or the run. */
 function isPossible(options: PlannedOptions): boolean {
   const { plan, runTimeUs } = options;
-  if (runTimeUs < SHORTEST_RUN_US) return false;
+  if (runTimeUs < SHORTEST_RUN_US || !hasStoresForReplicas(options)) return false;
   return planProblems(plan, topologyFor(options), runTimeUs).length === 0;
 }
 

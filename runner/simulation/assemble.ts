@@ -58,6 +58,7 @@ export function assemble(
     // An application sends SQL that no test has seen: a crash on it becomes a refusal.
     ...(options.application && { onBroken: () => {} }),
     variables,
+    maxReplicas: options.maxReplicas,
     background: options.background,
     fastPath: options.fastPath,
     ...(tmpStorageQuota === undefined ? {} : { configuration: { tmpStorageQuota } }),

@@ -129,6 +129,8 @@ const VERIFICATION = 'verify';
 export class Tally {
   readonly operations = { ok: 0, fail: 0, info: 0 };
   readonly verifications = { ok: 0, failed: 0 };
+  /** Operations that have begun and not ended. */
+  unfinished = 0;
   /** Committed transfers of the ledger. */
   transfers = 0;
   private readonly others: ReadonlySet<string>;

@@ -370,7 +370,12 @@ class Simulation {
     const { cluster, observer, random, source = cluster.source } = this.input;
     return {
       source,
-      history: { record: (op, origin) => this.record({ index: this.operations++, ...op }, origin) },
+      history: {
+        record: (op, origin) => this.record({ index: this.operations++, ...op }, origin),
+        inFlight: (change) => {
+          this.tally.unfinished += change;
+        },
+      },
       sleepUs: (us) => cluster.sleep(us),
       nowUs: () => cluster.nowUs(),
       liveness: new LivenessClock(),

@@ -11,7 +11,7 @@ import type { SessionSource } from '../../cluster/shared/session.ts';
 import type { Auditing, ClusterCounters, Inspection } from '../../cluster/surface.ts';
 import type { FaultRecord } from '../../nemesis/fault.ts';
 import type { FaultSite } from '../../nemesis/inject/index.ts';
-import type { Plan, PlanGenerator } from '../../nemesis/plan.ts';
+import type { FaultSource, Plan } from '../../nemesis/plan.ts';
 import type {
   EarlyEnd,
   EarlyEndReason,
@@ -52,7 +52,7 @@ export interface SimulationInput {
   readonly embedding?: Embedding;
   readonly plan: Plan;
   /** Adds faults to the plan as an open-ended run goes on. */
-  readonly generator?: PlanGenerator | undefined;
+  readonly generator?: FaultSource | undefined;
   /** Length of the safety phase in µs. */
   readonly runTimeUs: number;
   /** Ends the safety phase early, this long after it began; µs. */

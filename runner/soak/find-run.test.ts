@@ -23,7 +23,7 @@ function runIn(parent: string, time: string, seed: number, isFinished = true): s
     schema: 'wavetank.record/1',
     startedAt,
     versions: {},
-    options: { case: 'bank' },
+    options: { case: 'bank', nemeses: [] },
   };
   return folderWith(join(parent, 'bank', name), {
     'run.json': record,

@@ -5,6 +5,7 @@
 
 import { capabilitiesOf, kindNamed } from '../../cases/index.ts';
 import { cancelsWithoutPanic } from '../../checker/quota/quota-evidence.ts';
+import { planFrom } from '../settings/decide-plan.ts';
 import { DEFAULTS } from '../settings/defaults.ts';
 import { type RunOptions, resolveOptions } from '../settings/options.ts';
 import type { Settings } from '../settings/settings.ts';
@@ -31,7 +32,13 @@ export function generatesLoad(name: string): boolean {
   return name === ALL_CASES || name === GENERATED_SQL;
 }
 
-export function optionsOfSeed(seed: string, { case: name, swarm }: SoakPlan): RunOptions {
+export function optionsOfSeed(seed: string, plan: SoakPlan): RunOptions {
+  const options = generatedOptions(seed, plan);
+  const { faults } = plan.swarm;
+  return faults === undefined ? options : { ...options, plan: planFrom(faults, options) };
+}
+
+function generatedOptions(seed: string, { case: name, swarm }: SoakPlan): RunOptions {
   const { application, pins } = swarm;
   if (application !== undefined) {
     const { runTimeUs = 0 } = generateSettings(seed, swarm);

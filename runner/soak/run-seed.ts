@@ -1,10 +1,11 @@
+import { join } from 'node:path';
 import type { RunSummary } from '../../reports/model/run-report.ts';
 import { warn } from '../run/warn.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { replayCommand } from '../settings/replay-command.ts';
 import { stoppedAt } from '../simulation/early-end.ts';
 import { decidingCheckOf } from '../store/deciding-check.ts';
-import { runsIn } from '../store/run-folder.ts';
+import { FILES, runsIn } from '../store/run-folder.ts';
 import { StoreError } from '../store/store-error.ts';
 import { findingOnDisk } from '../worker/finding-on-disk.ts';
 import {
@@ -123,14 +124,15 @@ function result(
 ): SeedEnd {
   const end = summary?.endedEarly;
   const reason = end?.reason;
+  const runDir = summary?.runDir ?? runsIn(out).at(-1) ?? out;
   const ran = end === undefined ? options : stoppedAt(options, end);
   return {
     ...finding,
     ...((reason === 'wall-time' || reason === 'interrupt') && { endedEarly: true }),
     seed: options.seed,
     verdict: verdictOfOutcome(finding.outcome),
-    command: replayCommand(ran, ''),
-    runDir: summary?.runDir ?? runsIn(out).at(-1) ?? out,
+    command: replayCommand(ran, join(runDir, FILES.plan)),
+    runDir,
     hash: summary?.hash ?? '',
     compared,
     simulatedSeconds: summary?.simulatedSeconds ?? 0,

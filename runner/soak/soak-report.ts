@@ -8,6 +8,8 @@ import type { ShrinkReport } from '../../reports/model/shrink-report.ts';
 import { joined } from '../../reports/text/terminal.ts';
 import { labelOf } from '../settings/case-name.ts';
 import { formatDuration } from '../settings/duration.ts';
+import { NONE } from '../settings/options.ts';
+import { portablePath } from '../settings/project-path.ts';
 import { quoted } from '../settings/replay-command.ts';
 import { EXIT } from '../store/exit-code.ts';
 import { FILES } from '../store/run-folder.ts';
@@ -41,6 +43,8 @@ export interface SoakReport {
   readonly exitCode: number;
   /** Reason for the verdict, in one sentence. */
   readonly cause: string;
+  /** Seeded defects enabled with `--bug`; absent if there are none. */
+  readonly seededDefects?: readonly string[];
   /** Name of the case. */
   readonly case: string;
   /** Start of the soak, in ISO 8601. */
@@ -176,11 +180,13 @@ export function composeSoakReport(input: SoakReportInput): SoakReport {
   const mismatches = outcomes.mismatch;
   const compared = results.filter((result) => result.compared).length;
   const failures = failuresOf(results).map((group) => failureGroup(group, folder));
+  const seededDefects = (plan.swarm.pins.bugs ?? []).filter((name) => name !== NONE);
   return {
     schema: 'wavetank.soak/1',
     ...verdictOfSoak(end, tolerance),
     cause: causeOfSoak(end, failures.length, tolerance),
     case: labelOf(plan.case),
+    ...(seededDefects.length > 0 && { seededDefects }),
     startedAt,
     ending,
     seeds: {
@@ -332,12 +338,18 @@ function failureGroup(
     check,
     cause,
     ...(headline && { headline }),
-    command,
+    command: withPlanIn(join(path, runDir), command),
     runDir,
     ...(ways.size === 0 ? {} : { also: [...ways] }),
     ...(runDir !== '' && existsSync(report) ? { report } : {}),
     ...smallestOf(join(path, runDir)),
   };
+}
+
+/** A merge or a queue has moved the run, and its plan with it. */
+function withPlanIn(runDir: string, command: string): string {
+  const flag = quoted(`--plan=${portablePath(join(runDir, FILES.plan))}`);
+  return command.replace(/ '?--plan=.*(?= --no-config$)/, () => ` ${flag}`);
 }
 
 function smallestOf(runDir: string): Pick<FailureGroup, 'smallest'> {

@@ -2,6 +2,7 @@ import { SECOND_US } from '../../base/time-units.ts';
 import type { Deployment } from '../../cases/case-definition.ts';
 import { LEDGER_PRESETS, type MemoryMix, PRESET_SCALES } from '../../cases/index.ts';
 import { Rng } from '../../cluster/sim/rng.ts';
+import type { Template } from '../../nemesis/fault.ts';
 import { findNemesis } from '../../nemesis/index.ts';
 import type { SettingName, Settings } from '../settings/settings.ts';
 import type { ServerVersion } from '../target/server-info.ts';
@@ -38,6 +39,7 @@ export const NOT_GENERATED: Readonly<Partial<Record<SettingName, string>>> = {
   expectedFindings: 'it only applies to real servers',
   onPanic: 'it only shortens a run that has already failed',
   out: 'it is a folder on this machine',
+  maxReplicas: 'more replicas slow a seed down, and test the same rules',
   followerRead: 'the ledger covers follower reads, with verifyFrom',
   isolation: 'below repeatable read a healthy TiDB fails the checks of these cases',
 };
@@ -58,6 +60,8 @@ export interface Swarm {
   readonly product?: ServerVersion['product'];
   /** Only of an application, whose seeds are those of `explore`: nothing else is generated. */
   readonly application?: Deployment;
+  /** The faults of `--plan`, which replace the nemeses. */
+  readonly faults?: readonly Template[];
   /** Version of the generator that began the soak; absent in soaks of 0.1.0. */
   readonly draws?: number;
 }

@@ -1,4 +1,6 @@
+import { SECOND_US } from '../../base/time-units.ts';
 import type { Plan } from '../../nemesis/plan.ts';
+import { planUntil } from '../settings/decide-plan.ts';
 import { topologyFor } from '../settings/options.ts';
 import { FILE_LIMITS, readText } from '../settings/read-text.ts';
 import { FILES, type RunFolder } from './run-folder.ts';
@@ -37,9 +39,12 @@ export async function readStoredRun(folder: RunFolder): Promise<StoredRun> {
 /** The faults of a saved run. Throws a `UsageError` if its plan is missing or malformed. */
 export async function savedPlan(
   folder: RunFolder,
-  { options, planSoFar }: RunStatus,
+  { options, planSoFar, summary }: RunStatus,
 ): Promise<Plan> {
   if (planSoFar !== undefined) return planSoFar;
+  const reachedUs = (summary?.simulatedSeconds ?? 0) * SECOND_US;
+  if (options.plan?.repeated !== undefined)
+    return planUntil(options, options.stopAtUs ?? reachedUs);
   if (options.plan !== undefined) return options.plan;
   const { readPlan } = await import('../settings/plan-file.ts');
   const file = folder.file(FILES.plan);

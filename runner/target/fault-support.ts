@@ -96,7 +96,7 @@ export const FAULT_SUPPORT = {
   slow_disk: {
     process: NO_DISK,
     command: true,
-    chaosMesh: 'it adds a fixed latency, not a factor: use stall_disk',
+    chaosMesh: 'Wavetank uses its disk faults only for stalls: use stall_disk',
     sample: { factor: 2 },
   },
   stall_disk: { process: NO_DISK, command: true, chaosMesh: true, sample: {} },

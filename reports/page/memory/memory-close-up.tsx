@@ -28,6 +28,9 @@ interface CloseUpProps {
 export function MemoryCloseUp({ worst, plan, view, isCompared }: CloseUpProps): JSX.Element {
   const { node, connection, beganUs, endedUs, maxConsumed, quota, peak, answers, logs } = worst;
   const part = quota > 0 ? `, ${percent(maxConsumed, quota)} of its quota of ${bytes(quota)}` : '';
+  const amount = worst.isLeft
+    ? `${bytes(maxConsumed || worst.maxDisk)} not released`
+    : bytes(maxConsumed) + part;
   const name = worst.isCulprit ? 'The statement' : 'Highest use of a quota';
   const lines = logs.map(({ line }) => (
     <p>
@@ -35,7 +38,7 @@ export function MemoryCloseUp({ worst, plan, view, isCompared }: CloseUpProps): 
     </p>
   ));
   return (
-    <Card title={`${name}: ${bytes(maxConsumed)}${part}`}>
+    <Card title={`${name}: ${amount}`}>
       <p class="soft">
         {node}, connection {connection}, from <TimeLink view={view} atUs={beganUs} /> for{' '}
         {span(endedUs - beganUs)}; {endOf(worst)}

@@ -67,7 +67,7 @@ export function generateLoad(
       ...(runTimeUs < LONG_RUN_US ? [] : THINK_TIMES_NEAR_LOCK_TTL),
       longest,
     ]),
-    ...generateTransactions(stream),
+    ...generateTransactions(stream, pins),
     rateLimitAction: pick(stream('rate-limit-action'), ['on', 'off']),
     accounts,
     intervalUs:
@@ -106,7 +106,7 @@ function generateSqlLoad(stream: Streams, runTimeUs: number): Generated {
 }
 
 /** The transaction mode, the commit protocol, and the shape of key-value transactions. */
-function generateTransactions(stream: Streams): Generated {
+function generateTransactions(stream: Streams, pins: Generated): Generated {
   const generated: Generated = {
     txnMode: pick(stream('txn-mode'), ['pessimistic', 'pessimistic', 'pessimistic', 'optimistic']),
     asyncCommit: pick(stream('async-commit'), ['on', 'off']),
@@ -116,7 +116,7 @@ function generateTransactions(stream: Streams): Generated {
     maxWritesPerKey: logUniform(stream('max-writes-per-key'), 8, 256),
   };
   // Optimistic transactions lock only at commit, so they may also read without FOR UPDATE.
-  if (generated.txnMode === 'optimistic') {
+  if (generated.txnMode === 'optimistic' && (pins.txnMode ?? 'optimistic') === 'optimistic') {
     generated.readLock = pick(stream('read-lock'), ['none', 'for-update']);
   }
   return generated;

@@ -96,7 +96,7 @@ function network(planned: PlannedFault, cluster: OperatedCluster, details: Spec)
 
 /** The other side of a partition: the nodes named in `from`, or the rest of the cluster. */
 function otherSide({ target, parameters }: PlannedFault, cluster: OperatedCluster): Spec {
-  const { direction, from } = parameters;
+  const { direction = 'both', from } = parameters;
   const others =
     from === undefined ? podsOf(target, cluster, 'NotIn') : podsOf(String(from), cluster);
   const directions: Readonly<Record<string, string>> = { in: 'from', out: 'to', both: 'both' };

@@ -82,7 +82,7 @@ export function processProblem(planned: PlannedFault, file: ClusterFile): string
     return 'only client connections can be delayed: remove "from"';
   }
   if (fault === 'partition') {
-    const { direction, from } = parameters;
+    const { direction = 'both', from } = parameters;
     if (kind['cut-off'] === undefined) return 'its kind has no cut-off and rejoin statements';
     if (direction !== 'both' || from !== undefined) {
       return 'it can only be partitioned from all other servers, in both directions';
