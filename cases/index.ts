@@ -145,7 +145,11 @@ export type CaseName = keyof typeof CASES;
 
 /** Options of the ledger: its preset at the run's scale, overridden by explicit settings. */
 export function ledgerOptions(request: CaseRequest): LedgerOptions {
-  return { ...LEDGER_PRESETS[request.preset](request.scaleDenominator), ...request.caseOverrides };
+  const preset = LEDGER_PRESETS[request.preset](request.scaleDenominator);
+  const options = { ...preset, ...request.caseOverrides };
+  // A verification may fail once, and may think before each of its statements.
+  const pausesUs = Math.min(2 * options.intervalUs + 4 * options.thinkUs, Number.MAX_SAFE_INTEGER);
+  return { ...options, verificationBoundUs: Math.max(options.verificationBoundUs, pausesUs) };
 }
 
 /** Limits the rate, because simulating hours of unpaced transactions would take hours. */

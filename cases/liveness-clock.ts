@@ -6,7 +6,7 @@ export class LivenessClock {
   private sinceUs = 0;
   private sleepUs = 0;
 
-  /** The bound counts from this time at the earliest: a client resumes then, or leaves the queue. */
+  /** The bound counts from this time at the earliest: a client resumes or finishes then. */
   restartAt(atUs: number): void {
     this.sinceUs = Math.max(this.sinceUs, atUs);
   }

@@ -8,6 +8,10 @@ import { type ProgressValue, VERIFIER } from './ledger/ledger-ops.ts';
 /** The client that makes the final reads. */
 export const FINAL_READER = 'final reader';
 
+/** A healthy cluster must cancel such statements. */
+export const QUOTA_TOO_SMALL =
+  'the memory quota is too small for this workload: raise --mem-quota or --scale';
+
 /**
  * After all faults were healed, every client succeeded again in time. A stuck worker makes the run
  * invalid. A stuck verifier makes it only unknown, because a memory quota may correctly cancel its
@@ -22,6 +26,7 @@ function checkProgress(findings: Findings, { progress }: { progress: readonly Op
       client: role,
       boundUs = 0,
       attempts = 0,
+      isOverQuota,
       isRejected,
     }: Partial<ProgressValue> = value ?? {};
     if (isRejected) {
@@ -36,7 +41,8 @@ function checkProgress(findings: Findings, { progress }: { progress: readonly Op
       `${client}${isVerifier ? ' (the verifier)' : ''} did not succeed within ` +
       `${boundUs / 1_000_000} s after the last heal at ${clockMs(invokedAtUs)}; ` +
       `its latest error, in attempt ${attempts}: ${error}`;
-    if (isVerifier) findings.inconclusive(text, [index]);
+    if (isOverQuota) findings.inconclusive(`${text}; ${QUOTA_TOO_SMALL}`, [index]);
+    else if (isVerifier) findings.inconclusive(text, [index]);
     else {
       const wait = { waiter: client, waitsFor: 'a successful operation', sinceUs: invokedAtUs };
       findings.add(completedAtUs, () => ({

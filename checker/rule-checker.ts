@@ -100,8 +100,8 @@ function evaluate(
     const indices = [ops].flat().map((op) => (typeof op === 'number' ? op : op?.index));
     return { cause, ops: [...new Set(indices)].filter(Number.isInteger) };
   }
-  // Its rejection would otherwise end the process.
-  if (found instanceof Promise) found.catch(() => {});
+  // The rejection of an async rule would otherwise end the process.
+  (found as { catch?(ignore: () => void): unknown }).catch?.(() => {});
   const got =
     typeof found === 'object' ? `an instance of ${found.constructor?.name}` : String(found);
   return {

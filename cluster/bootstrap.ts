@@ -1,9 +1,7 @@
 import type { RegionStorage } from './pd/index.ts';
+import { MAX_REPLICAS } from './shared/replicas.ts';
 import { PeerStorage, type StoreStorage } from './tikv/index.ts';
 import type { RegionInfo } from './tikv/request.ts';
-
-/** Replicas per region, if the cluster has that many stores (`max-replicas`). */
-export const MAX_REPLICAS = 3;
 
 /** Id of the first region; its peers follow. */
 const FIRST_REGION = 1;

@@ -13,7 +13,7 @@ function runIn(project: string): RunFolder {
   return new RunFolder(runsIn(join(project, 'store'))[0] ?? '');
 }
 
-test('a run of own files is repeated after its project has moved, also with absolute paths', async () => {
+test('a run is repeated after its project has moved, also with absolute paths', async () => {
   const [before, after] = [newProject(), join(newProject(), 'moved')];
   mkdirSync(join(before, 'chaos'));
   writeFileSync(join(before, 'chaos/steps.mjs'), counterCase());

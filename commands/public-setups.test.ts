@@ -24,12 +24,17 @@ function withPlan(text: string): string {
   return project;
 }
 
-test('a plan repeats until a run without a run time ends, and so does its printed command', async () => {
+test('a plan repeats until an open-ended run ends, also by its printed command', async () => {
   const project = withPlan(REPEATING);
-  const { faults, runDir, hash } = await run(`bank ${LIGHT} --stop-at=15s --plan=plan.yaml`, project);
+  const { faults, runDir, hash } = await run(
+    `bank ${LIGHT} --stop-at=15s --plan=plan.yaml`,
+    project,
+  );
   expect(faults.filter(({ tookEffect }) => tookEffect)).toHaveLength(4);
   const { replayCommand } = readStoredReport(join(project, runDir));
-  expect(await run(replayCommand.replace('npx wavetank run ', ''), project)).toMatchObject({ hash });
+  expect(await run(replayCommand.replace('npx wavetank run ', ''), project)).toMatchObject({
+    hash,
+  });
 });
 
 test('every seed of a soak gets the faults of --plan, with its own random nodes', async () => {
@@ -41,24 +46,33 @@ test('every seed of a soak gets the faults of --plan, with its own random nodes'
   expect(first).not.toEqual(second);
 });
 
-test.each(['monotonic', 'ledger', 'generated-sql'] as const)('%s mixes both transaction modes', async (name) => {
-  const begins = new Set<string>();
-  class Watched extends WrappedSession {
-    override execute(sql: string) {
-      if (sql.startsWith('BEGIN')) begins.add(sql);
-      return super.execute(sql);
+test.each(['monotonic', 'ledger', 'generated-sql'] as const)(
+  '%s mixes both transaction modes',
+  async (name) => {
+    const begins = new Set<string>();
+    class Watched extends WrappedSession {
+      override execute(sql: string) {
+        if (sql.startsWith('BEGIN')) begins.add(sql);
+        return super.execute(sql);
+      }
     }
-  }
-  const load = { preset: 'hot', concurrency: 2, accounts: 5, quotaProbe: 'off' } as const;
-  const settings = { ...load, txnMode: 'mixed', nemeses: [], runTimeUs: 100_000 } as const;
-  const { verdict } = await runInMemory(settings, drain, undefined, (source) => ({
-    nodeCount: source.nodeCount,
-    connect: async (node) => new Watched(await source.connect(node)),
-  }), name);
-  expect(verdict.cause).toBe('');
-  expect(begins).toContain('BEGIN OPTIMISTIC');
-  expect(begins).toContain(name === 'ledger' ? 'BEGIN' : 'BEGIN PESSIMISTIC');
-});
+    const load = { preset: 'hot', concurrency: 2, accounts: 5, quotaProbe: 'off' } as const;
+    const settings = { ...load, txnMode: 'mixed', nemeses: [], runTimeUs: 100_000 } as const;
+    const { verdict } = await runInMemory(
+      settings,
+      drain,
+      undefined,
+      (source) => ({
+        nodeCount: source.nodeCount,
+        connect: async (node) => new Watched(await source.connect(node)),
+      }),
+      name,
+    );
+    expect(verdict.cause).toBe('');
+    expect(begins).toContain('BEGIN OPTIMISTIC');
+    expect(begins).toContain(name === 'ledger' ? 'BEGIN' : 'BEGIN PESSIMISTIC');
+  },
+);
 
 test('a disk latency is added to every commit', async () => {
   const disks = 'target: [tikv-0, tikv-1, tikv-2], parameters: { latencyUs: 200ms }';
@@ -74,7 +88,9 @@ test.each([
   [' --tikv-replicas=5', true],
   [' --tikv-replicas=5 --max-replicas=5', false],
 ])('shuffling regions takes effect only with a spare store:%s', async (stores, tookEffect) => {
-  const summary = await run(`bank ${LIGHT} --run-time=2s --nemesis=shuffle-region-scheduler${stores}`);
+  const summary = await run(
+    `bank ${LIGHT} --run-time=2s --nemesis=shuffle-region-scheduler${stores}`,
+  );
   expect(summary).toMatchObject({ verdict: 'valid', faults: [{ tookEffect }] });
   expect(summary.cause.includes('no peer can move')).toBe(!tookEffect);
 });

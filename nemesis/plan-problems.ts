@@ -2,8 +2,8 @@ import { FAULT_POINTS, isFaultPoint } from '../cluster/shared/fault-points.ts';
 import type { UncheckedFault } from './fault.ts';
 import { FAULT_KINDS, type FaultKind, isFaultName, unknownFault } from './fault-kinds.ts';
 import type { Topology } from './targets.ts';
-import { isAimed, isTriggerEvent, THERE, TRIGGER_EVENTS } from './trigger-events.ts';
 import { isRandomNode } from './templates.ts';
+import { isAimed, isTriggerEvent, THERE, TRIGGER_EVENTS } from './trigger-events.ts';
 
 /** Why a plan cannot be executed; `index` is the position of the fault in the plan. */
 export interface PlanProblem {
@@ -71,7 +71,9 @@ function checkKind(planned: UncheckedFault, kind: FaultKind, topology: Topology,
   if (names.length === 0) {
     report('target', `${fault} needs ${kind.target.expected}, and this run has none`);
   } else if (unknown !== undefined && !canAim(planned, names)) {
-    const noNode = isRandomNode(unknown) ? `no node is left for ${unknown}: ${fault} needs ${kind.target.expected}, each only once` : `no node "${unknown}", expected one of ${names.join(', ')}`;
+    const noNode = isRandomNode(unknown)
+      ? `no node is left for ${unknown}: ${fault} needs ${kind.target.expected}, each only once`
+      : `no node "${unknown}", expected one of ${names.join(', ')}`;
     report('target', kind.target.unknown?.(unknown) ?? noNode);
   }
 

@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { CASES, type CaseName } from '../cases/index.ts';
-import { ALL_NEMESES } from '../nemesis/index.ts';
+import { NEMESES } from '../nemesis/index.ts';
+import { JEPSEN_NEMESES } from '../nemesis/jepsen.ts';
 import { CASE_SETTINGS } from '../runner/settings/options.ts';
 import { SETTING_LIST, type SettingName } from '../runner/settings/settings.ts';
 
@@ -15,7 +16,7 @@ const SIZES = ['1', '1KB', '64KB', '1MB', '8191TB'];
  */
 const VALUES: Readonly<Record<SettingName, readonly string[] | 'words'>> = {
   runTimeUs: ['1ms', '50ms', '1s', '5s', '40s', '20m'],
-  nemeses: ['none', ...ALL_NEMESES.map(({ name }) => name)],
+  nemeses: ['none', ...[...NEMESES, ...JEPSEN_NEMESES].map(({ name }) => name)],
   nemesisMode: 'words',
   seed: ['0', '1', '2', '3', '18446744073709551615'],
   preset: 'words',
@@ -44,6 +45,10 @@ const VALUES: Readonly<Record<SettingName, readonly string[] | 'words'>> = {
   target: [],
   passwordFile: [],
   out: [],
+  logFiles: [],
+  tmpStoragePaths: [],
+  statusAddresses: [],
+  expectedFindings: [],
   accounts: ['2', '3', '50', '1000'],
   concurrency: ['1', '2', '5', '20', '100'],
   intervalUs: ['1us', '100ms', '1m', '10000h'],
@@ -73,11 +78,13 @@ export type DrawnRun = { readonly case: CaseName } & {
 export const ANY_RUN: fc.Arbitrary<DrawnRun> = fc
   .constantFrom<CaseName>(...(Object.keys(CASES) as CaseName[]), 'ledger', 'ledger')
   .chain((name) => fc.record(flagsOf(name)).map((flags) => ({ case: name, ...flags })))
-  .map(withBoundedWork);
+  .map(withBoundedWork)
+  // Most of these would only be refused.
+  .map((run) => ({ ...run, tikv: run.tikv ?? run.maxReplicas }));
 
 function flagsOf(caseName: CaseName): Record<string, fc.Arbitrary<string | undefined>> {
   const foreign: readonly string[] = CASE_SETTINGS.filter(
-    (name) => !CASES[caseName].takes.includes(name),
+    (name) => !CASES[caseName].takes.some((taken) => taken === name),
   );
   const entries = SETTING_LIST.flatMap(([name, { scalar }]) => {
     const listed = VALUES[name];
@@ -90,7 +97,15 @@ function flagsOf(caseName: CaseName): Record<string, fc.Arbitrary<string | undef
 }
 
 /** Only short runs may be unpaced, so that none takes more than seconds. */
-function withBoundedWork(run: DrawnRun): DrawnRun {
+function withBoundedWork(drawn: DrawnRun): DrawnRun {
+  const isCostly = drawn.case === 'generated-sql' || drawn.case === 'memory';
+  const isLarge = [drawn.tidb, drawn.tikv, drawn.pd].includes('64');
+  const run = {
+    ...drawn,
+    ...(isCostly && Number(drawn.concurrency) > 5 && { concurrency: '3' }),
+    ...((isCostly || isLarge) &&
+      ['40s', '20m'].includes(drawn.runTimeUs ?? '') && { runTimeUs: '1s' }),
+  };
   if (run.runTimeUs?.endsWith('ms')) return run;
   const isLong = run.runTimeUs === '20m';
   const isSlow = Number(run.transfersPerSecond) < 1;

@@ -72,6 +72,8 @@ export interface ProgressValue {
   readonly boundUs: number;
   /** The database responded, but the statements, the data or the user's case said no. */
   readonly isRejected?: boolean;
+  /** Most attempts exceeded the memory quota. */
+  readonly isOverQuota?: boolean;
 }
 
 /** One query at one snapshot, first under a quota, then without any. */

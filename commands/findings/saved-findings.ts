@@ -80,7 +80,7 @@ function ofRun(folder: RunFolder): SavedFindings | undefined {
     update(changed) {
       report &&= render(folder, withFindings(report, replaced(findings, changed)));
       if (record.summary !== undefined)
-        folder.writeJson(FILES.run, { ...record, summary: report?.summary });
+        folder.writeRecord({ ...record, ...(report && { summary: report.summary }) });
     },
   };
 }

@@ -67,7 +67,11 @@ describe('settings from flags', () => {
       '--scale: expected 1/N with N a power of two from 1 to 1048576, got "1/2097152"',
     ],
     ['pdReplicas', '0', '--pd-replicas: expected a whole number from 1 to 64, got "0"'],
-    ['txnMode', 'hopeful', '--txn-mode: expected one of pessimistic, optimistic, mixed, got "hopeful"'],
+    [
+      'txnMode',
+      'hopeful',
+      '--txn-mode: expected one of pessimistic, optimistic, mixed, got "hopeful"',
+    ],
   ])('--%s %s is refused', (flag, value, message) => {
     expect(() => parseSettings({ [flag]: value })).toThrow(message);
   });

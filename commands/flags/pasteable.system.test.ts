@@ -19,7 +19,7 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
-test('the printed command gives the same run in a checkout with another configuration', async () => {
+test('the printed command gives the same run in a checkout with other settings', async () => {
   const node = [process.execPath, PROGRAM];
   const args = ['run', '--plan', 'my plan.yaml', '--quiet', '--verbose'];
   const first = await execa({ cwd: join(folder, 'here') })`${node} ${args}`;

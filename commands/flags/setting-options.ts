@@ -3,6 +3,7 @@ import { CASES, PRESET_SCALES } from '../../cases/index.ts';
 import { PD_DELAYS } from '../../cluster/shared/background-work.ts';
 import { costsAtScale } from '../../cluster/shared/costs.ts';
 import { PROFILES } from '../../cluster/shared/profiles.ts';
+import { MAX_REPLICAS } from '../../cluster/shared/replicas.ts';
 import { GlobalVariables } from '../../cluster/tidb/language.ts';
 import { groupBy } from '../../reports/group-by.ts';
 import { DEFAULTS, PANIC_DEFAULTS } from '../../runner/settings/defaults.ts';
@@ -124,7 +125,13 @@ let variables: GlobalVariables | undefined;
 function usualValue(name: SettingName): string {
   const { preset, profile } = DEFAULTS;
   const scaleDenominator = PRESET_SCALES[preset];
-  const fixed: Settings = { ...DEFAULTS, ...PANIC_DEFAULTS, ...PD_DELAYS, scaleDenominator };
+  const fixed: Settings = {
+    ...DEFAULTS,
+    ...PANIC_DEFAULTS,
+    ...PD_DELAYS,
+    maxReplicas: MAX_REPLICAS,
+    scaleDenominator,
+  };
   if (fixed[name] !== undefined) return printed(name, fixed[name]);
   const variable = FROM_VARIABLE[name];
   if (variable === undefined) return valueByCase(name, scaleDenominator);

@@ -160,9 +160,7 @@ async function runInFolder(request: RunRequest, started: Started): Promise<RunRe
   const saved = await save(report);
   const explained = await explain(report, { ...loaded, options: record.options }, request);
   if (explained === undefined) return saved;
-  await write(() =>
-    folder.writeRecord({ ...folder.readRecord(), summary: explained.summary }),
-  );
+  await write(() => folder.writeRecord({ ...folder.readRecord(), summary: explained.summary }));
   return save(explained);
 }
 

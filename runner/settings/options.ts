@@ -1,3 +1,4 @@
+import { SECOND_US } from '../../base/time-units.ts';
 import { UsageError } from '../../base/usage-error.ts';
 import type { Deployment } from '../../cases/case-definition.ts';
 import {
@@ -8,9 +9,11 @@ import {
   OPTIONS_OF_DEFINED,
   PRESET_SCALES,
 } from '../../cases/index.ts';
+import { STALENESS_SECONDS } from '../../cases/ledger/ledger-sql.ts';
 import type { BackgroundWork } from '../../cluster/shared/background-work.ts';
 import { BUGS } from '../../cluster/shared/bugs.ts';
 import { PROFILES, type ProfileName } from '../../cluster/shared/profiles.ts';
+import { MAX_REPLICAS } from '../../cluster/shared/replicas.ts';
 import { APPLICATION_NEMESES } from '../../nemesis/application.ts';
 import { ALL_NEMESES, findNemesis } from '../../nemesis/index.ts';
 import type { NemesisMode, Plan } from '../../nemesis/plan.ts';
@@ -203,7 +206,12 @@ export function resolveOptions(
 
 /** Whether there is a store for each replica. As by default, a cluster may have fewer than 3. */
 export function hasStoresForReplicas({ maxReplicas = 0, tikv = 0 }: Settings): boolean {
-  return maxReplicas <= Math.max(tikv, DEFAULTS.tikv);
+  return maxReplicas <= Math.max(tikv, MAX_REPLICAS);
+}
+
+/** Whether GC removes the versions that stale verifications would read. */
+export function collectsStaleReads({ verifyFrom, gcLifeTimeUs = Infinity }: Settings): boolean {
+  return verifyFrom === 'stale' && gcLifeTimeUs <= STALENESS_SECONDS * SECOND_US;
 }
 
 function rejectUnsimulated(caseName: string, settings: Settings): void {
@@ -212,6 +220,11 @@ function rejectUnsimulated(caseName: string, settings: Settings): void {
   if (isMissing && settingsOfCase(caseName).includes('isolation')) {
     throw new UsageError(
       `--isolation: the simulated TiDB lacks ${isolation}, as TiDB does: use read-committed or repeatable-read`,
+    );
+  }
+  if (collectsStaleReads(settings) && settingsOfCase(caseName).includes('verifyFrom')) {
+    throw new UsageError(
+      `--gc-life-time: expected more than ${STALENESS_SECONDS}s, because --verify-from=stale reads data of that age`,
     );
   }
   if (!hasStoresForReplicas(settings)) {

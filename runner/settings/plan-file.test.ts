@@ -203,27 +203,37 @@ describe('a plan file', () => {
 
 describe('a plan as people write it', () => {
   const read = (fault: string, seed = '1') =>
-    readPlan('p.yaml', `faults: [{ at: 1s, until: 2s, ${fault} }]`, topology, 60 * SECOND_US, seed).faults;
+    readPlan('p.yaml', `faults: [{ at: 1s, until: 2s, ${fault} }]`, topology, 60 * SECOND_US, seed)
+      .faults;
 
   test('may have lists of nodes, and a partition without a direction', () => {
-    const zones = 'fault: partition, target: [tidb-0, tikv-0], parameters: { from: [tikv-1, pd-0] }';
-    expect(read(zones)).toMatchObject([{ target: 'tidb-0,tikv-0', parameters: { from: 'tikv-1,pd-0' } }]);
+    const zones =
+      'fault: partition, target: [tidb-0, tikv-0], parameters: { from: [tikv-1, pd-0] }';
+    expect(read(zones)).toMatchObject([
+      { target: 'tidb-0,tikv-0', parameters: { from: 'tikv-1,pd-0' } },
+    ]);
     expect(read('fault: kill, target: [tikv-0, tikv-1]')).toHaveLength(2);
   });
 
   test('may leave nodes to the seed, in each turn and never one twice', () => {
     const targets = (seed: string) =>
-      read('every: 2s, fault: kill, target: [random-tikv, random-tikv]', seed).map(({ target }) => target);
+      read('every: 2s, fault: kill, target: [random-tikv, random-tikv]', seed).map(
+        ({ target }) => target,
+      );
     expect(targets('1')).toHaveLength(60);
     expect(new Set(targets('1'))).toEqual(new Set(['tikv-0', 'tikv-1', 'tikv-2']));
     expect(targets('1')).toEqual(targets('1'));
     expect(targets('1')).not.toEqual(targets('2'));
-    expect(() => read('fault: kill, target: [pd-0, random-pd]')).toThrow('no node is left for random-pd');
+    expect(() => read('fault: kill, target: [pd-0, random-pd]')).toThrow(
+      'no node is left for random-pd',
+    );
   });
 
   test('may slow a disk by a duration', () => {
     const disk = 'fault: slow_disk, target: tikv-0';
-    expect(read(`${disk}, parameters: { latencyUs: 20ms }`)[0]?.parameters).toEqual({ latencyUs: 20_000 });
+    expect(read(`${disk}, parameters: { latencyUs: 20ms }`)[0]?.parameters).toEqual({
+      latencyUs: 20_000,
+    });
     expect(() => read(disk)).toThrow('slow_disk needs factor, such as 50, or latencyUs');
   });
 

@@ -7,7 +7,7 @@ import { capabilitiesOf, kindNamed } from '../../cases/index.ts';
 import { cancelsWithoutPanic } from '../../checker/quota/quota-evidence.ts';
 import { planFrom } from '../settings/decide-plan.ts';
 import { DEFAULTS } from '../settings/defaults.ts';
-import { type RunOptions, resolveOptions } from '../settings/options.ts';
+import { collectsStaleReads, type RunOptions, resolveOptions } from '../settings/options.ts';
 import type { Settings } from '../settings/settings.ts';
 import { ALL_CASES } from './all-cases.ts';
 import { generateBackground } from './generate/background.ts';
@@ -86,5 +86,9 @@ function completed(seed: string, name: string, settings: Settings, { pins }: Swa
     ),
     knownPanic: isExpected ? 'expect' : undefined,
   };
-  return withPins(added, settings);
+  // Only a pinned GC lifetime can be that short.
+  return withPins(
+    added,
+    collectsStaleReads(settings) ? { ...settings, verifyFrom: 'leader' } : settings,
+  );
 }

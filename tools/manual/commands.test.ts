@@ -113,7 +113,7 @@ describe('configuration in the manual', () => {
   test.each(blocks)('of $name is accepted', async ({ yaml }) => {
     const { options } = await resolve('ledger', { config: false });
     const read = yaml.startsWith('faults:')
-      ? readPlan('plan.yaml', yaml, topologyFor(options), options.runTimeUs)
+      ? readPlan('plan.yaml', yaml, topologyFor(options), options.runTimeUs, options.seed)
       : parseConfig('harness.config.yaml', yaml);
     expect(Object.keys(read)).not.toEqual([]);
   });
