@@ -37,11 +37,12 @@ function checkProgress(findings: Findings, { progress }: { progress: readonly Op
     const isVerifier = role === VERIFIER;
     // By its number in the history, as in every diagram and table of the report.
     const client = `client ${process}`;
+    const who = `${client}${isVerifier ? ' (the verifier)' : ''}`;
     const text =
-      `${client}${isVerifier ? ' (the verifier)' : ''} did not succeed within ` +
+      `${who} did not succeed within ` +
       `${boundUs / 1_000_000} s after the last heal at ${clockMs(invokedAtUs)}; ` +
       `its latest error, in attempt ${attempts}: ${error}`;
-    if (isOverQuota) findings.inconclusive(`${text}; ${QUOTA_TOO_SMALL}`, [index]);
+    if (isOverQuota) findings.inconclusive(`${QUOTA_TOO_SMALL}; ${who} failed ${attempts} attempts after the last heal, the latest with: ${error}`, [index]);
     else if (isVerifier) findings.inconclusive(text, [index]);
     else {
       const wait = { waiter: client, waitsFor: 'a successful operation', sinceUs: invokedAtUs };

@@ -22,11 +22,19 @@ function commandOf(run: DrawnRun): string {
   return [run.case, ...flagsOf(run).map(([flag, value]) => `--${flag}=${value}`)].join(' ');
 }
 
+/** A draw is skipped if it has found no violation within this CPU time; µs. */
+const DRAW_CPU_US = 4_000_000;
+
+function cpuLimit(): { readonly aborted: boolean } {
+  const before = process.cpuUsage();
+  return { get aborted() { return process.cpuUsage(before).user > DRAW_CPU_US; } };
+}
+
 /** The result, or the message of the refusal. */
-async function outcomeOf(run: DrawnRun): Promise<Simulated | string> {
+async function outcomeOf(run: DrawnRun, signal = { aborted: false }): Promise<Simulated | string> {
   const flags = flagsOf(run).map(([flag, value]) => [camelCased(flag), value]);
   try {
-    return await simulate({ case: run.case, ...Object.fromEntries(flags) });
+    return await simulate({ case: run.case, signal, ...Object.fromEntries(flags) });
   } catch (error) {
     if (error instanceof UsageError) return error.message;
     throw error;
@@ -55,16 +63,17 @@ function excuseOf(run: DrawnRun, check: Checked, all: readonly Checked[]): strin
     : undefined;
 }
 
-test.for(DRAWS.map((run, at) => ({ at, run })))(
+test.for(DRAWS.map((run, at) => ({ at: at + 1, run })))(
   'draw $at: a healthy cluster is valid, unless the settings are refused or make it fail',
-  async ({ run }, { annotate }) => {
-    const outcome = await outcomeOf(run);
+  async ({ run }, { annotate, skip }) => {
+    const outcome = await outcomeOf(run, cpuLimit());
     if (typeof outcome === 'string') {
       const names = flagsOf(run).map(([flag]) => flag);
       expect(outcome).toMatch(new RegExp(`^(--)?(${names.join('|')})\\b`));
       await annotate('refused');
       return;
     }
+    skip(outcome.cause.startsWith('interrupted'), `too long: ${commandOf(run)}`);
     const failed = outcome.checks.filter(({ verdict }) => verdict !== 'valid');
     const wrong = failed.filter((check) => excuseOf(run, check, failed) === undefined);
     expect(

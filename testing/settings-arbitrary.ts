@@ -15,7 +15,7 @@ const SIZES = ['1', '1KB', '64KB', '1MB', '8191TB'];
  * numbers of accounts and clients stop short of theirs, which take minutes.
  */
 const VALUES: Readonly<Record<SettingName, readonly string[] | 'words'>> = {
-  runTimeUs: ['1ms', '50ms', '1s', '5s', '40s', '20m'],
+  runTimeUs: ['1ms', '50ms', '1s', '2s', '5s', '15s', '40s', '20m'],
   nemeses: ['none', ...[...NEMESES, ...JEPSEN_NEMESES].map(({ name }) => name)],
   nemesisMode: 'words',
   seed: ['0', '1', '2', '3', '18446744073709551615'],
@@ -100,10 +100,12 @@ function flagsOf(caseName: CaseName): Record<string, fc.Arbitrary<string | undef
 function withBoundedWork(drawn: DrawnRun): DrawnRun {
   const isCostly = drawn.case === 'generated-sql' || drawn.case === 'memory';
   const isLarge = [drawn.tidb, drawn.tikv, drawn.pd].includes('64');
+  // Clients that never succeed or think for long keep a run going far beyond its run time.
+  const isProlonged = ['1', '1KB'].includes(drawn.memQuotaBytes ?? '') || drawn.scaleDenominator === '1/1048576' || ['10m', '1h'].includes(drawn.thinkUs ?? '');
   const run = {
     ...drawn,
-    ...(isCostly && Number(drawn.concurrency) > 5 && { concurrency: '3' }),
-    ...((isCostly || isLarge) &&
+    ...((isCostly || isProlonged) && Number(drawn.concurrency) > 2 && { concurrency: '2' }),
+    ...((isCostly || isLarge || drawn.concurrency === '100') &&
       ['40s', '20m'].includes(drawn.runTimeUs ?? '') && { runTimeUs: '1s' }),
   };
   if (run.runTimeUs?.endsWith('ms')) return run;

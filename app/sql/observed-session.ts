@@ -15,11 +15,11 @@ import type { DatabaseConnection } from './database-connection.ts';
 import {
   CONNECT,
   kindOf,
-  parameterText,
   type Statement,
   shapeOf,
   touchesRows,
 } from './statement.ts';
+import { parameterText } from '../../cluster/wire/bound-values.ts';
 
 const ROLLBACK: TextToRun = { sql: 'ROLLBACK', params: [], single: true };
 const LOST: Reply = { kind: 'lost' };

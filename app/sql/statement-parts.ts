@@ -8,7 +8,8 @@ import {
   parse,
   type Statement as Tree,
 } from '../../cluster/tidb/index.ts';
-import { parameterText, type Statement } from './statement.ts';
+import { type Statement } from './statement.ts';
+import { parameterText } from '../../cluster/wire/bound-values.ts';
 
 export type Sql = Pick<Statement, 'sql' | 'params'>;
 

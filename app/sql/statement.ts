@@ -1,6 +1,7 @@
 import type { Parameter } from '../../cluster/shared/datum.ts';
 import { datumText } from '../../cluster/wire/rows.ts';
 import type { SequenceResponse } from '../../reports/model/sequence.ts';
+import { withValues } from '../../cluster/wire/bound-values.ts';
 
 /** A request, or one transaction or statement of background work. */
 export interface Activity {
@@ -94,21 +95,11 @@ export function quotedName(name: string): string {
   return `\`${name.replaceAll('`', '``')}\``;
 }
 
-export function parameterText(value: Parameter): string {
-  if (value === null) return 'NULL';
-  if (typeof value === 'string') return `'${value}'`;
-  return typeof value === 'object' && 'hex' in value ? `x'${value.hex}'` : datumText(value);
-}
-
 /** Longer statements are truncated in findings. */
 const TEXT_CHARS = 300;
 
 /** The statement on one line, with the values of its placeholders. */
 export function textOf({ sql, params }: Pick<Statement, 'sql' | 'params'>): string {
-  const values = params.map(parameterText);
-  const filled = sql.replace(/'(?:[^'\\]|\\.)*'|\?/gs, (part) =>
-    part === '?' ? (values.shift() ?? part) : part,
-  );
-  const line = filled.replace(/\s+/g, ' ').trim();
+  const line = withValues(sql, params);
   return line.length > TEXT_CHARS ? `${line.slice(0, TEXT_CHARS)}…` : line;
 }
