@@ -42,7 +42,11 @@ function checkProgress(findings: Findings, { progress }: { progress: readonly Op
       `${who} did not succeed within ` +
       `${boundUs / 1_000_000} s after the last heal at ${clockMs(invokedAtUs)}; ` +
       `its latest error, in attempt ${attempts}: ${error}`;
-    if (isOverQuota) findings.inconclusive(`${QUOTA_TOO_SMALL}; ${who} failed ${attempts} attempts after the last heal, the latest with: ${error}`, [index]);
+    if (isOverQuota)
+      findings.inconclusive(
+        `${QUOTA_TOO_SMALL}; ${who} failed ${attempts} attempts after the last heal, the latest with: ${error}`,
+        [index],
+      );
     else if (isVerifier) findings.inconclusive(text, [index]);
     else {
       const wait = { waiter: client, waitsFor: 'a successful operation', sinceUs: invokedAtUs };

@@ -27,7 +27,11 @@ const DRAW_CPU_US = 4_000_000;
 
 function cpuLimit(): { readonly aborted: boolean } {
   const before = process.cpuUsage();
-  return { get aborted() { return process.cpuUsage(before).user > DRAW_CPU_US; } };
+  return {
+    get aborted() {
+      return process.cpuUsage(before).user > DRAW_CPU_US;
+    },
+  };
 }
 
 /** The result, or the message of the refusal. */

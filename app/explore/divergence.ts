@@ -1,10 +1,10 @@
 /** Explains why two runs of one seed differ. */
 import { clockMs } from '../../base/virtual-time.ts';
+import { parameterText } from '../../cluster/wire/bound-values.ts';
 import { oneLine } from '../../reports/text/terminal.ts';
 import { frameText, userFrames } from '../node/source-positions.ts';
 import type { AppRun } from '../workload/app-run.ts';
 import { appRunOf, type SeedRun } from './seed-runner.ts';
-import { parameterText } from '../../cluster/wire/bound-values.ts';
 
 /** Characters that are shown before the first one that differs, and in all. */
 const [BEFORE_CHARS, SHOWN_CHARS] = [60, 160];

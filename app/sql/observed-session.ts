@@ -10,16 +10,10 @@ import {
   SessionBackend,
   type TextToRun,
 } from '../../cluster/wire/backend.ts';
+import { parameterText } from '../../cluster/wire/bound-values.ts';
 import { addToTrace, type Machine } from '../runtime/machine.ts';
 import type { DatabaseConnection } from './database-connection.ts';
-import {
-  CONNECT,
-  kindOf,
-  type Statement,
-  shapeOf,
-  touchesRows,
-} from './statement.ts';
-import { parameterText } from '../../cluster/wire/bound-values.ts';
+import { CONNECT, kindOf, type Statement, shapeOf, touchesRows } from './statement.ts';
 
 const ROLLBACK: TextToRun = { sql: 'ROLLBACK', params: [], single: true };
 const LOST: Reply = { kind: 'lost' };

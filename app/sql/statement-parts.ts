@@ -8,8 +8,8 @@ import {
   parse,
   type Statement as Tree,
 } from '../../cluster/tidb/index.ts';
-import { type Statement } from './statement.ts';
 import { parameterText } from '../../cluster/wire/bound-values.ts';
+import type { Statement } from './statement.ts';
 
 export type Sql = Pick<Statement, 'sql' | 'params'>;
 

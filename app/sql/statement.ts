@@ -1,7 +1,6 @@
 import type { Parameter } from '../../cluster/shared/datum.ts';
-import { datumText } from '../../cluster/wire/rows.ts';
-import type { SequenceResponse } from '../../reports/model/sequence.ts';
 import { withValues } from '../../cluster/wire/bound-values.ts';
+import type { SequenceResponse } from '../../reports/model/sequence.ts';
 
 /** A request, or one transaction or statement of background work. */
 export interface Activity {
