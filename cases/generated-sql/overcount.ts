@@ -1,7 +1,7 @@
 /**
  * A known defect of TiDB: an UPDATE with a join skips only the rows that it has changed already
  * (`UpdateExec.exec` in `executor/update.go`). With CLIENT_FOUND_ROWS it therefore counts an
- * unchanged row once for each of its partners. Most runs meet it, so its script is not searched for.
+ * unchanged row once for each of its partners. Most runs meet it, so its script is fixed.
  */
 import type { ScriptValue } from '../../checker/generated-sql/records.ts';
 import type { Session } from '../../cluster/shared/session.ts';

@@ -31,7 +31,7 @@ export function renderIncident({ time, node, title, story }: Incident): string {
   return `${oneLine(head.join('  '))}\n${lines.join('')}`;
 }
 
-/** Findings come first. Many incidents are counted by statement, and one of each kind is printed. */
+/** Findings come first. Many incidents are counted, and one of each kind is printed. */
 export function renderExplanation(explanation: Explanation): string {
   const { findings, incidents, untold, statements, unrecognized, logs } = explanation;
   const unread = logs.filter((log) => log.unread > 0).map(renderUnread);
