@@ -98,7 +98,7 @@ export const DEFECT_EVIDENCE: Readonly<Partial<Record<BugName, Expected>>> = {
   'mem.spillRequestIgnored': ['memory', 0, 0, 'kept taking input after a request to spill'],
   'mem.killSignalKept': ['memory', 0, 0, 'the kill signal was still set'],
   'mem.spillFileLeak': ['memory', 0, 0, 'on disk for its file of spilled rows'],
-  'mem.spillModeNeverEnds': ['memory', 0, 0, 'without a spill action'],
+  'mem.spillModeNeverEnds': ['memory', 0, 0, 'still in spill mode'],
   'mem.sortPartitionLost': ['memory', 0, 1, 'the sort query returned'],
   'mem.spill.rowContainerRace': ['sql', 0, 1, 'so the query result is wrong'],
   'mem.cancelLoggedAsPanic': ['memory', 0, 0, 'caused a panic'],

@@ -1,17 +1,12 @@
 /** Reports the results of the memory audit (`cluster/checks/memory/`). */
-import { count, counted } from '../../base/counted.ts';
 import type { Findings } from '../check.ts';
 import type { Episodes } from './quota-evidence.ts';
 
 /** Operators hold what their trackers count. All other quota checks rely on those trackers. */
 export function checkAudit(findings: Findings, { audit }: Episodes): number {
   if (audit === undefined) return 0;
-  const { statements, audited, exemptions, collector } = audit;
-  const notes: string[] = [];
-  if (audited < statements)
-    notes.push(`a sample of ${count(audited)} of ${counted(statements, 'statement')}`);
-  if (exemptions.size > 0) notes.push(`not tracked, as in TiDB: ${[...exemptions].join(', ')}`);
-  findings.note = notes.join('; ');
+  const { exemptions, collector } = audit;
+  if (exemptions.size > 0) findings.note = `not tracked, as in TiDB: ${[...exemptions].join(', ')}`;
   return findings.adopt(collector);
 }
 

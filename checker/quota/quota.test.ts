@@ -2,7 +2,6 @@ import { describe, expect, it } from 'vitest';
 import { MemoryAuditor } from '../../cluster/checks/memory/memory-auditor.ts';
 import type {
   ActionEvent,
-  AuditedSession,
   AuditedStatement,
   PanicEvent,
   PickEvent,
@@ -324,15 +323,13 @@ describe('the memory audit', () => {
 
   it('counts its comparisons, and says what it has left out', () => {
     const audit = new MemoryAuditor();
-    for (let statements = 0; statements < 60_000; statements++)
-      audit.begin({} as AuditedStatement, {} as AuditedSession);
     audit.compared('sort');
     audit.compared('file');
     audit.opened('window-partition');
     expect(audited(audit)).toMatchObject({
       verdict: 'valid',
       examined: 2,
-      note: 'a sample of 20,396 of 60,000 statements; not tracked, as in TiDB: the partitions of a Window',
+      note: 'not tracked, as in TiDB: the partitions of a Window',
     });
   });
 });

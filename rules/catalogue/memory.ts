@@ -83,7 +83,6 @@ export const QUOTA_RULES = declareRules(
     'quota.audit.session': {
       text: 'no tracker, byte or kill signal is left for the next statement',
       unit: 'statement',
-      skips: 'the run had begun 20,000 statements, after which only one in 101 gets any audit',
       when: 'event',
     },
     'quota.no-needless-cancel': {

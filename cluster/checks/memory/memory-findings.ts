@@ -15,9 +15,8 @@ import {
 
 /** The results of the memory audits of all nodes. */
 export class MemoryFindings {
-  /** Statements that began; `audited` of them were audited. */
+  /** Statements that began. */
   statements = 0;
-  audited = 0;
   /** How often the bytes of each holder were compared with its tracker. */
   readonly comparisons = new Map<Holder, number>();
   /** Descriptions of the untracked memory that audited statements have held. */

@@ -4,8 +4,8 @@ import type { MemoryFindings } from './memory-findings.ts';
 
 /**
  * A statement that has reached its quota runs the actions before it allocates again. That needs no
- * tolerance, and costs so little that it covers every breach of a run. Other rules require that the
- * actions then have an effect: `quota.order.no-action` and `quota.audit.spill`.
+ * tolerance. Other rules require that the actions then have an effect: `quota.order.no-action` and
+ * `quota.audit.spill`.
  */
 export class OvershootAudit implements GrowthWatch {
   /** Consumption after an allocation that has yet to trigger the actions. */

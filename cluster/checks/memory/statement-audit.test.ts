@@ -83,14 +83,12 @@ test.each<readonly [BugName, string, number, RegExp]>([
   expect(failures().at(-1)).toMatch(message);
 });
 
-test('an overshoot is found also in a statement that a long run does not audit', async () => {
-  const { run, audit, failures } = await open('v8.5.0', ['mem.writeOvershoots']);
-  await run('SET tidb_mem_quota_query = 100');
-  audit.statements = 20_200;
-  const { audited } = audit;
-  await run("INSERT INTO t VALUES (-1, 0, '')");
-  expect(audit.audited).toBe(audited);
-  expect(failures()).toEqual([expect.stringMatching(/^overshoot: /)]);
+test('a defect that first shows late in a long run is found in its first statement', async () => {
+  const { run, audit, failures } = await open('v8.5.0', ['mem.sortReleasesEarly']);
+  audit.statements = 1_000_000;
+  expect(failures()).toEqual([]);
+  await run(SORT);
+  expect(failures()).toEqual([expect.stringMatching(/^held: Sort/)]);
 });
 
 test.each(['v6.5.0', 'v8.5.0'] as const)(

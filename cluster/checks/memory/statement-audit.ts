@@ -132,10 +132,20 @@ export class StatementAudit implements StatementWatch {
     if (rowsLeft > 0) this.failedToSpill(tracker, `kept ${rowsLeft} rows in memory after a spill`);
   }
 
+  beganPass(tracker: Tracker, action: MemoryAction): void {
+    this.log.collector.examined['quota.audit.spill']++;
+    if (!action.isActive) return;
+    this.report({
+      rule: 'quota.audit.spill',
+      text: `${this.nameOf(tracker)} was still in spill mode when it read back its spilled rows`,
+      expected: 'a spill ends with the pass in which it was requested',
+    });
+  }
+
   ended(hasFailed: boolean): void {
     if (this.root !== undefined) this.actions.ended(hasFailed);
     this.log.collector.examined['quota.audit.session']++;
-    this.report(sessionProblem(this.session, this.root, this.log.audited));
+    this.report(sessionProblem(this.session, this.root, this.log.statements));
     this.isOver = true;
     // An idle session keeps its last statement.
     this.accounts = undefined;

@@ -150,7 +150,7 @@ export interface MemoryLevel {
 
 /** Receives the memory events of TiDB nodes. */
 export interface MemoryObserver {
-  /** Selects the statements to audit and takes the results. Without it, none is audited. */
+  /** Audits the statements and keeps the results. Without it, none is audited. */
   readonly audit?: StatementWatcher;
   acted(event: ActionEvent): void;
   panicked(event: PanicEvent): void;

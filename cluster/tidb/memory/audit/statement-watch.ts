@@ -5,8 +5,7 @@ import type { MemoryAudit } from './audit-points.ts';
 import type { AuditedSession, AuditedStatement } from './audited-state.ts';
 
 export interface StatementWatcher {
-  /** A statement begins. Undefined if it is not among those that are audited. */
-  begin(statement: AuditedStatement, session: AuditedSession): StatementWatch | undefined;
+  begin(statement: AuditedStatement, session: AuditedSession): StatementWatch;
   /** A statement has reached its quota for the first time. */
   breach(statement: AuditedStatement): GrowthWatch;
 }
