@@ -5,7 +5,7 @@ import type { BackgroundWork } from '../../cluster/shared/background-work.ts';
 import type { Datum } from '../../cluster/shared/datum.ts';
 import type { Database, ProfileName } from '../../cluster/shared/profiles.ts';
 import type { QueryResult, Session } from '../../cluster/shared/session.ts';
-import type { SimulatedCluster } from '../../cluster/surface.ts';
+import type { LoadableCluster } from '../../cluster/surface.ts';
 import { datumText as wireText } from '../../cluster/wire/rows.ts';
 
 /** Time step while waiting for a result; virtual µs. */
@@ -15,7 +15,7 @@ const UP_US = 30_000_000;
 
 /** A small simulated cluster for SQL tests. Virtual time advances only while a test waits. */
 export class SimulatedSql {
-  readonly cluster: SimulatedCluster;
+  readonly cluster: LoadableCluster;
 
   /** @param scaleDenominator memory sizes are divided by this factor */
   constructor(

@@ -246,3 +246,21 @@ test('a release never waits for an action', () => {
   expect(tracker.consumed).toBe(1);
   at.scheduler.runUntil(100);
 });
+
+test.each([
+  ['untried if it had rows when it passed the trigger on', true, [{ action: 'spill', bytes: 1 }]],
+  ['tried if it got its rows only while a later action waited', false, []],
+])('an action counts as %s', (_, hadRows, untried) => {
+  const { process, world: at } = world();
+  const tracker = new Tracker(1, 1, setting(process));
+  const first = new Mark([], 'first', 9, true);
+  let hasRows = hadRows;
+  first.untried = () => (hasRows ? { action: 'spill', bytes: 1 } : undefined);
+  tracker.addAction(new Slow(process, []), 'hard');
+  tracker.addAction(first, 'hard');
+  process.spawn(tracker.consume(1));
+  hasRows = true;
+  expect(tracker.untried()).toEqual(untried);
+  at.scheduler.runUntil(100);
+  expect(tracker.untried()).toHaveLength(1);
+});

@@ -14,11 +14,17 @@ export function spillEarly(limited: Tracker, storage: TmpStorage): void {
   if (storage.tracker.limit > 0) return;
   const point = fire(storage.process.world, 'memory.early-spill');
   if (point === undefined) return;
+  const ready = readyToSpill(limited);
+  if (ready.length > 0) ready[point.rng.nextInt(ready.length)]?.requestSpill(limited);
+}
+
+/** The actions of a tracker whose operators would spill on request. */
+export function readyToSpill(limited: Tracker): MemoryAction[] {
   const ready: MemoryAction[] = [];
   for (const kind of ['hard', 'soft'] as const) {
     for (let at = limited.chainHead(kind); at !== undefined; at = at.fallback) {
       if (!at.finished && at.canSpill) ready.push(at);
     }
   }
-  if (ready.length > 0) ready[point.rng.nextInt(ready.length)]?.requestSpill(limited);
+  return ready;
 }

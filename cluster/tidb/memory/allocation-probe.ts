@@ -1,0 +1,67 @@
+import type { Process } from '../../sim/index.ts';
+import { readyToSpill } from './actions/early-spill.ts';
+import type { Tracker } from './tracker.ts';
+
+/** An event that is forced on a statement at one of its allocations, counted from 1. */
+export interface ForcedEvent {
+  readonly kind: 'spill' | 'cancellation';
+  readonly allocation: number;
+}
+
+interface ProbedStatement {
+  readonly peakConsumed: number;
+  readonly peakDisk: number;
+  readonly process: Process;
+  readonly limited: Tracker;
+  overrideQuota(bytes: number): void;
+  quotaExceeded(): void;
+}
+
+/**
+ * Counts the allocations of one statement, and forces an event at one of them. The
+ * model is SQLite's out-of-memory tests, which fail the n-th allocation for every n.
+ */
+export class AllocationProbe {
+  allocations = 0;
+  wasForced = false;
+  /** Peak bytes, as of the statement's latest allocation or its end. */
+  memoryBytes = 0;
+  diskBytes = 0;
+  /** Time of the latest allocation; undefined before the first. */
+  allocatedUs: number | undefined = undefined;
+
+  constructor(private readonly forced: ForcedEvent | undefined) {}
+
+  allocated(statement: ProbedStatement, bytes: number): void {
+    this.allocations++;
+    this.allocatedUs = statement.process.world.nowUs;
+    this.measure(statement);
+    const { forced, allocations } = this;
+    if (forced === undefined || this.wasForced || allocations < forced.allocation) return;
+    if (forced.kind === 'spill') this.spill(statement);
+    else this.cancel(statement, bytes);
+  }
+
+  measure({ peakConsumed, peakDisk }: ProbedStatement): void {
+    this.memoryBytes = peakConsumed;
+    this.diskBytes = peakDisk;
+  }
+
+  /** If no operator holds rows that it could spill, the next allocation tries again. */
+  private spill({ limited }: ProbedStatement): void {
+    const ready = readyToSpill(limited);
+    this.wasForced = ready.length > 0;
+    if (this.wasForced) ready[this.allocations % ready.length]?.requestSpill(limited);
+  }
+
+  /**
+   * Lowers the quota to the size of this allocation, so that the breach is a real one for every
+   * check. From v7.6 the kill signal then stops the statement at once; before, its actions run.
+   */
+  private cancel(statement: ProbedStatement, bytes: number): void {
+    this.wasForced = true;
+    statement.overrideQuota(bytes);
+    statement.limited.limit = bytes;
+    statement.quotaExceeded();
+  }
+}
