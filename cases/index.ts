@@ -160,7 +160,7 @@ function generatedSqlDefaults({ preset }: Pick<CaseRequest, 'preset'>) {
   return { ...GENERATED_SQL_DEFAULTS, transfersPerSecond: preset === 'hot' ? undefined : 2 };
 }
 
-/** A statement of this case is executed about ten times. */
+/** A statement of this case is executed many times. */
 function memoryDefaults({ preset }: Pick<CaseRequest, 'preset'>) {
   return { concurrency: 1, transfersPerSecond: preset === 'hot' ? undefined : 0.05 };
 }

@@ -1,7 +1,6 @@
 import { hasResult } from '../../checker/contract/execution.ts';
 import type { SecondEvent } from '../../checker/contract/scenario.ts';
 import type { Choices } from '../choices.ts';
-import { AMPLE_QUOTA_BYTES } from './execute/ample-quota.ts';
 import type { Executed, Pressure, Reference } from './execute/scenario-runner.ts';
 
 /** Hangs and leaks mostly need quotas far below the edge. */
@@ -22,6 +21,8 @@ export class PressureSteps {
   private steps = 0;
   /** How long the statement takes near the edge, so that an event can fall into any phase. */
   private tookUs: number;
+  /** Its latest execution that spilled and completed. */
+  private spilled: Executed | undefined = undefined;
 
   constructor(
     private readonly choices: Choices,
@@ -34,8 +35,10 @@ export class PressureSteps {
   next(event: SecondEvent | undefined): Pressure {
     const { choices, reference } = this;
     if (event === 'forced spill' || event === 'forced cancellation') {
-      const eventAt = choices.between(1, Math.max(1, reference.observed.allocations ?? 1));
-      return { quotaBytes: AMPLE_QUOTA_BYTES, event, eventAt };
+      // The phases during and after a spill exist only under a quota that causes one.
+      const { record, observed } = choices.pick([reference, this.spilled ?? reference]);
+      const eventAt = choices.between(1, observed.allocations ?? 1);
+      return { quotaBytes: record.quotaBytes, event, eventAt };
     }
     if (event === 'slow reader') {
       return {
@@ -60,6 +63,7 @@ export class PressureSteps {
   learn({ record, observed }: Executed): void {
     const { quotaBytes, event } = record;
     if (event !== undefined) return;
+    if (record.ending === 'spilled') this.spilled = { record, observed };
     if (hasResult(record) && quotaBytes <= this.edgeBytes) {
       this.tookUs = observed.tookUs;
       this.edgeBytes = this.percentOf(quotaBytes, 65, 90);

@@ -26,7 +26,10 @@ import type { ServerAccess } from './server-access.ts';
 import { Steering } from './steering.ts';
 
 /** Rows of the large table. More found nothing more on a real server, and fewer no wrong result. */
-const ROWS = { real: [12_000, 12_000, 20_000], simulated: [1000, 2000] } as const;
+const ROWS = [12_000, 12_000, 20_000];
+
+/** Small tables make a simulated seed cheap. A few are larger than a chunk of 1,024 rows. */
+const SIMULATED_ROWS = { usual: [60, 100, 100, 100, 300], large: 1200, largeOneIn: 50 };
 
 /** A round has its own tables and server settings. */
 const STATEMENTS_PER_ROUND = 30;
@@ -36,11 +39,13 @@ const CANDIDATES = 2;
 
 /**
  * Executions of one statement, the further ones if it spills, and the first that have no event. The
- * first round goes for breadth: a defect that needs no race shows in the first spill.
+ * first round goes for breadth: a defect that needs no race shows in the first spill. So does the
+ * simulation, which audits every step and need not wait for a symptom.
  */
 const EXECUTIONS = {
   firstRound: { least: 2, afterSpill: 2, withoutEvent: 4 },
   later: { least: 5, afterSpill: 7, withoutEvent: 2 },
+  simulated: { least: 4, afterSpill: 3, withoutEvent: 1 },
 };
 
 /** No statement takes more of the run than this, and one that needs half of it once is skipped. */
@@ -79,7 +84,9 @@ export class MemorySearch extends CaseClient {
       session.execute("SHOW SESSION VARIABLES LIKE 'tidb%'"),
     );
     this.variables = new Set(
-      VARIED_VARIABLES.filter((name) => rows.some(([known]) => known === name)),
+      VARIED_VARIABLES.filter(
+        (name) => !this.server.fixed?.has(name) && rows.some(([known]) => known === name),
+      ),
     );
   }
 
@@ -121,13 +128,17 @@ export class MemorySearch extends CaseClient {
     const { choices } = this;
     const tables = generateTables(
       choices,
-      choices.pick(ROWS[this.ctx.isVirtual ? 'simulated' : 'real']),
+      this.ctx.isVirtual ? simulatedRows(choices) : choices.pick(ROWS),
+      this.ctx.isVirtual,
     );
     if (this.server.configure === undefined) return { tables, server: {} };
     this.runner.tables.reset();
     this.damage = new Damage();
     const number = Math.floor(this.statements / STATEMENTS_PER_ROUND);
-    return { tables, server: generateServerSettings(choices, number, tables.rows) };
+    return {
+      tables,
+      server: generateServerSettings(choices, number, tables.rows, this.server.fixed),
+    };
   }
 
   /** Whether the statement had a reference result. */
@@ -177,7 +188,8 @@ export class MemorySearch extends CaseClient {
     // Only multiplied rows are enough to show in a profile of the heap.
     const { sql, past } = reference.scenario;
     const isProfiled = sql.includes(DIGITS) && past.length === 0;
-    const executions = this.isFirstRound ? EXECUTIONS.firstRound : EXECUTIONS.later;
+    const onServer = this.isFirstRound ? EXECUTIONS.firstRound : EXECUTIONS.later;
+    const executions = ctx.isVirtual ? EXECUTIONS.simulated : onServer;
     let allowed = executions.least;
     let hasSpilled = false;
     for (let done = 0; done < allowed && ctx.nowUs() < untilUs && !isOver(); done++) {
@@ -216,4 +228,9 @@ export class MemorySearch extends CaseClient {
     });
     return problems;
   }
+}
+
+function simulatedRows(choices: Choices): number {
+  const { usual, large, largeOneIn } = SIMULATED_ROWS;
+  return choices.oneIn(largeOneIn) ? large : choices.pick(usual);
 }

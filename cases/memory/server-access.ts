@@ -19,17 +19,21 @@ export interface PressureSession extends Session {
 
 /** The server's figures for one statement. Each is absent if the server does not report it. */
 export interface StatementFigures
-  extends Pick<ExecutionRecord, 'memoryBytes' | 'diskBytes' | 'liveMemory'> {
+  extends Pick<ExecutionRecord, 'memoryBytes' | 'diskBytes' | 'liveMemory' | 'idleSeconds'> {
   /** Only the simulation counts them. */
   readonly allocations?: number;
   /** Whether the statement reached the allocation at which its event is forced. */
   readonly wasForced?: boolean;
 }
 
+export const TMP_STORAGE_QUOTA = 'tmp-storage-quota';
+
 /** One TiDB node, simulated or real, with all that can be seen and changed beyond SQL. */
 export interface ServerAccess {
   /** The second events that can be added to a statement. A full storage is a setting instead. */
   readonly events: readonly SecondEvent[];
+  /** Variables and configuration keys that the user has pinned, or that cannot be set. */
+  readonly fixed?: ReadonlySet<string>;
   connect(): Promise<PressureSession>;
   /**
    * Gives the server these settings, and resolves to whether that restarted it without its tables.

@@ -72,6 +72,8 @@ export interface Aftermath {
   readonly leakedFiles?: number;
   /** The stacks of the goroutines that remain after its connection has closed. */
   readonly leakedGoroutines?: readonly string[];
+  /** The same on the simulation, which has no stacks: a number of coprocessor workers. */
+  readonly leakedWorkers?: number;
 }
 
 /** Memory that stayed allocated across a garbage collection while a statement ran. */
@@ -99,6 +101,8 @@ export interface ExecutionRecord extends Observation, Aftermath {
   readonly contents?: 'unchanged' | 'changed';
   /** Of a hung statement: the stacks of its goroutines, that of the connection first. */
   readonly blocked?: readonly string[];
+  /** Only on the simulation: the time from its last allocation to its end. */
+  readonly idleSeconds?: number;
   readonly liveMemory?: LiveMemory;
   /** How the server enforces the quota. Absent if `memoryBytes` is not all that counts for it. */
   readonly enforcement?: 'cancels' | 'throttles';

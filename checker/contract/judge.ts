@@ -37,7 +37,7 @@ export function judge(record: ExecutionRecord): ContractProblem[] {
     partialWrite(record),
     ...panics,
     lostSession(record, hasSessionPanic),
-    hang(record),
+    hang(record) ?? stall(record),
     ...leaks(record),
     unenforcedQuota(record),
     untrackedMemory(record),
@@ -147,6 +147,21 @@ function hang(record: ExecutionRecord): ContractProblem | undefined {
   };
 }
 
+/** Longer than a lock wait, which is the longest that a healthy simulated statement is idle. */
+const MAX_IDLE_SECONDS = 55;
+
+function stall(record: ExecutionRecord): ContractProblem | undefined {
+  const { ending, idleSeconds = 0, isNearFault } = record;
+  if (ending !== 'timed out' || idleSeconds <= MAX_IDLE_SECONDS || isNearFault) return undefined;
+  return {
+    kind: 'hang',
+    rule: 'quota.ends',
+    symptom: 'no progress until KILL',
+    expected: 'a result or a cancellation',
+    observed: `the statement hung: it allocated nothing for ${idleSeconds} s, until it was killed`,
+  };
+}
+
 /** A statement that is still running has a right to its files and goroutines. */
 function leaks(record: ExecutionRecord): ContractProblem[] {
   const { ending, leakedFiles = 0, leakedGoroutines: stacks = [], isNearFault } = record;
@@ -160,6 +175,15 @@ function leaks(record: ExecutionRecord): ContractProblem[] {
       suspects: suspectsOf(record),
       expected: 'no temporary file remains after the statement',
       observed: `the statement leaked ${counted(leakedFiles, 'temporary file')}`,
+    });
+  }
+  if (record.leakedWorkers !== undefined) {
+    problems.push({
+      kind: 'leak',
+      rule: 'quota.no-leak.goroutines',
+      symptom: 'coprocessor workers',
+      expected: 'no worker of the statement remains after its connection has closed',
+      observed: `the statement left ${counted(record.leakedWorkers, 'coprocessor worker')} running`,
     });
   }
   if (stacks.length > 0) {

@@ -10,23 +10,31 @@ export const CLIENT_COMMAND =
 /** `repro.sql`: the statements of a finding, with what they need and show as comments. */
 export function reproScript(finding: ContractFinding, origin: FindingOrigin): string {
   const { signature, expected, observed, scenario } = finding;
-  const extraStep = extraStepOf(finding);
   const comments = [
     signature,
     `${origin.version}: ${describeRate(finding)}`,
-    ...serverNeedsOf(finding),
-    extraStep === undefined
-      ? `Run it on an empty database: ${CLIENT_COMMAND}`
-      : `${extraStep} This repeats it: ${repeatCommand(finding, origin)}`,
+    ...howToRepeat(finding, origin),
     `Expected: ${expected}`,
     `Observed: ${observed}`,
-    whereToLook(finding) ?? [],
+    origin.isSimulated ? [] : (whereToLook(finding) ?? []),
   ];
   const statements = scenario === undefined ? [] : statementsOf(finding, scenario);
   return `${[...comments.flat().map((text) => `-- ${oneLine(text)}`), ...statements].join('\n')}\n`;
 }
 
+function howToRepeat(finding: ContractFinding, origin: FindingOrigin): string[] {
+  const extraStep = extraStepOf(finding);
+  const repeat = `This repeats it: ${repeatCommand(finding, origin)}`;
+  if (origin.isSimulated) {
+    const caveat = "It was found on the simulated cluster, and may need that run's settings.";
+    return [caveat, ...(extraStep ? [extraStep] : []), repeat];
+  }
+  const run = `Run it on an empty database: ${CLIENT_COMMAND}`;
+  return [...serverNeedsOf(finding), extraStep === undefined ? run : `${extraStep} ${repeat}`];
+}
+
 export function repeatCommand({ scenario, name }: ContractFinding, origin: FindingOrigin): string {
+  if (origin.isSimulated) return `npx wavetank replay ${origin.quotedFolder}`;
   const isRepeatable = scenario !== undefined && scenario.lacksRows !== true;
   return isRepeatable
     ? `npx wavetank replay ${origin.quotedFolder}/findings/${name}`

@@ -4,6 +4,8 @@ export interface FindingOrigin {
   readonly version: string;
   /** The output of `tidb_version()`; empty if it is not known. */
   readonly build: string;
+  /** Present for a run of the simulated cluster, whose findings are no defects of TiDB. */
+  readonly isSimulated?: true;
   /** Its folder, as a word of a shell command. */
   readonly quotedFolder: string;
   /** The command that runs all of it again. */

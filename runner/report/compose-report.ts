@@ -121,6 +121,7 @@ export async function composeReport(input: ReportInput): Promise<RunReport> {
   const origin = {
     version: input.version,
     build: input.build ?? '',
+    ...(options.target === undefined && { isSimulated: true as const }),
     quotedFolder: quoted(paths.folder),
     command: replay,
   };

@@ -76,7 +76,7 @@ export function assemble(
     simulatedSql: PROFILES[profile].sql,
     case: workload,
     server: capabilitiesOf(options.case).searchesMemory
-      ? new SimulatedAccess(cluster.source)
+      ? new SimulatedAccess(cluster, options)
       : undefined,
     plan: decidePlan(options),
     generator: generatorOf(options),

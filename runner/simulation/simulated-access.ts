@@ -1,38 +1,137 @@
+import { SECOND_US } from '../../base/time-units.ts';
 import { RowDigest } from '../../cases/memory/execute/row-digest.ts';
-import type {
-  PressureSession,
-  ServerAccess,
-  StatementFigures,
+import {
+  type PressureSession,
+  type ServerAccess,
+  type StatementFigures,
+  TMP_STORAGE_QUOTA,
 } from '../../cases/memory/server-access.ts';
 import type { Aftermath } from '../../checker/contract/execution.ts';
-import type { SecondEvent } from '../../checker/contract/scenario.ts';
-import type { QueryResult, SessionSource } from '../../cluster/shared/session.ts';
-import { hashText } from '../../cluster/sim/rng.ts';
+import type { Scenario, SecondEvent, ServerSettings } from '../../checker/contract/scenario.ts';
+import type { ProtocolSession, QueryResult, Session } from '../../cluster/shared/session.ts';
+import { hashText, Rng } from '../../cluster/sim/rng.ts';
+import type { LoadableCluster } from '../../cluster/surface.ts';
+import type { ForcedEvent } from '../../cluster/tidb/index.ts';
+import { hasSetting, type RunOptions, systemVariables, VARIABLES } from '../settings/options.ts';
 
-/** A simulated TiDB node, as the case `memory` uses it. */
+const FORCED: Partial<Record<SecondEvent, ForcedEvent['kind']>> = {
+  'forced spill': 'spill',
+  'forced cancellation': 'cancellation',
+};
+
+/** Three sessions run the statement, so a heap with room for up to two is exceeded in any phase. */
+const MAX_ROOM = 2;
+
+/** A session is large enough to be killed from up to this share of its need. */
+const MAX_VICTIM_SHARE = 1 / 4;
+
+/** Waits for the workers of a closed reader, which end when their responses arrive. */
+const WORKERS_US = { first: SECOND_US / 64, last: 16 * SECOND_US };
+
+/** The simulated cluster, as the case `memory` uses it: one TiDB node, until that is down. */
 export class SimulatedAccess implements ServerAccess {
-  readonly events: readonly SecondEvent[] = ['KILL', 'time limit', 'disconnect'];
+  readonly events: readonly SecondEvent[];
+  readonly fixed: ReadonlySet<string>;
+  private readonly rng: Rng;
+  private node = 0;
+  private leakedWorkers = 0;
+  private restoreGlobals: (() => void)[] = [];
 
-  constructor(private readonly source: SessionSource) {}
+  constructor(
+    private readonly cluster: LoadableCluster,
+    options: RunOptions,
+  ) {
+    this.events = eventsOf(options);
+    this.fixed = fixedSettingsOf(options);
+    this.rng = new Rng(options.seed, 'memory-access');
+  }
 
   async connect(): Promise<PressureSession> {
-    const session = await this.source.connect();
+    const session = await this.connectToLiveNode();
     return {
       id: session.id,
       execute: (sql) => session.execute(sql),
-      digest: async (sql) => digestOf(await session.execute(sql)),
+      digest: async (sql, protocol) => {
+        if (protocol !== 'text') await session.prepare(sql);
+        return digestOf(await session.execute(sql));
+      },
       close: () => session.close(),
     };
   }
 
-  async watch(): Promise<() => Promise<StatementFigures>> {
-    return async () => ({});
+  async configure({ globals = [] }: ServerSettings): Promise<boolean> {
+    for (const restore of this.restoreGlobals) restore();
+    this.restoreGlobals = globals.map((assignment) => {
+      const [name = '', value = ''] = assignment.split(' = ');
+      return this.cluster.memoryControl.setGlobal(name, value);
+    });
+    return false;
   }
 
-  /** The nodes report their panics and leaks themselves (`checker/quota/`). */
-  async aftermath(): Promise<Aftermath> {
-    return {};
+  async tightenMemoryLimit(needBytes: number): Promise<() => Promise<void>> {
+    const upTo = (share: number): number => 1 + this.rng.nextInt(Math.ceil(needBytes * share));
+    const restore = this.cluster.memoryControl.fillHeaps(upTo(MAX_ROOM), upTo(MAX_VICTIM_SHARE));
+    return async () => restore();
   }
+
+  async watch(
+    { id }: Session,
+    { event, eventAt: allocation = 1, server }: Scenario,
+  ): Promise<() => Promise<StatementFigures>> {
+    const { cluster } = this;
+    // Set for each statement, because a nemesis may have restarted the node.
+    cluster.memoryControl.limitTmpStorage(server?.tmpStorageQuotaBytes);
+    const kind = event && FORCED[event];
+    const probe = cluster.memoryControl.probe(id, kind && { kind, allocation });
+    return async () => {
+      const { memoryBytes, diskBytes, allocations, wasForced, allocatedUs } = probe;
+      if (allocatedUs === undefined) return {};
+      const idleSeconds = Math.floor((cluster.nowUs() - allocatedUs) / SECOND_US);
+      return { memoryBytes, diskBytes, allocations, wasForced, idleSeconds };
+    };
+  }
+
+  /** The nodes report their panics and all other leaks themselves (`checker/quota/`). */
+  async aftermath(): Promise<Aftermath> {
+    const { cluster, leakedWorkers: before } = this;
+    const running = (): number => cluster.truth.stranded()?.workers ?? 0;
+    for (let us = WORKERS_US.first; running() > before && us <= WORKERS_US.last; us *= 2)
+      await cluster.sleep(us);
+    this.leakedWorkers = running();
+    return this.leakedWorkers > before ? { leakedWorkers: this.leakedWorkers - before } : {};
+  }
+
+  private async connectToLiveNode(): Promise<ProtocolSession> {
+    const { source } = this.cluster;
+    for (let tried = 1; ; tried++) {
+      try {
+        return await source.connect(this.node % source.nodeCount);
+      } catch (error) {
+        this.node++;
+        if (tried >= source.nodeCount) throw error;
+      }
+    }
+  }
+}
+
+/**
+ * A forced event is listed twice, because it has as many variants as there are allocations. There
+ * is no slow reader: a simulated node sends a result in one message.
+ */
+function eventsOf({ profile, memory }: RunOptions): SecondEvent[] {
+  const events: SecondEvent[] = ['KILL', 'time limit', 'disconnect'];
+  if (memory.tmpStorage !== 'off') events.push('forced spill', 'forced spill');
+  if (memory.oomAction !== 'log') events.push('forced cancellation', 'forced cancellation');
+  if (hasSetting(profile, 'serverMemoryLimit') && memory.serverMemoryLimit !== '0')
+    events.push('server limit');
+  return events;
+}
+
+function fixedSettingsOf({ profile, memory }: RunOptions): Set<string> {
+  const names = new Set(systemVariables(memory).map(([name]) => name));
+  if (!hasSetting(profile, 'tmpStorage')) names.add(VARIABLES.tmpStorage);
+  if (memory.tmpStorageQuotaBytes !== undefined) names.add(TMP_STORAGE_QUOTA);
+  return names;
 }
 
 function digestOf({ rows, affectedRows }: QueryResult): RowDigest {

@@ -20,6 +20,6 @@ export function writeFindings(
     const path = join(folder, FILES.findings, folderNameOf(finding.name));
     StoreError.guard(path, () => mkdirSync(path, { recursive: true }));
     replaceFile(join(path, 'repro.sql'), reproScript(finding, origin));
-    replaceFile(join(path, 'issue.md'), issueText(finding, origin));
+    if (!origin.isSimulated) replaceFile(join(path, 'issue.md'), issueText(finding, origin));
   }
 }

@@ -20,6 +20,9 @@ import { type Observed, Trial, type TrialLimits } from './trial.ts';
  */
 const SLOWDOWN = { factor: 10, leastUs: 5 * SECOND_US };
 
+/** Virtual time is cheap, and only a long wait tells a stalled statement from a slow one. */
+const SIMULATED_LIMIT_US = 90 * SECOND_US;
+
 /** Assumed peak memory on a server whose statement summary is disabled. */
 const ASSUMED_NEED_BYTES = 4 * 2 ** 20;
 
@@ -118,7 +121,8 @@ export class ScenarioRunner {
     const scenario = { ...plain, ...pressure };
     await tables.prepare(scenario);
     const fromUs = around.nowUs();
-    const { connection, observed } = await this.observe(scenario, limits);
+    const limitUs = Math.max(limits.limitUs, around.isVirtual ? SIMULATED_LIMIT_US : 0);
+    const { connection, observed } = await this.observe(scenario, { ...limits, limitUs });
     const aftermath = await around.server.aftermath(connection, observed.ending);
     this.recover(scenario, observed, aftermath);
     const { digest, tookUs, contentsBefore, contentsAfter, allocations, wasForced, ...seen } =

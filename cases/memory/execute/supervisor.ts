@@ -4,7 +4,8 @@ import type { Session } from '../../../cluster/shared/session.ts';
 import type { CaseContext } from '../../case.ts';
 import type { ServerAccess } from '../server-access.ts';
 
-export interface Surroundings extends Pick<CaseContext, 'nowUs' | 'sleepUs' | 'hadFaultSince'> {
+export interface Surroundings
+  extends Pick<CaseContext, 'isVirtual' | 'nowUs' | 'sleepUs' | 'hadFaultSince'> {
   readonly server: ServerAccess;
 }
 

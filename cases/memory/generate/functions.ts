@@ -14,6 +14,7 @@ interface Aggregate {
   readonly hasDistinct?: boolean;
   readonly isNoWindow?: boolean;
   readonly isNotSimulated?: boolean;
+  readonly isNotSimulatedAsWindow?: boolean;
   /** Its other arguments and clauses. */
   readonly argumentsOf?: (value: string) => string;
   /** Makes its value independent of the order of its input. */
@@ -41,6 +42,7 @@ const AGGREGATES: readonly Aggregate[] = [
       takes: ['small'],
       returns: 'fraction',
       hasDistinct: true,
+      isNotSimulatedAsWindow: true,
       settled: rounded,
     }),
   ),
@@ -103,7 +105,9 @@ export function aggregateCall(
   over = '',
 ): Term {
   const usable = AGGREGATES.filter(
-    (one) => !(isSimulated && one.isNotSimulated) && !(over && one.isNoWindow),
+    (one) =>
+      !(isSimulated && one.isNotSimulated) &&
+      !(over && (one.isNoWindow || (isSimulated && one.isNotSimulatedAsWindow))),
   );
   const {
     name,

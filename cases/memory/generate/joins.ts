@@ -15,7 +15,7 @@ const ALGORITHMS = [
 const ID_RANGE = 100_000;
 
 /** Rows of an outer query that runs its subquery once for each of them. */
-const APPLIED_ROWS = 60;
+const APPLIED_ROWS = { real: 60, simulated: 6 };
 
 function otherSide({ choices, tables }: Generator, input: Relation) {
   const kind = choices.pick(['integer', 'integer', 'string']);
@@ -75,18 +75,21 @@ export function apply(generator: Generator, input: Relation): Query {
   ]);
   return select({
     terms: [...payload(choices, input), { sql: `(${subquery})`, kind: 'wide' }],
-    from: `(SELECT * FROM ${input.sql} t ORDER BY t.id LIMIT ${APPLIED_ROWS}) t`,
+    from: `(SELECT * FROM ${input.sql} t ORDER BY t.id LIMIT ${APPLIED_ROWS[generator.isSimulated ? 'simulated' : 'real']}) t`,
   });
 }
 
 /** Several times the rows, each with a new wide value: far more data than the tables hold. */
-export function multiplied({ choices }: Generator, input: Relation): Query {
+export function multiplied({ choices, isSimulated }: Generator, input: Relation): Query {
   const { sql } = termOf(choices, input, 'wide');
   return select({
     id: 't.id * 10 + u.d',
     terms: [
       termOf(choices, input),
-      { sql: `CONCAT(u.d, REPEAT(${sql}, ${choices.between(4, 20)}))`, kind: 'wide' },
+      {
+        sql: `CONCAT(u.d, REPEAT(${sql}, ${isSimulated ? 1 : choices.between(4, 20)}))`,
+        kind: 'wide',
+      },
     ],
     from: `${input.sql} t JOIN ${DIGITS} u ON u.d < ${choices.between(2, 5)}`,
   });

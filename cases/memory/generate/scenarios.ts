@@ -1,6 +1,7 @@
 import type { Scenario, ServerSettings } from '../../../checker/contract/scenario.ts';
 import type { Choices } from '../../choices.ts';
 import { AMPLE_QUOTA_BYTES } from '../execute/ample-quota.ts';
+import { TMP_STORAGE_QUOTA } from '../server-access.ts';
 import { generateQuery } from './queries.ts';
 import type { Generator } from './query.ts';
 import { contentsQuery, generateLockingRead, generatePast, generateWrite } from './transactions.ts';
@@ -29,6 +30,14 @@ const VARIABLES: readonly (readonly [
   ['tidb_enable_lazy_cursor_fetch', 6, ['ON']],
 ];
 
+/** Those that the simulation models. It refuses other values of the rest. */
+const SIMULATED_VARIABLES: typeof VARIABLES = [
+  ['tidb_executor_concurrency', 1, [1, 1, 2, 2, 5]],
+  ['tidb_distsql_scan_concurrency', 2, [1, 2, 3]],
+  ['tidb_enable_paging', 8, ['OFF']],
+  ['tidb_enable_rate_limit_action', 2, ['ON', 'OFF']],
+];
+
 export const VARIED_VARIABLES: readonly string[] = VARIABLES.map(([name]) => name);
 
 /** A truncated list would depend on the order of its values. */
@@ -54,12 +63,14 @@ export function generateScenario(generator: Generator, known: ReadonlySet<string
     };
   };
   const statement = choices.weighted<Pick<Scenario, 'sql' | 'past'>>([
-    [18, () => ({ ...query(), past: [] })],
+    [isSimulated ? 10 : 18, () => ({ ...query(), past: [] })],
     [2, () => ({ ...query(), ...inTransaction() })],
     [3, () => ({ sql: generateWrite(generator), ...inTransaction() })],
     [2, () => ({ sql: generateLockingRead(generator), ...inTransaction() })],
   ]);
-  const varied = VARIABLES.filter(([name, oneIn]) => choices.oneIn(oneIn) && known.has(name));
+  const varied = (isSimulated ? SIMULATED_VARIABLES : VARIABLES).filter(
+    ([name, oneIn]) => choices.oneIn(oneIn) && known.has(name),
+  );
   const settings = varied.map(([name, , values]) => `SET ${name} = ${choices.pick(values)}`);
   return {
     setup: tables.setup,
@@ -78,7 +89,12 @@ export function generateServerSettings(
   choices: Choices,
   round: number,
   rows: number,
+  fixed: ReadonlySet<string> = new Set(),
 ): ServerSettings {
-  if (round % 3 === 2) return { tmpStorageQuotaBytes: rows * choices.between(2, 60) };
-  return round > 2 && choices.oneIn(8) ? { globals: ['tidb_enable_tmp_storage_on_oom = OFF'] } : {};
+  if (round % 3 === 2 && !fixed.has(TMP_STORAGE_QUOTA))
+    return { tmpStorageQuotaBytes: rows * choices.between(2, 60) };
+  const spills = 'tidb_enable_tmp_storage_on_oom';
+  return round > 2 && choices.oneIn(8) && !fixed.has(spills)
+    ? { globals: [`${spills} = OFF`] }
+    : {};
 }

@@ -67,7 +67,7 @@ function definitions(choices: Choices, rows: number): Definition[] {
 }
 
 /** Two tables with NULLs, skew and wide values, in a few lines of SQL. */
-export function generateTables(choices: Choices, rows: number): Tables {
+export function generateTables(choices: Choices, rows: number, isSimulated = false): Tables {
   const defined = definitions(choices, rows);
   const columns = defined.map(([name, kind]) => ({ name, kind }));
   const [large, small] = ['t1', 't2'];
@@ -77,6 +77,7 @@ export function generateTables(choices: Choices, rows: number): Tables {
       `KEY k (k), KEY skew (skew), KEY label (label))${choices.oneIn(4) ? ' PARTITION BY HASH (id) PARTITIONS 4' : ''}`,
     `INSERT INTO ${table} SELECT i, ${defined.map(([, , , value]) => value).join(', ')} FROM ${numbers(count)}`,
     `ANALYZE TABLE ${table}`,
+    ...(isSimulated ? [split(choices, table, count)] : []),
   ];
   const setup = [
     `CREATE TABLE ${DIGITS} (d INT PRIMARY KEY)`,
@@ -85,6 +86,15 @@ export function generateTables(choices: Choices, rows: number): Tables {
     ...create(small, Math.ceil(rows / SMALL_SHARE)),
   ];
   return { setup, large: { sql: large, columns }, small: { sql: small, columns }, rows };
+}
+
+/** Each region is a chunk of its own, so that even a small table has input still to come. */
+function split(choices: Choices, table: string, rows: number): string {
+  const regions = choices.between(2, Math.min(12, Math.ceil(rows / 10)));
+  const points = Array.from({ length: regions - 1 }, (_, at) =>
+    Math.floor(((at + 1) * rows) / regions),
+  );
+  return `SPLIT TABLE ${table} BY (${points.join('), (')})`;
 }
 
 /** The integers from 0 below `count`, as the column `i`. */

@@ -43,11 +43,13 @@ function FindingCard({ finding, origin, number }: FindingCardProps): JSX.Element
   ];
   const tools = (
     <>
-      <CopyButton
-        label="Copy bug report"
-        purpose={signature}
-        text={() => issueText(finding, origin)}
-      />
+      {!origin.isSimulated && (
+        <CopyButton
+          label="Copy bug report"
+          purpose={signature}
+          text={() => issueText(finding, origin)}
+        />
+      )}
       {finding.scenario && <CopyButton label="Copy SQL" purpose={signature} text={() => script} />}
     </>
   );

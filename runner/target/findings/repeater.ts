@@ -60,6 +60,7 @@ export class Repeater {
     this.access = (world.contract as RealContract).exclusiveAccess();
     this.runner = new ScenarioRunner({
       server: this.access,
+      isVirtual: false,
       nowUs: () => world.nowUs(),
       sleepUs: (us) => world.sleep(us),
     });
