@@ -43,7 +43,12 @@ import {
   SWARM_DIMENSIONS,
   type Swarm,
 } from '../../runner/soak/swarm.ts';
-import { ANY_RUNS, REAL_RUNS, RUN_TIME_RANGE } from '../../runner/soak/swarm-run-time.ts';
+import {
+  ANY_RUNS,
+  REAL_RUNS,
+  REAL_SEARCHES,
+  RUN_TIME_RANGE,
+} from '../../runner/soak/swarm-run-time.ts';
 import { MAX_UNKNOWN } from '../../runner/soak/tolerance.ts';
 import { confirmPressure } from '../shared/confirm.ts';
 import { withGivenFaults } from './given-faults.ts';
@@ -215,7 +220,8 @@ async function planOf(
   const isFixed = runTimeUs !== undefined || application !== undefined;
   const fixed = isFixed ? { fromUs: options.runTimeUs, toUs: options.runTimeUs } : undefined;
   const simulated = generatesLoad(named) ? ANY_RUNS : SOAK_DEFAULTS.runTime;
-  const usual = isReal ? REAL_RUNS : simulated;
+  const real = capabilitiesOf(named).searchesMemory ? REAL_SEARCHES : REAL_RUNS;
+  const usual = isReal ? real : simulated;
   const range = parseFlag('run-time', RUN_TIME_RANGE, runTime) ?? fixed ?? usual;
   if (application !== undefined && flags.excludeNemesis !== undefined) {
     throw new UsageError('--exclude-nemesis does not work with an application: use --nemesis');

@@ -8,7 +8,7 @@ import { ALL_CASES } from './all-cases.ts';
 import { possibleOn } from './generate-on-target.ts';
 import { optionsOfSeed } from './generate-run.ts';
 import { GENERATOR_VERSION, type Swarm } from './swarm.ts';
-import { REAL_RUNS } from './swarm-run-time.ts';
+import { REAL_RUNS, REAL_SEARCHES } from './swarm-run-time.ts';
 
 const target = `processes:${fileURLToPath(new URL('../../examples/galera.yaml', import.meta.url))}`;
 const servers = readTargetFile(target);
@@ -37,10 +37,24 @@ test('every generated run is supported by the servers', () => {
   const plan = { case: ALL_CASES, swarm, checkDeterminism: false } as const;
   const generated = Array.from({ length: 100 }, (_, seed) => optionsOfSeed(String(seed), plan));
   for (const run of generated) {
+    expect(run.case).not.toBe('memory');
     expect(run.topology).toEqual(topology);
     expect(run.caseOverrides).not.toHaveProperty('txnMode');
     expect(() => assertSupports(decidePlan(run))).not.toThrow();
   }
   expect(new Set(generated.map((run) => run.case)).size).toBeGreaterThan(8);
   expect(new Set(generated.flatMap((run) => run.nemeses))).toEqual(new Set(nemeses));
+});
+
+test('a seed of the case memory runs for minutes, with only the nemeses that were named', () => {
+  for (const named of [undefined, ['pause']]) {
+    const pins = { target, ...(named && { nemeses: named }) };
+    const swarm: Swarm = { pins, nemeses, runTime: REAL_SEARCHES, product: 'TiDB' };
+    for (const seed of ['1', '2', '3', '4', '5']) {
+      const run = optionsOfSeed(seed, { case: 'memory', swarm, checkDeterminism: false });
+      expect(run).toMatchObject({ seed, preset: 'hot', nemeses: named ?? [] });
+      expect(run.caseOverrides).toEqual({});
+      expect(run.runTimeUs).toBeGreaterThanOrEqual(REAL_SEARCHES.fromUs);
+    }
+  }
 });

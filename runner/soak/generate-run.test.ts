@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { SECOND_US } from '../../base/time-units.ts';
+import { CASES } from '../../cases/index.ts';
 import { compose } from '../../checker/checker.ts';
 import { PROFILE_NAMES } from '../../cluster/shared/profiles.ts';
 import { NEMESES } from '../../nemesis/index.ts';
@@ -43,7 +44,7 @@ describe('a soak of all cases', () => {
     for (const machines of [1, 2, 4, 8]) {
       const own = all.filter((_, i) => i % machines === 0).slice(0, ROTATION.length);
       const cases = new Set(own.map((options) => options.case));
-      expect(cases).toEqual(new Set(ROTATION));
+      expect(cases).toEqual(new Set(Object.keys(CASES)));
     }
   });
 
@@ -77,8 +78,10 @@ describe('a soak of all cases', () => {
   test('combines every case with every version, with a quota probe and with frequent GC', () => {
     const combinations = (feature: (options: RunOptions) => unknown): number =>
       new Set(all.filter(feature).map((options) => `${options.case} ${options.profile}`)).size;
-    const pairs = new Set(ROTATION).size * PROFILE_NAMES.length;
-    expect(combinations(({ caseOverrides }) => caseOverrides.quotaProbe === 'on')).toBe(pairs);
+    const pairs = Object.keys(CASES).length * PROFILE_NAMES.length;
+    const exceedsQuotas = (options: RunOptions): boolean =>
+      options.case === 'memory' || options.caseOverrides.quotaProbe === 'on';
+    expect(combinations(exceedsQuotas)).toBe(pairs);
     expect(combinations(({ background }) => background?.gcLifeTimeUs)).toBe(pairs);
     expect(combinations(({ caseOverrides }) => caseOverrides.memoryMix)).toBe(PROFILE_NAMES.length);
   });
@@ -95,7 +98,8 @@ describe('a soak of all cases', () => {
     (pinned) => {
       const swarm = { ...ANY.swarm, pins: { ...pinned, profile: 'v6.5.0' } } as const;
       for (const seed of SEEDS.slice(0, 46)) {
-        const { memory, caseOverrides } = optionsOfSeed(seed, { ...ANY, swarm });
+        const { case: name, memory, caseOverrides } = optionsOfSeed(seed, { ...ANY, swarm });
+        expect(name).not.toBe('memory');
         expect(memory.knownPanic).not.toBe('expect');
         expect(caseOverrides.quotaProbe).not.toBe('on');
         expect(caseOverrides.memoryMix).toBeUndefined();
@@ -108,7 +112,7 @@ describe('a soak of all cases', () => {
     for (const seed of SEEDS.slice(0, 100)) {
       const options = optionsOfSeed(seed, { ...ANY, swarm: { ...ANY.swarm, pins } });
       expect(options).toMatchObject({ tikv: 7, profile: 'v6.5.0', nemeses: ['loss'] });
-      expect(options.caseOverrides.txnMode).toBe('optimistic');
+      if (options.case !== 'memory') expect(options.caseOverrides.txnMode).toBe('optimistic');
     }
   });
 });
@@ -123,7 +127,7 @@ test('in most runs of one case faults start and end while clients are active', (
 });
 
 test.each([
-  [ALL_CASES, 'a0dd97b37474da73'],
+  [ALL_CASES, '5c0daf1c91f50c17'],
   ['ledger', '06e87a1e7880825d'],
   ['bank', '554c496ed7318c98'],
 ])(

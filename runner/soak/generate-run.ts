@@ -3,7 +3,7 @@
  * generates raises `GENERATOR_VERSION`, so that a resumed soak can say that its seeds differ.
  */
 
-import { capabilitiesOf, kindNamed } from '../../cases/index.ts';
+import { type CaseName, capabilitiesOf, kindNamed } from '../../cases/index.ts';
 import { cancelsWithoutPanic } from '../../checker/quota/quota-evidence.ts';
 import { planFrom } from '../settings/decide-plan.ts';
 import { DEFAULTS } from '../settings/defaults.ts';
@@ -20,7 +20,8 @@ import { onTarget } from './generate-on-target.ts';
 import type { SoakPlan } from './soak-folder.ts';
 import { generateSettings, type Swarm } from './swarm.ts';
 
-const GENERATED_SQL = 'generated-sql';
+/** The cases whose soak has the seeds of a soak of all cases. */
+const WITH_GENERATED_LOAD: readonly CaseName[] = ['generated-sql', 'memory'];
 
 interface GeneratedRun {
   readonly case: string;
@@ -29,7 +30,7 @@ interface GeneratedRun {
 
 /** Whether a soak of this name generates every setting, including the load. */
 export function generatesLoad(name: string): boolean {
-  return name === ALL_CASES || name === GENERATED_SQL;
+  return name === ALL_CASES || WITH_GENERATED_LOAD.some((each) => each === name);
 }
 
 export function optionsOfSeed(seed: string, plan: SoakPlan): RunOptions {
@@ -44,14 +45,19 @@ function generatedOptions(seed: string, { case: name, swarm }: SoakPlan): RunOpt
     const { runTimeUs = 0 } = generateSettings(seed, swarm);
     return resolveOptions(name, { ...pins, runTimeUs }, () => seed, application);
   }
+  if (pins.target !== undefined && capabilitiesOf(name).searchesMemory) {
+    // The case varies its settings itself, and a fault would hide what it looks for.
+    const { runTimeUs = 0 } = generateSettings(seed, swarm);
+    return onTarget(seed, { case: name, settings: { ...pins, runTimeUs } }, swarm);
+  }
   const generated = generatesLoad(name)
-    ? generateAnyCase(seed, swarm, name === ALL_CASES ? undefined : GENERATED_SQL)
+    ? generateAnyCase(seed, swarm, name === ALL_CASES ? undefined : (name as CaseName))
     : { case: name, settings: generateForCase(seed, swarm, name) };
   if (pins.target !== undefined) return onTarget(seed, generated, swarm);
   return resolveOptions(generated.case, generated.settings, () => seed);
 }
 
-function generateAnyCase(seed: string, swarm: Swarm, named?: typeof GENERATED_SQL): GeneratedRun {
+function generateAnyCase(seed: string, swarm: Swarm, named?: CaseName): GeneratedRun {
   const stream = streamsOf(seed);
   const features = generateFeatures(seed, stream, swarm, named);
   const settings = withPins(generateLoad(seed, stream, swarm, features), swarm.pins);

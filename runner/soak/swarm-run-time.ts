@@ -20,6 +20,9 @@ export const ANY_RUNS: RunTimeRange = { fromUs: 4 * SECOND_US, toUs: 780 * SECON
 /** Real servers run on wall time, and most faults last one to three minutes. */
 export const REAL_RUNS: RunTimeRange = { fromUs: 60 * SECOND_US, toUs: 300 * SECOND_US };
 
+/** The case `memory` takes minutes to reach the rounds in which it reconfigures a real server. */
+export const REAL_SEARCHES: RunTimeRange = { fromUs: 300 * SECOND_US, toUs: 600 * SECOND_US };
+
 /** `30s..5m`, or one duration. */
 export const RUN_TIME_RANGE: Scalar<RunTimeRange> = {
   expected: 'a duration such as 5m, or a range such as 30s..5m, of at least 1s',

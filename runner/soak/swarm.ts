@@ -67,7 +67,7 @@ export interface Swarm {
 }
 
 /** The generator version of new soaks. */
-export const GENERATOR_VERSION = 4;
+export const GENERATOR_VERSION = 5;
 
 /** Half of the seeds verify on the leaders only, as tipocket does. */
 const VERIFY_FROM_WEIGHTED = [

@@ -1,6 +1,7 @@
 import { type CaseName, capabilitiesOf } from '../../../cases/index.ts';
 import { cancelsWithoutPanic } from '../../../checker/quota/quota-evidence.ts';
 import type { ProfileName } from '../../../cluster/shared/profiles.ts';
+import { DEFAULTS } from '../../settings/defaults.ts';
 import { pick, type Swarm } from '../swarm.ts';
 import type { Streams } from './draws.ts';
 import { pinsBreaches } from './memory.ts';
@@ -37,15 +38,21 @@ export function generateFeatures(
   { pins }: Swarm,
   named?: CaseName,
 ): SeedFeatures {
-  const name = named ?? caseOfSeed(seed);
-  const profile = pins.profile ?? pick(stream('profile'), WEIGHTED_PROFILES);
-  const mayBreach = cancelsWithoutPanic(profile) || !pinsBreaches(pins);
+  const mayBreachOn = (version: ProfileName): boolean =>
+    cancelsWithoutPanic(version) || !pinsBreaches(pins);
+  // The case `memory` always exceeds quotas. On real servers it needs TiDB and the user's consent.
+  const maySearch = pins.target === undefined && mayBreachOn(pins.profile ?? DEFAULTS.profile);
+  const name = named ?? caseOfSeed(seed, maySearch);
+  const { requiresQuota = false, searchesMemory = false } = capabilitiesOf(name);
+  const profiles = searchesMemory ? WEIGHTED_PROFILES.filter(mayBreachOn) : WEIGHTED_PROFILES;
+  const profile = pins.profile ?? pick(stream('profile'), profiles);
+  const mayBreach = mayBreachOn(profile);
   const hasReaders =
-    capabilitiesOf(name).requiresQuota === true && mayBreach && stream('readers').chance(3, 7);
+    requiresQuota && !searchesMemory && mayBreach && stream('readers').chance(3, 7);
   const probes = name === 'generated-sql' || stream('probe').chance(1, 2);
   const hasQuotaProbe = mayBreach && probes;
   // An idle cluster costs CPU time too, and faster background work makes most long runs needless.
   const longest = stream('stretch').chance(1, 4) ? Number.POSITIVE_INFINITY : 63;
-  const maxStretch = hasReaders ? 3 : longest;
+  const maxStretch = hasReaders ? 3 : searchesMemory ? 15 : longest;
   return { case: name, profile, hasReaders, mayBreach, hasQuotaProbe, work: [64, 511], maxStretch };
 }

@@ -7,6 +7,7 @@ import { type Generated, logUniform, type Streams } from './draws.ts';
 import { generateFaults } from './faults.ts';
 import type { SeedFeatures } from './features.ts';
 import { generateReaders, knownTo, minQuotaBytes } from './memory.ts';
+import { generateMemorySearch } from './memory-search.ts';
 
 /** Approximate total of accounts read by all verifications of one ledger run. */
 const ACCOUNTS_READ = 20_000;
@@ -39,7 +40,7 @@ export function generateLoad(
 ): Generated {
   const { case: name, profile, hasReaders, mayBreach, hasQuotaProbe } = features;
   const { pins } = swarm;
-  const { verifiesTransfers } = capabilitiesOf(name);
+  const { verifiesTransfers, searchesMemory } = capabilitiesOf(name);
   const base = knownTo(profile, generateSettings(seed, swarm, mayBreach));
   const runTimeUs = generateRunTime(stream('run-time'), swarm.runTime, features.maxStretch);
   const accounts = logUniform(stream('accounts'), 4, verifiesTransfers ? 1000 : 300);
@@ -86,6 +87,7 @@ export function generateLoad(
     Object.assign(generated, { memoryMix: undefined, serverMemoryLimit: undefined, quotaProbe });
   }
   if (name === 'generated-sql') Object.assign(generated, generateSqlLoad(stream, runTimeUs));
+  if (searchesMemory) Object.assign(generated, generateMemorySearch(stream, generated));
   const least = minQuotaBytes({ ...generated, ...pins });
   const quota = generated.memQuotaBytes ?? 2 ** 30 / (generated.scaleDenominator ?? 1);
   if (verifiesTransfers && quota < least) generated.memQuotaBytes = least;

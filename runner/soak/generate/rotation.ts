@@ -14,13 +14,19 @@ const TURNS: readonly CaseName[] = [
   'ledger', 'generated-sql', 'bank',
 ];
 
-export const ROTATION = rotationOf(
+const NAMES = Object.keys(CASES) as CaseName[];
+
+export const ROTATION = rotationOf(TURNS, NAMES);
+
+const WITHOUT_SEARCH = rotationOf(
   TURNS,
-  (Object.keys(CASES) as CaseName[]).filter((name) => !capabilitiesOf(name).searchesMemory),
+  NAMES.filter((name) => !capabilitiesOf(name).searchesMemory),
 );
 
-export function caseOfSeed(seed: string): CaseName {
-  return ROTATION[Number(BigInt(seed) % BigInt(ROTATION.length))] as CaseName;
+/** @param maySearch whether the case `memory` is included */
+export function caseOfSeed(seed: string, maySearch: boolean): CaseName {
+  const rotation = maySearch ? ROTATION : WITHOUT_SEARCH;
+  return rotation[Number(BigInt(seed) % BigInt(rotation.length))] as CaseName;
 }
 
 /**
