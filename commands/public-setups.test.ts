@@ -94,3 +94,12 @@ test.each([
   expect(summary).toMatchObject({ verdict: 'valid', faults: [{ tookEffect }] });
   expect(summary.cause.includes('no peer can move')).toBe(!tookEffect);
 });
+
+test("Jepsen's schedules and ring partition act together, on both transaction modes", async () => {
+  const jepsen = '--txn-mode=mixed --nemesis=schedules,partition-ring';
+  const { verdict, faults } = await run(`monotonic ${LIGHT} --run-time=2s ${jepsen}`);
+  expect(verdict).toBe('valid');
+  expect(
+    faults.filter(({ fault, tookEffect }) => fault === 'partition' && tookEffect),
+  ).toHaveLength(8);
+});

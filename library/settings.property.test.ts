@@ -68,7 +68,7 @@ function excuseOf(run: DrawnRun, check: Checked, all: readonly Checked[]): strin
 }
 
 test.for(DRAWS.map((run, at) => ({ at: at + 1, run })))(
-  'draw $at: a healthy cluster is valid, unless the settings are refused or make it fail',
+  'draw $at: $run.case is valid, unless its settings are refused or make it fail',
   async ({ run }, { annotate, skip }) => {
     const outcome = await outcomeOf(run, cpuLimit());
     if (typeof outcome === 'string') {
@@ -80,10 +80,8 @@ test.for(DRAWS.map((run, at) => ({ at: at + 1, run })))(
     skip(outcome.cause.startsWith('interrupted'), `too long: ${commandOf(run)}`);
     const failed = outcome.checks.filter(({ verdict }) => verdict !== 'valid');
     const wrong = failed.filter((check) => excuseOf(run, check, failed) === undefined);
-    expect(
-      wrong.map(({ name, verdict, cause }) => `${name} ${verdict}: ${cause}`),
-      commandOf(run),
-    ).toEqual([]);
+    const causes = wrong.map(({ name, verdict, cause }) => `${name} ${verdict}: ${cause}`);
+    expect(wrong.length, [commandOf(run), ...causes].join('; ')).toBe(0);
     if (failed[0]) await annotate(`${outcome.verdict}: ${excuseOf(run, failed[0], failed)}`);
   },
 );
@@ -99,8 +97,14 @@ test.each<[string, DrawnRun, RegExp]>([
     /^valid/,
   ],
   [
-    'a ring partition',
-    { case: 'monotonic', nemeses: 'partition-ring', txnMode: 'mixed' },
+    'the smallest scale',
+    {
+      case: 'bank',
+      accounts: '50',
+      scaleDenominator: '1/1048576',
+      memQuotaBytes: '1GB',
+      serverMemoryLimit: '0',
+    },
     /^valid/,
   ],
   ['a quota of one byte', { case: 'bank', memQuotaBytes: '1' }, /^unknown.* raise --mem-quota/],

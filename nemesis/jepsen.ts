@@ -45,7 +45,8 @@ const ENTRIES: Readonly<Record<string, NemesisEntry>> = {
   },
   partition: anyOf(PARTITIONS),
   ...SCHEDULERS,
-  schedules: anyOf(SCHEDULERS),
+  // A turn of five minutes would keep the other nemeses out of a short run.
+  schedules: { ...anyOf(SCHEDULERS), isBackground: true },
   netem: sameAs('delay'),
   'clock-skew': sameAs('huge_skews'),
 };

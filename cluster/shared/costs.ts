@@ -55,12 +55,16 @@ export interface Costs {
   readonly regionSplitKeys: number;
 }
 
+/** Regions shrink no further, so slower rows would make the scan of one outlast its timeout. */
+const SLOWDOWN_MAX = 1024;
+
 /**
  * The costs at scale 1/`denominator`: memory sizes shrink, the cost of a row grows.
  *
  * @param regionMib `region-split-size`
  */
 export function costsAtScale(denominator: number, regionMib = 96): Costs {
+  const slowdown = Math.min(denominator, SLOWDOWN_MAX);
   return {
     linkMinUs: 80,
     linkTailUs: 20,
@@ -70,11 +74,11 @@ export function costsAtScale(denominator: number, regionMib = 96): Costs {
     tidbCores: 8,
     kvReadUs: 30,
     kvWriteUs: 60,
-    scanKeyUs: (1000 / 300) * denominator,
-    copRowUs: 0.3 * denominator,
-    executorRowUs: 0.2 * denominator,
-    hashRowUs: 2 * denominator,
-    spillBytesPerUs: 400 / denominator,
+    scanKeyUs: (1000 / 300) * slowdown,
+    copRowUs: 0.3 * slowdown,
+    executorRowUs: 0.2 * slowdown,
+    hashRowUs: 2 * slowdown,
+    spillBytesPerUs: 400 / slowdown,
     parseUs: 15,
     planUs: 20,
     executeUs: 30,
