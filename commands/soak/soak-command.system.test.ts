@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { execa } from 'execa';
-import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import type { SoakReport } from '../../runner/soak/soak-report.ts';
 import { PROGRAM } from '../../testing/program.ts';
 
@@ -26,6 +26,12 @@ function wavetank(...args: string[]) {
 
 /** Generous, because a busy machine is slow to start processes. */
 const TIMEOUT_MS = 240_000;
+
+// In CI a soak prints no command to resume it.
+beforeEach(() => {
+  vi.stubEnv('CI', '');
+  return () => vi.unstubAllEnvs();
+});
 
 describe('a soak from the command line', { timeout: TIMEOUT_MS }, () => {
   const SHORT = ['--run-time', '5s', '--nemesis', 'none', '--preset', 'oom', '--scale', '1/1024'];

@@ -1,9 +1,15 @@
-import { describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { sampleResult, sampleSoakReport } from '../../testing/samples/sample-soak.ts';
 import { renderSoakText } from './soak-text.ts';
 
 const PLAIN = { colour: false };
 const VERBOSE = { colour: false, verbose: true };
+
+// In CI a soak prints no command to resume it.
+beforeEach(() => {
+  vi.stubEnv('CI', '');
+  return () => vi.unstubAllEnvs();
+});
 
 describe('the summary of a soak', () => {
   it('is the verdict, one line for each failure, the report and the next command', () => {
@@ -18,6 +24,21 @@ describe('the summary of a soak', () => {
       run seed 9 again: npx wavetank run ledger --seed=9
       "
     `);
+  });
+
+  it('is wrapped between words', () => {
+    const lines = renderSoakText(sampleSoakReport(), { ...PLAIN, columns: 55 }).split('\n');
+    expect(lines.filter(({ length }) => length > 55)).toEqual([]);
+  });
+
+  it('names a seeded defect that no seed has detected', () => {
+    const report = { ...sampleSoakReport(), verdict: 'valid', seededDefects: ['a.b'] } as const;
+    expect(renderSoakText(report, PLAIN)).toContain('seeded defect, not detected: a.b');
+  });
+
+  it('does not offer to resume in CI', () => {
+    vi.stubEnv('CI', 'true');
+    expect(renderSoakText({ ...sampleSoakReport(), resume: 'it' }, PLAIN)).not.toContain('resume');
   });
 
   it('with --verbose has the commands of each failure before the totals', () => {

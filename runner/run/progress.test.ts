@@ -50,6 +50,16 @@ describe('progress', () => {
     ]);
   });
 
+  test('has operations, faults and breaches within 80 columns', () => {
+    const lines: string[] = [];
+    let ms = 0;
+    const stream = { isTTY: true, columns: 80, write: (text: string) => lines.push(text) };
+    const progress = progressOn(stream, () => ms);
+    const breaches = { spilled: 300, cancelled: 120, panicked: 0, other: 0 };
+    for (ms of [0, 1000]) progress.update({ ...state(ms / 100), breaches });
+    expect(lines[0]).toContain('left · 1,234 ops · 3 faults · 300 spilled, 120 cancelled');
+  });
+
   test('of a run for a wall time shows the wall time that is left', () => {
     const lines: string[] = [];
     let ms = 0;
