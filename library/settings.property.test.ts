@@ -22,7 +22,7 @@ function commandOf(run: DrawnRun): string {
   return [run.case, ...flagsOf(run).map(([flag, value]) => `--${flag}=${value}`)].join(' ');
 }
 
-/** A draw is skipped if it has found no violation within this CPU time; µs. */
+/** After this CPU time a draw is cut short, and only its violations so far count; µs. */
 const DRAW_CPU_US = 4_000_000;
 
 function cpuLimit(): { readonly aborted: boolean } {
@@ -69,7 +69,7 @@ function excuseOf(run: DrawnRun, check: Checked, all: readonly Checked[]): strin
 
 test.for(DRAWS.map((run, at) => ({ at: at + 1, run })))(
   'draw $at: $run.case is valid, unless its settings are refused or make it fail',
-  async ({ run }, { annotate, skip }) => {
+  async ({ run }, { annotate }) => {
     const outcome = await outcomeOf(run, cpuLimit());
     if (typeof outcome === 'string') {
       const names = flagsOf(run).map(([flag]) => flag);
@@ -77,8 +77,11 @@ test.for(DRAWS.map((run, at) => ({ at: at + 1, run })))(
       await annotate('refused');
       return;
     }
-    skip(outcome.cause.startsWith('interrupted'), `too long: ${commandOf(run)}`);
-    const failed = outcome.checks.filter(({ verdict }) => verdict !== 'valid');
+    const isCut = outcome.checks.some(({ cause }) => cause.startsWith('interrupted'));
+    if (isCut) await annotate(`cut short: ${commandOf(run)}`);
+    const failed = outcome.checks.filter(({ verdict }) =>
+      isCut ? verdict === 'invalid' : verdict !== 'valid',
+    );
     const wrong = failed.filter((check) => excuseOf(run, check, failed) === undefined);
     const causes = wrong.map(({ name, verdict, cause }) => `${name} ${verdict}: ${cause}`);
     expect(wrong.length, [commandOf(run), ...causes].join('; ')).toBe(0);

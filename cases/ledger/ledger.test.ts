@@ -247,7 +247,9 @@ describe('the end of a ledger run', () => {
     const stuck = ops.filter(({ f, outcome }) => f === 'progress' && outcome === 'fail');
     expect(stuck.length).toBeGreaterThan(0);
     const [first] = stuck;
-    expect((first?.completedAtUs ?? 0) - (first?.invokedAtUs ?? 0)).toBe(120 * SECOND_US);
+    // The bound counts from the recovery of the last client that it might have waited for.
+    const recovered = ops.slice(0, first?.index).findLast(({ f }) => f === 'progress');
+    expect((first?.completedAtUs ?? 0) - (recovered?.completedAtUs ?? 0)).toBe(120 * SECOND_US);
     const infos = ops.filter(({ f, outcome }) => f === 'transfer' && outcome === 'info');
     expect(infos).toHaveLength(stuck.length);
     expect(infos[0]?.error).toMatch(/^no response within [\d.]+ s to: COMMIT$/);
