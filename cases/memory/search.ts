@@ -2,7 +2,7 @@ import { SECOND_US } from '../../base/time-units.ts';
 import { EXECUTION, type ExecutionRecord, wroteToDisk } from '../../checker/contract/execution.ts';
 import type { ContractProblem } from '../../checker/contract/finding.ts';
 import { judge } from '../../checker/contract/judge.ts';
-import type { ServerSettings } from '../../checker/contract/scenario.ts';
+import type { Scenario, ServerSettings } from '../../checker/contract/scenario.ts';
 import { EXHAUSTED, SKIPPED } from '../../checker/memory/memory-checker.ts';
 import { CaseClient } from '../case-client.ts';
 import { Choices } from '../choices.ts';
@@ -147,11 +147,11 @@ export class MemorySearch extends CaseClient {
     const invokedAtUs = ctx.nowUs();
     const generator = { choices, tables: round.tables, isSimulated: ctx.isVirtual };
     const candidates: ExplainedScenario[] = [];
-    let sql = '';
+    let scenario: Scenario | undefined;
     try {
       while (candidates.length < (this.isFirstRound ? 1 : CANDIDATES)) {
-        const scenario = { ...generateScenario(generator, this.variables), server: round.server };
-        sql = scenario.sql;
+        scenario = { ...generateScenario(generator, this.variables), server: round.server };
+
         candidates.push(await runner.explain(scenario));
       }
       const reference = await runner.reference(
@@ -166,7 +166,8 @@ export class MemorySearch extends CaseClient {
       // A statement may also kill the server while it is planned, or long after its end.
       const error = failureText(thrown);
       const record: ExecutionRecord = {
-        sql,
+        sql: scenario?.sql ?? '',
+        ...(scenario && { scenario }),
         quotaBytes: 0,
         ending: 'interrupted',
         error,

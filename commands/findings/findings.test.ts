@@ -20,7 +20,7 @@ async function faultySweep(sql: string, ...more: readonly string[]) {
   return { ...swept, faulty, saved, read };
 }
 
-test('replay gives the rate of a finding, after asking, and shows a fix on another target', async () => {
+test('replay asks first, gives the rate, and shows a fix on another target', async () => {
   const { saved, faulty, executions } = await faultySweep(TABLE + SORT);
   expect(executions.filter(({ ending }) => ending === 'disconnected').length).toBeGreaterThan(1);
   expect(await wavetankIn(folder, 'replay', saved)).toMatchObject({

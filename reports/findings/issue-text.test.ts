@@ -37,7 +37,7 @@ function finding(
 
 const statementsIn = (script: string): string[] => script.match(/^(?!--).+/gm) ?? [];
 
-test("a bug report has the four parts of TiDB's template, with rate, plan, stack and settings", () => {
+test("a bug report follows TiDB's template, with rate, plan, stack and settings", () => {
   expect(issueText(finding({ server: { tmpStorageQuotaBytes: 9 } }), ORIGIN)).toMatch(
     /### 1.*tmp-storage-quota = 9.*CREATE TABLE.*### 2.*An end.*### 3.*no end.*7 of 20 repetitions.*Sort_1.*goroutine.*### 4.*Release Version/s,
   );

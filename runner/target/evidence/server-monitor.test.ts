@@ -67,13 +67,13 @@ test('the same panic is a finding if it reaches the loop of the connection', asy
   ]);
 });
 
-test('a panic with any other text is a finding, and the log names the operator that spilled', async () => {
+test('a panic with any other text is a finding, and a spill names its operator', async () => {
   const seen = await logged(recorded('worker-panic.log'));
   expect(signaturesOf(seen)).toEqual(['worker panic: serialization.SerializeInterface']);
   expect(seen.spilledBy).toEqual(['HashAgg']);
 });
 
-test('a panic that nothing recovers is a dead server, with the frame of its goroutine', async () => {
+test('a panic that nothing recovers is a dead server, named by its frame', async () => {
   const seen = await logged(`panic: close of closed channel\n\n${HANG}`);
   expect(signaturesOf(seen)).toEqual(['dead server: sortexec.SortExec.Close']);
 });

@@ -11,7 +11,7 @@ import type { Scenario } from '../../../checker/contract/scenario.ts';
 import { Rng } from '../../../cluster/sim/rng.ts';
 import type { RunReport } from '../../../reports/model/run-report.ts';
 import { wavetankIn } from '../../../testing/command-line.ts';
-import { optionalProgram } from '../../../testing/servers/system-package.ts';
+import { MissingProgram, optionalProgram } from '../../../testing/servers/system-package.ts';
 import { Repeater } from './repeater.ts';
 
 const { setup } = generateTables(new Choices(new Rng('1', 'tables')), 12_000);
@@ -66,11 +66,12 @@ const DEFECTS: readonly (readonly [string, number, Partial<Scenario>])[] = [
   ['leak: temporary files in Sort', 0.6, { server: { tmpStorageQuotaBytes: 50_000 } }],
 ];
 
-test('the log, the temporary storage and the status port show the defects without any flag', ({
-  skip,
-}) =>
+test('the defects of v8.5.0 are seen without any flag', () =>
   withServer(async (repeater) => {
-    if (repeater.world.version.name !== 'TiDB v8.5.0') skip();
+    if (repeater.world.version.name !== 'TiDB v8.5.0')
+      throw new MissingProgram(
+        'tidb-server (optional): another version is on the PATH, put v8.5.0 there',
+      );
     for (const [signature, share, steps] of DEFECTS) {
       const reference = await referenceOf(repeater, steps);
       const scenario = {

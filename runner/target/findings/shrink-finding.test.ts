@@ -5,7 +5,7 @@ import type { Scenario } from '../../../checker/contract/scenario.ts';
 import { shrinkFinding } from './shrink-finding.ts';
 import { smallerStatements } from './smaller-statements.ts';
 
-test('a statement is cut at its items, conditions, hints and subqueries, never inside a string', () => {
+test('a statement loses items, conditions, hints and outer queries, not part of a string', () => {
   const sql =
     "SELECT /*+ H() */ f(a, b), ', WHERE (' FROM (SELECT * FROM t) s WHERE a > 1 ORDER BY a, id";
   expect(smallerStatements(sql)).toEqual([
@@ -17,7 +17,7 @@ test('a statement is cut at its items, conditions, hints and subqueries, never i
   ]);
 });
 
-test('a race that fails one time in three keeps only what it needs, with its quota scaled', async () => {
+test('a race that fails one time in three keeps only what it needs', async () => {
   const rowsOf = ({ setup }: Scenario): number => Number(/i < (\d+)/.exec(setup.join())?.[1] ?? 0);
   const isFaulty = (scenario: Scenario): boolean =>
     scenario.sql.includes('STDDEV') &&
