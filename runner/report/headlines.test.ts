@@ -84,6 +84,8 @@ test.each(RECIPES.map((recipe) => [recipe.bugs[0], recipe] as const))(
     expect([...traced].sort()).toEqual(names);
     const drawn = sequence?.events.flatMap(({ transaction }) => transaction ?? []) ?? [];
     expect([...new Set(drawn)].sort()).toEqual(names);
+    // Without a transaction, no statement could show the keys.
+    if (transactions.length === 0) return;
     const used = JSON.stringify([
       retraced.rows,
       retraced.steps.map(({ sql, answer }) => [sql, answer]),
