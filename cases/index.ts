@@ -162,7 +162,7 @@ function generatedSqlDefaults({ preset }: Pick<CaseRequest, 'preset'>) {
 
 /** A statement of this case is executed many times. */
 function memoryDefaults({ preset }: Pick<CaseRequest, 'preset'>) {
-  return { concurrency: 1, transfersPerSecond: preset === 'hot' ? undefined : 0.05 };
+  return { concurrency: 1, transfersPerSecond: preset === 'hot' ? undefined : 0.025 };
 }
 
 function kindOf<Options extends TransactionOptions>(workload: Workload<Options>): CaseKind {

@@ -135,7 +135,13 @@ function noteSources(findings: Findings, check: ContractCheck, sources: Sources)
 }
 
 /** The start of a sentence about an execution. */
-export function under({ quotaBytes }: Pick<ExecutionRecord, 'quotaBytes'>): string {
+export function under({
+  quotaBytes,
+  scenario,
+}: Pick<ExecutionRecord, 'quotaBytes' | 'scenario'>): string {
+  const { event, eventAt } = scenario ?? {};
+  if (event === 'forced spill' || event === 'forced cancellation')
+    return `with a ${event} at allocation ${eventAt}, `;
   return quotaBytes > 0 ? `under a quota of ${formatSize(quotaBytes)}, ` : '';
 }
 

@@ -40,7 +40,9 @@ export function resultLines(report: RunReport, options: TextOptions): string {
     ...(report.contract?.notExamined ?? []).map((text) =>
       fitted(options, `not examined: ${oneLine(text)}`),
     ),
-    Boolean(summary.findings?.length) && !isRunning && `bug reports: ${summary.runDir}/findings`,
+    Boolean(summary.findings?.length) &&
+      !isRunning &&
+      `${report.contract?.origin.isSimulated ? 'scripts' : 'bug reports'}: ${summary.runDir}/findings`,
     summary.report !== '' && `report: ${summary.report}`,
     ...next.map(({ purpose, command }) => `${purpose}: ${command}`),
   ]);

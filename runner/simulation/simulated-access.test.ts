@@ -49,9 +49,9 @@ test.each(['v5.5.0-nightly', 'v6.5.0'] as const)(
 );
 
 test.each([
-  ['mem.rateLimit.suspendAll', /under a quota of .* the statement hung/],
-  ['mem.goroutineStuckInSend', /under a quota of .* left \d+ coprocessor worker/],
-  ['mem.cancelHangs', /under a quota of .* never ended/],
+  ['mem.rateLimit.suspendAll', /^(under a quota|with a forced) .* the statement hung/],
+  ['mem.goroutineStuckInSend', /^(under a quota|with a forced) .* left \d+ coprocessor worker/],
+  ['mem.cancelHangs', /^(under a quota|with a forced) .* never ended/],
 ])('%s is found, and its script names the replay of the run', async (bug, cause) => {
   const options = optionsWith({ bugs: [bug], rateLimitAction: 'on', runTimeUs: 9 * SECOND_US });
   const { summary, contract } = await reportInMemory(options);
