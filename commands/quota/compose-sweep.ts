@@ -96,7 +96,13 @@ function originOf(
   ];
   const command = words.map(quoted).join(' ');
   return {
-    origin: { version, build: target.build, quotedFolder: '', command },
+    origin: {
+      version,
+      build: target.build,
+      quotedFolder: '',
+      command,
+      ...(target.isSimulated && { isSimulated: true }),
+    },
     ...(settings && { settings }),
   };
 }

@@ -19,12 +19,13 @@ import { wrap } from './wrap.ts';
 /** The table of quotas, the conclusions and findings of each target, and the verdict. */
 export function renderQuotaText(report: QuotaReport, options: TextOptions): string {
   const { verdict, targets, isEstimate } = report;
+  const saved = targets.every(({ origin }) => origin?.isSimulated) ? 'scripts' : 'bug reports';
   const last = [
     painted(options, verdict, signed(verdict, verdictLabel(report))),
     wrap(oneLine(report.cause)),
     report.report !== '' &&
       targets.some((target) => target.findings?.length) &&
-      `bug reports: ${report.report.replace(/report\.html$/, 'findings')}`,
+      `${saved}: ${report.report.replace(/report\.html$/, 'findings')}`,
     report.report !== '' && `report: ${report.report}`,
   ];
   const parts = [
