@@ -67,7 +67,8 @@ test(
     expect(report.command).toBe(`npx wavetank ${again.slice(0, -1).join(' ')}`);
     const failing = await wavetankIn(home, ...again);
     expect([failing.exitCode, failing.stdout]).toEqual([1, expect.stringContaining(rule || check)]);
-    writeFileSync(config, readFileSync(config, 'utf8').replace(/^bugs:.*\n/m, ''));
+    const saved = join(home, config);
+    writeFileSync(saved, readFileSync(saved, 'utf8').replace(/^bugs:.*\n/m, ''));
     const { exitCode } = await wavetankIn(home, ...again);
     expect(exitCode).toBe(0);
 

@@ -106,8 +106,9 @@ describe('commands in the manual', () => {
 });
 
 describe('configuration in the manual', () => {
+  // A list holds the steps of a CI job.
   const blocks = pages().flatMap(({ name, text }) =>
-    [...text.matchAll(/^```yaml\n(.*?)^```$/gms)].map(([, yaml = '']) => ({ name, yaml })),
+    [...text.matchAll(/^```yaml\n(?!- )(.*?)^```$/gms)].map(([, yaml = '']) => ({ name, yaml })),
   );
 
   test.each(blocks)('of $name is accepted', async ({ yaml }) => {
@@ -124,7 +125,7 @@ function inClone(word: string): string {
 }
 
 interface ShellLine {
-  /** Without comment. */
+  /** Without comment and environment variable. */
   readonly text: string;
   readonly words: readonly string[];
 }
@@ -134,6 +135,7 @@ function shellLines(page: string): ShellLine[] {
   return [...page.matchAll(BLOCK)]
     .flatMap(([, language, lines = '']) => (language === '' ? lines.split('\n') : []))
     .map((line) => line.replace(/(^|\s)#.*$/, '').trim())
+    .map((line) => line.replace(/^[A-Z_]+=\S* /, ''))
     .filter((line) => line !== '')
     .map((text) => ({
       text,

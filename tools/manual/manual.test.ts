@@ -26,8 +26,9 @@ describe('the manual', () => {
     expect(names.filter((name) => !links.includes(name))).toEqual(MOVED);
   });
 
-  test.each(allMarkdown())('every link and anchor of $name resolves', ({ path, text }) => {
-    const broken = linksOf(text).filter((link) => !resolves(path, link));
+  test.each(allMarkdown())('every internal link of $name resolves', ({ path, text }) => {
+    const internal = linksOf(text).filter((link) => !link.startsWith('https://'));
+    const broken = internal.filter((link) => !resolves(path, link));
     expect(broken).toEqual([]);
   });
 

@@ -30,7 +30,10 @@ async function audited(name: CaseName, settings: Settings, isTapped = true) {
   return { violations, statements, hash };
 }
 
-const OTHER_CASES = Object.keys(CASES).filter((name) => name !== 'ledger') as CaseName[];
+// The case `memory` opens connections of its own, whose statements belong to no operation.
+const OTHER_CASES = Object.keys(CASES).filter(
+  (name) => name !== 'ledger' && name !== 'memory',
+) as CaseName[];
 const RUNS: readonly (readonly [CaseName, Settings])[] = [
   ['ledger', { accounts: 10, concurrency: 2, quotaProbe: 'off' }],
   ...OTHER_CASES.map((name) => [name, {}] as const),

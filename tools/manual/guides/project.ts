@@ -8,7 +8,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { execa } from 'execa';
 import { packageRoot } from '../../../reports/template.ts';
 import { packInto } from '../../build/pack.ts';
@@ -25,7 +25,10 @@ export class Projects {
     const home = realpathSync(mkdtempSync(join(tmpdir(), 'wavetank-guides-')));
     const cwd = join(home, 'installed');
     mkdirSync(cwd);
-    const packed = tarball ?? (await packInto(cwd));
+    const source = tarball ?? (await packInto(home));
+    // As the README says: the tarball is part of the project.
+    const packed = join(cwd, basename(source));
+    cpSync(source, packed);
     writeFileSync(join(cwd, 'package.json'), '{}');
     await execa('npm', ['install', '--offline', '--no-audit', '--save-dev', packed], { cwd });
     for (const name of LINKED) {

@@ -2,7 +2,7 @@
  * The command that runs in place of a guide's, and how much of its output can be compared.
  *
  * `full` is the guide as printed, in minutes: `npm run docs:guides` and the nightly workflow.
- * `quick` is part of `npm test`. It shortens each long command, so only its verdict is compared;
+ * `quick` is a system test. It shortens each long command, so only its verdict is compared;
  * a short command of the same kind, which is compared exactly, shows when a guide is out of date.
  */
 export type Pace = 'full' | 'quick';

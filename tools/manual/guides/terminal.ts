@@ -8,7 +8,7 @@ import type { Pace } from './shortening.ts';
 const SHOWN = { folder: '~/project', port: '4000' };
 
 /** Does what `npx` does for an installed program, without the half second of its start. */
-const QUICK_NPX = 'npx() { program=$1; shift; "node_modules/.bin/$program" "$@"; }\n';
+const QUICK_NPX = 'bin=$PWD/node_modules/.bin; npx() { name=$1; shift; "$bin/$name" "$@"; }\n';
 
 /** The shell of a reader who follows a guide. */
 export class Terminal {
