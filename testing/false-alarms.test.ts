@@ -70,3 +70,21 @@ test('an aggregation whose first chunk exceeds the quota had no chance to spill'
   expect(sql.memory.actions.some(seemsNeedless)).toBe(true);
   expect(compose(checker.results(sql.memory))).toMatchObject({ verdict: 'valid', cause: '' });
 });
+
+test('an aggregation has no chance to spill when a forced event lowers the quota', async () => {
+  const settings: Settings = {
+    seed: '1346',
+    runTimeUs: 12 * SECOND_US,
+    nemeses: [],
+    profile: 'v6.5.0',
+    scaleDenominator: 128,
+    transfersPerSecond: 0.17,
+    knownPanic: 'expect',
+    gcLifeTimeUs: 3 * SECOND_US,
+  };
+  const { result, verdict } = await runInMemory(settings, drain, undefined, undefined, 'memory');
+  const seemsNeedless = ({ consumed, quota, untried }: ActionEvent): boolean =>
+    untried.some(({ action, bytes = 0 }) => action === 'agg-spill' && consumed - bytes < quota);
+  expect(result.memory?.actions.some(seemsNeedless)).toBe(true);
+  expect(verdict).toMatchObject({ verdict: 'valid', cause: '' });
+});
