@@ -53,6 +53,11 @@ const STATEMENT_LIMIT_US = 10 * SECOND_US;
 
 const RETRY_US = SECOND_US / 2;
 
+interface Round {
+  readonly tables: Tables;
+  readonly server: ServerSettings;
+}
+
 /** Generates statements, and executes each under many kinds of pressure. */
 export class MemorySearch extends CaseClient {
   private readonly choices: Choices;
@@ -60,7 +65,7 @@ export class MemorySearch extends CaseClient {
   private readonly steering: Steering;
   private damage = new Damage();
   private variables: ReadonlySet<string> = new Set();
-  private round: { readonly tables: Tables; readonly server: ServerSettings };
+  private round: Round;
   private statements = 0;
 
   /** @param pauseUs between two statements */
@@ -124,7 +129,7 @@ export class MemorySearch extends CaseClient {
     return !this.ctx.isVirtual && this.statements < STATEMENTS_PER_ROUND;
   }
 
-  private newRound(): { readonly tables: Tables; readonly server: ServerSettings } {
+  private newRound(): Round {
     const { choices } = this;
     const tables = generateTables(
       choices,
@@ -151,7 +156,6 @@ export class MemorySearch extends CaseClient {
     try {
       while (candidates.length < (this.isFirstRound ? 1 : CANDIDATES)) {
         scenario = { ...generateScenario(generator, this.variables), server: round.server };
-
         candidates.push(await runner.explain(scenario));
       }
       const reference = await runner.reference(

@@ -1,8 +1,8 @@
 /**
  * The state and the verdict of a saved run. Every command takes them from here, so that all agree.
  *
- * A finished run has its summary in `run.json`. Until then the latest `report.json` stands in for
- * it, which is written as soon as a violation is found.
+ * A finished run has its summary in `run.json`. Until then the fallback is the latest
+ * `report.json`, which is written as soon as a violation is found.
  */
 import { readFileSync } from 'node:fs';
 import { SECOND_US } from '../../base/time-units.ts';

@@ -16,7 +16,7 @@ const KILL_LIMIT_US = 60 * SECOND_US;
 
 export const BLOCKED_AFTER_KILL = 'all its goroutines stayed blocked after KILL';
 
-/** How a statement ended that did not end by itself. */
+/** The outcome of a statement that timed out or hung. */
 export type Overdue = Pick<ExecutionRecord, 'ending' | 'error' | 'blocked'>;
 
 /** Watches the statements of one connection from a second one. */
