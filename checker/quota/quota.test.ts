@@ -401,6 +401,7 @@ describe('the server memory limit', () => {
       consumed: 14 * MIB,
       peak: 17 * MIB,
       exempt: false,
+      statementPeak: 17 * MIB,
       rival: 16 * MIB,
       ...changes,
     };
@@ -457,6 +458,11 @@ describe('the server memory limit', () => {
     expect(checkLimit({ statements: [victim({ maxConsumed: 18 * MIB })] })).toContain(
       'kept growing',
     );
+  });
+
+  it('does not take a peak from before the kill for growth', () => {
+    const statements = [victim({ maxConsumed: 30 * MIB })];
+    expect(checkLimit({ statements, picks: [pick({ statementPeak: 30 * MIB })] })).toBe('valid');
   });
 
   it('lets a victim grow on v6.5 if the last action only logs', () => {

@@ -106,7 +106,7 @@ function victimOutcomeProblems(
   version: string,
 ): StatementProblem[] {
   const problems: Omit<StatementProblem, 'rule'>[] = [];
-  const allowed = Math.max(pick.peak, pick.consumed + unstoppable(victim));
+  const allowed = Math.max(pick.statementPeak, pick.consumed + unstoppable(victim));
   if (victim.maxConsumed > allowed && !wasOnlyLogged(victim, version)) {
     const grown = say`from ${{ bytes: pick.consumed }} to ${{ bytes: victim.maxConsumed }}`;
     problems.push({

@@ -48,6 +48,8 @@ export interface PickEvent extends DuringStatement {
   readonly consumed: number;
   /** Its peak consumption since it became the top consumer. */
   readonly peak: number;
+  /** The peak of its statement so far, which may have spilled since. */
+  readonly statementPeak: number;
   /** Its statement is exempt from the limit. */
   readonly exempt: boolean;
   /** Consumption of the largest other eligible session that has grown since then, or 0. */
