@@ -49,7 +49,7 @@ export type Query = <Row = Record<string, unknown>>(
 ) => Promise<Row[]>;
 
 /** A violation: one sentence, or that and the `index` of each request involved. */
-export type CheckResult = Breach | string | undefined | null | false;
+export type AppCheckResult = Breach | string | undefined | null | false;
 
 /** Responds in place of an external host. `Response.error()` breaks the connection. */
 export type Stub = (request: Request) => Response | Promise<Response>;
@@ -116,5 +116,5 @@ export interface AppDefinition<App = Host> {
     query: Query,
     history: readonly CompletedRequest[],
     // biome-ignore lint/suspicious/noConfusingVoidType: a check that only asserts returns nothing
-  ): CheckResult | void | Promise<CheckResult | void>;
+  ): AppCheckResult | void | Promise<AppCheckResult | void>;
 }

@@ -28,9 +28,10 @@ export type { Application, CaseRandom } from '../cases/case-definition.ts';
 export type { Breach } from '../checker/rule.ts';
 export { DATABASE_URL } from './database-url.ts';
 export type {
+  AppCheckResult,
+  AppCheckResult as CheckResult,
   AppDefinition,
   AppRequest,
-  CheckResult,
   CompletedRequest,
   Host,
   Query,

@@ -20,7 +20,7 @@ export interface CaseContext {
   /** Whether time is simulated rather than wall-clock time. */
   readonly isVirtual: boolean;
   /** Absent on real servers. */
-  readonly simulatedSql?: SimulatedSql | undefined;
+  readonly simulatedSql?: SqlSupport | undefined;
   /** A TiDB node with its evidence, for a case that searches for memory defects. */
   readonly server?: ServerAccess | undefined;
   /**
@@ -36,7 +36,7 @@ export interface CaseContext {
 }
 
 /** The SQL that only some simulated versions have. All support the rest of what cases generate. */
-export interface SimulatedSql {
+export interface SqlSupport {
   readonly savepoints: boolean;
 }
 

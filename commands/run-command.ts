@@ -4,7 +4,7 @@ import { githubNoteOfRun } from '../reports/ci/github.ts';
 import type { RunSummary } from '../reports/model/run-report.ts';
 import { fitted, joined } from '../reports/text/terminal.ts';
 import { renderText } from '../reports/text/text.ts';
-import type { OutputFlags, RunFlags } from '../runner/request/common-flags.ts';
+import type { OutputFlags, RunCommandFlags } from '../runner/request/common-flags.ts';
 import { type OutFlags, resolve } from '../runner/request/resolve.ts';
 import { wallLimitMs } from '../runner/request/run-length-flags.ts';
 import { loadDefinitions } from '../runner/run/load-definitions.ts';
@@ -35,7 +35,10 @@ import {
 const FINISHING = 'finishing the run with all its checks (press Ctrl-C again to stop at once)';
 
 /** `wavetank run`: runs a case, prints the result, and returns the verdict's exit code. */
-export async function runCommand(caseName: string | undefined, flags: RunFlags): Promise<number> {
+export async function runCommand(
+  caseName: string | undefined,
+  flags: RunCommandFlags,
+): Promise<number> {
   const { options, out } = await resolve(caseName, flags);
   if (capabilitiesOf(options.case).searchesMemory) await confirmPressure(options.target, flags);
   const { accounts = 0 } = options.caseOverrides;
@@ -144,7 +147,10 @@ function describeReplay(result: ReplayResult, folder: string): string {
 }
 
 /** `wavetank plan`: prints the faults of a run on standard output, without running anything. */
-export async function planCommand(caseName: string | undefined, flags: RunFlags): Promise<number> {
+export async function planCommand(
+  caseName: string | undefined,
+  flags: RunCommandFlags,
+): Promise<number> {
   const { options } = await loadDefinitions((await resolve(caseName, flags)).options);
   const plan = decidePlan(options);
   const { seed } = options;

@@ -11,8 +11,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, inject, test } from 'vitest';
+import { packageRoot } from '../package-root.ts';
 import type { ShrinkReport } from '../reports/model/shrink-report.ts';
-import { packageRoot } from '../reports/template.ts';
 import { wavetankIn } from '../testing/command-line.ts';
 
 const ROOT = packageRoot();

@@ -8,7 +8,7 @@ import type { Topology } from './targets.ts';
  * A plan: every fault of a run, in order of `atUs`. Times count from the start of the safety phase,
  * so that a plan does not depend on how long the case took to load its tables.
  */
-export interface Plan {
+export interface FaultPlan {
   readonly faults: readonly PlannedFault[];
   /** Only of an open-ended run: faults that are added as it goes on. */
   readonly repeated?: readonly Template[];
@@ -51,7 +51,7 @@ const REST_SECONDS = 60;
 const MAX_INITIAL_DELAY_US = 10 * SECOND_US;
 
 /** Generates the whole plan. */
-export function makePlan(request: PlanRequest): Plan {
+export function makePlan(request: PlanRequest): FaultPlan {
   return { faults: new PlanGenerator(request).until(request.lengthUs) };
 }
 

@@ -4,7 +4,7 @@
  */
 import { isBuiltin } from 'node:module';
 import { build, type Plugin } from 'esbuild';
-import { packageRoot } from './template.ts';
+import { packageRoot } from '../package-root.ts';
 
 /** Rejects imports of Node built-in modules, and names the importing file. */
 const NO_BUILTINS: Plugin = {

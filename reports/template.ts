@@ -1,21 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-
-/**
- * The root folder of the package: the nearest one with a package.json, whether this file runs from
- * source or from `dist`.
- */
-export function packageRoot(): string {
-  let folder = dirname(fileURLToPath(import.meta.url));
-  while (!existsSync(join(folder, 'package.json'))) {
-    const parent = dirname(folder);
-    if (parent === folder) throw new Error('no package.json above reports/: broken installation');
-    folder = parent;
-  }
-  return folder;
-}
+import { packageRoot } from '../package-root.ts';
 
 /** The pages, by name: of a run, a store, a soak, a reproduction and a quota sweep. */
 export const PAGES = {

@@ -1,6 +1,6 @@
 import type { NodeKind } from '../cluster/shared/node-kind.ts';
 import type { TriggerEvent } from '../cluster/shared/trigger-event.ts';
-import { Disk, World } from '../cluster/sim/index.ts';
+import { Disk, SimWorld } from '../cluster/sim/index.ts';
 import type {
   FaultSurface,
   NodeInfo,
@@ -19,7 +19,7 @@ export class BareSurface implements FaultSurface {
   happens: (event: TriggerEvent, node: number) => void = () => {};
   /** PD's reason for refusing every request; undefined if it serves them. */
   refusal: Refusal | undefined = undefined;
-  readonly world = new World('1', { minUs: 100, tailUs: 0 });
+  readonly world = new SimWorld('1', { minUs: 100, tailUs: 0 });
   readonly pdControl: PdControl;
   readonly scaling: Scaling;
   private names: string[] = ['client'];

@@ -1,7 +1,7 @@
 import { commandLine } from '../commands/command-line.ts';
 
 /** How a command ended. */
-export interface Ended {
+export interface CommandExit {
   readonly exitCode: number;
   readonly stdout: string;
   readonly stderr: string;
@@ -11,7 +11,7 @@ export interface Ended {
  * Runs a command line in a folder, inside the test process, because a new process would have to
  * load and compile everything again. For signals and worker processes, use `testing/program.ts`.
  */
-export async function wavetankIn(folder: string, ...args: readonly string[]): Promise<Ended> {
+export async function wavetankIn(folder: string, ...args: readonly string[]): Promise<CommandExit> {
   const { argv, stdout, stderr } = process;
   const before = process.cwd();
   const captured = [stdout, stderr].map(collect);

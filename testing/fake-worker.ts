@@ -50,18 +50,18 @@ export function fakeWorker(folder: string, runs: Readonly<Record<string, FakeRun
 const CALLS = 'calls.txt';
 
 /** A task that a worker received, and the worker's process id. */
-export interface Call {
+export interface WorkerCall {
   readonly pid: number;
   readonly run?: RunOptions;
   readonly replay?: string;
 }
 
 /** The tasks so far. A line that is still being written does not count. */
-export function callsIn(folder: string): Call[] {
+export function callsIn(folder: string): WorkerCall[] {
   const path = join(folder, CALLS);
   if (!existsSync(path)) return [];
   const lines = readFileSync(path, 'utf8').split('\n').slice(0, -1);
-  return lines.map((line) => JSON.parse(line) as Call);
+  return lines.map((line) => JSON.parse(line) as WorkerCall);
 }
 
 const SCRIPT = String.raw`

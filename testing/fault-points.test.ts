@@ -6,7 +6,7 @@ import { describe, expect, test } from 'vitest';
 import { SECOND_US } from '../base/time-units.ts';
 import { FAULT_POINT_NAMES, FAULT_POINTS } from '../cluster/shared/fault-points.ts';
 import { RARE_PATH_NAMES } from '../cluster/shared/rare-paths.ts';
-import type { Plan } from '../nemesis/plan.ts';
+import type { FaultPlan } from '../nemesis/plan.ts';
 import { planProblems } from '../nemesis/plan-problems.ts';
 import { topologyOf } from '../nemesis/targets.ts';
 import { groupPoints } from '../reports/group-points.ts';
@@ -22,7 +22,7 @@ const RUN_US = 4 * SECOND_US;
 const TOPOLOGY = topologyOf({ tidb: 2, tikv: 3, pd: 3 });
 const LOAD: Settings = { accounts: 8, concurrency: 6, transfersPerSecond: 30, runTimeUs: RUN_US };
 
-function planOf(seed: number, settings: Settings): Plan {
+function planOf(seed: number, settings: Settings): FaultPlan {
   return decidePlan(resolveOptions('ledger', settings, () => String(seed)));
 }
 
@@ -58,7 +58,7 @@ describe('the nemesis fault_points', () => {
 });
 
 describe('a fault point in a plan file', () => {
-  const read = (target: string, parameters: string): Plan => {
+  const read = (target: string, parameters: string): FaultPlan => {
     const fault = `{ at: 0s, until: 1s, fault: point, target: ${target}, parameters: ${parameters} }`;
     return readPlan('plan.yaml', `faults: [${fault}]`, TOPOLOGY, RUN_US);
   };

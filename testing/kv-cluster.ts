@@ -13,7 +13,7 @@ import { costsAtScale } from '../cluster/shared/costs.ts';
 import { type Key, keySpace, makeKey } from '../cluster/shared/key.ts';
 import type { Log } from '../cluster/shared/log.ts';
 import { PROFILES } from '../cluster/shared/profiles.ts';
-import { Disk, type Process, type Wait, World } from '../cluster/sim/index.ts';
+import { Disk, type Process, SimWorld, type Wait } from '../cluster/sim/index.ts';
 import { GcState, TxnClient, TxnStorage } from '../cluster/tidb/txn/index.ts';
 import { type Engine, Store, StoreStorage } from '../cluster/tikv/index.ts';
 import type { Peer } from '../cluster/tikv/peer.ts';
@@ -40,7 +40,7 @@ export function keyOf(name: string): Key {
 
 /** A small cluster; keys from `m` are in a separate region on the second store. */
 export class KvCluster {
-  readonly world: World;
+  readonly world: SimWorld;
   readonly pd: PdMember;
   readonly client: TxnClient;
   readonly storage: TxnStorage;
@@ -65,7 +65,7 @@ export class KvCluster {
    */
   constructor(seed = '1', bugs: Bugs = NO_BUGS, replicated = false, checksClient = false) {
     this.bugs = bugs;
-    this.world = new World(seed, { minUs: 80, tailUs: 20 });
+    this.world = new SimWorld(seed, { minUs: 80, tailUs: 20 });
     const dictionary = new Dictionary();
     for (const store of STORES) this.stores.set(store, new StoreStorage(dictionary));
     const middle = keyOf('m').encoded;

@@ -19,10 +19,10 @@ export type Reaction =
   | { readonly kind: 'hold'; readonly us: number };
 
 /** Inspects a request before the store does; undefined lets it pass. */
-export type Rule = (body: KvRequestBody, store: number) => Reaction | undefined;
+export type TapRule = (body: KvRequestBody, store: number) => Reaction | undefined;
 
 /** One request as a store received it. */
-export interface Received {
+export interface TappedRequest {
   readonly store: number;
   readonly atUs: number;
   readonly body: KvRequestBody;
@@ -34,8 +34,8 @@ const BROKEN: RpcError = { kind: 'rpc-error', reason: 'Unavailable' };
 
 /** Stores that start after the tap must be passed to `watch`. */
 export class KvTap {
-  readonly received: Received[] = [];
-  rule: Rule | undefined = undefined;
+  readonly received: TappedRequest[] = [];
+  rule: TapRule | undefined = undefined;
   private readonly cluster: KvCluster;
 
   constructor(cluster: KvCluster) {
@@ -74,7 +74,7 @@ export class KvTap {
 }
 
 /** A rule for the first `times` requests of a kind. */
-export function first(times: number, kind: KvRequestBody['kind'], reaction: Reaction): Rule {
+export function first(times: number, kind: KvRequestBody['kind'], reaction: Reaction): TapRule {
   let left = times;
   return (body) => (body.kind === kind && left-- > 0 ? reaction : undefined);
 }

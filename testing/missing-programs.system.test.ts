@@ -2,7 +2,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, inject, test } from 'vitest';
-import { packageRoot } from '../reports/template.ts';
+import { packageRoot } from '../package-root.ts';
 
 const ROOT = packageRoot();
 const path = (file: string): string => JSON.stringify(join(ROOT, file));

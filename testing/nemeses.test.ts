@@ -6,7 +6,7 @@
 import { describe, expect, test } from 'vitest';
 import { SECOND_US } from '../base/time-units.ts';
 import { NEMESES } from '../nemesis/index.ts';
-import type { Plan } from '../nemesis/plan.ts';
+import type { FaultPlan } from '../nemesis/plan.ts';
 import { drain } from '../runner/run/run.ts';
 import type { Settings } from '../runner/settings/settings.ts';
 import { runInMemory } from './run-in-memory.ts';
@@ -30,7 +30,7 @@ async function underFaults(settings: Settings) {
 }
 
 /** Stalls each store's disk in turn, and stops the store during the stall. */
-function stallAndStop(fault: 'kill' | 'power_cut'): Plan {
+function stallAndStop(fault: 'kill' | 'power_cut'): FaultPlan {
   const faults = [0, 1, 2, 3].flatMap((store) => {
     const common = { nemesis: 'hand', target: `tikv-${store}`, parameters: {} };
     const atUs = store * 7 * SECOND_US;
@@ -61,7 +61,7 @@ test('a store that acknowledges before persisting is detected, after a kill or a
 
 test('a PD member that loses power during a disk stall recovers an intact log', async () => {
   const common = { nemesis: 'hand', target: 'pd-0', parameters: {} };
-  const faults: Plan['faults'] = [
+  const faults: FaultPlan['faults'] = [
     { ...common, fault: 'stall_disk', atUs: 0, untilUs: 2 * SECOND_US },
     { ...common, fault: 'power_cut', atUs: SECOND_US, untilUs: 8 * SECOND_US },
   ];

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSyn
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll } from 'vitest';
-import { packageRoot } from '../reports/template.ts';
+import { packageRoot } from '../package-root.ts';
 
 /** Writes the files of a project, and returns the path of the first one. */
 export type WriteProject = (name: string, files: Readonly<Record<string, string>>) => string;

@@ -2,7 +2,7 @@ import type { CaseName } from '../cases/index.ts';
 import { compose, type Verdict } from '../checker/checker.ts';
 import type { Op } from '../checker/history.ts';
 import type { ProtocolSource, SessionSource } from '../cluster/shared/session.ts';
-import type { Plan } from '../nemesis/plan.ts';
+import type { FaultPlan } from '../nemesis/plan.ts';
 import type { LogLine } from '../reports/model/run-report.ts';
 import { type RunOptions, resolveOptions } from '../runner/settings/options.ts';
 import type { Settings } from '../runner/settings/settings.ts';
@@ -30,7 +30,7 @@ export interface RunInMemory {
 export async function runInMemory(
   settings: Settings,
   drain: () => Promise<void>,
-  plan?: Plan,
+  plan?: FaultPlan,
   over: (source: ProtocolSource) => SessionSource = (source) => source,
   caseName: CaseName = 'ledger',
 ): Promise<RunInMemory> {

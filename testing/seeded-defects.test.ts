@@ -6,7 +6,7 @@
 import { describe, expect, test } from 'vitest';
 import { SECOND_US } from '../base/time-units.ts';
 import { BUGS, type BugName } from '../cluster/shared/bugs.ts';
-import type { Plan } from '../nemesis/plan.ts';
+import type { FaultPlan } from '../nemesis/plan.ts';
 import { drain } from '../runner/run/run.ts';
 import type { Settings } from '../runner/settings/settings.ts';
 import { runInMemory } from './run-in-memory.ts';
@@ -36,7 +36,7 @@ const KILLED: Settings = {
   pd: 1,
 };
 
-const KILL: Plan = {
+const KILL: FaultPlan = {
   faults: [
     {
       atUs: 0.3 * SECOND_US,
@@ -51,7 +51,7 @@ const KILL: Plan = {
 
 interface Detection {
   readonly settings: Settings;
-  readonly plan?: Plan;
+  readonly plan?: FaultPlan;
   readonly seed: string;
   /** The check that detects it. */
   readonly check: string;

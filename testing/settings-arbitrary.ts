@@ -101,13 +101,13 @@ function withBoundedWork(drawn: DrawnRun): DrawnRun {
   const isCostly = drawn.case === 'generated-sql' || drawn.case === 'memory';
   const isLarge = [drawn.tidb, drawn.tikv, drawn.pd].includes('64');
   // Clients that never succeed or think for long keep a run going far beyond its run time.
-  const isProlonged =
+  const isExtended =
     ['1', '1KB'].includes(drawn.memQuotaBytes ?? '') ||
     drawn.scaleDenominator === '1/1048576' ||
     ['10m', '1h'].includes(drawn.thinkUs ?? '');
   const run = {
     ...drawn,
-    ...((isCostly || isProlonged) && Number(drawn.concurrency) > 2 && { concurrency: '2' }),
+    ...((isCostly || isExtended) && Number(drawn.concurrency) > 2 && { concurrency: '2' }),
     ...((isCostly || isLarge || drawn.concurrency === '100') &&
       ['40s', '20m'].includes(drawn.runTimeUs ?? '') && { runTimeUs: '1s' }),
   };

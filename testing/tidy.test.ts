@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { orderBan, platformBan, promiseBan } from './conventions/bans.ts';
 import { missingPaths, moduleOverviews } from './conventions/documentation.ts';
 import { lastingState, noNestedGenerator } from './conventions/lasting-state.ts';
-import { fileNames } from './conventions/names.ts';
+import { ambiguousTypeNames, fileNames } from './conventions/names.ts';
 import { everyTestRuns, nothingUnfinished } from './conventions/plain-code.ts';
 import { repositoryFiles, repositoryText } from './conventions/repository.ts';
 import { readSource } from './conventions/rule.ts';
@@ -55,4 +55,9 @@ describe('documents', () => {
 
 test('the lock file records no registry URL', () => {
   expect(repositoryText('package-lock.json')).not.toMatch(/"resolved"/);
+});
+
+test('no two files export a type of the same name', () => {
+  const own = sources.filter(({ path }) => !/^(examples|tools\/libraries\/apps)\//.test(path));
+  expect(ambiguousTypeNames(own)).toEqual({});
 });

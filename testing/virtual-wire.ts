@@ -51,7 +51,7 @@ export class VirtualWire {
 
   /** The options with which mysql2 opens a new connection to a node. */
   options(source: ProtocolSource, node: number) {
-    const socket = new VirtualSocket(this);
+    const socket = new DriverSocket(this);
     this.seen.connections++;
     source.connect(node).then(
       (session) => {
@@ -91,7 +91,7 @@ function digest(algorithm: string): (bytes: Uint8Array) => Uint8Array {
 }
 
 /** The socket that mysql2 is given. */
-export class VirtualSocket extends EventEmitter {
+export class DriverSocket extends EventEmitter {
   private readonly wire: VirtualWire;
   private server: WireConnection | undefined = undefined;
   private over = false;

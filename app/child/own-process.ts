@@ -1,5 +1,5 @@
 import { Rng } from '../../cluster/sim/rng.ts';
-import { forwarding, Link, type Pipe } from '../link/link.ts';
+import { forwarding, type Pipe, ProcessLink } from '../link/link.ts';
 import { Membrane, type OtherSide } from '../link/membrane.ts';
 import type { ChildMethods, ChildSettings, ParentMethods } from '../link/protocol.ts';
 import type { Kernel } from '../node/kernel.ts';
@@ -11,7 +11,7 @@ import { codeBytes, importFile, saveCompiledCode } from './modules.ts';
 /** The simulated process as its own child process knows it. */
 export class OwnProcess extends NodeProcess {
   declare readonly loop: ChildLoop;
-  readonly link: Link<ParentMethods>;
+  readonly link: ProcessLink<ParentMethods>;
   readonly membrane: Membrane;
   readonly kernel = forwarding<Kernel>((call, args) => {
     if (call === 'listen') saveCompiledCode();
@@ -41,7 +41,7 @@ export class OwnProcess extends NodeProcess {
       codeBytes: () => unscoped(codeBytes),
     };
     this.membrane = membrane;
-    this.link = new Link(pipe, methods);
+    this.link = new ProcessLink(pipe, methods);
   }
 
   run(callback: () => unknown): void {

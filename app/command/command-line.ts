@@ -1,7 +1,7 @@
 /** The commands of a definition, which are written as in the `scripts` of `package.json`. */
 
 import { parse, quote } from 'shell-quote';
-import type { Command, Surroundings } from './command.ts';
+import type { CommandEnvironment, NodeCommand } from './command.ts';
 import { executableOf } from './executable.ts';
 import { nodeCommand } from './node-arguments.ts';
 import { scriptCalledBy } from './package-script.ts';
@@ -20,9 +20,9 @@ const ASSIGNMENT = /^([A-Za-z_]\w*)=(.*)$/s;
  */
 export function commandsOf(
   line: string,
-  surroundings: Surroundings,
+  surroundings: CommandEnvironment,
   callers: readonly string[] = [],
-): Command[] {
+): NodeCommand[] {
   const commands: string[][] = [[]];
   for (const token of parse(line, (name) => variableIn(surroundings, name))) {
     if (typeof token === 'string') commands.at(-1)?.push(token);
@@ -37,16 +37,16 @@ export function commandsOf(
 }
 
 /** @param expression `PORT`, or with a default `PORT:-3000` */
-function variableIn({ env }: Surroundings, expression: string): string {
+function variableIn({ env }: CommandEnvironment, expression: string): string {
   const [name = '', fallback = ''] = expression.split(':-');
   return env[name] || fallback;
 }
 
 function expand(
   words: readonly string[],
-  surroundings: Surroundings,
+  surroundings: CommandEnvironment,
   callers: readonly string[],
-): Command[] {
+): NodeCommand[] {
   const { cwd, env } = surroundings;
   const [program = '', ...rest] = words;
   const [, name, value] = ASSIGNMENT.exec(program) ?? [];
@@ -56,7 +56,7 @@ function expand(
     if (callers.includes(script.name)) {
       throw new Error(`the script "${script.name}" of package.json calls itself`);
     }
-    const commandsIn = (line: string | undefined): Command[] =>
+    const commandsIn = (line: string | undefined): NodeCommand[] =>
       line ? commandsOf(line, script.surroundings, [...callers, script.name]) : [];
     return [
       ...commandsIn(script.pre),

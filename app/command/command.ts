@@ -1,5 +1,5 @@
 /** The start of a Node process. */
-export interface Command {
+export interface NodeCommand {
   /** Node's flags, the entry file, and its arguments. */
   readonly args: readonly string[];
   readonly cwd: string;
@@ -10,4 +10,4 @@ export interface Command {
 }
 
 /** The folder and the variables that every command of an application starts with. */
-export type Surroundings = Pick<Command, 'cwd' | 'env'>;
+export type CommandEnvironment = Pick<NodeCommand, 'cwd' | 'env'>;

@@ -2,7 +2,7 @@
  * Wavetank compiles TypeScript and restarts an instance itself, so flags for either are dropped.
  */
 import { isTypeScript } from '../typescript/project.ts';
-import type { Command, Surroundings } from './command.ts';
+import type { CommandEnvironment, NodeCommand } from './command.ts';
 
 const LOADER =
   /(?<=^|\s)(?:--import|--require|-r|--(?:experimental-)?loader)[= ](?:tsx|ts-node)(?:\/[\w./-]+)?(?=\s|$)/g;
@@ -15,8 +15,8 @@ const FLAG_WITH_VALUE =
 export function nodeCommand(
   runner: string,
   words: readonly string[],
-  { cwd, env }: Surroundings,
-): Command {
+  { cwd, env }: CommandEnvironment,
+): NodeCommand {
   const rest = words.slice(runner === 'tsx' && words[0] === 'watch' ? 1 : 0);
   if (rest.length === 0 || (runner === 'nodemon' && rest[0]?.startsWith('-'))) {
     throw new Error(`${runner} needs a file as its first argument, such as node dist/main.js`);

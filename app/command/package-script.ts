@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { manifestIn, packageFolder } from '../typescript/project.ts';
-import type { Surroundings } from './command.ts';
+import type { CommandEnvironment } from './command.ts';
 
 interface Script {
   readonly name: string;
@@ -11,7 +11,7 @@ interface Script {
   readonly pre: string | undefined;
   readonly post: string | undefined;
   readonly args: readonly string[];
-  readonly surroundings: Surroundings;
+  readonly surroundings: CommandEnvironment;
 }
 
 const MANAGERS = ['npm', 'pnpm', 'yarn'];
@@ -21,7 +21,7 @@ const QUIET = ['-s', '--silent', '-q', '--quiet'];
 /** Undefined if the words call a program instead. Throws if their script does not exist. */
 export function scriptCalledBy(
   [manager = '', ...words]: readonly string[],
-  { cwd, env }: Surroundings,
+  { cwd, env }: CommandEnvironment,
 ): Script | undefined {
   const isNode = manager === 'node' && words[0] === '--run';
   if (!(isNode || MANAGERS.includes(manager)) || words[0] === 'exec') return undefined;

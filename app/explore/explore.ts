@@ -128,8 +128,8 @@ async function failed(exploration: Exploration, found: SeedRun): Promise<Explore
         ...describeDivergence(shrunk.run, await runSeed(options, given, stopping)),
       ];
   // A failure that needs the state of earlier runs may be none of the application.
-  const isDoubtful = confirms && again !== 'invalid';
-  const { verdict, check } = isDoubtful
+  const isUnconfirmed = confirms && again !== 'invalid';
+  const { verdict, check } = isUnconfirmed
     ? NOT_REPEATABLE
     : { ...found, verdict: 'invalid' as const };
   const message = paragraphs(
@@ -137,7 +137,7 @@ async function failed(exploration: Exploration, found: SeedRun): Promise<Explore
     shrink.ms === 0 ? [] : shrinkLines(shrunk, report),
     storyLines(report),
     [...confirmation, ...reportLines(report)],
-    isDoubtful ? [] : pinLines(options, name),
+    isUnconfirmed ? [] : pinLines(options, name),
   );
   const { seed } = found.options;
   const failure = { verdict, seed, check, report: report.summary.report, isConfirmed };

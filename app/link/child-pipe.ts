@@ -3,7 +3,7 @@ import { builtFile } from './built-file.ts';
 import { readFrom, writeTo } from './descriptor.ts';
 import type { Pipe } from './link.ts';
 import {
-  type Ending,
+  type ChildExit,
   type FromSupervisor,
   type Launch,
   SLOTS,
@@ -13,7 +13,7 @@ import {
 
 /** The child has ended. */
 export class PipeClosed extends Error {
-  constructor(readonly ending: Ending) {
+  constructor(readonly ending: ChildExit) {
     super(ending.ending);
   }
 }
@@ -62,7 +62,7 @@ export class ChildPipe implements Pipe {
     const message = bytes === undefined ? this.nextMessage() : { bytes };
     Atomics.store(shared, SLOTS.awaitedChild, 0);
     if ('bytes' in message) return message.bytes;
-    throw new PipeClosed(message as Ending);
+    throw new PipeClosed(message as ChildExit);
   }
 
   kill(): void {

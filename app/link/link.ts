@@ -19,7 +19,7 @@ const HEADER_BYTES = 4;
  * Calls between the simulator and a child process. Exactly one of the two runs at any time, while
  * the other waits for it and serves its calls. So calls are synchronous, and may be nested.
  */
-export class Link<Remote extends Record<keyof Remote, Method>> {
+export class ProcessLink<Remote extends Record<keyof Remote, Method>> {
   private outbox: Message[] = [];
   private buffered: Buffer = Buffer.alloc(0);
 

@@ -14,7 +14,7 @@ import { activeScope, scopes } from '../node/scope.ts';
 import { build, copiedKindOf, isCloned, isData, partsOf } from './copies.ts';
 import type { Encoded } from './encoded.ts';
 import { INTRINSIC_NAMES, INTRINSICS } from './intrinsics.ts';
-import { OPERATIONS, type Operation, remoteObject } from './remote-object.ts';
+import { OPERATIONS, type ProxyOperation, remoteObject } from './remote-object.ts';
 
 /** The place of a call in the asynchronous contexts of both sides. */
 interface Caller {
@@ -28,7 +28,7 @@ interface Caller {
 type Outcome = readonly [hasThrown: boolean, value: Encoded];
 
 export interface MembraneMethods {
-  operate(operation: Operation, args: readonly Encoded[], caller: Caller): Outcome;
+  operate(operation: ProxyOperation, args: readonly Encoded[], caller: Caller): Outcome;
   settle(promise: number, outcome: Outcome): void;
 }
 
@@ -56,7 +56,7 @@ export class Membrane implements MembraneMethods {
     private readonly copiesData: boolean,
   ) {}
 
-  operate(operation: Operation, args: readonly Encoded[], caller: Caller): Outcome {
+  operate(operation: ProxyOperation, args: readonly Encoded[], caller: Caller): Outcome {
     const { request, context, origin } = caller;
     const perform = (): Outcome => {
       try {
@@ -161,7 +161,7 @@ export class Membrane implements MembraneMethods {
     return new Promise((resolve, reject) => this.pending.set(id, { resolve, reject }));
   }
 
-  private perform(id: number, operation: Operation, args: readonly unknown[]): unknown {
+  private perform(id: number, operation: ProxyOperation, args: readonly unknown[]): unknown {
     const { process } = this;
     if (!this.other.isRunning()) {
       // A promise looks for `then` in every value that passes through it.

@@ -19,12 +19,12 @@ export const OPERATIONS = {
   inspect: (target: object): string => inspect(target),
 } as const;
 
-export type Operation = keyof typeof OPERATIONS;
+export type ProxyOperation = keyof typeof OPERATIONS;
 
 /** A proxy that stands for a value of the other process. */
 export function remoteObject(
   shape: Shape,
-  perform: (operation: Operation, ...args: unknown[]) => unknown,
+  perform: (operation: ProxyOperation, ...args: unknown[]) => unknown,
 ): object {
   const target = emptyOf(shape);
   // `inspect` looks past the traps of a proxy.

@@ -28,7 +28,7 @@ export interface Launch {
   readonly output: number;
 }
 
-export interface Ending {
+export interface ChildExit {
   /** A clause: `exited with code 1`. */
   readonly ending: string;
   readonly code?: number;
@@ -46,5 +46,5 @@ export type ToSupervisor = { readonly child: number } & (
 export type FromSupervisor = { readonly child: number } & (
   | { readonly descriptor: number | undefined }
   | { readonly bytes: Uint8Array }
-  | Ending
+  | ChildExit
 );

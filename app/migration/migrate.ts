@@ -5,7 +5,7 @@
 import { SECOND_US } from '../../base/time-units.ts';
 import { createCluster } from '../../cluster/cluster.ts';
 import { Rng } from '../../cluster/sim/rng.ts';
-import type { Command } from '../command/command.ts';
+import type { NodeCommand } from '../command/command.ts';
 import { Machine } from '../runtime/machine.ts';
 import { SimulatedProcess } from '../runtime/process.ts';
 import { runToExit } from '../workload/commands.ts';
@@ -21,7 +21,7 @@ interface Migrated {
   /** The rows hold times up to this one. */
   readonly endedUs: number;
   readonly machine: Pick<Machine, 'databases'>;
-  readonly observations: Pick<Observations, 'refusals' | 'doubts'>;
+  readonly observations: Pick<Observations, 'refusals' | 'inconclusiveReasons'>;
 }
 
 /** By the commands and the kind of database. */
@@ -29,7 +29,7 @@ const migrations = new Map<string, Promise<Migrated>>();
 
 /** Gives the cluster of a run the tables that the commands create. */
 export async function migrate(
-  commands: readonly Command[],
+  commands: readonly NodeCommand[],
   machine: Machine,
   observations: Observations,
 ): Promise<void> {
@@ -47,7 +47,7 @@ export async function migrate(
 }
 
 async function migrateOnce(
-  commands: readonly Command[],
+  commands: readonly NodeCommand[],
   { profile, cluster: { database } }: Machine,
 ): Promise<Migrated> {
   const cluster = createCluster({
@@ -79,11 +79,11 @@ async function migrateOnce(
       await cluster.advanceTo(cluster.nowUs() + SECOND_US);
     if (!hasEnded)
       throw 'migrate has not exited after 1 h of virtual time: end it with process.exit(0)';
-    const { refusals, doubts } = observations;
+    const { refusals, inconclusiveReasons } = observations;
     return {
       ...(await working),
       machine: { databases: machine.databases },
-      observations: { refusals, doubts },
+      observations: { refusals, inconclusiveReasons },
     };
   } catch (error) {
     throw startFailure(error, process, observations);

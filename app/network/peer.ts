@@ -1,7 +1,7 @@
 import type { Activity } from '../sql/statement.ts';
 
 /** The other end of a process's connection. */
-export interface Peer {
+export interface SocketPeer {
   /** @param request on whose behalf the bytes were written, if that is known */
   receive(bytes: Buffer, request: Activity | undefined): void;
   /** No more bytes will come. */

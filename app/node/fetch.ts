@@ -1,7 +1,7 @@
 import { request as httpRequest, type IncomingMessage } from 'node:http';
 import { Socket } from 'node:net';
 import { buffer } from 'node:stream/consumers';
-import type { Scope } from './scope.ts';
+import type { AsyncScope } from './scope.ts';
 
 const WITHOUT_BODY = [204, 205, 304];
 const REDIRECTS = [301, 302, 303, 307, 308];
@@ -11,7 +11,7 @@ const REDIRECTS_MAX = 20;
  * `fetch` over a virtual socket. Node's own keeps connections and timers in global state, which
  * would outlive the run. The body of the response is read before it is returned.
  */
-export async function fetchIn(scope: Scope, request: Request): Promise<Response> {
+export async function fetchIn(scope: AsyncScope, request: Request): Promise<Response> {
   const { signal, redirect } = request;
   let url = new URL(request.url);
   let { method } = request;
@@ -50,7 +50,11 @@ interface Hop {
   readonly request: Request;
 }
 
-function send(scope: Scope, url: URL, { method, body, request }: Hop): Promise<IncomingMessage> {
+function send(
+  scope: AsyncScope,
+  url: URL,
+  { method, body, request }: Hop,
+): Promise<IncomingMessage> {
   const createConnection = (): Socket => {
     const socket = new Socket();
     const port = Number(url.port || (url.protocol === 'https:' ? 443 : 80));

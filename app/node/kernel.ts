@@ -7,7 +7,7 @@
 export type RequestId = number;
 
 /** The destination of a connection. */
-export interface Address {
+export interface SocketAddress {
   readonly host: string;
   readonly port: number;
   /** Whether the process expects its database there. */
@@ -18,7 +18,7 @@ export interface Address {
 
 /** A process's calls to the outside. A socket is known by its descriptor. */
 export interface Kernel {
-  connect(socket: number, address: Address, request: RequestId | undefined): void;
+  connect(socket: number, address: SocketAddress, request: RequestId | undefined): void;
   write(socket: number, bytes: Buffer, request: RequestId | undefined): void;
   /** No more bytes will be written. */
   end(socket: number): void;

@@ -1,4 +1,4 @@
-import { activeScope, type Scope } from './scope.ts';
+import { type AsyncScope, activeScope } from './scope.ts';
 
 export type Callback = (...args: unknown[]) => unknown;
 
@@ -7,7 +7,7 @@ export type Realm = typeof globalThis;
 
 /** A call of one of Node's functions from a simulated process. */
 export interface InterceptedCall {
-  readonly scope: Scope;
+  readonly scope: AsyncScope;
   readonly args: unknown[];
   readonly self: unknown;
   /** Calls Node's function, by default with the same arguments. */
@@ -39,7 +39,7 @@ export class Patches {
   interceptValue(
     owner: object,
     name: string,
-    simulated: (scope: Scope, real: unknown) => unknown,
+    simulated: (scope: AsyncScope, real: unknown) => unknown,
   ): void {
     const before = Object.getOwnPropertyDescriptor(owner, name);
     if (before === undefined) return;

@@ -2,7 +2,7 @@
 import { EventEmitter } from 'node:events';
 import { basename } from 'node:path';
 import type { InterceptedCall, Patches } from './patches.ts';
-import { activeScope, type Scope } from './scope.ts';
+import { type AsyncScope, activeScope } from './scope.ts';
 import { locationOf } from './source-positions.ts';
 
 const REMEDIES = {
@@ -34,7 +34,11 @@ export function interceptPrograms(patches: Patches): void {
 }
 
 /** The work of the program would be missing from the run, so the run proves nothing. */
-function refuseConcurrent<T>({ process }: Scope, what: keyof typeof REMEDIES, real: () => T): T {
+function refuseConcurrent<T>(
+  { process }: AsyncScope,
+  what: keyof typeof REMEDIES,
+  real: () => T,
+): T {
   if (process.outsideCalls > 0) return real();
   const error = refusal(what, `: ${REMEDIES[what]}`);
   process.kernel.escaped(`${what}${locationOf(error)}, which is not simulated: ${REMEDIES[what]}`);

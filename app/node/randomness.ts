@@ -1,6 +1,6 @@
 import type { CaseRandom } from '../../cases/case-definition.ts';
 import type { Callback, InterceptedCall, Patches, Realm } from './patches.ts';
-import type { Scope } from './scope.ts';
+import type { AsyncScope } from './scope.ts';
 
 export function interceptMath(patches: Patches, { Math: math }: Realm): void {
   patches.intercept(math, 'random', ({ scope }) => numbersOf(scope).nextInt(2 ** 53) / 2 ** 53);
@@ -33,13 +33,13 @@ export function interceptRandomness(patches: Patches): void {
   });
 }
 
-function numbersOf({ process, random }: Scope): CaseRandom {
+function numbersOf({ process, random }: AsyncScope): CaseRandom {
   process.drewRandom();
   return random ?? process.numbers;
 }
 
 /** Overwrites a buffer or a typed array. `offset` and `size` count its elements. */
-function fill(scope: Scope, target: unknown, offset = 0, size?: number): unknown {
+function fill(scope: AsyncScope, target: unknown, offset = 0, size?: number): unknown {
   const view = ArrayBuffer.isView(target) ? target : new Uint8Array(target as ArrayBuffer);
   const width = 'BYTES_PER_ELEMENT' in view ? Number(view.BYTES_PER_ELEMENT) : 1;
   const length = size === undefined ? view.byteLength - offset * width : size * width;

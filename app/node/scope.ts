@@ -4,7 +4,7 @@ import type { RequestId } from './kernel.ts';
 import type { NodeProcess } from './node-process.ts';
 
 /** The owner of the running code. Node passes it on through every promise and callback. */
-export interface Scope {
+export interface AsyncScope {
   readonly process: NodeProcess;
   /** The request that the code serves; absent for background work. */
   readonly request?: RequestId | undefined;
@@ -17,17 +17,17 @@ export interface Scope {
 }
 
 /** `null` marks Wavetank's own code. */
-export const scopes = new AsyncLocalStorage<Scope | null>();
+export const scopes = new AsyncLocalStorage<AsyncScope | null>();
 
 /** The owner of code that has no scope: none in the test's process, which the runner shares. */
-let defaultScope: Scope | undefined;
+let defaultScope: AsyncScope | undefined;
 
 export function ownAllCode(process: NodeProcess): void {
   defaultScope = { process };
 }
 
 /** The scope of the running code, unless its run is over. */
-export function activeScope(): Scope | undefined {
+export function activeScope(): AsyncScope | undefined {
   const scope = scopes.getStore();
   if (scope === undefined) return defaultScope;
   return scope?.process.loop.isStopped === false ? scope : undefined;

@@ -2,7 +2,7 @@ import { type Server, Socket } from 'node:net';
 import { isDatabase, isLocal } from './address.ts';
 import type { RequestId, SocketEvents } from './kernel.ts';
 import type { NodeProcess } from './node-process.ts';
-import { type Scope, scopes, unscoped } from './scope.ts';
+import { type AsyncScope, scopes, unscoped } from './scope.ts';
 import { locationOf } from './source-positions.ts';
 import { VirtualSocket } from './virtual-socket.ts';
 
@@ -19,7 +19,7 @@ export class Sockets implements SocketEvents {
   constructor(private readonly process: NodeProcess) {}
 
   /** @param host or, with port 0, the path of a socket file */
-  connect({ request }: Scope, socket: Socket, host: string, port: number): void {
+  connect({ request }: AsyncScope, socket: Socket, host: string, port: number): void {
     const { process } = this;
     const descriptor = ++this.opened;
     // A pool reuses a connection, so its events do not belong to the request that opened it.

@@ -1,7 +1,7 @@
 import { AsyncResource } from 'node:async_hooks';
 import type { Socket } from 'node:net';
 import type { RequestId } from './kernel.ts';
-import { activeScope, type Scope, scopes, unscoped } from './scope.ts';
+import { type AsyncScope, activeScope, scopes, unscoped } from './scope.ts';
 
 /**
  * Replaces the kernel below a real `net.Socket`, so that half-open connections, writes after the
@@ -16,7 +16,7 @@ export class VirtualSocket {
 
   /** @param scope of the socket's events */
   constructor(
-    private readonly scope: Scope,
+    private readonly scope: AsyncScope,
     readonly socket: Socket,
     private readonly descriptor: number,
     remotePort: number,

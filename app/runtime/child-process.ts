@@ -1,8 +1,8 @@
 import { inspect } from 'node:util';
-import type { Command } from '../command/command.ts';
+import type { NodeCommand } from '../command/command.ts';
 import { builtFile } from '../link/built-file.ts';
 import { ChildPipe, PipeClosed } from '../link/child-pipe.ts';
-import { forwarding, Link } from '../link/link.ts';
+import { forwarding, ProcessLink } from '../link/link.ts';
 import { Membrane, type OtherSide } from '../link/membrane.ts';
 import {
   type ChildMethods,
@@ -16,7 +16,7 @@ import type { SocketEvents } from '../node/kernel.ts';
 import { unscoped } from '../node/scope.ts';
 import { locationOf } from '../node/source-positions.ts';
 import { OutputFile } from './output-file.ts';
-import type { Child, Crash, SimulatedProcess } from './process.ts';
+import type { Child, ProcessCrash, SimulatedProcess } from './process.ts';
 import { ProcessKernel } from './process-kernel.ts';
 
 /** With V8's background threads, Node can deadlock when its loop runs empty (nodejs/node#54918). */
@@ -26,24 +26,24 @@ const NODE_FLAGS = ['--single-threaded'];
 export class ChildProcess implements Child {
   private readonly output: OutputFile;
   private readonly pipe: ChildPipe;
-  private readonly link: Link<ChildMethods>;
+  private readonly link: ProcessLink<ChildMethods>;
   private readonly membrane: Membrane;
   private importer: ((url: string) => Promise<unknown>) | undefined = undefined;
   private timeUs: number | undefined = undefined;
   private wakeUs: number | undefined = undefined;
   private hasTurn = false;
-  private exiting: Omit<Crash, 'exitCode'> | undefined = undefined;
+  private exiting: Omit<ProcessCrash, 'exitCode'> | undefined = undefined;
 
   /** @param command without arguments, the child only waits for imports */
   constructor(
     private readonly process: SimulatedProcess,
-    command: Command,
+    command: NodeCommand,
   ) {
     this.output = new OutputFile((line) => process.log(line));
     this.pipe = this.launch(command);
     this.membrane = new Membrane(process, this.childMembrane(), false);
     this.membrane.onCall = (args) => this.noteCall(args);
-    this.link = new Link(this.pipe, this.ownMethods());
+    this.link = new ProcessLink(this.pipe, this.ownMethods());
     process.child = this;
     process.machine.children.add(this);
     process.machine.started++;
@@ -72,7 +72,7 @@ export class ChildProcess implements Child {
     this.output.close();
   }
 
-  private launch({ args, cwd, env, hasTypeScript }: Command): ChildPipe {
+  private launch({ args, cwd, env, hasTypeScript }: NodeCommand): ChildPipe {
     const { identity, numbers } = this.process;
     const isCommand = args.length > 0;
     const seed = String(numbers.nextInt63());
@@ -113,7 +113,7 @@ export class ChildProcess implements Child {
     };
   }
 
-  private readonly notify: Link<ChildMethods>['notify'] = (name, ...args) => {
+  private readonly notify: ProcessLink<ChildMethods>['notify'] = (name, ...args) => {
     this.sendTime();
     this.link.notify(name, ...args);
     this.postTurn();

@@ -5,7 +5,7 @@ import { EVENT_HARNESS } from '../../cluster/sim/scheduler.ts';
 import type { SimulatedCluster } from '../../cluster/surface.ts';
 import type { LogLine } from '../../reports/model/run-report.ts';
 import type { DatabaseConnection } from '../sql/database-connection.ts';
-import type { Activity, Statement } from '../sql/statement.ts';
+import type { Activity, AppStatement } from '../sql/statement.ts';
 import { EventLoop } from './event-loop.ts';
 import type { Child, SimulatedProcess } from './process.ts';
 import type { ProcessKernel } from './process-kernel.ts';
@@ -19,14 +19,14 @@ const WATCH_US = 100_000;
 /** Receives everything that the checks of an application need to know. */
 export interface MachineObserver {
   /** @param begin the first statement of the transaction that is open on its connection */
-  statement(statement: Statement, begin: Statement | undefined): void;
+  statement(statement: AppStatement, begin: AppStatement | undefined): void;
   /** The cluster has returned an error, which may be a refusal of the simulator. */
   failed(sql: string, error: unknown): void;
   unrepeatable(cause: string): void;
   /** A process has asked for an address or a program that the simulation does not have. */
   refused(what: string): void;
   /** No TiDB node has accepted a connection. */
-  notConnected(attempt: Statement): void;
+  notConnected(attempt: AppStatement): void;
 }
 
 /** A stub server for an external host. */

@@ -1,7 +1,7 @@
 import { VIRTUAL_EPOCH_US } from '../../cluster/shared/calendar.ts';
-import type { Endpoint, Peer } from '../network/peer.ts';
+import type { Endpoint, SocketPeer } from '../network/peer.ts';
 import { isLocal } from '../node/address.ts';
-import type { Address, Kernel, RequestId, SocketEvents } from '../node/kernel.ts';
+import type { Kernel, RequestId, SocketAddress, SocketEvents } from '../node/kernel.ts';
 import { DatabaseConnection } from '../sql/database-connection.ts';
 import type { SimulatedProcess } from './process.ts';
 
@@ -12,7 +12,7 @@ const REACHABLE = 'a simulated process reaches only the database, its own server
 /** Connects the sockets of a process to the database, to its own servers, or to a stub. */
 export class ProcessKernel implements Kernel {
   /** By descriptor. */
-  private readonly peers = new Map<number, Peer>();
+  private readonly peers = new Map<number, SocketPeer>();
   private accepted = 0;
 
   constructor(
@@ -20,7 +20,7 @@ export class ProcessKernel implements Kernel {
     private readonly events: SocketEvents,
   ) {}
 
-  connect(socket: number, address: Address, request: RequestId | undefined): void {
+  connect(socket: number, address: SocketAddress, request: RequestId | undefined): void {
     const { process } = this;
     const { host, port, location } = address;
     if (!process.isAlive) return;
@@ -92,7 +92,7 @@ export class ProcessKernel implements Kernel {
     this.process.machine.observer.unrepeatable(cause);
   }
 
-  private attach(socket: number, peer: Peer): void {
+  private attach(socket: number, peer: SocketPeer): void {
     this.peers.set(socket, peer);
     this.process.onDeath.add(this.closeAll);
   }
@@ -107,7 +107,7 @@ export class ProcessKernel implements Kernel {
     port: number,
     request: RequestId | undefined,
     latencyUs: number,
-  ): Peer {
+  ): SocketPeer {
     const socket = --this.accepted;
     const send = (deliver: () => void): void =>
       latencyUs === 0 ? deliver() : this.process.after(latencyUs, deliver);
@@ -128,7 +128,7 @@ export class ProcessKernel implements Kernel {
   }
 }
 
-function towards(end: Endpoint, send: (deliver: () => void) => void): Peer {
+function towards(end: Endpoint, send: (deliver: () => void) => void): SocketPeer {
   let hasEnded = false;
   const receiveEnd = (): void => {
     if (!hasEnded) send(() => end.receiveEnd());

@@ -2,7 +2,7 @@ import { EventEmitter } from 'node:events';
 import { refilled } from '../inline/random-pools.ts';
 import type { RequestId } from '../node/kernel.ts';
 import { NodeProcess } from '../node/node-process.ts';
-import { activeScope, type Scope, scopes, unscoped } from '../node/scope.ts';
+import { type AsyncScope, activeScope, scopes, unscoped } from '../node/scope.ts';
 import { errorText } from '../node/source-positions.ts';
 import { ConnectionFaults } from '../sql/connection-faults.ts';
 import { LostConnections } from '../sql/lost-connections.ts';
@@ -18,7 +18,7 @@ const FIRST_PID = 1000;
 const OUTPUT_LINES = 12;
 
 /** The end of a process that no fault has killed. */
-export interface Crash {
+export interface ProcessCrash {
   /** A clause: `died of an uncaught exception: …`. */
   readonly cause: string;
   /** The request in whose code it happened. */
@@ -50,9 +50,9 @@ export class SimulatedProcess extends NodeProcess {
   readonly lostConnections = new LostConnections();
   readonly onListen = new Set<() => void>();
   /** Called when it dies. */
-  readonly onDeath = new Set<(crash: Crash | undefined) => void>();
+  readonly onDeath = new Set<(crash: ProcessCrash | undefined) => void>();
   /** Why it has ended, unless it was killed. */
-  ending: Crash | undefined = undefined;
+  ending: ProcessCrash | undefined = undefined;
   /** The last lines that it has written. */
   readonly output: string[] = [];
   /** The callbacks that it has missed while suspended. */
@@ -86,7 +86,8 @@ export class SimulatedProcess extends NodeProcess {
   call<T>(work: () => T | Promise<T>, activity?: Activity): Promise<T> {
     const request = activity && this.machine.requests.push(activity) - 1;
     return new Promise((resolve, reject) => {
-      const die = (crash?: Crash): void => reject(`${this.name} ${crash?.cause ?? 'was killed'}`);
+      const die = (crash?: ProcessCrash): void =>
+        reject(`${this.name} ${crash?.cause ?? 'was killed'}`);
       if (!this.isAlive) return die(this.ending);
       this.onDeath.add(die);
       this.post(() => {
@@ -126,7 +127,7 @@ export class SimulatedProcess extends NodeProcess {
   }
 
   /** As SIGKILL does: no `finally` block runs, and the kernel closes its connections. */
-  kill(crash?: Crash): void {
+  kill(crash?: ProcessCrash): void {
     if (!this.isAlive) return;
     this.isAlive = false;
     this.ending = crash;
@@ -179,7 +180,7 @@ export class SimulatedProcess extends NodeProcess {
 }
 
 /** The owner of code that runs in the test's own process. */
-export function simulatedOf({ process }: Scope): SimulatedProcess {
+export function simulatedOf({ process }: AsyncScope): SimulatedProcess {
   return process as SimulatedProcess;
 }
 

@@ -4,10 +4,10 @@ import type { ProtocolSession } from '../../cluster/shared/session.ts';
 import type { NodeInfo } from '../../cluster/surface.ts';
 import { NONCE_LENGTH, WireConnection } from '../../cluster/wire/index.ts';
 import { DATABASE_HOST } from '../database-url.ts';
-import type { Endpoint, Peer } from '../network/peer.ts';
+import type { Endpoint, SocketPeer } from '../network/peer.ts';
 import type { SimulatedProcess } from '../runtime/process.ts';
 import { ObservedSession } from './observed-session.ts';
-import { type Activity, CONNECT, type Statement } from './statement.ts';
+import { type Activity, type AppStatement, CONNECT } from './statement.ts';
 
 /** Every login is accepted, so the account and the digests decide nothing. */
 const LOGIN = {
@@ -20,7 +20,7 @@ const LOGIN = {
 } as const;
 
 /** The database's end of a driver's socket: the MySQL protocol in front of a simulated session. */
-export class DatabaseConnection implements Peer {
+export class DatabaseConnection implements SocketPeer {
   readonly openedUs: number;
   /** Undefined until the node has accepted the connection. */
   session: ObservedSession | undefined = undefined;
@@ -98,7 +98,7 @@ export class DatabaseConnection implements Peer {
     this.process.lostConnections.add();
     const { machine, name: instance } = this.process;
     const node = this.node ?? machine.cluster.nodes().find(({ kind }) => kind === 'tidb');
-    const attempt: Statement = {
+    const attempt: AppStatement = {
       ...{ atUs: this.openedUs, instance, node: node?.name ?? '', connection: 0 },
       ...{ sql: CONNECT, params: [], inTransaction: false, startTs: undefined },
       activity: this.opener ?? { name: 'background work', instance, statements: [], calls: [] },

@@ -3,13 +3,13 @@ import { expect, test } from 'vitest';
 import { faultOnApp, poolOf, runApp } from '../../testing/application.ts';
 import type { AppDefinition } from '../index.ts';
 import { differenceNote } from './differences.ts';
-import type { Statement } from './statement.ts';
+import type { AppStatement } from './statement.ts';
 
 /** The note on one transaction with these statements. */
-function noteOn(...texts: (string | Partial<Statement>)[]): string | undefined {
+function noteOn(...texts: (string | Partial<AppStatement>)[]): string | undefined {
   const all = texts.map((text) => {
     const given = typeof text === 'string' ? { sql: text } : text;
-    return { inTransaction: true, ...given } as Statement;
+    return { inTransaction: true, ...given } as AppStatement;
   });
   return differenceNote('tidb', { all, involved: [all] });
 }

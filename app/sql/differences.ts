@@ -2,12 +2,12 @@
 
 import type { Database } from '../../cluster/shared/profiles.ts';
 import { errorCodeOf, FIRST_TIDB_CODE } from './failures.ts';
-import { kindOf, type Statement, shapeOf } from './statement.ts';
+import { type AppStatement, kindOf, shapeOf } from './statement.ts';
 
 /** The statements of the whole run, and those of each activity that the failure names. */
 interface Usage {
-  readonly all: readonly Statement[];
-  readonly involved: readonly (readonly Statement[])[];
+  readonly all: readonly AppStatement[];
+  readonly involved: readonly (readonly AppStatement[])[];
 }
 
 interface Difference {
@@ -73,16 +73,16 @@ export function differenceNote(database: Database, usage: Usage): string | undef
 }
 
 /** Searches the text outside of strings. */
-function mentions(statements: readonly Statement[], pattern: RegExp): boolean {
+function mentions(statements: readonly AppStatement[], pattern: RegExp): boolean {
   return statements.some(({ sql }) => pattern.test(sql) && pattern.test(shapeOf(sql)));
 }
 
-function setsSerializable({ sql }: Statement): boolean {
+function setsSerializable({ sql }: AppStatement): boolean {
   return /^\s*set\b.*isolation.*serializable/is.test(sql);
 }
 
 /** Whether a statement sorts or bounds by an AUTO_INCREMENT column. Its usual name is `id`. */
-function reliesOnIdOrder(all: readonly Statement[]): boolean {
+function reliesOnIdOrder(all: readonly AppStatement[]): boolean {
   if (!all.some(({ insertId }) => insertId !== undefined)) return false;
   const declared = all.flatMap(({ sql }) => AUTO_COLUMN.exec(sql)?.[1] ?? []);
   const names = [...new Set(['id', ...declared])].join('|');
@@ -92,8 +92,8 @@ function reliesOnIdOrder(all: readonly Statement[]): boolean {
 }
 
 /** The statements of each explicit transaction, without its BEGIN. */
-function transactionsOf(statements: readonly Statement[]): Statement[][] {
-  const transactions: Statement[][] = [[]];
+function transactionsOf(statements: readonly AppStatement[]): AppStatement[][] {
+  const transactions: AppStatement[][] = [[]];
   for (const statement of statements) {
     if (statement.inTransaction) transactions.at(-1)?.push(statement);
     else transactions.push([]);
@@ -101,14 +101,14 @@ function transactionsOf(statements: readonly Statement[]): Statement[][] {
   return transactions;
 }
 
-function isLockingRead({ sql }: Statement): boolean {
+function isLockingRead({ sql }: AppStatement): boolean {
   return (
     kindOf(sql) === 'locking read' || /\b(?:for\s+share|share\s+mode)\b(?!.*\bskip\b)/is.test(sql)
   );
 }
 
-function readsFirstAfterLock(transaction: readonly Statement[]): boolean {
-  const isPlain = ({ sql }: Statement): boolean =>
+function readsFirstAfterLock(transaction: readonly AppStatement[]): boolean {
+  const isPlain = ({ sql }: AppStatement): boolean =>
     kindOf(sql) === 'read' && !/\b(?:for\s+(?:update|share)|share\s+mode)\b/i.test(sql);
   const before = transaction.slice(0, Math.max(0, transaction.findIndex(isPlain)));
   return before.some((each) => isLockingRead(each) || kindOf(each.sql) === 'write');
@@ -117,7 +117,7 @@ function readsFirstAfterLock(transaction: readonly Statement[]): boolean {
 /** Whether a transaction inserted after a locking read, which InnoDB protects from phantoms. */
 function needsGapLocks({ all, involved }: Usage): boolean {
   const isSerializable = all.some(setsSerializable);
-  const locks = (each: Statement): boolean =>
+  const locks = (each: AppStatement): boolean =>
     isLockingRead(each) || (isSerializable && kindOf(each.sql) === 'read');
   return involved.flatMap(transactionsOf).some((transaction) => {
     const inserts = transaction.map(({ sql }) => /^\s*insert\s.*?into\s+`?(\w+)/is.exec(sql)?.[1]);

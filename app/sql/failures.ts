@@ -1,6 +1,6 @@
 /** Classifies the failure of a statement by what is to blame. */
 import { ER } from '../../base/error-codes.ts';
-import { hasFailed, type Statement } from './statement.ts';
+import { type AppStatement, hasFailed } from './statement.ts';
 
 /** TiDB's own error codes begin here. */
 export const FIRST_TIDB_CODE = 8000;
@@ -32,7 +32,7 @@ const OF_VALUES: ReadonlySet<number> = new Set([
 ]);
 
 /** NaN unless the server has returned an error. */
-export function errorCodeOf({ response }: Statement): number {
+export function errorCodeOf({ response }: AppStatement): number {
   return response?.outcome === 'error' ? Number.parseInt(response.text, 10) : Number.NaN;
 }
 
@@ -41,7 +41,9 @@ export function errorCodeOf({ response }: Statement): number {
  * - `values`: the schema has rejected them, which is how an application may learn of "sold out".
  * - `statement`: it would fail with any values.
  */
-export function failureOf(statement: Statement): 'transient' | 'values' | 'statement' | undefined {
+export function failureOf(
+  statement: AppStatement,
+): 'transient' | 'values' | 'statement' | undefined {
   if (!hasFailed(statement)) return undefined;
   const code = errorCodeOf(statement);
   if (Number.isNaN(code) || code >= FIRST_TIDB_CODE || TRANSIENT.has(code)) return 'transient';

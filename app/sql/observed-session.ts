@@ -13,7 +13,7 @@ import {
 import { parameterText } from '../../cluster/wire/bound-values.ts';
 import { addToTrace, type Machine } from '../runtime/machine.ts';
 import type { DatabaseConnection } from './database-connection.ts';
-import { CONNECT, kindOf, type Statement, shapeOf, touchesRows } from './statement.ts';
+import { type AppStatement, CONNECT, kindOf, shapeOf, touchesRows } from './statement.ts';
 
 const ROLLBACK: TextToRun = { sql: 'ROLLBACK', params: [], single: true };
 const LOST: Reply = { kind: 'lost' };
@@ -25,9 +25,9 @@ const SHAPES_MAX = 64;
 /** The session of a connection: records its statements, and applies the faults of its instance. */
 export class ObservedSession implements Backend {
   /** The latest statement. */
-  last: Statement | undefined = undefined;
+  last: AppStatement | undefined = undefined;
   /** The first statement of the open transaction. */
-  begin: Statement | undefined = undefined;
+  begin: AppStatement | undefined = undefined;
   /** Its reads and writes without their values. Connections of one pool have some in common. */
   readonly shapes = new Set<string>();
   /** Whether the connection broke, rather than being closed. */
@@ -112,13 +112,13 @@ export class ObservedSession implements Backend {
     this.last.response ??= { atUs: this.machine.cluster.nowUs(), outcome: 'lost', text: why };
   }
 
-  private record({ sql, params }: Pick<TextToRun, 'sql' | 'params'>): Statement {
+  private record({ sql, params }: Pick<TextToRun, 'sql' | 'params'>): AppStatement {
     const { machine, connection } = this;
     const { inTransaction, transaction } = this.session.state;
     const { name: instance } = connection.process;
     const name = `background work on connection ${this.id}`;
     const background = { name, instance, statements: [], calls: [] };
-    const statement: Statement = {
+    const statement: AppStatement = {
       atUs: machine.cluster.nowUs(),
       instance,
       node: this.node.name,
@@ -136,7 +136,7 @@ export class ObservedSession implements Backend {
     return statement;
   }
 
-  private executed(statement: Statement, reply: Reply): void {
+  private executed(statement: AppStatement, reply: Reply): void {
     if (reply.kind !== 'results') return;
     const { failure, results } = reply;
     const hasWritten = results.some(({ affectedRows }) => affectedRows > 0);
@@ -155,7 +155,7 @@ export class ObservedSession implements Backend {
     }
   }
 
-  private respond(statement: Statement, reply: Reply, done: Done): void {
+  private respond(statement: AppStatement, reply: Reply, done: Done): void {
     this.isLost ||= reply.kind === 'lost';
     this.begin = this.session.state.inTransaction ? (this.begin ?? statement) : undefined;
     this.connection.process.faults.pass(() => {

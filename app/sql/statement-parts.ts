@@ -9,9 +9,9 @@ import {
   type Statement as Tree,
 } from '../../cluster/tidb/index.ts';
 import { parameterText } from '../../cluster/wire/bound-values.ts';
-import type { Statement } from './statement.ts';
+import type { AppStatement } from './statement.ts';
 
-export type Sql = Pick<Statement, 'sql' | 'params'>;
+export type Sql = Pick<AppStatement, 'sql' | 'params'>;
 
 /** Names are in lower case. */
 interface Parts {

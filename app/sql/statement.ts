@@ -8,7 +8,7 @@ export interface Activity {
   name: string;
   /** Its index in the history. */
   op?: number;
-  readonly statements: Statement[];
+  readonly statements: AppStatement[];
   /** Its requests to stubs. */
   readonly calls: StubCall[];
   readonly instance: string;
@@ -25,7 +25,7 @@ export interface StubCall {
 }
 
 /** A statement of the application, as the database's end of its connection saw it. */
-export interface Statement {
+export interface AppStatement {
   readonly atUs: number;
   readonly instance: string;
   readonly node: string;
@@ -73,11 +73,11 @@ export function kindOf(sql: string): StatementKind {
 }
 
 /** Whether the application has received an error for it, or has lost its connection. */
-export function hasFailed({ response }: Statement): boolean {
+export function hasFailed({ response }: AppStatement): boolean {
   return response !== undefined && response.outcome !== 'ok';
 }
 
-export function isWrite({ sql }: Statement): boolean {
+export function isWrite({ sql }: AppStatement): boolean {
   return kindOf(sql) === 'write';
 }
 
@@ -98,7 +98,7 @@ export function quotedName(name: string): string {
 const TEXT_CHARS = 300;
 
 /** The statement on one line, with the values of its placeholders. */
-export function textOf({ sql, params }: Pick<Statement, 'sql' | 'params'>): string {
+export function textOf({ sql, params }: Pick<AppStatement, 'sql' | 'params'>): string {
   const line = withValues(sql, params);
   return line.length > TEXT_CHARS ? `${line.slice(0, TEXT_CHARS)}…` : line;
 }

@@ -5,14 +5,14 @@ import { createRequire } from 'node:module';
 import { dirname } from 'node:path';
 import { builtFile } from '../link/built-file.ts';
 import { unscoped } from '../node/scope.ts';
-import type { Compiled, Source } from './compiler.ts';
+import type { CompiledModule, ModuleSource } from './compiler.ts';
 import { compilerOptionsOf, type Format } from './project.ts';
 
-export function compile(path: string, format: Format): Compiled {
+export function compile(path: string, format: Format): CompiledModule {
   // The compiler reads clocks, which must not depend on the state of the cache.
   return unscoped(() => {
     const text = readFileSync(path, 'utf8').replace(/^\ufeff/, '');
-    const source: Source = { path, text, format, options: compilerOptionsOf(path) };
+    const source: ModuleSource = { path, text, format, options: compilerOptionsOf(path) };
     const key = createHash('sha256').update(JSON.stringify(source)).digest('hex');
     const file = builtFile(`.cache/typescript/${key}.json`);
     try {

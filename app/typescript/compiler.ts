@@ -2,14 +2,14 @@
 import ts from 'typescript';
 import type { CompilerOptions, Format } from './project.ts';
 
-export interface Source {
+export interface ModuleSource {
   readonly path: string;
   readonly text: string;
   readonly format: Format;
   readonly options: CompilerOptions;
 }
 
-export interface Compiled {
+export interface CompiledModule {
   readonly code: string;
   readonly sourceMap: string;
 }
@@ -28,7 +28,7 @@ const COMMONJS_NAMES = {
   require: "process.getBuiltinModule('module').createRequire(import.meta.url)",
 } as const;
 
-export function transpile({ path, text, format, options }: Source): Compiled {
+export function transpile({ path, text, format, options }: ModuleSource): CompiledModule {
   const configured = ts.convertCompilerOptionsFromJson(options, '.').options;
   const { target = ts.ScriptTarget.ES2022 } = configured;
   const emitting = EMIT_OPTIONS.filter((name) => name in configured);

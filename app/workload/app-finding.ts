@@ -7,10 +7,10 @@ import type { Message } from '../../rules/message.ts';
 import { render } from '../../rules/render.ts';
 import {
   type Activity,
+  type AppStatement,
   CONNECT,
   hasFailed,
   kindOf,
-  type Statement,
   textOf,
 } from '../sql/statement.ts';
 
@@ -23,7 +23,7 @@ export interface AppFinding extends Pick<Evidence, 'kind' | 'expected' | 'observ
   readonly instance?: string;
   readonly activities: readonly Activity[];
   /** The statement that violated the rule, or the last one before the violation. */
-  readonly statement?: Statement | undefined;
+  readonly statement?: AppStatement | undefined;
   /** The last lines that the instance has written. */
   readonly output?: readonly string[] | undefined;
 }
@@ -102,8 +102,11 @@ function callsOf({ name, instance, calls }: Activity): SequenceEvent[] {
 }
 
 /** Keeps the first errors, however early. Leaves out the session settings of a new connection. */
-function latestOf(statements: readonly Statement[], violating: Statement | undefined): Statement[] {
-  const isSetting = ({ sql, response }: Statement): boolean =>
+function latestOf(
+  statements: readonly AppStatement[],
+  violating: AppStatement | undefined,
+): AppStatement[] {
+  const isSetting = ({ sql, response }: AppStatement): boolean =>
     response?.outcome === 'ok' &&
     (sql === CONNECT || /^(?:USE|SET (?:NAMES|time_zone))\b/i.test(sql));
   const own = statements.filter((statement) => !isSetting(statement));
@@ -113,7 +116,7 @@ function latestOf(statements: readonly Statement[], violating: Statement | undef
 }
 
 /** The true effect of a statement whose client cannot know it; otherwise empty. */
-function fateOf(statement: Statement, truth: Truth): string {
+function fateOf(statement: AppStatement, truth: Truth): string {
   const { sql, response, effect, startTs, inTransaction } = statement;
   if (response === undefined || response.outcome === 'ok') return '';
   if (effect === 'not sent') return 'it never reached the server';
@@ -130,7 +133,7 @@ export function hasCommittedUnseen({ statements }: Activity, truth: Truth): bool
 }
 
 /** The statement that took effect although its client saw a failure, or else the first failure. */
-export function turningPoint({ statements }: Activity, truth: Truth): Statement | undefined {
+export function turningPoint({ statements }: Activity, truth: Truth): AppStatement | undefined {
   const failures = statements.filter(({ response }) => response?.outcome !== 'ok');
   return failures.find((each) => fateOf(each, truth) === COMMITTED) ?? failures[0];
 }

@@ -15,9 +15,9 @@ import { serveStubs } from '../network/stubs.ts';
 import { NOT_SIMULATED } from '../node/programs.ts';
 import { scopes } from '../node/scope.ts';
 import { Machine } from '../runtime/machine.ts';
-import { type Crash, SimulatedProcess, TEST_PROCESS } from '../runtime/process.ts';
+import { type ProcessCrash, SimulatedProcess, TEST_PROCESS } from '../runtime/process.ts';
 import type { CompleteDefinition } from './app-case.ts';
-import { Client } from './client.ts';
+import { AppClient } from './client.ts';
 import { crashed } from './client-findings.ts';
 import { complete, preparationOf } from './commands.ts';
 import { checkConnections, checkTransactions } from './final-checks.ts';
@@ -44,7 +44,7 @@ export class AppRun<App> implements Embedding {
   private readonly test: SimulatedProcess;
   /** Rejects if that code crashes. */
   private readonly testFailure: Promise<never>;
-  private clients: readonly Client<App>[] = [];
+  private clients: readonly AppClient<App>[] = [];
   private clientsDone: Promise<unknown> = Promise.resolve();
   private readonly recovery: Recovery;
   private readonly crashLoop = new CrashLoop();
@@ -119,7 +119,7 @@ export class AppRun<App> implements Embedding {
     const step = Math.min(definition.concurrency, instances.length);
     this.clientsStartUs = ctx.nowUs();
     this.clients = Array.from({ length: definition.concurrency }, (_, number) => {
-      return new Client(ctx, {
+      return new AppClient(ctx, {
         number,
         instances: instances.filter((_, at) => at % step === number % step),
         isFirst: number < step,
@@ -223,7 +223,7 @@ export class AppRun<App> implements Embedding {
     }
   }
 
-  private crashed(process: SimulatedProcess, crash: Crash): void {
+  private crashed(process: SimulatedProcess, crash: ProcessCrash): void {
     const { observations } = this;
     if (observations.isProbing) return;
     const isHealed = this.cluster.nowUs() > this.recovery.healedUs;
@@ -231,7 +231,7 @@ export class AppRun<App> implements Embedding {
     if (crash.cause.includes(NOT_SIMULATED))
       observations.unrepeatable(`${process.name} ${crash.cause}`);
     else if (isAboutRefusal(crash.cause, observations))
-      observations.doubt(
+      observations.inconclusive(
         'repeatable',
         withRefusedConnections(`${process.name} ${crash.cause}`, observations),
       );

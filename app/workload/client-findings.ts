@@ -6,10 +6,10 @@ import { clockMs } from '../../base/virtual-time.ts';
 import type { WaitLink } from '../../rules/evidence.ts';
 import { say } from '../../rules/message.ts';
 import type { Machine } from '../runtime/machine.ts';
-import type { Crash, SimulatedProcess } from '../runtime/process.ts';
-import { hasFailed, type Statement, textOf } from '../sql/statement.ts';
+import type { ProcessCrash, SimulatedProcess } from '../runtime/process.ts';
+import { type AppStatement, hasFailed, textOf } from '../sql/statement.ts';
 import type { AppFinding } from './app-finding.ts';
-import type { Client, SentRequest } from './client.ts';
+import type { AppClient, SentRequest } from './client.ts';
 import { summaryOf } from './connection-findings.ts';
 import type { Instance } from './instance.ts';
 import type { LastingFailure } from './recovery/recovery.ts';
@@ -22,8 +22,8 @@ const RECENT_US = SECOND_US;
 /** @param statements of the process */
 export function crashed(
   { name: instance, output, loop }: SimulatedProcess,
-  crash: Crash,
-  statements: readonly Statement[],
+  crash: ProcessCrash,
+  statements: readonly AppStatement[],
 ): AppFinding {
   const atUs = loop.nowUs();
   const recent = statements.filter(
@@ -46,7 +46,11 @@ export function crashed(
   };
 }
 
-export function hung<App>(client: Client<App>, request: SentRequest, machine: Machine): AppFinding {
+export function hung<App>(
+  client: AppClient<App>,
+  request: SentRequest,
+  machine: Machine,
+): AppFinding {
   const { activity, invokedAtUs: sinceUs } = request;
   const { name: instance, process } = client.instance;
   const last = activity.statements.at(-1);
@@ -92,7 +96,7 @@ export function hung<App>(client: Client<App>, request: SentRequest, machine: Ma
 export function notRecovered<App>(
   { name: instance, trouble, process }: Instance<App>,
   failure: LastingFailure | undefined,
-  statements: readonly Statement[],
+  statements: readonly AppStatement[],
   [healedUs, atUs]: readonly [number, number],
 ): AppFinding {
   const isDown = failure === undefined;

@@ -4,10 +4,10 @@ import type { Op } from '../../checker/history.ts';
 import type { AppRequest } from '../definition.ts';
 import { snapshot } from '../link/snapshot.ts';
 import type { Activity } from '../sql/statement.ts';
-import type { Instance, Running } from './instance.ts';
+import type { Instance, StartedProcess } from './instance.ts';
 import type { Observations } from './observations.ts';
 import type { Recovery } from './recovery/recovery.ts';
-import type { Attempt } from './recovery/request-kind.ts';
+import type { RequestAttempt } from './recovery/request-kind.ts';
 
 /** Minimum pause of a client: during the faults, and while it still fails after them. */
 const PAUSE_MIN_US = 1000;
@@ -24,7 +24,7 @@ export interface SentRequest {
   readonly activity: Activity;
 }
 
-export interface ClientOptions<App> {
+export interface AppClientOptions<App> {
   readonly number: number;
   /** Its own, and then those without a client, which it visits after the heal. */
   readonly instances: readonly Instance<App>[];
@@ -43,11 +43,11 @@ interface Ending {
 }
 
 /** Sends one request at a time to its instance, until that has recovered from the faults. */
-export class Client<App> {
+export class AppClient<App> {
   /** The request that it waits for. */
   pending: SentRequest | undefined = undefined;
   /** Its latest request, if that one threw. */
-  failure: Attempt | undefined = undefined;
+  failure: RequestAttempt | undefined = undefined;
   /** Requests that it has sent since the heal. */
   attempts = 0;
   hasRecovered = false;
@@ -56,7 +56,7 @@ export class Client<App> {
 
   constructor(
     private readonly ctx: CaseContext,
-    readonly options: ClientOptions<App>,
+    readonly options: AppClientOptions<App>,
   ) {
     this.instance = options.instances[0] as Instance<App>;
   }
@@ -89,7 +89,7 @@ export class Client<App> {
 
   private async send(
     request: AppRequest<App>,
-    { process, app, host }: Running<App>,
+    { process, app, host }: StartedProcess<App>,
   ): Promise<void> {
     const { f, value = null } = request;
     const activity = { name: f, instance: process.name, statements: [], calls: [] };

@@ -1,6 +1,6 @@
 /** Runs the `start` and `migrate` commands of a definition. */
 import { SECOND_US } from '../../base/time-units.ts';
-import type { Command } from '../command/command.ts';
+import type { NodeCommand } from '../command/command.ts';
 import { commandsOf } from '../command/command-line.ts';
 import { DATABASE_VARIABLES, environmentOf } from '../command/environment.ts';
 import { testEnvironment } from '../inline/interception.ts';
@@ -17,20 +17,20 @@ const ignoringPort = new WeakSet<Machine>();
 
 type Commands = Pick<CompleteDefinition<unknown>, 'cwd' | 'env' | 'migrate' | 'start'>;
 
-function commandsIn(line: unknown, { cwd, env }: Commands): Command[] {
+function commandsIn(line: unknown, { cwd, env }: Commands): NodeCommand[] {
   if (typeof line !== 'string') return [];
   const variables = environmentOf(testEnvironment(), { ...DATABASE_VARIABLES, ...env });
   return unscoped(() => commandsOf(line, { cwd, env: variables }));
 }
 
 /** The last one is the service. It does not exit, so a `poststart` script never runs. */
-function startCommands(definition: Commands): Command[] {
+function startCommands(definition: Commands): NodeCommand[] {
   const commands = commandsIn(definition.start, definition);
   return commands.slice(0, commands.findLastIndex(({ isPostScript }) => !isPostScript) + 1);
 }
 
 /** The commands that run once for all seeds: `migrate`, and those of `start` before the service. */
-export function preparationOf(definition: Commands): Command[] {
+export function preparationOf(definition: Commands): NodeCommand[] {
   return [...commandsIn(definition.migrate, definition), ...startCommands(definition).slice(0, -1)];
 }
 
@@ -66,7 +66,7 @@ export async function complete(process: SimulatedProcess, work: () => unknown): 
 }
 
 /** Resolves when the command has exited with code 0. */
-export function runToExit(process: SimulatedProcess, command: Command): Promise<void> {
+export function runToExit(process: SimulatedProcess, command: NodeCommand): Promise<void> {
   return complete(
     process,
     () => new Promise(() => unscoped(() => new ChildProcess(process, command))),

@@ -3,10 +3,10 @@
 import { clockMs, span } from '../../base/virtual-time.ts';
 import { shortened } from '../../reports/text/terminal.ts';
 import { say } from '../../rules/message.ts';
-import { type Statement, textOf } from '../sql/statement.ts';
+import { type AppStatement, textOf } from '../sql/statement.ts';
 import type { AppFinding } from './app-finding.ts';
 
-export function nestedBegin(statement: Statement, open: Statement): AppFinding {
+export function nestedBegin(statement: AppStatement, open: AppStatement): AppFinding {
   const { instance, connection, activity, atUs, startTs } = statement;
   const isOwn = open.activity === activity;
   const whose = isOwn
@@ -24,7 +24,11 @@ export function nestedBegin(statement: Statement, open: Statement): AppFinding {
   };
 }
 
-export function openTransaction(begin: Statement, last: Statement, nowUs: number): AppFinding {
+export function openTransaction(
+  begin: AppStatement,
+  last: AppStatement,
+  nowUs: number,
+): AppFinding {
   const { instance, connection, activity, atUs } = begin;
   const statement = activity.statements.findLast((each) => each.connection === connection) ?? last;
   return {
@@ -38,7 +42,7 @@ export function openTransaction(begin: Statement, last: Statement, nowUs: number
   };
 }
 
-export function leakedConnection(last: Statement, replacements: number): AppFinding {
+export function leakedConnection(last: AppStatement, replacements: number): AppFinding {
   const { instance, connection, activity, atUs } = last;
   return {
     kind: 'symptom',
@@ -52,7 +56,7 @@ export function leakedConnection(last: Statement, replacements: number): AppFind
 }
 
 /** `UPDATE … → 1213 Deadlock found …`. */
-export function summaryOf(statement: Statement): string {
+export function summaryOf(statement: AppStatement): string {
   const { response } = statement;
   const result = response === undefined || response.outcome === 'ok' ? '' : ` → ${response.text}`;
   return shortened(textOf(statement), 80) + shortened(result, 60);

@@ -3,7 +3,7 @@ import { messageOf } from '../../checker/error-message.ts';
 import type { InstanceSurface } from '../../nemesis/inject/instance-faults.ts';
 import type { Host } from '../definition.ts';
 import type { Machine } from '../runtime/machine.ts';
-import { type Crash, SimulatedProcess } from '../runtime/process.ts';
+import { type ProcessCrash, SimulatedProcess } from '../runtime/process.ts';
 import { ConnectionFaults } from '../sql/connection-faults.ts';
 import type { CompleteDefinition } from './app-case.ts';
 import { serve } from './commands.ts';
@@ -15,7 +15,7 @@ const RESTART_MAX_US = 64 * SECOND_US;
 const STARTING = 'has not finished its start';
 
 /** A process whose `start` has returned. */
-export interface Running<App> {
+export interface StartedProcess<App> {
   readonly process: SimulatedProcess;
   readonly host: Host;
   readonly app: App;
@@ -27,7 +27,7 @@ export class Instance<App> implements InstanceSurface {
   isKilled = false;
   /** The latest process, which may be dead. */
   process: SimulatedProcess | undefined = undefined;
-  running: Running<App> | undefined = undefined;
+  running: StartedProcess<App> | undefined = undefined;
   /** Why it is not running, as a clause. */
   trouble = STARTING;
   private restartUs = RESTART_US;
@@ -36,7 +36,7 @@ export class Instance<App> implements InstanceSurface {
     private readonly machine: Machine,
     readonly name: string,
     private readonly definition: CompleteDefinition<App>,
-    private readonly onCrash: (process: SimulatedProcess, crash: Crash) => void,
+    private readonly onCrash: (process: SimulatedProcess, crash: ProcessCrash) => void,
   ) {
     this.connections = new ConnectionFaults(machine, name);
   }

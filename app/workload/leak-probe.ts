@@ -7,10 +7,10 @@
 import { SECOND_US } from '../../base/time-units.ts';
 import type { AppRequest } from '../definition.ts';
 import type { DatabaseConnection } from '../sql/database-connection.ts';
-import type { Statement } from '../sql/statement.ts';
+import type { AppStatement } from '../sql/statement.ts';
 import type { AppFinding } from './app-finding.ts';
 import { leakedConnection } from './connection-findings.ts';
-import type { Running } from './instance.ts';
+import type { StartedProcess } from './instance.ts';
 
 /** New connections in a row that prove a leak. Several pools, chosen by key, explain only a few. */
 const REPLACEMENTS = 24;
@@ -22,7 +22,7 @@ const REQUEST_US = 10 * SECOND_US;
 
 interface Suspect {
   readonly connection: DatabaseConnection;
-  readonly last: Statement;
+  readonly last: AppStatement;
   replacements: number;
 }
 
@@ -33,7 +33,7 @@ export interface ProbeResult {
 }
 
 export async function probeForLeak<App>(
-  running: Running<App>,
+  running: StartedProcess<App>,
   nextRequest: () => AppRequest<App>,
 ): Promise<ProbeResult> {
   const { process } = running;
@@ -69,7 +69,7 @@ export async function probeForLeak<App>(
 
 /** Sends a request. Undefined if the application has not survived the closed connections. */
 async function shapesOnNewConnections<App>(
-  { process, app, host }: Running<App>,
+  { process, app, host }: StartedProcess<App>,
   request: AppRequest<App>,
 ): Promise<string[] | undefined> {
   const { cluster } = process.machine;

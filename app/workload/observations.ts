@@ -15,14 +15,14 @@ import { addToTrace, type MachineObserver } from '../runtime/machine.ts';
 import type { SimulatedProcess } from '../runtime/process.ts';
 import { differenceNote } from '../sql/differences.ts';
 import { refusalOf } from '../sql/refusal.ts';
-import { type Activity, kindOf, type Statement } from '../sql/statement.ts';
+import { type Activity, type AppStatement, kindOf } from '../sql/statement.ts';
 import { type AppFinding, eventsOf, recordOf } from './app-finding.ts';
 import { nestedBegin } from './connection-findings.ts';
 
 /** Collects the requests, statements and findings of a run, and records them in its history. */
 export class Observations implements MachineObserver {
   readonly history: CompletedRequest[] = [];
-  readonly statements: Statement[] = [];
+  readonly statements: AppStatement[] = [];
   /** The outcome and the value of each request, as the trace has them. */
   readonly results: {
     readonly atUs: number;
@@ -32,11 +32,11 @@ export class Observations implements MachineObserver {
   /** The requests, by their index in the history. */
   readonly activities = new Map<number, Activity>();
   /** Attempts to connect that no node has accepted. */
-  readonly failedConnects: Statement[] = [];
+  readonly failedConnects: AppStatement[] = [];
   /** Addresses and programs that the application has asked for in vain, with source lines. */
   readonly refusals = new Set<string>();
   /** Why a check is unknown. */
-  readonly doubts = new Map<ApplicationCheck, string>();
+  readonly inconclusiveReasons = new Map<ApplicationCheck, string>();
   transactions = 0;
   /** The first statement that the simulator refused, as a sentence. */
   refusal: string | undefined = undefined;
@@ -52,7 +52,7 @@ export class Observations implements MachineObserver {
     private readonly skipped: readonly ApplicationCheck[],
   ) {}
 
-  statement(statement: Statement, begin: Statement | undefined): void {
+  statement(statement: AppStatement, begin: AppStatement | undefined): void {
     this.statements.push(statement);
     if (kindOf(statement.sql) !== 'begin') return;
     this.transactions++;
@@ -64,29 +64,32 @@ export class Observations implements MachineObserver {
 
   failed(sql: string, error: unknown): void {
     this.refusal ??= refusalOf(error, sql);
-    if (this.refusal !== undefined) this.doubt('sql', this.refusal);
+    if (this.refusal !== undefined) this.inconclusive('sql', this.refusal);
   }
 
   unrepeatable(cause: string): void {
-    this.doubt('repeatable', `the run may not repeat: ${cause}`);
+    this.inconclusive('repeatable', `the run may not repeat: ${cause}`);
   }
 
   refused(what: string): void {
     this.refusals.add(what);
   }
 
-  notConnected(attempt: Statement): void {
+  notConnected(attempt: AppStatement): void {
     this.failedConnects.push(attempt);
   }
 
   /** Takes over what an earlier simulation has left open, such as that of the migration. */
-  adopt({ refusals, doubts }: Pick<Observations, 'refusals' | 'doubts'>): void {
+  adopt({
+    refusals,
+    inconclusiveReasons,
+  }: Pick<Observations, 'refusals' | 'inconclusiveReasons'>): void {
     for (const what of refusals) this.refused(what);
-    for (const [check, doubt] of doubts) this.doubt(check, doubt);
+    for (const [check, reason] of inconclusiveReasons) this.inconclusive(check, reason);
   }
 
   /** The statements of the latest process of an instance, with its failed attempts to connect. */
-  statementsOf({ name, identity }: SimulatedProcess): Statement[] {
+  statementsOf({ name, identity }: SimulatedProcess): AppStatement[] {
     return [...this.statements, ...this.failedConnects]
       .filter(({ instance, atUs }) => instance === name && atUs >= identity.startedUs)
       .sort((a, b) => a.atUs - b.atUs);
@@ -113,11 +116,11 @@ export class Observations implements MachineObserver {
     this.recordFinding({ check, atUs, violation: recordOf(finding, this.cluster.truth, note) });
   }
 
-  doubt(check: ApplicationCheck, doubt: string): void {
+  inconclusive(check: ApplicationCheck, reason: string): void {
     if (this.violations.has(check) || this.skipped.includes(check)) return;
     this.violations.set(check, undefined);
-    this.doubts.set(check, doubt);
-    this.recordFinding({ check, doubt });
+    this.inconclusiveReasons.set(check, reason);
+    this.recordFinding({ check, doubt: reason });
   }
 
   conclude(examined: ExaminedRecord): void {

@@ -41,7 +41,7 @@ export async function runOwnCheck(
         findingOfBreach(breach, queries, observations, process.machine),
       );
   } catch (error) {
-    observations.doubt('check', `the application's check failed: ${messageOf(error)}`);
+    observations.inconclusive('check', `the application's check failed: ${messageOf(error)}`);
   } finally {
     session.close();
   }

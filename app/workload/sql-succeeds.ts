@@ -4,7 +4,7 @@ import { cached } from '../../base/cached.ts';
 import { counted } from '../../base/counted.ts';
 import { oneLine, shortened } from '../../reports/text/terminal.ts';
 import { failureOf } from '../sql/failures.ts';
-import { isWrite, type Statement, shapeOf, touchesRows } from '../sql/statement.ts';
+import { type AppStatement, isWrite, shapeOf, touchesRows } from '../sql/statement.ts';
 import { partsOf } from '../sql/statement-parts.ts';
 import { summaryOf } from './connection-findings.ts';
 import type { Observations } from './observations.ts';
@@ -27,7 +27,7 @@ interface Workload {
 export function checkSqlSucceeds(observations: Observations, workload: Workload) {
   const sent = observations.statements.filter(({ instance }) => instance !== 'setup');
   checkAnySql(observations, sent, workload);
-  const shapes = new Map<string, Statement[]>();
+  const shapes = new Map<string, AppStatement[]>();
   for (const statement of sent.filter(({ sql }) => touchesRows(sql))) {
     cached(shapes, shapeOf(statement.sql), () => []).push(statement);
   }
@@ -39,7 +39,7 @@ export function checkSqlSucceeds(observations: Observations, workload: Workload)
     if (last === undefined || all.some(hasSucceeded)) continue;
     if (isDefect(errors, working, workload)) {
       const attempts = counted(all.length, 'attempt');
-      observations.doubt(
+      observations.inconclusive(
         'sql-succeeds',
         `a statement never succeeded in ${attempts}: ${summaryOf(last)}. ${SKIP}`,
       );
@@ -50,28 +50,28 @@ export function checkSqlSucceeds(observations: Observations, workload: Workload)
 
 function checkAnySql(
   observations: Observations,
-  sent: readonly Statement[],
+  sent: readonly AppStatement[],
   { fromUs, ports }: Workload,
 ): void {
   const last = observations.history.at(-1);
   const isAmbiguous = ports.length > 1;
   // A request may leave its SQL to background work.
-  const counts = (each: Statement): boolean =>
+  const counts = (each: AppStatement): boolean =>
     isOfRequest(each) || (each.atUs > fromUs && isWrite(each) && !isAmbiguous);
   if (last === undefined || sent.some(counts) || observations.failedConnects.some(isOfRequest))
     return;
   const advice = isAmbiguous
     ? `the service listens on the ports ${ports.join(' and ')}, and the first got the requests: set env.PORT to the right one`
     : `the last one, "${last.f}", ended with ${last.error ?? last.outcome}. ${SKIP}`;
-  observations.doubt(
+  observations.inconclusive(
     'sql-succeeds',
     withRefusedConnections(`no request sent any SQL; ${advice}`, observations),
   );
 }
 
 function isDefect(
-  errors: readonly Statement[],
-  working: readonly Statement[],
+  errors: readonly AppStatement[],
+  working: readonly AppStatement[],
   { starts }: Workload,
 ): boolean {
   const wrong = errors.filter((each) => failureOf(each) === 'statement');
@@ -80,11 +80,11 @@ function isDefect(
   const allowed = REJECTIONS_MAX + (errors.some(isOfRequest) ? 0 : starts);
   if (errors.length <= allowed) return false;
   // Invalid input may have a shape of its own, such as one with NULL.
-  const action = actionOf(errors[0] as Statement);
+  const action = actionOf(errors[0] as AppStatement);
   return !working.some((each) => actionOf(each) === action);
 }
 
-function actionOf(statement: Statement): string {
+function actionOf(statement: AppStatement): string {
   const { tables, assigned } = partsOf(statement);
   return JSON.stringify([
     /insert|update|delete|select/i.exec(statement.sql)?.[0],
@@ -94,14 +94,14 @@ function actionOf(statement: Statement): string {
 }
 
 /** Whether its request also creates something, probably what it found missing. */
-function changesSchema({ activity }: Statement): boolean {
+function changesSchema({ activity }: AppStatement): boolean {
   return activity.statements.some(({ sql }) => /^\s*(?:create|alter)\b/i.test(sql));
 }
 
-function isOfRequest({ activity }: Statement): boolean {
+function isOfRequest({ activity }: AppStatement): boolean {
   return activity.op !== undefined;
 }
 
-function hasSucceeded({ effect }: Statement): boolean {
+function hasSucceeded({ effect }: AppStatement): boolean {
   return effect === 'read' || effect === 'wrote';
 }

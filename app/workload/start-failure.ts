@@ -19,7 +19,7 @@ export function startFailure(
   const label = failed === statements.at(-1) ? 'statement' : 'SQL error';
   const { output } = process;
   // The process may have hidden the error of a refused thread or program.
-  const escaped = observations.doubts.get('repeatable');
+  const escaped = observations.inconclusiveReasons.get('repeatable');
   return [
     ...(escaped === undefined || messageOf(error).includes(NOT_SIMULATED) ? [] : [escaped]),
     withRefusedConnections(messageOf(error), observations),

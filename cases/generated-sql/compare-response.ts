@@ -4,7 +4,7 @@ import { SqlError } from '../../cluster/shared/errors.ts';
 import type { QueryResult } from '../../cluster/shared/session.ts';
 import { failureText } from '../responses.ts';
 import type { Effect } from './model/apply-write.ts';
-import { isInternalError, type Server } from './server.ts';
+import { isInternalError, type ServerTraits } from './server.ts';
 import type { Transcript } from './transcript.ts';
 
 /** Throws `MismatchFound`. */
@@ -12,7 +12,7 @@ export function compareResponse(
   effect: Effect,
   response: QueryResult | SqlError,
   transcript: Transcript,
-  server: Server,
+  server: ServerTraits,
 ): void {
   const { error, affected } = effect;
   const facts = { check: 'writes', expected: expectationOf(effect, server) } as const;
@@ -34,7 +34,7 @@ export function compareResponse(
   } else throw transcript.mismatch({ ...facts, observed: rowsAffected(rows) });
 }
 
-function expectationOf({ error, affected }: Effect, { countsFoundRows }: Server): string {
+function expectationOf({ error, affected }: Effect, { countsFoundRows }: ServerTraits): string {
   if (error !== undefined) return `error ${error}`;
   if (affected === undefined) return 'success';
   const { changed, found = changed } = affected;

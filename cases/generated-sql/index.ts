@@ -29,8 +29,8 @@ import { Contender, sharedTableSql } from './contention/contender.ts';
 import { SharedRows } from './contention/shared-rows.ts';
 import { overcountScript } from './overcount.ts';
 import { ScriptReducer } from './reduce-script.ts';
-import { featuresOf, type Server, sessionSettings } from './server.ts';
-import { type Failure, SqlClient } from './sql-client.ts';
+import { featuresOf, type ServerTraits, sessionSettings } from './server.ts';
+import { type FailedScript, SqlClient } from './sql-client.ts';
 
 export interface GeneratedSqlOptions
   extends Omit<TransactionOptions, 'isolation' | 'readLock' | 'followerRead'> {
@@ -59,11 +59,11 @@ const NOT_CHECKED_ON_MYSQL =
 export class GeneratedSqlCase implements Case {
   readonly name = 'generated-sql';
   readonly settings: readonly (readonly [string, string])[];
-  private server: Server | undefined = undefined;
+  private server: ServerTraits | undefined = undefined;
   private clients: readonly SqlClient[] = [];
   private contenders: readonly Contender[] = [];
   private isOver = false;
-  private failure: Failure | undefined = undefined;
+  private failure: FailedScript | undefined = undefined;
   private isFinishing = false;
 
   constructor(private readonly options: GeneratedSqlOptions) {
@@ -149,7 +149,7 @@ export class GeneratedSqlCase implements Case {
     return reducer.script;
   }
 
-  private sqlClient(ctx: CaseContext, shared: Server, number: number): SqlClient {
+  private sqlClient(ctx: CaseContext, shared: ServerTraits, number: number): SqlClient {
     const server = this.inModeOf(number, shared);
     return new SqlClient(this.client(this.untilFailure(ctx), number), {
       number,
@@ -169,7 +169,7 @@ export class GeneratedSqlCase implements Case {
   }
 
   /** They have the same schedule, so that their transactions overlap even at a low rate. */
-  private makeContenders(ctx: CaseContext, server: Server): Contender[] {
+  private makeContenders(ctx: CaseContext, server: ServerTraits): Contender[] {
     const { concurrency } = this.options;
     const rows = new SharedRows(ctx.nowUs, server.dialect === 'mysql' && ctx.source.nodeCount > 1);
     const found = (): void => {
@@ -189,7 +189,7 @@ export class GeneratedSqlCase implements Case {
     });
   }
 
-  private inModeOf(client: number, server: Server): Server {
+  private inModeOf(client: number, server: ServerTraits): ServerTraits {
     const mode = modeOf(this.options.txnMode, client);
     return { ...server, isOptimistic: server.dialect === 'tidb' && mode === 'optimistic' };
   }

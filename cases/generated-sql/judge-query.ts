@@ -8,17 +8,17 @@ import { isCancellation } from '../ledger/session-quota.ts';
 import { failureText, numberOf } from '../responses.ts';
 import { startOf } from './model/expression.ts';
 import { evaluate, type Rewrite, selectSql } from './model/select.ts';
-import { type Database, NAME_PREFIX } from './model/tables.ts';
+import { type ModelDatabase, NAME_PREFIX } from './model/tables.ts';
 import { combinationsOf, edgeCasesOf } from './probe.ts';
 import {
-  type Comparison,
+  type ComparisonMode,
   comparisonOf,
   differenceOf,
   modelRows,
   serverRows,
   type TextRows,
 } from './results.ts';
-import { isInternalError, isRejection, isUnsupported, type Server } from './server.ts';
+import { isInternalError, isRejection, isUnsupported, type ServerTraits } from './server.ts';
 import type { QueryStep, QuotaVariant } from './step.ts';
 import type { Transcript } from './transcript.ts';
 
@@ -34,13 +34,13 @@ const SMALL_BUFFERS = { tmp_table_size: 1024, sort_buffer_size: 32_768 };
 const AS_WRITTEN: Rewrite = {};
 
 export class QueryJudge {
-  private readonly comparison: Comparison;
+  private readonly comparison: ComparisonMode;
   private readonly plans = new Map<Rewrite, string>();
 
   /** @param serial numbers the queries of a round */
   constructor(
     private readonly transcript: Transcript,
-    private readonly server: Server,
+    private readonly server: ServerTraits,
     private readonly step: QueryStep,
     private readonly serial: number,
   ) {
@@ -48,7 +48,7 @@ export class QueryJudge {
   }
 
   /** Throws `MismatchFound`, `Undecidable` before it has sent anything, or a database error. */
-  async run(database: Database, hasUnchangedRows: boolean): Promise<void> {
+  async run(database: ModelDatabase, hasUnchangedRows: boolean): Promise<void> {
     const { select, isModelled, isLarge = false, variants, probe } = this.step;
     const mayFail = !isModelled && !isLarge;
     const start = startOf(database);

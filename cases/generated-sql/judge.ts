@@ -7,31 +7,37 @@ import { failureText, numberOf, throwIfInvalidStatement } from '../responses.ts'
 import { compareResponse } from './compare-response.ts';
 import { QueryJudge } from './judge-query.ts';
 import { applyWrite, type Effect } from './model/apply-write.ts';
-import { type Database, ERROR, Undecidable } from './model/tables.ts';
+import { ERROR, type ModelDatabase, Undecidable } from './model/tables.ts';
 import { isDdl, isDelete, writeSql } from './model/write.ts';
 import { combinationsOf, edgeCasesOf, hasSameRows } from './probe.ts';
 import { firstDifference, scanTables } from './scan-tables.ts';
-import { beginSql, isInternalError, isRejection, isUnsupported, type Server } from './server.ts';
+import {
+  beginSql,
+  isInternalError,
+  isRejection,
+  isUnsupported,
+  type ServerTraits,
+} from './server.ts';
 import type { Control, ReadStep, SplitStep, Step, WriteStep } from './step.ts';
 import type { Transcript } from './transcript.ts';
 
 /** The model of the tables of one round, which no other client uses. */
 export class Judge {
-  committed: Database = new Map();
+  committed: ModelDatabase = new Map();
   /** The state if the latest commit has taken effect, as long as its outcome is not known. */
-  inDoubt: Database | undefined = undefined;
+  inDoubt: ModelDatabase | undefined = undefined;
   /** Number of acknowledged commits. */
   commits = 0;
   /** The state as the open transaction sees it. */
-  private uncommitted: Database | undefined = undefined;
-  private savepoint: Database | undefined = undefined;
+  private uncommitted: ModelDatabase | undefined = undefined;
+  private savepoint: ModelDatabase | undefined = undefined;
   /** An optimistic transaction has written a duplicate key, so its COMMIT must fail. */
   private isDoomed = false;
   /** A probe of the open transaction has written rows with their own values. */
   private hasUnchangedRows = false;
   private queries = 0;
 
-  constructor(private readonly server: Server) {}
+  constructor(private readonly server: ServerTraits) {}
 
   /**
    * Skips a step that the model cannot decide, or that makes no sense in a reduced script. Throws
@@ -100,7 +106,11 @@ export class Judge {
       await responseTo(sql, transcript);
   }
 
-  private async write(step: WriteStep, database: Database, transcript: Transcript): Promise<void> {
+  private async write(
+    step: WriteStep,
+    database: ModelDatabase,
+    transcript: Transcript,
+  ): Promise<void> {
     const { write, quota } = step;
     const effect = applyWrite(write, database);
     const sql = writeSql(write);
@@ -140,7 +150,11 @@ export class Judge {
    * After an unknown outcome, the tables must all be as before the commit or all as after it. In
    * the first case the doubt remains, because the commit may still be on its way.
    */
-  private async read(step: ReadStep, database: Database, transcript: Transcript): Promise<void> {
+  private async read(
+    step: ReadStep,
+    database: ModelDatabase,
+    transcript: Transcript,
+  ): Promise<void> {
     const { inDoubt } = this;
     const scans = await scanTables(step, database, transcript);
     if (inDoubt !== undefined) transcript.count('doubts');

@@ -2,17 +2,17 @@ import { expect, test } from 'vitest';
 import type { QueryResult, Session } from '../../cluster/shared/session.ts';
 import { compareResponse } from './compare-response.ts';
 import { overcountScript } from './overcount.ts';
-import type { Server } from './server.ts';
+import type { ServerTraits } from './server.ts';
 import { Transcript } from './transcript.ts';
 
-const REAL_TIDB = { dialect: 'tidb', countsFoundRows: true } as Server;
+const REAL_TIDB = { dialect: 'tidb', countsFoundRows: true } as ServerTraits;
 const SELF_JOIN = { database: new Map(), affected: { changed: 0, found: 2, foundInJoin: 4 } };
 
 function reporting(affectedRows: number): Session {
   return { execute: async () => ({ affectedRows }) } as unknown as Session;
 }
 
-function countsOf(affectedRows: number, server: Server): Transcript['counts'] {
+function countsOf(affectedRows: number, server: ServerTraits): Transcript['counts'] {
   const transcript = new Transcript(reporting(affectedRows), '');
   compareResponse(SELF_JOIN, { affectedRows } as QueryResult, transcript, server);
   return transcript.counts;

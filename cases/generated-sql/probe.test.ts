@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { Rng } from '../../cluster/sim/rng.ts';
 import { Choices } from '../choices.ts';
-import { operandOf, type Part } from './generate/probes/operand.ts';
+import { operandOf, type RowSubset } from './generate/probes/operand.ts';
 import { NARROW, PROBED_TABLE, randomTables } from './generate/schema.ts';
-import { Statement } from './generate/scope.ts';
+import { StatementState } from './generate/scope.ts';
 import type { Table } from './model/tables.ts';
 import { whole } from './model/values.ts';
 import { combinationsOf, edgeCasesOf } from './probe.ts';
@@ -11,8 +11,8 @@ import { combinationsOf, edgeCasesOf } from './probe.ts';
 test('an edge case counts only if the rows had it, and the other input had rows', () => {
   const choices = new Choices(new Rng('1', 'edges'));
   const table = randomTables(choices, true)[PROBED_TABLE] as Table;
-  const edgesOf = (keys: (bigint | null)[], left: Part, right: Part): string[] => {
-    const statement = new Statement(choices, [table], NARROW, 'tidb');
+  const edgesOf = (keys: (bigint | null)[], left: RowSubset, right: RowSubset): string[] => {
+    const statement = new StatementState(choices, [table], NARROW, 'tidb');
     const inputs = [left, right].map((part) => operandOf(statement, table, part).keys);
     const rows = keys.map((key, id) => [whole(id), key]);
     return edgeCasesOf({ operator: 'IN', inputs }, new Map([[table.name, { table, rows }]]), false);

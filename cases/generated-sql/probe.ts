@@ -8,19 +8,23 @@ import {
   UNCHANGED,
 } from '../../checker/generated-sql/combinations.ts';
 import { startOf } from './model/expression.ts';
-import { distinctRows, evaluate, type Select } from './model/select.ts';
-import { contentsOf, type Database } from './model/tables.ts';
+import { distinctRows, evaluate, type ModelSelect } from './model/select.ts';
+import { contentsOf, type ModelDatabase } from './model/tables.ts';
 import { rowKey } from './model/values.ts';
 
 /** A statement with a single operator, whose inputs are therefore known. */
 export interface Probe {
   readonly operator: SqlOperator;
   /** For each input, a query of its keys. */
-  readonly inputs: readonly Select[];
+  readonly inputs: readonly ModelSelect[];
 }
 
 /** The edge cases of a probe's inputs. An input counts only if the other one has rows. */
-export function edgeCasesOf({ inputs }: Probe, database: Database, isUnchanged: boolean): string[] {
+export function edgeCasesOf(
+  { inputs }: Probe,
+  database: ModelDatabase,
+  isUnchanged: boolean,
+): string[] {
   const cases = inputs.map((input) => casesOf(input, database));
   const isEmpty = cases.map((own) => own.includes('empty'));
   const met = cases.flatMap((own, at) =>
@@ -29,7 +33,7 @@ export function edgeCasesOf({ inputs }: Probe, database: Database, isUnchanged: 
   return isUnchanged && !isEmpty.includes(true) ? [...met, UNCHANGED] : met;
 }
 
-function casesOf(input: Select, database: Database): InputCase[] {
+function casesOf(input: ModelSelect, database: ModelDatabase): InputCase[] {
   const rows = evaluate(input, startOf(database));
   if (rows.length === 0) return ['empty'];
   const known = rows.filter(([key]) => key !== null);
@@ -51,8 +55,8 @@ export function combinationsOf({ operator }: Probe, edges: readonly string[], pl
 }
 
 /** Whether a table has the same rows in both states. */
-export function hasSameRows(name: string, before: Database, after: Database): boolean {
-  const keysOf = (database: Database): string => {
+export function hasSameRows(name: string, before: ModelDatabase, after: ModelDatabase): boolean {
+  const keysOf = (database: ModelDatabase): string => {
     const { table, rows } = contentsOf(database, name);
     const kinds = table.columns.map(({ type }) => type.kind);
     return rows

@@ -7,11 +7,11 @@ import type { Client } from '../client.ts';
 import { fewestParts } from '../fewest-parts.ts';
 import { failureText } from '../responses.ts';
 import { Judge } from './judge.ts';
-import type { Select } from './model/select.ts';
+import type { ModelSelect } from './model/select.ts';
 import { NAME_PREFIX } from './model/tables.ts';
 import type { Write } from './model/write.ts';
-import { type Server, sessionSettings } from './server.ts';
-import type { Failure } from './sql-client.ts';
+import { type ServerTraits, sessionSettings } from './server.ts';
+import type { FailedScript } from './sql-client.ts';
 import type { Step } from './step.ts';
 import { MismatchFound, Transcript } from './transcript.ts';
 
@@ -19,7 +19,7 @@ const MAX_REPLAYS = 250;
 /** Replays of a large table are slow, so the statements of all replays are limited, too. */
 const MAX_CHARACTERS = 2_000_000;
 
-interface Replay extends Failure {
+interface Replay extends FailedScript {
   readonly statements: readonly string[];
 }
 
@@ -30,8 +30,8 @@ export class ScriptReducer {
 
   constructor(
     private readonly client: Client,
-    private readonly server: Server,
-    private readonly failure: Failure,
+    private readonly server: ServerTraits,
+    private readonly failure: FailedScript,
     private readonly untilUs: number,
   ) {}
 
@@ -147,10 +147,10 @@ function tablesOf(steps: readonly Step[]): string[] {
 }
 
 /** The query without one of its clauses or items, or with a part of its condition. */
-function simplerSelects(select: Select): Select[] {
+function simplerSelects(select: ModelSelect): ModelSelect[] {
   const { items, where, having, combined, orderBy, limit, distinct, forUpdate } = select;
   const canDropItems = items.length > 1 && !combined && !orderBy;
-  const changes: (Partial<Select> | false | undefined)[] = [
+  const changes: (Partial<ModelSelect> | false | undefined)[] = [
     combined && { combined: undefined },
     orderBy && { orderBy: undefined, limit: undefined },
     limit && { limit: undefined },

@@ -6,20 +6,20 @@ import { differingRows } from '../../checker/evidence-parts.ts';
 import type { Mismatch } from '../../checker/generated-sql/records.ts';
 import type { Datum } from '../../cluster/shared/datum.ts';
 import type { QueryResult } from '../../cluster/shared/session.ts';
-import { picksAmongEquals, type Select } from './model/select.ts';
-import { decimalText, type Kind, type Row, sortKey, valueText } from './model/values.ts';
+import { type ModelSelect, picksAmongEquals } from './model/select.ts';
+import { decimalText, type Kind, type ModelRow, sortKey, valueText } from './model/values.ts';
 
 export type TextRows = readonly (readonly string[])[];
 
 /** How two results of a query are compared. */
-export interface Comparison {
+export interface ComparisonMode {
   readonly columns: readonly string[];
   /** Strings are compared in the collations of these kinds; absent: exactly. */
   readonly kinds?: readonly Kind[] | undefined;
   readonly isOrdered: boolean;
 }
 
-export function comparisonOf(select: Select): Comparison {
+export function comparisonOf(select: ModelSelect): ComparisonMode {
   return {
     columns: select.items.map(({ sql }) => sql),
     kinds: picksAmongEquals(select) ? select.items.map(({ kind }) => kind) : undefined,
@@ -29,7 +29,7 @@ export function comparisonOf(select: Select): Comparison {
 
 export type Difference = Pick<Mismatch, 'expected' | 'observed' | 'rows'>;
 
-export function modelRows(rows: readonly Row[]): TextRows {
+export function modelRows(rows: readonly ModelRow[]): TextRows {
   return rows.map((row) => row.map(valueText));
 }
 
@@ -47,7 +47,7 @@ function datumText(datum: Datum): string {
 export function differenceOf(
   expected: TextRows,
   observed: TextRows,
-  { columns, kinds, isOrdered }: Comparison,
+  { columns, kinds, isOrdered }: ComparisonMode,
 ): Difference | undefined {
   const keyOf = (row: readonly string[]): string =>
     (kinds ? row.map((cell, at) => sortKey(kinds[at] as Kind, cell)) : row).join('\n');

@@ -1,5 +1,5 @@
 /** Reads whole tables and indexes, and compares them with a state of the model. */
-import { contentsOf, type Database, type Index } from './model/tables.ts';
+import { contentsOf, type Index, type ModelDatabase } from './model/tables.ts';
 import { type Difference, differenceOf, modelRows, serverRows, type TextRows } from './results.ts';
 import type { ReadStep } from './step.ts';
 import type { Transcript } from './transcript.ts';
@@ -16,7 +16,7 @@ interface Scan {
 /** Reads each table, and one of its indexes. */
 export async function scanTables(
   { tables, turn }: ReadStep,
-  database: Database,
+  database: ModelDatabase,
   transcript: Transcript,
 ): Promise<Scan[]> {
   const scans: Scan[] = [];
@@ -39,7 +39,7 @@ export async function scanTables(
 
 export function firstDifference(
   scans: readonly Scan[],
-  state: Database,
+  state: ModelDatabase,
 ): (Difference & { readonly sql: string }) | undefined {
   for (const { table, sql, positions, columns, rows } of scans) {
     const held = contentsOf(state, table).rows.map((row) => positions.map((at) => row[at] ?? null));

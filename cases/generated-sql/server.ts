@@ -3,7 +3,7 @@
 import { ER } from '../../base/error-codes.ts';
 import { SqlError } from '../../cluster/shared/errors.ts';
 import type { Dialect, Session } from '../../cluster/shared/session.ts';
-import type { SimulatedSql } from '../case.ts';
+import type { SqlSupport } from '../case.ts';
 import { INVALID_STATEMENT, numberOf } from '../responses.ts';
 
 export interface Features {
@@ -14,7 +14,7 @@ export interface Features {
   readonly collations: boolean;
 }
 
-export interface Server extends Features {
+export interface ServerTraits extends Features {
   readonly isOptimistic: boolean;
   /** Whether queries are repeated with little memory. */
   readonly limitsMemory: boolean;
@@ -51,7 +51,7 @@ export function sessionSettings(dialect: Dialect): readonly string[] {
   return dialect === 'tidb' ? SESSION_SETTINGS : [...SESSION_SETTINGS, MARIADB_SETTINGS];
 }
 
-export function beginSql({ dialect, isOptimistic }: Server): string {
+export function beginSql({ dialect, isOptimistic }: ServerTraits): string {
   if (dialect !== 'tidb') return 'BEGIN';
   return isOptimistic ? 'BEGIN OPTIMISTIC' : 'BEGIN PESSIMISTIC';
 }
@@ -60,7 +60,7 @@ export function beginSql({ dialect, isOptimistic }: Server): string {
 export async function featuresOf(
   session: Session,
   dialect: Dialect,
-  simulated: SimulatedSql | undefined,
+  simulated: SqlSupport | undefined,
 ): Promise<Features> {
   const { rows } = await session.execute("SELECT 'a' = 'A ' COLLATE utf8mb4_general_ci");
   await session.execute('BEGIN');

@@ -7,15 +7,15 @@ import { type ArrivalSchedule, PacedClient } from '../pacing.ts';
 import { COMMITTED, giveUp, type TransactionEnd } from '../responses.ts';
 import { OperationGenerator } from './generate/operations.ts';
 import { Judge } from './judge.ts';
-import { type Server, sessionSettings } from './server.ts';
-import type { Operation, Step } from './step.ts';
+import { type ServerTraits, sessionSettings } from './server.ts';
+import type { SqlOperation, Step } from './step.ts';
 import { MismatchFound, Transcript } from './transcript.ts';
 
 /** Operations on one set of tables. This bounds the script that has to be reduced. */
 const ROUND_LENGTH = 80;
 
 /** A mismatch, and the steps that led to it. */
-export interface Failure {
+export interface FailedScript {
   readonly mismatch: Mismatch;
   readonly steps: readonly Step[];
 }
@@ -23,11 +23,11 @@ export interface Failure {
 export interface SqlClientOptions {
   /** Distinguishes its tables from those of other clients. */
   readonly number: number;
-  readonly server: Server;
+  readonly server: ServerTraits;
   readonly choices: Choices;
   readonly maxTxnLength: number;
   readonly schedule: ArrivalSchedule | undefined;
-  found(failure: Failure): void;
+  found(failure: FailedScript): void;
 }
 
 interface Round {
@@ -82,7 +82,7 @@ export class SqlClient extends PacedClient {
     return this.perform(untilUs, nextOperation);
   }
 
-  private async perform(untilUs: number, choose: (round: Round) => Operation): Promise<boolean> {
+  private async perform(untilUs: number, choose: (round: Round) => SqlOperation): Promise<boolean> {
     const session = await this.client.open(untilUs);
     if (session === undefined) return false;
     const round = this.currentRound();
@@ -147,7 +147,7 @@ export class SqlClient extends PacedClient {
     this.tables = own;
   }
 
-  private succeeded(round: Round, { steps }: Operation): void {
+  private succeeded(round: Round, { steps }: SqlOperation): void {
     round.unread = tablesWrittenBy(steps);
     if (round.unread.length > 0) round.changes.push(...steps);
     if (round.judge.inDoubt !== undefined) this.round = undefined;
@@ -155,7 +155,7 @@ export class SqlClient extends PacedClient {
 
   private async failed(
     round: Round,
-    { f, steps }: Operation,
+    { f, steps }: SqlOperation,
     session: Session,
     error: unknown,
   ): Promise<TransactionEnd> {
@@ -172,7 +172,7 @@ export class SqlClient extends PacedClient {
   }
 }
 
-function nextOperation(round: Round): Operation {
+function nextOperation(round: Round): SqlOperation {
   const { generator, judge, unread } = round;
   if (round.operations++ === 0) return generator.first();
   if (unread.length === 0) return generator.next(judge.committed);

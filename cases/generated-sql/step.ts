@@ -1,5 +1,5 @@
 /** The steps of which operations and scripts consist. They are data, so they can be repeated. */
-import type { Rewrite, Select } from './model/select.ts';
+import type { ModelSelect, Rewrite } from './model/select.ts';
 import type { Write } from './model/write.ts';
 import type { Probe } from './probe.ts';
 
@@ -20,7 +20,7 @@ export interface QuotaVariant {
 
 export interface QueryStep {
   readonly kind: 'query';
-  readonly select: Select;
+  readonly select: ModelSelect;
   /** False if it is compared only with its variants. */
   readonly isModelled: boolean;
   /** Its cost is bounded, but too high for the model. */
@@ -57,7 +57,7 @@ export type Control = 'begin' | 'commit' | 'rollback' | 'savepoint' | 'rollback-
 export type Step = QueryStep | WriteStep | SplitStep | ReadStep | { readonly kind: Control };
 
 /** One operation of the history. It commits at most once, unless it creates the tables. */
-export interface Operation {
+export interface SqlOperation {
   readonly f: 'create' | 'alter' | 'write' | 'txn' | 'query' | 'library' | 'probe' | 'read';
   readonly steps: readonly Step[];
 }

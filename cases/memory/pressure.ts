@@ -1,7 +1,7 @@
 import { hasResult } from '../../checker/contract/execution.ts';
 import type { SecondEvent } from '../../checker/contract/scenario.ts';
 import type { Choices } from '../choices.ts';
-import type { Executed, Pressure, Reference } from './execute/scenario-runner.ts';
+import type { ExecutedScenario, Pressure, ReferenceExecution } from './execute/scenario-runner.ts';
 
 /** Hangs and leaks mostly need quotas far below the edge. */
 const WHOLE_RANGE_ONE_IN = 2;
@@ -22,11 +22,11 @@ export class PressureSteps {
   /** How long the statement takes near the edge, so that an event can fall into any phase. */
   private tookUs: number;
   /** Its latest execution that spilled and completed. */
-  private spilled: Executed | undefined = undefined;
+  private spilled: ExecutedScenario | undefined = undefined;
 
   constructor(
     private readonly choices: Choices,
-    private readonly reference: Reference,
+    private readonly reference: ReferenceExecution,
   ) {
     this.edgeBytes = this.percentOf(reference.needBytes, 70, 95);
     this.tookUs = reference.observed.tookUs;
@@ -60,7 +60,7 @@ export class PressureSteps {
     return { quotaBytes: this.percentOf(reference.needBytes / 10, perMille, 2 * perMille) };
   }
 
-  learn({ record, observed }: Executed): void {
+  learn({ record, observed }: ExecutedScenario): void {
     const { quotaBytes, event } = record;
     if (event !== undefined) return;
     if (record.ending === 'spilled') this.spilled = { record, observed };

@@ -12,7 +12,7 @@ import { failureText, ignoreFailure } from '../responses.ts';
 import { Damage } from './execute/damage.ts';
 import {
   type ExplainedScenario,
-  type Reference,
+  type ReferenceExecution,
   ScenarioRunner,
 } from './execute/scenario-runner.ts';
 import {
@@ -186,7 +186,7 @@ export class MemorySearch extends CaseClient {
     }
   }
 
-  private async applyPressure(reference: Reference, isOver: () => boolean): Promise<void> {
+  private async applyPressure(reference: ReferenceExecution, isOver: () => boolean): Promise<void> {
     const { ctx, choices, steering } = this;
     const steps = new PressureSteps(choices, reference);
     const untilUs = ctx.nowUs() + STATEMENT_LIMIT_US;

@@ -1,4 +1,8 @@
-import type { Aftermath, Ending, ExecutionRecord } from '../../checker/contract/execution.ts';
+import type {
+  Aftermath,
+  ExecutionEnding,
+  ExecutionRecord,
+} from '../../checker/contract/execution.ts';
 import type {
   Protocol,
   Scenario,
@@ -56,5 +60,5 @@ export interface ServerAccess {
   /** The stacks of the running statement if none of its goroutines can run; absent: not visible. */
   blockedStacks?(wasKilled: boolean): Promise<readonly string[] | undefined>;
   /** The new evidence since the last call. The statement's connection has been closed. */
-  aftermath(connection: string, ending: Ending): Promise<Aftermath>;
+  aftermath(connection: string, ending: ExecutionEnding): Promise<Aftermath>;
 }

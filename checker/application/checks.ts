@@ -34,9 +34,9 @@ function report(check: ApplicationCheck, findings: Findings, observations: Obser
   if ('doubt' in record) findings.inconclusive(record.doubt);
   else {
     const { cause, message = [cause], ...rest } = record.violation;
-    const doubt = `${cause}; this may be an effect of app.${distortion?.check}`;
+    const reason = `${cause}; this may be an effect of app.${distortion?.check}`;
     if (distortion === undefined) findings.add(record.atUs, () => ({ ...rest, message }));
-    else findings.inconclusive(doubt, rest.ops);
+    else findings.inconclusive(reason, rest.ops);
   }
   return Math.max(1, cases);
 }

@@ -11,14 +11,14 @@ import { judge } from './judge.ts';
 import { UNTYPED_CANCELLATION } from './panics.ts';
 
 /** Evidence from outside the connection. */
-export interface Source {
+export interface EvidenceSource {
   /** `not given`: the user named none. `doubtful`: it may not show what the statements did. */
   readonly state: 'examined' | 'not given' | 'doubtful';
   /** Why it was not examined. */
   readonly remark?: string;
 }
 
-export type Sources = Readonly<Record<'log' | 'tmpStorage' | 'statusPort', Source>>;
+export type Sources = Readonly<Record<'log' | 'tmpStorage' | 'statusPort', EvidenceSource>>;
 
 const SHOWN_BY: Readonly<Record<keyof Sources, string>> = {
   log: 'runtime errors in the log',

@@ -5,7 +5,7 @@ import type { Scenario, SecondEvent } from './scenario.ts';
  * How an execution ended. `timed out`: it reached its time limit, and is not known to have survived
  * KILL. `hung`: it was still in the process list long after KILL.
  */
-export type Ending =
+export type ExecutionEnding =
   | 'completed'
   | 'spilled'
   | 'cancelled'
@@ -29,7 +29,7 @@ export interface Execution {
   /** The remedy that it ran with, such as `tidb_executor_concurrency=1`. */
   readonly remedy?: string;
   /** How it ended. */
-  readonly ending: Ending;
+  readonly ending: ExecutionEnding;
   /** Its wall time, including the wait after KILL. */
   readonly seconds: number;
   /** Its peak memory, if the statement summary reported it. */
@@ -126,7 +126,7 @@ export function hasKillError({ error = '' }: Pick<Execution, 'error'>): boolean 
  * The ending, with what only the server's figures show: a spill, or a cancellation that v8.5.0
  * reports with the error of KILL because a coprocessor reader noticed it first.
  */
-export function endingByUsage(execution: Omit<ExecutionRecord, 'sql'>): Ending {
+export function endingByUsage(execution: Omit<ExecutionRecord, 'sql'>): ExecutionEnding {
   const { ending, event } = execution;
   if (ending === 'completed' && wroteToDisk(execution)) return 'spilled';
   const isMisreported =

@@ -18,7 +18,7 @@ export interface QuotaBreach {
   readonly hasSpilled?: boolean;
 }
 
-export type BreachCounts = Readonly<Record<QuotaBreach['outcome'], number>>;
+export type BreachesByOutcome = Readonly<Record<QuotaBreach['outcome'], number>>;
 
 /** The breaches of a simulated run. A statement that spilled and was then cancelled counts once. */
 export function breachesIn(evidence: QuotaEvidence): QuotaBreach[] {
@@ -35,8 +35,8 @@ export function breachesIn(evidence: QuotaEvidence): QuotaBreach[] {
 /** The number of breaches with each outcome, added to earlier counts. */
 export function countByOutcome(
   breaches: readonly QuotaBreach[],
-  earlier: BreachCounts = { spilled: 0, cancelled: 0, panicked: 0, other: 0 },
-): BreachCounts {
+  earlier: BreachesByOutcome = { spilled: 0, cancelled: 0, panicked: 0, other: 0 },
+): BreachesByOutcome {
   const counts = { ...earlier };
   for (const { outcome } of breaches) counts[outcome]++;
   return counts;

@@ -2,7 +2,12 @@ import type { MemoryEvents } from '../../cluster/inspect/memory-samples.ts';
 import type { PickEvent } from '../../cluster/tidb/index.ts';
 import { BatchedCheck, runChecks } from '../check.ts';
 import type { CheckResult } from '../checker.ts';
-import { type BreachCounts, breachesIn, countByOutcome, type QuotaBreach } from './breaches.ts';
+import {
+  type BreachesByOutcome,
+  breachesIn,
+  countByOutcome,
+  type QuotaBreach,
+} from './breaches.ts';
 import { QUOTA_CHECKS } from './quota.ts';
 import { episodesOf, nameOf, type QuotaEvidence, type StatementName } from './quota-evidence.ts';
 
@@ -51,7 +56,7 @@ export class QuotaChecker {
   }
 
   /** The number of breaches by outcome. */
-  counts(totals: Totals): BreachCounts {
+  counts(totals: Totals): BreachesByOutcome {
     return countByOutcome(breachesIn(this.evidence(totals)), this.settledCounts);
   }
 

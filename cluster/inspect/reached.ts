@@ -1,6 +1,6 @@
 import { isFaultPoint } from '../shared/fault-points.ts';
 import type { RarePath } from '../shared/rare-paths.ts';
-import type { World } from '../sim/index.ts';
+import type { SimWorld } from '../sim/index.ts';
 import type { Reached } from '../surface.ts';
 import type { MemoryUsage } from './memory-record.ts';
 
@@ -17,7 +17,7 @@ const MEMORY_PATHS: Readonly<Record<string, RarePath>> = {
 };
 
 /** The rare paths that a run has taken and the fault points that have fired, sorted by name. */
-export function reachedIn({ points }: World, memory: MemoryUsage): Reached {
+export function reachedIn({ points }: SimWorld, memory: MemoryUsage): Reached {
   const counts = [...points.counts];
   for (const [action, path] of Object.entries(MEMORY_PATHS)) {
     const times = memory.counts[action];

@@ -1,7 +1,7 @@
 import type { Invariants } from '../checks/events/invariants.ts';
 import type { PdRequest } from '../pd/request.ts';
 import type { NodeKind } from '../shared/node-kind.ts';
-import type { Call, RpcError, Tap, Task, World } from '../sim/index.ts';
+import type { Call, RpcError, SimWorld, Tap, Task } from '../sim/index.ts';
 import type { ClientRequest } from '../tidb/index.ts';
 import type { StoreStorage } from '../tikv/index.ts';
 import type { KvRequest } from '../tikv/request.ts';
@@ -16,7 +16,7 @@ import type {
 } from './traffic.ts';
 
 interface TappedCluster {
-  readonly world: World;
+  readonly world: SimWorld;
   readonly stores: ReadonlyMap<number, StoreStorage>;
   readonly known: Pick<Invariants, 'leaders' | 'nameOf' | 'newestTs'>;
   kindOf(node: number): NodeKind | undefined;

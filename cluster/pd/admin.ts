@@ -5,7 +5,7 @@ import {
   operatorAlong,
   transferLeaderOperator,
 } from './operators/create-operator.ts';
-import { type Operator, OperatorKind, Priority } from './operators/operator.ts';
+import { OperatorKind, Priority, type RegionOperator } from './operators/operator.ts';
 import { splitRegion } from './operators/steps.ts';
 import type { ScheduleContext } from './schedule-context.ts';
 
@@ -28,7 +28,7 @@ export type AdminRequest =
 export function adminOperators(
   context: ScheduleContext,
   request: AdminRequest,
-): Operator | readonly Operator[] | OperatorRefusal {
+): RegionOperator | readonly RegionOperator[] | OperatorRefusal {
   const region = context.cluster.region(request.region);
   if (region === undefined) return `no region ${request.region}`;
   const description = `admin-${request.kind}`;

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
-import { Disk, World } from '../sim/index.ts';
+import { Disk, SimWorld } from '../sim/index.ts';
 import { EtcdMember, type EtcdMessage, EtcdStorage, LEASE_US } from './etcd.ts';
 
 const NODE = 1;
 
 test('an expired lease is not renewed while its revocation waits for the disk', () => {
-  const world = new World('1', { minUs: 80, tailUs: 20 });
+  const world = new SimWorld('1', { minUs: 80, tailUs: 20 });
   const disk = new Disk(world, NODE, { minUs: 250, tailUs: 100 });
   const etcd = new EtcdMember(world.start(NODE, 'pd-0'), new EtcdStorage(), disk, [NODE]);
   const pass = (us: number): void => void world.scheduler.runUntil(world.nowUs + us);
@@ -22,7 +22,7 @@ test('an expired lease is not renewed while its revocation waits for the disk', 
 });
 
 test('a member that leads again before its next tick restarts the lease', () => {
-  const world = new World('1', { minUs: 80, tailUs: 20 });
+  const world = new SimWorld('1', { minUs: 80, tailUs: 20 });
   const nodes = [1, 2, 3];
   const [first, second] = nodes.map((node) => {
     const process = world.start(node, `pd-${node}`);

@@ -2,7 +2,7 @@ import type { EtcdCommand, EtcdResult, EtcdState } from './etcd-state.ts';
 import type { RegionHeartbeat, RegionHeartbeatResponse } from './heartbeat.ts';
 import type { BasicCluster } from './inventory/basic-cluster.ts';
 import type { RegionStorage } from './inventory/region-tree.ts';
-import type { Operator } from './operators/operator.ts';
+import type { RegionOperator } from './operators/operator.ts';
 import type { PdReply, PdRequest } from './request.ts';
 
 /** The state that a member's responses are based on. */
@@ -36,5 +36,5 @@ export interface PdObserver {
   /** The leader is about to handle heartbeats. */
   reported(heartbeats: readonly RegionHeartbeat[], cluster: BasicCluster): void;
   /** The leader has handled heartbeats or due work; these operators are now running. */
-  scheduled(operators: Iterable<Operator>, cluster: BasicCluster, node: number): void;
+  scheduled(operators: Iterable<RegionOperator>, cluster: BasicCluster, node: number): void;
 }

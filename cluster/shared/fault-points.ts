@@ -8,7 +8,7 @@
  */
 
 import { SECOND_US } from '../../base/time-units.ts';
-import type { ActivePoint, Process, Wait, World } from '../sim/index.ts';
+import type { ActivePoint, Process, SimWorld, Wait } from '../sim/index.ts';
 import type { Subject } from '../sim/points.ts';
 
 export interface FaultPoint {
@@ -159,7 +159,7 @@ export function isFaultPoint(name: string): name is FaultPointName {
 
 /** Passes a point. If it fires, the result provides its random choices and delays. */
 export function fire(
-  { points }: World,
+  { points }: SimWorld,
   name: FaultPointName,
   subject?: Subject,
 ): ActivePoint | undefined {
@@ -176,6 +176,6 @@ export function* stall(process: Process, name: FaultPointName): Wait<void> {
 }
 
 /** Passes a point, and returns whether it fires. */
-export function fires(world: World, name: FaultPointName, subject?: Subject): boolean {
+export function fires(world: SimWorld, name: FaultPointName, subject?: Subject): boolean {
   return fire(world, name, subject) !== undefined;
 }

@@ -3,7 +3,7 @@
  * only counts, so the trace does not change. A soak lists those that none of its seeds took: a
  * defect there could not have been found. A fault can wait for a path (`nemesis/sequences.ts`).
  */
-import type { World } from '../sim/index.ts';
+import type { SimWorld } from '../sim/index.ts';
 import type { Subject } from '../sim/points.ts';
 
 const MARKED_PATHS = {
@@ -109,6 +109,6 @@ export const RARE_PATH_NAMES = Object.keys(RARE_PATHS) as readonly RarePath[];
 export const MARKED_PATH_NAMES = Object.keys(MARKED_PATHS) as readonly RarePath[];
 
 /** Records that the code has taken a rare path. */
-export function reach({ points }: World, path: RarePath, subject?: Subject): void {
+export function reach({ points }: SimWorld, path: RarePath, subject?: Subject): void {
   points.count(path, subject);
 }

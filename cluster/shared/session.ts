@@ -111,7 +111,7 @@ export interface SessionSource {
 }
 
 /** A client that has opened a connection. */
-export interface Peer {
+export interface ConnectedClient {
   readonly user: string;
   /** Host and port. */
   readonly address: string;
@@ -120,7 +120,7 @@ export interface Peer {
 /** Sessions for the MySQL protocol. */
 export interface ProtocolSource extends SessionSource {
   /** @param peer as the server sees it; the simulated client machine by default */
-  connect(node?: number, peer?: Peer): Promise<ProtocolSession>;
+  connect(node?: number, peer?: ConnectedClient): Promise<ProtocolSession>;
 }
 
 /** One line of SHOW WARNINGS. */

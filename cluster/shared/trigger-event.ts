@@ -1,4 +1,4 @@
-import type { World } from '../sim/index.ts';
+import type { SimWorld } from '../sim/index.ts';
 import type { Subject } from '../sim/points.ts';
 import type { FaultPointName } from './fault-points.ts';
 import type { RarePath } from './rare-paths.ts';
@@ -32,6 +32,6 @@ export type TriggerEvent = TriggerStep | Suspension | RarePath | FaultPointName;
 export type TriggerListener = (event: TriggerEvent, node: number, subject?: Subject) => void;
 
 /** Marks the start of a wait or of a retry. It does not change the trace. */
-export function suspend({ points }: World, event: Suspension, subject?: Subject): void {
+export function suspend({ points }: SimWorld, event: Suspension, subject?: Subject): void {
   points.onEvent(event, subject);
 }

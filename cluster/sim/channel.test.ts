@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { Channel, type Process, type Wait, World } from './index.ts';
+import { Channel, type Process, SimWorld, type Wait } from './index.ts';
 
 /** A process, and the notes that its tasks record. */
 function setting(): { process: Process; notes: string[] } {
-  const world = new World('1', { minUs: 80, tailUs: 20 });
+  const world = new SimWorld('1', { minUs: 80, tailUs: 20 });
   return { process: world.start(1, 'a'), notes: [] };
 }
 

@@ -7,9 +7,9 @@ import {
   type LinkFault,
   type Process,
   type RpcError,
+  SimWorld,
   sleep,
   type Wait,
-  World,
 } from './index.ts';
 
 const LINK = { minUs: 100, tailUs: 0 };
@@ -17,7 +17,7 @@ const PATIENCE_US = 3600 * SECOND_US;
 
 /** A client (0), and a server (1) that responds at once and records all that it receives. */
 class Pair {
-  readonly world: World;
+  readonly world: SimWorld;
   readonly client: Process;
   server: Process;
   readonly messages: unknown[] = [];
@@ -26,7 +26,7 @@ class Pair {
   readonly answers: (unknown | RpcError)[] = [];
 
   constructor(seed = '1', link = LINK) {
-    this.world = new World(seed, link);
+    this.world = new SimWorld(seed, link);
     this.client = this.world.start(0, 'client');
     this.server = this.start();
   }

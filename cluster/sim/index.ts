@@ -61,4 +61,4 @@ export type { Tap } from './tap.ts';
 export { Gate, type Settled, settleAll, sleep, type Task, type Wait } from './task.ts';
 export { CHECKPOINT_EVENTS, type Checkpoint } from './trace.ts';
 export { withItem } from './with-item.ts';
-export { World } from './world.ts';
+export { SimWorld } from './world.ts';

@@ -1,15 +1,15 @@
 import { expect, test } from 'vitest';
-import { World } from './world.ts';
+import { SimWorld } from './world.ts';
 
 const HOUR_US = 3_600_000_000;
 
-function worldWith(percent: number, delayUs = 0): World {
-  const world = new World('1', { minUs: 80, tailUs: 20 });
+function worldWith(percent: number, delayUs = 0): SimWorld {
+  const world = new SimWorld('1', { minUs: 80, tailUs: 20 });
   world.points.impose('label', { point: 'p', percent, delayUs });
   return world;
 }
 
-function passes({ points }: World, name: string): boolean[] {
+function passes({ points }: SimWorld, name: string): boolean[] {
   return Array.from({ length: 1000 }, () => points.pass(name) !== undefined);
 }
 

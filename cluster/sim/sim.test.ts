@@ -5,16 +5,16 @@ import {
   isRpcError,
   type Process,
   Rng,
+  SimWorld,
   settleAll,
   sleep,
   type Wait,
-  World,
 } from './index.ts';
 
 const LINK = { minUs: 100, tailUs: 0 };
 
-function world(seed = '1'): World {
-  return new World(seed, LINK);
+function world(seed = '1'): SimWorld {
+  return new SimWorld(seed, LINK);
 }
 
 /** A server that responds after `us`, and counts the calls that it served. */

@@ -5,7 +5,7 @@ import type { Profile } from '../shared/profiles.ts';
 import { DdlLock } from './ddl/ddl-lock.ts';
 import { systemTable } from './information-schema/index.ts';
 import { RecordFiles, type RecordSink } from './memory/index.ts';
-import { LockTable } from './mysql/index.ts';
+import { RowLockTable } from './mysql/index.ts';
 import { type NodeParts, TidbNode, type TidbShared } from './node.ts';
 import { SchemaStore } from './schema/catalog.ts';
 import { Server } from './server.ts';
@@ -44,7 +44,7 @@ export function tidbShared(
     statistics: new Map(),
     instances: new Map(),
     lockWaits: new Map(),
-    rowLocks: profile.database === 'mysql' ? new LockTable() : undefined,
+    rowLocks: profile.database === 'mysql' ? new RowLockTable() : undefined,
   };
 }
 

@@ -9,7 +9,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { Choices } from '../../cases/choices.ts';
 import { GeneratedOnBoth } from '../../testing/sql/generated-on-both.ts';
 import { changeArbitrary } from '../../testing/sql/sql-change.ts';
-import { type Result, SqlOracle, verdictOn } from '../../testing/sql/sql-oracle.ts';
+import { type OracleResult, SqlOracle, verdictOn } from '../../testing/sql/sql-oracle.ts';
 import { queryArbitrary } from '../../testing/sql/sql-query.ts';
 import { TABLES, tablesArbitrary } from '../../testing/sql/sql-tables.ts';
 import { Rng } from '../sim/index.ts';
@@ -35,7 +35,7 @@ afterAll(async () => {
 
 /** Our result, whether MariaDB agreed, and whether there were any rows. */
 interface Comparison {
-  readonly ours: Result;
+  readonly ours: OracleResult;
   readonly same: boolean;
   readonly rows: boolean;
 }

@@ -1,7 +1,7 @@
 import type { MvccReader } from '../mvcc/engine.ts';
 import type { KeyError, PrewriteRequest, TxnStatus } from '../mvcc/request.ts';
 import { type RarePath, reach } from '../shared/rare-paths.ts';
-import type { World } from '../sim/index.ts';
+import type { SimWorld } from '../sim/index.ts';
 import type { Executed } from './commands.ts';
 import type { WriteRequestBody } from './request.ts';
 
@@ -25,7 +25,7 @@ const STATUS_PATHS: Readonly<Partial<Record<TxnStatus['action'], RarePath>>> = {
  * @param reader the state before the command
  */
 export function markCommand(
-  world: World,
+  world: SimWorld,
   region: number,
   body: WriteRequestBody,
   executed: Executed,

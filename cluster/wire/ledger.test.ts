@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
 import { describe, expect, test } from 'vitest';
 import { SECOND_US } from '../../base/time-units.ts';
-import type { Plan } from '../../nemesis/plan.ts';
+import type { FaultPlan } from '../../nemesis/plan.ts';
 import { runInMemory } from '../../testing/run-in-memory.ts';
 import { VirtualWire } from '../../testing/virtual-wire.ts';
 
@@ -14,7 +14,7 @@ const SETTINGS = {
   intervalUs: 20_000,
 } as const;
 /** A TiDB node dies with open connections, and a store with requests in flight. */
-const PLAN: Plan = {
+const PLAN: FaultPlan = {
   faults: [
     kill('tidb-0', 0.2 * SECOND_US, 0.45 * SECOND_US),
     kill('tikv-1', 0.55 * SECOND_US, 0.8 * SECOND_US),

@@ -54,8 +54,8 @@ async function checkPart(
   if (isConclusive(await checkerOf(options), options)) {
     return { ...invalid, notes: [...checked.notes, problem] };
   }
-  const doubt = `the missing operations may explain what follows; to decide: npx wavetank replay ${quoted(path)}`;
-  return { ...checked, verdict: 'unknown', problem, notes: [...checked.notes, doubt] };
+  const caveat = `the missing operations may explain what follows; to decide: npx wavetank replay ${quoted(path)}`;
+  return { ...checked, verdict: 'unknown', problem, notes: [...checked.notes, caveat] };
 }
 
 async function checkerOf(options: RunOptions): Promise<HistoryChecker> {

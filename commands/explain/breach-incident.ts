@@ -6,7 +6,7 @@ import { parseBytes } from '../../runner/target/evidence/log-entry.ts';
 import type { LoggedBreach } from './breach.ts';
 import type { EntryKind } from './entry-kind.ts';
 import type { Incident } from './incident.ts';
-import type { Limit } from './limit-error.ts';
+import type { ReachedLimit } from './limit-error.ts';
 import { closesConnection, runtimeErrorOf } from './logged-problems.ts';
 
 /** Describes a breach, without any figure or ending that the log does not have. */
@@ -55,7 +55,7 @@ function hasBug(breach: LoggedBreach): boolean {
   return breach.panics.length > 0 || bugOf(breach) !== undefined;
 }
 
-function limitOf({ selection, error, steps }: LoggedBreach): Limit {
+function limitOf({ selection, error, steps }: LoggedBreach): ReachedLimit {
   if (selection !== undefined) return 'server';
   return error?.limit ?? (steps.has('spill failed') ? 'spill' : 'quota');
 }
@@ -74,7 +74,7 @@ export function endingOf(breach: LoggedBreach): Ending {
   return failure === undefined ? 'answered' : 'failed';
 }
 
-const CAUSES: Readonly<Record<Limit, string>> = {
+const CAUSES: Readonly<Record<ReachedLimit, string>> = {
   quota: 'exceeded its memory quota',
   server: "was selected as the victim of the server's memory limit",
   'server quota': 'reached the limit server-memory-quota',
@@ -91,7 +91,7 @@ function causeOf(breach: LoggedBreach): string {
   const limit = limitOf(breach);
   if (limit === 'spill' && hasBug(breach)) return 'was spilling to disk';
   const tiflash = /(?:maximum|data computing) ?: (.*)/.exec(breach.error?.text ?? '')?.[1];
-  const sizes: Partial<Record<Limit, number | undefined>> = {
+  const sizes: Partial<Record<ReachedLimit, number | undefined>> = {
     quota: breach.quota,
     server: breach.serverLimit,
     tiflash: parseBytes(tiflash ?? ''),
@@ -217,7 +217,7 @@ function end(breach: LoggedBreach, ending: Ending): string {
   return `not in the log${signal}`;
 }
 
-const REMEDIES: Readonly<Partial<Record<Limit, string>>> = {
+const REMEDIES: Readonly<Partial<Record<ReachedLimit, string>>> = {
   analyze: 'a lower sample rate (ANALYZE … WITH 0.1 SAMPLERATE), or a higher quota',
   disk: 'a higher tmp-storage-quota, or a higher tidb_mem_quota_query so that it spills less',
   spill: 'check that tmp-storage-path exists, is writable and has free space',

@@ -5,7 +5,7 @@ import type { UnreadableFile } from '../shared/each-file.ts';
  * How a statement that exceeded a memory limit ended: with a result, with error 8175, as the victim
  * of the server limit, with a recovered panic (error 1105), or with a crash of the server.
  */
-export type Ending = 'answered' | 'cancelled' | 'killed' | 'panicked' | 'crashed';
+export type IncidentEnding = 'answered' | 'cancelled' | 'killed' | 'panicked' | 'crashed';
 
 /** One incident, as it is printed. */
 export interface Incident {
@@ -20,7 +20,7 @@ export interface Incident {
    * still running after it was stopped. `unknown`: the end is not in the log. `alarm` and
    * `restarted` are events of the server.
    */
-  readonly ending: Ending | 'failed' | 'hung' | 'unknown' | 'alarm' | 'restarted';
+  readonly ending: IncidentEnding | 'failed' | 'hung' | 'unknown' | 'alarm' | 'restarted';
   /** The worst of its `findings`; absent if it has none. */
   readonly signature?: string;
   /** One-line summary. */

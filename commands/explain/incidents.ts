@@ -14,7 +14,7 @@ import type {
 } from './incident.ts';
 import { LogReader, type LogSink } from './log-reader.ts';
 import { problemsOf } from './logged-problems.ts';
-import { type Findings, remember, ServerLog } from './server-log.ts';
+import { type LogListener, remember, ServerLogReader } from './server-log.ts';
 import { type SlowQuery, slowQueryIncident } from './slow-log.ts';
 
 /** Further incidents are only counted, in `untold` and in the table of statements. */
@@ -26,8 +26,8 @@ const LINE_CHARS = 500;
 const SAME_END_MS = 5000;
 
 /** Collects the incidents of all servers in the logs. */
-export class Incidents implements LogSink, Findings {
-  private readonly servers = new Map<string, ServerLog>();
+export class Incidents implements LogSink, LogListener {
+  private readonly servers = new Map<string, ServerLogReader>();
   private readonly incidents: { readonly ms: number; readonly incident: Incident }[] = [];
   private readonly statements = new Map<string, IncidentsOfStatement>();
   private readonly findings = new Map<string, LoggedFinding>();
@@ -45,7 +45,7 @@ export class Incidents implements LogSink, Findings {
     let server = this.servers.get(node);
     if (server === undefined || server.isOlder(entry)) {
       server?.end();
-      server = new ServerLog(node, this);
+      server = new ServerLogReader(node, this);
       this.servers.set(node, server);
     }
     if (!this.kinds.has(message)) remember(this.kinds, message, kindOfMessage(message));

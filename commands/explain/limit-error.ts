@@ -6,7 +6,7 @@ import {
 } from '../../runner/target/evidence/log-entry.ts';
 
 /** The limit that a statement reached. `spill`: its temporary file could not be used. */
-export type Limit =
+export type ReachedLimit =
   | 'quota'
   | 'server'
   | 'server quota'
@@ -18,7 +18,7 @@ export type Limit =
 
 /** An error that denies a statement memory or temporary disk space. */
 export interface LimitError {
-  readonly limit: Limit;
+  readonly limit: ReachedLimit;
   /** Whether it is known to be a session panic, and no clean cancellation. */
   readonly isPanic: boolean;
   /** Whether a MySQL driver formatted it, so that the log is a client's. */
@@ -34,7 +34,7 @@ const FILE_ERROR =
   /nosuchfile|nospaceleft|permissiondenied|toomanyopenfiles|read-onlyfile|diskquota|input\/output|filetoolarge|alreadyclosed|notadirectory/;
 
 /** Error texts without their spaces. The first match counts. */
-const ERRORS: readonly (readonly [text: RegExp, limit: Limit])[] = [
+const ERRORS: readonly (readonly [text: RegExp, limit: ReachedLimit])[] = [
   [SHORT_MESSAGE, 'quota'],
   [/OutOfGlobalMemoryLimit!/, 'server quota'],
   [/OutOfGlobalAnalyzeMemoryLimit!|analyzepanicduetomemoryquota/, 'analyze'],

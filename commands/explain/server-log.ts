@@ -27,7 +27,7 @@ const SHORTAGE_MS = 3_600_000;
 const MAX_REMEMBERED = 10_000;
 
 /** Receives what a server's log shows. */
-export interface Findings {
+export interface LogListener {
   breach(breach: LoggedBreach, node: string): void;
   event(ms: number, incident: () => Incident, problems?: readonly ContractProblem[]): void;
   /** An entry that mentions memory and has no known meaning. */
@@ -35,7 +35,7 @@ export interface Findings {
 }
 
 /** Follows the log of one server, and assigns its entries to statements by connection and time. */
-export class ServerLog {
+export class ServerLogReader {
   /** Statements that have not ended yet, by connection. */
   private readonly open = new Map<string, LoggedBreach>();
   private readonly endedMs = new Map<string, number>();
@@ -58,7 +58,7 @@ export class ServerLog {
 
   constructor(
     private readonly node: string,
-    private readonly findings: Findings,
+    private readonly findings: LogListener,
   ) {
     this.kills = new OomKills(node, (...event) => findings.event(...event));
     this.panics = new UnclaimedPanics((breach) => findings.breach(breach, node));

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { stringify } from 'yaml';
 import type { PlannedFault } from '../../nemesis/fault.ts';
-import type { Plan } from '../../nemesis/plan.ts';
+import type { FaultPlan } from '../../nemesis/plan.ts';
 import {
   CHAOS_API,
   type Experiment,
@@ -31,7 +31,7 @@ const KILL_US = 2_000_000;
  * of one parallel template: it waits for its start, is injected, and ends at its deadline. Also
  * returns the faults that Chaos Mesh does not support, with the reason.
  */
-export function toChaosMesh({ faults }: Plan, cluster: OperatedCluster) {
+export function toChaosMesh({ faults }: FaultPlan, cluster: OperatedCluster) {
   const unsupported = new Set<string>();
   const branches = mergeAdjacentKills(faults).flatMap((planned, index) => {
     const experiment = experimentFor(planned, cluster);

@@ -2,7 +2,7 @@ import type { ContractFinding } from '../../checker/contract/finding.ts';
 import { oneLine } from '../../reports/text/terminal.ts';
 import type { OutputFlags } from '../../runner/request/common-flags.ts';
 import { describeRepeated } from '../../runner/target/findings/measure-rates.ts';
-import { type Repeated, Repeater } from '../../runner/target/findings/repeater.ts';
+import { FindingRepeater, type Repeated } from '../../runner/target/findings/repeater.ts';
 import { type ConfirmFlags, confirmPressure } from '../shared/confirm.ts';
 import { LongWork } from '../shared/long-work.ts';
 import type { SavedFindings } from './saved-findings.ts';
@@ -17,7 +17,7 @@ interface Outcomes<T> {
 export async function eachFinding<T extends Repeated>(
   { findings, where }: SavedFindings,
   flags: OutputFlags & ConfirmFlags,
-  act: (repeater: Repeater, finding: ContractFinding, stop: AbortSignal) => Promise<T>,
+  act: (repeater: FindingRepeater, finding: ContractFinding, stop: AbortSignal) => Promise<T>,
 ): Promise<Outcomes<T>> {
   await confirmPressure(where.target, flags);
   const results: T[] = [];
@@ -26,7 +26,7 @@ export async function eachFinding<T extends Repeated>(
     done: results.length / findings.length,
   }));
   const { stop, say } = work;
-  return Repeater.using(where, { say, stopping: () => stop.aborted }, async (repeater) => {
+  return FindingRepeater.using(where, { say, stopping: () => stop.aborted }, async (repeater) => {
     for (const finding of findings) {
       if (stop.aborted) break;
       const result = await act(repeater, finding, stop);

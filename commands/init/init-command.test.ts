@@ -10,7 +10,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { packageRoot } from '../../reports/template.ts';
+import { packageRoot } from '../../package-root.ts';
 import { resolve } from '../../runner/request/resolve.ts';
 import { wavetankIn } from '../../testing/command-line.ts';
 import { readArguments } from '../flags/arguments.ts';

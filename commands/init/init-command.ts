@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { packageRoot } from '../../reports/template.ts';
+import { packageRoot } from '../../package-root.ts';
 import { DEFAULT_CONFIG } from '../../runner/request/resolve.ts';
 import { createFile } from '../../runner/store/create-file.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';

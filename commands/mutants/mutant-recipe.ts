@@ -2,7 +2,7 @@ import { SECOND_US } from '../../base/time-units.ts';
 import type { CaseName } from '../../cases/index.ts';
 import type { BugName } from '../../cluster/shared/bugs.ts';
 import type { PlannedFault } from '../../nemesis/fault.ts';
-import type { Plan } from '../../nemesis/plan.ts';
+import type { FaultPlan } from '../../nemesis/plan.ts';
 import { type RunOptions, resolveOptions } from '../../runner/settings/options.ts';
 import type { Settings } from '../../runner/settings/settings.ts';
 
@@ -55,7 +55,7 @@ export function optionsOf(recipe: MutantRecipe, seed: string, bugs: readonly str
 }
 
 /** The explicit plan of a recipe, if it has one. */
-export function planOf({ faults }: MutantRecipe): Plan | undefined {
+export function planOf({ faults }: MutantRecipe): FaultPlan | undefined {
   return faults === undefined ? undefined : { faults };
 }
 

@@ -2,7 +2,7 @@ import { counted } from '../../base/counted.ts';
 import { UsageError } from '../../base/usage-error.ts';
 import { kindNamed } from '../../cases/index.ts';
 import { printable } from '../../reports/text/printable.ts';
-import type { RunFlags } from '../../runner/request/common-flags.ts';
+import type { RunCommandFlags } from '../../runner/request/common-flags.ts';
 import { resolve } from '../../runner/request/resolve.ts';
 import { loadDefinitions } from '../../runner/run/load-definitions.ts';
 import { decidePlan } from '../../runner/settings/decide-plan.ts';
@@ -13,7 +13,7 @@ import { printResult, sayFor } from '../shared/output.ts';
 import { preflight } from './preflight.ts';
 import { tryCase } from './try-case.ts';
 
-export type PreflightFlags = RunFlags & { readonly nemesis?: string; readonly force?: true };
+export type PreflightFlags = RunCommandFlags & { readonly nemesis?: string; readonly force?: true };
 
 /** The result of `wavetank preflight --json`. */
 export interface PreflightResult {

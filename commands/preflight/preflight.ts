@@ -3,7 +3,7 @@ import { capabilitiesOf } from '../../cases/index.ts';
 import { ConnectionLost } from '../../cluster/shared/errors.ts';
 import type { Session } from '../../cluster/shared/session.ts';
 import type { PlannedFault } from '../../nemesis/fault.ts';
-import type { Plan } from '../../nemesis/plan.ts';
+import type { FaultPlan } from '../../nemesis/plan.ts';
 import type { Loaded } from '../../runner/run/load-definitions.ts';
 import { caseOnServer } from '../../runner/target/assemble-target.ts';
 import {
@@ -37,7 +37,7 @@ const RECOVERY_MS = 60_000;
 export interface PreflightRequest extends Loaded {
   readonly target: string;
   /** The plan of the run; absent: every kind of fault that the target supports is tried. */
-  readonly plan: Plan | undefined;
+  readonly plan: FaultPlan | undefined;
   /** Also injects faults whose undo command fails on a healthy server. */
   readonly force: boolean;
   say(text: string): void;
@@ -165,7 +165,10 @@ class Preflight {
   /**
    * Of a plan, one fault for each kind of fault and of node; preferably one with a known problem.
    */
-  private trialsOf({ faults }: Plan, inspected: readonly Diagnosis[]): readonly PlannedFault[] {
+  private trialsOf(
+    { faults }: FaultPlan,
+    inspected: readonly Diagnosis[],
+  ): readonly PlannedFault[] {
     if (this.request.plan === undefined) return faults;
     const trials = new Map<string, PlannedFault>();
     for (const fault of [...inspected.flatMap((each) => each.fault ?? []), ...faults]) {

@@ -12,7 +12,7 @@ const ADMISSION_LIMIT_MS = 5_000;
 const EFFECT_LIMIT_MS = 15_000;
 const RECOVERY_LIMIT_MS = 120_000;
 
-export interface Trial {
+export interface FaultTrial {
   readonly diagnosis: Diagnosis;
   /** Whether the servers are as they were before. */
   readonly isRestored: boolean;
@@ -23,7 +23,7 @@ export async function tryFault(
   servers: Servers,
   planned: PlannedFault,
   stopping: () => boolean,
-): Promise<Trial> {
+): Promise<FaultTrial> {
   const subject = subjectOf(planned);
   const armed = await inject(servers, planned);
   if (typeof armed === 'string') return { diagnosis: failed(subject, armed), isRestored: true };

@@ -2,7 +2,7 @@ import { bytes } from '../../reports/wording.ts';
 import { confirm, RISKS_OF_BREACHES } from '../shared/confirm.ts';
 import type { QueryFile } from './guard/query-file.ts';
 import type { QuotaFlags } from './quota-options.ts';
-import type { Target } from './target.ts';
+import type { SweepTarget } from './target.ts';
 
 const RISKS =
   'Use a staging server. The query will run many times and exceed its memory quota on purpose. ' +
@@ -12,13 +12,17 @@ const RISKS =
  * Names the servers and the risks, and asks. It comes before the first execution, because even
  * that may exceed its quota. Throws a `UsageError` unless the user agrees.
  */
-export async function confirmSweep(targets: readonly Target[], file: QueryFile, flags: QuotaFlags) {
+export async function confirmSweep(
+  targets: readonly SweepTarget[],
+  file: QueryFile,
+  flags: QuotaFlags,
+) {
   const lines = targets.map((target) => describe(target, file));
   const ignored = file.ignored.map((text) => `ignored: ${text}`);
   await confirm([`${file.name} will run on:`, ...lines, ...ignored, RISKS], flags);
 }
 
-function describe(target: Target, { setup }: QueryFile): string {
+function describe(target: SweepTarget, { setup }: QueryFile): string {
   const { name, version, database, address, quotaBytes, onlyLogs } = target;
   const quota = quotaBytes > 0 ? `quota ${bytes(quotaBytes)}` : 'no quota';
   const own = setup.length > 0 ? ", which is Wavetank's own and is dropped afterwards" : '';

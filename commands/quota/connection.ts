@@ -31,7 +31,7 @@ export interface Limits {
 }
 
 /** How a statement ended: by itself, with or without an error, or by Wavetank's KILL. */
-export type Outcome =
+export type QueryOutcome =
   | { readonly kind: 'response'; readonly error?: SqlError | ConnectionLost }
   | {
       readonly kind: 'timed out' | 'hung' | 'interrupted';
@@ -77,12 +77,12 @@ export class Connection {
   }
 
   /** Runs a statement. If it has to be killed, the connection is closed afterwards. */
-  async run(sql: string, limits: Limits, sink?: RowSink): Promise<Outcome> {
+  async run(sql: string, limits: Limits, sink?: RowSink): Promise<QueryOutcome> {
     const { timeoutMs, stop } = limits;
     if (stop.aborted) return { kind: 'interrupted', detail: 'no statement was running' };
     const response = this.session.stream(`/* ${this.tag} */ ${sql}`, sink).then(
-      (): Outcome => ({ kind: 'response' }),
-      (error: SqlError | ConnectionLost): Outcome => ({ kind: 'response', error }),
+      (): QueryOutcome => ({ kind: 'response' }),
+      (error: SqlError | ConnectionLost): QueryOutcome => ({ kind: 'response', error }),
     );
     const outcome = await untilBlocked(response, timeoutMs, limits);
     if (outcome !== undefined && !Array.isArray(outcome)) return outcome;
@@ -94,7 +94,7 @@ export class Connection {
     return this.onOwnInstance(`KILL TIDB ${this.id}`);
   }
 
-  private async kill(response: Promise<Outcome>, limits: Limits): Promise<Outcome> {
+  private async kill(response: Promise<QueryOutcome>, limits: Limits): Promise<QueryOutcome> {
     const { timeoutMs, killTimeoutMs, stop } = limits;
     const wasInterrupted = stop.aborted;
     const wasSent = await this.onOwnInstance(`KILL TIDB QUERY ${this.id}`);
@@ -157,10 +157,10 @@ export class Connection {
 
 /** Like `within`, but it ends early with the stacks of a statement that cannot go on. */
 async function untilBlocked(
-  response: Promise<Outcome>,
+  response: Promise<QueryOutcome>,
   ms: number,
   { stop, monitor }: Limits,
-): Promise<Outcome | string[] | undefined> {
+): Promise<QueryOutcome | string[] | undefined> {
   const untilMs = performance.now() + ms;
   while (!stop.aborted && performance.now() < untilMs) {
     const outcome = await within(

@@ -12,8 +12,8 @@ import { planOf } from '../../cases/memory/execute/scenario-runner.ts';
 import { failureText, ignoreFailure } from '../../cases/responses.ts';
 import { quotaEnding } from '../../checker/contract/errors.ts';
 import {
-  type Ending,
   type Execution,
+  type ExecutionEnding,
   type ExecutionRecord,
   endingByUsage,
   hasKillError,
@@ -29,7 +29,7 @@ import { ResultChecksum } from './observe/result-checksum.ts';
 import { runAll } from './setup.ts';
 import { definitionsFor } from './sweep-scenario.ts';
 import { type SweepSettings, timeLimitMs } from './sweep-settings.ts';
-import type { Target } from './target.ts';
+import type { SweepTarget } from './target.ts';
 
 const ERROR_CHARACTERS = 300;
 /** Workers may still log or spill when the client already has their error. */
@@ -55,7 +55,7 @@ export class QueryRunner {
   private reference: { readonly checksum: ResultChecksum; readonly ms: number } | undefined;
 
   private constructor(
-    private readonly target: Target,
+    private readonly target: SweepTarget,
     private readonly file: QueryFile,
     private readonly settings: SweepSettings,
     private readonly stop: AbortSignal,
@@ -64,7 +64,12 @@ export class QueryRunner {
     private readonly startTs: string,
   ) {}
 
-  static async open(target: Target, file: QueryFile, settings: SweepSettings, stop: AbortSignal) {
+  static async open(
+    target: SweepTarget,
+    file: QueryFile,
+    settings: SweepSettings,
+    stop: AbortSignal,
+  ) {
     const connection = await Connection.open(target.options);
     const { session } = connection;
     try {
@@ -228,7 +233,7 @@ export class QueryRunner {
   }
 }
 
-function endingOf(error: SqlError | ConnectionLost): Ending {
+function endingOf(error: SqlError | ConnectionLost): ExecutionEnding {
   if (error instanceof ConnectionLost) return 'disconnected';
   return quotaEnding(failureText(error), true) ?? 'failed';
 }

@@ -22,7 +22,7 @@ import { readQueryFile } from './read-query-file.ts';
 import { withSetup } from './setup.ts';
 import { Sweep, type SweepRequest } from './sweep.ts';
 import { type SweepSettings, sweepSettingsOf, timeLimitMs } from './sweep-settings.ts';
-import { inspectTarget, type Target, targetRequests } from './target.ts';
+import { inspectTarget, type SweepTarget, targetRequests } from './target.ts';
 
 /** `wavetank quota`: runs a query under falling memory quotas, and checks how it degrades. */
 export async function quotaCommand(name: string, flags: QuotaFlags): Promise<number> {
@@ -49,7 +49,7 @@ async function measure(file: QueryFile, settings: SweepSettings, flags: QuotaFla
   if (flags.tidbVersion !== undefined) {
     throw new UsageError('--tidb-version: only for the simulation, not with --target');
   }
-  const targets: Target[] = [];
+  const targets: SweepTarget[] = [];
   for (const request of targetRequests(
     flags,
     parseSettings({ ...flags, target: undefined }),
@@ -84,7 +84,7 @@ async function estimate(file: QueryFile, settings: SweepSettings, flags: QuotaFl
 
 /** One target after the other, so that only one statement runs at a time. */
 async function sweepAll(
-  targets: readonly Target[],
+  targets: readonly SweepTarget[],
   file: QueryFile,
   settings: SweepSettings,
   flags: QuotaFlags,

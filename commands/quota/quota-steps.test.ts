@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
-import type { Ending } from '../../checker/contract/execution.ts';
+import type { ExecutionEnding } from '../../checker/contract/execution.ts';
 import {
   nextBetween,
   nextHigher,
   nextLower,
+  type QuotaStep,
   quotaForRemedies,
   quotaWithoutSpill,
-  type Step,
   sufficientQuota,
 } from './quota-steps.ts';
 
@@ -14,7 +14,7 @@ const MIB = 2 ** 20;
 const DEFAULTS = { from: undefined, upTo: undefined, downTo: undefined };
 
 /** Two rounds of a query that needs 20 MiB. */
-function step(quotaMib: number, first: Ending, second = first): Step {
+function step(quotaMib: number, first: ExecutionEnding, second = first): QuotaStep {
   const execution = { quotaBytes: quotaMib * MIB, seconds: 1, memoryBytes: 20 * MIB, diskBytes: 0 };
   return [
     { ...execution, ending: first },

@@ -20,12 +20,12 @@ const PRECISION = 1 / 8;
 const PRECISION_WITHOUT_SPILL = 1 / 32;
 
 /** The executions under one quota. */
-export type Step = readonly [Execution, ...Execution[]];
+export type QuotaStep = readonly [Execution, ...Execution[]];
 
 type Bounds = Pick<SweepSettings, 'from' | 'upTo' | 'downTo'>;
 
 /** The next larger quota while none has been enough; undefined if it may not rise further. */
-export function nextHigher(steps: readonly Step[], { upTo = 0 }: Bounds): number | undefined {
+export function nextHigher(steps: readonly QuotaStep[], { upTo = 0 }: Bounds): number | undefined {
   const last = steps.at(-1);
   if (last === undefined || last.every(hasResult)) return undefined;
   const { quotaBytes } = last[0];
@@ -40,7 +40,7 @@ export function nextHigher(steps: readonly Step[], { upTo = 0 }: Bounds): number
  * @param steps the first step and those below it
  */
 export function nextLower(
-  steps: readonly Step[],
+  steps: readonly QuotaStep[],
   { from, downTo }: Bounds,
   onlyLogs: boolean,
 ): number | undefined {
@@ -65,7 +65,7 @@ export function nextLower(
  * The next quota of a binary search for two boundaries: where the query starts to fail, and where
  * it starts to spill. Halving can jump over all quotas between them. Undefined if both are known.
  */
-export function nextBetween(steps: readonly Step[]): number | undefined {
+export function nextBetween(steps: readonly QuotaStep[]): number | undefined {
   const hasSpill = steps.flat().some(({ ending }) => ending === 'spilled');
   const precision = hasSpill ? PRECISION : PRECISION_WITHOUT_SPILL;
   for (const passes of [hasResult, isRight, isPlain]) {
@@ -79,18 +79,18 @@ export function nextBetween(steps: readonly Step[]): number | undefined {
 }
 
 /** The smallest quota at and above which every execution had the right result. */
-export function sufficientQuota(steps: readonly Step[]): number | undefined {
+export function sufficientQuota(steps: readonly QuotaStep[]): number | undefined {
   return finite(boundaryOf(steps, isRight).above);
 }
 
 /** The smallest quota at and above which every execution is known to have completed in memory. */
-export function quotaWithoutSpill(steps: readonly Step[]): number | undefined {
+export function quotaWithoutSpill(steps: readonly QuotaStep[]): number | undefined {
   return finite(boundaryOf(steps, (one) => isPlain(one) && one.diskBytes !== undefined).above);
 }
 
 /** The largest quota at which a round did not pass (0 if none), and the next larger one. */
-function boundaryOf(steps: readonly Step[], passes: (execution: Execution) => boolean) {
-  const size = (step: Step): number => quotaOf(step) || Infinity;
+function boundaryOf(steps: readonly QuotaStep[], passes: (execution: Execution) => boolean) {
+  const size = (step: QuotaStep): number => quotaOf(step) || Infinity;
   const below = Math.max(0, ...steps.filter((step) => !step.every(passes)).map(size));
   const larger = steps.map(size).filter((quota) => quota > below);
   return { below, above: larger.length === 0 ? undefined : Math.min(...larger) };
@@ -114,7 +114,7 @@ export function isRight(execution: Execution & Aftermath): boolean {
  * They give no advice, but many defects are races that show only in a narrow range of quotas.
  */
 export function probingQuotas(
-  steps: readonly Step[],
+  steps: readonly QuotaStep[],
   { from = Infinity, downTo = MIN_QUOTA_BYTES }: Bounds,
 ): number[] {
   const need = steps.flat().find(hasResult)?.memoryBytes ?? 0;
@@ -133,13 +133,13 @@ function finite(quota: number | undefined): number | undefined {
 }
 
 /** The largest quota under which no execution completed: a success there is not chance. */
-export function quotaForRemedies(steps: readonly Step[]): number | undefined {
+export function quotaForRemedies(steps: readonly QuotaStep[]): number | undefined {
   const cancelled = steps.filter((step) =>
     step.every(({ ending }) => ending === 'cancelled' || ending === 'panicked'),
   );
   return cancelled.length === 0 ? undefined : Math.max(...cancelled.map(quotaOf));
 }
 
-function quotaOf([{ quotaBytes }]: Step): number {
+function quotaOf([{ quotaBytes }]: QuotaStep): number {
   return quotaBytes;
 }

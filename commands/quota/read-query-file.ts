@@ -1,7 +1,7 @@
 import { UsageError } from '../../base/usage-error.ts';
 import { decodeAtMost, encodingOf, readBytes } from '../../runner/settings/read-text.ts';
 import { QueryFile } from './guard/query-file.ts';
-import { lexemesOf, Refusal } from './guard/tokens.ts';
+import { lexemesOf, RefusedSql } from './guard/tokens.ts';
 
 /** The guards hold a token for each value of an INSERT. */
 const MAX_FILE_BYTES = 2 ** 20;
@@ -27,7 +27,7 @@ function assertOnlyCommentsDamaged(name: string, file: string): void {
   let offset = 0;
   for (const lexeme of lexemesOf(text)) {
     const at = PLAIN_COMMENT.test(lexeme) ? -1 : lexeme.indexOf('\ufffd');
-    if (at >= 0) throw new UsageError(new Refusal(offset + at, NOT_UTF8).locatedIn(name, text));
+    if (at >= 0) throw new UsageError(new RefusedSql(offset + at, NOT_UTF8).locatedIn(name, text));
     offset += lexeme.length;
   }
 }

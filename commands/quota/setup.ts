@@ -5,16 +5,16 @@ import { Interrupted } from '../../runner/simulation/interrupted.ts';
 import { withMarks } from '../../runner/target/table-marks.ts';
 import { TestDatabase } from '../../runner/target/test-database.ts';
 import { Connection, type Limits } from './connection.ts';
-import type { Statement } from './guard/query-file.ts';
-import type { Target } from './target.ts';
+import type { LocatedStatement } from './guard/query-file.ts';
+import type { SweepTarget } from './target.ts';
 
 /** The error of the simulation for SQL that it lacks. */
 const NOT_SIMULATED = /^1235 /;
 
 /** Runs the setup statements in Wavetank's own database, then `work`, and drops the tables. */
 export async function withSetup(
-  target: Target,
-  setup: readonly Statement[],
+  target: SweepTarget,
+  setup: readonly LocatedStatement[],
   limits: Limits,
   work: { run(): Promise<void>; readonly hasHung: boolean },
 ): Promise<void> {
@@ -46,9 +46,9 @@ export async function withSetup(
 
 /** Throws a `UsageError` for the first statement that does not succeed. */
 export async function runAll(
-  target: Target,
+  target: SweepTarget,
   connection: Connection,
-  statements: readonly Statement[],
+  statements: readonly LocatedStatement[],
   limits: Limits,
 ): Promise<void> {
   for (const statement of statements) {
@@ -61,7 +61,11 @@ export async function runAll(
 }
 
 /** A statement of the file that cannot run on a target, whatever its quota. */
-export function failureOf(target: Target, { place }: Statement, error: string): UsageError {
+export function failureOf(
+  target: SweepTarget,
+  { place }: LocatedStatement,
+  error: string,
+): UsageError {
   const isLacking = target.isSimulated === true && NOT_SIMULATED.test(error);
   const remedy = isLacking ? ': add --target=mysql://… to use a real TiDB' : '';
   return new UsageError(`${place}: failed on ${target.name}: ${error}${remedy}`);

@@ -17,12 +17,12 @@ import {
   nextHigher,
   nextLower,
   probingQuotas,
+  type QuotaStep,
   quotaForRemedies,
-  type Step,
 } from './quota-steps.ts';
 import { failureOf } from './setup.ts';
 import type { SweepSettings } from './sweep-settings.ts';
-import type { Target } from './target.ts';
+import type { SweepTarget } from './target.ts';
 
 /** Session variables that reduce the rows in flight, which cannot be spilled. */
 const REMEDIES: readonly Remedy[] = [
@@ -45,7 +45,10 @@ export interface SweepRequest {
   readonly settings: SweepSettings;
   readonly stop: AbortSignal;
   /** Called before each execution, and with its outcome afterwards. */
-  progress(target: Target, execution: Pick<Execution, 'quotaBytes' | 'remedy'> | Execution): void;
+  progress(
+    target: SweepTarget,
+    execution: Pick<Execution, 'quotaBytes' | 'remedy'> | Execution,
+  ): void;
 }
 
 /** Unwinds a sweep that must not send another statement. */
@@ -59,14 +62,14 @@ export class Sweep {
   private runner: QueryRunner | undefined = undefined;
   private lostSessions = 0;
   /** The quotas whose rounds all ran, without remedies. */
-  readonly steps: Step[] = [];
+  readonly steps: QuotaStep[] = [];
   readonly remedies: TargetSweep['remedies'][number][] = [];
   spillSwitchesOff: readonly string[] = [];
   readonly untriedRemedies: { setting: string; why: string }[] = [];
   abortReason: string | undefined = undefined;
 
   constructor(
-    readonly target: Target,
+    readonly target: SweepTarget,
     readonly request: SweepRequest,
   ) {}
 
@@ -133,7 +136,7 @@ export class Sweep {
     }
   }
 
-  private async step(quotaBytes: number, minRounds = 1): Promise<Step> {
+  private async step(quotaBytes: number, minRounds = 1): Promise<QuotaStep> {
     const step: [Execution, ...Execution[]] = [await this.execute(quotaBytes)];
     const rounds = Math.max(minRounds, this.request.settings.rounds);
     while (step.length < rounds) step.push(await this.execute(quotaBytes));

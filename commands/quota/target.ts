@@ -38,7 +38,7 @@ export interface TargetRequest {
 }
 
 /** A server that has passed the guards. Nothing has been changed on it yet. */
-export type Target = Awaited<ReturnType<typeof inspectTarget>>;
+export type SweepTarget = Awaited<ReturnType<typeof inspectTarget>>;
 
 /** The servers of `--target`, each with its log and folder. Throws a `UsageError`. */
 export function targetRequests(

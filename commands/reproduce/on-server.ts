@@ -8,7 +8,7 @@ import { SqlError } from '../../cluster/shared/errors.ts';
 import type { Session } from '../../cluster/shared/session.ts';
 import { openWorld } from '../../runner/target/open-world.ts';
 import type { RealWorld } from '../../runner/target/real-world.ts';
-import type { Ending, Incident } from '../explain/incident.ts';
+import type { Incident, IncidentEnding } from '../explain/incident.ts';
 import { incidentsIn } from '../explain/incidents.ts';
 
 /**
@@ -40,7 +40,7 @@ export interface ServerReproduction {
   readonly version: string;
   /** The first quota under which the statement failed, in bytes. */
   readonly quota: number;
-  readonly ending: Ending;
+  readonly ending: IncidentEnding;
   /** The client's error; empty if there was none. */
   readonly error: string;
   readonly sessionUsable: boolean;
@@ -132,7 +132,7 @@ async function verifyUnder(world: RealWorld, quota: number) {
   };
 }
 
-function endingOf(failure: Error | undefined): Ending {
+function endingOf(failure: Error | undefined): IncidentEnding {
   if (failure === undefined) return 'answered';
   if (!(failure instanceof SqlError)) return 'crashed';
   const ending = quotaEnding(failureText(failure), true);
@@ -142,6 +142,6 @@ function endingOf(failure: Error | undefined): Ending {
   );
 }
 
-function isKnown(version: string, ending: Ending): boolean {
+function isKnown(version: string, ending: IncidentEnding): boolean {
   return ending === (cancelsWithoutPanic(version) ? 'cancelled' : 'panicked');
 }

@@ -13,7 +13,7 @@ import { WorkerPool } from '../../runner/worker/worker-pool.ts';
 import type { WorkerProgram } from '../../runner/worker/worker-process.ts';
 import { ISSUE_LOG, type ScenarioColumn } from './issue-32624.ts';
 import { runsOf } from './memory-lines.ts';
-import type { Scenario } from './scenario.ts';
+import type { ReproductionScenario } from './scenario.ts';
 import { reportOf } from './write-reproduction.ts';
 
 /**
@@ -29,7 +29,7 @@ const GRACE_MS = 30_000;
 export interface ReproduceRequest {
   readonly issue: string;
   readonly seed: string;
-  readonly scenario: Scenario;
+  readonly scenario: ReproductionScenario;
   readonly jobs: number;
   readonly timeoutMs: number;
   /** Folder of all runs. */

@@ -6,7 +6,7 @@ import type { Settings } from '../../runner/settings/settings.ts';
 import { COLUMNS, ISSUE_RUN, QUICK, type ScenarioColumn } from './issue-32624.ts';
 
 /** The runs of a reproduction. */
-export interface Scenario {
+export interface ReproductionScenario {
   /** Shared by all columns. */
   readonly settings: Settings;
   readonly columns: readonly ScenarioColumn[];
@@ -15,12 +15,12 @@ export interface Scenario {
 }
 
 /** The issue's run, with nothing staged. `given` overrides its settings. */
-export function fullScenario(given: Settings): Scenario {
+export function fullScenario(given: Settings): ReproductionScenario {
   return { settings: { ...ISSUE_RUN, ...given }, columns: COLUMNS };
 }
 
 /** Starts with a table that is too large for the quota, instead of growing it for hours. */
-export function quickScenario(given: Settings): Scenario {
+export function quickScenario(given: Settings): ReproductionScenario {
   const { scaleDenominator = QUICK.scaleDenominator, runTimeUs = QUICK.runTimeUs } = given;
   const accounts = Math.round(QUICK.accountsFactor * LEDGER_PRESETS.oom(scaleDenominator).accounts);
   const full = fullScenario({ ...given, scaleDenominator, runTimeUs, accounts });

@@ -39,7 +39,7 @@ export interface ClockOptions {
  */
 export class LiveClock {
   private pending = 0;
-  private hurryFromUs = 0;
+  private fastForwardFromUs = 0;
   private stepUs = MIN_STEP_US;
   private wake: () => void = () => {};
   private stopped = false;
@@ -57,7 +57,7 @@ export class LiveClock {
     while (!this.stopped) {
       if (this.isFastForwarding) {
         await setImmediate();
-        const passedUs = this.cluster.nowUs() - this.hurryFromUs;
+        const passedUs = this.cluster.nowUs() - this.fastForwardFromUs;
         await this.advance(Math.max(MIN_STEP_US, Math.floor(passedUs * LATE_FRACTION)));
         behindUs = 0;
         wallMs = performance.now();
@@ -75,7 +75,7 @@ export class LiveClock {
   /** Fast-forwards until the promise settles, for at most `hurryUs`. */
   async during<T>(request: Promise<T>): Promise<T> {
     this.pending++;
-    this.hurryFromUs = this.cluster.nowUs();
+    this.fastForwardFromUs = this.cluster.nowUs();
     this.wake();
     try {
       return await request;
@@ -112,7 +112,7 @@ export class LiveClock {
   }
 
   private get isFastForwarding(): boolean {
-    return this.pending > 0 && this.cluster.nowUs() < this.hurryFromUs + this.options.hurryUs;
+    return this.pending > 0 && this.cluster.nowUs() < this.fastForwardFromUs + this.options.hurryUs;
   }
 
   /** Waits for one tick, or until a request arrives. */

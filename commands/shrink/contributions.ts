@@ -1,5 +1,10 @@
 import type { PlannedFault } from '../../nemesis/fault.ts';
-import type { Anomaly, Boundary, Contribution, Limit } from '../../reports/model/shrink-report.ts';
+import type {
+  Anomaly,
+  Boundary,
+  Contribution,
+  FailureThreshold,
+} from '../../reports/model/shrink-report.ts';
 import { anomalyName, findFailure } from '../../runner/run/anomaly.ts';
 import type { TrialAnswer } from '../../runner/run/trial.ts';
 import type { PlannedOptions } from '../../runner/shrink/failing-run.ts';
@@ -62,14 +67,14 @@ function describeResult(answer: TrialAnswer, anomaly: Anomaly): string {
 async function limitsOf(
   fault: PlannedFault,
   failsWith: (changed: PlannedFault) => Promise<boolean | undefined>,
-): Promise<Limit[]> {
+): Promise<FailureThreshold[]> {
   const { atUs, untilUs, parameters } = fault;
   const find = async (
     of: string,
     { holdsAt, breaksAt }: Boundary,
     unit: number,
     changed: (value: number) => PlannedFault,
-  ): Promise<Limit[]> => {
+  ): Promise<FailureThreshold[]> => {
     const failsAt = (value: number): Promise<boolean | undefined> => failsWith(changed(value));
     if (holdsAt === breaksAt || (await failsAt(holdsAt)) !== false) return [];
     const boundary = await boundaryBetween({ holdsAt, breaksAt }, unit, failsAt);

@@ -2,7 +2,7 @@ import { cached } from '../../base/cached.ts';
 import { SECOND_US } from '../../base/time-units.ts';
 import type { FaultRecord, PlannedFault } from '../fault.ts';
 import { isMild } from '../fault-kinds.ts';
-import type { Plan } from '../plan.ts';
+import type { FaultPlan } from '../plan.ts';
 import { pairOf } from '../sequences.ts';
 import { isAimed, REGION_LEADER } from '../trigger-events.ts';
 import type { ArmedFault, FaultSite } from './index.ts';
@@ -65,7 +65,7 @@ export class Injector {
    */
   constructor(
     private readonly site: FaultSite,
-    plan: Plan,
+    plan: FaultPlan,
     private readonly startUs: number,
     private readonly log: (event: string) => void = () => {},
   ) {
@@ -73,7 +73,7 @@ export class Injector {
   }
 
   /** Every fault that was planned, including those added since the start. */
-  get plan(): Plan {
+  get plan(): FaultPlan {
     return { faults: this.faults.map(({ planned }) => planned) };
   }
 

@@ -59,7 +59,7 @@ export interface Contribution {
   /** Result of the run without it: `valid`, another failure, or `not tried`. */
   readonly without: string;
   /** Thresholds of its parameters; parameters that make no difference are omitted. */
-  readonly limits: readonly Limit[];
+  readonly limits: readonly FailureThreshold[];
 }
 
 /** Two adjacent values: the run fails at one and passes at the other. */
@@ -69,7 +69,7 @@ export interface Boundary {
 }
 
 /** The threshold at which a parameter of a fault makes the run fail. */
-export interface Limit extends Boundary {
+export interface FailureThreshold extends Boundary {
   /** `length`, or a parameter of the fault. */
   readonly of: string;
 }

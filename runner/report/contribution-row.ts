@@ -1,4 +1,8 @@
-import type { Contribution, ContributionRow, Limit } from '../../reports/model/shrink-report.ts';
+import type {
+  Contribution,
+  ContributionRow,
+  FailureThreshold,
+} from '../../reports/model/shrink-report.ts';
 import { formatDuration } from '../settings/duration.ts';
 
 /** Formats a fault or seeded defect, the result of the run without it, and its thresholds. */
@@ -10,7 +14,7 @@ export function contributionRow({ part, without, limits }: Contribution): Contri
 }
 
 /** `243ms of offset, not at 242ms`. */
-function formatLimit({ of, breaksAt, holdsAt }: Limit): string {
+function formatLimit({ of, breaksAt, holdsAt }: FailureThreshold): string {
   const isTime = of === 'length' || of.endsWith('Us');
   const format = (value: number): string =>
     isTime ? `${value < 0 ? '-' : ''}${formatDuration(Math.abs(value))}` : String(value);

@@ -13,7 +13,7 @@ export interface OutputFlags {
 }
 
 /** Flags of `run` and `plan`: the unparsed settings, and a few others. */
-export type RunFlags = RawFlags &
+export type RunCommandFlags = RawFlags &
   RunLengthFlags &
   OutputFlags & {
     /** `false`: read no configuration file, not even the default one. */

@@ -19,7 +19,7 @@ import { findSource } from '../settings/project-path.ts';
 import { FILE_LIMITS, isThere, readText } from '../settings/read-text.ts';
 import { SETTINGS, type SettingName, type Settings, setAmong } from '../settings/settings.ts';
 import { isShrunkConfig } from '../store/shrunk-files.ts';
-import { DEFAULT_CASE, type RunFlags } from './common-flags.ts';
+import { DEFAULT_CASE, type RunCommandFlags } from './common-flags.ts';
 import { parseSettings, type RawFlags } from './parse-flags.ts';
 import { withLength } from './run-length-flags.ts';
 
@@ -34,7 +34,7 @@ export interface Resolved {
 /** Flags over file over defaults. Throws a `UsageError` for a request that cannot be met. */
 export async function resolve(
   caseName: string | undefined,
-  flags: RunFlags,
+  flags: RunCommandFlags,
   definition?: Given['definition'],
 ): Promise<Resolved> {
   const given = parseSettings(flags);

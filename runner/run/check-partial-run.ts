@@ -4,7 +4,7 @@ import { comparisonIn, failureIn } from '../../checker/contract/from-history.ts'
 import { RunContract } from '../../checker/contract/run-contract.ts';
 import type { Op } from '../../checker/history.ts';
 import { COMPLETE_CHECK } from '../../checker/run-checks.ts';
-import type { Plan } from '../../nemesis/plan.ts';
+import type { FaultPlan } from '../../nemesis/plan.ts';
 import type { RunReport } from '../../reports/model/run-report.ts';
 import { composeReport } from '../report/compose-report.ts';
 import { render, withExistingPage } from '../report/render.ts';
@@ -71,7 +71,12 @@ export async function checkPartialRun(folder: RunFolder): Promise<RunReport | un
  *
  * @param plan only of an open-ended run, which would have saved it at its end
  */
-function save(folder: RunFolder, report: RunReport, options: RunOptions, plan?: Plan): RunReport {
+function save(
+  folder: RunFolder,
+  report: RunReport,
+  options: RunOptions,
+  plan?: FaultPlan,
+): RunReport {
   try {
     folder.writeRecord({
       ...folder.readRecord(),

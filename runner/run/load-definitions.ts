@@ -11,7 +11,7 @@ import { type CaseKind, kindNamed, kindOfDefinition } from '../../cases/index.ts
 import { messageOf } from '../../checker/error-message.ts';
 import { findNemesis } from '../../nemesis/index.ts';
 import { type Nemesis, problemOfNemesis } from '../../nemesis/nemesis.ts';
-import type { Plan } from '../../nemesis/plan.ts';
+import type { FaultPlan } from '../../nemesis/plan.ts';
 import { planProblems } from '../../nemesis/plan-problems.ts';
 import { isOnKubernetes, parseClusterAddress } from '../settings/address.ts';
 import { isCodeFile, labelOf } from '../settings/case-name.ts';
@@ -86,8 +86,8 @@ export async function deploymentOf(
  * Generates and validates the plan of user-defined nemeses. A fault may overlap an identical one,
  * because that is harmless.
  */
-function planOf(options: RunOptions, nemeses: Nemesis[]): Plan {
-  let plan: Plan;
+function planOf(options: RunOptions, nemeses: Nemesis[]): FaultPlan {
+  let plan: FaultPlan;
   try {
     plan = decidePlan(options, nemeses);
   } catch (error) {

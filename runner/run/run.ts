@@ -44,7 +44,7 @@ const RETRACE_MS = 60_000;
 const SYMPTOM_FACTOR = 3;
 
 /** A run on Node: its options, its folder and its listeners. */
-export interface RunRequest extends RunControl {
+export interface NodeRunRequest extends RunControl {
   readonly options: RunOptions;
   /** A case and nemeses that a program defines, instead of names or files in the options. */
   readonly given?: Given;
@@ -82,7 +82,7 @@ export function drain(): Promise<void> {
  * is rendered. Throws a `StoreError` when the folder cannot be written, unless the run is invalid:
  * a violation counts even if it cannot be saved.
  */
-export async function run(request: RunRequest): Promise<RunReport> {
+export async function run(request: NodeRunRequest): Promise<RunReport> {
   const startedMs = performance.now();
   const loaded = await loadDefinitions(request.options, request.given);
   const record = newRecord(loaded.options);
@@ -105,7 +105,7 @@ interface Started {
   readonly startedMs: number;
 }
 
-async function runInFolder(request: RunRequest, started: Started): Promise<RunReport> {
+async function runInFolder(request: NodeRunRequest, started: Started): Promise<RunReport> {
   const { loaded, folder, marker, startedMs } = started;
   let { record } = started;
   const observer = new RunObserver(folder, request);
@@ -170,7 +170,7 @@ async function runInFolder(request: RunRequest, started: Started): Promise<RunRe
 async function explain(
   report: RunReport,
   loaded: Loaded,
-  request: RunRequest,
+  request: NodeRunRequest,
 ): Promise<RunReport | undefined> {
   const { target } = loaded.options;
   if (target === undefined) {
@@ -188,7 +188,7 @@ async function explain(
   );
 }
 
-function isInterrupted(request: RunRequest): boolean {
+function isInterrupted(request: NodeRunRequest): boolean {
   return request.stopping() || request.finishing?.() === 'interrupt';
 }
 
@@ -196,7 +196,7 @@ function isInterrupted(request: RunRequest): boolean {
 async function retraceFailure(
   report: RunReport,
   options: RunOptions,
-  request: RunRequest,
+  request: NodeRunRequest,
 ): ReturnType<typeof retrace> {
   const { progress, isBrief = false } = request;
   const stopping = (): boolean => isInterrupted(request);
@@ -222,7 +222,7 @@ async function retraceFailure(
 }
 
 /** Wraps the writes of a finished run. For an invalid run, the first error is only reported. */
-function tolerantWriter(verdict: VerdictKind, request: RunRequest) {
+function tolerantWriter(verdict: VerdictKind, request: NodeRunRequest) {
   let isReported = false;
   return async <T>(action: () => Promise<T> | T): Promise<T | undefined> => {
     try {

@@ -6,11 +6,11 @@ import type { Template } from '../../nemesis/fault.ts';
 import { findNemesis } from '../../nemesis/index.ts';
 import type { Nemesis } from '../../nemesis/nemesis.ts';
 import {
+  type FaultPlan,
   type FaultSource,
   inOrder,
   MAX_FAULTS,
   makePlan,
-  type Plan,
   PlanGenerator,
   type PlanRequest,
   PlanTooLarge,
@@ -25,7 +25,7 @@ import { isOpenEnded } from './run-length.ts';
  * Throws a `UsageError` if it would have too many faults. An open-ended run has no faults before
  * it starts: they come from {@link generatorOf}.
  */
-export function decidePlan(options: RunOptions, nemeses = builtInNemeses(options)): Plan {
+export function decidePlan(options: RunOptions, nemeses = builtInNemeses(options)): FaultPlan {
   if (options.plan !== undefined) return options.plan;
   if (isOpenEnded(options)) return { faults: [] };
   try {
@@ -48,13 +48,13 @@ export function generatorOf(options: RunOptions): FaultSource | undefined {
 }
 
 /** The faults of a run up to a time of its safety phase, including those that it generates. */
-export function planUntil(options: RunOptions, untilUs: number): Plan {
+export function planUntil(options: RunOptions, untilUs: number): FaultPlan {
   const generated = generatorOf(options)?.until(untilUs) ?? [];
   return { faults: [...decidePlan(options).faults, ...generated].sort(inOrder) };
 }
 
 /** The plan that the faults of a file give for a run. Identical faults count once. */
-export function planFrom(templates: readonly Template[], options: RunOptions): Plan {
+export function planFrom(templates: readonly Template[], options: RunOptions): FaultPlan {
   const chance = requestOf(options, []);
   const all = templates.flatMap((template) => expand(template, options.runTimeUs, chance));
   const distinct = new Map(all.map((fault) => [JSON.stringify(fault), fault]));

@@ -16,7 +16,7 @@ import { PROFILES, type ProfileName } from '../../cluster/shared/profiles.ts';
 import { MAX_REPLICAS } from '../../cluster/shared/replicas.ts';
 import { APPLICATION_NEMESES } from '../../nemesis/application.ts';
 import { ALL_NEMESES, findNemesis } from '../../nemesis/index.ts';
-import type { NemesisMode, Plan } from '../../nemesis/plan.ts';
+import type { FaultPlan, NemesisMode } from '../../nemesis/plan.ts';
 import { ANY_SIZE, instanceNames, type Topology, topologyOf } from '../../nemesis/targets.ts';
 import { isOnKubernetes, parseAddress, parseClusterAddress } from './address.ts';
 import { isCodeFile, isForeign } from './case-name.ts';
@@ -125,7 +125,7 @@ export interface RunOptions extends NamedEvidence {
   /** The processes of an application; absent for any other case. */
   readonly application?: Deployment;
   /** An explicit plan; absent: generated from the nemeses and the seed. */
-  readonly plan?: Plan;
+  readonly plan?: FaultPlan;
 }
 
 const NEMESIS_NAMES = ALL_NEMESES.map(({ name }) => name);

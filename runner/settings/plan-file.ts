@@ -4,7 +4,7 @@ import { UsageError } from '../../base/usage-error.ts';
 import { Rng } from '../../cluster/sim/rng.ts';
 import type { PlannedFault, Template, UncheckedFault } from '../../nemesis/fault.ts';
 import { isFaultName } from '../../nemesis/fault-kinds.ts';
-import { inOrder, MAX_FAULTS, type Plan } from '../../nemesis/plan.ts';
+import { type FaultPlan, inOrder, MAX_FAULTS } from '../../nemesis/plan.ts';
 import { type PlanProblem, planProblems } from '../../nemesis/plan-problems.ts';
 import { ANY_SIZE, type Topology } from '../../nemesis/targets.ts';
 import { expand, hasRandomNodes, timesOf } from '../../nemesis/templates.ts';
@@ -78,7 +78,7 @@ export function readPlan(
   topology: Topology,
   lengthUs: number,
   seed?: string,
-): Plan {
+): FaultPlan {
   return readPlanFile(file, text, topology, lengthUs, seed).plan;
 }
 
@@ -89,7 +89,7 @@ export function readPlanFile(
   topology: Topology,
   lengthUs: number,
   seed?: string,
-): { readonly plan: Plan; readonly templates: Template[] } {
+): { readonly plan: FaultPlan; readonly templates: Template[] } {
   refuseChaosMesh(file, text);
   // Parsing that many would take many seconds.
   const keys = text.replace(/#.*/g, '').match(/\bfault"?:/g) ?? [];

@@ -1,6 +1,6 @@
 import { stringify } from 'yaml';
 import type { Template } from '../../nemesis/fault.ts';
-import type { Plan } from '../../nemesis/plan.ts';
+import type { FaultPlan } from '../../nemesis/plan.ts';
 import { formatDuration } from './duration.ts';
 import type { RunOptions } from './options.ts';
 import { changedSettings } from './replay-command.ts';
@@ -14,7 +14,7 @@ const HEADING = `# The faults of one run. Times count from the start of the safe
 `;
 
 /** A plan as YAML that `readPlan` reads back to the same plan. */
-export function writePlan(plan: Plan): string {
+export function writePlan(plan: FaultPlan): string {
   const faults = [...plan.faults, ...(plan.repeated ?? [])].map((planned: Template) => {
     const { after, nemesis, fault, target } = planned;
     const [at, until] = [planned.atUs, planned.untilUs].map(formatDuration);

@@ -1,7 +1,7 @@
 import { SECOND_US } from '../../base/time-units.ts';
 import { runCheck } from '../../checker/check.ts';
 import type { CheckResult } from '../../checker/checker.ts';
-import { type BreachCounts, countByOutcome } from '../../checker/quota/breaches.ts';
+import { type BreachesByOutcome, countByOutcome } from '../../checker/quota/breaches.ts';
 import { COMPLETE_CHECK, STILL_GOING } from '../../checker/run-checks.ts';
 import type { Inspection } from '../../cluster/surface.ts';
 import type { RunChecker } from './run-checker.ts';
@@ -15,7 +15,7 @@ const POLL_US = SECOND_US;
 /** The findings of a run that is still going. Reading them changes no result and no trace. */
 export class LiveFindings {
   violations: readonly FirstViolation[] = [];
-  breaches: BreachCounts = countByOutcome([]);
+  breaches: BreachesByOutcome = countByOutcome([]);
   findings = 0;
   private polledEvents = 0;
   private polledUs = 0;

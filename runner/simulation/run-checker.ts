@@ -6,7 +6,7 @@ import { comparisonIn } from '../../checker/contract/from-history.ts';
 import { type ContractSummary, RunContract } from '../../checker/contract/run-contract.ts';
 import type { Op } from '../../checker/history.ts';
 import {
-  type BreachCounts,
+  type BreachesByOutcome,
   countByOutcome,
   type QuotaBreach,
 } from '../../checker/quota/breaches.ts';
@@ -119,7 +119,7 @@ export class RunChecker {
     return truth?.quota.breaches(truth.inspection.memory()) ?? contract?.breaches ?? [];
   }
 
-  breachCounts(): BreachCounts {
+  breachCounts(): BreachesByOutcome {
     const { truth } = this;
     return truth?.quota.counts(truth.inspection.memory()) ?? countByOutcome(this.breaches());
   }

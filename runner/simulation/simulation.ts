@@ -1,17 +1,17 @@
-import type { Case, SimulatedSql } from '../../cases/case.ts';
+import type { Case, SqlSupport } from '../../cases/case.ts';
 import type { CaseRandom } from '../../cases/case-definition.ts';
 import type { ServerAccess } from '../../cases/memory/server-access.ts';
 import type { CheckResult } from '../../checker/checker.ts';
 import type { ContractSummary } from '../../checker/contract/run-contract.ts';
 import type { Op, Origin } from '../../checker/history.ts';
-import type { BreachCounts, QuotaBreach } from '../../checker/quota/breaches.ts';
+import type { BreachesByOutcome, QuotaBreach } from '../../checker/quota/breaches.ts';
 import type { MemoryUsage } from '../../cluster/inspect/memory-record.ts';
 import type { Truth } from '../../cluster/inspect/truth.ts';
 import type { SessionSource } from '../../cluster/shared/session.ts';
 import type { Auditing, ClusterCounters, Inspection } from '../../cluster/surface.ts';
 import type { FaultRecord } from '../../nemesis/fault.ts';
 import type { FaultSite } from '../../nemesis/inject/index.ts';
-import type { FaultSource, Plan } from '../../nemesis/plan.ts';
+import type { FaultPlan, FaultSource } from '../../nemesis/plan.ts';
 import type {
   EarlyEnd,
   EarlyEndReason,
@@ -43,14 +43,14 @@ export interface SimulationInput {
   readonly version: string;
   /** The output of `tidb_version()` on a real server. */
   readonly build?: string | undefined;
-  readonly simulatedSql?: SimulatedSql;
+  readonly simulatedSql?: SqlSupport;
   readonly case: Case;
   /** Only for a case that searches for memory defects. */
   readonly server?: ServerAccess | undefined;
   readonly expectedFindings?: readonly string[] | undefined;
   /** Only of an application. */
   readonly embedding?: Embedding;
-  readonly plan: Plan;
+  readonly plan: FaultPlan;
   /** Adds faults to the plan as an open-ended run goes on. */
   readonly generator?: FaultSource | undefined;
   /** Length of the safety phase in µs. */
@@ -114,7 +114,7 @@ export interface RunState {
     readonly planned: number;
   };
   readonly events: number;
-  readonly breaches: BreachCounts;
+  readonly breaches: BreachesByOutcome;
   /** Signatures of the quota contract so far; absent where there are none. */
   readonly findings?: number;
   /** The first violation of each rule so far, in the order in which they were found. */
@@ -135,7 +135,7 @@ export interface SimulationResult {
   readonly phases: readonly Phase[];
   readonly nodes: readonly ReportedNode[];
   /** Complete, also if it was generated during the run. */
-  readonly plan: Plan;
+  readonly plan: FaultPlan;
   readonly faults: readonly FaultRecord[];
   readonly endedEarly?: EarlyEnd | undefined;
   /** Only on real servers: the simulated cluster has no unplanned outages. */

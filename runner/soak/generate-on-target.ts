@@ -1,5 +1,5 @@
 import { UsageError } from '../../base/usage-error.ts';
-import type { Plan } from '../../nemesis/plan.ts';
+import type { FaultPlan } from '../../nemesis/plan.ts';
 import type { Topology } from '../../nemesis/targets.ts';
 import { decidePlan } from '../settings/decide-plan.ts';
 import { type RunOptions, resolveOptions, settingsFor } from '../settings/options.ts';
@@ -47,13 +47,17 @@ export function possibleOn(
 }
 
 /** On Kubernetes only pod kills always work; other faults depend on Chaos Mesh. */
-function assertOnlyKills({ faults }: Plan): void {
+function assertOnlyKills({ faults }: FaultPlan): void {
   const other = faults.find(({ fault }) => fault !== 'kill');
   if (other !== undefined)
     throw new UsageError(`${other.fault} needs Chaos Mesh; only kills work without it`);
 }
 
-function isPossible(nemesis: string, topology: Topology, demand: (plan: Plan) => void): boolean {
+function isPossible(
+  nemesis: string,
+  topology: Topology,
+  demand: (plan: FaultPlan) => void,
+): boolean {
   try {
     const settings = { nemeses: [nemesis], pd: topology.nodes.length };
     const plan = decidePlan({ ...resolveOptions('ledger', settings, () => '1'), topology });

@@ -118,12 +118,12 @@ describe('a soak of all cases', () => {
 });
 
 test('in most runs of one case faults start and end while clients are active', () => {
-  const struck = SEEDS.slice(0, 200).filter((seed) => {
+  const withFaults = SEEDS.slice(0, 200).filter((seed) => {
     const options = optionsOfSeed(seed, LEDGER);
     const { faults } = decidePlan(options);
     return faults.some(({ untilUs }) => untilUs < options.runTimeUs - 5 * SECOND_US);
   });
-  expect(struck.length).toBeGreaterThan(140);
+  expect(withFaults.length).toBeGreaterThan(140);
 });
 
 test.each([

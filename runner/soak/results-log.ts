@@ -5,7 +5,7 @@ import type { Coverage } from '../../reports/model/coverage.ts';
 import type { Headline } from '../../reports/model/run-report.ts';
 import { AppendFile } from '../store/append-file.ts';
 import { StoreError } from '../store/store-error.ts';
-import { type Outcome, worseOutcome } from './soak-outcome.ts';
+import { type SoakOutcome, worseOutcome } from './soak-outcome.ts';
 
 /** Counts of the operations, faults and cluster events of a run. */
 export interface Reach {
@@ -24,7 +24,7 @@ export interface SeedResult {
   /** The seed as a decimal string. */
   readonly seed: string;
   /** How the run ended, such as `valid`, `invalid` or `hung`. */
-  readonly outcome: Outcome;
+  readonly outcome: SoakOutcome;
   /** Verdict on the database; `unknown` also for harness errors. */
   readonly verdict: VerdictKind;
   /** The check or harness component that failed; empty for a valid seed. */

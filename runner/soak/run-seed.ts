@@ -20,7 +20,7 @@ import { optionsOfSeed } from './generate-run.ts';
 import type { Reach, SeedResult } from './results-log.ts';
 import { coverageOfRun } from './soak-coverage.ts';
 import type { SoakPlan } from './soak-folder.ts';
-import { type Outcome, outcomeOfRun, verdictOfOutcome, worseOutcome } from './soak-outcome.ts';
+import { outcomeOfRun, type SoakOutcome, verdictOfOutcome, worseOutcome } from './soak-outcome.ts';
 import { combinedInRun, reachedByRun } from './soak-reachability.ts';
 import { signaturesOf } from './soak-signature.ts';
 
@@ -108,7 +108,7 @@ export function resultWithoutRun(
   seed: string,
   plan: SoakPlan,
   out: string,
-  outcome: Outcome,
+  outcome: SoakOutcome,
   cause: string,
 ): SeedEnd {
   const options = optionsOfSeed(seed, plan);

@@ -17,9 +17,9 @@ export const OUTCOMES = [
   'mismatch',
 ] as const;
 
-export type Outcome = (typeof OUTCOMES)[number];
+export type SoakOutcome = (typeof OUTCOMES)[number];
 
-const EXIT_CODES: Readonly<Record<Outcome, number>> = {
+const EXIT_CODES: Readonly<Record<SoakOutcome, number>> = {
   valid: EXIT.valid,
   unknown: EXIT.unknown,
   killed: EXIT.crashed,
@@ -32,24 +32,24 @@ const EXIT_CODES: Readonly<Record<Outcome, number>> = {
 };
 
 /** Outcomes that are failures of the database or of its simulation. */
-const FAILURES: ReadonlySet<Outcome> = new Set(['no-progress', 'invalid', 'mismatch']);
+const FAILURES: ReadonlySet<SoakOutcome> = new Set(['no-progress', 'invalid', 'mismatch']);
 
 /** The verdict on a seed: `unknown` if it is inconclusive for any reason. */
-export function verdictOfOutcome(outcome: Outcome): VerdictKind {
+export function verdictOfOutcome(outcome: SoakOutcome): VerdictKind {
   if (outcome === 'valid') return 'valid';
   return FAILURES.has(outcome) ? 'invalid' : 'unknown';
 }
 
-export function exitCodeOfOutcome(outcome: Outcome): number {
+export function exitCodeOfOutcome(outcome: SoakOutcome): number {
   return EXIT_CODES[outcome];
 }
 
-export function worseOutcome(a: Outcome, b: Outcome): Outcome {
+export function worseOutcome(a: SoakOutcome, b: SoakOutcome): SoakOutcome {
   return OUTCOMES.indexOf(a) >= OUTCOMES.indexOf(b) ? a : b;
 }
 
 /** The outcome of a finished run. */
-export function outcomeOfRun({ exitCode, verdict }: RunSummary): Outcome {
+export function outcomeOfRun({ exitCode, verdict }: RunSummary): SoakOutcome {
   if (exitCode === EXIT.crashed) return 'crashed';
   return exitCode === EXIT.noProgress ? 'no-progress' : verdict;
 }

@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { sampleResult, sampleSoakReport } from '../../testing/samples/sample-soak.ts';
-import { OUTCOMES, type Outcome } from './soak-outcome.ts';
+import { OUTCOMES, type SoakOutcome } from './soak-outcome.ts';
 
-function outcomesOf(...outcomes: Outcome[]) {
+function outcomesOf(...outcomes: SoakOutcome[]) {
   return outcomes.map((outcome, i) => sampleResult(String(i + 1), { outcome, check: 'x' }));
 }
 
@@ -72,7 +72,7 @@ describe('the report of a soak', () => {
     expect(sampleSoakReport([]).speedMedian).toBe(0);
   });
 
-  test.each<[Outcome[], string, number]>([
+  test.each<[SoakOutcome[], string, number]>([
     [['valid', 'valid'], 'valid', 0],
     [['valid', 'unknown'], 'unknown', 3],
     [['unknown', 'killed'], 'unknown', 5],
@@ -87,14 +87,14 @@ describe('the report of a soak', () => {
   });
 
   test('of a soak that was interrupted is unknown unless there is a failure', () => {
-    const stopped = (...outcomes: Outcome[]) =>
+    const stopped = (...outcomes: SoakOutcome[]) =>
       sampleSoakReport(outcomesOf(...outcomes), { ending: 'stopped' });
     expect(stopped('valid')).toMatchObject({ verdict: 'unknown', exitCode: 3 });
     expect(stopped('valid', 'invalid')).toMatchObject({ verdict: 'invalid', exitCode: 1 });
     expect(sampleSoakReport(outcomesOf('valid'), { ending: 'time' }).exitCode).toBe(0);
   });
 
-  test.each<[number, Outcome[], string, number]>([
+  test.each<[number, SoakOutcome[], string, number]>([
     [1, ['unknown'], 'valid', 0],
     [1, ['unknown', 'unknown'], 'unknown', 3],
     [0, ['unknown'], 'unknown', 3],
@@ -107,7 +107,7 @@ describe('the report of a soak', () => {
   ])(
     'with %i percent tolerated, 99 valid seeds and %j is %s',
     (percent, others, verdict, exitCode) => {
-      const results = outcomesOf(...new Array<Outcome>(99).fill('valid'), ...others);
+      const results = outcomesOf(...new Array<SoakOutcome>(99).fill('valid'), ...others);
       const report = sampleSoakReport(results, { maxUnknown: percent });
       expect(report).toMatchObject({ verdict, exitCode });
     },
@@ -131,7 +131,7 @@ describe('the report of a soak', () => {
       failures: 0,
       rateBelow: 1,
     });
-    const clean = sampleSoakReport(outcomesOf(...new Array<Outcome>(1000).fill('valid')));
+    const clean = sampleSoakReport(outcomesOf(...new Array<SoakOutcome>(1000).fill('valid')));
     expect(clean.bound).toEqual({ judged: 1000, failures: 0, rateBelow: 0.003 });
     expect(sampleSoakReport().bound).toEqual({ judged: 11, failures: 3 });
     expect(sampleSoakReport(outcomesOf('hung')).bound).toEqual({ judged: 0, failures: 0 });

@@ -22,7 +22,7 @@ import type { KnownSince } from './soak-history.ts';
 import {
   exitCodeOfOutcome,
   OUTCOMES,
-  type Outcome,
+  type SoakOutcome,
   verdictOfOutcome,
   worseOutcome,
 } from './soak-outcome.ts';
@@ -59,7 +59,7 @@ export interface SoakReport {
     readonly done: number;
     /** Finished seeds that `--for`, `--until-failure` or an interrupt cut short; absent if none. */
     readonly endedEarly?: number;
-    readonly outcomes: Readonly<Record<Outcome, number>>;
+    readonly outcomes: Readonly<Record<SoakOutcome, number>>;
   };
   /** Total virtual time of all seeds. */
   readonly simulatedSeconds: number;
@@ -116,7 +116,7 @@ export interface FailureGroup {
   /** The first soak of the store that had this failure; absent if no earlier one did. */
   readonly knownSince?: KnownSince;
   /** How these seeds ended, such as `invalid` or `hung`. */
-  readonly outcome: Outcome;
+  readonly outcome: SoakOutcome;
   /** Verdict on the database; `unknown` also for harness errors. */
   readonly verdict: VerdictKind;
   /** Number of seeds with this failure. */
@@ -226,7 +226,7 @@ function verdictOfSoak(
   { results, ending }: SoakEnd,
   tolerance: Tolerance | undefined,
 ): Pick<SoakReport, 'verdict' | 'exitCode'> {
-  const worst = results.reduce<Outcome>((w, { outcome }) => worseOutcome(w, outcome), 'valid');
+  const worst = results.reduce<SoakOutcome>((w, { outcome }) => worseOutcome(w, outcome), 'valid');
   const isTolerated = worst === 'unknown' && tolerance?.exceeded === false;
   if (worst !== 'valid' && !isTolerated) {
     return { verdict: verdictOfOutcome(worst), exitCode: exitCodeOfOutcome(worst) };
@@ -274,8 +274,11 @@ function askedSeeds({ end, seeds }: SoakReportInput): number {
   return all.size;
 }
 
-function countOutcomes(results: readonly SeedResult[]): Record<Outcome, number> {
-  const counts = Object.fromEntries(OUTCOMES.map((name) => [name, 0])) as Record<Outcome, number>;
+function countOutcomes(results: readonly SeedResult[]): Record<SoakOutcome, number> {
+  const counts = Object.fromEntries(OUTCOMES.map((name) => [name, 0])) as Record<
+    SoakOutcome,
+    number
+  >;
   for (const { outcome } of results) counts[outcome]++;
   return counts;
 }

@@ -10,7 +10,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { type Call, callsIn, type FakeRun, fakeWorker } from '../../testing/fake-worker.ts';
+import { callsIn, type FakeRun, fakeWorker, type WorkerCall } from '../../testing/fake-worker.ts';
 import { sampleSoakReport } from '../../testing/samples/sample-soak.ts';
 import { RunFolder } from '../store/run-folder.ts';
 import { optionsOfSeed } from './generate-run.ts';
@@ -62,7 +62,7 @@ function bySeed({ results }: SoakEnd): Record<string, SeedResult> {
   return Object.fromEntries(results.map((result) => [result.seed, result]));
 }
 
-function calls(): Call[] {
+function calls(): WorkerCall[] {
   return callsIn(out);
 }
 

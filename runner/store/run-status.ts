@@ -8,7 +8,7 @@ import { readFileSync } from 'node:fs';
 import { SECOND_US } from '../../base/time-units.ts';
 import type { VerdictKind } from '../../checker/checker.ts';
 import { STILL_GOING } from '../../checker/run-checks.ts';
-import type { Plan } from '../../nemesis/plan.ts';
+import type { FaultPlan } from '../../nemesis/plan.ts';
 import type { RunReport, RunSummary } from '../../reports/model/run-report.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { isOpenEnded } from '../settings/run-length.ts';
@@ -31,7 +31,7 @@ export interface RunStatus extends RunRecord {
   readonly verdict: VerdictKind;
   readonly cause: string;
   /** The faults of an open-ended run that has not written them to its plan file. */
-  readonly planSoFar?: Plan;
+  readonly planSoFar?: FaultPlan;
 }
 
 /** Throws a `UsageError` if the folder has no readable record. */

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join, resolve, sep } from 'node:path';
-import type { Plan } from '../../nemesis/plan.ts';
+import type { FaultPlan } from '../../nemesis/plan.ts';
 import type { ShrinkReport } from '../../reports/model/shrink-report.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { portable, portablePath } from '../settings/project-path.ts';
@@ -23,7 +23,10 @@ export function shrunkFolder(runDir: string): string {
 }
 
 /** Writes the plan and the configuration of a shrunk run. */
-export function writeShrunkRun(runDir: string, options: RunOptions & { plan: Plan }): ShrunkPaths {
+export function writeShrunkRun(
+  runDir: string,
+  options: RunOptions & { plan: FaultPlan },
+): ShrunkPaths {
   const folder = resolve(runDir, SHRUNK);
   const paths = shrunkPaths(runDir);
   StoreError.guard(folder, () => makeFolder(folder));

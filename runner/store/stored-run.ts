@@ -1,5 +1,5 @@
 import { SECOND_US } from '../../base/time-units.ts';
-import type { Plan } from '../../nemesis/plan.ts';
+import type { FaultPlan } from '../../nemesis/plan.ts';
 import { planUntil } from '../settings/decide-plan.ts';
 import { topologyFor } from '../settings/options.ts';
 import { FILE_LIMITS, readText } from '../settings/read-text.ts';
@@ -40,7 +40,7 @@ export async function readStoredRun(folder: RunFolder): Promise<StoredRun> {
 export async function savedPlan(
   folder: RunFolder,
   { options, planSoFar, summary }: RunStatus,
-): Promise<Plan> {
+): Promise<FaultPlan> {
   if (planSoFar !== undefined) return planSoFar;
   const reachedUs = (summary?.simulatedSeconds ?? 0) * SECOND_US;
   if (options.plan?.repeated !== undefined)

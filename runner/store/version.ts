@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { packageRoot } from '../../package-root.ts';
 import type { Versions } from '../../reports/model/run-report.ts';
-import { packageRoot } from '../../reports/template.ts';
 
 export function wavetankVersion(): string {
   const manifest: unknown = JSON.parse(readFileSync(join(packageRoot(), 'package.json'), 'utf8'));

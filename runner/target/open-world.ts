@@ -1,7 +1,7 @@
 import { UsageError } from '../../base/usage-error.ts';
 import { ConnectionLost } from '../../cluster/shared/errors.ts';
 import type { Session } from '../../cluster/shared/session.ts';
-import type { Plan } from '../../nemesis/plan.ts';
+import type { FaultPlan } from '../../nemesis/plan.ts';
 import { type Address, isOnKubernetes, type ServerAddress } from '../settings/address.ts';
 import type { NamedEvidence } from '../settings/options.ts';
 import { enforce } from './diagnosis.ts';
@@ -25,7 +25,7 @@ export interface WorldRequest {
   readonly target: string;
   readonly passwordFile: string | undefined;
   /** A plan that cannot be carried out there is refused before anything is changed. */
-  readonly plan?: Plan;
+  readonly plan?: FaultPlan;
   /** If given, TiDB servers are observed for the quota contract. */
   readonly evidence?: NamedEvidence;
   /** See `Intent`. */

@@ -1,7 +1,7 @@
 import type { CheckResult } from '../../checker/checker.ts';
 import type { PlannedFault } from '../../nemesis/fault.ts';
 import type { FaultSite } from '../../nemesis/inject/index.ts';
-import type { Plan } from '../../nemesis/plan.ts';
+import type { FaultPlan } from '../../nemesis/plan.ts';
 import type { Target } from '../../nemesis/targets.ts';
 import type { Address } from '../settings/address.ts';
 import type { World } from '../simulation/world.ts';
@@ -11,7 +11,7 @@ import type { MysqlSource } from './mysql-source.ts';
 
 /** The faults that the servers have to be ready for. */
 export interface Intent {
-  readonly plan: Plan;
+  readonly plan: FaultPlan;
   /** The plan is only a sample: faults of the same kinds may last longer, as in a soak. */
   readonly isSample?: boolean;
 }
@@ -45,7 +45,7 @@ export interface Servers {
   /** Checks what a run needs of them, without changing anything. */
   inspect?(intent: Intent): Promise<readonly Diagnosis[]>;
   /** Takes control of them for a plan. Throws a `UsageError` if that is not possible. */
-  prepare?(plan: Plan): Promise<void>;
+  prepare?(plan: FaultPlan): Promise<void>;
   /** The server at that position of the address, if Wavetank has started it. */
   own?(index: number): OwnServer;
   /** Starts a health probe for each node. */

@@ -1,5 +1,5 @@
 import type { PlannedFault } from '../../nemesis/fault.ts';
-import type { Plan } from '../../nemesis/plan.ts';
+import type { FaultPlan } from '../../nemesis/plan.ts';
 import type { Topology } from '../../nemesis/targets.ts';
 import { cannotInject, enforce } from './diagnosis.ts';
 import {
@@ -16,7 +16,7 @@ export interface TargetFile {
   readonly file: { readonly existing: ServersFile } | { readonly toStart: ClusterFile };
   readonly topology: Topology;
   /** Throws a `UsageError` for the first fault that cannot be injected into these servers. */
-  assertSupports(plan: Plan): void;
+  assertSupports(plan: FaultPlan): void;
 }
 
 /** Undefined for a target that is not a file. */
@@ -34,7 +34,7 @@ export function readTargetFile(target: string): TargetFile | undefined {
 }
 
 function asserting(problemOf: (fault: PlannedFault) => string | undefined) {
-  return ({ faults }: Plan): void => {
+  return ({ faults }: FaultPlan): void => {
     for (const fault of faults) {
       const problem = problemOf(fault);
       if (problem !== undefined) enforce([cannotInject(fault, problem)], () => {});

@@ -1,12 +1,12 @@
 import type { EarlyEndReason, RunSummary } from '../../reports/model/run-report.ts';
 import type { ReplayAnswer } from '../run/replay.ts';
-import type { RunRequest } from '../run/run.ts';
+import type { NodeRunRequest } from '../run/run.ts';
 import type { Branch, TrialAnswer } from '../run/trial.ts';
 import type { RunOptions } from '../settings/options.ts';
 import type { RunState } from '../simulation/simulation.ts';
 
 /** How much of its report a run writes. */
-export type Reporting = Pick<RunRequest, 'isBrief' | 'discardsValid'>;
+export type Reporting = Pick<NodeRunRequest, 'isBrief' | 'discardsValid'>;
 
 /** Task of a worker process. Plain JSON. */
 export type WorkerTask =

@@ -4,7 +4,15 @@
  * event loop. Each ban names the replacement.
  */
 import ts from 'typescript';
-import { isCode, isTest, nodes, type Offence, offenceAt, type Rule, type Source } from './rule.ts';
+import {
+  type Convention,
+  isCode,
+  isTest,
+  nodes,
+  type Offence,
+  offenceAt,
+  type RepositoryFile,
+} from './rule.ts';
 
 const GLOBALS: ReadonlyMap<string, string> = new Map([
   [
@@ -54,7 +62,7 @@ export function isCore(path: string): boolean {
 }
 
 /** The platform's clocks, timers, randomness, locale and inexact mathematics. */
-export const platformBan: Rule = {
+export const platformBan: Convention = {
   title: 'the core uses no clock, timer, randomness, locale or inexact function of the platform',
   applies: isCore,
   check(source) {
@@ -79,7 +87,7 @@ export const platformBan: Rule = {
 };
 
 /** Constructs whose order or rounding is implicit. */
-export const orderBan: Rule = {
+export const orderBan: Convention = {
   title: 'the core relies on no implicit ordering or rounding',
   applies: isCore,
   check(source) {
@@ -96,7 +104,7 @@ export const orderBan: Rule = {
  * Inside the cluster, a function that waits is a generator, because the platform schedules
  * promises. Only the sessions that cases use return promises.
  */
-export const promiseBan: Rule = {
+export const promiseBan: Convention = {
   title: 'no module of the cluster, nemesis or checker uses promises',
   applies: (path) =>
     isCore(path) &&
@@ -138,7 +146,7 @@ function isExactBase(base: ts.Expression): boolean {
 }
 
 /** Names that the file declares, and that therefore shadow a global. */
-function declaredNames(source: Source): Set<string> {
+function declaredNames(source: RepositoryFile): Set<string> {
   const names = new Set<string>();
   for (const node of nodes(source)) {
     if (!('name' in node) || !isDeclaration(node)) continue;

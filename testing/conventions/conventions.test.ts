@@ -4,14 +4,14 @@ import { describe, expect, test } from 'vitest';
 import { isCore, orderBan, platformBan, promiseBan } from './bans.ts';
 import { missingPaths, moduleOverviews } from './documentation.ts';
 import { lastingState, noNestedGenerator } from './lasting-state.ts';
-import { fileNames } from './names.ts';
+import { ambiguousTypeNames, fileNames } from './names.ts';
 import { everyTestRuns, nothingUnfinished } from './plain-code.ts';
 import { repositoryFiles } from './repository.ts';
-import { type Rule, readSource } from './rule.ts';
+import { type Convention, readSource } from './rule.ts';
 import { fileSize, functionSize, lineSize } from './size.ts';
 
 /** The lines of `text` that break the rule. */
-function lines(rule: Rule, text: string, path = 'cluster/tikv/planted.ts'): number[] {
+function lines(rule: Convention, text: string, path = 'cluster/tikv/planted.ts'): number[] {
   expect(rule.applies(path)).toBe(true);
   return rule.check(readSource(path, text)).map(({ line }) => line);
 }
@@ -205,4 +205,12 @@ test("the repository's files are listed, without installed or built ones", () =>
   expect(files).toContain('package.json');
   expect(files).toContain('cluster/sim/rng.ts');
   expect(files.filter((path) => /node_modules|dist\//.test(path))).toEqual([]);
+});
+
+test('a type name is ambiguous if two files export it, but not if one keeps it private', () => {
+  const files = [
+    readSource('a.ts', 'export interface Plan {} export type Row = 1;'),
+    readSource('b.ts', 'export class Plan {} type Row = 2;'),
+  ];
+  expect(ambiguousTypeNames(files)).toEqual({ Plan: ['a.ts', 'b.ts'] });
 });

@@ -1,8 +1,8 @@
 import ts from 'typescript';
-import type { Offence, Rule, Source } from './rule.ts';
+import type { Convention, Offence, RepositoryFile } from './rule.ts';
 
 /** A module's index opens with a comment that explains its design and what it leaves out. */
-export const moduleOverviews: Rule = {
+export const moduleOverviews: Convention = {
   title: 'the index of every module opens with an overview comment',
   applies: (path) => /^(cluster|cases|nemesis|checker)\/(.*\/)?index\.ts$/.test(path),
   check({ path, text, tree }) {
@@ -19,7 +19,7 @@ const GENERATED = new Set(['dist', 'store', 'node_modules']);
  * Finds paths in a document that do not exist. A path is a source file name, or a word with a slash
  * that begins with a top-level folder. It may be relative to the root or to any folder.
  */
-export function missingPaths(document: Source, files: readonly string[]): Offence[] {
+export function missingPaths(document: RepositoryFile, files: readonly string[]): Offence[] {
   const folders = new Set(files.flatMap(ancestors));
   const roots = new Set(files.map((file) => file.split('/')[0] ?? ''));
   const known = [...files, ...folders];

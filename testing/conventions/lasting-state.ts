@@ -1,6 +1,6 @@
 import ts from 'typescript';
 import { isCore } from './bans.ts';
-import { nodes, type Offence, offenceAt, type Rule, type Source } from './rule.ts';
+import { type Convention, nodes, type Offence, offenceAt, type RepositoryFile } from './rule.ts';
 
 /**
  * A process runs many seeds, and no run may see the state of another. These variables outlive a run
@@ -24,7 +24,7 @@ const CHANGES = /^(set\w*|add|delete|clear|push|pop|shift|unshift|splice|sort|re
  * No function may modify a module-level variable. A `WeakMap` is exempt, because its entries are
  * collected with the objects of the run.
  */
-export const lastingState: Rule = {
+export const lastingState: Convention = {
   title: 'nothing in the core outlives a run',
   applies: isCore,
   check(source) {
@@ -45,7 +45,7 @@ export const lastingState: Rule = {
  * V8 allocates a prototype and a hidden class in the old generation for each generator function.
  * One that is created per statement keeps that whole statement alive.
  */
-export const noNestedGenerator: Rule = {
+export const noNestedGenerator: Convention = {
   title: 'no generator of the cluster is declared inside a function',
   applies: (path) => isCore(path) && path.startsWith('cluster/'),
   check: (source) =>
@@ -56,7 +56,7 @@ export const noNestedGenerator: Rule = {
 };
 
 /** Module-level variables, except weak collections. */
-function lastingNames({ tree }: Source): Set<string> {
+function lastingNames({ tree }: RepositoryFile): Set<string> {
   const names = new Set<string>();
   for (const statement of tree.statements) {
     if (!ts.isVariableStatement(statement)) continue;
@@ -102,7 +102,7 @@ function isInFunction(node: ts.Node): boolean {
 }
 
 /** A static field that can be assigned to. */
-function staticFields(source: Source): Offence[] {
+function staticFields(source: RepositoryFile): Offence[] {
   return nodes(source).flatMap((node) => {
     if (!ts.isPropertyDeclaration(node)) return [];
     const kinds = node.modifiers?.map(({ kind }) => kind) ?? [];

@@ -1,10 +1,18 @@
 import ts from 'typescript';
-import { isCode, isTest, nodes, type Offence, offenceAt, type Rule, type Source } from './rule.ts';
+import {
+  type Convention,
+  isCode,
+  isTest,
+  nodes,
+  type Offence,
+  offenceAt,
+  type RepositoryFile,
+} from './rule.ts';
 
 const UNFINISHED = new RegExp(`\\b(${['TO' + 'DO', 'FIX' + 'ME', 'X' + 'XX'].join('|')})\\b`);
 
 /** Work that is left to do belongs in an issue. */
-export const nothingUnfinished: Rule = {
+export const nothingUnfinished: Convention = {
   title: 'no comment marks unfinished work',
   applies: isCode,
   check: (source) =>
@@ -14,7 +22,7 @@ export const nothingUnfinished: Rule = {
 };
 
 /** A skipped test checks nothing. The one exception is `testing/skipping-runner.ts`. */
-export const everyTestRuns: Rule = {
+export const everyTestRuns: Convention = {
   title: 'no test is focused or skipped',
   applies: isTest,
   check(source) {
@@ -49,7 +57,7 @@ function at({ path, line }: Comment, message: string): Offence {
  * The comments that match the pattern. Each is found through the token next to it. That walk is
  * slow, so it runs only on files in which the pattern occurs at all.
  */
-function comments(source: Source, pattern: RegExp): Comment[] {
+function comments(source: RepositoryFile, pattern: RegExp): Comment[] {
   const { tree, path } = source;
   if (!pattern.test(tree.text)) return [];
   const found = new Map<number, Comment>();

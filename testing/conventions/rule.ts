@@ -1,7 +1,7 @@
 import ts from 'typescript';
 
 /** A file of the repository, as rules see it. */
-export interface Source {
+export interface RepositoryFile {
   /** From the root of the repository, with `/`. */
   readonly path: string;
   readonly text: string;
@@ -18,17 +18,17 @@ export interface Offence {
 }
 
 /** A coding convention that a test enforces. */
-export interface Rule {
+export interface Convention {
   /** A sentence: the title of its test. */
   readonly title: string;
   /** Whether the rule applies to the file at this path. */
   applies(path: string): boolean;
   /** Every violation of the rule in the file. */
-  check(source: Source): Offence[];
+  check(source: RepositoryFile): Offence[];
 }
 
 /** Parses a file. */
-export function readSource(path: string, text: string): Source {
+export function readSource(path: string, text: string): RepositoryFile {
   const kind = path.endsWith('.tsx') ? ts.ScriptKind.TSX : ts.ScriptKind.TS;
   const content = isCode(path) ? text : '';
   return {
@@ -49,15 +49,15 @@ export function isTest(path: string): boolean {
 }
 
 /** The offence that `message` describes, at the line where `node` begins. */
-export function offenceAt(source: Source, node: ts.Node, message: string): Offence {
+export function offenceAt(source: RepositoryFile, node: ts.Node, message: string): Offence {
   const { line } = source.tree.getLineAndCharacterOfPosition(node.getStart(source.tree));
   return { path: source.path, line: line + 1, message };
 }
 
-const walked = new WeakMap<Source, readonly ts.Node[]>();
+const walked = new WeakMap<RepositoryFile, readonly ts.Node[]>();
 
 /** Every node of a file's syntax, parents first. */
-export function nodes(source: Source): readonly ts.Node[] {
+export function nodes(source: RepositoryFile): readonly ts.Node[] {
   const known = walked.get(source);
   if (known !== undefined) return known;
   const found: ts.Node[] = [];

@@ -1,12 +1,20 @@
 import ts from 'typescript';
-import { isCode, isTest, nodes, type Offence, offenceAt, type Rule, type Source } from './rule.ts';
+import {
+  type Convention,
+  isCode,
+  isTest,
+  nodes,
+  type Offence,
+  offenceAt,
+  type RepositoryFile,
+} from './rule.ts';
 
 const FUNCTION_LINES = 70;
 const FILE_LINES = 800;
 const LINE_COLUMNS = 100;
 
 /** A function fits on a screen. The callback of `describe` is a heading, not a function. */
-export const functionSize: Rule = {
+export const functionSize: Convention = {
   title: `no function is longer than ${FUNCTION_LINES} lines`,
   applies: isCode,
   check(source) {
@@ -25,7 +33,7 @@ export const functionSize: Rule = {
  * Finds files that have grown to hold several concepts. The limit is generous, so that one concept
  * need not be split. The opening comment is not counted.
  */
-export const fileSize: Rule = {
+export const fileSize: Convention = {
   title: `no file is longer than ${FILE_LINES} lines, except for its opening comment and for tests`,
   applies: (path) => isCode(path) && !isTest(path),
   check(source) {
@@ -41,7 +49,7 @@ export const fileSize: Rule = {
  * Two files fit side by side. Unbreakable text may exceed the limit: a URL, or a string or regular
  * expression that starts before it.
  */
-export const lineSize: Rule = {
+export const lineSize: Convention = {
   title: `no line is longer than ${LINE_COLUMNS} columns, unless it ends in a literal or a URL`,
   applies: (path) => isCode(path) || path.endsWith('.css'),
   check(source) {
@@ -60,7 +68,7 @@ export const lineSize: Rule = {
   },
 };
 
-function isInLiteral(source: Source, position: number): boolean {
+function isInLiteral(source: RepositoryFile, position: number): boolean {
   return nodes(source).some((node) => {
     const text = ts.isStringLiteral(node) || ts.isNoSubstitutionTemplateLiteral(node);
     if (!text && !ts.isTemplateExpression(node) && !ts.isRegularExpressionLiteral(node))
@@ -69,7 +77,7 @@ function isInLiteral(source: Source, position: number): boolean {
   });
 }
 
-function lineOf(source: Source, position: number): number {
+function lineOf(source: RepositoryFile, position: number): number {
   return source.tree.getLineAndCharacterOfPosition(position).line;
 }
 

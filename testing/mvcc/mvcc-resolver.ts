@@ -12,7 +12,7 @@ import { physicalMs } from '../../cluster/shared/timestamp.ts';
 import type { MvccWorld } from './mvcc-world.ts';
 
 /** Decision of a lock resolver: read past the lock, or try again. */
-export type Resolved = 'bypass' | 'retry';
+export type ResolverDecision = 'bypass' | 'retry';
 
 /**
  * Client-go's lock resolver, one request between two yields: checks the primary, then resolves the
@@ -22,7 +22,7 @@ export function* resolve(
   world: MvccWorld,
   lock: Lock,
   callerStartTs: number,
-): Generator<void, Resolved> {
+): Generator<void, ResolverDecision> {
   const currentTs = world.tso();
   let status = askPrimary(world, lock, { callerStartTs, currentTs, forceSyncCommit: false });
   yield;

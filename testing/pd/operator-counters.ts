@@ -1,4 +1,4 @@
-import type { Operator, OperatorStatus } from '../../cluster/pd/operators/operator.ts';
+import type { OperatorStatus, RegionOperator } from '../../cluster/pd/operators/operator.ts';
 
 /** How many operators of one description have reached each status. */
 export type OperatorTally = Readonly<Record<OperatorStatus, number>>;
@@ -18,7 +18,7 @@ const EMPTY: OperatorTally = {
 export class OperatorCounters {
   private readonly tallies = new Map<string, Record<OperatorStatus, number>>();
 
-  count({ description, status }: Operator): void {
+  count({ description, status }: RegionOperator): void {
     const tally = this.tallies.get(description) ?? { ...EMPTY };
     tally[status]++;
     this.tallies.set(description, tally);

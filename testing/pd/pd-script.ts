@@ -1,7 +1,7 @@
 import type { AdminRequest } from '../../cluster/pd/admin.ts';
 import type { Coordinator } from '../../cluster/pd/coordinator.ts';
 import type { RegionHeartbeatResponse } from '../../cluster/pd/heartbeat.ts';
-import type { Operator } from '../../cluster/pd/operators/operator.ts';
+import type { RegionOperator } from '../../cluster/pd/operators/operator.ts';
 import { type ScheduleConfig, scheduleConfig } from '../../cluster/pd/schedule-config.ts';
 import type { PeerInfo, PeerRole } from '../../cluster/tikv/request.ts';
 import {
@@ -203,7 +203,7 @@ export class PdScript implements CommandRunner {
     }
   }
 
-  private observe(operator: Operator, reason: string | undefined): void {
+  private observe(operator: RegionOperator, reason: string | undefined): void {
     if (operator.status === 'created' && !this.quiet) {
       const steps = operator.steps.map((step) => step.describe()).join(' → ');
       this.say(`region ${operator.region}: ${operator.description}: ${steps}`);
@@ -276,7 +276,7 @@ function decreeOf(kind: string, region: number, first: number, second: number): 
   }
 }
 
-function shownOperator(operator: Operator): string {
+function shownOperator(operator: RegionOperator): string {
   const { region, description, epoch, steps, step } = operator;
   const at = step === undefined ? steps.length : steps.indexOf(step) + 1;
   const doing = step === undefined ? 'done' : step.describe();

@@ -11,7 +11,7 @@ const MODEL_STEP_US = 50_000;
 const FIRST_ID = 1000;
 
 /** Observes PD's commands, and those that the model refuses. */
-export interface PdObserver {
+export interface PdCommandObserver {
   onResponse(store: number, response: RegionHeartbeatResponse): void;
   refused(region: ModelRegion): void;
 }
@@ -30,13 +30,13 @@ export class PdWorld {
   obeys = false;
   /** PD's last command to each region's leader. */
   readonly lastResponses = new Map<number, RegionHeartbeatResponse>();
-  private readonly observer: PdObserver;
+  private readonly observer: PdCommandObserver;
   private nextId = FIRST_ID;
   private nextStoreHeartbeatUs = STORE_HEARTBEAT_US;
 
   constructor(
     options: Omit<CoordinatorOptions, 'nowUs' | 'stream' | 'allocId'> & { readonly seed: string },
-    observer: PdObserver,
+    observer: PdCommandObserver,
   ) {
     this.observer = observer;
     this.pd = new Coordinator({

@@ -14,7 +14,7 @@ import {
 import { shownEntry } from './raft-show.ts';
 
 /** A state machine that remembers the applied values, in order. */
-export interface Machine {
+export interface RecordingStateMachine {
   readonly applied: number;
   readonly appliedTerm: number;
   readonly conf: ConfState;
@@ -36,15 +36,15 @@ export interface HostListener {
 export class RaftHost {
   readonly id: number;
   raft: Raft<string> | undefined;
-  machine: Machine;
+  machine: RecordingStateMachine;
   slow = false;
   private readonly config: RaftConfig;
   private readonly listener: HostListener;
   private hardState: HardState;
   private readonly log: RaftLog<string>;
-  private durable: Machine;
+  private durable: RecordingStateMachine;
   /** An older state of the machine, from which the log can still be applied again. */
-  private checkpoint: Machine;
+  private checkpoint: RecordingStateMachine;
   private writes: Ready<string>[] = [];
   private reads: { readonly context: number; readonly index: number }[] = [];
 
@@ -147,7 +147,7 @@ export class RaftHost {
   private write({ snapshot, entries, hardState }: Ready<string>): void {
     if (snapshot !== undefined) {
       this.log.reset(snapshot.meta.index, snapshot.meta.term);
-      this.durable = snapshot.data as Machine;
+      this.durable = snapshot.data as RecordingStateMachine;
       this.checkpoint = this.durable;
     }
     this.log.append(entries);
@@ -157,7 +157,7 @@ export class RaftHost {
   private install(snapshot: Snapshot, raft: Raft<string>): void {
     const { index } = snapshot.meta;
     this.listener.event(`${this.id} installs a snapshot of ${index}`);
-    this.machine = snapshot.data as Machine;
+    this.machine = snapshot.data as RecordingStateMachine;
     raft.appliedTo(index);
   }
 

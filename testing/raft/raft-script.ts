@@ -233,11 +233,11 @@ export class RaftScript implements CommandRunner {
   }
 
   private hibernate(args: Args): readonly string[] {
-    let asleep = false;
+    let isHibernating = false;
     this.now.act(peerId(args), (raft) => {
-      asleep = raft.hibernate();
+      isHibernating = raft.hibernate();
     });
-    return asleep ? [] : ['not at rest'];
+    return isHibernating ? [] : ['not at rest'];
   }
 
   private wake(args: Args): readonly string[] {

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestProject } from 'vitest/node';
-import { packageRoot } from '../../reports/template.ts';
+import { packageRoot } from '../../package-root.ts';
 import { packInto } from '../../tools/build/pack.ts';
 
 declare module 'vitest' {

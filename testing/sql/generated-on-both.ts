@@ -10,7 +10,7 @@ import { comparisonOf, differenceOf, serverRows } from '../../cases/generated-sq
 import { sessionSettings } from '../../cases/generated-sql/server.ts';
 import type { Step } from '../../cases/generated-sql/step.ts';
 import { Transcript } from '../../cases/generated-sql/transcript.ts';
-import { queryResultOf, type Result, type SqlOracle, sessionOver } from './sql-oracle.ts';
+import { type OracleResult, queryResultOf, type SqlOracle, sessionOver } from './sql-oracle.ts';
 
 const SERVER = {
   dialect: 'mysql',
@@ -24,7 +24,7 @@ export class GeneratedOnBoth {
   /** Statements by the outcome of their comparison: `same`, or an allowed difference. */
   readonly counts: Record<string, number> = {};
   /** The differences that are not allowed. */
-  readonly differences: { sql: string; ours: Result; theirs: Result }[] = [];
+  readonly differences: { sql: string; ours: OracleResult; theirs: OracleResult }[] = [];
   private rounds = 0;
 
   constructor(
@@ -54,7 +54,7 @@ export class GeneratedOnBoth {
   }
 
   /** Returns the simulation's response. */
-  private async onBoth(sql: string, step: Step): Promise<Result> {
+  private async onBoth(sql: string, step: Step): Promise<OracleResult> {
     const ours = await this.oracle.ours(sql);
     if (sql.startsWith('EXPLAIN')) return ours;
     const theirs = await this.oracle.theirs(sql);
@@ -65,7 +65,7 @@ export class GeneratedOnBoth {
   }
 }
 
-function agree(ours: Result, theirs: Result, step: Step): boolean {
+function agree(ours: OracleResult, theirs: OracleResult, step: Step): boolean {
   if (ours.kind === 'error') return theirs.kind === 'error' && ours.code === theirs.code;
   if (ours.kind === 'ok') return theirs.kind === 'ok' && ours.affectedRows === theirs.affectedRows;
   if (theirs.kind !== 'rows') return false;
@@ -75,7 +75,12 @@ function agree(ours: Result, theirs: Result, step: Step): boolean {
 }
 
 /** Why the responses may differ; undefined if they must not. */
-function allowance(ours: Result, theirs: Result, step: Step, sql: string): string | undefined {
+function allowance(
+  ours: OracleResult,
+  theirs: OracleResult,
+  step: Step,
+  sql: string,
+): string | undefined {
   if (step.kind === 'query') {
     const { isModelled, isLarge, variants } = step;
     const inVariant = variants.some((each) => each.check === 'partitions' && each.usesLibrary);

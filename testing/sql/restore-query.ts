@@ -3,7 +3,7 @@ import type {
   Expression,
   LockClause,
   OrderItem,
-  Query,
+  QueryExpression,
   RowLimit,
   Select,
   SelectItem,
@@ -22,7 +22,7 @@ import {
 export interface Restorer {
   /** One pair of parentheses around every operator. */
   readonly parenthesise: boolean;
-  readonly query: (query: Query) => string;
+  readonly query: (query: QueryExpression) => string;
 }
 
 /** A restorer with or without full parentheses. */
@@ -32,7 +32,7 @@ export function createRestorer(parenthesise: boolean): Restorer {
 }
 
 /** SELECT, or a set operation with its operands in parentheses. */
-export function restoreQuery(restorer: Restorer, query: Query): string {
+export function restoreQuery(restorer: Restorer, query: QueryExpression): string {
   const body =
     query.kind === 'select'
       ? restoreSelect(restorer, query)

@@ -3,7 +3,7 @@ import type { Stored } from '../../cluster/shared/key.ts';
 import type { ProfileName } from '../../cluster/shared/profiles.ts';
 import type { Chunk } from '../../cluster/tidb/chunk.ts';
 import { BIGINT, DOUBLE, decimalType, TEXT } from '../../cluster/tidb/schema/catalog-type.ts';
-import { chunkOf, Source } from './operator-world.ts';
+import { ChunkSourcePlan, chunkOf } from './operator-world.ts';
 
 /** Column types of the rows in spill tests: an integer and a string key, then values. */
 export const ROW_TYPES = [BIGINT, TEXT, decimalType(10, 2), decimalType(40, 3), DOUBLE] as const;
@@ -58,8 +58,8 @@ export function rowsOf({ seed, rows, keys }: SpillTrial, prefix = ''): Stored[][
 }
 
 /** Rows as an operator's input. */
-export function sourceOf(rows: readonly (readonly Stored[])[], chunkRows: number): Source {
-  return new Source(ROW_TYPES, rows.length, function* (): Iterable<Chunk> {
+export function sourceOf(rows: readonly (readonly Stored[])[], chunkRows: number): ChunkSourcePlan {
+  return new ChunkSourcePlan(ROW_TYPES, rows.length, function* (): Iterable<Chunk> {
     for (let at = 0; at < rows.length; at += chunkRows) {
       yield chunkOf(ROW_TYPES, rows.slice(at, at + chunkRows));
     }

@@ -12,7 +12,7 @@ import type {
   LiteralType,
   LiteralValue,
   OrderItem,
-  Query,
+  QueryExpression,
   Select,
   SelectItem,
   SetOperation,
@@ -94,7 +94,7 @@ const infix = fc.constantFrom<Binary['operator'][]>(
 
 interface Trees {
   readonly expression: Expression;
-  readonly query: Query;
+  readonly query: QueryExpression;
   readonly table: TableReference;
 }
 

@@ -2,14 +2,14 @@
  * Generates random INSERT, REPLACE, UPDATE and DELETE statements on the tables of `sql-tables.ts`.
  */
 import * as fc from 'fast-check';
-import { type Expressions, expressionsOver, searchable } from './sql-expression.ts';
+import { type ExpressionArbitraries, expressionsOver, searchable } from './sql-expression.ts';
 import {
-  type Columns,
+  type ColumnsInScope,
   columnsOf,
   combined,
   rowArbitrary,
   TABLES,
-  type TableName,
+  type TestTableName,
 } from './sql-tables.ts';
 
 type Texts = fc.Arbitrary<string>;
@@ -23,7 +23,7 @@ const id = fc.integer({ min: -2, max: 9 }).map(String);
 /**
  * A single assignment: with several, TiDB reads the old row, and MariaDB the earlier assignments.
  */
-function assignment(alias: string, over: Expressions): Texts {
+function assignment(alias: string, over: ExpressionArbitraries): Texts {
   const set = (name: string, value: Texts) => value.map((text) => `${alias}.${name} = ${text}`);
   return fc.oneof(
     { weight: 3, arbitrary: set('a', over.int) },
@@ -34,7 +34,7 @@ function assignment(alias: string, over: Expressions): Texts {
   );
 }
 
-function rowsFor(name: TableName): Texts {
+function rowsFor(name: TestTableName): Texts {
   const row = fc.tuple(id, rowArbitrary(name)).map(([key, values]) => `(${key}, ${values})`);
   return fc.array(row, { minLength: 1, maxLength: 3 }).map((rows) => rows.join(', '));
 }
@@ -83,7 +83,7 @@ function updates(): Texts {
     .tuple(ignore, table, assignment('x', over), conditionOver('x'), limit)
     .map(([how, name, set, on, some]) => `UPDATE ${how}${name} x SET ${set} WHERE ${on}${some}`);
   // A server may update a row from any of its matches, so use only `id`, on which they all agree.
-  const partner: Columns = { int: ['y.id'], decimal: [], text: [] };
+  const partner: ColumnsInScope = { int: ['y.id'], decimal: [], text: [] };
   const both = expressionsOver(combined(columnsOf('x'), partner), 1);
   const two = fc
     .tuple(table, table, assignment('x', both), conditionOver('y'))

@@ -1,9 +1,9 @@
 /** Generates random SQL expressions, typed just enough to be meaningful. */
 import * as fc from 'fast-check';
-import { type Columns, textLiterals } from './sql-tables.ts';
+import { type ColumnsInScope, textLiterals } from './sql-tables.ts';
 
 /** Generators of expressions over some columns, by type; `truth` generates conditions. */
-export interface Expressions {
+export interface ExpressionArbitraries {
   readonly int: fc.Arbitrary<string>;
   readonly decimal: fc.Arbitrary<string>;
   readonly text: fc.Arbitrary<string>;
@@ -35,7 +35,7 @@ const intLiterals = fc.oneof(
 const decimalLiterals = fc.constantFrom('1.5', '0.25', '2.00', '0.0', '10.125');
 
 /** Columns and literals. */
-function leaves(columns: Columns): Expressions {
+function leaves(columns: ColumnsInScope): ExpressionArbitraries {
   const int = leaf(columns.int, intLiterals);
   const decimal = leaf(columns.decimal, decimalLiterals);
   const text = leaf(columns.text, fc.constantFrom(...textLiterals));
@@ -59,7 +59,7 @@ function choices(value: Texts, truth: Texts): Texts[] {
   ];
 }
 
-function intsOver({ int, decimal, text, truth }: Expressions): Texts {
+function intsOver({ int, decimal, text, truth }: ExpressionArbitraries): Texts {
   return fc.oneof(
     { weight: 4, arbitrary: form('($ + $)', int, int) },
     { weight: 4, arbitrary: form('($ - $)', int, int) },
@@ -88,7 +88,7 @@ function intsOver({ int, decimal, text, truth }: Expressions): Texts {
   );
 }
 
-function decimalsOver({ int, decimal, truth }: Expressions): Texts {
+function decimalsOver({ int, decimal, truth }: ExpressionArbitraries): Texts {
   const number = fc.oneof(int, decimal);
   return fc.oneof(
     form('($ + $)', decimal, number),
@@ -107,7 +107,7 @@ function decimalsOver({ int, decimal, truth }: Expressions): Texts {
   );
 }
 
-function textsOver({ int, decimal, text, truth }: Expressions): Texts {
+function textsOver({ int, decimal, text, truth }: ExpressionArbitraries): Texts {
   return fc.oneof(
     form('CONCAT($, $)', text, fc.oneof(text, int, decimal)),
     form("CONCAT_WS(',', $, $)", text, int),
@@ -131,7 +131,7 @@ function textsOver({ int, decimal, text, truth }: Expressions): Texts {
 
 const PATTERNS = ["'a%'", "'%b'", "'_'", "'%'", "''", "'x\\\\%'", "'%_b%'", "'a_'", "'1%'", "'𝄞'"];
 
-function truthsOver({ int, decimal, text, truth }: Expressions): Texts {
+function truthsOver({ int, decimal, text, truth }: ExpressionArbitraries): Texts {
   const number = fc.oneof(int, decimal);
   const not = fc.constantFrom('', ' NOT');
   const is = fc.constantFrom('NULL', 'TRUE', 'FALSE', 'NOT NULL', 'NOT TRUE', 'NOT FALSE');
@@ -170,7 +170,11 @@ function either(simple: Texts, compound: Texts): Texts {
 }
 
 /** Expressions of at most `depth` levels. `extra` adds more conditions, such as subqueries. */
-export function expressionsOver(columns: Columns, depth: number, extra?: Texts): Expressions {
+export function expressionsOver(
+  columns: ColumnsInScope,
+  depth: number,
+  extra?: Texts,
+): ExpressionArbitraries {
   const simple = leaves(columns);
   let current = extra === undefined ? simple : { ...simple, truth: fc.oneof(simple.truth, extra) };
   for (let level = 0; level < depth; level++) {
@@ -186,7 +190,7 @@ export function expressionsOver(columns: Columns, depth: number, extra?: Texts):
 }
 
 /** Conditions that can use an index: a column compared with constants. */
-export function searchable({ int, decimal, text }: Columns): Texts {
+export function searchable({ int, decimal, text }: ColumnsInScope): Texts {
   const whole = fc.oneof(
     fc.integer({ min: -4, max: 6 }).map(String),
     fc.constantFrom('NULL', '-129', '2147483648', '9223372036854775807', '18446744073709551615'),
@@ -216,7 +220,7 @@ export function searchable({ int, decimal, text }: Columns): Texts {
 }
 
 /** An expression of any type. */
-export function anyOf({ int, decimal, text, truth }: Expressions): Texts {
+export function anyOf({ int, decimal, text, truth }: ExpressionArbitraries): Texts {
   return fc.oneof(
     { weight: 3, arbitrary: int },
     { weight: 2, arbitrary: decimal },

@@ -27,7 +27,7 @@ import { type MariaDb, startMariaDb } from '../servers/mariadb.ts';
 import { datumText, SimulatedSql } from './simulated-sql.ts';
 
 /** The result of a statement. */
-export type Result =
+export type OracleResult =
   | { readonly kind: 'rows'; readonly rows: readonly (readonly string[])[] }
   | { readonly kind: 'ok'; readonly affectedRows: number }
   | { readonly kind: 'error'; readonly code: number; readonly message: string };
@@ -80,12 +80,12 @@ export class SqlOracle {
   }
 
   /** The cluster's result. */
-  ours(sql: string): Promise<Result> {
+  ours(sql: string): Promise<OracleResult> {
     return this.answer(this.session, sql);
   }
 
   /** The cluster's result with a tiny memory quota. */
-  oursOnDisk(sql: string): Promise<Result> {
+  oursOnDisk(sql: string): Promise<OracleResult> {
     return this.answer(this.spillingSession, sql);
   }
 
@@ -95,7 +95,7 @@ export class SqlOracle {
     return spill + agg;
   }
 
-  private async answer(session: Session | undefined, sql: string): Promise<Result> {
+  private async answer(session: Session | undefined, sql: string): Promise<OracleResult> {
     try {
       if (session === undefined) throw new Error('not started');
       return resultOf(await this.cluster.execute(session, sql));
@@ -106,17 +106,17 @@ export class SqlOracle {
   }
 
   /** MariaDB's result. */
-  async theirs(sql: string): Promise<Result> {
+  async theirs(sql: string): Promise<OracleResult> {
     return queryMariaDb(this.server.connection, sql);
   }
 }
 
-function resultOf({ columns, rows, affectedRows }: QueryResult): Result {
+function resultOf({ columns, rows, affectedRows }: QueryResult): OracleResult {
   if (columns.length === 0) return { kind: 'ok', affectedRows };
   return { kind: 'rows', rows: rows.map((row) => row.map(datumText)) };
 }
 
-async function queryMariaDb(connection: Connection, sql: string): Promise<Result> {
+async function queryMariaDb(connection: Connection, sql: string): Promise<OracleResult> {
   try {
     const [result] = await connection.query({
       sql,
@@ -135,12 +135,12 @@ async function queryMariaDb(connection: Connection, sql: string): Promise<Result
 }
 
 /** One side of an oracle as the session of a case. */
-export function sessionOver(answer: (sql: string) => Promise<Result>): Session {
+export function sessionOver(answer: (sql: string) => Promise<OracleResult>): Session {
   return { id: 0, execute: async (sql) => queryResultOf(await answer(sql)), close: () => {} };
 }
 
 /** Throws the error of a statement that failed. Decimals lose their trailing zeros. */
-export function queryResultOf(result: Result): QueryResult {
+export function queryResultOf(result: OracleResult): QueryResult {
   if (result.kind === 'error') throw new SqlError(result.code, result.message);
   const none = { columns: [], rows: [], affectedRows: 0, lastInsertId: 0, warnings: 0 };
   if (result.kind === 'ok') return { ...none, affectedRows: result.affectedRows };
@@ -149,10 +149,14 @@ export function queryResultOf(result: Result): QueryResult {
 }
 
 /** Outcome of a comparison; `excused` means a known, allowed difference (see `excuse`). */
-export type Verdict = 'same' | 'excused' | 'different';
+export type OracleVerdict = 'same' | 'excused' | 'different';
 
 /** Compares two results. Row order counts only if the statement determines it. */
-export function verdictOn(ours: Result, theirs: Result, ordered: boolean): Verdict {
+export function verdictOn(
+  ours: OracleResult,
+  theirs: OracleResult,
+  ordered: boolean,
+): OracleVerdict {
   const same = canonical(ours, ordered) === canonical(theirs, ordered);
   return same ? 'same' : excuse(ours, theirs) === undefined ? 'different' : 'excused';
 }
@@ -175,7 +179,7 @@ const NOT_GROUPED = 1055;
  * - IFNULL, COALESCE, IF and CASE that choose between an integer and a decimal: TiDB returns the
  *   integer unchanged, `2`, and MariaDB a decimal, `2.0000`.
  */
-function excuse(ours: Result, theirs: Result): string | undefined {
+function excuse(ours: OracleResult, theirs: OracleResult): string | undefined {
   const codes = [ours, theirs].map((answer) => (answer.kind === 'error' ? answer.code : undefined));
   if (codes.includes(OVERFLOW) || codes.includes(NOT_A_NUMBER)) return 'order of evaluation';
   if (codes[1] === NOT_GROUPED) return 'unrecognized GROUP BY expression';
@@ -185,7 +189,7 @@ function excuse(ours: Result, theirs: Result): string | undefined {
 }
 
 /** The canonical form of a result, on which both servers must agree. */
-function canonical(answer: Result, ordered: boolean, cell = plainCell): string {
+function canonical(answer: OracleResult, ordered: boolean, cell = plainCell): string {
   if (answer.kind === 'error') return `error ${answer.code}`;
   if (answer.kind === 'ok') return `affected ${answer.affectedRows}`;
   const rows = answer.rows.map((row) => row.map(cell).join(' | '));

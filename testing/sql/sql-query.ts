@@ -1,7 +1,12 @@
 /** Generates random queries over the tables of `sql-tables.ts`. */
 import * as fc from 'fast-check';
-import { anyOf, type Expressions, expressionsOver, searchable } from './sql-expression.ts';
-import { type Columns, columnsOf, combined, TABLES } from './sql-tables.ts';
+import {
+  anyOf,
+  type ExpressionArbitraries,
+  expressionsOver,
+  searchable,
+} from './sql-expression.ts';
+import { type ColumnsInScope, columnsOf, combined, TABLES } from './sql-tables.ts';
 import { windowCall } from './sql-window.ts';
 
 type Texts = fc.Arbitrary<string>;
@@ -14,7 +19,7 @@ export interface GeneratedQuery {
 
 interface Source {
   readonly from: string;
-  readonly columns: Columns;
+  readonly columns: ColumnsInScope;
   /** Columns that together identify a row, if there are any. */
   readonly unique?: readonly string[];
 }
@@ -28,7 +33,7 @@ function pick(columns: readonly string[]): Texts {
 }
 
 /** Subquery conditions, which may be correlated with `outer`. */
-function subqueryTruths(outer: Columns): Texts {
+function subqueryTruths(outer: ColumnsInScope): Texts {
   const inner = columnsOf('z');
   const both = expressionsOver(combined(inner, outer), 1);
   const own = expressionsOver(inner, 1);
@@ -57,7 +62,7 @@ function subqueryTruths(outer: Columns): Texts {
 }
 
 /** Expressions over a source, with subqueries among the conditions. */
-function expressionsOf(columns: Columns, depth: number): Expressions {
+function expressionsOf(columns: ColumnsInScope, depth: number): ExpressionArbitraries {
   return expressionsOver(columns, depth, subqueryTruths(columns));
 }
 
@@ -93,9 +98,9 @@ function sources(): fc.Arbitrary<Source> {
 }
 
 /** A hash join's condition: an equality, sometimes with an additional predicate. */
-function joinCondition(left: Columns, right: Columns): Texts {
+function joinCondition(left: ColumnsInScope, right: ColumnsInScope): Texts {
   const kinds = fc.constantFrom('int', 'decimal', 'text', 'int', 'text') as fc.Arbitrary<
-    keyof Columns
+    keyof ColumnsInScope
   >;
   const equal = kinds.chain((kind) =>
     fc.tuple(pick(left[kind]), pick(right[kind])).map(([a, b]) => `${a} = ${b}`),
@@ -107,7 +112,7 @@ function joinCondition(left: Columns, right: Columns): Texts {
   );
 }
 
-const DERIVED_COLUMNS: Columns = { int: ['q.k', 'q.n'], decimal: ['q.e'], text: ['q.t'] };
+const DERIVED_COLUMNS: ColumnsInScope = { int: ['q.k', 'q.n'], decimal: ['q.e'], text: ['q.t'] };
 
 function derivedText(): Texts {
   const inner = expressionsOver(columnsOf('v'), 1);
@@ -216,7 +221,7 @@ const hint = fc
   )
   .map((text) => (text === '' ? '' : `/*+ ${text} */ `));
 
-function whereOf(truth: Texts, columns: Columns): Texts {
+function whereOf(truth: Texts, columns: ColumnsInScope): Texts {
   const condition = fc.oneof(truth, searchable(columns));
   const conditions = fc.array(condition, { minLength: 1, maxLength: 2 });
   const where = conditions.map((all) => ` WHERE ${all.join(' AND ')}`);
@@ -262,7 +267,7 @@ function windowSelect({ from, columns, unique = [] }: Source): fc.Arbitrary<Gene
   );
 }
 
-function aggregates({ int, decimal, text }: Expressions): Texts {
+function aggregates({ int, decimal, text }: ExpressionArbitraries): Texts {
   const of = (template: string, arg: Texts): Texts =>
     arg.map((value) => template.replace('$', () => value));
   return fc.oneof(
@@ -304,7 +309,7 @@ function groupedSelect({ from, columns }: Source): fc.Arbitrary<GeneratedQuery> 
   });
 }
 
-const UNION_KINDS: readonly (readonly (keyof Columns)[])[] = [
+const UNION_KINDS: readonly (readonly (keyof ColumnsInScope)[])[] = [
   ['int'],
   ['int', 'text'],
   ['decimal', 'int'],
@@ -317,7 +322,7 @@ function hasNoQuotient(text: string): boolean {
 }
 
 function setOperation(): fc.Arbitrary<GeneratedQuery> {
-  const term = (kinds: readonly (keyof Columns)[]): Texts => {
+  const term = (kinds: readonly (keyof ColumnsInScope)[]): Texts => {
     const expressions = expressionsOver(columnsOf('x'), 1);
     const items = fc.tuple(...kinds.map((kind) => expressions[kind].filter(hasNoQuotient)));
     return fc

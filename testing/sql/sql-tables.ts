@@ -6,7 +6,7 @@
 import * as fc from 'fast-check';
 
 /** Qualified names of the columns in scope, by type. */
-export interface Columns {
+export interface ColumnsInScope {
   readonly int: readonly string[];
   readonly decimal: readonly string[];
   readonly text: readonly string[];
@@ -15,7 +15,7 @@ export interface Columns {
 /** Names of the tables. */
 export const TABLES = ['t0', 't1', 't2'] as const;
 /** One of the tables. */
-export type TableName = (typeof TABLES)[number];
+export type TestTableName = (typeof TABLES)[number];
 
 interface Shape {
   readonly columns: string;
@@ -52,7 +52,7 @@ const money = fc
   .map(([hundredths, step]) => ((hundredths * step) / 100).toFixed(2));
 const fine = fc.integer({ min: -50_000, max: 50_000 }).map((units) => (units / 10_000).toFixed(4));
 
-const SHAPES: Readonly<Record<TableName, Shape>> = {
+const SHAPES: Readonly<Record<TestTableName, Shape>> = {
   t0: {
     columns: 'id INT NOT NULL, a INT, b BIGINT, s VARCHAR(8), d DECIMAL(10,2)',
     keys: ['KEY ka (a)', 'KEY kb (b)', 'KEY ks (s, a)', 'KEY kd (d)'],
@@ -88,16 +88,16 @@ const PRIMARY_KEYS = [
 ];
 
 /** The columns of a table under an alias. */
-export function columnsOf(alias: string): Columns {
+export function columnsOf(alias: string): ColumnsInScope {
   return { int: [`${alias}.id`, `${alias}.a`, `${alias}.b`], ...restOf(alias) };
 }
 
-function restOf(alias: string): Pick<Columns, 'decimal' | 'text'> {
+function restOf(alias: string): Pick<ColumnsInScope, 'decimal' | 'text'> {
   return { decimal: [`${alias}.d`], text: [`${alias}.s`] };
 }
 
 /** The columns of two sources combined. */
-export function combined(left: Columns, right: Columns): Columns {
+export function combined(left: ColumnsInScope, right: ColumnsInScope): ColumnsInScope {
   return {
     int: [...left.int, ...right.int],
     decimal: [...left.decimal, ...right.decimal],
@@ -106,12 +106,12 @@ export function combined(left: Columns, right: Columns): Columns {
 }
 
 /** The values of a row after its id, in VALUES syntax. */
-export function rowArbitrary(name: TableName): fc.Arbitrary<string> {
+export function rowArbitrary(name: TestTableName): fc.Arbitrary<string> {
   return fc.tuple(...SHAPES[name].values).map((values) => values.join(', '));
 }
 
 /** Statements that create and fill one table. */
-function tableArbitrary(name: TableName): fc.Arbitrary<string[]> {
+function tableArbitrary(name: TestTableName): fc.Arbitrary<string[]> {
   const { columns, keys } = SHAPES[name];
   const row = rowArbitrary(name);
   const rows = fc.oneof(

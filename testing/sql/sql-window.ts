@@ -1,7 +1,7 @@
 /** Generates random window function calls. */
 import * as fc from 'fast-check';
 import { expressionsOver } from './sql-expression.ts';
-import type { Columns } from './sql-tables.ts';
+import type { ColumnsInScope } from './sql-tables.ts';
 
 type Texts = fc.Arbitrary<string>;
 
@@ -10,18 +10,18 @@ type Texts = fc.Arbitrary<string>;
  * only if `unique` columns can break the ties.
  */
 export interface WindowRows {
-  readonly columns: Columns;
+  readonly columns: ColumnsInScope;
   /** Columns that together identify a row; empty if there are none. */
   readonly unique: readonly string[];
 }
 
 const direction = fc.constantFrom('', ' DESC');
 
-function keysOf({ int, decimal, text }: Columns): Texts {
+function keysOf({ int, decimal, text }: ColumnsInScope): Texts {
   return fc.constantFrom(...int, ...decimal, ...text);
 }
 
-function partitionOf(columns: Columns): Texts {
+function partitionOf(columns: ColumnsInScope): Texts {
   // A bare number would be read as a position.
   const computed = expressionsOver(columns, 1).int.filter((text) => text.includes('.'));
   const some = fc.oneof(keysOf(columns), computed);
@@ -32,7 +32,7 @@ function partitionOf(columns: Columns): Texts {
 }
 
 /** Distinct ORDER BY keys: MariaDB mishandles a repeated key. */
-function orderKeys(columns: Columns, excluded: readonly string[]): fc.Arbitrary<string[]> {
+function orderKeys(columns: ColumnsInScope, excluded: readonly string[]): fc.Arbitrary<string[]> {
   const key = keysOf(columns).filter((name) => !excluded.includes(name));
   return fc
     .uniqueArray(key, { minLength: 1, maxLength: 2 })
@@ -40,7 +40,7 @@ function orderKeys(columns: Columns, excluded: readonly string[]): fc.Arbitrary<
 }
 
 /** An ORDER BY that may have ties. */
-function looseOrder(columns: Columns): Texts {
+function looseOrder(columns: ColumnsInScope): Texts {
   return orderKeys(columns, []).map((keys) => `ORDER BY ${keys.join(', ')}`);
 }
 
@@ -80,7 +80,7 @@ const valueFrame = fc.constantFrom(
   'RANGE BETWEEN 2 FOLLOWING AND 4 FOLLOWING',
 );
 
-function aggregateCall(columns: Columns): Texts {
+function aggregateCall(columns: ColumnsInScope): Texts {
   const { int, decimal, text } = expressionsOver(columns, 1);
   const of = (name: string, arg: Texts): Texts => arg.map((value) => `${name}(${value})`);
   const number = fc.oneof(int, decimal).filter((value) => !value.includes(' / '));
@@ -94,7 +94,7 @@ function aggregateCall(columns: Columns): Texts {
 }
 
 /** Masks the argument: above 63 bits MariaDB sets all 64. It also mishandles sliding frames. */
-function bitsCall(columns: Columns): Texts {
+function bitsCall(columns: ColumnsInScope): Texts {
   const { int } = expressionsOver(columns, 1);
   return fc
     .tuple(fc.constantFrom('BIT_AND', 'BIT_OR', 'BIT_XOR'), int)

@@ -34,7 +34,7 @@ function allNull(rows: number): NumberColumn {
 }
 
 /** Settings of a statement. */
-export interface StatementSettings extends CopSettings {
+export interface ScriptedSettings extends CopSettings {
   readonly profile: ProfileName;
   /** Regions of the table. */
   readonly regions: number;
@@ -46,7 +46,7 @@ export interface StatementSettings extends CopSettings {
   readonly answerUs: (request: CopRequest, nth: number) => number | undefined;
 }
 
-const DEFAULTS: StatementSettings = {
+const DEFAULTS: ScriptedSettings = {
   profile: 'v5.5.0-nightly',
   regions: 10,
   quota: 0,
@@ -60,7 +60,7 @@ const DEFAULTS: StatementSettings = {
 
 export class ScriptedStores {
   readonly cluster: KvCluster;
-  readonly settings: StatementSettings;
+  readonly settings: ScriptedSettings;
   /** Requests as they arrived. */
   readonly asked: CopRequest[] = [];
   /** Responses that the reader has consumed. */
@@ -73,7 +73,7 @@ export class ScriptedStores {
   readonly tracker: Tracker;
   readonly interruption: Interruption = { error: undefined };
 
-  constructor(changes: Partial<StatementSettings> = {}) {
+  constructor(changes: Partial<ScriptedSettings> = {}) {
     const settings = { ...DEFAULTS, ...changes };
     this.settings = settings;
     this.cluster = new KvCluster('1', settings.bugs);

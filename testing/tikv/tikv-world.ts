@@ -9,7 +9,7 @@ import type { BugName } from '../../cluster/shared/bugs.ts';
 import { Dictionary } from '../../cluster/shared/columns/dictionary.ts';
 import { costsAtScale } from '../../cluster/shared/costs.ts';
 import { PROFILES, type ProfileName } from '../../cluster/shared/profiles.ts';
-import { Disk, type Process, type RpcError, World } from '../../cluster/sim/index.ts';
+import { Disk, type Process, type RpcError, SimWorld } from '../../cluster/sim/index.ts';
 import { Store, StoreStorage } from '../../cluster/tikv/index.ts';
 import type { KvReply, KvRequest, RegionInfo } from '../../cluster/tikv/request.ts';
 import { renderCause } from '../../rules/render.ts';
@@ -68,7 +68,7 @@ class Narrator extends Invariants {
 
 /** It throws nothing itself; `violation` holds a violated invariant. */
 export class TikvWorld {
-  readonly world: World;
+  readonly world: SimWorld;
   readonly pd = new ScriptedPd();
   readonly storages = new Map<number, StoreStorage>();
   /** Events with their time in µs; the reader empties the list. */
@@ -85,7 +85,7 @@ export class TikvWorld {
   constructor(options: TikvOptions, bugs: ReadonlySet<BugName>) {
     this.options = options;
     this.bugs = bugs;
-    this.world = new World(options.seed ?? 'tikv', { minUs: 500, tailUs: options.tailUs ?? 0 });
+    this.world = new SimWorld(options.seed ?? 'tikv', { minUs: 500, tailUs: options.tailUs ?? 0 });
     this.observer = new Narrator(
       () => this.world.nowUs,
       (text) => this.report(text),

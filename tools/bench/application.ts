@@ -2,7 +2,7 @@
 import { copyFileSync, cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
-import { packageRoot } from '../../reports/template.ts';
+import { packageRoot } from '../../package-root.ts';
 
 /** The wallet example with its fix. It is inside the package, where `wavetank` resolves. */
 function fixedWallet(): string {

@@ -2,7 +2,7 @@ import { performance } from 'node:perf_hooks';
 import { SECOND_US } from '../../base/time-units.ts';
 import type { Case } from '../../cases/case.ts';
 import { ledgerOptions } from '../../cases/index.ts';
-import { sleep, type Wait, World } from '../../cluster/sim/index.ts';
+import { SimWorld, sleep, type Wait } from '../../cluster/sim/index.ts';
 import { ISSUE_RUN } from '../../commands/reproduce/issue-32624.ts';
 import { drain } from '../../runner/run/run.ts';
 import { resolveOptions } from '../../runner/settings/options.ts';
@@ -62,7 +62,7 @@ export type ScenarioName = keyof typeof SCENARIOS;
 
 /** 200 tasks that only sleep: the minimum cost of an event. */
 async function bareLoop(): Promise<Figures> {
-  const world = new World('1', { minUs: 100, tailUs: 50 });
+  const world = new SimWorld('1', { minUs: 100, tailUs: 50 });
   const process = world.start(0, 'loop');
   function* body(us: number): Wait<void> {
     for (;;) yield* sleep(process, us);

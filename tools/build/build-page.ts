@@ -1,12 +1,12 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { build } from 'esbuild';
+import { packageRoot } from '../../package-root.ts';
 import { buildForBrowser } from '../../reports/browser-script.ts';
 import {
   PAGES,
   type PageName,
   pack,
-  packageRoot,
   simulationPath,
   templatePath,
 } from '../../reports/template.ts';

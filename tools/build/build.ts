@@ -4,7 +4,7 @@
  */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { packageRoot } from '../../reports/template.ts';
+import { packageRoot } from '../../package-root.ts';
 
 const ROOT = packageRoot();
 const DIST = join(ROOT, 'dist');

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { execa } from 'execa';
-import { packageRoot } from '../../reports/template.ts';
+import { packageRoot } from '../../package-root.ts';
 
 /** Packs the existing build, and returns the path of the tarball. */
 export async function packInto(folder: string): Promise<string> {

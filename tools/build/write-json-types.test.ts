@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, expect, test } from 'vitest';
 import type { RunSummary } from '../../commands/json-output.ts';
-import { packageRoot } from '../../reports/template.ts';
+import { packageRoot } from '../../package-root.ts';
 import { writeJsonTypes } from './write-json-types.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'wavetank-json-types-'));

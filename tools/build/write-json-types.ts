@@ -10,9 +10,14 @@ import { cached } from '../../base/cached.ts';
 
 const ENTRY = 'commands/json-output.ts';
 
-/** A name that release 0.3.0 exported. */
-const FORMER_NAME = `/** @deprecated Use HistoryAnomaly. */
-export type Anomaly2 = HistoryAnomaly;`;
+/** Names that release 0.3.0 exported. */
+const FORMER_NAMES = Object.entries({
+  Anomaly2: 'HistoryAnomaly',
+  Ending: 'IncidentEnding',
+  Ending2: 'ExecutionEnding',
+  Limit: 'FailureThreshold',
+  Outcome: 'SoakOutcome',
+}).map(([former, name]) => `/** @deprecated Use ${name}. */\nexport type ${former} = ${name};`);
 
 type Declaration = ts.InterfaceDeclaration | ts.TypeAliasDeclaration;
 
@@ -30,7 +35,7 @@ export function writeJsonTypes(root: string, folder: string): void {
   const texts: string[] = [];
   // Iteration over a map also visits the entries that are added meanwhile.
   for (const declaration of names.keys()) texts.push(copyOf(declaration, nameOf));
-  writeFileSync(join(folder, 'json.d.ts'), `${[...texts, FORMER_NAME].join('\n\n')}\n`);
+  writeFileSync(join(folder, 'json.d.ts'), `${[...texts, ...FORMER_NAMES].join('\n\n')}\n`);
 }
 
 /** Two modules may use one name; the second gets a number. */

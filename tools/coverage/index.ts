@@ -10,7 +10,7 @@ import { join } from 'node:path';
 import { build } from 'esbuild';
 import { execa } from 'execa';
 import { cached } from '../../base/cached.ts';
-import { packageRoot } from '../../reports/template.ts';
+import { packageRoot } from '../../package-root.ts';
 
 const EXECUTOR = 'cluster/tidb/executor/';
 const FOLDER = join(packageRoot(), 'dist', 'coverage');

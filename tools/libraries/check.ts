@@ -8,9 +8,9 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { build } from 'esbuild';
 import { execa } from 'execa';
-import { packageRoot } from '../../reports/template.ts';
+import { packageRoot } from '../../package-root.ts';
 import { judge, totals } from './judge.ts';
-import type { SeedResult } from './seed-result.ts';
+import type { LibrarySeedResult } from './seed-result.ts';
 import { APPS, programs, supportedLibraries } from './supported.ts';
 
 /** Inside the package, where `wavetank` resolves to the build. */
@@ -64,7 +64,7 @@ async function check(name: string): Promise<void> {
   if (file === undefined) throw new Error(`${name} is not one of ${[...applications.keys()]}`);
   // Seed 0 only warms the process up.
   const warm = (await inOneProcess(file, ['0', ...seeds])).slice(1);
-  const fresh: SeedResult[] = [];
+  const fresh: LibrarySeedResult[] = [];
   for (let at = 0; at < seeds.length; at += batch) {
     fresh.push(...(await inOneProcess(file, seeds.slice(at, at + batch).reverse())));
   }
@@ -84,7 +84,7 @@ async function check(name: string): Promise<void> {
   if (errors.length > 0) process.exitCode = 1;
 }
 
-async function inOneProcess(file: string, wanted: readonly string[]): Promise<SeedResult[]> {
+async function inOneProcess(file: string, wanted: readonly string[]): Promise<LibrarySeedResult[]> {
   const { stdout } = await execa(process.execPath, [PROGRAM, file, ...wanted], { lines: true });
   const results = stdout.filter((line) => line.startsWith('seed {'));
   if (results.length !== wanted.length) throw new Error(`${file} ended before its last seed`);

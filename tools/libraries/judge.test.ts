@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import { judge } from './judge.ts';
-import type { SeedResult } from './seed-result.ts';
+import type { LibrarySeedResult } from './seed-result.ts';
 
-const PASSED: SeedResult = { seed: '1', hash: 'a', counts: { transfers: 3 }, problems: [] };
+const PASSED: LibrarySeedResult = { seed: '1', hash: 'a', counts: { transfers: 3 }, problems: [] };
 
-function judged(change: Partial<SeedResult>) {
+function judged(change: Partial<LibrarySeedResult>) {
   const results = [{ ...PASSED, ...change }];
   return judge(results, results);
 }

@@ -1,4 +1,4 @@
-import type { SeedResult } from './seed-result.ts';
+import type { LibrarySeedResult } from './seed-result.ts';
 
 /** Checks that a library can fail through a defect of its own, without being unsupported. */
 const LIBRARY_CHECKS = /^app\.(?:no-|answers|recovers)/;
@@ -12,8 +12,8 @@ export interface Judgement {
 
 /** Judges the same seeds of one library, run in a warm process and in fresh ones. */
 export function judge(
-  warm: readonly SeedResult[],
-  fresh: readonly SeedResult[],
+  warm: readonly LibrarySeedResult[],
+  fresh: readonly LibrarySeedResult[],
   knownBug?: string,
 ): Judgement {
   const errors: string[] = [];
@@ -40,7 +40,7 @@ export function judge(
 }
 
 /** The counts of all seeds together. */
-export function totals(results: readonly SeedResult[]): Map<string, number> {
+export function totals(results: readonly LibrarySeedResult[]): Map<string, number> {
   const sums = new Map<string, number>();
   for (const [name, count] of results.flatMap(({ counts }) => Object.entries(counts))) {
     sums.set(name, (sums.get(name) ?? 0) + count);

@@ -1,5 +1,5 @@
 /** The result of one seed of an application. */
-export interface SeedResult {
+export interface LibrarySeedResult {
   readonly seed: string;
   readonly hash: string;
   /** Events that show what the seed exercised, such as `transfers`, with their numbers. */

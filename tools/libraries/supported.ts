@@ -1,6 +1,6 @@
 import { readdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { packageRoot } from '../../reports/template.ts';
+import { packageRoot } from '../../package-root.ts';
 
 /** A package of its own, so that the default installation has none of the libraries. */
 export const APPS = join(packageRoot(), 'tools', 'libraries', 'apps');

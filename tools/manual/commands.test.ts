@@ -6,7 +6,7 @@ import { readArguments } from '../../commands/flags/arguments.ts';
 import { buildProgram } from '../../commands/program.ts';
 import type { QuotaFlags } from '../../commands/quota/quota-options.ts';
 import { targetRequests } from '../../commands/quota/target.ts';
-import { packageRoot } from '../../reports/template.ts';
+import { packageRoot } from '../../package-root.ts';
 import { parseFlag, parseSettings } from '../../runner/request/parse-flags.ts';
 import { resolve } from '../../runner/request/resolve.ts';
 import { parseConfig } from '../../runner/settings/config.ts';

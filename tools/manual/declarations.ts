@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import ts from 'typescript';
-import { packageRoot } from '../../reports/template.ts';
+import { packageRoot } from '../../package-root.ts';
 
 /** One member of an interface or of a constant, with its comment as one line. */
-export interface Member {
+export interface DeclaredMember {
   readonly name: string;
   /** Type of a field, or value of a constant's member. */
   readonly text: string;
@@ -13,7 +13,7 @@ export interface Member {
 }
 
 /** The members of an interface or constant that a source file declares, read from its text. */
-export function membersOf(file: string, name: string): Member[] {
+export function membersOf(file: string, name: string): DeclaredMember[] {
   const tree = treeOf(file);
   for (const statement of tree.statements) {
     if (ts.isInterfaceDeclaration(statement) && statement.name.text === name) {
@@ -52,7 +52,7 @@ function literalsOf(tree: ts.SourceFile, name: string): string | undefined {
   return undefined;
 }
 
-function fieldOf(member: ts.PropertySignature | ts.MethodSignature): Member {
+function fieldOf(member: ts.PropertySignature | ts.MethodSignature): DeclaredMember {
   let text = typeText(member.type);
   if (ts.isMethodSignature(member)) {
     text = `(${member.parameters.map((parameter) => parameter.getText()).join(', ')}) => ${text}`;
@@ -61,7 +61,7 @@ function fieldOf(member: ts.PropertySignature | ts.MethodSignature): Member {
   return { name: member.name.getText(), text, optional, comment: commentOf(member) };
 }
 
-function valuesOf(initializer: ts.Expression): Member[] {
+function valuesOf(initializer: ts.Expression): DeclaredMember[] {
   const value = ts.isAsExpression(initializer) ? initializer.expression : initializer;
   if (!ts.isObjectLiteralExpression(value)) throw new Error('expected an object literal');
   return value.properties.filter(ts.isPropertyAssignment).map((property) => ({

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { packageRoot } from '../../reports/template.ts';
+import { packageRoot } from '../../package-root.ts';
 import { repositoryFiles, repositoryText } from '../../testing/conventions/repository.ts';
 import { withCopiedFiles } from './guides/steps.ts';
 import { allMarkdown, pages } from './pages.ts';

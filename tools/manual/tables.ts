@@ -6,7 +6,7 @@ import { INVARIANTS, idsOf, isSubRule, RULES, type RuleId } from '../../rules/ca
 import { REQUEST_RULES } from '../../rules/catalogue/requests.ts';
 import { SETTING_LIST } from '../../runner/settings/settings.ts';
 import { commandTable, optionTable } from './command-tables.ts';
-import { type Member, membersOf } from './declarations.ts';
+import { type DeclaredMember, membersOf } from './declarations.ts';
 import { code, namedTable, table } from './markdown.ts';
 
 /**
@@ -50,7 +50,7 @@ function ruleTable(heading: string, ids: readonly RuleId[]): string {
   return table([heading, 'rule'], rows);
 }
 
-function memberCells({ text, optional, comment }: Member): string[] {
+function memberCells({ text, optional, comment }: DeclaredMember): string[] {
   return [code(text) + (optional ? ', optional' : ''), comment];
 }
 

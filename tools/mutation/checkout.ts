@@ -2,7 +2,7 @@ import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync }
 import { join, relative } from 'node:path';
 import { build, type Plugin } from 'esbuild';
 import { execa } from 'execa';
-import { packageRoot } from '../../reports/template.ts';
+import { packageRoot } from '../../package-root.ts';
 import { instrument } from './instrument.ts';
 import { COMPONENTS, type Mutant, mutantsOf } from './mutants.ts';
 

@@ -2,15 +2,15 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { replaceFile } from '../../runner/store/replace-file.ts';
 import type { Checkout } from './checkout.ts';
-import { MutantSoak, type Outcome } from './mutant-soak.ts';
+import { type MutantOutcome, MutantSoak } from './mutant-soak.ts';
 import type { Mutant } from './mutants.ts';
-import { SeedRunner } from './seed-runner.ts';
+import { MutantSeedRunner } from './seed-runner.ts';
 
 interface Saved {
   /** The number of seeds that fit into the CPU budget. */
   seeds?: number;
   /** By the mutant's name. */
-  readonly outcomes: Record<string, Outcome>;
+  readonly outcomes: Record<string, MutantOutcome>;
 }
 
 export interface Budget {
@@ -23,7 +23,7 @@ export class CommitResults {
   private readonly name: string;
   private readonly file: string;
   private readonly saved: Saved;
-  private runner: SeedRunner | undefined = undefined;
+  private runner: MutantSeedRunner | undefined = undefined;
   private soak: MutantSoak | undefined = undefined;
 
   constructor(
@@ -43,7 +43,7 @@ export class CommitResults {
     return this.saved.seeds ?? 0;
   }
 
-  async outcomeOf(name: string): Promise<Outcome> {
+  async outcomeOf(name: string): Promise<MutantOutcome> {
     const known = this.saved.outcomes[name];
     if (known !== undefined) return known;
     this.soak ??= await this.startSoak();
@@ -61,7 +61,10 @@ export class CommitResults {
     const { checkout, mutants, saved } = this;
     const { cpuSeconds } = this.budget;
     this.say(`${checkout.commit}: running the seeds without a mutant`);
-    const runner = new SeedRunner(await checkout.compile(mutants, this.name), 1000 * cpuSeconds);
+    const runner = new MutantSeedRunner(
+      await checkout.compile(mutants, this.name),
+      1000 * cpuSeconds,
+    );
     this.runner = runner;
     const run = runner.run.bind(runner);
     const soak = await MutantSoak.start(run, mutants.length, cpuSeconds, saved.seeds);

@@ -8,11 +8,11 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Command, InvalidArgumentError } from 'commander';
 import { withSection } from '../../commands/mutants/page-sections.ts';
-import { packageRoot } from '../../reports/template.ts';
+import { packageRoot } from '../../package-root.ts';
 import { Checkout } from './checkout.ts';
 import { CommitResults } from './commit-results.ts';
 import { inSampleOrder } from './mutants.ts';
-import { describeOutcome, type Row, summaryMarkdown } from './summary.ts';
+import { describeOutcome, type MutantRow, summaryMarkdown } from './summary.ts';
 
 /** Many mutants change nothing that a run shows, so this many times more are compiled. */
 const CANDIDATES_PER_MUTANT = 5;
@@ -61,7 +61,7 @@ const commits = sources.map(({ checkout, mutants }) => {
   return new CommitResults(checkout, own, { sample, cpuSeconds: cpu }, say);
 });
 
-const rows: Row[] = [];
+const rows: MutantRow[] = [];
 let tried = 0;
 try {
   for (const mutant of candidates) {

@@ -1,7 +1,7 @@
-import type { SeedRun, SeedTask } from './worker.ts';
+import type { MutantSeedRun, SeedTask } from './worker.ts';
 
 /** The result of a soak with one mutant. */
-export type Outcome =
+export type MutantOutcome =
   /** A seed was invalid or crashed. */
   | { readonly kind: 'found'; readonly seed: number; readonly cause: string }
   /** A seed behaved differently, or did not end, but none failed within the budget. */
@@ -10,7 +10,7 @@ export type Outcome =
   | { readonly kind: 'unchanged' };
 
 /** Undefined if the seed did not end. */
-type Run = (task: SeedTask) => Promise<SeedRun | undefined>;
+type Run = (task: SeedTask) => Promise<MutantSeedRun | undefined>;
 
 /**
  * A soak of one commit within a CPU budget, for one mutant after another. The seeds run once
@@ -22,7 +22,7 @@ export class MutantSoak {
     private readonly count: number,
     private readonly cpuSeconds: number,
     /** The runs without a mutant, from seed 1. */
-    private readonly controls: readonly SeedRun[],
+    private readonly controls: readonly MutantSeedRun[],
   ) {}
 
   /**
@@ -30,7 +30,7 @@ export class MutantSoak {
    * @param seeds how many fit into the budget; measured if absent
    */
   static async start(run: Run, count: number, cpuSeconds: number, seeds?: number) {
-    const controls: SeedRun[] = [];
+    const controls: MutantSeedRun[] = [];
     let spent = 0;
     while (seeds === undefined ? spent < cpuSeconds : controls.length < seeds) {
       const seed = controls.length + 1;
@@ -51,7 +51,7 @@ export class MutantSoak {
     return this.controls.flatMap(({ verdict }, at) => (verdict === 'valid' ? [] : [at + 1]));
   }
 
-  async outcomeOf(mutant: number): Promise<Outcome> {
+  async outcomeOf(mutant: number): Promise<MutantOutcome> {
     const { count } = this;
     let changed = 0;
     let spent = 0;
@@ -74,7 +74,7 @@ export class MutantSoak {
   }
 
   /** The process has run other mutants, so it must show that they left nothing behind. */
-  private async confirmControl(seed: number, { behaviour }: SeedRun): Promise<void> {
+  private async confirmControl(seed: number, { behaviour }: MutantSeedRun): Promise<void> {
     const again = await this.run({ seed, count: this.count });
     if (again?.behaviour !== behaviour) {
       throw new Error(`seed ${seed} has changed without a mutant: run the command again`);

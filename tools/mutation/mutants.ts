@@ -18,11 +18,11 @@ interface Span {
   readonly end: number;
 }
 
-export type Comparison = '<' | '<=' | '>' | '>=';
+export type RelationalOperator = '<' | '<=' | '>' | '>=';
 
 type Change =
   /** `<` becomes `<=`, and so on. */
-  | { readonly kind: 'comparison'; readonly operator: Comparison; readonly token: Span }
+  | { readonly kind: 'comparison'; readonly operator: RelationalOperator; readonly token: Span }
   /** A condition is replaced with the value that makes it irrelevant. */
   | { readonly kind: 'condition'; readonly value: boolean }
   | { readonly kind: 'statement' };
@@ -36,7 +36,7 @@ export type Mutant = Span &
     readonly line: number;
   };
 
-const COMPARISONS: ReadonlySet<string> = new Set<Comparison>(['<', '<=', '>', '>=']);
+const COMPARISONS: ReadonlySet<string> = new Set<RelationalOperator>(['<', '<=', '>', '>=']);
 
 /** Seeded defects, fault points and reports to the checks: the harness, not the database. */
 const HARNESS =
@@ -74,7 +74,7 @@ function changesOf(node: ts.Node): Change[] {
     const token = { start: node.operatorToken.getStart(), end: node.operatorToken.end };
     changes.push({
       kind: 'comparison',
-      operator: node.operatorToken.getText() as Comparison,
+      operator: node.operatorToken.getText() as RelationalOperator,
       token,
     });
   }

@@ -5,7 +5,7 @@ import { MutantSoak } from './mutant-soak.ts';
 import { inSampleOrder, mutantsOf } from './mutants.ts';
 import { summaryTable } from './summary.ts';
 import { Switches } from './switches.ts';
-import type { SeedRun, SeedTask } from './worker.ts';
+import type { MutantSeedRun, SeedTask } from './worker.ts';
 
 const FILE = 'cluster/raft/vote.ts';
 const SOURCE = `
@@ -77,8 +77,8 @@ describe('mutants', () => {
 
 describe('the soak of a mutant', () => {
   /** Each seed takes a second, and mutant 0 infects the even seeds. */
-  async function outcomeWith(effect: (seed: number) => Partial<SeedRun> | undefined) {
-    const run = async ({ seed, mutant }: SeedTask): Promise<SeedRun | undefined> => {
+  async function outcomeWith(effect: (seed: number) => Partial<MutantSeedRun> | undefined) {
+    const run = async ({ seed, mutant }: SeedTask): Promise<MutantSeedRun | undefined> => {
       const infections = seed % 2 === 0 ? [0] : [];
       const change = mutant === undefined ? {} : effect(seed);
       const control = { cause: '', behaviour: `${seed}`, cpuSeconds: 1, infections };

@@ -1,13 +1,13 @@
-import type { Outcome } from './mutant-soak.ts';
+import type { MutantOutcome } from './mutant-soak.ts';
 import { COMPONENTS, type Mutant } from './mutants.ts';
 
 /** A mutant that changes behaviour, with its outcome on each commit. */
-export interface Row {
+export interface MutantRow {
   readonly mutant: Mutant;
-  readonly outcomes: readonly Outcome[];
+  readonly outcomes: readonly MutantOutcome[];
 }
 
-export interface Column {
+export interface CommitColumn {
   readonly commit: string;
   readonly seeds: number;
 }
@@ -19,7 +19,7 @@ export interface Sample {
   readonly tried: number;
 }
 
-export function describeOutcome(outcome: Outcome): string {
+export function describeOutcome(outcome: MutantOutcome): string {
   if (outcome.kind === 'unchanged') return 'unchanged';
   const cause = outcome.cause.split('\n')[0];
   return outcome.kind === 'found' ? `found (seed ${outcome.seed}, ${cause})` : `missed (${cause})`;
@@ -27,8 +27,8 @@ export function describeOutcome(outcome: Outcome): string {
 
 /** The result as the text of a section of the seeded-defects page. */
 export function summaryMarkdown(
-  rows: readonly Row[],
-  columns: readonly Column[],
+  rows: readonly MutantRow[],
+  columns: readonly CommitColumn[],
   sample: Sample,
 ): string {
   const { name, cpuSeconds, tried } = sample;
@@ -44,8 +44,8 @@ ${summaryTable(rows, columns)}`;
 }
 
 /** A Markdown table of the mutants found, with a column for each commit. */
-export function summaryTable(rows: readonly Row[], columns: readonly Column[]): string {
-  const found = (among: readonly Row[], at: number, cause = ''): number =>
+export function summaryTable(rows: readonly MutantRow[], columns: readonly CommitColumn[]): string {
+  const found = (among: readonly MutantRow[], at: number, cause = ''): number =>
     among.filter(
       ({ outcomes: { [at]: one } }) => one?.kind === 'found' && one.cause.startsWith(cause),
     ).length;

@@ -1,4 +1,4 @@
-import type { Comparison } from './mutants.ts';
+import type { RelationalOperator } from './mutants.ts';
 
 /**
  * All mutants of a sample are compiled into one program, and call these methods. One warm process
@@ -24,7 +24,7 @@ export class Switches {
     return mutant === this.active;
   }
 
-  compare(mutant: number, operator: Comparison, left: number, right: number): boolean {
+  compare(mutant: number, operator: RelationalOperator, left: number, right: number): boolean {
     // Not `===`: the operands can be a number and a bigint.
     if (left <= right && left >= right) {
       this.infected[mutant] = 1;

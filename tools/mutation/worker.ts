@@ -19,7 +19,7 @@ export interface SeedTask {
   readonly mutant?: number;
 }
 
-export interface SeedRun {
+export interface MutantSeedRun {
   /** `crashed`: the simulation threw, which fails a soak too. */
   readonly verdict: VerdictKind | 'crashed';
   /** The check or invariant that failed, or the error. */
@@ -34,7 +34,9 @@ function withoutBigints(_: string, value: unknown): unknown {
   return typeof value === 'bigint' ? String(value) : value;
 }
 
-async function simulateSeed(seed: number): Promise<Omit<SeedRun, 'cpuSeconds' | 'infections'>> {
+async function simulateSeed(
+  seed: number,
+): Promise<Omit<MutantSeedRun, 'cpuSeconds' | 'infections'>> {
   const behaviour = createHash('md5');
   const note = (value: unknown): void =>
     void behaviour.update(JSON.stringify(value, withoutBigints));
@@ -50,7 +52,7 @@ async function simulateSeed(seed: number): Promise<Omit<SeedRun, 'cpuSeconds' | 
   };
 }
 
-async function perform({ seed, count, mutant }: SeedTask): Promise<SeedRun> {
+async function perform({ seed, count, mutant }: SeedTask): Promise<MutantSeedRun> {
   SWITCHES.reset(count, mutant);
   const before = process.cpuUsage();
   const run = await simulateSeed(seed).catch(

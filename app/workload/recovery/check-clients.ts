@@ -1,7 +1,7 @@
 /** Reports the requests that hang, or that still fail long after the heal. */
 import { SECOND_US } from '../../../base/time-units.ts';
 import type { Machine } from '../../runtime/machine.ts';
-import type { Client } from '../client.ts';
+import type { AppClient } from '../client.ts';
 import { hung, notRecovered } from '../client-findings.ts';
 import type { Instance } from '../instance.ts';
 import type { Observations } from '../observations.ts';
@@ -13,13 +13,13 @@ const HUNG_US = 150 * SECOND_US;
 
 /** Returns whether all have recovered. */
 export function checkClients<App>(
-  clients: readonly Client<App>[],
+  clients: readonly AppClient<App>[],
   recovery: Recovery,
   machine: Machine,
   observations: Observations,
 ): boolean {
   const nowUs = machine.cluster.nowUs();
-  const sinceOf = ({ pending }: Client<App>): number => pending?.invokedAtUs ?? nowUs;
+  const sinceOf = ({ pending }: AppClient<App>): number => pending?.invokedAtUs ?? nowUs;
   const waiting = clients.filter((client) => nowUs - sinceOf(client) > HUNG_US);
   const [oldest] = waiting.sort((a, b) => sinceOf(a) - sinceOf(b));
   if (oldest?.pending) {
@@ -27,7 +27,7 @@ export function checkClients<App>(
     if (recovery.hasWorked(f) || !hasRefusedRedis(observations)) {
       observations.violated('answers', hung(oldest, oldest.pending, machine));
     } else
-      observations.doubt(
+      observations.inconclusive(
         'answers',
         withRefusedConnections(`no "${f}" ever returned`, observations),
       );
@@ -47,8 +47,8 @@ export function checkClients<App>(
     if (client !== undefined) report(client.instance, failure);
   }
   const stuck = clients.find((client) => !client.hasRecovered && !waiting.includes(client));
-  const doubt = (text: string): void =>
-    observations.doubt('recovers', withRefusedConnections(text, observations));
+  const inconclusive = (text: string): void =>
+    observations.inconclusive('recovers', withRefusedConnections(text, observations));
   if (stuck !== undefined) {
     const { instance, failure: attempt, attempts: count } = stuck;
     if (observations.history.some(({ outcome }) => outcome !== 'info')) {
@@ -56,9 +56,9 @@ export function checkClients<App>(
         instance,
         attempt && count > 0 ? { attempt, count, reason: attempt.error } : undefined,
       );
-    } else doubt(`no request ever succeeded: ${attempt?.error}`);
+    } else inconclusive(`no request ever succeeded: ${attempt?.error}`);
   }
   const [never] = failures;
-  if (never !== undefined) doubt(`no "${never.attempt.f}" ever succeeded: ${never.reason}`);
+  if (never !== undefined) inconclusive(`no "${never.attempt.f}" ever succeeded: ${never.reason}`);
   return (oldest ?? stuck ?? never) === undefined;
 }

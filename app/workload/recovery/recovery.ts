@@ -4,7 +4,7 @@
  */
 import { cached } from '../../../base/cached.ts';
 import type { LostConnections } from '../../sql/lost-connections.ts';
-import { type Attempt, RequestKind } from './request-kind.ts';
+import { type RequestAttempt, RequestKind } from './request-kind.ts';
 
 /** A kind is no longer awaited after this many of its mean intervals, or this many requests. */
 const [INTERVALS_MAX, REQUESTS_MAX] = [15, 300];
@@ -18,7 +18,7 @@ const KINDS_NOTED = 20;
 
 /** Requests that keep failing, with the latest one. */
 export interface LastingFailure {
-  readonly attempt: Attempt;
+  readonly attempt: RequestAttempt;
   readonly reason: string;
   readonly count: number;
 }
@@ -45,7 +45,7 @@ export class Recovery {
   /** @param instances those that must recover */
   constructor(private readonly instances: readonly string[]) {}
 
-  observe(attempt: Attempt, lost: LostConnections): void {
+  observe(attempt: RequestAttempt, lost: LostConnections): void {
     const { f, invokedAtUs, activity } = attempt;
     const assessment = cached(this.kinds, f, () => new RequestKind()).assess(attempt, lost);
     if (invokedAtUs < this.healedUs) {

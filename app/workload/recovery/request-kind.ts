@@ -8,17 +8,17 @@ import { failureOf } from '../../sql/failures.ts';
 import type { LostConnections } from '../../sql/lost-connections.ts';
 import {
   type Activity,
+  type AppStatement,
   CONNECT,
   hasFailed,
   kindOf,
-  type Statement,
   shapeOf,
   touchesRows,
 } from '../../sql/statement.ts';
 import { summaryOf } from '../connection-findings.ts';
 
 /** A completed request. */
-export interface Attempt extends Pick<Op, 'f' | 'outcome' | 'invokedAtUs'> {
+export interface RequestAttempt extends Pick<Op, 'f' | 'outcome' | 'invokedAtUs'> {
   /** Empty if it is `ok`. */
   readonly error: string;
   /** False if its process has died. */
@@ -49,7 +49,7 @@ export class RequestKind {
   private readonly errorStatuses = new Set<string>();
 
   /** Also learns from the request. @param lost of the process that has served it */
-  assess(attempt: Attempt, lost: LostConnections): Assessment {
+  assess(attempt: RequestAttempt, lost: LostConnections): Assessment {
     const { outcome, error, activity } = attempt;
     const failed = this.unresolvedFailure(activity.statements);
     if (failed !== undefined && attempt.hasResponse) this.errorStatuses.add(statusOf(attempt));
@@ -68,7 +68,7 @@ export class RequestKind {
     return { result: [...this.usedSql].some(isMissing) ? 'undecided' : 'worked' };
   }
 
-  private learn(attempt: Attempt, shapes: readonly string[]): void {
+  private learn(attempt: RequestAttempt, shapes: readonly string[]): void {
     this.hasWorked = true;
     for (const shape of shapes) this.usedSql.add(shape);
     if (attempt.outcome === 'fail') this.refusals.add(refusalOf(attempt));
@@ -78,7 +78,7 @@ export class RequestKind {
     }
   }
 
-  private resemblesError(attempt: Attempt): boolean {
+  private resemblesError(attempt: RequestAttempt): boolean {
     if (this.refusals.has(refusalOf(attempt))) return false;
     const { errorStatuses, successes } = this;
     return errorStatuses.size > 0
@@ -87,7 +87,7 @@ export class RequestKind {
   }
 
   /** A failure that no retry has made up for. One that always occurs is not due to a fault. */
-  private unresolvedFailure(statements: readonly Statement[]): Statement | undefined {
+  private unresolvedFailure(statements: readonly AppStatement[]): AppStatement | undefined {
     return statements.find((statement, at) => {
       const failure = failureOf(statement);
       if (failure === undefined || failure === 'values') return false;
@@ -100,7 +100,7 @@ export class RequestKind {
 }
 
 /** Of the statements that the database has run, or is still running. */
-function shapesOf(statements: readonly Statement[]): string[] {
+function shapesOf(statements: readonly AppStatement[]): string[] {
   const texts = statements
     .filter((statement) => !hasFailed(statement) || failureOf(statement) === 'values')
     .map(({ sql }) => sql)
@@ -108,10 +108,10 @@ function shapesOf(statements: readonly Statement[]): string[] {
   return texts.length === 0 ? [] : [ANY_SQL, ...texts.filter(touchesRows).map(shapeOf)];
 }
 
-function refusalOf(attempt: Attempt): string {
+function refusalOf(attempt: RequestAttempt): string {
   return statusOf(attempt) + shapeOf(attempt.error);
 }
 
-function statusOf({ outcome, error }: Attempt): string {
+function statusOf({ outcome, error }: RequestAttempt): string {
   return /^HTTP \d+/.exec(error)?.[0] ?? outcome;
 }

@@ -1,5 +1,5 @@
 /** Finds the background work that has handled the rows of a request, such as a queue's worker. */
-import { type Activity, hasFailed, isWrite, type Statement } from '../../sql/statement.ts';
+import { type Activity, type AppStatement, hasFailed, isWrite } from '../../sql/statement.ts';
 import { mayShareRows, partsOf } from '../../sql/statement-parts.ts';
 
 const ACTIVITIES_MAX = 4;
@@ -16,7 +16,7 @@ const STEP_US = 25_000;
  */
 export function backgroundWorkFor(
   requests: readonly Activity[],
-  all: readonly Statement[],
+  all: readonly AppStatement[],
 ): Activity[] {
   const writes = requests.flatMap(({ statements }) => statements.filter(isWrite));
   const fromUs = Math.min(...writes.map(({ atUs }) => atUs));
@@ -26,7 +26,7 @@ export function backgroundWorkFor(
     ({ activity }) => !isBackground(activity) && !requests.includes(activity),
   );
   const common = new Set(foreign.filter(isWrite).flatMap((each) => partsOf(each).values));
-  const keysOf = (write: Statement): string[] =>
+  const keysOf = (write: AppStatement): string[] =>
     partsOf(write).values.filter((value) => !common.has(value));
   const byKey = later.filter((each) =>
     writes.some((write) => namesRow(each, write, keysOf(write))),
@@ -43,7 +43,7 @@ export function backgroundWorkFor(
   return [...new Set([...troubled, ...related])].slice(0, ACTIVITIES_MAX);
 }
 
-function namesRow(statement: Statement, write: Statement, keys: readonly string[]): boolean {
+function namesRow(statement: AppStatement, write: AppStatement, keys: readonly string[]): boolean {
   const { values, pinned } = partsOf(statement);
   if (values.some((value) => value.length >= KEY_CHARS && keys.includes(value))) return true;
   const ids = write.insertId === undefined ? keys : [write.insertId];
@@ -58,7 +58,7 @@ function namesRow(statement: Statement, write: Statement, keys: readonly string[
  */
 export function withAdjacentSteps(
   shown: readonly Activity[],
-  all: readonly Statement[],
+  all: readonly AppStatement[],
   callers: readonly Activity[],
 ): Activity[] {
   const failures = all.filter(hasFailed);
@@ -78,7 +78,7 @@ export function withAdjacentSteps(
 /** The failed background work to which some other work may have reacted. */
 export function failureBefore(
   activity: Activity,
-  failures: readonly Statement[],
+  failures: readonly AppStatement[],
 ): Activity | undefined {
   return failures.findLast((each) => follows(activity, each.activity))?.activity;
 }

@@ -3,10 +3,10 @@ import { cached } from '../../../base/cached.ts';
 import type { Truth } from '../../../cluster/inspect/truth.ts';
 import {
   type Activity,
+  type AppStatement,
   hasFailed,
   isWrite,
   kindOf,
-  type Statement,
   shapeOf,
 } from '../../sql/statement.ts';
 import { mayShareRows, partsOf } from '../../sql/statement-parts.ts';
@@ -16,7 +16,7 @@ import { failureBefore } from './background-work.ts';
 export interface Writer {
   readonly activity: Activity;
   /** Its writes to the rows in question. */
-  readonly writes: readonly Statement[];
+  readonly writes: readonly AppStatement[];
 }
 
 /** For each pattern, the likeliest first, the groups of writers that show it. */
@@ -29,7 +29,7 @@ interface Patterns {
 
 export function patternsIn(
   writers: readonly Writer[],
-  all: readonly Statement[],
+  all: readonly AppStatement[],
   truth: Truth,
 ): Patterns {
   const each = (test: (writer: Writer) => boolean): Writer[][] =>
@@ -53,7 +53,7 @@ export function patternsIn(
 
 /** Whether it wrote beside its own open transaction, which it then did not commit. */
 function escapesTransaction({ activity: { statements }, writes }: Writer): boolean {
-  const isBoundary = ({ sql }: Statement): boolean =>
+  const isBoundary = ({ sql }: AppStatement): boolean =>
     ['begin', 'commit', 'rollback'].includes(kindOf(sql));
   return writes.filter(isAutocommitted).some((write) => {
     const at = statements.indexOf(write);
@@ -77,16 +77,16 @@ function repeatsCommit({ activity, writes }: Writer, truth: Truth): boolean {
 
 /** Whether one write took effect without a transaction, and the request then ended in a failure. */
 function isPartial({ activity: { statements } }: Writer): boolean {
-  const last = statements.at(-1) as Statement;
+  const last = statements.at(-1) as AppStatement;
   return hasFailed(last) && last.effect !== 'wrote' && statements.some(isAutocommitted);
 }
 
-function isAutocommitted(statement: Statement): boolean {
+function isAutocommitted(statement: AppStatement): boolean {
   return isWrite(statement) && statement.effect === 'wrote' && !statement.inTransaction;
 }
 
 /** Pairs that concurrently read the same result without a lock, and then both wrote those rows. */
-function racesOf(writers: readonly Writer[], counts: (write: Statement) => boolean): Writer[][] {
+function racesOf(writers: readonly Writer[], counts: (write: AppStatement) => boolean): Writer[][] {
   const latest = new Map<string, Writer>();
   const pairs: Writer[][] = [];
   for (const writer of writers.filter(({ activity }) => !activity.statements.some(hasFailed))) {

@@ -1,7 +1,7 @@
 /** Finds the work that may explain a failed `check` that names no request. */
 import { cached } from '../../../base/cached.ts';
 import type { Truth } from '../../../cluster/inspect/truth.ts';
-import { type Activity, isWrite, type Statement } from '../../sql/statement.ts';
+import { type Activity, type AppStatement, isWrite } from '../../sql/statement.ts';
 import { mayShareRows, partsOf, type Sql } from '../../sql/statement-parts.ts';
 import { patternsIn, repeatedCalls, type Writer } from './patterns.ts';
 
@@ -14,13 +14,13 @@ const KEY_CHARS = 5;
 /** A value of more writers than this identifies no row. */
 const NAMED_MAX = 4;
 
-export interface FailedCheck {
+export interface FailedAppCheck {
   readonly cause: string;
   readonly queries: readonly Sql[];
 }
 
 export interface Work {
-  readonly statements: readonly Statement[];
+  readonly statements: readonly AppStatement[];
   /** Everything that may have called a stub. */
   readonly callers: readonly Activity[];
 }
@@ -30,7 +30,11 @@ export interface Work {
  * values or they show a pattern of a known bug. A check stops at its first violation, so the rows
  * of its last query come first.
  */
-export function suspectsIn({ cause, queries }: FailedCheck, work: Work, truth: Truth): Activity[] {
+export function suspectsIn(
+  { cause, queries }: FailedAppCheck,
+  work: Work,
+  truth: Truth,
+): Activity[] {
   const writes = work.statements.filter((each) => each.instance !== 'setup' && isWrite(each));
   const writers = writersOf(writes, queries);
   const words = new Set(cause.split(/\W+/));
@@ -54,8 +58,8 @@ export function suspectsIn({ cause, queries }: FailedCheck, work: Work, truth: T
   return candidates.find(({ length }) => length > 0) ?? [];
 }
 
-function writersOf(writes: readonly Statement[], queries: readonly Sql[]): Writer[] {
-  const writers = new Map<Activity, Statement[]>();
+function writersOf(writes: readonly AppStatement[], queries: readonly Sql[]): Writer[] {
+  const writers = new Map<Activity, AppStatement[]>();
   for (const write of writes.filter((each) => queries.some((query) => mayShareRows(each, query)))) {
     cached(writers, write.activity, () => []).push(write);
   }

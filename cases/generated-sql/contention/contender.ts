@@ -6,7 +6,7 @@ import type { Client } from '../../client.ts';
 import { type ArrivalSchedule, PacedClient } from '../../pacing.ts';
 import { COMMITTED, failureText, giveUp, numberOf } from '../../responses.ts';
 import { NAME_PREFIX } from '../model/tables.ts';
-import { beginSql, isInternalError, type Server, sessionSettings } from '../server.ts';
+import { beginSql, isInternalError, type ServerTraits, sessionSettings } from '../server.ts';
 import { MismatchFound, Transcript } from '../transcript.ts';
 import type { Conflict, SharedRow, SharedRows } from './shared-rows.ts';
 
@@ -25,7 +25,7 @@ export function sharedTableSql(choices: Choices): string[] {
 
 export interface ContenderOptions {
   readonly number: number;
-  readonly server: Server;
+  readonly server: ServerTraits;
   readonly choices: Choices;
   readonly rows: SharedRows;
   readonly schedule: ArrivalSchedule | undefined;

@@ -1,28 +1,28 @@
 /** Generates aggregate functions, for GROUP BY and for windows. */
-import { type Cursor, type Expression, strictCall } from '../model/expression.ts';
+import { type Cursor, type ModelExpression, strictCall } from '../model/expression.ts';
 import { distinctRows } from '../model/select.ts';
 import {
   compare,
   type Kind,
+  type ModelValue,
   NUMERIC,
   rounded,
   UNIT,
-  type Value,
   valueText,
   whole,
 } from '../model/values.ts';
 import { randomExpression } from './expressions.ts';
-import type { Scope } from './scope.ts';
+import type { ColumnScope } from './scope.ts';
 import { opaque } from './workarounds.ts';
 
 /** An expression over the rows of `cursor.group`. `compute` gets the values other than NULL. */
-function aggregate<Operand extends Value>(
+function aggregate<Operand extends ModelValue>(
   kind: Kind,
   template: string,
-  operand: Expression,
-  compute: (values: Operand[]) => Value,
-): Expression {
-  const value = ({ group = [] }: Cursor): Value => {
+  operand: ModelExpression,
+  compute: (values: Operand[]) => ModelValue,
+): ModelExpression {
+  const value = ({ group = [] }: Cursor): ModelValue => {
     let values = group.map((cursor) => operand.value(cursor)).filter((each) => each !== null);
     if (template.includes('DISTINCT')) {
       const rows = values.map((each) => [each]);
@@ -34,26 +34,30 @@ function aggregate<Operand extends Value>(
 }
 
 const total = (values: readonly bigint[]): bigint => values.reduce((sum, next) => sum + next, 0n);
-const count = (values: readonly Value[]): Value => whole(values.length);
-const sum = (values: readonly bigint[]): Value => (values.length === 0 ? null : total(values));
+const count = (values: readonly ModelValue[]): ModelValue => whole(values.length);
+const sum = (values: readonly bigint[]): ModelValue => (values.length === 0 ? null : total(values));
 
-export const COUNT_ALL: Expression = {
+export const COUNT_ALL: ModelExpression = {
   kind: 'int',
   sql: 'COUNT(*)',
   value: ({ group = [] }) => whole(group.length),
 };
 
 /** MariaDB's shortcut of taking MIN or MAX from an index can ignore conditions and joins. */
-export function extreme(scope: Scope, name: 'MIN' | 'MAX', given: Expression): Expression {
+export function extreme(
+  scope: ColumnScope,
+  name: 'MIN' | 'MAX',
+  given: ModelExpression,
+): ModelExpression {
   const operand = opaque(scope, given);
   const wanted = name === 'MIN' ? -1 : 1;
-  const better = (best: Value, next: Value): Value =>
+  const better = (best: ModelValue, next: ModelValue): ModelValue =>
     best === null || compare(operand.kind, next, best) === wanted ? next : best;
   return aggregate(operand.kind, `${name}($)`, operand, (values) => values.reduce(better, null));
 }
 
 /** An aggregate whose result is exact in every context, and that a window accepts. */
-export function basicAggregate(scope: Scope): Expression {
+export function basicAggregate(scope: ColumnScope): ModelExpression {
   const { choices } = scope;
   const operand = randomExpression(scope, 1);
   const number = scope.find(...NUMERIC);
@@ -67,7 +71,7 @@ export function basicAggregate(scope: Scope): Expression {
 }
 
 /** AVG has four more digits than its operand. Servers keep even more in a derived table. */
-export function average(scope: Scope): Expression {
+export function average(scope: ColumnScope): ModelExpression {
   const operand = scope.find('int', 'decimal');
   if (operand === undefined) return COUNT_ALL;
   const step = operand.kind === 'int' ? 100n : 1n;
@@ -77,7 +81,7 @@ export function average(scope: Scope): Expression {
 }
 
 /** An aggregate for the select list of the outermost query. */
-export function anyAggregate(scope: Scope): Expression {
+export function anyAggregate(scope: ColumnScope): ModelExpression {
   const { choices } = scope;
   const integer = scope.find('int');
   const distinct = scope.find(...NUMERIC);
@@ -96,18 +100,18 @@ const BITS = [
   ['BIT_XOR', 0n, (a: bigint, b: bigint) => a ^ b],
 ] as const;
 
-function ofIntegers({ choices }: Scope, column: Expression): Expression {
+function ofIntegers({ choices }: ColumnScope, column: ModelExpression): ModelExpression {
   const small = strictCall<bigint>('int', 'ABS($ % 64)', [column], (value) => {
     const rest = value % whole(64);
     return rest < 0n ? -rest : rest;
   });
-  const bits = (): Expression => {
+  const bits = (): ModelExpression => {
     const [name, start, combine] = choices.pick(BITS);
     return aggregate<bigint>('unsigned', `${name}($)`, small, (values) =>
       whole(values.reduce((all, next) => combine(all, next / UNIT), start)),
     );
   };
-  const list = (): Expression => {
+  const list = (): ModelExpression => {
     const template = `GROUP_CONCAT(${choices.pick(['', 'DISTINCT '])}$ ORDER BY $ DESC)`;
     return aggregate('text', template, column, (values) => {
       const sorted = values.sort((a, b) => compare('int', b, a));
@@ -115,7 +119,7 @@ function ofIntegers({ choices }: Scope, column: Expression): Expression {
     });
   };
   // The variance times n² is an integer, so rounding removes the error of floating point.
-  const variance = (): Expression => {
+  const variance = (): ModelExpression => {
     const moment = choices.pick(['VAR_POP($)', 'POW(STDDEV_POP($), 2)']);
     const template = `ROUND(${moment} * POW(COUNT($), 2))`;
     return aggregate<bigint>('double', template, small, (values) => {

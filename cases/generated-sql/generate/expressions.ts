@@ -2,21 +2,22 @@
  * Generates the expressions that the model evaluates. None of them can fail, because a server may
  * skip or reorder their evaluation. Each starts from a column, which decides its collation.
  */
-import { call, constant, type Expression, strictCall } from '../model/expression.ts';
+import { call, constant, type ModelExpression, strictCall } from '../model/expression.ts';
 import { columnsOf } from '../model/select.ts';
 import {
   COLLATED,
   compare,
   isTrue,
   type Kind,
+  type ModelValue,
   rounded,
   TRUE,
   UNIT,
-  type Value,
   whole,
 } from '../model/values.ts';
 import {
   between,
+  type ComparisonSymbol,
   comparison,
   inList,
   isNotTrue,
@@ -25,16 +26,15 @@ import {
   logical,
   not,
   OPERATORS,
-  type Operator,
   pairComparison,
   RANGE_OPERATORS,
   test,
 } from './comparisons.ts';
-import type { Scope } from './scope.ts';
+import type { ColumnScope } from './scope.ts';
 import { opaque, widened } from './workarounds.ts';
 
 /** A template, and the function of its operands that it computes. */
-type Form<Operand> = readonly [template: string, compute: (a: Operand, b: Operand) => Value];
+type Form<Operand> = readonly [template: string, compute: (a: Operand, b: Operand) => ModelValue];
 
 const ADDITIVE: readonly Form<bigint>[] = [
   ['($ + $)', (a, b) => a + b],
@@ -90,7 +90,11 @@ const FORMS: Readonly<Partial<Record<Kind, readonly (Form<bigint> | Form<string>
 const PATTERNS = ['a%', '%b', '_', '%', 'a_', 'A', '%e%', '1%', '_%_', '% '];
 
 /** An expression of the column's kind, nested up to `depth` levels. */
-export function randomExpression(scope: Scope, depth: number, column = scope.column()): Expression {
+export function randomExpression(
+  scope: ColumnScope,
+  depth: number,
+  column = scope.column(),
+): ModelExpression {
   const { choices } = scope;
   if (depth === 0 || choices.oneIn(2)) return column;
   const { kind } = column;
@@ -103,12 +107,14 @@ export function randomExpression(scope: Scope, depth: number, column = scope.col
   return kind === 'decimal' && template.includes('%') ? widened(scope, result) : result;
 }
 
-function conditional(scope: Scope, a: Expression, b: Expression): Expression {
+function conditional(scope: ColumnScope, a: ModelExpression, b: ModelExpression): ModelExpression {
   const { kind } = a;
-  const chosen = (when: Value, yes: Value, no: Value = null): Value => (isTrue(when) ? yes : no);
-  const choice = (template: string, ...results: Expression[]) =>
+  const chosen = (when: ModelValue, yes: ModelValue, no: ModelValue = null): ModelValue =>
+    isTrue(when) ? yes : no;
+  const choice = (template: string, ...results: ModelExpression[]) =>
     call(kind, template, [simpleCondition(scope, 0), ...results], chosen);
-  const unlessEqual = (x: Value, y: Value): Value => (test(kind, x, '=', y) === TRUE ? null : x);
+  const unlessEqual = (x: ModelValue, y: ModelValue): ModelValue =>
+    test(kind, x, '=', y) === TRUE ? null : x;
   return scope.choices.weighted([
     [1, () => call(kind, 'COALESCE($, $)', [a, b], (x, y) => x ?? y)],
     [1, () => call(kind, 'IFNULL($, $)', [a, b], (x, y) => x ?? y)],
@@ -120,14 +126,18 @@ function conditional(scope: Scope, a: Expression, b: Expression): Expression {
 }
 
 /** Conditions combined by logical operators. `other` generates more kinds, such as subqueries. */
-export function randomCondition(scope: Scope, depth: number, other?: () => Expression): Expression {
+export function randomCondition(
+  scope: ColumnScope,
+  depth: number,
+  other?: () => ModelExpression,
+): ModelExpression {
   const { choices } = scope;
-  const part = (): Expression => randomCondition(scope, depth - 1, other);
+  const part = (): ModelExpression => randomCondition(scope, depth - 1, other);
   const nests = Number(depth > 0);
   return choices.weighted([
     [5, () => simpleCondition(scope, 1)],
     [3, () => indexCondition(scope)],
-    [other ? 3 : 0, () => (other as () => Expression)()],
+    [other ? 3 : 0, () => (other as () => ModelExpression)()],
     [4 * nests, () => logical(part(), choices.pick(['AND', 'OR', 'OR', 'XOR']), part())],
     [nests, () => not(part())],
     [nests, () => isNotTrue(part())],
@@ -136,28 +146,28 @@ export function randomCondition(scope: Scope, depth: number, other?: () => Expre
 
 /** The optimizers of MariaDB and MySQL confuse `<=>` with an `=` on the same columns. */
 export function compared(
-  scope: Scope,
-  left: Expression,
-  operator: Operator,
-  right: Expression,
-): Expression {
+  scope: ColumnScope,
+  left: ModelExpression,
+  operator: ComparisonSymbol,
+  right: ModelExpression,
+): ModelExpression {
   const condition = comparison(left, operator, right);
   return operator === '<=>' ? opaque(scope, condition) : condition;
 }
 
-function simpleCondition(scope: Scope, depth: number): Expression {
+function simpleCondition(scope: ColumnScope, depth: number): ModelExpression {
   const { choices } = scope;
   const value = randomExpression(scope, depth);
   const { kind } = value;
-  const operand = (): Expression =>
+  const operand = (): ModelExpression =>
     choices.oneIn(15) ? constant(kind, null) : scope.operand(kind);
-  const literal = (): Expression => scope.literal(kind);
-  const pair = (): Expression => {
+  const literal = (): ModelExpression => scope.literal(kind);
+  const pair = (): ModelExpression => {
     const next = scope.column();
     const operator = choices.pick(['=', '<', '>=']);
     return pairComparison([value, next], operator, [literal(), scope.literal(next.kind)]);
   };
-  const mixed = (): Expression => scope.find('int', 'decimal', 'bigint') ?? literal();
+  const mixed = (): ModelExpression => scope.find('int', 'decimal', 'bigint') ?? literal();
   return choices.weighted([
     [6, () => compared(scope, value, choices.pick(OPERATORS), operand())],
     [kind === 'decimal' ? 2 : 0, () => compared(scope, value, choices.pick(OPERATORS), mixed())],
@@ -171,16 +181,17 @@ function simpleCondition(scope: Scope, depth: number): Expression {
 }
 
 /** A point or a range on the columns of an index. */
-export function indexCondition(scope: Scope): Expression {
+export function indexCondition(scope: ColumnScope): ModelExpression {
   const { choices } = scope;
   const source = choices.pick(scope.sources);
   const columns = columnsOf(source);
   const index = choices.pick(source.relation.table?.indexes ?? []);
   const positions = index?.columns.slice(0, choices.between(1, 2)) ?? [0];
   const conditions = positions.map((position, at) => {
-    const column = columns[position] as Expression;
-    const literal = (): Expression => scope.literal(column.kind);
-    const bound = (): Expression => comparison(column, choices.pick(RANGE_OPERATORS), literal());
+    const column = columns[position] as ModelExpression;
+    const literal = (): ModelExpression => scope.literal(column.kind);
+    const bound = (): ModelExpression =>
+      comparison(column, choices.pick(RANGE_OPERATORS), literal());
     const isLast = Number(at === positions.length - 1);
     return choices.weighted([
       [3, () => comparison(column, '=', literal())],
@@ -195,14 +206,14 @@ export function indexCondition(scope: Scope): Expression {
 }
 
 /** Mostly an equality of two columns, which hash, merge and index joins need. */
-export function joinCondition(left: Scope, right: Scope): Expression {
+export function joinCondition(left: ColumnScope, right: ColumnScope): ModelExpression {
   const { choices, statement } = left;
   const both = statement.scope([...left.sources, ...right.sources]);
   const pairs = left.columns.flatMap((a) =>
     right.columns.filter(({ kind }) => kind === a.kind).map((b) => [a, b] as const),
   );
   if (pairs.length === 0 || choices.oneIn(10)) return randomCondition(both, 0);
-  const equality = (): Expression => {
+  const equality = (): ModelExpression => {
     const [a, b] = choices.pick(pairs);
     const key = choices.oneIn(8) ? randomExpression(left, 1, a) : a;
     return compared(left, key, choices.oneIn(10) ? '<=>' : '=', b);

@@ -2,11 +2,11 @@
  * Generates calls of the function library. The model does not know their values, so a query that
  * uses them is compared only with equivalent queries. A server may reject such a call.
  */
-import type { Expression } from '../model/expression.ts';
-import type { Select } from '../model/select.ts';
+import type { ModelExpression } from '../model/expression.ts';
+import type { ModelSelect } from '../model/select.ts';
 import { type Kind, TRUE } from '../model/values.ts';
 import { randomFrom } from './queries.ts';
-import type { Scope, Statement } from './scope.ts';
+import type { ColumnScope, StatementState } from './scope.ts';
 import { withSafeLiterals } from './workarounds.ts';
 
 /**
@@ -133,7 +133,7 @@ const CONDITIONS = [
   '#x IS NULL',
 ];
 
-function expand(scope: Scope, template: string, depth: number): string {
+function expand(scope: ColumnScope, template: string, depth: number): string {
   const { choices } = scope;
   const innermost = /\{([^{}]*)\}/;
   let text = template;
@@ -154,11 +154,11 @@ function expand(scope: Scope, template: string, depth: number): string {
 }
 
 /** The model counts it as true, which only serves to estimate the cost of a query. */
-function unmodelled(sql: string): Expression {
+function unmodelled(sql: string): ModelExpression {
   return { kind: 'other', sql: `(${sql})`, value: () => TRUE };
 }
 
-export function libraryCondition(scope: Scope): Expression {
+export function libraryCondition(scope: ColumnScope): ModelExpression {
   const { choices } = scope;
   const sql = expand(scope, choices.pick(CONDITIONS), choices.between(1, 2));
   const isForTidb = scope.statement.dialect === 'tidb';
@@ -166,10 +166,10 @@ export function libraryCondition(scope: Scope): Expression {
   return unmodelled(isForTidb ? sql : `NULLIF(COALESCE((${sql}), 2), 2)`);
 }
 
-export function libraryQuery(statement: Statement): Select {
+export function libraryQuery(statement: StatementState): ModelSelect {
   const { choices } = statement;
   const scope = randomFrom(statement, choices.oneIn(4) ? 2 : 1, true);
   const items = choices.list(1, 4, () => unmodelled(expand(scope, '#x', 2)));
   const where = choices.oneIn(2) ? libraryCondition(scope) : undefined;
-  return { items: [scope.columns[0] as Expression, ...items], from: scope.sources, where };
+  return { items: [scope.columns[0] as ModelExpression, ...items], from: scope.sources, where };
 }

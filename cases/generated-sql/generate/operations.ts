@@ -5,14 +5,14 @@ import {
 } from '../../../checker/generated-sql/combinations.ts';
 import type { Choices } from '../../choices.ts';
 import { picksAmongEquals } from '../model/select.ts';
-import { type Contents, contentsOf, type Database, type Table } from '../model/tables.ts';
+import { type Contents, contentsOf, type ModelDatabase, type Table } from '../model/tables.ts';
 import type { Features } from '../server.ts';
-import type { Operation, Step, WriteStep } from '../step.ts';
+import type { SqlOperation, Step, WriteStep } from '../step.ts';
 import { libraryQuery } from './library.ts';
 import { probeSteps } from './probes/probes.ts';
 import { largeQuery, randomQuery } from './queries.ts';
 import { NARROW, PROBED_TABLE, randomIndex, randomTables } from './schema.ts';
-import { Statement } from './scope.ts';
+import { StatementState } from './scope.ts';
 import { randomSplit } from './splits.ts';
 import { randomVariants } from './variants.ts';
 import { initialRows, probedRows, randomWrite, transientRow } from './writes.ts';
@@ -39,7 +39,7 @@ export class OperationGenerator {
   }
 
   /** Creates and fills the tables. */
-  first(): Operation {
+  first(): SqlOperation {
     const { choices, spread } = this;
     const steps = this.tables.flatMap((table, at): Step[] => {
       const count = (at === 0 && this.largeRows) || choices.between(1, 24);
@@ -58,8 +58,8 @@ export class OperationGenerator {
     return { f: 'create', steps };
   }
 
-  next(database: Database): Operation {
-    return this.choices.weighted<Operation>([
+  next(database: ModelDatabase): SqlOperation {
+    return this.choices.weighted<SqlOperation>([
       [12, () => ({ f: 'query', steps: [this.query(database, false)] })],
       [this.largeRows > 0 ? 4 : 0, () => ({ f: 'query', steps: [this.largeQuery(database)] })],
       [5, () => ({ f: 'library', steps: [this.libraryQuery(database)] })],
@@ -71,7 +71,7 @@ export class OperationGenerator {
   }
 
   /** Probes the operators in random order. */
-  probe(database: Database): Operation {
+  probe(database: ModelDatabase): SqlOperation {
     const { length } = SQL_OPERATOR_NAMES;
     if (this.unprobed.length === 0)
       this.unprobed = this.choices.some(SQL_OPERATOR_NAMES, length, length);
@@ -80,7 +80,7 @@ export class OperationGenerator {
     return { f: 'probe', steps: probeSteps(operator, contents, () => this.statement(database)) };
   }
 
-  private transaction(database: Database): Step[] {
+  private transaction(database: ModelDatabase): Step[] {
     const { choices, features } = this;
     const write = (): Step[] => [this.write(database)];
     const limited = (): Step[] => [{ ...this.write(database), quota: choices.quota() }];
@@ -107,13 +107,13 @@ export class OperationGenerator {
     return [{ kind: 'begin' }, ...steps.flat(), { kind: end }];
   }
 
-  private write(database: Database): WriteStep {
+  private write(database: ModelDatabase): WriteStep {
     const target = this.anyTable(database);
     const others = tablesOf(database).filter((table) => table !== target.table);
     return { kind: 'write', write: randomWrite(this.writeStatement(others), target) };
   }
 
-  private alteration(database: Database): Step {
+  private alteration(database: ModelDatabase): Step {
     const { table } = this.anyTable(database);
     const { length } = table.indexes;
     if (this.isForTidb && this.choices.oneIn(3))
@@ -125,7 +125,7 @@ export class OperationGenerator {
     return { kind: 'write', write: { kind: 'add-index', table, index } };
   }
 
-  private query(database: Database, inTransaction: boolean): Step {
+  private query(database: ModelDatabase, inTransaction: boolean): Step {
     const statement = this.statement(database);
     const query = randomQuery(statement);
     const canLock = !picksAmongEquals(query) && query.from.every(({ relation }) => relation.table);
@@ -133,7 +133,7 @@ export class OperationGenerator {
     return { kind: 'query', select, isModelled: true, variants: randomVariants(statement, select) };
   }
 
-  private largeQuery(database: Database): Step {
+  private largeQuery(database: ModelDatabase): Step {
     const statement = this.statement(database);
     const select = largeQuery(statement, statement.tables[0] as Table);
     const variants = randomVariants(statement, select).filter(
@@ -142,33 +142,39 @@ export class OperationGenerator {
     return { kind: 'query', select, isModelled: false, isLarge: true, variants };
   }
 
-  private libraryQuery(database: Database): Step {
+  private libraryQuery(database: ModelDatabase): Step {
     const statement = this.statement(database);
     const select = libraryQuery(statement);
     const variants = randomVariants(statement, select).filter(({ check }) => check !== 'quota');
     return { kind: 'query', select, isModelled: false, variants };
   }
 
-  private statement(database: Database): Statement {
+  private statement(database: ModelDatabase): StatementState {
     const { choices, spread, features } = this;
     // MariaDB assumes that a comparison of rows is never NULL.
-    return new Statement(choices, tablesOf(database), spread, features.dialect, this.isForTidb);
+    return new StatementState(
+      choices,
+      tablesOf(database),
+      spread,
+      features.dialect,
+      this.isForTidb,
+    );
   }
 
   /** MySQL refuses a subquery on the table that is being changed, so it reads only the others. */
-  private writeStatement(others: readonly Table[]): Statement {
-    return new Statement(this.choices, others, this.spread, this.features.dialect);
+  private writeStatement(others: readonly Table[]): StatementState {
+    return new StatementState(this.choices, others, this.spread, this.features.dialect);
   }
 
   private get isForTidb(): boolean {
     return this.features.dialect === 'tidb';
   }
 
-  private anyTable(database: Database): Contents {
+  private anyTable(database: ModelDatabase): Contents {
     return contentsOf(database, this.choices.pick(this.tables).name);
   }
 }
 
-function tablesOf(database: Database): Table[] {
+function tablesOf(database: ModelDatabase): Table[] {
   return [...database.values()].map(({ table }) => table);
 }

@@ -1,26 +1,26 @@
 /** Generates the queries that the model evaluates. */
-import { type Cursor, constant, type Expression } from '../model/expression.ts';
+import { type Cursor, constant, type ModelExpression } from '../model/expression.ts';
 import {
   columnsOf,
   derivedRelation,
   distinctRows,
   evaluate,
+  type FromItem,
+  type ModelSelect,
   type Relation,
-  type Select,
-  type Source,
   selectSql,
   tableRelation,
 } from '../model/select.ts';
 import type { Table } from '../model/tables.ts';
-import { COLLATED, NUMERIC, type Row, UNIT, whole } from '../model/values.ts';
+import { COLLATED, type ModelRow, NUMERIC, UNIT, whole } from '../model/values.ts';
 import { anyAggregate, basicAggregate, COUNT_ALL } from './aggregates.ts';
 import { comparison, logical, OPERATORS } from './comparisons.ts';
 import { indexCondition, joinCondition, randomCondition, randomExpression } from './expressions.ts';
-import type { Scope, Statement } from './scope.ts';
+import type { ColumnScope, StatementState } from './scope.ts';
 import { subqueryCondition, subqueryValue } from './subqueries.ts';
 import { randomWindow } from './windows.ts';
 
-export function randomQuery(statement: Statement): Select {
+export function randomQuery(statement: StatementState): ModelSelect {
   const { choices } = statement;
   const select = choices.weighted([
     [6, () => plainQuery(randomFrom(statement))],
@@ -33,20 +33,23 @@ export function randomQuery(statement: Statement): Select {
 }
 
 /** A query whose operators hold all rows of a table, so that they can spill. */
-export function largeQuery(statement: Statement, table: Table): Select {
+export function largeQuery(statement: StatementState, table: Table): ModelSelect {
   const { choices } = statement;
   const [left, right] = [0, 1].map(() => statement.source(tableRelation(table))) as [
-    Source,
-    Source,
+    FromItem,
+    FromItem,
   ];
-  const [a, b] = [left, right].map((source) => columnsOf(source)[0]) as [Expression, Expression];
+  const [a, b] = [left, right].map((source) => columnsOf(source)[0]) as [
+    ModelExpression,
+    ModelExpression,
+  ];
   const join = choices.pick(['JOIN', 'LEFT JOIN', 'RIGHT JOIN']);
   const on = comparison(statement.scope([left]).find('int') ?? a, '=', b);
   const scope = statement.scope(choices.oneIn(2) ? [left] : [left, { ...right, join, on }]);
   const keys = [a, ...choices.some(scope.columns.slice(1), 1, 3)];
   const rows = { items: keys, from: scope.sources };
-  const aggregates = (): Expression[] => choices.list(1, 3, () => basicAggregate(scope));
-  return choices.weighted<Select>([
+  const aggregates = (): ModelExpression[] => choices.list(1, 3, () => basicAggregate(scope));
+  return choices.weighted<ModelSelect>([
     [scope.sources.length - 1, () => rows],
     [2, () => sorted(statement, rows)],
     [3, () => ({ ...rows, items: [...keys, ...aggregates()], groupBy: keys })],
@@ -54,10 +57,10 @@ export function largeQuery(statement: Statement, table: Table): Select {
 }
 
 /** Joins up to `most` relations. */
-export function randomFrom(statement: Statement, most = 3, onlyTables = false): Scope {
+export function randomFrom(statement: StatementState, most = 3, onlyTables = false): ColumnScope {
   const { choices } = statement;
   const shared = !onlyTables && choices.oneIn(8) ? commonTable(statement) : undefined;
-  const next = (): Source => {
+  const next = (): FromItem => {
     if (shared && !choices.oneIn(3)) return statement.source(shared);
     const isDerived = !onlyTables && choices.oneIn(7);
     return statement.source(isDerived ? derivedRelation(innerSelect(statement)) : undefined);
@@ -73,9 +76,9 @@ export function randomFrom(statement: Statement, most = 3, onlyTables = false): 
   return statement.scope(from);
 }
 
-export function randomWhere(scope: Scope): Expression | undefined {
+export function randomWhere(scope: ColumnScope): ModelExpression | undefined {
   const subquery = scope.statement.tables.length > 0 ? () => subqueryCondition(scope) : undefined;
-  return scope.choices.weighted<Expression | undefined>([
+  return scope.choices.weighted<ModelExpression | undefined>([
     [4, () => undefined],
     [2, () => indexCondition(scope)],
     [2, () => randomCondition(scope, 2)],
@@ -84,7 +87,7 @@ export function randomWhere(scope: Scope): Expression | undefined {
   ]);
 }
 
-function plainQuery(scope: Scope): Select {
+function plainQuery(scope: ColumnScope): ModelSelect {
   const { choices } = scope;
   const items = choices.list(1, 4, () =>
     choices.weighted([
@@ -96,11 +99,14 @@ function plainQuery(scope: Scope): Select {
   return { items, from: scope.sources, where: randomWhere(scope), distinct: choices.oneIn(5) };
 }
 
-function groupedQuery(scope: Scope, aggregate: (scope: Scope) => Expression): Select {
+function groupedQuery(
+  scope: ColumnScope,
+  aggregate: (scope: ColumnScope) => ModelExpression,
+): ModelSelect {
   const { choices } = scope;
   const groupBy = choices.some(scope.columns, 0, 2);
   const items = [...groupBy, ...choices.list(1, 3, () => aggregate(scope))];
-  const having = (): Expression => {
+  const having = (): ModelExpression => {
     const some = basicAggregate(scope);
     const left = NUMERIC.includes(some.kind) ? some : COUNT_ALL;
     return comparison(left, choices.pick(OPERATORS), scope.literal(left.kind));
@@ -110,33 +116,33 @@ function groupedQuery(scope: Scope, aggregate: (scope: Scope) => Expression): Se
 }
 
 /** One window for each query, because MariaDB confuses the orders of several. */
-function windowQuery(statement: Statement): Select {
+function windowQuery(statement: StatementState): ModelSelect {
   const scope = randomFrom(statement, 2, true);
   const items = [...scope.choices.some(scope.columns, 1, 2), randomWindow(scope)];
   return { items, from: scope.sources, where: randomWhere(scope), hasWindow: true };
 }
 
-function setOperation(statement: Statement): Select {
+function setOperation(statement: StatementState): ModelSelect {
   const { choices } = statement;
   const [left, right] = [randomFrom(statement, 2, true), randomFrom(statement, 1, true)];
   const shared = left.columns.filter(({ kind }) => right.find(kind) !== undefined);
   const columns = choices.some(shared, 1, 3);
-  const side = (scope: Scope, items: readonly Expression[]): Select => ({
+  const side = (scope: ColumnScope, items: readonly ModelExpression[]): ModelSelect => ({
     items: items.map((column) => randomExpression(scope, choices.between(0, 1), column)),
     from: scope.sources,
     where: randomWhere(scope),
   });
-  const partners = columns.map(({ kind }) => right.find(kind) as Expression);
+  const partners = columns.map(({ kind }) => right.find(kind) as ModelExpression);
   const operator = choices.pick(['UNION', 'UNION ALL', 'EXCEPT', 'INTERSECT']);
   return { ...side(left, columns), combined: { operator, right: side(right, partners) } };
 }
 
 /** Rows in the order of an index, which a server can return without sorting. */
-function indexQuery(statement: Statement): Select {
+function indexQuery(statement: StatementState): ModelSelect {
   const { choices } = statement;
   const scope = randomFrom(statement, 1, true);
   const { columns } = choices.pick(scope.sources[0]?.relation.table?.indexes ?? []);
-  const keys = [...new Set([...columns, 0])].map((at) => scope.columns[at] as Expression);
+  const keys = [...new Set([...columns, 0])].map((at) => scope.columns[at] as ModelExpression);
   const descending = choices.oneIn(2);
   return {
     items: [...keys, ...choices.some(scope.columns, 0, 2)],
@@ -148,7 +154,7 @@ function indexQuery(statement: Statement): Select {
 }
 
 /** Sorts by all items, so that the order and the effect of a LIMIT are determined. */
-function sorted(statement: Statement, select: Select): Select {
+function sorted(statement: StatementState, select: ModelSelect): ModelSelect {
   const { choices } = statement;
   const positions = [...select.items.keys()];
   const orderBy = choices
@@ -159,29 +165,32 @@ function sorted(statement: Statement, select: Select): Select {
   return { ...select, orderBy, limit };
 }
 
-function randomLimit({ choices, spread }: Statement, mayOffset: boolean): Select['limit'] {
+function randomLimit(
+  { choices, spread }: StatementState,
+  mayOffset: boolean,
+): ModelSelect['limit'] {
   const offset = mayOffset && choices.oneIn(3) ? choices.between(1, 5) : 0;
   return { offset, count: choices.between(0, spread) };
 }
 
 /** The query of a derived table or CTE. */
-function innerSelect(statement: Statement): Select {
+function innerSelect(statement: StatementState): ModelSelect {
   const { choices } = statement;
   const scope = randomFrom(statement, 2, true);
   const items = choices.list(2, 3, () => randomExpression(scope, 1));
   const plain = { items, from: scope.sources, where: randomWhere(scope) };
   if (choices.oneIn(3)) return plain;
   // The outer query could tell which of several equal strings was picked.
-  const withoutStrings = (select: Select, filler: Expression): Select => ({
+  const withoutStrings = (select: ModelSelect, filler: ModelExpression): ModelSelect => ({
     ...select,
     items: select.items.map((item) => (COLLATED.includes(item.kind) ? filler : item)),
   });
   if (choices.oneIn(2)) return withoutStrings(groupedQuery(scope, basicAggregate), COUNT_ALL);
-  const exact = withoutStrings(plain, scope.find('int') as Expression);
+  const exact = withoutStrings(plain, scope.find('int') as ModelExpression);
   return choices.oneIn(2) ? { ...exact, distinct: true } : sorted(statement, exact);
 }
 
-function commonTable(statement: Statement): Relation {
+function commonTable(statement: StatementState): Relation {
   if (statement.choices.oneIn(2)) return sharedTable(innerSelect(statement));
   const [start, next] = [randomFrom(statement, 1, true), randomFrom(statement, 1, true)];
   const ids = {
@@ -189,10 +198,10 @@ function commonTable(statement: Statement): Relation {
     from: start.sources,
     where: indexCondition(start),
   };
-  return recursiveTable(ids, next, next.find('int') as Expression, next.columns[0]);
+  return recursiveTable(ids, next, next.find('int') as ModelExpression, next.columns[0]);
 }
 
-export function sharedTable(select: Select): Relation {
+export function sharedTable(select: ModelSelect): Relation {
   const relation = derivedRelation(select);
   return { ...relation, sql: 'cte', definition: `cte AS ${relation.sql}` };
 }
@@ -202,29 +211,29 @@ export function sharedTable(select: Select): Relation {
  * goes from a value to the `result` of each row whose `key` equals it.
  */
 export function recursiveTable(
-  start: Select,
-  next: Scope,
-  key: Expression,
+  start: ModelSelect,
+  next: ColumnScope,
+  key: ModelExpression,
   result = key,
 ): Relation {
   const { choices, statement } = next;
-  const seed: Select = { ...start, items: [...start.items, constant('int', UNIT)] };
+  const seed: ModelSelect = { ...start, items: [...start.items, constant('int', UNIT)] };
   const { columns } = derivedRelation(seed);
-  let latest: readonly Row[] = [];
+  let latest: readonly ModelRow[] = [];
   const earlier = statement.source({ sql: 'cte', columns, rows: () => latest });
-  const [id, step] = columnsOf(earlier) as [Expression, Expression];
+  const [id, step] = columnsOf(earlier) as [ModelExpression, ModelExpression];
   const link = comparison(key, '=', id);
   const on = choices.oneIn(3) ? logical(link, 'AND', randomCondition(next, 0)) : link;
   const value = (cursor: Cursor): bigint => (step.value(cursor) as bigint) + UNIT;
-  const recursion: Select = {
+  const recursion: ModelSelect = {
     items: [result, { kind: 'int', sql: `${step.sql} + 1`, value }],
-    from: [earlier, { ...(next.sources[0] as Source), join: 'JOIN', on }],
+    from: [earlier, { ...(next.sources[0] as FromItem), join: 'JOIN', on }],
     where: comparison(step, '<', constant('int', whole(3))),
   };
   // The outer query could tell which of several equal strings UNION has kept.
   const union = COLLATED.includes(result.kind) || choices.oneIn(2) ? 'UNION ALL' : 'UNION';
-  const rows = (outer: Cursor): Row[] => {
-    const all: Row[] = [];
+  const rows = (outer: Cursor): ModelRow[] => {
+    const all: ModelRow[] = [];
     // Rows of different steps always differ, so UNION removes duplicates only within a step.
     for (latest = evaluate(seed, outer); latest.length > 0; latest = evaluate(recursion, outer)) {
       if (union === 'UNION') latest = distinctRows([result.kind, 'int'], latest);

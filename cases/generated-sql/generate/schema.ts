@@ -2,22 +2,22 @@
 
 import type { Choices } from '../../choices.ts';
 import {
-  type Column,
-  type ColumnType,
   type Index,
+  type ModelColumn,
+  type ModelColumnType,
   NAME_PREFIX,
   stored,
   type Table,
 } from '../model/tables.ts';
-import { CENT, COLLATED, type Kind, UNIT, type Value, whole } from '../model/values.ts';
+import { CENT, COLLATED, type Kind, type ModelValue, UNIT, whole } from '../model/values.ts';
 
-function integer(sql: string, kind: Kind, bits: bigint): ColumnType {
+function integer(sql: string, kind: Kind, bits: bigint): ModelColumnType {
   const least = kind === 'unsigned' ? 0n : -(2n ** (bits - 1n));
   const range = { least: whole(least), most: whole(least + 2n ** bits - 1n), step: UNIT };
   return { sql, kind, range };
 }
 
-function decimal(digits: bigint): ColumnType {
+function decimal(digits: bigint): ModelColumnType {
   const most = (10n ** digits - 1n) * CENT;
   return {
     sql: `DECIMAL(${digits},2)`,
@@ -28,7 +28,7 @@ function decimal(digits: bigint): ColumnType {
 
 const INT = integer('INT', 'int', 32n);
 
-const TYPES: readonly ColumnType[] = [
+const TYPES: readonly ModelColumnType[] = [
   INT,
   INT,
   integer('TINYINT', 'int', 8n),
@@ -64,7 +64,7 @@ const WIDE = [2n ** 53n, 2n ** 53n + 1n, 2n ** 63n - 2n, 2n ** 63n - 1n];
 export const NARROW = 12;
 
 /** A value other than NULL. `spread` is roughly the number of distinct values. */
-export function randomValue(choices: Choices, kind: Kind, spread: number): Value {
+export function randomValue(choices: Choices, kind: Kind, spread: number): ModelValue {
   const small = choices.between(-3, spread - 4);
   switch (kind) {
     case 'bigint':
@@ -95,7 +95,7 @@ export function randomValue(choices: Choices, kind: Kind, spread: number): Value
 }
 
 /** A value that the column accepts: sometimes NULL, or a limit of its type. */
-export function validValue(choices: Choices, column: Column, spread: number): Value {
+export function validValue(choices: Choices, column: ModelColumn, spread: number): ModelValue {
   const { kind, range } = column.type;
   if (column.nullable && choices.oneIn(6)) return null;
   if (range && column.name !== 'id' && choices.oneIn(25)) {
@@ -105,7 +105,7 @@ export function validValue(choices: Choices, column: Column, spread: number): Va
 }
 
 /** A value that the column rejects, if its type has one. */
-export function invalidValue(choices: Choices, { type, nullable }: Column): Value {
+export function invalidValue(choices: Choices, { type, nullable }: ModelColumn): ModelValue {
   if (!nullable && choices.oneIn(2)) return null;
   if (type.range) return choices.pick([type.range.least - UNIT, type.range.most + UNIT]);
   return type.length === undefined ? (type.invalid?.[0] ?? null) : 'x'.repeat(type.length + 1);
@@ -123,7 +123,7 @@ export function randomTables(choices: Choices, hasCollations: boolean): Table[] 
   );
   const types = [INT, ...choices.some(possible, 3, 6)];
   return choices.list(2, 3, (n) => {
-    const id: Column = { name: 'id', type: INT, nullable: false, defaultValue: null };
+    const id: ModelColumn = { name: 'id', type: INT, nullable: false, defaultValue: null };
     const others = choices.list(2, 5, (at) => randomColumn(choices, at + 1, choices.pick(types)));
     const isProbed = (at: number): boolean => n === PROBED_TABLE && at === PROBED_COLUMN;
     const columns = [id, ...others].map((each, at) =>
@@ -137,7 +137,7 @@ export function randomTables(choices: Choices, hasCollations: boolean): Table[] 
   });
 }
 
-function randomColumn(choices: Choices, at: number, type: ColumnType): Column {
+function randomColumn(choices: Choices, at: number, type: ModelColumnType): ModelColumn {
   // MariaDB stores the current time for a NULL in a TIMESTAMP that is NOT NULL.
   const nullable = !choices.oneIn(4) || type.sql === 'TIMESTAMP';
   const column = { name: `c${at}`, type, nullable, defaultValue: null };
@@ -146,7 +146,7 @@ function randomColumn(choices: Choices, at: number, type: ColumnType): Column {
 }
 
 /** The primary key, if there is one, and a key that makes `id` unique. */
-function identity(choices: Choices, columns: readonly Column[]): Index[] {
+function identity(choices: Choices, columns: readonly ModelColumn[]): Index[] {
   const kind = choices.pick(['CLUSTERED', 'CLUSTERED', 'NONCLUSTERED']);
   const unique: Index = { name: 'k0', kind: 'UNIQUE KEY', columns: [0] };
   const first = columns.findIndex(({ nullable }, at) => at > 0 && !nullable);
@@ -156,7 +156,11 @@ function identity(choices: Choices, columns: readonly Column[]): Index[] {
   return choices.oneIn(6) ? [unique] : [{ name: 'PRIMARY', kind, columns: [0] }];
 }
 
-export function randomIndex(choices: Choices, columns: readonly Column[], name: string): Index {
+export function randomIndex(
+  choices: Choices,
+  columns: readonly ModelColumn[],
+  name: string,
+): Index {
   const positions = choices.some([...columns.keys()].slice(1), 1, 2);
   return { name, columns: positions, kind: choices.oneIn(4) ? 'UNIQUE KEY' : 'KEY' };
 }

@@ -1,13 +1,13 @@
 import type { Dialect } from '../../../cluster/shared/session.ts';
 import type { Choices } from '../../choices.ts';
-import { constant, type Expression } from '../model/expression.ts';
-import { columnsOf, type Relation, type Source, tableRelation } from '../model/select.ts';
+import { constant, type ModelExpression } from '../model/expression.ts';
+import { columnsOf, type FromItem, type Relation, tableRelation } from '../model/select.ts';
 import type { Table } from '../model/tables.ts';
 import type { Kind } from '../model/values.ts';
 import { randomValue } from './schema.ts';
 
 /** The state of the generator within one statement. */
-export class Statement {
+export class StatementState {
   private slots = 0;
 
   constructor(
@@ -22,43 +22,43 @@ export class Statement {
   ) {}
 
   /** Gives a relation an alias; by default, a random table. */
-  source(relation: Relation = tableRelation(this.choices.pick(this.tables))): Source {
+  source(relation: Relation = tableRelation(this.choices.pick(this.tables))): FromItem {
     const slot = this.slots++;
     return { relation, slot, alias: `x${slot}` };
   }
 
-  scope(sources: readonly Source[]): Scope {
-    return new Scope(this, sources, sources.flatMap(columnsOf));
+  scope(sources: readonly FromItem[]): ColumnScope {
+    return new ColumnScope(this, sources, sources.flatMap(columnsOf));
   }
 }
 
 /** The columns that an expression may use. There is at least one. */
-export class Scope {
+export class ColumnScope {
   readonly choices: Choices;
 
   constructor(
-    readonly statement: Statement,
-    readonly sources: readonly Source[],
-    readonly columns: readonly Expression[],
+    readonly statement: StatementState,
+    readonly sources: readonly FromItem[],
+    readonly columns: readonly ModelExpression[],
   ) {
     this.choices = statement.choices;
   }
 
   /** A random column of one of the kinds, if there is one. */
-  find(...kinds: readonly Kind[]): Expression | undefined {
+  find(...kinds: readonly Kind[]): ModelExpression | undefined {
     return this.choices.pick(this.columns.filter(({ kind }) => kinds.includes(kind)));
   }
 
-  column(): Expression {
+  column(): ModelExpression {
     return this.choices.pick(this.columns);
   }
 
-  literal(kind: Kind): Expression {
+  literal(kind: Kind): ModelExpression {
     return constant(kind, randomValue(this.choices, kind, this.statement.spread));
   }
 
   /** A column of the kind, or a literal. */
-  operand(kind: Kind): Expression {
+  operand(kind: Kind): ModelExpression {
     return (this.choices.oneIn(2) ? this.find(kind) : undefined) ?? this.literal(kind);
   }
 }

@@ -1,29 +1,37 @@
 /** Generates subqueries, most of them correlated. */
-import type { Cursor, Expression } from '../model/expression.ts';
-import { evaluate, type Select, selectSql } from '../model/select.ts';
-import { COLLATED, truth, type Value } from '../model/values.ts';
+import type { Cursor, ModelExpression } from '../model/expression.ts';
+import { evaluate, type ModelSelect, selectSql } from '../model/select.ts';
+import { COLLATED, type ModelValue, truth } from '../model/values.ts';
 import { basicAggregate, COUNT_ALL, extreme } from './aggregates.ts';
-import { allOf, anyOf, logical, negated, OPERATORS, type Operator, test } from './comparisons.ts';
+import {
+  allOf,
+  anyOf,
+  type ComparisonSymbol,
+  logical,
+  negated,
+  OPERATORS,
+  test,
+} from './comparisons.ts';
 import { compared, joinCondition, randomCondition } from './expressions.ts';
-import type { Scope } from './scope.ts';
+import type { ColumnScope } from './scope.ts';
 import { opaque, widened } from './workarounds.ts';
 
 /** A server may run a correlated subquery for each row, which costs far more than a join. */
 const CORRELATED_COST = 8;
 
 /** A query of one table without its select list, and the scope of that list. */
-function innerQuery(outer: Scope): readonly [Omit<Select, 'items'>, Scope] {
+function innerQuery(outer: ColumnScope): readonly [Omit<ModelSelect, 'items'>, ColumnScope] {
   const { choices, statement } = outer;
   const from = [statement.source()];
   const inner = statement.scope(from);
-  const correlated = (condition: Expression): Expression => {
-    const value = (cursor: Cursor): Value => {
+  const correlated = (condition: ModelExpression): ModelExpression => {
+    const value = (cursor: Cursor): ModelValue => {
       cursor.evaluation.visit(CORRELATED_COST);
       return condition.value(cursor);
     };
     return { ...condition, value };
   };
-  const where = choices.weighted<Expression | undefined>([
+  const where = choices.weighted<ModelExpression | undefined>([
     [1, () => undefined],
     [2, () => randomCondition(inner, 1)],
     [3, () => correlated(joinCondition(outer, inner))],
@@ -32,29 +40,29 @@ function innerQuery(outer: Scope): readonly [Omit<Select, 'items'>, Scope] {
   return [{ from, where }, inner];
 }
 
-function valuesOf(select: Select, cursor: Cursor): Value[] {
+function valuesOf(select: ModelSelect, cursor: Cursor): ModelValue[] {
   return evaluate(select, cursor).map(([value = null]) => value);
 }
 
-function scalar(query: Omit<Select, 'items'>, item: Expression): Expression {
+function scalar(query: Omit<ModelSelect, 'items'>, item: ModelExpression): ModelExpression {
   const select = { ...query, items: [item], groupBy: [] };
-  const value = (cursor: Cursor): Value => valuesOf(select, cursor)[0] ?? null;
+  const value = (cursor: Cursor): ModelValue => valuesOf(select, cursor)[0] ?? null;
   return { kind: item.kind, sql: `(${selectSql(select)})`, value };
 }
 
 /** A scalar subquery for a select list. */
-export function subqueryValue(outer: Scope): Expression {
+export function subqueryValue(outer: ColumnScope): ModelExpression {
   return scalarOver(...innerQuery(outer));
 }
 
 /** A random aggregate over the rows of a query. */
-export function scalarOver(query: Omit<Select, 'items'>, inner: Scope): Expression {
+export function scalarOver(query: Omit<ModelSelect, 'items'>, inner: ColumnScope): ModelExpression {
   const item = basicAggregate(inner);
   // MIN and MAX may return any of several equal strings.
   return scalar(query, COLLATED.includes(item.kind) ? COUNT_ALL : item);
 }
 
-export function subqueryCondition(outer: Scope): Expression {
+export function subqueryCondition(outer: ColumnScope): ModelExpression {
   const { choices } = outer;
   const [query, inner] = innerQuery(outer);
   const candidate = outer.column();
@@ -63,7 +71,7 @@ export function subqueryCondition(outer: Scope): Expression {
   // MariaDB ignores the NULLs of a subquery if the candidate is out of the range of its column.
   const select = { ...query, items: [item ? widened(inner, item) : inner.column()] };
   if (item === undefined) return exists(select, isNegated);
-  const withExtreme = (): Expression => {
+  const withExtreme = (): ModelExpression => {
     const limit = scalar(query, extreme(inner, choices.pick(['MIN', 'MAX']), item));
     return compared(outer, candidate, choices.pick(OPERATORS), limit);
   };
@@ -75,23 +83,36 @@ export function subqueryCondition(outer: Scope): Expression {
   ]);
 }
 
-function condition(words: string, select: Select, value: (cursor: Cursor) => Value): Expression {
+function condition(
+  words: string,
+  select: ModelSelect,
+  value: (cursor: Cursor) => ModelValue,
+): ModelExpression {
   return { kind: 'int', sql: `(${words} (${selectSql(select)}))`, value };
 }
 
-export function exists(select: Select, isNegated: boolean): Expression {
+export function exists(select: ModelSelect, isNegated: boolean): ModelExpression {
   return condition(`${isNegated ? 'NOT ' : ''}EXISTS`, select, (cursor) =>
     truth(evaluate(select, cursor).length > 0 !== isNegated),
   );
 }
 
 /** Compares the candidate with each row of the subquery. */
-function tests(candidate: Expression, operator: Operator, select: Select, cursor: Cursor): Value[] {
+function tests(
+  candidate: ModelExpression,
+  operator: ComparisonSymbol,
+  select: ModelSelect,
+  cursor: Cursor,
+): ModelValue[] {
   const own = candidate.value(cursor);
   return valuesOf(select, cursor).map((value) => test(candidate.kind, own, operator, value));
 }
 
-export function among(candidate: Expression, select: Select, isNegated: boolean): Expression {
+export function among(
+  candidate: ModelExpression,
+  select: ModelSelect,
+  isNegated: boolean,
+): ModelExpression {
   return condition(`${candidate.sql} ${isNegated ? 'NOT ' : ''}IN`, select, (cursor) => {
     const found = anyOf(tests(candidate, '=', select, cursor));
     return isNegated ? negated(found) : found;
@@ -99,11 +120,11 @@ export function among(candidate: Expression, select: Select, isNegated: boolean)
 }
 
 export function quantified(
-  outer: Scope,
-  candidate: Expression,
+  outer: ColumnScope,
+  candidate: ModelExpression,
   word: 'ANY' | 'ALL',
-  select: Select,
-): Expression {
+  select: ModelSelect,
+): ModelExpression {
   const operator = outer.choices.pick(['=', '<>', '<', '>=']);
   const holds = condition(`${candidate.sql} ${operator} ${word}`, select, (cursor) =>
     (word === 'ANY' ? anyOf : allOf)(tests(candidate, operator, select, cursor)),

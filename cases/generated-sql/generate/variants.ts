@@ -1,18 +1,18 @@
 /** Generates other ways to run a query, all of which must return the same rows. */
 
 import type { Choices } from '../../choices.ts';
-import type { Select, Source } from '../model/select.ts';
+import type { FromItem, ModelSelect } from '../model/select.ts';
 import type { Variant } from '../step.ts';
 import { randomCondition } from './expressions.ts';
 import { libraryCondition } from './library.ts';
-import type { Statement } from './scope.ts';
+import type { StatementState } from './scope.ts';
 
 const JOIN_HINTS = ['HASH_JOIN', 'MERGE_JOIN', 'INL_JOIN', 'INL_HASH_JOIN'];
 
 /** With the default of five workers, most rows are in flight at once and a spill comes too late. */
 const CONCURRENCIES = [1, 2, 2, 5];
 
-export function randomVariants(statement: Statement, select: Select): Variant[] {
+export function randomVariants(statement: StatementState, select: ModelSelect): Variant[] {
   const { choices } = statement;
   const tables = select.from.filter(({ relation }) => relation.table !== undefined);
   const variants = [hinted(choices, select)];
@@ -29,7 +29,7 @@ export function randomVariants(statement: Statement, select: Select): Variant[] 
 }
 
 /** Index hints work on every server. MySQL and MariaDB ignore TiDB's comments. */
-function hinted(choices: Choices, { from, groupBy, distinct }: Select): Variant {
+function hinted(choices: Choices, { from, groupBy, distinct }: ModelSelect): Variant {
   const sources = new Map<number, string>();
   for (const { relation, alias, slot } of from) {
     if (relation.table === undefined) continue;
@@ -50,7 +50,7 @@ function hinted(choices: Choices, { from, groupBy, distinct }: Select): Variant 
  * Ternary logic partitioning (Rigger and Su, OOPSLA 2020): a condition is true, false or NULL for
  * each row, so the three parts together are the table.
  */
-function partition(statement: Statement, source: Source): Variant {
+function partition(statement: StatementState, source: FromItem): Variant {
   const { relation, alias, slot } = source;
   const scope = statement.scope([source]);
   const usesLibrary = statement.choices.oneIn(2);

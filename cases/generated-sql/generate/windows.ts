@@ -1,16 +1,16 @@
 /** Generates window functions. */
-import type { Cursor, Expression } from '../model/expression.ts';
+import type { Cursor, ModelExpression } from '../model/expression.ts';
 import { columnsOf, compareRows, partitioned } from '../model/select.ts';
-import { type Kind, type Row, type Value, whole } from '../model/values.ts';
+import { type Kind, type ModelRow, type ModelValue, whole } from '../model/values.ts';
 import { average, basicAggregate } from './aggregates.ts';
 import { randomExpression } from './expressions.ts';
-import type { Scope } from './scope.ts';
+import type { ColumnScope } from './scope.ts';
 
 /** A row within its sorted partition. */
 interface Place {
   readonly rows: readonly Cursor[];
   /** The values of the ORDER BY keys of each row. */
-  readonly keys: readonly Row[];
+  readonly keys: readonly ModelRow[];
   readonly at: number;
   /** Its peers, the rows with equal keys, are those from `first` to before `end`. */
   readonly first: number;
@@ -24,7 +24,7 @@ interface WindowCall {
   /** Surrounds the call and its window, which replace the `$`. */
   readonly around?: string;
   readonly frame?: string;
-  value(place: Place): Value;
+  value(place: Place): ModelValue;
 }
 
 interface Frame {
@@ -33,21 +33,24 @@ interface Frame {
 }
 
 interface OrderKey {
-  readonly key: Expression;
+  readonly key: ModelExpression;
   readonly descending: boolean;
 }
 
 /** A window function over tables. Their ids break the ties where the function depends on them. */
-export function randomWindow(scope: Scope): Expression {
+export function randomWindow(scope: ColumnScope): ModelExpression {
   const { choices } = scope;
-  const ordered = (keys: readonly Expression[]): OrderKey[] =>
+  const ordered = (keys: readonly ModelExpression[]): OrderKey[] =>
     keys.map((key) => ({ key, descending: choices.oneIn(3) }));
-  const ids = scope.sources.map((source) => columnsOf(source)[0] as Expression);
+  const ids = scope.sources.map((source) => columnsOf(source)[0] as ModelExpression);
   const others = scope.columns.filter(({ sql }) => !sql.endsWith('.id'));
-  const [partition, ...keys] = choices.some(others, 2, 3) as [Expression, ...Expression[]];
+  const [partition, ...keys] = choices.some(others, 2, 3) as [
+    ModelExpression,
+    ...ModelExpression[],
+  ];
   const partitionBy = choices.oneIn(3) ? [] : [partition];
-  const byValue = (): Expression => {
-    const key = scope.find('int') as Expression;
+  const byValue = (): ModelExpression => {
+    const key = scope.find('int') as ModelExpression;
     const order = ordered([key]);
     const frame = valueFrame(scope, order[0]?.descending === true);
     return over(framed(basicAggregate(scope), frame), key === partition ? [] : partitionBy, order);
@@ -61,7 +64,11 @@ export function randomWindow(scope: Scope): Expression {
 }
 
 /** A window function whose partitions, or whose peers, are the rows with equal keys. */
-export function windowOnKey(scope: Scope, key: Expression, id: Expression): Expression {
+export function windowOnKey(
+  scope: ColumnScope,
+  key: ModelExpression,
+  id: ModelExpression,
+): ModelExpression {
   const descending = scope.choices.oneIn(2);
   if (scope.choices.oneIn(2)) return over(peerCall(scope), [], [{ key, descending }]);
   return over(rowCall(scope), [key], [{ key: id, descending }]);
@@ -77,7 +84,7 @@ const PEER_FRAMES = [
 
 /** A fraction as an integer, which floating point cannot change. */
 function scaled(call: string, fraction: (place: Place) => readonly [number, number]): WindowCall {
-  const value = (place: Place): Value => {
+  const value = (place: Place): ModelValue => {
     const [part, all] = fraction(place);
     return whole(all === 0 ? 0 : Math.floor((part * 1000) / all));
   };
@@ -92,7 +99,7 @@ const RANKS: readonly WindowCall[] = [
 ];
 
 /** A function that gives peers the same value. */
-function peerCall(scope: Scope): WindowCall {
+function peerCall(scope: ColumnScope): WindowCall {
   const { choices } = scope;
   if (choices.oneIn(2)) return choices.pick(RANKS);
   const aggregate = choices.oneIn(4) ? average(scope) : basicAggregate(scope);
@@ -100,10 +107,10 @@ function peerCall(scope: Scope): WindowCall {
 }
 
 /** A function that needs a total order. */
-function rowCall(scope: Scope): WindowCall {
+function rowCall(scope: ColumnScope): WindowCall {
   const { choices } = scope;
   const { kind, sql, value } = randomExpression(scope, 1);
-  const valueAt = (cursor: Cursor | undefined): Value => (cursor ? value(cursor) : null);
+  const valueAt = (cursor: Cursor | undefined): ModelValue => (cursor ? value(cursor) : null);
   const n = choices.between(1, 3);
   const shifted = (name: string, by: number): WindowCall => ({
     kind,
@@ -125,7 +132,7 @@ function rowCall(scope: Scope): WindowCall {
 }
 
 /** The first tiles have one row more than the others. */
-function tile({ rows, at }: Place, tiles: number): Value {
+function tile({ rows, at }: Place, tiles: number): ModelValue {
   const size = Math.floor(rows.length / tiles);
   const larger = rows.length % tiles;
   const isInLarger = at < larger * (size + 1);
@@ -138,7 +145,7 @@ function boundSql(offset: number): string {
   return `${distance} ${offset < 0 ? 'PRECEDING' : 'FOLLOWING'}`;
 }
 
-function rowFrame({ choices }: Scope): Frame {
+function rowFrame({ choices }: ColumnScope): Frame {
   const near = choices.between(-3, 2);
   const from = choices.oneIn(5) ? Number.NEGATIVE_INFINITY : near;
   const to = choices.oneIn(5) ? Number.POSITIVE_INFINITY : near + choices.between(0, 3);
@@ -149,15 +156,15 @@ function rowFrame({ choices }: Scope): Frame {
 }
 
 /** The rows whose key is near that of the current row. A NULL is near only to other NULLs. */
-function valueFrame({ choices }: Scope, descending: boolean): Frame {
+function valueFrame({ choices }: ColumnScope, descending: boolean): Frame {
   const from = choices.between(-3, 1);
   const to = from + choices.between(0, 4);
   const rows = (place: Place): readonly Cursor[] => {
-    const [own] = place.keys[place.at] as Row;
+    const [own] = place.keys[place.at] as ModelRow;
     if (typeof own !== 'bigint') return place.rows.slice(place.first, place.end);
     place.rows[0]?.evaluation.visit(place.rows.length);
     return place.rows.filter((_, at) => {
-      const [key] = place.keys[at] as Row;
+      const [key] = place.keys[at] as ModelRow;
       if (typeof key !== 'bigint') return false;
       const distance = descending ? own - key : key - own;
       return distance >= whole(from) && distance <= whole(to);
@@ -166,8 +173,8 @@ function valueFrame({ choices }: Scope, descending: boolean): Frame {
   return { sql: `RANGE BETWEEN ${boundSql(from)} AND ${boundSql(to)}`, rows };
 }
 
-function framed(aggregate: Expression, frame: Frame): WindowCall {
-  const value = (place: Place): Value => {
+function framed(aggregate: ModelExpression, frame: Frame): WindowCall {
+  const value = (place: Place): ModelValue => {
     const current = place.rows[place.at] as Cursor;
     const group = frame.rows(place);
     current.evaluation.visit(group.length);
@@ -178,9 +185,9 @@ function framed(aggregate: Expression, frame: Frame): WindowCall {
 
 function over(
   { kind, call, around = '$', frame, value }: WindowCall,
-  partitionBy: readonly Expression[],
+  partitionBy: readonly ModelExpression[],
   order: readonly OrderKey[],
-): Expression {
+): ModelExpression {
   const keys = order.map(({ key, descending }) => `${key.sql}${descending ? ' DESC' : ''}`);
   const clauses = [
     partitionBy.length > 0 && `PARTITION BY ${partitionBy.map(({ sql }) => sql).join(', ')}`,
@@ -203,7 +210,7 @@ function over(
 function placesIn(partition: readonly Cursor[], order: readonly OrderKey[]): Place[] {
   const kinds = order.map(({ key }) => key.kind);
   const sortKeys = order.map(({ descending }, at) => ({ at, descending }));
-  const sign = (a: Row, b: Row): number => compareRows(kinds, sortKeys, a, b);
+  const sign = (a: ModelRow, b: ModelRow): number => compareRows(kinds, sortKeys, a, b);
   const sorted = partition
     .map((cursor) => ({ cursor, values: order.map(({ key }) => key.value(cursor)) }))
     .sort((a, b) => sign(a.values, b.values));
@@ -212,7 +219,7 @@ function placesIn(partition: readonly Cursor[], order: readonly OrderKey[]): Pla
   const places: Place[] = [];
   for (let first = 0, denseRank = 1; first < rows.length; first = places.length, denseRank++) {
     let end = first + 1;
-    while (end < rows.length && sign(keys[first] as Row, keys[end] as Row) === 0) end++;
+    while (end < rows.length && sign(keys[first] as ModelRow, keys[end] as ModelRow) === 0) end++;
     for (let at = first; at < end; at++) places.push({ rows, keys, at, first, end, denseRank });
   }
   return places;

@@ -3,14 +3,14 @@ import type { Dialect } from '../../../cluster/shared/session.ts';
 import { Rng } from '../../../cluster/sim/rng.ts';
 import { type MariaDb, startMariaDb } from '../../../testing/servers/mariadb.ts';
 import { Choices } from '../../choices.ts';
-import { constant, type Expression } from '../model/expression.ts';
+import { constant, type ModelExpression } from '../model/expression.ts';
 import { selectSql } from '../model/select.ts';
 import { sessionSettings } from '../server.ts';
 import { extreme } from './aggregates.ts';
 import { libraryQuery } from './library.ts';
 import { randomQuery } from './queries.ts';
 import { NARROW, randomTables } from './schema.ts';
-import { type Scope, Statement } from './scope.ts';
+import { type ColumnScope, StatementState } from './scope.ts';
 import { randomVariants } from './variants.ts';
 import { opaque, widened, withSafeLiterals } from './workarounds.ts';
 
@@ -26,11 +26,11 @@ const TABLES = [
   'CREATE TABLE many (id INT PRIMARY KEY, a INT) SELECT seq AS id, seq AS a FROM seq_1_to_100',
 ];
 
-function expression(sql: string): Expression {
+function expression(sql: string): ModelExpression {
   return { ...constant('int', null), sql };
 }
 
-const WRONG_RESULTS: [title: string, query: (scope: Scope) => string, rows: unknown[]][] = [
+const WRONG_RESULTS: [title: string, query: (scope: ColumnScope) => string, rows: unknown[]][] = [
   [
     '<=> beside = on the same columns',
     (scope) =>
@@ -113,10 +113,13 @@ describe('MariaDB returns the right rows only with the workaround', () => {
     return (rows as unknown[][]).flat();
   }
 
-  async function writtenFor(dialect: Dialect, query: (scope: Scope) => string): Promise<unknown[]> {
+  async function writtenFor(
+    dialect: Dialect,
+    query: (scope: ColumnScope) => string,
+  ): Promise<unknown[]> {
     const settings = ['SET optimizer_switch = DEFAULT', ...sessionSettings(dialect)];
     for (const sql of settings) await server.connection.query(sql);
-    const statement = new Statement(new Choices(new Rng('1', 'unused')), [], NARROW, dialect);
+    const statement = new StatementState(new Choices(new Rng('1', 'unused')), [], NARROW, dialect);
     return columnOf(query(statement.scope([])));
   }
 
@@ -128,7 +131,7 @@ describe('MariaDB returns the right rows only with the workaround', () => {
   });
 
   test('a widened integer above the signed range is still found in an index', async () => {
-    const query = (scope: Scope): string =>
+    const query = (scope: ColumnScope): string =>
       `SELECT id FROM t WHERE u IN (SELECT ${widened(scope, expression('y.u')).sql} ` +
       'FROM t y WHERE y.u = 18446744073709551612)';
     expect(await writtenFor('mysql', query)).toEqual([501]);
@@ -140,7 +143,7 @@ describe('only TiDB is sent', () => {
   function queriesFor(dialect: Dialect): string[] {
     const choices = new Choices(new Rng('1', 'workarounds'));
     return Array.from({ length: 4000 }, (_, at) => {
-      const statement = new Statement(choices, randomTables(choices, true), NARROW, dialect);
+      const statement = new StatementState(choices, randomTables(choices, true), NARROW, dialect);
       const select = at % 4 === 0 ? libraryQuery(statement) : randomQuery(statement);
       const checks = randomVariants(statement, select).map(({ check }) => check);
       return `${selectSql(select)} -- ${checks.join()}`;

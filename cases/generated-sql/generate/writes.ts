@@ -1,29 +1,34 @@
 /** Generates INSERT, REPLACE, UPDATE and DELETE statements. Some of them violate a constraint. */
 
 import type { Choices } from '../../choices.ts';
-import { columnAt, constant, type Expression, strictCall } from '../model/expression.ts';
-import { columnsOf, type Source, tableRelation } from '../model/select.ts';
-import type { Column, Contents, Table } from '../model/tables.ts';
-import { type Row, UNIT, whole } from '../model/values.ts';
+import { columnAt, constant, type ModelExpression, strictCall } from '../model/expression.ts';
+import { columnsOf, type FromItem, tableRelation } from '../model/select.ts';
+import type { Contents, ModelColumn, Table } from '../model/tables.ts';
+import { type ModelRow, UNIT, whole } from '../model/values.ts';
 import {
-  type Assignment,
   INSERTED_SLOT,
-  type Insert,
-  type Modify,
+  type ModelAssignment,
+  type ModelInsert,
   TARGET_SLOT,
+  type UpdateOrDelete,
   type Write,
 } from '../model/write.ts';
 import { comparison, inList, logical } from './comparisons.ts';
 import { indexCondition, joinCondition, randomExpression } from './expressions.ts';
 import { randomWhere } from './queries.ts';
 import { invalidValue, PROBED_COLUMN, validValue } from './schema.ts';
-import { Scope, type Statement } from './scope.ts';
+import { ColumnScope, type StatementState } from './scope.ts';
 
 /** A table with fewer rows mostly gets INSERTs. */
 const FEW_ROWS = 6;
 
 /** Fills a table. IGNORE skips the rows that violate a unique key. */
-export function initialRows(choices: Choices, table: Table, count: number, spread: number): Insert {
+export function initialRows(
+  choices: Choices,
+  table: Table,
+  count: number,
+  spread: number,
+): ModelInsert {
   const rows = Array.from({ length: count }, (_, id) =>
     table.columns.map((column, at) => (at === 0 ? whole(id) : validValue(choices, column, spread))),
   );
@@ -31,11 +36,11 @@ export function initialRows(choices: Choices, table: Table, count: number, sprea
 }
 
 /** Like `initialRows`; the first rows have two NULLs and two equal values in the probed column. */
-export function probedRows(choices: Choices, table: Table, spread: number): Insert {
+export function probedRows(choices: Choices, table: Table, spread: number): ModelInsert {
   const insert = initialRows(choices, table, choices.between(8, 24), spread);
   const twice = validValue(
     choices,
-    { ...(table.columns[PROBED_COLUMN] as Column), nullable: false },
+    { ...(table.columns[PROBED_COLUMN] as ModelColumn), nullable: false },
     spread,
   );
   const keys = choices.some([null, null, twice, twice], 4, 4);
@@ -45,7 +50,7 @@ export function probedRows(choices: Choices, table: Table, spread: number): Inse
   return { ...insert, rows };
 }
 
-export function randomWrite(statement: Statement, { table, rows }: Contents): Write {
+export function randomWrite(statement: StatementState, { table, rows }: Contents): Write {
   const { choices } = statement;
   const target = statement.source(tableRelation(table));
   const hasFew = rows.length < FEW_ROWS;
@@ -58,31 +63,36 @@ export function randomWrite(statement: Statement, { table, rows }: Contents): Wr
 }
 
 /** Inserts a row, which often is a duplicate, and deletes it again. */
-export function transientRow(statement: Statement, table: Table): Write[] {
+export function transientRow(statement: StatementState, table: Table): Write[] {
   const { choices, spread } = statement;
   const from = [{ ...statement.source(tableRelation(table)), alias: table.name }];
   const row = table.columns.map((column) => validValue(choices, column, spread));
-  const [id] = statement.scope(from).columns as [Expression];
+  const [id] = statement.scope(from).columns as [ModelExpression];
   return [
     { kind: 'insert', table, verb: 'INSERT', columns: [...row.keys()], rows: [row] },
     { kind: 'modify', table, from, where: comparison(id, '=', constant('int', row[0] ?? null)) },
   ];
 }
 
-function insertValues(statement: Statement, target: Source, table: Table, many: boolean): Insert {
+function insertValues(
+  statement: StatementState,
+  target: FromItem,
+  table: Table,
+  many: boolean,
+): ModelInsert {
   const { choices, spread } = statement;
   const columns = [...table.columns.keys()].filter((at) => at === 0 || !choices.oneIn(8));
   const verb = choices.pick(['INSERT', 'INSERT', 'INSERT', 'INSERT IGNORE', 'REPLACE']);
   const isUpsert = verb === 'INSERT' && choices.oneIn(3);
   const mayBeInvalid = !isUpsert && choices.oneIn(4);
-  const row = (): Row =>
+  const row = (): ModelRow =>
     columns.map((at) => {
-      const column = table.columns[at] as Column;
+      const column = table.columns[at] as ModelColumn;
       if (mayBeInvalid && choices.oneIn(6)) return invalidValue(choices, column);
       return validValue(choices, column, at === 0 && !isUpsert ? 4 * spread : spread);
     });
   const rows = choices.list(1, many ? 10 : 3, row);
-  const insert: Insert = { kind: 'insert', table, verb, columns, rows };
+  const insert: ModelInsert = { kind: 'insert', table, verb, columns, rows };
   if (!isUpsert) return insert;
   const own = columnsOf({ ...target, alias: table.name });
   const inserted = table.columns.map(({ name, type }, at) =>
@@ -92,10 +102,10 @@ function insertValues(statement: Statement, target: Source, table: Table, many: 
 }
 
 /** Copies rows of the table itself, under other ids. */
-function insertSelect(statement: Statement, source: Source, table: Table): Insert {
+function insertSelect(statement: StatementState, source: FromItem, table: Table): ModelInsert {
   const { choices } = statement;
   const scope = statement.scope([source]);
-  const [id, ...rest] = scope.columns as [Expression, ...Expression[]];
+  const [id, ...rest] = scope.columns as [ModelExpression, ...ModelExpression[]];
   const shift = choices.between(1, 4 * statement.spread);
   const newId = strictCall<bigint>('int', `$ + ${shift}`, [id], (value) => value + whole(shift));
   const query = {
@@ -109,15 +119,20 @@ function insertSelect(statement: Statement, source: Source, table: Table): Inser
   return { kind: 'insert', table, verb, columns: [...table.columns.keys()], rows: [], query };
 }
 
-function update(statement: Statement, target: Source, table: Table): Modify {
+function update(statement: StatementState, target: FromItem, table: Table): UpdateOrDelete {
   const rows = modifiedRows(statement, target, table, false);
-  const own = columnsOf(rows.from[TARGET_SLOT] as Source);
+  const own = columnsOf(rows.from[TARGET_SLOT] as FromItem);
   const ignore = rows.from.length === 1 && statement.choices.oneIn(8);
   return { ...rows, assignments: assignments(statement, table, own, []), ignore };
 }
 
 /** The rows of an UPDATE or DELETE. A DELETE takes few, so that the table stays filled. */
-function modifiedRows(statement: Statement, target: Source, table: Table, few: boolean): Modify {
+function modifiedRows(
+  statement: StatementState,
+  target: FromItem,
+  table: Table,
+  few: boolean,
+): UpdateOrDelete {
   const { choices } = statement;
   if (choices.oneIn(6)) {
     const [own, other] = [statement.scope([target]), statement.source()];
@@ -129,39 +144,39 @@ function modifiedRows(statement: Statement, target: Source, table: Table, few: b
   // MariaDB accepts no alias in a DELETE of one table.
   const from = [{ ...target, alias: table.name }];
   const scope = statement.scope(from);
-  const id = scope.columns[0] as Expression;
-  const literal = (): Expression => scope.literal('int');
+  const id = scope.columns[0] as ModelExpression;
+  const literal = (): ModelExpression => scope.literal('int');
   if (choices.oneIn(3)) {
     const ids = choices.list(2, 4, literal);
     const where = choices.oneIn(3) ? inList(id, ids) : comparison(id, '=', literal());
     return { kind: 'modify', table, from, where };
   }
-  const rows: Modify = { kind: 'modify', table, from, where: randomWhere(scope) };
+  const rows: UpdateOrDelete = { kind: 'modify', table, from, where: randomWhere(scope) };
   if (choices.oneIn(few ? 6 : 2)) return rows;
   return { ...rows, limit: { count: choices.between(1, 4), descending: choices.oneIn(2) } };
 }
 
 function assignments(
-  statement: Statement,
+  statement: StatementState,
   table: Table,
-  own: readonly Expression[],
-  inserted: readonly Expression[],
-): Assignment[] {
+  own: readonly ModelExpression[],
+  inserted: readonly ModelExpression[],
+): ModelAssignment[] {
   const { choices, spread } = statement;
   const positions = choices.some([...own.keys()], 1, 2);
   return positions.map((at, nth) => {
     const earlier = positions.slice(0, nth);
     const readable = own.filter((_, position) => !earlier.includes(position));
-    const scope = new Scope(statement, [], readable);
-    const old = own[at] as Expression;
+    const scope = new ColumnScope(statement, [], readable);
+    const old = own[at] as ModelExpression;
     const { kind } = old;
     const increment = () => strictCall<bigint>(kind, '$ + 1', [old], (value) => value + UNIT);
     const value = choices.weighted([
-      [3, () => constant(kind, validValue(choices, table.columns[at] as Column, spread))],
+      [3, () => constant(kind, validValue(choices, table.columns[at] as ModelColumn, spread))],
       [4, () => randomExpression(scope, 2, scope.find(kind))],
       [kind === 'int' || kind === 'decimal' ? 3 : 0, increment],
       [kind === 'int' ? 1 : 0, () => scope.find('decimal', 'bigint') ?? old],
-      [inserted.length > 0 ? 5 : 0, () => inserted[at] as Expression],
+      [inserted.length > 0 ? 5 : 0, () => inserted[at] as ModelExpression],
     ]);
     return { at, value };
   });

@@ -2,27 +2,27 @@
 import { type Cursor, startOf, withRow } from './expression.ts';
 import { evaluate, filtered, joined } from './select.ts';
 import {
-  type Column,
   contentsOf,
-  type Database,
   ERROR,
+  type ModelColumn,
+  type ModelDatabase,
   stored,
   type Table,
   Undecidable,
 } from './tables.ts';
-import { compare, type Kind, type Row, rowKey, type Value } from './values.ts';
+import { compare, type Kind, type ModelRow, type ModelValue, rowKey } from './values.ts';
 import {
-  type Assignment,
   INSERTED_SLOT,
-  type Insert,
-  type Modify,
+  type ModelAssignment,
+  type ModelInsert,
   TARGET_SLOT,
+  type UpdateOrDelete,
   type Write,
 } from './write.ts';
 
 export interface Effect {
   /** Unchanged if the statement fails. */
-  readonly database: Database;
+  readonly database: ModelDatabase;
   /** The error with which the statement must fail. Of several, a server may report any. */
   readonly error?: number;
   /** The counts of affected rows; absent if servers count differently. */
@@ -44,9 +44,9 @@ class Rejected extends Error {
 }
 
 /** Throws `Undecidable` if the effect depends on the order in which a server visits rows. */
-export function applyWrite(write: Write, database: Database): Effect {
+export function applyWrite(write: Write, database: ModelDatabase): Effect {
   const { name } = write.table;
-  const changed = (table: Table, rows: Iterable<Row>): Database =>
+  const changed = (table: Table, rows: Iterable<ModelRow>): ModelDatabase =>
     new Map(database).set(name, { table, rows: [...rows] });
   if (write.kind === 'create') return { database: changed(write.table, []) };
   const { table, rows } = contentsOf(database, name);
@@ -69,24 +69,24 @@ export function applyWrite(write: Write, database: Database): Effect {
 
 /** The rows of a table, under its unique keys. */
 class KeyedRows {
-  readonly rows = new Set<Row>();
-  private readonly byKey = new Map<string, Row>();
+  readonly rows = new Set<ModelRow>();
+  private readonly byKey = new Map<string, ModelRow>();
 
   constructor(
     readonly table: Table,
-    rows: readonly Row[],
+    rows: readonly ModelRow[],
   ) {
     for (const row of rows) this.add(row);
   }
 
   /** The rows that share a unique key with this one. */
-  conflicts(row: Row): Row[] {
+  conflicts(row: ModelRow): ModelRow[] {
     return [...new Set(this.keysOf(row).map((key) => this.byKey.get(key)))].filter(
       (other) => other !== undefined,
     );
   }
 
-  add(row: Row): void {
+  add(row: ModelRow): void {
     for (const key of this.keysOf(row)) {
       if (this.byKey.has(key)) throw new Rejected(ERROR.duplicate);
       this.byKey.set(key, row);
@@ -94,13 +94,13 @@ class KeyedRows {
     this.rows.add(row);
   }
 
-  remove(row: Row): void {
+  remove(row: ModelRow): void {
     for (const key of this.keysOf(row)) this.byKey.delete(key);
     this.rows.delete(row);
   }
 
   /** A key with a NULL conflicts with no other. */
-  private keysOf(row: Row): string[] {
+  private keysOf(row: ModelRow): string[] {
     return this.table.indexes.flatMap(({ name, kind, columns }) => {
       if (kind === 'KEY') return [];
       const values = columns.map((at) => row[at] ?? null);
@@ -110,22 +110,27 @@ class KeyedRows {
   }
 }
 
-function store(column: Column, given: Value, ignore: boolean): Value {
+function store(column: ModelColumn, given: ModelValue, ignore: boolean): ModelValue {
   const { value, error } = stored(column, given);
   if (error !== undefined && !ignore) throw new Rejected(error);
   if (value === undefined) throw new Undecidable('IGNORE stores a zero date or an empty ENUM');
   return value;
 }
 
-function assigned(table: Table, cursor: Cursor, set: readonly Assignment[], ignore = false): Row {
-  const row = [...(cursor.rows[TARGET_SLOT] as Row)];
+function assigned(
+  table: Table,
+  cursor: Cursor,
+  set: readonly ModelAssignment[],
+  ignore = false,
+): ModelRow {
+  const row = [...(cursor.rows[TARGET_SLOT] as ModelRow)];
   for (const { at, value } of set) {
-    row[at] = store(table.columns[at] as Column, value.value(cursor), ignore);
+    row[at] = store(table.columns[at] as ModelColumn, value.value(cursor), ignore);
   }
   return row;
 }
 
-function insert(write: Insert, keyed: KeyedRows, start: Cursor): Affected | undefined {
+function insert(write: ModelInsert, keyed: KeyedRows, start: Cursor): Affected | undefined {
   const { verb, columns, query, onDuplicate } = write;
   const { table } = keyed;
   const rows = (query ? evaluate(query, start) : write.rows).map((given) =>
@@ -153,10 +158,10 @@ function insert(write: Insert, keyed: KeyedRows, start: Cursor): Affected | unde
   return verb === 'REPLACE' || onDuplicate ? undefined : { changed: added };
 }
 
-function modify(write: Modify, keyed: KeyedRows, start: Cursor): Affected | undefined {
+function modify(write: UpdateOrDelete, keyed: KeyedRows, start: Cursor): Affected | undefined {
   const { assignments, ignore = false, limit } = write;
   const matches = filtered(joined(write.from, start), write.where);
-  let targets = [...new Set(matches.map(({ rows }) => rows[TARGET_SLOT] as Row))];
+  let targets = [...new Set(matches.map(({ rows }) => rows[TARGET_SLOT] as ModelRow))];
   if (limit !== undefined) {
     targets.sort(([a = null], [b = null]) => compare('int', a, b) * (limit.descending ? -1 : 1));
     targets = targets.slice(0, limit.count);
@@ -178,7 +183,7 @@ function modify(write: Modify, keyed: KeyedRows, start: Cursor): Affected | unde
   const changed = updates.filter(({ before, after }) => after.some((v, at) => v !== before[at]));
   const unchanged = new Set(targets);
   for (const { before } of changed) unchanged.delete(before);
-  const visits = matches.filter(({ rows }) => unchanged.has(rows[TARGET_SLOT] as Row));
+  const visits = matches.filter(({ rows }) => unchanged.has(rows[TARGET_SLOT] as ModelRow));
   return {
     changed: changed.length,
     found: targets.length,

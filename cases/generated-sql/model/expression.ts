@@ -1,6 +1,6 @@
 /** Expressions of the reference model. Each carries its SQL text and its meaning. */
-import { type Database, Undecidable } from './tables.ts';
-import { type Kind, literalOf, type Row, type Value } from './values.ts';
+import { type ModelDatabase, Undecidable } from './tables.ts';
+import { type Kind, literalOf, type ModelRow, type ModelValue } from './values.ts';
 
 /** Rows that the model may visit for one statement. This also bounds the server's work. */
 const ROW_BUDGET = 15_000;
@@ -9,7 +9,7 @@ const ROW_BUDGET = 15_000;
 export class Evaluation {
   visited = 0;
 
-  constructor(readonly database: Database) {}
+  constructor(readonly database: ModelDatabase) {}
 
   visit(rows: number): void {
     this.visited += rows;
@@ -21,34 +21,34 @@ export class Evaluation {
 export interface Cursor {
   readonly evaluation: Evaluation;
   /** By the slot of each table; undefined where an outer join has padded it. */
-  readonly rows: readonly (Row | undefined)[];
+  readonly rows: readonly (ModelRow | undefined)[];
   /** The rows of the group for an aggregate, or of the whole result for a window function. */
   readonly group?: readonly Cursor[];
 }
 
-export function startOf(database: Database): Cursor {
+export function startOf(database: ModelDatabase): Cursor {
   return { evaluation: new Evaluation(database), rows: [] };
 }
 
-export function withRow({ evaluation, rows }: Cursor, slot: number, row: Row): Cursor {
+export function withRow({ evaluation, rows }: Cursor, slot: number, row: ModelRow): Cursor {
   const bound = rows.slice();
   bound[slot] = row;
   return { evaluation, rows: bound };
 }
 
-export interface Expression {
+export interface ModelExpression {
   readonly kind: Kind;
   readonly sql: string;
-  value(cursor: Cursor): Value;
+  value(cursor: Cursor): ModelValue;
   /** The conditions that this one combines. A failing script is reduced to one of them. */
-  readonly parts?: readonly Expression[];
+  readonly parts?: readonly ModelExpression[];
 }
 
-export function constant(kind: Kind, value: Value): Expression {
+export function constant(kind: Kind, value: ModelValue): ModelExpression {
   return { kind, sql: literalOf(kind, value), value: () => value };
 }
 
-export function columnAt(kind: Kind, sql: string, slot: number, position: number): Expression {
+export function columnAt(kind: Kind, sql: string, slot: number, position: number): ModelExpression {
   return { kind, sql, value: ({ rows }) => rows[slot]?.[position] ?? null };
 }
 
@@ -62,10 +62,11 @@ export function fill(template: string, operands: readonly { readonly sql: string
 export function call(
   kind: Kind,
   template: string,
-  operands: readonly Expression[],
-  compute: (...values: Value[]) => Value,
-): Expression {
-  const value = (cursor: Cursor): Value => compute(...operands.map((each) => each.value(cursor)));
+  operands: readonly ModelExpression[],
+  compute: (...values: ModelValue[]) => ModelValue,
+): ModelExpression {
+  const value = (cursor: Cursor): ModelValue =>
+    compute(...operands.map((each) => each.value(cursor)));
   return { kind, sql: fill(template, operands), value };
 }
 
@@ -73,9 +74,9 @@ export function call(
 export function strictCall<Operand extends bigint | string>(
   kind: Kind,
   template: string,
-  operands: readonly Expression[],
-  compute: (...values: Operand[]) => Value,
-): Expression {
+  operands: readonly ModelExpression[],
+  compute: (...values: Operand[]) => ModelValue,
+): ModelExpression {
   return call(kind, template, operands, (...values) =>
     values.includes(null) ? null : compute(...(values as Operand[])),
   );

@@ -1,12 +1,12 @@
 /** Tables of the reference model: their definitions, and their rows as plain arrays. */
 
 import { ER } from '../../../base/error-codes.ts';
-import { type Kind, literalOf, type Row, rounded, type Value } from './values.ts';
+import { type Kind, literalOf, type ModelRow, type ModelValue, rounded } from './values.ts';
 
 /** Starts every table name. Each round replaces it, so that rounds do not share tables. */
 export const NAME_PREFIX = 'wavetank_';
 
-export interface ColumnType {
+export interface ModelColumnType {
   readonly sql: string;
   readonly kind: Kind;
   /** The limits and the precision of a number. */
@@ -17,11 +17,11 @@ export interface ColumnType {
   readonly invalid?: readonly [value: string, code: number];
 }
 
-export interface Column {
+export interface ModelColumn {
   readonly name: string;
-  readonly type: ColumnType;
+  readonly type: ModelColumnType;
   readonly nullable: boolean;
-  readonly defaultValue: Value;
+  readonly defaultValue: ModelValue;
 }
 
 export interface Index {
@@ -34,7 +34,7 @@ export interface Index {
 /** The first column is `id`, which some key makes unique. */
 export interface Table {
   readonly name: string;
-  readonly columns: readonly Column[];
+  readonly columns: readonly ModelColumn[];
   readonly indexes: readonly Index[];
   /** It also has a unique AUTO_INCREMENT column, whose values the model does not know. */
   readonly hasSerial: boolean;
@@ -42,16 +42,16 @@ export interface Table {
 
 export interface Contents {
   readonly table: Table;
-  readonly rows: readonly Row[];
+  readonly rows: readonly ModelRow[];
 }
 
 /** Immutable, so that a savepoint or a rollback is an assignment. */
-export type Database = ReadonlyMap<string, Contents>;
+export type ModelDatabase = ReadonlyMap<string, Contents>;
 
 /** The model cannot predict a statement: SQL leaves its result open, or it is too expensive. */
 export class Undecidable extends Error {}
 
-export function contentsOf(database: Database, name: string): Contents {
+export function contentsOf(database: ModelDatabase, name: string): Contents {
   const contents = database.get(name);
   if (contents === undefined) throw new Undecidable(`there is no table ${name}`);
   return contents;
@@ -65,12 +65,12 @@ export const ERROR = {
 } as const;
 
 /** A value as a column stores it. With an error, `value` is the one that IGNORE stores instead. */
-export interface Stored {
-  readonly value: Value | undefined;
+export interface CoercedValue {
+  readonly value: ModelValue | undefined;
   readonly error?: number;
 }
 
-export function stored({ type, nullable }: Column, value: Value): Stored {
+export function stored({ type, nullable }: ModelColumn, value: ModelValue): CoercedValue {
   const { range, length, invalid } = type;
   if (value === null) {
     if (nullable) return { value };

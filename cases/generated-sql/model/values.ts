@@ -1,8 +1,8 @@
 /** Values of the reference model, with SQL's comparison rules. */
 
 /** A number is a multiple of {@link UNIT}. Dates and times are strings in ISO format. */
-export type Value = bigint | string | null;
-export type Row = readonly Value[];
+export type ModelValue = bigint | string | null;
+export type ModelRow = readonly ModelValue[];
 
 /** Six digits after the point: enough for the average of a DECIMAL with two. */
 export const UNIT = 1_000_000n;
@@ -26,8 +26,8 @@ export const NUMERIC: readonly Kind[] = ['int', 'bigint', 'unsigned', 'decimal',
 export const COLLATED: readonly Kind[] = ['text', 'general', 'unicode'];
 
 export const whole = (n: number | bigint): bigint => BigInt(n) * UNIT;
-export const truth = (holds: boolean | null): Value => (holds === null ? null : whole(+holds));
-export const isTrue = (value: Value): boolean => value !== null && value !== FALSE;
+export const truth = (holds: boolean | null): ModelValue => (holds === null ? null : whole(+holds));
+export const isTrue = (value: ModelValue): boolean => value !== null && value !== FALSE;
 
 /** Removes the differences that a collation ignores, for the characters that are generated. */
 export function folded(kind: Kind, text: string): string {
@@ -41,7 +41,7 @@ export function sortKey(kind: Kind, text: string): string {
 }
 
 /** The order of ORDER BY, in which NULL comes first. */
-export function compare(kind: Kind, a: Value, b: Value): number {
+export function compare(kind: Kind, a: ModelValue, b: ModelValue): number {
   if (a === null || b === null) return Number(b === null) - Number(a === null);
   const x = typeof a === 'string' ? sortKey(kind, a) : a;
   const y = typeof b === 'string' ? sortKey(kind, b) : b;
@@ -49,8 +49,8 @@ export function compare(kind: Kind, a: Value, b: Value): number {
 }
 
 /** Equal for rows that GROUP BY, DISTINCT and unique keys treat as equal. */
-export function rowKey(kinds: readonly Kind[], row: Row): string {
-  const keyOf = (value: Value, at: number): string =>
+export function rowKey(kinds: readonly Kind[], row: ModelRow): string {
+  const keyOf = (value: ModelValue, at: number): string =>
     typeof value === 'string' ? `'${sortKey(kinds[at] as Kind, value)}` : String(value);
   return row.map(keyOf).join('\n');
 }
@@ -70,13 +70,13 @@ export function decimalText(unscaled: bigint, scale: number): string {
   return `${unscaled < 0n ? '-' : ''}${digits.slice(0, point)}${fraction && `.${fraction}`}`;
 }
 
-export function valueText(value: Value): string {
+export function valueText(value: ModelValue): string {
   if (value === null) return 'NULL';
   return typeof value === 'string' ? value : decimalText(value, 6);
 }
 
 /** A literal that has the SQL type of its kind. */
-export function literalOf(kind: Kind, value: Value): string {
+export function literalOf(kind: Kind, value: ModelValue): string {
   if (typeof value === 'string') return `'${value}'`;
   const text = valueText(value);
   if (value === null) return text;

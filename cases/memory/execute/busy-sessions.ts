@@ -3,7 +3,7 @@ import type { Scenario } from '../../../checker/contract/scenario.ts';
 import type { Session } from '../../../cluster/shared/session.ts';
 import { ignoreFailure } from '../../responses.ts';
 import type { PressureSession } from '../server-access.ts';
-import type { Surroundings } from './supervisor.ts';
+import type { SupervisorContext } from './supervisor.ts';
 import { type Overdue, Supervisor } from './supervisor.ts';
 
 /** With the statement's own session, the server limit has one to kill and two to spare. */
@@ -17,7 +17,7 @@ const END_LIMIT_US = 10 * SECOND_US;
  * the function that waits for them, restores the limit, and tells if one of them hangs.
  */
 export async function busySessions(
-  around: Surroundings,
+  around: SupervisorContext,
   scenario: Scenario,
   needBytes: number,
   control: Session,

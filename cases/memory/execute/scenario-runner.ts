@@ -12,7 +12,7 @@ import type { PressureSession } from '../server-access.ts';
 import { AMPLE_QUOTA_BYTES } from './ample-quota.ts';
 import type { RowDigest } from './row-digest.ts';
 import { ScenarioTables } from './scenario-tables.ts';
-import type { Surroundings } from './supervisor.ts';
+import type { SupervisorContext } from './supervisor.ts';
 import { type Observed, Trial, type TrialLimits } from './trial.ts';
 
 /**
@@ -32,13 +32,13 @@ export interface ExplainedScenario {
   readonly operators: readonly string[];
 }
 
-export interface Executed {
+export interface ExecutedScenario {
   readonly record: ExecutionRecord;
   readonly observed: Observed;
 }
 
 /** An execution without pressure. It has failed if `observed` has no digest. */
-export interface Reference extends ExplainedScenario, Executed {
+export interface ReferenceExecution extends ExplainedScenario, ExecutedScenario {
   readonly needBytes: number;
 }
 
@@ -51,7 +51,7 @@ export type Pressure = Pick<Scenario, 'quotaBytes' | 'event' | 'eventAt'>;
 export class ScenarioRunner {
   readonly tables: ScenarioTables;
 
-  constructor(private readonly around: Surroundings) {
+  constructor(private readonly around: SupervisorContext) {
     this.tables = new ScenarioTables(around.server);
   }
 
@@ -74,7 +74,7 @@ export class ScenarioRunner {
     return { scenario, plan, operators };
   }
 
-  async reference(explained: ExplainedScenario, limitUs: number): Promise<Reference> {
+  async reference(explained: ExplainedScenario, limitUs: number): Promise<ReferenceExecution> {
     const limits = { limitUs, measuresHeap: false };
     const { record, observed } = await this.trial(
       explained,
@@ -86,7 +86,11 @@ export class ScenarioRunner {
   }
 
   /** Executes the statement under pressure, and compares what it did with its reference. */
-  async execute(reference: Reference, pressure: Pressure, measuresHeap = false): Promise<Executed> {
+  async execute(
+    reference: ReferenceExecution,
+    pressure: Pressure,
+    measuresHeap = false,
+  ): Promise<ExecutedScenario> {
     const { observed: right, needBytes, scenario } = reference;
     const limitUs = Math.max(SLOWDOWN.leastUs, SLOWDOWN.factor * right.tookUs);
     const { record, observed } = await this.trial(reference, pressure, {
@@ -115,7 +119,7 @@ export class ScenarioRunner {
     { scenario: given, plan, operators }: ExplainedScenario,
     pressure: Pressure,
     limits: TrialLimits,
-  ): Promise<Executed> {
+  ): Promise<ExecutedScenario> {
     const { around, tables } = this;
     const { event: _event, eventAt: _eventAt, ...plain } = given;
     const scenario = { ...plain, ...pressure };

@@ -4,7 +4,7 @@ import type { Session } from '../../../cluster/shared/session.ts';
 import type { CaseContext } from '../../case.ts';
 import type { ServerAccess } from '../server-access.ts';
 
-export interface Surroundings
+export interface SupervisorContext
   extends Pick<CaseContext, 'isVirtual' | 'nowUs' | 'sleepUs' | 'hadFaultSince'> {
   readonly server: ServerAccess;
 }
@@ -22,7 +22,7 @@ export type Overdue = Pick<ExecutionRecord, 'ending' | 'error' | 'blocked'>;
 /** Watches the statements of one connection from a second one. */
 export class Supervisor {
   constructor(
-    private readonly around: Surroundings,
+    private readonly around: SupervisorContext,
     private readonly control: Session,
     private readonly connection: string,
   ) {}

@@ -1,6 +1,6 @@
 import { ER } from '../../../base/error-codes.ts';
 import { codeOf, isOutOfSpace, quotaEnding } from '../../../checker/contract/errors.ts';
-import type { Ending, ExecutionRecord } from '../../../checker/contract/execution.ts';
+import type { ExecutionEnding, ExecutionRecord } from '../../../checker/contract/execution.ts';
 import type { Scenario, SecondEvent } from '../../../checker/contract/scenario.ts';
 import { ConnectionLost } from '../../../cluster/shared/errors.ts';
 import type { Session } from '../../../cluster/shared/session.ts';
@@ -10,7 +10,7 @@ import type { PressureSession, StatementFigures } from '../server-access.ts';
 import { AMPLE_QUOTA_BYTES, quotaSql } from './ample-quota.ts';
 import { busySessions } from './busy-sessions.ts';
 import type { RowDigest } from './row-digest.ts';
-import { type Overdue, Supervisor, type Surroundings } from './supervisor.ts';
+import { type Overdue, Supervisor, type SupervisorContext } from './supervisor.ts';
 
 export interface TrialLimits {
   /** The statement is killed after this time. */
@@ -40,7 +40,7 @@ export class Trial {
   private readonly supervisor: Supervisor;
 
   constructor(
-    private readonly around: Surroundings,
+    private readonly around: SupervisorContext,
     private readonly scenario: Scenario,
     private readonly session: PressureSession,
     private readonly control: Session,
@@ -148,7 +148,7 @@ export class Trial {
 
 function failureOf(thrown: unknown): Response {
   const error = failureText(thrown);
-  const other: Ending = LOCK_ERRORS.includes(codeOf(error)) ? 'timed out' : 'failed';
+  const other: ExecutionEnding = LOCK_ERRORS.includes(codeOf(error)) ? 'timed out' : 'failed';
   return {
     ending: thrown instanceof ConnectionLost ? 'disconnected' : (quotaEnding(error, true) ?? other),
     error,

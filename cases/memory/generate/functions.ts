@@ -2,8 +2,8 @@
  * Every aggregate and window function of TiDB v8.5 (`executor/aggfuncs/builder.go`). Where a value
  * depends on the order of the input, only a part of it that does not is returned.
  */
-import { type Generator, type Term, termOf } from './query.ts';
-import type { Relation, ValueKind } from './tables.ts';
+import { type Generator, type SqlTerm, termOf } from './query.ts';
+import type { QueryRelation, ValueKind } from './tables.ts';
 
 interface Aggregate {
   readonly name: string;
@@ -101,9 +101,9 @@ const DISTINCT_ONE_IN = 12;
 /** @param over the OVER clause of a window function, with a leading space */
 export function aggregateCall(
   { choices, isSimulated }: Generator,
-  input: Relation,
+  input: QueryRelation,
   over = '',
-): Term {
+): SqlTerm {
   const usable = AGGREGATES.filter(
     (one) =>
       !(isSimulated && one.isNotSimulated) &&
@@ -133,15 +133,15 @@ const FRAMES = [
 /** @param order has no ties */
 export function windowCall(
   generator: Generator,
-  input: Relation,
+  input: QueryRelation,
   partition: string,
   order: string,
-): Term {
+): SqlTerm {
   const { choices } = generator;
   const over = (...parts: string[]): string => ` OVER (${[partition, ...parts].join(' ').trim()})`;
   const framed = over(order, choices.pick(FRAMES));
   const { sql, kind } = termOf(choices, input);
-  return choices.weighted<Term>([
+  return choices.weighted<SqlTerm>([
     [
       4,
       () => ({

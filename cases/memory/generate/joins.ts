@@ -1,6 +1,6 @@
 /** Joins and subqueries. One side is a table with nearly unique keys, which bounds the result. */
-import { type Generator, payload, type Query, select, termOf } from './query.ts';
-import { DIGITS, JOIN_KEYS, type Relation } from './tables.ts';
+import { type Generator, type MemoryQuery, payload, select, termOf } from './query.ts';
+import { DIGITS, JOIN_KEYS, type QueryRelation } from './tables.ts';
 
 const ALGORITHMS = [
   'HASH_JOIN(t, u)',
@@ -17,7 +17,7 @@ const ID_RANGE = 100_000;
 /** Rows of an outer query that runs its subquery once for each of them. */
 const APPLIED_ROWS = { real: 60, simulated: 6 };
 
-function otherSide({ choices, tables }: Generator, input: Relation) {
+function otherSide({ choices, tables }: Generator, input: QueryRelation) {
   const kind = choices.pick(['integer', 'integer', 'string']);
   return {
     other: choices.pick([tables.large, tables.small]),
@@ -26,7 +26,7 @@ function otherSide({ choices, tables }: Generator, input: Relation) {
   };
 }
 
-export function join(generator: Generator, input: Relation): Query {
+export function join(generator: Generator, input: QueryRelation): MemoryQuery {
   const { choices } = generator;
   const { other, left, right } = otherSide(generator, input);
   const type = choices.pick(['JOIN', 'JOIN', 'LEFT JOIN', 'RIGHT JOIN']);
@@ -40,12 +40,12 @@ export function join(generator: Generator, input: Relation): Query {
 }
 
 /** A derived table may itself be a join. */
-function idRangeOf({ sql }: Relation): number {
+function idRangeOf({ sql }: QueryRelation): number {
   return sql.startsWith('(') ? ID_RANGE * ID_RANGE : ID_RANGE;
 }
 
 /** Semi-joins and anti-joins, as a condition or as a value. */
-export function semiJoin(generator: Generator, input: Relation): Query {
+export function semiJoin(generator: Generator, input: QueryRelation): MemoryQuery {
   const { choices } = generator;
   const { other, left, right } = otherSide(generator, input);
   const rows = `FROM ${other.sql} u WHERE u.id % 3 > 0`;
@@ -65,7 +65,7 @@ export function semiJoin(generator: Generator, input: Relation): Query {
 }
 
 /** A correlated subquery that cannot become a join, so that its operators are opened many times. */
-export function apply(generator: Generator, input: Relation): Query {
+export function apply(generator: Generator, input: QueryRelation): MemoryQuery {
   const { choices, tables } = generator;
   const rows = `FROM ${tables.small.sql} u WHERE u.id < 300 AND u.n <> t.id % 7`;
   const subquery = choices.pick([
@@ -80,7 +80,7 @@ export function apply(generator: Generator, input: Relation): Query {
 }
 
 /** Several times the rows, each with a new wide value: far more data than the tables hold. */
-export function multiplied({ choices, isSimulated }: Generator, input: Relation): Query {
+export function multiplied({ choices, isSimulated }: Generator, input: QueryRelation): MemoryQuery {
   const { sql } = termOf(choices, input, 'wide');
   return select({
     id: 't.id * 10 + u.d',

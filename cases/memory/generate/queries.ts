@@ -6,15 +6,15 @@ import {
   type Generator,
   keysOf,
   listOf,
+  type MemoryQuery,
   payload,
-  type Query,
   type QueryBuilder,
+  type SqlTerm,
   select,
-  type Term,
   termsOf,
   totalOrder,
 } from './query.ts';
-import type { Relation } from './tables.ts';
+import type { QueryRelation } from './tables.ts';
 
 /** Weights follow the number of algorithms and functions that an operator has. */
 const BUILDERS: readonly (readonly [weight: number, build: QueryBuilder])[] = [
@@ -33,9 +33,9 @@ const BUILDERS: readonly (readonly [weight: number, build: QueryBuilder])[] = [
   [2, indexRead],
 ];
 
-export function generateQuery(generator: Generator): Query {
+export function generateQuery(generator: Generator): MemoryQuery {
   const { choices, tables } = generator;
-  return choices.weighted<Query>([
+  return choices.weighted<MemoryQuery>([
     [14, () => queryOn(generator, tables.large)],
     [1, () => queryOn(generator, tables.small)],
     [5, () => queryOn(generator, derived(queryOn(generator, tables.large)))],
@@ -43,23 +43,23 @@ export function generateQuery(generator: Generator): Query {
   ]);
 }
 
-export function queryOn(generator: Generator, input: Relation): Query {
+export function queryOn(generator: Generator, input: QueryRelation): MemoryQuery {
   return generator.choices.weighted(
     BUILDERS.map(([weight, build]) => [weight, () => build(generator, input)]),
   );
 }
 
 /** One row that depends on all values, for a result that is too large to send. */
-export function checksum(query: Query): Query {
+export function checksum(query: MemoryQuery): MemoryQuery {
   const input = derived(query);
   const sum = `SUM(CRC32(CONCAT_WS(',', t.id, ${listOf(termsOf(input))})))`;
   return select({ id: 'COUNT(*)', terms: [{ sql: sum, kind: 'other' }], from: `${input.sql} t` });
 }
 
-function aggregation(generator: Generator, input: Relation): Query {
+function aggregation(generator: Generator, input: QueryRelation): MemoryQuery {
   const { choices } = generator;
   // Only an aggregation with many groups holds enough to spill.
-  const spread: Term[] = choices.oneIn(4)
+  const spread: SqlTerm[] = choices.oneIn(4)
     ? []
     : [
         {
@@ -80,7 +80,7 @@ function aggregation(generator: Generator, input: Relation): Query {
   });
 }
 
-function wholeAggregation(generator: Generator, input: Relation): Query {
+function wholeAggregation(generator: Generator, input: QueryRelation): MemoryQuery {
   const { choices } = generator;
   const distinct = {
     sql: `COUNT(DISTINCT ${listOf(keysOf(choices, input))})`,
@@ -95,7 +95,7 @@ function wholeAggregation(generator: Generator, input: Relation): Query {
   });
 }
 
-function rollup(generator: Generator, input: Relation): Query {
+function rollup(generator: Generator, input: QueryRelation): MemoryQuery {
   if (generator.isSimulated) return aggregation(generator, input);
   const keys = generator.choices.some(termsOf(input), 1, 2);
   return select({
@@ -105,12 +105,12 @@ function rollup(generator: Generator, input: Relation): Query {
   });
 }
 
-function sort({ choices }: Generator, input: Relation): Query {
+function sort({ choices }: Generator, input: QueryRelation): MemoryQuery {
   const from = `${input.sql} t ${totalOrder(choices, input)}`;
   return { ...select({ terms: payload(choices, input), from }), isOrdered: true };
 }
 
-function topN(generator: Generator, input: Relation): Query {
+function topN(generator: Generator, input: QueryRelation): MemoryQuery {
   const { choices, tables } = generator;
   const many = (): number => choices.between(1, Math.floor(tables.rows / 2));
   const limit = choices.pick([`${many()}`, `${many()}, 10`, `${many()}, ${many()}`]);
@@ -118,7 +118,7 @@ function topN(generator: Generator, input: Relation): Query {
   return { ...sorted, sql: `${sorted.sql} LIMIT ${limit}` };
 }
 
-function windowed(generator: Generator, input: Relation): Query {
+function windowed(generator: Generator, input: QueryRelation): MemoryQuery {
   const { choices } = generator;
   const partition = choices.oneIn(3) ? '' : `PARTITION BY ${listOf(keysOf(choices, input))}`;
   const order = totalOrder(choices, input);
@@ -126,9 +126,9 @@ function windowed(generator: Generator, input: Relation): Query {
   return select({ terms: [...payload(choices, input), ...calls], from: `${input.sql} t` });
 }
 
-function setOperation({ choices }: Generator, input: Relation): Query {
+function setOperation({ choices }: Generator, input: QueryRelation): MemoryQuery {
   const terms = payload(choices, input);
-  const part = (condition: string): Query =>
+  const part = (condition: string): MemoryQuery =>
     select({ terms, from: `${input.sql} t WHERE ${condition}` });
   const operator = choices.pick(['UNION', 'UNION ALL', 'EXCEPT', 'INTERSECT']);
   const first = part('t.id % 3 > 0');
@@ -138,7 +138,7 @@ function setOperation({ choices }: Generator, input: Relation): Query {
 }
 
 /** A CTE that is read twice is materialized. */
-function sharedCte({ choices }: Generator, input: Relation): Query {
+function sharedCte({ choices }: Generator, input: QueryRelation): MemoryQuery {
   const shared = select({ terms: payload(choices, input), from: `${input.sql} t` });
   const terms = [...payload(choices, shared), ...payload(choices, shared, 'u')];
   const query = select({
@@ -148,7 +148,7 @@ function sharedCte({ choices }: Generator, input: Relation): Query {
   return { ...query, sql: `WITH w AS (${shared.sql}) ${query.sql}` };
 }
 
-function recursiveCte({ choices }: Generator, input: Relation): Query {
+function recursiveCte({ choices }: Generator, input: QueryRelation): MemoryQuery {
   const seed = select({
     terms: payload(choices, input),
     from: `${input.sql} t WHERE t.id % 4 = 0`,
@@ -159,12 +159,12 @@ function recursiveCte({ choices }: Generator, input: Relation): Query {
 }
 
 /** A reader has no input but a table. */
-function indexRead({ choices, tables, isSimulated }: Generator): Query {
+function indexRead({ choices, tables, isSimulated }: Generator): MemoryQuery {
   const { large, rows } = tables;
   const terms = payload(choices, large);
   const range = `${large.sql} t WHERE t.k < ${choices.between(1, Math.floor(rows / 3))}`;
   const hint = 'USE_INDEX(t, k)';
-  return choices.weighted<Query>([
+  return choices.weighted<MemoryQuery>([
     [1, () => select({ hint, terms, from: range })],
     [
       1,

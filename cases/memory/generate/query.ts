@@ -1,6 +1,6 @@
 /** The parts from which queries are built. Any query can be the input of another. */
 import type { Choices } from '../../choices.ts';
-import type { Column, Relation, Tables, ValueKind } from './tables.ts';
+import type { QueryRelation, RelationColumn, Tables, ValueKind } from './tables.ts';
 
 export interface Generator {
   readonly choices: Choices;
@@ -10,26 +10,30 @@ export interface Generator {
 }
 
 /** A query with one right result. One of its columns is the unique `id`. */
-export interface Query {
+export interface MemoryQuery {
   readonly sql: string;
-  readonly columns: readonly Column[];
+  readonly columns: readonly RelationColumn[];
   readonly isOrdered?: boolean;
 }
 
 /** Builds a query on an input, which it gives the alias `t`. */
-export type QueryBuilder = (generator: Generator, input: Relation) => Query;
+export type QueryBuilder = (generator: Generator, input: QueryRelation) => MemoryQuery;
 
-export interface Term {
+export interface SqlTerm {
   readonly sql: string;
   readonly kind: ValueKind;
 }
 
-export function termsOf({ columns }: Relation, alias = 't'): Term[] {
+export function termsOf({ columns }: QueryRelation, alias = 't'): SqlTerm[] {
   return columns.map(({ name, kind }) => ({ sql: `${alias}.${name}`, kind }));
 }
 
 /** A column of one of the kinds; if the input has none, an expression of its id. */
-export function termOf(choices: Choices, input: Relation, ...kinds: readonly ValueKind[]): Term {
+export function termOf(
+  choices: Choices,
+  input: QueryRelation,
+  ...kinds: readonly ValueKind[]
+): SqlTerm {
   const fitting = termsOf(input).filter(({ kind }) => kinds.length === 0 || kinds.includes(kind));
   if (fitting.length > 0) return choices.pick(fitting);
   if (kinds.includes('string')) return { sql: 'MD5(t.id)', kind: 'string' };
@@ -39,14 +43,14 @@ export function termOf(choices: Choices, input: Relation, ...kinds: readonly Val
 }
 
 /** Columns that are passed on. Wide rows make an operator, and not its reader, hold the memory. */
-export function payload(choices: Choices, input: Relation, alias = 't'): Term[] {
+export function payload(choices: Choices, input: QueryRelation, alias = 't'): SqlTerm[] {
   const terms = termsOf(input, alias);
   const wide = choices.oneIn(2) ? terms.filter(({ kind }) => kind === 'wide') : [];
   return [...new Set([...choices.some(terms, 1, 3), ...wide])];
 }
 
 /** Keys to group, partition or sort by. An expression keeps an operator out of the stores. */
-export function keysOf(choices: Choices, input: Relation): Term[] {
+export function keysOf(choices: Choices, input: QueryRelation): SqlTerm[] {
   const keys = choices.some(termsOf(input), 1, 2);
   if (!choices.oneIn(3)) return keys;
   const { sql } = termOf(choices, input, 'string', 'wide');
@@ -56,12 +60,12 @@ export function keysOf(choices: Choices, input: Relation): Term[] {
   ];
 }
 
-export function listOf(terms: readonly Term[]): string {
+export function listOf(terms: readonly SqlTerm[]): string {
   return terms.map(({ sql }) => sql).join(', ');
 }
 
 /** An order without ties. */
-export function totalOrder(choices: Choices, input: Relation): string {
+export function totalOrder(choices: Choices, input: QueryRelation): string {
   const keys = keysOf(choices, input).map(({ sql }) => (choices.oneIn(3) ? `${sql} DESC` : sql));
   return `ORDER BY ${[...keys, 't.id'].join(', ')}`;
 }
@@ -70,12 +74,12 @@ interface Select {
   readonly hint?: string;
   /** Absent: that of the input. */
   readonly id?: string;
-  readonly terms: readonly Term[];
+  readonly terms: readonly SqlTerm[];
   /** The text after FROM. */
   readonly from: string;
 }
 
-export function select({ hint, id = 't.id', terms, from }: Select): Query {
+export function select({ hint, id = 't.id', terms, from }: Select): MemoryQuery {
   const items = [...terms.map(({ sql }, at) => `${sql} AS c${at}`), `${id} AS id`];
   return {
     sql: `SELECT ${hint ? `/*+ ${hint} */ ` : ''}${items.join(', ')} FROM ${from}`,
@@ -83,6 +87,6 @@ export function select({ hint, id = 't.id', terms, from }: Select): Query {
   };
 }
 
-export function derived({ sql, columns }: Query): Relation {
+export function derived({ sql, columns }: MemoryQuery): QueryRelation {
   return { sql: `(${sql})`, columns };
 }

@@ -11,22 +11,22 @@ export type ValueKind =
   | 'json'
   | 'other';
 
-export interface Column {
+export interface RelationColumn {
   readonly name: string;
   readonly kind: ValueKind;
 }
 
 /** An item of a FROM clause. Besides its columns it has the unique integer `id`, to break ties. */
-export interface Relation {
+export interface QueryRelation {
   readonly sql: string;
-  readonly columns: readonly Column[];
+  readonly columns: readonly RelationColumn[];
 }
 
 export interface Tables {
   readonly setup: readonly string[];
-  readonly large: Relation;
+  readonly large: QueryRelation;
   /** The table that transactions write and lock. */
-  readonly small: Relation;
+  readonly small: QueryRelation;
   /** Rows of the large table. */
   readonly rows: number;
 }

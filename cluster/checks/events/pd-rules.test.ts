@@ -3,7 +3,7 @@ import { SECOND_US } from '../../../base/time-units.ts';
 import { throwingContext } from '../../../testing/assertions.ts';
 import type { RegionHeartbeat } from '../../pd/heartbeat.ts';
 import type { BasicCluster } from '../../pd/inventory/basic-cluster.ts';
-import { Operator, OperatorKind } from '../../pd/operators/operator.ts';
+import { OperatorKind, RegionOperator } from '../../pd/operators/operator.ts';
 import { mergeRegion } from '../../pd/operators/steps.ts';
 import { scheduleConfig } from '../../pd/schedule-config.ts';
 import { PdRules } from './pd-rules.ts';
@@ -24,16 +24,22 @@ function heartbeat(confVer: number): RegionHeartbeat {
 }
 
 /** One operator of a merge; `twin` is the other. */
-function merge(kind: number, twin?: Operator): Operator {
+function merge(kind: number, twin?: RegionOperator): RegionOperator {
   const region = heartbeat(1);
   const steps = [mergeRegion(region.region, region.region, true)];
-  const operator = new Operator({ description: 'merge', kind }, region, steps, 0, scheduleConfig());
+  const operator = new RegionOperator(
+    { description: 'merge', kind },
+    region,
+    steps,
+    0,
+    scheduleConfig(),
+  );
   operator.start(0);
   operator.twin = twin;
   return operator;
 }
 
-function checked(operator: Operator, confVer = 1): () => void {
+function checked(operator: RegionOperator, confVer = 1): () => void {
   const cluster = { region: () => heartbeat(confVer) } as unknown as BasicCluster;
   return () => rulesAt(0).scheduled([operator], cluster, 1);
 }

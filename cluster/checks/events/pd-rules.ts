@@ -2,7 +2,7 @@ import { say } from '../../../rules/message.ts';
 import type { RegionHeartbeat } from '../../pd/heartbeat.ts';
 import type { BasicCluster } from '../../pd/inventory/basic-cluster.ts';
 import type { PdObserver } from '../../pd/observer.ts';
-import { type Operator, OperatorKind } from '../../pd/operators/operator.ts';
+import { OperatorKind, type RegionOperator } from '../../pd/operators/operator.ts';
 import { physicalMs } from '../../shared/timestamp.ts';
 import { duration, older } from '../message-parts.ts';
 import { PdResponses } from '../responses/pd-responses.ts';
@@ -156,7 +156,7 @@ export class PdRules implements PdObserver {
     this.heartbeats.received(heartbeats, cluster);
   }
 
-  scheduled(operators: Iterable<Operator>, cluster: BasicCluster, node: number): void {
+  scheduled(operators: Iterable<RegionOperator>, cluster: BasicCluster, node: number): void {
     this.heartbeats.handled(cluster);
     this.inventories.set(node, cluster);
     if (this.hasDeposed) this.rules.examined['pd.deposed']++;
@@ -200,7 +200,7 @@ export class PdRules implements PdObserver {
   }
 }
 
-function problemOf(operator: Operator, cluster: BasicCluster): string | undefined {
+function problemOf(operator: RegionOperator, cluster: BasicCluster): string | undefined {
   const { twin, steps, epoch } = operator;
   if (twin !== undefined && twin.status !== 'started' && twin.status !== 'finished') {
     return 'the other operator of the merge had ended';

@@ -9,7 +9,7 @@ import { REGION_KEYS } from './audit-keys.ts';
 import { commandProbe } from './command-walk.ts';
 import { gcProbe, lockProbe, sessionProbe } from './lock-probes.ts';
 import { lockWaitProbe } from './lock-wait-probe.ts';
-import { hurryOperators, operatorProbe } from './operator-probe.ts';
+import { expediteOperators, operatorProbe } from './operator-probe.ts';
 import { type ClusterProbe, type Probing, RunningProbe } from './probe.ts';
 import {
   followerProbe,
@@ -125,7 +125,7 @@ export class FinalAudit implements Probing {
         this.complete(this.writeProbes());
         wokenUs = world.nowUs;
       }
-      hurryOperators(this.cluster);
+      expediteOperators(this.cluster);
       this.advance(pauseUs);
       pauseUs = Math.min(2 * pauseUs, MAX_PAUSE_US);
       this.audit();

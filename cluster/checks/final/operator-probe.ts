@@ -67,7 +67,7 @@ function* operate(
 }
 
 /** Has the leaders of regions with an operator report now, instead of within a minute. */
-export function hurryOperators(cluster: AuditedCluster): void {
+export function expediteOperators(cluster: AuditedCluster): void {
   for (const { region } of pdLeaderOf(cluster)?.coordinator.operators.operators() ?? []) {
     for (const peer of claimedLeadersOf(cluster, region)) peer.store.pd.reportRegion(peer);
   }

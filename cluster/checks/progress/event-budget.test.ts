@@ -3,7 +3,7 @@ import { SECOND_US } from '../../../base/time-units.ts';
 import { render } from '../../../rules/render.ts';
 import { drain } from '../../../runner/run/run.ts';
 import { runInMemory } from '../../../testing/run-in-memory.ts';
-import { type Process, sleep, type Wait, World } from '../../sim/index.ts';
+import { type Process, SimWorld, sleep, type Wait } from '../../sim/index.ts';
 import type { KvReply, KvRequest } from '../../tikv/request.ts';
 import { violationIn } from '../events/assertions.ts';
 import { Invariants } from '../events/invariants.ts';
@@ -18,7 +18,7 @@ const REFUSAL: KvReply = { regionError: { kind: 'RegionNotFound' } };
 
 /** Runs tasks on tidb-0 against a store, and returns the message of the violation, if any. */
 function violationOf(tasks: (process: Process) => Wait<void>[], reply = REFUSAL) {
-  const world = new World('1', { minUs: 100, tailUs: 50 });
+  const world = new SimWorld('1', { minUs: 100, tailUs: 50 });
   const nameOf = (node: number): string => (node === 0 ? 'tidb-0' : 'tikv-0');
   const nowUs = (): number => world.nowUs;
   const { rules } = new Invariants(nowUs, nameOf);

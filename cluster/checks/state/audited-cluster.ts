@@ -1,5 +1,5 @@
 import type { EtcdStorage, PdMember, RegionStorage } from '../../pd/index.ts';
-import type { World } from '../../sim/index.ts';
+import type { SimWorld } from '../../sim/index.ts';
 import type { TidbShared } from '../../tidb/index.ts';
 import type { PeerStorage, Store, StoreStorage } from '../../tikv/index.ts';
 import type { Peer } from '../../tikv/peer.ts';
@@ -8,7 +8,7 @@ import type { AuditLog } from './audit-log.ts';
 
 /** The parts of a cluster that audits read. Maps are by node id. */
 export interface AuditedCluster {
-  readonly world: World;
+  readonly world: SimWorld;
   readonly disks: ReadonlyMap<number, StoreStorage>;
   /** The latest incarnations, even if they are dead. */
   readonly stores: ReadonlyMap<number, Store>;

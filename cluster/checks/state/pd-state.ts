@@ -1,7 +1,7 @@
 /** Audits of PD's persisted state, and of the leader's inventory. */
 
 import { say } from '../../../rules/message.ts';
-import { type Operator, OperatorKind } from '../../pd/operators/operator.ts';
+import { OperatorKind, type RegionOperator } from '../../pd/operators/operator.ts';
 import type { RegionInfo } from '../../tikv/request.ts';
 import type { AuditLog } from './audit-log.ts';
 import type { Audit, PdLeader, Replicas } from './audited-cluster.ts';
@@ -29,7 +29,7 @@ export function auditPd(audit: Audit, leader: PdLeader | undefined, current: rea
     auditCount(log, leader, `bytes ${on}`, store.regionBytes, bytes);
     auditCount(log, leader, `leaders ${on}`, store.leaders.size, leaders);
   }
-  const running: readonly Operator[] = [...operators.operators()];
+  const running: readonly RegionOperator[] = [...operators.operators()];
   for (const [kind, flag] of Object.entries(OperatorKind)) {
     const actual = running.filter(({ producer }) => producer === flag).length;
     auditCount(log, leader, `running ${kind} operators`, operators.countOf(flag), actual);

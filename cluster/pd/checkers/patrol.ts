@@ -1,7 +1,7 @@
 import type { RegionHeartbeat } from '../heartbeat.ts';
 import { isInJointState } from '../inventory/region-view.ts';
 import { operatorAlong, routeOutOfJoint, unlessRefused } from '../operators/create-operator.ts';
-import { type Operator, OperatorKind, Priority } from '../operators/operator.ts';
+import { OperatorKind, Priority, type RegionOperator } from '../operators/operator.ts';
 import { BUSY_INTERVAL_US, longerIntervalUs } from '../schedule-config.ts';
 import type { ScheduleContext } from '../schedule-context.ts';
 import { MergeChecker } from './merge-checker.ts';
@@ -72,7 +72,10 @@ export class Patrol {
  * A leader that is being demoted transfers its leadership first. Source: PD
  * `checker/joint_state_checker.go`.
  */
-function checkJointState(context: ScheduleContext, region: RegionHeartbeat): readonly Operator[] {
+function checkJointState(
+  context: ScheduleContext,
+  region: RegionHeartbeat,
+): readonly RegionOperator[] {
   if (!isInJointState(region)) return [];
   const description = 'leave-joint-state';
   const purpose = { description, kind: OperatorKind.region, priority: Priority.high };

@@ -14,7 +14,7 @@ import {
 } from '../inventory/region-view.ts';
 import type { ScheduleContext } from '../schedule-context.ts';
 import { enterJoint, leaveJoint } from './joint-steps.ts';
-import { Operator, OperatorKind, type Purpose } from './operator.ts';
+import { OperatorKind, type Purpose, RegionOperator } from './operator.ts';
 import {
   addLearner,
   mergeRegion,
@@ -30,10 +30,10 @@ export type OperatorRefusal = string;
 
 /** For schedulers and checkers, which do not need the reason. */
 export function unlessRefused(
-  made: Operator | readonly Operator[] | OperatorRefusal,
-): readonly Operator[] {
+  made: RegionOperator | readonly RegionOperator[] | OperatorRefusal,
+): readonly RegionOperator[] {
   if (typeof made === 'string') return [];
-  return made instanceof Operator ? [made] : made;
+  return made instanceof RegionOperator ? [made] : made;
 }
 
 export function operatorAlong(
@@ -41,9 +41,9 @@ export function operatorAlong(
   purpose: Purpose,
   region: RegionHeartbeat,
   steps: readonly OperatorStep[] | OperatorRefusal,
-): Operator | OperatorRefusal {
+): RegionOperator | OperatorRefusal {
   if (typeof steps === 'string') return steps;
-  return new Operator(purpose, region, steps, nowUs, config);
+  return new RegionOperator(purpose, region, steps, nowUs, config);
 }
 
 /** Transfers leadership to a store that has a healthy voter. */
@@ -52,7 +52,7 @@ export function transferLeaderOperator(
   purpose: Purpose,
   region: RegionHeartbeat,
   store: number,
-): Operator | OperatorRefusal {
+): RegionOperator | OperatorRefusal {
   const peer = peerOn(region, store);
   if (peer === undefined || !isVoter(peer)) return `no voter on store ${store}`;
   if (isDownOrPending(region, peer.id)) return 'the voter is down or pending';
@@ -68,7 +68,7 @@ export function movePeerOperator(
   region: RegionHeartbeat,
   from: number,
   to: number,
-): Operator | OperatorRefusal {
+): RegionOperator | OperatorRefusal {
   if (peerOn(region, from) === undefined) return `no peer on store ${from}`;
   if (peerOn(region, to) !== undefined) return `a peer is already on store ${to}`;
   const stores = voterStores(region).map((store) => (store === from ? to : store));
@@ -84,7 +84,7 @@ export function mergeOperators(
   purpose: Purpose,
   source: RegionHeartbeat,
   target: RegionHeartbeat,
-): readonly [Operator, Operator] | OperatorRefusal {
+): readonly [RegionOperator, RegionOperator] | OperatorRefusal {
   const { bugs, nowUs, config } = context;
   // TiKV relies on this: a source would wait forever for a target peer that was never created.
   const abnormal = [source, target].find((one) => !isIntact(one, config.maxReplicas));
@@ -97,8 +97,12 @@ export function mergeOperators(
   const counted = bugs.has('pd.mergeLimitIgnored') ? 0 : OperatorKind.merge;
   const steps = [...move, mergeRegion(from, to, false)];
   const { description, priority } = purpose;
-  const half = (kind: number, region: RegionHeartbeat, its: readonly OperatorStep[]): Operator =>
-    new Operator({ description, kind, priority }, region, its, nowUs, config);
+  const half = (
+    kind: number,
+    region: RegionHeartbeat,
+    its: readonly OperatorStep[],
+  ): RegionOperator =>
+    new RegionOperator({ description, kind, priority }, region, its, nowUs, config);
   const active = half(purpose.kind | counted, source, steps);
   const passive = half(active.kind, target, [mergeRegion(from, to, true)]);
   active.twin = passive;

@@ -7,7 +7,7 @@ import { BasicCluster } from '../inventory/basic-cluster.ts';
 import { scheduleConfig } from '../schedule-config.ts';
 import type { ScheduleContext } from '../schedule-context.ts';
 import { mergeOperators, movePeerOperator, transferLeaderOperator } from './create-operator.ts';
-import { type Operator, OperatorKind, Priority, type PriorityLevel } from './operator.ts';
+import { OperatorKind, Priority, type PriorityLevel, type RegionOperator } from './operator.ts';
 import { OperatorController } from './operator-controller.ts';
 
 const MIB = 1024 * 1024;
@@ -59,17 +59,17 @@ beforeEach(() => {
   for (let id = 1; id <= 9; id++) cluster.regionHeartbeat(heartbeat(id), 0);
 });
 
-function transfer(id: number, priority: PriorityLevel = Priority.medium): Operator {
+function transfer(id: number, priority: PriorityLevel = Priority.medium): RegionOperator {
   const purpose = { description: 'test', kind: OperatorKind.leader, priority };
   return made(transferLeaderOperator(context, purpose, heartbeat(id), 2));
 }
 
-function move(id: number, bytes?: number): Operator {
+function move(id: number, bytes?: number): RegionOperator {
   const purpose = { description: 'test', kind: OperatorKind.region };
   return made(movePeerOperator(context, purpose, heartbeat(id, bytes), 3, 4));
 }
 
-function made(operator: Operator | string): Operator {
+function made(operator: RegionOperator | string): RegionOperator {
   if (typeof operator === 'string') throw new Error(operator);
   return operator;
 }
@@ -161,7 +161,7 @@ describe('the limit of a store', () => {
     }
   });
 
-  function movedAt(nowUs: number): Operator {
+  function movedAt(nowUs: number): RegionOperator {
     context = { ...context, nowUs };
     return move(3);
   }

@@ -1,5 +1,5 @@
 import type { Rng } from '../../sim/index.ts';
-import type { Operator } from './operator.ts';
+import type { RegionOperator } from './operator.ts';
 import type { OperatorStep } from './steps.ts';
 
 /** Weights of the buckets by priority: low, medium, high, urgent. */
@@ -11,17 +11,20 @@ const WEIGHTS = [1, 4, 9, 16] as const;
  * `schedule.RandBuckets`.
  */
 export class WaitingOperators {
-  private readonly buckets = WEIGHTS.map((weight) => ({ weight, groups: [] as Operator[][] }));
+  private readonly buckets = WEIGHTS.map((weight) => ({
+    weight,
+    groups: [] as RegionOperator[][],
+  }));
 
   constructor(private readonly rng: Rng) {}
 
   /** One operator, or the two of a merge. */
-  put(group: [Operator, ...Operator[]]): void {
+  put(group: [RegionOperator, ...RegionOperator[]]): void {
     this.buckets[group[0].priority]?.groups.push(group);
   }
 
   /** Removes the next group, from a bucket chosen at random by weight. */
-  take(): readonly Operator[] | undefined {
+  take(): readonly RegionOperator[] | undefined {
     const filled = this.buckets.filter(({ groups }) => groups.length > 0);
     if (filled.length === 0) return undefined;
     let lot = this.rng.nextInt(filled.reduce((total, { weight }) => total + weight, 0));
@@ -52,23 +55,23 @@ const SLOW_NOTIFY_US = 5_000_000;
  * `operatorQueue`, which is a heap.
  */
 export class NotifyQueue {
-  private readonly fast = new Map<Operator, number>();
-  private readonly slow = new Map<Operator, number>();
+  private readonly fast = new Map<RegionOperator, number>();
+  private readonly slow = new Map<RegionOperator, number>();
 
   /** Moves an operator to the end of the queue of its delay. */
-  put(operator: Operator, step: OperatorStep | undefined, nowUs: number): void {
+  put(operator: RegionOperator, step: OperatorStep | undefined, nowUs: number): void {
     this.delete(operator);
     if (step?.isFast === true) this.fast.set(operator, nowUs + FAST_NOTIFY_US);
     else this.slow.set(operator, nowUs + SLOW_NOTIFY_US);
   }
 
-  delete(operator: Operator): void {
+  delete(operator: RegionOperator): void {
     this.fast.delete(operator);
     this.slow.delete(operator);
   }
 
   /** Takes out and returns an operator that is due, the fast ones first. */
-  take(nowUs: number): Operator | undefined {
+  take(nowUs: number): RegionOperator | undefined {
     for (const queue of [this.fast, this.slow]) {
       for (const [operator, dueUs] of queue) {
         if (dueUs > nowUs) break;

@@ -14,7 +14,7 @@ import {
   transferLeaderOperator,
   unlessRefused,
 } from '../operators/create-operator.ts';
-import { Influence, type Operator, OperatorKind } from '../operators/operator.ts';
+import { Influence, OperatorKind, type RegionOperator } from '../operators/operator.ts';
 import type { ScheduleContext } from '../schedule-context.ts';
 
 const BALANCE_LEADER = { description: 'balance-leader', kind: OperatorKind.leader };
@@ -27,7 +27,7 @@ const TOLERANCE = 5;
 const SMALL_CLUSTER = 100;
 
 /** One attempt to find an operator for a store. */
-type Search = (store: StoreInfo) => Operator | undefined;
+type Search = (store: StoreInfo) => RegionOperator | undefined;
 
 /**
  * How many attempts a balancer makes for a store. After a failure the number is halved, down to
@@ -36,7 +36,7 @@ type Search = (store: StoreInfo) => Operator | undefined;
 export class RetryQuota {
   private readonly limits = new Map<number, number>();
 
-  attempt(store: StoreInfo, search: Search): Operator | undefined {
+  attempt(store: StoreInfo, search: Search): RegionOperator | undefined {
     const limit = this.limits.get(store.id) ?? 10;
     for (let tries = 0; tries < limit; tries++) {
       const operator = search(store);
@@ -53,10 +53,10 @@ export class RetryQuota {
  * Alternately transfers a leader away from the store with the most leaders, and to the store with
  * the fewest. The source must have over ten leaders more than the target.
  */
-export function balanceLeader(context: ScheduleContext, quota: RetryQuota): Operator[] {
+export function balanceLeader(context: ScheduleContext, quota: RetryQuota): RegionOperator[] {
   const { cluster, operators, rng } = context;
   const influence = Influence.of(operators.operators());
-  const found: Operator[] = [];
+  const found: RegionOperator[] = [];
   const underWay = (store: StoreInfo): number => influence.on(store.id).leaderCount;
   const score = (store: StoreInfo): number => store.leaders.size + underWay(store);
   const isFree = (one: RegionHeartbeat): boolean =>
@@ -106,7 +106,7 @@ export function balanceLeader(context: ScheduleContext, quota: RetryQuota): Oper
  * has no peer of the region, if the source then still has more than the target. A store's score is
  * the total size of its regions; PD adjusts that for nearly full disks, which are not simulated.
  */
-export function balanceRegion(context: ScheduleContext, quota: RetryQuota): Operator[] {
+export function balanceRegion(context: ScheduleContext, quota: RetryQuota): RegionOperator[] {
   const { cluster, operators } = context;
   const influence = Influence.of(operators.operators());
   const underWay = (store: StoreInfo): number => influence.on(store.id).regionBytes;

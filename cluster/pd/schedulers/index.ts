@@ -8,7 +8,7 @@
  * Left out: hot regions, labels and placement rules, evict-leader and grant-leader, scatter.
  */
 
-import type { Operator } from '../operators/operator.ts';
+import type { RegionOperator } from '../operators/operator.ts';
 import type { LimitedKind } from '../operators/operator-controller.ts';
 import { BUSY_INTERVAL_US, longerIntervalUs } from '../schedule-config.ts';
 import type { ScheduleContext } from '../schedule-context.ts';
@@ -19,7 +19,7 @@ interface Scheduler {
   /** It is skipped while the operators of this kind are at their limit. */
   readonly limit: LimitedKind;
   /** One attempt to create operators; empty if there is nothing to do. */
-  schedule(context: ScheduleContext, quota: RetryQuota): readonly Operator[];
+  schedule(context: ScheduleContext, quota: RetryQuota): readonly RegionOperator[];
 }
 
 export const SCHEDULERS: ReadonlyMap<string, Scheduler> = new Map<string, Scheduler>([

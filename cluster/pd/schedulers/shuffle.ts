@@ -11,7 +11,7 @@ import {
   transferLeaderOperator,
   unlessRefused,
 } from '../operators/create-operator.ts';
-import { type Operator, OperatorKind, Priority } from '../operators/operator.ts';
+import { OperatorKind, Priority, type RegionOperator } from '../operators/operator.ts';
 import type { ScheduleContext } from '../schedule-context.ts';
 
 const priority = Priority.high;
@@ -21,7 +21,7 @@ const priority = Priority.high;
  * These count as admin operators, so the leader limit does not slow the scheduler down. Source: PD
  * `schedulers/shuffle_leader.go`.
  */
-export function shuffleLeader(context: ScheduleContext): readonly Operator[] {
+export function shuffleLeader(context: ScheduleContext): readonly RegionOperator[] {
   const { cluster, rng } = context;
   const target = pick(rng, leaderTargets(context));
   if (target === undefined) return [];
@@ -36,7 +36,7 @@ export function shuffleLeader(context: ScheduleContext): readonly Operator[] {
  * replicated region. That peer moves to a random store without a peer of the region. Each move
  * copies the region, so the store limits throttle it. Source: PD `schedulers/shuffle_region.go`.
  */
-export function shuffleRegion(context: ScheduleContext): readonly Operator[] {
+export function shuffleRegion(context: ScheduleContext): readonly RegionOperator[] {
   const { cluster, config, rng } = context;
   const accept = (region: RegionHeartbeat): boolean => isIntact(region, config.maxReplicas);
   for (const source of shuffle(rng, regionSources(context))) {
@@ -57,7 +57,7 @@ export function shuffleRegion(context: ScheduleContext): readonly Operator[] {
  * merge checker it ignores sizes and recent splits, so the next split check may split the result
  * again. Source: PD `schedulers/random_merge.go`.
  */
-export function randomMerge(context: ScheduleContext): readonly Operator[] {
+export function randomMerge(context: ScheduleContext): readonly RegionOperator[] {
   const { cluster, config, rng } = context;
   const store = pick(rng, regionSources(context));
   const region = store && cluster.randomRegion(store, 'leaders', rng);

@@ -6,8 +6,8 @@ import type { DefectCase } from '../../../testing/defect-case.ts';
 import {
   ANSWER_BYTES,
   rowsOf,
+  type ScriptedSettings,
   ScriptedStores,
-  type StatementSettings,
 } from '../../../testing/tikv/scripted-store.ts';
 import { NO_BUGS } from '../../shared/bugs.ts';
 import { errorOf } from '../memory/panic.ts';
@@ -16,7 +16,7 @@ import type { SelectResult } from './index.ts';
 const SECOND = 1_000_000;
 
 /** Opens a table reader and lets one second pass. */
-function reader(changes: Partial<StatementSettings>): [ScriptedStores, SelectResult] {
+function reader(changes: Partial<ScriptedSettings>): [ScriptedStores, SelectResult] {
   const stores = new ScriptedStores(changes);
   const scan = stores.open();
   stores.cluster.pass(SECOND);

@@ -2,8 +2,8 @@ import { describe, expect, test } from 'vitest';
 import {
   ANSWER_BYTES,
   rowsOf,
+  type ScriptedSettings,
   ScriptedStores,
-  type StatementSettings,
 } from '../../../testing/tikv/scripted-store.ts';
 import { sleep, type Wait } from '../../sim/index.ts';
 import { errorOf } from '../memory/panic.ts';
@@ -39,7 +39,7 @@ describe.each([
   ['in any order', false],
   ['in order', true],
 ])('a reader of ten regions %s, with room for five responses', (_, keepOrder) => {
-  const open = (settings: Partial<StatementSettings>): [ScriptedStores, SelectResult] => {
+  const open = (settings: Partial<ScriptedSettings>): [ScriptedStores, SelectResult] => {
     const stores = new ScriptedStores({ quota: QUOTA, ...settings });
     return [stores, stores.open({ keepOrder })];
   };

@@ -3,7 +3,7 @@ import { Dictionary } from '../../shared/columns/dictionary.ts';
 import type { Costs } from '../../shared/costs.ts';
 import type { Parameter } from '../../shared/datum.ts';
 import type { Profile, ProfileName } from '../../shared/profiles.ts';
-import type { Peer, Warning } from '../../shared/session.ts';
+import type { ConnectedClient, Warning } from '../../shared/session.ts';
 import type { Cpu, Rng, Wait } from '../../sim/index.ts';
 import type { Chunk } from '../chunk.ts';
 import type { StatementMemory } from '../memory/statement-memory.ts';
@@ -23,7 +23,7 @@ import type { LinkedRow } from './write/write-row.ts';
 /** The session state that SQL functions can read. */
 export interface SessionView {
   readonly connectionId: number;
-  readonly peer: Peer;
+  readonly peer: ConnectedClient;
   readonly database: string;
   readonly version: ProfileName;
   readonly profile: Profile;

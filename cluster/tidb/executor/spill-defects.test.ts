@@ -3,12 +3,12 @@
  */
 import { describe, expect, test } from 'vitest';
 import {
+  ChunkSourcePlan,
   chunkOf,
   columnAt,
   type OperatorRun,
   type OperatorSettings,
   runOperator,
-  Source,
 } from '../../../testing/sql/operator-world.ts';
 import { type BugName, NO_BUGS } from '../../shared/bugs.ts';
 import type { Chunk } from '../chunk.ts';
@@ -24,8 +24,8 @@ const FIRST = columnAt(0, BIGINT);
 const COUNT: Aggregate = { name: 'COUNT', distinct: false, args: [], separator: ',', type: BIGINT };
 
 /** Chunks of one column: 0, 1, 2, …; throws after `failsAfter` rows. */
-function numbers(rows: number, failsAfter = Infinity): Source {
-  return new Source([BIGINT], rows, function* (): Iterable<Chunk> {
+function numbers(rows: number, failsAfter = Infinity): ChunkSourcePlan {
+  return new ChunkSourcePlan([BIGINT], rows, function* (): Iterable<Chunk> {
     for (let at = 0; at < rows; at += 1000) {
       if (at >= failsAfter) throw new Error('the store is gone');
       const values = Array.from({ length: Math.min(1000, rows - at) }, (_, row) => [at + row]);
@@ -39,8 +39,8 @@ const FAILING_INPUT = new HashAgg(numbers(ROWS, 5000), [FIRST], [COUNT], '');
 const SORT = new Sort(numbers(ROWS), [{ compiled: FIRST, descending: true }]);
 const JOIN = new HashJoin({
   type: 'inner',
-  left: new Source([BIGINT], 2 * ROWS, () => [chunkOf([BIGINT], [[1], [7777], [19_999]])]),
-  right: new Source([BIGINT], ROWS, () => [
+  left: new ChunkSourcePlan([BIGINT], 2 * ROWS, () => [chunkOf([BIGINT], [[1], [7777], [19_999]])]),
+  right: new ChunkSourcePlan([BIGINT], ROWS, () => [
     chunkOf(
       [BIGINT],
       Array.from({ length: ROWS }, (_, at) => [at]),

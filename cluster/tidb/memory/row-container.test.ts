@@ -3,7 +3,7 @@ import { memoryNode } from '../../../testing/memory-node.ts';
 import { newColumn } from '../../shared/columns/column.ts';
 import { Dictionary } from '../../shared/columns/dictionary.ts';
 import { costsAtScale } from '../../shared/costs.ts';
-import { type Process, type Wait, World } from '../../sim/index.ts';
+import { type Process, SimWorld, type Wait } from '../../sim/index.ts';
 import type { Chunk } from '../chunk.ts';
 import { BIGINT } from '../schema/catalog-type.ts';
 import type { MemoryObserver } from './observer.ts';
@@ -23,7 +23,7 @@ function chunk(first: number): Chunk {
 }
 
 class ContainerWorld {
-  readonly world = new World('1', { minUs: 1, tailUs: 0 });
+  readonly world = new SimWorld('1', { minUs: 1, tailUs: 0 });
   readonly process: Process = this.world.start(1, 'tidb-0');
   readonly log: string[] = [];
   readonly node: NodeMemory;

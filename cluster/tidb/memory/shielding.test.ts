@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { memoryNode } from '../../../testing/memory-node.ts';
 import type { SqlError } from '../../shared/errors.ts';
 import { formatLogLine } from '../../shared/log.ts';
-import { type Process, sleep, type Wait, World } from '../../sim/index.ts';
+import { type Process, SimWorld, sleep, type Wait } from '../../sim/index.ts';
 import { RateLimitAction } from '../copr/rate-limit.ts';
 import { SpillDiskAction } from './actions/spill-disk-action.ts';
 import { recoverPanic } from './panic.ts';
@@ -64,7 +64,7 @@ interface Outcome {
 }
 
 function play(): Outcome {
-  const world = new World('1', { minUs: 1, tailUs: 0 });
+  const world = new SimWorld('1', { minUs: 1, tailUs: 0 });
   const process = world.start(1, 'tidb-0');
   const lines: string[] = [];
   const node = memoryNode({

@@ -7,7 +7,7 @@ import type { StatementFiles } from './tmp-storage.ts';
 import type { Tracker } from './tracker.ts';
 
 /** Progress of a running statement. */
-export interface Progress {
+export interface StatementProgress {
   readonly affectedRows: number;
 }
 
@@ -56,7 +56,7 @@ export interface StatementMemory extends RecoverContext {
   /** From v7.6 the whole session is stopped when a quota is exceeded. */
   quotaExceeded(): void;
   /** Sets the statement's transaction; `progress` reports the rows affected so far. */
-  setTransaction(txnStartTs: number, progress: Progress): void;
+  setTransaction(txnStartTs: number, progress: StatementProgress): void;
   setPlan(root: NamedOperator): void;
   /** Called when a request is sent to a store. */
   onRequestSent(): void;

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { type Process, sleep, type Wait, World } from '../../sim/index.ts';
+import { type Process, SimWorld, sleep, type Wait } from '../../sim/index.ts';
 import { type ActionSetting, type LimitKind, MemoryAction } from './actions/action.ts';
 import { Tracker } from './tracker.ts';
 
@@ -27,8 +27,8 @@ class Mark extends MemoryAction {
   }
 }
 
-function world(): { process: Process; world: World } {
-  const world = new World('1', { minUs: 1, tailUs: 0 });
+function world(): { process: Process; world: SimWorld } {
+  const world = new SimWorld('1', { minUs: 1, tailUs: 0 });
   return { world, process: world.start(1, 'tidb-0') };
 }
 

@@ -16,5 +16,5 @@
  * the MySQL 8.4 manual, "InnoDB Locking and Transaction Model", and the behaviour of that server.
  */
 export { clientError } from './client-error.ts';
-export { type LockMode, LockTable } from './lock-table.ts';
+export { type LockMode, RowLockTable } from './lock-table.ts';
 export { MysqlTransaction } from './mysql-transaction.ts';

@@ -40,7 +40,7 @@ interface RowLock {
 const LINGER_US = 20_000_000;
 
 /** The row locks of a cluster, with first-come, first-served queues and deadlock detection. */
-export class LockTable {
+export class RowLockTable {
   private readonly locks = new Map<string, RowLock>();
   /** The keys that each open transaction holds. */
   private readonly owners = new Map<LockOwner, Set<string>>();

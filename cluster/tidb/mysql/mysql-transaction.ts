@@ -8,7 +8,7 @@ import {
   type LockMode,
   type LockOwner,
   type LockRequest,
-  type LockTable,
+  type RowLockTable,
 } from './lock-table.ts';
 
 /** Interval at which a waiting statement looks for KILL and for expired locks. */
@@ -31,7 +31,7 @@ export class MysqlTransaction implements LockOwner {
   private overtaken: Map<string, LockMode> | undefined = undefined;
 
   constructor(
-    private readonly table: LockTable,
+    private readonly table: RowLockTable,
     private readonly txn: Transaction,
     readonly process: Process,
     private readonly interruption: Interruption,

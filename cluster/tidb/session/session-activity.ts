@@ -1,11 +1,11 @@
-import type { Peer, QueryResult } from '../../shared/session.ts';
+import type { ConnectedClient, QueryResult } from '../../shared/session.ts';
 import type { SessionMemory } from '../memory/session-memory.ts';
 import type { SessionTransaction } from './session-transaction.ts';
 
 /** Activity of a session, as SHOW PROCESSLIST reports it. */
 export interface SessionActivity {
   readonly connectionId: number;
-  readonly peer: Peer;
+  readonly peer: ConnectedClient;
   readonly database: string;
   /** The running SQL; undefined while the session is idle. */
   readonly running: string | undefined;

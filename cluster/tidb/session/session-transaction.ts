@@ -3,7 +3,7 @@ import type { Bugs } from '../../shared/bugs.ts';
 import { SqlError, unsupported } from '../../shared/errors.ts';
 import { prefixEnd } from '../../shared/key.ts';
 import type { Process, Wait } from '../../sim/index.ts';
-import { type LockTable, MysqlTransaction } from '../mysql/index.ts';
+import { MysqlTransaction, type RowLockTable } from '../mysql/index.ts';
 import type { SchemaStore } from '../schema/catalog.ts';
 import type { SessionVariables } from '../settings/session-variables.ts';
 import type { Savepoint } from '../sql/index.ts';
@@ -28,7 +28,7 @@ interface Dependencies {
   readonly interruption: Interruption;
   readonly process: Process;
   /** Only with MySQL's behaviour. */
-  readonly rowLocks: LockTable | undefined;
+  readonly rowLocks: RowLockTable | undefined;
 }
 
 /** Maximum statements remembered per transaction. */

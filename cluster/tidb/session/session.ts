@@ -4,7 +4,7 @@ import { charsetName } from '../../shared/charsets.ts';
 import type { Datum, Parameter } from '../../shared/datum.ts';
 import { ConnectionLost, SqlError } from '../../shared/errors.ts';
 import type { Profile, ProfileName } from '../../shared/profiles.ts';
-import type { Peer, QueryResult, Warning } from '../../shared/session.ts';
+import type { ConnectedClient, QueryResult, Warning } from '../../shared/session.ts';
 import { Rng, sleep, type Wait } from '../../sim/index.ts';
 import type { StatementContext } from '../executor/context.ts';
 import type { RuntimeStats } from '../executor/explain/runtime-stats.ts';
@@ -94,7 +94,7 @@ export class SqlSession implements StatementSession {
   constructor(
     readonly node: TidbNode,
     readonly connectionId: number,
-    readonly peer: Peer,
+    readonly peer: ConnectedClient,
     private readonly hangUp: () => void,
   ) {
     const { process, storage, shared, bugs } = node.parts;

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { KvCluster, keyOf } from '../../../testing/kv-cluster.ts';
-import { first, KvTap, type Rule } from '../../../testing/kv-tap.ts';
+import { first, KvTap, type TapRule } from '../../../testing/kv-tap.ts';
 import type { Lock } from '../../mvcc/records.ts';
 import { type Bugs, NO_BUGS } from '../../shared/bugs.ts';
 import { ConnectionLost } from '../../shared/errors.ts';
@@ -41,7 +41,7 @@ function lockOn(cluster: KvCluster, name: string): Lock | undefined {
 
 /** Writes `names`, the primary first, under a rule; `error` is the client's. */
 function commitUnder(
-  rule: Rule,
+  rule: TapRule,
   protocols: CommitProtocols,
   names: string[],
   bugs: Bugs = NO_BUGS,
@@ -58,11 +58,11 @@ function commitUnder(
   return { cluster, tap, error };
 }
 
-const PASS: Rule = () => undefined;
+const PASS: TapRule = () => undefined;
 /** Blocks all commit requests, as if the client died after prewriting. */
-const NO_COMMIT: Rule = ({ kind }) => (kind === 'commit' ? { kind: 'break' } : undefined);
+const NO_COMMIT: TapRule = ({ kind }) => (kind === 'commit' ? { kind: 'break' } : undefined);
 /** The prewrite of `z` never arrives. */
-const NO_Z: Rule = (body) =>
+const NO_Z: TapRule = (body) =>
   body.kind === 'commit' || (body.kind === 'prewrite' && body.mutations[0]?.key.values[0] === 'z')
     ? { kind: 'break' }
     : undefined;
@@ -203,7 +203,7 @@ describe('one-phase commit', () => {
   });
 
   test('a declined one leaves locks and is committed in two phases', () => {
-    const rule: Rule = (body) => {
+    const rule: TapRule = (body) => {
       if (body.kind === 'prewrite') (body as { maxCommitTs: number }).maxCommitTs = 1;
       return undefined;
     };

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
-import { Rng, type Wait, World } from '../../sim/index.ts';
+import { Rng, SimWorld, type Wait } from '../../sim/index.ts';
 import { Backoffer, type BackoffKind } from './backoff.ts';
 
 /** Backs off once per kind, in order; returns the backoffer and its error, if any. */
 function waitFor(kinds: readonly BackoffKind[], budgetMs: number) {
-  const world = new World('1', { minUs: 1, tailUs: 1 });
+  const world = new SimWorld('1', { minUs: 1, tailUs: 1 });
   const process = world.start(1, 'tidb-0');
   const backoff = new Backoffer(process, new Rng('1', 'test'), budgetMs);
   function* body(): Wait<void> {

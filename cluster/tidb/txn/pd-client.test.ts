@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { PdReply, PdRequest } from '../../pd/request.ts';
-import { type Process, World } from '../../sim/index.ts';
+import { type Process, SimWorld } from '../../sim/index.ts';
 import { PdClient } from './pd-client.ts';
 
 const SECOND = 1_000_000;
@@ -8,7 +8,7 @@ const MEMBERS = [1, 2, 3];
 
 /** Three scripted PD members and a client; `requests` records each request with its member. */
 class ScriptedPd {
-  readonly world = new World('1', { minUs: 80, tailUs: 20 });
+  readonly world = new SimWorld('1', { minUs: 80, tailUs: 20 });
   readonly requests: [member: number, request: PdRequest][] = [];
   readonly log: string[] = [];
   readonly client: PdClient;

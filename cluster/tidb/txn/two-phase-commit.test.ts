@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { KvCluster, keyOf } from '../../../testing/kv-cluster.ts';
-import { first, KvTap, type Rule } from '../../../testing/kv-tap.ts';
+import { first, KvTap, type TapRule } from '../../../testing/kv-tap.ts';
 import { PutWrite } from '../../mvcc/engine.ts';
 import { WRITE_ROLLBACK } from '../../mvcc/records.ts';
 import { type Bugs, NO_BUGS } from '../../shared/bugs.ts';
@@ -26,7 +26,7 @@ function lockOn(cluster: KvCluster, name: string): unknown {
 
 /** Writes `a` (primary) and `z` under a rule; `error` is the client's. */
 function commitUnder(
-  rule: Rule,
+  rule: TapRule,
   bugs: Bugs = NO_BUGS,
 ): { cluster: KvCluster; tap: KvTap; error: unknown } {
   const cluster = new KvCluster('1', bugs);
@@ -117,7 +117,7 @@ test('a commit that was rolled back meanwhile is a definite failure after all', 
 
 test('a region error after a lost response leaves the result undetermined', () => {
   let commits = 0;
-  const rule: Rule = ({ kind }) => {
+  const rule: TapRule = ({ kind }) => {
     if (kind !== 'commit') return undefined;
     if (commits++ === 0) return { kind: 'lose-answer' };
     return { kind: 'refuse', error: { kind: 'RegionNotFound' } };

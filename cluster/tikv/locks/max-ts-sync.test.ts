@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { NO_BUGS } from '../../shared/bugs.ts';
-import { sleep, type Wait, World } from '../../sim/index.ts';
+import { SimWorld, sleep, type Wait } from '../../sim/index.ts';
 import { ConcurrencyManager } from './concurrency-manager.ts';
 import { MaxTsSync } from './max-ts-sync.ts';
 
@@ -8,7 +8,7 @@ const ANSWER_US = 1000;
 
 /** An oracle that responds after a millisecond with 100, 200, …; 0 in the list is an outage. */
 function makeSync(responses: readonly number[]) {
-  const world = new World('1', { minUs: 80, tailUs: 20 });
+  const world = new SimWorld('1', { minUs: 80, tailUs: 20 });
   const process = world.start(1, 'tikv-0');
   const concurrency = new ConcurrencyManager(NO_BUGS);
   let requests = 0;

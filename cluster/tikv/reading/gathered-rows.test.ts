@@ -44,7 +44,7 @@ function valuesOf({ columns, rows }: GatheredRows): Stored[][] {
   return columns.map((column) => Array.from({ length: rows }, (_, row) => column.get(row)));
 }
 
-function isLent(column: Column | undefined, leaf: Leaf): boolean {
+function isZeroCopy(column: Column | undefined, leaf: Leaf): boolean {
   const source = leaf.columns[0];
   if (column?.kind !== 'string' || source?.kind !== 'string') throw new Error('no strings');
   return column.codes.buffer === source.codes.buffer;
@@ -60,7 +60,7 @@ test('adjacent leaves of an import are returned as one zero-copy view', () => {
   ] as const;
   const zeroCopy = gather(dictionary, stretches, false);
   expect(zeroCopy.rows).toBe(4242);
-  expect(isLent(zeroCopy.columns[1], a)).toBe(true);
+  expect(isZeroCopy(zeroCopy.columns[1], a)).toBe(true);
   expect(zeroCopy.columns.map(({ nullFree }) => nullFree)).toEqual([true, true, false]);
   expect(valuesOf(zeroCopy)).toEqual(valuesOf(gather(dictionary, stretches, true)));
 });
@@ -75,7 +75,7 @@ test('if another leaf comes in between, everything is copied', () => {
     [c, 0, 100],
   ] as const;
   const copied = gather(dictionary, stretches, false);
-  expect(isLent(copied.columns[1], a)).toBe(false);
+  expect(isZeroCopy(copied.columns[1], a)).toBe(false);
   expect(valuesOf(copied)).toEqual(valuesOf(gather(dictionary, stretches, true)));
 });
 

@@ -1,7 +1,7 @@
 /** Decides which assignments of a SET statement act on nothing but the session. */
-import { depthsOf, isSymbol, Refusal, type Token } from './tokens.ts';
+import { depthsOf, isSymbol, RefusedSql, type Token } from './tokens.ts';
 
-export interface Assignment {
+export interface SetAssignment {
   /** `unknown`: it is not of the form `name = value`, as in SET NAMES. */
   readonly scope: 'user' | 'session' | 'global' | 'unknown';
   /** Without `@@` and its scope; for an unknown form its first word. */
@@ -37,7 +37,7 @@ const PLAIN_SQL_MODE = /^(?!.*no_backslash_escapes)['"]?(?:[a-z][a-z_\d]*(?:, ?|
 const SCOPES = ['session', 'local', 'global', 'instance', 'persist', 'persist_only'];
 
 /** @param statement starts with SET, and has no hints */
-export function assignmentsOf(statement: readonly Token[]): Assignment[] {
+export function assignmentsOf(statement: readonly Token[]): SetAssignment[] {
   const depths = depthsOf(statement);
   const groups: Token[][] = [];
   for (const [at, token] of statement.entries()) {
@@ -47,7 +47,7 @@ export function assignmentsOf(statement: readonly Token[]): Assignment[] {
   return groups.filter((tokens) => tokens.length > 0).map(assignmentOf);
 }
 
-function assignmentOf(tokens: readonly Token[]): Assignment {
+function assignmentOf(tokens: readonly Token[]): SetAssignment {
   const keyword = SCOPES.find((word) => tokens[0]?.kind === 'word' && tokens[0].text === word);
   const [target, operator, ...value] = tokens.slice(keyword === undefined ? 0 : 1);
   const { kind, text = '' } = target ?? {};
@@ -61,22 +61,22 @@ function assignmentOf(tokens: readonly Token[]): Assignment {
   return { scope, name, value, tokens };
 }
 
-export function isConfined({ scope, name }: Assignment): boolean {
+export function isConfined({ scope, name }: SetAssignment): boolean {
   return scope === 'user' || (scope === 'session' && SESSION_VARIABLE.test(name));
 }
 
 /** Throws a `Refusal` for an assignment that could reach beyond the session, or fool the guards. */
-export function assertConfined(assignment: Assignment): void {
+export function assertConfined(assignment: SetAssignment): void {
   const { scope, name, value, tokens } = assignment;
   const start = tokens[0]?.start ?? 0;
   if (!isConfined(assignment)) {
     const effect = scope === 'global' ? 'changes the server' : 'may change more than the session';
-    throw new Refusal(start, `SET of ${name} ${effect}: run it yourself, and remove it here`);
+    throw new RefusedSql(start, `SET of ${name} ${effect}: run it yourself, and remove it here`);
   }
   if (name !== 'sql_mode' || scope === 'user') return;
   const [mode] = value;
   if (value.length === 1 && PLAIN_SQL_MODE.test(mode?.text ?? '?')) return;
   const rule =
     'must be a list of names without NO_BACKSLASH_ESCAPES, which moves the end of strings';
-  throw new Refusal(start, `sql_mode ${rule}: change it, or remove the assignment`);
+  throw new RefusedSql(start, `sql_mode ${rule}: change it, or remove the assignment`);
 }

@@ -3,10 +3,10 @@ import { readScript } from '../script/index.ts';
 import { assignmentsOf } from './assignments.ts';
 import { assertReadOnly, isQuery } from './read-only.ts';
 import { assertNamesNone, assertSessionSet, assertSetupStatement } from './setup-statement.ts';
-import { type Statement as Parsed, statementsOf } from './statements.ts';
-import { hasKeywords, Refusal, withoutHints } from './tokens.ts';
+import { statementsOf, type TokenizedStatement } from './statements.ts';
+import { hasKeywords, RefusedSql, withoutHints } from './tokens.ts';
 
-export interface Statement extends Parsed {
+export interface LocatedStatement extends TokenizedStatement {
   /** Where it starts: `report.sql:3`. */
   readonly place: string;
 }
@@ -24,17 +24,17 @@ const DUMP_MARK = /^(?:-- (?:MySQL|MariaDB) dump|\/\*!40\d{3} )/m;
  */
 export class QueryFile {
   /** Everything before the query, if the file creates tables; otherwise empty. */
-  readonly setup: readonly Statement[];
+  readonly setup: readonly LocatedStatement[];
   /** The SET statements, which the query's session runs first. */
-  readonly assignments: readonly Statement[];
-  readonly query: Statement;
+  readonly assignments: readonly LocatedStatement[];
+  readonly query: LocatedStatement;
   /** The database of USE, for a query on the user's tables. */
   readonly database: string | undefined;
   /** The parts of the file that are not sent. */
   readonly ignored: readonly string[];
   /** Whether a dump program has written it, so that its rows are those of the user's tables. */
   readonly isDump: boolean;
-  private readonly statements: readonly Statement[];
+  private readonly statements: readonly LocatedStatement[];
   private readonly text: string;
 
   /** Throws a `UsageError` that names the line of anything that the guards refuse. */
@@ -76,7 +76,7 @@ export class QueryFile {
     this.assertEach(({ tokens }) => {
       const escaped = tokens.find(({ text }) => /\\['"]/.test(text) || /\\$/.test(text));
       if (escaped === undefined) return;
-      throw new Refusal(
+      throw new RefusedSql(
         escaped.start,
         'the server has the sql_mode NO_BACKSLASH_ESCAPES, in which this string ends elsewhere: ' +
           "write '' instead of \\'",
@@ -84,9 +84,9 @@ export class QueryFile {
     });
   }
 
-  private assertAdmitted(statement: Statement, createsTables: boolean): void {
+  private assertAdmitted(statement: LocatedStatement, createsTables: boolean): void {
     const { tokens } = statement;
-    const refusal = (why: string): Refusal => new Refusal(tokens[0]?.start ?? 0, why);
+    const refusal = (why: string): RefusedSql => new RefusedSql(tokens[0]?.start ?? 0, why);
     const rule = createsTables ? 'the file must end with one SELECT' : ONE_QUERY;
     if (isQuery(tokens)) {
       if (statement !== this.query) throw refusal(`another statement follows this query: ${rule}`);
@@ -96,7 +96,7 @@ export class QueryFile {
     else throw refusal(`${firstWord(statement)} is not a query: ${rule}`);
   }
 
-  private split(): Statement[] {
+  private split(): LocatedStatement[] {
     try {
       return statementsOf(this.text).map((one) => ({ ...one, place: `${this.name}:${one.line}` }));
     } catch (error) {
@@ -105,7 +105,7 @@ export class QueryFile {
   }
 
   /** Lists the refusals of all statements, so that one edit can resolve them. */
-  private assertEach(judge: (statement: Statement) => void): void {
+  private assertEach(judge: (statement: LocatedStatement) => void): void {
     const refusals: string[] = [];
     for (const statement of this.statements) {
       try {
@@ -118,15 +118,15 @@ export class QueryFile {
   }
 
   private located(error: unknown): string {
-    if (error instanceof Refusal) return error.locatedIn(this.name, this.text);
+    if (error instanceof RefusedSql) return error.locatedIn(this.name, this.text);
     throw error;
   }
 }
 
-function startsWith({ tokens }: Statement, keywords: string): boolean {
+function startsWith({ tokens }: LocatedStatement, keywords: string): boolean {
   return hasKeywords(tokens, 0, keywords);
 }
 
-function firstWord({ tokens: [first] }: Statement): string {
+function firstWord({ tokens: [first] }: LocatedStatement): string {
   return first?.kind === 'word' ? first.text.slice(0, 30).toUpperCase() : 'this';
 }

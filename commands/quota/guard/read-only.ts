@@ -7,7 +7,7 @@ import {
   functionAt,
   hasKeywords,
   isSymbol,
-  Refusal,
+  RefusedSql,
   type Token,
   withoutHints,
 } from './tokens.ts';
@@ -67,15 +67,18 @@ export function assertReadOnly(query: readonly Token[]): void {
   for (const [at, token] of tokens.entries()) {
     if (token.kind === 'table option') throw executableComment(token.start);
     if (isSymbol(token, ':=')) {
-      throw new Refusal(token.start, ':= assigns a variable: use a window function or a subquery');
+      throw new RefusedSql(
+        token.start,
+        ':= assigns a variable: use a window function or a subquery',
+      );
     }
     const called = functionAt(tokens, at);
     if (called !== undefined && isSymbol(tokens[at - 1], '.')) {
-      throw new Refusal(token.start, `the stored function ${called} may write: remove the call`);
+      throw new RefusedSql(token.start, `the stored function ${called} may write: remove the call`);
     }
     if (ALSO_FUNCTIONS.includes(called ?? '')) continue;
     const [keywords, reason] = FORBIDDEN_CLAUSES.find(([k]) => hasKeywords(tokens, at, k)) ?? [];
-    if (keywords) throw new Refusal(token.start, `${keywords.toUpperCase()} ${reason}`);
+    if (keywords) throw new RefusedSql(token.start, `${keywords.toUpperCase()} ${reason}`);
   }
 }
 
@@ -85,12 +88,12 @@ export function assertNoSideEffects(statement: readonly Token[]): void {
     const [hint] = (kind === 'hint' && FORBIDDEN_HINT.exec(text)) || [];
     if (hint === undefined) continue;
     const reason = 'changes the settings under which the statement runs';
-    throw new Refusal(start, `the hint ${hint.toUpperCase()} ${reason}: remove it`);
+    throw new RefusedSql(start, `the hint ${hint.toUpperCase()} ${reason}: remove it`);
   }
   const tokens = withoutHints(statement);
   for (const [at, { start }] of tokens.entries()) {
     const name = hasKeywords(tokens, at, 'next value for') ? 'nextval' : functionAt(tokens, at);
     const effect = SIDE_EFFECTS.get(name ?? '');
-    if (effect) throw new Refusal(start, `${name?.toUpperCase()}() ${effect}: remove the call`);
+    if (effect) throw new RefusedSql(start, `${name?.toUpperCase()}() ${effect}: remove the call`);
   }
 }

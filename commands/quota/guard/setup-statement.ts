@@ -11,7 +11,7 @@ import {
   hasKeywords,
   isName,
   isSymbol,
-  Refusal,
+  RefusedSql,
   type Token,
   withoutHints,
 } from './tokens.ts';
@@ -41,7 +41,7 @@ export function assertSetupStatement(statement: readonly Token[]): void {
   const kind = KINDS.find((keywords) => hasKeywords(tokens, 0, keywords));
   const start = tokens[0]?.start ?? 0;
   if (kind === undefined) {
-    throw new Refusal(start, `only ${ACCEPTED} may precede the query: remove this statement`);
+    throw new RefusedSql(start, `only ${ACCEPTED} may precede the query: remove this statement`);
   }
   if (kind === 'set') for (const one of assignmentsOf(tokens)) assertConfined(one);
   const depths = depthsOf(tokens);
@@ -51,15 +51,18 @@ export function assertSetupStatement(statement: readonly Token[]): void {
       throw executableComment(token.start);
     }
     if (isName(token) && token.text === OWNER_TABLE) {
-      throw new Refusal(token.start, `${OWNER_TABLE} is Wavetank's own table: choose another name`);
+      throw new RefusedSql(
+        token.start,
+        `${OWNER_TABLE} is Wavetank's own table: choose another name`,
+      );
     }
     if (hasKeywords(tokens, at, 'outfile')) {
-      throw new Refusal(token.start, 'OUTFILE writes a file on the server: remove the clause');
+      throw new RefusedSql(token.start, 'OUTFILE writes a file on the server: remove the clause');
     }
     // Such a copy cannot be given the comment by which Wavetank recognises its tables.
     const isOutsideColumns = depths[at] === 0 || isSymbol(tokens[at - 1], '(');
     if (kind === 'create table' && isOutsideColumns && hasKeywords(tokens, at, 'like')) {
-      throw new Refusal(token.start, 'CREATE TABLE … LIKE is not accepted: list the columns');
+      throw new RefusedSql(token.start, 'CREATE TABLE … LIKE is not accepted: list the columns');
     }
   }
 }
@@ -86,7 +89,7 @@ export function assertNamesNone(statement: readonly Token[], databases: readonly
     const name = token.kind === 'literal' ? token.text.slice(1, -1) : token.text;
     if (!isSymbol(tokens[at + 1], '.')) continue;
     if (!forbidden.has(folded(name)) && !name.includes('\\')) continue;
-    throw new Refusal(
+    throw new RefusedSql(
       token.start,
       `a file with setup statements may use only its own tables, but ${name} is another ` +
         'database on the server: remove the qualifier, or rename the alias',

@@ -1,6 +1,6 @@
 import { isSymbol, lineFeedsIn, type Token, tokensOf } from './tokens.ts';
 
-export interface Statement {
+export interface TokenizedStatement {
   /** Exactly the text from its first token to its last. */
   readonly sql: string;
   readonly tokens: readonly Token[];
@@ -9,7 +9,7 @@ export interface Statement {
 }
 
 /** Splits a text at its semicolons. Throws a `Refusal`. */
-export function statementsOf(text: string): Statement[] {
+export function statementsOf(text: string): TokenizedStatement[] {
   const groups: Token[][] = [[]];
   for (const token of tokensOf(text)) {
     if (isSymbol(token, ';')) groups.push([]);

@@ -16,7 +16,7 @@ export interface Token {
 }
 
 /** SQL that the guards do not accept. */
-export class Refusal extends Error {
+export class RefusedSql extends Error {
   constructor(
     /** Where in the text. */
     readonly offset: number,
@@ -74,10 +74,10 @@ export function lineFeedsIn(text: string): number {
 /** The tokens of a text, without whitespace and plain comments. Throws a `Refusal`. */
 export function tokensOf(text: string): Token[] {
   const zero = text.indexOf('\0');
-  if (zero >= 0) throw new Refusal(zero, 'it contains a zero byte: is this a text file?');
+  if (zero >= 0) throw new RefusedSql(zero, 'it contains a zero byte: is this a text file?');
   const tokens: Token[] = [];
   for (const { 0: lexeme, 1: quote, index: start } of text.matchAll(LEXEME)) {
-    if (quote !== undefined) throw new Refusal(start, `the quote ${quote} is not closed`);
+    if (quote !== undefined) throw new RefusedSql(start, `the quote ${quote} is not closed`);
     const lower = lexeme.toLowerCase();
     // After `1.`, the server reads `e1into` as an exponent and a keyword.
     const isAfterNumber = tokens.at(-2)?.kind === 'literal' && text[start - 1] === '.';
@@ -103,26 +103,26 @@ function kindOf(lexeme: string, start: number): Token['kind'] | undefined {
   // The server reads `1.0into` as a number and a keyword.
   if (/^\d/.test(lexeme)) {
     const remedy = 'put a space after a number, and backticks around a name';
-    throw new Refusal(start, `${lexeme} may be read as a number and a keyword: ${remedy}`);
+    throw new RefusedSql(start, `${lexeme} may be read as a number and a keyword: ${remedy}`);
   }
   if (WORD.test(lexeme)) return 'word';
-  if (lexeme.length === 1) throw new Refusal(start, whyUnexpected(lexeme));
+  if (lexeme.length === 1) throw new RefusedSql(start, whyUnexpected(lexeme));
   if (lexeme.startsWith('`') && lexeme.includes('\\')) {
-    throw new Refusal(start, 'a name with a backslash is not accepted: rename it');
+    throw new RefusedSql(start, 'a name with a backslash is not accepted: rename it');
   }
   return lexeme.startsWith("'") ? 'literal' : 'quoted';
 }
 
 function kindOfComment(comment: string, start: number): Token['kind'] | undefined {
-  if (!comment.slice(2).endsWith('*/')) throw new Refusal(start, 'this comment is not closed');
+  if (!comment.slice(2).endsWith('*/')) throw new RefusedSql(start, 'this comment is not closed');
   if (TABLE_OPTION.test(comment)) return 'table option';
   if (EXECUTABLE_COMMENT.test(comment)) throw executableComment(start);
   return comment.startsWith('/*+') ? 'hint' : undefined;
 }
 
-export function executableComment(start: number): Refusal {
+export function executableComment(start: number): RefusedSql {
   const remedy = 'remove it, or write its content without the comment';
-  return new Refusal(start, `a server may execute the content of this comment: ${remedy}`);
+  return new RefusedSql(start, `a server may execute the content of this comment: ${remedy}`);
 }
 
 function whyUnexpected(character: string): string {

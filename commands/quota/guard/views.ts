@@ -1,7 +1,7 @@
 import { UsageError } from '../../../base/usage-error.ts';
 import type { Session } from '../../../cluster/shared/session.ts';
 import { assertReadOnly } from './read-only.ts';
-import { isName, Refusal, type Token, tokensOf } from './tokens.ts';
+import { isName, RefusedSql, type Token, tokensOf } from './tokens.ts';
 
 /**
  * Applies the guards to the views that a query may read, directly or through other views, and
@@ -39,7 +39,7 @@ function guardedDefinition(view: string, definition: string): Token[] {
     assertReadOnly(tokens);
     return tokens;
   } catch (error) {
-    if (!(error instanceof Refusal)) throw error;
+    if (!(error instanceof RefusedSql)) throw error;
     throw new UsageError(`the query reads the view ${view}, in which ${error.message}`);
   }
 }

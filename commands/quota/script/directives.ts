@@ -2,10 +2,10 @@
  * Removes the statements that dumps and bug reports have around their tables and their query. It
  * only edits text, and the guards judge what remains.
  */
-import { type Assignment, assignmentsOf, isConfined } from '../guard/assignments.ts';
+import { assignmentsOf, isConfined, type SetAssignment } from '../guard/assignments.ts';
 import { isQuery } from '../guard/read-only.ts';
-import { type Statement, statementsOf } from '../guard/statements.ts';
-import { hasKeywords, lineFeedsIn, Refusal, type Token } from '../guard/tokens.ts';
+import { statementsOf, type TokenizedStatement } from '../guard/statements.ts';
+import { hasKeywords, lineFeedsIn, RefusedSql, type Token } from '../guard/tokens.ts';
 import { blanked } from './executable-comments.ts';
 import type { Ignored } from './ignored.ts';
 
@@ -49,11 +49,11 @@ class Directives {
   /** The latest values of session variables, and those that a dump has saved in user variables. */
   private readonly settings = new Map<string, string>();
   private readonly saved = new Map<string, string>();
-  private readonly statements: readonly Statement[];
+  private readonly statements: readonly TokenizedStatement[];
   private readonly createsTables: boolean;
   private readonly createdDatabases: ReadonlySet<string | undefined>;
   /** The last query of the file. */
-  private readonly query: Statement | undefined;
+  private readonly query: TokenizedStatement | undefined;
   private readonly queryText: string;
   private readonly queryNames: ReadonlySet<string>;
 
@@ -83,7 +83,7 @@ class Directives {
     return parts.join('') + this.text.slice(done);
   }
 
-  private replacementOf(statement: Statement): string {
+  private replacementOf(statement: TokenizedStatement): string {
     const { sql, tokens, line } = statement;
     if (hasKeywords(tokens, 0, 'set')) return this.editedSet(statement);
     if (statement === this.query) {
@@ -101,18 +101,18 @@ class Directives {
     return blanked(sql);
   }
 
-  private use({ tokens: [, token], line }: Statement): void {
+  private use({ tokens: [, token], line }: TokenizedStatement): void {
     const { start = 0, end = 0 } = token ?? {};
     const name = this.text.slice(start, end).replaceAll(/^[`"']|[`"']$/g, '');
     if ((this.used ?? name).toLowerCase() !== name.toLowerCase()) {
-      throw new Refusal(start, 'USE of a second database: the file may use only one');
+      throw new RefusedSql(start, 'USE of a second database: the file may use only one');
     }
     this.used = name;
     if (this.createsTables) this.ignored.add(line, `USE, ${OWN_DATABASE}`);
     else this.database = name;
   }
 
-  private whyIrrelevant(statement: Statement): string | undefined {
+  private whyIrrelevant(statement: TokenizedStatement): string | undefined {
     const start = startOf(statement);
     const irrelevant = IRRELEVANT.find(([pattern]) => pattern.test(start))?.[1];
     if (irrelevant !== undefined) return irrelevant;
@@ -130,11 +130,14 @@ class Directives {
     if (view === undefined) return undefined;
     if (!this.queryNames.has(view)) return 'a view that the query does not read';
     const remedy = 'write its definition into the query, as a CTE';
-    throw new Refusal(statement.tokens[0]?.start ?? 0, `the setup cannot create a view: ${remedy}`);
+    throw new RefusedSql(
+      statement.tokens[0]?.start ?? 0,
+      `the setup cannot create a view: ${remedy}`,
+    );
   }
 
   /** Keeps the assignments that the session follows, and those that the guards must refuse. */
-  private editedSet(statement: Statement): string {
+  private editedSet(statement: TokenizedStatement): string {
     const { sql, tokens } = statement;
     const assignments = assignmentsOf(tokens);
     const [first] = assignments;
@@ -146,7 +149,7 @@ class Directives {
   }
 
   /** A restored setting gets its value in writing, so that the guards can read it. */
-  private editedAssignment(assignment: Assignment, statement: Statement): string[] {
+  private editedAssignment(assignment: SetAssignment, statement: TokenizedStatement): string[] {
     const { scope, name, value } = assignment;
     const reads = value.length === 1 ? (value[0]?.text ?? '') : '';
     const setting = /^@@(?:session\.)?(\w+)$/.exec(reads)?.[1];
@@ -164,7 +167,7 @@ class Directives {
     return [restored === undefined ? this.source(assignment.tokens) : `${name} = ${restored}`];
   }
 
-  private followsQuery({ tokens }: Statement): boolean {
+  private followsQuery({ tokens }: TokenizedStatement): boolean {
     return (tokens[0]?.start ?? 0) > (this.query?.tokens[0]?.start ?? Infinity);
   }
 
@@ -182,7 +185,7 @@ class Directives {
 }
 
 /** Undefined if the assignment stays. */
-function whyNotSet(assignment: Assignment, followsQuery: boolean): string | undefined {
+function whyNotSet(assignment: SetAssignment, followsQuery: boolean): string | undefined {
   const { scope, name } = assignment;
   if (scope === 'global') return name === 'gtid_purged' ? 'SET of gtid_purged' : undefined;
   if (followsQuery) return 'SET after the query';
@@ -193,7 +196,7 @@ function whyNotSet(assignment: Assignment, followsQuery: boolean): string | unde
 }
 
 /** The first tokens of a statement, separated by spaces. A quoted name counts as one word. */
-function startOf({ tokens }: Statement): string {
+function startOf({ tokens }: TokenizedStatement): string {
   const words = tokens.slice(0, 30).map(({ text }) => text.replaceAll(/\s/g, '_'));
   return words.join(' ');
 }
@@ -204,7 +207,7 @@ function databaseIn(verb: 'create' | 'drop', start: string): string | undefined 
   return found === verb ? name : undefined;
 }
 
-function withoutExplain(statement: Statement): readonly Token[] {
+function withoutExplain(statement: TokenizedStatement): readonly Token[] {
   const { tokens } = statement;
   const [prefix] = (tokens[0]?.kind === 'word' && EXPLAIN.exec(startOf(statement))) || [];
   const words = prefix?.split(' ') ?? [];

@@ -6,7 +6,7 @@
 
 import { stripVTControlCharacters } from 'node:util';
 import { UsageError } from '../../../base/usage-error.ts';
-import { lexemesOf, Refusal } from '../guard/tokens.ts';
+import { lexemesOf, RefusedSql } from '../guard/tokens.ts';
 import { type Script, withoutDirectives } from './directives.ts';
 import { withoutExecutableComments } from './executable-comments.ts';
 import { Ignored } from './ignored.ts';
@@ -28,7 +28,7 @@ export function readScript(name: string, file: string): ReadScript {
   try {
     return { ...withoutDirectives(text, ignored), ignored: ignored.texts() };
   } catch (error) {
-    throw error instanceof Refusal ? new UsageError(error.locatedIn(name, text)) : error;
+    throw error instanceof RefusedSql ? new UsageError(error.locatedIn(name, text)) : error;
   }
 }
 

@@ -7,7 +7,7 @@ import type { Evidence } from '../../../rules/evidence.ts';
 import { render } from '../../../rules/render.ts';
 import type { Violation } from '../../../rules/violation.ts';
 import type { TracedCause } from './diagnosis.ts';
-import type { NamedTrace, Trace } from './recorder.ts';
+import type { NamedTrace, OperationTrace } from './recorder.ts';
 
 /** Operations that the evidence does not name are audited this long before the violation; µs. */
 const AUDITED_US = 300_000_000;
@@ -20,7 +20,7 @@ const UNLINKED = 'ran the first faulty statement before the symptom';
 
 interface Found {
   readonly violation: Violation;
-  readonly trace: Trace;
+  readonly trace: OperationTrace;
   readonly op: Op;
 }
 
@@ -37,7 +37,7 @@ export class CauseFinder {
     private readonly atUs: number,
   ) {}
 
-  completed(op: Op, trace: Trace): void {
+  completed(op: Op, trace: OperationTrace): void {
     const { transactions = [], component } = this.evidence;
     const known = transactions.find((one) => one.op === op.index);
     const examine = (): Found | undefined => {
@@ -92,6 +92,6 @@ function diagnosisOf({ violation, trace }: Found): TracedCause {
   };
 }
 
-function keysIn({ statements }: Trace): string[] {
+function keysIn({ statements }: OperationTrace): string[] {
   return statements.flatMap(({ requests }) => requests.flatMap(keysOf)).map(nameOfKey);
 }

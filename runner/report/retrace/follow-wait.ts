@@ -10,7 +10,7 @@ import { virtualUs } from '../../../cluster/shared/timestamp.ts';
 import { shortened } from '../../../reports/text/terminal.ts';
 import type { WaitLink } from '../../../rules/evidence.ts';
 import type { TracedCause } from './diagnosis.ts';
-import type { Trace } from './recorder.ts';
+import type { OperationTrace } from './recorder.ts';
 import {
   type Blocker,
   blockedByPd,
@@ -126,7 +126,11 @@ function blockedByLock(lock: Lock, scene: WaitContext, depth: number): Blocker {
   };
 }
 
-function stateOf(startTs: number, trace: Trace | undefined, { cluster }: WaitContext): string {
+function stateOf(
+  startTs: number,
+  trace: OperationTrace | undefined,
+  { cluster }: WaitContext,
+): string {
   const fate = cluster.truth.fateOf(startTs);
   if (fate !== undefined) return `its transaction was ${fate}`;
   const isRunning = trace !== undefined && trace.op === undefined;

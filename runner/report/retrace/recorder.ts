@@ -18,7 +18,7 @@ const KEPT = 2000;
 const OPERATIONS_KEPT = 4;
 
 /** The statements of one operation. */
-export interface Trace {
+export interface OperationTrace {
   /** Undefined for an operation that has not completed. */
   readonly op: Op | undefined;
   /** `client 3`, or `connection 7` for one that has not completed an operation. */
@@ -27,7 +27,7 @@ export interface Trace {
 }
 
 /** An operation of the violation, under the name that the evidence gives it. */
-export interface NamedTrace extends Trace {
+export interface NamedTrace extends OperationTrace {
   readonly name: string;
 }
 
@@ -51,7 +51,7 @@ export class Recorder implements TrafficListener {
   /** The latest calls to PD, by caller. */
   readonly pdCalls = new Map<string, PdCall[]>();
   private readonly connections = new Map<number, Connection>();
-  private readonly byClient = new Map<number, Trace[]>();
+  private readonly byClient = new Map<number, OperationTrace[]>();
   private readonly named = new Map<string, NamedTrace>();
 
   constructor(
@@ -95,7 +95,7 @@ export class Recorder implements TrafficListener {
   }
 
   /** An operation has completed: it takes the statements that its connection sent meanwhile. */
-  completed(op: Op, origin: Origin | undefined): Trace {
+  completed(op: Op, origin: Origin | undefined): OperationTrace {
     const client = `client ${op.process}`;
     const connection = this.connections.get(origin?.connection ?? -1);
     const statements = connection?.statements.filter(({ atUs }) => atUs >= op.invokedAtUs) ?? [];
@@ -110,12 +110,12 @@ export class Recorder implements TrafficListener {
   }
 
   /** The latest operations of a client that sent statements, oldest first. */
-  latestOf(client: number): readonly Trace[] {
+  latestOf(client: number): readonly OperationTrace[] {
     return this.byClient.get(client) ?? [];
   }
 
   /** The operation, in progress or recent, that has sent a request of a transaction. */
-  traceOf(startTs: number): Trace | undefined {
+  traceOf(startTs: number): OperationTrace | undefined {
     const traces = [...this.inProgress(), ...[...this.byClient.values()].flat()];
     return traces.find((trace) => isTraceOf(trace, { startTs }));
   }
@@ -127,11 +127,11 @@ export class Recorder implements TrafficListener {
     return transactions.flatMap(({ name }) => this.named.get(name) ?? []);
   }
 
-  private inProgress(): Trace[] {
+  private inProgress(): OperationTrace[] {
     return [...this.connections.values()].map((connection) => ({ ...connection, op: undefined }));
   }
 
-  private match(trace: Trace): void {
+  private match(trace: OperationTrace): void {
     for (const transaction of this.evidence.transactions ?? []) {
       const { name } = transaction;
       if (isTraceOf(trace, transaction) && !this.named.has(name))
@@ -140,7 +140,10 @@ export class Recorder implements TrafficListener {
   }
 }
 
-function isTraceOf({ op, statements }: Trace, wanted: Partial<InvolvedTransaction>): boolean {
+function isTraceOf(
+  { op, statements }: OperationTrace,
+  wanted: Partial<InvolvedTransaction>,
+): boolean {
   if (wanted.op !== undefined) return op?.index === wanted.op;
   const isOwn = (request: StoreRequest): boolean =>
     wanted.startTs === undefined

@@ -1,6 +1,6 @@
 import { SECOND_US } from '../../../base/time-units.ts';
 import type { RunSummary } from '../../../reports/model/run-report.ts';
-import type { NamedTrace, Trace } from './recorder.ts';
+import type { NamedTrace, OperationTrace } from './recorder.ts';
 
 /** A run with at most this many operations shows all of them. */
 const SMALL_RUN = 100;
@@ -25,7 +25,7 @@ export class Surroundings {
     this.most = isSmall ? Number.POSITIVE_INFINITY : PRECEDING;
   }
 
-  add(trace: Trace): void {
+  add(trace: OperationTrace): void {
     const { op, statements } = trace;
     if (op === undefined || statements.length === 0 || op.completedAtUs > this.untilUs) return;
     if (this.traces.push({ ...trace, name: `${op.f} #${op.index}` }) > this.most)

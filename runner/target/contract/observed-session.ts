@@ -31,7 +31,7 @@ export interface SessionObserver {
  * A session of any case on a real TiDB. It makes a record of each statement that a memory limit
  * ended, that panicked, or that got no response under a lowered quota.
  */
-export class ObservedSession implements Session {
+export class ContractSession implements Session {
   readonly id: number;
   /** The latest SET statement of each list of variables. */
   private readonly settings = new Map<string, string>();

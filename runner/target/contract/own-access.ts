@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Aftermath, Ending } from '../../../checker/contract/execution.ts';
+import type { Aftermath, ExecutionEnding } from '../../../checker/contract/execution.ts';
 import type { SecondEvent, ServerSettings } from '../../../checker/contract/scenario.ts';
 import type { ServerMonitor } from '../evidence/server-monitor.ts';
 import type { MysqlSource } from '../mysql-source.ts';
@@ -76,7 +76,7 @@ export class OwnAccess extends RealAccess {
     };
   }
 
-  override async aftermath(connection: string, ending: Ending): Promise<Aftermath> {
+  override async aftermath(connection: string, ending: ExecutionEnding): Promise<Aftermath> {
     if (ending === 'disconnected' || ending === 'interrupted') await sleep(EXIT_MS);
     const seen = await super.aftermath(connection, ending);
     if (seen.crash !== undefined) await sleep(EXIT_MS);

@@ -6,7 +6,11 @@ import type {
 } from '../../../cases/memory/server-access.ts';
 import { ignoreFailure } from '../../../cases/responses.ts';
 import type { Sources } from '../../../checker/contract/contract-checker.ts';
-import type { Aftermath, Ending, LoggedPanic } from '../../../checker/contract/execution.ts';
+import type {
+  Aftermath,
+  ExecutionEnding,
+  LoggedPanic,
+} from '../../../checker/contract/execution.ts';
 import type { Scenario, SecondEvent } from '../../../checker/contract/scenario.ts';
 import type { Session } from '../../../cluster/shared/session.ts';
 import type { ServerMonitor } from '../evidence/server-monitor.ts';
@@ -55,7 +59,7 @@ export class RealAccess implements ServerAccess {
     return this.monitor.blockedStacks(wasKilled);
   }
 
-  async aftermath(connection: string, ending: Ending): Promise<Aftermath> {
+  async aftermath(connection: string, ending: ExecutionEnding): Promise<Aftermath> {
     const { monitor } = this;
     if (ending !== 'completed') await sleep(WORKERS_MS);
     if (ending === 'hung') await monitor.ignorePresent();

@@ -7,7 +7,7 @@ import type { Session } from '../../../cluster/shared/session.ts';
 import type { TimedRecord } from '../../simulation/world.ts';
 import type { ServerMonitor } from '../evidence/server-monitor.ts';
 import type { RealSession } from '../mysql-source.ts';
-import { ObservedSession } from './observed-session.ts';
+import { ContractSession } from './observed-session.ts';
 import type { TableJournal } from './table-journal.ts';
 
 /** Workers may still log when the client already has their error. */
@@ -56,7 +56,7 @@ export class SessionsWatch {
     });
     const connection = String(rows[0]?.[0]);
     this.connections.add(connection);
-    return new ObservedSession(session, journal, {
+    return new ContractSession(session, journal, {
       failed: (record, tookMs) => this.add(record, tookMs, connection),
       completed: (describe) => this.attributeSpill(describe),
     });

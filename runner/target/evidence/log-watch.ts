@@ -1,7 +1,7 @@
 import { accessSync, constants, readdirSync, type Stats, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { UsageError } from '../../../base/usage-error.ts';
-import type { Source } from '../../../checker/contract/contract-checker.ts';
+import type { EvidenceSource } from '../../../checker/contract/contract-checker.ts';
 import { whyUnread } from '../../settings/read-text.ts';
 import { LogTail } from '../processes/log-tail.ts';
 
@@ -46,7 +46,7 @@ export class LogWatch {
     this.tail.read(take);
   }
 
-  get source(): Source {
+  get source(): EvidenceSource {
     if (this.hasGap)
       return { state: 'doubtful', remark: `${this.path} was rotated, so entries may be missing` };
     if (this.isConfirmed) return { state: 'examined' };

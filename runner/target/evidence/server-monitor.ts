@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { cached } from '../../../base/cached.ts';
-import type { Source, Sources } from '../../../checker/contract/contract-checker.ts';
+import type { EvidenceSource, Sources } from '../../../checker/contract/contract-checker.ts';
 import type { Aftermath, LiveMemory } from '../../../checker/contract/execution.ts';
 import { topFrame } from '../../../checker/contract/go-stack.ts';
 import { distinctStacks, type Goroutine } from './goroutines.ts';
@@ -196,7 +196,7 @@ export class ServerMonitor<Origin> {
     };
   }
 
-  private tmpStorageSource(hasSpilled: boolean): Source {
+  private tmpStorageSource(hasSpilled: boolean): EvidenceSource {
     const { spills, tmpStoragePath } = this.evidence;
     if (spills === undefined) {
       const flag = `--tmp-storage-path${tmpStoragePath ? `=${tmpStoragePath}` : ''}`;
@@ -295,6 +295,6 @@ function kindOfFile(name: string): string {
   return name.replace(/[-\d]+$/, '');
 }
 
-function sourceOf(caveat: string | undefined): Source {
+function sourceOf(caveat: string | undefined): EvidenceSource {
   return caveat === undefined ? { state: 'examined' } : { state: 'doubtful', remark: caveat };
 }

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { FAULT_KINDS, type FaultKind, type FaultName } from '../../../nemesis/fault-kinds.ts';
 import type { ArmedFault, NotNow } from '../../../nemesis/inject/index.ts';
 import type { HealthProbe } from '../health-probe.ts';
-import { type Command, type CommandResult, runCommand } from './run-command.ts';
+import { type CommandResult, runCommand, type UserCommand } from './run-command.ts';
 import type { UndoCommand, UndoJournal } from './undo-journal.ts';
 
 /** A short fault is extended by at most this much, until the health probe has noticed it. */
@@ -20,7 +20,7 @@ const RETRY_MS = 1000;
 export interface CommandFaultOptions {
   readonly fault: FaultName;
   readonly server: string;
-  readonly do: Command;
+  readonly do: UserCommand;
   /** Absent for a fault that ends on its own. */
   readonly undo: UndoCommand | undefined;
   readonly probe: HealthProbe;
@@ -176,7 +176,7 @@ export class CommandFault implements ArmedFault {
       });
   }
 
-  private async run(key: 'do' | 'undo', command: Command): Promise<CommandResult> {
+  private async run(key: 'do' | 'undo', command: UserCommand): Promise<CommandResult> {
     const { fault, journal, log } = this.options;
     const result = await runCommand(command, journal.folder);
     for (const line of result.lines) log(`${fault}: ${line}`);

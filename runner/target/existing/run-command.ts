@@ -14,7 +14,7 @@ const KEPT_BYTES = 1 << 20;
 const { WAVETANK_PASSWORD: _, ...ENVIRONMENT } = process.env;
 
 /** A user's command. It is executed directly, without a shell. */
-export interface Command {
+export interface UserCommand {
   readonly words: readonly string[];
   readonly limitMs: number;
   readonly cwd: string;
@@ -32,7 +32,7 @@ export interface CommandResult {
 const running = new Set<number>();
 
 /** @param folder for a temporary file */
-export async function runCommand(command: Command, folder: string): Promise<CommandResult> {
+export async function runCommand(command: UserCommand, folder: string): Promise<CommandResult> {
   const output = join(folder, randomUUID());
   try {
     return await runToFile(command, output);
@@ -45,7 +45,7 @@ export async function runCommand(command: Command, folder: string): Promise<Comm
  * Runs a command with its output in a file: a server that it starts would keep a pipe open. It gets
  * its own session, so that Ctrl-C does not reach that server.
  */
-export async function runToFile(command: Command, output: string): Promise<CommandResult> {
+export async function runToFile(command: UserCommand, output: string): Promise<CommandResult> {
   const { words, limitMs, cwd } = command;
   const [program = '', ...args] = words;
   const file = openSync(output, 'a+');
@@ -94,7 +94,7 @@ export function killRunningCommands(): void {
 }
 
 /** Runs a command while this process is exiting; returns whether it succeeded. */
-export function runAtExit({ words, limitMs, cwd }: Command): boolean {
+export function runAtExit({ words, limitMs, cwd }: UserCommand): boolean {
   const [program = '', ...args] = words;
   const options = {
     cwd,
@@ -110,7 +110,7 @@ export function runAtExit({ words, limitMs, cwd }: Command): boolean {
 }
 
 /** Whether the program of a command exists and is executable. */
-export function isInstalled({ words: [program = ''], cwd }: Command): boolean {
+export function isInstalled({ words: [program = ''], cwd }: UserCommand): boolean {
   const { PATH = '' } = ENVIRONMENT;
   const folders = program.includes('/') ? [''] : PATH.split(delimiter);
   return folders.some((folder) => {

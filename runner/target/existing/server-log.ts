@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { appendFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { LogTail } from '../processes/log-tail.ts';
-import { type Command, runToFile } from './run-command.ts';
+import { runToFile, type UserCommand } from './run-command.ts';
 
 /** The end of the earlier log is recognised by this many lines. */
 const ANCHOR_LINES = 5;
@@ -23,7 +23,7 @@ export class ServerLog {
 
   /** @param folder for the two copies */
   constructor(
-    private readonly command: Command,
+    private readonly command: UserCommand,
     folder: string,
   ) {
     this.before = join(folder, `${randomUUID()}.log`);

@@ -19,7 +19,7 @@ import {
   targetKindOf,
   wordsOf,
 } from '../processes/cluster-file.ts';
-import type { Command } from './run-command.ts';
+import type { UserCommand } from './run-command.ts';
 
 /**
  * The file behind `--target=processes:<file>` for existing servers: their address, their names, and
@@ -167,7 +167,7 @@ export function commandFor(
   words: readonly string[],
   limitMs: number,
   parameters: PlannedFault['parameters'] = {},
-): Command {
+): UserCommand {
   const values = new Map<string, string>();
   for (const [key, value] of Object.entries({ name, ...endpoint, ...parameters })) {
     const isTime = key.endsWith('Us') && typeof value === 'number';

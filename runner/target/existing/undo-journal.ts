@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { lives, thisPlace } from '../../store/live-process.ts';
 import { replaceFile } from '../../store/replace-file.ts';
 import { createWorkFolder, ownerOf } from '../processes/orphans.ts';
-import { type Command, killRunningCommands, runAtExit, runCommand } from './run-command.ts';
+import { killRunningCommands, runAtExit, runCommand, type UserCommand } from './run-command.ts';
 
-export interface UndoCommand extends Command {
+export interface UndoCommand extends UserCommand {
   /** `kill db-1` */
   readonly fault: string;
 }

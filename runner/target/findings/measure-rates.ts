@@ -3,10 +3,10 @@ import { UsageError } from '../../../base/usage-error.ts';
 import type { ContractFinding } from '../../../checker/contract/finding.ts';
 import { Interrupted } from '../../simulation/interrupted.ts';
 import {
+  FindingRepeater,
   REPETITIONS,
   type RepeatControl,
   type Repeated,
-  Repeater,
   type RepeatTarget,
 } from './repeater.ts';
 
@@ -27,7 +27,7 @@ export async function withRates(
     `repeating ${counted(due.length, 'finding')} ${REPETITIONS} times (Ctrl-C skips the rest)`,
   );
   try {
-    await Repeater.using(where, control, async (repeater) => {
+    await FindingRepeater.using(where, control, async (repeater) => {
       for (const finding of due) {
         if (control.stopping()) return;
         const repeated = await repeater.repeat(finding);

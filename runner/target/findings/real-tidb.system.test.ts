@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { Choices } from '../../../cases/choices.ts';
-import type { Reference } from '../../../cases/memory/execute/scenario-runner.ts';
+import type { ReferenceExecution } from '../../../cases/memory/execute/scenario-runner.ts';
 import { generateTables } from '../../../cases/memory/generate/tables.ts';
 import type { ContractFinding } from '../../../checker/contract/finding.ts';
 import type { Scenario } from '../../../checker/contract/scenario.ts';
@@ -12,7 +12,7 @@ import { Rng } from '../../../cluster/sim/rng.ts';
 import type { RunReport } from '../../../reports/model/run-report.ts';
 import { wavetankIn } from '../../../testing/command-line.ts';
 import { MissingProgram, optionalProgram } from '../../../testing/servers/system-package.ts';
-import { Repeater } from './repeater.ts';
+import { FindingRepeater } from './repeater.ts';
 
 const { setup } = generateTables(new Choices(new Rng('1', 'tables')), 12_000);
 const SORT = 'SELECT id, note FROM t1 ORDER BY note, id';
@@ -23,11 +23,14 @@ function target(): string {
   return `processes:${join(import.meta.dirname, '../../../examples/tidb-server.yaml')}`;
 }
 
-function withServer(work: (repeater: Repeater) => Promise<void>): Promise<void> {
-  return Repeater.using({ target: target() }, { say() {}, stopping: () => false }, work);
+function withServer(work: (repeater: FindingRepeater) => Promise<void>): Promise<void> {
+  return FindingRepeater.using({ target: target() }, { say() {}, stopping: () => false }, work);
 }
 
-async function referenceOf(repeater: Repeater, steps: Partial<Scenario>): Promise<Reference> {
+async function referenceOf(
+  repeater: FindingRepeater,
+  steps: Partial<Scenario>,
+): Promise<ReferenceExecution> {
   const reference = await repeater.referenceOf({
     setup,
     settings: [SMALL_PAGES],

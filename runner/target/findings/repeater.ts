@@ -1,5 +1,8 @@
 import { SECOND_US } from '../../../base/time-units.ts';
-import { type Reference, ScenarioRunner } from '../../../cases/memory/execute/scenario-runner.ts';
+import {
+  type ReferenceExecution,
+  ScenarioRunner,
+} from '../../../cases/memory/execute/scenario-runner.ts';
 import { failureText, ignoreFailure } from '../../../cases/responses.ts';
 import {
   type ContractFinding,
@@ -49,7 +52,7 @@ export interface Repeated {
 }
 
 /** Executes the scenarios of findings again, without faults. */
-export class Repeater {
+export class FindingRepeater {
   private readonly access: RealAccess;
   private readonly runner: ScenarioRunner;
 
@@ -70,7 +73,7 @@ export class Repeater {
   static async using<T>(
     where: RepeatTarget,
     control: RepeatControl,
-    work: (repeater: Repeater) => Promise<T>,
+    work: (repeater: FindingRepeater) => Promise<T>,
   ): Promise<T> {
     const { target, passwordFile } = where;
     const world = await openWorld({
@@ -81,7 +84,7 @@ export class Repeater {
       leavesNothing: true,
       checkServer: (version) => assertHasQuota(version),
     });
-    const repeater = new Repeater(world, control);
+    const repeater = new FindingRepeater(world, control);
     try {
       return await work(repeater);
     } finally {
@@ -102,7 +105,7 @@ export class Repeater {
   }
 
   /** The execution without pressure, or why the scenario cannot run. */
-  async referenceOf(scenario: Scenario): Promise<Reference | string> {
+  async referenceOf(scenario: Scenario): Promise<ReferenceExecution | string> {
     // Nobody reads them, and they must not pile up.
     this.world.drainLogs(() => {});
     try {
@@ -126,7 +129,7 @@ export class Repeater {
   /** Executes the scenario of a reference until `isEnough`, and counts the finding. */
   async execute(
     original: ContractFinding,
-    reference: Reference,
+    reference: ReferenceExecution,
     isEnough: (rate: Rate) => boolean,
   ): Promise<Repeated> {
     const untilUs = this.world.nowUs() + FINDING_LIMIT_US;

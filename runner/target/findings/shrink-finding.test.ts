@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Reference } from '../../../cases/memory/execute/scenario-runner.ts';
+import type { ReferenceExecution } from '../../../cases/memory/execute/scenario-runner.ts';
 import type { ContractFinding, Rate } from '../../../checker/contract/finding.ts';
 import type { Scenario } from '../../../checker/contract/scenario.ts';
 import { shrinkFinding } from './shrink-finding.ts';
@@ -26,7 +26,7 @@ test('a race that fails one time in three keeps only what it needs', async () =>
     scenario.quotaBytes < rowsOf(scenario);
   const execute = async (
     finding: ContractFinding,
-    { scenario }: Pick<Reference, 'scenario'>,
+    { scenario }: Pick<ReferenceExecution, 'scenario'>,
     isEnough: (rate: Rate) => boolean,
   ) => {
     const rate = { failed: 0, of: 0 };
@@ -36,7 +36,7 @@ test('a race that fails one time in three keeps only what it needs', async () =>
   const server = {
     execute,
     referenceOf: async (scenario: Scenario) =>
-      ({ scenario, needBytes: rowsOf(scenario) }) as Reference,
+      ({ scenario, needBytes: rowsOf(scenario) }) as ReferenceExecution,
     repeat: (finding: ContractFinding) =>
       execute(finding, { scenario: finding.scenario as Scenario }, ({ of }) => of === 20),
   };

@@ -1,7 +1,7 @@
-import type { Reference } from '../../../cases/memory/execute/scenario-runner.ts';
+import type { ReferenceExecution } from '../../../cases/memory/execute/scenario-runner.ts';
 import type { ContractFinding, Rate } from '../../../checker/contract/finding.ts';
 import type { Scenario } from '../../../checker/contract/scenario.ts';
-import { REPETITIONS, type Repeated, type Repeater } from './repeater.ts';
+import { type FindingRepeater, REPETITIONS, type Repeated } from './repeater.ts';
 import { REDUCTIONS } from './smaller-scenarios.ts';
 
 /** A candidate must fail this often, so that a lucky race does not replace a reliable script. */
@@ -13,7 +13,7 @@ export interface ShrunkFinding extends Repeated {
   readonly isComplete: boolean;
 }
 
-type Executor = Pick<Repeater, 'repeat' | 'referenceOf' | 'execute'>;
+type Executor = Pick<FindingRepeater, 'repeat' | 'referenceOf' | 'execute'>;
 
 /**
  * Reduces the statement, the settings and the rows of a finding, and measures its rate again.
@@ -66,7 +66,10 @@ export async function shrinkFinding(
 }
 
 /** A smaller statement needs less memory, so its quota is first scaled with that need. */
-function withQuotas(candidate: Reference, current: Reference): Reference[] {
+function withQuotas(
+  candidate: ReferenceExecution,
+  current: ReferenceExecution,
+): ReferenceExecution[] {
   const ratio = candidate.needBytes / current.needBytes;
   if (Math.abs(ratio - 1) < 0.1) return [candidate];
   const quotaBytes = Math.ceil(candidate.scenario.quotaBytes * ratio);

@@ -5,7 +5,7 @@ import { groupBy } from '../../../reports/group-by.ts';
 import { type Diagnosis, failed, ok, warning } from '../diagnosis.ts';
 import type { Intent } from '../servers.ts';
 import { type ApiServer, type Resource, reasonOf } from './api-server.ts';
-import { COMPONENTS, type Component, componentOf, type OperatedCluster } from './operators.ts';
+import { COMPONENTS, componentOf, type OperatedCluster, type PodComponent } from './operators.ts';
 
 /**
  * TiDB Operator v1 replaces a member that has been unhealthy for five minutes, unless
@@ -16,7 +16,7 @@ const MINUTE_US = 60 * SECOND_US;
 /** A server is unhealthy for a while after its fault, until it has restarted. */
 const RESTART_US = MINUTE_US;
 
-const FAILOVER: Readonly<Record<Component, { minutes: number; consequence: string }>> = {
+const FAILOVER: Readonly<Record<PodComponent, { minutes: number; consequence: string }>> = {
   pd: { minutes: 5, consequence: 'deletes the member and its volumes' },
   tidb: { minutes: 5, consequence: 'adds a pod' },
   // PD first takes 30 minutes to declare the store down.
@@ -24,7 +24,7 @@ const FAILOVER: Readonly<Record<Component, { minutes: number; consequence: strin
 };
 
 interface TidbCluster extends Resource {
-  readonly spec?: Partial<Record<Component, { readonly maxFailoverCount?: number }>>;
+  readonly spec?: Partial<Record<PodComponent, { readonly maxFailoverCount?: number }>>;
 }
 
 /** Fails if a fault could make the operator delete PD's volumes, and warns of other failovers. */
@@ -33,7 +33,7 @@ export async function inspectFailover(
   { operator, cluster, namespace }: OperatedCluster,
   intent: Intent,
 ): Promise<Diagnosis[]> {
-  const components = Object.keys(COMPONENTS) as Component[];
+  const components = Object.keys(COMPONENTS) as PodComponent[];
   const atRisk = components.filter((component) => mayTriggerFailover(component, intent));
   if (operator !== 'v1' || atRisk.length === 0) return [];
   const wanted = { apiVersion: 'pingcap.com/v1alpha1', kind: 'TidbCluster' };
@@ -56,7 +56,7 @@ export async function inspectFailover(
   });
 }
 
-function mayTriggerFailover(component: Component, { plan, isSample = false }: Intent): boolean {
+function mayTriggerFailover(component: PodComponent, { plan, isSample = false }: Intent): boolean {
   const outages = plan.faults
     .filter(({ fault }) => FAULT_KINDS[fault].impact !== 'mild')
     .flatMap((fault) => fault.target.split(',').map((target) => ({ ...fault, target })));

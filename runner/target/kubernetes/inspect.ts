@@ -1,5 +1,5 @@
 import type { PlannedFault } from '../../../nemesis/fault.ts';
-import type { Plan } from '../../../nemesis/plan.ts';
+import type { FaultPlan } from '../../../nemesis/plan.ts';
 import { isRole } from '../../../nemesis/targets.ts';
 import { cannotInject, type Diagnosis, failed, ok } from '../diagnosis.ts';
 import { isSupportedBy, simulatedOnly } from '../fault-support.ts';
@@ -34,7 +34,10 @@ export interface Inspected {
   readonly hasChaosMesh: boolean;
 }
 
-export async function inspectPermissions(inspected: Inspected, plan: Plan): Promise<Diagnosis> {
+export async function inspectPermissions(
+  inspected: Inspected,
+  plan: FaultPlan,
+): Promise<Diagnosis> {
   const { api } = inspected;
   const permissions = permissionsFor(inspected, plan);
   const minor = await api.minorVersion().catch(() => FORWARD_CREATES_FROM);
@@ -52,7 +55,7 @@ export async function inspectPermissions(inspected: Inspected, plan: Plan): Prom
   return failed(subject, `the account may not ${missing.join(', ')}: ${remedy}`);
 }
 
-function permissionsFor({ cluster, hasChaosMesh }: Inspected, { faults }: Plan): Permission[] {
+function permissionsFor({ cluster, hasChaosMesh }: Inspected, { faults }: FaultPlan): Permission[] {
   const permissions = [...TO_RUN];
   if (faults.length > 0) permissions.push(TO_INJECT);
   if (faults.some(({ fault }) => fault === 'kill')) permissions.push(TO_KILL);
@@ -67,7 +70,10 @@ function permissionsFor({ cluster, hasChaosMesh }: Inspected, { faults }: Plan):
 }
 
 /** The faults that cannot be injected. One of each kind is submitted as a dry run. */
-export async function inspectFaults(inspected: Inspected, { faults }: Plan): Promise<Diagnosis[]> {
+export async function inspectFaults(
+  inspected: Inspected,
+  { faults }: FaultPlan,
+): Promise<Diagnosis[]> {
   const tried = new Set<string>();
   const diagnoses: Diagnosis[] = [];
   for (const planned of faults) {

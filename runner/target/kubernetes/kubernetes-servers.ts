@@ -6,7 +6,7 @@ import type { CheckResult } from '../../../checker/checker.ts';
 import { type Crash, UPTIME_CHECK } from '../../../checker/run-checks.ts';
 import type { PlannedFault } from '../../../nemesis/fault.ts';
 import type { ArmedFault, NotNow } from '../../../nemesis/inject/index.ts';
-import type { Plan } from '../../../nemesis/plan.ts';
+import type { FaultPlan } from '../../../nemesis/plan.ts';
 import { isRole } from '../../../nemesis/targets.ts';
 import type { Address, ClusterAddress } from '../../settings/address.ts';
 import { Interrupted } from '../../simulation/interrupted.ts';
@@ -131,7 +131,7 @@ export class KubernetesServers implements Servers {
     }
   }
 
-  async prepare(plan: Plan): Promise<void> {
+  async prepare(plan: FaultPlan): Promise<void> {
     await this.takeOver(plan).catch((error: unknown) => {
       throw error instanceof Interrupted ? error : asUsageError(error);
     });
@@ -227,7 +227,7 @@ export class KubernetesServers implements Servers {
   /**
    * Acquires the lease if there is anything to inject or to heal, and heals what a killed run left.
    */
-  private async takeOver({ faults }: Plan): Promise<void> {
+  private async takeOver({ faults }: FaultPlan): Promise<void> {
     const { api, cluster, pd } = this;
     const leftovers = this.hasChaosMesh ? ((await listChaos(api, cluster.cluster)) ?? []) : [];
     if (faults.length === 0 && leftovers.length === 0) return;

@@ -24,7 +24,7 @@ export const POD_LABELS: Readonly<Record<OperatorVersion, PodLabels>> = {
 /** The components, which also name their containers, with the names of their client ports. */
 export const COMPONENTS = { tidb: ['server', 'mysql-client'], tikv: [], pd: ['client'] } as const;
 
-export type Component = keyof typeof COMPONENTS;
+export type PodComponent = keyof typeof COMPONENTS;
 
 /** A cluster whose pods are selected by their labels. */
 export interface OperatedCluster {

@@ -5,17 +5,17 @@ import type { ClusterAddress } from '../../settings/address.ts';
 import { ApiServer, asUsageError, type Resource } from './api-server.ts';
 import {
   COMPONENTS,
-  type Component,
   type OperatedCluster,
   type OperatorVersion,
   POD_LABELS,
+  type PodComponent,
 } from './operators.ts';
 
 export type Pod = V1Pod & Resource;
 
 /** A node of the cluster, and its pod. */
 export interface Member extends Target {
-  readonly kind: Component;
+  readonly kind: PodComponent;
   readonly pod: string;
   /** The value of the pod's `member` label. */
   readonly label: string;
@@ -69,7 +69,7 @@ export async function findCluster(api: ApiServer, cluster: string): Promise<Foun
 /** Pods of v1 are already numbered; those of v2 are numbered in the order of their names. */
 function membersAmong(pods: readonly Pod[], operator: OperatorVersion, prefix: string): Member[] {
   const labels = POD_LABELS[operator];
-  return (Object.keys(COMPONENTS) as Component[]).flatMap((kind) =>
+  return (Object.keys(COMPONENTS) as PodComponent[]).flatMap((kind) =>
     pods
       .filter(({ metadata }) => metadata.labels?.[labels.component] === kind)
       .toSorted((a, b) => a.metadata.name.localeCompare(b.metadata.name, 'en', { numeric: true }))

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { PlannedFault } from '../../../nemesis/fault.ts';
 import { integerParameter, stringParameter } from '../../../nemesis/inject/handler.ts';
 import type { ArmedFault } from '../../../nemesis/inject/index.ts';
-import type { Plan } from '../../../nemesis/plan.ts';
+import type { FaultPlan } from '../../../nemesis/plan.ts';
 import { cannotInject, type Diagnosis, ok, subjectOf, warning } from '../diagnosis.ts';
 import {
   faultsSupportedBy,
@@ -31,7 +31,10 @@ export function samplePdFaults(): PlannedFault[] {
 }
 
 /** Checks that PD responds if the plan needs it, and does not run the plan's schedulers yet. */
-export async function inspectPd(pd: PdApi | undefined, { faults }: Plan): Promise<Diagnosis[]> {
+export async function inspectPd(
+  pd: PdApi | undefined,
+  { faults }: FaultPlan,
+): Promise<Diagnosis[]> {
   const byPd = faults.filter(({ fault }) => isSupportedBy('pd', fault));
   if (pd === undefined || byPd.length === 0) return [];
   let running: ReadonlySet<string>;

@@ -2,7 +2,7 @@ import { freePorts } from '../../../runner/target/processes/started-servers.ts';
 import { startExistingMariaDb } from '../../../testing/servers/existing-mariadb.ts';
 import { systemProgram } from '../../../testing/servers/system-package.ts';
 import { type Page, pages } from '../pages.ts';
-import { type Comparison, type Pace, shortened } from './shortening.ts';
+import { type OutputComparison, type Pace, shortened } from './shortening.ts';
 import { type CommandStep, stepsOf } from './steps.ts';
 import { Terminal } from './terminal.ts';
 
@@ -11,7 +11,7 @@ export interface Followed {
   readonly step: CommandStep;
   /** As the guide should show it. */
   readonly output: string;
-  readonly comparison: Comparison;
+  readonly comparison: OutputComparison;
   /** For the message of a failed test. */
   readonly stderr: string;
 }

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { packageRoot } from '../../../reports/template.ts';
+import { packageRoot } from '../../../package-root.ts';
 import { withPage } from '../../../testing/browser.ts';
 import type { Followed } from './follow.ts';
 

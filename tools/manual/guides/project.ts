@@ -10,7 +10,7 @@ import {
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { execa } from 'execa';
-import { packageRoot } from '../../../reports/template.ts';
+import { packageRoot } from '../../../package-root.ts';
 import { packInto } from '../../build/pack.ts';
 
 /** Packages that guides install. They are linked, so that no network is needed. */

@@ -8,11 +8,11 @@
 export type Pace = 'full' | 'quick';
 
 /** `exit code`: the guide shows no output. */
-export type Comparison = 'exact' | 'verdict' | 'exit code';
+export type OutputComparison = 'exact' | 'verdict' | 'exit code';
 
 export interface Shortened {
   readonly command: string;
-  readonly comparison: Comparison;
+  readonly comparison: OutputComparison;
 }
 
 type Replacements = readonly (readonly [long: RegExp, short: string])[];
@@ -79,7 +79,7 @@ const MASKS: Replacements = [
 ];
 
 /** The part of an output that must be the same in the guide and in any run of its command. */
-export function comparable(output: string, comparison: Comparison): string {
+export function comparable(output: string, comparison: OutputComparison): string {
   if (comparison !== 'verdict') return MASKS.reduce((text, mask) => text.replace(...mask), output);
   return [output.split('\n')[0], ...(output.match(/^\[exit \d+\]$/m) ?? [])].join('\n');
 }

@@ -11,9 +11,9 @@
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { packageRoot } from '../../../reports/template.ts';
+import { packageRoot } from '../../../package-root.ts';
 
-export type Step = FileStep | CommandStep;
+export type GuideStep = FileStep | CommandStep;
 
 interface FileStep {
   readonly kind: 'file';
@@ -37,8 +37,8 @@ const BLOCK = /^(?:<!-- (file|excerpt|background): ([^\n]*) -->\n)?```(\w*)\n(.*
 const COMMAND = /^\$ ((?:.*\\\n)*.*)\n((?:(?!\$ ).*\n)*)/gm;
 const COPIED_FILE = /^(<!-- file: \S+ from (\S+) -->\n```\w*\n).*?^```$/gms;
 
-export function stepsOf(page: string): Step[] {
-  return [...page.matchAll(BLOCK)].flatMap((block): Step[] => {
+export function stepsOf(page: string): GuideStep[] {
+  return [...page.matchAll(BLOCK)].flatMap((block): GuideStep[] => {
     const [whole, marker, value = '', language, text = ''] = block;
     if (marker === 'file') return [{ kind: 'file', name: value.replace(/ from .*/, ''), text }];
     if (language !== 'console') return [];

@@ -11,8 +11,8 @@ import { constant } from '../../model/expression.ts';
 import type { Contents } from '../../model/tables.ts';
 import type { Step } from '../../step.ts';
 import { comparison } from '../comparisons.ts';
-import type { Statement } from '../scope.ts';
-import { operandOf, type Part } from './operand.ts';
+import type { StatementState } from '../scope.ts';
+import { operandOf, type RowSubset } from './operand.ts';
 import { queryProbe } from './query-probes.ts';
 import { writeProbe } from './write-probes.ts';
 
@@ -24,10 +24,15 @@ import { writeProbe } from './write-probes.ts';
 export function probeSteps(
   operator: SqlOperator,
   { table, rows }: Contents,
-  statement: () => Statement,
+  statement: () => StatementState,
 ): Step[] {
   const { choices } = statement();
-  const step = (name: SqlOperator, leftPart: Part, rightPart: Part, clears = false): Step => {
+  const step = (
+    name: SqlOperator,
+    leftPart: RowSubset,
+    rightPart: RowSubset,
+    clears = false,
+  ): Step => {
     const own = statement();
     // MariaDB accepts no alias in a DELETE of one table.
     const left = operandOf(own, table, leftPart, name === 'DELETE' ? table.name : undefined);
@@ -35,7 +40,7 @@ export function probeSteps(
     if (isWriteOperator(name)) return writeProbe(name, { table, left, right, clears });
     return queryProbe(name, left, right);
   };
-  const [left, right] = choices.some(['most', 'first'], 2, 2) as [Part, Part];
+  const [left, right] = choices.some(['most', 'first'], 2, 2) as [RowSubset, RowSubset];
   const hasRight = SQL_OPERATORS[operator].inputs === 2;
   const empty = [
     step(operator, 'none', right),
@@ -58,7 +63,7 @@ export function probeSteps(
 }
 
 /** Deletes a row and inserts it again. An UPDATE that changes nothing would buffer no write. */
-function reinsertion(statement: Statement, { table, rows }: Contents): Step[] {
+function reinsertion(statement: StatementState, { table, rows }: Contents): Step[] {
   const row = statement.choices.pick(rows);
   if (row === undefined) return [];
   const { source, id } = operandOf(statement, table, 'none', table.name);

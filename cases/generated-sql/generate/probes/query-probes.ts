@@ -3,12 +3,17 @@ import {
   type QueryOperator,
   SQL_OPERATORS,
 } from '../../../../checker/generated-sql/combinations.ts';
-import { constant, type Expression } from '../../model/expression.ts';
-import { columnsOf, type Select, type SetOperator, type Source } from '../../model/select.ts';
+import { constant, type ModelExpression } from '../../model/expression.ts';
+import {
+  columnsOf,
+  type FromItem,
+  type ModelSelect,
+  type SetOperator,
+} from '../../model/select.ts';
 import { UNIT } from '../../model/values.ts';
 import type { QueryStep, Variant } from '../../step.ts';
 import { anyAggregate, COUNT_ALL, extreme } from '../aggregates.ts';
-import { comparison, logical, type Operator } from '../comparisons.ts';
+import { type ComparisonSymbol, comparison, logical } from '../comparisons.ts';
 import { compared } from '../expressions.ts';
 import { recursiveTable, sharedTable } from '../queries.ts';
 import { PROBED_INDEX } from '../schema.ts';
@@ -18,10 +23,10 @@ import { widened } from '../workarounds.ts';
 import type { Operand } from './operand.ts';
 
 /** A unary operator ignores `right`. */
-type Build = (left: Operand, right: Operand) => Select;
+type Build = (left: Operand, right: Operand) => ModelSelect;
 
 /** The condition of an outer join's preserved side must be in WHERE, and the other in ON. */
-function join(kind: NonNullable<Source['join']>, operator: Operator = '='): Build {
+function join(kind: NonNullable<FromItem['join']>, operator: ComparisonSymbol = '='): Build {
   return (left, right) => {
     const [kept, other] = kind === 'RIGHT JOIN' ? [right, left] : [left, right];
     const on = logical(compared(left.scope, left.key, operator, right.key), 'AND', other.where);
@@ -30,23 +35,23 @@ function join(kind: NonNullable<Source['join']>, operator: Operator = '='): Buil
   };
 }
 
-function filteredBy(condition: (left: Operand, right: Operand) => Expression): Build {
+function filteredBy(condition: (left: Operand, right: Operand) => ModelExpression): Build {
   return (left, right) => {
     const where = logical(left.where, 'AND', condition(left, right));
     return { items: [left.id], from: [left.source], where };
   };
 }
 
-function withValue(value: (left: Operand, right: Operand) => Expression): Build {
+function withValue(value: (left: Operand, right: Operand) => ModelExpression): Build {
   return (left, right) => ({ ...left.keys, items: [left.id, value(left, right)] });
 }
 
-function candidates({ keys, scope, key }: Operand): Select {
+function candidates({ keys, scope, key }: Operand): ModelSelect {
   return { ...keys, items: [widened(scope, key)] };
 }
 
 /** The rows of the right input whose key equals that of the current left row. */
-function matches(left: Operand, right: Operand): Select {
+function matches(left: Operand, right: Operand): ModelSelect {
   const where = logical(right.where, 'AND', comparison(left.key, '=', right.key));
   return { ...right.keys, where };
 }
@@ -55,16 +60,16 @@ function combined(operator: SetOperator): Build {
   return (left, right) => ({ ...left.keys, combined: { operator, right: right.keys } });
 }
 
-function aggregates({ scope, key }: Operand): Expression[] {
+function aggregates({ scope, key }: Operand): ModelExpression[] {
   const ofKey = extreme(scope, scope.choices.pick(['MIN', 'MAX']), key);
   return [COUNT_ALL, ofKey, ...scope.choices.list(1, 3, () => anyAggregate(scope))];
 }
 
-function sorted({ keys, scope }: Operand): Select {
+function sorted({ keys, scope }: Operand): ModelSelect {
   return { ...keys, orderBy: [{ at: 0, descending: scope.choices.oneIn(2) }] };
 }
 
-function fewRows({ scope: { choices } }: Operand): Select['limit'] {
+function fewRows({ scope: { choices } }: Operand): ModelSelect['limit'] {
   return { offset: choices.between(0, 2), count: choices.between(1, 4) };
 }
 
@@ -122,7 +127,7 @@ const QUERIES: Readonly<Record<QueryOperator, Build>> = {
   'shared CTE': ({ keys, scope: { statement } }) => {
     const relation = sharedTable(keys);
     const [first, second] = [statement.source(relation), statement.source(relation)];
-    const [a, b] = [first, second].flatMap(columnsOf) as [Expression, Expression];
+    const [a, b] = [first, second].flatMap(columnsOf) as [ModelExpression, ModelExpression];
     const on = comparison(a, '=', b);
     return { items: [a, b], from: [first, { ...second, join: 'LEFT JOIN', on }] };
   },
@@ -152,7 +157,7 @@ export function queryProbe(operator: QueryOperator, left: Operand, right: Operan
   return { kind: 'query', select, isModelled: true, variants, probe };
 }
 
-function hinted({ from }: Select, algorithm: string): Variant {
+function hinted({ from }: ModelSelect, algorithm: string): Variant {
   const [template = '', usesIndex] = HINTS[algorithm] ?? [];
   const index = usesIndex ? `FORCE INDEX (${PROBED_INDEX})` : 'USE INDEX ()';
   const sources = new Map(

@@ -3,14 +3,14 @@ import {
   SQL_OPERATORS,
   type WriteOperator,
 } from '../../../../checker/generated-sql/combinations.ts';
-import { columnAt, constant, type Expression, strictCall } from '../../model/expression.ts';
+import { columnAt, constant, type ModelExpression, strictCall } from '../../model/expression.ts';
 import type { Table } from '../../model/tables.ts';
 import { whole } from '../../model/values.ts';
 import {
-  type Assignment,
   INSERTED_SLOT,
-  type Insert,
-  type Modify,
+  type ModelAssignment,
+  type ModelInsert,
+  type UpdateOrDelete,
   type Write,
 } from '../../model/write.ts';
 import type { WriteStep } from '../../step.ts';
@@ -29,21 +29,21 @@ interface Target {
 /** Added to the ids of copies, so that they are new. */
 const ID_SHIFT = 100_000;
 
-function copy({ table, left }: Target, verb: Insert['verb'], id = left.id): Insert {
+function copy({ table, left }: Target, verb: ModelInsert['verb'], id = left.id): ModelInsert {
   const items = [id, ...left.scope.columns.slice(1)];
   const query = { ...left.keys, items, orderBy: [{ at: 0, descending: false }] };
   return { kind: 'insert', table, verb, columns: [...items.keys()], rows: [], query };
 }
 
-function setKey({ left, clears }: Target, value: Expression = left.key): Assignment[] {
+function setKey({ left, clears }: Target, value: ModelExpression = left.key): ModelAssignment[] {
   return [{ at: PROBED_COLUMN, value: clears ? constant(value.kind, null) : value }];
 }
 
-function own({ table, left }: Target): Modify {
+function own({ table, left }: Target): UpdateOrDelete {
   return { kind: 'modify', table, from: [left.source], where: left.where };
 }
 
-function joined(target: Target): Modify {
+function joined(target: Target): UpdateOrDelete {
   const { left, right } = target;
   const on = logical(comparison(left.key, '=', right.key), 'AND', right.where);
   const join = left.scope.choices.pick(['JOIN', 'LEFT JOIN']);

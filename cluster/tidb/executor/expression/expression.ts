@@ -28,7 +28,7 @@ import type {
   InList,
   Literal,
   ParameterMarker,
-  Query,
+  QueryExpression,
   Unary,
 } from '../../sql/ast/ast.ts';
 import type { Compiled, SessionView } from '../context.ts';
@@ -57,7 +57,7 @@ export interface Resolver {
   /** The already computed aggregate or GROUP BY key that replaces this expression, if any. */
   replaced(expression: Expression): Compiled | undefined;
   /** Plans a subquery; `make` builds the expression that reads its result. */
-  subquery(query: Query, make: (subquery: Subquery) => Compiled): Compiled;
+  subquery(query: QueryExpression, make: (subquery: Subquery) => Compiled): Compiled;
   /** Resolves VALUES(column). Throws 1054. */
   insertedValue(reference: ColumnReference): Compiled;
   /** Resolves DEFAULT(column). Throws 1054. */
@@ -193,7 +193,7 @@ function operands(expression: Expression, sub: Sub): Compiled[] {
   return expression.kind === 'row' ? expression.members.map(sub) : [sub(expression)];
 }
 
-function returnsRow(query: Query): boolean {
+function returnsRow(query: QueryExpression): boolean {
   return query.kind === 'select' && query.items.length > 1;
 }
 

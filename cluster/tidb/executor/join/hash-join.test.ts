@@ -1,5 +1,10 @@
 import { expect, test } from 'vitest';
-import { chunkOf, columnAt, runOperator, Source } from '../../../../testing/sql/operator-world.ts';
+import {
+  ChunkSourcePlan,
+  chunkOf,
+  columnAt,
+  runOperator,
+} from '../../../../testing/sql/operator-world.ts';
 import { BIGINT, TEXT } from '../../schema/catalog-type.ts';
 import { Projection } from '../basic/projection.ts';
 import { TABLE_BYTES } from '../go-map-bytes.ts';
@@ -8,9 +13,11 @@ import { HashJoin } from './hash-join.ts';
 import type { JoinOptions } from './join.ts';
 
 /** One integer column with the values from 0 on. */
-function ints(rows: number, estimate = rows): Source {
+function ints(rows: number, estimate = rows): ChunkSourcePlan {
   const values = Array.from({ length: rows }, (_, at) => [at]);
-  return new Source([BIGINT], estimate, () => (rows === 0 ? [] : [chunkOf([BIGINT], values)]));
+  return new ChunkSourcePlan([BIGINT], estimate, () =>
+    rows === 0 ? [] : [chunkOf([BIGINT], values)],
+  );
 }
 
 function joined(options: Partial<JoinOptions> & Pick<JoinOptions, 'left' | 'right'>): HashJoin {
@@ -53,7 +60,7 @@ test('rows that were spilled are read back from disk', () => {
 test('an outer join pads with NULLs the rows that fail the keys or the other conditions', () => {
   const other = [columnAt(2, BIGINT)];
   const values = (rows: readonly (readonly (number | null)[])[], types = [BIGINT, BIGINT]) =>
-    new Source(types, rows.length, () => [chunkOf(types, rows)]);
+    new ChunkSourcePlan(types, rows.length, () => [chunkOf(types, rows)]);
   const left = values([[1], [2], [null], [3]], [BIGINT]);
   const right = values([
     [1, 0],
@@ -75,9 +82,9 @@ const READS_ONE_COLUMN = [
 
 test.each(READS_ONE_COLUMN)('a projection gets the column that it reads: $type, $read', (each) => {
   const { type, other, read } = each;
-  const pairs = (rows: number): Source => {
+  const pairs = (rows: number): ChunkSourcePlan => {
     const values = Array.from({ length: rows }, (_, at) => [at, at % 3]);
-    return new Source([BIGINT, BIGINT], rows, () => [chunkOf([BIGINT, BIGINT], values)]);
+    return new ChunkSourcePlan([BIGINT, BIGINT], rows, () => [chunkOf([BIGINT, BIGINT], values)]);
   };
   const plan = (): HashJoin =>
     joined({ type, other, left: pairs(6000), right: pairs(5000), equal: EQUAL });
@@ -92,7 +99,7 @@ test.each(READS_ONE_COLUMN)('a projection gets the column that it reads: $type, 
 
 test('strings that differ only in trailing spaces are equal', () => {
   const strings = (...rows: readonly string[]) =>
-    new Source([TEXT], rows.length, () => [
+    new ChunkSourcePlan([TEXT], rows.length, () => [
       chunkOf(
         [TEXT],
         rows.map((row) => [row]),
@@ -107,7 +114,7 @@ test('strings that differ only in trailing spaces are equal', () => {
 
 test('an empty build side ends an inner join before it has read the probe side', () => {
   let fetches = 0;
-  const probe = new Source([BIGINT], 10, function* () {
+  const probe = new ChunkSourcePlan([BIGINT], 10, function* () {
     for (;;) {
       fetches++;
       yield chunkOf([BIGINT], [[1]]);
@@ -120,7 +127,7 @@ test('an empty build side ends an inner join before it has read the probe side',
 
 test('an empty probe side stops the build', () => {
   let fetches = 0;
-  const build = new Source([BIGINT], 1, function* () {
+  const build = new ChunkSourcePlan([BIGINT], 1, function* () {
     for (;;) {
       fetches++;
       yield chunkOf([BIGINT], [[1]]);
@@ -134,7 +141,7 @@ test('an empty probe side stops the build', () => {
 test('exactly one probe chunk is read before the build finishes', () => {
   const order: string[] = [];
   const side = (name: string, estimate: number) =>
-    new Source([BIGINT], estimate, function* () {
+    new ChunkSourcePlan([BIGINT], estimate, function* () {
       for (let at = 0; at < 3; at++) {
         order.push(name);
         yield chunkOf([BIGINT], [[at]]);

@@ -1,5 +1,10 @@
 import { expect, test } from 'vitest';
-import { chunkOf, columnAt, runOperator, Source } from '../../../../testing/sql/operator-world.ts';
+import {
+  ChunkSourcePlan,
+  chunkOf,
+  columnAt,
+  runOperator,
+} from '../../../../testing/sql/operator-world.ts';
 import type { Stored } from '../../../shared/key.ts';
 import { BIGINT, TEXT } from '../../schema/catalog-type.ts';
 import { HashAgg } from '../aggregate/hash/hash-agg.ts';
@@ -10,8 +15,8 @@ import { TopN } from './top-n.ts';
 const TYPES = [BIGINT, TEXT];
 
 /** Rows in chunks of `chunkRows`. */
-function source(rows: readonly (readonly Stored[])[], chunkRows = 1024): Source {
-  return new Source(TYPES, rows.length, function* () {
+function source(rows: readonly (readonly Stored[])[], chunkRows = 1024): ChunkSourcePlan {
+  return new ChunkSourcePlan(TYPES, rows.length, function* () {
     for (let at = 0; at < rows.length; at += chunkRows) {
       yield chunkOf(TYPES, rows.slice(at, at + chunkRows));
     }

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { memoryNode } from '../../../../testing/memory-node.ts';
-import { sleep, World } from '../../../sim/index.ts';
+import { SimWorld, sleep } from '../../../sim/index.ts';
 import { SessionMemory } from '../session-memory.ts';
 import type { LimitKind } from './action.ts';
 import { FlaggedSpill } from './flagged-spill.ts';
@@ -12,7 +12,7 @@ const KEPT = 100;
 
 /** A statement with two operators that can spill; the one added last is triggered first. */
 function twoOperators(limit: LimitKind = 'soft') {
-  const process = new World('1', { minUs: 1, tailUs: 0 }).start(1, 'tidb-0');
+  const process = new SimWorld('1', { minUs: 1, tailUs: 0 }).start(1, 'tidb-0');
   const session = new SessionMemory(memoryNode({ process, profile: 'v8.5.0' }), 1, {
     quota: QUOTA,
     oomAction: 'cancel',

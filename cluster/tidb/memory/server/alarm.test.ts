@@ -3,7 +3,7 @@ import { memoryNode, QUIET_HOST } from '../../../../testing/memory-node.ts';
 import { costsAtScale } from '../../../shared/costs.ts';
 import { formatLogLine } from '../../../shared/log.ts';
 import type { ProfileName } from '../../../shared/profiles.ts';
-import { World } from '../../../sim/index.ts';
+import { SimWorld } from '../../../sim/index.ts';
 import { SessionMemory } from '../session-memory.ts';
 import type { LimitSettings } from './node-memory.ts';
 import { RecordFiles } from './record-files.ts';
@@ -20,7 +20,7 @@ const OLD_PATH = '/tmp/1000_tidb/MC4wLjAuMDo0MDAwLzAuMC4wLjA6MTAwODA=/tmp-storag
 
 /** Runs the statement `alarms` times on a node; returns the alarm's log lines and files. */
 function alarmed(profile: ProfileName, limitBytes: number, alarms: number) {
-  const world = new World('1', { minUs: 1, tailUs: 0 });
+  const world = new SimWorld('1', { minUs: 1, tailUs: 0 });
   const process = world.start(1, 'tidb-0');
   const lines: string[] = [];
   const files = new RecordFiles(profile === 'v8.5.0' ? 'oom_record' : OLD_PATH);

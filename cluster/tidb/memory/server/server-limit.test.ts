@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { memoryNode, QUIET_HOST } from '../../../../testing/memory-node.ts';
 import { costsAtScale } from '../../../shared/costs.ts';
 import type { ProfileName } from '../../../shared/profiles.ts';
-import { World } from '../../../sim/index.ts';
+import { SimWorld } from '../../../sim/index.ts';
 import type { SessionActivity } from '../../session/session-activity.ts';
 import { okResult } from '../../statement/run-statement.ts';
 import type { MemoryObserver, PickEvent, UnattendedEvent } from '../observer.ts';
@@ -58,7 +58,7 @@ class FakeSession implements SessionActivity {
 }
 
 class LimitWorld {
-  readonly world = new World('1', { minUs: 1, tailUs: 0 });
+  readonly world = new SimWorld('1', { minUs: 1, tailUs: 0 });
   readonly log: string[] = [];
   readonly files = new RecordFiles('oom_record');
   settings: LimitSettings = {

@@ -1,5 +1,5 @@
 import type { Bytes, Datum } from '../../../shared/datum.ts';
-import type { Query } from './ast-query.ts';
+import type { QueryExpression } from './ast-query.ts';
 
 /**
  * The parsed value of a literal. Integers are a `number` up to 2^53 - 1 and a `bigint` above, so
@@ -143,13 +143,13 @@ export type Expressions = Tagged<{
   /** `operand [NOT] IN (a, b, …)`. */
   'in-list': { operand: Expression; list: readonly Expression[]; negated: boolean };
   /** `operand [NOT] IN (SELECT …)`. */
-  'in-subquery': { operand: Expression; query: Query; negated: boolean };
+  'in-subquery': { operand: Expression; query: QueryExpression; negated: boolean };
   /** `left <operator> ANY|ALL (SELECT …)`; SOME is ANY. */
   quantified: {
     operator: ComparisonOperator;
     quantifier: 'ANY' | 'ALL';
     left: Expression;
-    query: Query;
+    query: QueryExpression;
   };
   /** `operand [NOT] BETWEEN low AND high`. */
   between: { operand: Expression; low: Expression; high: Expression; negated: boolean };
@@ -202,9 +202,9 @@ export type Expressions = Tagged<{
     removed: Expression | undefined;
     operand: Expression;
   };
-  exists: { query: Query };
+  exists: { query: QueryExpression };
   /** `(SELECT …)` used as a value. */
-  subquery: { query: Query };
+  subquery: { query: QueryExpression };
   /** `(a, b, …)` or `ROW(a, b, …)` with at least two members. */
   row: { members: readonly Expression[] };
   /** `VALUES(column)` in ON DUPLICATE KEY UPDATE: the value that would have been inserted. */

@@ -24,7 +24,7 @@ export interface TableSource {
 /** `(SELECT …) alias [(columns)]` in FROM. */
 export interface DerivedTable {
   readonly kind: 'derived';
-  readonly query: Query;
+  readonly query: QueryExpression;
   readonly alias: string;
   readonly columns: readonly string[];
 }
@@ -80,7 +80,7 @@ export interface LockClause {
 export interface CommonTableExpression {
   readonly name: string;
   readonly columns: readonly string[];
-  readonly query: Query;
+  readonly query: QueryExpression;
 }
 
 /** `WITH [RECURSIVE] a AS (…), …`. */
@@ -113,11 +113,11 @@ export interface SetOperation {
   readonly with: With | undefined;
   readonly operator: 'UNION' | 'EXCEPT' | 'INTERSECT';
   readonly all: boolean;
-  readonly left: Query;
-  readonly right: Query;
+  readonly left: QueryExpression;
+  readonly right: QueryExpression;
   readonly orderBy: readonly OrderItem[];
   readonly limit: RowLimit | undefined;
 }
 
 /** Anything that returns rows and can be a subquery. */
-export type Query = Select | SetOperation;
+export type QueryExpression = Select | SetOperation;

@@ -11,7 +11,7 @@
  */
 import type { SchemaStatement } from './ast-ddl.ts';
 import type { ColumnReference, Expression, OrderItem } from './ast-expression.ts';
-import type { Query, RowLimit, TableName, TableReference, With } from './ast-query.ts';
+import type { QueryExpression, RowLimit, TableName, TableReference, With } from './ast-query.ts';
 import type { SessionStatement } from './ast-session.ts';
 
 export type * from './ast-ddl.ts';
@@ -20,7 +20,13 @@ export type * from './ast-query.ts';
 export type * from './ast-session.ts';
 
 /** Any statement, tagged by `kind`. DESC table is `show` with subject `columns`. */
-export type Statement = Query | Insert | Update | Delete | SchemaStatement | SessionStatement;
+export type Statement =
+  | QueryExpression
+  | Insert
+  | Update
+  | Delete
+  | SchemaStatement
+  | SessionStatement;
 
 /** `column = value` of UPDATE, INSERT … SET and ON DUPLICATE KEY UPDATE. */
 export interface Assignment {
@@ -45,7 +51,7 @@ export interface Insert {
 
 export type InsertSource =
   | { readonly kind: 'values'; readonly rows: readonly (readonly Expression[])[] }
-  | { readonly kind: 'query'; readonly query: Query };
+  | { readonly kind: 'query'; readonly query: QueryExpression };
 
 /** UPDATE; `from` is a join for the multi-table form. */
 export interface Update {

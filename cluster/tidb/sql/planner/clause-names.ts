@@ -11,7 +11,7 @@ import type {
   Expression,
   LiteralValue,
   OrderItem,
-  Query,
+  QueryExpression,
   Select,
   SelectExpression,
   SelectItem,
@@ -165,7 +165,7 @@ function withoutWindow(item: Expression, { name }: ColumnReference): Expression 
  * Resolves the ORDER BY keys. A bare name prefers an alias to a column; inside an expression a
  * column is preferred.
  */
-export function orderKeys({ orderBy }: Query, items: Items, scope: Scope): OrderItem[] {
+export function orderKeys({ orderBy }: QueryExpression, items: Items, scope: Scope): OrderItem[] {
   return orderBy.map((key) => ({ ...key, expression: orderKey(key.expression, items, scope) }));
 }
 

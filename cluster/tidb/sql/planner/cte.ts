@@ -8,7 +8,7 @@ import type { SqlType } from '../../schema/catalog-type.ts';
 import type {
   CommonTableExpression,
   Delete,
-  Query,
+  QueryExpression,
   SetOperation,
   Statement,
   TableReference,
@@ -103,7 +103,7 @@ function countReferences(tree: Statement, name: string): number {
 }
 
 /** Whether the WITH of a query defines a table of this name. */
-function defines(query: Pick<Query, 'with'>, name: string): boolean {
+function defines(query: Pick<QueryExpression, 'with'>, name: string): boolean {
   return (query.with?.tables ?? []).some((each) => each.name.toLowerCase() === name.toLowerCase());
 }
 
@@ -153,7 +153,7 @@ function chainOf(query: SetOperation): SetOperation[] {
 }
 
 /** Throws 1235, 3575, 3576 or 3577 for clauses not allowed in a recursive part. */
-function checkRecursive(part: Query, name: string): void {
+function checkRecursive(part: QueryExpression, name: string): void {
   const references = countReferences(part, name);
   if (part.kind !== 'select' || part.from === undefined) {
     throw singleReference(name);
@@ -211,7 +211,7 @@ function singleReference(name: string): SqlError {
  * sees itself. An invalid recursive CTE throws only when it is referenced.
  */
 export function withCtes(
-  statement: Query | Update | Delete,
+  statement: QueryExpression | Update | Delete,
   env: PlanEnvironment,
 ): PlanEnvironment {
   const { with: clause } = statement;

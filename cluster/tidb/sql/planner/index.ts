@@ -31,7 +31,7 @@
 
 import type { Plan } from '../../executor/plan.ts';
 import type { Change } from '../../executor/write/change.ts';
-import type { Delete, Insert, Query, Update } from '../ast/ast.ts';
+import type { Delete, Insert, QueryExpression, Update } from '../ast/ast.ts';
 import { withCtes } from './cte.ts';
 import { planDelete, planInsert, planUpdate } from './dml.ts';
 import { Hints } from './hints.ts';
@@ -48,7 +48,7 @@ import { planSetOperation } from './set-operation.ts';
 import { isQuery } from './walk.ts';
 
 /** A statement the planner can plan. */
-export type Plannable = Query | Insert | Update | Delete;
+export type Plannable = QueryExpression | Insert | Update | Delete;
 
 export interface Planned
   extends Pick<PlanState, 'subqueries' | 'settings' | 'volatile' | 'filledTs' | 'statementHints'>,
@@ -79,7 +79,8 @@ export function planStatement(statement: Plannable, request: PlannerRequest): Pl
   };
   const body = planBody(statement, env);
   assignPlanIds(state, body);
-  const all = body.kind === 'change' || locksRows(withImpliedLock(statement as Query, env), env);
+  const all =
+    body.kind === 'change' || locksRows(withImpliedLock(statement as QueryExpression, env), env);
   const reads = all ? 'newest' : state.readsNewest ? 'both' : 'snapshot';
   const { subqueries, settings, volatile, filledTs, statementHints, warnings } = state;
   const listsRows = statement.kind === 'insert' && statement.source.kind === 'values';
@@ -96,7 +97,11 @@ function planBody(statement: Plannable, outer: PlanEnvironment): Planned['body']
   return { kind: 'change', change: planDelete(statement, env) };
 }
 
-function planQuery(written: Query, outer: PlanEnvironment, wanted?: WantedColumns): PlannedQuery {
+function planQuery(
+  written: QueryExpression,
+  outer: PlanEnvironment,
+  wanted?: WantedColumns,
+): PlannedQuery {
   const query = withImpliedLock(written, outer);
   const env = locksRows(query, outer) ? { ...outer, readsNewest: true } : outer;
   env.state.readsNewest ||= env.readsNewest;

@@ -5,19 +5,22 @@ import type { Plan } from '../../executor/plan.ts';
 import { PointGet } from '../../executor/read/point-get.ts';
 import { type LockedTable, type RowLocking, SelectLock } from '../../executor/write/select-lock.ts';
 import { SkipLocked } from '../../executor/write/skip-locked.ts';
-import type { Query, Select } from '../ast/ast.ts';
+import type { QueryExpression, Select } from '../ast/ast.ts';
 import { sortAndLimit, windowFor } from './order-by.ts';
 import { type PlanEnvironment, warnOfNoop } from './scope.ts';
 import type { PlanResolver, Source } from './source.ts';
 
 /** Whether a query has a locking clause of its own that locks. TiDB ignores SKIP LOCKED. */
-export function locksRows(query: Query, { profile }: PlanEnvironment): boolean {
+export function locksRows(query: QueryExpression, { profile }: PlanEnvironment): boolean {
   if (query.kind !== 'select' || query.lock === undefined) return false;
   return query.lock.wait !== 'skip-locked' || profile.database === 'mysql';
 }
 
 /** Under MySQL's SERIALIZABLE, a plain SELECT in a transaction is a SELECT … FOR SHARE. */
-export function withImpliedLock(query: Query, { session }: PlanEnvironment): Query {
+export function withImpliedLock(
+  query: QueryExpression,
+  { session }: PlanEnvironment,
+): QueryExpression {
   if (session.locksReads !== true || query.kind !== 'select') return query;
   return { ...query, lock: query.lock ?? { strength: 'share', wait: 'block', tables: [] } };
 }

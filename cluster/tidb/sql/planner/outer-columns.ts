@@ -1,13 +1,13 @@
 import type { Compiled } from '../../executor/context.ts';
 import { constant } from '../../executor/expression/expression-constant.ts';
 import { NULL_TYPE } from '../../schema/catalog-type.ts';
-import type { ColumnReference, Query, SelectExpression } from '../ast/ast.ts';
+import type { ColumnReference, QueryExpression, SelectExpression } from '../ast/ast.ts';
 import { itemNamed } from './clause-names.ts';
 import { OuterQuery, PlanState, ScopeResolver } from './scope.ts';
 
 /** The outer columns that a subquery references, found by planning it. */
 export function outerColumnsOf(
-  query: Query,
+  query: QueryExpression,
   items: readonly SelectExpression[],
   { env, scope }: ScopeResolver,
 ): readonly ColumnReference[] {

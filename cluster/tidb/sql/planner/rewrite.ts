@@ -1,6 +1,6 @@
 import { SqlError } from '../../../shared/errors.ts';
 import type { SqlType } from '../../schema/catalog-type.ts';
-import type { DerivedTable, Expression, JoinClause, Query, Select } from '../ast/ast.ts';
+import type { DerivedTable, Expression, JoinClause, QueryExpression, Select } from '../ast/ast.ts';
 import {
   allOf,
   binaryNode,
@@ -57,14 +57,14 @@ function withJoinedSubqueries(select: Select, env: PlanEnvironment): Select {
 }
 
 /** Only integers are safe: with other types, two distinct values may equal the same one. */
-function returnsIntegers(query: Query, env: PlanEnvironment): boolean {
+function returnsIntegers(query: QueryExpression, env: PlanEnvironment): boolean {
   const [type, ...more] = uncorrelatedTypes(query, env) ?? [];
   return more.length === 0 && type?.kind === 'int';
 }
 
 /** The column types of a subquery; undefined if it is correlated. */
 export function uncorrelatedTypes(
-  query: Query,
+  query: QueryExpression,
   env: PlanEnvironment,
 ): readonly SqlType[] | undefined {
   const { types: known } = env.state.memo;
@@ -72,7 +72,7 @@ export function uncorrelatedTypes(
   return known.get(query);
 }
 
-function learnTypes(query: Query, env: PlanEnvironment): readonly SqlType[] | undefined {
+function learnTypes(query: QueryExpression, env: PlanEnvironment): readonly SqlType[] | undefined {
   const state = new PlanState(env.state.memo);
   try {
     const alone = { ...env, outer: undefined, texts: undefined, state };
@@ -84,14 +84,14 @@ function learnTypes(query: Query, env: PlanEnvironment): readonly SqlType[] | un
   }
 }
 
-function distinctRows(query: Query): Query {
+function distinctRows(query: QueryExpression): QueryExpression {
   if (query.kind === 'select' && isPlain(query)) return { ...query, distinct: true };
   const items = [itemNode(columnNode(HIDDEN, HIDDEN))];
   return selectNode({ distinct: true, items, from: hiddenTable(query) });
 }
 
 /** Wraps a one-column query as a derived table. */
-function hiddenTable(query: Query, alias = HIDDEN): DerivedTable {
+function hiddenTable(query: QueryExpression, alias = HIDDEN): DerivedTable {
   return { kind: 'derived', query, alias, columns: [HIDDEN] };
 }
 

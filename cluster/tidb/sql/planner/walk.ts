@@ -3,7 +3,7 @@ import type {
   AggregateCall,
   ColumnReference,
   Expression,
-  Query,
+  QueryExpression,
   SelectItem,
   Statement,
   TableReference,
@@ -80,7 +80,7 @@ export function aboveGroups(tree: unknown, enters: Test = () => true): Node[] {
   );
 }
 
-export function isQuery(node: Node): node is Query {
+export function isQuery(node: Node): node is QueryExpression {
   return node.kind === 'select' || node.kind === 'set-operation';
 }
 

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import {
+  ChunkSourcePlan,
   chunkOf,
   columnAt,
   runOperator,
-  Source,
 } from '../../../../../testing/sql/operator-world.ts';
 import { NumberColumn } from '../../../../shared/columns/column.ts';
 import type { Chunk } from '../../../chunk.ts';
@@ -29,7 +29,7 @@ function* counting(rows: number, chunkRows = 1024): Iterable<Chunk> {
 }
 
 /** A source whose long chunks are either passed on whole or split at the usual size. */
-class WholeSource extends Source {
+class WholeSource extends ChunkSourcePlan {
   private readonly whole: boolean;
 
   constructor(whole: boolean, chunks: () => Iterable<Chunk>) {
@@ -44,7 +44,7 @@ class WholeSource extends Source {
 
 test('each group gets its maximum, for any number of workers', () => {
   const rows = Array.from({ length: 5000 }, (_, i) => [`k${i % 7}`, (i * 37) % 1000] as const);
-  const source = new Source([TEXT, BIGINT], 5000, () => [chunkOf([TEXT, BIGINT], rows)]);
+  const source = new ChunkSourcePlan([TEXT, BIGINT], 5000, () => [chunkOf([TEXT, BIGINT], rows)]);
   const results = [1, 2, 5].map((concurrency) => {
     const agg = new HashAgg(source, [columnAt(0, TEXT)], [max(1), COUNT], '');
     const run = runOperator(agg, { concurrency });
@@ -59,7 +59,7 @@ test('each group gets its maximum, for any number of workers', () => {
 });
 
 test('in spill mode unknown groups go to disk and are aggregated in the next round', () => {
-  const source = new Source([BIGINT], 50_000, () => counting(50_000));
+  const source = new ChunkSourcePlan([BIGINT], 50_000, () => counting(50_000));
   const agg = new HashAgg(source, [columnAt(0, BIGINT)], [COUNT], '', { kept: [false] });
   const run = runOperator(agg, { concurrency: 1, quota: 1_400_000 });
   expect(run.error).toBeUndefined();
@@ -70,7 +70,7 @@ test('in spill mode unknown groups go to disk and are aggregated in the next rou
 });
 
 test('from v8.0 parallel workers spill together, and partitions are merged one by one', () => {
-  const source = new Source([BIGINT], 90_000, () => counting(90_000));
+  const source = new ChunkSourcePlan([BIGINT], 90_000, () => counting(90_000));
   const agg = new HashAgg(source, [columnAt(0, BIGINT)], [COUNT, max(0)], '');
   const free = runOperator(agg, { profile: 'v8.5.0' });
   const run = runOperator(agg, { profile: 'v8.5.0', quota: 14_500_000 });
@@ -96,7 +96,7 @@ test('region-sized chunks exceed the quota before a spill can start', () => {
 
 test('a group costs an entry in every worker that sees it', () => {
   const held = (chunks: number): number => {
-    const source = new Source([BIGINT], 1024, function* () {
+    const source = new ChunkSourcePlan([BIGINT], 1024, function* () {
       for (let at = 0; at < chunks; at++) yield* counting(1024);
     });
     const agg = new HashAgg(source, [columnAt(0, BIGINT)], [COUNT], '');
@@ -110,7 +110,7 @@ test('SUM over integers uses as much memory as on real servers, which cast to DE
   const args = [columnAt(0, BIGINT)];
   const type = aggregateType('SUM', args);
   const agg = new HashAgg(
-    new Source([BIGINT], 100_000, () => counting(100_000)),
+    new ChunkSourcePlan([BIGINT], 100_000, () => counting(100_000)),
     [],
     [{ name: 'SUM', distinct: false, args, separator: ',', type }],
     '',
@@ -139,7 +139,7 @@ function* crossProduct(): Iterable<Chunk> {
 
 test('the example in TiDB’s manual, at 1/64 scale: 1.13 GB in memory, 600.0 MB on disk', () => {
   const types = [BIGINT, BIGINT, BIGINT];
-  const source = new Source(types, 2 ** 18, crossProduct);
+  const source = new ChunkSourcePlan(types, 2 ** 18, crossProduct);
   const keys = types.map((type, at) => columnAt(at, type));
   const agg = new HashAgg(source, keys, [COUNT], '', { kept: [false, false, false] });
   let rows = 0;

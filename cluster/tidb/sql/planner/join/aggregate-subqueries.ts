@@ -1,4 +1,10 @@
-import type { AggregateCall, AggregateName, Expression, Query, Select } from '../../ast/ast.ts';
+import type {
+  AggregateCall,
+  AggregateName,
+  Expression,
+  QueryExpression,
+  Select,
+} from '../../ast/ast.ts';
 import { binaryNode } from '../../ast/nodes.ts';
 import { nameOf } from '../clause-names.ts';
 import { isPlain } from '../rewrite.ts';
@@ -54,7 +60,7 @@ export class AggregateSubqueries {
   }
 
   /** Joins the subquery's groups, and returns its value; undefined if it cannot be joined. */
-  private valueOf(query: Query): Expression | undefined {
+  private valueOf(query: QueryExpression): Expression | undefined {
     const value = query.kind === 'select' ? aggregateValue(query) : undefined;
     if (query.kind !== 'select' || value === undefined) return undefined;
     const { env, source: left } = this;

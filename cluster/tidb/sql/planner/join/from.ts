@@ -15,7 +15,7 @@ import type {
   DerivedTable,
   Expression,
   JoinClause,
-  Query,
+  QueryExpression,
   Select,
   TableReference,
   TableSource,
@@ -319,7 +319,7 @@ function pushConditionsInto(
   derived: Omit<DerivedTable, 'kind'>,
   pool: Pool,
   { alone }: Usage,
-): Query {
+): QueryExpression {
   const { query, alias, columns } = derived;
   if (query.kind !== 'select' || query.from === undefined || !isPlain(query)) return query;
   // A variable assignment may count rows, so it must see all of them.

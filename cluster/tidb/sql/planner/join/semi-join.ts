@@ -1,6 +1,6 @@
 import { HashJoin } from '../../../executor/join/hash-join.ts';
 import { SEMI_JOIN_SELECTIVITY, SemiJoin } from '../../../executor/join/semi-join.ts';
-import type { Expression, Query } from '../../ast/ast.ts';
+import type { Expression, QueryExpression } from '../../ast/ast.ts';
 import { isPlain, uncorrelatedTypes } from '../rewrite.ts';
 import { ScopeResolver } from '../scope.ts';
 import type { PlanResolver, Pool } from '../source.ts';
@@ -81,7 +81,11 @@ function membershipOf(condition: Expression, where: PlanResolver): Membership | 
 }
 
 /** Decorrelates EXISTS: the subquery returns the columns that its correlated conditions read. */
-function existence(query: Query, anti: boolean, where: PlanResolver): Membership | undefined {
+function existence(
+  query: QueryExpression,
+  anti: boolean,
+  where: PlanResolver,
+): Membership | undefined {
   if (query.kind !== 'select' || !isPlain(query)) return undefined;
   const correlation = correlationOf(query, where);
   if (correlation === undefined) return undefined;
