@@ -27,3 +27,28 @@ test.each([
 ])('a valid result states its evidence: %#', (coverage, sentence) => {
   expect(describeCoverage(coverage)).toBe(sentence);
 });
+
+const MIXED = { ...NO_BREACH, total: 50, spilled: 20, cancelled: 21, interrupted: 6 };
+
+test.each([
+  [{ total: 0 }, 'all provoked, none from the verification'],
+  [
+    { total: 9, spilled: 5, cancelled: 4 },
+    '9 from the verification (5 spilled, 4 cancelled), 41 provoked',
+  ],
+  [MIXED, 'all from the verification'],
+])("the verification's own breaches are told from provoked ones: %#", (own, causes) => {
+  const verificationBreaches = { ...NO_BREACH, ...own };
+  expect(
+    describeCoverage({ ...LEDGER, unknownCommits: 3, breaches: MIXED, verificationBreaches }),
+  ).toBe(
+    '12,832 transfers under 31 faults; 3 commits with an unknown outcome; ' +
+      'money conserved in 203 verifications; 50 quota breaches: 20 spilled, 21 cancelled, ' +
+      `3 completed in memory, 6 ended by a fault or KILL, no panic; ${causes}`,
+  );
+});
+
+test('a result says so if its faults left no commit with an unknown outcome', () => {
+  const text = describeCoverage({ ...LEDGER, unknownCommits: 0, breaches: NO_BREACH });
+  expect(text).toContain('no commit with an unknown outcome');
+});

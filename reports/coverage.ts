@@ -7,7 +7,7 @@ import type { BreachCounts, Coverage } from './model/coverage.ts';
  * sum of them, because it claims that the verifications found the right total.
  */
 export function describeCoverage(coverage: Coverage): string {
-  const { transfers, operations, faults, verifications, breaches } = coverage;
+  const { transfers, operations, faults, verifications, breaches, unknownCommits } = coverage;
   const work = [];
   if (transfers > 0) work.push(counted(transfers, 'transfer'));
   if (operations > 0 || transfers === 0) {
@@ -15,23 +15,52 @@ export function describeCoverage(coverage: Coverage): string {
   }
   const conditions = faults === 0 ? 'without faults' : `under ${counted(faults, 'fault')}`;
   const parts = [`${work.join(' and ')} ${conditions}`];
+  if (unknownCommits !== undefined && (faults > 0 || unknownCommits > 0)) {
+    const commits = unknownCommits === 0 ? 'no commit' : counted(unknownCommits, 'commit');
+    parts.push(`${commits} with an unknown outcome`);
+  }
   if (verifications > 0) parts.push(`money conserved in ${counted(verifications, 'verification')}`);
   if (verifications > 0 || breaches.total > 0) {
     // In a valid run, every panic is one that `--known-panic=expect` accepts.
-    parts.push(describeBreaches(breaches, 'expected panic'));
+    parts.push(describeBreaches(coverage, 'expected panic'));
   }
   return parts.join('; ');
 }
 
-/** `41 quota breaches: 28 spilled, 13 cancelled, no panic`. */
-export function describeBreaches(breaches: BreachCounts, panic = 'panic'): string {
-  const { total, spilled, cancelled, panicked } = breaches;
+/** `41 quota breaches: 28 spilled, 13 cancelled, no panic`, and for the ledger what caused them. */
+export function describeBreaches(
+  { breaches, verificationBreaches }: Pick<Coverage, 'breaches' | 'verificationBreaches'>,
+  panic = 'panic',
+): string {
+  const { total, panicked } = breaches;
   if (total === 0) return 'no quota breach';
-  const other = total - spilled - cancelled - panicked;
-  const outcomes = degradations(breaches);
-  if (other > 0) outcomes.push(`${count(other)} other`);
+  const outcomes = [...degradations(breaches), ...otherOutcomes(breaches)];
   outcomes.push(panicked === 0 ? 'no panic' : counted(panicked, panic));
-  return `${counted(total, 'quota breach')}: ${outcomes.join(', ')}`;
+  const causes = verificationBreaches ? `; ${describeCauses(total, verificationBreaches)}` : '';
+  return `${counted(total, 'quota breach')}: ${outcomes.join(', ')}${causes}`;
+}
+
+function describeCauses(total: number, own: BreachCounts): string {
+  if (own.total === 0) return 'all provoked, none from the verification';
+  if (own.total === total) return 'all from the verification';
+  const outcomes = degradations(own).join(', ');
+  return `${count(own.total)} from the verification (${outcomes}), ${count(total - own.total)} provoked`;
+}
+
+function otherOutcomes({
+  total,
+  spilled,
+  cancelled,
+  panicked,
+  interrupted,
+}: BreachCounts): string[] {
+  const rest = total - spilled - cancelled - panicked;
+  const some = (n: number, outcome: string): string[] => (n > 0 ? [`${count(n)} ${outcome}`] : []);
+  if (interrupted === undefined) return some(rest, 'throttled, logged or ended by a fault');
+  return [
+    ...some(rest - interrupted, 'completed in memory'),
+    ...some(interrupted, 'ended by a fault or KILL'),
+  ];
 }
 
 /** Beside statements that spilled before their cancellation, "0 spilled" would be misleading. */

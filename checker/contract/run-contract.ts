@@ -1,3 +1,4 @@
+import { isVerification } from '../ledger/ledger-ops.ts';
 import type { QuotaBreach } from '../quota/breaches.ts';
 import { ContractChecker, notExamined, type Sources } from './contract-checker.ts';
 import { CoverageMatrix, type MatrixCell } from './coverage-matrix.ts';
@@ -22,14 +23,15 @@ export class RunContract extends ContractChecker {
     const problems = this.add(record, untilUs);
     this.matrix.add(record, problems);
     if (!isBreaching(record)) return;
-    const { ending } = record;
+
     const hasPanicked = problems.some(({ kind }) => kind === 'session panic');
-    const outcome = hasPanicked
-      ? 'panicked'
-      : ending === 'spilled' || ending === 'cancelled'
-        ? ending
-        : 'other';
-    this.breaches.push({ fromUs, untilUs, outcome, hasSpilled: wroteToDisk(record) });
+    this.breaches.push({
+      fromUs,
+      untilUs,
+      outcome: hasPanicked ? 'panicked' : outcomeOf(record),
+      hasSpilled: wroteToDisk(record),
+      isOfVerification: isVerification(record.sql),
+    });
   }
 
   summary(sources: Sources | undefined): ContractSummary {
@@ -42,4 +44,10 @@ export class RunContract extends ContractChecker {
       notExamined: sources === undefined ? [] : notExamined(sources),
     };
   }
+}
+
+function outcomeOf({ ending }: ExecutionRecord): QuotaBreach['outcome'] {
+  return ending === 'spilled' || ending === 'cancelled' || ending === 'completed'
+    ? ending
+    : 'interrupted';
 }

@@ -98,6 +98,11 @@ export interface ProbeValue extends ReaderQueryValue {
   readonly transaction?: 'open' | 'ended';
 }
 
+/** Whether a statement is the query of a verification, or of a part of one. */
+export function isVerification(sql: string): boolean {
+  return sql.includes('max(causality_id) max_causality_id');
+}
+
 /** Client name of the verifier in {@link ProgressValue}. */
 export const VERIFIER = 'verifier';
 

@@ -1,4 +1,5 @@
 import { NO_SPACE } from '../contract/errors.ts';
+import { isVerification } from '../ledger/ledger-ops.ts';
 import { isSessionPanic } from './quota.ts';
 import {
   type Episode,
@@ -12,8 +13,13 @@ import {
 export interface QuotaBreach {
   readonly fromUs: number;
   readonly untilUs: number;
-  /** `other`: it was only throttled or logged, a fault ended it, or its spill was not visible. */
-  readonly outcome: 'spilled' | 'cancelled' | 'panicked' | 'other';
+  /**
+   * `interrupted`: a fault, a KILL or another error ended it. `completed`: it succeeded without a
+   * visible spill, as when it was only throttled or logged.
+   */
+  readonly outcome: 'spilled' | 'cancelled' | 'panicked' | 'interrupted' | 'completed';
+  /** The ledger's verification has grown into its own quota; any other breach was provoked. */
+  readonly isOfVerification: boolean;
   /** Whether it wrote to disk, whatever its outcome; absent if that was not visible. */
   readonly hasSpilled?: boolean;
 }
@@ -29,20 +35,32 @@ export function breachesIn(evidence: QuotaEvidence): QuotaBreach[] {
     untilUs: statement.endedUs,
     outcome: panicked.has(nameOf(statement)) ? 'panicked' : outcomeOf(statement),
     hasSpilled: statement.maxDisk > 0,
+    isOfVerification: isVerification(statement.sql) && reachedOwnQuota(statement),
   }));
 }
 
 /** The number of breaches with each outcome, added to earlier counts. */
 export function countByOutcome(
   breaches: readonly QuotaBreach[],
-  earlier: BreachesByOutcome = { spilled: 0, cancelled: 0, panicked: 0, other: 0 },
+  earlier: BreachesByOutcome = {
+    spilled: 0,
+    cancelled: 0,
+    panicked: 0,
+    interrupted: 0,
+    completed: 0,
+  },
 ): BreachesByOutcome {
   const counts = { ...earlier };
   for (const { outcome } of breaches) counts[outcome]++;
   return counts;
 }
 
+/** The server memory limit may also act on a statement that is far below its quota. */
+function reachedOwnQuota({ steps, quota, maxConsumed }: Episode): boolean {
+  return steps.some(({ forServer }) => !forServer) || (quota > 0 && maxConsumed >= quota);
+}
+
 function outcomeOf({ cancel, picked, errorText, maxDisk }: Episode): QuotaBreach['outcome'] {
-  if (errorText === undefined) return maxDisk > 0 ? 'spilled' : 'other';
-  return cancel !== undefined || picked || NO_SPACE.has(errorText) ? 'cancelled' : 'other';
+  if (errorText === undefined) return maxDisk > 0 ? 'spilled' : 'completed';
+  return cancel !== undefined || picked || NO_SPACE.has(errorText) ? 'cancelled' : 'interrupted';
 }

@@ -2,6 +2,8 @@
 export interface Coverage {
   /** Committed transfers of the ledger. */
   readonly transfers: number;
+  /** Transfers whose COMMIT had an unknown outcome; only of the ledger. */
+  readonly unknownCommits?: number;
   /** Other successful operations: those of the other cases, and queries of the ledger's readers. */
   readonly operations: number;
   /** Faults that took effect. */
@@ -10,6 +12,8 @@ export interface Coverage {
   readonly verifications: number;
   /** Statements that exceeded a memory limit, by outcome. */
   readonly breaches: BreachCounts;
+  /** Of those, the ledger's verifications that grew into their quota. The rest were provoked. */
+  readonly verificationBreaches?: BreachCounts;
 }
 
 /** Statements that exceeded a memory limit. On real servers: those that a client could observe. */
@@ -22,6 +26,8 @@ export interface BreachCounts {
   readonly cancelled: number;
   /** Of the cancelled, those that had spilled before; absent if there were none. */
   readonly cancelledAfterSpill?: number;
+  /** Ended by a fault, a KILL or another error; absent before 0.4.0. */
+  readonly interrupted?: number;
   /** Ended in a session panic. */
   readonly panicked: number;
   /** Of the total, those that overlapped a fault. */

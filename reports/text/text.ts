@@ -70,7 +70,7 @@ function breachRows({ coverage }: RunSummary): [string, string][] {
   if (coverage === undefined || coverage.breaches.total === 0) return [];
   const { breaches } = coverage;
   return [
-    ['quota', `${describeBreaches(breaches)}; ${count(breaches.duringFaults)} during faults`],
+    ['quota', `${describeBreaches(coverage)}; ${count(breaches.duringFaults)} during faults`],
   ];
 }
 

@@ -1,5 +1,5 @@
 import { capabilitiesOf } from '../../cases/index.ts';
-import type { QuotaBreach } from '../../checker/quota/breaches.ts';
+import { countByOutcome, type QuotaBreach } from '../../checker/quota/breaches.ts';
 import type { FaultRecord } from '../../nemesis/fault.ts';
 import type { Coverage } from '../../reports/model/coverage.ts';
 import type { SimulationResult } from '../simulation/simulation.ts';
@@ -11,22 +11,35 @@ export function composeCoverage(
 ): Coverage {
   // A fault point that was on may never have fired; they are counted separately.
   const effective = faults.filter(({ tookEffect, fault }) => tookEffect && fault !== 'point');
-  const ended = (outcome: QuotaBreach['outcome']): number =>
-    breaches.filter((breach) => breach.outcome === outcome).length;
-  const late = breaches.filter(({ outcome, hasSpilled }) => outcome === 'cancelled' && hasSpilled);
+  const { verifiesTransfers } = capabilitiesOf(caseName);
+  const ofVerification = breaches.filter(({ isOfVerification }) => isOfVerification);
   return {
     transfers: tally.transfers,
     operations: tally.operations.ok - tally.transfers,
     faults: effective.length,
-    verifications: capabilitiesOf(caseName).verifiesTransfers ? tally.verifications.ok : 0,
-    breaches: {
-      total: breaches.length,
-      spilled: ended('spilled'),
-      cancelled: ended('cancelled'),
-      ...(late.length > 0 && { cancelledAfterSpill: late.length }),
-      panicked: ended('panicked'),
-      duringFaults: countOverlapping(breaches, effective),
-    },
+    verifications: verifiesTransfers ? tally.verifications.ok : 0,
+    breaches: countBreaches(breaches, effective),
+    ...(verifiesTransfers && {
+      unknownCommits: tally.operations.info,
+      verificationBreaches: countBreaches(ofVerification, effective),
+    }),
+  };
+}
+
+function countBreaches(
+  breaches: readonly QuotaBreach[],
+  faults: readonly FaultRecord[],
+): Coverage['breaches'] {
+  const { spilled, cancelled, interrupted, panicked } = countByOutcome(breaches);
+  const late = breaches.filter(({ outcome, hasSpilled }) => outcome === 'cancelled' && hasSpilled);
+  return {
+    total: breaches.length,
+    spilled,
+    cancelled,
+    ...(late.length > 0 && { cancelledAfterSpill: late.length }),
+    interrupted,
+    panicked,
+    duringFaults: countOverlapping(breaches, faults),
   };
 }
 

@@ -15,7 +15,7 @@ function state(seconds: number): RunState {
     tally,
     faults: { begun: 3, running: 1, planned: 34 },
     events: seconds * 1000,
-    breaches: { spilled: 0, cancelled: 0, panicked: 0, other: 0 },
+    breaches: { spilled: 0, cancelled: 0, panicked: 0, interrupted: 0, completed: 0 },
     violations: [],
     resultSoFar: () => expect.unreachable(),
   };
@@ -42,7 +42,7 @@ describe('progress', () => {
     let ms = 0;
     const progress = progressOn({ write: (text: string) => lines.push(text) }, () => ms);
     const violations = [{ check: 'quota.no-panic', cause: 'it panicked', atUs: 61 * SECOND_US }];
-    const breaches = { spilled: 3, cancelled: 0, panicked: 120, other: 0 };
+    const breaches = { spilled: 3, cancelled: 0, panicked: 120, interrupted: 0, completed: 0 };
     for (ms of [1, 2, 5000]) progress.update({ ...state(62), violations, breaches });
     expect(lines).toEqual([
       '✗ quota.no-panic violated at 0:01:01.000: it panicked\n',
@@ -55,7 +55,7 @@ describe('progress', () => {
     let ms = 0;
     const stream = { isTTY: true, columns: 80, write: (text: string) => lines.push(text) };
     const progress = progressOn(stream, () => ms);
-    const breaches = { spilled: 300, cancelled: 120, panicked: 0, other: 0 };
+    const breaches = { spilled: 300, cancelled: 120, panicked: 0, interrupted: 0, completed: 0 };
     for (ms of [0, 1000]) progress.update({ ...state(ms / 100), breaches });
     expect(lines[0]).toContain('left · 1,234 ops · 3 faults · 300 spilled, 120 cancelled');
   });

@@ -62,12 +62,23 @@ function add(a: Coverage, b: Coverage): Coverage {
     operations: a.operations + b.operations,
     faults: a.faults + b.faults,
     verifications: a.verifications + b.verifications,
-    breaches: {
-      total: a.breaches.total + b.breaches.total,
-      spilled: a.breaches.spilled + b.breaches.spilled,
-      cancelled: a.breaches.cancelled + b.breaches.cancelled,
-      panicked: a.breaches.panicked + b.breaches.panicked,
-      duringFaults: a.breaches.duringFaults + b.breaches.duringFaults,
-    },
+    breaches: addBreaches(a.breaches, b.breaches),
+    ...((a.verificationBreaches ?? b.verificationBreaches) && {
+      unknownCommits: (a.unknownCommits ?? 0) + (b.unknownCommits ?? 0),
+      verificationBreaches: addBreaches(a.verificationBreaches, b.verificationBreaches),
+    }),
+  };
+}
+
+function addBreaches(a = NOTHING.breaches, b = NOTHING.breaches): Coverage['breaches'] {
+  return {
+    total: a.total + b.total,
+    spilled: a.spilled + b.spilled,
+    cancelled: a.cancelled + b.cancelled,
+    ...((a.interrupted ?? b.interrupted) !== undefined && {
+      interrupted: (a.interrupted ?? 0) + (b.interrupted ?? 0),
+    }),
+    panicked: a.panicked + b.panicked,
+    duringFaults: a.duringFaults + b.duringFaults,
   };
 }

@@ -37,7 +37,7 @@ function longSeed(progress: SoakProgress): void {
   const state = describeSeed('2', 0.5, {
     phase: 'safety',
     runTimeUs: 6 * hourUs,
-    breaches: { spilled: 7, cancelled: 2, panicked: 1, other: 0 },
+    breaches: { spilled: 7, cancelled: 2, panicked: 1, interrupted: 0, completed: 0 },
     violations: [{ check: 'quota.no-panic', cause: 'a session panicked', atUs: 3 * hourUs }],
   });
   progress.started('2');

@@ -61,7 +61,7 @@ function quotaResult({ coverage, memory }: RunSummary): [title: JSX.Element, tex
       ) : (
         <span class="unknown">Session panics were expected: --known-panic=expect</span>
       );
-    return [title, `${describeBreaches(breaches)}. ${during}.`];
+    return [title, `${describeBreaches({ ...coverage, breaches })}. ${during}.`];
   }
   // Release 0.2.0 and earlier counted the actions, but not the breaches.
   const actions = Object.values(memory?.actions ?? {}).reduce((sum, times) => sum + times, 0);
