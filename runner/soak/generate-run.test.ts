@@ -128,7 +128,7 @@ test('in most runs of one case faults start and end while clients are active', (
 
 test.each([
   [ALL_CASES, '5c0daf1c91f50c17'],
-  ['ledger', '06e87a1e7880825d'],
+  ['ledger', 'd53b55d13c7d6b44'],
   ['bank', '554c496ed7318c98'],
 ])(
   'the seeds of %s have the runs of this generator version, also in an older soak',

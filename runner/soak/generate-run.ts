@@ -11,14 +11,16 @@ import { collectsStaleReads, type RunOptions, resolveOptions } from '../settings
 import type { Settings } from '../settings/settings.ts';
 import { ALL_CASES } from './all-cases.ts';
 import { generateBackground } from './generate/background.ts';
-import { type Generated, streamsOf, withPins } from './generate/draws.ts';
+import { type Generated, type Streams, streamsOf, withPins } from './generate/draws.ts';
 import { generateFaults } from './generate/faults.ts';
 import { generateFeatures } from './generate/features.ts';
 import { generateLoad } from './generate/load.ts';
+import { generateLongLedger } from './generate/long-ledger.ts';
 import { knownTo, pinsBreaches } from './generate/memory.ts';
 import { onTarget } from './generate-on-target.ts';
+import { LONG_RUN_US } from './long-runs.ts';
 import type { SoakPlan } from './soak-folder.ts';
-import { generateSettings, type Swarm } from './swarm.ts';
+import { generateSettings, pick, type Swarm } from './swarm.ts';
 
 /** The cases whose soak has the seeds of a soak of all cases. */
 const WITH_GENERATED_LOAD: readonly CaseName[] = ['generated-sql', 'memory'];
@@ -74,11 +76,21 @@ function generateForCase(seed: string, swarm: Swarm, name: string): Settings {
   const mayBreach = cancelsWithoutPanic(profile) || (isBuiltIn && !pinsBreaches(pins));
   const base = { ...knownTo(profile, generateSettings(seed, swarm, mayBreach)), ...pins };
   const stream = streamsOf(seed);
-  const settings = { ...base, ...generateFaults(stream, base, swarm) };
+  const isLedger = kind?.capabilities?.verifiesTransfers === true && pins.target === undefined;
+  const settings = isLedger
+    ? withPins(generateLedger(stream, base, swarm), pins)
+    : { ...base, ...generateFaults(stream, base, swarm) };
   if (!isBuiltIn) return settings;
   const probes =
     mayBreach && (kind.capabilities?.probesQuota === true || stream('probe').chance(1, 2));
   return completed(seed, name, { ...(probes && { quotaProbe: 'on' }), ...settings }, swarm);
+}
+
+function generateLedger(stream: Streams, base: Settings, swarm: Swarm): Generated {
+  const isLong = swarm.pins.preset === 'oom' && (base.runTimeUs ?? 0) > LONG_RUN_US;
+  if (isLong) return generateLongLedger(stream, base, swarm);
+  const primaryKey = pick(stream('primary-key'), ['clustered', 'nonclustered']);
+  return { ...base, ...generateFaults(stream, base, swarm), primaryKey };
 }
 
 /** Adds the settings that are generated for every built-in case. */

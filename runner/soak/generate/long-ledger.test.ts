@@ -1,0 +1,77 @@
+import { describe, expect, test } from 'vitest';
+import { SECOND_US } from '../../../base/time-units.ts';
+import { NEMESES } from '../../../nemesis/index.ts';
+import { decidePlan } from '../../settings/decide-plan.ts';
+import { type RunOptions, resolveOptions } from '../../settings/options.ts';
+import { shownSettings } from '../../settings/replay-command.ts';
+import type { SettingName } from '../../settings/settings.ts';
+import { optionsOfSeed } from '../generate-run.ts';
+import { forLongRuns } from '../long-runs.ts';
+import type { Swarm } from '../swarm.ts';
+import { SHORT_RUNS } from '../swarm-run-time.ts';
+
+const HOUR_US = 3600 * SECOND_US;
+const NAMES = NEMESES.map(({ name }) => name);
+
+function runsOf(seeds: number, differs: Partial<Swarm> = {}): RunOptions[] {
+  const runTime = { fromUs: 6 * HOUR_US, toUs: 6 * HOUR_US };
+  const swarm = forLongRuns({ pins: {}, nemeses: NAMES, runTime, ...differs });
+  const plan = { case: 'ledger', swarm, checkDeterminism: false };
+  return Array.from({ length: seeds }, (_, i) => optionsOfSeed(String(1_000_000 + i), plan));
+}
+
+function valuesOf(runs: readonly RunOptions[], setting: SettingName): (string | undefined)[] {
+  const values = runs.map((run) => shownSettings(run).find(({ name }) => name === setting)?.value);
+  return [...new Set(values)].sort();
+}
+
+describe('1,000 six-hour ledger seeds', () => {
+  const runs = runsOf(1000);
+  const plain = resolveOptions('ledger', {}, () => '1');
+
+  // biome-ignore format: a word list is easier to scan in rows
+  test.each<SettingName>([
+    'preset', 'scaleDenominator', 'accounts', 'primaryKey', 'concurrency', 'transfersPerSecond',
+    'memoryMix', 'memQuotaBytes', 'oomAction', 'serverMemoryLimit', 'tmpStorageQuotaBytes',
+  ])('keep the %s of a plain run', (setting) => {
+    expect(valuesOf(runs, setting)).toEqual(valuesOf([plain], setting));
+  });
+
+  // biome-ignore format: a word list is easier to scan in rows
+  test.each<SettingName>([
+    'tikv', 'txnMode', 'asyncCommit', 'onePhaseCommit', 'verifyFrom', 'intervalUs',
+    'executorConcurrency', 'tmpStorage', 'gcLifeTimeUs', 'maxStoreDownTimeUs',
+  ])('vary %s', (setting) => {
+    expect(valuesOf(runs, setting).length).toBeGreaterThan(1);
+  });
+
+  test('have at least three nemeses each, and use all but those with long outages', () => {
+    expect(runs.filter(({ nemeses }) => nemeses.length < 3)).toEqual([]);
+    const used = new Set(runs.flatMap(({ nemeses }) => nemeses));
+    expect(NAMES.filter((name) => !used.has(name))).toEqual(['bridge', 'storm']);
+  });
+
+  test('never verify by a stale read, which cannot be split once it is cancelled', () => {
+    expect(valuesOf(runs, 'verifyFrom')).not.toContain('stale');
+  });
+});
+
+test('a long ledger seed has faults in each of its hours', () => {
+  for (const run of runsOf(10)) {
+    const hours = decidePlan(run).faults.map(({ atUs }) => Math.floor(atUs / HOUR_US));
+    expect(new Set(hours).size).toBe(6);
+  }
+});
+
+test('a long ledger seed respects pinned settings and excluded nemeses', () => {
+  const runs = runsOf(20, { pins: { accounts: 7, verifyFrom: 'stale' }, nemeses: ['loss'] });
+  expect(valuesOf(runs, 'accounts')).toEqual(['7']);
+  expect(valuesOf(runs, 'verifyFrom')).toEqual(['stale']);
+  expect(valuesOf(runs, 'nemeses')).toEqual(['loss']);
+  expect(valuesOf(runsOf(20, { pins: { nemeses: ['none'] } }), 'nemeses')).toEqual(['none']);
+});
+
+test.each(['oom', 'hot'] as const)('short ledger seeds of %s have both primary keys', (preset) => {
+  const runs = runsOf(20, { pins: { preset }, runTime: SHORT_RUNS });
+  expect(valuesOf(runs, 'primaryKey')).toEqual(['clustered', 'nonclustered']);
+});

@@ -1,0 +1,65 @@
+import { SECOND_US } from '../../../base/time-units.ts';
+import { LONG_RUN_US } from '../long-runs.ts';
+import { pick, type Swarm } from '../swarm.ts';
+import { generateBackground } from './background.ts';
+import type { Generated, Streams } from './draws.ts';
+import { FAULT_POINTS, SEQUENCES } from './faults.ts';
+
+/**
+ * Every seed gets one nemesis of each row: against a process, against the network, and one that
+ * leaves the cluster available, so that the table grows and is verified between the outages.
+ */
+// biome-ignore format: a word list is easier to scan in rows
+const NEMESIS_GROUPS: readonly (readonly string[])[] = [
+  ['random_kill', 'kill_tikv_1node_5min', 'short_kill_tikv_1node', 'lost_unsynced', 'pause'],
+  ['partition_one', 'partition_one_way', 'clog', 'swizzle', 'reset'],
+  ['shuffle-leader-scheduler', 'leader-shuffle', 'big_skews', 'huge_skews', 'strobe_skews'],
+];
+
+/** With more, outages in a row could add up to the verification bound. */
+const MAX_FURTHER_NEMESES = 2;
+
+/**
+ * A ledger run of hours, in which the verification grows into its quota. The table, the clients,
+ * their rate, the scale and the memory limits are left to the preset and the version.
+ *
+ * @param short the settings that the seed would have as a short run
+ */
+export function generateLongLedger(stream: Streams, short: Generated, swarm: Swarm): Generated {
+  const { seed, runTimeUs, tidb, tikv, pd, nemesisMode, txnMode, tmpStorage } = short;
+  return {
+    ...{ seed, runTimeUs, tidb, tikv, pd, nemesisMode, txnMode, tmpStorage },
+    // A fraction of the whole run would be longer than TiDB's own delays.
+    ...generateBackground(stream, { runTimeUs: LONG_RUN_US }),
+    nemeses: generateNemeses(stream, short.nemeses ?? [], swarm.nemeses),
+    intervalUs: pick(stream('interval'), [2, 2, 5, 10]) * SECOND_US,
+    // A stale read that is cancelled cannot be repeated in parts.
+    verifyFrom: pick(stream('verify-from'), [
+      'leader',
+      'leader',
+      'follower',
+      'leader-and-follower',
+    ]),
+    // Each worker has its own hash table: with fewer, hours are not enough for a cancellation.
+    executorConcurrency: pick(stream('executors'), [5, 5, 8, 16]),
+    asyncCommit: pick(stream('async-commit'), ['on', 'off']),
+    onePhaseCommit: pick(stream('one-phase-commit'), ['on', 'off']),
+  };
+}
+
+function generateNemeses(
+  stream: Streams,
+  further: readonly string[],
+  eligible: readonly string[],
+): string[] {
+  const groups = NEMESIS_GROUPS.map((group) => group.filter((name) => eligible.includes(name)));
+  // `--exclude-nemesis` may have emptied all groups.
+  const choices = groups.flat().length > 0 ? groups : [eligible];
+  const basic = choices.flatMap((names, i) =>
+    names.length === 0 ? [] : pick(stream(`nemesis-group/${i}`), names),
+  );
+  const background = [FAULT_POINTS, SEQUENCES].filter(
+    (name) => eligible.includes(name) && stream(name).chance(1, 2),
+  );
+  return [...new Set([...basic, ...further.slice(0, MAX_FURTHER_NEMESES), ...background])];
+}
