@@ -1,5 +1,7 @@
-# Soaks every night with new seeds: 1 h of short runs, then 3 h of six-hour ledger runs.
-# It uses about 4.5 runner-hours a night (135 a month), and at most 6.
+# Soaks every night with new seeds: 10 min of short runs, then 20 min of six-hour ledger runs.
+# It fits GitHub's free plan for private repositories, 2,000 minutes a month and 500 MB of
+# artifacts: it takes about 1,050 minutes, at most 1,922, and keeps 7 artifacts of up to 60 MB.
+# In a public repository, GitHub disables the schedule after 60 days without activity.
 # The settings in harness.config.yaml apply, except those that each seed generates.
 name: wavetank nightly
 
@@ -13,8 +15,8 @@ on:
       for:
         description: wall time of the long ledger runs
         type: choice
-        options: [10m, 1h, 3h]
-        default: 3h
+        options: [20m, 1h, 3h]
+        default: 20m
 
 permissions:
   contents: read
@@ -27,22 +29,26 @@ concurrency:
 jobs:
   soak:
     runs-on: ubuntu-latest
-    timeout-minutes: 350
+    # Each soak may shrink its failures for 10 more minutes. A manual run has the higher limits.
+    timeout-minutes: ${{ inputs.for && 220 || 60 }}
+    outputs:
+      overview: ${{ steps.summary.outputs.overview }}
     permissions:
       contents: read
       checks: write # to publish the JUnit results
     env:
       NIGHT: ${{ github.run_number }}
-      # Each night has its own million seeds, more than it can finish.
-      SEEDS: ${{ inputs.seeds || format('{0}000000..{0}999999', github.run_number) }}
-      SHORT_FOR: 1h
-      LEDGER_FOR: ${{ inputs.for || '3h' }}
-      # From these files a soak tells new failures from known ones.
+      # Each soak of each night has its own seeds, more than it can finish.
+      SEEDS: ${{ inputs.seeds || format('{0}000000..{0}899999', github.run_number) }}
+      LEDGER_SEEDS: ${{ inputs.seeds || format('{0}900000..{0}999999', github.run_number) }}
+      SHORT_FOR: 10m
+      LEDGER_FOR: ${{ inputs.for || '20m' }}
+      ARTIFACT_MB: 60
+      # From these files a soak tells new failures from known ones. A failed run is stored once, in
+      # the artifact of its night.
       HISTORY: |
         store/soak/*/soak.json
         store/soak/*/summary.*
-        store/soak/*/report.html
-        store/soak/*/runs
       HISTORY_KEY: wavetank-history-${{ github.run_id }}-${{ github.run_attempt }}
     steps:
       - uses: actions/checkout@v6
@@ -52,7 +58,7 @@ jobs:
           cache: npm
       # Wavetank is not on npm: package.json names its tarball or its Git repository.
       - run: npm ci
-      - uses: actions/cache/restore@v4
+      - uses: actions/cache/restore@v5
         with:
           path: ${{ env.HISTORY }}
           key: ${{ env.HISTORY_KEY }}
@@ -65,31 +71,57 @@ jobs:
           rm -rf "store/soak/short-$NIGHT" "store/soak/ledger-$NIGHT"
           find store/soak -mindepth 2 -maxdepth 2 -name soak.json -mtime +13 -printf '%h\0' |
             xargs -0 rm -rf
+      # The soaks' summaries are held back, so that the night's overview comes first.
       # With --no, npx never downloads a package of this name.
       - name: short runs
-        timeout-minutes: 90
+        timeout-minutes: 23
         run: >-
+          GITHUB_STEP_SUMMARY="$RUNNER_TEMP/soaks.md"
           npx --no -- wavetank soak --seeds "$SEEDS" --for "$SHORT_FOR" --max-unknown 0.1%
           --out store --folder "store/soak/short-$NIGHT"
       # A seed is unknown if outages leave 15 virtual minutes without a verification.
       - name: long ledger runs
         if: ${{ !cancelled() && steps.history.outcome == 'success' }}
-        timeout-minutes: 220
+        timeout-minutes: ${{ inputs.for && 193 || 33 }}
         run: >-
-          npx --no -- wavetank soak ledger --run-time 6h --seeds "$SEEDS" --for "$LEDGER_FOR"
+          GITHUB_STEP_SUMMARY="$RUNNER_TEMP/soaks.md"
+          npx --no -- wavetank soak ledger --run-time 6h --seeds "$LEDGER_SEEDS" --for "$LEDGER_FOR"
           --max-unknown 5% --out store --folder "store/soak/ledger-$NIGHT"
-      - uses: actions/cache/save@v4
+      - uses: actions/cache/save@v5
         if: ${{ !cancelled() }}
         with:
           path: ${{ env.HISTORY }}
           key: ${{ env.HISTORY_KEY }}
+      - name: summarise the night
+        id: summary
+        if: always()
+        run: |
+          overview="$RUNNER_TEMP/overview.txt"
+          touch "$overview" "$RUNNER_TEMP/soaks.md"
+          # Without a soak of its own, this night would report the one before.
+          if [ -d "store/soak/short-$NIGHT" ] || [ -d "store/soak/ledger-$NIGHT" ]; then
+            npx --no -- wavetank report --out store --no-open 2> "$overview" || true
+          fi
+          { sed 's/^/    /' "$overview"; echo; cat "$RUNNER_TEMP/soaks.md"; } >> "$GITHUB_STEP_SUMMARY"
+          { echo 'overview<<END'; cat "$overview"; echo END; } >> "$GITHUB_OUTPUT"
+      # The largest runs go first, and those that a summary links last. Their commands remain.
+      - name: limit the size of the artifact
+        if: always()
+        run: |
+          fits() { [ "$(du -sm store | cut -f1)" -le "$ARTIFACT_MB" ]; }
+          if [ ! -d store ] || fits; then exit 0; fi
+          runs=$(du -s store/soak/*/runs/* | sort -rn | cut -f2)
+          for run in $runs; do fits || grep -qF "$run/" store/soak/*/summary.txt || rm -r "$run"; done
+          for run in $runs; do fits || rm -rf "$run"; done
+          for page in store/soak/*-"$NIGHT" store; do npx --no -- wavetank report "$page" --no-open; done
+          echo "Runs beyond $ARTIFACT_MB MB were left out; \`replay <seed>\` prints their commands." >> "$GITHUB_STEP_SUMMARY"
       - uses: actions/upload-artifact@v7
         id: upload
         if: always()
         with:
           name: wavetank
           path: store
-          retention-days: 30
+          retention-days: 7
           overwrite: true
       - name: link the reports
         if: ${{ !cancelled() && steps.upload.outputs.artifact-url != '' }}
@@ -99,7 +131,7 @@ jobs:
           echo "The reports are in the artifact [wavetank]($URL); start with \`index.html\`.
           To use their commands, run \`gh run download $GITHUB_RUN_ID --name wavetank --dir store\`
           in a checkout of this commit." >> "$GITHUB_STEP_SUMMARY"
-      - uses: mikepenz/action-junit-report@v5
+      - uses: mikepenz/action-junit-report@v6
         if: ${{ !cancelled() }}
         with:
           check_name: wavetank seeds
@@ -111,7 +143,7 @@ jobs:
     needs: soak
     if: ${{ !cancelled() && needs.soak.result != 'success' }}
     runs-on: ubuntu-latest
-    timeout-minutes: 5
+    timeout-minutes: 2
     permissions:
       issues: write
     steps:
@@ -120,11 +152,16 @@ jobs:
           GH_TOKEN: ${{ github.token }}
           GH_REPO: ${{ github.repository }}
           TITLE: The nightly Wavetank soak failed
+          OVERVIEW: ${{ needs.soak.outputs.overview }}
         run: |
-          body="Failures and reports: $GITHUB_SERVER_URL/$GITHUB_REPOSITORY/actions/runs/$GITHUB_RUN_ID"
+          counts=$(sed -n '1s/.*\(: [0-9,]* new, [0-9,]* known\)$/\1/p' <<< "$OVERVIEW")
+          link="Reports: $GITHUB_SERVER_URL/$GITHUB_REPOSITORY/actions/runs/$GITHUB_RUN_ID"
+          # Indented, the overview is a code block, in which nothing is markup or a mention.
+          body=$(sed 's/^/    /' <<< "$OVERVIEW"; echo; echo "$link")
           issue=$(gh issue list --search "\"$TITLE\" in:title" --json number --jq '.[0].number // empty')
           if [ -n "$issue" ]; then
+            gh issue edit "$issue" --title "$TITLE$counts"
             gh issue comment "$issue" --body "$body"
           else
-            gh issue create --title "$TITLE" --body "$body"
+            gh issue create --title "$TITLE$counts" --body "$body"
           fi

@@ -185,12 +185,10 @@ jobs:
       contents: read
       checks: write # to publish the JUnit results
     env:
-      # What the index needs of earlier nights. Results logs and JUnit files are too large to keep.
+      # What the index needs of earlier nights. A failed run is only in the artifact of its night.
       HISTORY: |
         store/soak/*/soak.json
         store/soak/*/summary.*
-        store/soak/*/report.html
-        store/soak/*/runs
       HISTORY_KEY: soak-history-${{ github.run_id }}-${{ github.run_attempt }}
     steps:
       - uses: actions/checkout@v6
@@ -211,7 +209,7 @@ jobs:
           pattern: ledger-*
           path: store/ledger
           merge-multiple: true
-      - uses: actions/cache/restore@v4
+      - uses: actions/cache/restore@v5
         with:
           path: ${{ env.HISTORY }}
           key: ${{ env.HISTORY_KEY }}
@@ -227,7 +225,7 @@ jobs:
         run: >-
           npx wavetank soak merge shards/* --max-unknown "$MAX_UNKNOWN"
           --folder "store/soak/night-$NIGHT"
-      - uses: actions/cache/save@v4
+      - uses: actions/cache/save@v5
         if: ${{ !cancelled() }}
         with:
           path: ${{ env.HISTORY }}
@@ -248,7 +246,7 @@ jobs:
           echo "The reports are in the artifact [soak]($URL); start with \`index.html\`.
           To use their commands, run \`gh run download $GITHUB_RUN_ID --name soak --dir store\`
           in a checkout of this commit." >> "$GITHUB_STEP_SUMMARY"
-      - uses: mikepenz/action-junit-report@v5
+      - uses: mikepenz/action-junit-report@v6
         if: ${{ !cancelled() }}
         with:
           check_name: nightly seeds

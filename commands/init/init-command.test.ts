@@ -51,7 +51,7 @@ describe('wavetank init', () => {
     [undefined, /needs Wavetank in package\.json/],
     ['file:../wavetank/wavetank-0.2.0.tgz', /cannot install Wavetank from outside the project/],
     ['file:wavetank-0.2.0.tgz', /commit Wavetank's tarball/],
-    ['git+https://example.com/wavetank.git', /night\ntry it: /],
+    ['git+https://example.com/wavetank.git', /repositories\ntry it: /],
   ])('says what CI lacks if Wavetank comes from %s', async (wavetank, message) => {
     writeFileSync(at('package.json'), JSON.stringify({ devDependencies: { wavetank } }));
     writeFileSync(at('package-lock.json'), '{}');
@@ -61,13 +61,14 @@ describe('wavetank init', () => {
 });
 
 interface Job {
-  readonly 'timeout-minutes'?: number;
+  readonly 'timeout-minutes'?: number | string;
   readonly steps: readonly { readonly run?: string }[];
 }
 
 const VARIABLES: Readonly<Record<string, string>> = {
   NIGHT: '7',
   SEEDS: '7000000..7000009',
+  LEDGER_SEEDS: '7900000..7900009',
   SEED: '70001',
   SHARD: '2/4',
   NAME: 'shard-2',
@@ -81,6 +82,11 @@ function jobsOf(file: string): Job[] {
   return Object.values(parse(readFileSync(join(packageRoot(), file), 'utf8')).jobs);
 }
 
+/** The number that a value has in a scheduled run, which has no inputs. */
+function scheduled(value: number | string | undefined): number {
+  return Number(/(\d+)\D*$/.exec(String(value))?.[1]);
+}
+
 function scriptsOf(file: string): string[] {
   return jobsOf(file).flatMap(({ steps }) => steps.flatMap(({ run }) => run ?? []));
 }
@@ -89,7 +95,7 @@ function scriptsOf(file: string): string[] {
 function commandsOf(file: string): [string, never, never][] {
   const called: [string, never, never][] = [];
   for (const script of scriptsOf(file)) {
-    const line = /^npx (?:--no -- )?wavetank (.*)/.exec(script)?.[1];
+    const line = /^(?:\w+=\S+ )?npx (?:--no -- )?wavetank (.*)/.exec(script)?.[1];
     if (line === undefined) continue;
     const words = line
       .replace(/\$(\w+)/g, (_, name: string) => VARIABLES[name] ?? expect.unreachable(name))
@@ -106,7 +112,8 @@ describe('the nightly workflows', () => {
   const [OURS, USERS] = ['.github/workflows/nightly.yml', 'examples/nightly.yml'];
 
   test.each([OURS, USERS])('%s limits every job, and puts no expression in a script', (file) => {
-    for (const job of jobsOf(file)) expect(job['timeout-minutes']).toBeLessThanOrEqual(360);
+    for (const job of jobsOf(file))
+      expect(scheduled(job['timeout-minutes'])).toBeLessThanOrEqual(360);
     expect(scriptsOf(file).filter((script) => script.includes('${{'))).toEqual([]);
   });
 
@@ -119,6 +126,16 @@ describe('the nightly workflows', () => {
       case: 'ledger',
       swarm: { runTime: { fromUs: ISSUE_RUN.runTimeUs } },
     });
+  });
+
+  test("of a project stay within GitHub's free plan, even if every night fails", () => {
+    const minutes = jobsOf(USERS).reduce((sum, job) => sum + scheduled(job['timeout-minutes']), 0);
+    expect(31 * minutes).toBeLessThanOrEqual(2000);
+    const text = readFileSync(join(packageRoot(), USERS), 'utf8');
+    const number = (key: string): number => scheduled(new RegExp(`${key}: .*`).exec(text)?.[0]);
+    // One more: an artifact may expire just after the next is uploaded.
+    expect((number('retention-days') + 1) * number('ARTIFACT_MB')).toBeLessThanOrEqual(500);
+    expect(parse(text).jobs.soak.env.HISTORY).not.toContain('runs');
   });
 
   test('of Wavetank soak in shards, and run and reproduce TiDB issue 32624', async () => {

@@ -15,7 +15,8 @@ const FILES = [
   {
     path: '.github/workflows/wavetank-nightly.yml',
     template: 'examples/nightly.yml',
-    content: 'a nightly soak, about 4.5 runner-hours a night',
+    content:
+      'a nightly soak, about 1,050 of the 2,000 free minutes a month of private repositories',
   },
 ] as const;
 
