@@ -99,7 +99,7 @@ describe('bad input is refused with one clear line and exit code 2', () => {
     [
       'a run that is not there',
       'replay',
-      /no run "last": expected a run folder, its name, or last \(no runs in store\/\)/,
+      /no run "last": expected a run folder, its name, its seed, or last \(no runs in store\/\)/,
     ],
     [
       'the name of a run that is not there',

@@ -1,13 +1,25 @@
 import { groupBy } from './group-by.ts';
-import type { Indexed, IndexedRun } from './model/store-index.ts';
+import { latestOf } from './latest.ts';
+import type { IndexedRun, IndexedSoak } from './model/store-index.ts';
+import { NEW } from './novelty.ts';
+
+/** A saved run, or the seeds of a failure of which the store has only a soak's summary. */
+export interface Occurrence
+  extends Signatures,
+    Pick<IndexedRun, 'verdict' | 'cause' | 'startedAt' | 'commit' | 'defects'> {
+  readonly runs: number;
+}
 
 /** Runs that appear to have failed for the same reason. */
 export interface Cause {
-  readonly latest: IndexedRun;
-  /** The shortest run, which is the easiest to investigate. */
-  readonly smallest: IndexedRun;
+  readonly latest: Occurrence;
+  /** The shortest saved run, which is the easiest to investigate. */
+  readonly smallest: IndexedRun | undefined;
+  /** Saved runs. */
   readonly count: number;
-  readonly first: IndexedRun;
+  readonly first: Occurrence;
+  /** `new`, or since when it is known; empty unless a soak of the last night had it. */
+  readonly novelty: string;
   /** Number of failures per day, oldest first. */
   readonly daily: readonly number[];
 }
@@ -16,27 +28,58 @@ export interface Cause {
 const DAYS = 14;
 const DAY_MS = 86_400_000;
 
-/** Groups failed runs by cause: invalid first, then by frequency. Both lists are newest first. */
-export function causesOf(runs: readonly IndexedRun[], soaks: readonly Indexed[] = []): Cause[] {
-  const defects = defectsOf(runs);
-  const failed = runs.filter(({ signature }) => signature !== '');
-  const byDefect = groupBy(failed, (run) => `${run.verdict} ${defects.get(run.signature)}`);
+/**
+ * Groups failed runs by cause: new ones first, then invalid ones, then by frequency. Both lists are
+ * newest first.
+ */
+export function causesOf(runs: readonly IndexedRun[], soaks: readonly IndexedSoak[] = []): Cause[] {
+  const saved = runs.filter(({ signature }) => signature !== '');
+  const all = [...saved.map((run) => ({ ...run, runs: 1 })), ...soaks.flatMap(unsavedFailures)];
+  all.sort((a, b) => Number(a.startedAt < b.startedAt) - Number(a.startedAt > b.startedAt));
+  const defects = defectsOf(all);
+  const keyOf = ({ verdict, signature }: Pick<Occurrence, 'verdict' | 'signature'>): string =>
+    `${verdict} ${defects.get(signature)}`;
+  const savedByKey = groupBy(saved, keyOf);
+  const lastNight = groupBy(latestOf({ runs, soaks })?.failures ?? [], keyOf);
   // A soak in which every seed passed saves no run, but its day still belongs to the history.
   const lastDay = Math.max(...[...runs.slice(0, 1), ...soaks.slice(0, 1)].map(dayOf));
-  const causes = [...byDefect.values()].map((alike) => causeOf(alike, lastDay));
-  const rank = ({ latest }: Cause): number => (latest.verdict === 'invalid' ? 0 : 1);
+  const causes = [...groupBy(all, keyOf)].map(([key, alike]) => ({
+    ...causeOf(alike, savedByKey.get(key) ?? [], lastDay),
+    novelty: lastNight.get(key)?.[0]?.novelty ?? '',
+  }));
+  const rank = ({ latest, novelty }: Cause): number =>
+    (novelty === NEW ? 0 : 2) + (latest.verdict === 'invalid' ? 0 : 1);
   return causes.sort((a, b) => rank(a) - rank(b) || b.count - a.count);
 }
 
-function causeOf(alike: readonly IndexedRun[], lastDay: number): Cause {
-  const days = alike.map((run) => DAYS - 1 - (lastDay - dayOf(run)));
-  const daily = Array.from({ length: DAYS }, (_, at) => days.filter((day) => day === at).length);
-  const [latest, first] = [alike[0], alike.at(-1)] as [IndexedRun, IndexedRun];
-  const smallest = alike.reduce((a, b) => (b.simulatedSeconds < a.simulatedSeconds ? b : a));
-  return { latest, smallest, first, count: alike.length, daily };
+function unsavedFailures({ failures, startedAt, commit = '' }: IndexedSoak): Occurrence[] {
+  return failures
+    .filter(({ link }) => link === '')
+    .map(({ verdict, signature, what, count, seededDefects }) => ({
+      verdict,
+      signature,
+      startedAt,
+      commit,
+      cause: what,
+      runs: count,
+      ...(seededDefects && { defects: seededDefects.join(', ') }),
+    }));
 }
 
-function dayOf({ startedAt }: Indexed): number {
+function causeOf(
+  alike: readonly Occurrence[],
+  saved: readonly IndexedRun[],
+  lastDay: number,
+): Omit<Cause, 'novelty'> {
+  const runsOn = (day: number): number =>
+    alike.reduce((sum, one) => sum + (dayOf(one) === day ? one.runs : 0), 0);
+  const daily = Array.from({ length: DAYS }, (_, at) => runsOn(lastDay - (DAYS - 1) + at));
+  const [latest, first] = [alike[0], alike.at(-1)] as [Occurrence, Occurrence];
+  const [smallest] = saved.toSorted((a, b) => a.simulatedSeconds - b.simulatedSeconds);
+  return { latest, smallest, first, count: saved.length, daily };
+}
+
+function dayOf({ startedAt }: Pick<Occurrence, 'startedAt'>): number {
   return Math.floor(Date.parse(startedAt) / DAY_MS);
 }
 

@@ -1,6 +1,7 @@
 import { count } from '../base/counted.ts';
 import type { VerdictKind } from '../checker/checker.ts';
-import type { IndexedRun, IndexedSoak, StoreIndex } from './model/store-index.ts';
+import type { IndexedFailure, IndexedRun, IndexedSoak, StoreIndex } from './model/store-index.ts';
+import { countNovelties, isKnown } from './novelty.ts';
 
 /** Results that began within this time before the newest one belong to the same night. */
 const NIGHT_MS = 12 * 3_600_000;
@@ -16,7 +17,11 @@ export interface LatestResults {
   readonly headline: string;
   /** Start of the first of them, in ISO 8601. */
   readonly since: string;
-  /** The worst first, then soaks before runs. */
+  /** The distinct failures of its soaks, new ones first. */
+  readonly failures: readonly IndexedFailure[];
+  /** `2 new, 1 known`; empty without a failure, or without an earlier soak. */
+  readonly newAndKnown: string;
+  /** The worst first, then those with the most new failures, then soaks before runs. */
   readonly results: readonly Result[];
 }
 
@@ -31,11 +36,42 @@ export function latestOf({ runs, soaks }: StoreIndex): LatestResults | undefined
   const newestMs = Math.max(...all.map(startOf));
   const results = all
     .filter((result) => newestMs - startOf(result) <= NIGHT_MS)
-    .sort((a, b) => WORST_FIRST.indexOf(a.verdict) - WORST_FIRST.indexOf(b.verdict));
+    .sort((a, b) => rankOf(a) - rankOf(b) || countNew(b) - countNew(a));
   const [worst] = results;
   if (worst === undefined) return undefined;
   const since = new Date(Math.min(...results.map(startOf))).toISOString();
-  return { verdict: worst.verdict, headline: headlineOf(worst, results), since, results };
+  const failures = distinctFailures(results);
+  const newAndKnown = countNovelties(failures.map(({ novelty }) => novelty));
+  const headline = headlineOf(worst, results);
+  return { verdict: worst.verdict, headline, since, failures, newAndKnown, results };
+}
+
+function rankOf({ verdict }: Result): number {
+  return WORST_FIRST.indexOf(verdict);
+}
+
+function failuresOf(result: Result): IndexedFailure[] {
+  return 'seeds' in result ? result.failures.filter(({ isTolerated }) => !isTolerated) : [];
+}
+
+function countNew(result: Result): number {
+  return failuresOf(result).filter(({ novelty }) => !isKnown(novelty)).length;
+}
+
+/** The second soak of a night knows a failure from the first. It counts once, as new. */
+function distinctFailures(results: readonly Result[]): IndexedFailure[] {
+  const all = results
+    .flatMap(failuresOf)
+    .sort((a, b) => Number(isKnown(a.novelty)) - Number(isKnown(b.novelty)));
+  return all.filter((failure) => all.find((other) => shareSignature(failure, other)) === failure);
+}
+
+function shareSignature(a: IndexedFailure, b: IndexedFailure): boolean {
+  const [ofA, ofB] = [
+    [a.signature, ...(a.also ?? [])],
+    [b.signature, ...(b.also ?? [])],
+  ];
+  return ofA.some((signature) => ofB.includes(signature));
 }
 
 /** `soak of ledger`, `bank, seed 7`. */

@@ -21,7 +21,7 @@ const DEFAULTS_APPLY =
 const TIPOCKET =
   'Flags of tipocket also work, with one dash; those without an effect here are reported and ignored.';
 const RUN_ARGUMENT =
-  'The run is a folder, a name from `wavetank list runs`, or last, which is the default. ' +
+  'The run is a folder, a name from `wavetank list runs`, a seed, or last, which is the default. ' +
   'A soak or a store stands for its last run.';
 
 /** By the name of the command. */
@@ -97,7 +97,9 @@ export const HELP_PAGES: Readonly<Record<string, HelpPage>> = {
     summary: 'open the report of a run or a soak in a browser',
     common: ['no-open', 'out'],
     examples: ['report', 'report last', 'report store/soak/short-42 --no-open'],
-    notes: ['Without an argument: the newest run, soak or reproduction. last: the newest run.'],
+    notes: [
+      'Without an argument: the newest result, or the worst soak of its night. last: the newest run.',
+    ],
   },
   replay: {
     summary: 'repeat a run, and compare the results',

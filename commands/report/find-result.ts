@@ -13,13 +13,15 @@ import { FILES, RunFolder, runsIn } from '../../runner/store/run-folder.ts';
 import { readRunStatus } from '../../runner/store/run-status.ts';
 import { readSweep, sweepsIn } from '../quota/saved-sweep.ts';
 import { REPRODUCTIONS } from '../reproduce/write-reproduction.ts';
+import { type WorstSoak, worstOfNight } from './last-night.ts';
 
 /** A saved result that has a page. That of a store is its index. */
 export type SavedResult =
   | { readonly kind: 'run'; readonly folder: string }
   | { readonly kind: 'reproduction'; readonly folder: string; readonly report: Reproduction }
   | { readonly kind: 'sweep'; readonly folder: string; readonly report: QuotaReport }
-  | { readonly kind: 'soak' | 'store'; readonly folder: string };
+  | ({ readonly kind: 'soak' } & WorstSoak)
+  | { readonly kind: 'store'; readonly folder: string };
 
 /**
  * Finds a result by the path of its folder or of a file in it, by the folder's name, or as `last`.
@@ -72,7 +74,8 @@ function reproductionsIn(out: string): string[] {
 
 /**
  * The run, soak or sweep that began last, whether or not it has ended or has a page: an older one
- * would be mistaken for it. A run that is part of a reproduction stands for that.
+ * would be mistaken for it. A run that is part of a reproduction stands for that, and a soak for
+ * the worst of its night.
  */
 function newestIn(out: string): SavedResult {
   const run = runsIn(out).at(-1);
@@ -85,7 +88,7 @@ function newestIn(out: string): SavedResult {
   const sweepAt = sweep?.kind === 'sweep' ? sweep.report.startedAt : '';
   if (sweep && sweepAt > runAt && sweepAt > (soak?.record.startedAt ?? '')) return sweep;
   if (soak !== undefined && soak.record.startedAt > runAt) {
-    return { kind: 'soak', folder: soak.path };
+    return { kind: 'soak', ...worstOfNight(out, soak) };
   }
   if (run === undefined) {
     throw new UsageError(

@@ -1,8 +1,7 @@
 import { join } from 'node:path';
 import { oneLine } from '../../reports/text/terminal.ts';
-import type { SeedResult } from '../../runner/soak/results-log.ts';
 import type { SoakFolder } from '../../runner/soak/soak-folder.ts';
-import { failuresOf } from '../../runner/soak/soak-report.ts';
+import type { FailureGroup } from '../../runner/soak/soak-report.ts';
 import { RunFolder } from '../../runner/store/run-folder.ts';
 import { readShrinkReport } from '../../runner/store/shrunk-files.ts';
 import type { WorkerProgram } from '../../runner/worker/worker-process.ts';
@@ -12,10 +11,11 @@ import { shrink } from '../shrink/shrink.ts';
 const BUDGET_MS = 60_000;
 const FAILURES_MAX = 10;
 
-/** The results of a soak, and the workers that shrink its failures. */
+/** The failures of a soak, and the workers that shrink them. */
 export interface ShrinkFailures {
   readonly folder: SoakFolder;
-  readonly results: readonly SeedResult[];
+  /** In the order of the report, so that new ones are not left out. */
+  readonly failures: readonly FailureGroup[];
   readonly jobs: number;
   readonly program: WorkerProgram;
   readonly stop: AbortSignal;
@@ -29,7 +29,8 @@ export interface ShrinkFailures {
 export async function shrinkFailures(request: ShrinkFailures): Promise<number> {
   let shrunk = 0;
   const { folder, jobs, program, stop, say } = request;
-  for (const { seed, check, runDir } of smallestFailures(request)) {
+  for (const { seeds, check, runDir } of shrinkable(request)) {
+    const [seed] = seeds;
     const path = join(folder.path, runDir);
     if (stop.aborted || readShrinkReport(path) !== undefined) continue;
     say(`shrinking seed ${seed} (${oneLine(check)}) for at most ${BUDGET_MS / 1000} s`);
@@ -44,10 +45,8 @@ export async function shrinkFailures(request: ShrinkFailures): Promise<number> {
   return shrunk;
 }
 
-/** The smallest saved run of each failure. */
-function smallestFailures({ results }: ShrinkFailures): SeedResult[] {
-  const smallest = failuresOf(results).map(([first]) => first);
-  return smallest
+function shrinkable({ failures }: ShrinkFailures): FailureGroup[] {
+  return failures
     .filter(({ outcome, runDir }) => {
       return (outcome === 'invalid' || outcome === 'no-progress') && runDir !== '';
     })

@@ -65,7 +65,7 @@ export async function soakCommand(caseName: string | undefined, flags: SoakFlags
     const { shrinkFailures } = await import('./shrink-failures.ts');
     const say = (text: string): void => progress.say(text);
     const limits = { program: ownProgram(), jobs: resolved.jobs, stop: stop.signal };
-    const shrunk = await shrinkFailures({ ...limits, folder, results: end.results, say });
+    const shrunk = await shrinkFailures({ ...limits, folder, failures: report.failures, say });
     if (shrunk > 0) report = saveSoakReport({ ...resolved, end });
   }
   interrupt.dispose();

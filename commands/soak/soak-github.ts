@@ -10,7 +10,7 @@ import {
 import { formatRunSize } from '../../reports/text/shrink-text.ts';
 import { joined, shortened } from '../../reports/text/terminal.ts';
 import { asSentence, signed } from '../../reports/wording.ts';
-import { noveltyOf } from '../../runner/soak/soak-history.ts';
+import { newAndKnown, noveltyOf } from '../../runner/soak/soak-history.ts';
 import type { FailureGroup, SoakReport } from '../../runner/soak/soak-report.ts';
 import { formatShard, type Shard } from '../../runner/soak/soak-seeds.ts';
 import {
@@ -36,7 +36,8 @@ export function githubNoteOfSoak(report: SoakReport, shard?: Shard): GithubNote 
     ...coverageBlocks(report),
   ];
   const part = shard === undefined ? '' : `shard ${formatShard(shard)} of the `;
-  const title = `${part}soak of ${caseOf(report)}, ${seedsOf(report)}`;
+  const soak = `${part}soak of ${caseOf(report)}, ${seedsOf(report)}`;
+  const title = joined([newAndKnown(report), soak], ' in the ');
   return {
     summary: jobSummary(verdict, title, [
       markdown(joined([cause, undetectedDefects(report)], '; ')),

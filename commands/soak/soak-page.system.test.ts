@@ -1,17 +1,12 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { SeedResult } from '../../runner/soak/results-log.ts';
-import { SoakFolder } from '../../runner/soak/soak-folder.ts';
-import { noveltyOf } from '../../runner/soak/soak-history.ts';
-import type { SoakReport } from '../../runner/soak/soak-report.ts';
-import type { Shard } from '../../runner/soak/soak-seeds.ts';
-import { SHORT_RUNS } from '../../runner/soak/swarm-run-time.ts';
 import { SAMPLE_RESULTS, sampleResult } from '../../testing/samples/sample-soak.ts';
+import { saveNight } from '../../testing/samples/saved-night.ts';
 import { shareBrowser } from '../../testing/shared-browser.ts';
-import { saveSoakReport } from './report-soak.ts';
 import { renderSoakPage } from './soak-page.ts';
 
 const withPage = shareBrowser();
@@ -24,39 +19,8 @@ afterEach(() => {
   rmSync(out, { recursive: true });
 });
 
-/** Saves a soak that began on a day of November, with a report for each saved run. */
-function night(day: number, results: readonly SeedResult[], shard?: Shard): SoakReport {
-  const swarm = { pins: {}, nemeses: [], runTime: SHORT_RUNS };
-  const plan = { case: 'ledger', swarm, checkDeterminism: false };
-  const { path, record } = SoakFolder.create(out, undefined, plan, '1..12', shard);
-  const startedAt = `2026-11-${day}T02:00:00.000Z`;
-  writeFileSync(join(path, 'soak.json'), JSON.stringify({ ...record, startedAt }));
-  for (const { runDir } of results.filter(({ outcome }) => outcome === 'invalid')) {
-    mkdirSync(join(path, runDir), { recursive: true });
-    writeFileSync(join(path, runDir, 'report.html'), `<h1>${runDir}</h1>`);
-  }
-  const end = { ending: 'complete', results, wallSeconds: 60 } as const;
-  const folder = SoakFolder.open(path);
-  return saveSoakReport({ folder, end, seeds: [], range: '1..12', out, maxUnknown: 0 });
-}
-
-const novelties = (report: SoakReport): string[] =>
-  report.failures.map((failure) => noveltyOf(report, failure));
+const night = (day: number, results: readonly SeedResult[]) => saveNight(out, day, results);
 const WRONG_TOTAL = SAMPLE_RESULTS.filter(({ seed }) => seed === '11');
-
-test('a failure is known since the first soak that had it, even after that soak is deleted', () => {
-  const first = night(20, WRONG_TOTAL);
-  expect(novelties(first)).toEqual(['']);
-  night(21, WRONG_TOTAL);
-  rmSync(first.folder, { recursive: true });
-  expect(novelties(night(22, SAMPLE_RESULTS))).toEqual(['known since 2026-11-20', 'new', 'new']);
-});
-
-test('a failure is not known from a shard of the same soak', () => {
-  night(20, [sampleResult('1')]);
-  night(21, WRONG_TOTAL, { part: 1, of: 2 });
-  expect(novelties(night(22, WRONG_TOTAL))).toEqual(['new']);
-});
 
 test('the page has the verdict, then the failures with their reports, then coverage', async () => {
   night(20, WRONG_TOTAL);
@@ -67,7 +31,10 @@ test('the page has the verdict, then the failures with their reports, then cover
     await page.goto(pathToFileURL(report.page ?? '').href);
     expect(await page.locator('#verdict').textContent()).toBe('✗ invalid');
     expect(await page.locator('main h2').allTextContents()).toEqual(['Failures', 'Coverage']);
-    const [known, added] = await page.locator('.failure').allTextContents();
+    expect(await page.locator('h1').textContent()).toBe('Failures: 2 new, 1 known');
+    const other = page.getByRole('link', { name: '11', exact: true });
+    expect(await other.getAttribute('href')).toMatch(/^runs\/11\/.*report.html$/);
+    const [added, , known] = await page.locator('.failure').allTextContents();
     expect(known).toContain('✗ invalid ×2 known since 2026-11-20 ledger.total-zero');
     expect(added).toContain(`✗ invalid ×1 new ledger.acked-present${cause}`);
     await page.getByRole('link', { name: 'Open the report of seed 9' }).click();

@@ -8,7 +8,7 @@ import { fillPage, readTemplate } from '../../reports/template.ts';
 import { headlineLines } from '../../reports/text/evidence-text.ts';
 import { formatRunSize } from '../../reports/text/shrink-text.ts';
 import { SOAK_FILES } from '../../runner/soak/soak-folder.ts';
-import { noveltyOf } from '../../runner/soak/soak-history.ts';
+import { newAndKnown, noveltyOf } from '../../runner/soak/soak-history.ts';
 import type { FailureGroup, SoakReport } from '../../runner/soak/soak-report.ts';
 import {
   caseOf,
@@ -18,7 +18,7 @@ import {
   shownBy,
   summaryRows,
 } from '../../runner/soak/soak-totals.ts';
-import { FILES } from '../../runner/store/run-folder.ts';
+import { FILES, runsIn } from '../../runner/store/run-folder.ts';
 import { readShrinkReport } from '../../runner/store/shrunk-files.ts';
 import { renderSoakText } from './soak-text.ts';
 
@@ -57,6 +57,7 @@ function pageOf(report: SoakReport): SoakPageData {
   return {
     verdict,
     cause,
+    newAndKnown: newAndKnown(report),
     case: caseOf(report),
     seeds: seedsOf(report),
     startedAt,
@@ -87,6 +88,7 @@ function whileRunning(
     ...page,
     verdict: failing > 0 ? 'invalid' : page.verdict,
     cause: finished + found,
+    newAndKnown: failing > 0 ? '' : page.newAndKnown,
     extent: report.seeds.done === 0 ? `running for ${span(report.wallSeconds * 1e6)}` : page.extent,
     totals: page.totals.filter(([name]) => name !== 'seeds'),
     resume: '',
@@ -101,11 +103,13 @@ function failureOf(report: SoakReport, group: FailureGroup): PageFailure {
     runDir !== '' && file !== undefined && existsSync(join(run, file))
       ? linkTo(join(run, file), report.folder)
       : '';
-  const shrunk = smallest && {
-    size: formatRunSize(smallest.after),
-    command: smallest.command,
-    report: linkInRun(readShrinkReport(run)?.report),
-  };
+  // The shrunk command reads files of the run, which CI keeps only in that night's artifact.
+  const shrunk = smallest &&
+    existsSync(run) && {
+      size: formatRunSize(smallest.after),
+      command: smallest.command,
+      report: linkInRun(readShrinkReport(run)?.report),
+    };
   return {
     verdict,
     outcome,
@@ -115,10 +119,18 @@ function failureOf(report: SoakReport, group: FailureGroup): PageFailure {
     novelty: noveltyOf(report, group),
     count,
     seeds,
+    otherReports: seeds.slice(1).map((seed) => linkToSeed(report, seed)),
     seededDefects: group.seededDefects ?? [],
     also: group.also ?? [],
     command,
     report: linkInRun(FILES.html),
     ...(shrunk && { shrunk }),
   };
+}
+
+/** Empty if the seed has no saved report. */
+function linkToSeed({ folder }: SoakReport, seed: string): string {
+  const pages = runsIn(join(folder, SOAK_FILES.runs, seed)).map((run) => join(run, FILES.html));
+  const page = pages.findLast(existsSync);
+  return page === undefined ? '' : linkTo(page, folder);
 }

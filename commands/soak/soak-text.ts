@@ -10,7 +10,7 @@ import {
   type TextOptions,
 } from '../../reports/text/terminal.ts';
 import { signed } from '../../reports/wording.ts';
-import { noveltyOf } from '../../runner/soak/soak-history.ts';
+import { newAndKnown, noveltyOf } from '../../runner/soak/soak-history.ts';
 import type { FailureGroup, SoakReport } from '../../runner/soak/soak-report.ts';
 import { extentOf, notCoveredBy, shownBy, summaryRows } from '../../runner/soak/soak-totals.ts';
 
@@ -30,7 +30,7 @@ export function renderSoakText(
   const { verdict, cause, page = report.index } = report;
   const prose = (lines: readonly string[]): string => fitted(options, joined(lines));
   const head = prose([
-    painted(options, verdict, signed(verdict)),
+    joined([painted(options, verdict, signed(verdict)), newAndKnown(report)], ': '),
     cause,
     undetectedDefects(report),
   ]);
@@ -68,12 +68,12 @@ function brief(report: SoakReport, options: TextOptions): string[] {
   return [...found, shownBy(report), missing && `not covered: ${missing}`];
 }
 
-function nextCommands({ resume, failures: [worst], verdict }: SoakReport): string[] {
+function nextCommands({ resume, failures: [first], verdict }: SoakReport): string[] {
   // A CI runner is gone by the time its log is read.
   const { CI } = process.env;
   const next = resume === '' || (CI && CI !== 'false') ? [] : [`resume: ${resume}`];
-  if (worst === undefined || verdict === 'valid') return next;
-  const { smallest, command, seeds } = worst;
+  if (first === undefined || verdict === 'valid') return next;
+  const { smallest, command, seeds } = first;
   if (smallest === undefined) return [`run seed ${seeds[0]} again: ${command}`, ...next];
   return [`run seed ${seeds[0]}, shrunk: ${smallest.command}`, ...next];
 }

@@ -5,6 +5,8 @@ import type { Running } from './run-report.ts';
 export interface SoakPageData {
   readonly verdict: VerdictKind;
   readonly cause: string;
+  /** `2 new, 1 known`; empty without a failure, or without an earlier soak. */
+  readonly newAndKnown: string;
   readonly case: string;
   /** The seeds that were asked for, in words. */
   readonly seeds: string;
@@ -37,6 +39,8 @@ export interface PageFailure {
   readonly count: number;
   /** The first of them is the smallest run. */
   readonly seeds: readonly string[];
+  /** The reports of the seeds after the first. */
+  readonly otherReports: readonly string[];
   readonly seededDefects: readonly string[];
   /** The other signatures of these seeds. */
   readonly also: readonly string[];

@@ -42,6 +42,8 @@ export interface IndexedSoak extends Indexed {
   readonly outcomes: readonly (readonly [outcome: string, count: number])[];
   /** Finished seeds whose runs were not saved, and so are not among the runs of the index. */
   readonly unsavedSeeds: number;
+  /** Short hash of the commit that CI tested; absent if unknown. */
+  readonly commit?: string;
   readonly failures: readonly IndexedFailure[];
   /** Coverage of the seeds that passed; empty if none recorded it. */
   readonly shown: string;
@@ -55,6 +57,10 @@ export interface IndexedFailure {
   readonly outcome: string;
   readonly verdict: VerdictKind;
   readonly signature: string;
+  /** The other signatures of its seeds; absent if there are none. */
+  readonly also?: readonly string[];
+  /** Present if its seeds are within `--max-unknown`. */
+  readonly isTolerated?: true;
   /** `new`, or since when it is known; empty if there was no earlier soak to compare with. */
   readonly novelty: string;
   /** The check that its smallest run failed, and the cause. */
@@ -64,6 +70,6 @@ export interface IndexedFailure {
   readonly count: number;
   readonly seed: string;
   readonly command: string;
-  /** The report of its smallest run, or the run folder if there is no report. */
+  /** The report of its smallest run, or else the run folder; empty if the store lacks the run. */
   readonly link: string;
 }

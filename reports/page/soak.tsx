@@ -7,6 +7,7 @@ import { Badge } from './parts/badge.tsx';
 import { Banner } from './parts/banner.tsx';
 import { CopyableCommand } from './parts/copyable-command.tsx';
 import { mount } from './parts/mount.tsx';
+import { NoveltyBadge } from './parts/novelty-badge.tsx';
 import { RunningNote } from './parts/running-note.tsx';
 import { Section } from './parts/section.tsx';
 import type { SectionLink } from './parts/sections.ts';
@@ -31,8 +32,9 @@ function Page(soak: SoakPageData): JSX.Element {
           <Banner
             verdict={running === undefined || verdict === 'invalid' ? verdict : 'running'}
             context={`soak of ${soak.case} · ${soak.seeds} · ${started}`}
-            headline={cause}
+            headline={soak.newAndKnown ? `Failures: ${soak.newAndKnown}` : cause}
           >
+            {soak.newAndKnown && <p>{asSentence(cause)}.</p>}
             <p class="soft">{asSentence(extent)}.</p>
           </Banner>
         </section>
@@ -73,12 +75,15 @@ function failureCard(failure: PageFailure): JSX.Element {
   const { seededDefects, also } = failure;
   const [first, ...others] = seeds;
   const more = failure.count > seeds.length ? ', …' : '';
+  const otherSeed = (seed: string, i: number) => {
+    const link = failure.otherReports[i];
+    return [i > 0 && ', ', link ? <a href={link}>{seed}</a> : seed];
+  };
   return (
     <article class="card failure">
       <p>
         <Badge verdict={verdict} label={`${outcome} ×${count(failure.count)}`} />{' '}
-        {novelty && <span class={novelty === 'new' ? 'badge new' : 'badge'}>{novelty}</span>}{' '}
-        <code>{check}</code>
+        <NoveltyBadge novelty={novelty} /> <code>{check}</code>
       </p>
       <h3>{asSentence(short(cause))}</h3>
       {evidence.length > 0 && <pre>{evidence.join('\n')}</pre>}
@@ -86,7 +91,11 @@ function failureCard(failure: PageFailure): JSX.Element {
         {report ? <a href={report}>Open the report of seed {first}</a> : `Seed ${first}: no report`}
         {shrunk?.report && [' · ', <a href={shrunk.report}>the report of its shrunk run</a>]}
         {others.length > 0 && (
-          <span class="soft">{` · also seeds ${others.join(', ')}${more}`}</span>
+          <span class="soft">
+            {' '}
+            · also seeds {others.map(otherSeed)}
+            {more}
+          </span>
         )}
       </p>
       {seededDefects.length > 0 && <p class="soft">Seeded defect: {seededDefects.join(', ')}</p>}

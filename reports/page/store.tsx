@@ -8,7 +8,7 @@ import { useState } from 'preact/hooks';
 import { count, counted } from '../../base/counted.ts';
 import { span } from '../../base/virtual-time.ts';
 import type { VerdictKind } from '../../checker/checker.ts';
-import { type Cause, causesOf } from '../causes.ts';
+import { type Cause, causesOf, type Occurrence } from '../causes.ts';
 import { latestOf, titleOf } from '../latest.ts';
 import type { IndexedFailure, IndexedRun, IndexedSoak, StoreIndex } from '../model/store-index.ts';
 import type { StorePageData } from '../page-data.ts';
@@ -17,6 +17,7 @@ import { Badge } from './parts/badge.tsx';
 import { Banner } from './parts/banner.tsx';
 import { CopyableCommand } from './parts/copyable-command.tsx';
 import { mount } from './parts/mount.tsx';
+import { NoveltyBadge } from './parts/novelty-badge.tsx';
 import { SearchField } from './parts/search-field.tsx';
 import { Section } from './parts/section.tsx';
 import type { SectionLink } from './parts/sections.ts';
@@ -63,11 +64,16 @@ function Page(data: StorePageData): JSX.Element {
 function Latest({ runs, soaks, size }: StoreIndex & { readonly size: string }): JSX.Element {
   const latest = latestOf({ runs, soaks });
   if (latest === undefined) return <h1 id="latest">{size}</h1>;
-  const { verdict, headline, since, results } = latest;
+  const { verdict, headline, newAndKnown, since, results } = latest;
   const context = `since ${formatTime(since).slice(0, -3)} UTC · in all ${size}`;
   return (
     <section id="latest">
-      <Banner verdict={verdict} context={context} headline={headline}>
+      <Banner
+        verdict={verdict}
+        context={context}
+        headline={newAndKnown ? `Failures: ${newAndKnown}` : headline}
+      >
+        {newAndKnown && <p>{headline}.</p>}
         <ul>{results.slice(0, LATEST_LISTED).map(latestItem)}</ul>
       </Banner>
     </section>
@@ -118,11 +124,11 @@ function matches(run: IndexedRun, verdict: VerdictKind | undefined, words: strin
   return hasWords(`${seed} ${run.case} ${configuration} ${cause} ${name} ${soak}`, words);
 }
 
-const verdictOf = ({ verdict }: IndexedRun) => <Badge verdict={verdict} />;
+const verdictOf = ({ verdict }: IndexedRun | Occurrence) => <Badge verdict={verdict} />;
 const linkTo = (run: IndexedRun, text: string) => <a href={run.report || run.folder}>{text}</a>;
 const seeded = (defects?: string) => defects && <div class="soft">seeded defect: {defects}</div>;
 const soakOf = ({ soak }: IndexedRun) => soak && <span class="soft"> (soak {soak})</span>;
-const commitOf = ({ commit }: IndexedRun) => commit && <code> {commit}</code>;
+const commitOf = ({ commit }: Occurrence) => commit && <code> {commit}</code>;
 
 const RUN_COLUMNS: Columns<IndexedRun> = [
   ['verdict', 'tight', verdictOf],
@@ -138,11 +144,21 @@ const RUN_COLUMNS: Columns<IndexedRun> = [
 const CAUSE_COLUMNS: Columns<Cause> = [
   ['verdict', 'tight', ({ latest }) => verdictOf(latest)],
   ['saved runs', 'num', (cause) => count(cause.count)],
-  ['cause', 'wide', ({ smallest: run }) => [linkTo(run, short(run.cause)), seeded(run.defects)]],
+  ['cause', 'wide', causeCell],
   ['latest', 'tight', ({ latest }) => formatTime(latest.startedAt)],
   ['first seen', 'tight', ({ first }) => [formatTime(first.startedAt), commitOf(first)]],
   ['last 14 days', 'tight', trend],
 ];
+
+function causeCell({ smallest, latest, novelty }: Cause): JSX.Element {
+  const { cause, defects } = smallest ?? latest;
+  return (
+    <>
+      <NoveltyBadge novelty={novelty} /> {smallest ? linkTo(smallest, short(cause)) : short(cause)}
+      {seeded(defects)}
+    </>
+  );
+}
 
 /** `2026-11-21 09:46:31`, in UTC like the folder names. */
 function formatTime(iso: string): string {
@@ -192,7 +208,8 @@ function failureOfSoak(failure: IndexedFailure): JSX.Element {
   const times = signed(verdict, `${outcome} ×${count(failure.count)}${novelty}`);
   return (
     <div class="failure">
-      <b class={verdict}>{times}</b> {short(what)} (smallest: <a href={link}>seed {seed}</a>)
+      <b class={verdict}>{times}</b> {short(what)} (smallest:{' '}
+      {link ? <a href={link}>seed {seed}</a> : `seed ${seed}, not in this store`})
       {seeded(seededDefects?.join(', '))}
       <CopyableCommand command={command} />
     </div>

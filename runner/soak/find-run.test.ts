@@ -51,6 +51,8 @@ describe('a run is found', () => {
     ['by its name', basename(own), own],
     ['by its name in a soak', basename(earlier), earlier],
     ['as the last that a soak has finished, also within one second', 'last', later],
+    ['by its seed', '1', own],
+    ['by its seed in a soak', '9', earlier],
     ['by the name of its soak', 'night-7', later],
     ['by the path of a soak outside the store', merged, inMerged],
     ['by the path of a store', out, later],
@@ -73,4 +75,11 @@ test('a name without a run is refused with what to do', () => {
   expect(() => findRun(out, 'lost')).toThrow(/no run "lost": .*see: wavetank list runs/);
   expect(() => findRun(out, join(own, 'run.json'))).toThrow(/expected a run folder/);
   expect(() => findRun(out, healthy)).toThrow(/has saved no run: .*--keep-passing/);
+});
+
+test('a seed without a saved run is refused, with its command if a soak has run it', () => {
+  const command = 'npx wavetank run bank --seed=12 --accounts=3';
+  writeFileSync(join(healthy, 'ledger.ndjson'), `${JSON.stringify({ seed: '12', command })}\n`);
+  expect(() => findRun(out, '12')).toThrow(`as the soak night-6 did:\n${command}`);
+  expect(() => findRun(out, '13')).toThrow(/no saved run of seed 13 .*wavetank list runs/);
 });

@@ -2,14 +2,16 @@
 import { existsSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { UsageError } from '../../base/usage-error.ts';
-import { FILES, foldersIn, RunFolder, runsIn } from '../store/run-folder.ts';
+import { FILES, foldersIn, isSeed, RunFolder, runsIn } from '../store/run-folder.ts';
+import { peekResultsLog } from './results-log.ts';
 import { SOAK_FILES, SoakFolder } from './soak-folder.ts';
+import { readSummary } from './soak-history.ts';
 
 export const LAST = 'last';
 
 /**
- * Finds a run by the path or the name of its folder, or as `last`. A soak or a store stands for its
- * last run. Throws a `UsageError`.
+ * Finds a run by the path or the name of its folder, or as `last`. A seed, a soak or a store
+ * stands for its last run. Throws a `UsageError`.
  *
  * @param out the store
  */
@@ -28,8 +30,36 @@ export function findRun(out: string, name: string): RunFolder {
       `the soak in ${folder} has saved no run: it saves valid runs only with --keep-passing`,
     );
   }
+  if (isSeed(name)) {
+    const ofSeed = newest(all.filter((path) => basename(path).split('-')[1] === name));
+    if (ofSeed !== undefined) return ofSeed;
+    throw new UsageError(`no saved run of seed ${name} in ${out}/: ${adviceOn(name, soaks)}`);
+  }
   const known = all.length === 0 ? `no runs in ${out}/` : 'see: wavetank list runs';
-  throw new UsageError(`no run "${name}": expected a run folder, its name, or last (${known})`);
+  throw new UsageError(
+    `no run "${name}": expected a run folder, its name, its seed, or last (${known})`,
+  );
+}
+
+/** `run --seed` alone would lack the settings that a soak has generated for the seed. */
+function adviceOn(seed: string, soaks: readonly string[]): string {
+  for (const path of soaks.toReversed()) {
+    const command = commandOf(seed, path);
+    if (command !== undefined) return `to run it as the soak ${basename(path)} did:\n${command}`;
+  }
+  return 'see: wavetank list runs';
+}
+
+/** Undefined also if the soak is damaged. Of earlier nights, CI restores only the summaries. */
+function commandOf(seed: string, path: string): string | undefined {
+  try {
+    const soak = SoakFolder.open(path);
+    const failure = readSummary(soak)?.failures.find(({ seeds }) => seeds[0] === seed);
+    if (failure !== undefined) return failure.command;
+    return peekResultsLog(soak.file(SOAK_FILES.results)).find((one) => one.seed === seed)?.command;
+  } catch {
+    return undefined;
+  }
 }
 
 /** The soaks of a store. Without a store, those of the working directory: a download from CI. */

@@ -3,6 +3,7 @@ import { basename, join, resolve } from 'node:path';
 import { linkTo } from '../../reports/link.ts';
 import type {
   Indexed,
+  IndexedFailure,
   IndexedRun,
   IndexedSoak,
   StoreIndex,
@@ -11,7 +12,8 @@ import { labelOf, labelOfRun } from '../settings/case-name.ts';
 import { FILES, RunFolder, runsIn } from '../store/run-folder.ts';
 import { readRunStatus } from '../store/run-status.ts';
 import { SOAK_FILES, SoakFolder } from './soak-folder.ts';
-import { noveltyOf, readSummary } from './soak-history.ts';
+import { isTolerated, noveltyOf, readSummary } from './soak-history.ts';
+import type { FailureGroup, SoakReport } from './soak-report.ts';
 import { signaturesOf } from './soak-signature.ts';
 import { shownBy } from './soak-totals.ts';
 
@@ -36,6 +38,13 @@ export function readStore(out: string, elsewhere: readonly string[] = []): Store
     runs: [...runs, ...kept].sort(newestFirst),
     soaks: soaks.map((soak) => indexSoak(out, soak)).sort(newestFirst),
   };
+}
+
+/** The readable soaks of a store, newest first, without reading their runs. */
+export function readSoaks(out: string): IndexedSoak[] {
+  return SoakFolder.all(out)
+    .flatMap((path) => readable(() => indexSoak(out, SoakFolder.open(path))))
+    .sort(newestFirst);
 }
 
 /** The value as a one-element array, or an empty array if reading throws. */
@@ -82,6 +91,7 @@ export function indexRun(out: string, path: string, soak: string): IndexedRun[] 
 
 function indexSoak(out: string, soak: SoakFolder): IndexedSoak {
   const { path, record } = soak;
+  const { commit } = record.versions;
   const report = readSummary(soak);
   const page = [SOAK_FILES.page, SOAK_FILES.text].map((name) => soak.file(name)).find(existsSync);
   const outcomes = Object.entries(report?.seeds.outcomes ?? {}).filter(([, n]) => n > 0);
@@ -96,21 +106,36 @@ function indexSoak(out: string, soak: SoakFolder): IndexedSoak {
     simulatedSeconds: report?.simulatedSeconds ?? 0,
     wallSeconds: report?.wallSeconds ?? 0,
     seeds: record.seeds,
-    failures: (report?.failures ?? []).map(({ seededDefects, smallest, ...failure }) => ({
-      novelty: report === undefined ? '' : noveltyOf(report, failure),
-      outcome: failure.outcome,
-      verdict: failure.verdict,
-      count: failure.count,
-      signature: failure.signature,
-      what: `${failure.check}: ${failure.cause}`,
-      seed: failure.seeds[0] ?? '',
-      command: (smallest ?? failure).command,
-      ...(seededDefects === undefined ? {} : { seededDefects }),
-      link: linkTo(failure.runDir === '' ? path : reportOrFolder(join(path, failure.runDir)), out),
-    })),
+    ...(commit && { commit: commit.slice(0, COMMIT_CHARS) }),
+    failures: report?.failures.map((failure) => indexFailure(out, soak, report, failure)) ?? [],
     shown: report === undefined ? '' : shownBy(report),
     summary: page === undefined ? '' : linkTo(page, out),
     folder: linkTo(path, out),
+  };
+}
+
+function indexFailure(
+  out: string,
+  soak: SoakFolder,
+  report: SoakReport,
+  failure: FailureGroup,
+): IndexedFailure {
+  const { outcome, verdict, count, signature, also, seededDefects, smallest, runDir } = failure;
+  // Of earlier nights, CI restores only the summaries.
+  const isSaved = runDir !== '' && existsSync(soak.file(runDir));
+  return {
+    outcome,
+    verdict,
+    count,
+    signature,
+    ...(also && { also }),
+    ...(isTolerated(report, failure) && { isTolerated: true }),
+    novelty: noveltyOf(report, failure),
+    what: `${failure.check}: ${failure.cause}`,
+    seed: failure.seeds[0] ?? '',
+    command: isSaved && smallest ? smallest.command : failure.command,
+    ...(seededDefects && { seededDefects }),
+    link: isSaved ? linkTo(reportOrFolder(soak.file(runDir)), out) : '',
   };
 }
 

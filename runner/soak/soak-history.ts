@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
+import { countNovelties, NEW } from '../../reports/novelty.ts';
 import { SOAK_FILES, SoakFolder } from './soak-folder.ts';
 import type { FailureGroup, SoakReport } from './soak-report.ts';
 
@@ -44,7 +45,7 @@ export function historyBefore(out: string, { path, record }: SoakFolder): SoakHi
   return { soaks: earlier.length, firstSeen };
 }
 
-/** Adds to each failure since when it is known. */
+/** Adds to each failure since when it is known, and puts the new ones first. */
 export function withHistory(report: SoakReport, { soaks, firstSeen }: SoakHistory): SoakReport {
   const failures = report.failures.map((failure) => {
     const [knownSince] = signaturesIn(failure)
@@ -52,12 +53,29 @@ export function withHistory(report: SoakReport, { soaks, firstSeen }: SoakHistor
       .sort((a, b) => (a.startedAt < b.startedAt ? -1 : 1));
     return knownSince === undefined ? failure : { ...failure, knownSince };
   });
-  return { ...report, failures, earlierSoaks: soaks };
+  return withNewFirst({ ...report, failures, earlierSoaks: soaks });
+}
+
+function withNewFirst(report: SoakReport): SoakReport {
+  const rank = (failure: FailureGroup): number =>
+    isTolerated(report, failure) ? 2 : Number(failure.knownSince !== undefined);
+  return { ...report, failures: report.failures.toSorted((a, b) => rank(a) - rank(b)) };
+}
+
+/** Seeds within `--max-unknown` do not fail the soak, so they must not hide those that do. */
+export function isTolerated({ tolerance }: SoakReport, { outcome }: FailureGroup): boolean {
+  return outcome === 'unknown' && tolerance?.exceeded === false;
+}
+
+/** `2 new, 1 known`; empty without a failure, or without an earlier soak to compare with. */
+export function newAndKnown(report: SoakReport): string {
+  const failures = report.failures.filter((failure) => !isTolerated(report, failure));
+  return countNovelties(failures.map((failure) => noveltyOf(report, failure)));
 }
 
 /** `new` or `known since 2026-11-21`; empty if there was no earlier soak to compare with. */
 export function noveltyOf({ earlierSoaks = 0 }: SoakReport, { knownSince }: FailureGroup): string {
-  if (knownSince === undefined) return earlierSoaks === 0 ? '' : 'new';
+  if (knownSince === undefined) return earlierSoaks === 0 ? '' : NEW;
   const { startedAt, commit } = knownSince;
   const where = commit === undefined ? '' : ` (commit ${commit.slice(0, 8)})`;
   return `known since ${startedAt.slice(0, 10)}${where}`;
@@ -67,7 +85,7 @@ export function noveltyOf({ earlierSoaks = 0 }: SoakReport, { knownSince }: Fail
 export function readSummary(folder: SoakFolder): SoakReport | undefined {
   try {
     const report = JSON.parse(readFileSync(folder.file(SOAK_FILES.summary), 'utf8')) as SoakReport;
-    return Array.isArray(report.failures) ? report : undefined;
+    return Array.isArray(report.failures) ? withNewFirst(report) : undefined;
   } catch {
     return undefined;
   }

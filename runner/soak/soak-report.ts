@@ -67,7 +67,7 @@ export interface SoakReport {
   readonly wallSeconds: number;
   /** Median ratio of simulated time to wall time per seed; 0 if no run finished. */
   readonly speedMedian: number;
-  /** Distinct failures, the worst first, then the most frequent. */
+  /** Distinct failures: new ones first, then the worst, then the most frequent. */
   readonly failures: readonly FailureGroup[];
   /** Earlier soaks of the store with which the failures were compared. */
   readonly earlierSoaks?: number;
@@ -294,9 +294,7 @@ function countNemeses(results: readonly SeedResult[]): Record<string, number> {
 }
 
 /** Groups seeds by failure: the worst failure first, and within it the smallest run first. */
-export function failuresOf(
-  results: readonly SeedResult[],
-): (readonly [SeedResult, ...SeedResult[]])[] {
+function failuresOf(results: readonly SeedResult[]): (readonly [SeedResult, ...SeedResult[]])[] {
   const failed = results.filter(({ outcome }) => outcome !== 'valid');
   const failedRuns = failed.map((result) => ({ ...result, signature: signatureOfSeed(result) }));
   const defects = defectsOf(failedRuns);

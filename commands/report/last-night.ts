@@ -1,0 +1,43 @@
+import { dirname, join } from 'node:path';
+import { counted } from '../../base/counted.ts';
+import { type LatestResults, latestOf, titleOf } from '../../reports/latest.ts';
+import { joined, oneLine, shortened } from '../../reports/text/terminal.ts';
+import { signed } from '../../reports/wording.ts';
+import { lockState } from '../../runner/soak/folder-lock.ts';
+import { readSoaks } from '../../runner/soak/read-store.ts';
+import { SOAK_FILES, type SoakFolder } from '../../runner/soak/soak-folder.ts';
+import { FAILURES_SHOWN } from '../soak/soak-text.ts';
+
+/** The soak that stands for a night. */
+export interface WorstSoak {
+  readonly folder: string;
+  /** The night's verdict, failures and soaks, one on each line; absent if it was valid. */
+  readonly overview?: string;
+}
+
+/**
+ * The worst soak of the night that ends with `newest`. While that one runs, it is being watched.
+ */
+export function worstOfNight(out: string, newest: SoakFolder): WorstSoak {
+  const isRunning = lockState(newest.file(SOAK_FILES.lock)) === 'held';
+  const night = isRunning ? undefined : latestOf({ runs: [], soaks: readSoaks(out) });
+  const worst = night?.results[0];
+  if (!night || !worst || worst.verdict === 'valid') return { folder: newest.path };
+  return { folder: join(dirname(newest.path), worst.name), overview: overviewOf(night) };
+}
+
+function overviewOf({ verdict, newAndKnown, failures, results }: LatestResults): string {
+  const named = failures
+    .slice(0, FAILURES_SHOWN)
+    .map(
+      ({ novelty, seed, what }) => `${joined([novelty, `seed ${seed}`], ', ')}: ${shortened(what)}`,
+    );
+  const hidden = failures.length - named.length;
+  const lines = [
+    joined([signed(verdict), newAndKnown], ': '),
+    ...named,
+    ...(hidden > 0 ? [`and ${counted(hidden, 'more cause')}`] : []),
+    ...results.map((soak) => `${soak.name}, ${titleOf(soak)}: ${soak.cause}`),
+  ];
+  return lines.map((line) => oneLine(line)).join('\n');
+}

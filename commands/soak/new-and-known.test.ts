@@ -1,0 +1,111 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { causesOf } from '../../reports/causes.ts';
+import { lockFolder } from '../../runner/soak/folder-lock.ts';
+import { readSoaks } from '../../runner/soak/read-store.ts';
+import { newAndKnown, noveltyOf } from '../../runner/soak/soak-history.ts';
+import type { SoakReport } from '../../runner/soak/soak-report.ts';
+import { wavetankIn } from '../../testing/command-line.ts';
+import { SAMPLE_RESULTS, sampleResult } from '../../testing/samples/sample-soak.ts';
+import { saveNight } from '../../testing/samples/saved-night.ts';
+import { githubNoteOfSoak } from './soak-github.ts';
+import { renderSoakText } from './soak-text.ts';
+
+let out = '';
+beforeEach(() => {
+  out = mkdtempSync(join(tmpdir(), 'wavetank-nights-'));
+});
+afterEach(() => {
+  rmSync(out, { recursive: true });
+});
+
+const VALID = [sampleResult('1')];
+const LOST_POSTING = SAMPLE_RESULTS.filter(({ seed }) => seed === '10');
+const WRONG_TOTAL = SAMPLE_RESULTS.filter(({ seed }) => seed === '11');
+
+const novelties = (report: SoakReport): string[] =>
+  report.failures.map((failure) => noveltyOf(report, failure));
+
+test('a failure is known since the first soak that had it, even after that soak is deleted', () => {
+  const first = saveNight(out, 20, WRONG_TOTAL);
+  expect(novelties(first)).toEqual(['']);
+  saveNight(out, 21, WRONG_TOTAL);
+  rmSync(first.folder, { recursive: true });
+  const last = saveNight(out, 22, SAMPLE_RESULTS);
+  expect(novelties(last)).toEqual(['new', 'new', 'known since 2026-11-20']);
+});
+
+test('a failure is not known from a shard of the same soak', () => {
+  saveNight(out, 20, VALID);
+  saveNight(out, 21, WRONG_TOTAL, { shard: { part: 1, of: 2 } });
+  expect(novelties(saveNight(out, 22, WRONG_TOTAL))).toEqual(['new']);
+});
+
+test('the terminal and the job summary lead with the counts, and with a new failure', () => {
+  saveNight(out, 20, WRONG_TOTAL);
+  const report = saveNight(out, 21, SAMPLE_RESULTS);
+  const text = renderSoakText(report, { colour: false });
+  expect(text).toMatch(/^✗ invalid: 2 new, 1 known\n.*\n✗ invalid ×1, new /);
+  expect(text).toContain('run seed 10 again');
+  expect(githubNoteOfSoak(report).summary).toMatch(/^### ✗ invalid: 2 new, 1 known in the soak/);
+});
+
+test('a tolerated unknown seed is not counted, and comes after a known failure', () => {
+  saveNight(out, 20, WRONG_TOTAL);
+  const unknown = sampleResult('2', { outcome: 'unknown', check: 'ledger.verified' });
+  const report = saveNight(out, 21, [unknown, ...WRONG_TOTAL], { maxUnknown: 50 });
+  expect(newAndKnown(report)).toBe('0 new, 1 known');
+  expect(report.failures.map(({ outcome }) => outcome)).toEqual(['invalid', 'unknown']);
+});
+
+test('the index has the history of a failure from summaries alone, and new ones first', () => {
+  for (const { folder } of [saveNight(out, 20, WRONG_TOTAL), saveNight(out, 22, SAMPLE_RESULTS)]) {
+    rmSync(join(folder, 'runs'), { recursive: true });
+  }
+  const causes = causesOf([], readSoaks(out));
+  expect(causes.map(({ novelty, daily }) => [novelty, daily.slice(-3)])).toEqual([
+    ['new', [0, 0, 1]],
+    ['new', [0, 0, 1]],
+    ['known since 2026-11-20', [1, 0, 2]],
+  ]);
+});
+
+describe('wavetank report, after a night of two soaks,', () => {
+  const report = () => wavetankIn(out, 'report', '--out=.', '--no-open');
+  const pageOf = (soak: string): string => `report: ${join('soak', soak, 'report.html')}`;
+  beforeEach(() => {
+    saveNight(out, 20, WRONG_TOTAL);
+  });
+
+  test.each([
+    ['the failed one', WRONG_TOTAL, VALID, 'all-21', '✗ invalid: 0 new, 1 known'],
+    [
+      'the one with a new failure',
+      LOST_POSTING,
+      WRONG_TOTAL,
+      'all-21',
+      '✗ invalid: 1 new, 1 known',
+    ],
+    [
+      'the first with a common failure',
+      LOST_POSTING,
+      LOST_POSTING,
+      'all-21',
+      '✗ invalid: 1 new, 0 known',
+    ],
+    ['the newer if both are valid', VALID, VALID, 'ledger-21', ''],
+  ])('opens %s', async (_, short, long, soak, headline) => {
+    saveNight(out, 21, short, { case: 'all' });
+    saveNight(out, 21, long);
+    const { stdout, stderr } = await report();
+    expect([stdout, stderr.split('\n')[0]]).toEqual([pageOf(soak), headline]);
+  });
+
+  test('opens the one that is still running', async () => {
+    saveNight(out, 21, WRONG_TOTAL, { case: 'all' });
+    const release = await lockFolder(join(saveNight(out, 21, VALID).folder, 'soak.pid'), () => {});
+    expect((await report().finally(release)).stdout).toBe(pageOf('ledger-21'));
+  });
+});

@@ -1,0 +1,35 @@
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { saveSoakReport } from '../../commands/soak/report-soak.ts';
+import type { SeedResult } from '../../runner/soak/results-log.ts';
+import { SoakFolder } from '../../runner/soak/soak-folder.ts';
+import type { SoakReport } from '../../runner/soak/soak-report.ts';
+import type { Shard } from '../../runner/soak/soak-seeds.ts';
+import { SHORT_RUNS } from '../../runner/soak/swarm-run-time.ts';
+
+/**
+ * Saves a soak that began on a day of November, with a report for each saved run. As in the nightly
+ * workflow, that of all cases begins before that of the ledger.
+ */
+export function saveNight(
+  out: string,
+  day: number,
+  results: readonly SeedResult[],
+  differs: { readonly case?: 'all'; readonly shard?: Shard; readonly maxUnknown?: number } = {},
+): SoakReport {
+  const { case: name = 'ledger', shard, maxUnknown = 0 } = differs;
+  const swarm = { pins: {}, nemeses: [], runTime: SHORT_RUNS };
+  const plan = { case: name, swarm, checkDeterminism: false };
+  const path = join(out, 'soak', `${name}-${day}`);
+  const { record } = SoakFolder.create(out, path, plan, '1..12', shard);
+  const startedAt = `2026-11-${day}T${name === 'all' ? '02' : '03'}:00:00.000Z`;
+  writeFileSync(join(path, 'soak.json'), JSON.stringify({ ...record, startedAt }));
+  for (const { runDir } of results.filter(({ outcome }) => outcome === 'invalid')) {
+    mkdirSync(join(path, runDir), { recursive: true });
+    writeFileSync(join(path, runDir, 'run.json'), '{}');
+    writeFileSync(join(path, runDir, 'report.html'), `<h1>${runDir}</h1>`);
+  }
+  const end = { ending: 'complete', results, wallSeconds: 60 } as const;
+  const folder = SoakFolder.open(path);
+  return saveSoakReport({ folder, end, seeds: [], range: '1..12', out, maxUnknown });
+}
