@@ -1,6 +1,6 @@
 import { availableParallelism } from 'node:os';
 import { defineConfig } from 'vitest/config';
-import { BaseSequencer, type TestSpecification } from 'vitest/node';
+import { LongFilesFirst } from './testing/file-order.ts';
 import { MissingProgramsReporter } from './testing/missing-programs.ts';
 
 /** Where a machine that counts the tests wants vitest's JSON report. */
@@ -12,30 +12,10 @@ await import(LOADER);
 
 const HAS_WORKERS_FLAG = process.argv.some((word) => /^--max-?workers/i.test(word));
 
-/** The second tier: tests that need more than Node, such as servers, a browser or signals. */
+/** The second tier: tests that need servers, a browser, signals, or many processes or seeds. */
 const SYSTEM = '**/*.system.test.ts';
-/** These use nothing in `dist/`, so a single one starts without a build. */
-const CORE = '{base,rules,cluster,nemesis,checker,cases}/**/*.test.ts';
 /** Files that replace a module, which takes Vite's module runner. */
 const ALONE = ['runner/run/run.test.ts'];
-
-/** Files that wait for servers, installations and timeouts more than they compute. */
-const WAITING =
-  /(?:real-servers|existing-servers|open-world|preflight|kubernetes|soak-target|soak-ends|soak-queue|soak-command|quota-contract)\.system\.test|\/soak\.test/;
-/** One of them is begun beside so many others: together they would leave the machine idle. */
-const SPACING = 16;
-
-/** Begins long waits early, so that no test is left to wait for at the end. */
-class EarlyWaits extends BaseSequencer {
-  override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    const sorted = await super.sort(files);
-    const waiting = sorted.filter(({ moduleId }) => WAITING.test(moduleId));
-    const mixed = sorted
-      .filter((file) => !waiting.includes(file))
-      .flatMap((file, i) => (i % SPACING === 0 ? [file, ...waiting.splice(0, 1)] : [file]));
-    return [...mixed, ...waiting];
-  }
-}
 
 const NO_TESTS = ['**/node_modules', 'dist', 'store'];
 const BUILD = 'testing/setup/current-build.ts';
@@ -48,18 +28,27 @@ const SHARED_PROCESS = {
   setupFiles: 'testing/tune-compiler.ts',
 };
 
+/** A project with its own number of workers would ignore the flag. */
+function workers(perCore: number): { maxWorkers?: number } {
+  return HAS_WORKERS_FLAG ? {} : { maxWorkers: Math.ceil(availableParallelism() * perCore) };
+}
+
 const PROJECTS = [
-  { ...SHARED_PROCESS, name: 'core', include: [CORE], exclude: [SYSTEM] },
+  // One project, and no spare worker: each process has to load and optimize the simulator again.
   {
     ...SHARED_PROCESS,
-    name: 'program',
+    ...workers(1),
+    name: 'node',
     include: ['**/*.test.ts'],
-    exclude: [SYSTEM, CORE, ...ALONE],
+    exclude: [SYSTEM, ...ALONE],
     globalSetup: BUILD,
   },
-  { name: 'alone', include: ALONE, globalSetup: BUILD },
+  { ...workers(1), name: 'alone', include: ALONE, globalSetup: BUILD },
   {
     ...SHARED_PROCESS,
+    // More than there are cores, because some wait.
+    ...workers(1.5),
+    sequence: { groupOrder: 1 },
     name: 'system',
     include: [SYSTEM],
     globalSetup: [BUILD, 'testing/setup/tarball.ts'],
@@ -81,9 +70,7 @@ export default defineConfig(({ mode }) => ({
       test: { ...test, env: MODES[mode] ?? {} },
     })),
     exclude: NO_TESTS,
-    sequence: { sequencer: EarlyWaits },
-    // More than there are cores, because some wait. Projects inherit it, and then ignore the flag.
-    ...(!HAS_WORKERS_FLAG && { maxWorkers: Math.ceil(availableParallelism() * 1.5) }),
+    sequence: { sequencer: LongFilesFirst },
     // Generous: a busy machine is no failure.
     testTimeout: 300_000,
     hookTimeout: 120_000,

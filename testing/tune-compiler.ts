@@ -1,4 +1,5 @@
-import { tuneCompiler } from '../runner/run/compiler.ts';
+import { optimiseLate, tuneCompiler } from '../runner/run/compiler.ts';
 
-// Tests run simulations in their own process, as the command line does.
+// Tests run many short simulations in one process, as the worker of a soak does.
 tuneCompiler();
+optimiseLate();

@@ -35,7 +35,7 @@ jobs:
       - run: echo "$RUNNER_TEMP/bin" >> "$GITHUB_PATH"
       - run: .ci/run
 
-  # The first tier, which includes applications in child processes, and the command itself.
+  # The first tier, the portable tests of child processes, and the command itself.
   desktop:
     runs-on: ${{ matrix.system }}
     timeout-minutes: 30
@@ -51,6 +51,7 @@ jobs:
           cache: npm
       - run: npm ci
       - run: npm test
+      - run: npm run test:system -- app/command/service commands/parallel
       - run: npx wavetank run ledger --run-time 1m --seed 1
 
   alpine:

@@ -1,16 +1,20 @@
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
-import { dirname } from 'node:path';
+import { dirname, relative } from 'node:path';
 import type { TestProject } from 'vitest/node';
 import { builtFile } from '../../app/link/built-file.ts';
 import { REPOSITORY, repositoryFiles, repositoryText } from '../conventions/repository.ts';
 
 const NOT_BUILT = /^(?:testing|docs|examples)\/|\/testdata\/|\.test\.ts$|\.md$/;
+/** These tests use nothing in `dist/`, so they start without a build. */
+const CORE_TEST = /^(?:base|rules|cluster|nemesis|checker|cases)[/\\].*(?<!\.system)\.test\.ts$/;
 
 /** Child processes and pages are loaded from `dist/`, so it has to match the sources under test. */
 export default function setUp(project: TestProject): void {
-  buildIfChanged();
+  const tests = project.vitest.state.getPaths().map((path) => relative(REPOSITORY, path));
+  const isOnlyCore = tests.length > 0 && tests.every((path) => CORE_TEST.test(path));
+  if (!isOnlyCore) buildIfChanged();
   project.onTestsRerun(buildIfChanged);
 }
 
