@@ -33,12 +33,12 @@ export class ChildLoop extends Loop {
   turn(): void {
     // Revives Node's loop, even if the step throws.
     unscoped(() => nextTurn(() => {}));
-    const { isExiting, options } = this;
+    const { isExiting: wasExiting, options } = this;
     const callback = this.take();
     this.isExiting = callback === undefined && !options.isReferenced() && !this.timers.hasRef();
     if (callback !== undefined) callback();
     else if (!this.isExiting) options.handOver({ wakeUs: this.timers.peek()?.dueUs });
-    else if (isExiting) this.onEmpty.exit();
+    else if (wasExiting) this.onEmpty.exit();
     else this.onEmpty.beforeExit();
   }
 }

@@ -8,11 +8,10 @@ import { EXIT } from '../../runner/store/exit-code.ts';
 import { type ShrunkFinding, shrinkFinding } from '../../runner/target/findings/shrink-finding.ts';
 import type { ConfirmFlags } from '../shared/confirm.ts';
 import { printResult } from '../shared/output.ts';
+import { FINDING_BUDGET_MS } from '../shrink/shrink-options.ts';
 import { eachFinding } from './each-finding.ts';
 import { composeRepeated, linesOf } from './replay-findings.ts';
 import type { SavedFindings } from './saved-findings.ts';
-
-const DEFAULT_BUDGET_MS = 120_000;
 
 const MANY_HANGS =
   'every candidate would leave a hung statement on this server: use --target=processes:<file>';
@@ -25,7 +24,7 @@ const MANY_HANGS =
 export async function shrinkFindings(
   saved: SavedFindings,
   flags: OutputFlags & ConfirmFlags,
-  budgetMs = DEFAULT_BUDGET_MS,
+  budgetMs = FINDING_BUDGET_MS,
 ): Promise<number> {
   const changed: ContractFinding[] = [];
   const outcomes = await eachFinding(

@@ -2,6 +2,7 @@
 import { SERVER_LIMIT_EXCEEDED } from '../../cases/ledger/session-quota.ts';
 import { type Aftermath, type Execution, hasResult } from '../../checker/contract/execution.ts';
 import { panicProblem } from '../../checker/contract/panics.ts';
+import { QUOTA_DEFAULTS } from './quota-options.ts';
 import type { SweepSettings } from './sweep-settings.ts';
 
 const MIN_QUOTA_BYTES = 1024;
@@ -110,7 +111,7 @@ export function isRight(execution: Execution & Aftermath): boolean {
 }
 
 /**
- * Further quotas, from the memory that the query needs down to 1 % of it, each 3/4 of the last.
+ * Further quotas, from the memory that the query needs down to `--down-to`, each 3/4 of the last.
  * They give no advice, but many defects are races that show only in a narrow range of quotas.
  */
 export function probingQuotas(
@@ -121,7 +122,7 @@ export function probingQuotas(
   const quotas: number[] = [];
   for (
     let quota = Math.floor(need * 0.9);
-    quota >= Math.max(downTo, need / 100);
+    quota >= Math.max(downTo, (need * QUOTA_DEFAULTS.downToPercent) / 100);
     quota = Math.floor(quota * 0.75)
   )
     quotas.push(quota);

@@ -9,6 +9,8 @@ export type ShrinkFlags = OutputFlags & OutFlags & Texts<'budget' | 'jobs'>;
 const MINUTE_MS = 60_000;
 /** Trials as long as the saved run for which the default budget has room. */
 const FULL_TRIALS = 5;
+/** Default of `--budget` for each finding of a real server. */
+export const FINDING_BUDGET_MS = 2 * MINUTE_MS;
 
 /**
  * Default of `--budget`, in whole minutes; wall ms.
@@ -24,7 +26,7 @@ export function withShrinkOptions(command: Command): Command {
     .description('find the smallest run that fails in the same way as a saved one')
     .option(
       '--budget <duration>',
-      `wall time limit (default: 1m, or ${FULL_TRIALS} times the wall time up to the failure; 2m for each finding of a real server)`,
+      `wall time limit (default: ${defaultBudgetMs(0) / MINUTE_MS}m, or ${FULL_TRIALS} times the wall time up to the failure; ${FINDING_BUDGET_MS / MINUTE_MS}m for each finding of a real server)`,
     )
     .addOption(jobsOption());
 }

@@ -143,6 +143,8 @@ export interface RunSummary {
   readonly endedEarly?: EarlyEnd;
   /** Present if an interrupt kept the run from completing; absent before 0.4.0. */
   readonly interrupted?: true;
+  /** Present if that interrupt stopped it at once, without the final reads. */
+  readonly aborted?: true;
   /** Wall time that the run took. */
   readonly wallSeconds: number;
   /** Number of simulated events; 0 on real servers. */

@@ -202,6 +202,7 @@ function summarize(input: ReportInput, headline: RunReport['headline']): RunSumm
     simulatedSeconds: result.simulatedUs / SECOND_US,
     ...(result.endedEarly && { endedEarly: result.endedEarly }),
     ...(result.interrupted && { interrupted: true }),
+    ...(result.aborted && { aborted: true }),
     wallSeconds: input.wallSeconds,
     events: result.events,
     peakMemoryBytes: input.peakMemoryBytes,

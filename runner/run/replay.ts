@@ -130,9 +130,7 @@ async function repeat(
   stopping: () => boolean,
 ) {
   const untilUs = Math.round(saved.summary.simulatedSeconds * SECOND_US);
-  const isAborted = saved.summary.checks.some(
-    ({ name, cause }) => name === 'run.complete' && cause.startsWith('interrupted in'),
-  );
+  const isAborted = saved.summary.aborted === true;
   let reachedUs = 0;
   let atReport: { readonly hash: string; readonly events: number } | undefined;
   const observer: Observer = {

@@ -125,6 +125,7 @@ class Simulation {
       ...outcome,
       breaches,
       interrupted,
+      aborted: ending.interrupted === true,
       contract,
       checks: [...checks, ...compared],
     };

@@ -166,4 +166,6 @@ export interface SimulationResult {
   readonly crashed: boolean;
   /** Whether an interrupt kept it from completing. */
   readonly interrupted?: boolean;
+  /** Whether that interrupt stopped it at once. */
+  readonly aborted?: boolean;
 }
