@@ -3,6 +3,7 @@
  * also during faults. *Liveness rules* (`state/*-liveness.ts`) bound how long a transient state
  * lasts while no fault is active; see `state/bounds.ts`.
  */
+import { SECOND_US } from '../../base/time-units.ts';
 import type { TxnClient } from '../tidb/index.ts';
 import { FinalAudit } from './final/final-audit.ts';
 import { AuditLog } from './state/audit-log.ts';
@@ -17,15 +18,18 @@ import { auditData } from './state/replica-data.ts';
 
 /** Events between two audits, per region. It bounds their share of a run's cost. */
 const EVENTS_PER_REGION = 400;
-/** A long run is audited less often: the interval grows with this many events, up to a limit. */
+/** A busy run is audited less often: the interval grows with this many events, up to a limit. */
 const EVENTS_PER_SLOWDOWN = 50_000;
 const MAX_SLOWDOWN = 8;
+/** The interval starts afresh this often, so that the age of a run makes no difference. */
+const PERIOD_US = 600 * SECOND_US;
 
 export class Auditor implements Audit {
   readonly log: AuditLog;
   private readonly raft: RaftState;
   private dueEvents = 0;
   private audits = 0;
+  private period = { endUs: PERIOD_US, firstEvent: 0 };
 
   constructor(readonly cluster: AuditedCluster) {
     const { world, invariants } = cluster;
@@ -52,9 +56,7 @@ export class Auditor implements Audit {
     const regions = regionsOf(cluster);
     const { byId, current } = regions;
     const leader = pdLeaderOf(cluster);
-    const { events } = cluster.world.scheduler.trace;
-    const slowdown = Math.min(MAX_SLOWDOWN, 1 + events / EVENTS_PER_SLOWDOWN);
-    this.dueEvents = events + slowdown * EVENTS_PER_REGION * (byId.size + 4);
+    this.scheduleNext(byId.size);
     for (const replicas of byId.values()) this.raft.audit(replicas);
     auditRegions(log, regions);
     const inTurn = current[this.audits++ % current.length];
@@ -64,11 +66,23 @@ export class Auditor implements Audit {
     auditPd(this, leader, current);
     auditClients(this);
     log.beginAudit();
-    if (cluster.invariants.calmMs < 0) return;
+    if (cluster.invariants.calmMs < 0) {
+      log.skipped['liveness.regions'] += current.length;
+      log.skipped['liveness.pd']++;
+      return;
+    }
     for (const replicas of current) watchRegion(this, replicas);
     if (leader === undefined) watchPdElection(this);
     else watchPd(this, leader, current);
     if (isIdle) watchRequests(this, current);
+  }
+
+  private scheduleNext(regions: number): void {
+    const { nowUs, scheduler } = this.cluster.world;
+    const { events } = scheduler.trace;
+    if (nowUs >= this.period.endUs) this.period = { endUs: nowUs + PERIOD_US, firstEvent: events };
+    const slowdown = 1 + (events - this.period.firstEvent) / EVENTS_PER_SLOWDOWN;
+    this.dueEvents = events + Math.min(MAX_SLOWDOWN, slowdown) * EVENTS_PER_REGION * (regions + 4);
   }
 
   /** Runs the final audit through a client of its own. Throws if an invariant is violated. */

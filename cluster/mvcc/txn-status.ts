@@ -1,4 +1,4 @@
-import { physicalMs } from '../shared/timestamp.ts';
+import { composeTs, physicalMs } from '../shared/timestamp.ts';
 import { MAX_TS, type Modify, type MvccReader } from './engine.ts';
 import type { Lock } from './records.ts';
 import { changedLock } from './records.ts';
@@ -59,7 +59,7 @@ export function checkTxnStatus(
   }
   // The TTL is measured by the oracle's clock only.
   const isExpired = physicalMs(startTs) + lock.ttlMs < physicalMs(request.currentTs);
-  if (!isExpired) return pushMinCommitTs(request, lock);
+  if (!isExpired) return pushMinCommitTs(request, lock, rules);
   // Pessimistic locks protect no data. The transaction may be alive and about to change its
   // primary, so it is not rolled back.
   if (resolvingPessimisticLock && lock.type === 'pessimistic') {
@@ -75,11 +75,16 @@ export function checkTxnStatus(
  * `callerStartTs`. Pushing to `currentTs` saves later callers the same request. A caller at 0 reads
  * nothing; a caller at the maximum reads the latest version and needs no push.
  */
-function pushMinCommitTs(request: CheckTxnStatusRequest, lock: Lock): CheckTxnStatusResult {
+function pushMinCommitTs(
+  request: CheckTxnStatusRequest,
+  lock: Lock,
+  { bugs }: Rules,
+): CheckTxnStatusResult {
   const caller = request.callerStartTs;
   const canPush = lock.minCommitTs > 0 && lock.secondaries === undefined && caller !== MAX_TS;
   if (canPush && caller >= lock.minCommitTs) {
-    const minCommitTs = Math.max(caller + 1, request.currentTs);
+    const ahead = bugs.has('txn.minCommitTsPushedAhead') ? composeTs(100, 0) : 0;
+    const minCommitTs = Math.max(caller + 1, request.currentTs) + ahead;
     const pushed = changedLock(lock, { minCommitTs });
     const modifies: Modify[] = [{ kind: 'put-lock', lock: pushed }];
     return { modifies, status: alive(pushed, 'MinCommitTSPushed') };

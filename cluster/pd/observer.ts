@@ -18,6 +18,8 @@ export interface PdResponseObserver {
   pushed(step: RegionHeartbeatResponse, known: RegionHeartbeat | undefined, replicas: number): void;
   /** An id is taken for a region or a peer. */
   pooledId(id: number): void;
+  /** A leader proposes a new end of the timestamp window, at this time of its own clock. */
+  savingWindow(endMs: number, clockMs: number): void;
   /** A member has applied entry `index` of etcd. */
   transacted(index: number, command: EtcdCommand, before: EtcdState, result: EtcdResult): void;
 }

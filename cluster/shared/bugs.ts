@@ -90,6 +90,11 @@ const OWN_BUGS = {
   'read.scanDropsRow': 'the response to a scan omits its last row',
   'read.retrySkipsRegions': 'after a split, a scan continues only in the first of the new regions',
   'gc.ignoresRunningTransactions': 'the safe point does not wait for running transactions',
+  'gc.ignoresLifetime':
+    'the safe point waits for running transactions, but not for the GC lifetime',
+  'txn.ttlIgnoresAge': 'the TTL of a pessimistic lock does not include the age of its transaction',
+  'txn.minCommitTsPushedAhead': 'a reader pushes min_commit_ts 100 ms beyond its own timestamp',
+  'tso.windowTooLong': 'PD saves a window that ends a minute later than the one it uses',
   'gc.leavesLocks': 'GC runs before old locks are resolved',
   'read.followerTellsNobody': 'a follower read does not advance the max_ts of the leader',
   'read.resolvedTsIgnoresLocks': 'a leader advances resolved_ts past an existing lock',

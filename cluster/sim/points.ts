@@ -61,12 +61,14 @@ export class Points implements Faulty<PointFault> {
   /** Called for each point that fires and for each mark in the code, so that faults can follow. */
   onEvent: (name: string, subject: Subject | undefined) => void = () => {};
   private readonly byPoint = new Map<string, readonly ActivePoint[]>();
+  /** How often each point was passed while on. A stream that never fired must not be used again. */
+  private readonly passes = new Map<string, number>();
 
   constructor(private readonly seed: string) {}
 
   impose(label: string, fault: PointFault): void {
     // Not keyed by the label, which changes when a shrink moves the fault in time.
-    const rng = new Rng(this.seed, `point/${fault.point}/${this.counts.get(fault.point) ?? 0}`);
+    const rng = new Rng(this.seed, `point/${fault.point}/${this.passes.get(fault.point) ?? 0}`);
     this.update(fault.point, withFault(this.activeFaults, new ActivePoint(label, fault, rng)));
   }
 
@@ -81,7 +83,8 @@ export class Points implements Faulty<PointFault> {
   /** The code passes a point. Returns it if it fires. */
   pass(point: string, subject?: Subject): ActivePoint | undefined {
     const candidates = this.isAnyOn ? this.byPoint.get(point) : undefined;
-    if (candidates === undefined) return undefined;
+    if (candidates === undefined || candidates.length === 0) return undefined;
+    this.passes.set(point, (this.passes.get(point) ?? 0) + 1);
     const fired = candidates.find(({ rng, fault }) => rng.chance(fault.percent, 100));
     if (fired === undefined) return undefined;
     fired.hits++;

@@ -6,7 +6,7 @@ import { IGNORE_OUTCOME } from './proposer.ts';
 import type { RaftStore } from './raft-store.ts';
 import type { KvRequest, RegionError } from './request.ts';
 
-/** A store with this many peers gets no more splits, because every region costs CPU time. */
+/** A store with this many peers gets few more splits, because every region costs CPU time. */
 const MAX_PEERS = 16;
 /** Entries that an early compaction removes at least. */
 const MIN_COMPACTED = 8;
@@ -40,7 +40,9 @@ export function spuriousError(store: RaftStore, request: KvRequest): RegionError
 export function raceWithWrite(peer: Peer): void {
   const { store, region, raft } = peer;
   const { world } = store;
-  if (store.peers.size < MAX_PEERS && fires(world, 'tikv.split', region.id)) {
+  const maySplit = store.peers.size < MAX_PEERS || store.extraSplits.isAvailable(world.nowUs);
+  if (maySplit && fires(world, 'tikv.split', region.id)) {
+    if (store.peers.size >= MAX_PEERS) store.extraSplits.spend(world.nowUs, 1);
     store.splitCheck.splitInTheMiddle(peer);
   }
   if (canCompact(peer) && fires(world, 'raft.early-compaction', region.id)) {

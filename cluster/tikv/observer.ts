@@ -19,6 +19,7 @@ import type {
   KvRequest,
   ReadIndexRequest,
   RegionInfo,
+  RegionRange,
   WriteRequestBody,
 } from './request.ts';
 
@@ -142,8 +143,8 @@ export interface StoreObserver {
   resolved(at: PeerState, resolvedTs: number): void;
   /** All that is visible at `readTs` in a range of a region was read. */
   scanned(at: PeerState, start: string, end: string, readTs: number): void;
-  /** The locks of transactions that began by `maxVersion` were listed. */
-  locksScanned(region: RegionInfo, maxVersion: number): void;
+  /** The locks of transactions that began by `maxVersion` were listed; `stored` are all. */
+  locksScanned(range: RegionRange, maxVersion: number, stored: readonly Lock[]): void;
   /** A transaction's heartbeat has arrived; a busy store may execute it much later. */
   heartbeatArrived(startTs: number): void;
   /** A row was read at `readTs`, whether or not it exists. */

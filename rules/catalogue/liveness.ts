@@ -7,6 +7,7 @@ export const LIVENESS_RULES = declareRules(
     'liveness.regions': {
       text: 'without faults, every region has a leader and accepts writes, and its replicas catch up',
       unit: 'region state',
+      skips: 'a fault was active',
     },
     'liveness.regions.leader': {
       text: 'a region elects a leader within 5 min',
@@ -49,6 +50,7 @@ export const LIVENESS_RULES = declareRules(
       text: 'without faults, PD has a leader, timestamps advance, operators end, and PD learns and repairs every region',
       unit: 'PD state',
       component: 'pd',
+      skips: 'a fault was active',
     },
     'liveness.pd.leader': {
       text: 'PD elects a leader within 5 min',

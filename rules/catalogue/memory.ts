@@ -59,6 +59,7 @@ export const QUOTA_RULES = declareRules(
       text: 'the bytes that an operator tracks are the bytes that it holds',
       unit: 'comparison',
       when: 'event',
+      skips: 'it was a write buffer with more than 1,024 writes',
     },
     'quota.audit.tree': {
       text: 'every tracker is attached, and each total is the sum of its parts',

@@ -40,10 +40,15 @@ export const RESPONSE_INVARIANTS = declareRules(
       text: 'a statement is told that it has a lock only after a store has granted it, and PD has issued every for_update_ts',
       unit: 'lock call',
     },
+    'txn.client.ttl': {
+      text: 'a lock request, a prewrite or a heartbeat leaves the lock its full TTL, however old the transaction is',
+      unit: 'request',
+    },
     'txn.client.write-locks': {
       text: 'a pessimistic transaction holds the lock of every row and unique key that it changes',
       unit: 'prewrite',
       component: 'sql',
+      skips: NOT_SAMPLED,
     },
     'txn.client.mutations': {
       text: 'a commit prewrites every change of its transaction, and every lock that its statements took',
@@ -71,6 +76,11 @@ export const RESPONSE_INVARIANTS = declareRules(
     'tso.fresh': {
       text: 'a PD client returns each timestamp once, and only one that PD issued after it was requested',
       unit: 'timestamp',
+      component: 'pd',
+    },
+    'tso.window': {
+      text: "a new timestamp window ends after the leader's clock, and at most 3 s after that clock or the previous window",
+      unit: 'window',
       component: 'pd',
     },
     'pd.serving': {

@@ -43,7 +43,8 @@ export const STATE_RULES = declareRules(
       text: 'replicas at the same applied index have the same locks and write records',
       unit: 'replica pair',
       component: 'region',
-      skips: 'the region had more than 5,000 records, which are only counted',
+      skips:
+        'the audit hashed another slice of 5,000 records of the region, and only counted this one',
     },
     'state.regions.in-memory-locks': {
       text: 'only a leader holds in-memory pessimistic locks, and only on keys of its region',

@@ -38,7 +38,7 @@ export const TRANSACTION_INVARIANTS = declareRules(
       unit: 'commit record',
     },
     'txn.lock.resolved-ts': {
-      text: 'resolved_ts does not pass the start_ts of an existing lock',
+      text: 'resolved_ts passes neither the start_ts of an existing lock nor the newest timestamp of PD',
       unit: 'lock',
       skips: 'the leader had not applied all entries of its region',
     },
@@ -84,7 +84,18 @@ export const TRANSACTION_INVARIANTS = declareRules(
       text: 'GC changes no read at or above its safe point',
       unit: 'collection',
       component: 'gc',
-      skips: 'the run had used its budget of 50,000 records, and 200 more for each collection',
+      skips:
+        'more than 10,000 records a minute had been compared, or the tables were too large for a final round of GC',
+    },
+    'txn.garbage.locks': {
+      text: 'GC resolves every prewritten lock below the safe point before it collects any region',
+      unit: 'lock',
+      component: 'gc',
+    },
+    'txn.garbage.lifetime': {
+      text: 'the GC safe point is at least one GC lifetime old',
+      unit: 'safe point',
+      component: 'gc',
     },
     'txn.garbage.safe-point': {
       text: 'the GC safe point does not pass the start_ts of an open transaction',
@@ -106,9 +117,12 @@ export const TRANSACTION_INVARIANTS = declareRules(
       unit: 'key',
     },
     'txn.decision.lock-ttl': {
-      text: 'a client requests a lock TTL between 3 s and 21 s',
+      text: 'a client requests a lock TTL that ends within 21 s',
       unit: 'request',
-      skips: 'a fault point had shortened lock TTLs',
+    },
+    'txn.decision.granted-lock': {
+      text: 'a lock gets the TTL that was requested, and no min_commit_ts ahead of PD',
+      unit: 'lock',
     },
     'txn.decision.heartbeat': {
       text: 'a running transaction keeps extending the TTL of its primary lock',

@@ -8,8 +8,6 @@ export interface ClusterFacts {
   readonly calmMs: number;
   /** The newest timestamp that PD has issued. */
   readonly newestTs: number;
-  /** Whether a fault point has shortened the TTL of any transaction's locks. */
-  hasShortTtls?(): boolean;
 }
 
 /** Transactions that a rule remembers. */

@@ -1,5 +1,6 @@
 import { say } from '../../../rules/message.ts';
 import { WRITE_DELETE, WRITE_PUT } from '../../mvcc/records.ts';
+import { Allowance } from '../../shared/allowance.ts';
 import { makeKey } from '../../shared/key.ts';
 import type { Leaf } from '../../tikv/columns/leaf.ts';
 import type { Tree } from '../../tikv/columns/tree.ts';
@@ -9,30 +10,26 @@ import type { RegionInfo } from '../../tikv/request.ts';
 import { keyPart } from '../message-parts.ts';
 import type { Assertions } from './assertions.ts';
 
-/** Records that one run compares. The budget grows with every round, so late ones are seen too. */
-const INITIAL_BUDGET = 50_000;
-const BUDGET_PER_ROUND = 200;
+/** Records that are compared. GC runs every ten minutes, so a round may use ten times as many. */
+const RECORDS_PER_MINUTE = 10_000;
 
 /** GC changes no read at or above its safe point, and drops no record above it. */
 export class CollectionRules {
-  private budget = INITIAL_BUDGET;
+  private readonly allowance = new Allowance(RECORDS_PER_MINUTE, 10 * RECORDS_PER_MINUTE);
   private before: readonly { readonly tree: Tree; readonly leaves: readonly Leaf[] }[] = [];
 
-  constructor(private readonly rules: Assertions) {}
+  constructor(
+    private readonly rules: Assertions,
+    private readonly nowUs: () => number,
+  ) {}
 
   /** A peer is about to run GC. Its leaves are copied on write, so keeping them is cheap. */
   collecting(engine: Engine, region: RegionInfo, isUnlimited: boolean): void {
-    this.budget += BUDGET_PER_ROUND;
-    const trees = [...engine.allTrees()];
-    const records = trees.reduce(
-      (sum, tree) => sum + tree.countRecords(...boundsIn(tree, region)),
-      0,
-    );
-    if (records > this.budget && !isUnlimited) {
+    if (!isUnlimited && !this.allowance.isAvailable(this.nowUs())) {
       this.rules.skipped['txn.garbage.reads']++;
       return;
     }
-    this.budget = Math.max(0, this.budget - records);
+    const trees = [...engine.allTrees()];
     this.before = trees.map((tree) => ({ tree, leaves: tree.share(...boundsIn(tree, region)) }));
   }
 
@@ -44,6 +41,7 @@ export class CollectionRules {
       const after = tree.share(...boundsIn(tree, region));
       if (rowsIn(after) === rowsIn(leaves)) continue;
       hasDropped = true;
+      this.allowance.spend(this.nowUs(), rowsIn(leaves));
       const [old, kept] = [new Needed(leaves, safePoint), new Needed(after, safePoint)];
       while (old.commitTs === kept.commitTs && old.leaf !== undefined) {
         old.next();

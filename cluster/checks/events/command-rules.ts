@@ -13,6 +13,7 @@ import { duration, keyPart, lockPart } from '../message-parts.ts';
 import type { Assertions } from './assertions.ts';
 import { type ClusterFacts, TRANSACTIONS_KEPT } from './cluster-facts.ts';
 import { ConflictRules } from './conflict-rules.ts';
+import { checkGrantedLock } from './granted-locks.ts';
 import { TtlRules } from './ttl-rules.ts';
 
 /**
@@ -45,8 +46,12 @@ export class CommandRules {
     const { reply, modifies } = executed;
     for (let i = 0; i < modifies.length; i++) {
       const modify = modifies[i] as Modify;
-      if (modify.kind === 'put-lock')
-        this.checkReplacement(reader.lock(modify.lock.key), modify.lock);
+      if (modify.kind !== 'put-lock') continue;
+      const { lock } = modify;
+      const held = reader.lock(lock.key);
+      const before = held?.startTs === lock.startTs ? held : undefined;
+      if (before !== undefined) this.checkReplacement(before, lock);
+      checkGrantedLock({ body, before, lock }, this.facts.newestTs, this.rules);
     }
     switch (body.kind) {
       case 'prewrite':
@@ -84,8 +89,7 @@ export class CommandRules {
   }
 
   /** Replacing a lock must not lower its TTL or min_commit_ts, or undo its prewrite. */
-  private checkReplacement(before: Lock | undefined, after: Lock): void {
-    if (before === undefined || before.startTs !== after.startTs) return;
+  private checkReplacement(before: Lock, after: Lock): void {
     this.rules.examined['txn.decision.lock-downgrade']++;
     const isKept = after.ttlMs >= before.ttlMs && after.minCommitTs >= before.minCommitTs;
     if (isKept && (after.type !== 'pessimistic' || before.type === 'pessimistic')) return;

@@ -103,9 +103,9 @@ test('GC requires a lock scan of all its keys, whichever regions they were in', 
     const gc = { kind: 'gc', epoch: REGION.epoch, safePoint: 20 } as const;
     invariants.applied({ ...REGION, endKey }, index, 1, 0, gc, true);
   };
-  invariants.locksScanned({ ...REGION, id: 2, endKey: 'm' }, 20);
-  invariants.locksScanned({ ...REGION, id: 3, startKey: 'm', endKey: 'x' }, 30);
-  invariants.locksScanned({ ...REGION, id: 4, startKey: 'c', endKey: '' }, 10);
+  invariants.locksScanned({ ...REGION, endKey: 'm' }, 20, []);
+  invariants.locksScanned({ ...REGION, startKey: 'm', endKey: 'x' }, 30, []);
+  invariants.locksScanned({ ...REGION, startKey: 'c', endKey: '' }, 10, []);
   expect(collect(1, 'x')).not.toThrow();
   expect(collect(2, 'y')).toThrow(/its locks had been scanned only up to ts 10$/);
 });

@@ -2,12 +2,13 @@ import { Collector } from '../../../rules/collector.ts';
 import { say } from '../../../rules/message.ts';
 import { violationOf } from '../../../rules/violation.ts';
 import { RegionCounters } from '../../inspect/region-counters.ts';
+import type { Lock } from '../../mvcc/records.ts';
 import type { Key } from '../../shared/key.ts';
 import { LogWindow } from '../../shared/log-window.ts';
 import type { ClientObserver, MemoryLeak } from '../../tidb/index.ts';
 import type { RaftCommand } from '../../tikv/command.ts';
 import type { Decision, Engine, PeerState, StoreObserver } from '../../tikv/index.ts';
-import type { RegionInfo } from '../../tikv/request.ts';
+import type { RegionInfo, RegionRange } from '../../tikv/request.ts';
 import { type Facts, findingOf } from '../facts.ts';
 import { borderChange, duration, held } from '../message-parts.ts';
 import { isOlder } from '../region-predicates.ts';
@@ -38,6 +39,7 @@ import {
 import { RowRules } from './row-rules.ts';
 import { SafePointRules } from './safe-point-rules.ts';
 import { TransactionRules } from './transaction-rules.ts';
+import { needsWriteLocks } from './write-locks.ts';
 
 /** Characters of a statement that a headline quotes. */
 const SQL_SHOWN = 120;
@@ -77,7 +79,6 @@ export class Invariants extends RegionCounters implements StoreObserver {
   readonly garbage: SafePointRules;
   /** Since when no fault has been active, apart from mild ones. */
   calmSinceUs = 0;
-  hasShortTtls = (): boolean => false;
   private readonly rows: RowRules;
   private readonly reads: ReadRules;
   private readonly commands: CommandRules;
@@ -118,12 +119,12 @@ export class Invariants extends RegionCounters implements StoreObserver {
     this.pd = new PdRules(nameOf, this.context, leads);
     this.responses = new StoreResponses(this.context);
     this.transactions = new TransactionRules(inRegion);
-    this.garbage = new SafePointRules(this, inRegion);
+    this.garbage = new SafePointRules(this, inRegion, (lock) => this.rows.stillHas(lock));
     this.rows = new RowRules(inRegion);
     this.reads = new ReadRules(inRegion);
     this.commands = new CommandRules(this, inRegion);
     this.entries = new LogRules(inRegion);
-    this.collections = new CollectionRules(inRegion);
+    this.collections = new CollectionRules(inRegion, nowUs);
   }
 
   /** @param place the facts that a violation has unless it states others */
@@ -253,7 +254,7 @@ export class Invariants extends RegionCounters implements StoreObserver {
     // Locks from entries that only other peers have applied do not concern this one.
     if (applied < (this.appliedIndex.get(region.id) ?? 0))
       this.rules.skipped['txn.lock.resolved-ts']++;
-    else this.rows.resolved(region, resolvedTs);
+    else this.rows.resolved(region, resolvedTs, this.newestTs);
   }
 
   safeTsAdvanced({ region, applied }: PeerState, ts: number): void {
@@ -283,8 +284,8 @@ export class Invariants extends RegionCounters implements StoreObserver {
     });
   }
 
-  locksScanned(region: RegionInfo, maxVersion: number): void {
-    this.garbage.locks.scanned(region, maxVersion);
+  locksScanned(range: RegionRange, maxVersion: number, stored: readonly Lock[]): void {
+    this.garbage.scanned(range, maxVersion, stored);
   }
 
   heartbeatArrived(startTs: number): void {
@@ -330,7 +331,10 @@ export class Invariants extends RegionCounters implements StoreObserver {
     checkWrite(region, decision, this.inRegion);
     if (this.sampler.takes(classOfCommand(decision))) {
       checkPostconditions(decision, this.inRegion);
-    } else this.rules.skipped['txn.decision.postcondition']++;
+      return;
+    }
+    this.rules.skipped['txn.decision.postcondition']++;
+    if (needsWriteLocks(decision)) this.rules.skipped['txn.client.write-locks']++;
   }
 
   override storeDied(store: number): void {

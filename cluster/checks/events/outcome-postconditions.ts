@@ -92,7 +92,10 @@ export function checkStatus(
     const expected = isAlive ? 'the transaction is alive' : 'the expired lock is removed';
     return unmet(primary, expected, `${describeStatus(status)}, and left ${describeLock(after)}`);
   }
-  if (isAlive) return undefined;
+  if (isAlive) {
+    if (status?.lockTtlMs === lock.ttlMs) return undefined;
+    return unmet(primary, `${lock.ttlMs} ms`, `reported a TTL of ${status?.lockTtlMs} ms`);
+  }
   if (status?.action !== 'TTLExpirePessimisticRollback') return checkRolledBack(effects, primary);
   if (resolvingPessimisticLock && lock.type === 'pessimistic') return undefined;
   return unmet(primary, 'a rollback record', `only released ${describeLock(lock)}`);

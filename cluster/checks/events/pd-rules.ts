@@ -33,6 +33,8 @@ export class PdRules implements PdObserver {
   private readonly jumps: { readonly ts: number; readonly behindMs: number }[] = [];
   /** When a member last received a message from another, by the ids of both. */
   private readonly heardUs = new Map<number, Map<number, number>>();
+  /** When each member last got a lease. */
+  private readonly leasedUs = new Map<number, number>();
   private readonly heartbeats: HeartbeatRules;
   /** The inventory by which each member last scheduled, and those of leaderships that ended. */
   private readonly inventories = new Map<number, BasicCluster>();
@@ -101,6 +103,7 @@ export class PdRules implements PdObserver {
   }
 
   leased(node: number, untilUs: number, members: number): void {
+    this.checkExtended(node, untilUs);
     const lengthUs = untilUs - this.nowUs();
     // A member that was paused gets the confirmation of a renewal after that lease has expired.
     if (lengthUs <= 0) return;
@@ -136,6 +139,18 @@ export class PdRules implements PdObserver {
     this.pdLeader = node;
     this.pdLeaseUntilUs = untilUs;
     this.leases++;
+  }
+
+  /** A lease counts from its request, which a member makes after it has got the previous one. */
+  private checkExtended(node: number, untilUs: number): void {
+    const previousUs = this.leasedUs.get(node);
+    this.leasedUs.set(node, this.nowUs());
+    if (previousUs === undefined || untilUs >= previousUs + LEASE_US) return;
+    const observed = `a lease that ends at least ${duration(previousUs + LEASE_US - untilUs)} early`;
+    this.rules.fail('pd.lease', say`${{ node: this.nameOf(node) }} assumed ${observed}`, {
+      expected: `a lease of ${duration(LEASE_US)} from its request`,
+      observed,
+    });
   }
 
   released(node: number): void {

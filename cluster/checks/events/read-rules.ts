@@ -3,6 +3,7 @@ import { MAX_TS, type Modify } from '../../mvcc/engine.ts';
 import { WRITE_DELETE, WRITE_PUT, type WriteRecord } from '../../mvcc/records.ts';
 import { type Key, type KeySpace, makeKey } from '../../shared/key.ts';
 import { RowTimes } from '../../shared/latest.ts';
+import { physicalMs } from '../../shared/timestamp.ts';
 import { decodeBound } from '../../tikv/columns/bound.ts';
 import type { Facts } from '../facts.ts';
 import { keyPart } from '../message-parts.ts';
@@ -13,6 +14,9 @@ const CHANGES_KEPT = 256;
 
 /** Resolved timestamps remembered per region. */
 const RESOLVED_KEPT = 256;
+
+/** After this time a narrower scan replaces a wide one, below which hardly anything commits. */
+const SCAN_KEPT_MS = 60_000;
 
 /** A change of a row, as entry `index` of its region's log. */
 interface Change {
@@ -25,7 +29,7 @@ interface Change {
 
 /** The reads and the latest changes of one region. */
 export class RegionReads {
-  /** The widest scan in the region's current epoch, and the newest timestamp of such a scan. */
+  /** The widest recent scan in the region's epoch, and the newest timestamp of such a scan. */
   scanStart = '';
   scanEnd = '';
   scanTs = 0;
@@ -91,7 +95,8 @@ export class ReadRules {
     this.readAt(reads, applied, start, end, readTs);
     const { scanStart, scanEnd, scanTs } = reads;
     const covers = start <= scanStart && end >= scanEnd;
-    if (readTs >= MAX_TS || (scanTs > 0 && !covers)) return;
+    const isRecent = scanTs > 0 && physicalMs(readTs) - physicalMs(scanTs) < SCAN_KEPT_MS;
+    if (readTs >= MAX_TS || (isRecent && !covers)) return;
     const same = start === scanStart && end === scanEnd;
     reads.scanTs = same && scanTs > readTs ? scanTs : readTs;
     reads.scanStart = start;

@@ -48,7 +48,12 @@ export class RowRules {
   /**
    * A leader promises that nothing more will be committed in its region at or below a timestamp.
    */
-  resolved({ id, startKey, endKey }: RegionInfo, ts: number): void {
+  resolved({ id, startKey, endKey }: RegionInfo, ts: number, newestTs = ts): void {
+    if (ts > newestTs) {
+      const message = say`region ${id} advanced its resolved_ts to ${ts}, which PD had not issued`;
+      const facts = { expected: `resolved_ts at most ${newestTs}`, observed: `resolved_ts ${ts}` };
+      this.rules.fail('txn.lock.resolved-ts', message, facts);
+    }
     for (const { key, type, startTs } of this.locks.values()) {
       const { encoded } = key;
       const isInside = encoded >= startKey && (endKey === '' || encoded < endKey);
@@ -64,6 +69,11 @@ export class RowRules {
         transactions: [{ startTs, role: 'holds the lock' }],
       });
     }
+  }
+
+  /** Whether this very lock is in place, rather than one that a late prewrite has written again. */
+  stillHas(lock: Lock): boolean {
+    return this.locks.get(lock.key) === lock;
   }
 
   private locked(lock: Lock): void {

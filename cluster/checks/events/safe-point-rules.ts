@@ -1,6 +1,7 @@
 import { say, txn } from '../../../rules/message.ts';
-import type { RegionInfo, WriteRequestBody } from '../../tikv/request.ts';
-import { duration } from '../message-parts.ts';
+import type { Lock } from '../../mvcc/records.ts';
+import type { RegionInfo, RegionRange, WriteRequestBody } from '../../tikv/request.ts';
+import { duration, lockPart } from '../message-parts.ts';
 import type { Assertions } from './assertions.ts';
 import type { ClusterFacts } from './cluster-facts.ts';
 import { transactionOf } from './effects.ts';
@@ -19,18 +20,33 @@ export interface OpenTransaction {
 export class SafePointRules {
   /** The highest safe point at which any region has run GC. */
   safePoint = 0;
-  readonly locks = new ScannedLocks();
+  private readonly locks = new ScannedLocks();
+  /** The locks that the latest round of GC has to resolve. */
+  private round = { safePoint: 0, locks: [] as Lock[] };
   /** Read from the sessions, not from the reports that GC relies on. */
   openTransactions: () => readonly OpenTransaction[] = () => [];
 
   constructor(
     private readonly facts: ClusterFacts,
     private readonly rules: Assertions,
+    private readonly isInPlace: (lock: Lock) => boolean,
   ) {}
+
+  /** @param stored the locks that the store had in the range, whichever it has returned */
+  scanned(range: RegionRange, safePoint: number, stored: readonly Lock[]): void {
+    if (safePoint > this.round.safePoint) this.round = { safePoint, locks: [] };
+    for (const lock of safePoint === this.round.safePoint ? stored : []) {
+      if (lock.type === 'pessimistic' || lock.startTs > safePoint) continue;
+      // A repeated scan may be a delayed request, whose response nobody reads.
+      if (this.locks.scannedTsAt(lock.key.encoded) < safePoint) this.round.locks.push(lock);
+    }
+    this.locks.scanned(range, safePoint);
+  }
 
   /** A region has run GC. */
   collected(region: RegionInfo, safePoint: number): void {
     this.checkScanned(region, safePoint);
+    if (safePoint === this.round.safePoint) this.checkResolved();
     if (safePoint <= this.safePoint) return;
     this.safePoint = safePoint;
     for (const { node, startTs } of this.openTransactions()) {
@@ -54,6 +70,21 @@ export class SafePointRules {
         },
       );
     }
+  }
+
+  /** The commit record of a lock's primary key may be in any region. */
+  private checkResolved(): void {
+    const { safePoint, locks } = this.round;
+    this.rules.examined['txn.garbage.locks'] += locks.length;
+    const left = locks.splice(0).find(this.isInPlace);
+    if (left === undefined) return;
+    const message = say`GC ran at safe point ${safePoint}, but had not resolved ${lockPart(left)}`;
+    this.rules.fail('txn.garbage.locks', message, {
+      expected: 'the lock is committed or rolled back first',
+      observed: 'the lock was still in place',
+      keys: [left.key],
+      transactions: [{ startTs: left.startTs, role: 'left the lock' }],
+    });
   }
 
   private checkScanned(region: RegionInfo, safePoint: number): void {

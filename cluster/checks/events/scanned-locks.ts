@@ -13,12 +13,19 @@ interface Segment {
  */
 export class ScannedLocks {
   /** In key order. */
-  private readonly segments: Segment[] = [{ startKey: '', scannedTs: 0 }];
+  private segments: Segment[] = [{ startKey: '', scannedTs: 0 }];
 
   scanned(range: RegionRange, maxVersion: number): void {
     for (const segment of this.segmentsOf(range)) {
       segment.scannedTs = Math.max(segment.scannedTs, maxVersion);
     }
+    this.segments = this.segments.filter(
+      (one, at, all) => one.scannedTs !== all[at - 1]?.scannedTs,
+    );
+  }
+
+  scannedTsAt(key: string): number {
+    return (this.segments[this.splitAt(key)] as Segment).scannedTs;
   }
 
   /** The timestamp up to which all keys of the range have been scanned. */

@@ -5,8 +5,7 @@ import { duration } from '../message-parts.ts';
 import type { Assertions } from './assertions.ts';
 import { type ClusterFacts, TRANSACTIONS_KEPT } from './cluster-facts.ts';
 
-/** Minimum lock TTL, and the maximum that may remain when it is requested: 20 s and a margin. */
-const MIN_TTL_MS = 3000;
+/** The TTL that may remain when it is requested: 20 s and a margin. */
 const MAX_TTL_MS = 21_000;
 
 /** A client sends a heartbeat every 10 s; 5 s more allow for delays. */
@@ -39,16 +38,10 @@ export class TtlRules {
   /** The remaining TTL is measured in true time, so that a skewed clock cannot hide a wrong one. */
   checkTtl({ startTs, ttlMs, primary }: Locking): void {
     const leftMs = ttlMs - this.facts.ageMs(startTs);
-    if (leftMs <= MAX_TTL_MS && ttlMs < MIN_TTL_MS && this.facts.hasShortTtls?.()) {
-      this.rules.skipped['txn.decision.lock-ttl']++;
-      return;
-    }
     this.rules.examined['txn.decision.lock-ttl']++;
-    if (leftMs <= MAX_TTL_MS && ttlMs >= MIN_TTL_MS) return;
-    const [observed, expected] =
-      leftMs > MAX_TTL_MS
-        ? [`${duration(leftMs * 1000)} from now`, `at most ${duration(MAX_TTL_MS * 1000)}`]
-        : [`${ttlMs} ms`, `at least ${MIN_TTL_MS} ms`];
+    if (leftMs <= MAX_TTL_MS) return;
+    const observed = `${duration(leftMs * 1000)} from now`;
+    const expected = `at most ${duration(MAX_TTL_MS * 1000)}`;
     const message = say`${txn(startTs)} requested a lock TTL of ${observed} (expected ${expected})`;
     this.rules.fail('txn.decision.lock-ttl', message, {
       expected: `a lock TTL of ${expected}`,

@@ -11,8 +11,8 @@ import { Effects, sameValue } from './effects.ts';
  * sound only for a row under a new hidden id, and for index entries that are not unique.
  */
 export function checkWriteLocks(decision: Decision, rules: Assertions): void {
-  const { body, executed } = decision;
-  if (body.kind !== 'prewrite' || body.forUpdateTs === 0 || executed.modifies.length === 0) return;
+  const { body } = decision;
+  if (body.kind !== 'prewrite' || !needsWriteLocks(decision)) return;
   rules.examined['txn.client.write-locks']++;
   const { startTs, mutations } = body;
   const unchecked = mutations.filter(isUnchecked);
@@ -35,6 +35,10 @@ export function checkWriteLocks(decision: Decision, rules: Assertions): void {
       transactions: [{ startTs, role: 'wrote the key' }],
     });
   }
+}
+
+export function needsWriteLocks({ body, executed }: Decision): boolean {
+  return body.kind === 'prewrite' && body.forUpdateTs > 0 && executed.modifies.length > 0;
 }
 
 function isUnchecked({ op, key, pessimisticLock }: Mutation): boolean {

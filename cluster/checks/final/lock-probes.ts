@@ -122,6 +122,7 @@ function* collect({ client, cluster, log }: Probing): ProbeAttempt {
       transactions: [{ startTs, role: 'lost its client' }],
     });
   } else if (isSmall(cluster)) yield* worker.dropGarbage(safePoint);
+  else log.skipped['txn.garbage.reads']++;
   return undefined;
 }
 

@@ -69,6 +69,10 @@ export class StatementAudit implements StatementWatch {
     for (const holding of operator.holds) this.log.opened(holding);
   }
 
+  notCompared(): void {
+    this.log.collector.skipped['quota.audit.held']++;
+  }
+
   compare(holder: Holder, tracker: Tracker, held: number, point: AuditPoint): void {
     if (this.isOver) return;
     this.log.compared(holder);

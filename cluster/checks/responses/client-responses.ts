@@ -1,5 +1,10 @@
 import { say, txn } from '../../../rules/message.ts';
 import type { Lock } from '../../mvcc/records.ts';
+import type {
+  PessimisticLockRequest,
+  PrewriteRequest,
+  TxnHeartBeatRequest,
+} from '../../mvcc/request.ts';
 import type { Key } from '../../shared/key.ts';
 import { physicalMs } from '../../shared/timestamp.ts';
 import type {
@@ -10,6 +15,7 @@ import type {
 } from '../../tidb/index.ts';
 import type { KvRequestBody } from '../../tikv/request.ts';
 import { duration, lockPart, newerThan, older } from '../message-parts.ts';
+import { checkGcLifetime, checkHeartbeatTtl, checkLockTtl } from './client-lifetimes.ts';
 import { WatchedBatchGet, WatchedScan } from './client-reads.ts';
 import type { ResponseContext } from './response-context.ts';
 import { type LoggedRequest, TransactionLog } from './transaction-log.ts';
@@ -52,7 +58,28 @@ export class ClientResponses implements ClientObserver {
   }
 
   began(startTs: number): void {
-    this.logs.set(startTs, new TransactionLog(startTs, this.context.newestTs));
+    this.logs.set(
+      startTs,
+      new TransactionLog(startTs, this.context.nowUs(), this.context.newestTs),
+    );
+  }
+
+  ttlShortened(startTs: number, ttlMs: number): void {
+    const log = this.logs.get(startTs);
+    if (log !== undefined) log.shortTtlMs = ttlMs;
+  }
+
+  committing(startTs: number): void {
+    const log = this.logs.get(startTs);
+    if (log !== undefined) log.committingUs = this.context.nowUs();
+  }
+
+  heartbeat(body: TxnHeartBeatRequest, issuedTs: number): void {
+    checkHeartbeatTtl(this.context, body, issuedTs);
+  }
+
+  safePointPublished(safePoint: number, lifeMs: number): void {
+    checkGcLifetime(this.context, safePoint, lifeMs);
   }
 
   sent(body: KvRequestBody): LoggedRequest | undefined {
@@ -62,14 +89,21 @@ export class ClientResponses implements ClientObserver {
         return undefined;
       case 'pessimistic-lock':
         this.checkIssued(body);
-        return this.logs.get(body.startTs)?.sent(body);
+        return this.sentLocking(body);
       case 'prewrite':
+        return this.sentLocking(body);
       case 'commit':
       case 'batch-rollback':
         return this.logs.get(body.startTs)?.sent(body);
       default:
         return undefined;
     }
+  }
+
+  private sentLocking(body: PessimisticLockRequest | PrewriteRequest): LoggedRequest | undefined {
+    const log = this.logs.get(body.startTs);
+    if (log !== undefined) checkLockTtl(this.context, body, log);
+    return log?.sent(body);
   }
 
   /** A for_update_ts from the future takes or releases the locks of statements still to come. */

@@ -10,12 +10,15 @@ import type { ResponseContext } from './response-context.ts';
 const ID_RANGES_KEPT = 256;
 /** Routes that cost as much to check as a small response. */
 const ROUTES_PER_COST = 32;
+/** `tso-save-interval`. Not imported, so that another window is found. */
+const WINDOW_MS = 3000;
 
 /** Checks PD's responses, and the transactions on etcd that they rest on. */
 export class PdResponses implements PdResponseObserver {
   /** The last entry of etcd that any member has applied, and the ids that it has reserved. */
   private appliedIndex = 0;
   private reservedIds = 0;
+  private savedMs = 0;
   private readonly idRanges: { readonly first: number; end: number }[] = [];
   /** The last id that a leader took for a region or a peer, or that preceded its election. */
   private lastPooledId = 0;
@@ -127,11 +130,24 @@ export class PdResponses implements PdResponseObserver {
     else if (idRanges.push({ first, end }) > ID_RANGES_KEPT) idRanges.shift();
   }
 
+  /** The next leader starts at the end of the window, and a jump ahead makes live locks expire. */
+  savingWindow(endMs: number, clockMs: number): void {
+    const { rules, activeName } = this.context;
+    rules.examined['tso.window']++;
+    const lastMs = Math.max(clockMs, this.savedMs + 1) + WINDOW_MS;
+    if (endMs > clockMs && endMs <= lastMs) return;
+    const observed = `a timestamp window that ends ${endMs - clockMs} ms after its clock`;
+    const expected = `1 to ${lastMs - clockMs} ms`;
+    const message = say`${activeName()} saved ${observed} (expected ${expected})`;
+    rules.fail('tso.window', message, { expected, observed });
+  }
+
   transacted(index: number, command: EtcdCommand, before: EtcdState, result: EtcdResult): void {
     if (index <= this.appliedIndex) return;
     const { rules } = this.context;
     this.appliedIndex = index;
     this.reservedIds = result.state.nextId;
+    this.savedMs = result.state.savedMs;
     if (command.kind === 'campaign' && result.ok) this.lastPooledId = this.reservedIds - 1;
     rules.examined['pd.etcd']++;
     const flaw = this.flawOfTransaction(command, before, result);

@@ -70,13 +70,13 @@ export function checkScan(
   return undefined;
 }
 
-/** The records that `checkScan` has to visit, counted up to `enough`. */
-export function recordsOf(engine: Engine, request: CopRequest, result: ScanResult, enough: number) {
+/** The records that `checkScan` has to visit. */
+export function recordsOf(engine: Engine, request: CopRequest, result: ScanResult): number {
   if (result.complete || request.program !== undefined) return result.totalKeys;
   let records = 0;
   for (const { space, start, end } of request.ranges) {
     const bounds = [decodeBound(space, start), decodeBound(space, end)] as const;
-    records += engine.tree(space).countRecords(...bounds, enough);
+    records += engine.tree(space).countRecords(...bounds);
   }
   return records;
 }

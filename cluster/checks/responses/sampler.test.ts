@@ -30,3 +30,14 @@ test('a replay checks every response, and very large ones shortly before the fai
   nowUs = MINUTE_US;
   expect(sampler.takes('scan', 2 * ALLOWANCE)).toBe(true);
 });
+
+test('scans that exceed the allowance of a minute are checked at the same rate in every hour', () => {
+  let nowUs = 0;
+  const sampler = new Sampler(() => nowUs);
+  const takenInNextHour = () =>
+    Array.from({ length: 3600 }).filter(() => {
+      nowUs += SECOND_US;
+      return sampler.takes('scan', 10 * ALLOWANCE);
+    }).length;
+  expect(Array.from({ length: 5 }, takenInNextHour)).toEqual([6, 6, 6, 6, 6]);
+});

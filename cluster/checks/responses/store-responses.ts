@@ -96,8 +96,7 @@ export class StoreResponses implements ResponseObserver {
       }
     }
     if (request.kind !== 'cop' || !('complete' in reply) || reply.locked || reply.error) return;
-    const enough = (this.context.sampler.maxCost + 1) * RECORDS_PER_COST;
-    const records = recordsOf(engine, request, reply, enough);
+    const records = recordsOf(engine, request, reply);
     const cost = request.ranges.length + Math.floor(records / RECORDS_PER_COST);
     return this.takesRead(request, cost) ? checkScan(engine, request, reply) : undefined;
   }

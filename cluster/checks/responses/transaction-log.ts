@@ -58,9 +58,14 @@ export class TransactionLog {
   readonly abandoned: number[] = [];
   responseClass = 'transaction';
   steps = 0;
+  /** When its commit began. */
+  committingUs: number | undefined = undefined;
+  /** The TTL that a fault point gave to its locks. */
+  shortTtlMs: number | undefined = undefined;
 
   constructor(
     readonly startTs: number,
+    readonly beganUs: number,
     readonly newestTs: () => number,
   ) {}
 

@@ -32,6 +32,7 @@ export function checkTransaction(
   const known = new CommitKnowledge(log);
   return (
     checkProtocol(known, examined) ??
+    checkIssued(log, known) ??
     checkOutcome(log, known, reported, examined) ??
     (reported === 'committed' ? checkMutations(log, known, txn, examined) : undefined)
   );
@@ -113,6 +114,15 @@ function checkSecondPhase(known: CommitKnowledge, primary: Key): ClientViolation
     return offProtocol(primary, `a commit_ts above ${completeTs}`, observed);
   }
   return undefined;
+}
+
+/** A transaction that begins after the commit could not see a commit_ts from the future. */
+function checkIssued(log: TransactionLog, known: CommitKnowledge): ClientViolation | undefined {
+  const reachedTs = Math.max(log.newestTs(), known.calculatedTs);
+  const { keys: [key] = [], commitTs = 0 } = known.commits.at(-1)?.body ?? {};
+  if (key === undefined || commitTs <= reachedTs) return undefined;
+  const observed = say`was committed at ${commitTime(commitTs)}, which PD had not issued`;
+  return offProtocol(key, `a commit_ts of at most ${reachedTs}`, observed);
 }
 
 function isAsync({ prewrites }: CommitKnowledge): boolean {

@@ -2,15 +2,18 @@
 
 import { say, txn } from '../../../rules/message.ts';
 import type { Lock } from '../../mvcc/records.ts';
+import { hashText } from '../../sim/rng.ts';
 import { boundsIn } from '../../tikv/region/snapshot.ts';
 import { keyPart } from '../message-parts.ts';
 import type { AuditLog } from './audit-log.ts';
 import type { Replica, Replicas } from './audited-cluster.ts';
 
-/** The records of a larger region are only counted. */
+/** Of a larger region, each audit hashes one slice of this size, and counts the rest. */
 const HASHED_RECORDS = 5000;
 
 export function auditData(log: AuditLog, [first, ...others]: Replicas): void {
+  // Hashed, because regions take turns too, and the two cycles must not coincide.
+  const turn = hashText(String(log.examined['state.regions.data'])) >>> 0;
   let expected: string | undefined;
   for (const other of others) {
     if (other.storage.region.epoch.version !== first.storage.region.epoch.version) continue;
@@ -19,10 +22,10 @@ export function auditData(log: AuditLog, [first, ...others]: Replicas): void {
     compareLocks(log, first, other, changed);
     compareLocks(log, other, first, changed);
     if (other.storage.applied !== first.storage.applied) continue;
-    expected ??= recordsOf(first);
-    if (countRecords(first) > HASHED_RECORDS) log.skipped['state.regions.data']++;
-    else log.examined['state.regions.data']++;
-    const observed = recordsOf(other);
+    expected ??= recordsOf(first, turn);
+    log.skipped['state.regions.data'] += slicesOf(countRecords(first)) - 1;
+    log.examined['state.regions.data']++;
+    const observed = recordsOf(other, turn);
     if (observed === expected) continue;
     const { applied, region } = first.storage;
     const differ = say`${{ node: other.name }} and ${{ node: first.name }} have different write records`;
@@ -84,15 +87,22 @@ function countRecords({ disk, storage }: Replica): number {
   return count;
 }
 
-function recordsOf(replica: Replica): string {
+function slicesOf(records: number): number {
+  return Math.max(1, Math.ceil(records / HASHED_RECORDS));
+}
+
+function recordsOf(replica: Replica, turn: number): string {
   const count = countRecords(replica);
-  if (count > HASHED_RECORDS) return `${count} records`;
+  const trees = [...replica.disk.engine.allTrees()].sort((a, b) => a.space.id - b.space.id);
+  let untilSlice = (turn % slicesOf(count)) * HASHED_RECORDS;
   let sum = 0;
-  for (const tree of replica.disk.engine.allTrees()) {
+  for (const tree of trees) {
     tree.eachLeaf(...boundsIn(tree, replica.storage.region), (leaf, from, to) => {
-      for (let at = from; at < to; at++) {
+      const end = Math.min(to, from + untilSlice + HASHED_RECORDS);
+      for (let at = from + Math.max(0, untilSlice); at < end; at++) {
         sum = (sum + Math.imul(leaf.commitTs(at) | 0, 2 * leaf.type(at) + 1)) | 0;
       }
+      untilSlice -= to - from;
     });
   }
   return `${count} records with checksum ${(sum >>> 0).toString(16)}`;

@@ -50,7 +50,7 @@ export interface StatementMemory extends RecoverContext {
   /** Reports the current size of the transaction's write buffer, which is tracked from v6.4. */
   onBuffered(bytes: number): Wait<void>;
   /** The audit point of the write buffer, once a DML statement has written all its rows. */
-  afterWrites(buffer: { countBytes(): number }): void;
+  afterWrites(buffer: { countBytes(): number | undefined }): void;
   /** The writes of a failed attempt were undone, which left `bytes` in the write buffer. */
   onReverted(bytes: number): void;
   /** From v7.6 the whole session is stopped when a quota is exceeded. */

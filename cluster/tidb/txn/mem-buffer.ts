@@ -70,8 +70,8 @@ export class TxnMemBuffer implements MemBuffer {
     this.recent = undefined;
   }
 
-  countBytes(): number {
-    if (this.undo.length > MAX_RECOUNTED_WRITES) return this.bytes;
+  countBytes(): number | undefined {
+    if (this.undo.length > MAX_RECOUNTED_WRITES) return undefined;
     let bytes = 0;
     for (const { key, values } of this.entries.values()) {
       bytes += NODE_BYTES + key.encoded.length + loggedBytes(values);

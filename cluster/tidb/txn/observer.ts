@@ -1,4 +1,5 @@
 import type { Lock } from '../../mvcc/records.ts';
+import type { TxnHeartBeatRequest } from '../../mvcc/request.ts';
 import type { Key, Stored } from '../../shared/key.ts';
 import type {
   BatchGetReply,
@@ -34,12 +35,17 @@ export interface ScanWatch {
  * the observer returns, so an observer cannot affect the run.
  */
 export interface ClientObserver {
-  /** Marks the start of a call, for `timestamp` and `foundAlive`. */
+  /** Marks the start of a call, for `timestamp`, `heartbeat` and `foundAlive`. */
   mark(): number;
   timestamp(ts: number, mark: number): void;
   /** The lock resolver reports that a lock's transaction is alive, and has this TTL. */
   foundAlive(lock: Lock, ttlMs: number, mark: number): void;
   began(startTs: number): void;
+  /** A fault point has chosen the TTL of a transaction's locks. */
+  ttlShortened(startTs: number, ttlMs: number): void;
+  committing(startTs: number): void;
+  heartbeat(body: TxnHeartBeatRequest, mark: number): void;
+  safePointPublished(safePoint: number, lifeMs: number): void;
   /** A request leaves for a region's leader. Its reply is undefined after an RPC error. */
   sent(body: KvRequestBody): { ended(reply: KvReply | undefined): void } | undefined;
   /** A statement is told that it has these locks. */

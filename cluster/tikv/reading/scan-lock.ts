@@ -1,7 +1,7 @@
 import type { Lock } from '../../mvcc/records.ts';
 import type { Engine } from '../columns/engine.ts';
 import type { ConcurrencyManager } from '../locks/concurrency-manager.ts';
-import type { RegionInfo, ScanLockReply, ScanLockRequest } from '../request.ts';
+import type { RegionInfo, RegionRange, ScanLockReply, ScanLockRequest } from '../request.ts';
 
 /**
  * KvScanLock: the locks that GC must resolve before it may proceed. They include in-memory locks,
@@ -23,4 +23,17 @@ export function scanLocks(
   const locks = [...byKey.values()].filter((lock) => lock.startTs <= maxVersion);
   locks.sort((a, b) => (a.key.encoded < b.key.encoded ? -1 : 1));
   return { kind: 'scan-lock', locks: locks.slice(0, limit) };
+}
+
+/** For the observer: the keys that a response covers. A full one ends after its last lock. */
+export function scannedRange(
+  region: RegionInfo,
+  { startKey, limit }: ScanLockRequest,
+  { locks }: ScanLockReply,
+): RegionRange {
+  const last = locks.length === limit ? locks.at(-1) : undefined;
+  return {
+    startKey: startKey > region.startKey ? startKey : region.startKey,
+    endKey: last === undefined ? region.endKey : `${last.key.encoded}\0`,
+  };
 }

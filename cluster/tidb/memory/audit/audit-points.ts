@@ -25,6 +25,8 @@ export interface MemoryAudit {
   opened(operator: AuditedOperator): void;
   /** Requires that a tracker counts `held` bytes besides those of its children, and is attached. */
   compare(holder: Holder, tracker: Tracker, held: number, point: AuditPoint): void;
+  /** Recomputing the held bytes would have cost too much. */
+  notCompared(): void;
   /** Requires that a tracker still counts what its operator held at the last comparison. */
   compareAgain(tracker: Tracker, point: AuditPoint): void;
   /**
