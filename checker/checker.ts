@@ -13,6 +13,7 @@
  * output shows it apart from the checks that passed.
  */
 
+import { ranksLast } from '../rules/catalogue/index.ts';
 import type { RuleCounts } from '../rules/collector.ts';
 import type { Violation } from '../rules/violation.ts';
 import type { Op } from './history.ts';
@@ -104,6 +105,7 @@ export function decidingCheck<Result extends Ranked>(
 
 function takesPrecedence(a: Ranked, b: Ranked): boolean {
   if (a.verdict !== b.verdict) return worst(a.verdict, b.verdict) === a.verdict;
+  if (ranksLast(a.name) !== ranksLast(b.name)) return ranksLast(b.name);
   if (a.atUs === b.atUs) return a.evidence?.kind === 'cause' && b.evidence?.kind === 'symptom';
   return (a.atUs ?? Number.POSITIVE_INFINITY) < (b.atUs ?? Number.POSITIVE_INFINITY);
 }

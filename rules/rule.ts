@@ -19,6 +19,10 @@ export interface RuleDeclaration {
   readonly when: When;
   /** The check that reports it. By default, that is the first two parts of its id. */
   readonly check?: string;
+  /**
+   * Any other violated check leads the result: it shows the harm, and its replay finds the cause.
+   */
+  readonly ranksLast?: true;
 }
 
 type Defaults = Pick<RuleDeclaration, 'component' | 'when' | 'check'>;

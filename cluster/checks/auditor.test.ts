@@ -208,3 +208,16 @@ test('a transient state is overdue only if it outlasts its bound while no fault 
   time.calmSinceUs = 25;
   expect([isOverdue('term 7', 35), isOverdue('term 7', 36)]).toEqual([false, true]);
 });
+
+test('replicas that differ in one record of a large region are found as its slices take turns', () => {
+  const { cluster, auditor, follower, rules } = idleCluster();
+  for (const { engine } of auditor.cluster.disks.values()) {
+    for (let row = 0; row < 6000; row++) {
+      const commitTs = row === 5900 && engine === follower.store.engine ? 3 : 2;
+      engine.apply([new PutWrite(makeKey(AUDIT_SPACE, [0, row]), { ...RECORD, commitTs }, [0])]);
+    }
+  }
+  for (let turn = 0; turn < 20; turn++) auditor.audit();
+  expect(rules()).toEqual(['state.regions.data']);
+  expect(cluster.collector.skipped['state.regions.data']).toBeGreaterThan(0);
+});

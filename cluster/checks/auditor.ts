@@ -3,9 +3,11 @@
  * also during faults. *Liveness rules* (`state/*-liveness.ts`) bound how long a transient state
  * lasts while no fault is active; see `state/bounds.ts`.
  */
+
 import { SECOND_US } from '../../base/time-units.ts';
 import type { TxnClient } from '../tidb/index.ts';
 import { FinalAudit } from './final/final-audit.ts';
+import { auditLocks } from './locks/lock-audit.ts';
 import { AuditLog } from './state/audit-log.ts';
 import { type Audit, type AuditedCluster, pdLeaderOf, regionsOf } from './state/audited-cluster.ts';
 import { auditClients } from './state/client-state.ts';
@@ -39,6 +41,7 @@ export class Auditor implements Audit {
       () => invariants.calmSinceUs,
     );
     this.raft = new RaftState(this.log);
+    cluster.tidb.onFinished = (statement) => auditLocks(this, statement);
     invariants.raft.onRestored = (region) => {
       const replicas = regionsOf(cluster).byId.get(region);
       if (replicas !== undefined) auditData(this.log, replicas);

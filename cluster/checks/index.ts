@@ -18,6 +18,8 @@
  *   they start after the trace hash has been taken.
  * - `memory/`: the *memory audit*. Operators recompute the bytes that they hold, which must be
  *   exactly those in their trackers.
+ * - `locks/`: the *lock audit*. It derives the locks that a statement needs from its syntax tree
+ *   and the stores' records, without the planner or the executor.
  * - `progress/`: the *event budget*. A run that spends its events without progress ends, and names
  *   its busiest loop.
  * - `requests/`: the requests that a TiDB node makes for a statement. Recording them is too slow

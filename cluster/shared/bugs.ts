@@ -143,6 +143,10 @@ const OWN_BUGS = {
   'mem.globalKill.wrongVictim':
     'the server memory limit kills the session that was largest first, even if it has shrunk',
   'mem.globalKill.ineffective': 'the session that the server memory limit kills keeps growing',
+  'sql.scanSkipsLock': 'SELECT … FOR UPDATE locks no rows once its transaction has a lock',
+  'sql.uniqueKeyNotLocked': 'a statement locks the rows that it writes, but not their unique keys',
+  'sql.unchangedRowNotLocked': 'an UPDATE does not lock a row that already has its new values',
+  'sql.absentKeyNotLocked': 'a point get with FOR UPDATE locks only the keys that exist',
   'sql.indexEntryLeft': 'an UPDATE does not delete the old index entry',
   'sql.ownWritesUnseen': 'a point get does not see the writes of its own transaction',
   'sql.insertLost': 'one in twenty two-row INSERTs succeeds without writing anything',

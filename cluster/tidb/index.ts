@@ -70,17 +70,21 @@ export type * from './memory/observer.ts';
 export { quotaError } from './memory/panic.ts';
 export type { Tracker } from './memory/tracker.ts';
 export {
+  type ColumnInfo,
+  columnNamed,
   type IndexInfo,
   type SchemaStore,
   type TableInfo,
   visibleColumns,
 } from './schema/catalog.ts';
-export { storageKind } from './schema/catalog-type.ts';
+export { handleOfEntry, indexKey, rowOf } from './schema/catalog-keys.ts';
+export { integerRange, storageKind } from './schema/catalog-type.ts';
 export type { ClientReply, ClientRequest } from './server.ts';
 export { type Configuration, configuredVariables } from './settings/configuration.ts';
 export type { Expression, Statement } from './sql/index.ts';
 export { parse } from './sql/parser/parser.ts';
 export { conjuncts, nodesIn } from './sql/planner/walk.ts';
+export type * from './statement/observer.ts';
 export type { ScanSpec } from './transaction.ts';
 export { BUDGET_MS, GcWorker, TxnClient, TxnStorage } from './txn/index.ts';
 export type * from './txn/observer.ts';

@@ -1,5 +1,5 @@
 import { SECOND_US } from '../../base/time-units.ts';
-import { fault, hot, type MutantRecipe, recipesOf } from './mutant-recipe.ts';
+import { fault, hot, type MutantRecipe, recipesOf, unpaced } from './mutant-recipe.ts';
 
 /**
  * Recipes for defects that only leave a wrong state. No client is harmed in these runs: an audit or
@@ -7,9 +7,14 @@ import { fault, hot, type MutantRecipe, recipesOf } from './mutant-recipe.ts';
  */
 const ofRegions = recipesOf('raft and regions');
 const ofTransactions = recipesOf('transactions');
+const ofSql = recipesOf('client and sql');
 const ofPd = recipesOf('pd and time');
 
 const QUIET = hot(2, { accounts: 10, concurrency: 2, transfersPerSecond: 10 });
+
+/** A single client, which no missing lock can harm. */
+const ALONE = { ...QUIET, concurrency: 1, primaryKey: 'nonclustered' } as const;
+const ALONE_IN_CASE = unpaced(0.2, { concurrency: 1 });
 
 /** A region moves to the fourth store. */
 const SPARE_STORE = { ...QUIET, tikv: 4 };
@@ -33,6 +38,16 @@ export const STATE_RECIPES: readonly MutantRecipe[] = [
     runTimeUs: 6 * SECOND_US,
     gcLifeTimeUs: 2 * SECOND_US,
   }),
+  ofTransactions('gc.ignoresLifetime', { ...QUIET, gcLifeTimeUs: SECOND_US }),
+  ofTransactions('txn.ttlIgnoresAge', QUIET),
+  ofTransactions(
+    'txn.minCommitTsPushedAhead',
+    hot(1, { asyncCommit: 'off', onePhaseCommit: 'off', intervalUs: 5000 }),
+  ),
+  ofSql('sql.scanSkipsLock', ALONE),
+  ofSql('sql.uniqueKeyNotLocked', ALONE),
+  ofSql('sql.absentKeyNotLocked', ALONE_IN_CASE, { case: 'rw-register' }),
+  ofPd('tso.windowTooLong', QUIET),
   ofPd('tso.stallsAfterSave', QUIET),
   ofPd('pd.operatorCountLeaks', SPARE_STORE, { faults: MOVES }),
   ofPd(

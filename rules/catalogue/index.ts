@@ -103,6 +103,10 @@ export function checkOf(id: RuleId): string {
   return RULES[id].check ?? mainRuleOf(id);
 }
 
+export function ranksLast(id: string): boolean {
+  return isRuleId(id) && RULES[mainRuleOf(id) as RuleId]?.ranksLast === true;
+}
+
 const PARTS = new Map<string, RuleId[]>();
 for (const id of idsOf(RULES)) {
   // The simulated nodes do not report these.

@@ -77,6 +77,27 @@ export const STATE_RULES = declareRules(
       component: 'pd',
       when: 'end',
     },
+    'state.locks': {
+      text: 'a statement of a pessimistic transaction holds the locks that its text and the stored rows require',
+      unit: 'statement',
+      component: 'sql',
+      when: 'event',
+      ranksLast: true,
+    },
+    'state.locks.written': {
+      text: 'a statement locks the existing rows that it writes, and the unique keys that it adds or removes',
+      unit: 'statement',
+      component: 'sql',
+      when: 'event',
+    },
+    'state.locks.selected': {
+      text: 'UPDATE, DELETE and SELECT … FOR UPDATE lock every row that they select, changed or not, and a unique key that they name but do not find',
+      unit: 'statement',
+      component: 'sql',
+      when: 'event',
+      skips:
+        'it was not in the sample of its minute, its rows were being committed, or it did more than compare columns of one table with constants',
+    },
     'state.transactions': {
       text: 'a TiDB node keeps nothing of a finished transaction',
       unit: 'node state',

@@ -50,6 +50,7 @@ test('an overlapped rollback on a record changes no row', () => {
 
 test('a replica advances safe_ts only after applying what its leader had applied for it', () => {
   const invariants = new Invariants(() => 0, String);
+  invariants.pd.newestTs = 20;
   invariants.resolved({ region: REGION, applied: 7 }, 20);
   expect(() => invariants.safeTsAdvanced({ region: REGION, applied: 7 }, 20)).not.toThrow();
   expect(() => invariants.safeTsAdvanced({ region: REGION, applied: 6 }, 20)).toThrow(
@@ -58,8 +59,10 @@ test('a replica advances safe_ts only after applying what its leader had applied
   expect(() => invariants.safeTsAdvanced({ region: REGION, applied: 7 }, 21)).toThrow(/safe_ts/);
 });
 
-test('resolved_ts does not pass the lock of an older transaction', () => {
+test('resolved_ts does not pass PD or the lock of an older transaction', () => {
   const invariants = new Invariants(() => 0, String);
+  invariants.pd.newestTs = 20;
+  expect(() => invariants.resolved({ region: REGION, applied: 0 }, 21)).toThrow('not issued');
   const modifies = [{ kind: 'put-lock', lock: LOCK }] as const;
   invariants.applied(REGION, 1, 1, 0, { kind: 'write', epoch: REGION.epoch, modifies }, true);
   expect(() => invariants.resolved({ region: REGION, applied: 1 }, 9)).not.toThrow();

@@ -352,6 +352,11 @@ export class Invariants extends RegionCounters implements StoreObserver {
     if (this.violated !== undefined) throw this.violated;
   }
 
+  /** Whether no peer of the region has applied more, not even one that has been removed since. */
+  isUpToDate({ region, applied }: PeerState): boolean {
+    return applied >= (this.appliedIndex.get(region.id) ?? 0);
+  }
+
   commitTsOf(startTs: number): number | undefined {
     return this.transactions.commitTsOf(startTs);
   }

@@ -64,13 +64,19 @@ test('a lease is renewed only with a quorum', () => {
   expect(() => rules.leased(1, 8 * SECOND_US, 3)).toThrow(
     /without a quorum: 1 of 3 members had confirmed its leadership$/,
   );
-  rules.heard(1, 2);
-  expect(() => rules.leased(1, 7 * SECOND_US, 3)).not.toThrow();
+  rules.heard(2, 1);
+  expect(() => rules.leased(2, 7 * SECOND_US, 3)).not.toThrow();
 });
 
 test('a renewal that is confirmed after its lease has expired makes no second leader', () => {
   const rules = rulesAt(100 * SECOND_US);
   rules.leased(0, 102 * SECOND_US, 1);
   expect(() => rules.leased(1, 60 * SECOND_US, 1)).not.toThrow();
-  expect(() => rules.leased(1, 101 * SECOND_US, 1)).toThrow(/^pd.one-leader/);
+  expect(() => rules.leased(1, 103 * SECOND_US, 1)).toThrow(/^pd.one-leader/);
+});
+
+test('a renewal must extend the lease', () => {
+  const rules = rulesAt(100 * SECOND_US);
+  rules.leased(0, 102 * SECOND_US, 1);
+  expect(() => rules.leased(0, 102 * SECOND_US, 1)).toThrow('ends at least 1.0 s early');
 });

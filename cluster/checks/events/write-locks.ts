@@ -47,7 +47,7 @@ function isUnchecked({ op, key, pessimisticLock }: Mutation): boolean {
 }
 
 /** Only a unique index stores values. An entry with a NULL in its columns conflicts with none. */
-function isUnique({ space, values }: Key): boolean {
+export function isUnique({ space, values }: Key): boolean {
   const columns = values.slice(0, space.display?.types.length);
   return space.valueKinds.length > 0 && !columns.includes(null);
 }

@@ -110,7 +110,7 @@ export function describeRow(values: readonly Stored[] | undefined): string {
 }
 
 /** The records that a read sees, in key order. */
-class VisibleRows {
+export class VisibleRows {
   private readonly leaves: Leaf[] = [];
   private readonly positions: number[] = [];
 

@@ -37,6 +37,7 @@ import type { SystemTable } from '../sql/planner/system-table.ts';
 import { isQuery } from '../sql/planner/walk.ts';
 import { TICK_US } from '../statement/expensive-query.ts';
 import { explainPlan, explainStatement } from '../statement/explain-statement.ts';
+import type { StatementSource } from '../statement/observer.ts';
 import { isPlannable, PreparedStatements } from '../statement/prepared-statements.ts';
 import {
   okResult,
@@ -391,12 +392,19 @@ export class SqlSession implements StatementSession {
   }
 
   private execution(statement: Plannable, bound: BoundStatement): StatementExecution {
-    return this.executionOf(this.node.plan(statement, this, bound.params), bound);
+    const { literals, params } = bound;
+    const schemaVersion = this.node.parts.shared.schema.version;
+    const source = { statement, literals, params, schemaVersion };
+    return this.executionOf(this.node.plan(statement, this, params), bound, source);
   }
 
-  private executionOf(planned: Planned, { literals, params }: BoundStatement): StatementExecution {
+  private executionOf(
+    planned: Planned,
+    { literals, params }: BoundStatement,
+    source?: StatementSource,
+  ): StatementExecution {
     const memory = this.memory.statement;
-    return { planned, literals, params, warnings: this.warnings, memory };
+    return { source, planned, literals, params, warnings: this.warnings, memory };
   }
 
   private runInTransaction(

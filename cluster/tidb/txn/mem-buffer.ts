@@ -70,6 +70,10 @@ export class TxnMemBuffer implements MemBuffer {
     this.recent = undefined;
   }
 
+  keysSince(checkpoint: number): readonly Key[] {
+    return this.undo.slice(checkpoint).map(({ key }) => key);
+  }
+
   countBytes(): number | undefined {
     if (this.undo.length > MAX_RECOUNTED_WRITES) return undefined;
     let bytes = 0;

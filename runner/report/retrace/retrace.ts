@@ -8,12 +8,14 @@
  * A run checks a sample of its responses, and the replay checks all. If that finds an earlier
  * violation, it becomes the headline, and is traced in a second replay.
  */
+
 import type { CaseKind } from '../../../cases/index.ts';
 import type { Op, Origin } from '../../../checker/history.ts';
 import { RequestAudit } from '../../../cluster/checks/index.ts';
 import type { LoadableCluster } from '../../../cluster/surface.ts';
 import type { Headline, RunReport } from '../../../reports/model/run-report.ts';
 import type { Sequence, SequenceEvent } from '../../../reports/model/sequence.ts';
+import { ranksLast } from '../../../rules/catalogue/index.ts';
 import type { Evidence } from '../../../rules/evidence.ts';
 import { type Message, say } from '../../../rules/message.ts';
 import { render } from '../../../rules/render.ts';
@@ -125,7 +127,9 @@ export async function retrace(
 /** The first violation of the replay that precedes the failure, and says more about it. */
 function earlierFailure(failure: Failure, violations: readonly Violation[]): Failure | undefined {
   const isLocated = failure.headline.evidence.component !== 'unknown';
-  const first = violations.find(({ evidence }) => evidence.kind === 'cause' || !isLocated);
+  const first = violations.find(
+    ({ rule, evidence }) => !ranksLast(rule) && (evidence.kind === 'cause' || !isLocated),
+  );
   if (first?.atUs === undefined || first.atUs >= failure.atUs) return undefined;
   const { rule, atUs, message, evidence: own } = first;
   const evidence = { ...own, subRule: rule };

@@ -64,7 +64,9 @@ export function* lockWritten(
     const taken = held.find((_, i) => found[i] !== undefined);
     if (taken !== undefined) throw duplicateEntry(taken);
   }
-  if (now.length > 0) yield* lockRows(ctx, now);
+  const onlyRows = ctx.bugs.has('sql.uniqueKeyNotLocked');
+  const locks = onlyRows ? now.filter(({ space }) => space.indexId === 0) : now;
+  if (locks.length > 0) yield* lockRows(ctx, locks);
 }
 
 /** The keys to lock for a row that matched but already has its new values. */
