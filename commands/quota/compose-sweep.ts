@@ -9,6 +9,7 @@ import { shortened } from '../../reports/text/terminal.ts';
 import { formatAddress } from '../../runner/settings/address.ts';
 import { quoted } from '../../runner/settings/replay-command.ts';
 import type { SweepRecord } from './query-runner.ts';
+import type { QuotaFlags } from './quota-options.ts';
 import { quotaWithoutSpill, sufficientQuota } from './quota-steps.ts';
 import type { Sweep } from './sweep.ts';
 import { scenarioOf } from './sweep-scenario.ts';
@@ -20,10 +21,7 @@ const NO_USAGE =
   '"completed" may hide a spill';
 
 /** Gathers the evidence from outside the connection, and runs the checks. */
-export async function composeSweep(
-  sweep: Sweep,
-  passwordFile: string | undefined,
-): Promise<TargetSweep> {
+export async function composeSweep(sweep: Sweep, flags: QuotaFlags): Promise<TargetSweep> {
   const { target, request, remedies, untriedRemedies, abortReason } = sweep;
   const records = await completeRecords(sweep);
   const executions = records.map(storedPartOf);
@@ -66,7 +64,7 @@ export async function composeSweep(
     ...(untriedRemedies.length > 0 && { untriedRemedies }),
     checks,
     findings,
-    ...originOf(sweep, version, passwordFile),
+    ...originOf(sweep, version, flags),
     notExamined: gaps,
   };
 }
@@ -75,7 +73,7 @@ export async function composeSweep(
 function originOf(
   { target, request }: Sweep,
   version: string,
-  passwordFile: string | undefined,
+  flags: QuotaFlags,
 ): Pick<TargetSweep, 'origin' | 'settings'> {
   const settings = target.isSimulated
     ? undefined
@@ -85,7 +83,7 @@ function originOf(
           ...(target.database && { database: target.database }),
         }),
         ...target.evidence,
-        passwordFile,
+        passwordFile: flags.passwordFile,
       };
   const words = [
     'npx',
@@ -93,18 +91,36 @@ function originOf(
     'quota',
     request.file.name,
     ...(settings ? [`--target=${settings.target}`] : []),
+    ...sweepFlags(flags),
   ];
   const command = words.map(quoted).join(' ');
   return {
     origin: {
       version,
       build: target.build,
+      isSweep: true,
       quotedFolder: '',
       command,
       ...(target.isSimulated && { isSimulated: true }),
     },
     ...(settings && { settings }),
   };
+}
+
+/** The flags that decide which executions a sweep makes, and how they are judged. */
+function sweepFlags({
+  tidbVersion,
+  from,
+  upTo,
+  downTo,
+  rounds,
+  deterministic,
+}: QuotaFlags): string[] {
+  const values = { 'tidb-version': tidbVersion, from, 'up-to': upTo, 'down-to': downTo, rounds };
+  return [
+    ...Object.entries(values).flatMap(([flag, value]) => (value ? `--${flag}=${value}` : [])),
+    ...(deterministic ? ['--deterministic'] : []),
+  ];
 }
 
 /** Adds the leaks, which show only after the connection has closed, and the steps. */

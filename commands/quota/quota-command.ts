@@ -107,7 +107,7 @@ async function sweepAll(
       else if (work.stop.aborted) sweep.abortReason = 'interrupted';
       else await runWithSetup(sweep, sweeps.length === 0);
       hasHung ||= sweep.hasHung;
-      const swept = await composeSweep(sweep, flags.passwordFile);
+      const swept = await composeSweep(sweep, flags);
       const { findings = [], settings: where } = swept;
       running = `${target.name} · repetitions`;
       const control = {

@@ -72,3 +72,10 @@ test("a server's text leaves neither its comment nor its code block", () => {
   expect(statementsIn(reproScript(hostile, ORIGIN))).not.toContain('DROP TABLE t;');
   expect(issueText(hostile, ORIGIN)).toContain('````text\nx\nDROP TABLE t;\n```\n````');
 });
+
+test('a simulated run is repeated by `replay`, and a simulated sweep by its own command', () => {
+  const run = { ...ORIGIN, isSimulated: true } as const;
+  const sweep = { ...run, isSweep: true, command: 'npx wavetank quota q.sql' } as const;
+  expect(reproScript(finding(), run)).toContain('This repeats it: npx wavetank replay run\n');
+  expect(reproScript(finding(), sweep)).toContain(`This repeats it: ${sweep.command}\n`);
+});

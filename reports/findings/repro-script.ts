@@ -34,7 +34,9 @@ function howToRepeat(finding: ContractFinding, origin: FindingOrigin): string[] 
 }
 
 export function repeatCommand({ scenario, name }: ContractFinding, origin: FindingOrigin): string {
-  if (origin.isSimulated) return `npx wavetank replay ${origin.quotedFolder}`;
+  if (origin.isSimulated) {
+    return origin.isSweep ? origin.command : `npx wavetank replay ${origin.quotedFolder}`;
+  }
   const isRepeatable = scenario !== undefined && scenario.lacksRows !== true;
   return isRepeatable
     ? `npx wavetank replay ${origin.quotedFolder}/findings/${name}`

@@ -6,6 +6,8 @@ export interface FindingOrigin {
   readonly build: string;
   /** Present for a run of the simulated cluster, whose findings are no defects of TiDB. */
   readonly isSimulated?: true;
+  /** Present for a sweep of `quota`, which has no trace to replay. */
+  readonly isSweep?: true;
   /** Its folder, as a word of a shell command. */
   readonly quotedFolder: string;
   /** The command that runs all of it again. */
