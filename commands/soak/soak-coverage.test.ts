@@ -41,3 +41,20 @@ test('a soak of an older version has no totals', () => {
   expect(sampleSoakReport([sampleResult('1')])).not.toHaveProperty('coverage');
   expect(textOf(sampleResult('1'))).not.toMatch(/coverage|not exercised/);
 });
+
+test('a soak says in how many ledger seeds, also failed ones, the verification outgrew its quota', () => {
+  const ledger = (total: number) => ({
+    coverage: { ...coverage, verificationBreaches: { ...breaches, total } },
+  });
+  const results = [
+    FIRST,
+    sampleResult('2', ledger(0)),
+    sampleResult('3', ledger(5)),
+    sampleResult('4', { ...ledger(5), outcome: 'invalid' }),
+  ];
+  const report = sampleSoakReport(results);
+  const brief = renderSoakText(report, { colour: false });
+  for (const text of [brief, textOf(...results), githubNoteOfSoak(report).summary]) {
+    expect(text).toContain('the verification outgrew its quota in 2 of 3 ledger seeds');
+  }
+});

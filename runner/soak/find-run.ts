@@ -45,7 +45,7 @@ export function findRun(out: string, name: string): RunFolder {
 function adviceOn(seed: string, soaks: readonly string[]): string {
   for (const path of soaks.toReversed()) {
     const command = commandOf(seed, path);
-    if (command !== undefined) return `to run it as the soak ${basename(path)} did:\n${command}`;
+    if (command !== undefined) return `to run it as the soak ${basename(path)} did: ${command}`;
   }
   return 'see: wavetank list runs';
 }

@@ -8,6 +8,7 @@ import type {
   IndexedSoak,
   StoreIndex,
 } from '../../reports/model/store-index.ts';
+import { joined } from '../../reports/text/terminal.ts';
 import { labelOf, labelOfRun } from '../settings/case-name.ts';
 import { FILES, RunFolder, runsIn } from '../store/run-folder.ts';
 import { readRunStatus } from '../store/run-status.ts';
@@ -15,7 +16,7 @@ import { SOAK_FILES, SoakFolder } from './soak-folder.ts';
 import { isTolerated, noveltyOf, readSummary } from './soak-history.ts';
 import type { FailureGroup, SoakReport } from './soak-report.ts';
 import { signaturesOf } from './soak-signature.ts';
-import { shownBy } from './soak-totals.ts';
+import { outgrownIn, shownBy } from './soak-totals.ts';
 
 const COMMIT_CHARS = 8;
 /** Cause shown for a soak that is still running or was killed. */
@@ -108,7 +109,7 @@ function indexSoak(out: string, soak: SoakFolder): IndexedSoak {
     seeds: record.seeds,
     ...(commit && { commit: commit.slice(0, COMMIT_CHARS) }),
     failures: report?.failures.map((failure) => indexFailure(out, soak, report, failure)) ?? [],
-    shown: report === undefined ? '' : shownBy(report),
+    shown: report === undefined ? '' : joined([shownBy(report), outgrownIn(report)], '; '),
     summary: page === undefined ? '' : linkTo(page, out),
     folder: linkTo(path, out),
   };

@@ -11,6 +11,8 @@ export interface SoakCoverage {
   readonly totals: Coverage;
   /** Checks that ran in some seed, but examined no case in any. */
   readonly notExercised: readonly string[];
+  /** Ledger seeds of any outcome, and those whose verification exceeded its quota. */
+  readonly ledger?: { readonly seeds: number; readonly outgrewQuota: number };
 }
 
 const NOTHING: Coverage = {
@@ -41,6 +43,8 @@ export function coverageOfSoak(results: readonly SeedResult[]): SoakCoverage | u
   if (recorded.length === 0) return undefined;
   const passed = recorded.filter(({ outcome }) => outcome === 'valid');
   const exercised = namesIn(recorded, 'exercised');
+  const ledgers = recorded.flatMap(({ coverage }) => coverage?.verificationBreaches ?? []);
+  const outgrewQuota = ledgers.filter(({ total }) => total > 0).length;
   return {
     seeds: recorded.length,
     passedSeeds: passed.length,
@@ -48,6 +52,7 @@ export function coverageOfSoak(results: readonly SeedResult[]): SoakCoverage | u
     notExercised: [...namesIn(recorded, 'notExercised')]
       .filter((name) => !exercised.has(name))
       .sort(),
+    ...(ledgers.length > 0 && { ledger: { seeds: ledgers.length, outgrewQuota } }),
   };
 }
 

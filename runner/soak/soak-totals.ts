@@ -27,12 +27,20 @@ export function seedsOf({ seeds: { range } }: SoakReport): string {
 }
 
 /** `12 seeds, 70 h 10 min of virtual time in 8 h 00 min`. */
-export function extentOf({ seeds, simulatedSeconds, wallSeconds }: SoakReport): string {
+export function extentOf(report: SoakReport): string {
+  const { seeds, simulatedSeconds, wallSeconds } = report;
   const { done, endedEarly = 0 } = seeds;
   if (done === 0) return 'nothing was tested';
   const early = endedEarly > 0 ? ` (${count(endedEarly)} ended early, with all checks)` : '';
   const times = `${span(simulatedSeconds * 1e6)} tested in ${span(wallSeconds * 1e6)}`;
-  return `${counted(done, 'seed')}${early}, ${times}`;
+  return joined([`${counted(done, 'seed')}${early}, ${times}`, outgrownIn(report)], '; ');
+}
+
+/** `the verification outgrew its quota in 9 of 10 ledger seeds`; empty if no seed recorded it. */
+export function outgrownIn({ coverage }: SoakReport): string {
+  if (coverage?.ledger === undefined) return '';
+  const { seeds, outgrewQuota } = coverage.ledger;
+  return `the verification outgrew its quota in ${count(outgrewQuota)} of ${counted(seeds, 'ledger seed')}`;
 }
 
 /** Coverage of the seeds that passed; empty if none recorded it. */
@@ -103,7 +111,7 @@ function coverageRows(report: SoakReport): Row[] {
   const { seeds, notExercised } = report.coverage;
   const among = amongSeeds(seeds, report.seeds.done);
   const unexercised: Row = ['not exercised', `${notExercised.join(', ') || 'none'}${among}`];
-  const shown = shownBy(report);
+  const shown = joined([shownBy(report), outgrownIn(report)], '; ');
   return shown === '' ? [unexercised] : [['coverage', shown], unexercised];
 }
 

@@ -3,7 +3,7 @@ import { SECOND_US } from '../../../base/time-units.ts';
 import { NEMESES } from '../../../nemesis/index.ts';
 import { decidePlan } from '../../settings/decide-plan.ts';
 import { type RunOptions, resolveOptions } from '../../settings/options.ts';
-import { shownSettings } from '../../settings/replay-command.ts';
+import { changedSettings, shownSettings } from '../../settings/replay-command.ts';
 import type { SettingName } from '../../settings/settings.ts';
 import { optionsOfSeed } from '../generate-run.ts';
 import { forLongRuns } from '../long-runs.ts';
@@ -74,4 +74,18 @@ test('a long ledger seed respects pinned settings and excluded nemeses', () => {
 test.each(['oom', 'hot'] as const)('short ledger seeds of %s have both primary keys', (preset) => {
   const runs = runsOf(20, { pins: { preset }, runTime: SHORT_RUNS });
   expect(valuesOf(runs, 'primaryKey')).toEqual(['clustered', 'nonclustered']);
+});
+
+test('the command of a ledger seed omits its nemeses or their mode only if they are the default', () => {
+  const short = runsOf(20, { pins: { nemeses: ['random_kill'] }, runTime: SHORT_RUNS });
+  for (const run of [...short, ...runsOf(5)]) {
+    const { nemeses, nemesisMode, preset } = run;
+    const named = changedSettings(run).map(({ name }) => name);
+    const flags = {
+      preset,
+      ...(named.includes('nemeses') && { nemeses }),
+      ...(named.includes('nemesisMode') && { nemesisMode }),
+    };
+    expect(resolveOptions('ledger', flags, () => '1')).toMatchObject({ nemeses, nemesisMode });
+  }
 });
