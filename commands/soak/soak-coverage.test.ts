@@ -42,7 +42,7 @@ test('a soak of an older version has no totals', () => {
   expect(textOf(sampleResult('1'))).not.toMatch(/coverage|not exercised/);
 });
 
-test('a soak says in how many ledger seeds, also failed ones, the verification outgrew its quota', () => {
+test('a soak counts the seeds, also failed ones, whose verification outgrew its quota', () => {
   const ledger = (total: number) => ({
     coverage: { ...coverage, verificationBreaches: { ...breaches, total } },
   });

@@ -55,10 +55,11 @@ test('runs come newest first, including those saved by soaks', () => {
   expect(runs[0]).toMatchObject({ configuration: 'hot, no nemesis', commit: '01234567' });
 });
 
-test('a soak has the content of its summary, and links into its folder', () => {
+test('a soak has the content of its summary, and links to the runs that it still has', () => {
   const soak = SoakFolder.create(out, undefined, PLAN, '1..12');
   expect(readStore(out).soaks[0]).toMatchObject({ verdict: 'unknown', failures: [], summary: '' });
   soak.write(SOAK_FILES.summary, JSON.stringify(sampleSoakReport()));
+  mkdirSync(soak.file('runs/9/ledger/20261121T094631Z-9'), { recursive: true });
   const [indexed] = readStore(out).soaks;
   expect(indexed).toMatchObject({
     verdict: 'invalid',
@@ -74,6 +75,7 @@ test('a soak has the content of its summary, and links into its folder', () => {
     what: 'ledger.total-zero: summed to -298, not 0, at 0:00:09',
     link: `soak/${indexed?.name}/runs/9/ledger/20261121T094631Z-9`,
   });
+  expect(indexed?.failures[1]).toMatchObject({ seed: '10', link: '' });
 });
 
 test('a soak outside the store is listed once, with special characters in its link escaped', () => {

@@ -76,7 +76,7 @@ test.each(['oom', 'hot'] as const)('short ledger seeds of %s have both primary k
   expect(valuesOf(runs, 'primaryKey')).toEqual(['clustered', 'nonclustered']);
 });
 
-test('the command of a ledger seed omits its nemeses or their mode only if they are the default', () => {
+test('the command of a ledger seed repeats its nemeses and their mode', () => {
   const short = runsOf(20, { pins: { nemeses: ['random_kill'] }, runTime: SHORT_RUNS });
   for (const run of [...short, ...runsOf(5)]) {
     const { nemeses, nemesisMode, preset } = run;
