@@ -1,8 +1,12 @@
 import { writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { execa } from 'execa';
 import { packageRoot } from '../../../package-root.ts';
+import type { RunSummary } from '../../../reports/model/run-report.ts';
 import { withPage } from '../../../testing/browser.ts';
+import { PROGRAM } from '../../../testing/program.ts';
+import { readPage } from '../pages.ts';
 import type { Followed } from './follow.ts';
 
 interface Picture {
@@ -26,6 +30,13 @@ const PICTURES: readonly Picture[] = [
   { file: 'real-server.webp', command: /run ledger .*mariadb\.yaml/s, height: 760 },
 ];
 
+/** The session panic after hours. No guide has its command, which cannot be shortened. */
+const README_PICTURE: Picture = {
+  file: 'memory-growth.webp',
+  command: /^npx wavetank (run ledger .*v5\.5\.0-nightly.*)$/m,
+  height: 760,
+};
+
 /** A third of the size of a PNG, and text stays sharp. */
 const FORMAT = { format: 'webp', quality: 80 } as const;
 
@@ -33,10 +44,26 @@ const FORMAT = { format: 'webp', quality: 80 } as const;
 export async function takePicture({ step, output }: Followed, folder: string): Promise<void> {
   const picture = PICTURES.find(({ command }) => command.test(step.command));
   const [, report] = /^report: (\S+)$/im.exec(output) ?? [];
-  if (picture === undefined || report === undefined) return;
+  if (picture !== undefined && report !== undefined)
+    await capture(resolve(folder, report), picture);
+}
+
+/** Runs the command that the README gives for its picture. The run stays in `store/`. */
+export async function takeReadmePicture(): Promise<void> {
+  const [, words] = README_PICTURE.command.exec(readPage('README.md').text) ?? [];
+  if (words === undefined) throw new Error('the README lacks the command of its picture');
+  const cwd = packageRoot();
+  const args = [PROGRAM, ...words.split(' '), '--no-config', '--json'];
+  const { stdout } = await execa(process.execPath, args, { cwd, reject: false, stderr: 'inherit' });
+  const { check, report }: RunSummary = JSON.parse(stdout);
+  if (check !== 'quota.no-panic') throw new Error(`the run did not end in a panic: see ${report}`);
+  await capture(resolve(cwd, report), README_PICTURE);
+}
+
+async function capture(report: string, picture: Picture): Promise<void> {
   await withPage(
     async (page) => {
-      await page.goto(pathToFileURL(resolve(folder, report)).href);
+      await page.goto(pathToFileURL(report).href);
       await page.locator('h1').first().waitFor();
       // Charts are drawn when the browser is idle.
       await page.evaluate('new Promise((go) => setTimeout(() => requestIdleCallback(go), 1000))');
