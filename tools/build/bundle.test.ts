@@ -74,7 +74,7 @@ describe('the bundled program', () => {
     expect([...packages]).toEqual(['commander']);
   });
 
-  test('gives the same trace as the unbundled modules, and writes a run folder', async () => {
+  test('gives the same trace as the unbundled modules, and writes its report', async () => {
     const small = ['--accounts=3', '--concurrency=1', '--scale=1/1024'];
     const flags = ['--run-time=2s', '--nemesis=short_kill_tikv_1node', ...small, '--seed=7'];
     const run = await wavetank('run', 'ledger', ...flags, '--json', '--no-config');
@@ -83,5 +83,7 @@ describe('the bundled program', () => {
     const result = await simulate(assemble(options, UNWATCHED, drain));
     expect(summary.hash).toBe(result.hash);
     expect(existsSync(join(folder, summary.runDir, 'report.json'))).toBe(true);
+    const page = readFileSync(join(folder, summary.runDir, 'report.html'), 'utf8');
+    expect(page).toMatch(/✓ valid.*money conserved/s);
   });
 });
