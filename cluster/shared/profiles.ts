@@ -153,7 +153,7 @@ const MEMORY = {
    * quota panics, or each one does (from v6.3).
    */
   panics: ['once', 'always', 'always'],
-  /** Error of a cancelled statement: 1105 (`short`), or 8175 and 8176 (`typed`, from v7.6). */
+  /** Error of a cancelled statement: a short text, or a typed error (from v7.6). */
   quotaError: ['short', 'short', 'typed'],
   /** Folder of TiDB's packages in stack traces (`pkg/` from v7.4). */
   packageRoot: ['', '', 'pkg/'],

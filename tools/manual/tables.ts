@@ -45,9 +45,9 @@ const TABLES: Readonly<Record<string, (...words: string[]) => string>> = {
 function ruleTable(heading: string, ids: readonly RuleId[]): string {
   const rows = ids.map((id) => {
     const { text, skips } = RULES[id];
-    return [code(id), skips === undefined ? text : `${text} (skipped if ${skips})`];
+    return [code(id), text, skips ?? ''];
   });
-  return table([heading, 'rule'], rows);
+  return table([heading, 'rule', 'skipped if'], rows);
 }
 
 function memberCells({ text, optional, comment }: DeclaredMember): string[] {
@@ -85,14 +85,22 @@ function profileTable(...names: string[]): string {
     const found = differences.find((difference) => difference.name === name);
     if (found === undefined) throw new Error(`${FILE} has no difference "${name}"`);
     const valueIn = (profile: Profile) => new Map(Object.entries(found.part(profile))).get(name);
-    return [found.comment, ...profiles.map((profile) => code(formatValue(valueIn(profile))))];
+    return [found.comment, ...profiles.map((profile) => formatValue(valueIn(profile)))];
   });
   return table(['difference', ...profiles.map(({ name }) => name)], rows);
 }
 
+/** Values of a profile that would mean nothing to a user. */
+const IN_WORDS: Readonly<Record<string, string>> = {
+  short: '1105',
+  typed: '8175, 8176',
+  once: 'the first',
+  always: 'each one',
+};
+
 function formatValue(value: unknown): string {
   if (typeof value === 'boolean') return value ? 'yes' : 'no';
-  return String(value);
+  return IN_WORDS[String(value)] ?? String(value);
 }
 
 /** `<!-- table: settings run -->`, the table, and `<!-- end -->`. */
