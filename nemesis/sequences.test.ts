@@ -81,3 +81,16 @@ test('a plan is refused if it aims without an event, or waits for what cannot be
   const unseen = `{ after: { event: memory.spill }, ${times}, target: there }`;
   expect(() => read(unseen)).toThrow('unknown event "memory.spill"');
 });
+
+test('regions change between two steps of GC, and while a replica is behind', async () => {
+  const load = { ...LOAD, accounts: 20, transfersPerSecond: 10, gcLifeTimeUs: SECOND_US };
+  const wanted = [/txn\.slow-gc > (?:split|merge)/, /changes-behind|snapshot-skips-change/];
+  let reached = '';
+  for (let seed = 1; seed <= 30 && !wanted.every((each) => each.test(reached)); seed++) {
+    const settings = { ...load, nemeses: ['fault_sequences'], seed: String(seed) };
+    const { result, verdict } = await runInMemory(settings, drain, undefined, undefined, 'bank');
+    expect(verdict).toMatchObject({ verdict: 'valid', cause: '' });
+    reached += JSON.stringify([result.counters?.faultPairs, result.counters?.rarePaths]);
+  }
+  for (const each of wanted) expect(reached).toMatch(each);
+});

@@ -3,6 +3,7 @@
  * often does harm only if something changes meanwhile. So a second fault waits for the path, and
  * aims at its node, its region or the role of PD's leader.
  */
+
 import { SECOND_US } from '../base/time-units.ts';
 import {
   FAULT_POINT_NAMES,
@@ -14,6 +15,7 @@ import type { Suspension, TriggerEvent } from '../cluster/shared/trigger-event.t
 import type { UncheckedFault } from './fault.ts';
 import { pointFault } from './fault-points.ts';
 import type { FaultOfRound, Nemesis, RandomSource } from './nemesis.ts';
+import { CHANGE_PAIRS, regionChanges } from './region-changes.ts';
 import { type FaultSpec, faultBetween, logUniform, MS_US } from './round.ts';
 import { oneOf, someOf } from './targets.ts';
 import { REGION_LEADER, THERE } from './trigger-events.ts';
@@ -28,6 +30,7 @@ const MAX_NTH: Readonly<Record<Suspension, number>> = {
   'lock-wait': 32,
   'quorum-read': 16,
   retry: 32,
+  'gc-round': 2,
   'pd-campaign': 2,
   'pd-renewal': 16,
   'pd-save-window': 8,
@@ -119,13 +122,12 @@ export function pairOf({
   return after && `${after.event} > ${operation}`;
 }
 
-/** Every pair that the nemesis generates. */
-export const FAULT_PAIRS: readonly string[] = [...SUSPENSIONS, ...PATHS, ...LATE_MESSAGES].flatMap(
-  (event) =>
-    secondFaultsOf(event).map(
-      (second) => pairOf({ ...second, after: { event, nth: 1 } }) as string,
-    ),
+const SECOND_PAIRS = [...SUSPENSIONS, ...PATHS, ...LATE_MESSAGES].flatMap((event) =>
+  secondFaultsOf(event).map((second) => pairOf({ ...second, after: { event, nth: 1 } }) as string),
 );
+
+/** Every pair that the nemesis generates. */
+export const FAULT_PAIRS: readonly string[] = [...new Set([...SECOND_PAIRS, ...CHANGE_PAIRS])];
 
 export const SEQUENCE_NEMESIS: Nemesis = {
   name: 'fault_sequences',
@@ -133,7 +135,7 @@ export const SEQUENCE_NEMESIS: Nemesis = {
   summary:
     'wait for rare paths, waits and late messages, and aim a second fault at their node or region; beside all other nemeses',
   isBackground: true,
-  generate({ random, startUs, endUs = Number.POSITIVE_INFINITY }) {
+  generate({ random, topology, startUs, endUs = Number.POSITIVE_INFINITY }) {
     const untilUs = Math.min(endUs, startUs + ROUND_US);
     // Occurrences count from the start of the run, so later rounds wait for later ones.
     const scale = 1 + Math.floor(startUs / ROUND_US);
@@ -145,6 +147,7 @@ export const SEQUENCE_NEMESIS: Nemesis = {
       following(late, MAX_NTH_OF_PATH),
       ...someOf(random, SUSPENSIONS, 2).map((event) => following(event, MAX_NTH[event])),
       ...someOf(random, PATHS, PATHS_PER_ROUND).map((event) => following(event, MAX_NTH_OF_PATH)),
+      ...regionChanges({ random, topology, startUs, endUs: untilUs }, late),
     ];
     return { faults, untilUs };
   },

@@ -19,6 +19,7 @@ export const TRIGGER_EVENTS: Readonly<Record<TriggerStep | Suspension, string>> 
   'lock-wait': 'a lock request begins to wait for another transaction',
   'quorum-read': 'a leader without a valid lease asks a quorum before it serves a request',
   retry: 'a request to a region has failed, and will be sent again',
+  'gc-round': 'a round of GC begins',
   'pd-campaign': 'a PD member has acquired the leader key, but does not serve yet',
   'pd-renewal': 'the leader of PD begins to renew its lease',
   'pd-save-window': 'the leader of PD begins to save its TSO window',

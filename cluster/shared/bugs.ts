@@ -49,6 +49,8 @@ const OWN_BUGS = {
   'raft.leaseWallClock': 'the leader lease is measured on the wall clock, which can go back',
   'raft.confNotSaved': 'a membership change reaches Raft in memory, but not its state on disk',
   'raft.snapshotOmitsLocks': 'a peer installs the records of a snapshot without its locks',
+  'raft.snapshotKeepsRange':
+    'a peer keeps its old key range when a snapshot skips a split or merge',
   'raft.snapshotNeverSent': 'a leader never sends the snapshot that a follower needs',
   'txn.heartbeatOutlivesTxn': 'the TTL manager keeps a transaction after it has ended',
   'txn.missingPrimaryKept': 'a primary key that was never prewritten is never rolled back',
@@ -95,6 +97,7 @@ const OWN_BUGS = {
   'txn.ttlIgnoresAge': 'the TTL of a pessimistic lock does not include the age of its transaction',
   'txn.minCommitTsPushedAhead': 'a reader pushes min_commit_ts 100 ms beyond its own timestamp',
   'tso.windowTooLong': 'PD saves a window that ends a minute later than the one it uses',
+  'gc.resolveNotRetried': 'GC leaves a lock whose region has changed since it was scanned',
   'gc.leavesLocks': 'GC runs before old locks are resolved',
   'read.followerTellsNobody': 'a follower read does not advance the max_ts of the leader',
   'read.resolvedTsIgnoresLocks': 'a leader advances resolved_ts past an existing lock',

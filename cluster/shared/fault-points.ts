@@ -64,6 +64,7 @@ export const FAULT_POINTS = {
   'txn.skip-secondaries': disruptive(20, 'the keys of a committed transaction stay locked'),
   'txn.skip-cleanup': disruptive(20, 'the locks of a failed statement or transaction stay'),
   'txn.no-retry': disruptive(60, 'a backoff budget is exhausted early'),
+  'txn.slow-gc': delayed(100, 'the next step of a round of GC', SECOND_US),
   'txn.prewrite.delay': delayed(20, 'a prewrite'),
   'txn.prewrite.late': late(20, 'a prewrite'),
   'txn.prewrite.delay-response': delayed(20, 'the response to a prewrite'),
@@ -83,9 +84,11 @@ export const FAULT_POINTS = {
 
   'copr.tiny-page': mild(25, 'the first page of a coprocessor task has one to four rows'),
   'copr.tiny-task': mild(50, 'the ranges of one region are divided among several tasks'),
+  'copr.slow-scan': delayed(10, 'the next page or region of a scan', SECOND_US / 5),
 
   'sql.tiny-chunk': mild(50, 'an operator returns its first rows in up to five short chunks'),
   'sql.tiny-batch': mild(100, 'an index join or lookup starts with a batch of at most 8 rows'),
+  'sql.slow-backfill': delayed(100, 'the commit of an index backfill', SECOND_US),
   'memory.early-spill': mild(20, 'an allocation below the quota makes an operator spill'),
 
   'tikv.no-lease': mild(25, 'a leader uses ReadIndex although its lease is valid'),
@@ -94,6 +97,7 @@ export const FAULT_POINTS = {
   'tikv.short-lock-wait': mild(50, 'a lock request times out in the store after 1 ms'),
   'tikv.early-resolved-ts': mild(100, 'a leader advances resolved_ts when a replica asks for it'),
   'tikv.early-stale-check': mild(100, 'a follower checks whether it has been removed'),
+  'tikv.early-report': mild(20, 'PD learns before the next heartbeat that a peer has caught up'),
   'tikv.region-error': disruptive(20, 'a request is rejected with a random region error'),
   'tikv.server-busy': disruptive(2, 'a request is rejected with ServerIsBusy'),
   'tikv.drop-proposal': disruptive(15, 'a write is evaluated, but its proposal is dropped'),
@@ -112,6 +116,7 @@ export const FAULT_POINTS = {
   'raft.early-hibernation': mild(100, 'a region hibernates although it was just used'),
   'raft.early-compaction': mild(50, 'the log is truncated, so lagging peers need a snapshot'),
   'raft.slow-apply': disruptive(10, 'a peer applies its committed entries late', SHORT_US),
+  'raft.slow-change': disruptive(50, 'a follower applies a change of its region late', SHORT_US),
   'raft.re-election': disruptive(6, 'a leader starts a new term while a write is in flight'),
   'raft.abdication': disruptive(8, 'a follower takes over before it gets the latest write'),
   'raft.leader-transfer': disruptive(4, 'a leader transfer starts while a write is in flight'),
@@ -167,8 +172,8 @@ export function fire(
 }
 
 /** Passes a point, and waits for its delay if it fires. */
-export function* stall(process: Process, name: FaultPointName): Wait<void> {
-  const point = fire(process.world, name);
+export function* stall(process: Process, name: FaultPointName, subject?: Subject): Wait<void> {
+  const point = fire(process.world, name, subject);
   if (point === undefined) return;
   const task = process.world.currentTask();
   point.postpone(process, () => task.resume(undefined));

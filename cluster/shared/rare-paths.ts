@@ -2,6 +2,7 @@
  * Rare paths of the code, as Antithesis's "sometimes" assertions. Each is marked by `reach`, which
  * only counts, so the trace does not change. A soak lists those that none of its seeds took: a
  * defect there could not have been found. A fault can wait for a path (`nemesis/sequences.ts`).
+ * A mark belongs in the branch where a mistake would do harm, not before the test that leads there.
  */
 import type { SimWorld } from '../sim/index.ts';
 import type { Subject } from '../sim/points.ts';
@@ -40,11 +41,13 @@ const MARKED_PATHS = {
   'mvcc.collapsed-rollback': 'a rollback record replaces the previous one',
   'mvcc.overlapped-rollback': 'a rollback and a commit share a timestamp',
 
-  'gc.resolves-lock': 'GC resolves a lock below the safe point',
+  'gc.resolves-lock': 'GC resolves a prewritten lock below the safe point',
+  'gc.commits-lock': 'GC resolves a lock of a committed transaction',
   'gc.drops-versions': 'GC drops old versions',
   'gc.drops-delete': 'GC drops a deleted row',
 
   'copr.task-rebuilt': 'a coprocessor task is rebuilt because its region has changed',
+  'copr.task-split': 'the ranges of a rebuilt task lie in several regions',
   'copr.locked': 'a coprocessor task meets a lock',
   'copr.next-page': 'a coprocessor task continues after a full page',
 
@@ -58,31 +61,36 @@ const MARKED_PATHS = {
 
   'tikv.max-ts-not-synced': 'a new leader rejects a prewrite until it has synced max_ts',
   'tikv.proposal-overwritten': 'a proposal is replaced by an entry of another leader',
-  'tikv.stale-epoch-at-apply': 'a committed command is rejected because its region has changed',
+  'tikv.stale-epoch-at-apply': 'a committed write is rejected because its region has changed',
   'tikv.locks-proposed': 'in-memory locks are proposed before a leader transfer or a merge',
   'tikv.follower-waits': 'a follower read waits until its read index is applied',
   'tikv.stale-read': 'a follower serves a stale read',
   'tikv.merge': 'a merge is committed',
   'tikv.merge-rollback': 'a merge is rolled back',
-  'tikv.merge-catch-up': 'a lagging source peer gets its last entries from the merge',
-  'tikv.early-vote': 'a vote request arrives before the split that creates its peer',
-  'tikv.split-finds-peer': 'a split finds that a message has created the new peer',
-  'tikv.stale-peer': 'a peer learns from another store or PD that it was removed or merged',
+  'tikv.merge-catch-up': 'a lagging source peer applies its last writes for the merge',
+  'tikv.early-vote': 'a new peer handles a vote request that arrived before its split',
+  'tikv.split-finds-peer': 'a split finds that the new peer has already voted or got a snapshot',
+  'tikv.stale-peer': 'a peer destroys itself after learning that it was removed or merged',
+  'tikv.merged-peer-waits': 'a merged peer keeps its data, because the local target lags',
+  'tikv.changes-behind': 'a peer resumes applying several changes of its region behind',
   'tikv.tombstone': 'a message arrives for a destroyed peer',
 
   'raft.append-rejected': 'a follower rejects an append',
-  'raft.vote-rejected': 'a peer rejects a vote or a pre-vote',
+  'raft.vote-rejected': 'a peer rejects a vote',
   'raft.log-conflict': 'a peer overwrites entries of its log',
   'raft.log-compaction': 'a log is truncated',
   'raft.first-snapshot': 'a snapshot initializes a new peer',
   'raft.catch-up-snapshot': 'a snapshot replaces the data of a lagging peer',
   'raft.snapshot-refused': 'a snapshot is stale or overlaps another region',
+  'raft.snapshot-overlaps': 'a snapshot is refused while another peer has some of its keys',
+  'raft.snapshot-skips-change': 'a snapshot takes a peer past a split or a merge',
+  'raft.snapshot-replaces-source': 'a snapshot replaces a peer that was merged into its region',
   'raft.joint-consensus': 'a region enters a joint configuration',
   'raft.wake-up': 'a request wakes a hibernating peer',
 
   'pd.lease-expired': 'the leader steps down because its lease has expired',
   'pd.window-not-saved': 'the leader cannot save its TSO window',
-  'pd.clock-behind': 'a new leader finds its clock behind the saved TSO window',
+  'pd.clock-behind': 'a new leader finds its clock before the start of the saved TSO window',
   'pd.ids-not-saved': 'the leader retries an allocation of ids',
   'pd.operator-cancelled': 'an operator is cancelled',
   'pd.stale-route': 'a heartbeat with a stale epoch is ignored',

@@ -19,6 +19,7 @@ export type Suspension =
   | 'lock-wait'
   | 'quorum-read'
   | 'retry'
+  | 'gc-round'
   | 'pd-campaign'
   | 'pd-renewal'
   | 'pd-save-window'

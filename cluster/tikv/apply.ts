@@ -29,10 +29,10 @@ export function applyCommand(
   if (payload === undefined) return 'done';
   const fits = commandFits(payload, peer.region);
   if (entry.kind === 'conf-change') {
-    return applyMembers(peer, entry, payload, fits) ? 'done' : outdated(peer);
+    return applyMembers(peer, entry, payload, fits) ? 'done' : outdated(peer, payload);
   }
   if (!fits && !(payload.kind === 'write' && peer.store.bugs.has('raft.applySkipsEpochCheck')))
-    return outdated(peer);
+    return outdated(peer, payload);
   switch (payload.kind) {
     case 'write':
       if (skipsWrite(peer, entry.index)) return 'done';
@@ -69,9 +69,11 @@ export function applyCommand(
 
 function applyGc({ store, region, isLeader }: Peer, safePoint: number): void {
   const { engine, world } = store;
-  if (isLeader && holdsOldDelete(engine, region, safePoint))
-    reach(world, 'gc.drops-delete', region.id);
-  if (collectGarbage(engine, region, safePoint) > 0) reach(world, 'gc.drops-versions', region.id);
+  const hasOldDelete = isLeader && holdsOldDelete(engine, region, safePoint);
+  if (collectGarbage(engine, region, safePoint) > 0) {
+    if (hasOldDelete) reach(world, 'gc.drops-delete', region.id);
+    reach(world, 'gc.drops-versions', region.id);
+  }
   if (store.bugs.has('gc.dropsNewerVersions')) {
     for (const tree of engine.allTrees()) tree.gc(...boundsIn(tree, region), MAX_TS);
   }
@@ -82,8 +84,8 @@ function skipsWrite(peer: Peer, index: number): boolean {
   return index % 50 === 0 && !peer.isLeader && peer.store.bugs.has('raft.followerSkipsWrite');
 }
 
-function outdated(peer: Peer): RegionError {
-  reach(peer.store.world, 'tikv.stale-epoch-at-apply', peer.region.id);
+function outdated(peer: Peer, { kind }: RaftCommand): RegionError {
+  if (kind === 'write') reach(peer.store.world, 'tikv.stale-epoch-at-apply', peer.region.id);
   return peer.store.epochNotMatch(peer.region);
 }
 

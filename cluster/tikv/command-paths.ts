@@ -49,6 +49,9 @@ function pathOf(
   reader: MvccReader,
 ): RarePath | undefined {
   const isChanged = modifies.length > 0;
+  if (body.kind === 'resolve-lock' && isChanged) {
+    return body.commitTs > 0 ? 'txn.resolve-committed' : 'txn.resolve-rolled-back';
+  }
   switch (reply.kind) {
     case 'prewrite':
     case 'commit':

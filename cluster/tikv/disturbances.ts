@@ -1,6 +1,8 @@
 /** The fault points of a store that need more than a line; see `shared/fault-points.ts`. */
+import type { Entry } from '../raft/index.ts';
 import { fire, fires } from '../shared/fault-points.ts';
 import type { ActivePoint } from '../sim/index.ts';
+import type { RaftCommand } from './command.ts';
 import type { Peer } from './peer.ts';
 import { IGNORE_OUTCOME } from './proposer.ts';
 import type { RaftStore } from './raft-store.ts';
@@ -10,6 +12,18 @@ import type { KvRequest, RegionError } from './request.ts';
 const MAX_PEERS = 16;
 /** Entries that an early compaction removes at least. */
 const MIN_COMPACTED = 8;
+
+const REGION_CHANGES: readonly RaftCommand['kind'][] = [
+  'batch-split',
+  'prepare-merge',
+  'commit-merge',
+  'rollback-merge',
+  'change-peer',
+];
+
+export function changesRegion({ payload }: Entry<RaftCommand>): boolean {
+  return payload !== undefined && REGION_CHANGES.includes(payload.kind);
+}
 
 /** A region error without a cause, if its point fires. The request must not be executed. */
 export function spuriousError(store: RaftStore, request: KvRequest): RegionError | undefined {
@@ -40,6 +54,7 @@ export function spuriousError(store: RaftStore, request: KvRequest): RegionError
 export function raceWithWrite(peer: Peer): void {
   const { store, region, raft } = peer;
   const { world } = store;
+  store.pd.maybeReportEarly();
   const maySplit = store.peers.size < MAX_PEERS || store.extraSplits.isAvailable(world.nowUs);
   if (maySplit && fires(world, 'tikv.split', region.id)) {
     if (store.peers.size >= MAX_PEERS) store.extraSplits.spend(world.nowUs, 1);

@@ -26,7 +26,36 @@ const MOVES = [0, 1, 2].map((region) =>
   }),
 );
 
+function splitAfter(event: string, nth: number) {
+  const split = fault('region_operation', 'there', [0, 0.2], { operation: 'split' });
+  return { ...split, after: { event, nth } };
+}
+
+/** Commits leave locks, whose regions are split after GC has scanned them. */
+const SPLITS_IN_GC = [
+  fault('point', 'txn.skip-secondaries', [0, 1], { percent: 100 }),
+  fault('point', 'txn.slow-gc', [0, 6], { percent: 100, delayUs: SECOND_US / 5 }),
+  ...[1, 2, 3].map((nth) => splitAfter('gc.resolves-lock', nth)),
+];
+
+/** A store misses splits, and the log that has them is truncated before it returns. */
+const SPLITS_MISSED = [
+  fault('kill', 'tikv-2', [0, 25]),
+  fault('point', 'raft.early-compaction', [0, 25], { percent: 100 }),
+  ...[5, 10, 15].map((nth) => splitAfter('prewrite', nth)),
+];
+
 export const STATE_RECIPES: readonly MutantRecipe[] = [
+  ofTransactions(
+    'gc.resolveNotRetried',
+    { ...QUIET, runTimeUs: 6 * SECOND_US, gcLifeTimeUs: SECOND_US, asyncCommit: 'off' },
+    { faults: SPLITS_IN_GC },
+  ),
+  ofRegions(
+    'raft.snapshotKeepsRange',
+    { ...QUIET, runTimeUs: 30 * SECOND_US, transfersPerSecond: 3 },
+    { faults: SPLITS_MISSED },
+  ),
   ofRegions('raft.confNotSaved', SPARE_STORE, { faults: MOVES }),
   ofRegions('raft.snapshotNeverSent', SPARE_STORE, { faults: MOVES }),
   ofRegions('raft.snapshotOmitsLocks', SPARE_STORE, { faults: MOVES }),

@@ -15,7 +15,7 @@ import { type RowSelection, type SelectingStatement, selectionOf } from './row-s
 import { type KeyedValues, StoredRows } from './stored-rows.ts';
 
 /** For the sampler: the cost of a statement without its rows, in small responses. */
-const STATEMENT_COST = 25;
+const STATEMENT_COST = 100;
 
 export function auditLocks(audit: Audit, finished: FinishedStatement): void {
   const { statement } = finished.source;

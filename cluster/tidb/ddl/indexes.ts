@@ -1,6 +1,7 @@
 import { ER } from '../../../base/error-codes.ts';
 import { SqlError } from '../../shared/errors.ts';
-import type { Wait } from '../../sim/index.ts';
+import { stall } from '../../shared/fault-points.ts';
+import type { Process, Wait } from '../../sim/index.ts';
 import { inOwnTransaction } from '../own-transaction.ts';
 import type { IndexInfo, TableInfo } from '../schema/catalog.ts';
 import { withIndex } from '../schema/catalog-build.ts';
@@ -56,14 +57,19 @@ export function* addIndex(
 ): Wait<void> {
   const table = indexed(session, name, definition);
   const index = table.indexes.at(-1) as IndexInfo;
-  const { storage, shared } = session.node.parts;
+  const { storage, shared, process } = session.node.parts;
   yield* storage.splitRegions([index.space.prefix]);
-  yield* inOwnTransaction(storage, (txn) => backfill(txn, table, index));
+  yield* inOwnTransaction(storage, (txn) => backfill(txn, table, index, process));
   const filled = { ...index, filledTs: yield* storage.currentTs() };
   shared.schema.put({ ...table, indexes: table.indexes.with(-1, filled) });
 }
 
-function* backfill(txn: Transaction, table: TableInfo, index: IndexInfo): Wait<void> {
+function* backfill(
+  txn: Transaction,
+  table: TableInfo,
+  index: IndexInfo,
+  process: Process,
+): Wait<void> {
   for (const row of yield* rowsOfTable(txn, table)) {
     const key = indexKey(table, index, row);
     const hasNull = index.columns.some((offset) => row[offset] === null);
@@ -73,6 +79,7 @@ function* backfill(txn: Transaction, table: TableInfo, index: IndexInfo): Wait<v
     if (distinct && txn.buffer.get(key) !== undefined) throw duplicateEntry(key);
     txn.buffer.put(key, index.unique ? pick(table, row, table.handle) : [], distinct);
   }
+  yield* stall(process, 'sql.slow-backfill', index.space.prefix);
   yield* txn.commit();
 }
 

@@ -196,7 +196,9 @@ function catchUp(source: Peer, { commit, entries }: CommitMerge): boolean {
   if (applied >= commit) return true;
   const given = entries[0]?.index ?? commit + 1;
   if (log.lastIndex < given - 1) return false;
-  reach(source.store.world, 'tikv.merge-catch-up', source.region.startKey);
+  // The prepare-merge alone changes no data.
+  if (commit - applied > 1)
+    reach(source.store.world, 'tikv.merge-catch-up', source.region.startKey);
   source.applyDetached(log.slice(applied + 1, given - 1, Number.POSITIVE_INFINITY));
   source.applyDetached(entries);
   return true;

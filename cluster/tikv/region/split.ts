@@ -63,7 +63,9 @@ function createPart({ store }: Peer, region: RegionInfo): Peer | undefined {
   const own = region.peers.find((peer) => peer.store === store.node);
   if (own === undefined || store.storage.tombstones.has(region.id)) return undefined;
   const early = store.storage.peers.get(region.id);
-  if (early !== undefined) reach(store.world, 'tikv.split-finds-peer', region.startKey);
+  if (early !== undefined && (early.initialised || early.hardState.vote !== 0)) {
+    reach(store.world, 'tikv.split-finds-peer', region.startKey);
+  }
   if (early?.initialised === true) return undefined;
   const storage = PeerStorage.created(own.id, region);
   if (early !== undefined) {
