@@ -23,7 +23,7 @@ export const DEFECT_EVIDENCE: Readonly<Partial<Record<BugName, Expected>>> = {
   'txn.lazyCheckInconsistent': ['sql', 0, 0, 'expected error 1062'],
   'gc.ignoresRunningTransactions': ['gc', 0, 1, 'had been open for'],
   'gc.resolveNotRetried': ['gc', 1, 1, 'but had not resolved the lock'],
-  'raft.snapshotKeepsRange': ['region', 0, 0, 'region'],
+  'raft.snapshotKeepsRange': ['region', 0, 0, 'the replicas of region'],
   'gc.ignoresLifetime': ['gc', 0, 0, 'within the GC lifetime'],
   'txn.ttlIgnoresAge': ['transaction', 1, 1, 'with a TTL that had'],
   'txn.minCommitTsPushedAhead': ['transaction', 1, 1, 'got a min_commit_ts'],

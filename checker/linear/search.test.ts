@@ -80,3 +80,11 @@ test('a write of the current value can take effect after another write', () => {
   const read = { kind: READ, a: 1, b: 0, from: 10, until: 11 };
   expect(searched([...calls, read])).toEqual({ isOrdered: true, gaveUp: false });
 });
+
+test('dozens of concurrent writes of a few values are decided either way', () => {
+  const write = (at: number) => ({ kind: WRITE, a: at === 0 ? 3 : 1 + (at % 2), b: 0, from: at });
+  const writes = Array.from({ length: 30 }, (_, at) => ({ ...write(at), until: 90 - at }));
+  const thenRead = (a: number) => [...writes, { kind: READ, a, b: 0, from: 95, until: 96 }];
+  expect(searched(thenRead(3))).toEqual({ isOrdered: true, gaveUp: false });
+  expect(searched(thenRead(4))).toEqual({ isOrdered: false, gaveUp: false });
+});
