@@ -209,7 +209,7 @@ test('a transient state is overdue only if it outlasts its bound while no fault 
   expect([isOverdue('term 7', 35), isOverdue('term 7', 36)]).toEqual([false, true]);
 });
 
-test('replicas that differ in one record of a large region are found as its slices take turns', () => {
+test('replicas that differ in one record of a large region are found in turn', () => {
   const { cluster, auditor, follower, rules } = idleCluster();
   for (const { engine } of auditor.cluster.disks.values()) {
     for (let row = 0; row < 6000; row++) {

@@ -31,7 +31,7 @@ test('a replay checks every response, and very large ones shortly before the fai
   expect(sampler.takes('scan', 2 * ALLOWANCE)).toBe(true);
 });
 
-test('scans that exceed the allowance of a minute are checked at the same rate in every hour', () => {
+test('scans above the allowance of a minute are checked at the same rate in every hour', () => {
   let nowUs = 0;
   const sampler = new Sampler(() => nowUs);
   const takenInNextHour = () =>
