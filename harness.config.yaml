@@ -8,8 +8,8 @@ preset: oom             # oom: scale model of TiDB issue 32624; hot: few account
 target: sim             # the simulated cluster
 out: store              # folder for saved runs
 
-nemesis:                # faults to inject, in turn; see: wavetank list nemeses
-  - random_kill
+# Faults to inject, in turn; see: wavetank list nemeses
+# nemesis: [random_kill, partition_one]  # default: mix for a simulated ledger, otherwise random_kill
 nemesis-mode: round-robin  # or overlap: all nemeses run concurrently
 
 cluster:
@@ -49,5 +49,5 @@ cluster:
 #   txn-mode: pessimistic # or optimistic
 #   memory-mix: sort=1,join=2,aggregate=3,distinct=1  # adds three readers; weights of their queries
 #   quota-probe: on       # exceed a session quota on purpose; off by default before TiDB v7.6
-#   primary-key: default  # the TiDB version decides; or clustered, nonclustered
+#   primary-key: nonclustered  # or clustered; default lets the TiDB version decide
 #   verify-from: leader   # or follower, leader-and-follower, stale (any replica, 5 s behind)

@@ -30,7 +30,7 @@ export const LEDGER_CAPABILITIES: Capabilities = {
   onEmbeddedStore:
     "TiDB's embedded store (unistore) forgets the lock on an unchanged row at commit, so " +
     'transfers also update the rows that they lock; use TiKV to test such locks',
-  housekeeping: ['load', 'admin-check', 'read', 'probe'],
+  housekeeping: ['load', 'admin-check', 'read', 'probe', 'execution', 'skipped'],
   notChecked: [
     'Memory: only the queries of the quota probe and of --memory-mix are repeated without a ' +
       'quota and compared.',

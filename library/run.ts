@@ -17,7 +17,7 @@ import type { RunFlags } from './run-flags.ts';
 export interface RunRequest extends Omit<RunFlags, 'nemesis'> {
   /** A definition, the path of a file that exports one, or a built-in name; default `ledger`. */
   readonly case?: CaseDefinition | Application | string;
-  /** Definitions, paths or names; default `random_kill`. An empty list means no faults. */
+  /** Definitions, paths or names; the default is that of `--nemesis`. Empty: no faults. */
   readonly nemesis?: readonly (Nemesis | string)[] | string;
   /** A file with a fault plan, instead of nemeses. */
   readonly plan?: string;

@@ -2,6 +2,7 @@ import { ADDITIONS } from './additions.ts';
 import { APPLICATION_NEMESES } from './application.ts';
 import { FAULT_POINT_NEMESIS } from './fault-points.ts';
 import { JEPSEN_NEMESES } from './jepsen.ts';
+import { MIX_NEMESIS } from './mix.ts';
 import type { Nemesis } from './nemesis.ts';
 import { SEQUENCE_NEMESIS } from './sequences.ts';
 import { stormOf } from './storm.ts';
@@ -74,6 +75,7 @@ export const NEMESES: readonly Nemesis[] = [
 /** Every nemesis, in the order in which `list nemeses` shows them. */
 export const ALL_NEMESES: readonly Nemesis[] = [
   ...NEMESES,
+  MIX_NEMESIS,
   ...JEPSEN_NEMESES,
   ...APPLICATION_NEMESES,
 ];

@@ -51,6 +51,8 @@ export interface Nemesis {
   readonly leastPd?: number;
   /** It takes no turn, and runs beside the others in either mode. */
   readonly isBackground?: true;
+  /** Its faults count the events of their own round, rather than those of the whole run. */
+  readonly awaitsOwnEvents?: true;
   generate(occasion: Occasion): Round;
 }
 
@@ -58,7 +60,7 @@ export interface Nemesis {
 export type NemesisEntry = Omit<Nemesis, 'name' | 'origin'>;
 
 /** A nemesis as its author writes it. */
-export type NemesisDefinition = Omit<Nemesis, 'origin'>;
+export type NemesisDefinition = Omit<Nemesis, 'origin' | 'awaitsOwnEvents'>;
 
 /** Why a value is not a nemesis; undefined if it is one. */
 export function problemOfNemesis(value: unknown): string | undefined {

@@ -1,6 +1,7 @@
 import { FAULT_POINTS, isFaultPoint } from '../cluster/shared/fault-points.ts';
 import type { UncheckedFault } from './fault.ts';
 import { FAULT_KINDS, type FaultKind, isFaultName, unknownFault } from './fault-kinds.ts';
+import type { FaultOfRound } from './nemesis.ts';
 import type { Topology } from './targets.ts';
 import { isRandomNode } from './templates.ts';
 import { isAimed, isTriggerEvent, THERE, TRIGGER_EVENTS } from './trigger-events.ts';
@@ -32,6 +33,7 @@ export function planProblems(
     const { fault, target, atUs, untilUs } = planned;
     if (isFaultName(fault)) checkKind(planned, FAULT_KINDS[fault], topology, report);
     else report('fault', unknownFault(fault));
+    checkWait(planned, report);
     if (untilUs <= atUs) report('until', 'expected a time later than "at"');
     if (atUs >= lengthUs) report('at', 'the fault begins after the run time is over');
     if (repeated.has(planned)) report('at', `an earlier ${fault} of ${target} is still active`);
@@ -43,18 +45,27 @@ export function planProblems(
  * Faults that begin while an identical fault of the same nemesis is active. Faults that wait for an
  * event are ignored, because their times are not known.
  */
-export function repeatedTooEarly(faults: readonly UncheckedFault[]): ReadonlySet<UncheckedFault> {
+export function repeatedTooEarly<Fault extends FaultOfRound & { readonly nemesis?: string }>(
+  faults: readonly Fault[],
+): ReadonlySet<Fault> {
   const endsUs = new Map<string, number>();
-  const early = new Set<UncheckedFault>();
+  const early = new Set<Fault>();
   const timed = faults.filter(({ after }) => after === undefined);
   for (const fault of timed.sort((a, b) => a.atUs - b.atUs)) {
-    const { scheduler = '' } = fault.parameters;
+    const { scheduler = '' } = fault.parameters ?? {};
     const name = `${fault.nemesis} ${fault.fault} ${fault.target} ${scheduler}`;
     const endUs = endsUs.get(name) ?? 0;
     if (fault.atUs < endUs) early.add(fault);
     endsUs.set(name, Math.max(endUs, fault.untilUs));
   }
   return early;
+}
+
+function checkWait({ after, during }: UncheckedFault, report: Report): void {
+  if (after === undefined) return;
+  const { fromUs = 0, untilUs = Number.POSITIVE_INFINITY } = after;
+  if (during !== undefined) report('after', 'a fault waits only once: remove "after" or "during"');
+  if (untilUs <= fromUs) report('after', 'until: expected a time later than "from"');
 }
 
 /** Whether the target refers to an event, and the fault applies to a node or to a region. */

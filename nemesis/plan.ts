@@ -2,6 +2,7 @@ import { SECOND_US } from '../base/time-units.ts';
 import type { PlannedFault, Template } from './fault.ts';
 import { isFaultName, unknownFault } from './fault-kinds.ts';
 import type { FaultOfRound, Nemesis, RandomSource } from './nemesis.ts';
+import { awaitingWithin } from './round.ts';
 import type { Topology } from './targets.ts';
 
 /**
@@ -99,7 +100,7 @@ export class PlanGenerator {
 /** Everything is healed when the safety phase ends. */
 export function endedAt(faults: readonly PlannedFault[], lengthUs: number): PlannedFault[] {
   return faults
-    .filter((fault) => fault.atUs < lengthUs)
+    .filter((fault) => fault.atUs < lengthUs && (fault.after?.fromUs ?? 0) < lengthUs)
     .map((fault) => (fault.untilUs <= lengthUs ? fault : { ...fault, untilUs: lengthUs }));
 }
 
@@ -139,7 +140,11 @@ class Team {
     }
     const restSeconds = mode === 'overlap' ? stream(`${label}/rest`).nextInt(REST_SECONDS) : 0;
     this.startUs = made.untilUs + restSeconds * SECOND_US;
-    return made.faults.map((fault) => planned(fault, name));
+    // Counted from the start of the run, the events of all rounds would come in its first minutes.
+    const isLate = this.turn > 1 && nemesis.awaitsOwnEvents;
+    return made.faults.map((fault) =>
+      planned(isLate ? awaitingWithin(fault, startUs, made.untilUs) : fault, name),
+    );
   }
 }
 

@@ -69,3 +69,37 @@ export function logUniform(random: RandomSource, from: number, to: number): numb
   const least = from * 2 ** random.nextInt(doublings + 1);
   return Math.min(to, least + random.nextInt(least));
 }
+
+/** A link fault shorter than this hits every packet, or it would usually have no effect. */
+export const BRIEF_US = SECOND_US / 4;
+
+/**
+ * Scales a fault of a round that began at 0, so that the round starts at `fromUs` and lasts
+ * `lengthUs`.
+ */
+export function compressed(
+  { parameters = {}, ...fault }: FaultOfRound,
+  round: readonly FaultOfRound[],
+  fromUs: number,
+  lengthUs: number,
+): FaultOfRound {
+  const endUs = Math.max(...round.map(({ untilUs }) => untilUs));
+  const at = (us: number): number => fromUs + Math.floor((us / endUs) * lengthUs);
+  const atUs = at(fault.atUs);
+  return {
+    ...fault,
+    atUs,
+    untilUs: Math.max(at(fault.untilUs), atUs + 1000),
+    parameters: {
+      ...parameters,
+      ...('percent' in parameters && lengthUs < BRIEF_US && { percent: 100 }),
+    },
+  };
+}
+
+/** Limits a fault that waits for an event to the events of a period, unless it has its own. */
+export function awaitingWithin(fault: FaultOfRound, fromUs: number, untilUs: number): FaultOfRound {
+  const { after } = fault;
+  if (after === undefined || after.fromUs !== undefined) return fault;
+  return { ...fault, after: { ...after, fromUs, untilUs } };
+}

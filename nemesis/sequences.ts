@@ -135,12 +135,12 @@ export const SEQUENCE_NEMESIS: Nemesis = {
   summary:
     'wait for rare paths, waits and late messages, and aim a second fault at their node or region; beside all other nemeses',
   isBackground: true,
+  awaitsOwnEvents: true,
   generate({ random, topology, startUs, endUs = Number.POSITIVE_INFINITY }) {
     const untilUs = Math.min(endUs, startUs + ROUND_US);
-    // Occurrences count from the start of the run, so later rounds wait for later ones.
-    const scale = 1 + Math.floor(startUs / ROUND_US);
+
     const following = (event: TriggerEvent, most: number): FaultOfRound =>
-      secondFault(random, event, scale * logUniform(random, 1, most));
+      secondFault(random, event, logUniform(random, 1, most));
     const late = oneOf(random, LATE_MESSAGES);
     const faults = [
       faultBetween(pointFault(late, random, untilUs - startUs), startUs, untilUs),

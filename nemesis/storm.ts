@@ -1,10 +1,10 @@
 import { SECOND_US } from '../base/time-units.ts';
 import type { TriggerStep } from '../cluster/shared/trigger-event.ts';
-import type { AwaitedEvent, UncheckedFault } from './fault.ts';
+import type { AwaitedEvent } from './fault.ts';
 import { FAULT_KINDS, type FaultKind, isFaultName } from './fault-kinds.ts';
 import type { FaultOfRound, Nemesis, RandomSource } from './nemesis.ts';
 import { repeatedTooEarly } from './plan-problems.ts';
-import { logUniform, withRest } from './round.ts';
+import { BRIEF_US, compressed, logUniform, withRest } from './round.ts';
 import { nodesOfKind, someOf, type Topology } from './targets.ts';
 import { THERE } from './trigger-events.ts';
 
@@ -40,6 +40,7 @@ export function stormOf(candidates: readonly Nemesis[], background: readonly Nem
     summary:
       'up to 32 rounds of up to 4 other nemeses within 4 to 128 s, each compressed to between 10 ms and ' +
       '32 s; some wait for an event, such as a commit, and hit its node; then rest 60 s',
+    awaitsOwnEvents: true,
     generate({ random, topology, startUs, endUs = Number.POSITIVE_INFINITY }) {
       const members = nodesOfKind(topology, 'pd').length;
       const fit = candidates.filter(({ leastPd = 1 }) => leastPd <= members);
@@ -81,44 +82,16 @@ export function stormOf(candidates: readonly Nemesis[], background: readonly Nem
 }
 
 /** After such a fault a store needs a long time to lead regions again, so it is not repeated. */
-function takesNodeDown({ fault }: UncheckedFault): boolean {
+function takesNodeDown({ fault }: FaultOfRound): boolean {
   return isFaultName(fault) && FAULT_KINDS[fault].impact === 'down';
 }
 
 /** Repeats a fault at every n-th event. */
-function repeatedAt(after: AwaitedEvent, fault: UncheckedFault, times: number): UncheckedFault[] {
+function repeatedAt(after: AwaitedEvent, fault: FaultOfRound, times: number): FaultOfRound[] {
   return Array.from({ length: times }, (_, i) => ({
     ...fault,
     after: { ...after, nth: (i + 1) * after.nth },
   }));
-}
-
-/** A link fault shorter than this hits every packet, or it would usually have no effect. */
-const BRIEF_US = SECOND_US / 4;
-
-/**
- * Scales a fault of a round that began at 0, so that the round starts at `fromUs` and lasts
- * `lengthUs`.
- */
-function compressed(
-  { parameters = {}, ...fault }: FaultOfRound,
-  round: readonly FaultOfRound[],
-  fromUs: number,
-  lengthUs: number,
-): UncheckedFault {
-  const endUs = Math.max(...round.map(({ untilUs }) => untilUs));
-  const at = (us: number): number => fromUs + Math.floor((us / endUs) * lengthUs);
-  const atUs = at(fault.atUs);
-  return {
-    ...fault,
-    atUs,
-    untilUs: Math.max(at(fault.untilUs), atUs + 1000),
-    nemesis: 'storm',
-    parameters: {
-      ...(parameters as UncheckedFault['parameters']),
-      ...('percent' in parameters && lengthUs < BRIEF_US && { percent: 100 }),
-    },
-  };
 }
 
 /** Retargets the faults of a round, if they all hit one node and the new node is a valid target. */

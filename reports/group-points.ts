@@ -9,11 +9,11 @@ const SHOWN_APART = 3;
  * they would crowd the other faults out of a diagram or a sentence.
  */
 export function groupPoints(faults: readonly FaultRecord[]): FaultRecord[] {
-  const groups = groupBy(faults, ({ fault, atUs, untilUs }) =>
-    fault === 'point' ? `${atUs} ${untilUs}` : '',
-  );
+  const keyOf = ({ atUs, untilUs, tookEffect }: FaultRecord): string =>
+    `${atUs} ${untilUs} ${tookEffect}`;
+  const groups = groupBy(faults, (record) => (record.fault === 'point' ? keyOf(record) : ''));
   return faults.flatMap((record) => {
-    const group = record.fault === 'point' ? groups.get(`${record.atUs} ${record.untilUs}`) : [];
+    const group = record.fault === 'point' ? groups.get(keyOf(record)) : [];
     if (group === undefined || group.length <= SHOWN_APART) return record;
     if (record !== group[0]) return [];
     const note = group.map(({ hit, effect }) => `${hit} ${effect}`).join('\n');

@@ -93,7 +93,11 @@ test('a run with all points on is valid, repeatable, and counts what it reached'
   expect(Object.keys(rarePaths).length).toBeGreaterThan(5);
   const [first] = result.faults;
   expect(first?.effect).toBe(`fired ${faultPoints[first?.target ?? '']} times`);
-  expect(groupPoints(result.faults)).toMatchObject([{ hit: `×${faults.length}` }]);
+  const fired = result.faults.filter(({ tookEffect }) => tookEffect).length;
+  expect(groupPoints(result.faults)).toMatchObject([
+    { hit: `×${fired}`, tookEffect: true },
+    { hit: `×${faults.length - fired}`, tookEffect: false },
+  ]);
   expect(groupPoints(result.faults.slice(0, 2))).toHaveLength(2);
 });
 

@@ -121,9 +121,9 @@ const OOM_ACCOUNTS = 1_200_000;
 const OOM_TRANSFERS_PER_SECOND = 226;
 /**
  * In issue 32624, 200 unpaced workers shared fsyncs, Raft messages and TSO requests. Evenly paced
- * workers would never be batched, so they start in groups of this size.
+ * workers would never be batched, so they start in groups.
  */
-const OOM_TOGETHER = 16;
+const OOM_TOGETHER = { atFullSize: 16, least: 4 };
 /** Few enough accounts for transfers to conflict constantly. */
 const HOT_ACCOUNTS = 100;
 
@@ -136,9 +136,11 @@ export const LEDGER_PRESETS: Readonly<
 > = {
   oom: (denominator) => ({
     ...LEDGER_DEFAULTS,
+    // The table of the issue. A clustered one is aggregated as a stream, in far less memory.
+    primaryKey: 'nonclustered',
     accounts: Math.max(2, Math.round(OOM_ACCOUNTS / denominator)),
     transfersPerSecond: OOM_TRANSFERS_PER_SECOND / denominator,
-    together: Math.ceil(OOM_TOGETHER / denominator),
+    together: Math.max(OOM_TOGETHER.least, OOM_TOGETHER.atFullSize / denominator),
   }),
   hot: () => ({ ...LEDGER_DEFAULTS, accounts: HOT_ACCOUNTS }),
 };

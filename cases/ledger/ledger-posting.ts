@@ -17,6 +17,13 @@ import { insertPosting, type PostingSide, selectLast, updateLocked } from './led
 /** Amounts are below this, as in tipocket. */
 const AMOUNTS = 100;
 
+/**
+ * At full size, hundreds of transfers in an hour wait for each other's locks; paced ones never do.
+ * So of every so many workers, the first few start together and transfer to the same account. Their
+ * starts are spread over the duration of a transfer, so that one meets any step of another.
+ */
+const CONFLICTING = { workers: 3, ofEvery: 32, spreadUs: 6000 };
+
 /** A requested transfer. The causality ids are filled in as its transaction proceeds. */
 export type Posting = { -readonly [Field in keyof TransferValue]: TransferValue[Field] };
 
@@ -25,22 +32,30 @@ export class LedgerWorker extends PacedClient {
   private readonly random: CaseRandom;
   private readonly accounts: number;
   private readonly mixesModes: boolean;
+  /** The account that it shares with others at this time; absent if it shares none. */
+  private readonly sharedAccount: (() => number) | undefined;
 
   constructor(client: Client, options: LedgerOptions) {
     const { accounts, concurrency, transfersPerSecond, together = 1 } = options;
     const { ctx, process } = client;
     const random = ctx.rng(`ledger-worker-${process}`);
     let schedule: ArrivalSchedule | undefined;
+    let sharedAccount: (() => number) | undefined;
     if (transfersPerSecond !== undefined) {
       const periodUs = periodOf(concurrency, transfersPerSecond);
-      const phaseUs =
-        together > 1 && ctx.isVirtual
-          ? ((process - (process % together)) * periodUs) / concurrency
-          : random.nextInt(periodUs);
+      const isInGroup = together > 1 && ctx.isVirtual;
+      const phaseUs = isInGroup
+        ? ((process - (process % together)) * periodUs) / concurrency
+        : random.nextInt(periodUs);
       schedule = new ArrivalSchedule(ctx.nowUs() + phaseUs, periodUs);
+      if (isInGroup && process % CONFLICTING.ofEvery < CONFLICTING.workers) {
+        const turn = (): string => `${phaseUs}/${Math.floor(ctx.nowUs() / periodUs)}`;
+        sharedAccount = () => ctx.rng(`ledger-shared/${turn()}`).nextInt(accounts) + 1;
+      }
     }
     super(`worker-${process}`, client, schedule);
     this.random = random;
+    this.sharedAccount = sharedAccount;
     this.mixesModes = options.txnMode === 'mixed' && client.ctx.source.dialect !== 'mysql';
     this.accounts = accounts;
   }
@@ -49,10 +64,11 @@ export class LedgerWorker extends PacedClient {
   async attempt(untilUs: number): Promise<boolean> {
     const { random, accounts, client } = this;
     const group = String(random.nextInt63());
-    const a = random.nextInt(accounts) + 1;
+    const a = this.sharedAccount?.() ?? random.nextInt(accounts) + 1;
     const b = random.nextInt(accounts) + 1;
     const amount = random.nextInt(AMOUNTS);
     if (a === b) return false;
+    if (this.sharedAccount) await this.ctx.sleepUs(1 + random.nextInt(CONFLICTING.spreadUs));
     const session = await client.open(untilUs);
     if (session === undefined) return false;
     const posting: Posting = { group, a, b, amount, cidA: null, cidB: null };

@@ -14,7 +14,8 @@ export const DROP_TABLE = 'DROP TABLE IF EXISTS ledger_accounts';
  * key. MySQL auto-initializes a TIMESTAMP column unless it is declared NULL.
  */
 export function createLedger(primaryKey: PrimaryKey, dialect: Dialect = 'tidb'): string {
-  const clustering = primaryKey === 'default' ? '' : ` ${primaryKey.toUpperCase()}`;
+  const clustering =
+    primaryKey === 'default' || dialect !== 'tidb' ? '' : ` ${primaryKey.toUpperCase()}`;
   const time = dialect === 'tidb' ? 'TIMESTAMP' : 'TIMESTAMP NULL';
   return `
 CREATE TABLE IF NOT EXISTS ledger_accounts (

@@ -102,7 +102,9 @@ describe('the ledger clients', () => {
     const { ops } = await runLedger({ ...LEDGER_PRESETS.oom(1), accounts: 5000 }, healthyServer, 5);
     const posts = ops.filter(({ f }) => f === 'transfer').slice(0, -200);
     expect(posts.length / 5 / 226).toBeCloseTo(1, 1);
-    expect(new Set(posts.map(({ invokedAtUs }) => invokedAtUs)).size).toBeLessThan(
+    // Those that share an account start a few milliseconds apart.
+    const unshared = posts.filter(({ process }) => process % 32 >= 3);
+    expect(new Set(unshared.map(({ invokedAtUs }) => invokedAtUs)).size).toBeLessThan(
       posts.length / 12,
     );
   });

@@ -7,6 +7,7 @@
  * cancelled. Every result is recorded beside the unrestricted one, for `ledger.same-answer`.
  *
  * The probe changes only session variables and needs no privilege, so it also runs on real servers.
+ * In a simulation, a search runs beside it (`probe-tables.ts`).
  */
 
 import { SECOND_US } from '../../base/time-units.ts';
@@ -17,6 +18,7 @@ import type { CaseRandom } from '../case-definition.ts';
 import type { Client } from '../client.ts';
 import type { Deadline } from '../deadline.ts';
 import { failureText, numberOf, rollBack } from '../responses.ts';
+import type { PrimaryKey } from './ledger-options.ts';
 import { beginSnapshot } from './ledger-table-scan.ts';
 import { firstRows, READ_QUERIES, type ReadKind } from './memory-mix.ts';
 import { compareResults, type DigestedResult, digested } from './result-digest.ts';
@@ -50,7 +52,7 @@ const MAX_STEPS = 6;
 
 /** Pauses grow from the first to the longest, so that a short run has several rounds, too. */
 const FIRST_PAUSE_US = 2 * SECOND_US;
-const LONGEST_PAUSE_US = 180 * SECOND_US;
+const LONGEST_PAUSE_US = { alone: 180 * SECOND_US, besideSearch: 600 * SECOND_US };
 const PAUSE_GROWTH = 3;
 
 /** The unrestricted query of a round. */
@@ -70,7 +72,10 @@ export class QuotaProbe extends CaseClient {
   private readonly random: CaseRandom;
   private rounds: number;
 
-  constructor(client: Client) {
+  constructor(
+    client: Client,
+    private readonly primaryKey: PrimaryKey,
+  ) {
     super('quota-probe', client);
     this.random = client.ctx.rng('ledger-quota-probe');
     this.rounds = this.random.nextInt(KINDS.length);
@@ -99,11 +104,12 @@ export class QuotaProbe extends CaseClient {
   }
 
   protected async loop(deadline: Deadline): Promise<void> {
+    const longestUs = LONGEST_PAUSE_US[this.ctx.server ? 'besideSearch' : 'alone'];
     let pauseUs = FIRST_PAUSE_US;
     let isComplete = await this.attempt(deadline.atUs);
     // A round that a fault interrupted is repeated soon, while that fault is still active.
     while (await this.pause(isComplete ? pauseUs : FIRST_PAUSE_US, deadline)) {
-      if (isComplete) pauseUs = Math.min(PAUSE_GROWTH * pauseUs, LONGEST_PAUSE_US);
+      if (isComplete) pauseUs = Math.min(PAUSE_GROWTH * pauseUs, longestUs);
       isComplete = await this.attempt(deadline.atUs);
     }
   }
@@ -115,7 +121,7 @@ export class QuotaProbe extends CaseClient {
     await beginSnapshot(this.ctx, session);
     const startTs = await currentTs(session);
     const tag = this.nextTag();
-    const result = digested(await session.execute(queryOf(kind, tag)));
+    const result = digested(await session.execute(this.queryOf(kind, tag)));
     const peak = (await usageOf(session, tag))?.memory || ASSUMED_PEAK_BYTES;
     const percent = FIRST_PERCENT.least + this.random.nextInt(FIRST_PERCENT.range);
     let quota = Math.ceil((peak * percent) / 100);
@@ -136,7 +142,7 @@ export class QuotaProbe extends CaseClient {
     const tag = this.nextTag();
     await setQuota(session, quota);
     const operation = { f: LEDGER_F.probe, invokedAtUs: this.ctx.nowUs() };
-    const sql = queryOf(kind, tag);
+    const sql = this.queryOf(kind, tag);
     const statement = { sql, connection: session.id, beganUs: operation.invokedAtUs };
     let limited: DigestedResult;
     try {
@@ -165,10 +171,10 @@ export class QuotaProbe extends CaseClient {
     const digits = this.random.nextInt(2 ** 30).toString(16);
     return `probe${digits.padStart(8, '0')}`;
   }
-}
 
-function queryOf(kind: ReadKind, tag: string): string {
-  return READ_QUERIES[kind](firstRows(ROWS, tag));
+  private queryOf(kind: ReadKind, tag: string): string {
+    return READ_QUERIES[kind](firstRows(ROWS, tag, this.primaryKey === 'nonclustered'));
+  }
 }
 
 /** Undefined if the statement summary has no row for the statement, or cannot be read. */

@@ -18,6 +18,7 @@ import { proveProgress } from '../case-client.ts';
 import { Client, executeWithRetry } from '../client.ts';
 import type { Deadline } from '../deadline.ts';
 import { MemorySearch } from './search.ts';
+import { IN_SIMULATION, ON_REAL_SERVER } from './search-profile.ts';
 
 export interface MemoryOptions {
   /** Statements that are generated per second; undefined: one right after the other. */
@@ -29,6 +30,7 @@ const LIVENESS_BOUND_US = 300 * SECOND_US;
 
 export class MemoryCase implements Case {
   readonly name = 'memory';
+  readonly usesServer = true;
   readonly settings: readonly (readonly [string, string])[];
   private search: MemorySearch | undefined = undefined;
 
@@ -43,7 +45,13 @@ export class MemoryCase implements Case {
     // Waits until the cluster serves requests.
     await executeWithRetry(client, 'BEGIN');
     client.close();
-    this.search = new MemorySearch(client, ctx.server, rate ? Math.ceil(SECOND_US / rate) : 0);
+    const profile = ctx.isVirtual ? IN_SIMULATION : ON_REAL_SERVER;
+    this.search = new MemorySearch(
+      client,
+      ctx.server,
+      profile,
+      rate ? Math.ceil(SECOND_US / rate) : 0,
+    );
     await this.search.setup();
   }
 

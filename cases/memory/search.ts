@@ -4,6 +4,7 @@ import type { ContractProblem } from '../../checker/contract/finding.ts';
 import { judge } from '../../checker/contract/judge.ts';
 import type { Scenario, ServerSettings } from '../../checker/contract/scenario.ts';
 import { EXHAUSTED, SKIPPED } from '../../checker/memory/memory-checker.ts';
+import type { QueryResult } from '../../cluster/shared/session.ts';
 import { CaseClient } from '../case-client.ts';
 import { Choices } from '../choices.ts';
 import type { Client } from '../client.ts';
@@ -20,33 +21,11 @@ import {
   generateServerSettings,
   VARIED_VARIABLES,
 } from './generate/scenarios.ts';
-import { DIGITS, generateTables, type Tables } from './generate/tables.ts';
+import { DIGITS, type Tables } from './generate/tables.ts';
 import { PressureSteps } from './pressure.ts';
+import type { SearchProfile } from './search-profile.ts';
 import type { ServerAccess } from './server-access.ts';
 import { Steering } from './steering.ts';
-
-/** Rows of the large table. More found nothing more on a real server, and fewer no wrong result. */
-const ROWS = [12_000, 12_000, 20_000];
-
-/** Small tables make a simulated seed cheap. A few are larger than a chunk of 1,024 rows. */
-const SIMULATED_ROWS = { usual: [60, 100, 100, 100, 300], large: 1200, largeOneIn: 50 };
-
-/** A round has its own tables and server settings. */
-const STATEMENTS_PER_ROUND = 30;
-
-/** Statements whose plans are compared before one is chosen. */
-const CANDIDATES = 2;
-
-/**
- * Executions of one statement, the further ones if it spills, and the first that have no event. The
- * first round goes for breadth: a defect that needs no race shows in the first spill. So does the
- * simulation, which audits every step and need not wait for a symptom.
- */
-const EXECUTIONS = {
-  firstRound: { least: 2, afterSpill: 2, withoutEvent: 4 },
-  later: { least: 5, afterSpill: 7, withoutEvent: 2 },
-  simulated: { least: 4, afterSpill: 3, withoutEvent: 1 },
-};
 
 /** No statement takes more of the run than this, and one that needs half of it once is skipped. */
 const STATEMENT_LIMIT_US = 10 * SECOND_US;
@@ -64,35 +43,28 @@ export class MemorySearch extends CaseClient {
   private readonly runner: ScenarioRunner;
   private readonly steering: Steering;
   private damage = new Damage();
-  private variables: ReadonlySet<string> = new Set();
-  private round: Round;
+  private variables: ReadonlySet<string> | undefined = undefined;
+  private round: Round | undefined = undefined;
   private statements = 0;
 
   /** @param pauseUs between two statements */
   constructor(
     client: Client,
     private readonly server: ServerAccess,
+    private readonly profile: SearchProfile,
     private readonly pauseUs: number,
   ) {
     super('memory-search', client);
     this.choices = new Choices(this.ctx.rng('memory'));
     this.runner = new ScenarioRunner({ ...this.ctx, server });
     this.steering = new Steering(new Choices(this.ctx.rng('memory-steering')));
-    this.round = this.newRound();
   }
 
-  /** Creates the first tables, and finds the variables that this version has. */
+  /** Creates the first tables before the faults begin. Without it, the first statement does. */
   async setup(): Promise<void> {
-    const { tables } = this.runner;
-    await tables.prepare({ setup: this.round.tables.setup });
-    const { rows } = await tables.withSession((session) =>
-      session.execute("SHOW SESSION VARIABLES LIKE 'tidb%'"),
-    );
-    this.variables = new Set(
-      VARIED_VARIABLES.filter(
-        (name) => !this.server.fixed?.has(name) && rows.some(([known]) => known === name),
-      ),
-    );
+    this.round = await this.newRound();
+    await this.runner.tables.prepare({ setup: this.round.tables.setup });
+    this.variables = await this.knownVariables();
   }
 
   /** After the heal, the server must complete a statement without pressure. */
@@ -106,9 +78,11 @@ export class MemorySearch extends CaseClient {
 
   protected async loop(deadline: Deadline): Promise<void> {
     const isOver = (): boolean => deadline.hasPassed || this.ctx.stopping();
-    let pauseUs = 0;
+    let pauseUs = this.profile.delayUs ?? 0;
     while (await this.pause(pauseUs, deadline)) {
-      pauseUs = (await this.searchStatement(isOver)) ? this.pauseUs : RETRY_US;
+      pauseUs = (await this.searchStatement(isOver))
+        ? this.pauseUs
+        : (this.profile.retryUs ?? RETRY_US);
       const { excess } = this.damage;
       if (excess !== undefined && this.server.configure === undefined) {
         this.record({
@@ -120,42 +94,56 @@ export class MemorySearch extends CaseClient {
         });
         return;
       }
-      if (++this.statements % STATEMENTS_PER_ROUND === 0 || excess !== undefined)
-        this.round = this.newRound();
+      if (++this.statements % this.profile.statementsPerRound === 0 || excess !== undefined)
+        this.round = undefined;
     }
   }
 
-  private get isFirstRound(): boolean {
-    return !this.ctx.isVirtual && this.statements < STATEMENTS_PER_ROUND;
+  private get roundNumber(): number {
+    return Math.floor(this.statements / this.profile.statementsPerRound);
   }
 
-  private newRound(): Round {
-    const { choices } = this;
-    const tables = generateTables(
-      choices,
-      this.ctx.isVirtual ? simulatedRows(choices) : choices.pick(ROWS),
-      this.ctx.isVirtual,
+  private query(sql: string): Promise<QueryResult> {
+    return this.runner.tables.withSession((session) => session.execute(sql));
+  }
+
+  /** The varied variables that this version has, and that the user has not set. */
+  private async knownVariables(): Promise<ReadonlySet<string>> {
+    const { rows } = await this.query("SHOW SESSION VARIABLES LIKE 'tidb%'");
+    return new Set(
+      VARIED_VARIABLES.filter(
+        (name) => !this.server.fixed?.has(name) && rows.some(([known]) => known === name),
+      ),
     );
+  }
+
+  private async newRound(): Promise<Round> {
+    const { choices } = this;
+    const tables = await this.profile.tables(choices, (sql) => this.query(sql));
     if (this.server.configure === undefined) return { tables, server: {} };
     this.runner.tables.reset();
     this.damage = new Damage();
-    const number = Math.floor(this.statements / STATEMENTS_PER_ROUND);
+
     return {
       tables,
-      server: generateServerSettings(choices, number, tables.rows, this.server.fixed),
+      server: generateServerSettings(choices, this.roundNumber, tables.rows, this.server.fixed),
     };
   }
 
   /** Whether the statement had a reference result. */
   private async searchStatement(isOver: () => boolean): Promise<boolean> {
-    const { ctx, runner, choices, round } = this;
+    const { ctx, runner, choices } = this;
     const invokedAtUs = ctx.nowUs();
-    const generator = { choices, tables: round.tables, isSimulated: ctx.isVirtual };
+
     const candidates: ExplainedScenario[] = [];
     let scenario: Scenario | undefined;
     try {
-      while (candidates.length < (this.isFirstRound ? 1 : CANDIDATES)) {
-        scenario = { ...generateScenario(generator, this.variables), server: round.server };
+      this.round ??= await this.newRound();
+      this.variables ??= await this.knownVariables();
+      const { tables, server } = this.round;
+      const generator = { choices, tables, isSimulated: ctx.isVirtual };
+      while (candidates.length < this.profile.effortIn(this.roundNumber).candidates) {
+        scenario = { ...generateScenario(generator, this.variables), server };
         candidates.push(await runner.explain(scenario));
       }
       const reference = await runner.reference(
@@ -193,12 +181,11 @@ export class MemorySearch extends CaseClient {
     // Only multiplied rows are enough to show in a profile of the heap.
     const { sql, past } = reference.scenario;
     const isProfiled = sql.includes(DIGITS) && past.length === 0;
-    const onServer = this.isFirstRound ? EXECUTIONS.firstRound : EXECUTIONS.later;
-    const executions = ctx.isVirtual ? EXECUTIONS.simulated : onServer;
-    let allowed = executions.least;
+    const effort = this.profile.effortIn(this.roundNumber);
+    let allowed = effort.executions;
     let hasSpilled = false;
     for (let done = 0; done < allowed && ctx.nowUs() < untilUs && !isOver(); done++) {
-      const hasEvent = done >= executions.withoutEvent && choices.oneIn(2);
+      const hasEvent = done >= effort.withoutEvent && choices.oneIn(2);
       const pressure = steps.next(
         hasEvent ? steering.chooseEvent(reference, this.server.events) : undefined,
       );
@@ -209,7 +196,7 @@ export class MemorySearch extends CaseClient {
       allowed += steering.learn(record, this.report(record, invokedAtUs));
       if (!hasSpilled && wroteToDisk(record)) {
         hasSpilled = true;
-        allowed += executions.afterSpill;
+        allowed += effort.afterSpill;
       }
     }
   }
@@ -233,9 +220,4 @@ export class MemorySearch extends CaseClient {
     });
     return problems;
   }
-}
-
-function simulatedRows(choices: Choices): number {
-  const { usual, large, largeOneIn } = SIMULATED_ROWS;
-  return choices.oneIn(largeOneIn) ? large : choices.pick(usual);
 }

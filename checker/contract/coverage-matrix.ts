@@ -16,11 +16,13 @@ export interface MatrixCell {
   readonly ending: string;
   /** Number of executions. */
   readonly count: number;
+  /** When the first of them ended, in µs from the start of the run. */
+  readonly firstAtUs: number;
   /** The signatures of their findings. */
   readonly signatures: readonly string[];
 }
 
-interface Cell extends Pick<MatrixCell, 'operator' | 'event' | 'ending'> {
+interface Cell extends Pick<MatrixCell, 'operator' | 'event' | 'ending' | 'firstAtUs'> {
   count: number;
   readonly problems: Map<string, ContractProblem>;
 }
@@ -30,7 +32,7 @@ export class CoverageMatrix {
   /** For each operator and event, the cells by their ending. */
   private readonly rows = new Map<string, Map<string, Cell>>();
 
-  add(record: ExecutionRecord, problems: readonly ContractProblem[] = []): void {
+  add(record: ExecutionRecord, problems: readonly ContractProblem[] = [], atUs = 0): void {
     if (record.result === 'reference') return;
     const { operators = [], event = 'quota' } = record;
     const ending = endingOf(record);
@@ -39,7 +41,7 @@ export class CoverageMatrix {
       const cell = cached(
         row,
         ending,
-        (): Cell => ({ operator, event, ending, count: 0, problems: new Map() }),
+        (): Cell => ({ operator, event, ending, firstAtUs: atUs, count: 0, problems: new Map() }),
       );
       cell.count++;
       for (const problem of problems) {

@@ -7,7 +7,8 @@ import { EXECUTION, type ExecutionRecord } from './execution.ts';
 
 /** The record of an operation that has compared a result under a quota with one without. */
 export function comparisonIn(caseName: string, { f, value }: Op): ExecutionRecord | undefined {
-  if (caseName === 'memory') return f === EXECUTION ? (value as ExecutionRecord) : undefined;
+  const searches = caseName === 'memory' || caseName === 'ledger';
+  if (searches && f === EXECUTION) return value as ExecutionRecord;
   if (caseName === 'ledger') return ofLedger((value ?? {}) as Partial<ProbeValue>);
   return caseName === 'generated-sql'
     ? ofGeneratedSql((value ?? {}) as Partial<SqlValue>)

@@ -130,7 +130,12 @@ describe('the findings of a run', () => {
 
   test('appear in the matrix at the suspected operator, under the ending that was observed', () => {
     const killed = { ...failed('1317 interrupted'), ...LEAK, event: 'KILL', diskBytes: 1 } as const;
-    const cell = { event: 'KILL', ending: 'killed after a spill', count: 1 };
+    const cell = {
+      event: 'KILL',
+      ending: 'killed after a spill',
+      count: 1,
+      firstAtUs: expect.any(Number),
+    };
     expect(run([{ result: 'reference' }, killed]).matrix).toEqual([
       { ...cell, operator: 'HashAgg', signatures: ['leak: temporary files in HashAgg'] },
       { ...cell, operator: 'TableReader', signatures: [] },

@@ -21,7 +21,7 @@ export class RunContract extends ContractChecker {
 
   observe(record: ExecutionRecord, fromUs: number, untilUs: number): void {
     const problems = this.add(record, untilUs);
-    this.matrix.add(record, problems);
+    this.matrix.add(record, problems, untilUs);
     if (!isBreaching(record)) return;
 
     const hasPanicked = problems.some(({ kind }) => kind === 'session panic');

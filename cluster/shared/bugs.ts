@@ -176,12 +176,20 @@ export type Bugs = Pick<ReadonlySet<BugName>, 'has'>;
 /** Cheaper than an empty set, which would be searched several times per event. */
 export const NO_BUGS = { has: (): boolean => false };
 
-/** The seeded defects with these names. Throws for one that does not exist. */
-export function bugsNamed(names: readonly string[]): Bugs {
-  const bugs = new Set<BugName>();
-  for (const name of names) {
+/** A seeded defect that begins at a virtual time. */
+export interface TimedBug {
+  readonly name: BugName;
+  readonly fromUs: number;
+}
+
+/** These seeded defects; a plain name is on from the start. Throws for one that does not exist. */
+export function bugsNamed(given: readonly (string | TimedBug)[], nowUs = (): number => 0): Bugs {
+  if (given.length === 0) return NO_BUGS;
+  const startsUs = new Map<string, number>();
+  for (const each of given) {
+    const { name, fromUs } = typeof each === 'string' ? { name: each, fromUs: 0 } : each;
     if (!Object.hasOwn(BUGS, name)) throw new Error(`there is no seeded defect "${name}"`);
-    bugs.add(name as BugName);
+    startsUs.set(name, Math.min(fromUs, startsUs.get(name) ?? fromUs));
   }
-  return bugs.size === 0 ? NO_BUGS : bugs;
+  return { has: (name) => nowUs() >= (startsUs.get(name) ?? Number.POSITIVE_INFINITY) };
 }

@@ -27,12 +27,19 @@ export type Suspension =
   | 'pd-tso-wait'
   | 'pd-operator';
 
+/** The start of work on a TiDB node that a fault can be timed to hit. */
+export type WorkStart = 'commit-start' | 'spill-write';
+
 /** An event that a fault can wait for: also a rare path, or a fault point that fires. */
-export type TriggerEvent = TriggerStep | Suspension | RarePath | FaultPointName;
+export type TriggerEvent = TriggerStep | Suspension | WorkStart | RarePath | FaultPointName;
 
 export type TriggerListener = (event: TriggerEvent, node: number, subject?: Subject) => void;
 
 /** Marks the start of a wait or of a retry. It does not change the trace. */
-export function suspend({ points }: SimWorld, event: Suspension, subject?: Subject): void {
+export function suspend(
+  { points }: SimWorld,
+  event: Suspension | WorkStart,
+  subject?: Subject,
+): void {
   points.onEvent(event, subject);
 }

@@ -33,7 +33,14 @@ describe('defaults in the help text', () => {
 
   test.each(cases)('are those of a run of %s', (name) => {
     const options = resolveOptions(name, {}, () => '1');
-    const own = shownSettings(options).filter((setting) => setting.name !== 'seed');
+    const own = shownSettings(options).filter(
+      (setting) => setting.name !== 'seed' && setting.name !== 'nemeses',
+    );
+    expect(defaultOf('nemeses')).toContain(
+      name === 'ledger'
+        ? `${options.nemeses} for a simulated ledger`
+        : `otherwise ${options.nemeses}`,
+    );
     for (const setting of own) expect(defaultOf(setting.name)).toBe(setting.value);
     const settings = new Map(caseFor(options).settings);
     for (const setting of ['accounts', 'concurrency', 'isolation', 'keyCount'] as const) {

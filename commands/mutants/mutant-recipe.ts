@@ -47,8 +47,14 @@ export function nameOf({ bugs }: Pick<MutantRecipe, 'bugs'>): string {
 
 /** The options of a recipe with these defects enabled: all, one of several, or none. */
 export function optionsOf(recipe: MutantRecipe, seed: string, bugs: readonly string[]): RunOptions {
-  // A recipe is tuned to its own clients; the probe would only add to its run time.
-  const settings: Settings = { quotaProbe: 'off', ...recipe.settings, seed, bugs };
+  // A recipe is tuned to its own clients and table; the probe would only add to its run time.
+  const settings: Settings = {
+    quotaProbe: 'off',
+    primaryKey: 'default',
+    ...recipe.settings,
+    seed,
+    bugs,
+  };
   const options = resolveOptions(recipe.case ?? 'ledger', settings, () => seed);
   const plan = planOf(recipe);
   return plan === undefined ? options : { ...options, plan };

@@ -66,5 +66,9 @@ export const COLUMNS: readonly ScenarioColumn[] = [
     settings: { profile: 'v8.5.0', primaryKey: 'nonclustered' },
     expected: 'valid',
   },
-  { title: 'v8.5.0 as it ships', settings: { profile: 'v8.5.0' }, expected: 'valid' },
+  {
+    title: 'v8.5.0 as it ships',
+    settings: { profile: 'v8.5.0', primaryKey: 'default' },
+    expected: 'valid',
+  },
 ];

@@ -13,6 +13,7 @@ import { warn } from '../../runner/run/warn.ts';
 import { decidePlan } from '../../runner/settings/decide-plan.ts';
 import type { RunOptions } from '../../runner/settings/options.ts';
 import { durationOf, oneOf, wholeNumber } from '../../runner/settings/scalar.ts';
+import { parseDefect } from '../../runner/settings/seeded-defects.ts';
 import { SETTINGS } from '../../runner/settings/settings.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
 import type { RunFolder } from '../../runner/store/run-folder.ts';
@@ -110,7 +111,7 @@ async function live(flags: ServeFlags): Promise<Subject> {
     options,
     when: '',
     world(dataFolder) {
-      const nodes = { tidb, tikv, pd, profile, scaleDenominator, bugs };
+      const nodes = { tidb, tikv, pd, profile, scaleDenominator, bugs: bugs.map(parseDefect) };
       return liveWorld({ seed, ...nodes, configuration, dataFolder, onBroken });
     },
     opened(cluster) {

@@ -120,7 +120,7 @@ export const regionOperation: FaultHandler = (host, planned, _label, aim) => {
     heal: () => {},
     isActive: () => progress !== undefined,
     isOver: () => true,
-    hasActed: () => progress?.status().startsWith('refused') === false,
+
     whyIdle: () => (progress?.status().startsWith('refused') ? progress.status() : undefined),
     effect: () => (progress === undefined ? '' : `${progress.description}: ${progress.status()}`),
   };

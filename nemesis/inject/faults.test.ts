@@ -28,10 +28,11 @@ function during<T>(planned: PlannedFault, look: (host: BareHost) => T) {
   const before = look(host);
   host.advanceTo(15);
   const meanwhile = look(host);
+  expect(injector.records()).toMatchObject([{ tookEffect: true, note: '' }]);
   host.advanceTo(200 * SECOND_US);
   expect(look(host)).toEqual(before);
   const [record] = injector.records();
-  expect(record).toMatchObject({ tookEffect: true, healed: true, note: '' });
+  expect(record).toMatchObject({ healed: true });
   return { meanwhile, effect: record?.effect };
 }
 

@@ -29,8 +29,7 @@ export interface ArmedFault {
   isHopeless?(): boolean;
   /** The last error of an injection or a heal, if the target reports errors. */
   trouble?(): string;
-  /** False if it has been active without doing anything: a point that has not fired, say. */
-  hasActed?(): boolean;
+
   /** Why it had nothing to act on, if that is so. Asked when it ends. */
   whyIdle?(): string | undefined;
   /** The effect so far, for the report; absent if it cannot be measured. */

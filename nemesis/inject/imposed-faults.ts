@@ -29,7 +29,7 @@ export function imposed<F>(fault: F, label: string, parts: Faulty<F>[], effect: 
     },
     isActive: () => parts.length > 0 && parts.every((part) => active(part) !== undefined),
     isOver: () => parts.every((part) => active(part) === undefined),
-    hasActed: () => hits() > 0,
+    whyIdle: () => (hits() === 0 ? 'it had nothing to act on' : undefined),
     effect: () => effect(hits()),
   };
 }

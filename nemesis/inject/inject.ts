@@ -1,4 +1,3 @@
-import { cached } from '../../base/cached.ts';
 import { SECOND_US } from '../../base/time-units.ts';
 import type { FaultRecord, PlannedFault } from '../fault.ts';
 import { isMild } from '../fault-kinds.ts';
@@ -6,6 +5,7 @@ import type { FaultPlan } from '../plan.ts';
 import { pairOf } from '../sequences.ts';
 import { isAimed, REGION_LEADER } from '../trigger-events.ts';
 import type { ArmedFault, FaultSite } from './index.ts';
+import { Triggers } from './triggers.ts';
 
 /** Interval between attempts to inject or heal a fault. */
 const RETRY_US = SECOND_US;
@@ -38,6 +38,8 @@ interface FaultState {
   effect: string;
   note: string;
   whyIdle?: string | undefined;
+  /** The time inside the work that it has waited for. */
+  landedUs?: number;
 }
 
 /**
@@ -47,10 +49,7 @@ interface FaultState {
  */
 export class Injector {
   private readonly faults: FaultState[] = [];
-  /** Those that wait, by event and occurrence, and how often each event has happened. */
-  private readonly awaiting = new Map<string, Map<number, FaultState[]>>();
-  private readonly seen = new Map<string, number>();
-  private isWatching = false;
+  private readonly triggers: Triggers;
   private readonly actedPairs = new Set<string>();
   /** Those that are running or ending, in the order in which they began. */
   private readonly active = new Set<FaultState>();
@@ -69,6 +68,7 @@ export class Injector {
     private readonly startUs: number,
     private readonly log: (event: string) => void = () => {},
   ) {
+    this.triggers = new Triggers(site, startUs);
     this.extend(plan.faults);
   }
 
@@ -89,14 +89,8 @@ export class Injector {
     for (const given of faults) {
       const fault = initialState(this.countedFromStart(given));
       this.faults.push(fault);
-      const { after } = fault.planned;
-      if (after === undefined) this.schedule(fault, this.startUs);
-      else {
-        const byNth = cached(this.awaiting, after.event, () => new Map<number, FaultState[]>());
-        cached(byNth, after.nth, () => []).push(fault);
-      }
+      this.scheduleOrWait(fault);
     }
-    if (this.awaiting.size > 0) this.watchEvents();
   }
 
   /** Describes the first fault that could not be healed, once there is one. */
@@ -138,8 +132,8 @@ export class Injector {
 
   private countedFromStart(fault: PlannedFault): PlannedFault {
     const { after } = fault;
-    if (after === undefined) return fault;
-    return { ...fault, after: { ...after, nth: after.nth + (this.seen.get(after.event) ?? 0) } };
+    if (after === undefined || after.fromUs !== undefined) return fault;
+    return { ...fault, after: { ...after, nth: after.nth + this.triggers.countOf(after.event) } };
   }
 
   private schedule(fault: FaultState, fromUs: number): void {
@@ -147,25 +141,27 @@ export class Injector {
     this.site.at(fromUs + fault.planned.untilUs, () => this.end(fault));
   }
 
-  /** Counts events from now on, and schedules the faults that wait for one once it happens. */
-  watchEvents(): void {
-    if (this.isWatching) return;
-    this.isWatching = true;
-    const { seen, awaiting } = this;
-    this.site.watch?.((event, placeOf) => {
-      const nth = (seen.get(event) ?? 0) + 1;
-      seen.set(event, nth);
-      const due = awaiting.get(event)?.get(nth);
-      const place = due && placeOf();
-      if (due === undefined || place === undefined) return;
-      for (const fault of due) {
+  private scheduleOrWait(fault: FaultState): void {
+    const { planned } = fault;
+    if (planned.after !== undefined) {
+      this.triggers.after(planned.after, (place) => {
         if (isAimed(fault.target)) {
           fault.key = place.key;
           fault.target = fault.target === REGION_LEADER ? place.regionLeader : place.node;
         }
         this.schedule(fault, this.site.nowUs());
-      }
-    });
+      });
+    } else if (planned.during !== undefined && this.site.watch !== undefined) {
+      this.triggers.during(planned.during, planned, (atUs, hasLanded) => {
+        if (hasLanded) fault.landedUs = atUs;
+        this.schedule(fault, atUs - planned.atUs);
+      });
+    } else this.schedule(fault, this.startUs);
+  }
+
+  /** Counts events from now on, for the faults that are added later. */
+  watchEvents(): void {
+    this.triggers.watch();
   }
 
   private begin(fault: FaultState): void {
@@ -200,7 +196,8 @@ export class Injector {
   private inject(fault: FaultState): string | undefined {
     const planned = { ...fault.planned, target: fault.target };
     const { target, nemesis, after, atUs } = planned;
-    const event = after === undefined ? '' : `${after.event} ${after.nth} + `;
+    const from = after?.fromUs === undefined ? '' : ` from ${after.fromUs}`;
+    const event = after === undefined ? '' : `${after.event} ${after.nth}${from} + `;
     const armed = this.site.arm(
       planned,
       `${nemesis}/${planned.fault}/${target}@${event}${atUs}`,
@@ -246,7 +243,7 @@ export class Injector {
       fault.effect = fault.armed?.effect?.() ?? '';
       fault.whyIdle = fault.armed?.whyIdle?.();
       const pair = pairOf(fault.planned);
-      const hasActed = fault.tookEffect && fault.armed?.hasActed?.() !== false;
+      const hasActed = fault.tookEffect && fault.whyIdle === undefined;
       if (pair !== undefined && hasActed) this.actedPairs.add(pair);
       this.heal(fault, this.site.nowUs() + HEAL_TIMEOUT_US);
     }
@@ -334,7 +331,7 @@ function initialState(planned: PlannedFault): FaultState {
 }
 
 function recordOf(fault: FaultState, nowUs = fault.atUs): FaultRecord {
-  const { nemesis, fault: kind, target, after } = fault.planned;
+  const { nemesis, fault: kind, target, after, during } = fault.planned;
   const { atUs, tookEffect, crowdedOut, healed, effect, note } = fault;
   const hit = fault.armed?.hit ?? fault.target;
   // A fault that still runs (an interrupted run) has no end yet.
@@ -343,6 +340,7 @@ function recordOf(fault: FaultState, nowUs = fault.atUs): FaultRecord {
     fault.whyIdle !== undefined &&
     healed &&
     ({ tookEffect: false, wasIdle: true, note: fault.whyIdle } as const);
-  const seen = { tookEffect, crowdedOut, healed, effect, note, ...idle };
+  const landed = during && fault.landedUs === atUs && { during };
+  const seen = { ...landed, tookEffect, crowdedOut, healed, effect, note, ...idle };
   return { nemesis, fault: kind, target, ...(after && { after }), hit, atUs, untilUs, ...seen };
 }

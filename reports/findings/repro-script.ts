@@ -26,7 +26,8 @@ function howToRepeat(finding: ContractFinding, origin: FindingOrigin): string[] 
   const extraStep = extraStepOf(finding);
   const repeat = `This repeats it: ${repeatCommand(finding, origin)}`;
   if (origin.isSimulated) {
-    const caveat = "It was found on the simulated cluster, and may need that run's settings.";
+    const caveat =
+      "It was found on the simulated cluster, and may need that run's settings and tables.";
     return [caveat, ...(extraStep ? [extraStep] : []), repeat];
   }
   const run = `Run it on an empty database: ${CLIENT_COMMAND}`;

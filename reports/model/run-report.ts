@@ -251,6 +251,8 @@ export interface SummaryFault {
   readonly until: number;
   /** Whether it was observed to affect its target. */
   readonly tookEffect: boolean;
+  /** The work in flight inside which it began, if it was timed to. */
+  readonly during?: 'commit' | 'spill';
   /** Whether another fault prevented it. */
   readonly crowdedOut: boolean;
   /** Present if it had nothing to act on, such as a scheduler that can move no peer. */

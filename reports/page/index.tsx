@@ -44,6 +44,10 @@ function Page(data: PageData): JSX.Element {
   useLayoutEffect(() => followAddress(view), []);
   const series = operations[busiest(operations, report.phases)];
   const load = { atUs: series ? timesOf(series, 0) : [], rates: series?.ok ?? [] };
+  const coverage = contract !== undefined && contract.matrix.length > 0 && (
+    <CoverageMatrix {...contract} lengthUs={report.summary.simulatedSeconds * 1e6} />
+  );
+  const isSearch = leadsWithCoverage(report);
   return (
     <>
       <TopBar title="run" sections={sectionsOf(run)} shortcuts={shortcutsOf(run)}>
@@ -68,7 +72,7 @@ function Page(data: PageData): JSX.Element {
             <FindingCards {...contract} />
           </Section>
         )}
-        {contract !== undefined && contract.matrix.length > 0 && <CoverageMatrix {...contract} />}
+        {isSearch && coverage}
         <div class="workspace">
           <Finding {...run} />
           <div class="views">
@@ -79,6 +83,7 @@ function Page(data: PageData): JSX.Element {
           </div>
           <AtCursor {...run} />
         </div>
+        {!isSearch && coverage}
         <Reproduce {...run} />
         <Checks {...run} />
         <Faults {...run} />
@@ -88,15 +93,25 @@ function Page(data: PageData): JSX.Element {
   );
 }
 
+/** In the ledger the search is one client of many, so its matrix follows the timeline. */
+function leadsWithCoverage({ summary }: Run['report']): boolean {
+  return summary.coverage?.verificationBreaches === undefined;
+}
+
 function sectionsOf({ report, log }: Run): SectionLink[] {
+  const coverage: SectionLink | false = (report.contract?.matrix.length ?? 0) > 0 && [
+    'coverage',
+    'Coverage',
+  ];
   const sections: (SectionLink | false)[] = [
     ['summary', 'Summary'],
     (report.contract?.findings.length ?? 0) > 0 && ['findings', 'Findings'],
-    (report.contract?.matrix.length ?? 0) > 0 && ['coverage', 'Coverage'],
+    leadsWithCoverage(report) && coverage,
     (report.retraced?.steps.length ?? 0) > 0 && ['statements', 'Statements'],
     ['timeline', 'Timeline'],
     hasMemorySection(report) && ['memory', 'Memory'],
     log.logs.length > 0 && ['logs', 'Logs'],
+    !leadsWithCoverage(report) && coverage,
     ['reproduce', 'Reproduce'],
     ['checks', 'Checks'],
     ['faults', 'Faults'],

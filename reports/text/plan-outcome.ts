@@ -1,5 +1,7 @@
 import { clock, span } from '../../base/virtual-time.ts';
 import type { FaultRecord, PlannedFault } from '../../nemesis/fault.ts';
+import { MAX_WAIT_US } from '../../nemesis/fault-kinds.ts';
+import { groupBy } from '../group-by.ts';
 import { groupPoints } from '../group-points.ts';
 import type { ShownFault } from '../model/shown-fault.ts';
 
@@ -21,13 +23,14 @@ export function joinPlan(
   faults: readonly FaultRecord[],
 ): PlanOutcome[] {
   const left = new Set(faults);
+  const candidates = groupBy(faults, identityOf);
   const rows: PlanOutcome[] = plan.map((planned) => {
-    for (const happened of left) {
-      if (!belongs(happened, planned)) continue;
-      left.delete(happened);
-      return { planned, happened };
-    }
-    return { planned };
+    const happened = candidates
+      .get(identityOf(planned))
+      ?.find((record) => beganAsPlanned(record, planned) && left.has(record));
+    if (happened === undefined) return { planned };
+    left.delete(happened);
+    return { planned, happened };
   });
   for (const happened of left) rows.push({ happened });
   return rows.sort((a, b) => faultOf(a).atUs - faultOf(b).atUs);
@@ -99,13 +102,11 @@ export function describeSides({ sides }: ShownFault): string {
   return sides === undefined ? '' : `separates ${sides[0].join(', ')} from ${sides[1].join(', ')}`;
 }
 
-function belongs(record: FaultRecord, planned: PlannedFault): boolean {
-  return (
-    record.nemesis === planned.nemesis &&
-    record.fault === planned.fault &&
-    record.target === planned.target &&
-    (planned.after === undefined
-      ? record.atUs >= planned.atUs && record.atUs <= planned.untilUs
-      : JSON.stringify(record.after) === JSON.stringify(planned.after))
-  );
+function identityOf({ nemesis, fault, target, after }: FaultRecord | PlannedFault): string {
+  return JSON.stringify([nemesis, fault, target, after]);
+}
+
+function beganAsPlanned({ atUs }: FaultRecord, planned: PlannedFault): boolean {
+  const waitUs = planned.during === undefined ? 0 : MAX_WAIT_US[planned.during];
+  return planned.after !== undefined || (atUs >= planned.atUs && atUs <= planned.untilUs + waitUs);
 }

@@ -3,6 +3,7 @@ import { withSides } from '../bridges.ts';
 import { findingsLines } from '../findings/findings-text.ts';
 import type { NextCommand, RunReport } from '../model/run-report.ts';
 import { isKnownIssue, KNOWN_ISSUE, panicLine } from '../panics.ts';
+import { describeLastNew } from '../search-progress.ts';
 import { earlyEndOf, standingOf } from '../standing.ts';
 import { seededDefects, signed, violatedOrNot } from '../wording.ts';
 import { faultsAround } from './plan-outcome.ts';
@@ -28,6 +29,7 @@ export function resultLines(report: RunReport, options: TextOptions): string {
   const prose = [
     sentence,
     ...(isFinding ? findingLines(report) : []),
+    isFinding ? '' : describeLastNew(report.contract?.matrix),
     earlyEndOf(report),
     seededDefects(summary),
     extentOf(report),

@@ -101,7 +101,9 @@ function faults(records: readonly FaultRecord[]): string {
   if (records.length === 0) return 'none';
   const took = records.filter((record) => record.tookEffect).length;
   const healed = records.filter((record) => record.healed).length;
-  return `${records.length} injected, ${took} took effect, ${healed} healed`;
+  const timed = records.filter(({ tookEffect, during }) => tookEffect && during).length;
+  const inside = timed > 0 ? ` (${timed} inside a commit or a spill)` : '';
+  return `${records.length} injected, ${took} took effect${inside}, ${healed} healed`;
 }
 
 /** The fault points that were on, each with the number of times that it fired. */

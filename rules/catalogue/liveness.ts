@@ -44,7 +44,7 @@ export const LIVENESS_RULES = declareRules(
       unit: 'probe',
       when: 'end',
       component: 'transaction',
-      skips: 'the seed was not one of the quarter with this probe',
+      skips: 'the run was short, and its seed not one of the quarter with this probe',
     },
     'liveness.pd': {
       text: 'without faults, PD has a leader, timestamps advance, operators end, and PD learns and repairs every region',
@@ -71,7 +71,7 @@ export const LIVENESS_RULES = declareRules(
       text: 'a leader transfer or a merge of an idle region succeeds within 8 min',
       unit: 'probe',
       when: 'end',
-      skips: 'the seed was not one of the quarter with this probe',
+      skips: 'the run was short, and its seed not one of the quarter with this probe',
     },
     'liveness.pd.view': {
       text: 'PD learns the epoch and the leader of a region within 5 min',
@@ -88,7 +88,7 @@ export const LIVENESS_RULES = declareRules(
       unit: 'probe',
       when: 'end',
       component: 'pd',
-      skips: 'the seed was not one of the quarter with this probe',
+      skips: 'the run was short, and its seed not one of the quarter with this probe',
     },
     'liveness.transactions': {
       text: 'the locks of an abandoned transaction can be resolved, and garbage collection completes',
@@ -108,7 +108,7 @@ export const LIVENESS_RULES = declareRules(
       when: 'end',
       component: 'transaction',
       skips:
-        'the seed was not one of the quarter with this probe, or a store could not find the deadlock detector',
+        'the run was short, and its seed not one of the quarter with this probe, or a store could not find the deadlock detector',
     },
     'liveness.transactions.locks': {
       text: 'the lock resolver removes every expired lock',
@@ -122,14 +122,14 @@ export const LIVENESS_RULES = declareRules(
       unit: 'abandoned transaction',
       when: 'end',
       component: 'transaction',
-      skips: 'the seed was not one of the quarter with this probe',
+      skips: 'the run was short, and its seed not one of the quarter with this probe',
     },
     'liveness.transactions.gc': {
       text: 'a round of GC completes within 8 min, and leaves no prewritten lock below its safe point',
       unit: 'probe',
       when: 'end',
       component: 'gc',
-      skips: 'the seed was not one of the quarter with this probe',
+      skips: 'the run was short, and its seed not one of the quarter with this probe',
     },
   },
 );

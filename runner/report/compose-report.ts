@@ -23,6 +23,7 @@ import type { RunOptions } from '../settings/options.ts';
 import { quoted, replayCommand, shownSettings } from '../settings/replay-command.ts';
 import { isOpenEnded, withEnd } from '../settings/run-length.ts';
 import { formatScale } from '../settings/scalar.ts';
+import { defectName } from '../settings/seeded-defects.ts';
 import { describeOutages } from '../simulation/outages.ts';
 import type { SimulationResult } from '../simulation/simulation.ts';
 import { EXIT, exitCodeOf } from '../store/exit-code.ts';
@@ -131,11 +132,10 @@ export async function composeReport(input: ReportInput): Promise<RunReport> {
     versions,
     nodes: result.nodes,
     phases: result.phases,
-    plan: result.plan.faults.map((fault) => ({
-      ...fault,
-      atUs: fault.atUs + result.planStartUs,
-      untilUs: fault.untilUs + result.planStartUs,
-    })),
+    plan: result.plan.faults.map((fault) => {
+      const originUs = result.planStartUs + (fault.after?.fromUs ?? 0);
+      return { ...fault, atUs: fault.atUs + originUs, untilUs: fault.untilUs + originUs };
+    }),
     faults: result.faults,
     ...(result.outages === undefined ? {} : { outages: result.outages }),
     series: result.series,
@@ -180,7 +180,10 @@ function canRunInPage({ result, options }: ReportInput): boolean {
 function summarize(input: ReportInput, headline: RunReport['headline']): RunSummary {
   const { options, result, paths } = input;
   const { verdict, cause, check } = compose(result.checks);
-  const seededDefects = options.bugs.map((name) => ({ name, effect: BUGS[name as BugName] }));
+  const seededDefects = options.bugs.map((name) => ({
+    name,
+    effect: BUGS[defectName(name) as BugName],
+  }));
   const coverage = composeCoverage(result, options.case);
   const sqlCombinations = result.checks.find((check) => check.combinations)?.combinations;
   const used = result.memory;

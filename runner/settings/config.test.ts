@@ -74,7 +74,7 @@ describe('a configuration', () => {
 
   test('that comes with the package states the defaults', () => {
     const text = readFileSync(new URL('../../harness.config.yaml', import.meta.url), 'utf8');
-    const { bugs: _, ...stated } = DEFAULTS;
+    const { bugs: _, nemeses: __, ...stated } = DEFAULTS;
     expect(parseConfig(FILE, text)).toEqual({ case: 'ledger', settings: stated });
   });
 

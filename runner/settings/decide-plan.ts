@@ -1,8 +1,10 @@
+import { cached } from '../../base/cached.ts';
 import { count } from '../../base/counted.ts';
 import { UsageError } from '../../base/usage-error.ts';
 import { Rng } from '../../cluster/sim/rng.ts';
 import { periodicKills } from '../../nemesis/application.ts';
 import type { Template } from '../../nemesis/fault.ts';
+import { hittingWork } from '../../nemesis/in-flight.ts';
 import { findNemesis } from '../../nemesis/index.ts';
 import type { Nemesis } from '../../nemesis/nemesis.ts';
 import {
@@ -16,6 +18,7 @@ import {
   PlanTooLarge,
 } from '../../nemesis/plan.ts';
 import { expand, Repeater } from '../../nemesis/templates.ts';
+import { isSimulatedLedger } from './defaults.ts';
 import { formatDuration } from './duration.ts';
 import { type RunOptions, topologyFor } from './options.ts';
 import { isOpenEnded } from './run-length.ts';
@@ -61,8 +64,12 @@ export function planFrom(templates: readonly Template[], options: RunOptions): F
   return { faults: [...distinct.values()].sort(inOrder) };
 }
 
-function builtInNemeses({ nemeses }: RunOptions): Nemesis[] {
-  return nemeses.flatMap((name) => findNemesis(name) ?? []);
+function builtInNemeses(options: RunOptions): Nemesis[] {
+  const found = options.nemeses.flatMap((name) => findNemesis(name) ?? []);
+  if (!isSimulatedLedger(options)) return found;
+  // A nemesis that is listed twice stays one.
+  const timed = new Map<Nemesis, Nemesis>();
+  return found.map((nemesis) => cached(timed, nemesis, () => hittingWork(nemesis)));
 }
 
 function requestOf(options: RunOptions, nemeses: readonly Nemesis[]): PlanRequest {

@@ -1,5 +1,6 @@
 import { SECOND_US } from '../../base/time-units.ts';
 import type { Deployment } from '../../cases/case-definition.ts';
+import { capabilitiesOf } from '../../cases/index.ts';
 import type { Settings } from './settings.ts';
 
 /** Defaults of all settings but the seed, which is random unless it is given. */
@@ -31,6 +32,23 @@ const APPLICATION_DEFAULTS = {
   nemeses: ['app_faults'],
 } as const satisfies Settings;
 
-export function defaultsFor(application: Deployment | undefined) {
-  return application === undefined ? DEFAULTS : APPLICATION_DEFAULTS;
+/** Real servers have no fault points, and few of them allow partitions. */
+export const SIMULATED_LEDGER_DEFAULTS = {
+  ...DEFAULTS,
+  nemeses: ['mix'],
+} as const satisfies Settings;
+
+interface RunSubject {
+  readonly case: string;
+  readonly target?: string | undefined;
+  readonly application?: Deployment | undefined;
+}
+
+export function isSimulatedLedger({ case: name, target = DEFAULTS.target }: RunSubject): boolean {
+  return target === DEFAULTS.target && capabilitiesOf(name).verifiesTransfers === true;
+}
+
+export function defaultsFor(run: RunSubject) {
+  if (run.application !== undefined) return APPLICATION_DEFAULTS;
+  return isSimulatedLedger(run) ? SIMULATED_LEDGER_DEFAULTS : DEFAULTS;
 }

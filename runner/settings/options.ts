@@ -11,7 +11,6 @@ import {
 } from '../../cases/index.ts';
 import { STALENESS_SECONDS } from '../../cases/ledger/ledger-sql.ts';
 import type { BackgroundWork } from '../../cluster/shared/background-work.ts';
-import { BUGS } from '../../cluster/shared/bugs.ts';
 import { PROFILES, type ProfileName } from '../../cluster/shared/profiles.ts';
 import { MAX_REPLICAS } from '../../cluster/shared/replicas.ts';
 import { APPLICATION_NEMESES } from '../../nemesis/application.ts';
@@ -21,6 +20,7 @@ import { ANY_SIZE, instanceNames, type Topology, topologyOf } from '../../nemesi
 import { isOnKubernetes, parseAddress, parseClusterAddress } from './address.ts';
 import { isCodeFile, isForeign } from './case-name.ts';
 import { DEFAULTS, defaultsFor } from './defaults.ts';
+import { parseDefect } from './seeded-defects.ts';
 import { SETTINGS, type SettingName, type Settings, setAmong } from './settings.ts';
 import { oneNamed, unknownName } from './suggest.ts';
 
@@ -149,7 +149,7 @@ export function resolveOptions(
 ): RunOptions {
   const real = settings.target !== undefined && settings.target !== DEFAULTS.target;
   const merged = {
-    ...defaultsFor(application),
+    ...defaultsFor({ case: caseName, target: settings.target, application }),
     // Real servers have full-size memory, so a scale model would test nothing there.
     ...(real ? { preset: 'hot' as const } : {}),
     // Existing servers get no faults unless they are requested.
@@ -177,7 +177,7 @@ export function resolveOptions(
   const ours = nemeses.filter((name) => !isCodeFile(name));
   for (const name of ours) oneNamed('nemesis', name, NEMESIS_NAMES);
   for (const name of ours) requireTargets(name, merged.pd, application);
-  for (const name of bugs) oneNamed('defect', name, Object.keys(BUGS));
+  for (const defect of bugs) parseDefect(defect);
   const { runTimeUs, nemesisMode, preset, tidb, tikv, pd, profile } = merged;
   const commit = setAmong(COMMIT_SETTINGS, settings);
   const background = setAmong(BACKGROUND_SETTINGS, settings);

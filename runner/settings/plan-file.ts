@@ -2,8 +2,8 @@ import * as z from 'zod';
 import { SECOND_US } from '../../base/time-units.ts';
 import { UsageError } from '../../base/usage-error.ts';
 import { Rng } from '../../cluster/sim/rng.ts';
-import type { PlannedFault, Template, UncheckedFault } from '../../nemesis/fault.ts';
-import { isFaultName } from '../../nemesis/fault-kinds.ts';
+import type { AwaitedEvent, PlannedFault, Template, UncheckedFault } from '../../nemesis/fault.ts';
+import { isFaultName, WORKS } from '../../nemesis/fault-kinds.ts';
 import { type FaultPlan, inOrder, MAX_FAULTS } from '../../nemesis/plan.ts';
 import { type PlanProblem, planProblems } from '../../nemesis/plan-problems.ts';
 import { ANY_SIZE, type Topology } from '../../nemesis/targets.ts';
@@ -13,7 +13,7 @@ import { type CheckedYaml, readCheckedYaml, scalarSchema } from './checked-yaml.
 import { DURATION_EXPECTED, parseDuration } from './duration.ts';
 import { clipped, listProblems } from './parse-yaml.ts';
 import { OPEN_ENDED_US } from './run-length.ts';
-import { durationOf, type Scalar, someText, wholeNumber } from './scalar.ts';
+import { durationOf, oneOf, type Scalar, someText, wholeNumber } from './scalar.ts';
 import { splitList } from './settings.ts';
 
 /**
@@ -44,8 +44,13 @@ const FAULT = z.strictObject({
     .strictObject({
       event: scalarSchema(NAME),
       nth: scalarSchema(wholeNumber(1, Number.MAX_SAFE_INTEGER)).optional(),
+      from: TIME,
+      until: TIME,
+      fromUs: MICROSECONDS,
+      untilUs: MICROSECONDS,
     })
     .optional(),
+  during: scalarSchema(oneOf(WORKS)).optional(),
   at: TIME,
   until: TIME,
   every: scalarSchema(durationOf(SECOND_US)).optional(),
@@ -165,14 +170,13 @@ function missingTimes(fault: WrittenFault, index: number): PlanProblem[] {
 
 /** Undefined if its times are missing. */
 function templateOf(written: WrittenFault, index: number): Template<UncheckedFault> | undefined {
-  const { fault, nemesis = BY_HAND, every: everyUs } = written;
-  // The event's name is validated with the rest of the fault.
-  const { event, nth = 1 } = written.after ?? {};
+  const { fault, nemesis = BY_HAND, every: everyUs, after, during } = written;
   const atUs = written.at ?? written.atUs;
   const untilUs = written.until ?? written.untilUs;
   if (atUs === undefined || untilUs === undefined) return undefined;
   const template = {
-    ...(event !== undefined && { after: { event, nth } }),
+    ...(after && { after: awaitedEventOf(after) }),
+    ...(during && { during }),
     atUs,
     untilUs,
     nemesis,
@@ -184,6 +188,22 @@ function templateOf(written: WrittenFault, index: number): Template<UncheckedFau
   // Faults of one nemesis must not overlap on a node, and chance cannot promise that.
   const isIndependent = written.nemesis === undefined && hasRandomNodes(template);
   return isIndependent ? { ...template, nemesis: `${BY_HAND}_${index + 1}` } : template;
+}
+
+/** The event's name is validated with the rest of the fault. */
+function awaitedEventOf(written: NonNullable<WrittenFault['after']>): AwaitedEvent {
+  const {
+    event,
+    nth = 1,
+    from: fromUs = written.fromUs,
+    until: untilUs = written.untilUs,
+  } = written;
+  return {
+    event,
+    nth,
+    ...(fromUs !== undefined && { fromUs }),
+    ...(untilUs !== undefined && { untilUs }),
+  };
 }
 
 /** Parses numeric parameters; times may be written as durations. */

@@ -37,7 +37,7 @@ function inAnyFolder(name: SettingName, value: string): string {
 /** The seed of a run, and every setting that is not at its default. */
 export function changedSettings(options: RunOptions) {
   const defaults: Settings = {
-    ...defaultsFor(options.application),
+    ...defaultsFor(options),
     scaleDenominator: PRESET_SCALES[options.preset],
     // `--stop-at` alone makes a run open-ended.
     ...(options.stopAtUs !== undefined && { runTimeUs: OPEN_ENDED_US }),

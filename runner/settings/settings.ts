@@ -215,7 +215,9 @@ export const SETTINGS = {
     'the quota panic of TiDB before v7.6: fail the run, or expect and count it',
     { value: '<fail|expect>' },
   ),
-  bugs: many('bugs', 'seeded defects to enable, see: wavetank list bugs', { flag: 'bug' }),
+  bugs: many('bugs', 'seeded defects to enable, as name or name@2h, see: wavetank list bugs', {
+    flag: 'bug',
+  }),
   target: one(
     'target',
     TARGET,

@@ -1,5 +1,5 @@
 import { stringify } from 'yaml';
-import type { Template } from '../../nemesis/fault.ts';
+import type { AwaitedEvent, Template } from '../../nemesis/fault.ts';
 import type { FaultPlan } from '../../nemesis/plan.ts';
 import { formatDuration } from './duration.ts';
 import type { RunOptions } from './options.ts';
@@ -11,18 +11,25 @@ const HEADING = `# The faults of one run. Times count from the start of the safe
 # target: one node, several (tikv-0,tikv-1), pd-leader or pd-follower.
 # every: 10m repeats a fault until the run time is over.
 # after: { event: split, nth: 2 } begins to count at the second split of a region.
+# during: commit (or spill) delays a fault until one is in flight.
 `;
 
 /** A plan as YAML that `readPlan` reads back to the same plan. */
 export function writePlan(plan: FaultPlan): string {
   const faults = [...plan.faults, ...(plan.repeated ?? [])].map((planned: Template) => {
-    const { after, nemesis, fault, target } = planned;
+    const { during, nemesis, fault, target } = planned;
+    const after = planned.after && writtenEvent(planned.after);
     const [at, until] = [planned.atUs, planned.untilUs].map(formatDuration);
     const parameters = Object.keys(planned.parameters).length > 0 ? planned.parameters : undefined;
     const every = planned.everyUs && formatDuration(planned.everyUs);
-    return { after, at, until, every, nemesis, fault, target, parameters };
+    return { after, during, at, until, every, nemesis, fault, target, parameters };
   });
   return HEADING + stringify({ faults }, { aliasDuplicateObjects: false });
+}
+
+function writtenEvent({ event, nth, fromUs, untilUs }: AwaitedEvent): object {
+  const [from, until] = [fromUs, untilUs].map((us) => (us === undefined ? us : formatDuration(us)));
+  return { event, nth, from, until };
 }
 
 /** The options of a run as a configuration file that gives the same run, without its plan. */

@@ -10,6 +10,7 @@ export function isLate({ options, violationAtUs = options.runTimeUs }: FailingRu
 }
 
 import { SECOND_US } from '../../base/time-units.ts';
+import type { AwaitedEvent } from '../../nemesis/fault.ts';
 import { endedAt, inOrder } from '../../nemesis/plan.ts';
 
 /** The run cut off at `untilUs`, without the faults that would start later. */
@@ -20,7 +21,7 @@ export function endedAfter(options: PlannedOptions, untilUs: number): PlannedOpt
 
 /**
  * The run with an interval removed: later faults start earlier, and faults that span it become
- * shorter. Faults that are triggered by an event are unchanged.
+ * shorter. Of a fault that waits for an event, only the period of that wait moves.
  */
 export function withoutInterval(
   options: PlannedOptions,
@@ -28,10 +29,17 @@ export function withoutInterval(
   lengthUs: number,
 ): PlannedOptions {
   const moved = (us: number): number => (us <= fromUs ? us : Math.max(fromUs, us - lengthUs));
+  const movedWait = (after: AwaitedEvent): AwaitedEvent => ({
+    ...after,
+    ...(after.fromUs !== undefined && { fromUs: moved(after.fromUs) }),
+    ...(after.untilUs !== undefined && {
+      untilUs: Math.max(moved(after.untilUs), moved(after.fromUs ?? 0) + 1),
+    }),
+  });
   const move = (fault: PlannedFault): PlannedFault =>
     fault.after === undefined
       ? { ...fault, atUs: moved(fault.atUs), untilUs: moved(fault.untilUs) }
-      : fault;
+      : { ...fault, after: movedWait(fault.after) };
   const faults = options.plan.faults.map(move).sort(inOrder);
   return { ...options, runTimeUs: moved(options.runTimeUs), plan: { faults } };
 }

@@ -17,6 +17,7 @@ import { decidePlan, generatorOf } from '../settings/decide-plan.ts';
 import { PANIC_DEFAULTS } from '../settings/defaults.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { systemVariables } from '../settings/options.ts';
+import { parseDefect } from '../settings/seeded-defects.ts';
 import { type Embedding, isEmbedded } from './embedding.ts';
 import { IMPORTED_ACCOUNTS, importAccounts } from './import-accounts.ts';
 import { SimulatedAccess } from './simulated-access.ts';
@@ -53,7 +54,7 @@ export function assemble(
     profile,
     database: options.application?.database,
     scaleDenominator,
-    bugs,
+    bugs: bugs.map(parseDefect),
     drain: () => (embedding === undefined ? drain() : embedding.drain()),
     // An application sends SQL that no test has seen: a crash on it becomes a refusal.
     ...(options.application && { onBroken: () => {} }),
@@ -75,9 +76,7 @@ export function assemble(
     version: profile,
     simulatedSql: PROFILES[profile].sql,
     case: workload,
-    server: capabilitiesOf(options.case).searchesMemory
-      ? new SimulatedAccess(cluster, options)
-      : undefined,
+    server: workload.usesServer ? new SimulatedAccess(cluster, options) : undefined,
     plan: decidePlan(options),
     generator: generatorOf(options),
     runTimeUs,

@@ -35,7 +35,7 @@ function finishedAfter(options: RunOptions, seconds: number, reason: EarlyEndRea
 describe('a workload that ends early', () => {
   test.each(['ledger', 'bank'])('is healed and checked in full: %s', async (name) => {
     const { checks, faults, endedEarly, planStartUs } = await finishedAfter(
-      optionsOf({}, name),
+      optionsOf({ nemeses: ['random_kill'] }, name),
       30,
       'wall-time',
     );
@@ -94,7 +94,7 @@ test('a panic is seen while the run goes on, and reading the results changes not
     accounts: 3000,
     transfersPerSecond: 100,
     nemeses: [],
-    runTimeUs: 8 * SECOND_US,
+    runTimeUs: 12 * SECOND_US,
   });
   let first: RunState | undefined;
   const result = await watched(options, {

@@ -2,6 +2,7 @@ import { capabilitiesOf } from '../../cases/index.ts';
 import { notExercised, runCheck, runChecks } from '../../checker/check.ts';
 import type { CheckResult, HistoryChecker } from '../../checker/checker.ts';
 import { worst } from '../../checker/checker.ts';
+import { EXECUTION } from '../../checker/contract/execution.ts';
 import { comparisonIn } from '../../checker/contract/from-history.ts';
 import { type ContractSummary, RunContract } from '../../checker/contract/run-contract.ts';
 import type { Op } from '../../checker/history.ts';
@@ -80,8 +81,10 @@ export class RunChecker {
   observe(op: Op): void {
     this.truth?.outcomes.add(op);
     this.truth?.rows.add(op);
-    const record = this.contract && comparisonIn(this.input.case.name, op);
-    if (record !== undefined) this.contract?.observe(record, op.invokedAtUs, op.completedAtUs);
+    // In a simulation the case's own check judges its comparisons, and shows the rows that differ.
+    const isJudged = this.truth === undefined ? this.contract !== undefined : op.f === EXECUTION;
+    const record = isJudged && comparisonIn(this.input.case.name, op);
+    if (record) this.contract?.observe(record, op.invokedAtUs, op.completedAtUs);
     this.history.observe(op);
   }
 

@@ -1,4 +1,5 @@
 import { SECOND_US } from '../../base/time-units.ts';
+import { capabilitiesOf } from '../../cases/index.ts';
 import { RowDigest } from '../../cases/memory/execute/row-digest.ts';
 import {
   type PressureSession,
@@ -94,6 +95,7 @@ export class SimulatedAccess implements ServerAccess {
   /** The nodes report their panics and all other leaks themselves (`checker/quota/`). */
   async aftermath(): Promise<Aftermath> {
     const { cluster, leakedWorkers: before } = this;
+    cluster.memoryControl.limitTmpStorage(undefined);
     const running = (): number => cluster.truth.stranded()?.workers ?? 0;
     for (let us = WORKERS_US.first; running() > before && us <= WORKERS_US.last; us *= 2)
       await cluster.sleep(us);
@@ -127,9 +129,11 @@ function eventsOf({ profile, memory }: RunOptions): SecondEvent[] {
   return events;
 }
 
-function fixedSettingsOf({ profile, memory }: RunOptions): Set<string> {
+function fixedSettingsOf({ case: name, profile, memory }: RunOptions): Set<string> {
   const names = new Set(systemVariables(memory).map(([name]) => name));
-  if (!hasSetting(profile, 'tmpStorage')) names.add(VARIABLES.tmpStorage);
+  // Beside other clients, a whole round without spills would change what they test.
+  if (!hasSetting(profile, 'tmpStorage') || !capabilitiesOf(name).searchesMemory)
+    names.add(VARIABLES.tmpStorage);
   if (memory.tmpStorageQuotaBytes !== undefined) names.add(TMP_STORAGE_QUOTA);
   return names;
 }

@@ -51,7 +51,7 @@ export const SCENARIOS = {
   // The verification query compared with other databases; see `analytic.ts`.
   'verify-1m': () => analytic(1_000_000),
   'verify-11m': () => analytic(10_900_000),
-  'ledger-default': () => ledger({ runTimeUs: 3600 * SECOND_US, nemeses: ['random_kill'] }),
+  'ledger-default': () => ledger({ runTimeUs: 3600 * SECOND_US }),
   // Whole runs, to show that their cost grows no faster than their length.
   'long-3h': () => longRun(3),
   'long-30h': () => longRun(30),

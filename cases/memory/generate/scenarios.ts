@@ -72,6 +72,7 @@ export function generateScenario(generator: Generator, known: ReadonlySet<string
     ([name, oneIn]) => choices.oneIn(oneIn) && known.has(name),
   );
   const settings = varied.map(([name, , values]) => `SET ${name} = ${choices.pick(values)}`);
+  if (tables.isBorrowed && choices.oneIn(6)) settings.push("SET tidb_replica_read = 'follower'");
   return {
     setup: tables.setup,
     settings: statement.sql.includes('GROUP_CONCAT') ? [WHOLE_LISTS, ...settings] : settings,

@@ -29,9 +29,21 @@ export interface Tables {
   readonly small: QueryRelation;
   /** Rows of the large table. */
   readonly rows: number;
+  /** They belong to another case, which has neither point locks nor follower reads of its own. */
+  readonly isBorrowed?: true;
 }
 
 export const DIGITS = 'digit';
+const LARGE = 't1';
+const SMALL = 't2';
+
+const CREATE_DIGITS = [
+  `CREATE TABLE ${DIGITS} (d INT PRIMARY KEY)`,
+  `INSERT INTO ${DIGITS} VALUES (0), (1), (2), (3), (4), (5), (6), (7), (8), (9)`,
+];
+
+/** The least that a region of a simulated table gets, and that statements are generated for. */
+const ROWS_PER_REGION = 10;
 
 /** The small table has this fraction of the rows. */
 export const SMALL_SHARE = 4;
@@ -39,13 +51,19 @@ export const SMALL_SHARE = 4;
 /** Indexed columns whose values occur at most a few times, so that a join on them stays small. */
 export const JOIN_KEYS = { integer: ['id', 'k'], string: ['label'] } as const;
 
-type Definition = readonly [name: string, kind: ValueKind, type: string, valueOfRow: string];
+/** The value is an expression of the row number `i`. */
+export type ColumnFormula = readonly [
+  name: string,
+  kind: ValueKind,
+  type: string,
+  valueOfRow: string,
+];
 
 /**
  * Floating-point values are multiples of 1/4, so their sums are exact in any order. No two
  * different strings are equal in their collation, so a group has only one representative.
  */
-function definitions(choices: Choices, rows: number): Definition[] {
+function definitions(choices: Choices, rows: number): ColumnFormula[] {
   const sometimesNull = (value: string): string =>
     `IF(i % ${choices.pick([3, 7, 13])}, ${value}, NULL)`;
   return [
@@ -69,28 +87,68 @@ function definitions(choices: Choices, rows: number): Definition[] {
 /** Two tables with NULLs, skew and wide values, in a few lines of SQL. */
 export function generateTables(choices: Choices, rows: number, isSimulated = false): Tables {
   const defined = definitions(choices, rows);
-  const columns = defined.map(([name, kind]) => ({ name, kind }));
-  const [large, small] = ['t1', 't2'];
   const create = (table: string, count: number): string[] => [
-    `CREATE TABLE ${table} (id INT PRIMARY KEY ${choices.pick(['CLUSTERED', 'NONCLUSTERED'])}, ` +
-      `${defined.map(([name, , type]) => `${name} ${type}`).join(', ')}, ` +
-      `KEY k (k), KEY skew (skew), KEY label (label))${choices.oneIn(4) ? ' PARTITION BY HASH (id) PARTITIONS 4' : ''}`,
-    `INSERT INTO ${table} SELECT i, ${defined.map(([, , , value]) => value).join(', ')} FROM ${numbers(count)}`,
-    `ANALYZE TABLE ${table}`,
+    ...createTable(choices, table, defined, numbers(count)),
     ...(isSimulated ? [split(choices, table, count)] : []),
   ];
   const setup = [
-    `CREATE TABLE ${DIGITS} (d INT PRIMARY KEY)`,
-    `INSERT INTO ${DIGITS} VALUES (0), (1), (2), (3), (4), (5), (6), (7), (8), (9)`,
-    ...create(large, rows),
-    ...create(small, Math.ceil(rows / SMALL_SHARE)),
+    ...CREATE_DIGITS,
+    ...create(LARGE, rows),
+    ...create(SMALL, Math.ceil(rows / SMALL_SHARE)),
   ];
-  return { setup, large: { sql: large, columns }, small: { sql: small, columns }, rows };
+  return { setup, large: relationOf(LARGE, defined), small: relationOf(SMALL, defined), rows };
+}
+
+/**
+ * Existing rows in the place of the large table, and a copy of some as the small one.
+ *
+ * @param source an item of a FROM clause whose rows never change, numbered from 0 in `i`
+ */
+export function tablesOver(
+  choices: Choices,
+  source: string,
+  rows: number,
+  defined: readonly ColumnFormula[],
+): Tables {
+  const count = Math.ceil(rows / SMALL_SHARE);
+  const setup = [
+    ...CREATE_DIGITS,
+    ...createTable(choices, SMALL, defined, `${source} WHERE i < ${count}`),
+    ...(count > ROWS_PER_REGION ? [split(choices, SMALL, count)] : []),
+  ];
+  const values = defined.map(([name, , , value]) => `${value} ${name}`).join(', ');
+  const large = relationOf(`(SELECT i id, ${values} FROM ${source})`, defined);
+  return {
+    setup,
+    large,
+    small: relationOf(SMALL, defined),
+    rows: Math.max(rows, ROWS_PER_REGION),
+    isBorrowed: true,
+  };
+}
+
+function relationOf(sql: string, defined: readonly ColumnFormula[]): QueryRelation {
+  return { sql, columns: defined.map(([name, kind]) => ({ name, kind })) };
+}
+
+function createTable(
+  choices: Choices,
+  table: string,
+  defined: readonly ColumnFormula[],
+  from: string,
+): string[] {
+  return [
+    `CREATE TABLE ${table} (id INT PRIMARY KEY ${choices.pick(['CLUSTERED', 'NONCLUSTERED'])}, ` +
+      `${defined.map(([name, , type]) => `${name} ${type}`).join(', ')}, ` +
+      `KEY k (k), KEY skew (skew), KEY label (label))${choices.oneIn(4) ? ' PARTITION BY HASH (id) PARTITIONS 4' : ''}`,
+    `INSERT INTO ${table} SELECT i, ${defined.map(([, , , value]) => value).join(', ')} FROM ${from}`,
+    `ANALYZE TABLE ${table}`,
+  ];
 }
 
 /** Each region is a chunk of its own, so that even a small table has input still to come. */
 function split(choices: Choices, table: string, rows: number): string {
-  const regions = choices.between(2, Math.min(12, Math.ceil(rows / 10)));
+  const regions = choices.between(2, Math.min(12, Math.ceil(rows / ROWS_PER_REGION)));
   const points = Array.from({ length: regions - 1 }, (_, at) =>
     Math.floor(((at + 1) * rows) / regions),
   );

@@ -48,11 +48,17 @@ export function generateLockingRead(generator: Generator): string {
 export function generatePast(generator: Generator): string[] {
   const { choices, tables } = generator;
   const table = tables.small.sql;
+  const pointLocks = [
+    `SELECT n FROM ${table} WHERE id IN (0, ${tables.rows}) FOR UPDATE`,
+    `UPDATE ${table} SET n = n WHERE id < 3`,
+  ];
   const steps = [
     [`INSERT INTO ${table} (id, k, note) VALUES (${tables.rows - 1}, 1, 'f')`],
     [`UPDATE ${table} t SET t.n = 2 WHERE ${someRows(generator)}`],
     [`SELECT COUNT(*) FROM (SELECT * FROM ${table} t WHERE ${someRows(generator)} FOR UPDATE) s`],
     [quotaSql(1), `SELECT note FROM ${table} WHERE id < 9`, quotaSql(AMPLE_QUOTA_BYTES)],
+    // The simulation audits their locks: of an absent row, and of one that does not change.
+    ...(tables.isBorrowed ? [pointLocks] : []),
   ];
   const mode = choices.oneIn(4) ? 'OPTIMISTIC' : 'PESSIMISTIC';
   return [`BEGIN ${mode}`, ...choices.some(steps, 0, 3).flat()];

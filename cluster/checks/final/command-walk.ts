@@ -1,3 +1,4 @@
+import { SECOND_US } from '../../../base/time-units.ts';
 import { say } from '../../../rules/message.ts';
 import type { MutationOp } from '../../mvcc/request.ts';
 import { makeKey } from '../../shared/key.ts';
@@ -9,7 +10,8 @@ import { RECOVERY_BOUND_US } from '../state/bounds.ts';
 import { ASYNC_WINDOW_MS, AUDIT_SPACE, lockOf, prewriteOf, send } from './audit-keys.ts';
 import type { ClusterProbe, ProbeAttempt, Probing } from './probe.ts';
 
-const STEPS = 200;
+/** A long run can afford a longer walk. */
+const STEPS = { least: 200, perMinute: 50, most: 5000 };
 /** The transactions that take steps. Those that have ended still resend their requests. */
 const TRANSACTIONS = 3;
 const KEY = makeKey(AUDIT_SPACE, [0, -1]);
@@ -32,12 +34,14 @@ interface Walker {
  */
 export function commandProbe({ client, cluster }: Probing): ClusterProbe {
   const rng = new Rng(cluster.world.seed, 'audit/commands');
+  const minutes = Math.floor(cluster.world.nowUs / (60 * SECOND_US));
+  const steps = Math.min(STEPS.most, Math.max(STEPS.least, minutes * STEPS.perMinute));
   return {
     rule: 'liveness.regions.write',
     boundUs: RECOVERY_BOUND_US,
     message: say`a region has not answered the commands of a few transactions`,
     facts: { expected: 'each command gets a response' },
-    attempt: () => new CommandWalk(client, rng).run(),
+    attempt: () => new CommandWalk(client, rng).run(steps),
   };
 }
 
@@ -49,9 +53,9 @@ class CommandWalk {
     private readonly rng: Rng,
   ) {}
 
-  *run(): ProbeAttempt {
+  *run(steps: number): ProbeAttempt {
     const { walkers, rng } = this;
-    for (let step = 0; step < STEPS; step++) {
+    for (let step = 0; step < steps; step++) {
       if (walkers.length < TRANSACTIONS) yield* this.begin();
       else if (rng.chance(1, 8)) yield* this.finish(walkers.shift() as Walker);
       else yield* this.step(this.pick(walkers));

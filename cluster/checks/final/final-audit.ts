@@ -25,13 +25,15 @@ const STEP_US = SECOND_US / 50;
 const MAX_PAUSE_US = 8 * SECOND_US;
 /** A hibernating region repairs nothing, so remaining states get a write this often. */
 const WAKE_US = 61 * SECOND_US;
+const LONG_RUN_US = 1800 * SECOND_US;
 
 /**
  * The exercises cost more than the rest of the audit, and depend little on the run before them. So
- * one seed in four has them, which is still dozens in a short soak.
+ * one seed in four has them, which is still dozens in a short soak. Beside a long run they cost
+ * nothing.
  */
-function hasExercises(seed: string): boolean {
-  return Number(seed.slice(-2)) % 4 === 1;
+function hasExercises({ seed, nowUs }: AuditedCluster['world']): boolean {
+  return Number(seed.slice(-2)) % 4 === 1 || nowUs > LONG_RUN_US;
 }
 
 /** The rules that only the exercises test. */
@@ -68,7 +70,7 @@ export class FinalAudit implements Probing {
     this.complete([sessionProbe(this), followerProbe(this), ...this.writeProbes()]);
     this.audit();
     const wokenUs = this.cluster.world.nowUs;
-    if (hasExercises(this.cluster.world.seed)) this.exercise();
+    if (hasExercises(this.cluster.world)) this.exercise();
     else {
       for (const rule of EXERCISED) this.log.skipped[rule]++;
       this.complete([timestampProbe(this, 0), lockProbe(this)]);

@@ -1,8 +1,9 @@
 import type { JSX } from 'preact';
-import { count, counted } from '../../../base/counted.ts';
+import { count } from '../../../base/counted.ts';
 import type { MatrixCell } from '../../../checker/contract/coverage-matrix.ts';
 import type { ContractSummary } from '../../../checker/contract/run-contract.ts';
 import { groupBy } from '../../group-by.ts';
+import { describeGrowth, describeLastNew } from '../../search-progress.ts';
 import { ScrollBox } from '../parts/scroll-box.tsx';
 import { Section } from '../parts/section.tsx';
 import { goToSection } from '../parts/sections.ts';
@@ -15,7 +16,8 @@ export function CoverageMatrix({
   matrix,
   findings,
   unreachedOperators,
-}: ContractSummary): JSX.Element {
+  lengthUs,
+}: ContractSummary & { readonly lengthUs: number }): JSX.Element {
   const events = [...new Set(['quota', ...matrix.map(({ event }) => event).sort()])];
   const link = (signature: string): JSX.Element => {
     const at = findings.findIndex((finding) => finding.signature === signature);
@@ -52,9 +54,12 @@ export function CoverageMatrix({
   const rows = [...groupBy(matrix, ({ operator }) => operator)].sort(([a], [b]) =>
     a < b ? -1 : 1,
   );
-  const hint = `${counted(matrix.length, 'combination')} of operator, event and observed ending`;
+
   return (
-    <Section id="coverage" title="Coverage" hint={hint}>
+    <Section id="coverage" title="Coverage" hint="generated statements under memory pressure">
+      <p>
+        {describeLastNew(matrix)} {describeGrowth(matrix, lengthUs)}
+      </p>
       <ScrollBox label="Coverage matrix">
         <Table class="matrix" columns={columns} rows={rows} />
       </ScrollBox>

@@ -1,6 +1,7 @@
 import type { JSX } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
 import { clock, span } from '../../../base/virtual-time.ts';
+import type { FaultRecord } from '../../../nemesis/fault.ts';
 import {
   describeSides,
   faultOf,
@@ -69,21 +70,27 @@ function columnsOn(view: View): Columns<PlanOutcome> {
     ['nemesis', 'tight', (row) => faultOf(row).nemesis],
     ['fault', 'tight', (row) => [faultOf(row).fault, ...parameters(row)].join(' ')],
     ['target', 'tight', ({ happened, planned }) => happened?.hit ?? planned?.target],
-    [
-      'took effect',
-      'tight',
-      ({ happened }) => (happened ? yesNo(happened.tookEffect) : 'not reached'),
-    ],
+    ['took effect', 'tight', ({ happened }) => (happened ? effectOf(happened) : 'not reached')],
     ['healed', 'tight', ({ happened }) => (happened ? yesNo(happened.healed) : '–')],
     [
       'note',
       'wide',
       ({ happened }) =>
-        [happened && describeSides(happened), happened?.effect, happened?.note]
+        [
+          happened?.during && `began inside a ${happened.during}`,
+          happened && describeSides(happened),
+          happened?.effect,
+          happened?.note,
+        ]
           .filter(Boolean)
           .join('; '),
     ],
   ];
+}
+
+/** A fault that had nothing to act on, or that another prevented, is no failure of the run. */
+function effectOf({ tookEffect, wasIdle, crowdedOut }: FaultRecord): JSX.Element {
+  return !tookEffect && (wasIdle || crowdedOut) ? <span class="soft">no</span> : yesNo(tookEffect);
 }
 
 function yesNo(yes: boolean): JSX.Element {

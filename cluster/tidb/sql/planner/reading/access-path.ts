@@ -97,7 +97,9 @@ export function accessPaths(
   const { state } = env;
   state.volatile ||= filled.length < allowed.length;
   state.filledTs = Math.max(state.filledTs, ...[table, ...filled].map(({ filledTs }) => filledTs));
-  const withoutRecords = filled.length > 0 && use?.includes('primary') === false;
+  // The primary key of a nonclustered table is an index like any other.
+  const namesRecords = table.clustered && use?.includes('primary');
+  const withoutRecords = filled.length > 0 && use !== undefined && !namesRecords;
   return (withoutRecords ? filled : [undefined, ...filled]).map(pathOf);
 }
 

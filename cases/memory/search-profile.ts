@@ -1,0 +1,52 @@
+import type { Session } from '../../cluster/shared/session.ts';
+import type { Choices } from '../choices.ts';
+import { generateTables, type Tables } from './generate/tables.ts';
+
+/** How hard a search works on one statement. */
+export interface Effort {
+  /** Statements whose plans are compared before one is chosen. */
+  readonly candidates: number;
+  readonly executions: number;
+  /** Further executions if the statement spills. */
+  readonly afterSpill: number;
+  /** The first executions, which have no second event. */
+  readonly withoutEvent: number;
+}
+
+/** The tables that a search runs on, and its effort. */
+export interface SearchProfile {
+  /** A round has its own tables and server settings. */
+  readonly statementsPerRound: number;
+  /** The wait before the first statement, and after one that a fault has prevented. */
+  readonly delayUs?: number;
+  readonly retryUs?: number;
+  /** @param execute runs a query; its errors postpone the round */
+  tables(choices: Choices, execute: Session['execute']): Tables | Promise<Tables>;
+  effortIn(round: number): Effort;
+}
+
+/** Rows of the large table. More found nothing more on a real server, and fewer no wrong result. */
+const ROWS = [12_000, 12_000, 20_000];
+
+/** The first round goes for breadth: a defect that needs no race shows in the first spill. */
+export const ON_REAL_SERVER: SearchProfile = {
+  statementsPerRound: 30,
+  tables: (choices) => generateTables(choices, choices.pick(ROWS)),
+  effortIn: (round) =>
+    round === 0
+      ? { candidates: 1, executions: 2, afterSpill: 2, withoutEvent: 4 }
+      : { candidates: 2, executions: 5, afterSpill: 7, withoutEvent: 2 },
+};
+
+/** Small tables make a simulated seed cheap. A few are larger than a chunk of 1,024 rows. */
+const SIMULATED_ROWS = { usual: [60, 100, 100, 100, 300], large: 1200, largeOneIn: 50 };
+
+/** The simulation audits every step, so it need not repeat a statement until a symptom shows. */
+export const IN_SIMULATION: SearchProfile = {
+  statementsPerRound: 30,
+  tables(choices) {
+    const { usual, large, largeOneIn } = SIMULATED_ROWS;
+    return generateTables(choices, choices.oneIn(largeOneIn) ? large : choices.pick(usual), true);
+  },
+  effortIn: () => ({ candidates: 2, executions: 4, afterSpill: 3, withoutEvent: 1 }),
+};

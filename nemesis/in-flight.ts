@@ -1,0 +1,33 @@
+import { MAX_WAIT_US } from './fault-kinds.ts';
+import type { FaultOfRound, Nemesis, Occasion, Round } from './nemesis.ts';
+import { nodesOfKind } from './targets.ts';
+
+/** Half of the rounds land inside a commit, and a quarter inside a spill. */
+const SHARES = ['commit', 'commit', 'spill', undefined] as const;
+
+/** These act many times while they last, so their first moment is not special. */
+const GRADUAL: readonly string[] = ['point', 'scheduler', 'scale_out'];
+
+/** The same faults with the same durations, some of them timed. */
+export function hittingWork(nemesis: Nemesis): Nemesis {
+  return { ...nemesis, generate: (occasion) => timedRound(nemesis.generate(occasion), occasion) };
+}
+
+/** The wait is added to the round, so that its faults still end before the next round begins. */
+export function timedRound(round: Round, occasion: Occasion): Round {
+  const { random, topology, startUs, endUs = Number.POSITIVE_INFINITY } = occasion;
+  const { faults } = round;
+  const canWait = ({ atUs, after, fault }: FaultOfRound): boolean =>
+    atUs === startUs && after === undefined && !GRADUAL.includes(fault);
+  if (!faults.every(canWait)) return round;
+  // Only the loss of its TiDB node leaves a client without the outcome of a commit.
+  const isOnTidb = nodesOfKind(topology, 'tidb').some(({ name }) =>
+    faults.every(({ target }) => target === name),
+  );
+  const during = isOnTidb ? 'commit' : SHARES[random.nextInt(SHARES.length)];
+  if (during === undefined) return round;
+  const untilUs = round.untilUs + MAX_WAIT_US[during];
+  return untilUs > endUs
+    ? round
+    : { faults: faults.map((fault) => ({ ...fault, during })), untilUs };
+}

@@ -1,0 +1,163 @@
+/**
+ * The default faults of a simulated ledger. Each round overlaps short rounds of other nemeses, and
+ * then rests, because the rules of liveness, hangs and leaks apply only while no fault is active.
+ */
+import { SECOND_US } from '../base/time-units.ts';
+import { ADDITIONS } from './additions.ts';
+import { FAULT_POINT_NEMESIS } from './fault-points.ts';
+import { timedRound } from './in-flight.ts';
+import type { FaultOfRound, Nemesis, NemesisEntry, Occasion } from './nemesis.ts';
+import { repeatedTooEarly } from './plan-problems.ts';
+import { awaitingWithin, compressed, faultBetween, logUniform, roundOf } from './round.ts';
+import { SEQUENCE_NEMESIS } from './sequences.ts';
+import { nodesOfKind, oneOf, type TargetKind, type Topology } from './targets.ts';
+import { TIPOCKET_NEMESES } from './tipocket.ts';
+
+const NAME = 'mix';
+const ACTIVE_US = 80 * SECOND_US;
+const ROUND_US = 300 * SECOND_US;
+
+/** From this time on the rests grow, so that a run of any length stays within `MAX_FAULTS`. */
+const FULL_RATE_US = 36 * 3600 * SECOND_US;
+
+type Source = Pick<NemesisEntry, 'generate'>;
+
+interface Ingredient {
+  /** One of them is drawn. */
+  readonly sources: readonly Source[];
+  /** The range of its duration. */
+  readonly seconds: readonly [least: number, most: number];
+  /** It is in one of so many rounds; absent: in each. */
+  readonly oneIn?: number;
+  readonly suits?: (topology: Topology) => boolean;
+}
+
+const NAMED = { ...TIPOCKET_NEMESES, ...ADDITIONS };
+
+function named(...names: readonly (keyof typeof NAMED)[]): Source[] {
+  return names.map((name) => NAMED[name]);
+}
+
+/** Restricts nemeses to the nodes of one component. */
+function on(kind: TargetKind, ...names: readonly (keyof typeof NAMED)[]): Source[] {
+  return named(...names).map(({ generate }) => ({
+    generate: (occasion) =>
+      generate({ ...occasion, topology: { nodes: nodesOfKind(occasion.topology, kind) } }),
+  }));
+}
+
+function onPdLeader(fault: string, parameters = {}): Source {
+  return {
+    generate: (occasion) => roundOf(occasion, [{ fault, target: 'pd-leader', parameters }]),
+  };
+}
+
+function hasAtLeast(count: number, kind: TargetKind): (topology: Topology) => boolean {
+  return (topology) => nodesOfKind(topology, kind).length >= count;
+}
+
+/** With a store for each of the three replicas and no more, no peer can move. */
+const hasSpareStore = hasAtLeast(4, 'tikv');
+
+const SPARE_STORE: Source = {
+  generate: (occasion) =>
+    roundOf(occasion, [{ fault: 'scale_out', target: 'tikv', parameters: { count: 2 } }]),
+};
+
+/** PD's schedulers act every 10 ms, so a second of one is enough. */
+const INGREDIENTS: readonly Ingredient[] = [
+  { sources: on('tidb', 'random_kill'), seconds: [1, 30], oneIn: 2 },
+  {
+    sources: on(
+      'tikv',
+      'random_kill',
+      'random_kill',
+      'lost_unsynced',
+      'partition_one',
+      'partition_one_way',
+      'pause',
+    ),
+    seconds: [8, 64],
+  },
+  {
+    sources: [
+      onPdLeader('kill'),
+      onPdLeader('pause'),
+      onPdLeader('partition', { direction: 'both' }),
+    ],
+    seconds: [4, 16],
+    oneIn: 2,
+  },
+  {
+    sources: named(
+      'bridge',
+      'partition_one',
+      'pause',
+      'reset',
+      'far_node',
+      'slow_disk',
+      'stall_disk',
+    ),
+    seconds: [4, 32],
+  },
+  { sources: named('subcritical_skews', 'huge_skews', 'huge_skews'), seconds: [40, 80], oneIn: 2 },
+  { sources: named('region-shuffle'), seconds: [4, 64], oneIn: 2 },
+  { sources: named('shuffle-leader-scheduler'), seconds: [0.25, 1], suits: hasAtLeast(2, 'tikv') },
+  { sources: named('random-merge-scheduler'), seconds: [1, 4], oneIn: 2 },
+  { sources: named('shuffle-region-scheduler'), seconds: [1, 2], oneIn: 3, suits: hasSpareStore },
+  { sources: [SPARE_STORE], seconds: [20, 64], oneIn: 4, suits: (nodes) => !hasSpareStore(nodes) },
+];
+
+/**
+ * Undoes the splits of a round once its elections are over. Each region costs every later commit.
+ */
+const MERGES = {
+  fault: 'scheduler',
+  target: 'pd',
+  parameters: { scheduler: 'random-merge-scheduler' },
+};
+const MERGING = { afterUs: 20 * SECOND_US, untilUs: 24 * SECOND_US };
+
+export const MIX_NEMESIS: Nemesis = {
+  name: NAME,
+  origin: 'wavetank',
+  summary:
+    'overlap kills, partitions, skews, disk faults, leader shuffles, region changes and fault ' +
+    'points that suit the topology for 80 s of every 5 min',
+  generate(occasion) {
+    const { random, topology, startUs, endUs = Number.POSITIVE_INFINITY } = occasion;
+    const active = { ...occasion, endUs: Math.min(endUs, startUs + ACTIVE_US) };
+    const drawn = INGREDIENTS.filter(
+      ({ oneIn = 1, suits }) => random.nextInt(oneIn) === 0 && (suits?.(topology) ?? true),
+    );
+    const faults = [
+      ...drawn.flatMap((ingredient) => faultsOf(ingredient, active)),
+      faultBetween(MERGES, active.endUs + MERGING.afterUs, active.endUs + MERGING.untilUs),
+      ...FAULT_POINT_NEMESIS.generate(active).faults,
+      ...SEQUENCE_NEMESIS.generate(active).faults.map((fault) =>
+        awaitingWithin(fault, startUs, active.endUs),
+      ),
+    ];
+    const early = repeatedTooEarly(faults);
+    const slowdown = Math.max(1, startUs / FULL_RATE_US);
+    return {
+      faults: faults.filter((fault) => !early.has(fault)),
+      untilUs: startUs + Math.round(ROUND_US * slowdown * slowdown),
+    };
+  },
+};
+
+/** One round of an ingredient, at a random time of the active period. A short run shortens it. */
+function faultsOf(
+  { sources, seconds: [least, most] }: Ingredient,
+  active: Required<Occasion>,
+): readonly FaultOfRound[] {
+  const { random, topology } = active;
+  const spanUs = active.endUs - active.startUs;
+  const drawnUs = logUniform(random, least * SECOND_US, most * SECOND_US);
+  const lengthUs = Math.ceil(drawnUs * (spanUs / ACTIVE_US));
+  const startUs = active.startUs + random.nextInt(Math.max(1, spanUs - lengthUs));
+  const whole = oneOf(random, sources).generate({ random, topology, startUs: 0 }).faults;
+  const faults = whole.map((fault) => compressed(fault, whole, startUs, lengthUs));
+  return timedRound({ faults, untilUs: startUs + lengthUs }, { ...active, startUs }).faults;
+}
