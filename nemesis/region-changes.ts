@@ -15,6 +15,8 @@ import { THERE } from './trigger-events.ts';
 
 /** Long enough for PD to split, merge or move a small region. */
 const GAP_US = 200 * MS_US;
+/** GC runs only every ten minutes, so a shorter round still waits this long for it. */
+const GC_WAIT_US = 240 * SECOND_US;
 const SLOW_GC_US = 10 * SECOND_US;
 /** The longest time that a replica is kept behind. */
 const LAG_US = 4 * SECOND_US;
@@ -68,8 +70,9 @@ export function regionChanges(round: Required<Occasion>, taken: FaultPointName):
   ];
 }
 
-function duringGc({ random }: Required<Occasion>): FaultOfRound[] {
-  const after = (event: TriggerEvent, nth: number): AwaitedEvent => ({ event, nth });
+function duringGc({ random, startUs, endUs }: Required<Occasion>): FaultOfRound[] {
+  const period = { fromUs: startUs, untilUs: Math.max(endUs, startUs + GC_WAIT_US) };
+  const after = (event: TriggerEvent, nth: number): AwaitedEvent => ({ event, nth, ...period });
   const slow = faultBetween(point('txn.slow-gc', 100, GAP_US), 0, SLOW_GC_US);
   return [
     { ...slow, after: after('gc-round', 1) },
