@@ -172,7 +172,10 @@ describe('every nemesis', () => {
       // Faults that wait for an event do not begin, because there are no events here.
       const timed = plan.faults.filter(({ after }) => after === undefined);
       expect(injector.records()).toHaveLength(timed.length);
-      expect(injector.records().filter((record) => !record.tookEffect)).toEqual([]);
+      // Nor is there traffic, so some faults were in place, but had nothing to act on.
+      expect(injector.records().filter((record) => !record.tookEffect && !record.wasIdle)).toEqual(
+        [],
+      );
       expect(injector.records().filter((record) => !record.healed)).toEqual([]);
       expect(host.nodes().map((node) => [node.name, node.alive])).toEqual(
         topology.nodes.map((node) => [node.name, true]),

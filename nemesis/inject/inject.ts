@@ -241,7 +241,8 @@ export class Injector {
     } else if (fault.stage === 'running') {
       fault.stage = 'ending';
       fault.effect = fault.armed?.effect?.() ?? '';
-      fault.whyIdle = fault.armed?.whyIdle?.();
+      // A fault that was never seen in place has failed, and is not idle.
+      if (fault.tookEffect) fault.whyIdle = fault.armed?.whyIdle?.();
       const pair = pairOf(fault.planned);
       const hasActed = fault.tookEffect && fault.whyIdle === undefined;
       if (pair !== undefined && hasActed) this.actedPairs.add(pair);

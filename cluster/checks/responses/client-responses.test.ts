@@ -29,15 +29,18 @@ const NOT_FOUND = { kind: 'TxnLockNotFound', key: A, startTs: 10 } as const;
 const REFUSED: Step = [COMMIT, { body: { kind: 'commit', errors: [NOT_FOUND] } }];
 const MOVED: KvReply = { regionError: { kind: 'RegionNotFound' } };
 
-/** A transaction that writes `a`. PD's newest timestamp stays at 15. */
+/** A transaction that writes `a`. PD's newest timestamp is 15, and 20 from its commit on. */
 function play(steps: readonly Step[], reported: ReportedOutcome): () => void {
   return () => {
-    const client = new ClientResponses(throwingContext(undefined, () => 15));
+    let newestTs = 15;
+    const client = new ClientResponses(throwingContext(undefined, () => newestTs));
     const buffer = new TxnMemBuffer();
     buffer.put(A, [1], false);
     client.began(10);
-    for (const [body, reply] of steps)
+    for (const [body, reply] of steps) {
+      if (body.kind === 'commit') newestTs = 20;
       client.sent(body)?.ended(reply === 'lost' ? undefined : reply);
+    }
     client.ended({ startTs: 10, pessimistic: false, buffer }, reported);
   };
 }
