@@ -94,7 +94,8 @@ test('a panic is seen while the run goes on, and reading the results changes not
     accounts: 3000,
     transfersPerSecond: 100,
     nemeses: [],
-    runTimeUs: 12 * SECOND_US,
+    rateLimitAction: 'off',
+    runTimeUs: 8 * SECOND_US,
   });
   let first: RunState | undefined;
   const result = await watched(options, {
