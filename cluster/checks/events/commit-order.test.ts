@@ -27,3 +27,15 @@ test('an out-of-order commit is remembered after many others', () => {
   expect(misorderOf([1, 5, 5], ...many)).toMatchObject({ startTs: 1 });
   expect(misorderOf(...many)).toBeUndefined();
 });
+
+test('a commit is still compared if a poll came before its commit_ts was recorded', () => {
+  const commits = new Map<number, number>();
+  const order = new CommitOrder(
+    () => 0,
+    (startTs) => commits.get(startTs),
+  );
+  order.add(1, 1, 20);
+  expect(order.conclude()).toBeUndefined();
+  commits.set(1, 15);
+  expect(order.conclude()).toMatchObject({ startTs: 1, commitTs: 15 });
+});

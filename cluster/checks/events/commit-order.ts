@@ -1,5 +1,7 @@
 /** Commits are checked in batches of this size; the cluster remembers more outcomes than that. */
 const KEPT = 32_768;
+/** A transaction without writes never gets a commit_ts, so only the latest wait for theirs. */
+const MAX_UNDECIDED = 4096;
 
 /** A commit at a timestamp that had already been issued when the commit was requested. */
 export interface Misorder {
@@ -42,13 +44,18 @@ export class CommitOrder {
 
   /** The first commit that is out of order, if there is one. */
   conclude(): Misorder | undefined {
+    // An async commit is acknowledged before a store records its commit_ts.
+    const undecided: typeof this.pending = [];
     for (const commit of this.pending) {
       const commitTs = this.commitTsOf(commit.startTs);
-      if (commitTs === undefined) continue;
+      if (commitTs === undefined) {
+        undecided.push(commit);
+        continue;
+      }
       this.compared++;
       if (commitTs <= commit.issuedTs) this.found ??= { ...commit, commitTs };
     }
-    this.pending = [];
+    this.pending = undecided.slice(-MAX_UNDECIDED);
     return this.found;
   }
 }
