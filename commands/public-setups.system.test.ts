@@ -99,7 +99,8 @@ test("Jepsen's schedules and ring partition act together, on both transaction mo
   const jepsen = '--txn-mode=mixed --nemesis=schedules,partition-ring';
   const { verdict, faults } = await run(`monotonic ${LIGHT} --run-time=2s ${jepsen}`);
   expect(verdict).toBe('valid');
-  expect(
-    faults.filter(({ fault, tookEffect }) => fault === 'partition' && tookEffect),
-  ).toHaveLength(8);
+  const partitions = faults.filter(({ fault }) => fault === 'partition');
+  // Some of the separated nodes exchange no message in two seconds.
+  expect(partitions.filter(({ tookEffect, wasIdle }) => tookEffect || wasIdle)).toHaveLength(8);
+  expect(partitions.some(({ tookEffect }) => tookEffect)).toBe(true);
 });

@@ -17,8 +17,12 @@ const NAME = 'mix';
 const ACTIVE_US = 80 * SECOND_US;
 const ROUND_US = 300 * SECOND_US;
 
-/** From this time on the rests grow, so that a run of any length stays within `MAX_FAULTS`. */
+/**
+ * From this time on the rests grow, so that a run of a thousand hours stays within `MAX_FAULTS`.
+ */
 const FULL_RATE_US = 36 * 3600 * SECOND_US;
+/** A run that would need longer rests would hardly have faults, and is refused instead. */
+const LONGEST_ROUND_US = 5 * 3600 * SECOND_US;
 
 type Source = Pick<NemesisEntry, 'generate'>;
 
@@ -142,7 +146,7 @@ export const MIX_NEMESIS: Nemesis = {
     const slowdown = Math.max(1, startUs / FULL_RATE_US);
     return {
       faults: faults.filter((fault) => !early.has(fault)),
-      untilUs: startUs + Math.round(ROUND_US * slowdown * slowdown),
+      untilUs: startUs + Math.min(LONGEST_ROUND_US, Math.round(ROUND_US * slowdown * slowdown)),
     };
   },
 };
