@@ -161,3 +161,10 @@ describe('a store written by version 0.2.0', () => {
     expect(stderr).toContain('bank.balances fails again');
   });
 });
+
+test('an older ledger keeps the table and the nemeses that it ran with', () => {
+  const store = fileURLToPath(new URL('../testing/third-trace/kept/', import.meta.url));
+  const { options } = findRun(store, join(store, 'ledger', '20261226T062338Z-2')).readRecord();
+  expect(options).toMatchObject({ preset: 'oom', caseOverrides: { primaryKey: 'default' } });
+  expect(options.nemeses).not.toContain('mix');
+});
