@@ -20,7 +20,7 @@ export function timedRound(round: Round, occasion: Occasion): Round {
   const canWait = ({ atUs, after, fault }: FaultOfRound): boolean =>
     atUs === startUs && after === undefined && !GRADUAL.includes(fault);
   if (!faults.every(canWait)) return round;
-  // Only the loss of its TiDB node leaves a client without the outcome of a commit.
+  // TiDB retries a commit after the loss of a store, but its own loss leaves the outcome unknown.
   const isOnTidb = nodesOfKind(topology, 'tidb').some(({ name }) =>
     faults.every(({ target }) => target === name),
   );

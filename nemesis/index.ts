@@ -1,12 +1,11 @@
-import { ADDITIONS } from './additions.ts';
 import { APPLICATION_NEMESES } from './application.ts';
+import { ENTRIES, type EntryName, nemesisOf } from './entries.ts';
 import { FAULT_POINT_NEMESIS } from './fault-points.ts';
 import { JEPSEN_NEMESES } from './jepsen.ts';
 import { MIX_NEMESIS } from './mix.ts';
 import type { Nemesis } from './nemesis.ts';
 import { SEQUENCE_NEMESIS } from './sequences.ts';
 import { stormOf } from './storm.ts';
-import { TIPOCKET_NEMESES } from './tipocket.ts';
 
 /**
  * Nemeses: the faults of a run, and the plan that says when each happens.
@@ -38,13 +37,7 @@ import { TIPOCKET_NEMESES } from './tipocket.ts';
  * in `fault-kinds.ts` and follow the compiler's errors.
  */
 
-const ENTRIES = { ...TIPOCKET_NEMESES, ...ADDITIONS };
-
-type EntryName = keyof typeof ENTRIES;
-
-export function nemesisOf(name: EntryName): Nemesis {
-  return { name, origin: name in TIPOCKET_NEMESES ? 'tipocket' : 'wavetank', ...ENTRIES[name] };
-}
+export { nemesisOf };
 
 /**
  * The nemeses of a storm. Some are listed several times, because most rules of a commit exist for

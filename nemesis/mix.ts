@@ -3,7 +3,7 @@
  * then rests, because the rules of liveness, hangs and leaks apply only while no fault is active.
  */
 import { SECOND_US } from '../base/time-units.ts';
-import { ADDITIONS } from './additions.ts';
+import { type EntryName, nemesisOf } from './entries.ts';
 import { FAULT_POINT_NEMESIS } from './fault-points.ts';
 import { timedRound } from './in-flight.ts';
 import type { FaultOfRound, Nemesis, NemesisEntry, Occasion } from './nemesis.ts';
@@ -11,9 +11,7 @@ import { repeatedTooEarly } from './plan-problems.ts';
 import { awaitingWithin, compressed, faultBetween, logUniform, roundOf } from './round.ts';
 import { SEQUENCE_NEMESIS } from './sequences.ts';
 import { nodesOfKind, oneOf, type TargetKind, type Topology } from './targets.ts';
-import { TIPOCKET_NEMESES } from './tipocket.ts';
 
-const NAME = 'mix';
 const ACTIVE_US = 80 * SECOND_US;
 const ROUND_US = 300 * SECOND_US;
 
@@ -36,14 +34,12 @@ interface Ingredient {
   readonly suits?: (topology: Topology) => boolean;
 }
 
-const NAMED = { ...TIPOCKET_NEMESES, ...ADDITIONS };
-
-function named(...names: readonly (keyof typeof NAMED)[]): Source[] {
-  return names.map((name) => NAMED[name]);
+function named(...names: readonly EntryName[]): Source[] {
+  return names.map(nemesisOf);
 }
 
 /** Restricts nemeses to the nodes of one component. */
-function on(kind: TargetKind, ...names: readonly (keyof typeof NAMED)[]): Source[] {
+function on(kind: TargetKind, ...names: readonly EntryName[]): Source[] {
   return named(...names).map(({ generate }) => ({
     generate: (occasion) =>
       generate({ ...occasion, topology: { nodes: nodesOfKind(occasion.topology, kind) } }),
@@ -123,7 +119,7 @@ const MERGES = {
 const MERGING = { afterUs: 20 * SECOND_US, untilUs: 24 * SECOND_US };
 
 export const MIX_NEMESIS: Nemesis = {
-  name: NAME,
+  name: 'mix',
   origin: 'wavetank',
   summary:
     'overlap kills, partitions, skews, disk faults, leader shuffles, region changes and fault ' +

@@ -18,7 +18,7 @@ import { insertPosting, type PostingSide, selectLast, updateLocked } from './led
 const AMOUNTS = 100;
 
 /**
- * At full size, hundreds of transfers in an hour wait for each other's locks; paced ones never do.
+ * At full size, transfers overlap and can wait for each other's locks; paced ones rarely do.
  * So of every so many workers, the first few start together and transfer to the same account. Their
  * starts are spread over the duration of a transfer, so that one meets any step of another.
  */
