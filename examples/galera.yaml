@@ -11,10 +11,10 @@ servers:
     # The state snapshot transfer (SST) refuses to run as root.
     run-as: mysql
     prepare: >-
-      mariadb-install-db --no-defaults --datadir={data}/db
+      mariadb-install-db --no-defaults --datadir={data}/db --tmpdir={data}
       --auth-root-authentication-method=normal --skip-test-db
     command: >-
-      mariadbd --no-defaults --datadir={data}/db --socket={data}/sock
+      mariadbd --no-defaults --datadir={data}/db --tmpdir={data} --socket={data}/sock
       --bind-address=127.0.0.1 --port={sql} --max-connections=400
       --innodb-autoinc-lock-mode=2 --binlog-format=ROW
       --wsrep-on=ON --wsrep-provider=/usr/lib/galera/libgalera_smm.so

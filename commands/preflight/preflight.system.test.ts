@@ -97,7 +97,7 @@ describe('on MariaDB', () => {
     writeFileSync(join(folder, 'my-case.mjs'), CASE_THAT_ALTERS);
     const target = `--target=mysql://author@127.0.0.1:${server.port}/own`;
     const { rows } = await preflight('./my-case.mjs', target);
-    expect(rows['trial run']).toMatch(/^failed: .*ALTER command denied/);
+    expect(rows['trial run'] ?? JSON.stringify(rows)).toMatch(/^failed: .*ALTER command denied/);
   });
 });
 

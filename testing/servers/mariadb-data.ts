@@ -16,15 +16,17 @@ export function newMariaDb(folder: string): string[] {
   const server = systemProgram('mariadbd', 'mariadb-server');
   // `npm run docs:guides` runs outside Vitest, and starts one server.
   const shared = 'VITEST' in process.env ? inject('programs') : folder;
+  // A starting server deletes all temporary tables in its tmpdir, also those of other servers.
+  const common = [`--tmpdir=${folder}`, ...USER, ...SMALL];
   const template = join(shared, `mariadb-${process.pid}`);
   if (!existsSync(template)) {
     // By default, root is authenticated by the name of the operating system user.
     const login = ['--auth-root-authentication-method=normal', '--skip-name-resolve'];
     const install = findProgram('mariadb-install-db') ?? 'mariadb-install-db';
-    const data = ['--no-defaults', `--datadir=${template}`, ...USER, ...SMALL];
+    const data = ['--no-defaults', `--datadir=${template}`, ...common];
     execFileSync(install, [...data, ...login, '--skip-test-db'], { stdio: 'pipe' });
   }
   const data = join(folder, 'data');
   cpSync(template, data, { recursive: true });
-  return [server, '--no-defaults', `--datadir=${data}`, ...USER, ...SMALL];
+  return [server, '--no-defaults', `--datadir=${data}`, ...common];
 }

@@ -50,7 +50,7 @@ export async function mariadb(rows: number, key: PeerKey): Promise<EngineResult 
   if (server === undefined || initialize === undefined) return undefined;
   const folder = mkdtempSync(join(tmpdir(), 'wavetank-bench-'));
   const user = process.getuid?.() === 0 ? ['--user=root'] : [];
-  const data = [`--datadir=${folder}/data`, ...user];
+  const data = [`--datadir=${folder}/data`, `--tmpdir=${folder}`, ...user];
   const login = ['--auth-root-authentication-method=normal', '--skip-name-resolve'];
   execFileSync(initialize, ['--no-defaults', ...data, '--skip-test-db', ...login], {
     stdio: 'pipe',
