@@ -8,6 +8,7 @@ import { runInMemory } from '../../testing/run-in-memory.ts';
 import { createCluster } from '../cluster.ts';
 import { PutWrite } from '../mvcc/engine.ts';
 import { type Lock, WRITE_PUT } from '../mvcc/records.ts';
+import type { BugName } from '../shared/bugs.ts';
 import { makeKey } from '../shared/key.ts';
 import type { Peer } from '../tikv/peer.ts';
 import type { Auditor } from './auditor.ts';
@@ -36,9 +37,9 @@ const RECORD = {
 } as const;
 
 /** An idle cluster with one region, which has been audited once without a finding. */
-function idleCluster() {
+function idleCluster(bugs: readonly BugName[] = []) {
   const shape = { tidb: 1, tikv: 3, pd: 1, profile: 'v8.5.0', scaleDenominator: 1 } as const;
-  const cluster = createCluster({ ...shape, seed: '1', bugs: [], drain });
+  const cluster = createCluster({ ...shape, seed: '1', bugs, drain });
   const { auditor } = cluster as unknown as { auditor: Auditor };
   cluster.world.scheduler.runUntil(30 * SECOND_US);
   auditor.audit();
@@ -139,6 +140,15 @@ describe('an audit objects to a cluster that is stuck although no fault is activ
   });
 });
 
+function rulesAfterIdleHour(bugs: readonly BugName[]) {
+  const { cluster, rules } = idleCluster(bugs);
+  cluster.world.scheduler.runUntil(3600 * SECOND_US);
+  // The violation of an invariant ends the run.
+  if (bugs.length > 0) expect(() => cluster.finalAudit()).toThrow();
+  else cluster.finalAudit();
+  return rules();
+}
+
 describe('the final audit finds what no client of the run has met', () => {
   const stores = ({ auditor }: ReturnType<typeof idleCluster>) => [
     ...auditor.cluster.stores.values(),
@@ -175,6 +185,21 @@ describe('the final audit finds what no client of the run has met', () => {
     damage(idle);
     idle.cluster.finalAudit();
     expect(idle.rules()).toEqual([rule]);
+  });
+
+  test.each([
+    ['txn.commitIgnoresMinCommitTs', 'txn.lock.min-commit-ts'],
+    ['txn.overlappedRollbackLost', 'txn.lock.rollback'],
+    ['txn.primarySwitched', 'txn.decision.status'],
+    ['txn.resolvedCachePessimistic', 'txn.decision.rollback'],
+    ['txn.staleForceLockCommitted', 'txn.decision.commit'],
+    ['txn.ttlManagerStops', 'txn.decision.heartbeat'],
+  ] as const)('%s after an idle hour: %s', (defect, rule) => {
+    expect(rulesAfterIdleHour([defect])).toEqual([rule]);
+  });
+
+  test('it finds nothing after an idle hour without a defect', () => {
+    expect(rulesAfterIdleHour([])).toEqual([]);
   });
 
   test('it examines every component of a valid run, and takes none of its time', async () => {

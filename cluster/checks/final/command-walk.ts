@@ -15,6 +15,8 @@ const STEPS = { least: 200, perMinute: 50, most: 5000 };
 /** The transactions that take steps. Those that have ended still resend their requests. */
 const TRANSACTIONS = 3;
 const KEY = makeKey(AUDIT_SPACE, [0, -1]);
+/** The primary key of a statement that fails. The transaction then chooses another. */
+const FORMER_PRIMARY = makeKey(AUDIT_SPACE, [0, -2]);
 const OPS: readonly MutationOp[] = ['put', 'put', 'delete', 'lock'];
 
 interface Walker {
@@ -22,8 +24,9 @@ interface Walker {
   /** 0 in an optimistic transaction. */
   forUpdateTs: number;
   state: 'open' | 'prewritten' | 'committed' | 'aborted';
-  /** The commit_ts of an async commit; else 0. */
-  calculatedTs: number;
+  /** Known after the prewrite, so a reader may push min_commit_ts beyond it. */
+  commitTs: number;
+  hasStaleLock?: true;
   sent: KvRequestBody[];
 }
 
@@ -64,10 +67,12 @@ class CommandWalk {
     return undefined;
   }
 
-  private *begin(): Wait<void> {
+  private *begin(): Wait<Walker> {
     const startTs = yield* this.client.pd.timestamp();
     const forUpdateTs = this.rng.chance(2, 3) ? startTs : 0;
-    this.walkers.push({ startTs, forUpdateTs, state: 'open', calculatedTs: 0, sent: [] });
+    const walker: Walker = { startTs, forUpdateTs, state: 'open', commitTs: 0, sent: [] };
+    this.walkers.push(walker);
+    return walker;
   }
 
   private *step(walker: Walker): Wait<unknown> {
@@ -91,7 +96,7 @@ class CommandWalk {
       lockTs: walker.startTs,
       callerStartTs: readTs,
       currentTs: rng.chance(1, 4) ? MAX_TS : readTs,
-      rollbackIfNotExist: rng.chance(1, 4),
+      rollbackIfNotExist: rng.chance(1, walker.sent.length === 0 ? 2 : 4),
       forceSyncCommit: false,
       resolvingPessimisticLock: walker.forUpdateTs > 0 && rng.chance(1, 2),
     });
@@ -105,8 +110,18 @@ class CommandWalk {
       const keys = [KEY];
       return yield* this.send(walker, { kind: 'pessimistic-rollback', keys, startTs, forUpdateTs });
     }
+    if (rng.chance(1, 6)) return yield* this.leaveStaleLocks(walker);
     const checks = { shouldNotExist: [rng.chance(1, 3)], returnValues: rng.chance(1, 2) };
     return yield* this.send(walker, { ...lockOf(KEY, KEY, startTs), forUpdateTs, ...checks });
+  }
+
+  /** A statement fails, and its pessimistic rollback is lost. */
+  private *leaveStaleLocks(walker: Walker): Wait<void> {
+    const { startTs, forUpdateTs } = walker;
+    walker.hasStaleLock = true;
+    for (const key of [FORMER_PRIMARY, KEY]) {
+      yield* send(this.client, key, { ...lockOf(key, FORMER_PRIMARY, startTs), forUpdateTs });
+    }
   }
 
   private *prewrite(walker: Walker): Wait<void> {
@@ -114,32 +129,45 @@ class CommandWalk {
     const { startTs, forUpdateTs } = walker;
     const op = forUpdateTs === 0 && rng.chance(1, 4) ? 'insert' : this.pick(OPS);
     const value = op === 'put' || op === 'insert' ? [rng.nextInt(1000)] : null;
+    // Without a fresh timestamp, as with `tidb_guarantee_linearizability = OFF`.
+    const floorTs = rng.chance(1, 2) ? startTs : yield* this.client.pd.timestamp();
     const { errors, minCommitTs, onePcCommitTs } = yield* this.send(walker, {
       ...prewriteOf(KEY, KEY, startTs),
       mutations: [{ op, key: KEY, value, pessimisticLock: forUpdateTs > 0 }],
       forUpdateTs,
       txnSize: 1,
+      minCommitTs: floorTs + 1,
       secondaries: rng.chance(1, 2) ? [] : undefined,
       tryOnePc: rng.chance(1, 3),
       // A bound of 1 makes the store fall back to two-phase commit.
       maxCommitTs: rng.chance(1, 6) ? 1 : startTs + composeTs(ASYNC_WINDOW_MS, 0),
     });
-    walker.calculatedTs = minCommitTs;
-    if (errors.length > 0) yield* this.abort(walker);
-    else walker.state = onePcCommitTs > 0 ? 'committed' : 'prewritten';
+    if (errors.length > 0) return yield* this.abort(walker);
+    walker.state = onePcCommitTs > 0 ? 'committed' : 'prewritten';
+    walker.commitTs = onePcCommitTs || minCommitTs || (yield* this.client.pd.timestamp());
+    // A calculated commit_ts can be PD's next timestamp, so that a rollback overlaps the commit.
+    if (minCommitTs > 0 && rng.chance(1, 2)) yield* this.inspect(yield* this.begin());
   }
 
   /** Commits a transaction that is prewritten, and removes the lock of any other. */
   private *finish(walker: Walker): Wait<void> {
-    const { state, startTs, calculatedTs } = walker;
-    if (state === 'committed') return;
-    if (state === 'prewritten') {
-      const commitTs = calculatedTs || (yield* this.client.pd.timestamp());
+    const { startTs, commitTs } = walker;
+    if (walker.state === 'prewritten') {
       const reply = yield* this.send(walker, { kind: 'commit', keys: [KEY], startTs, commitTs });
-      walker.state = 'committed';
-      if (reply.errors.length === 0) return;
+      if (reply.errors.length === 0) walker.state = 'committed';
     }
-    yield* this.abort(walker);
+    if (walker.state !== 'committed') yield* this.abort(walker);
+    if (walker.hasStaleLock) yield* this.removeStaleLock(walker);
+  }
+
+  /** A reader that resolves all locks of a committed transaction meets its stale ones too. */
+  private *removeStaleLock({ state, startTs, commitTs, forUpdateTs }: Walker): Wait<void> {
+    const keys = [FORMER_PRIMARY];
+    const body: KvRequestBody =
+      state === 'committed'
+        ? { kind: 'resolve-lock', keys, startTs, commitTs }
+        : { kind: 'pessimistic-rollback', keys, startTs, forUpdateTs };
+    yield* send(this.client, FORMER_PRIMARY, body);
   }
 
   private *abort(walker: Walker): Wait<void> {

@@ -9,6 +9,7 @@ import { REGION_KEYS } from './audit-keys.ts';
 import { commandProbe } from './command-walk.ts';
 import { gcProbe, lockProbe, sessionProbe } from './lock-probes.ts';
 import { lockWaitProbe } from './lock-wait-probe.ts';
+import { longTransactionProbe } from './long-transaction.ts';
 import { expediteOperators, operatorProbe } from './operator-probe.ts';
 import { type ClusterProbe, type Probing, RunningProbe } from './probe.ts';
 import {
@@ -84,7 +85,9 @@ export class FinalAudit implements Probing {
     const timestamps = timestampProbe(this, SAVE_INTERVAL_MS * 1000);
     const safeTs = safeTsProbe(this, REGION_KEYS[0]);
     this.complete([splitProbe(this)]);
-    this.complete([lockWaitProbe(this), commandProbe(this), ...abandoned.probes(4)]);
+    const isLong = this.cluster.world.nowUs > LONG_RUN_US;
+    if (isLong) this.complete([longTransactionProbe(this)]);
+    this.complete([lockWaitProbe(this), commandProbe(this), ...abandoned.probes(isLong ? 40 : 4)]);
     this.complete([timestamps, safeTs, operatorProbe(this, REGION_KEYS), lockProbe(this)]);
     this.complete(abandoned.probes(3));
     this.complete([gcProbe(this)]);
