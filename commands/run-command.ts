@@ -13,6 +13,7 @@ import type { ReplayResult } from '../runner/run/replay.ts';
 import { warn } from '../runner/run/warn.ts';
 import { decidePlan } from '../runner/settings/decide-plan.ts';
 import { portable } from '../runner/settings/project-path.ts';
+import { rejectLateDefects } from '../runner/settings/seeded-defects.ts';
 import { writePlan } from '../runner/settings/write-yaml.ts';
 import type { RunState } from '../runner/simulation/simulation.ts';
 import { addToIndex } from '../runner/soak/write-index.ts';
@@ -40,6 +41,8 @@ export async function runCommand(
   flags: RunCommandFlags,
 ): Promise<number> {
   const { options, out } = await resolve(caseName, flags);
+  // A shrunk run, which has a plan, may fail in the checks after its workload.
+  if (options.plan === undefined) rejectLateDefects(options.bugs, options.runTimeUs);
   if (capabilitiesOf(options.case).searchesMemory) await confirmPressure(options.target, flags);
   const { accounts = 0 } = options.caseOverrides;
   const isLarge = accounts >= MANY_ACCOUNTS && options.target === undefined;

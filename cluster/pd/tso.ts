@@ -28,16 +28,13 @@ export interface TsoStep {
 
 /** State of the oracle on the member that leads. */
 export class Tso {
-  private readonly followsBack: boolean;
   private physicalMs = 0;
   private logical = 0;
   /** The upper bound, as far as this member itself saved it. */
   savedMs = 0;
   private serving = false;
 
-  constructor(bugs: Bugs) {
-    this.followsBack = bugs.has('tso.physicalFollowsClockBack');
-  }
+  constructor(private readonly bugs: Bugs) {}
 
   /** On becoming leader: starts above everything that a predecessor may have issued. */
   sync(nowMs: number, savedMs: number): TsoStep {
@@ -76,7 +73,7 @@ export class Tso {
   }
 
   private goesBack(ms: number): boolean {
-    return this.followsBack && ms < this.physicalMs;
+    return ms < this.physicalMs && this.bugs.has('tso.physicalFollowsClockBack');
   }
 
   /** No longer leader. */

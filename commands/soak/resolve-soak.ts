@@ -17,6 +17,7 @@ import { decidePlan } from '../../runner/settings/decide-plan.ts';
 import { DEFAULTS } from '../../runner/settings/defaults.ts';
 import { type RunOptions, resolveOptions, settingsFor } from '../../runner/settings/options.ts';
 import { wholeNumber } from '../../runner/settings/scalar.ts';
+import { rejectLateDefects } from '../../runner/settings/seeded-defects.ts';
 import {
   SETTING_LIST,
   type SettingName,
@@ -223,6 +224,7 @@ async function planOf(
   const real = capabilitiesOf(named).searchesMemory ? REAL_SEARCHES : REAL_RUNS;
   const usual = isReal ? real : simulated;
   const range = parseFlag('run-time', RUN_TIME_RANGE, runTime) ?? fixed ?? usual;
+  rejectLateDefects(options.bugs, range.toUs);
   if (application !== undefined && flags.excludeNemesis !== undefined) {
     throw new UsageError('--exclude-nemesis does not work with an application: use --nemesis');
   }

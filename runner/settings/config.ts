@@ -8,7 +8,7 @@ import { refuseChaosMesh } from './chaos-mesh-file.ts';
 import { type CheckedYaml, readCheckedYaml, scalarSchema } from './checked-yaml.ts';
 import { NONE } from './options.ts';
 import { someText } from './scalar.ts';
-import { defectName } from './seeded-defects.ts';
+import { defectName, timeProblemOf } from './seeded-defects.ts';
 import { SETTING_LIST, type Setting, type Settings, settingsFrom, splitList } from './settings.ts';
 import { nearMatches, unknownName } from './suggest.ts';
 
@@ -72,6 +72,8 @@ function checkNames({ value, locate }: CheckedYaml<FileValue>): void {
     ['bugs', 'defect', [...Object.keys(BUGS), NONE]],
   ] as const) {
     for (const name of [value[key] ?? []].flat().map(String)) {
+      const problem = key === 'bugs' ? timeProblemOf(name) : undefined;
+      if (problem !== undefined) throw new UsageError(locate([key], problem));
       if (isCodeFile(name) || known.includes(key === 'bugs' ? defectName(name) : name)) continue;
       throw new UsageError(locate([key], unknownName(kind, name, known).message));
     }

@@ -1,4 +1,5 @@
 import { UsageError } from '../../base/usage-error.ts';
+import { span } from '../../base/virtual-time.ts';
 import { BUGS, type BugName, type TimedBug } from '../../cluster/shared/bugs.ts';
 import { DURATION_EXPECTED, parseDuration } from './duration.ts';
 import { oneNamed } from './suggest.ts';
@@ -12,9 +13,30 @@ export function defectName(text: string): string {
 export function parseDefect(text: string): TimedBug {
   const name = defectName(text);
   oneNamed('defect', name, Object.keys(BUGS));
-  const fromUs = name === text ? 0 : parseDuration(text.slice(name.length + 1));
+  const fromUs = startOf(text);
   if (fromUs === undefined) {
-    throw new UsageError(`--bug=${text}: after the @, expected ${DURATION_EXPECTED}`);
+    throw new UsageError(`--bug=${timeProblemOf(text)}`);
   }
   return { name: name as BugName, fromUs };
+}
+
+/** Undefined if the value has a valid time, or none. */
+export function timeProblemOf(text: string): string | undefined {
+  if (startOf(text) !== undefined) return undefined;
+  return `${text}: after the @, expected ${DURATION_EXPECTED}`;
+}
+
+/** A run that ends before its defect begins would be valid, as if the checks had missed it. */
+export function rejectLateDefects(defects: readonly string[], runTimeUs: number): void {
+  const late = defects.find((text) => parseDefect(text).fromUs >= Math.max(1, runTimeUs));
+  if (late === undefined) return;
+  throw new UsageError(
+    `--bug=${late}: the workload ends after ${span(runTimeUs)}, before that defect begins: ` +
+      'give an earlier time, or a longer --run-time',
+  );
+}
+
+function startOf(text: string): number | undefined {
+  const name = defectName(text);
+  return name === text ? 0 : parseDuration(text.slice(name.length + 1));
 }
