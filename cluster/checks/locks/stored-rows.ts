@@ -67,10 +67,11 @@ export class StoredRows {
     }));
   }
 
-  private mayChange({ engine, start, end }: Piece): boolean {
+  private mayChange({ engine, space, start, end }: Piece): boolean {
     if (engine.safePoint > this.readTs) return true;
     return engine.locks
-      .inRange(start, end)
+      .inSpace(space.id)
+      .filter(({ key }) => start <= key.encoded && key.encoded < end)
       .some(({ type, startTs }) => (type === 'put' || type === 'delete') && startTs <= this.readTs);
   }
 

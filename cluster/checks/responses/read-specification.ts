@@ -84,9 +84,9 @@ export function recordsOf(engine: Engine, request: CopRequest, result: ScanResul
 function firstIgnored(engine: Engine, request: CopRequest, ranges: readonly KeyRange[]) {
   const [first, last] = [ranges[0], ranges.at(-1)];
   if (first === undefined || last === undefined || engine.locks.size === 0) return undefined;
-  return engine.locks.inRange(first.start, last.end).find((lock) => {
+  return engine.locks.inSpace(first.space.id).find((lock) => {
     const { encoded } = lock.key;
-    if (!mustStopAt(lock, request)) return false;
+    if (encoded < first.start || encoded >= last.end || !mustStopAt(lock, request)) return false;
     return ranges.some(({ start, end }) => start <= encoded && encoded < end);
   });
 }

@@ -71,12 +71,14 @@ export class LockTable {
 
   /** Locks with keys in `[start, end)`, in order of acquisition; `end` '' is no bound. */
   inRange(start: string, end: string): Lock[] {
-    const locks: Lock[] = [];
-    for (const lock of this.byKey.values()) {
-      const { encoded } = lock.key;
-      if (encoded >= start && (end === '' || encoded < end)) locks.push(lock);
-    }
-    return locks;
+    return this.byKey.values(
+      ({ key }) => key.encoded >= start && (end === '' || key.encoded < end),
+    );
+  }
+
+  /** Locks of one space. Most leftover locks are on indexes that nobody reads. */
+  inSpace(space: number): Lock[] {
+    return this.byKey.values((lock) => lock.key.space.id === space);
   }
 
   /** A superset of the locks that may block a scan. */
