@@ -52,8 +52,9 @@ const MAX_STEPS = 6;
 
 /** Pauses grow from the first to the longest, so that a short run has several rounds, too. */
 const FIRST_PAUSE_US = 2 * SECOND_US;
-const LONGEST_PAUSE_US = { alone: 180 * SECOND_US, besideSearch: 600 * SECOND_US };
-const PAUSE_GROWTH = 3;
+const ALONE = { growth: 3, longestUs: 180 * SECOND_US, retryUs: FIRST_PAUSE_US };
+/** The search varies its statements, so these three need less repetition. */
+const BESIDE_SEARCH = { growth: 6, longestUs: 900 * SECOND_US, retryUs: 15 * SECOND_US };
 
 /** The unrestricted query of a round. */
 interface Baseline {
@@ -104,12 +105,12 @@ export class QuotaProbe extends CaseClient {
   }
 
   protected async loop(deadline: Deadline): Promise<void> {
-    const longestUs = LONGEST_PAUSE_US[this.ctx.server ? 'besideSearch' : 'alone'];
+    const { growth, longestUs, retryUs } = this.ctx.server ? BESIDE_SEARCH : ALONE;
     let pauseUs = FIRST_PAUSE_US;
     let isComplete = await this.attempt(deadline.atUs);
     // A round that a fault interrupted is repeated soon, while that fault is still active.
-    while (await this.pause(isComplete ? pauseUs : FIRST_PAUSE_US, deadline)) {
-      if (isComplete) pauseUs = Math.min(PAUSE_GROWTH * pauseUs, longestUs);
+    while (await this.pause(isComplete ? pauseUs : retryUs, deadline)) {
+      if (isComplete) pauseUs = Math.min(growth * pauseUs, longestUs);
       isComplete = await this.attempt(deadline.atUs);
     }
   }

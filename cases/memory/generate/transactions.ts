@@ -2,7 +2,7 @@
 import { AMPLE_QUOTA_BYTES, quotaSql } from '../execute/ample-quota.ts';
 import { checksum, queryOn } from './queries.ts';
 import { derived, type Generator, listOf, payload, select, termsOf, totalOrder } from './query.ts';
-import { SMALL_SHARE } from './tables.ts';
+import { DIGITS, SMALL_SHARE } from './tables.ts';
 
 /** A condition for the first rows of the small table. */
 function someRows({ choices, tables }: Generator): string {
@@ -49,7 +49,8 @@ export function generatePast(generator: Generator): string[] {
   const { choices, tables } = generator;
   const table = tables.small.sql;
   const pointLocks = [
-    `SELECT n FROM ${table} WHERE id IN (0, ${tables.rows}) FOR UPDATE`,
+    // Only on a table without statistics is this certain to be a point get.
+    `SELECT d FROM ${DIGITS} WHERE d IN (0, 10) FOR UPDATE`,
     `UPDATE ${table} SET n = n WHERE id < 3`,
   ];
   const steps = [
@@ -57,11 +58,11 @@ export function generatePast(generator: Generator): string[] {
     [`UPDATE ${table} t SET t.n = 2 WHERE ${someRows(generator)}`],
     [`SELECT COUNT(*) FROM (SELECT * FROM ${table} t WHERE ${someRows(generator)} FOR UPDATE) s`],
     [quotaSql(1), `SELECT note FROM ${table} WHERE id < 9`, quotaSql(AMPLE_QUOTA_BYTES)],
-    // The simulation audits their locks: of an absent row, and of one that does not change.
-    ...(tables.isBorrowed ? [pointLocks] : []),
   ];
   const mode = choices.oneIn(4) ? 'OPTIMISTIC' : 'PESSIMISTIC';
-  return [`BEGIN ${mode}`, ...choices.some(steps, 0, 3).flat()];
+  // The simulation audits their locks: of an absent row, and of one that does not change.
+  const audited = tables.isBorrowed && choices.oneIn(2) ? pointLocks : [];
+  return [`BEGIN ${mode}`, ...audited, ...choices.some(steps, 0, 3).flat()];
 }
 
 /** A checksum of the columns that writes change. */
