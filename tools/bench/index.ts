@@ -3,7 +3,7 @@
  * and the range. Absolute figures depend on the machine, so compare their ratio to the bare loop of
  * the same run.
  *
- *     npm run bench                 everything but `long-100h`
+ *     npm run bench                 everything but `long-100h` and `long-defects`
  *     npm run bench -- verify-1m    one scenario
  *
  * The scenarios `verify-…` compare with other databases. `npm install --prefix tools/bench/peers`
@@ -25,6 +25,9 @@ import { SCENARIOS, type ScenarioName } from './scenarios.ts';
 /** Measurements of each scenario. */
 const REPEATS = 3;
 
+/** These take half an hour or more. */
+const ON_REQUEST: readonly string[] = ['long-100h', 'long-defects'] satisfies ScenarioName[];
+
 async function measure(name: string): Promise<Figures> {
   return JSON.parse(await inOwnProcess('--measure', name)) as Figures;
 }
@@ -36,7 +39,7 @@ async function main(wanted: readonly string[]): Promise<void> {
     console.error(unknownName('scenario', odd, known).message);
     process.exit(EXIT.usage);
   }
-  const names = wanted.length === 0 ? known.filter((name) => name !== 'long-100h') : wanted;
+  const names = wanted.length === 0 ? known.filter((name) => !ON_REQUEST.includes(name)) : wanted;
   const all: Record<string, Record<string, number>> = {};
   const table = new Table({
     head: ['scenario', 'figure', 'median', 'min', 'max'],
