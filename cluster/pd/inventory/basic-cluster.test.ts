@@ -203,3 +203,14 @@ test('a store that an earlier leader removed stays removed when a stale region n
   expect(later.stores.map(({ id }) => id)).toEqual([1, 2]);
   expect(later.store(3)?.state(2)).toBe('tombstone');
 });
+
+test('a stale peer delays the removal of its store, but does not prevent it', () => {
+  const cluster = new BasicCluster(scheduleConfig());
+  const stateAt = (seconds: number) => {
+    cluster.storeHeartbeat({ store: 3, regionCount: 1, leaderCount: 0 }, seconds * 1e6);
+    return cluster.store(3)?.state(seconds * 1e6);
+  };
+  expect(stateAt(0)).toBe('up');
+  cluster.removeStore(3);
+  expect([200, 310, 320].map(stateAt)).toEqual(['offline', 'offline', 'tombstone']);
+});
