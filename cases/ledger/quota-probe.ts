@@ -18,7 +18,7 @@ import type { CaseRandom } from '../case-definition.ts';
 import type { Client } from '../client.ts';
 import type { Deadline } from '../deadline.ts';
 import { failureText, numberOf, rollBack } from '../responses.ts';
-import type { PrimaryKey } from './ledger-options.ts';
+import type { LedgerOptions } from './ledger-options.ts';
 import { beginSnapshot } from './ledger-table-scan.ts';
 import { firstRows, READ_QUERIES, type ReadKind } from './memory-mix.ts';
 import { compareResults, type DigestedResult, digested } from './result-digest.ts';
@@ -52,9 +52,8 @@ const MAX_STEPS = 6;
 
 /** Pauses grow from the first to the longest, so that a short run has several rounds, too. */
 const FIRST_PAUSE_US = 2 * SECOND_US;
-const ALONE = { growth: 3, longestUs: 180 * SECOND_US, retryUs: FIRST_PAUSE_US };
-/** The search varies its statements, so these three need less repetition. */
-const BESIDE_SEARCH = { growth: 6, longestUs: 900 * SECOND_US, retryUs: 15 * SECOND_US };
+const FREQUENT = { growth: 3, longestUs: 180 * SECOND_US, retryUs: FIRST_PAUSE_US };
+const INFREQUENT = { growth: 6, longestUs: 900 * SECOND_US, retryUs: 15 * SECOND_US };
 
 /** The unrestricted query of a round. */
 interface Baseline {
@@ -75,7 +74,7 @@ export class QuotaProbe extends CaseClient {
 
   constructor(
     client: Client,
-    private readonly primaryKey: PrimaryKey,
+    private readonly table: Pick<LedgerOptions, 'accounts' | 'primaryKey'>,
   ) {
     super('quota-probe', client);
     this.random = client.ctx.rng('ledger-quota-probe');
@@ -105,7 +104,10 @@ export class QuotaProbe extends CaseClient {
   }
 
   protected async loop(deadline: Deadline): Promise<void> {
-    const { growth, longestUs, retryUs } = this.ctx.server ? BESIDE_SEARCH : ALONE;
+    // On a large table all rounds read much the same rows, and the search varies more. On a small
+    // one a round is cheap, and reads new rows.
+    const isRepetitive = this.ctx.server !== undefined && this.table.accounts >= ROWS;
+    const { growth, longestUs, retryUs } = isRepetitive ? INFREQUENT : FREQUENT;
     let pauseUs = FIRST_PAUSE_US;
     let isComplete = await this.attempt(deadline.atUs);
     // A round that a fault interrupted is repeated soon, while that fault is still active.
@@ -174,7 +176,7 @@ export class QuotaProbe extends CaseClient {
   }
 
   private queryOf(kind: ReadKind, tag: string): string {
-    return READ_QUERIES[kind](firstRows(ROWS, tag, this.primaryKey === 'nonclustered'));
+    return READ_QUERIES[kind](firstRows(ROWS, tag, this.table.primaryKey === 'nonclustered'));
   }
 }
 
