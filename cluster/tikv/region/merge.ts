@@ -177,6 +177,8 @@ export function applyCommitMerge(target: Peer, command: CommitMerge): ApplyOutco
     endKey: left ? region.endKey : command.source.endKey,
   });
   target.approximateRecords = 0;
+  target.needsSplitCheck = true;
+
   reach(store.world, 'tikv.merge', region.id);
   store.destroy(source, storage.region);
   const missing = command.commit - source.storage.applied;
