@@ -6,14 +6,15 @@ import type { Client } from '../client.ts';
 import type { Deadline } from '../deadline.ts';
 import { integerOrNull } from '../responses.ts';
 import type { LedgerOptions } from './ledger-options.ts';
-import { READ_FROM_TIKV, readFrom, STALENESS_SECONDS, VERIFY, verifyPart } from './ledger-sql.ts';
+import { READ_FROM_TIKV, readFrom, STALENESS_SECONDS, VERIFY } from './ledger-sql.ts';
 import { beginSnapshot, scanTotal, type TableSlices } from './ledger-table-scan.ts';
 import { isCancellation } from './session-quota.ts';
+import { totalInParts } from './total-in-parts.ts';
 
 /** Wait after loading before the first stale read; one extra second, because PD's clock lags. */
 const LOOK_BACK_US = (STALENESS_SECONDS + 1) * SECOND_US;
-/** The table grows with time, and so does the number of ranges that a query may be split into. */
-const MAX_PARTS = { each: 16, everyUs: 6 * 3600 * SECOND_US };
+/** The rest of the bound is for verifications in parts, which take longer and meet more faults. */
+const OVERDUE_SHARE = 1 / 10;
 
 /**
  * Repeatedly queries the sum of all latest balances, which must be 0 in every snapshot. The first
@@ -28,13 +29,13 @@ const MAX_PARTS = { each: 16, everyUs: 6 * 3600 * SECOND_US };
 export class LedgerVerifier extends CaseClient {
   /** The longest duration of a verification before or after the faults. */
   faultFreeUs = 0;
-  /** Duration per statement of the latest successful verification; it grows with the table. */
+  /** Duration per part of the latest verification with a result; it grows with the table. */
   private latestUs = 0;
   private scanned = false;
   private succeededAtUs = 0;
-  /** Whether the latest verification was cancelled for exceeding a memory limit. */
+  /** Whether a verification has exceeded a memory limit since the latest success. */
   private wasCancelled = false;
-  /** Number of ranges to split the query into; doubled whenever it is still cancelled. */
+  /** The most parts that a verification has needed, or will need after a cancellation. */
   private parts = 1;
 
   constructor(
@@ -60,7 +61,7 @@ export class LedgerVerifier extends CaseClient {
 
   async attempt(untilUs: number): Promise<boolean> {
     const fromUs = this.ctx.nowUs();
-    const succeeded = await this.verify(untilUs, this.wasCancelled ? this.parts : 1);
+    const succeeded = await this.verify(untilUs, this.wasCancelled);
     const tookUs = this.ctx.nowUs() - fromUs;
     // A verification that fails after the faults may have waited for a timeout, so it is ignored.
     if (succeeded || this.faultFreeUs === 0) this.faultFreeUs = Math.max(this.faultFreeUs, tookUs);
@@ -68,54 +69,58 @@ export class LedgerVerifier extends CaseClient {
   }
 
   /** Runs one verification, and returns whether the query succeeded. */
-  private async verify(untilUs: number, parts: number): Promise<boolean> {
+  private async verify(untilUs: number, isInParts: boolean): Promise<boolean> {
     const session = await this.client.open(untilUs);
     if (session === undefined) return false;
     const operation = { f: LEDGER_F.verify, valueOnFailure: null };
-    const fromUs = this.ctx.nowUs();
-    const failed = await this.readOnly(session, operation, () => this.queryTotal(session, parts));
+    const failed = await this.readOnly(session, operation, () =>
+      this.queryTotal(session, isInParts),
+    );
     if (failed === undefined) {
       this.succeededAtUs = this.ctx.nowUs();
-      this.latestUs = (this.succeededAtUs - fromUs) / parts;
+      this.wasCancelled = false;
     }
     // Stale reads do not share a snapshot, so they cannot be split.
-    this.wasCancelled = this.options.verifyFrom !== 'stale' && isCancellation(failed?.thrown);
-    const maxParts = MAX_PARTS.each * Math.ceil(this.ctx.nowUs() / MAX_PARTS.everyUs);
-    if (this.wasCancelled && parts === this.parts) this.parts = Math.min(maxParts, 2 * parts);
+    if (this.options.verifyFrom !== 'stale' && isCancellation(failed?.thrown)) {
+      this.wasCancelled = true;
+      this.parts = Math.max(this.parts, 2);
+    }
     return failed === undefined;
   }
 
   protected async loop(deadline: Deadline): Promise<void> {
     const { intervalUs, verificationBoundUs } = this.options;
     while (await this.pause(intervalUs, deadline)) {
-      const isOverdue = this.ctx.nowUs() - this.succeededAtUs > verificationBoundUs / 3;
-      await this.verify(deadline.atUs, this.wasCancelled && isOverdue ? this.parts : 1);
+      const isOverdue = this.ctx.nowUs() - this.succeededAtUs > verificationBoundUs * OVERDUE_SHARE;
+      await this.verify(deadline.atUs, this.wasCancelled && isOverdue);
     }
   }
 
-  private async queryTotal(session: Session, parts: number): Promise<VerifyValue> {
+  /** More parts than expected are slow, not stuck, so each of them restarts the liveness bound. */
+  private summed(parts: number, fromUs: number): void {
+    const nowUs = this.ctx.nowUs();
+    this.latestUs = (nowUs - fromUs) / parts;
+    if (parts <= this.parts) return;
+    this.parts = parts;
+    this.ctx.liveness.restartAt(nowUs);
+  }
+
+  private async queryTotal(session: Session, isInParts: boolean): Promise<VerifyValue> {
     const { verifyFrom } = this.options;
+    const fromUs = this.ctx.nowUs();
     if (verifyFrom !== 'leader') await session.execute(readFrom(verifyFrom));
     if (verifyFrom !== 'stale') await beginSnapshot(this.ctx, session);
     if (this.ctx.source.dialect !== 'mysql') await session.execute(READ_FROM_TIKV);
-    const queries = parts > 1 ? this.slices.parts(parts).map(verifyPart) : [VERIFY];
     const statement = { sql: VERIFY, connection: session.id, beganUs: this.ctx.nowUs() };
-    const total = await totalOf(session, queries);
-    const value = parts > 1 ? { total, parts: queries.length } : { total };
+    const value = isInParts
+      ? await totalInParts(this.client, session, this.slices, (parts) => this.summed(parts, fromUs))
+      : { total: integerOrNull((await session.execute(VERIFY)).rows[0]?.[0])?.toString() ?? null };
+    if (!isInParts) this.summed(1, fromUs);
+    const { total } = value;
     if (total === '0' || this.scanned || verifyFrom === 'stale') return value;
     this.ctx.log(`verification: total ${total ?? 'NULL'}, scanning the same snapshot`);
     this.scanned = true;
     const scanned = { ...value, scanTotal: await scanTotal(session, this.slices) };
-    return parts > 1 ? scanned : { ...scanned, statement };
+    return isInParts ? scanned : { ...scanned, statement };
   }
-}
-
-/** Adds up the results like SUM: NULL only if all of them are NULL. */
-async function totalOf(session: Session, queries: readonly string[]): Promise<string | null> {
-  let total: bigint | undefined;
-  for (const query of queries) {
-    const sum = integerOrNull((await session.execute(query)).rows[0]?.[0]);
-    if (sum !== null) total = (total ?? 0n) + BigInt(sum);
-  }
-  return total?.toString() ?? null;
 }

@@ -186,18 +186,20 @@ describe('the ledger verification', () => {
     const { ops, seen } = await runLedger(impatient, tight, 20);
     const verifications = ops.filter(({ f }) => f === 'verify');
     const first = verifications.findIndex(({ outcome }) => outcome === 'ok');
-    expect(verifications[first]?.value).toEqual({ total: '20', parts: 4, scanTotal: '0' });
-    expect(verifications[first]?.invokedAtUs).toBeGreaterThan(10 * SECOND_US);
+    expect(verifications[first]?.value).toEqual({ total: '15', parts: 3, scanTotal: '0' });
+    expect(verifications[first]?.invokedAtUs).toBeGreaterThan(3 * SECOND_US);
     expect(verifications[first + 1]?.error).toMatch(/^8175/);
     const { session } = seen.findLast(({ sql }) => sql.includes('sum(balance)')) as Seen;
-    const sent = seen.filter((each) => each.session === session).slice(-7);
+    const sent = seen.filter((each) => each.session === session).slice(-9);
     expect(sent.map(({ sql }) => sql.split('\n').at(-1)?.trim())).toEqual([
       'BEGIN',
       "set @@session.tidb_isolation_read_engines='tikv'",
+      'SELECT @@tidb_current_ts',
+      'WHERE l.account_id < "acc211"',
+      'SELECT @@tidb_current_ts',
       'WHERE l.account_id < "acc156"',
-      'WHERE l.account_id >= "acc156" AND l.account_id < "acc212"',
-      'WHERE l.account_id >= "acc212" AND l.account_id < "acc44"',
-      'WHERE l.account_id >= "acc44"',
+      'WHERE l.account_id >= "acc156" AND l.account_id < "acc211"',
+      'WHERE l.account_id >= "acc211"',
       'ROLLBACK',
     ]);
   });
