@@ -1,3 +1,5 @@
+import { cached } from '../../../base/cached.ts';
+import type { Lock } from '../../mvcc/records.ts';
 import { countBefore } from '../../shared/binary-search.ts';
 import { encodeTuple, type Key, type KeySpace, prefixEnd, type Stored } from '../../shared/key.ts';
 import { handleOfEntry, rowOf } from '../../tidb/index.ts';
@@ -23,6 +25,8 @@ export class StoredRows {
   /** False once a read has met a commit in progress, or a region without a complete replica. */
   isCertain = true;
   private readonly regions: readonly Replicas[];
+  /** By key space. Listing them visits every lock of the store, which is too slow for each row. */
+  private readonly locks = new Map<Engine, Map<number, readonly Lock[]>>();
 
   constructor(
     private readonly cluster: AuditedCluster,
@@ -69,8 +73,9 @@ export class StoredRows {
 
   private mayChange({ engine, space, start, end }: Piece): boolean {
     if (engine.safePoint > this.readTs) return true;
-    return engine.locks
-      .inSpace(space.id)
+    const bySpace = cached(this.locks, engine, () => new Map<number, readonly Lock[]>());
+    return cached(bySpace, space.id, () => engine.locks.inSpace(space.id))
+
       .filter(({ key }) => start <= key.encoded && key.encoded < end)
       .some(({ type, startTs }) => (type === 'put' || type === 'delete') && startTs <= this.readTs);
   }

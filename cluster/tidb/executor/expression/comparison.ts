@@ -22,6 +22,7 @@ import { computed, ofOne } from './expression-constant.ts';
 import { toJson } from './json/json-conversion.ts';
 import { compareJson } from './json/json-order.ts';
 import { conjunction } from './logic.ts';
+import { oncePerString } from './once-per-string.ts';
 import type { Value } from './value.ts';
 
 /** Compares two values of the operands' types; null if either is NULL or cannot be compared. */
@@ -153,10 +154,11 @@ export function comparison(
       return compare(x, y, ctx) === 0 ? 1 : 0;
     });
   }
-  return computed(BIGINT, [left, right], (ctx, chunk, row) => {
+  const evaluate = oncePerString(left, right, (ctx, chunk, row) => {
     const sign = compare(a(ctx, chunk, row), b(ctx, chunk, row), ctx);
     return sign === null ? null : satisfies(operator, sign) ? 1 : 0;
   });
+  return computed(BIGINT, [left, right], evaluate);
 }
 
 /**
