@@ -62,6 +62,10 @@ export const LIVENESS_RULES = declareRules(
       unit: 'observation',
       component: 'pd',
     },
+    'liveness.pd.discovery': {
+      text: 'a TiDB node stops requesting timestamps from a PD follower within 30 s',
+      unit: 'failing client',
+    },
     'liveness.pd.operators': {
       text: 'a step of an operator ends at most 15 s after its timeout',
       unit: 'operator state',

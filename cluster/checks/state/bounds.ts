@@ -20,6 +20,9 @@ export const RECOVERY_BOUND_US = 8 * MINUTE_US;
 /** The oracle ticks every 50 ms, and may have to save its window again after a timeout of 3 s. */
 export const TSO_BOUND_US = 15 * SECOND_US;
 
+/** A client tries another member after each failed request, which takes at most 4 s. */
+export const DISCOVERY_BOUND_US = 30 * SECOND_US;
+
 /** PD checks an operator at least every 5.5 s. */
 export const OPERATOR_GRACE_US = 15 * SECOND_US;
 

@@ -8,6 +8,7 @@ import { hasOnlyVoters, isOlder } from '../region-predicates.ts';
 import type { AuditLog } from './audit-log.ts';
 import { type Audit, leaderOf, type PdLeader, type Replicas } from './audited-cluster.ts';
 import {
+  DISCOVERY_BOUND_US,
   ELECTION_BOUND_US,
   HEARTBEAT_BOUND_US,
   OPERATOR_GRACE_US,
@@ -19,6 +20,7 @@ export function watchPd(audit: Audit, leader: PdLeader, current: readonly Replic
   const { log } = audit;
   log.examined['liveness.pd']++;
   watchTimestamps(audit, leader);
+  watchDiscovery(audit, leader);
   watchOperators(log, leader);
   for (const replicas of current) watchView(log, leader, replicas);
 }
@@ -45,6 +47,25 @@ function watchTimestamps({ cluster, log }: Audit, { name }: PdLeader): void {
     message: say`${{ node: name }} has issued timestamps with the same physical time`,
     facts: { expected: 'the physical time follows the clock', nodes: [name] },
   });
+}
+
+function watchDiscovery({ cluster, log }: Audit, leader: PdLeader): void {
+  const { tidb, invariants, world } = cluster;
+  for (const { parts } of tidb.instances.values()) {
+    const { alive, name } = parts.process;
+    const failures = parts.storage.tsoFailures;
+    if (!alive || failures === undefined) continue;
+    const member = invariants.nameOf(failures.member);
+    // A node that needs no timestamp has no reason to look for the leader.
+    const isRetrying = world.nowUs - failures.latestUs < DISCOVERY_BOUND_US / 3;
+    if (!isRetrying || member === leader.name) continue;
+    log.transient(failures, {
+      rule: 'liveness.pd.discovery',
+      boundUs: DISCOVERY_BOUND_US,
+      message: say`${{ node: name }} has requested timestamps from the follower ${{ node: member }}`,
+      facts: { expected: "a client discovers PD's leader", nodes: [name, member, leader.name] },
+    });
+  }
 }
 
 function watchOperators(log: AuditLog, { name, coordinator }: PdLeader): void {
