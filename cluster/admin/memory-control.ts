@@ -1,3 +1,4 @@
+import type { SimWorld } from '../sim/index.ts';
 import { AllocationProbe, type ForcedEvent, type TidbShared } from '../tidb/index.ts';
 
 const MIN_VICTIM_SIZE = 'tidb_server_memory_limit_sess_min_size';
@@ -7,11 +8,15 @@ const MIN_VICTIM_SIZE = 'tidb_server_memory_limit_sess_min_size';
  * its configuration.
  */
 export class MemoryControl {
-  constructor(private readonly shared: TidbShared) {}
+  constructor(
+    private readonly shared: TidbShared,
+    private readonly world: SimWorld,
+    private readonly storeIds: () => Iterable<number>,
+  ) {}
 
   /** Probes the next statement of a connection. If that is gone, the probe sees nothing. */
   probe(connection: number, forced: ForcedEvent | undefined): AllocationProbe {
-    const probe = new AllocationProbe(forced);
+    const probe = new AllocationProbe(forced, () => this.unqueuedUs());
     for (const { sessions } of this.nodes) {
       const session = sessions.get(connection);
       if (session !== undefined) session.memory.nextProbe = probe;
@@ -48,6 +53,13 @@ export class MemoryControl {
       for (const { memory, parts } of nodes) memory.setUntracked(parts.costs.idleHeapBytes);
       restore();
     };
+  }
+
+  /** Time less that in which a store had a queue, where a statement may have waited its turn. */
+  private unqueuedUs(): number {
+    let us = this.world.nowUs;
+    for (const store of this.storeIds()) us -= this.world.cpuOf(store).queuedUs;
+    return us;
   }
 
   private get nodes() {

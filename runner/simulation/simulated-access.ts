@@ -85,9 +85,9 @@ export class SimulatedAccess implements ServerAccess {
     const kind = event && FORCED[event];
     const probe = cluster.memoryControl.probe(id, kind && { kind, allocation });
     return async () => {
-      const { memoryBytes, diskBytes, allocations, wasForced, allocatedUs } = probe;
-      if (allocatedUs === undefined) return {};
-      const idleSeconds = Math.floor((cluster.nowUs() - allocatedUs) / SECOND_US);
+      const { memoryBytes, diskBytes, allocations, wasForced, idleUs } = probe;
+      if (idleUs === undefined) return {};
+      const idleSeconds = Math.floor(idleUs / SECOND_US);
       return { memoryBytes, diskBytes, allocations, wasForced, idleSeconds };
     };
   }

@@ -1,4 +1,3 @@
-import type { Process } from '../../sim/index.ts';
 import { readyToSpill } from './actions/early-spill.ts';
 import type { Tracker } from './tracker.ts';
 
@@ -11,7 +10,6 @@ export interface ForcedEvent {
 interface ProbedStatement {
   readonly peakConsumed: number;
   readonly peakDisk: number;
-  readonly process: Process;
   readonly limited: Tracker;
   overrideQuota(bytes: number): void;
   quotaExceeded(): void;
@@ -27,14 +25,23 @@ export class AllocationProbe {
   /** Peak bytes, as of the statement's latest allocation or its end. */
   memoryBytes = 0;
   diskBytes = 0;
-  /** Time of the latest allocation; undefined before the first. */
-  allocatedUs: number | undefined = undefined;
+  private allocatedUs: number | undefined = undefined;
 
-  constructor(private readonly forced: ForcedEvent | undefined) {}
+  /** @param clockUs the clock that measures idle time */
+  constructor(
+    private readonly forced: ForcedEvent | undefined,
+    private readonly clockUs: () => number,
+  ) {}
+
+  /** Time since the latest allocation; undefined before the first. */
+  get idleUs(): number | undefined {
+    const { allocatedUs } = this;
+    return allocatedUs === undefined ? undefined : Math.max(0, this.clockUs() - allocatedUs);
+  }
 
   allocated(statement: ProbedStatement, bytes: number): void {
     this.allocations++;
-    this.allocatedUs = statement.process.world.nowUs;
+    this.allocatedUs = this.clockUs();
     this.measure(statement);
     const { forced, allocations } = this;
     if (forced === undefined || this.wasForced || allocations < forced.allocation) return;
