@@ -65,6 +65,7 @@ export const LIVENESS_RULES = declareRules(
     'liveness.pd.discovery': {
       text: 'a TiDB node stops requesting timestamps from a PD follower within 30 s',
       unit: 'failing client',
+      component: 'pd',
     },
     'liveness.pd.operators': {
       text: 'a step of an operator ends at most 15 s after its timeout',

@@ -1,0 +1,14 @@
+import { expect, test } from 'vitest';
+import { SECOND_US } from '../../../base/time-units.ts';
+import { drain } from '../../../runner/run/run.ts';
+import { runInMemory } from '../../../testing/run-in-memory.ts';
+
+test('a TiDB node that keeps asking a former PD leader is reported between faults', async () => {
+  const runTimeUs = 600 * SECOND_US;
+  const bugs = ['tso.unavailableAfterLeaderChange'];
+  const settings = { seed: '770004', runTimeUs, bugs };
+  const { checks } = (await runInMemory(settings, drain)).result;
+  const check = checks.find(({ name }) => name === 'liveness.pd');
+  expect(check).toMatchObject({ rule: 'liveness.pd.discovery', evidence: { component: 'pd' } });
+  expect(check?.atUs).toBeLessThan(runTimeUs);
+});
