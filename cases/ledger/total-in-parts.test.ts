@@ -29,7 +29,7 @@ test('a range that meets a fault is retried alone, and its error is recorded', a
   expect(sent.filter((sql) => sql.includes('sum(balance)'))).toHaveLength(3);
 });
 
-test('a range that exceeds the quota is halved, and the quota stays in force', async () => {
+test('a range that exceeds the quota is halved, and the quota stays active', async () => {
   const { sent, ...result } = await sumWith([8175]);
   expect(result).toEqual({ total: '15', parts: 3, errors: ['8175 failed'] });
   expect(sent.join()).not.toContain('tidb_mem_quota_query');

@@ -50,6 +50,7 @@ export async function totalInParts(
         (thrown.code !== SERVER_LIMIT_EXCEEDED || failures >= SERVER_LIMIT_RETRIES);
       const isExhausted = isTooLarge ? splits >= MAX_SPLITS : retries++ >= MAX_RETRIES;
       if (!(thrown instanceof SqlError) || isExhausted || ctx.stopping()) throw thrown;
+      // `transactionState` would lift the session's quota.
       if ((await currentTs(session).catch(() => undefined)) !== startTs) throw thrown;
       const error = failureText(thrown);
       client.record({ f: LEDGER_F.verify, outcome: 'fail', value: null, invokedAtUs, error });

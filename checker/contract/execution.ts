@@ -101,7 +101,7 @@ export interface ExecutionRecord extends Observation, Aftermath {
   readonly contents?: 'unchanged' | 'changed';
   /** Of a hung statement: the stacks of its goroutines, that of the connection first. */
   readonly blocked?: readonly string[];
-  /** Only on the simulation: the time since its last allocation in which no store had a queue. */
+  /** Only on the simulation: the time since its last allocation minus the stores' queue time. */
   readonly idleSeconds?: number;
   readonly liveMemory?: LiveMemory;
   /** How the server enforces the quota. Absent if `memoryBytes` is not all that counts for it. */

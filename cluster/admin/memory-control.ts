@@ -55,7 +55,7 @@ export class MemoryControl {
     };
   }
 
-  /** Time less that in which a store had a queue, where a statement may have waited its turn. */
+  /** Virtual time minus each store's time with a queue. Queues that overlap all count. */
   private unqueuedUs(): number {
     let us = this.world.nowUs;
     for (const store of this.storeIds()) us -= this.world.cpuOf(store).queuedUs;

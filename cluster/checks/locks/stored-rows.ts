@@ -75,7 +75,6 @@ export class StoredRows {
     if (engine.safePoint > this.readTs) return true;
     const bySpace = cached(this.locks, engine, () => new Map<number, readonly Lock[]>());
     return cached(bySpace, space.id, () => engine.locks.inSpace(space.id))
-
       .filter(({ key }) => start <= key.encoded && key.encoded < end)
       .some(({ type, startTs }) => (type === 'put' || type === 'delete') && startTs <= this.readTs);
   }
