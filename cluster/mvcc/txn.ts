@@ -114,9 +114,10 @@ export class MvccTxn {
   }
 
   /**
-   * Rolls back one key, locked or not. Only the primary of a pessimistic transaction is protected.
-   * A late optimistic prewrite conflicts with whichever newer record collapsed its rollback, but a
-   * pessimistic one does not check records older than its forUpdateTs.
+   * Rolls back one key, locked or not. Only a locked primary is protected, because its rollback
+   * decides the transaction. Otherwise a retried prewrite could lock it again: a pessimistic one
+   * after the record is collapsed, and an optimistic one if the record overlaps a commit and is
+   * omitted (tikv issue 16620).
    */
   rollback(key: Key): KeyError | undefined {
     const { reader, startTs } = this;
@@ -124,7 +125,7 @@ export class MvccTxn {
     const isLocked = lock?.startTs === startTs;
     const record = findCommitRecord(reader, key, startTs);
     if (record.kind === 'none') {
-      const isProtected = isLocked && lock.forUpdateTs > 0 && key.encoded === lock.primary.encoded;
+      const isProtected = isLocked && key.encoded === lock.primary.encoded;
       this.collapsePreviousRollback(key);
       this.putRollback(key, isProtected, record.overlapped);
     }

@@ -42,14 +42,9 @@ export function checkRolledBack(effects: Effects, key: Key): Unmet | undefined {
     return unmet(key, 'an error, because it is committed', 'reported a rollback');
   }
   const outcome = effects.outcomeAfter(key);
-  // A late pessimistic prewrite ignores newer records, so nothing else would stop it.
-  const needsProtection = (lock?.forUpdateTs ?? 0) > 0 && lock?.primary.encoded === key.encoded;
-  if (needsProtection && outcome?.isProtected !== true) {
-    return unmet(
-      key,
-      'a protected rollback on a pessimistic primary',
-      'wrote no protected rollback',
-    );
+  // The secondaries follow this decision, so no retried prewrite may undo it.
+  if (lock?.primary.encoded === key.encoded && outcome?.isProtected !== true) {
+    return unmet(key, 'a protected rollback on the primary', 'wrote no protected rollback');
   }
   if (outcome !== undefined || effects.isOverlapped(key)) return undefined;
   return unmet(key, 'a rollback record, which stops a late prewrite', 'wrote no rollback record');

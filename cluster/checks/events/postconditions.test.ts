@@ -63,6 +63,11 @@ describe('the response to a command must describe the state that it leaves', () 
     ['succeeded, but left no lock', [prewrite()], without('put-lock')],
     ['wrote no record', [prewrite(), COMMIT], without('put-write')],
     ['reported a rollback that a late prewrite can undo', [STATUS], without('put-write')],
+    [
+      'wrote no protected rollback',
+      [prewrite(), COMMIT, prewrite({ startTs: 20 }), { ...STATUS, lockTs: 20 }],
+      without('put-write'),
+    ],
     ['reported a rollback, and left a lock', [prewrite(), STATUS], without('delete-lock')],
     [
       'succeeded without a lock or a commit record',
