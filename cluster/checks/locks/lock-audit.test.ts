@@ -5,7 +5,8 @@ import type { BugName } from '../../shared/bugs.ts';
 
 const SETUP = `
   CREATE TABLE t (name VARCHAR(8), n INT, v INT, code INT UNIQUE, PRIMARY KEY (name, n) NONCLUSTERED);
-  INSERT INTO t VALUES ('a', 1, 5, 1), ('a', 2, 9, 2), ('a', 3, 5, NULL), ('b', 1, NULL, 4)`;
+  INSERT INTO t VALUES ('a', 1, 5, 1), ('a', 2, 9, 2), ('a', 3, 5, NULL), ('b', 1, NULL, 4);
+  CREATE TABLE other (id INT PRIMARY KEY)`;
 
 /** Runs statements in a transaction that already holds a lock on the last row. */
 async function audited(sql: string, bugs: BugName[] = []) {
@@ -35,6 +36,14 @@ test.each<[BugName, sql: string, key: string]>([
 ])('%s is found without a second transaction in: %s', async (bug, sql, key) => {
   expect((await audited(sql, [bug])).found).toContain(`did not lock ${key}`);
   expect(await audited(sql)).toEqual({ found: '', skipped: 0 });
+});
+
+test('a rare statement is audited after a busy table has used up its allowance', async () => {
+  const routine = 'SELECT v FROM t WHERE code = 1 FOR UPDATE;'.repeat(20);
+  const rare = 'SELECT id FROM other WHERE id = 7 FOR UPDATE';
+  const { found, skipped } = await audited(routine + rare, ['sql.absentKeyNotLocked']);
+  expect(skipped).toBeGreaterThan(0);
+  expect(found).toContain('did not lock other(7)');
 });
 
 test('a statement whose rows the audit cannot derive is counted as skipped', async () => {

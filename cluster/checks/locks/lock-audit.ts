@@ -54,8 +54,10 @@ function selectedKeys(
 ): Key[] | undefined {
   const { sampler } = cluster.invariants;
   const { txn, forUpdateTs, checkpoint, wasRetried } = finished;
-  if (!sampler.takes(wasRetried ? 'retried statement' : statement.kind, STATEMENT_COST))
-    return undefined;
+  if (statement.from?.kind !== 'table') return undefined;
+  // A busy table must not use up the allowance of the rare statements on another.
+  const statementClass = `${wasRetried ? 'retry' : statement.kind} on ${statement.from.table.name}`;
+  if (!sampler.takes(statementClass, STATEMENT_COST)) return undefined;
   const selection = selectionOf(statement, finished, cluster.tidb);
   // The transaction's earlier writes would count towards the limit.
   if (selection === undefined || (selection.limit && checkpoint > 0)) return undefined;
