@@ -75,7 +75,7 @@ function applyGc({ store, region, isLeader }: Peer, safePoint: number): void {
     reach(world, 'gc.drops-versions', region.id);
   }
   if (store.bugs.has('gc.dropsNewerVersions')) {
-    for (const tree of engine.allTrees()) tree.gc(...boundsIn(tree, region), MAX_TS);
+    for (const tree of engine.treesIn(region)) tree.gc(...boundsIn(tree, region), MAX_TS);
   }
 }
 

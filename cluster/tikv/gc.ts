@@ -18,7 +18,8 @@ export function collectGarbage(engine: Engine, region: RegionRange, safePoint: n
   engine.safePoint = Math.max(engine.safePoint, safePoint);
   if (!needsGc(engine, region)) return 0;
   let dropped = 0;
-  for (const tree of engine.allTrees()) dropped += tree.gc(...boundsIn(tree, region), safePoint);
+  for (const tree of engine.treesIn(region))
+    dropped += tree.gc(...boundsIn(tree, region), safePoint);
   return dropped;
 }
 
@@ -28,7 +29,7 @@ export function collectGarbage(engine: Engine, region: RegionRange, safePoint: n
  */
 function needsGc(engine: Engine, region: RegionRange): boolean {
   const counts = { versions: 0, repeats: 0, nonPuts: 0 };
-  for (const tree of engine.allTrees()) tree.countInto(counts, ...boundsIn(tree, region));
+  for (const tree of engine.treesIn(region)) tree.countInto(counts, ...boundsIn(tree, region));
   const { versions, repeats, nonPuts } = counts;
   const useful = versions - Math.max(repeats, nonPuts);
   return versions < ALWAYS_COLLECTED || versions > RATIO_THRESHOLD * useful;
@@ -37,7 +38,7 @@ function needsGc(engine: Engine, region: RegionRange): boolean {
 /** Whether GC at this safe point would drop a deleted row of the region. */
 export function holdsOldDelete(engine: Engine, region: RegionInfo, safePoint: number): boolean {
   let isFound = false;
-  for (const tree of engine.allTrees()) {
+  for (const tree of engine.treesIn(region)) {
     tree.eachLeaf(...boundsIn(tree, region), (leaf) => {
       isFound ||= leaf.hasDeleteUpTo(safePoint);
       return !isFound;

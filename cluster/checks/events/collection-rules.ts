@@ -29,7 +29,7 @@ export class CollectionRules {
       this.rules.skipped['txn.garbage.reads']++;
       return;
     }
-    const trees = [...engine.allTrees()];
+    const trees = engine.treesIn(region);
     this.before = trees.map((tree) => ({ tree, leaves: tree.share(...boundsIn(tree, region)) }));
   }
 

@@ -1,6 +1,7 @@
 import { MAX_TS, type MvccReader, type PutWrite } from '../../mvcc/engine.ts';
 import { type Lock, WRITE_DELETE, WRITE_PUT, WRITE_ROLLBACK } from '../../mvcc/records.ts';
 import type { Key, Stored } from '../../shared/key.ts';
+import { KeyMap } from '../../shared/key-map.ts';
 import type { Decision } from '../../tikv/index.ts';
 
 /** A postcondition that a command violated on one key. */
@@ -24,8 +25,8 @@ export interface KeyOutcome {
 export class Effects {
   private readonly reader: MvccReader;
   /** Null for a lock that is deleted. */
-  private readonly locks = new Map<string, Lock | null>();
-  private readonly writes = new Map<string, PutWrite>();
+  private readonly locks = new KeyMap<Lock | null>();
+  private readonly writes = new KeyMap<PutWrite>();
 
   constructor(
     { executed, reader }: Decision,
@@ -33,9 +34,9 @@ export class Effects {
   ) {
     this.reader = reader;
     for (const modify of executed.modifies) {
-      if (modify.kind === 'put-lock') this.locks.set(modify.lock.key.encoded, modify.lock);
-      else if (modify.kind === 'delete-lock') this.locks.set(modify.key.encoded, null);
-      else if (modify.kind === 'put-write') this.writes.set(modify.key.encoded, modify);
+      if (modify.kind === 'put-lock') this.locks.set(modify.lock.key, modify.lock);
+      else if (modify.kind === 'delete-lock') this.locks.set(modify.key, null);
+      else if (modify.kind === 'put-write') this.writes.set(modify.key, modify);
     }
   }
 
@@ -49,12 +50,12 @@ export class Effects {
   }
 
   anyLockAfter(key: Key): Lock | undefined {
-    const changed = this.locks.get(key.encoded);
+    const changed = this.locks.get(key);
     return changed === undefined ? this.reader.lock(key) : (changed ?? undefined);
   }
 
   written(key: Key): PutWrite | undefined {
-    return this.writes.get(key.encoded);
+    return this.writes.get(key);
   }
 
   outcomeBefore(key: Key): KeyOutcome | undefined {

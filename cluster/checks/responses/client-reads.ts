@@ -109,7 +109,7 @@ export class WatchedScan extends ClientRead implements ScanWatch {
     const { pages, spec, servedRows, returnedRows } = this;
     const [first] = spec.ranges;
     if (first === undefined || !this.isTaken(1 + (spec.ranges.length >> 2))) return;
-    const subject = say`${first.space.name}`;
+    const subject = [first.space.name];
     const read = joined(pages.flatMap(({ request, resumeAt }) => coveredBy(request, resumeAt)));
     if (!sameRanges(read, joined(spec.ranges))) {
       const repeats = read.some(({ start }, at) => start < (read[at - 1]?.end ?? ''));

@@ -82,7 +82,7 @@ function isSame(a: Lock, b: Lock | undefined): boolean {
 
 function countRecords({ disk, storage }: Replica): number {
   let count = 0;
-  for (const tree of disk.engine.allTrees())
+  for (const tree of disk.engine.treesIn(storage.region))
     count += tree.countRecords(...boundsIn(tree, storage.region));
   return count;
 }
@@ -93,11 +93,12 @@ function slicesOf(records: number): number {
 
 function recordsOf(replica: Replica, turn: number): string {
   const count = countRecords(replica);
-  const trees = [...replica.disk.engine.allTrees()].sort((a, b) => a.space.id - b.space.id);
+  const { disk, storage } = replica;
+  const trees = disk.engine.treesIn(storage.region).sort((a, b) => a.space.id - b.space.id);
   let untilSlice = (turn % slicesOf(count)) * HASHED_RECORDS;
   let sum = 0;
   for (const tree of trees) {
-    tree.eachLeaf(...boundsIn(tree, replica.storage.region), (leaf, from, to) => {
+    tree.eachLeaf(...boundsIn(tree, storage.region), (leaf, from, to) => {
       const end = Math.min(to, from + untilSlice + HASHED_RECORDS);
       for (let at = from + Math.max(0, untilSlice); at < end; at++) {
         sum = (sum + Math.imul(leaf.commitTs(at) | 0, 2 * leaf.type(at) + 1)) | 0;

@@ -31,7 +31,7 @@ export function boundsIn({ space }: Tree, region: RegionRange): [start: Bound, e
 export function takeSnapshot(engine: Engine, region: RegionInfo): RegionSnapshot {
   const trees = [];
   let records = 0;
-  for (const tree of engine.allTrees()) {
+  for (const tree of engine.treesIn(region)) {
     const leaves = tree.share(...boundsIn(tree, region));
     for (const leaf of leaves) records += leaf.rows;
     if (leaves.length > 0) trees.push({ tree, leaves });
@@ -58,7 +58,7 @@ export function installSnapshot(engine: Engine, snapshot: RegionSnapshot): void 
 
 /** Deletes all data of a region. */
 export function clearRange(engine: Engine, region: RegionInfo): void {
-  for (const tree of engine.allTrees()) tree.replace(...boundsIn(tree, region), []);
+  for (const tree of engine.treesIn(region)) tree.replace(...boundsIn(tree, region), []);
   for (const { key } of engine.locks.inRange(region.startKey, region.endKey)) {
     engine.locks.delete(key);
   }
