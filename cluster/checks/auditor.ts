@@ -8,6 +8,7 @@ import { SECOND_US } from '../../base/time-units.ts';
 import type { TxnClient } from '../tidb/index.ts';
 import { FinalAudit } from './final/final-audit.ts';
 import { auditLocks } from './locks/lock-audit.ts';
+import { ReplicaLocator } from './locks/replica-locator.ts';
 import { AuditLog } from './state/audit-log.ts';
 import { type Audit, type AuditedCluster, pdLeaderOf, regionsOf } from './state/audited-cluster.ts';
 import { auditClients } from './state/client-state.ts';
@@ -28,6 +29,7 @@ const PERIOD_US = 600 * SECOND_US;
 
 export class Auditor implements Audit {
   readonly log: AuditLog;
+  readonly replicas: ReplicaLocator;
   private readonly raft: RaftState;
   private dueEvents = 0;
   private audits = 0;
@@ -40,6 +42,7 @@ export class Auditor implements Audit {
       () => world.nowUs,
       () => invariants.calmSinceUs,
     );
+    this.replicas = new ReplicaLocator(cluster);
     this.raft = new RaftState(this.log);
     cluster.tidb.onFinished = (statement) => auditLocks(this, statement);
     invariants.raft.onRestored = (region) => {

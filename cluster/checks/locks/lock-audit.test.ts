@@ -46,6 +46,13 @@ test('a rare statement is audited after a busy table has used up its allowance',
   expect(found).toContain('did not lock other(7)');
 });
 
+test('the audit finds the rows of a region that was split after an earlier statement', async () => {
+  const select = 'SELECT * FROM t WHERE v = 9 FOR UPDATE';
+  const sql = `COMMIT; SPLIT TABLE t BY (2); BEGIN PESSIMISTIC; DELETE FROM t WHERE code = 4; ${select}`;
+  expect((await audited(sql, ['sql.scanSkipsLock'])).found).toContain('did not lock t(2)');
+  expect(await audited(sql)).toEqual({ found: '', skipped: 0 });
+});
+
 test('a statement whose rows the audit cannot derive is counted as skipped', async () => {
   const sql = "SELECT * FROM t WHERE v + 1 = 6 FOR UPDATE; DELETE FROM t WHERE n = '1'";
   expect(await audited(sql)).toEqual({ found: '', skipped: 2 });

@@ -11,13 +11,18 @@ import { type FinishedStatement, indexKey, type Statement } from '../../tidb/ind
 import { isUnique } from '../events/write-locks.ts';
 import { keyPart } from '../message-parts.ts';
 import type { Audit } from '../state/audited-cluster.ts';
+import type { ReplicaLocator } from './replica-locator.ts';
 import { type RowSelection, type SelectingStatement, selectionOf } from './row-selection.ts';
 import { type KeyedValues, StoredRows } from './stored-rows.ts';
 
 /** For the sampler: the cost of a statement without its rows, in small responses. */
 const STATEMENT_COST = 100;
 
-export function auditLocks(audit: Audit, finished: FinishedStatement): void {
+interface LockAudit extends Audit {
+  readonly replicas: ReplicaLocator;
+}
+
+export function auditLocks(audit: LockAudit, finished: FinishedStatement): void {
   const { statement } = finished.source;
   const written = writtenKeys(finished);
   if (written.length > 0) audit.log.examined['state.locks.written']++;
@@ -48,7 +53,7 @@ function writtenKeys({ txn, checkpoint, source }: FinishedStatement): Key[] {
 
 /** Undefined if the statement is skipped. */
 function selectedKeys(
-  { cluster }: Audit,
+  { cluster, replicas }: LockAudit,
   statement: SelectingStatement,
   finished: FinishedStatement,
 ): Key[] | undefined {
@@ -61,8 +66,8 @@ function selectedKeys(
   const selection = selectionOf(statement, finished, cluster.tidb);
   // The transaction's earlier writes would count towards the limit.
   if (selection === undefined || (selection.limit && checkpoint > 0)) return undefined;
-  const stored = new StoredRows(cluster, forUpdateTs);
-  if (!sampler.takes('selected rows', stored.count(selection))) return undefined;
+  const stored = new StoredRows(replicas, forUpdateTs);
+  if (!sampler.takes(`rows of ${statementClass}`, stored.count(selection))) return undefined;
   const rows = withinLimit(stored.matching(selection), selection, finished);
   if (!stored.isCertain) return undefined;
   return keysOf(rows, selection, finished).filter((key) => txn.buffer.get(key) === undefined);

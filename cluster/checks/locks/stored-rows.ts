@@ -1,13 +1,12 @@
 import { cached } from '../../../base/cached.ts';
 import type { Lock } from '../../mvcc/records.ts';
-import { countBefore } from '../../shared/binary-search.ts';
 import { encodeTuple, type Key, type KeySpace, prefixEnd, type Stored } from '../../shared/key.ts';
 import { handleOfEntry, rowOf } from '../../tidb/index.ts';
 import { decodeBound } from '../../tikv/columns/bound.ts';
 import type { Engine } from '../../tikv/index.ts';
 import type { KeyRange } from '../../tikv/request.ts';
 import { VisibleRows } from '../responses/read-specification.ts';
-import { type AuditedCluster, type Replicas, regionsOf } from '../state/audited-cluster.ts';
+import type { ReplicaLocator } from './replica-locator.ts';
 import type { RowSelection } from './row-selection.ts';
 
 export interface KeyedValues {
@@ -24,16 +23,13 @@ interface Piece extends KeyRange {
 export class StoredRows {
   /** False once a read has met a commit in progress, or a region without a complete replica. */
   isCertain = true;
-  private readonly regions: readonly Replicas[];
   /** By key space. Listing them visits every lock of the store, which is too slow for each row. */
   private readonly locks = new Map<Engine, Map<number, readonly Lock[]>>();
 
   constructor(
-    private readonly cluster: AuditedCluster,
+    private readonly replicas: ReplicaLocator,
     private readonly readTs: number,
-  ) {
-    this.regions = regionsOf(cluster).current;
-  }
+  ) {}
 
   /** The records under the prefixes, of all versions. */
   count({ table, index, prefixes }: RowSelection): number {
@@ -96,13 +92,10 @@ export class StoredRows {
   }
 
   private firstPiece({ space, start, end }: KeyRange): Piece | undefined {
-    const next = countBefore(this.regions, ([{ storage }]) => storage.region.startKey <= start);
-    const [replica] = this.regions[next - 1] ?? [];
+    const replica = this.replicas.locate(start);
     if (replica === undefined) return undefined;
     const { storage, disk } = replica;
     const endKey = storage.region.endKey || end;
-    if (endKey <= start || storage.merging || !this.cluster.invariants.isUpToDate(storage))
-      return undefined;
     return { space, start, end: endKey < end ? endKey : end, engine: disk.engine };
   }
 }
