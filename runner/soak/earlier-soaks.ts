@@ -26,8 +26,9 @@ export function isEarlier({ swarm }: SoakPlan): boolean {
 
 /** The plan that the release of `stored` would have made of the flags that gave `plan`. */
 export function asOfRelease(plan: SoakPlan, stored: SoakPlan): SoakPlan {
+  if (!isEarlier(stored)) return plan;
   const { draws } = stored.swarm;
-  const { draws: _, ...swarm } = plan.swarm;
+  const { draws: _, allowsMix: __, ...swarm } = plan.swarm;
   const nemeses = swarm.nemeses.filter((name) => (NEMESIS_VERSIONS[name] ?? 1) <= (draws ?? 1));
   return { ...plan, swarm: { ...swarm, nemeses, ...(draws === undefined ? {} : { draws }) } };
 }

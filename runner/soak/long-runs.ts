@@ -1,4 +1,5 @@
 import { SECOND_US } from '../../base/time-units.ts';
+import { NEMESES } from '../../nemesis/index.ts';
 import type { Settings } from '../settings/settings.ts';
 import type { Swarm } from './swarm.ts';
 
@@ -19,5 +20,6 @@ const LONG_OUTAGES: readonly string[] = ['storm', 'bridge'];
 export function forLongRuns(swarm: Swarm): Swarm {
   if (swarm.runTime.toUs <= LONG_RUN_US) return swarm;
   const nemeses = swarm.nemeses.filter((name) => !LONG_OUTAGES.includes(name));
-  return { ...swarm, nemeses, pins: { ...PINS, ...swarm.pins } };
+  const allowsMix = NEMESES.every(({ name }) => swarm.nemeses.includes(name));
+  return { ...swarm, nemeses, ...(allowsMix && { allowsMix }), pins: { ...PINS, ...swarm.pins } };
 }

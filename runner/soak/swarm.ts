@@ -55,6 +55,8 @@ export interface Swarm {
   readonly pins: Settings;
   /** Nemeses that may be selected. */
   readonly nemeses: readonly string[];
+  /** Whether long ledger seeds may get `mix`, which combines many of them. */
+  readonly allowsMix?: true;
   readonly runTime: RunTimeRange;
   /** Product of the servers in `pins.target`. */
   readonly product?: ServerVersion['product'];

@@ -5,6 +5,7 @@ import { decidePlan } from '../../settings/decide-plan.ts';
 import { type RunOptions, resolveOptions } from '../../settings/options.ts';
 import { changedSettings, shownSettings } from '../../settings/replay-command.ts';
 import type { SettingName } from '../../settings/settings.ts';
+import { FaultPeriods } from '../../simulation/fault-periods.ts';
 import { optionsOfSeed } from '../generate-run.ts';
 import { forLongRuns } from '../long-runs.ts';
 import type { Swarm } from '../swarm.ts';
@@ -23,6 +24,22 @@ function runsOf(seeds: number, differs: Partial<Swarm> = {}): RunOptions[] {
 function valuesOf(runs: readonly RunOptions[], setting: SettingName): (string | undefined)[] {
   const values = runs.map((run) => shownSettings(run).find(({ name }) => name === setting)?.value);
   return [...new Set(values)].sort();
+}
+
+/** The share of a run's time in which the rules of hangs and leaks apply. */
+function calmShareOf(run: RunOptions): number {
+  const { faults } = decidePlan(run);
+  const periods = new FaultPeriods();
+  const stepUs = 10 * SECOND_US;
+  let [begun, busyUntilUs, calmUs] = [0, 0, 0];
+  for (let nowUs = stepUs; nowUs <= run.runTimeUs; nowUs += stepUs) {
+    for (let next = faults[begun]; next && next.atUs <= nowUs; next = faults[++begun]) {
+      busyUntilUs = Math.max(busyUntilUs, next.untilUs);
+    }
+    periods.update(nowUs, { begun, running: Number(busyUntilUs > nowUs) });
+    if (!periods.overlaps(nowUs - stepUs, nowUs)) calmUs += stepUs;
+  }
+  return calmUs / run.runTimeUs;
 }
 
 describe('1,000 six-hour ledger seeds', () => {
@@ -45,8 +62,14 @@ describe('1,000 six-hour ledger seeds', () => {
     expect(valuesOf(runs, setting).length).toBeGreaterThan(1);
   });
 
-  test('have at least three nemeses each, and use all but those with long outages', () => {
-    expect(runs.filter(({ nemeses }) => nemeses.length < 3)).toEqual([]);
+  test('alternate between at least three nemeses and the mix', () => {
+    for (const [at, { nemeses }] of runs.entries()) {
+      if (at % 2 === 0) expect(nemeses.length).toBeGreaterThanOrEqual(3);
+      else expect(nemeses).toEqual(['mix']);
+    }
+  });
+
+  test('use all nemeses but those with long outages', () => {
     const used = new Set(runs.flatMap(({ nemeses }) => nemeses));
     expect(NAMES.filter((name) => !used.has(name))).toEqual(['bridge', 'storm']);
   });
@@ -61,6 +84,18 @@ test('a long ledger seed has faults in each of its hours', () => {
     const hours = decidePlan(run).faults.map(({ atUs }) => Math.floor(atUs / HOUR_US));
     expect(new Set(hours).size).toBe(6);
   }
+});
+
+test('one of any two long ledger seeds spends a third of its time far from every fault', () => {
+  const shares = runsOf(4).map(calmShareOf);
+  for (let at = 1; at < shares.length; at++) {
+    expect(Math.max(...shares.slice(at - 1, at + 1))).toBeGreaterThan(1 / 3);
+  }
+});
+
+test('no long ledger seed gets the mix once a nemesis is excluded, because it may contain that one', () => {
+  const runs = runsOf(4, { nemeses: NAMES.filter((name) => name !== 'bridge') });
+  expect(runs.flatMap(({ nemeses }) => nemeses)).not.toContain('mix');
 });
 
 test('a long ledger seed respects pinned settings and excluded nemeses', () => {

@@ -1,4 +1,5 @@
 import { SECOND_US } from '../../../base/time-units.ts';
+import { MIX_NEMESIS } from '../../../nemesis/mix.ts';
 import { LONG_RUN_US } from '../long-runs.ts';
 import { pick, type Swarm } from '../swarm.ts';
 import { generateBackground } from './background.ts';
@@ -6,7 +7,7 @@ import type { Generated, Streams } from './draws.ts';
 import { FAULT_POINTS, SEQUENCES } from './faults.ts';
 
 /**
- * Every seed gets one nemesis of each row: against a process, against the network, and one that
+ * A seed without `mix` gets one nemesis of each row: against a process, against the network, and one that
  * leaves the cluster available, so that the table grows and is verified between the outages.
  */
 // biome-ignore format: a word list is easier to scan in rows
@@ -31,7 +32,9 @@ export function generateLongLedger(stream: Streams, short: Generated, swarm: Swa
     ...{ seed, runTimeUs, tidb, tikv, pd, nemesisMode, txnMode, tmpStorage },
     // A fraction of the whole run would be longer than TiDB's own delays.
     ...generateBackground(stream, { runTimeUs: LONG_RUN_US }),
-    nemeses: generateNemeses(stream, short.nemeses ?? [], swarm.nemeses),
+    nemeses: getsMix(seed, swarm)
+      ? [MIX_NEMESIS.name]
+      : generateNemeses(stream, short.nemeses ?? [], swarm.nemeses),
     intervalUs: pick(stream('interval'), [2, 2, 5, 10]) * SECOND_US,
     // A stale read that is cancelled cannot be repeated in parts.
     verifyFrom: pick(stream('verify-from'), [
@@ -45,6 +48,15 @@ export function generateLongLedger(stream: Streams, short: Generated, swarm: Swa
     asyncCommit: pick(stream('async-commit'), ['on', 'off']),
     onePhaseCommit: pick(stream('one-phase-commit'), ['on', 'off']),
   };
+}
+
+/**
+ * Named nemeses follow each other without a rest, so a fault could explain every hang, leak or lost
+ * connection, and those rules examine nothing. `mix` rests. Seeds alternate, because a night may
+ * have time for only two.
+ */
+function getsMix(seed = '0', { allowsMix }: Swarm): boolean {
+  return allowsMix === true && BigInt(seed) % 2n === 1n;
 }
 
 function generateNemeses(
