@@ -14,7 +14,7 @@ import { analytic } from './analytic.ts';
 import { applicationMemory, applicationSeeds } from './application.ts';
 import type { Figures } from './figures.ts';
 import { longRun } from './long-run.ts';
-import { defectsInDefaultHour } from './seeded-defects.ts';
+import { defectsInDefaultLedger } from './seeded-defects.ts';
 
 /** Unpaced transfers without faults. */
 const POSTINGS: Settings = { runTimeUs: 3 * SECOND_US, preset: 'hot', nemeses: [] };
@@ -57,7 +57,7 @@ export const SCENARIOS = {
   'long-3h': () => longRun(3),
   'long-30h': () => longRun(30),
   'long-100h': () => longRun(100),
-  'long-defects': defectsInDefaultHour,
+  'long-defects': defectsInDefaultLedger,
 } as const;
 
 export type ScenarioName = keyof typeof SCENARIOS;
