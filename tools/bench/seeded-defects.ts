@@ -11,7 +11,7 @@ import type { Figures } from './figures.ts';
 /** No workload or nemesis was tuned on this seed. */
 const SEED = '770004';
 
-/** How many of the found defects are run again with a late start; each costs two hours without it. */
+/** Found defects that run again with a late start; each first needs two healthy hours. */
 const SAMPLED = 20;
 const LATE: Settings = { runTimeUs: 3 * 3600 * SECOND_US };
 

@@ -7,8 +7,8 @@ import {
 } from '../state/audited-cluster.ts';
 
 /**
- * Finds the replica that has all applied records of a key. Listing the regions costs more the larger
- * a table is, so the list is kept until it gives a replica that no longer qualifies.
+ * Finds the replica that has all applied records of a key. Listing the regions costs more the
+ * larger a table is, so the list is kept until it gives a replica that no longer qualifies.
  */
 export class ReplicaLocator {
   private regions: readonly Replicas[] = [];

@@ -7,8 +7,8 @@ import type { Generated, Streams } from './draws.ts';
 import { FAULT_POINTS, SEQUENCES } from './faults.ts';
 
 /**
- * A seed without `mix` gets one nemesis of each row: against a process, against the network, and one that
- * leaves the cluster available, so that the table grows and is verified between the outages.
+ * A seed without `mix` gets one nemesis of each row: against a process, against the network, and
+ * one that leaves the cluster available, so that the table grows and is verified between outages.
  */
 // biome-ignore format: a word list is easier to scan in rows
 const NEMESIS_GROUPS: readonly (readonly string[])[] = [
