@@ -93,7 +93,7 @@ test('one of any two long ledger seeds spends a third of its time far from every
   }
 });
 
-test('no long ledger seed gets the mix once a nemesis is excluded, because it may contain that one', () => {
+test('no long ledger seed gets the mix once a nemesis is excluded', () => {
   const runs = runsOf(4, { nemeses: NAMES.filter((name) => name !== 'bridge') });
   expect(runs.flatMap(({ nemeses }) => nemeses)).not.toContain('mix');
 });
