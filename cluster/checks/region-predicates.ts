@@ -13,7 +13,7 @@ export function overlaps(a: RegionInfo, b: RegionInfo): boolean {
   return contains(a, b.startKey) || contains(b, a.startKey);
 }
 
-function contains({ startKey, endKey }: RegionInfo, key: string): boolean {
+export function contains({ startKey, endKey }: RegionInfo, key: string): boolean {
   return startKey <= key && (endKey === '' || key < endKey);
 }
 

@@ -11,7 +11,7 @@ import type { Decision, Engine, PeerState, StoreObserver } from '../../tikv/inde
 import type { RegionInfo, RegionRange } from '../../tikv/request.ts';
 import { type Facts, findingOf } from '../facts.ts';
 import { borderChange, duration, held } from '../message-parts.ts';
-import { isOlder } from '../region-predicates.ts';
+import { contains, isOlder } from '../region-predicates.ts';
 import { ClientResponses } from '../responses/client-responses.ts';
 import type { ResponseContext } from '../responses/response-context.ts';
 import { Sampler } from '../responses/sampler.ts';
@@ -32,7 +32,6 @@ import {
   checkPeers,
   checkRead,
   checkWrite,
-  contains,
   type RegionChange,
   sameRange,
 } from './region-rules.ts';
@@ -245,7 +244,7 @@ export class Invariants extends RegionCounters implements StoreObserver {
 
   readRow({ region, applied }: PeerState, key: Key, readTs: number): void {
     this.reads.readRow(this.stateOf(region).reads, applied, key, readTs);
-    if (contains(region, key)) this.rules.examined['region.key-range']++;
+    if (contains(region, key.encoded)) this.rules.examined['region.key-range']++;
     else checkRead(region, key.encoded, `${key.encoded}\0`, this.inRegion);
   }
 

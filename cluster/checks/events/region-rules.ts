@@ -1,9 +1,8 @@
 import { say } from '../../../rules/message.ts';
-import type { Key } from '../../shared/key.ts';
 import type { Decision } from '../../tikv/index.ts';
 import type { RegionInfo } from '../../tikv/request.ts';
 import { keyPart } from '../message-parts.ts';
-import { isOlder, overlaps } from '../region-predicates.ts';
+import { contains, isOlder, overlaps } from '../region-predicates.ts';
 import type { Assertions } from './assertions.ts';
 import { transactionOf } from './effects.ts';
 
@@ -97,10 +96,6 @@ export function samePeers({ peers }: RegionInfo, other: RegionInfo): boolean {
   );
 }
 
-export function contains({ startKey, endKey }: RegionInfo, { encoded }: Key): boolean {
-  return encoded >= startKey && (endKey === '' || encoded < endKey);
-}
-
 /** A read beyond the region returns data that this peer does not keep up to date. */
 export function checkRead(region: RegionInfo, start: string, end: string, rules: Assertions): void {
   const { id, startKey, endKey } = region;
@@ -122,7 +117,7 @@ export function checkWrite(
   if (modifies.length > 0) rules.examined['region.key-range']++;
   for (const modify of modifies) {
     const { key } = modify.kind === 'put-lock' ? modify.lock : modify;
-    if (contains(region, key)) continue;
+    if (contains(region, key.encoded)) continue;
     const message = say`region ${region.id} changed ${keyPart(key)}, outside its range`;
     rules.fail('region.key-range', message, {
       expected: 'EpochNotMatch',

@@ -6,6 +6,7 @@ import { KeyMap } from '../../shared/key-map.ts';
 import { Latest } from '../../shared/latest.ts';
 import type { RegionInfo } from '../../tikv/request.ts';
 import { keyPart, older } from '../message-parts.ts';
+import { contains } from '../region-predicates.ts';
 import type { Assertions } from './assertions.ts';
 
 const ROLLBACKS_KEPT = 20_000;
@@ -48,16 +49,15 @@ export class RowRules {
   /**
    * A leader promises that nothing more will be committed in its region at or below a timestamp.
    */
-  resolved({ id, startKey, endKey }: RegionInfo, ts: number, newestTs = ts): void {
+  resolved(region: RegionInfo, ts: number, newestTs = ts): void {
+    const { id } = region;
     if (ts > newestTs) {
       const message = say`region ${id} advanced its resolved_ts to ${ts}, which PD had not issued`;
       const facts = { expected: `resolved_ts at most ${newestTs}`, observed: `resolved_ts ${ts}` };
       this.rules.fail('txn.lock.resolved-ts', message, facts);
     }
     for (const { key, type, startTs } of this.locks.values()) {
-      const { encoded } = key;
-      const isInside = encoded >= startKey && (endKey === '' || encoded < endKey);
-      if (!isInside || type === 'pessimistic') continue;
+      if (!contains(region, key.encoded) || type === 'pessimistic') continue;
       this.rules.examined['txn.lock.resolved-ts']++;
       if (startTs >= ts) continue;
       const lock = say`the lock of ${txn(startTs)} on ${keyPart(key)}`;

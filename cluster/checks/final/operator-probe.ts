@@ -4,7 +4,7 @@ import type { AdminRequest } from '../../pd/admin.ts';
 import type { Key } from '../../shared/key.ts';
 import { Rng, sleep } from '../../sim/index.ts';
 import type { Peer } from '../../tikv/peer.ts';
-import { contains } from '../events/region-rules.ts';
+import { contains } from '../region-predicates.ts';
 import {
   type AuditedCluster,
   claimedLeadersOf,
@@ -75,7 +75,7 @@ export function expediteOperators(cluster: AuditedCluster): void {
 
 function leaderAt(cluster: AuditedCluster, key: Key): Peer | undefined {
   const replicas = regionsOf(cluster).current.find(([{ storage }]) =>
-    contains(storage.region, key),
+    contains(storage.region, key.encoded),
   );
   return replicas && leaderOf(replicas);
 }

@@ -1,4 +1,5 @@
 import { countBefore } from '../../shared/binary-search.ts';
+import { contains } from '../region-predicates.ts';
 import {
   type AuditedCluster,
   type Replica,
@@ -28,9 +29,9 @@ export class ReplicaLocator {
     const [replica] = this.regions[next - 1] ?? [];
     if (replica === undefined) return undefined;
     const { storage, disk } = replica;
-    const { id, startKey, endKey } = storage.region;
-    const hasKey = startKey <= key && (endKey === '' || key < endKey);
-    if (!hasKey || disk.peers.get(id) !== storage || storage.merging) return undefined;
+    const { region, merging } = storage;
+    if (!contains(region, key) || disk.peers.get(region.id) !== storage || merging)
+      return undefined;
     return this.cluster.invariants.isUpToDate(storage) ? replica : undefined;
   }
 }

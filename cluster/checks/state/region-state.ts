@@ -3,9 +3,9 @@
 import { say, txn } from '../../../rules/message.ts';
 import type { PeerStorage } from '../../tikv/index.ts';
 import type { RegionInfo } from '../../tikv/request.ts';
-import { contains, samePeers, sameRange } from '../events/region-rules.ts';
+import { samePeers, sameRange } from '../events/region-rules.ts';
 import { keyPart } from '../message-parts.ts';
-import { isOlder, overlaps } from '../region-predicates.ts';
+import { contains, isOlder, overlaps } from '../region-predicates.ts';
 import type { AuditLog } from './audit-log.ts';
 import type { Regions, Replica, Replicas } from './audited-cluster.ts';
 
@@ -88,7 +88,9 @@ function auditInMemoryLocks(log: AuditLog, { peer, name }: Replica): void {
   const { raft, region, due } = peer;
   // A peer learns of its new role at the next poll.
   const follows = !peer.isLeader && raft.leader !== 0 && !due;
-  const lock = peer.locks.inRange('', '').find(({ key }) => follows || !contains(region, key));
+  const lock = peer.locks
+    .inRange('', '')
+    .find(({ key }) => follows || !contains(region, key.encoded));
   if (lock === undefined) return;
   const { key, startTs } = lock;
   const why = follows ? `it no longer leads region ${region.id}` : `the key has left its region`;
