@@ -2,11 +2,11 @@ import { setImmediate } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { SECOND_US } from '../base/time-units.ts';
 import { compose } from '../checker/checker.ts';
+import { UNWATCHED } from '../runner/phases/input-and-result.ts';
+import { runPhases } from '../runner/phases/run-phases.ts';
 import { resolveOptions } from '../runner/settings/options.ts';
 import type { Settings } from '../runner/settings/settings.ts';
 import { assemble } from '../runner/simulation/assemble.ts';
-import { simulate } from '../runner/simulation/simulate.ts';
-import { UNWATCHED } from '../runner/simulation/simulation.ts';
 import type { StoreRequest } from './inspect/traffic.ts';
 
 /** A nonclustered table has a hidden row id, and this many accounts are imported quickly. */
@@ -27,7 +27,7 @@ async function runLedger(fastPath: boolean) {
   const requests: StoreRequest[] = [];
   const ignored = { messagesFromUs: Infinity, statement() {}, pdCall() {}, message() {} };
   input.cluster.watchTraffic({ ...ignored, storeRequest: (request) => requests.push(request) });
-  const { hash, checks } = await simulate(input);
+  const { hash, checks } = await runPhases(input);
   for (const body of requests.map(({ response }) => response?.reply.body)) {
     if (body?.kind !== 'cop') continue;
     for (const { shared } of body.columns) if (shared !== undefined) sharedColumns[shared.origin]++;

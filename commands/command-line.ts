@@ -1,8 +1,8 @@
 import { CommanderError } from 'commander';
 import { UsageError } from '../base/usage-error.ts';
 import { printable } from '../reports/text/printable.ts';
+import { Interrupted } from '../runner/phases/interrupted.ts';
 import { warn } from '../runner/run/warn.ts';
-import { Interrupted } from '../runner/simulation/interrupted.ts';
 import { EXIT } from '../runner/store/exit-code.ts';
 import { StoreError } from '../runner/store/store-error.ts';
 import { readArguments } from './flags/arguments.ts';

@@ -4,6 +4,7 @@ import { githubNoteOfRun } from '../reports/ci/github.ts';
 import type { RunSummary } from '../reports/model/run-report.ts';
 import { fitted, joined } from '../reports/text/terminal.ts';
 import { renderText } from '../reports/text/text.ts';
+import type { RunState } from '../runner/phases/input-and-result.ts';
 import type { OutputFlags, RunCommandFlags } from '../runner/request/common-flags.ts';
 import { type OutFlags, resolve } from '../runner/request/resolve.ts';
 import { wallLimitMs } from '../runner/request/run-length-flags.ts';
@@ -14,8 +15,8 @@ import { warn } from '../runner/run/warn.ts';
 import { decidePlan } from '../runner/settings/decide-plan.ts';
 import { portable } from '../runner/settings/project-path.ts';
 import { rejectLateDefects } from '../runner/settings/seeded-defects.ts';
+import { targetOf } from '../runner/settings/target.ts';
 import { writePlan } from '../runner/settings/write-yaml.ts';
-import type { RunState } from '../runner/simulation/simulation.ts';
 import { addToIndex } from '../runner/soak/write-index.ts';
 import { EXIT } from '../runner/store/exit-code.ts';
 import type { StoreError } from '../runner/store/store-error.ts';
@@ -43,12 +44,12 @@ export async function runCommand(
   const { options, out } = await resolve(caseName, flags);
   // A shrunk run, which has a plan, may fail in the checks after its workload.
   if (options.plan === undefined) rejectLateDefects(options.bugs, options.runTimeUs);
-  if (capabilitiesOf(options.case).searchesMemory) await confirmPressure(options.target, flags);
+  if (capabilitiesOf(options.case).searchesMemory) await confirmPressure(options, flags);
   const { accounts = 0 } = options.caseOverrides;
-  const isLarge = accounts >= MANY_ACCOUNTS && options.target === undefined;
+  const isLarge = accounts >= MANY_ACCOUNTS && targetOf(options).clock === 'virtual';
   if (isLarge && !isSupervised()) return supervise();
   // On real servers the run time is that limit.
-  const limitMs = options.target === undefined ? wallLimitMs(flags) : undefined;
+  const limitMs = targetOf(options).clock === 'virtual' ? wallLimitMs(flags) : undefined;
   const shown = flags.quiet === true ? SILENT : progressOn(process.stderr, undefined, limitMs);
   const progress = isLarge ? reportingToSupervisor(shown) : shown;
   progress.say(`${portable(options).case}, seed ${options.seed}`);

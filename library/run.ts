@@ -3,12 +3,12 @@ import { compose } from '../checker/checker.ts';
 import type { Op } from '../checker/history.ts';
 import type { PlannedFault } from '../nemesis/fault.ts';
 import type { Nemesis } from '../nemesis/nemesis.ts';
+import { UNWATCHED } from '../runner/phases/input-and-result.ts';
+import { runPhasesOnNode } from '../runner/phases/run-phases-on-node.ts';
 import { loadDefinitions } from '../runner/run/load-definitions.ts';
 import { SILENT } from '../runner/run/progress.ts';
 import { drain, run as runAndKeep } from '../runner/run/run.ts';
 import { assemble } from '../runner/simulation/assemble.ts';
-import { simulateOnNode } from '../runner/simulation/simulate-on-node.ts';
-import { UNWATCHED } from '../runner/simulation/simulation.ts';
 import { addToIndex } from '../runner/soak/write-index.ts';
 import { readRequest } from './read-request.ts';
 import type { RunFlags } from './run-flags.ts';
@@ -78,7 +78,7 @@ export async function simulate(request: RunRequest = {}): Promise<Simulated> {
     stopping: () => request.signal?.aborted === true,
   };
   const input = assemble(options, observer, drain, kind);
-  const { checks, hash } = await simulateOnNode(input);
+  const { checks, hash } = await runPhasesOnNode(input);
   const { verdict, cause } = compose(checks);
   return { verdict, cause, checks, history, plan: input.plan.faults, seed: options.seed, hash };
 }

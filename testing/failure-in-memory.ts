@@ -2,13 +2,13 @@ import { type CaseKind, kindNamed } from '../cases/index.ts';
 import type { CheckResult } from '../checker/checker.ts';
 import type { Op } from '../checker/history.ts';
 import type { RunReport } from '../reports/model/run-report.ts';
+import { UNWATCHED } from '../runner/phases/input-and-result.ts';
+import { runPhases } from '../runner/phases/run-phases.ts';
 import { composeReport } from '../runner/report/compose-report.ts';
 import { failureOf, retrace } from '../runner/report/retrace/retrace.ts';
 import { drain } from '../runner/run/run.ts';
 import type { RunOptions } from '../runner/settings/options.ts';
 import { assemble } from '../runner/simulation/assemble.ts';
-import { simulate } from '../runner/simulation/simulate.ts';
-import { UNWATCHED } from '../runner/simulation/simulation.ts';
 import { windowOf } from '../runner/store/log-files.ts';
 import { LogSample } from '../runner/store/log-sample.ts';
 import { versions } from '../runner/store/version.ts';
@@ -20,7 +20,7 @@ export async function reportInMemory(
 ): Promise<RunReport> {
   const ops: Op[] = [];
   const input = assemble(options, { ...UNWATCHED, operation: (op) => void ops.push(op) }, drain);
-  const result = await simulate(input);
+  const result = await runPhases(input);
   return composeReport({
     ...input,
     options,

@@ -11,11 +11,11 @@ import { planProblems } from '../nemesis/plan-problems.ts';
 import { topologyOf } from '../nemesis/targets.ts';
 import { groupPoints } from '../reports/group-points.ts';
 import { drain } from '../runner/run/run.ts';
+import { simulatedOnly } from '../runner/servers/fault-support.ts';
 import { decidePlan } from '../runner/settings/decide-plan.ts';
 import { resolveOptions } from '../runner/settings/options.ts';
 import { readPlan } from '../runner/settings/plan-file.ts';
 import type { Settings } from '../runner/settings/settings.ts';
-import { simulatedOnly } from '../runner/target/fault-support.ts';
 import { runInMemory } from './run-in-memory.ts';
 
 const RUN_US = 4 * SECOND_US;

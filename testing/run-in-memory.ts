@@ -4,16 +4,16 @@ import type { Op } from '../checker/history.ts';
 import type { ProtocolSource, SessionSource } from '../cluster/shared/session.ts';
 import type { FaultPlan } from '../nemesis/plan.ts';
 import type { LogLine } from '../reports/model/run-report.ts';
+import { type PhasesResult, UNWATCHED } from '../runner/phases/input-and-result.ts';
+import { runPhases } from '../runner/phases/run-phases.ts';
 import { type RunOptions, resolveOptions } from '../runner/settings/options.ts';
 import type { Settings } from '../runner/settings/settings.ts';
 import { assemble } from '../runner/simulation/assemble.ts';
-import { simulate } from '../runner/simulation/simulate.ts';
-import { type SimulationResult, UNWATCHED } from '../runner/simulation/simulation.ts';
 
 /** A complete run and its outputs, with no files written. */
 export interface RunInMemory {
   readonly options: RunOptions;
-  readonly result: SimulationResult;
+  readonly result: PhasesResult;
   readonly verdict: Verdict;
   readonly ops: readonly Op[];
   readonly logs: readonly LogLine[];
@@ -44,6 +44,6 @@ export async function runInMemory(
     log: (line: LogLine) => void logs.push(line),
   };
   const input = assemble(options, observer, drain);
-  const result = await simulate({ ...input, source: over(input.cluster.source) });
+  const result = await runPhases({ ...input, source: over(input.cluster.source) });
   return { options, result, verdict: compose(result.checks), ops, logs };
 }

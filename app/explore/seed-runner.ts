@@ -1,12 +1,12 @@
 import pLimit from 'p-limit';
 import { compose, type Verdict } from '../../checker/checker.ts';
+import { type PhasesResult, UNWATCHED } from '../../runner/phases/input-and-result.ts';
+import { runPhasesOnNode } from '../../runner/phases/run-phases-on-node.ts';
 import { type Given, loadDefinitions } from '../../runner/run/load-definitions.ts';
 import { drain } from '../../runner/run/run.ts';
 import type { RunOptions } from '../../runner/settings/options.ts';
 import type { PlannedOptions } from '../../runner/shrink/failing-run.ts';
 import { assemble } from '../../runner/simulation/assemble.ts';
-import { simulateOnNode } from '../../runner/simulation/simulate-on-node.ts';
-import { type SimulationResult, UNWATCHED } from '../../runner/simulation/simulation.ts';
 import { AppRun } from '../workload/app-run.ts';
 
 /** Runs of concurrent tests take turns, because they share the variables of their definitions. */
@@ -16,7 +16,7 @@ export const inTurn = pLimit(1);
 export interface SeedRun extends Verdict {
   /** Its options, with the plan that it had. */
   readonly options: PlannedOptions;
-  readonly result: SimulationResult;
+  readonly result: PhasesResult;
 }
 
 /** Runs one seed in this process, and saves nothing. */
@@ -29,7 +29,7 @@ export function runSeed(
     const { options, kind } = await loadDefinitions(requested, given);
     const observer = { ...UNWATCHED, stopping: (): boolean => stopping(appRunOf(input)) };
     const input = assemble(options, observer, drain, kind);
-    const result = await simulateOnNode(input);
+    const result = await runPhasesOnNode(input);
     return { ...compose(result.checks), options: { ...options, plan: input.plan }, result };
   });
 }

@@ -5,7 +5,7 @@ import { ApplicationChecker } from '../../checker/application/checks.ts';
 import type { HistoryChecker } from '../../checker/checker.ts';
 import { type ProfileName, profileFor } from '../../cluster/shared/profiles.ts';
 import type { SimulatedCluster } from '../../cluster/surface.ts';
-import type { EmbeddedCase, Embedding } from '../../runner/simulation/embedding.ts';
+import type { EmbeddedCase, Embedding } from '../../runner/phases/embedding.ts';
 import type { AppDefinition } from '../definition.ts';
 import { requireNodeTimers } from '../node/timers.ts';
 import { packageFolder } from '../typescript/project.ts';

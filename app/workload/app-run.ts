@@ -7,7 +7,7 @@ import type { SimulatedCluster } from '../../cluster/surface.ts';
 import { instanceNames } from '../../nemesis/targets.ts';
 import type { LogLine } from '../../reports/model/run-report.ts';
 import type { SequenceEvent } from '../../reports/model/sequence.ts';
-import type { Embedding } from '../../runner/simulation/embedding.ts';
+import type { Embedding } from '../../runner/phases/embedding.ts';
 import type { AppRequest } from '../definition.ts';
 import { interceptNode } from '../inline/interception.ts';
 import { migrate } from '../migration/migrate.ts';

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { COMBINATIONS } from '../../checker/generated-sql/combinations.ts';
+import { UNWATCHED } from '../../runner/phases/input-and-result.ts';
+import { runPhasesOnNode } from '../../runner/phases/run-phases-on-node.ts';
 import { drain } from '../../runner/run/run.ts';
 import { assemble } from '../../runner/simulation/assemble.ts';
-import { simulateOnNode } from '../../runner/simulation/simulate-on-node.ts';
-import { UNWATCHED } from '../../runner/simulation/simulation.ts';
 import { optionsOfPlainSeed } from '../../tools/mutation/plain-seed.ts';
 
 test("the opening probes of a soak's first 100 seeds alone meet every combination", async () => {
@@ -12,7 +12,7 @@ test("the opening probes of a soak's first 100 seeds alone meet every combinatio
   for (const options of seeds.filter((each) => each.case === 'generated-sql')) {
     const caseOverrides = { ...options.caseOverrides, concurrency: 1 };
     const opening = { ...options, caseOverrides, runTimeUs: 1, nemeses: [], tikv: 1, pd: 1 };
-    const { checks } = await simulateOnNode(assemble(opening, UNWATCHED, drain));
+    const { checks } = await runPhasesOnNode(assemble(opening, UNWATCHED, drain));
     expect(checks.filter(({ verdict }) => verdict === 'invalid')).toEqual([]);
     for (const name of checks.flatMap((check) => check.combinations ?? [])) missed.delete(name);
     if (missed.size === 0) break;

@@ -15,6 +15,8 @@ export interface Effort {
 
 /** The tables that a search runs on, and its effort. */
 export interface SearchProfile {
+  /** See `Generator`. */
+  readonly isSmall: boolean;
   /** A round has its own tables and server settings. */
   readonly statementsPerRound: number;
   /** The wait before the first statement, and after one that a fault has prevented. */
@@ -30,6 +32,7 @@ const ROWS = [12_000, 12_000, 20_000];
 
 /** The first round goes for breadth: a defect that needs no race shows in the first spill. */
 export const ON_REAL_SERVER: SearchProfile = {
+  isSmall: false,
   statementsPerRound: 30,
   tables: (choices) => generateTables(choices, choices.pick(ROWS)),
   effortIn: (round) =>
@@ -43,6 +46,7 @@ const SIMULATED_ROWS = { usual: [60, 100, 100, 100, 300], large: 1200, largeOneI
 
 /** The simulation audits every step, so it need not repeat a statement until a symptom shows. */
 export const IN_SIMULATION: SearchProfile = {
+  isSmall: true,
   statementsPerRound: 30,
   tables(choices) {
     const { usual, large, largeOneIn } = SIMULATED_ROWS;

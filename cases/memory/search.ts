@@ -141,7 +141,8 @@ export class MemorySearch extends CaseClient {
       this.round ??= await this.newRound();
       this.variables ??= await this.knownVariables();
       const { tables, server } = this.round;
-      const generator = { choices, tables, isSimulated: ctx.isVirtual };
+      const hasFullSql = ctx.simulatedSql === undefined;
+      const generator = { choices, tables, hasFullSql, isSmall: this.profile.isSmall };
       while (candidates.length < this.profile.effortIn(this.roundNumber).candidates) {
         scenario = { ...generateScenario(generator, this.variables), server };
         candidates.push(await runner.explain(scenario));

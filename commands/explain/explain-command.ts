@@ -1,7 +1,7 @@
 import { UsageError } from '../../base/usage-error.ts';
+import { withoutRotationTime } from '../../runner/servers/evidence/log-time.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
 import { linesIn } from '../../runner/store/lines-in.ts';
-import { withoutRotationTime } from '../../runner/target/evidence/log-time.ts';
 import { fileChunks } from '../check/history-files.ts';
 import { readEach, reportUnreadable, type UnreadableFile } from '../shared/each-file.ts';
 import type { Explanation, LogExtent } from './incident.ts';

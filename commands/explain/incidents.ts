@@ -1,7 +1,7 @@
 import { type ContractProblem, signatureOf, worstFirst } from '../../checker/contract/finding.ts';
 import { sqlDigest } from '../../cluster/tidb/language.ts';
 import { shortened } from '../../reports/text/terminal.ts';
-import type { LogEntry } from '../../runner/target/evidence/log-entry.ts';
+import type { LogEntry } from '../../runner/servers/evidence/log-entry.ts';
 import type { LoggedBreach } from './breach.ts';
 import { breachIncident, endingOf } from './breach-incident.ts';
 import { type EntryKind, kindOfMessage } from './entry-kind.ts';

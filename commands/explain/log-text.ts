@@ -1,5 +1,5 @@
-import { LogEntry } from '../../runner/target/evidence/log-entry.ts';
-import { timeAt, withoutRotationTime } from '../../runner/target/evidence/log-time.ts';
+import { LogEntry } from '../../runner/servers/evidence/log-entry.ts';
+import { timeAt, withoutRotationTime } from '../../runner/servers/evidence/log-time.ts';
 import type { LogExtent } from './incident.ts';
 import { parseLimitError } from './limit-error.ts';
 import { openAfter, unquoted, unwrapped } from './line-repair.ts';

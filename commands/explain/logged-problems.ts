@@ -5,8 +5,8 @@ import type { LoggedPanic } from '../../checker/contract/execution.ts';
 import type { ContractProblem } from '../../checker/contract/finding.ts';
 import { judge } from '../../checker/contract/judge.ts';
 import { panicProblem, UNTYPED_CANCELLATION } from '../../checker/contract/panics.ts';
-import type { LogEntry } from '../../runner/target/evidence/log-entry.ts';
-import { crashOf, panicIn } from '../../runner/target/evidence/panic-reader.ts';
+import type { LogEntry } from '../../runner/servers/evidence/log-entry.ts';
+import { crashOf, panicIn } from '../../runner/servers/evidence/panic-reader.ts';
 import type { LoggedBreach } from './breach.ts';
 import { parseLimitError } from './limit-error.ts';
 

@@ -1,7 +1,7 @@
 import { span } from '../../base/virtual-time.ts';
 import { shortened } from '../../reports/text/terminal.ts';
 import { bytes } from '../../reports/wording.ts';
-import type { LogEntry } from '../../runner/target/evidence/log-entry.ts';
+import type { LogEntry } from '../../runner/servers/evidence/log-entry.ts';
 import type { Incident } from './incident.ts';
 
 /** An event of a whole server, rather than of one statement. */

@@ -1,8 +1,8 @@
 import type { LoggedPanic } from '../../checker/contract/execution.ts';
 import type { ContractProblem } from '../../checker/contract/finding.ts';
 import { crashProblem } from '../../checker/contract/panics.ts';
-import type { LogEntry } from '../../runner/target/evidence/log-entry.ts';
-import { CONNECTION_FIELDS } from '../../runner/target/evidence/log-entry.ts';
+import type { LogEntry } from '../../runner/servers/evidence/log-entry.ts';
+import { CONNECTION_FIELDS } from '../../runner/servers/evidence/log-entry.ts';
 import {
   LARGE_STATEMENT_BYTES,
   LoggedBreach,

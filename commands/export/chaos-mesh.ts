@@ -8,8 +8,8 @@ import {
   experimentFor,
   goDuration,
   podFailure,
-} from '../../runner/target/kubernetes/experiment.ts';
-import type { OperatedCluster } from '../../runner/target/kubernetes/operators.ts';
+} from '../../runner/servers/kubernetes/experiment.ts';
+import type { OperatedCluster } from '../../runner/servers/kubernetes/operators.ts';
 
 /** The field of a template that holds an experiment of that kind. */
 const FIELDS: Readonly<Record<Experiment['kind'], string>> = {

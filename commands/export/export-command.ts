@@ -2,12 +2,12 @@ import { UsageError } from '../../base/usage-error.ts';
 import { ANY_SIZE } from '../../nemesis/targets.ts';
 import { parseFlag } from '../../runner/request/parse-flags.ts';
 import { warn } from '../../runner/run/warn.ts';
+import { type OperatedCluster, ofVersion1 } from '../../runner/servers/kubernetes/operators.ts';
 import { parseClusterAddress } from '../../runner/settings/address.ts';
 import { readPlan } from '../../runner/settings/plan-file.ts';
 import { FILE_LIMITS, readText } from '../../runner/settings/read-text.ts';
 import { durationOf } from '../../runner/settings/scalar.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
-import { type OperatedCluster, ofVersion1 } from '../../runner/target/kubernetes/operators.ts';
 import { toChaosMesh } from './chaos-mesh.ts';
 
 export interface ExportFlags {
@@ -43,6 +43,6 @@ export async function exportCommand(flags: ExportFlags): Promise<number> {
 /** TiDB Operator v2 gives pods random names, which only the API server knows. */
 async function clusterOf({ target, namespace, cluster }: ExportFlags): Promise<OperatedCluster> {
   if (target === undefined) return ofVersion1(namespace, cluster);
-  const { clusterAt } = await import('../../runner/target/kubernetes/pods.ts');
+  const { clusterAt } = await import('../../runner/servers/kubernetes/pods.ts');
   return clusterAt(parseClusterAddress(target));
 }

@@ -1,8 +1,8 @@
 import type { ContractFinding } from '../../checker/contract/finding.ts';
 import { oneLine } from '../../reports/text/terminal.ts';
 import type { OutputFlags } from '../../runner/request/common-flags.ts';
-import { describeRepeated } from '../../runner/target/findings/measure-rates.ts';
-import { FindingRepeater, type Repeated } from '../../runner/target/findings/repeater.ts';
+import { describeRepeated } from '../../runner/servers/findings/measure-rates.ts';
+import { FindingRepeater, type Repeated } from '../../runner/servers/findings/repeater.ts';
 import { type ConfirmFlags, confirmPressure } from '../shared/confirm.ts';
 import { LongWork } from '../shared/long-work.ts';
 import type { SavedFindings } from './saved-findings.ts';
@@ -19,7 +19,7 @@ export async function eachFinding<T extends Repeated>(
   flags: OutputFlags & ConfirmFlags,
   act: (repeater: FindingRepeater, finding: ContractFinding, stop: AbortSignal) => Promise<T>,
 ): Promise<Outcomes<T>> {
-  await confirmPressure(where.target, flags);
+  await confirmPressure(where, flags);
   const results: T[] = [];
   const work = new LongWork(flags, () => ({
     parts: [`finding ${results.length + 1} of ${findings.length}`],

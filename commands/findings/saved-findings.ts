@@ -7,11 +7,11 @@ import { render, withFindings } from '../../runner/report/render.ts';
 import { readStoredReport } from '../../runner/report/stored-report.ts';
 import { parseSettings } from '../../runner/request/parse-flags.ts';
 import type { OutFlags } from '../../runner/request/resolve.ts';
-import { DEFAULTS } from '../../runner/settings/defaults.ts';
-import { TARGET_SETTINGS } from '../../runner/settings/options.ts';
+import type { ServerOptions } from '../../runner/servers/real-target.ts';
+import { TARGET_SETTINGS } from '../../runner/settings/setting-groups.ts';
 import { SETTINGS, setAmong } from '../../runner/settings/settings.ts';
+import { targetOf } from '../../runner/settings/target.ts';
 import { FILES, type RunFolder } from '../../runner/store/run-folder.ts';
-import type { RepeatTarget } from '../../runner/target/findings/repeater.ts';
 import { readSweep, writeSweep } from '../quota/saved-sweep.ts';
 import { runNamed } from '../shared/saved-run.ts';
 
@@ -19,7 +19,7 @@ import { runNamed } from '../shared/saved-run.ts';
 export interface SavedFindings {
   readonly folder: string;
   readonly findings: readonly ContractFinding[];
-  readonly where: RepeatTarget;
+  readonly where: ServerOptions;
   /** Replaces the findings with the same names, in the report and in `findings/`. */
   update(changed: readonly ContractFinding[]): void;
 }
@@ -45,7 +45,7 @@ export async function savedFindings(
       `--${SETTINGS[misplaced].flag}: this run was simulated, and has no findings of a real server: leave out the flag`,
     );
   }
-  if (given.target === DEFAULTS.target)
+  if (targetOf({ ...saved.where, ...given }).evidence === 'internal')
     throw new UsageError('--target: findings are repeated on a real TiDB: name one');
   const findings = saved.findings.filter((finding) => !isOne || finding.name === basename(path));
   if (findings.length === 0)
@@ -56,15 +56,13 @@ export async function savedFindings(
     );
   }
   // The evidence and the password of one server are not those of another.
-  const where =
-    given.target === undefined ? { ...saved.where, ...given } : { ...given, target: given.target };
+  const where = given.target === undefined ? { ...saved.where, ...given } : given;
   return { ...saved, findings, where };
 }
 
 function ofRun(folder: RunFolder): SavedFindings | undefined {
   const record = folder.readRecord();
-  const { target } = record.options;
-  if (target === undefined) return undefined;
+  if (targetOf(record.options).isDeterministic) return undefined;
   let report = existsSync(folder.file(FILES.report)) ? readStoredReport(folder.path) : undefined;
   const findings = report?.contract?.findings ?? [];
   if (findings.length === 0) {
@@ -76,7 +74,7 @@ function ofRun(folder: RunFolder): SavedFindings | undefined {
   return {
     folder: folder.path,
     findings,
-    where: { ...setAmong(TARGET_SETTINGS, record.options), target },
+    where: record.options,
     update(changed) {
       report &&= render(folder, withFindings(report, replaced(findings, changed)));
       if (record.summary !== undefined)

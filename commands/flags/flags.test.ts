@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { CASES } from '../../cases/index.ts';
+import { caseFor } from '../../runner/phases/case-for.ts';
 import { parseSettings } from '../../runner/request/parse-flags.ts';
 import { resolveOptions } from '../../runner/settings/options.ts';
 import { shownSettings } from '../../runner/settings/replay-command.ts';
-import { caseFor } from '../../runner/simulation/assemble.ts';
 import { withDoubleDashes } from './arguments.ts';
 import { defaultOf } from './setting-options.ts';
 

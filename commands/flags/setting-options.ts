@@ -12,8 +12,9 @@ import {
   SIMULATED_LEDGER_DEFAULTS,
 } from '../../runner/settings/defaults.ts';
 import { formatDuration } from '../../runner/settings/duration.ts';
-import { EVIDENCE_SETTINGS, VARIABLES } from '../../runner/settings/options.ts';
+import { VARIABLES } from '../../runner/settings/options.ts';
 import { printed } from '../../runner/settings/replay-command.ts';
+import { EVIDENCE_SETTINGS } from '../../runner/settings/setting-groups.ts';
 import {
   SETTING_LIST,
   SETTINGS,

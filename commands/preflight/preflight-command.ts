@@ -5,9 +5,11 @@ import { printable } from '../../reports/text/printable.ts';
 import type { RunCommandFlags } from '../../runner/request/common-flags.ts';
 import { resolve } from '../../runner/request/resolve.ts';
 import { loadDefinitions } from '../../runner/run/load-definitions.ts';
+import type { Diagnosis } from '../../runner/servers/diagnosis.ts';
+import { realTarget } from '../../runner/servers/real-target.ts';
 import { decidePlan } from '../../runner/settings/decide-plan.ts';
+import { targetOf } from '../../runner/settings/target.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
-import type { Diagnosis } from '../../runner/target/diagnosis.ts';
 import { Interrupt } from '../shared/interrupt.ts';
 import { printResult, sayFor } from '../shared/output.ts';
 import { preflight } from './preflight.ts';
@@ -30,11 +32,11 @@ export async function preflightCommand(
   flags: PreflightFlags,
 ): Promise<number> {
   const resolved = await resolve(caseName, flags);
-  const { target } = resolved.options;
-  if (target === undefined) {
+  if (targetOf(resolved.options).clock === 'virtual') {
     throw new UsageError('preflight checks real servers: add --target, as you would to run');
   }
   const loaded = await loadDefinitions(resolved.options);
+  const target = realTarget(loaded.options);
   const namesFaults = flags.nemesis !== undefined || flags.plan !== undefined;
   const plan = namesFaults ? decidePlan(loaded.options) : undefined;
   const say = sayFor(flags);

@@ -5,7 +5,8 @@ import type { Session } from '../../cluster/shared/session.ts';
 import type { PlannedFault } from '../../nemesis/fault.ts';
 import type { FaultPlan } from '../../nemesis/plan.ts';
 import type { Loaded } from '../../runner/run/load-definitions.ts';
-import { caseOnServer } from '../../runner/target/assemble-target.ts';
+import { connectToAll } from '../../runner/servers/addressed-servers.ts';
+import { caseOnServer } from '../../runner/servers/assemble-target.ts';
 import {
   type Diagnosis,
   failed,
@@ -13,21 +14,21 @@ import {
   skipped,
   subjectOf,
   warning,
-} from '../../runner/target/diagnosis.ts';
-import { undoLeftovers } from '../../runner/target/existing/undo-journal.ts';
-import type { HealthProbe } from '../../runner/target/health-probe.ts';
-import { MysqlSource } from '../../runner/target/mysql-source.ts';
-import { connectToAll, openServers } from '../../runner/target/open-servers.ts';
-import { acquireDatabase } from '../../runner/target/open-world.ts';
-import { readPassword } from '../../runner/target/password.ts';
-import { assertAdminCheck, PRIVILEGES, PrivilegeError } from '../../runner/target/privileges.ts';
+} from '../../runner/servers/diagnosis.ts';
+import { undoLeftovers } from '../../runner/servers/existing/undo-journal.ts';
+import type { HealthProbe } from '../../runner/servers/health-probe.ts';
+import { MysqlSource } from '../../runner/servers/mysql-source.ts';
+import { acquireDatabase } from '../../runner/servers/open-world.ts';
+import { readPassword } from '../../runner/servers/password.ts';
+import { assertAdminCheck, PRIVILEGES, PrivilegeError } from '../../runner/servers/privileges.ts';
+import type { RealTarget } from '../../runner/servers/real-target.ts';
 import {
   freeConnections,
   readServerVersion,
   type ServerVersion,
-} from '../../runner/target/server-info.ts';
-import type { Servers } from '../../runner/target/servers.ts';
-import type { TestDatabase } from '../../runner/target/test-database.ts';
+} from '../../runner/servers/server-info.ts';
+import type { Servers } from '../../runner/servers/servers.ts';
+import type { TestDatabase } from '../../runner/servers/test-database.ts';
 import { tryFault } from './try-fault.ts';
 
 /** Time for a server's first response, and for all of them to be healthy again after a fault. */
@@ -35,7 +36,7 @@ const RESPONSE_MS = 6_000;
 const RECOVERY_MS = 60_000;
 
 export interface PreflightRequest extends Loaded {
-  readonly target: string;
+  readonly target: RealTarget;
   /** The plan of the run; absent: every kind of fault that the target supports is tried. */
   readonly plan: FaultPlan | undefined;
   /** Also injects faults whose undo command fails on a healthy server. */
@@ -49,12 +50,12 @@ export interface PreflightRequest extends Loaded {
  * that is safe, so that one pass names all of them. Leaves the servers as it found them.
  */
 export async function preflight(request: PreflightRequest): Promise<readonly Diagnosis[]> {
-  const { target, options, say, stopping } = request;
+  const { target, options, say } = request;
   const password = readPassword(options.passwordFile);
   await undoLeftovers(say);
   let servers: Servers;
   try {
-    servers = await openServers(target, say, stopping);
+    servers = await target.open(request);
   } catch (error) {
     return [failure('servers', error)];
   }
@@ -208,7 +209,11 @@ class Preflight {
     const { servers, database, source } = this;
     await servers.restore?.();
     for (const probe of this.probes) probe.stop();
-    if (database !== undefined && !servers.isTemporary && !(await database.release('acquired'))) {
+    if (
+      database !== undefined &&
+      !this.request.target.isDisposable &&
+      !(await database.release('acquired'))
+    ) {
       this.rows.push(warning('cleanup', `could not remove ${database.ownerTable}`));
     }
     source.close();

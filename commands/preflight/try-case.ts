@@ -1,10 +1,10 @@
 import { SECOND_US } from '../../base/time-units.ts';
 import { compose } from '../../checker/checker.ts';
+import { UNWATCHED } from '../../runner/phases/input-and-result.ts';
+import { runPhases } from '../../runner/phases/run-phases.ts';
 import type { Loaded } from '../../runner/run/load-definitions.ts';
-import { simulate } from '../../runner/simulation/simulate.ts';
-import { UNWATCHED } from '../../runner/simulation/simulation.ts';
-import { assembleTarget } from '../../runner/target/assemble-target.ts';
-import { type Diagnosis, failed, ok } from '../../runner/target/diagnosis.ts';
+import { assembleTarget } from '../../runner/servers/assemble-target.ts';
+import { type Diagnosis, failed, ok } from '../../runner/servers/diagnosis.ts';
 
 const RUN_TIME_US = 2 * SECOND_US;
 const LIMIT_MS = 30_000;
@@ -29,7 +29,7 @@ export async function tryCase(
     kind,
     true,
   );
-  const { verdict, check, cause } = compose((await simulate(input)).checks);
+  const { verdict, check, cause } = compose((await runPhases(input)).checks);
   if (verdict === 'valid') return ok(SUBJECT, 'valid without faults');
   const hint = firstError === undefined ? '' : `; first error: ${firstError}`;
   return failed(SUBJECT, `${verdict} without faults: ${check}: ${cause}${hint}`);

@@ -5,13 +5,13 @@ import { span } from '../../base/virtual-time.ts';
 import { BLOCKED_AFTER_KILL } from '../../cases/memory/execute/supervisor.ts';
 import type { ConnectionLost, SqlError } from '../../cluster/shared/errors.ts';
 import type { Session } from '../../cluster/shared/session.ts';
-import type { ServerMonitor } from '../../runner/target/evidence/server-monitor.ts';
+import type { ServerMonitor } from '../../runner/servers/evidence/server-monitor.ts';
 import {
   MysqlSession,
   type RowSink,
   type SessionOptions,
-} from '../../runner/target/mysql-session.ts';
-import { isServerFailure, rowsOrNone } from '../../runner/target/server-queries.ts';
+} from '../../runner/servers/mysql-session.ts';
+import { isServerFailure, rowsOrNone } from '../../runner/servers/server-queries.ts';
 
 /** A load balancer may send a new connection to another TiDB instance. */
 const CONNECT_ATTEMPTS = 32;

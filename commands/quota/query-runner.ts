@@ -20,8 +20,8 @@ import {
 } from '../../checker/contract/execution.ts';
 import { ConnectionLost, SqlError } from '../../cluster/shared/errors.ts';
 import { shortened } from '../../reports/text/terminal.ts';
-import { StatementUsage } from '../../runner/target/evidence/statement-usage.ts';
-import { rowsOrNone, variableOf } from '../../runner/target/server-queries.ts';
+import { StatementUsage } from '../../runner/servers/evidence/statement-usage.ts';
+import { rowsOrNone, variableOf } from '../../runner/servers/server-queries.ts';
 import { Connection, type Limits } from './connection.ts';
 import { isOrdered } from './guard/nondeterminism.ts';
 import type { QueryFile } from './guard/query-file.ts';

@@ -1,9 +1,9 @@
 import { UsageError } from '../../base/usage-error.ts';
 import { failureText } from '../../cases/responses.ts';
+import { Interrupted } from '../../runner/phases/interrupted.ts';
 import { warn } from '../../runner/run/warn.ts';
-import { Interrupted } from '../../runner/simulation/interrupted.ts';
-import { withMarks } from '../../runner/target/table-marks.ts';
-import { TestDatabase } from '../../runner/target/test-database.ts';
+import { withMarks } from '../../runner/servers/table-marks.ts';
+import { TestDatabase } from '../../runner/servers/test-database.ts';
 import { Connection, type Limits } from './connection.ts';
 import type { LocatedStatement } from './guard/query-file.ts';
 import type { SweepTarget } from './target.ts';

@@ -8,7 +8,7 @@
 import { type Execution, hasKillError, hasResult } from '../../checker/contract/execution.ts';
 import { panicProblem } from '../../checker/contract/panics.ts';
 import type { TargetSweep } from '../../reports/model/quota-sweep.ts';
-import { isServerFailure } from '../../runner/target/server-queries.ts';
+import { isServerFailure } from '../../runner/servers/server-queries.ts';
 import type { QueryFile } from './guard/query-file.ts';
 import { QueryRunner, type Remedy, type SweepRecord } from './query-runner.ts';
 import {

@@ -1,20 +1,21 @@
 import { UsageError } from '../../base/usage-error.ts';
 import type { Session } from '../../cluster/shared/session.ts';
 import { warn } from '../../runner/run/warn.ts';
-import { type Address, parseAddress } from '../../runner/settings/address.ts';
-import { EVIDENCE_SETTINGS, type NamedEvidence } from '../../runner/settings/options.ts';
+import { nameOf } from '../../runner/servers/addressed-servers.ts';
 import {
   assertOneForEach,
   configured,
   openEvidence,
-} from '../../runner/target/evidence/open-evidence.ts';
-import { ServerMonitor } from '../../runner/target/evidence/server-monitor.ts';
-import { MysqlSession, type SessionOptions } from '../../runner/target/mysql-session.ts';
-import { MysqlSource } from '../../runner/target/mysql-source.ts';
-import { nameOf } from '../../runner/target/open-servers.ts';
-import { assertHasQuota, readServerVersion } from '../../runner/target/server-info.ts';
-import { isServerFailure, variableOf } from '../../runner/target/server-queries.ts';
-import { DEFAULT_DATABASE, hungConnectionIn } from '../../runner/target/test-database.ts';
+} from '../../runner/servers/evidence/open-evidence.ts';
+import { ServerMonitor } from '../../runner/servers/evidence/server-monitor.ts';
+import { MysqlSession, type SessionOptions } from '../../runner/servers/mysql-session.ts';
+import { MysqlSource } from '../../runner/servers/mysql-source.ts';
+import { assertHasQuota, readServerVersion } from '../../runner/servers/server-info.ts';
+import { isServerFailure, variableOf } from '../../runner/servers/server-queries.ts';
+import { DEFAULT_DATABASE, hungConnectionIn } from '../../runner/servers/test-database.ts';
+import { type Address, parseAddress } from '../../runner/settings/address.ts';
+import type { NamedEvidence } from '../../runner/settings/options.ts';
+import { EVIDENCE_SETTINGS } from '../../runner/settings/setting-groups.ts';
 import { nondeterminismOf } from './guard/nondeterminism.ts';
 import type { QueryFile } from './guard/query-file.ts';
 import { guardedViews } from './guard/views.ts';

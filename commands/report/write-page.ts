@@ -6,6 +6,7 @@ import { oneLine } from '../../reports/text/terminal.ts';
 import { pageOf } from '../../runner/report/render.ts';
 import { isRepeatable, readStoredReport } from '../../runner/report/stored-report.ts';
 import { quoted } from '../../runner/settings/replay-command.ts';
+import { targetOf } from '../../runner/settings/target.ts';
 import { SOAK_FILES, SoakFolder } from '../../runner/soak/soak-folder.ts';
 import { INDEX, writeIndex } from '../../runner/soak/write-index.ts';
 import { writeFindings } from '../../runner/store/finding-files.ts';
@@ -63,7 +64,7 @@ function runPage(folder: string, notify: Notify): string {
 function describeKilled(folder: string, status: RunStatus): string {
   const { verdict, cause, options } = status;
   if (verdict === 'invalid') return `${whyUnfinished(status)}; it is invalid: ${oneLine(cause)}`;
-  const command = options.target === undefined ? 'replay' : 'check';
+  const command = targetOf(options).isDeterministic ? 'replay' : 'check';
   return `${cause}. To check the part that ran: npx wavetank ${command} ${quoted(folder)}`;
 }
 

@@ -6,8 +6,9 @@ import { quotaEnding } from '../../checker/contract/errors.ts';
 import { cancelsWithoutPanic } from '../../checker/quota/quota-evidence.ts';
 import { SqlError } from '../../cluster/shared/errors.ts';
 import type { Session } from '../../cluster/shared/session.ts';
-import { openWorld } from '../../runner/target/open-world.ts';
-import type { RealWorld } from '../../runner/target/real-world.ts';
+import { openWorld } from '../../runner/servers/open-world.ts';
+import type { RealTarget } from '../../runner/servers/real-target.ts';
+import type { RealWorld } from '../../runner/servers/real-world.ts';
 import type { Incident, IncidentEnding } from '../explain/incident.ts';
 import { incidentsIn } from '../explain/incidents.ts';
 
@@ -27,7 +28,7 @@ const LOG_DELAY_US = SECOND_US;
 
 export interface ServerRequest {
   readonly issue: string;
-  readonly target: string;
+  readonly target: RealTarget;
   readonly passwordFile: string | undefined;
   readonly stop: AbortSignal;
   say(text: string): void;

@@ -5,9 +5,10 @@ import { renderReproduction } from '../../reports/text/reproduce-text.ts';
 import { wrap } from '../../reports/text/wrap.ts';
 import { parseFlag, parseSettings, wallMs } from '../../runner/request/parse-flags.ts';
 import { outOf } from '../../runner/request/resolve.ts';
-import { DEFAULTS } from '../../runner/settings/defaults.ts';
+import { type RealTarget, realTarget } from '../../runner/servers/real-target.ts';
 import { wholeNumber } from '../../runner/settings/scalar.ts';
 import { oneNamed } from '../../runner/settings/suggest.ts';
+import { targetOf } from '../../runner/settings/target.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
 import { ownProgram } from '../../runner/worker/worker-process.ts';
 import { Interrupt } from '../shared/interrupt.ts';
@@ -33,7 +34,7 @@ const SIMULATION_FLAGS = [
 /** With `--target`: exit code 0 if the server behaves as expected of its version. */
 async function reproduceCommandOnServer(
   issue: string,
-  target: string,
+  target: RealTarget,
   flags: ReproduceFlags,
 ): Promise<number> {
   const odd = SIMULATION_FLAGS.find((name) => flags[name] !== undefined);
@@ -61,9 +62,10 @@ const KNOWN = ['32624'];
 /** `wavetank reproduce 32624`: exit code 0 if the issue appears on the affected version only. */
 export async function reproduceCommand(issue: string, flags: ReproduceFlags): Promise<number> {
   oneNamed('issue', issue, KNOWN);
-  const { target, seed = REPRODUCE_DEFAULTS.seed, out: _, ...settings } = parseSettings(flags);
-  if (target !== undefined && target !== DEFAULTS.target) {
-    return reproduceCommandOnServer(issue, target, flags);
+  const given = parseSettings(flags);
+  const { target: _target, out: _out, seed = REPRODUCE_DEFAULTS.seed, ...settings } = given;
+  if (targetOf(given).clock === 'wall') {
+    return reproduceCommandOnServer(issue, realTarget(given), flags);
   }
   const jobs = parseFlag('jobs', wholeNumber(1, 1024), flags.jobs) ?? REPRODUCE_DEFAULTS.jobs;
   const timeoutMs = wallMs('timeout', flags.timeout) ?? REPRODUCE_DEFAULTS.timeoutMs;

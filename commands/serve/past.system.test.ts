@@ -5,13 +5,13 @@ import { type Connection, createConnection } from 'mysql2/promise';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { SECOND_US } from '../../base/time-units.ts';
 import { UsageError } from '../../base/usage-error.ts';
+import { UNWATCHED } from '../../runner/phases/input-and-result.ts';
+import { runPhases } from '../../runner/phases/run-phases.ts';
 import { SILENT } from '../../runner/run/progress.ts';
 import { drain } from '../../runner/run/run.ts';
 import { type RunOptions, resolveOptions } from '../../runner/settings/options.ts';
 import type { Settings } from '../../runner/settings/settings.ts';
 import { assemble } from '../../runner/simulation/assemble.ts';
-import { simulate } from '../../runner/simulation/simulate.ts';
-import { UNWATCHED } from '../../runner/simulation/simulation.ts';
 import { FILES } from '../../runner/store/run-folder.ts';
 import { HURRY_US } from './hurry.ts';
 import { readMoment } from './moment.ts';
@@ -51,7 +51,7 @@ async function traceOf(options: RunOptions): Promise<{ atUs: number; hash: strin
     },
   };
   const input = assemble(options, observer, drain);
-  await simulate(input);
+  await runPhases(input);
   return seen[0] ?? { atUs: 0, hash: 'none' };
 }
 

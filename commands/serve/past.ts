@@ -3,6 +3,8 @@ import { serverVersion } from '../../cluster/shared/profiles.ts';
 import type { Session, SessionSource } from '../../cluster/shared/session.ts';
 import { renderCause } from '../../rules/render.ts';
 import type { Violation } from '../../rules/violation.ts';
+import { UNWATCHED } from '../../runner/phases/input-and-result.ts';
+import { Halted, runPhases } from '../../runner/phases/run-phases.ts';
 import { loadDefinitions } from '../../runner/run/load-definitions.ts';
 import type { Progress } from '../../runner/run/progress.ts';
 import { rerun } from '../../runner/run/rerun.ts';
@@ -10,8 +12,6 @@ import { drain } from '../../runner/run/run.ts';
 import { formatDuration } from '../../runner/settings/duration.ts';
 import type { RunOptions } from '../../runner/settings/options.ts';
 import { assemble } from '../../runner/simulation/assemble.ts';
-import { Halted, simulate } from '../../runner/simulation/simulate.ts';
-import { UNWATCHED } from '../../runner/simulation/simulation.ts';
 import { describeTraceChange, type StoredRun } from '../../runner/store/stored-run.ts';
 import type { ServedMoment } from './moment.ts';
 import type { ServedWorld } from './serve.ts';
@@ -62,7 +62,7 @@ export async function pastOf(
   let isPaused = false;
   const source = pausable(input.cluster.source, () => isPaused);
   try {
-    const { simulatedUs } = await simulate({ ...input, source, haltUs: untilUs });
+    const { simulatedUs } = await runPhases({ ...input, source, haltUs: untilUs });
     const end = formatDuration(simulatedUs);
     throw new UsageError(`--at: the run ends at ${end}, before ${formatDuration(untilUs)}`);
   } catch (error) {

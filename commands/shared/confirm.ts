@@ -2,6 +2,8 @@ import { createInterface } from 'node:readline/promises';
 import { UsageError } from '../../base/usage-error.ts';
 import { printable } from '../../reports/text/printable.ts';
 import { wrap } from '../../reports/text/wrap.ts';
+import type { ServerOptions } from '../../runner/servers/real-target.ts';
+import { targetOf } from '../../runner/settings/target.ts';
 
 export interface ConfirmFlags {
   readonly yes?: true;
@@ -29,16 +31,13 @@ export async function confirm(lines: readonly string[], flags: ConfirmFlags): Pr
 }
 
 /** Asks before memory defects are provoked on servers that Wavetank does not start. */
-export async function confirmPressure(
-  target: string | undefined,
-  flags: ConfirmFlags,
-): Promise<void> {
-  if (target === undefined) return;
-  const { startsServers } = await import('../../runner/target/target-file.ts');
-  if (startsServers(target)) return;
+export async function confirmPressure(options: ServerOptions, flags: ConfirmFlags): Promise<void> {
+  if (targetOf(options).isDisposable) return;
+  const { realTarget } = await import('../../runner/servers/real-target.ts');
+  if (realTarget(options).isDisposable) return;
   await confirm(
     [
-      `Use a staging server. Statements will exceed their memory quota on ${target} on purpose. ${RISKS_OF_BREACHES}`,
+      `Use a staging server. Statements will exceed their memory quota on ${options.target} on purpose. ${RISKS_OF_BREACHES}`,
       'Wavetank stays in its own database, sets only session variables, and kills only its own statements.',
     ],
     flags,

@@ -12,6 +12,7 @@ import type { TrialAnswer } from '../../runner/run/trial.ts';
 import { decidePlan } from '../../runner/settings/decide-plan.ts';
 import { DEFAULTS } from '../../runner/settings/defaults.ts';
 import { isOpenEnded, safetyLengthUs } from '../../runner/settings/run-length.ts';
+import { targetOf } from '../../runner/settings/target.ts';
 import type { FailingRun, FirstFailing } from '../../runner/shrink/failing-run.ts';
 import { reduce } from '../../runner/shrink/reduce.ts';
 import { sizeOfRun } from '../../runner/shrink/reduce-load.ts';
@@ -207,7 +208,7 @@ interface SavedFailure {
 async function failureIn(folder: RunFolder): Promise<SavedFailure> {
   const stored = await readStoredRun(folder);
   const { options, summary, traceChange } = stored;
-  if (options.target !== undefined) {
+  if (!targetOf(options).isDeterministic) {
     throw new UsageError(
       `${folder.path}: the run used real servers (${options.target}): ` +
         'only runs of the simulated cluster can be shrunk',

@@ -1,6 +1,7 @@
 import { UsageError } from '../../base/usage-error.ts';
 import { NONE, type RunOptions, topologyFor } from '../../runner/settings/options.ts';
 import { FILE_LIMITS, readText } from '../../runner/settings/read-text.ts';
+import { targetOf } from '../../runner/settings/target.ts';
 import type { Swarm } from '../../runner/soak/swarm.ts';
 import type { SoakFlags } from './soak-options.ts';
 
@@ -15,7 +16,7 @@ export async function withGivenFaults(
 ): Promise<Swarm> {
   const { plan: file, nemesis, excludeNemesis } = flags;
   if (file === undefined) return swarm;
-  if ((nemesis ?? excludeNemesis ?? options.target) !== undefined) {
+  if ((nemesis ?? excludeNemesis) !== undefined || targetOf(options).faults !== 'internal') {
     throw new UsageError(
       'in a soak, --plan cannot be combined with --nemesis, --exclude-nemesis or --target: remove one',
     );

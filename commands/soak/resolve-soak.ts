@@ -25,6 +25,7 @@ import {
   splitList,
 } from '../../runner/settings/settings.ts';
 import { oneNamed } from '../../runner/settings/suggest.ts';
+import { absoluteName, type RunTarget, targetOf } from '../../runner/settings/target.ts';
 import { ALL_CASES } from '../../runner/soak/all-cases.ts';
 import { asOfRelease, defaultCase } from '../../runner/soak/earlier-soaks.ts';
 import { generatesLoad } from '../../runner/soak/generate-run.ts';
@@ -65,8 +66,7 @@ export interface ResolvedSoak {
   readonly jobs: number;
   /** Redis URL, if remote workers run the seeds. */
   readonly queue: string | undefined;
-  /** Real servers that all seeds run on. */
-  readonly target: string | undefined;
+  readonly target: RunTarget;
   readonly timeoutMs: number;
   readonly forMs: number | undefined;
   /** Percentage of inconclusive seeds that is tolerated. */
@@ -102,13 +102,13 @@ export async function resolveSoak(
   const range = flags.seeds ?? folder.record.seeds;
   const seeds = seedsOf(part ?? folder.record.shard, given ?? SEED_RANGE.parse(range) ?? []);
   const { pins, runTime } = folder.record.plan.swarm;
-  const { target } = pins;
+  const target = targetOf(pins);
   // A simulation is far faster than wall time, and real servers need all of it.
   const runMs = runTime.toUs / 1000;
   const { timeoutMs: leastMs } = SOAK_DEFAULTS;
-  const timeoutMs = limitMs ?? Math.max(leastMs, target === undefined ? runMs : 2 * runMs);
+  const timeoutMs = limitMs ?? Math.max(leastMs, target.clock === 'virtual' ? runMs : 2 * runMs);
   // Seeds on real servers would interfere with each other.
-  const jobs = workers ?? (target === undefined ? SOAK_DEFAULTS.jobs : 1);
+  const jobs = workers ?? (target.clock === 'virtual' ? SOAK_DEFAULTS.jobs : 1);
   return {
     folder,
     seeds,
@@ -201,11 +201,12 @@ async function planOf(
   const { target: _, ...inFile } = file.settings;
   const ofFile = flags.config === undefined ? withoutGenerated(inFile, named) : inFile;
   const flagged = parseSettings(rest);
-  const target = absoluteTarget(flagged.target);
+  const target = targetOf(flagged);
+  const isOnWallClock = target.clock === 'wall';
   const settings = located({
     ...settingsFor(target, ofFile),
     ...flagged,
-    ...(target === undefined ? {} : { target }),
+    ...(isOnWallClock && { target: absoluteName(target, resolvePath) }),
   });
   // Validate every name and file once, instead of in every worker.
   const first = named === ALL_CASES ? DEFAULT_CASE : named;
@@ -214,22 +215,21 @@ async function planOf(
     resolveOptions(first, settings, () => '0', application),
   );
   const { out = DEFAULTS.out, seed: __, runTimeUs, ...given } = settings;
-  const isReal = target !== undefined;
   const isPaced =
-    first !== DEFAULT_CASE && !generatesLoad(named) && !isReal && application === undefined;
+    first !== DEFAULT_CASE && !generatesLoad(named) && !isOnWallClock && application === undefined;
   const pins = isPaced ? { ...SOAK_DEFAULTS.pacing, ...given } : given;
   const isFixed = runTimeUs !== undefined || application !== undefined;
   const fixed = isFixed ? { fromUs: options.runTimeUs, toUs: options.runTimeUs } : undefined;
   const simulated = generatesLoad(named) ? ANY_RUNS : SOAK_DEFAULTS.runTime;
   const real = capabilitiesOf(named).searchesMemory ? REAL_SEARCHES : REAL_RUNS;
-  const usual = isReal ? real : simulated;
+  const usual = isOnWallClock ? real : simulated;
   const range = parseFlag('run-time', RUN_TIME_RANGE, runTime) ?? fixed ?? usual;
   rejectLateDefects(options.bugs, range.toUs);
   if (application !== undefined && flags.excludeNemesis !== undefined) {
     throw new UsageError('--exclude-nemesis does not work with an application: use --nemesis');
   }
   const all = eligibleNemeses(flags, pins);
-  const onServers = isReal ? await realServers(options, all, flags, say) : { nemeses: all };
+  const onServers = isOnWallClock ? await realServers(options, all, flags, say) : { nemeses: all };
   const generic: Swarm = {
     pins,
     ...onServers,
@@ -242,7 +242,7 @@ async function planOf(
     stored !== undefined &&
     differenceOf(stored, asOfRelease({ ...stored, swarm: generic }, stored)) === undefined;
   const swarm =
-    capabilitiesOf(named).verifiesTransfers && !isReal && !wasUnrestricted
+    capabilitiesOf(named).verifiesTransfers && !isOnWallClock && !wasUnrestricted
       ? forLongRuns(generic)
       : generic;
   const checkDeterminism = flags.checkDeterminism === true;
@@ -255,12 +255,6 @@ async function planOf(
     out,
     generated,
   };
-}
-
-/** Makes a file target absolute, for resuming from another folder; undefined: the simulation. */
-function absoluteTarget(target: string | undefined): string | undefined {
-  if (target === undefined || target === DEFAULTS.target) return undefined;
-  return target.replace(/^processes:(.+)$/, (_, file: string) => `processes:${resolvePath(file)}`);
 }
 
 /** Finds out what the servers support, so that a night is not spent on seeds that they reject. */
@@ -276,14 +270,16 @@ async function realServers(
     throw new UsageError(`--${flag} needs the simulated cluster: leave out this flag or --target`);
   }
   const { possibleOn } = await import('../../runner/soak/generate-on-target.ts');
-  const { openWorld } = await import('../../runner/target/open-world.ts');
-  const { target = '', passwordFile, ...rest } = options;
+  const { openWorld } = await import('../../runner/servers/open-world.ts');
+  const { realTarget } = await import('../../runner/servers/real-target.ts');
+  const target = realTarget(options);
+  const { passwordFile } = options;
   const { checksTable, searchesMemory } = capabilitiesOf(options.case);
-  if (searchesMemory) await confirmPressure(target, flags);
-  const { assertHasQuota } = await import('../../runner/target/server-info.ts');
+  if (searchesMemory) await confirmPressure(options, flags);
+  const { assertHasQuota } = await import('../../runner/servers/server-info.ts');
   // Starting the servers can take a minute.
-  say(`checking which faults ${target} supports`);
-  const onServers = await withTopology({ ...rest, target });
+  say(`checking which faults ${target.name} supports`);
+  const onServers = await withTopology(options);
   const possible = possibleOn(onServers, nemeses);
   const world = await openWorld({
     // The first seed drops the table that this leaves behind.

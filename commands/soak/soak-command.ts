@@ -53,15 +53,15 @@ export async function soakCommand(caseName: string | undefined, flags: SoakFlags
     stop: stop.signal,
     kill: kill.signal,
     untilFailure: flags.untilFailure === true,
-    ...(target === undefined ? {} : { graceMs: HEAL_MS, leastSeedMs: LEAST_REAL_SEED_MS }),
+    ...(target.clock === 'wall' && { graceMs: HEAL_MS, leastSeedMs: LEAST_REAL_SEED_MS }),
   });
-  if (target !== undefined) {
-    const { undoLeftovers } = await import('../../runner/target/existing/undo-journal.ts');
+  if (!target.isDisposable) {
+    const { undoLeftovers } = await import('../../runner/servers/existing/undo-journal.ts');
     await undoLeftovers((text) => progress.say(text));
   }
   // Save the results before shrinking, which can fail or be interrupted.
   let report = saveSoakReport({ ...resolved, end });
-  if (flags.shrink !== false && end.ending !== 'failed' && target === undefined) {
+  if (flags.shrink !== false && end.ending !== 'failed' && target.isDeterministic) {
     const { shrinkFailures } = await import('./shrink-failures.ts');
     const say = (text: string): void => progress.say(text);
     const limits = { program: ownProgram(), jobs: resolved.jobs, stop: stop.signal };

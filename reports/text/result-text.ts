@@ -3,6 +3,7 @@ import { withSides } from '../bridges.ts';
 import { findingsLines } from '../findings/findings-text.ts';
 import type { NextCommand, RunReport } from '../model/run-report.ts';
 import { isKnownIssue, KNOWN_ISSUE, panicLine } from '../panics.ts';
+import { hasVirtualClock } from '../run-clock.ts';
 import { describeLastNew } from '../search-progress.ts';
 import { earlyEndOf, standingOf } from '../standing.ts';
 import { seededDefects, signed, violatedOrNot } from '../wording.ts';
@@ -53,7 +54,9 @@ export function resultLines(report: RunReport, options: TextOptions): string {
 /** `ledger on v8.5.0, seed 2: 0:21:22 of virtual time in 15 s.` */
 function extentOf({ summary }: RunReport): string {
   const length = clock(summary.simulatedSeconds * 1e6);
-  const wall = summary.hash === '' ? '' : ` of virtual time in ${span(summary.wallSeconds * 1e6)}`;
+  const wall = hasVirtualClock(summary)
+    ? ` of virtual time in ${span(summary.wallSeconds * 1e6)}`
+    : '';
   return `${summary.case} on ${summary.profile}, seed ${summary.seed}: ${length}${wall}.`;
 }
 

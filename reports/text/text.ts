@@ -6,6 +6,7 @@ import { describeBreaches } from '../coverage.ts';
 import type { RunReport, RunSummary } from '../model/run-report.ts';
 import { actionCounts } from '../panics.ts';
 import { describeLeaderWaits, describeTsoOutages } from '../recovery.ts';
+import { hasVirtualClock } from '../run-clock.ts';
 import {
   bytes,
   type CheckLine,
@@ -92,7 +93,7 @@ function inRows(label: string, names: readonly string[]): [string, string][] {
 
 function times(summary: RunSummary): string {
   const simulated = clock(summary.simulatedSeconds * 1e6);
-  if (summary.cluster === undefined) return `${simulated} wall-clock time`;
+  if (!hasVirtualClock(summary)) return `${simulated} wall-clock time`;
   const wall = span(summary.wallSeconds * 1e6);
   return `${simulated} simulated in ${wall} (${speedUp(summary)}), ${count(summary.events)} events`;
 }

@@ -2,11 +2,11 @@ import { capabilitiesOf } from '../../cases/index.ts';
 import { countByOutcome, type QuotaBreach } from '../../checker/quota/breaches.ts';
 import type { FaultRecord } from '../../nemesis/fault.ts';
 import type { Coverage } from '../../reports/model/coverage.ts';
-import type { SimulationResult } from '../simulation/simulation.ts';
+import type { PhasesResult } from '../phases/input-and-result.ts';
 
 /** Counts what a run exercised. */
 export function composeCoverage(
-  { tally, faults, breaches }: SimulationResult,
+  { tally, faults, breaches }: PhasesResult,
   caseName: string,
 ): Coverage {
   // A fault point that was on may never have fired; they are counted separately.

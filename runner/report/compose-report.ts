@@ -18,14 +18,15 @@ import type {
 } from '../../reports/model/run-report.ts';
 import { skippedCases } from '../../reports/rule-counts.ts';
 import { asSentence } from '../../reports/wording.ts';
+import type { PhasesResult } from '../phases/input-and-result.ts';
+import { describeOutages } from '../phases/outages.ts';
 import { isInProgram, labelOfRun } from '../settings/case-name.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { quoted, replayCommand, shownSettings } from '../settings/replay-command.ts';
 import { isOpenEnded, withEnd } from '../settings/run-length.ts';
 import { formatScale } from '../settings/scalar.ts';
 import { defectName } from '../settings/seeded-defects.ts';
-import { describeOutages } from '../simulation/outages.ts';
-import type { SimulationResult } from '../simulation/simulation.ts';
+import { targetOf } from '../settings/target.ts';
 import { EXIT, exitCodeOf } from '../store/exit-code.ts';
 import type { LogStore } from '../store/log-files.ts';
 import { composeApplicationSequence } from './compose-application-sequence.ts';
@@ -57,7 +58,7 @@ function nextCommands(
   const again = { purpose: `Run it ${scopeOf(replay)}`, command: replay };
   const step = (purpose: string, words: string) => ({ purpose, command: `npx wavetank ${words}` });
   const folder = quoted(paths.folder);
-  if (options.target !== undefined) {
+  if (!targetOf(options).isDeterministic) {
     if (!result.contract?.findings.some(({ scenario }) => scenario !== undefined)) return [again];
     return [
       step('Repeat the findings', `replay ${folder}`),
@@ -92,7 +93,7 @@ export interface ReportInput {
   /** Profile of the simulated nodes, or product and version of real servers. */
   readonly version: string;
   readonly build?: string | undefined;
-  readonly result: SimulationResult;
+  readonly result: PhasesResult;
   readonly wallSeconds: number;
   readonly peakMemoryBytes: number;
   readonly versions: RunReport['versions'];
@@ -122,7 +123,7 @@ export async function composeReport(input: ReportInput): Promise<RunReport> {
   const origin = {
     version: input.version,
     build: input.build ?? '',
-    ...(options.target === undefined && { isSimulated: true as const }),
+    ...(targetOf(options).evidence === 'internal' && { isSimulated: true as const }),
     quotedFolder: quoted(paths.folder),
     command: replay,
   };
@@ -156,7 +157,7 @@ export async function composeReport(input: ReportInput): Promise<RunReport> {
 
 /** The diagram of what the run itself recorded. A replay replaces it with a detailed one. */
 function sequenceOf(
-  { nodes, faults, simulatedUs }: SimulationResult,
+  { nodes, faults, simulatedUs }: PhasesResult,
   { evidence, atUs = simulatedUs }: CheckResult,
   ops: readonly Op[],
   worst: WorstStatement | undefined,
@@ -173,7 +174,7 @@ function withWholePlan({ options, result }: ReportInput): RunOptions {
 
 /** The page can repeat a failed run without some faults, but it bundles only the built-in cases. */
 function canRunInPage({ result, options }: ReportInput): boolean {
-  const isBundled = options.target === undefined && kindNamed(options.case) !== undefined;
+  const isBundled = targetOf(options).isDeterministic && kindNamed(options.case) !== undefined;
   return isBundled && result.plan.faults.length > 0 && compose(result.checks).verdict !== 'valid';
 }
 
@@ -259,7 +260,7 @@ function probeHint({ case: workload, options, version }: ReportInput): string {
   const isOff = workload.settings.some(
     ([name, value]) => name === 'quota-probe' && value === 'off',
   );
-  const isTidb = options.target === undefined || version.startsWith('TiDB');
+  const isTidb = targetOf(options).evidence === 'internal' || version.startsWith('TiDB');
   if (!isOff || !isTidb) return '';
   return cancelsWithoutPanic(version)
     ? ' (--quota-probe=on causes some)'

@@ -9,6 +9,7 @@ import { textOf } from '../../rules/catalogue/index.ts';
 import { isCodeFile } from '../settings/case-name.ts';
 import { FILE_LIMITS, readExactly } from '../settings/read-text.ts';
 import { quoted, replayCommand } from '../settings/replay-command.ts';
+import { targetOf } from '../settings/target.ts';
 import { FILES, RunFolder } from '../store/run-folder.ts';
 import { finalReport, readRunStatus } from '../store/run-status.ts';
 import { TRACE_VERSION } from '../store/version.ts';
@@ -100,6 +101,6 @@ function fromHere(path: string, command: string): string {
   if (!existsSync(folder.file(FILES.run))) return command;
   const { options, state } = readRunStatus(folder);
   const namesFiles = isCodeFile(options.case) || options.plan !== undefined;
-  const isMovable = namesFiles && options.target === undefined && state !== 'running';
+  const isMovable = namesFiles && targetOf(options).isDeterministic && state !== 'running';
   return isMovable ? replayCommand(options, folder.file(FILES.plan)) : command;
 }

@@ -18,6 +18,7 @@ import {
 import { findSource } from '../settings/project-path.ts';
 import { FILE_LIMITS, isThere, readText } from '../settings/read-text.ts';
 import { SETTINGS, type SettingName, type Settings, setAmong } from '../settings/settings.ts';
+import { targetOf } from '../settings/target.ts';
 import { isShrunkConfig } from '../store/shrunk-files.ts';
 import { DEFAULT_CASE, type RunCommandFlags } from './common-flags.ts';
 import { parseSettings, type RawFlags } from './parse-flags.ts';
@@ -39,7 +40,7 @@ export async function resolve(
 ): Promise<Resolved> {
   const given = parseSettings(flags);
   const file = await readConfig(flags.config);
-  const target = given.target ?? file.settings.target;
+  const target = targetOf({ ...file.settings, ...given });
   const named = locate(caseName ?? file.case ?? DEFAULT_CASE);
   rejectForeignSettings(named, given);
   // Settings of another case do not concern this one.
@@ -112,8 +113,8 @@ export function folderAt(flag: string, path: string): string {
 
 /** The nodes that a plan can aim at, where a file says which servers there are. */
 export async function withTopology(options: RunOptions): Promise<RunOptions> {
-  if (options.target === undefined) return options;
-  const { readTargetFile } = await import('../target/target-file.ts');
-  const topology = readTargetFile(options.target)?.topology;
+  if (targetOf(options).clock === 'virtual') return options;
+  const { realTarget } = await import('../servers/real-target.ts');
+  const topology = realTarget(options).nodes;
   return topology === undefined ? options : { ...options, topology };
 }

@@ -3,6 +3,7 @@ import type { RunOptions } from '../settings/options.ts';
 import { OPEN_ENDED_US } from '../settings/run-length.ts';
 import { durationOf } from '../settings/scalar.ts';
 import { SHORTEST_RUN_US } from '../settings/settings.ts';
+import { targetOf } from '../settings/target.ts';
 import { parseFlag, wallMs } from './parse-flags.ts';
 
 /** The flags of `run` that end a workload by something other than its run time. */
@@ -36,7 +37,7 @@ export function withLength(
   const stopAtUs = parseFlag('stop-at', durationOf(SHORTEST_RUN_US), flags.stopAt);
   const limitMs = wallLimitMs(flags);
   if (stopAtUs === undefined && limitMs === undefined) return options;
-  if (options.target === undefined) {
+  if (targetOf(options).clock === 'virtual') {
     return { ...options, runTimeUs: givenUs, ...(stopAtUs !== undefined && { stopAtUs }) };
   }
   // Real servers run on the wall clock, and their faults are validated before the run.

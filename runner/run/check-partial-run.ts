@@ -6,15 +6,16 @@ import type { Op } from '../../checker/history.ts';
 import { COMPLETE_CHECK } from '../../checker/run-checks.ts';
 import type { FaultPlan } from '../../nemesis/plan.ts';
 import type { RunReport } from '../../reports/model/run-report.ts';
+import { caseFor } from '../phases/case-for.ts';
+import type { PhasesResult } from '../phases/input-and-result.ts';
+import { bucketLengthUs, SeriesCollector, Tally } from '../phases/series.ts';
 import { composeReport } from '../report/compose-report.ts';
 import { render, withExistingPage } from '../report/render.ts';
 import { planUntil } from '../settings/decide-plan.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { isOpenEnded, withEnd } from '../settings/run-length.ts';
+import { targetOf } from '../settings/target.ts';
 import { writePlan } from '../settings/write-yaml.ts';
-import { caseFor } from '../simulation/assemble.ts';
-import { bucketLengthUs, SeriesCollector, Tally } from '../simulation/series.ts';
-import type { SimulationResult } from '../simulation/simulation.ts';
 import { readHistory } from '../store/history-files.ts';
 import { type LogStore, windowOf } from '../store/log-files.ts';
 import { LogSample } from '../store/log-sample.ts';
@@ -29,8 +30,8 @@ const NO_LOGS: LogStore = { add() {}, sample: new LogSample(), window: () => win
  * Whether a violation in a partial history counts. If missing operations could explain it, a
  * simulated run is repeated instead, which a run on real servers cannot be.
  */
-export function isConclusive(checker: HistoryChecker, { target }: RunOptions): boolean {
-  return checker.needsWholeHistory !== true || target !== undefined;
+export function isConclusive(checker: HistoryChecker, options: RunOptions): boolean {
+  return checker.needsWholeHistory !== true || !targetOf(options).isDeterministic;
 }
 
 /**
@@ -96,7 +97,7 @@ async function checkHistory(
   { path }: RunFolder,
   workload: ReturnType<typeof caseFor>,
   { runTimeUs, expectedFindings, memory }: RunOptions,
-): Promise<Omit<SimulationResult, 'plan'>> {
+): Promise<Omit<PhasesResult, 'plan'>> {
   const checker = workload.checker();
   const tally = new Tally(workload.name);
   const series = new SeriesCollector(bucketLengthUs(runTimeUs));

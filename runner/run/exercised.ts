@@ -1,4 +1,4 @@
-import type { SimulationResult } from '../simulation/simulation.ts';
+import type { PhasesResult } from '../phases/input-and-result.ts';
 
 /** The work that a run has done, by which a valid result can be weighed. */
 export interface Exercised {
@@ -11,7 +11,7 @@ export interface Exercised {
   readonly notes: Readonly<Record<string, string>>;
 }
 
-export function exercisedIn({ tally, faults, checks }: SimulationResult): Exercised {
+export function exercisedIn({ tally, faults, checks }: PhasesResult): Exercised {
   const { ok, fail, info } = tally.operations;
   return {
     operations: { ok, fail, info },

@@ -1,6 +1,6 @@
 import type { RunReport } from '../../reports/model/run-report.ts';
+import type { PhasesResult, RunState } from '../phases/input-and-result.ts';
 import { pageOf } from '../report/render.ts';
-import type { RunState, SimulationResult } from '../simulation/simulation.ts';
 import { FILES, type RunFolder } from '../store/run-folder.ts';
 
 /** A run that ends sooner needs no report but its last; wall ms. */
@@ -16,7 +16,7 @@ export class LiveReport {
 
   constructor(
     private readonly folder: RunFolder,
-    private readonly compose: (result: SimulationResult) => Promise<RunReport>,
+    private readonly compose: (result: PhasesResult) => Promise<RunReport>,
     private readonly warn: (text: string) => void,
     /** If false, only violations are saved. */
     private readonly isPeriodic: boolean,

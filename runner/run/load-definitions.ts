@@ -13,12 +13,12 @@ import { findNemesis } from '../../nemesis/index.ts';
 import { type Nemesis, problemOfNemesis } from '../../nemesis/nemesis.ts';
 import type { FaultPlan } from '../../nemesis/plan.ts';
 import { planProblems } from '../../nemesis/plan-problems.ts';
-import { isOnKubernetes, parseClusterAddress } from '../settings/address.ts';
 import { isCodeFile, labelOf } from '../settings/case-name.ts';
 import { decidePlan } from '../settings/decide-plan.ts';
 import { type RunOptions, topologyFor } from '../settings/options.ts';
 import { isThere } from '../settings/read-text.ts';
 import { isOpenEnded } from '../settings/run-length.ts';
+import { targetOf } from '../settings/target.ts';
 
 /** A run with its case, and with its plan if it has a user-defined nemesis. */
 export interface Loaded {
@@ -55,11 +55,10 @@ export async function loadDefinitions(requested: RunOptions, given: Given = {}):
 
 /** Adds the topology of a Kubernetes cluster, which only its API server knows. */
 async function withNodes(options: RunOptions): Promise<RunOptions> {
-  const { target, topology } = options;
-  if (topology !== undefined || !isOnKubernetes(target)) return options;
-  const { clusterAt } = await import('../target/kubernetes/pods.ts');
-  const { members } = await clusterAt(parseClusterAddress(target));
-  return { ...options, topology: { nodes: members.map(({ name, kind }) => ({ name, kind })) } };
+  if (options.topology !== undefined || targetOf(options).topology !== 'api') return options;
+  const { realTarget } = await import('../servers/real-target.ts');
+  const topology = await realTarget(options).discoverNodes?.();
+  return { ...options, ...(topology && { topology }) };
 }
 
 /** The case of a run: by its name, or by the file that defines it, or as a program gives it. */

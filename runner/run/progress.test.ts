@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { SECOND_US } from '../../base/time-units.ts';
+import type { RunState } from '../phases/input-and-result.ts';
+import { Tally } from '../phases/series.ts';
 import { OPEN_ENDED_US } from '../settings/run-length.ts';
-import { Tally } from '../simulation/series.ts';
-import type { RunState } from '../simulation/simulation.ts';
 import { progressOn, replaceable } from './progress.ts';
 
 function state(seconds: number): RunState {

@@ -2,8 +2,8 @@ import { count, counted } from '../../base/counted.ts';
 import { clock, clockMs, span } from '../../base/virtual-time.ts';
 import { printable } from '../../reports/text/printable.ts';
 import { oneLine } from '../../reports/text/terminal.ts';
+import type { FirstViolation, RunState } from '../phases/input-and-result.ts';
 import { OPEN_ENDED_US } from '../settings/run-length.ts';
-import type { FirstViolation, RunState } from '../simulation/simulation.ts';
 
 /** A terminal line is rewritten this often; wall ms. */
 const TERMINAL_MS = 100;

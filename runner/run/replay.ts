@@ -4,11 +4,11 @@ import { UsageError } from '../../base/usage-error.ts';
 import type { VerdictKind } from '../../checker/checker.ts';
 import type { Checkpoint } from '../../cluster/sim/trace.ts';
 import type { RunSummary } from '../../reports/model/run-report.ts';
+import { type Observer, UNWATCHED } from '../phases/input-and-result.ts';
+import { runPhasesOnNode } from '../phases/run-phases-on-node.ts';
 import { isForeign } from '../settings/case-name.ts';
 import { formatDuration } from '../settings/duration.ts';
 import { assemble } from '../simulation/assemble.ts';
-import { simulateOnNode } from '../simulation/simulate-on-node.ts';
-import { type Observer, UNWATCHED } from '../simulation/simulation.ts';
 import type { RunFolder } from '../store/run-folder.ts';
 import { whyUnfinished } from '../store/run-status.ts';
 import {
@@ -148,7 +148,7 @@ async function repeat(
   };
   const { options, kind } = await loadDefinitions(saved.options);
   const input = assemble(options, observer, drain, kind);
-  const result = await simulateOnNode({ ...input, stopReason: stopReasonOf(saved.summary) });
+  const result = await runPhasesOnNode({ ...input, stopReason: stopReasonOf(saved.summary) });
   await history.close();
   progress.done();
   const { hash, events } = atReport ?? result;

@@ -1,10 +1,10 @@
 import { type CheckResult, compose, type VerdictKind } from '../../checker/checker.ts';
 import type { EarlyEndReason, RunSummary } from '../../reports/model/run-report.ts';
 import { oneLine } from '../../reports/text/terminal.ts';
+import { UNWATCHED } from '../phases/input-and-result.ts';
+import { runPhasesOnNode } from '../phases/run-phases-on-node.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { assemble } from '../simulation/assemble.ts';
-import { simulateOnNode } from '../simulation/simulate-on-node.ts';
-import { UNWATCHED } from '../simulation/simulation.ts';
 import { anomalyName, anomalyOf, failuresIn, findFailure } from './anomaly.ts';
 import { loadDefinitions } from './load-definitions.ts';
 import type { Progress } from './progress.ts';
@@ -39,7 +39,7 @@ export async function rerun(
   const observer = { ...UNWATCHED, step: progress.update.bind(progress), stopping };
   const input = assemble(options, observer, drain, kind);
   const stopReason = stopReasonOf(saved.summary);
-  const { checks, hash, events } = await simulateOnNode({ ...input, stopReason });
+  const { checks, hash, events } = await runPhasesOnNode({ ...input, stopReason });
   progress.done();
   const times = failuresIn(checks, 0).flatMap(({ atUs }) => atUs ?? []);
   return {

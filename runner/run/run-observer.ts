@@ -1,7 +1,7 @@
 import type { Op } from '../../checker/history.ts';
 import type { EarlyEnd, EarlyEndReason, LogLine } from '../../reports/model/run-report.ts';
-import { describeEnding } from '../simulation/early-end.ts';
-import type { Observer, RunState } from '../simulation/simulation.ts';
+import { describeEnding } from '../phases/early-end.ts';
+import type { Observer, RunState } from '../phases/input-and-result.ts';
 import { HistoryFiles } from '../store/history-files.ts';
 import { LogFiles } from '../store/log-files.ts';
 import { FILES, type RunFolder } from '../store/run-folder.ts';

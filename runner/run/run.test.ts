@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import type { RunReport } from '../../reports/model/run-report.ts';
 import { Clockwork, EmptyWorld } from '../../testing/clockwork.ts';
+import type { Observer, PhasesInput } from '../phases/input-and-result.ts';
 import { type RunOptions, resolveOptions } from '../settings/options.ts';
-import type { Observer, SimulationInput } from '../simulation/simulation.ts';
-import { simulated } from '../simulation/world.ts';
+import { simulated } from '../simulation/simulated-world.ts';
 import { RunFolder } from '../store/run-folder.ts';
 import { SILENT } from './progress.ts';
 import { replay } from './replay.ts';
@@ -14,7 +14,7 @@ import { run } from './run.ts';
 
 /** These tests are about the folder, so the cluster is an empty world and the case a clockwork. */
 vi.mock('../simulation/assemble.ts', () => ({
-  assemble: (options: RunOptions, observer: Observer): SimulationInput => {
+  assemble: (options: RunOptions, observer: Observer): PhasesInput => {
     const world = new EmptyWorld();
     return {
       ...simulated(world),

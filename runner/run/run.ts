@@ -2,15 +2,16 @@ import { setImmediate } from 'node:timers/promises';
 import { capabilitiesOf } from '../../cases/index.ts';
 import { compose, type VerdictKind } from '../../checker/checker.ts';
 import type { RunReport, RunSummary } from '../../reports/model/run-report.ts';
+import { stoppedAt } from '../phases/early-end.ts';
+import type { Observer, PhasesInput, PhasesResult } from '../phases/input-and-result.ts';
+import { runPhasesOnNode } from '../phases/run-phases-on-node.ts';
 import { composeReport } from '../report/compose-report.ts';
 import { render, withExistingPage, withFindings } from '../report/render.ts';
 import { failureOf, retrace } from '../report/retrace/retrace.ts';
 import type { RunOptions } from '../settings/options.ts';
+import { targetOf } from '../settings/target.ts';
 import { writePlan } from '../settings/write-yaml.ts';
 import { assemble } from '../simulation/assemble.ts';
-import { stoppedAt } from '../simulation/early-end.ts';
-import { simulateOnNode } from '../simulation/simulate-on-node.ts';
-import type { Observer, SimulationInput, SimulationResult } from '../simulation/simulation.ts';
 import { FILES, RunFolder, type RunRecord } from '../store/run-folder.ts';
 import { RunMarker } from '../store/run-marker.ts';
 import { StoreError } from '../store/store-error.ts';
@@ -24,14 +25,14 @@ import { type RunControl, RunObserver } from './run-observer.ts';
  *
  * ```
  *   flags ─┐                          ┌─ cluster ─┐
- *   file  ─┼─▶ options ─▶ assemble ───┼─ case     ├─▶ simulate ─▶ report ─▶ files, page, terminal
+ *   file  ─┼─▶ options ─▶ assemble ───┼─ case     ├─▶  phases  ─▶ report ─▶ files, page, terminal
  *   preset ┘                          └─ plan    ─┘       │
  *                                                         └─▶ history, logs, as they come
  * ```
  *
  * 1. `settings.ts` is the table of all settings; the flags and `config.ts` are derived from it.
  * 2. `options.ts` resolves every default: equal options give equal runs.
- * 3. `assemble.ts` builds a cluster, a case and a plan from them, `simulate.ts` runs the phases,
+ * 3. `assemble.ts` builds a cluster, a case and a plan from them, `run-phases.ts` runs the phases,
  *    and `inject.ts` executes the plan. Nothing up to here uses files or wall time.
  * 4. `run-observer.ts` saves the history and the logs during the run, and ends it on wall time or
  *    when resources run short. This file saves the report; `run-folder.ts` has the layout.
@@ -115,7 +116,7 @@ async function runInFolder(request: NodeRunRequest, started: Started): Promise<R
     throw error;
   });
   folder.write(FILES.plan, writePlan(input.plan));
-  const reportOf = (result: SimulationResult): Promise<RunReport> =>
+  const reportOf = (result: PhasesResult): Promise<RunReport> =>
     composeReport({
       options: record.options,
       result,
@@ -134,7 +135,7 @@ async function runInFolder(request: NodeRunRequest, started: Started): Promise<R
   observer.onEarlyEnd = (end) => {
     record = { ...record, options: stoppedAt(record.options, end) };
   };
-  const result = await simulateOnNode(input).catch(async (error: unknown) => {
+  const result = await runPhasesOnNode(input).catch(async (error: unknown) => {
     await input.cluster.stop();
     throw error;
   });
@@ -172,20 +173,16 @@ async function explain(
   loaded: Loaded,
   request: NodeRunRequest,
 ): Promise<RunReport | undefined> {
-  const { target } = loaded.options;
-  if (target === undefined) {
+  if (targetOf(loaded.options).isDeterministic) {
     const traced = await retraceFailure(report, loaded.options, request);
     const summary = { ...report.summary, ...(traced?.headline && { headline: traced.headline }) };
     return traced && { ...report, ...traced, summary };
   }
   // The seeds of a soak find the same defects again and again, and have a time limit.
   if (!report.contract?.findings.length || request.isUnattended) return undefined;
-  const { withRates } = await import('../target/findings/measure-rates.ts');
+  const { withRates } = await import('../servers/findings/measure-rates.ts');
   const control = { say: request.progress.say, stopping: () => isInterrupted(request) };
-  return withFindings(
-    report,
-    await withRates(report.contract.findings, { ...loaded.options, target }, control),
-  );
+  return withFindings(report, await withRates(report.contract.findings, loaded.options, control));
 }
 
 function isInterrupted(request: NodeRunRequest): boolean {
@@ -241,9 +238,9 @@ async function inputOf(
   { options, kind }: Loaded,
   observer: Observer,
   isUnattended?: boolean,
-): Promise<SimulationInput> {
-  if (options.target === undefined) return assemble(options, observer, drain, kind);
-  const { assembleTarget } = await import('../target/assemble-target.ts');
+): Promise<PhasesInput> {
+  if (targetOf(options).clock === 'virtual') return assemble(options, observer, drain, kind);
+  const { assembleTarget } = await import('../servers/assemble-target.ts');
   return assembleTarget(options, observer, kind, isUnattended);
 }
 

@@ -1,9 +1,9 @@
 import { compose, type VerdictKind } from '../../checker/checker.ts';
 import { Rng } from '../../cluster/sim/rng.ts';
+import { type Observer, type PhasesInput, UNWATCHED } from '../phases/input-and-result.ts';
+import { runPhasesOnNode } from '../phases/run-phases-on-node.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { assemble } from '../simulation/assemble.ts';
-import { simulateOnNode } from '../simulation/simulate-on-node.ts';
-import { type Observer, type SimulationInput, UNWATCHED } from '../simulation/simulation.ts';
 import { type FailedCheck, failuresIn } from './anomaly.ts';
 import { type Exercised, exercisedIn } from './exercised.ts';
 import { loadDefinitions } from './load-definitions.ts';
@@ -52,7 +52,7 @@ export async function trial(
   const loaded = await loadDefinitions(options);
   const assembled = assemble(loaded.options, observer, drain, loaded.kind);
   const input = branch === undefined ? assembled : branching(assembled, options.seed, branch);
-  const result = await simulateOnNode(input);
+  const result = await runPhasesOnNode(input);
   const { checks, tally, planStartUs } = result;
   const { ok, fail, info } = tally.operations;
   const { user, system } = process.cpuUsage(before);
@@ -72,7 +72,7 @@ function branching(
   input: ReturnType<typeof assemble>,
   seed: string,
   { atUs, salt }: Branch,
-): SimulationInput {
+): PhasesInput {
   const { cluster } = input;
   const streams: Rng[] = [];
   return {

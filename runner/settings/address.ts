@@ -71,10 +71,6 @@ const CLUSTER = new RegExp(
   `^kubernetes:(?:([^@/\\s]+)@)?(${LABEL})/(${LABEL})(?:/([^?\\s]*))?(?:\\?(\\S*))?$`,
 );
 
-export function isOnKubernetes(target: string | undefined): target is string {
-  return target?.startsWith('kubernetes:') === true;
-}
-
 /** Reads `kubernetes:…`; the user is root unless it is named. */
 export function parseClusterAddress(text: string): ClusterAddress {
   if (hasPassword(text)) throw passwordRefusal('--target');

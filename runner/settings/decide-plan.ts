@@ -18,7 +18,7 @@ import {
   PlanTooLarge,
 } from '../../nemesis/plan.ts';
 import { expand, Repeater } from '../../nemesis/templates.ts';
-import { isSimulatedLedger } from './defaults.ts';
+import { aimsAtWork } from './defaults.ts';
 import { formatDuration } from './duration.ts';
 import { type RunOptions, topologyFor } from './options.ts';
 import { isOpenEnded } from './run-length.ts';
@@ -66,7 +66,7 @@ export function planFrom(templates: readonly Template[], options: RunOptions): F
 
 function builtInNemeses(options: RunOptions): Nemesis[] {
   const found = options.nemeses.flatMap((name) => findNemesis(name) ?? []);
-  if (!isSimulatedLedger(options)) return found;
+  if (!aimsAtWork(options)) return found;
   // A nemesis that is listed twice stays one.
   const timed = new Map<Nemesis, Nemesis>();
   return found.map((nemesis) => cached(timed, nemesis, () => hittingWork(nemesis)));

@@ -2,6 +2,7 @@ import { SECOND_US } from '../../base/time-units.ts';
 import type { Deployment } from '../../cases/case-definition.ts';
 import { capabilitiesOf } from '../../cases/index.ts';
 import type { Settings } from './settings.ts';
+import { targetOf } from './target.ts';
 
 /** Defaults of all settings but the seed, which is random unless it is given. */
 export const DEFAULTS = {
@@ -44,11 +45,20 @@ interface RunSubject {
   readonly application?: Deployment | undefined;
 }
 
-export function isSimulatedLedger({ case: name, target = DEFAULTS.target }: RunSubject): boolean {
-  return target === DEFAULTS.target && capabilitiesOf(name).verifiesTransfers === true;
+/** Whether the faults of a run can wait for a commit or a spill, and act inside it. */
+export function aimsAtWork(run: RunSubject): boolean {
+  return targetOf(run).faults === 'internal' && capabilitiesOf(run.case).verifiesTransfers === true;
 }
 
-export function defaultsFor(run: RunSubject) {
+type Defaults = Omit<typeof DEFAULTS, 'nemeses' | 'preset'> &
+  Required<Pick<Settings, 'nemeses' | 'preset'>>;
+
+export function defaultsFor(run: RunSubject): Defaults {
   if (run.application !== undefined) return APPLICATION_DEFAULTS;
-  return isSimulatedLedger(run) ? SIMULATED_LEDGER_DEFAULTS : DEFAULTS;
+  if (aimsAtWork(run)) return SIMULATED_LEDGER_DEFAULTS;
+  const { faults, evidence, preset } = targetOf(run);
+  // Seen from outside, a fault would hide the defects that a search looks for.
+  const isBlindSearch = evidence === 'external' && capabilitiesOf(run.case).searchesMemory;
+  const hasNoFaults = faults === 'none' || faults === 'on request' || isBlindSearch;
+  return { ...DEFAULTS, preset, ...(hasNoFaults && { nemeses: [] }) };
 }

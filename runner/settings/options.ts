@@ -3,7 +3,6 @@ import { UsageError } from '../../base/usage-error.ts';
 import type { Deployment } from '../../cases/case-definition.ts';
 import {
   CASES,
-  capabilitiesOf,
   kindNamed,
   type LedgerPreset,
   OPTIONS_OF_DEFINED,
@@ -17,12 +16,19 @@ import { APPLICATION_NEMESES } from '../../nemesis/application.ts';
 import { ALL_NEMESES, findNemesis } from '../../nemesis/index.ts';
 import type { FaultPlan, NemesisMode } from '../../nemesis/plan.ts';
 import { ANY_SIZE, instanceNames, type Topology, topologyOf } from '../../nemesis/targets.ts';
-import { isOnKubernetes, parseAddress, parseClusterAddress } from './address.ts';
 import { isCodeFile, isForeign } from './case-name.ts';
 import { DEFAULTS, defaultsFor } from './defaults.ts';
 import { parseDefect } from './seeded-defects.ts';
+import {
+  BACKGROUND_SETTINGS,
+  COMMIT_SETTINGS,
+  EVIDENCE_SETTINGS,
+  MEMORY_SETTINGS,
+  TARGET_SETTINGS,
+} from './setting-groups.ts';
 import { SETTINGS, type SettingName, type Settings, setAmong } from './settings.ts';
 import { oneNamed, unknownName } from './suggest.ts';
+import { type RunTarget, rejectUnsupported, targetOf } from './target.ts';
 
 /** Settings of cases; `cases/index.ts` lists which of them each case accepts. */
 export const CASE_SETTINGS = [
@@ -47,37 +53,10 @@ export const CASE_SETTINGS = [
 /** Options of a case that were set explicitly; absent ones come from the preset. Times in µs. */
 export type CaseOverrides = Pick<Settings, (typeof CASE_SETTINGS)[number]>;
 
-export const MEMORY_SETTINGS = [
-  'memQuotaBytes',
-  'oomAction',
-  'rateLimitAction',
-  'executorConcurrency',
-  'tmpStorage',
-  'serverMemoryLimit',
-  'tmpStorageQuotaBytes',
-  'onPanic',
-  'knownPanic',
-] as const;
-
 /** Memory settings that were set explicitly; an absent setting is the version's default. */
 type MemoryOverrides = Pick<Settings, (typeof MEMORY_SETTINGS)[number]>;
 
-/** Where existing TiDB servers show what their statements did. Wavetank never guesses these. */
-export const EVIDENCE_SETTINGS = ['logFiles', 'tmpStoragePaths', 'statusAddresses'] as const;
-
 export type NamedEvidence = Pick<Settings, (typeof EVIDENCE_SETTINGS)[number]>;
-
-/** Settings that only real servers have. */
-export const TARGET_SETTINGS = [
-  'target',
-  'passwordFile',
-  'expectedFindings',
-  ...EVIDENCE_SETTINGS,
-] as const;
-
-const COMMIT_SETTINGS = ['asyncCommit', 'onePhaseCommit'] as const;
-
-const BACKGROUND_SETTINGS = ['gcLifeTimeUs', 'splitMergeIntervalUs', 'maxStoreDownTimeUs'] as const;
 
 /**
  * Everything that decides the trace of a run, with nothing left to a default. Two runs with equal
@@ -147,28 +126,17 @@ export function resolveOptions(
   randomSeed: () => string,
   application?: Deployment,
 ): RunOptions {
-  const real = settings.target !== undefined && settings.target !== DEFAULTS.target;
+  const target = targetOf(settings);
   const merged = {
     ...defaultsFor({ case: caseName, target: settings.target, application }),
-    // Real servers have full-size memory, so a scale model would test nothing there.
-    ...(real ? { preset: 'hot' as const } : {}),
-    // Existing servers get no faults unless they are requested.
-    ...(isExistingServer(settings.target) ||
-    isOnKubernetes(settings.target) ||
-    (real && capabilitiesOf(caseName).searchesMemory)
-      ? { nemeses: [] }
-      : {}),
     ...settings,
   };
   if (application !== undefined) rejectForApplication(settings, application);
-  if (real) rejectSimulationSettings(settings);
-  else rejectTargetSettings(settings);
-  if (!real) rejectUnsimulated(caseName, merged);
-  if (isExistingServer(merged.target)) parseAddress(merged.target);
-  if (isOnKubernetes(merged.target)) parseClusterAddress(merged.target);
+  rejectUnsupported(target, settings);
+  if (target.topology === 'flags') rejectImpossible(caseName, merged);
   const nemeses = listed('nemeses', merged.nemeses);
   const bugs = listed('bugs', merged.bugs);
-  if (isExistingServer(merged.target) && nemeses.length > 0) {
+  if (target.faults === 'none' && nemeses.length > 0) {
     throw new UsageError(
       `--nemesis=${nemeses.join()}: Wavetank cannot inject faults into servers that it did not start: ` +
         'leave it out, or start the servers with --target=processes:<file>',
@@ -199,7 +167,7 @@ export function resolveOptions(
     memory: memoryOverridesOf(settings, profile),
     ...(Object.keys(commit).length === 0 ? {} : { commit }),
     ...(Object.keys(background).length === 0 ? {} : { background }),
-    ...(real ? setAmong(TARGET_SETTINGS, settings) : {}),
+    ...(target.evidence === 'external' && setAmong(TARGET_SETTINGS, settings)),
     ...(application && { application }),
   };
 }
@@ -214,7 +182,7 @@ export function collectsStaleReads({ verifyFrom, gcLifeTimeUs = Infinity }: Sett
   return verifyFrom === 'stale' && gcLifeTimeUs <= STALENESS_SECONDS * SECOND_US;
 }
 
-function rejectUnsimulated(caseName: string, settings: Settings): void {
+function rejectImpossible(caseName: string, settings: Settings): void {
   const { isolation, maxReplicas } = settings;
   const isMissing = isolation === 'serializable' || isolation === 'read-uncommitted';
   if (isMissing && settingsOfCase(caseName).includes('isolation')) {
@@ -248,7 +216,7 @@ function rejectForApplication(settings: Settings, { database }: Deployment): voi
   if (database === 'mysql' && (settings.profile ?? DEFAULTS.profile) !== DEFAULTS.profile) {
     throw new UsageError(`database: 'mysql' has one version: leave out --${SETTINGS.profile.flag}`);
   }
-  if ((settings.target ?? DEFAULTS.target) !== DEFAULTS.target) {
+  if (targetOf(settings).clock !== 'virtual') {
     throw new UsageError('an application runs only on the simulated cluster: leave out --target');
   }
   const name = CASE_SETTINGS.find((each) => each !== 'concurrency' && settings[each] !== undefined);
@@ -266,9 +234,9 @@ function listed(setting: 'nemeses' | 'bugs', names: readonly string[]): readonly
 
 /** The nodes that the cluster will have; used before it is created. */
 export function topologyFor(options: RunOptions): Topology {
-  const { tidb, tikv, pd, target, topology, application } = options;
+  const { tidb, tikv, pd, topology, application } = options;
   if (topology !== undefined) return topology;
-  if (isOnKubernetes(target)) return ANY_SIZE;
+  if (targetOf(options).topology === 'api') return ANY_SIZE;
   const instances = application && { instances: instanceNames(application.instances) };
   return { ...topologyOf({ tidb, tikv, pd }), ...instances };
 }
@@ -280,25 +248,18 @@ function settingsOfCase(name: string): (keyof CaseOverrides)[] {
   return CASE_SETTINGS.filter((setting) => takes.some((each) => each === setting));
 }
 
-/** Whether a target is a server that Wavetank did not start. */
-function isExistingServer(target: string | undefined): boolean {
-  return target?.startsWith('mysql://') === true;
-}
-
-/** The settings of a file that apply to a target: it may also describe the simulated cluster. */
-export function settingsFor(target: string | undefined, file: Settings): Settings {
-  if (target === undefined || target === DEFAULTS.target)
-    return without(file, [...EVIDENCE_SETTINGS, 'expectedFindings']);
+/** The settings of a file that apply to a target: it may have been written for another. */
+export function settingsFor(target: RunTarget, file: Settings): Settings {
+  const { name, faults, refusedSettings, evidence } = target;
+  const isForIt = file.target === name;
   // An existing cluster gets only the faults that were configured for it.
-  const withoutFaults =
-    isExistingServer(target) || (isOnKubernetes(target) && file.target !== target);
-  const foreign: readonly string[] = [
-    ...SIMULATION_SETTINGS,
-    ...(file.target === target ? [] : ['memQuotaBytes']),
-    ...((file.target ?? target) === target ? [] : EVIDENCE_SETTINGS),
+  const withoutFaults = faults === 'none' || (faults === 'on request' && !isForIt);
+  return without(file, [
+    ...refusedSettings,
+    ...(isForIt || evidence === 'internal' ? [] : ['memQuotaBytes']),
+    ...(isForIt || file.target === undefined ? [] : EVIDENCE_SETTINGS),
     ...(withoutFaults ? ['nemeses', 'nemesisMode'] : []),
-  ];
-  return without(file, foreign);
+  ]);
 }
 
 export function without(settings: Settings, names: readonly string[]): Settings {
@@ -321,36 +282,6 @@ export function rejectForeignSettings(
   );
   if (unsupported === undefined) return;
   throw new UsageError(locate(unsupported, `the case ${caseName} does not have this option`));
-}
-
-/** Settings of the simulated cluster that do not apply to real servers. */
-export const SIMULATION_SETTINGS = [
-  'tidb',
-  'tikv',
-  'pd',
-  'maxReplicas',
-  'profile',
-  'bugs',
-  // The quota is a session variable, so it can be set on any TiDB.
-  ...MEMORY_SETTINGS.filter((name) => name !== 'memQuotaBytes'),
-  ...COMMIT_SETTINGS,
-  ...BACKGROUND_SETTINGS,
-] as const;
-
-function rejectSimulationSettings(settings: Settings): void {
-  const name = SIMULATION_SETTINGS.find((each) => settings[each] !== undefined);
-  if (name === undefined) return;
-  const { flag } = SETTINGS[name];
-  throw new UsageError(
-    `--${flag} works only with the simulated cluster: leave out this flag or --target`,
-  );
-}
-
-function rejectTargetSettings(settings: Settings): void {
-  const name = ([...EVIDENCE_SETTINGS, 'expectedFindings'] as const).find(
-    (each) => settings[each] !== undefined,
-  );
-  if (name !== undefined) throw new UsageError(`--${SETTINGS[name].flag} works only with --target`);
 }
 
 /** The system variable of each setting; `tmp-storage-quota` is in TiDB's configuration file. */

@@ -3,11 +3,12 @@ import { formatMemoryMix, type MemoryMix, PRESET_SCALES } from '../../cases/inde
 import { formatByteSize } from '../../cluster/shared/byte-size.ts';
 import { defaultsFor } from './defaults.ts';
 import { formatDuration } from './duration.ts';
-import { type RunOptions, SIMULATION_SETTINGS } from './options.ts';
+import type { RunOptions } from './options.ts';
 import { portable, portablePath } from './project-path.ts';
 import { isOpenEnded, OPEN_ENDED_US } from './run-length.ts';
 import { formatScale } from './scalar.ts';
 import { SETTING_LIST, type SettingName, type Settings } from './settings.ts';
+import { absoluteName, targetOf } from './target.ts';
 
 /**
  * The shell command that repeats a run in any checkout of the project: the seed, every option that
@@ -30,8 +31,7 @@ export function replayCommand(given: RunOptions, planFile: string): string {
 /** Makes the path in a setting absolute. */
 function inAnyFolder(name: SettingName, value: string): string {
   if (name === 'passwordFile') return resolve(value);
-  const [, file] = /^processes:(.+)$/.exec(name === 'target' ? value : '') ?? [];
-  return file === undefined ? value : `processes:${resolve(file)}`;
+  return name === 'target' ? absoluteName(targetOf({ target: value }), resolve) : value;
 }
 
 /** The seed of a run, and every setting that is not at its default. */
@@ -52,7 +52,7 @@ export function shownSettings(options: RunOptions) {
   const { caseOverrides, memory, commit, background } = options;
   const values: Settings = { ...options, ...caseOverrides, ...memory, ...commit, ...background };
   const hidden: readonly string[] = [
-    ...(options.target === undefined ? [] : SIMULATION_SETTINGS),
+    ...targetOf(options).refusedSettings,
     ...(isOpenEnded(options) ? ['runTimeUs'] : []),
   ];
   const set = SETTING_LIST.filter(([name]) => values[name] !== undefined && !hidden.includes(name));

@@ -1,28 +1,22 @@
 import { UsageError } from '../../base/usage-error.ts';
-import {
-  type Case,
-  type CaseKind,
-  type CaseRequest,
-  capabilitiesOf,
-  kindNamed,
-  ledgerOptions,
-} from '../../cases/index.ts';
+import { type Case, type CaseKind, ledgerOptions } from '../../cases/index.ts';
 import { LedgerCase } from '../../cases/ledger/ledger.ts';
-import { cancelsWithoutPanic } from '../../checker/quota/quota-evidence.ts';
 import { createCluster } from '../../cluster/cluster.ts';
 import { PROFILES } from '../../cluster/shared/profiles.ts';
 import { Rng } from '../../cluster/sim/rng.ts';
 import type { ClusterOptions, LoadableCluster } from '../../cluster/surface.ts';
+import { caseFor, requestFor } from '../phases/case-for.ts';
+import { type Embedding, isEmbedded } from '../phases/embedding.ts';
+import type { Observer, PhasesInput } from '../phases/input-and-result.ts';
 import { decidePlan, generatorOf } from '../settings/decide-plan.ts';
 import { PANIC_DEFAULTS } from '../settings/defaults.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { systemVariables } from '../settings/options.ts';
 import { parseDefect } from '../settings/seeded-defects.ts';
-import { type Embedding, isEmbedded } from './embedding.ts';
+import { targetOf } from '../settings/target.ts';
 import { IMPORTED_ACCOUNTS, importAccounts } from './import-accounts.ts';
 import { SimulatedAccess } from './simulated-access.ts';
-import type { Observer, SimulationInput } from './simulation.ts';
-import { simulated } from './world.ts';
+import { simulated } from './simulated-world.ts';
 
 /**
  * Builds the input of a simulation from its options. It uses neither files nor the clock, so a
@@ -35,8 +29,8 @@ export function assemble(
   observer: Observer,
   drain: () => Promise<void>,
   kind?: CaseKind,
-): SimulationInput & { readonly cluster: LoadableCluster } {
-  if (options.target !== undefined) {
+): PhasesInput & { readonly cluster: LoadableCluster } {
+  if (!targetOf(options).isDeterministic) {
     throw new UsageError(
       `the run used real servers (${options.target}): ` +
         'only a run of the simulated cluster can be repeated',
@@ -95,26 +89,4 @@ function simulatedCase(options: RunOptions, cluster: LoadableCluster, kind?: Cas
   const ledger = ledgerOptions(requestFor(options, options.profile));
   if (ledger.accounts < IMPORTED_ACCOUNTS) return chosen;
   return new LedgerCase(ledger, importAccounts(cluster));
-}
-
-/**
- * The case of a run.
- *
- * @param kind of a user-defined case
- * @param tidbVersion of real servers; empty if they are not TiDB
- */
-export function caseFor(
-  options: RunOptions,
-  kind = kindNamed(options.case),
-  tidbVersion: string = options.profile,
-): Case {
-  if (kind !== undefined) return kind.make(requestFor(options, tidbVersion));
-  throw new UsageError(`the user-defined case ${options.case} was not loaded`);
-}
-
-/** Before v7.6 every quota breach ends in the known panic, so the probe is off unless requested. */
-function requestFor(options: RunOptions, tidbVersion: string): CaseRequest {
-  if (capabilitiesOf(options.case).probesQuota !== true) return options;
-  const quotaProbe = cancelsWithoutPanic(tidbVersion) ? 'on' : 'off';
-  return { ...options, caseOverrides: { quotaProbe, ...options.caseOverrides } };
 }

@@ -1,9 +1,9 @@
 import { compose } from '../../checker/checker.ts';
 import type { Attempt, AttemptResult } from '../../reports/model/attempt.ts';
+import { UNWATCHED } from '../phases/input-and-result.ts';
+import { runPhases } from '../phases/run-phases.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { assemble } from './assemble.ts';
-import { simulate } from './simulate.ts';
-import { UNWATCHED } from './simulation.ts';
 
 /**
  * Simulates a run in memory and reports progress. Also runs in the report page, so no Node APIs.
@@ -24,7 +24,7 @@ export async function attempt(
   };
   const input = assemble(options as RunOptions, observer, drain);
   const faults = input.plan.faults.filter((_, index) => !without.includes(index));
-  const result = await simulate({ ...input, plan: { faults } });
+  const result = await runPhases({ ...input, plan: { faults } });
   const { hash, simulatedUs } = result;
   return { ...compose(result.checks), hash, simulatedUs };
 }

@@ -9,11 +9,11 @@ import type { LoadableCluster } from '../../cluster/surface.ts';
 import { reproScript } from '../../reports/findings/repro-script.ts';
 import { reportInMemory } from '../../testing/failure-in-memory.ts';
 import { runInMemory } from '../../testing/run-in-memory.ts';
+import { UNWATCHED } from '../phases/input-and-result.ts';
 import { drain } from '../run/run.ts';
 import { resolveOptions } from '../settings/options.ts';
 import type { Settings } from '../settings/settings.ts';
 import { assemble } from './assemble.ts';
-import { UNWATCHED } from './simulation.ts';
 
 const SHORT: Settings = { nemeses: [], runTimeUs: 2 * SECOND_US, transfersPerSecond: 2 };
 

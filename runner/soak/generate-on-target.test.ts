@@ -1,9 +1,9 @@
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import { NEMESES } from '../../nemesis/index.ts';
+import { realTarget } from '../servers/real-target.ts';
 import { decidePlan } from '../settings/decide-plan.ts';
 import { resolveOptions } from '../settings/options.ts';
-import { readTargetFile } from '../target/target-file.ts';
 import { ALL_CASES } from './all-cases.ts';
 import { possibleOn } from './generate-on-target.ts';
 import { optionsOfSeed } from './generate-run.ts';
@@ -11,9 +11,8 @@ import { GENERATOR_VERSION, type Swarm } from './swarm.ts';
 import { REAL_RUNS, REAL_SEARCHES } from './swarm-run-time.ts';
 
 const target = `processes:${fileURLToPath(new URL('../../examples/galera.yaml', import.meta.url))}`;
-const servers = readTargetFile(target);
-if (servers === undefined) throw new Error('the example names no servers');
-const { topology, assertSupports } = servers;
+const { nodes: topology, problemWith } = realTarget({ target });
+if (!topology || !problemWith) throw new Error('the example names no servers');
 const options = { ...resolveOptions('ledger', { target }, () => '1'), topology };
 const nemeses = possibleOn(
   options,
@@ -40,7 +39,7 @@ test('every generated run is supported by the servers', () => {
     expect(run.case).not.toBe('memory');
     expect(run.topology).toEqual(topology);
     expect(run.caseOverrides).not.toHaveProperty('txnMode');
-    expect(() => assertSupports(decidePlan(run))).not.toThrow();
+    expect(decidePlan(run).faults.filter(problemWith)).toEqual([]);
   }
   expect(new Set(generated.map((run) => run.case)).size).toBeGreaterThan(8);
   expect(new Set(generated.flatMap((run) => run.nemeses))).toEqual(new Set(nemeses));

@@ -1,11 +1,11 @@
-import { UsageError } from '../../base/usage-error.ts';
-import type { FaultPlan } from '../../nemesis/plan.ts';
+import type { PlannedFault } from '../../nemesis/fault.ts';
 import type { Topology } from '../../nemesis/targets.ts';
+import { realTarget } from '../servers/real-target.ts';
+import { TIDB_ONLY } from '../servers/server-info.ts';
 import { decidePlan } from '../settings/decide-plan.ts';
 import { type RunOptions, resolveOptions, settingsFor } from '../settings/options.ts';
 import type { SettingName, Settings } from '../settings/settings.ts';
-import { TIDB_ONLY } from '../target/server-info.ts';
-import { readTargetFile } from '../target/target-file.ts';
+import { targetOf } from '../settings/target.ts';
 import type { Swarm } from './swarm.ts';
 
 /** Generated settings that only limit the cost of a simulated run or select its isolation check. */
@@ -26,44 +26,35 @@ export function onTarget(
   generated: { readonly case: string; readonly settings: Settings },
   { pins, product }: Swarm,
 ): RunOptions {
-  const { target = '' } = pins;
   const without = [...SIMULATED, ...(product === 'TiDB' ? [] : TIDB_ONLY)];
-  const settings = Object.entries(settingsFor(target, generated.settings)).filter(
+  const settings = Object.entries(settingsFor(targetOf(pins), generated.settings)).filter(
     ([name]) => name in pins || !without.some((one) => one === name),
   );
   const options = resolveOptions(generated.case, Object.fromEntries(settings), () => seed);
-  const topology = readTargetFile(target)?.topology;
+  const topology = realTarget(options).nodes;
   return topology === undefined ? options : { ...options, topology };
 }
 
 /** The nemeses that the target supports. */
-export function possibleOn(
-  { target = '', topology }: RunOptions,
-  nemeses: readonly string[],
-): string[] {
+export function possibleOn(options: RunOptions, nemeses: readonly string[]): string[] {
+  const { topology } = options;
   if (topology === undefined) return [];
-  const demand = readTargetFile(target)?.assertSupports ?? assertOnlyKills;
-  return nemeses.filter((nemesis) => isPossible(nemesis, topology, demand));
+  const { problemWith } = realTarget(options);
+  // On Kubernetes only pod kills always work; other faults depend on Chaos Mesh.
+  const isSupported = (planned: PlannedFault): boolean =>
+    problemWith ? problemWith(planned) === undefined : planned.fault === 'kill';
+  return nemeses.filter((nemesis) => {
+    const faults = sampleOf(nemesis, topology);
+    return faults.length > 0 && faults.every(isSupported);
+  });
 }
 
-/** On Kubernetes only pod kills always work; other faults depend on Chaos Mesh. */
-function assertOnlyKills({ faults }: FaultPlan): void {
-  const other = faults.find(({ fault }) => fault !== 'kill');
-  if (other !== undefined)
-    throw new UsageError(`${other.fault} needs Chaos Mesh; only kills work without it`);
-}
-
-function isPossible(
-  nemesis: string,
-  topology: Topology,
-  demand: (plan: FaultPlan) => void,
-): boolean {
+/** Empty if the nemesis has no target among these nodes. */
+function sampleOf(nemesis: string, topology: Topology): readonly PlannedFault[] {
   try {
     const settings = { nemeses: [nemesis], pd: topology.nodes.length };
-    const plan = decidePlan({ ...resolveOptions('ledger', settings, () => '1'), topology });
-    demand(plan);
-    return plan.faults.length > 0;
+    return decidePlan({ ...resolveOptions('ledger', settings, () => '1'), topology }).faults;
   } catch {
-    return false;
+    return [];
   }
 }

@@ -6,14 +6,14 @@ import { CASES } from '../../cases/index.ts';
 import { compose } from '../../checker/checker.ts';
 import { PROFILE_NAMES } from '../../cluster/shared/profiles.ts';
 import { NEMESES } from '../../nemesis/index.ts';
+import { UNWATCHED } from '../phases/input-and-result.ts';
+import { runPhasesOnNode } from '../phases/run-phases-on-node.ts';
 import { drain } from '../run/run.ts';
 import { decidePlan } from '../settings/decide-plan.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { replayCommand, shownSettings } from '../settings/replay-command.ts';
 import { SETTING_LIST, type Settings } from '../settings/settings.ts';
 import { assemble } from '../simulation/assemble.ts';
-import { simulateOnNode } from '../simulation/simulate-on-node.ts';
-import { UNWATCHED } from '../simulation/simulation.ts';
 import { ALL_CASES } from './all-cases.ts';
 import { ROTATION } from './generate/rotation.ts';
 import { optionsOfSeed } from './generate-run.ts';
@@ -66,7 +66,7 @@ describe('a soak of all cases', () => {
   test.each(FALSE_ALARMS)(
     'raises no false alarm on the memory limits of seed $seed',
     async (run) => {
-      const { checks, memory, tally } = await simulateOnNode(assemble(run, UNWATCHED, drain));
+      const { checks, memory, tally } = await runPhasesOnNode(assemble(run, UNWATCHED, drain));
       expect(compose(checks)).toMatchObject({ verdict: 'valid', cause: '' });
       // The seed still reaches its case: a limit is exceeded, but not by every verification.
       const reached = run.memory.serverMemoryLimit ? ['server-kill'] : ['cancel', 'sort-spill'];

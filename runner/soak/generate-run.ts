@@ -6,9 +6,10 @@
 import { type CaseName, capabilitiesOf, kindNamed } from '../../cases/index.ts';
 import { cancelsWithoutPanic } from '../../checker/quota/quota-evidence.ts';
 import { planFrom } from '../settings/decide-plan.ts';
-import { DEFAULTS } from '../settings/defaults.ts';
+import { aimsAtWork, DEFAULTS } from '../settings/defaults.ts';
 import { collectsStaleReads, type RunOptions, resolveOptions } from '../settings/options.ts';
 import type { Settings } from '../settings/settings.ts';
+import { targetOf } from '../settings/target.ts';
 import { ALL_CASES } from './all-cases.ts';
 import { generateBackground } from './generate/background.ts';
 import { type Generated, type Streams, streamsOf, withPins } from './generate/draws.ts';
@@ -47,7 +48,8 @@ function generatedOptions(seed: string, { case: name, swarm }: SoakPlan): RunOpt
     const { runTimeUs = 0 } = generateSettings(seed, swarm);
     return resolveOptions(name, { ...pins, runTimeUs }, () => seed, application);
   }
-  if (pins.target !== undefined && capabilitiesOf(name).searchesMemory) {
+  const { evidence, clock } = targetOf(pins);
+  if (evidence === 'external' && capabilitiesOf(name).searchesMemory) {
     // The case varies its settings itself, and a fault would hide what it looks for.
     const { runTimeUs = 0 } = generateSettings(seed, swarm);
     return onTarget(seed, { case: name, settings: { ...pins, runTimeUs } }, swarm);
@@ -55,7 +57,7 @@ function generatedOptions(seed: string, { case: name, swarm }: SoakPlan): RunOpt
   const generated = generatesLoad(name)
     ? generateAnyCase(seed, swarm, name === ALL_CASES ? undefined : (name as CaseName))
     : { case: name, settings: generateForCase(seed, swarm, name) };
-  if (pins.target !== undefined) return onTarget(seed, generated, swarm);
+  if (clock === 'wall') return onTarget(seed, generated, swarm);
   return resolveOptions(generated.case, generated.settings, () => seed);
 }
 
@@ -76,7 +78,7 @@ function generateForCase(seed: string, swarm: Swarm, name: string): Settings {
   const mayBreach = cancelsWithoutPanic(profile) || (isBuiltIn && !pinsBreaches(pins));
   const base = { ...knownTo(profile, generateSettings(seed, swarm, mayBreach)), ...pins };
   const stream = streamsOf(seed);
-  const isLedger = kind?.capabilities?.verifiesTransfers === true && pins.target === undefined;
+  const isLedger = aimsAtWork({ ...pins, case: name });
   const settings = isLedger
     ? withPins(generateLedger(stream, base, swarm), pins)
     : { ...base, ...generateFaults(stream, base, swarm) };

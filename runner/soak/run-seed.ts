@@ -1,9 +1,9 @@
 import { join } from 'node:path';
 import type { RunSummary } from '../../reports/model/run-report.ts';
+import { stoppedAt } from '../phases/early-end.ts';
 import { warn } from '../run/warn.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { replayCommand } from '../settings/replay-command.ts';
-import { stoppedAt } from '../simulation/early-end.ts';
 import { decidingCheckOf } from '../store/deciding-check.ts';
 import { FILES, runsIn } from '../store/run-folder.ts';
 import { StoreError } from '../store/store-error.ts';

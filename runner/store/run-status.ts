@@ -13,6 +13,7 @@ import type { RunReport, RunSummary } from '../../reports/model/run-report.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { isOpenEnded } from '../settings/run-length.ts';
 import { SHORTEST_RUN_US } from '../settings/settings.ts';
+import { targetOf } from '../settings/target.ts';
 import { FILES, type RunFolder, type RunRecord } from './run-folder.ts';
 import { processOf } from './run-marker.ts';
 
@@ -105,7 +106,7 @@ function reachOf(
   options: RunOptions,
   { summary, phases, plan }: RunReport,
 ): Pick<RunStatus, 'options' | 'planSoFar'> {
-  if (options.target !== undefined) return { options };
+  if (!targetOf(options).isDeterministic) return { options };
   const { fromUs = 0, untilUs = 0 } = phases.find(({ name }) => name === 'safety') ?? {};
   const { endedEarly } = summary;
   const lengthUs = endedEarly ? Math.round(endedEarly.atSeconds * SECOND_US) : untilUs - fromUs;

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { Op } from '../../checker/history.ts';
-import { SeriesCollector } from '../simulation/series.ts';
+import { SeriesCollector } from '../phases/series.ts';
 import { AppendFile } from './append-file.ts';
 import { HistoryFiles, readHistory } from './history-files.ts';
 import { LogFiles } from './log-files.ts';

@@ -3,6 +3,7 @@ import type { FaultPlan } from '../../nemesis/plan.ts';
 import { planUntil } from '../settings/decide-plan.ts';
 import { topologyFor } from '../settings/options.ts';
 import { FILE_LIMITS, readText } from '../settings/read-text.ts';
+import { targetOf } from '../settings/target.ts';
 import { FILES, type RunFolder } from './run-folder.ts';
 import { type RunStatus, readRunStatus } from './run-status.ts';
 import { TRACE_VERSION } from './version.ts';
@@ -27,7 +28,7 @@ export async function readStoredRun(folder: RunFolder): Promise<StoredRun> {
   const record = readRunStatus(folder);
   const { options } = record;
   const { trace: recorded = 1 } = record.versions;
-  if (recorded === TRACE_VERSION || options.target !== undefined) return record;
+  if (recorded === TRACE_VERSION || !targetOf(options).isDeterministic) return record;
   const traceChange = { recorded, current: TRACE_VERSION };
   return {
     ...record,

@@ -1,9 +1,9 @@
 import type { EarlyEndReason, RunSummary } from '../../reports/model/run-report.ts';
+import type { RunState } from '../phases/input-and-result.ts';
 import type { ReplayAnswer } from '../run/replay.ts';
 import type { NodeRunRequest } from '../run/run.ts';
 import type { Branch, TrialAnswer } from '../run/trial.ts';
 import type { RunOptions } from '../settings/options.ts';
-import type { RunState } from '../simulation/simulation.ts';
 
 /** How much of its report a run writes. */
 export type Reporting = Pick<NodeRunRequest, 'isBrief' | 'discardsValid'>;

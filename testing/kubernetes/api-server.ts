@@ -12,8 +12,8 @@ import {
   type V1PolicyRule,
   type V1SelfSubjectAccessReview,
 } from '@kubernetes/client-node';
-import { Guard } from '../../runner/target/processes/guard.ts';
-import { freePorts } from '../../runner/target/processes/started-servers.ts';
+import { Guard } from '../../runner/servers/processes/guard.ts';
+import { freePorts } from '../../runner/servers/processes/started-servers.ts';
 import { findProgram, missingProgram } from '../servers/system-package.ts';
 import type { Certificate } from './kubelet.ts';
 

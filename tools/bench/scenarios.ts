@@ -4,12 +4,12 @@ import type { Case } from '../../cases/case.ts';
 import { ledgerOptions } from '../../cases/index.ts';
 import { SimWorld, sleep, type Wait } from '../../cluster/sim/index.ts';
 import { ISSUE_RUN } from '../../commands/reproduce/issue-32624.ts';
+import { type Observer, type RunState, UNWATCHED } from '../../runner/phases/input-and-result.ts';
+import { runPhases } from '../../runner/phases/run-phases.ts';
 import { drain } from '../../runner/run/run.ts';
 import { resolveOptions } from '../../runner/settings/options.ts';
 import type { Settings } from '../../runner/settings/settings.ts';
 import { assemble } from '../../runner/simulation/assemble.ts';
-import { simulate } from '../../runner/simulation/simulate.ts';
-import { type Observer, type RunState, UNWATCHED } from '../../runner/simulation/simulation.ts';
 import { analytic } from './analytic.ts';
 import { applicationMemory, applicationSeeds } from './application.ts';
 import type { Figures } from './figures.ts';
@@ -93,7 +93,7 @@ async function ledger(settings: Settings, regions?: number): Promise<Figures> {
     );
     splitAfterSetup(input.case, boundaries);
   }
-  const result = await simulate(input);
+  const result = await runPhases(input);
   if (result.checks.some(({ verdict }) => verdict === 'invalid')) {
     throw new Error('a benchmark run must be valid');
   }

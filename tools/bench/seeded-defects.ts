@@ -2,10 +2,10 @@ import { SECOND_US } from '../../base/time-units.ts';
 import { span } from '../../base/virtual-time.ts';
 import { BUGS } from '../../cluster/shared/bugs.ts';
 import { Rng } from '../../cluster/sim/rng.ts';
+import type { RunState } from '../../runner/phases/input-and-result.ts';
 import { type TrialAnswer, trial } from '../../runner/run/trial.ts';
 import { resolveOptions } from '../../runner/settings/options.ts';
 import type { Settings } from '../../runner/settings/settings.ts';
-import type { RunState } from '../../runner/simulation/simulation.ts';
 import type { Figures } from './figures.ts';
 
 /** No workload or nemesis was tuned on this seed. */

@@ -5,11 +5,11 @@ import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { builtFile } from '../../app/link/built-file.ts';
 import { packageRoot } from '../../package-root.ts';
+import { UNWATCHED } from '../../runner/phases/input-and-result.ts';
+import { runPhases } from '../../runner/phases/run-phases.ts';
 import { drain } from '../../runner/run/run.ts';
 import { resolveOptions } from '../../runner/settings/options.ts';
 import { assemble } from '../../runner/simulation/assemble.ts';
-import { simulate } from '../../runner/simulation/simulate.ts';
-import { UNWATCHED } from '../../runner/simulation/simulation.ts';
 import { PROGRAM } from '../../testing/program.ts';
 
 const SETTINGS = {
@@ -80,7 +80,7 @@ describe('the bundled program', () => {
     const run = await wavetank('run', 'ledger', ...flags, '--json', '--no-config');
     const summary = JSON.parse(run.stdout) as { hash: string; runDir: string };
     const options = resolveOptions('ledger', SETTINGS, () => '7');
-    const result = await simulate(assemble(options, UNWATCHED, drain));
+    const result = await runPhases(assemble(options, UNWATCHED, drain));
     expect(summary.hash).toBe(result.hash);
     expect(existsSync(join(folder, summary.runDir, 'report.json'))).toBe(true);
     const page = readFileSync(join(folder, summary.runDir, 'report.html'), 'utf8');

@@ -16,7 +16,7 @@ import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, inject, test } from 'vitest';
 import { buildProgram } from '../../commands/program.ts';
 import type { RunSummary } from '../../reports/model/run-report.ts';
-import { freePorts } from '../../runner/target/processes/started-servers.ts';
+import { freePorts } from '../../runner/servers/processes/started-servers.ts';
 import { withPage } from '../../testing/browser.ts';
 import { BREACH_LOG } from '../../testing/samples/sample-breach.ts';
 import { RedisServer } from '../../testing/servers/redis.ts';

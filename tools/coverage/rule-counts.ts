@@ -12,11 +12,11 @@ import { hasSubRules, idsOf, isRuleId, RULES } from '../../rules/catalogue/index
 import { REQUEST_RULES } from '../../rules/catalogue/requests.ts';
 import type { RuleCounts } from '../../rules/collector.ts';
 import { render } from '../../rules/render.ts';
+import { type Observer, UNWATCHED } from '../../runner/phases/input-and-result.ts';
+import { runPhases } from '../../runner/phases/run-phases.ts';
 import { Recorder } from '../../runner/report/retrace/recorder.ts';
 import { drain } from '../../runner/run/run.ts';
 import { assemble } from '../../runner/simulation/assemble.ts';
-import { simulate } from '../../runner/simulation/simulate.ts';
-import { type Observer, UNWATCHED } from '../../runner/simulation/simulation.ts';
 import { optionsOfPlainSeed } from '../mutation/plain-seed.ts';
 
 /** Recording the traffic slows a run down. */
@@ -38,7 +38,7 @@ async function countsOfSeed(seed: number): Promise<RuleCounts[]> {
     const violation = audit.check(recorder.completed(op, origin).statements, involved(op, ''));
     if (violation !== undefined) warn(seed, render(violation.message));
   };
-  const { checks } = await simulate({ ...input, cluster, observer: { ...UNWATCHED, operation } });
+  const { checks } = await runPhases({ ...input, cluster, observer: { ...UNWATCHED, operation } });
   const { verdict, cause } = compose(checks);
   if (verdict !== 'valid') warn(seed, cause);
   const ofRequests = idsOf(REQUEST_RULES).map((rule) => audit.collector.countsOf(rule));

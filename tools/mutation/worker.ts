@@ -2,12 +2,12 @@
 import { createHash } from 'node:crypto';
 import { compose, type VerdictKind } from '../../checker/checker.ts';
 import { messageOf } from '../../checker/error-message.ts';
+import { type Observer, UNWATCHED } from '../../runner/phases/input-and-result.ts';
+import { runPhasesOnNode } from '../../runner/phases/run-phases-on-node.ts';
 import { failuresIn } from '../../runner/run/anomaly.ts';
 import { loadDefinitions } from '../../runner/run/load-definitions.ts';
 import { drain } from '../../runner/run/run.ts';
 import { assemble } from '../../runner/simulation/assemble.ts';
-import { simulateOnNode } from '../../runner/simulation/simulate-on-node.ts';
-import { type Observer, UNWATCHED } from '../../runner/simulation/simulation.ts';
 import { optionsOfPlainSeed } from './plain-seed.ts';
 import { SWITCHES } from './switches.ts';
 
@@ -42,7 +42,7 @@ async function simulateSeed(
     void behaviour.update(JSON.stringify(value, withoutBigints));
   const observer: Observer = { ...UNWATCHED, operation: note, log: note };
   const { options, kind } = await loadDefinitions(optionsOfPlainSeed(seed));
-  const result = await simulateOnNode(assemble(options, observer, drain, kind));
+  const result = await runPhasesOnNode(assemble(options, observer, drain, kind));
   note([result.hash, result.memory]);
   const [failure] = failuresIn(result.checks, 0);
   return {

@@ -100,14 +100,14 @@ const DISTINCT_ONE_IN = 12;
 
 /** @param over the OVER clause of a window function, with a leading space */
 export function aggregateCall(
-  { choices, isSimulated }: Generator,
+  { choices, hasFullSql }: Generator,
   input: QueryRelation,
   over = '',
 ): SqlTerm {
   const usable = AGGREGATES.filter(
     (one) =>
-      !(isSimulated && one.isNotSimulated) &&
-      !(over && (one.isNoWindow || (isSimulated && one.isNotSimulatedAsWindow))),
+      (hasFullSql || !one.isNotSimulated) &&
+      !(over && (one.isNoWindow || (!hasFullSql && one.isNotSimulatedAsWindow))),
   );
   const {
     name,

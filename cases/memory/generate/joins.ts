@@ -15,7 +15,7 @@ const ALGORITHMS = [
 const ID_RANGE = 100_000;
 
 /** Rows of an outer query that runs its subquery once for each of them. */
-const APPLIED_ROWS = { real: 60, simulated: 6 };
+const APPLIED_ROWS = { large: 60, small: 6 };
 
 function otherSide({ choices, tables }: Generator, input: QueryRelation) {
   const kind = choices.pick(['integer', 'integer', 'string']);
@@ -75,19 +75,19 @@ export function apply(generator: Generator, input: QueryRelation): MemoryQuery {
   ]);
   return select({
     terms: [...payload(choices, input), { sql: `(${subquery})`, kind: 'wide' }],
-    from: `(SELECT * FROM ${input.sql} t ORDER BY t.id LIMIT ${APPLIED_ROWS[generator.isSimulated ? 'simulated' : 'real']}) t`,
+    from: `(SELECT * FROM ${input.sql} t ORDER BY t.id LIMIT ${APPLIED_ROWS[generator.isSmall ? 'small' : 'large']}) t`,
   });
 }
 
 /** Several times the rows, each with a new wide value: far more data than the tables hold. */
-export function multiplied({ choices, isSimulated }: Generator, input: QueryRelation): MemoryQuery {
+export function multiplied({ choices, isSmall }: Generator, input: QueryRelation): MemoryQuery {
   const { sql } = termOf(choices, input, 'wide');
   return select({
     id: 't.id * 10 + u.d',
     terms: [
       termOf(choices, input),
       {
-        sql: `CONCAT(u.d, REPEAT(${sql}, ${isSimulated ? 1 : choices.between(4, 20)}))`,
+        sql: `CONCAT(u.d, REPEAT(${sql}, ${isSmall ? 1 : choices.between(4, 20)}))`,
         kind: 'wide',
       },
     ],

@@ -96,7 +96,7 @@ function wholeAggregation(generator: Generator, input: QueryRelation): MemoryQue
 }
 
 function rollup(generator: Generator, input: QueryRelation): MemoryQuery {
-  if (generator.isSimulated) return aggregation(generator, input);
+  if (!generator.hasFullSql) return aggregation(generator, input);
   const keys = generator.choices.some(termsOf(input), 1, 2);
   return select({
     id: `MIN(t.id) * 4 + GROUPING(${listOf(keys)})`,
@@ -159,7 +159,7 @@ function recursiveCte({ choices }: Generator, input: QueryRelation): MemoryQuery
 }
 
 /** A reader has no input but a table. */
-function indexRead({ choices, tables, isSimulated }: Generator): MemoryQuery {
+function indexRead({ choices, tables, hasFullSql }: Generator): MemoryQuery {
   const { large, rows } = tables;
   const terms = payload(choices, large);
   const range = `${large.sql} t WHERE t.k < ${choices.between(1, Math.floor(rows / 3))}`;
@@ -171,7 +171,7 @@ function indexRead({ choices, tables, isSimulated }: Generator): MemoryQuery {
       () => ({ ...select({ hint, terms, from: `${range} ORDER BY t.k, t.id` }), isOrdered: true }),
     ],
     [
-      isSimulated ? 0 : 2,
+      hasFullSql ? 2 : 0,
       () =>
         select({
           hint: 'USE_INDEX_MERGE(t, k, skew)',

@@ -5,8 +5,10 @@ import type { QueryRelation, RelationColumn, Tables, ValueKind } from './tables.
 export interface Generator {
   readonly choices: Choices;
   readonly tables: Tables;
-  /** Only the SQL that the simulation supports. */
-  readonly isSimulated: boolean;
+  /** Whether the target has all of TiDB's SQL, and not only the simulated part. */
+  readonly hasFullSql: boolean;
+  /** Whether statements must be cheap, with few and short rows. */
+  readonly isSmall: boolean;
 }
 
 /** A query with one right result. One of its columns is the unique `id`. */

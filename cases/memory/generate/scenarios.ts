@@ -49,7 +49,7 @@ export const WHOLE_LISTS = 'SET group_concat_max_len = 1073741824';
  * @param known the variables that the server has
  */
 export function generateScenario(generator: Generator, known: ReadonlySet<string>): Scenario {
-  const { choices, tables, isSimulated } = generator;
+  const { choices, tables, hasFullSql, isSmall } = generator;
   const inTransaction = () => ({
     past: generatePast(generator),
     contents: contentsQuery(generator),
@@ -59,16 +59,16 @@ export function generateScenario(generator: Generator, known: ReadonlySet<string
     return {
       sql,
       isOrdered,
-      ...(!isSimulated && choices.oneIn(8) && { protocol: 'cursor' as const }),
+      ...(hasFullSql && choices.oneIn(8) && { protocol: 'cursor' as const }),
     };
   };
   const statement = choices.weighted<Pick<Scenario, 'sql' | 'past'>>([
-    [isSimulated ? 10 : 18, () => ({ ...query(), past: [] })],
+    [isSmall ? 10 : 18, () => ({ ...query(), past: [] })],
     [2, () => ({ ...query(), ...inTransaction() })],
     [3, () => ({ sql: generateWrite(generator), ...inTransaction() })],
     [2, () => ({ sql: generateLockingRead(generator), ...inTransaction() })],
   ]);
-  const varied = (isSimulated ? SIMULATED_VARIABLES : VARIABLES).filter(
+  const varied = (hasFullSql ? VARIABLES : SIMULATED_VARIABLES).filter(
     ([name, oneIn]) => choices.oneIn(oneIn) && known.has(name),
   );
   const settings = varied.map(([name, , values]) => `SET ${name} = ${choices.pick(values)}`);

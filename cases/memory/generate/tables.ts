@@ -85,11 +85,11 @@ function definitions(choices: Choices, rows: number): ColumnFormula[] {
 }
 
 /** Two tables with NULLs, skew and wide values, in a few lines of SQL. */
-export function generateTables(choices: Choices, rows: number, isSimulated = false): Tables {
+export function generateTables(choices: Choices, rows: number, isSplit = false): Tables {
   const defined = definitions(choices, rows);
   const create = (table: string, count: number): string[] => [
     ...createTable(choices, table, defined, numbers(count)),
-    ...(isSimulated ? [split(choices, table, count)] : []),
+    ...(isSplit ? [split(choices, table, count)] : []),
   ];
   const setup = [
     ...CREATE_DIGITS,

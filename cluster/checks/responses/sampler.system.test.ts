@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import { SECOND_US } from '../../../base/time-units.ts';
+import { UNWATCHED } from '../../../runner/phases/input-and-result.ts';
+import { runPhases } from '../../../runner/phases/run-phases.ts';
 import { drain } from '../../../runner/run/run.ts';
 import { resolveOptions } from '../../../runner/settings/options.ts';
 import { assemble } from '../../../runner/simulation/assemble.ts';
-import { simulate } from '../../../runner/simulation/simulate.ts';
-import { UNWATCHED } from '../../../runner/simulation/simulation.ts';
 
 const MINUTE_US = 60 * SECOND_US;
 
@@ -42,7 +42,7 @@ test('the fifth hour of a ledger run is checked like its first minute', async ()
   input.cluster.at(250 * MINUTE_US, () => {
     skippedByThen = [skipped['txn.decision.postcondition'], skipped['txn.client']];
   });
-  await simulate(input);
+  await runPhases(input);
   const at = (minute: number, rule: number): number => counts.get(minute)?.[rule] ?? 0;
   expect(at(249, 0)).toBeGreaterThan(4000);
   for (const rule of rules.keys()) {

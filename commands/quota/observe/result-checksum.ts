@@ -1,6 +1,6 @@
 import { Hash64 } from '../../../cases/ledger/result-digest.ts';
 import type { Comparison } from '../../../checker/contract/execution.ts';
-import type { RowSink } from '../../../runner/target/mysql-session.ts';
+import type { RowSink } from '../../../runner/servers/mysql-session.ts';
 
 /** FLOAT and DOUBLE in the MySQL protocol. */
 const FLOATING_POINT: ReadonlySet<unknown> = new Set([4, 5]);

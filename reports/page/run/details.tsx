@@ -2,6 +2,7 @@ import type { JSX } from 'preact';
 import { count } from '../../../base/counted.ts';
 import { clock, span } from '../../../base/virtual-time.ts';
 import { describeLeaderWaits, describeTsoOutages } from '../../recovery.ts';
+import { hasVirtualClock } from '../../run-clock.ts';
 import { bytes, speedUp, verificationRows } from '../../wording.ts';
 import { Card } from '../parts/card.tsx';
 import { Section } from '../parts/section.tsx';
@@ -36,7 +37,7 @@ export function Details({ report, files }: Run): JSX.Element {
       </details>
       <footer>
         Run by Wavetank {versions.wavetank} on Node {versions.node}.{' '}
-        {summary.cluster !== undefined && 'Times are virtual. '}
+        {hasVirtualClock(summary) && 'Times are virtual. '}
         The other files of this run are in <code>{summary.runDir}</code>.
       </footer>
     </Section>
@@ -48,7 +49,7 @@ function runFacts({ summary }: Report): Term[] {
   const { ok, fail, info } = summary.operations;
   const length = clock(summary.simulatedSeconds * 1e6);
   const terms: Term[] = [['seed', summary.seed]];
-  if (summary.cluster === undefined) terms.push(['preset', summary.preset], ['duration', length]);
+  if (!hasVirtualClock(summary)) terms.push(['preset', summary.preset], ['duration', length]);
   else {
     terms.push(
       ['trace hash', summary.hash],

@@ -3,12 +3,12 @@ import { CASES, type CaseName } from '../../../cases/index.ts';
 import { involved, symptom } from '../../../checker/evidence-parts.ts';
 import { RequestAudit } from '../../../cluster/checks/requests/request-audit.ts';
 import { render } from '../../../rules/render.ts';
+import { type Observer, UNWATCHED } from '../../phases/input-and-result.ts';
+import { runPhases } from '../../phases/run-phases.ts';
 import { drain } from '../../run/run.ts';
 import { resolveOptions } from '../../settings/options.ts';
 import type { Settings } from '../../settings/settings.ts';
 import { assemble } from '../../simulation/assemble.ts';
-import { simulate } from '../../simulation/simulate.ts';
-import { type Observer, UNWATCHED } from '../../simulation/simulation.ts';
 import { Recorder } from './recorder.ts';
 
 async function audited(name: CaseName, settings: Settings, isTapped = true) {
@@ -26,7 +26,7 @@ async function audited(name: CaseName, settings: Settings, isTapped = true) {
     const violation = audit.check(trace.statements, involved(op, ''));
     if (violation !== undefined) violations.push(render(violation.message));
   };
-  const { hash } = await simulate({ ...input, cluster, observer: { ...UNWATCHED, operation } });
+  const { hash } = await runPhases({ ...input, cluster, observer: { ...UNWATCHED, operation } });
   return { violations, statements, hash };
 }
 

@@ -20,12 +20,12 @@ import type { Evidence } from '../../../rules/evidence.ts';
 import { type Message, say } from '../../../rules/message.ts';
 import { render } from '../../../rules/render.ts';
 import type { Violation } from '../../../rules/violation.ts';
+import { withCircumstance } from '../../phases/circumstance.ts';
+import { UNWATCHED } from '../../phases/input-and-result.ts';
+import { Halted, runPhases } from '../../phases/run-phases.ts';
 import { isForeign } from '../../settings/case-name.ts';
 import type { RunOptions } from '../../settings/options.ts';
 import { assemble } from '../../simulation/assemble.ts';
-import { withCircumstance } from '../../simulation/circumstance.ts';
-import { Halted, simulate } from '../../simulation/simulate.ts';
-import { UNWATCHED } from '../../simulation/simulation.ts';
 import { composeSequence } from '../compose-sequence.ts';
 import { composeSteps } from './compose-steps.ts';
 import type { TracedCause } from './diagnosis.ts';
@@ -103,7 +103,7 @@ export async function retrace(
   const haltUs =
     (culprit?.endedUs ?? Math.max(surroundings?.untilUs ?? failure.atUs, ...ends)) + AFTER_US;
   const observer = { ...UNWATCHED, operation, stopping };
-  await simulate({ ...input, cluster, observer, haltUs }).catch((error) => {
+  await runPhases({ ...input, cluster, observer, haltUs }).catch((error) => {
     if (!(error instanceof Halted)) throw error;
   });
   if (stopping() || hasDiverged) return undefined;

@@ -2,6 +2,7 @@ import { type CaseName, capabilitiesOf } from '../../../cases/index.ts';
 import { cancelsWithoutPanic } from '../../../checker/quota/quota-evidence.ts';
 import type { ProfileName } from '../../../cluster/shared/profiles.ts';
 import { DEFAULTS } from '../../settings/defaults.ts';
+import { targetOf } from '../../settings/target.ts';
 import { pick, type Swarm } from '../swarm.ts';
 import type { Streams } from './draws.ts';
 import { pinsBreaches } from './memory.ts';
@@ -41,7 +42,8 @@ export function generateFeatures(
   const mayBreachOn = (version: ProfileName): boolean =>
     cancelsWithoutPanic(version) || !pinsBreaches(pins);
   // The case `memory` always exceeds quotas. On real servers it needs TiDB and the user's consent.
-  const maySearch = pins.target === undefined && mayBreachOn(pins.profile ?? DEFAULTS.profile);
+  const maySearch =
+    targetOf(pins).evidence === 'internal' && mayBreachOn(pins.profile ?? DEFAULTS.profile);
   const name = named ?? caseOfSeed(seed, maySearch);
   const { requiresQuota = false, searchesMemory = false } = capabilitiesOf(name);
   const profiles = searchesMemory ? WEIGHTED_PROFILES.filter(mayBreachOn) : WEIGHTED_PROFILES;

@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest';
 import { SECOND_US } from '../../../base/time-units.ts';
 import { NEMESES } from '../../../nemesis/index.ts';
+import { FaultPeriods } from '../../phases/fault-periods.ts';
 import { decidePlan } from '../../settings/decide-plan.ts';
 import { type RunOptions, resolveOptions } from '../../settings/options.ts';
 import { changedSettings, shownSettings } from '../../settings/replay-command.ts';
 import type { SettingName } from '../../settings/settings.ts';
-import { FaultPeriods } from '../../simulation/fault-periods.ts';
 import { optionsOfSeed } from '../generate-run.ts';
 import { forLongRuns } from '../long-runs.ts';
 import type { Swarm } from '../swarm.ts';

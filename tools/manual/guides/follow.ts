@@ -1,4 +1,4 @@
-import { freePorts } from '../../../runner/target/processes/started-servers.ts';
+import { freePorts } from '../../../runner/servers/processes/started-servers.ts';
 import { startExistingMariaDb } from '../../../testing/servers/existing-mariadb.ts';
 import { systemProgram } from '../../../testing/servers/system-package.ts';
 import { type Page, pages } from '../pages.ts';

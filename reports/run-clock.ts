@@ -1,0 +1,6 @@
+import type { RunSummary } from './model/run-report.ts';
+
+/** Whether the times of a run are virtual. In every release, only such a run has a trace hash. */
+export function hasVirtualClock({ hash }: RunSummary): boolean {
+  return hash !== '';
+}

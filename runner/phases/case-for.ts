@@ -1,0 +1,26 @@
+import { UsageError } from '../../base/usage-error.ts';
+import { type Case, type CaseRequest, capabilitiesOf, kindNamed } from '../../cases/index.ts';
+import { cancelsWithoutPanic } from '../../checker/quota/quota-evidence.ts';
+import type { RunOptions } from '../settings/options.ts';
+
+/**
+ * The case of a run.
+ *
+ * @param kind of a user-defined case
+ * @param tidbVersion of real servers; empty if they are not TiDB
+ */
+export function caseFor(
+  options: RunOptions,
+  kind = kindNamed(options.case),
+  tidbVersion: string = options.profile,
+): Case {
+  if (kind !== undefined) return kind.make(requestFor(options, tidbVersion));
+  throw new UsageError(`the user-defined case ${options.case} was not loaded`);
+}
+
+/** Before v7.6 every quota breach ends in the known panic, so the probe is off unless requested. */
+export function requestFor(options: RunOptions, tidbVersion: string): CaseRequest {
+  if (capabilitiesOf(options.case).probesQuota !== true) return options;
+  const quotaProbe = cancelsWithoutPanic(tidbVersion) ? 'on' : 'off';
+  return { ...options, caseOverrides: { quotaProbe, ...options.caseOverrides } };
+}

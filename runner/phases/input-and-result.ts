@@ -1,0 +1,171 @@
+import type { Case, SqlSupport } from '../../cases/case.ts';
+import type { CaseRandom } from '../../cases/case-definition.ts';
+import type { ServerAccess } from '../../cases/memory/server-access.ts';
+import type { CheckResult } from '../../checker/checker.ts';
+import type { ContractSummary } from '../../checker/contract/run-contract.ts';
+import type { Op, Origin } from '../../checker/history.ts';
+import type { BreachesByOutcome, QuotaBreach } from '../../checker/quota/breaches.ts';
+import type { MemoryUsage } from '../../cluster/inspect/memory-record.ts';
+import type { Truth } from '../../cluster/inspect/truth.ts';
+import type { SessionSource } from '../../cluster/shared/session.ts';
+import type { Auditing, ClusterCounters, Inspection } from '../../cluster/surface.ts';
+import type { FaultRecord } from '../../nemesis/fault.ts';
+import type { FaultSite } from '../../nemesis/inject/index.ts';
+import type { FaultPlan, FaultSource } from '../../nemesis/plan.ts';
+import type {
+  EarlyEnd,
+  EarlyEndReason,
+  LogLine,
+  Outage,
+  Phase,
+  PhaseName,
+  ReportedNode,
+  Scene,
+  Series,
+} from '../../reports/model/run-report.ts';
+import type { Embedding } from './embedding.ts';
+import type { Tally } from './series.ts';
+import type { World } from './world.ts';
+
+export interface PhasesInput {
+  readonly cluster: World;
+  /** Where the planned faults are injected. */
+  readonly faults: FaultSite;
+  /**
+   * Internal state of the cluster. Absent on real servers, where checks that need it are skipped.
+   */
+  readonly inspection?: Inspection;
+  /** Absent on real servers, and for an application, whose run tests only the application. */
+  readonly auditing?: Auditing | undefined;
+  /** Source of the case's sessions; defaults to that of the cluster. */
+  readonly source?: SessionSource;
+  /** The TiDB version, simulated or real. */
+  readonly version: string;
+  /** The output of `tidb_version()` on a real server. */
+  readonly build?: string | undefined;
+  readonly simulatedSql?: SqlSupport;
+  readonly case: Case;
+  /** Only for a case that searches for memory defects. */
+  readonly server?: ServerAccess | undefined;
+  readonly expectedFindings?: readonly string[] | undefined;
+  /** Only of an application. */
+  readonly embedding?: Embedding;
+  readonly plan: FaultPlan;
+  /** Adds faults to the plan as an open-ended run goes on. */
+  readonly generator?: FaultSource | undefined;
+  /** Length of the safety phase in µs. */
+  readonly runTimeUs: number;
+  /** Ends the safety phase early, this long after it began; µs. */
+  readonly stopAtUs?: number | undefined;
+  /** Why the run that is being repeated ended there; default `stop-at`. */
+  readonly stopReason?: EarlyEndReason | undefined;
+  /** The first session panic ends the safety phase early. */
+  readonly finishesOnPanic?: boolean;
+  /** The quota panic of TiDB before v7.6 is counted, and is not a violation. */
+  readonly expectsKnownPanic?: boolean;
+  /**
+   * Halts the simulation at this time, or at an earlier invariant violation, without healing any
+   * fault. Virtual µs from the start of the run; absent: the run continues to its end.
+   */
+  readonly haltUs?: number;
+  /** Called when the safety phase begins; virtual µs. */
+  readonly safetyBegins?: (atUs: number) => void;
+  /** Returns the random stream with a label. */
+  readonly random: (label: string) => CaseRandom;
+  readonly observer: Observer;
+  /** Returns the first unhandled rejection, if there was one. */
+  readonly stray?: () => { readonly error: unknown } | undefined;
+}
+
+/** Receives the events of a run. An observer that throws ends the run. */
+export interface Observer {
+  operation(op: Op, origin?: Origin): void;
+  log(line: LogLine): void;
+  /** A message from the case to the user. */
+  say(text: string): void;
+  /** Called after every step of virtual time. The run waits for a promise that it returns. */
+  step(state: RunState): unknown;
+  /** Whether the run should be aborted now, without its final reads. */
+  stopping(): boolean;
+  /** Why the workload should end now, if it should. The run then heals and checks as usual. */
+  finishing?(): EarlyEndReason | undefined;
+  /** Called when the workload ends early. */
+  endedEarly?(end: EarlyEnd): void;
+}
+
+/** An observer that ignores all events and never stops the run. */
+export const UNWATCHED: Observer = {
+  operation() {},
+  log() {},
+  say() {},
+  step() {},
+  stopping: () => false,
+};
+
+export interface RunState {
+  readonly phase: PhaseName;
+  readonly nowUs: number;
+  /** When the safety phase began and will end; undefined while the tables are loaded. */
+  readonly safety: { readonly fromUs: number; readonly untilUs: number } | undefined;
+  readonly tally: Tally;
+  readonly faults: {
+    readonly begun: number;
+    readonly running: number;
+    readonly planned: number;
+  };
+  readonly events: number;
+  readonly breaches: BreachesByOutcome;
+  /** Signatures of the quota contract so far; absent where there are none. */
+  readonly findings?: number;
+  /** The first violation of each rule so far, in the order in which they were found. */
+  readonly violations: readonly FirstViolation[];
+  /** The result of the run so far, in which every check without a violation is `unknown`. */
+  resultSoFar(): PhasesResult;
+}
+
+export interface FirstViolation {
+  /** The name of the check, or the id of its sub-rule. */
+  readonly check: string;
+  readonly cause: string;
+  /** Virtual µs from the start of the run. */
+  readonly atUs: number;
+}
+
+export interface PhasesResult {
+  readonly phases: readonly Phase[];
+  readonly nodes: readonly ReportedNode[];
+  /** Complete, also if it was generated during the run. */
+  readonly plan: FaultPlan;
+  readonly faults: readonly FaultRecord[];
+  readonly endedEarly?: EarlyEnd | undefined;
+  /** Only on real servers: the simulated cluster has no unplanned outages. */
+  readonly outages?: readonly Outage[];
+  /** When the safety phase began: the plan's time 0. */
+  readonly planStartUs: number;
+  readonly series: Series;
+  /** The run's own checks, then those of the case. */
+  readonly checks: readonly CheckResult[];
+  readonly tally: Tally;
+  readonly breaches: readonly QuotaBreach[];
+  /** Only on real TiDB servers, and of the case `memory`. */
+  readonly contract?: ContractSummary | undefined;
+  /** Absent on real servers. */
+  readonly counters?: ClusterCounters;
+  readonly memory?: MemoryUsage;
+  /** The leader history, if a region or PD invariant was violated. */
+  readonly scene?: Scene | undefined;
+  readonly truth?: Truth;
+  /** Only of an application. */
+  readonly embedding?: Embedding | undefined;
+  /** Number of simulated events; 0 on real servers. */
+  readonly events: number;
+  /** Trace hash; empty on real servers. */
+  readonly hash: string;
+  readonly simulatedUs: number;
+  /** Whether the run ended because the code of the case threw. */
+  readonly crashed: boolean;
+  /** Whether an interrupt kept it from completing. */
+  readonly interrupted?: boolean;
+  /** Whether that interrupt stopped it at once. */
+  readonly aborted?: boolean;
+}

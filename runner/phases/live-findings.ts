@@ -1,0 +1,76 @@
+import { SECOND_US } from '../../base/time-units.ts';
+import { runCheck } from '../../checker/check.ts';
+import type { CheckResult } from '../../checker/checker.ts';
+import { type BreachesByOutcome, countByOutcome } from '../../checker/quota/breaches.ts';
+import { COMPLETE_CHECK, STILL_GOING } from '../../checker/run-checks.ts';
+import type { Inspection } from '../../cluster/surface.ts';
+import type { FirstViolation } from './input-and-result.ts';
+import type { RunChecker } from './run-checker.ts';
+
+/** The checks are evaluated after this many events, which take a fraction of a wall second. */
+const POLL_EVENTS = 16_384;
+/** On real servers, after this much time. */
+const POLL_US = SECOND_US;
+
+/** The findings of a run that is still going. Reading them changes no result and no trace. */
+export class LiveFindings {
+  violations: readonly FirstViolation[] = [];
+  breaches: BreachesByOutcome = countByOutcome([]);
+  findings = 0;
+  private polledEvents = 0;
+  private polledUs = 0;
+
+  /** @param inspection undefined on real servers */
+  constructor(
+    private readonly checker: Pick<
+      RunChecker,
+      'settle' | 'breachCounts' | 'soFar' | 'contractSummary'
+    >,
+    private readonly inspection: Inspection | undefined,
+  ) {}
+
+  /** Called after every step. */
+  update(nowUs: number): void {
+    const { checker, inspection } = this;
+    const isDue = inspection
+      ? inspection.events - this.polledEvents >= POLL_EVENTS
+      : nowUs - this.polledUs >= POLL_US;
+    if (!isDue) return;
+    this.polledEvents = inspection?.events ?? 0;
+    this.polledUs = nowUs;
+    checker.settle(nowUs);
+    this.breaches = checker.breachCounts();
+    const findings = checker.contractSummary()?.findings ?? [];
+    this.findings = findings.length;
+    for (const { rule, signature, firstAtUs, isExpected } of findings) {
+      const isNew = !isExpected && !this.violations.some(({ cause }) => cause === signature);
+      if (isNew)
+        this.violations = [...this.violations, { check: rule, cause: signature, atUs: firstAtUs }];
+    }
+    for (const check of checker.soFar()) {
+      if (check.verdict !== 'invalid') continue;
+      for (const { rule = check.name, cause, atUs = nowUs } of [
+        check,
+        ...(check.alsoViolated ?? []),
+      ]) {
+        this.add({ check: rule, cause, atUs });
+      }
+    }
+  }
+
+  private add(violation: FirstViolation): void {
+    if (this.violations.some(({ check }) => check === violation.check)) return;
+    this.violations = [...this.violations, violation];
+    this.inspection?.memory().pinLatest();
+  }
+
+  /** The checks for a report of the run so far: a violation, or else undecided. */
+  provisionalChecks(): CheckResult[] {
+    const pending = { verdict: 'unknown', cause: STILL_GOING, ops: [] } as const;
+    const checks = this.checker.soFar();
+    return [
+      runCheck(COMPLETE_CHECK, { phases: 0, abortReason: STILL_GOING }),
+      ...checks.map((check) => (check.verdict === 'invalid' ? check : { ...check, ...pending })),
+    ];
+  }
+}

@@ -1,0 +1,205 @@
+import { capabilitiesOf } from '../../cases/index.ts';
+import { notExercised, runCheck, runChecks } from '../../checker/check.ts';
+import type { CheckResult, HistoryChecker } from '../../checker/checker.ts';
+import { worst } from '../../checker/checker.ts';
+import { EXECUTION } from '../../checker/contract/execution.ts';
+import { comparisonIn } from '../../checker/contract/from-history.ts';
+import { type ContractSummary, RunContract } from '../../checker/contract/run-contract.ts';
+import type { Op } from '../../checker/history.ts';
+import {
+  type BreachesByOutcome,
+  countByOutcome,
+  type QuotaBreach,
+} from '../../checker/quota/breaches.ts';
+import { isSessionPanic, QUOTA_CHECKS } from '../../checker/quota/quota.ts';
+import { QuotaChecker } from '../../checker/quota/quota-checker.ts';
+import { COMPLETE_CHECK, FAULT_CHECKS, INVARIANT_CHECK } from '../../checker/run-checks.ts';
+import {
+  AcknowledgedOutcomes,
+  OUTCOME_CHECK,
+  OUTCOME_CHECK_SO_FAR,
+} from '../../checker/truth/acknowledged-outcomes.ts';
+import { AUDIT_CHECKS } from '../../checker/truth/audit-checks.ts';
+import { AT_REST_CHECK, ORDER_CHECK, REPLICA_CHECK } from '../../checker/truth/cluster-state.ts';
+import { ROWS_CHECK, RowsRead } from '../../checker/truth/rows-read.ts';
+import type { Inspection } from '../../cluster/surface.ts';
+import type { FaultRecord } from '../../nemesis/fault.ts';
+import type { Collector } from '../../rules/collector.ts';
+import type { Violation } from '../../rules/violation.ts';
+import { withCircumstance } from './circumstance.ts';
+import type { FaultPeriods } from './fault-periods.ts';
+import type { PhasesInput } from './input-and-result.ts';
+
+const NEEDS_TRACKERS = 'needs the memory trackers of the simulated cluster';
+
+/** How a run ended. */
+export interface PhasesEnd {
+  /** Phases that began. */
+  readonly phases: number;
+  /** Why the run ended early, if it did. */
+  readonly abortReason: string | undefined;
+  /** Remark on a run that completed. */
+  readonly note: string | undefined;
+  readonly violation: Violation | undefined;
+  readonly faults: readonly FaultRecord[];
+  /** Simulated events; 0 on real servers. */
+  readonly events: number;
+}
+
+/** Observers that compare the history with the state of the simulated cluster. */
+interface TruthObservers {
+  readonly inspection: Inspection;
+  readonly outcomes: AcknowledgedOutcomes;
+  readonly rows: RowsRead;
+  readonly quota: QuotaChecker;
+}
+
+/** Selects the checks that apply to a run, passes them its operations and logs, and runs them. */
+export class RunChecker {
+  private readonly history: HistoryChecker;
+  /** Only in a simulated run. */
+  private readonly truth: TruthObservers | undefined;
+  /** On real TiDB servers, and for a case that records its own executions. */
+  private readonly contract: RunContract | undefined;
+
+  constructor(
+    private readonly input: PhasesInput,
+    private readonly faultPeriods: FaultPeriods,
+  ) {
+    const { inspection, version, expectsKnownPanic } = input;
+    this.history = input.case.checker();
+    this.truth = inspection && {
+      inspection,
+      outcomes: new AcknowledgedOutcomes(inspection.truth),
+      rows: new RowsRead(inspection.truth),
+      quota: new QuotaChecker({ version, expectsKnownPanic }),
+    };
+    this.truth?.inspection.memory().copyEventsTo(this.truth.quota.pending);
+    this.contract = (input.cluster.contract ?? input.server) && new RunContract(input);
+  }
+
+  observe(op: Op): void {
+    this.truth?.outcomes.add(op);
+    this.truth?.rows.add(op);
+    // In a simulation the case's own check judges its comparisons, and shows the rows that differ.
+    const isJudged = this.truth === undefined ? this.contract !== undefined : op.f === EXECUTION;
+    const record = isJudged && comparisonIn(this.input.case.name, op);
+    if (record) this.contract?.observe(record, op.invokedAtUs, op.completedAtUs);
+    this.history.observe(op);
+  }
+
+  contractSummary(): ContractSummary | undefined {
+    return this.contract?.summary(this.input.cluster.contract?.sources());
+  }
+
+  /** Whether a session has panicked recently. */
+  get hasNewPanic(): boolean {
+    return this.truth?.quota.pending.panics.some(isSessionPanic) ?? false;
+  }
+
+  /** Checks and drops the records that can no longer change. */
+  settle(nowUs: number): void {
+    this.truth?.quota.settle(nowUs);
+    this.judgeRecords(false);
+  }
+
+  /** The checks that can fail while the run goes on. A violation among them is final. */
+  soFar(): CheckResult[] {
+    const { truth } = this;
+    const ofHistory = this.history.soFar?.() ?? [];
+    if (truth === undefined) return [...this.quotaChecks(), ...ofHistory];
+    return [
+      ...this.quotaChecks(),
+      ...ofHistory,
+      runCheck(OUTCOME_CHECK_SO_FAR, truth.outcomes),
+      runCheck(ORDER_CHECK, truth.inspection.truth),
+      ...this.audits(),
+    ];
+  }
+
+  breaches(): readonly QuotaBreach[] {
+    const { truth, contract } = this;
+    return truth?.quota.breaches(truth.inspection.memory()) ?? contract?.breaches ?? [];
+  }
+
+  breachCounts(): BreachesByOutcome {
+    const { truth } = this;
+    return truth?.quota.counts(truth.inspection.memory()) ?? countByOutcome(this.breaches());
+  }
+
+  /** Compares the history with the simulated cluster. Must be called before the cluster stops. */
+  compareWithCluster(atRest: boolean): CheckResult[] {
+    if (this.truth === undefined) return [];
+    const { inspection, outcomes, rows } = this.truth;
+    const { truth } = inspection;
+    const results = [runCheck(OUTCOME_CHECK, { outcomes, atRest })];
+    if (rows.isComplete) results.push(runCheck(ROWS_CHECK, rows));
+    results.push(runCheck(ORDER_CHECK, truth));
+    if (!atRest) return results;
+    // `truth.rows` compares the replicas, too.
+    if (!rows.isComplete) results.push(runCheck(REPLICA_CHECK, truth));
+    results.push(runCheck(AT_REST_CHECK, { truth, statements: inspection.memory().measured }));
+    return results;
+  }
+
+  /** The checks of the run itself, of the quota, and of the case. */
+  conclude(end: PhasesEnd): CheckResult[] {
+    const { truth } = this;
+    this.judgeRecords(true);
+    return [
+      runCheck(COMPLETE_CHECK, end),
+      ...(truth === undefined ? [] : [checkInvariants(end, truth.inspection.collector)]),
+      ...runChecks(FAULT_CHECKS, end.faults),
+      ...(this.input.cluster.findings?.() ?? []),
+      ...this.quotaChecks(),
+      ...this.history.conclude(),
+    ];
+  }
+
+  /** The cluster's audits so far. */
+  audits(): CheckResult[] {
+    const { inspection, auditing } = this.input;
+    return inspection && auditing ? runChecks(AUDIT_CHECKS, inspection.collector) : [];
+  }
+
+  private judgeRecords(isLast: boolean): void {
+    for (const { record, fromUs, untilUs } of this.input.cluster.contract?.takeRecords(isLast) ??
+      []) {
+      const isNearFault = this.faultPeriods.overlaps(fromUs, untilUs);
+      this.contract?.observe({ isNearFault, ...record }, fromUs, untilUs);
+    }
+  }
+
+  /** A check that both the nodes and the client have evidence for gets the worse result. */
+  private quotaChecks(): CheckResult[] {
+    const { truth, contract } = this;
+    const ofNodes = truth && this.simulatedQuotaChecks(truth);
+    if (contract === undefined) return ofNodes ?? [];
+    const hidden = QUOTA_CHECKS.map((check) => notExercised(check, NEEDS_TRACKERS));
+    const results = new Map((ofNodes ?? hidden).map((result) => [result.name, result]));
+    for (const result of contract.results(this.input.cluster.contract?.sources())) {
+      const known = truth && results.get(result.name)?.verdict;
+      if (known === undefined || worst(known, result.verdict) !== known)
+        results.set(result.name, result);
+    }
+    return [...results.values()];
+  }
+
+  /** A case that does not require the quota is checked only if it used memory. */
+  private simulatedQuotaChecks({ inspection, quota }: TruthObservers): CheckResult[] {
+    const memory = inspection.memory();
+    const { requiresQuota } = capabilitiesOf(this.input.case.name);
+    return requiresQuota || memory.measured > 0 ? quota.results(memory) : [];
+  }
+}
+
+export function checkInvariants(
+  { violation, faults, events }: Pick<PhasesEnd, 'violation' | 'faults' | 'events'>,
+  collector: Collector,
+): CheckResult {
+  const explained = violation && {
+    ...violation,
+    message: withCircumstance(violation.message, faults, violation.atUs ?? 0),
+  };
+  return runCheck(INVARIANT_CHECK, { violation: explained, events, collector });
+}

@@ -1,0 +1,444 @@
+import { SECOND_US } from '../../base/time-units.ts';
+import { clockMs } from '../../base/virtual-time.ts';
+import type { CaseContext } from '../../cases/case.ts';
+import { Deadline } from '../../cases/deadline.ts';
+import { LivenessClock } from '../../cases/liveness-clock.ts';
+import type { CheckResult } from '../../checker/checker.ts';
+import { messageOf } from '../../checker/error-message.ts';
+import type { Op, Origin } from '../../checker/history.ts';
+import { violationIn } from '../../cluster/checks/index.ts';
+import { Injector } from '../../nemesis/inject/inject.ts';
+import { inOrder, PlanTooLarge } from '../../nemesis/plan.ts';
+import type { EarlyEnd, EarlyEndReason, Phase, PhaseName } from '../../reports/model/run-report.ts';
+import type { Violation } from '../../rules/violation.ts';
+import { composeScene } from './compose-scene.ts';
+import { noteOf, shortfallOf } from './early-end.ts';
+import { FaultPeriods } from './fault-periods.ts';
+import type { PhasesInput, PhasesResult, RunState } from './input-and-result.ts';
+import { LiveFindings } from './live-findings.ts';
+import { explainOutages, Waits } from './outages.ts';
+import { checkInvariants, RunChecker } from './run-checker.ts';
+import { bucketLengthUs, SeriesCollector, Tally } from './series.ts';
+
+/** Virtual time between two progress polls. Polling does not affect the trace. */
+const STEP_US = SECOND_US / 10;
+/** A phase that overruns by this much is considered hung; virtual µs. */
+const PHASE_TIMEOUT_US = 7200 * SECOND_US;
+/** The final reads take longer as the data grows, so this share of the earlier phases is added. */
+const PHASE_TIMEOUT_SHARE = 0.25;
+/** Longer than any RPC timeout. */
+const WIND_DOWN_US = 120 * SECOND_US;
+/** The liveness bound covers a TSO that is this far ahead of the clock. */
+const COVERED_TSO_LEAD_US = 30 * SECOND_US;
+const MAX_TSO_WAIT_US = 1800 * SECOND_US;
+
+/**
+ * The core of a run. It uses no files, clock or terminal, so it also runs in a browser:
+ *
+ *     setup ─▶ safety: case and plan ─▶ heal all ─▶ liveness, final reads ─▶ checks ─▶ audit
+ *
+ * Persistent output goes through the observer. Rejects if the observer throws, and with `Halted`
+ * at `haltUs`. A failure of the case or of the database is a result, not a rejection.
+ */
+export async function runPhases(input: PhasesInput): Promise<PhasesResult> {
+  // A worker starts inside a Node callback, where ticks run before promises. Without this await, a
+  // drain would return before user code has finished.
+  await Promise.resolve();
+  try {
+    return await new Phases(input).run();
+  } finally {
+    input.embedding?.release();
+  }
+}
+
+/** The simulation was halted on request: at `haltUs`, or at an earlier invariant violation. */
+export class Halted extends Error {
+  constructor(readonly violation: Violation | undefined) {
+    super('the simulation was halted');
+    this.name = 'Halted';
+  }
+}
+
+interface Ending {
+  /** Why the run cannot continue, if it cannot. */
+  readonly why: string | undefined;
+  readonly crashed: boolean;
+  readonly interrupted?: boolean;
+}
+
+const FINISHED: Ending = { why: undefined, crashed: false };
+
+function areValid(checks: readonly CheckResult[]): boolean {
+  return checks.every(({ verdict }) => verdict === 'valid');
+}
+
+class Phases {
+  private readonly context: CaseContext;
+  private readonly checker: RunChecker;
+  private readonly live: LiveFindings;
+  private readonly tally: Tally;
+  private readonly series: SeriesCollector;
+  private readonly faultPeriods = new FaultPeriods();
+  private readonly waits = new Waits();
+  private readonly phases: Phase[] = [];
+  private injector: Injector | undefined = undefined;
+  private operations = 0;
+  private stopped = false;
+  private deadline: Deadline | undefined = undefined;
+  private earlyEnd: EarlyEnd | undefined = undefined;
+  private violation: Violation | undefined = undefined;
+  private observerError: { readonly error: unknown } | undefined = undefined;
+
+  constructor(private readonly input: PhasesInput) {
+    this.checker = new RunChecker(input, this.faultPeriods);
+    this.live = new LiveFindings(this.checker, input.inspection);
+    this.tally = new Tally(input.case.name);
+    this.series = new SeriesCollector(bucketLengthUs(input.runTimeUs));
+    this.context = this.makeContext();
+  }
+
+  async run(): Promise<PhasesResult> {
+    const { cluster, inspection } = this.input;
+    const ending = await this.allPhases();
+    this.injector?.healAll();
+    this.drainLogs();
+    // Read before the cluster stops, because shutdown events are not part of the run.
+    const outcome = { ...this.outcome(), crashed: ending.crashed };
+    const compared = this.checker.compareWithCluster(ending.why === undefined);
+    await cluster.stop();
+    // Real servers may log more while the remaining faults are healed.
+    this.drainLogs();
+    const checks = this.checker.conclude({
+      phases: this.phases.length,
+      abortReason: ending.why,
+      note: noteOf(this.earlyEnd),
+      violation: this.violation,
+      faults: outcome.faults,
+      events: outcome.events,
+    });
+    const breaches = this.checker.breaches();
+
+    const { interrupted = ending.why === undefined && this.earlyEnd?.reason === 'interrupt' } =
+      ending;
+    const contract = this.checker.contractSummary();
+    const result = {
+      ...outcome,
+      breaches,
+      interrupted,
+      aborted: ending.interrupted === true,
+      contract,
+      checks: [...checks, ...compared],
+    };
+
+    const audited = this.withShortfall(this.withFinalAudit(result));
+    return { ...audited, scene: inspection && composeScene(audited.checks, inspection) };
+  }
+
+  /** A run that covered less than was planned is not complete, whatever the other checks say. */
+  private withShortfall(result: PhasesResult): PhasesResult {
+    const [complete, ...others] = result.checks;
+    const cause = this.earlyEnd && shortfallOf(this.earlyEnd, others);
+    if (cause === undefined || complete?.verdict !== 'valid') return result;
+    return { ...result, checks: [{ ...complete, verdict: 'unknown', cause }, ...others] };
+  }
+
+  /** The result so far, without the checks. */
+  private outcome(): Omit<PhasesResult, 'checks' | 'breaches' | 'crashed'> {
+    const { cluster, inspection, embedding, generator, plan } = this.input;
+    const faults = this.injector?.records() ?? [];
+    const seen = cluster.outagesSeen?.();
+    const simulatedUs = cluster.nowUs();
+    const generated = generator && this.injector?.plan.faults.toSorted(inOrder);
+    return {
+      phases: this.phases,
+      nodes: cluster.nodes().map(({ name, kind }) => ({ name, kind })),
+      plan: generated === undefined ? plan : { faults: generated },
+      faults,
+      endedEarly: this.earlyEnd,
+      ...(seen === undefined ? {} : { outages: explainOutages(seen, faults, this.waits) }),
+      planStartUs: this.safety()?.fromUs ?? simulatedUs,
+      series: this.series.until(simulatedUs),
+      tally: this.tally,
+      ...(inspection && {
+        counters: { ...inspection.counters(), faultPairs: this.injector?.pairs ?? [] },
+        memory: inspection.memory(),
+        truth: inspection.truth,
+      }),
+      events: inspection?.events ?? 0,
+      hash: inspection?.hash() ?? '',
+      simulatedUs,
+      embedding,
+    };
+  }
+
+  private readonly resultSoFar = (): PhasesResult => {
+    const outcome = this.outcome();
+    const nowUs = outcome.simulatedUs;
+    const last = this.phases.at(-1);
+    const untilNow = (phase: Phase): Phase =>
+      phase === last ? { ...phase, untilUs: nowUs } : phase;
+    return {
+      ...outcome,
+      phases: this.phases.map(untilNow),
+      faults: this.injector?.records(nowUs) ?? [],
+      breaches: this.checker.breaches(),
+      contract: this.checker.contractSummary(),
+      checks: this.live.provisionalChecks(),
+      crashed: false,
+    };
+  };
+
+  /**
+   * Only a run that is valid so far gets the final audit, which changes the cluster's data. Its
+   * time is not part of the run, unless it finds something.
+   */
+  private withFinalAudit(result: PhasesResult): PhasesResult {
+    const { cluster, inspection, auditing } = this.input;
+    const soFar = [...result.checks, ...this.checker.audits()];
+    if (!inspection || !auditing || !areValid(soFar)) return { ...result, checks: soFar };
+    let violation: Violation | undefined;
+    try {
+      auditing.finalAudit();
+    } catch (error) {
+      violation = violationIn(error, cluster.nowUs());
+      if (violation === undefined) throw error;
+    }
+    const invariants = checkInvariants({ ...result, violation }, inspection.collector);
+    const checks = [
+      ...result.checks.map((check) => (check.name === invariants.name ? invariants : check)),
+      ...this.checker.audits(),
+    ];
+    if (areValid(checks)) return { ...result, checks };
+    const untilUs = cluster.nowUs();
+    const phases = result.phases.map((one) =>
+      one.name === 'liveness' ? { ...one, untilUs } : one,
+    );
+    return { ...result, checks, phases, simulatedUs: untilUs };
+  }
+
+  private async allPhases(): Promise<Ending> {
+    const { cluster, faults, plan, runTimeUs, case: workload } = this.input;
+    const set = await this.phase('setup', 0, () => workload.setup(this.context));
+    // A setup failure is not a crash of the harness.
+    if (set.why !== undefined) return { why: set.why, crashed: false };
+    const startUs = cluster.nowUs();
+    this.injector = new Injector(faults, plan, startUs);
+    this.input.safetyBegins?.(startUs);
+    if (this.input.generator !== undefined) this.injector.watchEvents();
+    const deadline = new Deadline(this.context, startUs + runTimeUs);
+    this.deadline = deadline;
+    this.planAhead(0);
+    const ran = await this.phase('safety', runTimeUs, () => workload.run(this.context, deadline));
+    if (ran.why !== undefined) return ran;
+    this.injector.healAll();
+    return this.phase('liveness', 0, async () => {
+      await this.untilHealed();
+      await this.untilTsoAdvances();
+      await workload.finish(this.context);
+      // A worker of a cancelled statement may still be in an RPC or a backoff.
+      if (this.input.inspection?.truth.stranded() !== undefined) await cluster.sleep(WIND_DOWN_US);
+    });
+  }
+
+  /** The liveness bound starts once every fault has ended, and some take time to heal. */
+  private async untilHealed(): Promise<void> {
+    while ((this.injector?.running ?? 0) > 0) await this.input.cluster.sleep(SECOND_US);
+  }
+
+  /**
+   * Each new PD leader skips a window of 3 s, so many elections put the TSO ahead of the clock. No
+   * lock expires until the clock has caught up, and that must not count as a failure to recover.
+   */
+  private async untilTsoAdvances(): Promise<void> {
+    const { cluster, inspection } = this.input;
+    const leadUs = (inspection?.truth.timestampUs() ?? 0) - cluster.nowUs();
+    if (leadUs > COVERED_TSO_LEAD_US) await cluster.sleep(Math.min(leadUs, MAX_TSO_WAIT_US));
+  }
+
+  /** Advances time until the case finishes the phase, or the run must be aborted. */
+  private async phase(name: PhaseName, dueUs: number, work: () => Promise<void>): Promise<Ending> {
+    const { cluster, observer } = this.input;
+    const fromUs = cluster.nowUs();
+    const phase = { name, fromUs, untilUs: fromUs + dueUs };
+    this.phases.push(phase);
+    const box: { ending: Ending | undefined } = { ending: undefined };
+    work().then(
+      () => {
+        box.ending = FINISHED;
+      },
+      (error: unknown) => {
+        box.ending = { why: `${name} failed: ${messageOf(error)}`, crashed: true };
+      },
+    );
+    while (box.ending === undefined) {
+      await this.advance();
+      if (this.violation !== undefined)
+        box.ending = this.aborted('stopped by an invariant violation', name);
+      this.drainLogs();
+      if (this.observerError !== undefined) throw this.observerError.error;
+      const stray = this.input.stray?.();
+      if (stray !== undefined) {
+        const why = `${name} failed: a promise was rejected but not awaited: ${messageOf(stray.error)}`;
+        box.ending = { why, crashed: true };
+      }
+      this.faultPeriods.update(cluster.nowUs(), this.injector);
+      this.live.update(cluster.nowUs());
+      const saving = observer.step(this.state(name));
+      if (saving instanceof Promise) await saving;
+      if (name === 'safety' && box.ending === undefined) this.continueOrEnd(phase);
+      const obstacle = this.obstacle();
+      // Before the tables are loaded there is nothing to check.
+      const isStopping =
+        observer.stopping() || (name === 'setup' && observer.finishing?.() === 'interrupt');
+      if (isStopping || obstacle !== undefined) {
+        this.stopped = true;
+        const interrupted = obstacle === undefined;
+        box.ending ??= { ...this.aborted(obstacle ?? 'interrupted', name), interrupted };
+      }
+      const timeoutUs = PHASE_TIMEOUT_US + PHASE_TIMEOUT_SHARE * fromUs;
+      const isOverdue = cluster.nowUs() > phase.untilUs + timeoutUs;
+      if (isOverdue) box.ending ??= this.aborted('timed out', name);
+    }
+    phase.untilUs = cluster.nowUs();
+    return box.ending;
+  }
+
+  /**
+   * Advances time by one step. An invariant violation is recorded as the result and ends the run.
+   */
+  private async advance(): Promise<void> {
+    const { cluster, haltUs } = this.input;
+    try {
+      const nextUs = cluster.nowUs() + STEP_US;
+      await cluster.advanceTo(haltUs === undefined ? nextUs : Math.min(nextUs, haltUs));
+      this.input.auditing?.auditIfDue();
+    } catch (error) {
+      this.violation = violationIn(error, cluster.nowUs());
+      if (this.violation === undefined) throw error;
+    }
+    if (haltUs === undefined) return;
+    if (cluster.nowUs() >= haltUs || this.violation !== undefined) {
+      throw new Halted(this.violation);
+    }
+  }
+
+  /** Why a run on real servers cannot go on. Clients that fail from then on prove nothing. */
+  private obstacle(): string | undefined {
+    const { cluster } = this.input;
+    if (cluster.isVirtual) return undefined;
+    const isGone = cluster.isGone?.() ?? false;
+    const failure = cluster.lostControl?.() ?? this.injector?.healFailure;
+    return failure ?? (isGone ? 'no server was left' : undefined);
+  }
+
+  /** Plans the faults of the next step of the safety phase, or ends its workload early. */
+  private continueOrEnd(safety: { readonly fromUs: number; untilUs: number }): void {
+    const { cluster, observer } = this.input;
+    if (this.deadline === undefined || this.deadline.hasPassed) return;
+    const elapsedUs = cluster.nowUs() - safety.fromUs;
+    const reason = this.reasonToEnd(elapsedUs) ?? this.planAhead(elapsedUs);
+    if (reason === undefined) return;
+    this.earlyEnd = { reason, atSeconds: elapsedUs / SECOND_US };
+    this.deadline.expire();
+    safety.untilUs = cluster.nowUs();
+    observer.endedEarly?.(this.earlyEnd);
+  }
+
+  private reasonToEnd(elapsedUs: number): EarlyEndReason | undefined {
+    const { observer, finishesOnPanic, stopAtUs = Number.POSITIVE_INFINITY } = this.input;
+    if (finishesOnPanic && this.checker.hasNewPanic) return 'panic';
+    return elapsedUs >= stopAtUs ? (this.input.stopReason ?? 'stop-at') : observer.finishing?.();
+  }
+
+  /** Generates the rounds that begin within the next step, unless the plan is full. */
+  private planAhead(elapsedUs: number): 'faults' | undefined {
+    const { generator } = this.input;
+    try {
+      if (generator !== undefined) this.injector?.extend(generator.until(elapsedUs + STEP_US + 1));
+      return undefined;
+    } catch (error) {
+      if (error instanceof PlanTooLarge) return 'faults';
+      throw error;
+    }
+  }
+
+  private aborted(reason: string, phase: PhaseName): Ending {
+    const at = clockMs(this.input.cluster.nowUs());
+    return { why: `${reason} in the ${phase} phase, at ${at}`, crashed: false };
+  }
+
+  private makeContext(): CaseContext {
+    const { cluster, observer, random, source = cluster.source } = this.input;
+    return {
+      source,
+      history: {
+        record: (op, origin) => this.record({ index: this.operations++, ...op }, origin),
+        inFlight: (change) => {
+          this.tally.unfinished += change;
+        },
+      },
+      sleepUs: (us) => cluster.sleep(us),
+      nowUs: () => cluster.nowUs(),
+      liveness: new LivenessClock(),
+      isVirtual: cluster.isVirtual === true,
+      simulatedSql: this.input.simulatedSql,
+      server: this.input.server,
+      hadFaultSince: (us) => {
+        this.faultPeriods.update(cluster.nowUs(), this.injector);
+        return this.faultPeriods.overlaps(us, cluster.nowUs());
+      },
+      rng: random,
+      // Does not call `observer.stopping()`: that can change in the middle of a step, which a
+      // replay could not reproduce.
+      stopping: () => this.stopped,
+      log: (text) => observer.say(text),
+    };
+  }
+
+  /**
+   * Called by the case. Observer errors must not reach it, so they are rethrown at the next step.
+   */
+  private record(op: Op, origin: Origin | undefined): void {
+    try {
+      this.input.observer.operation(op, origin);
+    } catch (error) {
+      this.observerError ??= { error };
+    }
+    this.checker.observe(op);
+    this.series.add(op);
+    if (this.input.cluster.outagesSeen !== undefined) this.waits.add(op);
+    this.tally.add(op);
+  }
+
+  private drainLogs(): void {
+    const { cluster, observer } = this.input;
+    const nowUs = cluster.nowUs();
+    cluster.drainLogs((node, line, atUs = nowUs) => observer.log({ atUs, node, line }));
+    for (const entry of this.input.embedding?.takeLogs() ?? []) observer.log(entry);
+  }
+
+  private safety(): Phase | undefined {
+    return this.phases.find(({ name }) => name === 'safety');
+  }
+
+  private state(phase: PhaseName): RunState {
+    const { cluster, inspection, plan, stopAtUs = Number.POSITIVE_INFINITY } = this.input;
+    const safety = this.safety();
+    const { begun = 0, running = 0, planned = plan.faults.length } = this.injector ?? {};
+    return {
+      phase,
+      nowUs: cluster.nowUs(),
+      safety: safety && {
+        fromUs: safety.fromUs,
+        untilUs: Math.min(safety.untilUs, safety.fromUs + stopAtUs),
+      },
+      tally: this.tally,
+      faults: { begun, running, planned },
+      events: inspection?.events ?? 0,
+      breaches: this.live.breaches,
+      findings: this.live.findings,
+      violations: this.live.violations,
+      resultSoFar: this.resultSoFar,
+    };
+  }
+}

@@ -1,0 +1,52 @@
+import type { CheckResult } from '../../checker/checker.ts';
+import type { Sources } from '../../checker/contract/contract-checker.ts';
+import type { ExecutionRecord } from '../../checker/contract/execution.ts';
+import type { SessionSource } from '../../cluster/shared/session.ts';
+import type { FaultHost } from '../../nemesis/inject/index.ts';
+import type { Target } from '../../nemesis/targets.ts';
+import type { SeenOutage } from './outages.ts';
+
+/**
+ * The system under test: it provides sessions for the case, targets for faults, and a clock. This
+ * is either the simulated cluster on virtual time, or real servers on wall-clock time.
+ */
+export interface World extends Pick<FaultHost, 'nowUs'> {
+  /** Its time is simulated, and Wavetank cannot lose control of it. */
+  readonly isVirtual?: boolean;
+  nodes(): readonly Target[];
+  readonly source: SessionSource;
+  /** Resolves after `us` µs. */
+  sleep(us: number): Promise<void>;
+  /** Advances time to `untilUs`, or waits until then. */
+  advanceTo(untilUs: number): Promise<void>;
+  /**
+   * Passes the log lines written since the last call to `sink`, in order and with their timestamps
+   * if known, then discards them.
+   */
+  drainLogs(sink: (node: string, line: string, atUs?: number) => void): void;
+  /** Whether no server is left that could respond, now or later. */
+  isGone?(): boolean;
+  /** Why Wavetank can no longer control or observe the servers, if that is so. */
+  lostControl?(): string | undefined;
+  /** Periods in which a real server did not respond; absent in the simulated cluster. */
+  outagesSeen?(): readonly SeenOutage[];
+  /** Only of real TiDB servers. */
+  readonly contract?: ContractEvidence | undefined;
+  /** Results of the target's own checks, once the run is over. */
+  findings?(): readonly CheckResult[];
+  /** Cleans up after the run: pending sessions reject, servers started for it are stopped. */
+  stop(): void | Promise<void>;
+}
+
+export interface TimedRecord {
+  readonly record: ExecutionRecord;
+  readonly fromUs: number;
+  readonly untilUs: number;
+}
+
+/** The executions under pressure that were observed on real servers. */
+export interface ContractEvidence {
+  /** @param isLast whether the servers have stopped, so that no more evidence will come */
+  takeRecords(isLast: boolean): readonly TimedRecord[];
+  sources(): Sources;
+}

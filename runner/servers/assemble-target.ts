@@ -1,0 +1,111 @@
+import { UsageError } from '../../base/usage-error.ts';
+import { type Case, type CaseKind, capabilitiesOf } from '../../cases/index.ts';
+import { Rng } from '../../cluster/sim/rng.ts';
+import { caseFor } from '../phases/case-for.ts';
+import type { Observer, PhasesInput } from '../phases/input-and-result.ts';
+import { decidePlan } from '../settings/decide-plan.ts';
+import type { RunOptions } from '../settings/options.ts';
+import { EVIDENCE_SETTINGS } from '../settings/setting-groups.ts';
+import { SETTINGS, type Settings } from '../settings/settings.ts';
+import { openWorld } from './open-world.ts';
+import { sessionsOfCase } from './quota-source.ts';
+import { realTarget } from './real-target.ts';
+import {
+  assertHasQuota,
+  RESERVED_CONNECTIONS,
+  type ServerVersion,
+  TIDB_ONLY,
+} from './server-info.ts';
+
+/** A single client has nobody to conflict with. */
+const MIN_CLIENTS = 2;
+
+/**
+ * Options → a run on real servers. Throws a `UsageError` for anything that would make the run test
+ * less than it claims, such as too few connections or a fault that cannot be injected.
+ */
+export async function assembleTarget(
+  options: RunOptions,
+  observer: Observer,
+  kind?: CaseKind,
+  isUnattended = false,
+): Promise<PhasesInput> {
+  // A mistake in the case's options is reported before any server is started.
+  let workload = caseFor(options, kind);
+  const target = realTarget(options);
+  const { passwordFile, runTimeUs } = options;
+  const plan = decidePlan(options);
+  const { checksTable, onEmbeddedStore, searchesMemory } = capabilitiesOf(workload.name);
+  const world = await openWorld({
+    target,
+    passwordFile,
+    plan,
+    checksTable,
+    isUnattended,
+    evidence: options,
+    checkServer(version, connections) {
+      workload = caseOnServer(options, kind, version, connections, isUnattended);
+    },
+    say: (text) => observer.say(text),
+    stopping: () => observer.stopping(),
+  });
+  if (onEmbeddedStore && world.version.hasEmbeddedStore)
+    observer.say(`warning: ${onEmbeddedStore}`);
+  const { memQuotaBytes } = options.memory;
+  return {
+    cluster: world,
+    faults: world,
+    version: world.version.name,
+    build: world.version.build,
+    source: sessionsOfCase(world, memQuotaBytes),
+    server: searchesMemory ? world.contract?.exclusiveAccess() : undefined,
+    expectedFindings: options.expectedFindings,
+    case: workload,
+    plan,
+    runTimeUs,
+    random: (label) => new Rng(options.seed, label),
+    observer,
+  };
+}
+
+/**
+ * The case of a run, with no more clients than the server accepts. Throws a `UsageError` if the
+ * options ask for more than the server can do.
+ */
+export function caseOnServer(
+  options: RunOptions,
+  kind: CaseKind | undefined,
+  version: ServerVersion,
+  connections: number,
+  isUnattended = false,
+): Case {
+  if (capabilitiesOf(options.case).searchesMemory) assertHasQuota(version);
+  assertSupported({ ...options, ...options.caseOverrides, ...options.memory }, version);
+  const wanted = Number(new Map(caseFor(options, kind).settings).get('concurrency'));
+  const isFixed = options.caseOverrides.concurrency !== undefined && !isUnattended;
+  if (wanted > connections && (connections < MIN_CLIENTS || isFixed)) {
+    throw tooFewConnections(connections, wanted);
+  }
+  const caseOverrides = {
+    ...options.caseOverrides,
+    ...(wanted > connections && { concurrency: connections }),
+  };
+  const tidbVersion = version.product === 'TiDB' ? version.name : '';
+  return caseFor({ ...options, caseOverrides }, kind, tidbVersion);
+}
+
+function tooFewConnections(free: number, wanted: number): UsageError {
+  const advice = free >= MIN_CLIENTS ? `add --concurrency=${free}, or ` : '';
+  return new UsageError(
+    `the server has ${free + RESERVED_CONNECTIONS} connections left and the run needs ` +
+      `${wanted + RESERVED_CONNECTIONS}: ${advice}raise its max_connections`,
+  );
+}
+
+function assertSupported(overrides: Settings, { product, name }: ServerVersion): void {
+  const setting = [...TIDB_ONLY, ...EVIDENCE_SETTINGS].find(
+    (each) => (overrides[each] ?? 'off') !== 'off',
+  );
+  if (product === 'TiDB' || setting === undefined) return;
+  throw new UsageError(`--${SETTINGS[setting].flag} needs TiDB, but the server is ${name}`);
+}

@@ -1,0 +1,125 @@
+import { UsageError } from '../../base/usage-error.ts';
+import { ConnectionLost } from '../../cluster/shared/errors.ts';
+import type { Session } from '../../cluster/shared/session.ts';
+import type { FaultPlan } from '../../nemesis/plan.ts';
+import type { Address, ServerAddress } from '../settings/address.ts';
+import type { NamedEvidence } from '../settings/options.ts';
+import { connectToAll, nameOf } from './addressed-servers.ts';
+import { cannotInject, enforce } from './diagnosis.ts';
+import { undoLeftovers } from './existing/undo-journal.ts';
+import { MysqlSource } from './mysql-source.ts';
+import { readPassword } from './password.ts';
+import { assertAdminCheck } from './privileges.ts';
+import type { RealTarget } from './real-target.ts';
+import { RealWorld } from './real-world.ts';
+import { freeConnections, readServerVersion, type ServerVersion } from './server-info.ts';
+import type { Opening, Servers } from './servers.ts';
+import { DEFAULT_DATABASE, TestDatabase } from './test-database.ts';
+
+/** Time for the first response of a server that is up, and of one that may be restarting. */
+const RESPONSE_MS = 6_000;
+const RECOVERY_MS = 120_000;
+
+export interface WorldRequest extends Opening {
+  readonly target: RealTarget;
+  readonly passwordFile: string | undefined;
+  /** A plan that cannot be carried out there is refused before anything is changed. */
+  readonly plan?: FaultPlan;
+  /** If given, TiDB servers are observed for the quota contract. */
+  readonly evidence?: NamedEvidence;
+  /** See `Intent`. */
+  readonly isSample?: boolean;
+  /** The case runs ADMIN CHECK TABLE. */
+  readonly checksTable?: boolean | undefined;
+  /** Waits for servers that are down, and leaves no tables behind. */
+  readonly isUnattended?: boolean;
+  /**
+   * Removes the database afterwards, if it has created it and the caller has dropped its tables.
+   */
+  readonly leavesNothing?: boolean;
+  /** Throws a `UsageError` if the server does not suit the run. */
+  checkServer?(version: ServerVersion, freeConnections: number): void;
+}
+
+/**
+ * Opens real servers for a run: starts them if necessary, makes the checks of `wavetank preflight`
+ * that change nothing, and acquires a database. Throws a `UsageError` for any obstacle.
+ */
+export async function openWorld(request: WorldRequest): Promise<RealWorld> {
+  const { target, plan = { faults: [] }, isSample = false, isUnattended = false, say } = request;
+  for (const fault of plan.faults) {
+    const problem = target.problemWith?.(fault);
+    if (problem !== undefined) enforce([cannotInject(fault, problem)], say);
+  }
+  const undone = await undoLeftovers(say);
+  const servers = await target.open(request);
+  try {
+    enforce((await servers.inspect?.({ plan, isSample })) ?? [], say);
+    await servers.prepare?.(plan);
+    // A port-forward takes a moment to open.
+    const mayTakeLong = undone > 0 || isUnattended || target.topology === 'api';
+    return await connect(request, servers, mayTakeLong ? RECOVERY_MS : 0);
+  } catch (error) {
+    await servers.stop();
+    if (!(error instanceof ConnectionLost)) throw error;
+    throw new UsageError(`--target: the connection was lost before the run: ${error.message}`);
+  }
+}
+
+async function connect(request: WorldRequest, servers: Servers, patienceMs: number) {
+  const { address } = servers;
+  const { isUnattended = false } = request;
+  const source = new MysqlSource(address, readPassword(request.passwordFile));
+  const givesUp = (): boolean => request.stopping?.() || servers.lostControl?.() !== undefined;
+  let database: TestDatabase | undefined;
+  let world: RealWorld | undefined;
+  try {
+    const sessions = await connectToAll(source, address, patienceMs, givesUp);
+    const [first] = sessions;
+    const version = await readServerVersion(first);
+    source.room = await freeConnections(first, version);
+    request.checkServer?.(version, source.room);
+    database = await acquireDatabase(source, address, sessions, isUnattended);
+    source.dialect = version.product === 'TiDB' ? 'tidb' : 'mysql';
+    if (request.checksTable === true && version.product === 'TiDB') {
+      await assertAdminCheck(first, database.ownerTable);
+    }
+    source.closeSessions();
+    const wanted = isUnattended ? 'everything' : request.leavesNothing ? 'acquired' : 'owner';
+    const cleanup = request.target.isDisposable ? 'owner' : wanted;
+    world = new RealWorld(version, source, servers, database, cleanup);
+    await world.assertHealthy(Math.max(patienceMs, RESPONSE_MS));
+    if (request.evidence && version.product === 'TiDB')
+      await world.observeContract(request.evidence);
+    return world;
+  } catch (error) {
+    await (world === undefined ? database?.release('acquired') : world.stop());
+    source.close();
+    throw error;
+  }
+}
+
+/**
+ * Acquires the database of the address, and makes it the default of the source's new sessions.
+ *
+ * @param sessions one on each server, all of which must share the database
+ */
+export async function acquireDatabase(
+  source: MysqlSource,
+  address: Address,
+  [first, ...others]: readonly [Session, ...Session[]],
+  waits = false,
+): Promise<TestDatabase> {
+  const name = address.database ?? DEFAULT_DATABASE;
+  const database = await TestDatabase.acquire(source, first, name, waits);
+  try {
+    for (const [i, session] of others.entries()) {
+      await database.assertShared(session, nameOf(address.servers[i + 1] as ServerAddress));
+    }
+  } catch (error) {
+    await database.release('acquired');
+    throw error;
+  }
+  source.database = name;
+  return database;
+}

@@ -1,0 +1,91 @@
+import { UsageError } from '../../base/usage-error.ts';
+import type { PlannedFault } from '../../nemesis/fault.ts';
+import type { Topology } from '../../nemesis/targets.ts';
+import type { ClusterAddress } from '../settings/address.ts';
+import type { RunOptions } from '../settings/options.ts';
+import { type RunTarget, targetOf } from '../settings/target.ts';
+import { NO_COMMANDS, serversAt } from './addressed-servers.ts';
+import { ExistingServers } from './existing/existing-servers.ts';
+import {
+  commandProblem,
+  existingNodes,
+  readServersFile,
+  type ServersFile,
+} from './existing/servers-file.ts';
+import { type ClusterFile, readClusterFile, topologyOf } from './processes/cluster-file.ts';
+import { processProblem } from './processes/faults.ts';
+import { StartedServers } from './processes/started-servers.ts';
+import type { Opening, Servers } from './servers.ts';
+
+/** The options that say where real servers are, or how to start them. */
+export type ServerOptions = Partial<Omit<RunOptions, 'passwordFile'>> & {
+  readonly passwordFile?: string | undefined;
+};
+
+/** A target with real servers, including the capabilities that only its file shows. */
+export interface RealTarget extends RunTarget {
+  /** Absent unless they are known without a request. */
+  readonly nodes?: Topology;
+  discoverNodes?(): Promise<Topology>;
+  /** Why a fault cannot be injected, if it cannot. Absent: only the open servers can tell. */
+  problemWith?(fault: PlannedFault): string | undefined;
+  /** Starts the servers if necessary. Throws `Interrupted` if the user stops that. */
+  open(opening: Opening): Promise<Servers>;
+}
+
+/** Throws a `UsageError` for the simulation, and for an invalid file. */
+export function realTarget(options: ServerOptions): RealTarget {
+  const target = targetOf(options);
+  const { place } = target;
+  switch (place.kind) {
+    case 'simulation':
+      throw new UsageError('this needs real servers: add --target');
+    case 'address':
+      return {
+        ...target,
+        problemWith: () => NO_COMMANDS,
+        open: async () => serversAt(place.address),
+      };
+    case 'kubernetes':
+      return onKubernetes(target, place.cluster);
+    case 'file': {
+      const file = readServersFile(place.path);
+      return file ? existing(target, file) : started(target, readClusterFile(place.path));
+    }
+  }
+}
+
+function existing(target: RunTarget, file: ServersFile): RealTarget {
+  return {
+    ...target,
+    nodes: { nodes: existingNodes(file) },
+    problemWith: (fault) => commandProblem(fault, file),
+    open: async ({ say }) => new ExistingServers(file, say),
+  };
+}
+
+function started(target: RunTarget, file: ClusterFile): RealTarget {
+  return {
+    ...target,
+    isDisposable: true,
+    nodes: { nodes: topologyOf(file) },
+    problemWith: (fault) => processProblem(fault, file),
+    open: ({ say, stopping }) => StartedServers.start(file, say, stopping),
+  };
+}
+
+/** The client library is large, so it is loaded only for this target. */
+function onKubernetes(target: RunTarget, address: ClusterAddress): RealTarget {
+  return {
+    ...target,
+    async discoverNodes() {
+      const { clusterAt } = await import('./kubernetes/pods.ts');
+      const { members } = await clusterAt(address);
+      return { nodes: members.map(({ name, kind }) => ({ name, kind })) };
+    },
+    async open({ say, stopping }) {
+      const { KubernetesServers } = await import('./kubernetes/kubernetes-servers.ts');
+      return KubernetesServers.open(address, say, stopping);
+    },
+  };
+}

@@ -1,0 +1,70 @@
+import type { CheckResult } from '../../checker/checker.ts';
+import type { PlannedFault } from '../../nemesis/fault.ts';
+import type { FaultSite } from '../../nemesis/inject/index.ts';
+import type { FaultPlan } from '../../nemesis/plan.ts';
+import type { Target } from '../../nemesis/targets.ts';
+import type { World } from '../phases/world.ts';
+import type { Address } from '../settings/address.ts';
+import type { Diagnosis } from './diagnosis.ts';
+import type { HealthProbe } from './health-probe.ts';
+import type { MysqlSource } from './mysql-source.ts';
+
+/** The faults that the servers have to be ready for. */
+export interface Intent {
+  readonly plan: FaultPlan;
+  /** The plan is only a sample: faults of the same kinds may last longer, as in a soak. */
+  readonly isSample?: boolean;
+}
+
+/** How servers are opened. */
+export interface Opening {
+  say(text: string): void;
+  /** Whether the user has interrupted the command. */
+  stopping?(): boolean;
+}
+
+/** A SQL server that Wavetank has started. */
+export interface OwnServer {
+  readonly folder: string;
+  readonly logFiles: readonly string[];
+  /** Its port named `status`, if it has one. */
+  readonly statusPort: number | undefined;
+  /**
+   * Restarts it with these keys in TiDB's configuration, runs a statement, and resolves to whether
+   * its data was deleted. From then on the caller must take its exits, and restart it after each.
+   */
+  restart(config: Readonly<Record<string, number>>, sql: string): Promise<boolean>;
+  /** How it has exited without being killed, if it has since the last call. */
+  takeExit(): string | undefined;
+}
+
+/**
+ * The real servers behind `--target`. Methods are listed in the order in which a run calls them.
+ */
+export interface Servers {
+  /** Where clients connect. */
+  readonly address: Address;
+  readonly nodes: readonly Target[];
+  /** One sample of each kind of fault that they support, for `wavetank preflight`. */
+  sampleFaults?(): Promise<readonly PlannedFault[]>;
+  /** Checks what a run needs of them, without changing anything. */
+  inspect?(intent: Intent): Promise<readonly Diagnosis[]>;
+  /** Takes control of them for a plan. Throws a `UsageError` if that is not possible. */
+  prepare?(plan: FaultPlan): Promise<void>;
+  /** The server at that position of the address, if Wavetank has started it. */
+  own?(index: number): OwnServer;
+  /** Starts a health probe for each node. */
+  watch(source: MysqlSource): readonly HealthProbe[];
+  /** Runs a fault's undo command while the fault is not active; resolves to its error, if any. */
+  rehearseUndo?(fault: PlannedFault): Promise<string | undefined>;
+  arm: FaultSite['arm'];
+  drainLogs?: World['drainLogs'];
+  /** Whether no server is left that could respond, now or later. */
+  isGone(source: MysqlSource): boolean;
+  /** Why Wavetank can no longer control or observe them, if that is so. */
+  lostControl?(): string | undefined;
+  /** Undoes the faults that are still active, so that the database can be cleaned up. */
+  restore?(): Promise<void>;
+  stop(): Promise<void>;
+  findings?(): readonly CheckResult[];
+}

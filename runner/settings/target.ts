@@ -1,0 +1,100 @@
+/**
+ * The value of `--target`, and what it offers. Only this file parses the text, and only
+ * `runner/servers/real-target.ts` acts on its kind. All other code asks for a capability.
+ */
+
+import { UsageError } from '../../base/usage-error.ts';
+import type { LedgerPreset } from '../../cases/index.ts';
+import { type Address, type ClusterAddress, parseAddress, parseClusterAddress } from './address.ts';
+import { CLUSTER_SETTINGS, EVIDENCE_SETTINGS } from './setting-groups.ts';
+import { SETTINGS, type SettingName, type Settings } from './settings.ts';
+
+interface TargetCapabilities {
+  readonly clock: 'virtual' | 'wall';
+  /** Whether a seed gives one trace, so that a run can be replayed, retraced and shrunk. */
+  readonly isDeterministic: boolean;
+  /** Where its nodes are defined. An address has none that a fault could be aimed at. */
+  readonly topology: 'flags' | 'file' | 'api' | 'none';
+  /**
+   * `internal`: also inside its code, and timed by its events. `external`: on its processes and
+   * through its APIs. `on request`: the same, but never by default, because others may use it.
+   */
+  readonly faults: 'internal' | 'external' | 'on request' | 'none';
+  readonly refusedSettings: readonly SettingName[];
+  /** `internal`: the state of every node. `external`: logs, files and status ports. */
+  readonly evidence: 'internal' | 'external';
+  /** Whether it exists only for the run. A servers file is not, until `realTarget` has read it. */
+  readonly isDisposable: boolean;
+  /** The default. A scale model tests nothing unless the memory quota is scaled with it. */
+  readonly preset: LedgerPreset;
+}
+
+type Place =
+  | { readonly kind: 'simulation' }
+  | { readonly kind: 'address'; readonly address: Address }
+  | { readonly kind: 'kubernetes'; readonly cluster: ClusterAddress }
+  | { readonly kind: 'file'; readonly path: string };
+
+export interface RunTarget extends TargetCapabilities {
+  /** As on the command line. */
+  readonly name: string;
+  readonly place: Place;
+}
+
+export const SIMULATION: RunTarget = {
+  name: 'sim',
+  place: { kind: 'simulation' },
+  clock: 'virtual',
+  isDeterministic: true,
+  topology: 'flags',
+  faults: 'internal',
+  refusedSettings: [...EVIDENCE_SETTINGS, 'expectedFindings'],
+  evidence: 'internal',
+  isDisposable: true,
+  preset: 'oom',
+};
+
+const REAL = {
+  clock: 'wall',
+  isDeterministic: false,
+  refusedSettings: CLUSTER_SETTINGS,
+  evidence: 'external',
+  isDisposable: false,
+  preset: 'hot',
+} as const;
+
+const FILE_PREFIX = 'processes:';
+
+/** The target of settings or options. Throws a `UsageError` for an invalid address. */
+export function targetOf(subject: { readonly target?: string | undefined }): RunTarget {
+  const { target: name = SIMULATION.name } = subject;
+  if (name === SIMULATION.name) return SIMULATION;
+  if (name.startsWith(FILE_PREFIX)) {
+    const place: Place = { kind: 'file', path: name.slice(FILE_PREFIX.length) };
+    return { ...REAL, name, place, topology: 'file', faults: 'external' };
+  }
+  if (name.startsWith('kubernetes:')) {
+    const place: Place = { kind: 'kubernetes', cluster: parseClusterAddress(name) };
+    return { ...REAL, name, place, topology: 'api', faults: 'on request' };
+  }
+  const place: Place = { kind: 'address', address: parseAddress(name) };
+  return { ...REAL, name, place, topology: 'none', faults: 'none' };
+}
+
+/** The name of a target that is valid in any folder. */
+export function absoluteName(
+  { name, place }: RunTarget,
+  resolve: (path: string) => string,
+): string {
+  return place.kind === 'file' ? FILE_PREFIX + resolve(place.path) : name;
+}
+
+/** Throws a `UsageError` for a setting that the target would ignore. */
+export function rejectUnsupported(target: RunTarget, settings: Settings): void {
+  const name = target.refusedSettings.find((each) => settings[each] !== undefined);
+  if (name === undefined) return;
+  const where = SIMULATION.refusedSettings.includes(name)
+    ? '--target'
+    : 'the simulated cluster: leave out this flag or --target';
+  throw new UsageError(`--${SETTINGS[name].flag} works only with ${where}`);
+}
