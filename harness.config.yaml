@@ -5,7 +5,7 @@
 case: ledger            # see: wavetank list cases
 run-time: 1h2m          # duration of the phase with faults, in virtual time
 preset: oom             # oom: scale model of TiDB issue 32624; hot: few accounts, no pacing
-target: sim             # the simulated cluster
+target: sim             # the simulated cluster; local: real PD, TiKV and TiDB
 out: store              # folder for saved runs
 
 # Faults to inject, in turn; see: wavetank list nemeses

@@ -10,6 +10,8 @@ export interface Capabilities {
   readonly verifiesTransfers?: boolean;
   /** It runs ADMIN CHECK TABLE on TiDB, which needs the SUPER privilege. */
   readonly checksTable?: boolean;
+  /** It creates and splits its tables as it goes, so the runner does not split them. */
+  readonly ownsRegions?: boolean;
   /** The known limit of TiDB's embedded store that it avoids there, and how. */
   readonly onEmbeddedStore?: string;
   /**
@@ -41,6 +43,7 @@ export const LEDGER_CAPABILITIES: Capabilities = {
 export const GENERATED_SQL_CAPABILITIES: Capabilities = {
   probesQuota: true,
   explainsMismatches: true,
+  ownsRegions: true,
   onEmbeddedStore:
     "TiDB's embedded store (unistore) fails a deferred uniqueness check with error 8141 instead " +
     'of 1062, so no pessimistic transaction defers one; use TiKV to test that',
@@ -53,6 +56,7 @@ export const GENERATED_SQL_CAPABILITIES: Capabilities = {
 
 export const MEMORY_CAPABILITIES: Capabilities = {
   searchesMemory: true,
+  ownsRegions: true,
   requiresQuota: true,
   notChecked: [
     'Results: a statement is compared only with itself, so one that is always wrong is not detected.',

@@ -53,7 +53,7 @@ export interface Case {
   readonly name: string;
   /** Every option with its value, in the order of the help text. */
   readonly settings: readonly (readonly [name: string, value: string])[];
-  /** Whether it uses `CaseContext.server` in a simulation. */
+  /** Whether it uses `CaseContext.server` where the servers are disposable. */
   readonly usesServer?: boolean;
   /** Creates the schema and the initial rows, without faults. Rejects if that fails. */
   setup(ctx: CaseContext): Promise<void>;

@@ -94,7 +94,7 @@ describe('bad input is refused with one clear line and exit code 2', () => {
     [
       'a simulated cluster of real servers',
       'run ledger --target mysql://root@127.0.0.1:4000/test --tikv-replicas 4',
-      /--tikv-replicas works only with the simulated cluster: leave out this flag or --target/,
+      /--tikv-replicas works only with the simulated cluster and --target=local: leave out this flag or --target/,
     ],
     [
       'a run that is not there',
@@ -172,7 +172,7 @@ describe('without a run', () => {
   test('the version is that of the package, the changelog and saved runs', async () => {
     const { exitCode, stdout } = await wavetank('--version');
     const files = ['package.json', 'package-lock.json'].map(repositoryText);
-    const [, released] = /^## (\S+)/m.exec(repositoryText('CHANGELOG.md')) ?? [];
+    const [, released] = /^## (\d\S+)/m.exec(repositoryText('CHANGELOG.md')) ?? [];
     const others = [
       ...files.map((text) => JSON.parse(text).version),
       released,

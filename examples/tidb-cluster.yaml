@@ -1,14 +1,14 @@
 # A whole TiDB cluster: 3 PD, 4 TiKV, 2 TiDB, from pd-server, tikv-server and tidb-server on the PATH.
+# `--target=local` needs no file, and saves one like this. To run with this one:
 # npx wavetank run ledger --target=processes:node_modules/wavetank/examples/tidb-cluster.yaml --run-time=1h \
 #   --nemesis=random_kill,shuffle-leader-scheduler,shuffle-region-scheduler,random-merge-scheduler
 
-# At most one server is down at a time.
-keep-up: 8
 pd-api: "{pd.client}"
 
 servers:
   pd:
     count: 3
+    keep-up: 2
     ports: [client, peer]
     command: >-
       pd-server --name={name} --data-dir={data}/db --log-file={data}/pd.log
@@ -18,19 +18,32 @@ servers:
 
   tikv:
     count: 4
+    keep-up: 3
     ports: [server, status]
+    files:
+      # By default, a store sizes itself for a machine of its own.
+      tikv.toml: |
+        rocksdb.max-open-files = 256
+        raftdb.max-open-files = 256
+        storage.reserve-space = "0KB"
+        storage.reserve-raft-space = "0KB"
+        storage.block-cache.capacity = "128MB"
+    environment:
+      TMPDIR: "{data}"
     command: >-
-      tikv-server --addr=127.0.0.1:{server} --status-addr=127.0.0.1:{status}
+      tikv-server --config={data}/tikv.toml --addr=127.0.0.1:{server} --status-addr=127.0.0.1:{status}
       --pd-endpoints={pd.client} --data-dir={data}/db --log-file={data}/tikv.log
     log: "{data}/tikv.log"
 
   tidb:
     count: 2
+    keep-up: 1
     ports: [sql, status]
     files:
       tidb.toml: |
         socket = ""
         temp-dir = "{data}/tmp"
+        tmp-storage-path = "{data}/tmp"
         enable-telemetry = false
         [log]
         slow-query-file = "{data}/slow.log"

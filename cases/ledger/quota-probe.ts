@@ -7,7 +7,7 @@
  * cancelled. Every result is recorded beside the unrestricted one, for `ledger.same-answer`.
  *
  * The probe changes only session variables and needs no privilege, so it also runs on real servers.
- * In a simulation, a search runs beside it (`probe-tables.ts`).
+ * Where the servers are disposable, a search runs beside it (`probe-tables.ts`).
  */
 
 import { SECOND_US } from '../../base/time-units.ts';

@@ -4,6 +4,7 @@ import { ContractChecker, notExamined, type Sources } from './contract-checker.t
 import { CoverageMatrix, type MatrixCell } from './coverage-matrix.ts';
 import { type ExecutionRecord, isBreaching, wroteToDisk } from './execution.ts';
 import type { ContractFinding } from './finding.ts';
+import { judge } from './judge.ts';
 import { MEMORY_OPERATORS } from './operators.ts';
 
 /** The findings of a run, and how much it has searched and seen. */
@@ -17,6 +18,8 @@ export interface ContractSummary {
 /** The quota contract over the executions of a run. */
 export class RunContract extends ContractChecker {
   readonly breaches: QuotaBreach[] = [];
+  /** Whether a breach has ended in a session panic. */
+  hasPanicked = false;
   private readonly matrix = new CoverageMatrix();
 
   observe(record: ExecutionRecord, fromUs: number, untilUs: number): void {
@@ -24,7 +27,9 @@ export class RunContract extends ContractChecker {
     this.matrix.add(record, problems, untilUs);
     if (!isBreaching(record)) return;
 
-    const hasPanicked = problems.some(({ kind }) => kind === 'session panic');
+    // An expected panic is not among the problems, but is still counted.
+    const hasPanicked = judge(record).some(({ kind }) => kind === 'session panic');
+    this.hasPanicked ||= hasPanicked;
     this.breaches.push({
       fromUs,
       untilUs,

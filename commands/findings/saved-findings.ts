@@ -7,13 +7,15 @@ import { render, withFindings } from '../../runner/report/render.ts';
 import { readStoredReport } from '../../runner/report/stored-report.ts';
 import { parseSettings } from '../../runner/request/parse-flags.ts';
 import type { OutFlags } from '../../runner/request/resolve.ts';
-import type { ServerOptions } from '../../runner/servers/real-target.ts';
+import type { ServerOptions } from '../../runner/servers/servers.ts';
 import { TARGET_SETTINGS } from '../../runner/settings/setting-groups.ts';
 import { SETTINGS, setAmong } from '../../runner/settings/settings.ts';
-import { targetOf } from '../../runner/settings/target.ts';
+import { serverOptionsOf, targetOf } from '../../runner/settings/target.ts';
 import { FILES, type RunFolder } from '../../runner/store/run-folder.ts';
 import { readSweep, writeSweep } from '../quota/saved-sweep.ts';
 import { runNamed } from '../shared/saved-run.ts';
+
+const WHERE = [...TARGET_SETTINGS, 'profile'] as const;
 
 /** The findings of a run or a sweep on real servers. */
 export interface SavedFindings {
@@ -37,9 +39,9 @@ export async function savedFindings(
   const parent = isOne ? dirname(dirname(path)) : name;
   const sweep = parent === undefined ? undefined : readSweep(parent);
   const saved = sweep ? ofSweep(parent as string, sweep) : ofRun(await runNamed(parent, flags));
-  const given = setAmong(TARGET_SETTINGS, parseSettings(flags));
+  const given = setAmong(WHERE, parseSettings(flags));
   if (saved === undefined) {
-    const misplaced = TARGET_SETTINGS.find((setting) => setting in given);
+    const misplaced = WHERE.find((setting) => setting in given);
     if (misplaced === undefined) return undefined;
     throw new UsageError(
       `--${SETTINGS[misplaced].flag}: this run was simulated, and has no findings of a real server: leave out the flag`,
@@ -56,7 +58,10 @@ export async function savedFindings(
     );
   }
   // The evidence and the password of one server are not those of another.
-  const where = given.target === undefined ? { ...saved.where, ...given } : given;
+  const { target = saved.where.target ?? '' } = given;
+  const isSame =
+    given.target === undefined || (target === saved.where.target && targetOf(given).isDisposable);
+  const where = { ...(isSame && saved.where), ...serverOptionsOf({ ...given, target }) };
   return { ...saved, findings, where };
 }
 

@@ -60,8 +60,16 @@ export function withEvidence(command: Command): Command {
   return withYes(command);
 }
 
+export function installedVersionOption(): Option {
+  return new Option(
+    '--tidb-version <version>',
+    'with --target=local: a version that TiUP has installed',
+  );
+}
+
 /** For a command that repeats the findings of real servers. */
 export function withOtherTarget(command: Command): Command {
+  command.addOption(installedVersionOption());
   return withEvidence(
     command.option(
       '--target <where>',

@@ -6,7 +6,7 @@ import type { RunCommandFlags } from '../../runner/request/common-flags.ts';
 import { resolve } from '../../runner/request/resolve.ts';
 import { loadDefinitions } from '../../runner/run/load-definitions.ts';
 import type { Diagnosis } from '../../runner/servers/diagnosis.ts';
-import { realTarget } from '../../runner/servers/real-target.ts';
+import { realTarget, withNodesOf } from '../../runner/servers/real-target.ts';
 import { decidePlan } from '../../runner/settings/decide-plan.ts';
 import { targetOf } from '../../runner/settings/target.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
@@ -38,7 +38,7 @@ export async function preflightCommand(
   const loaded = await loadDefinitions(resolved.options);
   const target = realTarget(loaded.options);
   const namesFaults = flags.nemesis !== undefined || flags.plan !== undefined;
-  const plan = namesFaults ? decidePlan(loaded.options) : undefined;
+  const plan = namesFaults ? decidePlan(withNodesOf(target, loaded.options)) : undefined;
   const say = sayFor(flags);
   const interrupt = new Interrupt(say);
   const stopping = (): boolean => interrupt.asked;

@@ -19,7 +19,7 @@ import { undoLeftovers } from '../../runner/servers/existing/undo-journal.ts';
 import type { HealthProbe } from '../../runner/servers/health-probe.ts';
 import { MysqlSource } from '../../runner/servers/mysql-source.ts';
 import { acquireDatabase } from '../../runner/servers/open-world.ts';
-import { readPassword } from '../../runner/servers/password.ts';
+import { passwordFor } from '../../runner/servers/password.ts';
 import { assertAdminCheck, PRIVILEGES, PrivilegeError } from '../../runner/servers/privileges.ts';
 import type { RealTarget } from '../../runner/servers/real-target.ts';
 import {
@@ -51,7 +51,7 @@ export interface PreflightRequest extends Loaded {
  */
 export async function preflight(request: PreflightRequest): Promise<readonly Diagnosis[]> {
   const { target, options, say } = request;
-  const password = readPassword(options.passwordFile);
+  const password = passwordFor(target, options.passwordFile);
   await undoLeftovers(say);
   let servers: Servers;
   try {

@@ -84,6 +84,7 @@ function originOf(
         }),
         ...target.evidence,
         passwordFile: flags.passwordFile,
+        ...target.started,
       };
   const words = [
     'npx',

@@ -8,11 +8,14 @@ import { camelCased, parseFlag, parseSettings } from '../../runner/request/parse
 import { outOf, readConfig } from '../../runner/request/resolve.ts';
 import { withRates } from '../../runner/servers/findings/measure-rates.ts';
 import { readPassword } from '../../runner/servers/password.ts';
+import { realTarget } from '../../runner/servers/real-target.ts';
 import { isServerFailure } from '../../runner/servers/server-queries.ts';
-import { DEFAULTS } from '../../runner/settings/defaults.ts';
 import { SETTINGS } from '../../runner/settings/settings.ts';
+import { LOCAL, serverOptionsOf } from '../../runner/settings/target.ts';
+import { simulatedProfile } from '../../runner/settings/tidb-version.ts';
+import { Interrupt } from '../shared/interrupt.ts';
 import { LongWork } from '../shared/long-work.ts';
-import { printResult } from '../shared/output.ts';
+import { printResult, sayFor } from '../shared/output.ts';
 import { composeSweep } from './compose-sweep.ts';
 import { confirmSweep } from './confirm.ts';
 import type { QueryFile } from './guard/query-file.ts';
@@ -37,7 +40,8 @@ export async function quotaCommand(name: string, flags: QuotaFlags): Promise<num
   const file = await readQueryFile(name);
   const startedAt = new Date().toISOString();
   const isEstimate = flags.target === undefined;
-  const result = await (isEstimate ? estimate : measure)(file, settings, flags);
+  const onServers = flags.target === LOCAL.name ? measureLocally : measure;
+  const result = await (isEstimate ? estimate : onServers)(file, settings, flags);
   const { ignored, query } = file;
   const facts = { isEstimate, file: file.name, sql: query.sql, ignored, startedAt, ...result };
   const report = saveQuotaReport(out, composeQuotaReport(facts));
@@ -47,7 +51,7 @@ export async function quotaCommand(name: string, flags: QuotaFlags): Promise<num
 
 async function measure(file: QueryFile, settings: SweepSettings, flags: QuotaFlags) {
   if (flags.tidbVersion !== undefined) {
-    throw new UsageError('--tidb-version: only for the simulation, not with --target');
+    throw new UsageError('--tidb-version: only for the simulation and --target=local');
   }
   const targets: SweepTarget[] = [];
   for (const request of targetRequests(
@@ -61,23 +65,43 @@ async function measure(file: QueryFile, settings: SweepSettings, flags: QuotaFla
   return sweepAll(targets, file, settings, flags);
 }
 
+async function measureLocally(file: QueryFile, settings: SweepSettings, flags: QuotaFlags) {
+  const started = serverOptionsOf(parseSettings(flags));
+  assertHasSetup(file, 'a new cluster');
+  const say = sayFor(flags);
+  const interrupt = new Interrupt(say);
+  const servers = await realTarget(started)
+    .open({ plan: { faults: [] }, say, stopping: () => interrupt.asked })
+    .finally(() => interrupt.dispose());
+  try {
+    const address = { ...servers.address, servers: servers.address.servers.slice(0, 1) };
+    const request = { name: LOCAL.name, address, password: '', own: servers.own?.(0), started };
+    return await sweepAll([await inspectTarget(request, file)], file, settings, flags);
+  } finally {
+    await servers.stop();
+  }
+}
+
+function assertHasSetup({ name, setup }: QueryFile, where: string): void {
+  if (setup.length > 0) return;
+  throw new UsageError(
+    `${name}: ${where} has no tables: add --target=mysql://user@host:port/database, ` +
+      'or put CREATE TABLE and INSERT statements before the query',
+  );
+}
+
 async function estimate(file: QueryFile, settings: SweepSettings, flags: QuotaFlags) {
   const given: Readonly<Record<string, unknown>> = { ...flags };
   const misplaced = ['log', 'tmp-storage-path', 'status-address', 'password-file'].find(
     (flag) => given[camelCased(flag)] !== undefined,
   );
   if (misplaced !== undefined) throw new UsageError(`--${misplaced} works only with --target`);
-  if (file.setup.length === 0) {
-    throw new UsageError(
-      `${file.name}: the simulation has no tables: add --target=mysql://user@host:port/database, ` +
-        'or put CREATE TABLE and INSERT statements before the query',
-    );
-  }
+  assertHasSetup(file, 'the simulation');
   const profile = parseFlag('tidb-version', SETTINGS.profile.scalar, flags.tidbVersion);
   const { withSimulatedTarget } = await import('./simulated-target.ts');
   // The simulation agrees with real servers on remedies no more often than chance.
   const withoutRemedies = { ...settings, triesRemedies: false };
-  return withSimulatedTarget(profile ?? DEFAULTS.profile, async (request) =>
+  return withSimulatedTarget(simulatedProfile(profile), async (request) =>
     sweepAll([await inspectTarget(request, file)], file, withoutRemedies, flags),
   );
 }

@@ -40,7 +40,10 @@ export function withQuotaOptions(command: Command): Command {
   withEvidence(
     command
       .description('run your query under falling memory quotas, and check that it degrades cleanly')
-      .option('--target <address,…>', 'mysql://user@host:port/database; each one gets a column'),
+      .option(
+        '--target <address,…>',
+        'local, or mysql://user@host:port/database; each one gets a column',
+      ),
   )
     .addOption(settingOption(SETTINGS.expectedFindings))
     .option('--from <size>', "first quota (default: the server's tidb_mem_quota_query)")
@@ -59,7 +62,7 @@ export function withQuotaOptions(command: Command): Command {
     )
     .option(
       '--tidb-version <version>',
-      `without --target: the simulated version (default: ${defaultOf('profile')})`,
+      `the simulated version (default: ${defaultOf('profile')}), or one of TiUP for --target=local`,
     );
   return withOutput(withOut(command));
 }

@@ -12,6 +12,7 @@ import { MysqlSession, type SessionOptions } from '../../runner/servers/mysql-se
 import { MysqlSource } from '../../runner/servers/mysql-source.ts';
 import { assertHasQuota, readServerVersion } from '../../runner/servers/server-info.ts';
 import { isServerFailure, variableOf } from '../../runner/servers/server-queries.ts';
+import type { OwnServer, ServerOptions } from '../../runner/servers/servers.ts';
 import { DEFAULT_DATABASE, hungConnectionIn } from '../../runner/servers/test-database.ts';
 import { type Address, parseAddress } from '../../runner/settings/address.ts';
 import type { NamedEvidence } from '../../runner/settings/options.ts';
@@ -34,6 +35,9 @@ export interface TargetRequest {
   readonly address: Address;
   readonly password: string;
   readonly isSimulated?: true;
+  /** Of a server that Wavetank has started: its files, and the options that start another. */
+  readonly own?: OwnServer | undefined;
+  readonly started?: ServerOptions;
   /** Its own entry of each list. */
   readonly evidence?: NamedEvidence;
 }
@@ -82,7 +86,7 @@ export async function inspectTarget(request: TargetRequest, file: QueryFile) {
     const options = inDatabase(database);
     const connect = (): Promise<Session> => MysqlSession.open(server);
     const monitor = new ServerMonitor<number>(
-      await openEvidence({ connect, named: request.evidence ?? {}, index: 0 }),
+      await openEvidence({ connect, own: request.own, named: request.evidence ?? {}, index: 0 }),
     );
     const nondeterminism = await applyGuards(session, file, database);
     const settings = await readSettings(session);

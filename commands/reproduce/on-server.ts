@@ -58,6 +58,7 @@ export async function reproduceOnServer(
   const { issue, stop, say } = request;
   const world = await openWorld({
     ...request,
+    stopping: () => stop.aborted,
     checkServer({ product, name }) {
       if (product === 'TiDB') return;
       throw new UsageError(`issue ${issue} is a TiDB issue, but the server is ${name}`);

@@ -8,7 +8,7 @@ import { outOf } from '../../runner/request/resolve.ts';
 import { type RealTarget, realTarget } from '../../runner/servers/real-target.ts';
 import { wholeNumber } from '../../runner/settings/scalar.ts';
 import { oneNamed } from '../../runner/settings/suggest.ts';
-import { targetOf } from '../../runner/settings/target.ts';
+import { serverOptionsOf, targetOf } from '../../runner/settings/target.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
 import { ownProgram } from '../../runner/worker/worker-process.ts';
 import { Interrupt } from '../shared/interrupt.ts';
@@ -65,8 +65,12 @@ export async function reproduceCommand(issue: string, flags: ReproduceFlags): Pr
   const given = parseSettings(flags);
   const { target: _target, out: _out, seed = REPRODUCE_DEFAULTS.seed, ...settings } = given;
   if (targetOf(given).clock === 'wall') {
-    return reproduceCommandOnServer(issue, realTarget(given), flags);
+    return reproduceCommandOnServer(issue, realTarget(serverOptionsOf(given)), flags);
   }
+  if (given.profile !== undefined)
+    throw new UsageError(
+      '--tidb-version: the simulation compares its own versions: add --target=local',
+    );
   const jobs = parseFlag('jobs', wholeNumber(1, 1024), flags.jobs) ?? REPRODUCE_DEFAULTS.jobs;
   const timeoutMs = wallMs('timeout', flags.timeout) ?? REPRODUCE_DEFAULTS.timeoutMs;
   const out = await outOf(flags);

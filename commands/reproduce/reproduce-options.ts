@@ -7,6 +7,7 @@ import { formatScale } from '../../runner/settings/scalar.ts';
 import { SETTINGS } from '../../runner/settings/settings.ts';
 import {
   defaultOf,
+  installedVersionOption,
   jobsOption,
   settingOption,
   timeoutOption,
@@ -41,6 +42,7 @@ export function withReproduceOptions(command: Command): Command {
     .addOption(jobsOption(REPRODUCE_DEFAULTS.jobs))
     .addOption(timeoutOption(REPRODUCE_DEFAULTS.timeoutMs))
     .addOption(settingOption(SETTINGS.target))
+    .addOption(installedVersionOption())
     .addOption(settingOption(SETTINGS.passwordFile));
   return withVerbose(withOutput(command));
 }

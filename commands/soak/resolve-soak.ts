@@ -4,18 +4,16 @@ import { capabilitiesOf } from '../../cases/index.ts';
 import { NEMESES } from '../../nemesis/index.ts';
 import { DEFAULT_CASE } from '../../runner/request/common-flags.ts';
 import { camelCased, parseFlag, parseSettings, wallMs } from '../../runner/request/parse-flags.ts';
-import {
-  folderAt,
-  locate,
-  located,
-  outOf,
-  readConfig,
-  withTopology,
-} from '../../runner/request/resolve.ts';
+import { folderAt, locate, located, outOf, readConfig } from '../../runner/request/resolve.ts';
 import { deploymentOf, loadDefinitions } from '../../runner/run/load-definitions.ts';
 import { decidePlan } from '../../runner/settings/decide-plan.ts';
 import { DEFAULTS } from '../../runner/settings/defaults.ts';
-import { type RunOptions, resolveOptions, settingsFor } from '../../runner/settings/options.ts';
+import {
+  type RunOptions,
+  resolveOptions,
+  settingsFor,
+  without,
+} from '../../runner/settings/options.ts';
 import { wholeNumber } from '../../runner/settings/scalar.ts';
 import { rejectLateDefects } from '../../runner/settings/seeded-defects.ts';
 import {
@@ -25,7 +23,12 @@ import {
   splitList,
 } from '../../runner/settings/settings.ts';
 import { oneNamed } from '../../runner/settings/suggest.ts';
-import { absoluteName, type RunTarget, targetOf } from '../../runner/settings/target.ts';
+import {
+  absoluteName,
+  assertCounts,
+  type RunTarget,
+  targetOf,
+} from '../../runner/settings/target.ts';
 import { ALL_CASES } from '../../runner/soak/all-cases.ts';
 import { asOfRelease, defaultCase } from '../../runner/soak/earlier-soaks.ts';
 import { generatesLoad } from '../../runner/soak/generate-run.ts';
@@ -198,10 +201,10 @@ async function planOf(
   // The default configuration file says `ledger` unless the user has changed it.
   const isChosen = flags.config !== undefined || file.case !== DEFAULT_CASE;
   const named = locate(caseName ?? (isChosen ? file.case : undefined) ?? defaultCase(stored));
-  const { target: _, ...inFile } = file.settings;
-  const ofFile = flags.config === undefined ? withoutGenerated(inFile, named) : inFile;
   const flagged = parseSettings(rest);
   const target = targetOf(flagged);
+  const inFile = configuredFor(target, file.settings);
+  const ofFile = flags.config === undefined ? withoutGenerated(inFile, named) : inFile;
   const isOnWallClock = target.clock === 'wall';
   const settings = located({
     ...settingsFor(target, ofFile),
@@ -257,6 +260,11 @@ async function planOf(
   };
 }
 
+/** Only the flag selects real servers, but the file says which cluster its settings describe. */
+function configuredFor(target: RunTarget, file: Settings): Settings {
+  return without(target.topology === 'flags' ? settingsFor(target, file) : file, ['target']);
+}
+
 /** Finds out what the servers support, so that a night is not spent on seeds that they reject. */
 async function realServers(
   options: RunOptions,
@@ -271,7 +279,7 @@ async function realServers(
   }
   const { possibleOn } = await import('../../runner/soak/generate-on-target.ts');
   const { openWorld } = await import('../../runner/servers/open-world.ts');
-  const { realTarget } = await import('../../runner/servers/real-target.ts');
+  const { realTarget, withNodesOf } = await import('../../runner/servers/real-target.ts');
   const target = realTarget(options);
   const { passwordFile } = options;
   const { checksTable, searchesMemory } = capabilitiesOf(options.case);
@@ -279,7 +287,8 @@ async function realServers(
   const { assertHasQuota } = await import('../../runner/servers/server-info.ts');
   // Starting the servers can take a minute.
   say(`checking which faults ${target.name} supports`);
-  const onServers = await withTopology(options);
+  const onServers = withNodesOf(target, options);
+  assertCounts(parseSettings({ ...flags, runTime: undefined }), onServers.topology);
   const possible = possibleOn(onServers, nemeses);
   const world = await openWorld({
     // The first seed drops the table that this leaves behind.

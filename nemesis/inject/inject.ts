@@ -225,6 +225,7 @@ export class Injector {
   /** Verifies that a fault is active, polling until `settledUs` because some take a moment. */
   private verify(fault: FaultState, armed: ArmedFault, settledUs: number): void {
     fault.tookEffect = armed.isActive();
+    if (fault.tookEffect && fault.stage === 'ending') noteEffect(fault);
     fault.note = fault.tookEffect ? '' : `${armed.hit} showed no effect${troubleSuffix(armed)}`;
     const nowUs = this.site.nowUs();
     if (fault.tookEffect || nowUs >= settledUs) return;
@@ -240,9 +241,7 @@ export class Injector {
       fault.healed = true;
     } else if (fault.stage === 'running') {
       fault.stage = 'ending';
-      fault.effect = fault.armed?.effect?.() ?? '';
-      // A fault that was never seen in place has failed, and is not idle.
-      if (fault.tookEffect) fault.whyIdle = fault.armed?.whyIdle?.();
+      noteEffect(fault);
       const pair = pairOf(fault.planned);
       const hasActed = fault.tookEffect && fault.whyIdle === undefined;
       if (pair !== undefined && hasActed) this.actedPairs.add(pair);
@@ -303,6 +302,12 @@ export class Injector {
       (fault) => fault.stage === stage && fault.armed?.state === state,
     );
   }
+}
+
+function noteEffect(fault: FaultState): void {
+  fault.effect = fault.armed?.effect?.() ?? '';
+  // A fault that was never seen in place has failed, and is not idle.
+  if (fault.tookEffect) fault.whyIdle = fault.armed?.whyIdle?.();
 }
 
 function disturbs({ planned: { fault, target } }: FaultState): boolean {

@@ -76,9 +76,10 @@ function faultSpan(fault: FaultRecord): LaneSpan {
     fault.effect,
     fault.note,
   );
-  if (!tookEffect) return { ...hintedSpan, label: `${kind} (no effect)`, look: 'missed' };
+  const label = hit.endsWith('-scheduler') ? hit.replace('-scheduler', '') : kind;
+  if (!tookEffect) return { ...hintedSpan, label: `${label} (no effect)`, look: 'missed' };
   const isDown = isFaultName(kind) && FAULT_KINDS[kind].impact === 'down';
-  return { ...hintedSpan, label: kind, look: isDown ? 'down' : 'fault' };
+  return { ...hintedSpan, label, look: isDown ? 'down' : 'fault' };
 }
 
 /** The bridges that keep a node from reaching some others. */

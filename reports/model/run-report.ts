@@ -10,6 +10,7 @@ import type { RuleCounts } from '../../rules/collector.ts';
 import type { Evidence } from '../../rules/evidence.ts';
 import type { Coverage } from './coverage.ts';
 import type { FindingOrigin } from './finding-origin.ts';
+import type { RealClusterReport, ServersSummary } from './real-cluster.ts';
 import type { Sequence } from './sequence.ts';
 
 /**
@@ -34,6 +35,8 @@ export interface RunReport {
   readonly faults: readonly FaultRecord[];
   /** Periods in which real servers did not respond; absent in a simulated run. */
   readonly outages?: readonly Outage[];
+  /** Only on real TiDB servers, and not before 0.5.0. */
+  readonly realCluster?: RealClusterReport;
   readonly series: Series;
   /** Memory usage of statements against their quota; absent if none had a quota. */
   readonly memory?: MemoryReport;
@@ -161,6 +164,8 @@ export interface RunSummary {
   readonly faults: readonly SummaryFault[];
   /** Counters of events in the simulated cluster; absent on real servers. */
   readonly cluster?: ClusterCounters;
+  /** Versions, commits and shortfalls of a run on real servers; absent before 0.5.0. */
+  readonly servers?: ServersSummary;
   /** Tracked memory and quota actions; absent on real servers. */
   readonly memory?: MemorySummary;
   /** How much the run exercised; absent in runs of release 0.2.0 and earlier. */

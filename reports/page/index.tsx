@@ -25,6 +25,7 @@ import { Details } from './run/details.tsx';
 import { Faults } from './run/faults.tsx';
 import { LedgerResults } from './run/ledger-results.tsx';
 import { Logs } from './run/logs.tsx';
+import { hasClusterSection, RealCluster } from './run/real-cluster.tsx';
 import { Reproduce } from './run/reproduce.tsx';
 import { goToFailure, openRun, type Run, withAllEvents } from './run/run.ts';
 import { shortcutsOf } from './run/run-shortcuts.ts';
@@ -78,6 +79,7 @@ function Page(data: PageData): JSX.Element {
           <div class="views">
             <Pictures {...run} />
             <RunTimeline {...run} />
+            {hasClusterSection(report) && <RealCluster {...run} />}
             {hasMemorySection(report) && <Memory {...run} />}
             {run.log.logs.length > 0 && <Logs {...run} />}
           </div>
@@ -109,6 +111,7 @@ function sectionsOf({ report, log }: Run): SectionLink[] {
     leadsWithCoverage(report) && coverage,
     (report.retraced?.steps.length ?? 0) > 0 && ['statements', 'Statements'],
     ['timeline', 'Timeline'],
+    hasClusterSection(report) && ['cluster', 'Cluster'],
     hasMemorySection(report) && ['memory', 'Memory'],
     log.logs.length > 0 && ['logs', 'Logs'],
     !leadsWithCoverage(report) && coverage,

@@ -3,6 +3,7 @@ import { withSides } from '../bridges.ts';
 import { findingsLines } from '../findings/findings-text.ts';
 import type { NextCommand, RunReport } from '../model/run-report.ts';
 import { isKnownIssue, KNOWN_ISSUE, panicLine } from '../panics.ts';
+import { clusterFacts } from '../real-cluster.ts';
 import { hasVirtualClock } from '../run-clock.ts';
 import { describeLastNew } from '../search-progress.ts';
 import { earlyEndOf, standingOf } from '../standing.ts';
@@ -34,6 +35,8 @@ export function resultLines(report: RunReport, options: TextOptions): string {
     earlyEndOf(report),
     seededDefects(summary),
     extentOf(report),
+    ...clusterFacts(summary.servers).map(([name, text]) => `${name}: ${text}`),
+    ...(summary.servers?.shortfalls ?? []).map((text) => `warning: ${text}`),
   ];
   const next = isRunning ? [] : options.verbose === true ? commands : nextCommand(report);
   return joined([

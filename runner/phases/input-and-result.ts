@@ -12,6 +12,7 @@ import type { Auditing, ClusterCounters, Inspection } from '../../cluster/surfac
 import type { FaultRecord } from '../../nemesis/fault.ts';
 import type { FaultSite } from '../../nemesis/inject/index.ts';
 import type { FaultPlan, FaultSource } from '../../nemesis/plan.ts';
+import type { RealClusterReport, ServersSummary } from '../../reports/model/real-cluster.ts';
 import type {
   EarlyEnd,
   EarlyEndReason,
@@ -70,11 +71,20 @@ export interface PhasesInput {
   readonly haltUs?: number;
   /** Called when the safety phase begins; virtual µs. */
   readonly safetyBegins?: (atUs: number) => void;
+  /** Prepares the loaded tables, as the last step of the setup phase. */
+  readonly afterSetup?: () => Promise<void>;
+  /** Only on real servers: what they have shown so far. */
+  readonly ofServers?: (faults: readonly FaultRecord[]) => ServersOutcome;
   /** Returns the random stream with a label. */
   readonly random: (label: string) => CaseRandom;
   readonly observer: Observer;
   /** Returns the first unhandled rejection, if there was one. */
   readonly stray?: () => { readonly error: unknown } | undefined;
+}
+
+export interface ServersOutcome {
+  readonly summary: ServersSummary;
+  readonly cluster?: RealClusterReport | undefined;
 }
 
 /** Receives the events of a run. An observer that throws ends the run. */
@@ -140,6 +150,7 @@ export interface PhasesResult {
   readonly endedEarly?: EarlyEnd | undefined;
   /** Only on real servers: the simulated cluster has no unplanned outages. */
   readonly outages?: readonly Outage[];
+  readonly ofServers?: ServersOutcome | undefined;
   /** When the safety phase began: the plan's time 0. */
   readonly planStartUs: number;
   readonly series: Series;

@@ -37,8 +37,10 @@ function explainingFault(
   faults: readonly FaultRecord[],
 ): FaultRecord | undefined {
   const active = faults.filter(
-    ({ tookEffect, healed, atUs, untilUs }) =>
-      tookEffect && fromUs >= atUs - SLACK_US && (!healed || fromUs <= untilUs + SLACK_US),
+    ({ tookEffect, wasIdle, healed, atUs, untilUs }) =>
+      (tookEffect || wasIdle) &&
+      fromUs >= atUs - SLACK_US &&
+      (!healed || fromUs <= untilUs + SLACK_US),
   );
   const own = active.find(({ hit }) => hit.split(',').includes(node));
   return own ?? (why.includes('ECONNREFUSED') ? undefined : active[0]);

@@ -94,7 +94,9 @@ export class RunChecker {
 
   /** Whether a session has panicked recently. */
   get hasNewPanic(): boolean {
-    return this.truth?.quota.pending.panics.some(isSessionPanic) ?? false;
+    return (
+      this.truth?.quota.pending.panics.some(isSessionPanic) ?? this.contract?.hasPanicked ?? false
+    );
   }
 
   /** Checks and drops the records that can no longer change. */

@@ -146,7 +146,9 @@ describe('a simulation', () => {
     const workload = new Clockwork(world);
     workload.run = () => Promise.reject(new Error('of undefined'));
     const { result } = await watched(world, workload);
-    const cause = expect.stringMatching(/^safety failed: of undefined, at simulate\.test\.ts:\d+/);
+    const cause = expect.stringMatching(
+      /^safety failed: of undefined, at run-phases\.test\.ts:\d+/,
+    );
     expect(result.checks[0]).toMatchObject({ cause });
     expect(result.crashed).toBe(true);
   });

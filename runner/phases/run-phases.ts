@@ -156,6 +156,7 @@ class Phases {
       faults,
       endedEarly: this.earlyEnd,
       ...(seen === undefined ? {} : { outages: explainOutages(seen, faults, this.waits) }),
+      ofServers: this.input.ofServers?.(faults),
       planStartUs: this.safety()?.fromUs ?? simulatedUs,
       series: this.series.until(simulatedUs),
       tally: this.tally,
@@ -217,8 +218,8 @@ class Phases {
   }
 
   private async allPhases(): Promise<Ending> {
-    const { cluster, faults, plan, runTimeUs, case: workload } = this.input;
-    const set = await this.phase('setup', 0, () => workload.setup(this.context));
+    const { cluster, faults, plan, runTimeUs, afterSetup, case: workload } = this.input;
+    const set = await this.phase('setup', 0, () => workload.setup(this.context).then(afterSetup));
     // A setup failure is not a crash of the harness.
     if (set.why !== undefined) return { why: set.why, crashed: false };
     const startUs = cluster.nowUs();

@@ -139,6 +139,7 @@ export async function composeReport(input: ReportInput): Promise<RunReport> {
     }),
     faults: result.faults,
     ...(result.outages === undefined ? {} : { outages: result.outages }),
+    ...(result.ofServers?.cluster && { realCluster: result.ofServers.cluster }),
     series: result.series,
     ...(memory === undefined ? {} : { memory }),
     ...(result.contract && { contract: { ...result.contract, origin } }),
@@ -220,6 +221,7 @@ function summarize(input: ReportInput, headline: RunReport['headline']): RunSumm
     })),
     ...(result.counters === undefined ? {} : { cluster: result.counters }),
     ...(memory === undefined ? {} : { memory }),
+    ...(result.ofServers && { servers: result.ofServers.summary }),
     coverage,
     ...(sqlCombinations && { sqlCombinations }),
     ...(result.contract && { findings: result.contract.findings.map(briefFinding) }),
@@ -251,7 +253,10 @@ function evidenceOfValid(input: ReportInput, coverage: Coverage): string {
   const hint = coverage.breaches.total === 0 ? probeHint(input) : '';
   const seen = outages === undefined ? '' : `; ${describeOutages(outages)}`;
   const idle = input.result.faults.find(({ fault, wasIdle }) => fault === 'scheduler' && wasIdle);
-  const unused = idle === undefined ? '' : `; ${idle.hit} had no effect (${idle.note})`;
+  const unused =
+    idle === undefined || input.result.ofServers
+      ? ''
+      : `; ${idle.hit} had no effect (${idle.note})`;
   return `${describeCoverage(coverage)}${hint}${seen}${unused}`;
 }
 

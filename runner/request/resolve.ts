@@ -18,7 +18,7 @@ import {
 import { findSource } from '../settings/project-path.ts';
 import { FILE_LIMITS, isThere, readText } from '../settings/read-text.ts';
 import { SETTINGS, type SettingName, type Settings, setAmong } from '../settings/settings.ts';
-import { targetOf } from '../settings/target.ts';
+import { assertCounts, targetOf } from '../settings/target.ts';
 import { isShrunkConfig } from '../store/shrunk-files.ts';
 import { DEFAULT_CASE, type RunCommandFlags } from './common-flags.ts';
 import { parseSettings, type RawFlags } from './parse-flags.ts';
@@ -63,6 +63,7 @@ export async function resolve(
   const drawSeed = (): string => randomBytes(8).readBigUInt64LE().toString();
   const resolved = resolveOptions(named, settings, drawSeed, application);
   const options = await withTopology(withLength(resolved, flags, given.runTimeUs));
+  assertCounts(given, options.topology);
   const out = folderAt('--out', settings.out ?? DEFAULTS.out);
   if (flags.plan === undefined) return { options, out };
   const text = readText('--plan', flags.plan, FILE_LIMITS.plan);
@@ -112,9 +113,8 @@ export function folderAt(flag: string, path: string): string {
 }
 
 /** The nodes that a plan can aim at, where a file says which servers there are. */
-export async function withTopology(options: RunOptions): Promise<RunOptions> {
-  if (targetOf(options).clock === 'virtual') return options;
-  const { realTarget } = await import('../servers/real-target.ts');
-  const topology = realTarget(options).nodes;
-  return topology === undefined ? options : { ...options, topology };
+async function withTopology(options: RunOptions): Promise<RunOptions> {
+  if (targetOf(options).topology !== 'file') return options;
+  const { realTarget, withNodesOf } = await import('../servers/real-target.ts');
+  return withNodesOf(realTarget(options), options);
 }

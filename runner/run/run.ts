@@ -3,21 +3,20 @@ import { capabilitiesOf } from '../../cases/index.ts';
 import { compose, type VerdictKind } from '../../checker/checker.ts';
 import type { RunReport, RunSummary } from '../../reports/model/run-report.ts';
 import { stoppedAt } from '../phases/early-end.ts';
-import type { Observer, PhasesInput, PhasesResult } from '../phases/input-and-result.ts';
-import { runPhasesOnNode } from '../phases/run-phases-on-node.ts';
+import type { PhasesResult } from '../phases/input-and-result.ts';
 import { composeReport } from '../report/compose-report.ts';
 import { render, withExistingPage, withFindings } from '../report/render.ts';
 import { failureOf, retrace } from '../report/retrace/retrace.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { targetOf } from '../settings/target.ts';
 import { writePlan } from '../settings/write-yaml.ts';
-import { assemble } from '../simulation/assemble.ts';
 import { FILES, RunFolder, type RunRecord } from '../store/run-folder.ts';
 import { RunMarker } from '../store/run-marker.ts';
 import { StoreError } from '../store/store-error.ts';
 import { versions } from '../store/version.ts';
 import { LiveReport } from './live-report.ts';
 import { type Given, kindOf, type Loaded, loadDefinitions } from './load-definitions.ts';
+import { openRun } from './open-run.ts';
 import { type RunControl, RunObserver } from './run-observer.ts';
 
 /**
@@ -111,11 +110,7 @@ async function runInFolder(request: NodeRunRequest, started: Started): Promise<R
   let { record } = started;
   const observer = new RunObserver(folder, request);
   const { history, logs } = observer;
-  const input = await inputOf(loaded, observer, request.isUnattended).catch((error: unknown) => {
-    folder.discard();
-    throw error;
-  });
-  folder.write(FILES.plan, writePlan(input.plan));
+  const { input, execute } = await openRun(loaded, folder, observer, drain, request.isUnattended);
   const reportOf = (result: PhasesResult): Promise<RunReport> =>
     composeReport({
       options: record.options,
@@ -135,10 +130,7 @@ async function runInFolder(request: NodeRunRequest, started: Started): Promise<R
   observer.onEarlyEnd = (end) => {
     record = { ...record, options: stoppedAt(record.options, end) };
   };
-  const result = await runPhasesOnNode(input).catch(async (error: unknown) => {
-    await input.cluster.stop();
-    throw error;
-  });
+  const result = await execute();
   const write = tolerantWriter(compose(result.checks).verdict, request);
   await write(() => observer.close());
   if (observer.hasFailed) record = { ...record, partialHistory: true };
@@ -231,17 +223,6 @@ function tolerantWriter(verdict: VerdictKind, request: NodeRunRequest) {
       return undefined;
     }
   };
-}
-
-/** Builds the input of a run, for the simulated cluster or for real servers. */
-async function inputOf(
-  { options, kind }: Loaded,
-  observer: Observer,
-  isUnattended?: boolean,
-): Promise<PhasesInput> {
-  if (targetOf(options).clock === 'virtual') return assemble(options, observer, drain, kind);
-  const { assembleTarget } = await import('../servers/assemble-target.ts');
-  return assembleTarget(options, observer, kind, isUnattended);
 }
 
 /** The record of a run before it starts. */

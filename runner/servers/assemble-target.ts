@@ -1,15 +1,19 @@
 import { UsageError } from '../../base/usage-error.ts';
 import { type Case, type CaseKind, capabilitiesOf } from '../../cases/index.ts';
+import type { ServerAccess } from '../../cases/memory/server-access.ts';
 import { Rng } from '../../cluster/sim/rng.ts';
 import { caseFor } from '../phases/case-for.ts';
 import type { Observer, PhasesInput } from '../phases/input-and-result.ts';
+import { panicPolicyOf } from '../phases/panic-policy.ts';
 import { decidePlan } from '../settings/decide-plan.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { EVIDENCE_SETTINGS } from '../settings/setting-groups.ts';
 import { SETTINGS, type Settings } from '../settings/settings.ts';
+import { foreseenShortfalls } from './fault-shortfalls.ts';
 import { openWorld } from './open-world.ts';
-import { sessionsOfCase } from './quota-source.ts';
-import { realTarget } from './real-target.ts';
+import { type RealTarget, realTarget, withNodesOf } from './real-target.ts';
+import type { RealWorld } from './real-world.ts';
+import { observersOf } from './run-observers.ts';
 import {
   assertHasQuota,
   RESERVED_CONNECTIONS,
@@ -20,6 +24,11 @@ import {
 /** A single client has nobody to conflict with. */
 const MIN_CLIENTS = 2;
 
+export interface RealInput extends PhasesInput {
+  readonly target: RealTarget;
+  readonly cluster: RealWorld;
+}
+
 /**
  * Options → a run on real servers. Throws a `UsageError` for anything that would make the run test
  * less than it claims, such as too few connections or a fault that cannot be injected.
@@ -29,13 +38,13 @@ export async function assembleTarget(
   observer: Observer,
   kind?: CaseKind,
   isUnattended = false,
-): Promise<PhasesInput> {
+): Promise<RealInput> {
   // A mistake in the case's options is reported before any server is started.
   let workload = caseFor(options, kind);
   const target = realTarget(options);
   const { passwordFile, runTimeUs } = options;
-  const plan = decidePlan(options);
-  const { checksTable, onEmbeddedStore, searchesMemory } = capabilitiesOf(workload.name);
+  const plan = decidePlan(withNodesOf(target, options));
+  const { checksTable, onEmbeddedStore } = capabilitiesOf(workload.name);
   const world = await openWorld({
     target,
     passwordFile,
@@ -47,25 +56,43 @@ export async function assembleTarget(
       workload = caseOnServer(options, kind, version, connections, isUnattended);
     },
     say: (text) => observer.say(text),
-    stopping: () => observer.stopping(),
+    stopping: () => observer.stopping() || observer.finishing?.() === 'interrupt',
   });
   if (onEmbeddedStore && world.version.hasEmbeddedStore)
     observer.say(`warning: ${onEmbeddedStore}`);
-  const { memQuotaBytes } = options.memory;
+  const foreseen = foreseenShortfalls(options, plan, world.omitted);
+  for (const line of foreseen) observer.say(`warning: ${line}`);
+  const omitted = new Set(world.omitted.map(({ fault }) => fault));
   return {
+    target,
     cluster: world,
     faults: world,
     version: world.version.name,
     build: world.version.build,
-    source: sessionsOfCase(world, memQuotaBytes),
-    server: searchesMemory ? world.contract?.exclusiveAccess() : undefined,
+    ...observersOf(world, target, options, foreseen),
+    ...panicPolicyOf(options),
+    server: accessFor(workload, world, target, options),
     expectedFindings: options.expectedFindings,
     case: workload,
-    plan,
+    plan: { faults: plan.faults.filter((fault) => !omitted.has(fault)) },
     runTimeUs,
     random: (label) => new Rng(options.seed, label),
     observer,
   };
+}
+
+/** A search may damage its server, so it joins other clients only where that is disposable. */
+function accessFor(
+  workload: Case,
+  { contract }: RealWorld,
+  target: RealTarget,
+  options: RunOptions,
+): ServerAccess | undefined {
+  if (capabilitiesOf(workload.name).searchesMemory)
+    return contract?.exclusiveAccess(options.memory);
+  return workload.usesServer && target.isDisposable
+    ? contract?.sharedAccess(options.memory)
+    : undefined;
 }
 
 /**

@@ -36,6 +36,11 @@ export function cannotInject(fault: PlannedFault, reason: string): Diagnosis {
   return { ...failed(subjectOf(fault), reason), fault };
 }
 
+/** The machine lacks a tool for this fault. The run goes on without it, and says so. */
+export function omitted(fault: PlannedFault, reason: string): Diagnosis {
+  return { ...skipped(subjectOf(fault), reason), fault };
+}
+
 /** Prints the warnings, and throws a `UsageError` with one line for each distinct failure. */
 export function enforce(diagnoses: readonly Diagnosis[], say: (text: string) => void): void {
   const failures = new Map<string, string>();

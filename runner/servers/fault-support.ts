@@ -21,7 +21,7 @@ interface FaultSupport {
   readonly sample: PlannedFault['parameters'];
 }
 
-const SHARED_CLOCK = 'the processes of one machine share its clock';
+export const SHARED_CLOCK = 'the processes of one machine share its clock';
 const NO_NETWORK = 'Wavetank does not control the network between them';
 const NO_DISK = 'Wavetank does not control their disks';
 const VIA_PD = 'only PD can do this: use pd-ctl';
@@ -86,7 +86,7 @@ export const FAULT_SUPPORT = {
     chaosMesh: true,
     sample: { latencyUs: 100_000, jitterUs: 10_000, correlation: 0 },
   },
-  skew: { process: SHARED_CLOCK, command: true, chaosMesh: true, sample: { offsetUs: 100_000 } },
+  skew: { process: true, command: true, chaosMesh: true, sample: { offsetUs: 100_000 } },
   strobe: {
     process: SHARED_CLOCK,
     command: true,

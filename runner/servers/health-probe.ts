@@ -1,13 +1,6 @@
-import { once } from 'node:events';
-import { connect } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ER } from '../../base/error-codes.ts';
-import { SqlError } from '../../cluster/shared/errors.ts';
-import type { HostAndPort } from '../settings/address.ts';
-import { MysqlSession, type SessionOptions } from './mysql-session.ts';
 
 const INTERVAL_MS = 200;
-const TIMEOUT_MS = 1000;
 const POLL_MS = 20;
 /** A response is overdue after this time, and after so many times the previous latency. */
 const OVERDUE_MS = 400;
@@ -19,6 +12,9 @@ export interface HealthCheck {
   run(): Promise<unknown>;
   close?(): void;
 }
+
+/** The server responds, but waits for others. It is not healthy, and has no downtime. */
+export class SlowServer extends Error {}
 
 /** A period in which a server did not respond; times are those of `performance.now()`. */
 interface Downtime {
@@ -32,6 +28,7 @@ interface Downtime {
 /** Runs a health check of one server at regular intervals, and records its downtimes. */
 export class HealthProbe {
   isHealthy = false;
+  private isSlow = false;
   latencyMs = 0;
   lastError = 'no response yet';
   /** Since its first response. */
@@ -79,7 +76,8 @@ export class HealthProbe {
   }
 
   markDown(why: string, fromMs = performance.now()): void {
-    if (this.isHealthy) this.downtimes.push({ fromMs, why });
+    if (this.isHealthy || this.isSlow) this.downtimes.push({ fromMs, why });
+    this.isSlow = false;
     this.isHealthy = false;
     this.lastError = why;
   }
@@ -92,10 +90,19 @@ export class HealthProbe {
       await this.check.run();
       this.markUp(startedMs);
     } catch (error) {
-      this.markDown((error as Error).message, startedMs);
+      if (error instanceof SlowServer) this.markSlow(error.message);
+      else this.markDown((error as Error).message, startedMs);
     }
     this.pendingSinceMs = undefined;
     if (this.isStopped) this.check.close?.();
+  }
+
+  private markSlow(why: string): void {
+    const last = this.downtimes.at(-1);
+    if (last !== undefined) last.untilMs ??= performance.now();
+    this.isHealthy = false;
+    this.isSlow = true;
+    this.lastError = why;
   }
 
   private markUp(startedMs: number): void {
@@ -108,71 +115,4 @@ export class HealthProbe {
     this.healthyAtMs = startedMs;
     this.isHealthy = true;
   }
-}
-
-/** "Too many connections", in total or for this account: a server that says so is up. */
-const BUSY: ReadonlySet<number> = new Set([
-  ER.CON_COUNT_ERROR,
-  ER.TOO_MANY_USER_CONNECTIONS,
-  ER.USER_LIMIT_REACHED,
-]);
-
-/** Runs a query on a persistent connection. */
-export function sqlCheck(options: SessionOptions, sql: string): HealthCheck {
-  let session: MysqlSession | undefined;
-  const close = (): void => {
-    session?.close();
-    session = undefined;
-  };
-  const reconnectAndRun = async (): Promise<void> => {
-    try {
-      session = await MysqlSession.open(options);
-    } catch (error) {
-      if (error instanceof SqlError && BUSY.has(error.code)) return;
-      throw error;
-    }
-    await session.execute(sql).catch((error: unknown) => {
-      close();
-      throw error;
-    });
-  };
-  return {
-    close,
-    async run() {
-      if (session === undefined) return reconnectAndRun();
-      const startedMs = performance.now();
-      try {
-        await session.execute(sql);
-      } catch (error) {
-        close();
-        if (performance.now() - startedMs >= TIMEOUT_MS) throw error;
-        // Perhaps only this connection was closed.
-        await reconnectAndRun();
-      }
-    },
-  };
-}
-
-/** Checks that a TCP port accepts connections. */
-export function portCheck({ host, port }: HostAndPort): HealthCheck {
-  return {
-    async run() {
-      const socket = connect({ host, port });
-      try {
-        await once(socket, 'connect', { signal: AbortSignal.timeout(TIMEOUT_MS) });
-      } finally {
-        socket.destroy();
-      }
-    },
-  };
-}
-
-/** Options for a server on this machine, with the short timeouts of a probe. */
-export function localOptions(port: number, user: string): SessionOptions {
-  const timeouts = { connectTimeout: TIMEOUT_MS, statementTimeout: TIMEOUT_MS };
-  return { host: '127.0.0.1', port, user, ...timeouts };
-}
-
-export function openSession(port: number, user: string, overrides: Partial<SessionOptions> = {}) {
-  return MysqlSession.open({ ...localOptions(port, user), ...overrides });
 }

@@ -4,7 +4,8 @@ import { ConnectionLost, SqlError } from '../../cluster/shared/errors.ts';
 import type { QueryResult, Session, SessionSource } from '../../cluster/shared/session.ts';
 import type { Address, ServerAddress } from '../settings/address.ts';
 import { readText } from '../settings/read-text.ts';
-import { HealthProbe, sqlCheck } from './health-probe.ts';
+import { slowOrDown, sqlCheck } from './health-checks.ts';
+import { HealthProbe } from './health-probe.ts';
 import { MysqlSession, type SessionOptions } from './mysql-session.ts';
 import { READ_ONLY } from './privileges.ts';
 import { withMarks } from './table-marks.ts';
@@ -97,7 +98,9 @@ export class MysqlSource implements SessionSource {
     const { database } = this;
     const from = database === undefined ? '' : ` FROM \`${database}\`.${OWNER_TABLE} LIMIT 1`;
     const options = { ...this.optionsFor(server), ...PROBE_LIMITS };
-    return new HealthProbe(name, sqlCheck(options, `SELECT 1${from}`));
+    const check = sqlCheck(options, `SELECT 1${from}`);
+    if (this.dialect !== 'tidb') return new HealthProbe(name, check);
+    return new HealthProbe(name, slowOrDown(check, sqlCheck(options, 'SELECT 1')));
   }
 
   beginWith(sql: string): void {

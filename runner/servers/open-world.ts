@@ -8,7 +8,7 @@ import { connectToAll, nameOf } from './addressed-servers.ts';
 import { cannotInject, enforce } from './diagnosis.ts';
 import { undoLeftovers } from './existing/undo-journal.ts';
 import { MysqlSource } from './mysql-source.ts';
-import { readPassword } from './password.ts';
+import { passwordFor } from './password.ts';
 import { assertAdminCheck } from './privileges.ts';
 import type { RealTarget } from './real-target.ts';
 import { RealWorld } from './real-world.ts';
@@ -52,13 +52,16 @@ export async function openWorld(request: WorldRequest): Promise<RealWorld> {
     if (problem !== undefined) enforce([cannotInject(fault, problem)], say);
   }
   const undone = await undoLeftovers(say);
-  const servers = await target.open(request);
+  const servers = await target.open({ ...request, plan });
   try {
-    enforce((await servers.inspect?.({ plan, isSample })) ?? [], say);
+    const diagnoses = (await servers.inspect?.({ plan, isSample })) ?? [];
+    enforce(diagnoses, say);
     await servers.prepare?.(plan);
     // A port-forward takes a moment to open.
     const mayTakeLong = undone > 0 || isUnattended || target.topology === 'api';
-    return await connect(request, servers, mayTakeLong ? RECOVERY_MS : 0);
+    const world = await connect(request, servers, mayTakeLong ? RECOVERY_MS : 0);
+    world.omitted = diagnoses.filter(({ status, fault }) => status === 'skipped' && fault);
+    return world;
   } catch (error) {
     await servers.stop();
     if (!(error instanceof ConnectionLost)) throw error;
@@ -69,7 +72,7 @@ export async function openWorld(request: WorldRequest): Promise<RealWorld> {
 async function connect(request: WorldRequest, servers: Servers, patienceMs: number) {
   const { address } = servers;
   const { isUnattended = false } = request;
-  const source = new MysqlSource(address, readPassword(request.passwordFile));
+  const source = new MysqlSource(address, passwordFor(request.target, request.passwordFile));
   const givesUp = (): boolean => request.stopping?.() || servers.lostControl?.() !== undefined;
   let database: TestDatabase | undefined;
   let world: RealWorld | undefined;

@@ -1,4 +1,5 @@
 import { readExactly } from '../settings/read-text.ts';
+import type { RunTarget } from '../settings/target.ts';
 
 /**
  * The database password: from a file, else from the environment, else empty. It is passed only to
@@ -11,4 +12,9 @@ export function readPassword(
   const { WAVETANK_PASSWORD: password = '' } = environment;
   if (file === undefined) return password;
   return readExactly('--password-file', file).replace(/\r?\n$/, '');
+}
+
+/** The servers of a target that takes no password have none, whatever the environment says. */
+export function passwordFor({ refusedSettings }: RunTarget, file: string | undefined): string {
+  return refusedSettings.includes('passwordFile') ? '' : readPassword(file);
 }

@@ -1,5 +1,6 @@
 import { setQuota } from '../../cases/ledger/session-quota.ts';
 import type { SessionSource } from '../../cluster/shared/session.ts';
+import type { VerificationWatch } from './ledger/verification-watch.ts';
 import type { RealWorld } from './real-world.ts';
 
 /**
@@ -9,6 +10,7 @@ import type { RealWorld } from './real-world.ts';
 export function sessionsOfCase(
   { source, contract, version }: RealWorld,
   memoryQuota: number | undefined,
+  verification: VerificationWatch | undefined,
 ): SessionSource {
   return {
     nodeCount: source.nodeCount,
@@ -17,7 +19,7 @@ export function sessionsOfCase(
     room: source.room,
     ...(memoryQuota && { memoryQuota }),
     beginWith: (sql) => source.beginWith(sql),
-    async connect(node) {
+    async connect(node = 0) {
       const session = await (contract ?? source).connect(node);
       try {
         if (memoryQuota) await setQuota(session, memoryQuota);
@@ -25,7 +27,7 @@ export function sessionsOfCase(
         session.close();
         throw error;
       }
-      return session;
+      return verification?.watching(session, node) ?? session;
     },
   };
 }

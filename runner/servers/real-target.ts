@@ -4,6 +4,7 @@ import type { Topology } from '../../nemesis/targets.ts';
 import type { ClusterAddress } from '../settings/address.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { type RunTarget, targetOf } from '../settings/target.ts';
+import { FILES } from '../store/run-folder.ts';
 import { NO_COMMANDS, serversAt } from './addressed-servers.ts';
 import { ExistingServers } from './existing/existing-servers.ts';
 import {
@@ -12,18 +13,16 @@ import {
   readServersFile,
   type ServersFile,
 } from './existing/servers-file.ts';
+import { localCluster } from './local/local-cluster.ts';
 import { type ClusterFile, readClusterFile, topologyOf } from './processes/cluster-file.ts';
 import { processProblem } from './processes/faults.ts';
 import { StartedServers } from './processes/started-servers.ts';
-import type { Opening, Servers } from './servers.ts';
-
-/** The options that say where real servers are, or how to start them. */
-export type ServerOptions = Partial<Omit<RunOptions, 'passwordFile'>> & {
-  readonly passwordFile?: string | undefined;
-};
+import type { Opening, ServerOptions, Servers } from './servers.ts';
 
 /** A target with real servers, including the capabilities that only its file shows. */
 export interface RealTarget extends RunTarget {
+  /** The servers file that Wavetank has generated for it. */
+  readonly fileText?: string;
   /** Absent unless they are known without a request. */
   readonly nodes?: Topology;
   discoverNodes?(): Promise<Topology>;
@@ -40,6 +39,8 @@ export function realTarget(options: ServerOptions): RealTarget {
   switch (place.kind) {
     case 'simulation':
       throw new UsageError('this needs real servers: add --target');
+    case 'local':
+      return local(target, options);
     case 'address':
       return {
         ...target,
@@ -53,6 +54,11 @@ export function realTarget(options: ServerOptions): RealTarget {
       return file ? existing(target, file) : started(target, readClusterFile(place.path));
     }
   }
+}
+
+/** The options with the nodes that a plan can aim at. */
+export function withNodesOf({ nodes: topology }: RealTarget, options: RunOptions): RunOptions {
+  return topology === undefined ? options : { ...options, topology };
 }
 
 function existing(target: RunTarget, file: ServersFile): RealTarget {
@@ -70,8 +76,34 @@ function started(target: RunTarget, file: ClusterFile): RealTarget {
     isDisposable: true,
     nodes: { nodes: topologyOf(file) },
     problemWith: (fault) => processProblem(fault, file),
-    open: ({ say, stopping }) => StartedServers.start(file, say, stopping),
+    open(opening) {
+      rejectWindows();
+      return StartedServers.start(file, opening);
+    },
   };
+}
+
+function local(target: RunTarget, options: ServerOptions): RealTarget {
+  rejectWindows();
+  const { fileText, notices, nodes } = localCluster(options);
+  const servers = started(target, readClusterFile(FILES.servers, fileText));
+  return {
+    ...servers,
+    fileText,
+    nodes,
+    open(opening) {
+      for (const notice of notices) opening.say(notice);
+      return servers.open(opening);
+    },
+  };
+}
+
+/** Faults and the cleanup need signals, process groups and `sh`. */
+function rejectWindows(): void {
+  if (process.platform !== 'win32') return;
+  throw new UsageError(
+    '--target: Wavetank cannot start servers on Windows: run it in WSL, or name running ones with --target=mysql://user@host:port',
+  );
 }
 
 /** The client library is large, so it is loaded only for this target. */

@@ -1,14 +1,18 @@
 import { setImmediate } from 'node:timers/promises';
 import { UsageError } from '../../base/usage-error.ts';
 import type { CheckResult } from '../../checker/checker.ts';
-import type { FaultSite } from '../../nemesis/inject/index.ts';
+import type { PlannedFault } from '../../nemesis/fault.ts';
+import type { ArmedFault, FaultSite } from '../../nemesis/inject/index.ts';
 import type { Target } from '../../nemesis/targets.ts';
 import type { SeenOutage } from '../phases/outages.ts';
 import type { World } from '../phases/world.ts';
 import type { NamedEvidence } from '../settings/options.ts';
 import { RealContract } from './contract/real-contract.ts';
+import type { Diagnosis } from './diagnosis.ts';
+import { lineAges } from './evidence/log-clock.ts';
 import type { HealthProbe } from './health-probe.ts';
 import type { MysqlSource } from './mysql-source.ts';
+import { keepData } from './processes/keep-data.ts';
 import type { ServerVersion } from './server-info.ts';
 import type { Servers } from './servers.ts';
 import type { Cleanup, TestDatabase } from './test-database.ts';
@@ -20,12 +24,18 @@ export class RealWorld extends WallClock implements World, FaultSite {
   readonly settleUs = 60_000_000;
   /** Only on TiDB, after `observeContract`. */
   contract: RealContract | undefined = undefined;
+  /** The faults of the plan for which the machine lacks a tool. */
+  omitted: readonly Diagnosis[] = [];
+  /** Only of a case on TiKV. */
+  watcher: { observe(planned: PlannedFault, armed: ArmedFault): void } | undefined = undefined;
+  /** Whether `stop` leaves the data of started servers for `dispose`, which the caller owes. */
+  holdsData = false;
   private readonly probes: readonly HealthProbe[];
 
   constructor(
     readonly version: ServerVersion,
     readonly source: MysqlSource,
-    private readonly servers: Servers,
+    readonly servers: Servers,
     private readonly database: TestDatabase,
     private readonly cleanup: Cleanup,
   ) {
@@ -42,11 +52,13 @@ export class RealWorld extends WallClock implements World, FaultSite {
     return this.servers.nodes;
   }
 
-  drainLogs(sink: (node: string, line: string) => void): void {
+  drainLogs(sink: (node: string, line: string, atUs?: number) => void): void {
+    const ageOf = lineAges(Date.now());
+    const nowMs = performance.now();
     this.servers.drainLogs?.((node, line) => {
       const kind = this.nodes().find(({ name }) => name === node)?.kind;
       if (kind !== 'tikv' && kind !== 'pd') this.contract?.addCollectedLine(line);
-      sink(node, line);
+      sink(node, line, this.usAt(nowMs - (ageOf(node, line) ?? 0)));
     });
   }
 
@@ -81,7 +93,9 @@ export class RealWorld extends WallClock implements World, FaultSite {
   }
 
   arm(...fault: Parameters<FaultSite['arm']>): ReturnType<FaultSite['arm']> {
-    return this.servers.arm(...fault);
+    const armed = this.servers.arm(...fault);
+    if (typeof armed !== 'string') this.watcher?.observe(fault[0], armed);
+    return armed;
   }
 
   override async stop(): Promise<void> {
@@ -95,6 +109,14 @@ export class RealWorld extends WallClock implements World, FaultSite {
     for (const probe of this.probes) probe.stop();
     await this.database.release(this.cleanup);
     this.source.close();
+    await (this.holdsData ? this.servers.halt?.() : this.servers.stop());
+  }
+
+  /** Removes the data that `stop` has left, or moves it. Resolves to a line about the move. */
+  async dispose(keepIn?: string): Promise<string | undefined> {
+    const folder = await this.servers.halt?.();
+    const outcome = folder && keepIn && keepData(folder, keepIn);
     await this.servers.stop();
+    return outcome;
   }
 }

@@ -5,9 +5,11 @@ import type { FaultPlan } from '../../nemesis/plan.ts';
 import type { Target } from '../../nemesis/targets.ts';
 import type { World } from '../phases/world.ts';
 import type { Address } from '../settings/address.ts';
+import type { RunOptions } from '../settings/options.ts';
 import type { Diagnosis } from './diagnosis.ts';
 import type { HealthProbe } from './health-probe.ts';
 import type { MysqlSource } from './mysql-source.ts';
+import type { PdApi } from './pd/pd-api.ts';
 
 /** The faults that the servers have to be ready for. */
 export interface Intent {
@@ -16,8 +18,15 @@ export interface Intent {
   readonly isSample?: boolean;
 }
 
+/** The options that say where real servers are, or how to start them. */
+export type ServerOptions = Partial<Omit<RunOptions, 'passwordFile' | 'profile'>> & {
+  readonly passwordFile?: string | undefined;
+};
+
 /** How servers are opened. */
 export interface Opening {
+  /** The faults that may come; absent: any. */
+  readonly plan?: FaultPlan | undefined;
   say(text: string): void;
   /** Whether the user has interrupted the command. */
   stopping?(): boolean;
@@ -45,6 +54,9 @@ export interface Servers {
   /** Where clients connect. */
   readonly address: Address;
   readonly nodes: readonly Target[];
+  readonly pd?: PdApi | undefined;
+  /** The node with an address that PD lists. */
+  nodeAt?(address: string): string | undefined;
   /** One sample of each kind of fault that they support, for `wavetank preflight`. */
   sampleFaults?(): Promise<readonly PlannedFault[]>;
   /** Checks what a run needs of them, without changing anything. */
@@ -65,6 +77,8 @@ export interface Servers {
   lostControl?(): string | undefined;
   /** Undoes the faults that are still active, so that the database can be cleaned up. */
   restore?(): Promise<void>;
+  /** Ends the processes, and resolves to the folder with their data, which `stop` removes. */
+  halt?(): Promise<string>;
   stop(): Promise<void>;
   findings?(): readonly CheckResult[];
 }

@@ -40,6 +40,18 @@ export class WallClock {
     this.timers.add(timer);
   }
 
+  /** Repeats an action until the clock stops, with a pause before each turn. */
+  every(pauseUs: number, action: () => Promise<unknown>): void {
+    this.sleep(pauseUs)
+      .then(action)
+      .then(
+        () => this.every(pauseUs, action),
+        (error: unknown) => {
+          this.failure ??= { error };
+        },
+      );
+  }
+
   async advanceTo(untilUs: number): Promise<void> {
     await this.sleep(untilUs - this.nowUs());
     if (this.failure !== undefined) throw this.failure.error;

@@ -3,6 +3,7 @@ import type { Deployment } from '../../cases/case-definition.ts';
 import { capabilitiesOf } from '../../cases/index.ts';
 import type { Settings } from './settings.ts';
 import { targetOf } from './target.ts';
+import { DEFAULT_PROFILE } from './tidb-version.ts';
 
 /** Defaults of all settings but the seed, which is random unless it is given. */
 export const DEFAULTS = {
@@ -14,7 +15,7 @@ export const DEFAULTS = {
   tidb: 2,
   tikv: 3,
   pd: 3,
-  profile: 'v8.5.0',
+  profile: DEFAULT_PROFILE,
   bugs: [],
   target: 'sim',
   out: 'store',
@@ -56,7 +57,10 @@ type Defaults = Omit<typeof DEFAULTS, 'nemeses' | 'preset'> &
 export function defaultsFor(run: RunSubject): Defaults {
   if (run.application !== undefined) return APPLICATION_DEFAULTS;
   if (aimsAtWork(run)) return SIMULATED_LEDGER_DEFAULTS;
-  const { faults, evidence, preset } = targetOf(run);
+  const { faults, evidence, clock, ledgerPreset } = targetOf(run);
+  // The other cases are paced only to save simulated events.
+  const preset =
+    clock === 'virtual' || capabilitiesOf(run.case).verifiesTransfers ? ledgerPreset : 'hot';
   // Seen from outside, a fault would hide the defects that a search looks for.
   const isBlindSearch = evidence === 'external' && capabilitiesOf(run.case).searchesMemory;
   const hasNoFaults = faults === 'none' || faults === 'on request' || isBlindSearch;

@@ -24,11 +24,13 @@ import {
   COMMIT_SETTINGS,
   EVIDENCE_SETTINGS,
   MEMORY_SETTINGS,
+  NODE_COUNTS,
   TARGET_SETTINGS,
 } from './setting-groups.ts';
 import { SETTINGS, type SettingName, type Settings, setAmong } from './settings.ts';
 import { oneNamed, unknownName } from './suggest.ts';
 import { type RunTarget, rejectUnsupported, targetOf } from './target.ts';
+import { simulatedProfile } from './tidb-version.ts';
 
 /** Settings of cases; `cases/index.ts` lists which of them each case accepts. */
 export const CASE_SETTINGS = [
@@ -87,6 +89,8 @@ export interface RunOptions extends NamedEvidence {
   /** Replicas of each region; absent: 3, or all stores if there are fewer. */
   readonly maxReplicas?: number;
   readonly profile: ProfileName;
+  /** The version of TiUP's binaries that `--target=local` starts; absent: see `findBinaries`. */
+  readonly tidbVersion?: string;
   readonly bugs: readonly string[];
   readonly caseOverrides: CaseOverrides;
   readonly memory: MemoryOverrides;
@@ -139,14 +143,15 @@ export function resolveOptions(
   if (target.faults === 'none' && nemeses.length > 0) {
     throw new UsageError(
       `--nemesis=${nemeses.join()}: Wavetank cannot inject faults into servers that it did not start: ` +
-        'leave it out, or start the servers with --target=processes:<file>',
+        'leave it out, or start the servers with --target=local or --target=processes:<file>',
     );
   }
   const ours = nemeses.filter((name) => !isCodeFile(name));
   for (const name of ours) oneNamed('nemesis', name, NEMESIS_NAMES);
   for (const name of ours) requireTargets(name, merged.pd, application);
   for (const defect of bugs) parseDefect(defect);
-  const { runTimeUs, nemesisMode, preset, tidb, tikv, pd, profile } = merged;
+  const { runTimeUs, nemesisMode, preset, tidb, tikv, pd } = merged;
+  const { profile, ...installed } = versionOn(target, settings);
   const commit = setAmong(COMMIT_SETTINGS, settings);
   const background = setAmong(BACKGROUND_SETTINGS, settings);
   return {
@@ -160,6 +165,7 @@ export function resolveOptions(
     tikv,
     pd,
     profile,
+    ...installed,
     bugs,
     ...setAmong(['maxReplicas'], settings),
     scaleDenominator: settings.scaleDenominator ?? PRESET_SCALES[preset],
@@ -170,6 +176,15 @@ export function resolveOptions(
     ...(target.evidence === 'external' && setAmong(TARGET_SETTINGS, settings)),
     ...(application && { application }),
   };
+}
+
+/** `--tidb-version` selects the simulated behaviour, or else the binaries. */
+export function versionOn(
+  { evidence }: RunTarget,
+  { profile }: Settings,
+): Pick<RunOptions, 'profile' | 'tidbVersion'> {
+  if (evidence === 'internal') return { profile: simulatedProfile(profile) };
+  return { profile: DEFAULTS.profile, ...(profile && { tidbVersion: profile }) };
 }
 
 /** Whether there is a store for each replica. As by default, a cluster may have fewer than 3. */
@@ -187,7 +202,7 @@ function rejectImpossible(caseName: string, settings: Settings): void {
   const isMissing = isolation === 'serializable' || isolation === 'read-uncommitted';
   if (isMissing && settingsOfCase(caseName).includes('isolation')) {
     throw new UsageError(
-      `--isolation: the simulated TiDB lacks ${isolation}, as TiDB does: use read-committed or repeatable-read`,
+      `--isolation: TiDB lacks ${isolation}: use read-committed or repeatable-read`,
     );
   }
   if (collectsStaleReads(settings) && settingsOfCase(caseName).includes('verifyFrom')) {
@@ -248,15 +263,21 @@ function settingsOfCase(name: string): (keyof CaseOverrides)[] {
   return CASE_SETTINGS.filter((setting) => takes.some((each) => each === setting));
 }
 
+/** The values of a scale model, or of a simulated version, do not suit real servers. */
+const SIZED_FOR_SIMULATION = ['profile', ...MEMORY_SETTINGS, ...BACKGROUND_SETTINGS];
+
 /** The settings of a file that apply to a target: it may have been written for another. */
 export function settingsFor(target: RunTarget, file: Settings): Settings {
-  const { name, faults, refusedSettings, evidence } = target;
+  const { name, faults, refusedSettings, evidence, topology } = target;
   const isForIt = file.target === name;
+  const hasOwnSizes =
+    isForIt || evidence === 'internal' || (file.target === undefined && topology === 'flags');
   // An existing cluster gets only the faults that were configured for it.
   const withoutFaults = faults === 'none' || (faults === 'on request' && !isForIt);
   return without(file, [
     ...refusedSettings,
-    ...(isForIt || evidence === 'internal' ? [] : ['memQuotaBytes']),
+    ...(topology === 'flags' ? [] : NODE_COUNTS),
+    ...(hasOwnSizes ? [] : SIZED_FOR_SIMULATION),
     ...(isForIt || file.target === undefined ? [] : EVIDENCE_SETTINGS),
     ...(withoutFaults ? ['nemeses', 'nemesisMode'] : []),
   ]);

@@ -7,6 +7,7 @@ import type { RunOptions } from './options.ts';
 import { portable, portablePath } from './project-path.ts';
 import { isOpenEnded, OPEN_ENDED_US } from './run-length.ts';
 import { formatScale } from './scalar.ts';
+import { NODE_COUNTS } from './setting-groups.ts';
 import { SETTING_LIST, type SettingName, type Settings } from './settings.ts';
 import { absoluteName, targetOf } from './target.ts';
 
@@ -43,16 +44,27 @@ export function changedSettings(options: RunOptions) {
     ...(options.stopAtUs !== undefined && { runTimeUs: OPEN_ENDED_US }),
   };
   return shownSettings(options).filter(
-    ({ name, value }) => value !== printed(name, defaults[name]),
+    ({ name, value }) =>
+      value !== printed(name, defaults[name]) || (name === 'profile' && options.tidbVersion),
   );
 }
 
 /** Every setting that decides a run, as flag values, in the order of the help text. */
 export function shownSettings(options: RunOptions) {
-  const { caseOverrides, memory, commit, background } = options;
-  const values: Settings = { ...options, ...caseOverrides, ...memory, ...commit, ...background };
+  const { caseOverrides, memory, commit, background, tidbVersion } = options;
+  const { refusedSettings, topology, evidence } = targetOf(options);
+  const values: Settings = {
+    ...options,
+    ...caseOverrides,
+    ...memory,
+    ...commit,
+    ...background,
+    profile: tidbVersion ?? options.profile,
+  };
   const hidden: readonly string[] = [
-    ...targetOf(options).refusedSettings,
+    ...refusedSettings,
+    ...(topology === 'flags' ? [] : NODE_COUNTS),
+    ...(evidence === 'internal' || tidbVersion ? [] : ['profile']),
     ...(isOpenEnded(options) ? ['runTimeUs'] : []),
   ];
   const set = SETTING_LIST.filter(([name]) => values[name] !== undefined && !hidden.includes(name));

@@ -1,3 +1,5 @@
+export const NODE_COUNTS = ['tidb', 'tikv', 'pd'] as const;
+
 export const MEMORY_SETTINGS = [
   'memQuotaBytes',
   'oomAction',
@@ -31,14 +33,12 @@ export const BACKGROUND_SETTINGS = [
 
 /** Settings that apply only to a cluster that Wavetank builds from flags. */
 export const CLUSTER_SETTINGS = [
-  'tidb',
-  'tikv',
-  'pd',
+  ...NODE_COUNTS,
   'maxReplicas',
   'profile',
   'bugs',
-  // The quota is a session variable, so it can be set on any TiDB.
-  ...MEMORY_SETTINGS.filter((name) => name !== 'memQuotaBytes'),
+  // The quota is a session variable, and the other two are Wavetank's own.
+  ...MEMORY_SETTINGS.filter((name) => !['memQuotaBytes', 'onPanic', 'knownPanic'].includes(name)),
   ...COMMIT_SETTINGS,
   ...BACKGROUND_SETTINGS,
 ] as const;

@@ -1,7 +1,6 @@
 import { SECOND_US } from '../../base/time-units.ts';
 import { ISOLATION_LEVELS, PRIMARY_KEYS, READ_LOCKS, VERIFY_FROM } from '../../cases/index.ts';
 import { TXN_MODES } from '../../cases/txn-mode.ts';
-import { PROFILE_NAMES } from '../../cluster/shared/profiles.ts';
 import { NEMESIS_MODES } from '../../nemesis/plan.ts';
 import { ownAddress } from './address.ts';
 import {
@@ -18,17 +17,19 @@ import {
   someText,
   wholeNumber,
 } from './scalar.ts';
+import { TIDB_VERSION } from './tidb-version.ts';
 
 const NOT_AN_ADDRESS = /^(?:kubernetes:|processes:)./;
 const MAY_BE_ADDRESS = /[@=\s]|:(?!\d*$)/;
 
 /** Target of a run: the simulation, existing servers, or processes started here. */
 export const TARGET: Scalar<string> = {
-  expected: 'sim, mysql://user@host:port, kubernetes:<namespace>/<cluster> or processes:<file>',
+  expected:
+    'sim, local, mysql://user@host:port, kubernetes:<namespace>/<cluster> or processes:<file>',
   placeholder: '<where>',
-  words: ['sim'],
+  words: ['sim', 'local'],
   parse(text) {
-    if (text === 'sim' || NOT_AN_ADDRESS.test(text)) return text;
+    if (text === 'sim' || text === 'local' || NOT_AN_ADDRESS.test(text)) return text;
     // The message for an invalid value would repeat a password.
     return MAY_BE_ADDRESS.test(text) ? ownAddress(text) : undefined;
   },
@@ -138,8 +139,8 @@ export const SETTINGS = {
   ),
   profile: one(
     'cluster.tidb-version',
-    oneOf(PROFILE_NAMES),
-    'TiDB version to simulate, see: wavetank list versions',
+    TIDB_VERSION,
+    'TiDB version to simulate, see: wavetank list versions; with --target=local, one that TiUP has installed',
   ),
   asyncCommit: one(
     'cluster.async-commit',
@@ -221,8 +222,8 @@ export const SETTINGS = {
   target: one(
     'target',
     TARGET,
-    'sim, or real servers: mysql://user@host:port or kubernetes:<namespace>/<cluster> for existing ones, ' +
-      'processes:<file> to start them',
+    'sim; local to start a real cluster; or mysql://user@host:port, kubernetes:<namespace>/<cluster> ' +
+      'or processes:<file>',
   ),
   passwordFile: one(
     'password-file',

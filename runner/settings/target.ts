@@ -5,8 +5,9 @@
 
 import { UsageError } from '../../base/usage-error.ts';
 import type { LedgerPreset } from '../../cases/index.ts';
+import { nodesOfKind, type Topology } from '../../nemesis/targets.ts';
 import { type Address, type ClusterAddress, parseAddress, parseClusterAddress } from './address.ts';
-import { CLUSTER_SETTINGS, EVIDENCE_SETTINGS } from './setting-groups.ts';
+import { CLUSTER_SETTINGS, EVIDENCE_SETTINGS, NODE_COUNTS } from './setting-groups.ts';
 import { SETTINGS, type SettingName, type Settings } from './settings.ts';
 
 interface TargetCapabilities {
@@ -26,11 +27,12 @@ interface TargetCapabilities {
   /** Whether it exists only for the run. A servers file is not, until `realTarget` has read it. */
   readonly isDisposable: boolean;
   /** The default. A scale model tests nothing unless the memory quota is scaled with it. */
-  readonly preset: LedgerPreset;
+  readonly ledgerPreset: LedgerPreset;
 }
 
 type Place =
   | { readonly kind: 'simulation' }
+  | { readonly kind: 'local' }
   | { readonly kind: 'address'; readonly address: Address }
   | { readonly kind: 'kubernetes'; readonly cluster: ClusterAddress }
   | { readonly kind: 'file'; readonly path: string };
@@ -41,7 +43,7 @@ export interface RunTarget extends TargetCapabilities {
   readonly place: Place;
 }
 
-export const SIMULATION: RunTarget = {
+const SIMULATION: RunTarget = {
   name: 'sim',
   place: { kind: 'simulation' },
   clock: 'virtual',
@@ -51,7 +53,7 @@ export const SIMULATION: RunTarget = {
   refusedSettings: [...EVIDENCE_SETTINGS, 'expectedFindings'],
   evidence: 'internal',
   isDisposable: true,
-  preset: 'oom',
+  ledgerPreset: 'oom',
 };
 
 const REAL = {
@@ -60,8 +62,19 @@ const REAL = {
   refusedSettings: CLUSTER_SETTINGS,
   evidence: 'external',
   isDisposable: false,
-  preset: 'hot',
+  ledgerPreset: 'hot',
 } as const;
+
+export const LOCAL: RunTarget = {
+  ...REAL,
+  name: 'local',
+  place: { kind: 'local' },
+  topology: 'flags',
+  faults: 'external',
+  refusedSettings: ['bugs', 'passwordFile', ...EVIDENCE_SETTINGS],
+  isDisposable: true,
+  ledgerPreset: 'oom',
+};
 
 const FILE_PREFIX = 'processes:';
 
@@ -69,9 +82,14 @@ const FILE_PREFIX = 'processes:';
 export function targetOf(subject: { readonly target?: string | undefined }): RunTarget {
   const { target: name = SIMULATION.name } = subject;
   if (name === SIMULATION.name) return SIMULATION;
+  if (name === LOCAL.name) return LOCAL;
   if (name.startsWith(FILE_PREFIX)) {
+    // These describe the file's servers, or `assertCounts` refuses them.
+    const refusedSettings = CLUSTER_SETTINGS.filter(
+      (each) => !NODE_COUNTS.some((one) => one === each),
+    );
     const place: Place = { kind: 'file', path: name.slice(FILE_PREFIX.length) };
-    return { ...REAL, name, place, topology: 'file', faults: 'external' };
+    return { ...REAL, name, place, topology: 'file', faults: 'external', refusedSettings };
   }
   if (name.startsWith('kubernetes:')) {
     const place: Place = { kind: 'kubernetes', cluster: parseClusterAddress(name) };
@@ -93,8 +111,32 @@ export function absoluteName(
 export function rejectUnsupported(target: RunTarget, settings: Settings): void {
   const name = target.refusedSettings.find((each) => settings[each] !== undefined);
   if (name === undefined) return;
-  const where = SIMULATION.refusedSettings.includes(name)
-    ? '--target'
-    : 'the simulated cluster: leave out this flag or --target';
-  throw new UsageError(`--${SETTINGS[name].flag} works only with ${where}`);
+  throw new UsageError(`--${SETTINGS[name].flag} works only with ${whereAccepted(name, target)}`);
+}
+
+function whereAccepted(name: SettingName, target: RunTarget): string {
+  if (target === SIMULATION) return '--target';
+  if (name === 'bugs') return 'the simulated cluster: leave out this flag or --target';
+  if (target === LOCAL) return 'existing servers: leave it out';
+  return 'the simulated cluster and --target=local: leave out this flag or --target';
+}
+
+/** Throws a `UsageError` if a flag asks for another number of nodes than the target has. */
+export function assertCounts(given: Settings, topology: Topology | undefined): void {
+  for (const kind of NODE_COUNTS) {
+    const [wanted, found] = [given[kind], topology && nodesOfKind(topology, kind).length];
+    if (wanted === undefined || found === undefined || wanted === found) continue;
+    throw new UsageError(
+      `--${SETTINGS[kind].flag}=${wanted}: the target has ${found}: leave out this flag, or change the servers`,
+    );
+  }
+}
+
+/** The flags of a command without a run, as options for its servers. Throws a `UsageError`. */
+export function serverOptionsOf(
+  given: Settings,
+): Omit<Settings, 'profile'> & { readonly tidbVersion?: string } {
+  rejectUnsupported(targetOf(given), given);
+  const { profile, ...rest } = given;
+  return { ...rest, ...(profile && { tidbVersion: profile }) };
 }

@@ -8,8 +8,8 @@ import type { ClusterOptions, LoadableCluster } from '../../cluster/surface.ts';
 import { caseFor, requestFor } from '../phases/case-for.ts';
 import { type Embedding, isEmbedded } from '../phases/embedding.ts';
 import type { Observer, PhasesInput } from '../phases/input-and-result.ts';
+import { panicPolicyOf } from '../phases/panic-policy.ts';
 import { decidePlan, generatorOf } from '../settings/decide-plan.ts';
-import { PANIC_DEFAULTS } from '../settings/defaults.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { systemVariables } from '../settings/options.ts';
 import { parseDefect } from '../settings/seeded-defects.ts';
@@ -75,8 +75,7 @@ export function assemble(
     generator: generatorOf(options),
     runTimeUs,
     stopAtUs: options.stopAtUs,
-    finishesOnPanic: (memory.onPanic ?? PANIC_DEFAULTS.onPanic) === 'finish',
-    expectsKnownPanic: (memory.knownPanic ?? PANIC_DEFAULTS.knownPanic) === 'expect',
+    ...panicPolicyOf(options),
     random,
     observer,
   };

@@ -1,11 +1,10 @@
 import { SECOND_US } from '../../base/time-units.ts';
 import { capabilitiesOf } from '../../cases/index.ts';
 import { RowDigest } from '../../cases/memory/execute/row-digest.ts';
-import {
-  type PressureSession,
-  type ServerAccess,
-  type StatementFigures,
-  TMP_STORAGE_QUOTA,
+import type {
+  PressureSession,
+  ServerAccess,
+  StatementFigures,
 } from '../../cases/memory/server-access.ts';
 import type { Aftermath } from '../../checker/contract/execution.ts';
 import type { Scenario, SecondEvent, ServerSettings } from '../../checker/contract/scenario.ts';
@@ -13,7 +12,8 @@ import type { ProtocolSession, QueryResult, Session } from '../../cluster/shared
 import { hashText, Rng } from '../../cluster/sim/rng.ts';
 import type { LoadableCluster } from '../../cluster/surface.ts';
 import type { ForcedEvent } from '../../cluster/tidb/index.ts';
-import { hasSetting, type RunOptions, systemVariables, VARIABLES } from '../settings/options.ts';
+import { pinnedSettings } from '../phases/pinned-settings.ts';
+import { hasSetting, type RunOptions, VARIABLES } from '../settings/options.ts';
 
 const FORCED: Partial<Record<SecondEvent, ForcedEvent['kind']>> = {
   'forced spill': 'spill',
@@ -130,11 +130,10 @@ function eventsOf({ profile, memory }: RunOptions): SecondEvent[] {
 }
 
 function fixedSettingsOf({ case: name, profile, memory }: RunOptions): Set<string> {
-  const names = new Set(systemVariables(memory).map(([name]) => name));
+  const names = pinnedSettings(memory);
   // Beside other clients, a whole round without spills would change what they test.
   if (!hasSetting(profile, 'tmpStorage') || !capabilitiesOf(name).searchesMemory)
     names.add(VARIABLES.tmpStorage);
-  if (memory.tmpStorageQuotaBytes !== undefined) names.add(TMP_STORAGE_QUOTA);
   return names;
 }
 

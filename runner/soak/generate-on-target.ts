@@ -1,9 +1,10 @@
 import type { PlannedFault } from '../../nemesis/fault.ts';
 import type { Topology } from '../../nemesis/targets.ts';
-import { realTarget } from '../servers/real-target.ts';
+import { realTarget, withNodesOf } from '../servers/real-target.ts';
 import { TIDB_ONLY } from '../servers/server-info.ts';
 import { decidePlan } from '../settings/decide-plan.ts';
 import { type RunOptions, resolveOptions, settingsFor } from '../settings/options.ts';
+import { CLUSTER_SETTINGS, COMMIT_SETTINGS, MEMORY_SETTINGS } from '../settings/setting-groups.ts';
 import type { SettingName, Settings } from '../settings/settings.ts';
 import { targetOf } from '../settings/target.ts';
 import type { Swarm } from './swarm.ts';
@@ -15,7 +16,9 @@ const SIMULATED: readonly SettingName[] = [
   'transfersPerSecond',
   'intervalUs',
   'readLock',
-  'memQuotaBytes',
+  ...MEMORY_SETTINGS,
+  // A plan names the nodes, and real servers have limits and a version of their own.
+  ...CLUSTER_SETTINGS.filter((name) => !COMMIT_SETTINGS.some((each) => each === name)),
   // The server's own version decides.
   'quotaProbe',
 ];
@@ -31,8 +34,7 @@ export function onTarget(
     ([name]) => name in pins || !without.some((one) => one === name),
   );
   const options = resolveOptions(generated.case, Object.fromEntries(settings), () => seed);
-  const topology = realTarget(options).nodes;
-  return topology === undefined ? options : { ...options, topology };
+  return withNodesOf(realTarget(options), options);
 }
 
 /** The nemeses that the target supports. */

@@ -7,7 +7,12 @@ import { type CaseName, capabilitiesOf, kindNamed } from '../../cases/index.ts';
 import { cancelsWithoutPanic } from '../../checker/quota/quota-evidence.ts';
 import { planFrom } from '../settings/decide-plan.ts';
 import { aimsAtWork, DEFAULTS } from '../settings/defaults.ts';
-import { collectsStaleReads, type RunOptions, resolveOptions } from '../settings/options.ts';
+import {
+  collectsStaleReads,
+  type RunOptions,
+  resolveOptions,
+  versionOn,
+} from '../settings/options.ts';
 import type { Settings } from '../settings/settings.ts';
 import { targetOf } from '../settings/target.ts';
 import { ALL_CASES } from './all-cases.ts';
@@ -71,7 +76,7 @@ function generateAnyCase(seed: string, swarm: Swarm, named?: CaseName): Generate
 /** Settings for a soak of one case. */
 function generateForCase(seed: string, swarm: Swarm, name: string): Settings {
   const { pins } = swarm;
-  const { profile = DEFAULTS.profile } = pins;
+  const { profile } = versionOn(targetOf(pins), pins);
   const kind = kindNamed(name);
   // A user's case may not be prepared for cancelled statements or for a short GC lifetime.
   const isBuiltIn = kind !== undefined;

@@ -15,6 +15,9 @@ class Segment {
   readonly offsets = new GrowingInt32();
   /** Bytes written or buffered. */
   bytes = 0;
+  /** A real server's clock can go back, so these need not be of the first and last lines. */
+  minUs = Number.POSITIVE_INFINITY;
+  maxUs = Number.NEGATIVE_INFINITY;
 
   constructor(public path: string) {}
 
@@ -24,8 +27,8 @@ class Segment {
   }
 
   lines(node: string, fromUs: number, untilUs: number): LogLine[] {
-    const { timesUs, offsets, path, latestUs } = this;
-    if (latestUs === undefined || latestUs < fromUs || timesUs.at(0) > untilUs) return [];
+    const { timesUs, offsets, path } = this;
+    if (this.maxUs < fromUs || this.minUs > untilUs) return [];
     const stored = readFileSync(path);
     const content = path.endsWith('.gz') ? gunzipSync(stored) : stored;
     const lines: LogLine[] = [];
@@ -62,6 +65,8 @@ export class NodeLog {
     if (this.current.bytes >= this.segmentBytes) this.rotate();
     const { current } = this;
     if (current.latestUs !== atUs) {
+      current.minUs = Math.min(current.minUs, atUs);
+      current.maxUs = Math.max(current.maxUs, atUs);
       current.timesUs.push(atUs);
       current.offsets.push(current.bytes);
     }

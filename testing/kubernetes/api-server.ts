@@ -13,7 +13,7 @@ import {
   type V1SelfSubjectAccessReview,
 } from '@kubernetes/client-node';
 import { Guard } from '../../runner/servers/processes/guard.ts';
-import { freePorts } from '../../runner/servers/processes/started-servers.ts';
+import { freePorts } from '../servers/free-ports.ts';
 import { findProgram, missingProgram } from '../servers/system-package.ts';
 import type { Certificate } from './kubelet.ts';
 

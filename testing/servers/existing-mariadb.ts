@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { stringify } from 'yaml';
-import { openSession } from '../../runner/servers/health-probe.ts';
-import { freePorts } from '../../runner/servers/processes/started-servers.ts';
+import { openSession } from '../../runner/servers/health-checks.ts';
+import { freePorts } from './free-ports.ts';
 import { newMariaDb } from './mariadb-data.ts';
 
 type Action = 'start' | 'kill' | 'crash' | 'pause' | 'continue' | 'up';

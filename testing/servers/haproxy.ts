@@ -3,8 +3,8 @@ import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { vi } from 'vitest';
-import { portCheck } from '../../runner/servers/health-probe.ts';
-import { freePorts } from '../../runner/servers/processes/started-servers.ts';
+import { portCheck } from '../../runner/servers/health-checks.ts';
+import { freePorts } from './free-ports.ts';
 import { systemProgram } from './system-package.ts';
 
 /** HAProxy on loopback in front of local ports, balancing as TiDB's manual recommends. */

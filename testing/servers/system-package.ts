@@ -1,9 +1,5 @@
-/**
- * External programs that system tests need. No test installs one: `.ci/run` does. A test that lacks
- * its program is skipped, and `testing/missing-programs.ts` lists what to install. In CI it fails.
- */
-import { existsSync } from 'node:fs';
-import { delimiter, join } from 'node:path';
+import { delimiter } from 'node:path';
+import { findProgram as findOnPath } from '../../runner/servers/find-program.ts';
 
 /** Debian installs servers outside an ordinary user's PATH. */
 const SERVER_FOLDERS = ['/usr/sbin', '/usr/local/sbin'];
@@ -16,8 +12,7 @@ export class MissingProgram extends Error {
 /** The path of a program, if it is installed. */
 export function findProgram(name: string): string | undefined {
   const { PATH = '' } = process.env;
-  const folders = [...PATH.split(delimiter), ...SERVER_FOLDERS];
-  return folders.map((folder) => join(folder, name)).find((path) => existsSync(path));
+  return findOnPath(name, [PATH, ...SERVER_FOLDERS].join(delimiter));
 }
 
 /** The path of a program from a Debian package, which `.ci/run` must install. */

@@ -3,7 +3,7 @@
  * and the range. Absolute figures depend on the machine, so compare their ratio to the bare loop of
  * the same run.
  *
- *     npm run bench                 everything but `long-100h` and `long-defects`
+ *     npm run bench                 everything but `long-100h`, `long-local` and `long-defects`
  *     npm run bench -- verify-1m    one scenario
  *
  * The scenarios `verify-…` compare with other databases. `npm install --prefix tools/bench/peers`
@@ -26,7 +26,11 @@ import { SCENARIOS, type ScenarioName } from './scenarios.ts';
 const REPEATS = 3;
 
 /** These take half an hour or more. */
-const ON_REQUEST: readonly string[] = ['long-100h', 'long-defects'] satisfies ScenarioName[];
+const ON_REQUEST: readonly string[] = [
+  'long-100h',
+  'long-local',
+  'long-defects',
+] satisfies ScenarioName[];
 
 async function measure(name: string): Promise<Figures> {
   return JSON.parse(await inOwnProcess('--measure', name)) as Figures;

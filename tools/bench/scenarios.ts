@@ -1,4 +1,5 @@
 import { performance } from 'node:perf_hooks';
+import { builtFile } from '../../app/link/built-file.ts';
 import { SECOND_US } from '../../base/time-units.ts';
 import type { Case } from '../../cases/case.ts';
 import { ledgerOptions } from '../../cases/index.ts';
@@ -13,6 +14,7 @@ import { assemble } from '../../runner/simulation/assemble.ts';
 import { analytic } from './analytic.ts';
 import { applicationMemory, applicationSeeds } from './application.ts';
 import type { Figures } from './figures.ts';
+import { localRun } from './local-run.ts';
 import { longRun } from './long-run.ts';
 import { defectsInDefaultLedger } from './seeded-defects.ts';
 
@@ -57,6 +59,7 @@ export const SCENARIOS = {
   'long-3h': () => longRun(3),
   'long-30h': () => longRun(30),
   'long-100h': () => longRun(100),
+  'long-local': () => localRun(builtFile('cli.js')),
   'long-defects': defectsInDefaultLedger,
 } as const;
 

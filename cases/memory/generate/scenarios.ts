@@ -75,6 +75,7 @@ export function generateScenario(generator: Generator, known: ReadonlySet<string
   if (tables.isBorrowed && choices.oneIn(6)) settings.push("SET tidb_replica_read = 'follower'");
   return {
     setup: tables.setup,
+    ...(tables.isBorrowed && { lacksRows: true }),
     settings: statement.sql.includes('GROUP_CONCAT') ? [WHOLE_LISTS, ...settings] : settings,
     ...(choices.oneIn(8) && { protocol: 'prepared' }),
     ...statement,

@@ -97,6 +97,15 @@ function bandShape({ span, x, width, labelX, row }: Band<LaneSpan>): JSX.Element
       <title>{span.hint}</title>
       {span.look === 'down' && <rect x={x} width={width} y={y} height={15} fill="var(--paper)" />}
       <rect x={x} width={width} y={y + 0.5} height={14} rx={2} {...paint} />
+      {labelX !== undefined && labelX > x + width && (
+        <rect
+          x={labelX - 2}
+          width={span.label.length * CHAR_WIDTH}
+          y={y + 5}
+          height={5}
+          fill="var(--paper)"
+        />
+      )}
       {labelX !== undefined && (
         <text class={labelX > x + width ? 'outside' : ''} x={labelX} y={y + 11.5}>
           {span.label}

@@ -2,6 +2,7 @@ import { span } from '../../../base/virtual-time.ts';
 import { levelRows } from '../../drawing/downsample.ts';
 import { memoryGrowth } from '../../drawing/memory-growth.ts';
 import { groupBy } from '../../group-by.ts';
+import type { VerificationUsage } from '../../model/real-cluster.ts';
 import type { MemoryReport, QuotaAction } from '../../model/run-report.ts';
 import { PANIC } from '../../panics.ts';
 import { bytes } from '../../wording.ts';
@@ -83,6 +84,41 @@ export function growthChart(memory: MemoryReport, untilUs: number): ChartSpec {
       { ...quotaLine(atUs, memory.quota), name: `quota of ${bytes(memory.quota)}` },
     ],
     marks: marksOf(panics, ({ consumed }) => consumed),
+  };
+}
+
+/** The ledger's verification on real servers; undefined if none was observed. */
+export function verificationChart(
+  usages: readonly VerificationUsage[] = [],
+): ChartSpec | undefined {
+  if (usages.length === 0) return undefined;
+  const peaks = usages.map(({ memoryBytes }) => memoryBytes ?? null);
+  const most = Math.max(...peaks.map((peak) => peak ?? 0));
+  const quotas = usages.map(({ quotaBytes }) =>
+    quotaBytes > 0 && quotaBytes <= most * FAR_ABOVE ? quotaBytes : null,
+  );
+  const breaches = usages
+    .filter(({ ending }) => ending !== 'completed')
+    .map(({ atUs, ending, quotaBytes, memoryBytes = quotaBytes }) => ({
+      atUs,
+      node: '',
+      action: ending === 'spilled' ? 'spill' : 'cancel',
+      consumed: memoryBytes,
+    }));
+  const lastQuota = usages.at(-1)?.quotaBytes ?? 0;
+  const quotaName = quotas.some(Boolean)
+    ? 'quota'
+    : `quota: ${lastQuota ? `${bytes(lastQuota)}, off the scale` : 'none'}`;
+  return {
+    name: 'Peak memory of each verification against its quota',
+    kind: 'bytes',
+    atUs: usages.map(({ atUs }) => atUs),
+    stepped: false,
+    lines: [
+      { name: 'tracked', colour: '--blue', values: peaks, filled: true },
+      { name: quotaName, colour: '--ink', dashed: true, values: quotas },
+    ],
+    marks: marksOf(breaches, ({ consumed }) => consumed),
   };
 }
 

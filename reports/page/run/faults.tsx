@@ -2,6 +2,7 @@ import type { JSX } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
 import { clock, span } from '../../../base/virtual-time.ts';
 import type { FaultRecord } from '../../../nemesis/fault.ts';
+import { describeFault } from '../../fault-words.ts';
 import {
   describeSides,
   faultOf,
@@ -62,13 +63,11 @@ function columnsOn(view: View): Columns<PlanOutcome> {
       </button>
     );
   };
-  const parameters = ({ planned }: PlanOutcome): string[] =>
-    Object.entries(planned?.parameters ?? {}).map(([name, value]) => `${name}=${value}`);
   return [
     ['at', 'num', start],
     ['for', 'num tight', (row) => span(faultOf(row).untilUs - faultOf(row).atUs)],
     ['nemesis', 'tight', (row) => faultOf(row).nemesis],
-    ['fault', 'tight', (row) => [faultOf(row).fault, ...parameters(row)].join(' ')],
+    ['fault', 'tight', (row) => describeFault(faultOf(row).fault, row.planned?.parameters)],
     ['target', 'tight', ({ happened, planned }) => happened?.hit ?? planned?.target],
     ['took effect', 'tight', ({ happened }) => (happened ? effectOf(happened) : 'not reached')],
     ['healed', 'tight', ({ happened }) => (happened ? yesNo(happened.healed) : '–')],

@@ -8,7 +8,7 @@ import type { MemoryReport, RunSummary } from '../../model/run-report.ts';
 import { bytes } from '../../wording.ts';
 import { Chart } from '../charts/chart.tsx';
 import type { ChartSpec } from '../charts/chart-spec.ts';
-import { shareOfQuotaChart } from '../memory/memory-charts.ts';
+import { shareOfQuotaChart, verificationChart } from '../memory/memory-charts.ts';
 import { Card } from '../parts/card.tsx';
 import type { Run } from './run.ts';
 
@@ -17,9 +17,12 @@ const HEIGHT = 190;
 /** The two results of a valid ledger run: the money, and memory against the quota. */
 export function LedgerResults(run: Run & { ledger: LedgerProgress }): JSX.Element {
   const { report, view, ledger } = run;
-  const { summary, memory } = report;
+  const { summary, memory, realCluster } = report;
   const money = useMemo(() => progressChart(ledger), [ledger]);
-  const quota = useMemo(() => memory && { ...shareOfQuotaChart(memory), height: HEIGHT }, [memory]);
+  const quota = useMemo(() => {
+    const spec = memory ? shareOfQuotaChart(memory) : verificationChart(realCluster?.verifications);
+    return spec && { ...spec, height: HEIGHT };
+  }, [memory, realCluster]);
   const [title, text] = quotaResult(summary);
   return (
     <div class="results">

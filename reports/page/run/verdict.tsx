@@ -1,6 +1,7 @@
 import type { JSX } from 'preact';
 import { clock } from '../../../base/virtual-time.ts';
 import { isKnownIssue, KNOWN_ISSUE, panickedStatement, panicLine } from '../../panics.ts';
+import { hasVirtualClock } from '../../run-clock.ts';
 import { earlyEndOf, standingOf } from '../../standing.ts';
 import { faultsAround } from '../../text/plan-outcome.ts';
 import { formatRunSize } from '../../text/shrink-text.ts';
@@ -15,7 +16,7 @@ export function Verdict({ report, view, shrunk }: Run): JSX.Element {
   const { summary, headline, faults, firstViolation: first } = report;
   const { verdict, sentence, isFinding } = standingOf(report);
   const length = clock(summary.simulatedSeconds * 1e6);
-  const time = summary.hash === '' ? length : `${length} of virtual time`;
+  const time = hasVirtualClock(summary) ? `${length} of virtual time` : length;
   const context = `${summary.case} on ${summary.profile} · seed ${summary.seed} · ${time}`;
   // Without this note, a reader would search for a defect that was enabled on purpose.
   const defects = (summary.seededDefects ?? []).map(({ name, effect }) => (
@@ -50,6 +51,11 @@ export function Verdict({ report, view, shrunk }: Run): JSX.Element {
           isFinding && !panickedStatement(report) && <p>{panicLine(report)}</p>
         )}
         <p id="early-end">{earlyEndOf(report)}</p>
+        {summary.servers?.shortfalls.map((text) => (
+          <p key={text} class="shortfall">
+            <b>Warning:</b> {text}.
+          </p>
+        ))}
         {shrunk?.report !== undefined && (
           <p id="shrunk">
             It also fails with only {formatRunSize(shrunk.after)}. <ShrunkLink {...shrunk} />

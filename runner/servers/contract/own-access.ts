@@ -1,11 +1,13 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Aftermath, ExecutionEnding } from '../../../checker/contract/execution.ts';
 import type { SecondEvent, ServerSettings } from '../../../checker/contract/scenario.ts';
+import { pinnedSettings } from '../../phases/pinned-settings.ts';
+import type { RunOptions } from '../../settings/options.ts';
 import type { ServerMonitor } from '../evidence/server-monitor.ts';
 import type { MysqlSource } from '../mysql-source.ts';
 import { rowsOrNone } from '../server-queries.ts';
 import type { OwnServer } from '../servers.ts';
-import { RealAccess } from './real-access.ts';
+import { RealAccess, SESSION_EVENTS } from './real-access.ts';
 
 const MIB = 2 ** 20;
 
@@ -24,13 +26,8 @@ const EXIT_MS = 200;
 
 /** A TiDB server that Wavetank has started, and may therefore configure and restart. */
 export class OwnAccess extends RealAccess {
-  override readonly events: readonly SecondEvent[] = [
-    'KILL',
-    'time limit',
-    'disconnect',
-    'slow reader',
-    'server limit',
-  ];
+  override readonly events: readonly SecondEvent[];
+  readonly fixed: ReadonlySet<string>;
 
   /** @param reopen gives the monitor the files of the new process */
   constructor(
@@ -38,17 +35,24 @@ export class OwnAccess extends RealAccess {
     monitor: ServerMonitor<unknown>,
     private readonly own: OwnServer,
     private readonly reopen: () => Promise<void>,
+    private readonly memory: RunOptions['memory'],
   ) {
     super(source, monitor);
+    this.fixed = pinnedSettings(memory);
+    this.events =
+      memory.serverMemoryLimit === undefined ? [...SESSION_EVENTS, 'server limit'] : SESSION_EVENTS;
   }
 
   async configure({
-    tmpStorageQuotaBytes = TMP_STORAGE_BYTES,
+    tmpStorageQuotaBytes = this.memory.tmpStorageQuotaBytes ?? TMP_STORAGE_BYTES,
     globals = [],
   }: ServerSettings): Promise<boolean> {
     const create = `CREATE DATABASE IF NOT EXISTS \`${this.source.database}\``;
     const isEmptied = await this.own.restart({ 'tmp-storage-quota': tmpStorageQuotaBytes }, create);
-    await this.setGlobals(MEMORY_BOUND, 'tidb_enable_tmp_storage_on_oom = ON', ...globals);
+    const defaults = [MEMORY_BOUND, 'tidb_enable_tmp_storage_on_oom = ON'].filter(
+      (assignment) => !this.fixed.has(assignment.split(' ')[0] ?? ''),
+    );
+    await this.setGlobals(...defaults, ...globals);
     await this.reopen();
     return isEmptied;
   }

@@ -4,7 +4,6 @@ import type {
   ServerAccess,
   StatementFigures,
 } from '../../../cases/memory/server-access.ts';
-import { ignoreFailure } from '../../../cases/responses.ts';
 import type { Sources } from '../../../checker/contract/contract-checker.ts';
 import type {
   Aftermath,
@@ -14,15 +13,23 @@ import type {
 import type { Scenario, SecondEvent } from '../../../checker/contract/scenario.ts';
 import type { Session } from '../../../cluster/shared/session.ts';
 import type { ServerMonitor } from '../evidence/server-monitor.ts';
-import { StatementUsage } from '../evidence/statement-usage.ts';
+import { watchUsage } from '../evidence/statement-usage.ts';
 import type { MysqlSource } from '../mysql-source.ts';
 
 /** Workers may still log when the client already has their error. */
 const WORKERS_MS = 10;
 
+/** The second events that affect no other session. */
+export const SESSION_EVENTS: readonly SecondEvent[] = [
+  'KILL',
+  'time limit',
+  'disconnect',
+  'slow reader',
+];
+
 /** An existing TiDB server, on which only sessions are changed. */
 export class RealAccess implements ServerAccess {
-  readonly events: readonly SecondEvent[] = ['KILL', 'time limit', 'disconnect', 'slow reader'];
+  readonly events: readonly SecondEvent[] = SESSION_EVENTS;
   private hasSpilled = false;
 
   constructor(
@@ -39,17 +46,11 @@ export class RealAccess implements ServerAccess {
     { sql }: Scenario,
     measuresHeap: boolean,
   ): Promise<() => Promise<StatementFigures>> {
-    // The statement's own connection may not survive it.
-    const observer = await this.connect();
-    const usage = await StatementUsage.of(observer, sql);
-    await usage.before(observer);
+    const readUsage = await watchUsage(await this.connect(), sql);
     const endProfile = measuresHeap ? await this.monitor.profileHeap() : undefined;
     return async () => {
       const liveMemory = await endProfile?.();
-      const read = () => usage.after(observer).catch(ignoreFailure);
-      // The server sends the last row before it adds the statement to its summary.
-      const figures = (await read()) ?? (await sleep(2 * WORKERS_MS).then(read));
-      observer.close();
+      const figures = await readUsage();
       this.hasSpilled ||= (figures?.diskBytes ?? 0) > 0;
       return { ...figures, ...(liveMemory && { liveMemory }) };
     };

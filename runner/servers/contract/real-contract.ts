@@ -1,14 +1,19 @@
+import type { ServerAccess } from '../../../cases/memory/server-access.ts';
 import type { Sources } from '../../../checker/contract/contract-checker.ts';
 import type { ExecutionRecord } from '../../../checker/contract/execution.ts';
+import type { Scenario } from '../../../checker/contract/scenario.ts';
 import type { Session } from '../../../cluster/shared/session.ts';
+import { pinnedSettings } from '../../phases/pinned-settings.ts';
 import type { ContractEvidence, TimedRecord } from '../../phases/world.ts';
-import type { NamedEvidence } from '../../settings/options.ts';
+import type { NamedEvidence, RunOptions } from '../../settings/options.ts';
 import { assertOneForEach, type EvidenceRequest, openEvidence } from '../evidence/open-evidence.ts';
 import { ServerMonitor } from '../evidence/server-monitor.ts';
+import { watchUsage } from '../evidence/statement-usage.ts';
+import { StatusPort } from '../evidence/status-port.ts';
 import type { MysqlSource } from '../mysql-source.ts';
 import type { Servers } from '../servers.ts';
 import { OwnAccess } from './own-access.ts';
-import { RealAccess } from './real-access.ts';
+import { RealAccess, SESSION_EVENTS } from './real-access.ts';
 import { SessionsWatch } from './sessions-watch.ts';
 import { TableJournal } from './table-journal.ts';
 
@@ -19,6 +24,7 @@ interface WatchedServer {
   readonly request: EvidenceRequest;
   readonly monitor: ServerMonitor<ExecutionRecord>;
   readonly sessions: SessionsWatch;
+  readonly status: StatusPort | undefined;
 }
 
 /** Observes the TiDB servers of a run, for the quota contract. */
@@ -43,10 +49,17 @@ export class RealContract implements ContractEvidence {
     const watch = async (index: number): Promise<WatchedServer> => {
       const connect = () => source.connect(index);
       const request = { connect, own: servers.own?.(index), named, index };
-      const monitor = new ServerMonitor<ExecutionRecord>(await openEvidence(request));
+      const evidence = await openEvidence(request);
+      const monitor = new ServerMonitor<ExecutionRecord>(evidence);
+      const status = evidence.status && new StatusPort(evidence.status.address);
       await monitor.ignorePresent();
       const hasLateLog = !monitor.has('log') && servers.drainLogs !== undefined;
-      return { request, monitor, sessions: new SessionsWatch(monitor, connect, nowUs, hasLateLog) };
+      return {
+        request,
+        monitor,
+        status,
+        sessions: new SessionsWatch(monitor, connect, nowUs, hasLateLog),
+      };
     };
     const watched: [WatchedServer, ...WatchedServer[]] = [await watch(0)];
     while (watched.length < source.nodeCount) watched.push(await watch(watched.length));
@@ -55,18 +68,50 @@ export class RealContract implements ContractEvidence {
 
   /** A session whose statements are observed. */
   connect(node = 0): Promise<Session> {
-    const server = this.watched[node % this.watched.length] as WatchedServer;
-    return server.sessions.open(this.journal);
+    return this.sessionsOn(node).open(this.journal);
+  }
+
+  sessionsOn(node: number): SessionsWatch {
+    return (this.watched[node % this.watched.length] as WatchedServer).sessions;
+  }
+
+  get statusPorts(): StatusPort[] {
+    return this.watched.flatMap(({ status }) => status ?? []);
+  }
+
+  /**
+   * The last server, for a search beside other clients. Its settings stay as they are. Dumps and
+   * profiles would show their statements too, so leaks are decided with theirs, at the end.
+   */
+  sharedAccess(memory: RunOptions['memory']): ServerAccess {
+    const node = this.watched.length - 1;
+    const connect = () => this.source.connect(node);
+    this.sessionsOn(node).isExclusive = true;
+    let latest: Scenario | undefined;
+    return {
+      events: SESSION_EVENTS,
+      fixed: pinnedSettings(memory),
+      connect,
+      async watch(_session, scenario) {
+        latest = scenario;
+        const readUsage = await watchUsage(await connect(), scenario.sql);
+        return async () => (await readUsage()) ?? {};
+      },
+      aftermath: (connection, ending) => {
+        const { sql = '', quotaBytes = 0 } = latest ?? {};
+        return this.sessionsOn(node).aftermath(connection, { sql, quotaBytes, ending });
+      },
+    };
   }
 
   /**
    * Hands the first server to a caller that runs one statement at a time, and observes it itself.
    */
-  exclusiveAccess(): RealAccess {
+  exclusiveAccess(memory: RunOptions['memory']): RealAccess {
     const [{ request, monitor }] = this.watched;
     const reopen = async (): Promise<void> => monitor.switchTo(await openEvidence(request));
     this.access = request.own
-      ? new OwnAccess(this.source, monitor, request.own, reopen)
+      ? new OwnAccess(this.source, monitor, request.own, reopen, memory)
       : new RealAccess(this.source, monitor);
     return this.access;
   }

@@ -1,7 +1,11 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { BLOCKED_AFTER_KILL, killOwnQuery } from '../../../cases/memory/execute/supervisor.ts';
 import { ignoreFailure } from '../../../cases/responses.ts';
-import type { ExecutionRecord, LoggedPanic } from '../../../checker/contract/execution.ts';
+import type {
+  Aftermath,
+  ExecutionRecord,
+  LoggedPanic,
+} from '../../../checker/contract/execution.ts';
 import { panicProblem } from '../../../checker/contract/panics.ts';
 import type { Session } from '../../../cluster/shared/session.ts';
 import type { TimedRecord } from '../../phases/world.ts';
@@ -39,6 +43,8 @@ export class SessionsWatch {
   private readonly latestByValue = new Map<string, LoggedPanic>();
   /** The operators that have logged a spill since the last statement under pressure. */
   private readonly spilledBy = new Set<string>();
+  /** Whether every connection is the run's, including those that were not opened here. */
+  isExclusive = false;
   private readonly connections = new Set<string>();
 
   constructor(
@@ -60,6 +66,20 @@ export class SessionsWatch {
       failed: (record, tookMs) => this.add(record, tookMs, connection),
       completed: (describe) => this.attributeSpill(describe),
     });
+  }
+
+  /** The log's evidence of a statement whose caller makes the record itself. */
+  async aftermath(connection: string, seen: ExecutionRecord): Promise<Aftermath> {
+    await sleep(WORKERS_MS);
+    this.readLog();
+    const logged = { spilledBy: this.takeSpills(), panics: this.claim(connection, seen) };
+    await this.monitor.attribute({ ...seen, ...logged });
+    return logged;
+  }
+
+  /** Adds the record of a statement that has spilled and completed. */
+  addSpill(record: ExecutionRecord, fromUs: number): void {
+    this.ready.push({ record, fromUs, untilUs: this.nowUs() });
   }
 
   /** The records since the last call. With `isLast`, also those that were waiting for evidence. */
@@ -151,7 +171,10 @@ export class SessionsWatch {
     for (const panic of logged.panics ?? []) {
       // A late log has the lines of all servers.
       const isOurs =
-        this.hasLateLog || panic.connection === undefined || this.connections.has(panic.connection);
+        this.hasLateLog ||
+        this.isExclusive ||
+        panic.connection === undefined ||
+        this.connections.has(panic.connection);
       const problem = isOurs ? panicProblem(panic) : undefined;
       if (problem !== undefined) this.unclaimed.push({ panic, atUs: this.nowUs() });
       if (problem?.kind === 'worker panic') this.latestByValue.set(panic.value, panic);

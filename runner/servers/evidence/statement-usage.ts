@@ -1,3 +1,5 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { ignoreFailure } from '../../../cases/responses.ts';
 import { PROFILE_NAMES } from '../../../cluster/shared/profiles.ts';
 import type { Session } from '../../../cluster/shared/session.ts';
 import { sqlDigest } from '../../../cluster/tidb/language.ts';
@@ -68,5 +70,33 @@ export class StatementUsage {
       }),
       NO_TOTALS,
     );
+  }
+}
+
+/** The server sends the last row before it adds the statement to its summary. */
+const SUMMARY_DELAY_MS = 20;
+
+/**
+ * Resolves to the function that reads the usage of a statement once it has ended.
+ *
+ * @param observer another session on that node, because the statement's own may not survive it.
+ *   It is closed afterwards.
+ */
+export async function watchUsage(
+  observer: Session,
+  sql: string,
+): Promise<() => ReturnType<StatementUsage['after']>> {
+  try {
+    const usage = await StatementUsage.of(observer, sql);
+    await usage.before(observer);
+    const read = () => usage.after(observer).catch(ignoreFailure);
+    return async () => {
+      const figures = (await read()) ?? (await sleep(SUMMARY_DELAY_MS).then(read));
+      observer.close();
+      return figures;
+    };
+  } catch (error) {
+    observer.close();
+    throw error;
   }
 }

@@ -1,10 +1,13 @@
 import { UsageError } from '../../../base/usage-error.ts';
+import { httpRequest } from '../http-request.ts';
 import { type Goroutine, statementGoroutines } from './goroutines.ts';
 
 const RESPONSE_MS = 10_000;
 
 /** The HTTP status port of a TiDB server. A request that fails gives undefined. */
 export class StatusPort {
+  private lastOutcome = '';
+
   /** @param address host and port */
   constructor(readonly address: string) {}
 
@@ -17,7 +20,7 @@ export class StatusPort {
     const remedy = 'name the host and status-port of the server in --target';
     if (settings?.includes('"tmp-storage-path"') !== true) {
       throw new UsageError(
-        `--status-address: no TiDB responds to HTTP at ${this.address}: ${remedy}`,
+        `--status-address: no TiDB responds to HTTP at ${this.address} (${this.lastOutcome}): ${remedy}`,
       );
     }
     if (tmpStoragePath === undefined || settings.includes(tmpStoragePath)) return;
@@ -34,13 +37,21 @@ export class StatusPort {
     return this.get('/debug/pprof/heap?gc=1');
   }
 
+  /** In the text format of Prometheus. */
+  async metrics(): Promise<string | undefined> {
+    return (await this.get('/metrics'))?.toString();
+  }
+
   private async get(path: string): Promise<Buffer | undefined> {
     try {
-      const signal = AbortSignal.timeout(RESPONSE_MS);
-      const response = await fetch(`http://${this.address}${path}`, { signal, redirect: 'error' });
-      const body = Buffer.from(await response.arrayBuffer());
-      return response.ok ? body : undefined;
-    } catch {
+      const { isOk, status, body } = await httpRequest(
+        `http://${this.address}${path}`,
+        RESPONSE_MS,
+      );
+      this.lastOutcome = `status ${status}`;
+      return isOk ? body : undefined;
+    } catch (error) {
+      this.lastOutcome = (error as Error).message;
       return undefined;
     }
   }

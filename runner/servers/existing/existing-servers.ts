@@ -4,13 +4,16 @@ import type { PlannedFault } from '../../../nemesis/fault.ts';
 import { parametersOf } from '../../../nemesis/fault-kinds.ts';
 import type { ArmedFault, NotNow } from '../../../nemesis/inject/index.ts';
 import { type Address, parseAddress } from '../../settings/address.ts';
+import { nameOf } from '../addressed-servers.ts';
+import { HTTP_ENDPOINTS, HTTP_PROBE_MS } from '../components.ts';
 import { cannotInject, type Diagnosis, subjectOf } from '../diagnosis.ts';
 import { faultsSupportedBy, sampleFault } from '../fault-support.ts';
-import { HealthProbe, portCheck } from '../health-probe.ts';
+import { httpCheck, portCheck } from '../health-checks.ts';
+import { HealthProbe } from '../health-probe.ts';
+import { inspectKeepUp, type KeepUpLimit, keepUpRefusal } from '../keep-up.ts';
 import type { MysqlSource } from '../mysql-source.ts';
 import { PD_ROOT, PdApi, type SchedulerJournal } from '../pd/pd-api.ts';
 import { armPdFault, inspectPd, samplePdFaults } from '../pd/pd-faults.ts';
-import { KEEP_UP_REACHED } from '../processes/cluster-file.ts';
 import type { Intent, Servers } from '../servers.ts';
 import { CommandFault } from './command-fault.ts';
 import { LogCollector } from './log-collector.ts';
@@ -33,8 +36,11 @@ const DELETE_LIMIT_MS = 15_000;
 const DELETE_SCRIPT = `(async () => {
   for (const url of process.argv.slice(1)) {
     const request = { method: 'DELETE', signal: AbortSignal.timeout(4000) };
-    const response = await fetch(url, request).catch(() => undefined);
-    if (response?.ok || response?.status === 404) process.exit(0);
+    const status = await new Promise((resolve) => {
+      require('node:http').request(url, request, (response) => resolve(response.statusCode))
+        .on('error', resolve).end();
+    });
+    if (status === 200 || status === 404) process.exit(0);
   }
   process.exit(1);
 })()`;
@@ -46,7 +52,7 @@ export class ExistingServers implements Servers {
   private readonly journal: UndoJournal;
   private readonly servers: readonly ExistingServer[];
   private readonly logs: LogCollector;
-  private readonly pd: PdApi | undefined;
+  readonly pd: PdApi | undefined;
   private readonly probes = new Map<string, HealthProbe>();
   private readonly started: CommandFault[] = [];
   private readonly lines: [node: string, line: string][] = [];
@@ -75,13 +81,22 @@ export class ExistingServers implements Servers {
     return this.pd === undefined ? byCommand : [...byCommand, ...samplePdFaults()];
   }
 
-  async inspect({ plan }: Intent): Promise<readonly Diagnosis[]> {
+  async inspect({ plan, isSample }: Intent): Promise<readonly Diagnosis[]> {
     const problems = plan.faults.flatMap((fault) => {
       const problem = commandProblem(fault, this.file) ?? this.missingProgram(fault);
       return problem === undefined ? [] : [cannotInject(fault, problem)];
     });
     const [logs, pd] = await Promise.all([this.logs.start(), inspectPd(this.pd, plan)]);
-    return [...logs, ...pd, ...problems];
+    return [
+      ...logs,
+      ...pd,
+      ...(isSample ? [] : inspectKeepUp(this.keepUpLimits(), plan)),
+      ...problems,
+    ];
+  }
+
+  nodeAt(address: string): string | undefined {
+    return this.servers.find(({ endpoint }) => endpoint && nameOf(endpoint) === address)?.name;
   }
 
   watch(source: MysqlSource): readonly HealthProbe[] {
@@ -171,12 +186,23 @@ export class ExistingServers implements Servers {
     return undefined;
   }
 
+  private keepUpLimits(): KeepUpLimit[] {
+    const { file, nodes } = this;
+    const ofKinds = Object.values(file.servers).map((kind) => ({
+      servers: Object.keys(kind.running),
+      least: kind['keep-up'],
+    }));
+    return [{ servers: nodes.map(({ name }) => name), least: file['keep-up'] }, ...ofKinds];
+  }
+
   private admit(fault: CommandFault): NotNow | undefined {
     const active = this.started.filter(({ stopsServer, isUndone }) => stopsServer && !isUndone);
     const down = new Set(active.map(({ hit }) => hit));
     if (fault.stopsServer && down.has(fault.hit)) return 'another fault has already stopped it';
-    const up = [...this.probes.values()].filter((each) => each.isHealthy && !down.has(each.name));
-    if (up.length <= this.file['keep-up']) return KEEP_UP_REACHED;
+    const isUp = (name: string): boolean =>
+      this.probes.get(name)?.isHealthy === true && !down.has(name);
+    const refusal = keepUpRefusal(this.keepUpLimits(), fault.hit, isUp);
+    if (refusal !== undefined) return refusal;
     this.started.push(fault);
     return undefined;
   }
@@ -185,7 +211,9 @@ export class ExistingServers implements Servers {
     const { name, endpoint, alive } = server;
     if (endpoint !== null && alive === undefined) return source.probeOf(endpoint, name);
     if (endpoint !== null && alive?.[0] === 'port') {
-      return new HealthProbe(name, portCheck(endpoint));
+      const http = HTTP_ENDPOINTS[server.kind];
+      if (http === undefined) return new HealthProbe(name, portCheck(endpoint));
+      return new HealthProbe(name, httpCheck(endpoint, http.path), HTTP_PROBE_MS);
     }
     const command = commandFor(server, alive ?? [], ALIVE_LIMIT_MS);
     const run = async (): Promise<void> => {

@@ -1,8 +1,9 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
-import { accessSync, closeSync, constants, fstatSync, openSync, readSync, rmSync } from 'node:fs';
-import { basename, delimiter, join, resolve } from 'node:path';
+import { closeSync, fstatSync, openSync, readSync, rmSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { findProgram } from '../find-program.ts';
 import { killProcessTree, killProcessTreeNow } from './process-tree.ts';
 
 /** Lines of output that an error message quotes. */
@@ -112,13 +113,5 @@ export function runAtExit({ words, limitMs, cwd }: UserCommand): boolean {
 /** Whether the program of a command exists and is executable. */
 export function isInstalled({ words: [program = ''], cwd }: UserCommand): boolean {
   const { PATH = '' } = ENVIRONMENT;
-  const folders = program.includes('/') ? [''] : PATH.split(delimiter);
-  return folders.some((folder) => {
-    try {
-      accessSync(resolve(cwd, folder, program), constants.X_OK);
-      return true;
-    } catch {
-      return false;
-    }
-  });
+  return findProgram(program, PATH, cwd) !== undefined;
 }

@@ -10,15 +10,9 @@ import { formatDuration } from '../../settings/duration.ts';
 import { readText } from '../../settings/read-text.ts';
 import { durationOf, wholeNumber } from '../../settings/scalar.ts';
 import { faultsSupportedBy, isSupportedBy, simulatedOnly } from '../fault-support.ts';
-import { NO_PD_API } from '../pd/pd-faults.ts';
-import {
-  fillIn,
-  IDENTIFIER,
-  keepUpProblem,
-  STRING,
-  targetKindOf,
-  wordsOf,
-} from '../processes/cluster-file.ts';
+import { keepUpProblem } from '../keep-up.ts';
+import { pdProblem } from '../pd/pd-faults.ts';
+import { fillIn, IDENTIFIER, STRING, targetKindOf, wordsOf } from '../processes/cluster-file.ts';
 import type { UserCommand } from './run-command.ts';
 
 /**
@@ -71,7 +65,9 @@ const FAULT = z.strictObject({
 const KIND = z.strictObject({
   /** The name of each server, and the endpoint of its health probe. */
   running: z.record(NAME, ENDPOINT.nullable()),
-  /** A command that succeeds while the server is up, or `port` for a TCP check. Absent: SQL. */
+  /** No fault leaves fewer servers of this kind up. */
+  'keep-up': scalarSchema(wholeNumber(0, MAX_SERVERS)).default(0),
+  /** A command that succeeds while the server is up, or `port` to probe its port. Absent: SQL. */
   alive: COMMAND.optional(),
   /** A command that prints the server's log and exits. */
   log: COMMAND.optional(),
@@ -138,7 +134,7 @@ export function commandProblem(planned: PlannedFault, file: ServersFile): string
   const { fault, target, parameters } = planned;
   const refusal = simulatedOnly(planned);
   if (refusal !== undefined) return refusal;
-  if (isSupportedBy('pd', fault)) return file['pd-api'] === undefined ? NO_PD_API : undefined;
+  if (isSupportedBy('pd', fault)) return pdProblem(planned, file['pd-api']);
   const servers = existingServers(file);
   const server = servers.find(({ name }) => name === target);
   if (server === undefined) return `expected one of ${servers.map(({ name }) => name).join(', ')}`;

@@ -2,7 +2,7 @@ import { counted } from '../../../base/counted.ts';
 import { UsageError } from '../../../base/usage-error.ts';
 import type { ContractFinding } from '../../../checker/contract/finding.ts';
 import { Interrupted } from '../../phases/interrupted.ts';
-import type { ServerOptions } from '../real-target.ts';
+import type { ServerOptions } from '../servers.ts';
 import { FindingRepeater, REPETITIONS, type RepeatControl, type Repeated } from './repeater.ts';
 
 /** The findings, each new one with its rate. They stand without one if the servers fail. */

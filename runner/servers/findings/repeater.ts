@@ -18,9 +18,10 @@ import { OwnAccess } from '../contract/own-access.ts';
 import type { RealAccess } from '../contract/real-access.ts';
 import type { RealContract } from '../contract/real-contract.ts';
 import { openWorld } from '../open-world.ts';
-import { realTarget, type ServerOptions } from '../real-target.ts';
+import { realTarget } from '../real-target.ts';
 import type { RealWorld } from '../real-world.ts';
 import { assertHasQuota } from '../server-info.ts';
+import type { ServerOptions } from '../servers.ts';
 
 export const REPETITIONS = 20;
 
@@ -53,8 +54,9 @@ export class FindingRepeater {
   private constructor(
     readonly world: RealWorld,
     private readonly control: RepeatControl,
+    { memory = {} }: ServerOptions,
   ) {
-    this.access = (world.contract as RealContract).exclusiveAccess();
+    this.access = (world.contract as RealContract).exclusiveAccess(memory);
     this.runner = new ScenarioRunner({
       server: this.access,
       isVirtual: false,
@@ -77,7 +79,7 @@ export class FindingRepeater {
       leavesNothing: true,
       checkServer: (version) => assertHasQuota(version),
     });
-    const repeater = new FindingRepeater(world, control);
+    const repeater = new FindingRepeater(world, control, where);
     try {
       return await work(repeater);
     } finally {
@@ -167,7 +169,7 @@ export class FindingRepeater {
     const changesServer =
       Object.keys(scenario.server ?? {}).length > 0 || scenario.event === 'server limit';
     if (changesServer && !this.isOwn)
-      return 'it changes settings of the server: use --target=processes:<file>';
+      return 'it changes settings of the server: use --target=local';
     if (kind === 'excess memory' && stack === undefined)
       return 'only wavetank quota compares a peak with its quota';
     const isPanic = kind === 'worker panic' && stack !== undefined;

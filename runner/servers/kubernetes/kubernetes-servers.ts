@@ -40,7 +40,7 @@ export class KubernetesServers implements Servers {
   readonly address: Address;
   readonly nodes: readonly Member[];
   private readonly states: PodStates;
-  private readonly pd: PdApi;
+  readonly pd: PdApi;
   private readonly logs: readonly PodLog[];
   private readonly lines: [node: string, line: string][] = [];
   /** The first line in each log that reports a crash. */
@@ -139,6 +139,11 @@ export class KubernetesServers implements Servers {
   }
 
   /** TiDB is probed by SQL, the other components by the status of their pods. */
+  /** A store advertises the DNS name of its pod. */
+  nodeAt(address: string): string | undefined {
+    return this.membersOf('tikv').find(({ pod }) => address.startsWith(`${pod}.`))?.name;
+  }
+
   watch(source: MysqlSource): readonly HealthProbe[] {
     return this.nodes.map((member) => {
       const { name } = member;

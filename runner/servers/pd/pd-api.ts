@@ -1,15 +1,40 @@
+import { httpRequest } from '../http-request.ts';
+
 interface Peer {
   readonly store_id?: number;
+  readonly role_name?: string;
 }
 
 export interface PdRegion {
   /** 0 in the empty region that PD returns in place of a missing one. */
   readonly id: number;
+  /** Hexadecimal; empty: no bound. */
+  readonly start_key?: string;
+  readonly end_key?: string;
+  readonly epoch?: { readonly conf_ver?: number; readonly version?: number };
   readonly peers?: readonly Peer[];
   /** Without a store while the region has no leader. */
   readonly leader?: Peer;
 }
 
+export interface PdStore {
+  readonly id: number;
+  readonly state_name: string;
+  readonly address: string;
+  readonly status_address?: string;
+  readonly version?: string;
+  readonly labels?: readonly { readonly key: string; readonly value: string }[];
+}
+
+export type HexRange = readonly [start: string, end: string];
+
+/** The stores of a region's voters. A peer that is being added is still a learner. */
+export function votersOf({ peers = [] }: PdRegion): number[] {
+  return peers.flatMap((peer) => (peer.role_name === 'Learner' ? [] : (peer.store_id ?? [])));
+}
+
+/** PD's own limit for one response. */
+const MAX_REGIONS = 10_240;
 const TIMEOUT_MS = 5_000;
 const NOT_FOUND = 404;
 export const PD_ROOT = '/pd/api/v1';
@@ -113,19 +138,45 @@ export class PdApi {
     return (regions ?? []).filter((region): region is PdRegion => Boolean(region?.id));
   }
 
-  /** The TiKV stores that are up. TiFlash stores cannot hold voters. */
-  async storesUp(): Promise<readonly number[]> {
-    interface Store {
-      readonly id: number;
-      readonly state_name: string;
-      readonly labels?: readonly { readonly key: string; readonly value: string }[];
+  /** Undefined once it has been merged into another. */
+  async regionById(id: number): Promise<PdRegion | undefined> {
+    try {
+      const region = await this.request<PdRegion | null>('GET', `/region/id/${id}`);
+      return region?.id ? region : undefined;
+    } catch (error) {
+      if (error instanceof PdError && error.status === NOT_FOUND) return undefined;
+      throw error;
     }
-    const { stores } = await this.request<{ stores: { store: Store }[] }>('GET', '/stores');
-    const isTiFlash = ({ labels = [] }: Store): boolean =>
+  }
+
+  /** The regions that overlap a range of hexadecimal keys. */
+  async regionsIn([start, end]: HexRange): Promise<readonly PdRegion[]> {
+    // Older versions accept only raw keys.
+    const raw = (key: string): string => key.replaceAll(/../g, '%$&');
+    const path = `/regions/key?key=${raw(start)}&end_key=${raw(end)}&limit=${MAX_REGIONS}`;
+    return (await this.request<{ regions: PdRegion[] | null }>('GET', path)).regions ?? [];
+  }
+
+  async version(): Promise<string> {
+    return (await this.request<{ version: string }>('GET', '/version')).version;
+  }
+
+  async maxReplicas(): Promise<number> {
+    return (await this.request<{ 'max-replicas': number }>('GET', '/config/replicate'))[
+      'max-replicas'
+    ];
+  }
+
+  /** The TiKV stores. TiFlash stores cannot hold voters. */
+  async stores(): Promise<readonly PdStore[]> {
+    const { stores } = await this.request<{ stores: { store: PdStore }[] }>('GET', '/stores');
+    const isTiFlash = ({ labels = [] }: PdStore): boolean =>
       labels.some(({ key, value }) => key === 'engine' && value.startsWith('tiflash'));
-    return stores
-      .filter(({ store }) => store.state_name === 'Up' && !isTiFlash(store))
-      .map(({ store }) => store.id);
+    return stores.map(({ store }) => store).filter((store) => !isTiFlash(store));
+  }
+
+  async storesUp(): Promise<readonly number[]> {
+    return (await this.stores()).filter((store) => store.state_name === 'Up').map(({ id }) => id);
   }
 
   /** As `pd-ctl operator add` does. */
@@ -146,20 +197,22 @@ export class PdApi {
   }
 
   private async request<Result>(method: string, path: string, json?: object): Promise<Result> {
-    const body = json === undefined ? null : JSON.stringify(json);
+    const body = json && JSON.stringify(json);
     let failure: Error | undefined;
     for (const member of this.addresses.split(',')) {
       try {
-        const signal = AbortSignal.timeout(TIMEOUT_MS);
-        const response = await fetch(`http://${member}${PD_ROOT}${path}`, { method, signal, body });
-        const text = await response.text();
-        if (response.ok) return JSON.parse(text || 'null');
+        const response = await httpRequest(
+          `http://${member}${PD_ROOT}${path}`,
+          TIMEOUT_MS,
+          method,
+          body,
+        );
+        const text = response.body.toString();
+        if (response.isOk) return JSON.parse(text || 'null');
         failure = new PdError(response.status, text);
       } catch (error) {
         // The response of another member says more than the silence of this one.
-        const { message, cause } = error as Error;
-        const reason = cause instanceof Error ? cause.message : message;
-        failure ??= new Error(`cannot reach PD at ${member}: ${reason}`);
+        failure ??= new Error(`cannot reach PD at ${member}: ${(error as Error).message}`);
       }
     }
     throw failure;

@@ -1,6 +1,5 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { PlannedFault } from '../../../nemesis/fault.ts';
-import { integerParameter, stringParameter } from '../../../nemesis/inject/handler.ts';
+import { stringParameter } from '../../../nemesis/inject/handler.ts';
 import type { ArmedFault } from '../../../nemesis/inject/index.ts';
 import type { FaultPlan } from '../../../nemesis/plan.ts';
 import { cannotInject, type Diagnosis, ok, subjectOf, warning } from '../diagnosis.ts';
@@ -10,15 +9,15 @@ import {
   type SupportedBy,
   sampleFault,
 } from '../fault-support.ts';
-import type { PdApi, PdRegion } from './pd-api.ts';
-
-const RETRY_MS = 1000;
+import type { PdApi } from './pd-api.ts';
+import { FIRST_REGION_ONLY, regionOperation } from './region-operation.ts';
+import { RetriedRequest } from './retried-request.ts';
 
 const PD_FAULTS: Readonly<
   Record<SupportedBy<'pd'>, (pd: PdApi, planned: PlannedFault) => ArmedFault>
 > = { scheduler, region_operation: regionOperation };
 
-export const NO_PD_API = "the file has no pd-api: add the address of PD's HTTP API";
+const NO_PD_API = "the file has no pd-api: add the address of PD's HTTP API";
 
 /** Undefined for a fault that PD does not inject. */
 export function armPdFault(pd: PdApi | undefined, planned: PlannedFault): ArmedFault | undefined {
@@ -50,43 +49,31 @@ export async function inspectPd(
       `leave it out, or run pd-ctl scheduler remove ${name}`;
     return fault ? [{ ...warning(subjectOf(fault), detail), fault }] : [];
   });
-  return [ok('PD', 'its HTTP API responds'), ...warnings];
+  return [ok('PD', 'its HTTP API responds'), ...warnings, ...(await lackOfStores(pd, byPd))];
 }
 
-/**
- * Repeats a request to PD until it succeeds or the fault ends: PD may have no leader for a while.
- */
-class RetriedRequest {
-  hasSucceeded = false;
-  isPending = false;
-  error = '';
-  private isCancelled = false;
+/** Warns of a scheduler that needs a store without a replica, if there is none. */
+async function lackOfStores(pd: PdApi, faults: readonly PlannedFault[]): Promise<Diagnosis[]> {
+  const fault = faults.find(
+    ({ parameters: { scheduler } }) => scheduler === 'shuffle-region-scheduler',
+  );
+  const sizes =
+    fault && (await Promise.all([pd.stores(), pd.maxReplicas()]).catch(() => undefined));
+  if (!fault || !sizes || sizes[0].length > sizes[1]) return [];
+  return [{ ...warning('shuffle-region-scheduler', noSpareStore(sizes[1])), fault }];
+}
 
-  constructor(private readonly request: () => Promise<void>) {}
+export function noSpareStore(replicas: number): string {
+  return `no peer can move, because every store has every region: use ${replicas + 1} stores (--tikv-replicas=${replicas + 1})`;
+}
 
-  async start(): Promise<void> {
-    while (!this.hasSucceeded && !this.isCancelled) {
-      await this.attempt();
-      if (!this.hasSucceeded) await sleep(RETRY_MS, undefined, { ref: false });
-    }
-  }
-
-  cancel(): void {
-    this.isCancelled = true;
-  }
-
-  async attempt(): Promise<void> {
-    if (this.isPending) return;
-    this.isPending = true;
-    try {
-      await this.request();
-      this.hasSucceeded = true;
-      this.error = '';
-    } catch (error) {
-      this.error = (error as Error).message;
-    }
-    this.isPending = false;
-  }
+/** Why a fault of PD cannot be injected into the servers of a file; undefined if it can. */
+export function pdProblem(
+  { parameters }: PlannedFault,
+  api: string | undefined,
+): string | undefined {
+  if (api === undefined) return NO_PD_API;
+  return 'region' in parameters ? FIRST_REGION_ONLY : undefined;
 }
 
 /** Adds a scheduler to PD, and removes it again. */
@@ -95,7 +82,7 @@ function scheduler(pd: PdApi, planned: PlannedFault): ArmedFault {
   const addition = new RetriedRequest(() => pd.addScheduler(name));
   const removal = new RetriedRequest(() => pd.removeScheduler(name));
   return {
-    hit: planned.target,
+    hit: name,
     state: `scheduler ${name}`,
     inject: () => void addition.start(),
     heal() {
@@ -107,68 +94,4 @@ function scheduler(pd: PdApi, planned: PlannedFault): ArmedFault {
     isOver: () => removal.hasSucceeded,
     trouble: () => removal.error || addition.error,
   };
-}
-
-/** A key in the region that tipocket works on: the first one of a cluster with tables. */
-const KEY = '0';
-
-/** Has PD start one operator on the first region. It takes effect only if PD accepts it. */
-function regionOperation(pd: PdApi, planned: PlannedFault): ArmedFault {
-  const operation = stringParameter(planned, 'operation');
-  let effect = '';
-  let hasEnded = false;
-  const request = new RetriedRequest(async () => {
-    if ('region' in planned.parameters) throw new Error('only the first region is supported');
-    const operator = await operatorFor(pd, operation, integerParameter(planned, 'pick', 0));
-    if (!operator) throw new Error(`no store or region is eligible for ${operation}`);
-    await pd.addOperator(operator);
-    effect = `${operator.name} of region ${operator.region_id ?? operator.source_region_id}`;
-  });
-  return {
-    hit: planned.target,
-    inject: () => void request.start(),
-    heal() {
-      request.cancel();
-      hasEnded = !request.isPending;
-    },
-    isActive: () => request.hasSucceeded,
-    isOver: () => hasEnded,
-    trouble: () => request.error,
-    effect: () => effect,
-  };
-}
-
-/**
- * The request body for an operation on the first region. `pick` selects among the eligible stores
- * or regions; undefined if there is none.
- */
-async function operatorFor(pd: PdApi, operation: string, pick: number) {
-  const region = await pd.regionOf(KEY);
-  const { id, leader } = region;
-  const picked = <T>(choices: readonly T[]): T | undefined => choices[pick % choices.length];
-  if (operation === 'transfer-leader') {
-    const to = picked(storesOf(region).filter((store) => store !== leader?.store_id));
-    return to === undefined ? undefined : { name: operation, region_id: id, to_store_id: to };
-  }
-  if (operation === 'merge-with-sibling') {
-    const target = picked(await pd.siblings(region));
-    return target && { name: 'merge-region', source_region_id: id, target_region_id: target.id };
-  }
-  if (operation !== 'move-region' && operation !== 'move-neighbour-in') {
-    return { name: 'split-region', region_id: id, policy: 'approximate' };
-  }
-  for (const moved of operation === 'move-region' ? [region] : await pd.siblings(region)) {
-    const current = storesOf(moved);
-    const isNew = (store: number): boolean => !current.includes(store);
-    const from = picked(current);
-    const to =
-      moved === region ? picked((await pd.storesUp()).filter(isNew)) : storesOf(region).find(isNew);
-    if (from === undefined || to === undefined) continue;
-    return { name: 'transfer-peer', region_id: moved.id, from_store_id: from, to_store_id: to };
-  }
-  return undefined;
-}
-
-function storesOf({ peers = [] }: PdRegion): number[] {
-  return peers.flatMap(({ store_id: store }) => store ?? []);
 }

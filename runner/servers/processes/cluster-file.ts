@@ -1,9 +1,11 @@
 import * as z from 'zod';
+import { SECOND_US } from '../../../base/time-units.ts';
 import { UsageError } from '../../../base/usage-error.ts';
 import type { Target, TargetKind } from '../../../nemesis/targets.ts';
 import { readCheckedYaml, scalarSchema } from '../../settings/checked-yaml.ts';
 import { readText } from '../../settings/read-text.ts';
-import { wholeNumber } from '../../settings/scalar.ts';
+import { durationOf, wholeNumber } from '../../settings/scalar.ts';
+import type { KeepUpLimit } from '../keep-up.ts';
 
 /**
  * The file behind `--target=processes:<file>`: which servers to start, and how. In commands, files
@@ -19,7 +21,7 @@ export const IDENTIFIER = z
     /^[a-z][a-z\d-]*$/,
     'expected a name of lowercase letters, digits and dashes, such as sql',
   );
-const MAX_COUNT = 9;
+export const MAX_COUNT = 9;
 
 /** A string, which YAML may have parsed as a number. */
 export const STRING = scalarSchema({ expected: 'a string', parse: (text) => text });
@@ -39,6 +41,8 @@ const SERVER = z.strictObject({
   count: scalarSchema(wholeNumber(1, MAX_COUNT)).default(1),
   /** Names of ports; a free one is found for each. Clients use the one called `sql`. */
   ports: z.array(IDENTIFIER).min(1, 'expected the name of a port'),
+  /** No fault leaves fewer servers of this kind up. */
+  'keep-up': scalarSchema(wholeNumber(0, MAX_COUNT)).optional(),
   /** Initialises the data folder, once. */
   prepare: COMMAND.optional(),
   command: COMMAND,
@@ -63,6 +67,8 @@ const CLUSTER = z.strictObject({
   'keep-up': scalarSchema(wholeNumber(0, MAX_COUNT)).default(0),
   /** The address of PD's HTTP API, such as `{pd.client}`, for schedulers and region operations. */
   'pd-api': z.string().optional(),
+  /** A start fails after this time without progress in the server's log. */
+  'start-timeout': scalarSchema(durationOf(SECOND_US)).optional(),
   /** SQL that one server executes when all are up, before the run, such as SET GLOBAL. */
   'set-up': z.array(z.string()).default([]),
   servers: z.record(IDENTIFIER, SERVER),
@@ -73,8 +79,8 @@ export type ServerKind = z.output<typeof SERVER>;
 export type ClusterFile = z.output<typeof CLUSTER>;
 
 /** Reads the file. Throws a `UsageError` with one line for each mistake. */
-export function readClusterFile(path: string): ClusterFile {
-  return readCheckedYaml(path, readText('--target', path), CLUSTER).value;
+export function readClusterFile(path: string, text = readText('--target', path)): ClusterFile {
+  return readCheckedYaml(path, text, CLUSTER).value;
 }
 
 /** All servers, in the order in which they start, each with the settings of its kind. */
@@ -84,12 +90,13 @@ export function serversIn({ servers }: ClusterFile) {
   );
 }
 
-export const KEEP_UP_REACHED = 'keep-up allows no further server to be affected';
-
-/** Why a value of `keep-up` would prevent every fault; undefined if it would not. */
-export function keepUpProblem(keepUp: number, servers: number): string | undefined {
-  if (keepUp < servers) return undefined;
-  return `${keepUp} of ${servers} servers must stay up, so no fault can be injected: use at most ${servers - 1}`;
+export function keepUpLimits(file: ClusterFile): KeepUpLimit[] {
+  const all = serversIn(file);
+  const ofKinds = Object.entries(file.servers).map(([wanted, settings]) => ({
+    servers: all.filter(({ kind }) => kind === wanted).map(({ name }) => name),
+    least: settings['keep-up'] ?? 0,
+  }));
+  return [{ servers: all.map(({ name }) => name), least: file['keep-up'] }, ...ofKinds];
 }
 
 const TIDB_KINDS = ['tidb', 'tikv', 'pd'] as const;

@@ -2,10 +2,18 @@ import { spawnSync } from 'node:child_process';
 import type { PlannedFault } from '../../../nemesis/fault.ts';
 import { parametersOf } from '../../../nemesis/fault-kinds.ts';
 import type { ArmedFault } from '../../../nemesis/inject/index.ts';
-import { FAULT_SUPPORT, isSupportedBy, type SupportedBy, simulatedOnly } from '../fault-support.ts';
-import { NO_PD_API } from '../pd/pd-faults.ts';
+import { HTTP_ENDPOINTS } from '../components.ts';
+import {
+  FAULT_SUPPORT,
+  isSupportedBy,
+  SHARED_CLOCK,
+  type SupportedBy,
+  simulatedOnly,
+} from '../fault-support.ts';
+import { keepUpProblem } from '../keep-up.ts';
+import { pdProblem } from '../pd/pd-faults.ts';
 import { NO_DELAY } from './client-link.ts';
-import { type ClusterFile, keepUpProblem, serversIn } from './cluster-file.ts';
+import { type ClusterFile, serversIn, targetKindOf } from './cluster-file.ts';
 import type { ServerProcess } from './server-process.ts';
 
 /** A server is given up after so many failed starts in a row. */
@@ -17,13 +25,16 @@ type ProcessFault = (
   planned: PlannedFault,
 ) => Omit<ArmedFault, 'hit'>;
 
-export const PROCESS_FAULTS: Readonly<Record<SupportedBy<'process'>, ProcessFault>> = {
+/** Skews are in `clocks/`. */
+export const PROCESS_FAULTS: Readonly<
+  Record<Exclude<SupportedBy<'process'>, 'skew'>, ProcessFault>
+> = {
   kill: (server, restart) => ({
     state: `process of ${server.name}`,
     inject: () => void server.kill(),
     heal: restart,
     isActive: () => server.pid === undefined,
-    isOver: () => server.pid !== undefined && server.probe.isHealthy,
+    isOver: () => server.isServing,
     isHopeless: () => server.failedStarts >= MAX_FAILED_STARTS,
   }),
   pause: (server) => ({
@@ -70,11 +81,18 @@ export function processProblem(planned: PlannedFault, file: ClusterFile): string
   const { fault, target, parameters } = planned;
   const refusal = simulatedOnly(planned);
   if (refusal !== undefined) return refusal;
-  if (isSupportedBy('pd', fault)) return file['pd-api'] === undefined ? NO_PD_API : undefined;
+  if (isSupportedBy('pd', fault)) return pdProblem(planned, file['pd-api']);
   const servers = serversIn(file);
-  const kind = servers.find(({ name }) => name === target)?.settings;
+  const { settings: kind, kind: kindName = '' } = servers.find(({ name }) => name === target) ?? {};
   if (kind === undefined) return `expected one of ${servers.map(({ name }) => name).join(', ')}`;
   if (!isSupportedBy('process', fault)) return FAULT_SUPPORT[fault].process;
+  if (fault === 'skew') {
+    const { port } = HTTP_ENDPOINTS[targetKindOf(kindName)] ?? {};
+    if (port === undefined) return SHARED_CLOCK;
+    return kind.ports.includes(port)
+      ? undefined
+      : `its clock is read over HTTP: name that port ${port}`;
+  }
   if ((fault === 'clog' || fault === 'delay') && !kind.ports.includes('sql')) {
     return 'only client connections can be held or delayed, and it has no port named sql';
   }

@@ -4,12 +4,15 @@ import { once } from 'node:events';
 /**
  * Kills the servers when Wavetank exits, even by SIGKILL: a separate shell reads their process
  * groups from a pipe, and acts when the pipe closes. dash accepts a group only after `kill -s`. The
- * wait is bounded, because in a container nobody may reap the zombies.
+ * wait is bounded, because in a container nobody may reap the zombies. libfaketime keeps two
+ * files for each process, which it cannot remove when that is killed.
  */
 const SCRIPT = `
+tidy() { rm -f "/dev/shm/faketime_shm_$1" "/dev/shm/sem.faketime_sem_$1"; }
 groups=
 while read -r sign group; do
   if [ "$sign" = + ]; then groups="$groups $group"; continue; fi
+  tidy "$group"
   rest=
   for each in $groups; do [ "$each" = "$group" ] || rest="$rest $each"; done
   groups=$rest
@@ -18,6 +21,7 @@ for each in $groups; do kill -s KILL -- "-$each"; done
 tries=100
 for each in $groups; do
   while [ "$tries" -gt 0 ] && kill -s 0 -- "-$each"; do tries=$((tries - 1)); sleep 0.1; done
+  tidy "$each"
 done
 rm -rf -- "$1"
 `;
@@ -45,9 +49,17 @@ export class Guard {
     this.shell.stdin?.write(`- ${group}\n`);
   }
 
+  /** Guards a command that leads its own group, until it ends. */
+  async watch<T>(command: Promise<T> & { readonly pid?: number | undefined }): Promise<T> {
+    const { pid } = command;
+    if (pid === undefined) return command;
+    this.add(pid);
+    return command.finally(() => this.forget(pid));
+  }
+
   /** Kills all groups and removes the folder. */
   async end(): Promise<void> {
-    if (this.shell.exitCode !== null) return;
+    if ((this.shell.exitCode ?? this.shell.signalCode) !== null) return;
     const ended = once(this.shell, 'exit');
     this.shell.stdin?.end();
     await ended;

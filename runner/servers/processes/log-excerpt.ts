@@ -26,6 +26,6 @@ export class LogExcerpt {
 }
 
 /** Lines that differ only in numbers, such as their time, count as duplicates. */
-function shapeOf(line: string): string {
+export function shapeOf(line: string): string {
   return line.replace(/\d+/g, '0');
 }

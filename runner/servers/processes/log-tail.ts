@@ -1,4 +1,4 @@
-import { closeSync, existsSync, openSync, readSync } from 'node:fs';
+import { closeSync, openSync, readSync, statSync } from 'node:fs';
 
 const CHUNK_BYTES = 1 << 16;
 
@@ -18,9 +18,9 @@ export class LogTail {
    * @param path of the same file, if it was renamed
    */
   read(sink: (line: string) => void, path = this.path): void {
-    if (!existsSync(path)) return;
+    if ((statSync(path, { throwIfNoEntry: false })?.size ?? 0) <= this.offset) return;
     const file = openSync(path, 'r');
-    const chunk = new Uint8Array(CHUNK_BYTES);
+    const chunk = Buffer.allocUnsafe(CHUNK_BYTES);
     try {
       for (;;) {
         const length = readSync(file, chunk, 0, CHUNK_BYTES, this.offset);

@@ -1,26 +1,30 @@
 import { type ChildProcess, spawn } from 'node:child_process';
-import {
-  chownSync,
-  closeSync,
-  mkdirSync,
-  openSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs';
+import { chownSync, closeSync, mkdirSync, openSync, rmSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { execa, execaSync } from 'execa';
 import { UsageError } from '../../../base/usage-error.ts';
-import { HealthProbe, localOptions, openSession, portCheck, sqlCheck } from '../health-probe.ts';
+import type { TargetKind } from '../../../nemesis/targets.ts';
+import { HTTP_ENDPOINTS, HTTP_PROBE_MS } from '../components.ts';
+import {
+  httpCheck,
+  localOptions,
+  openSession,
+  PATIENT_MS,
+  portCheck,
+  sqlCheck,
+} from '../health-checks.ts';
+import { type HealthCheck, HealthProbe } from '../health-probe.ts';
 import { ClientLink } from './client-link.ts';
 import { fillIn, type ServerKind } from './cluster-file.ts';
 import type { Guard } from './guard.ts';
 import { LogExcerpt } from './log-excerpt.ts';
-import { LogTail } from './log-tail.ts';
+import { LOOPBACK } from './reserve-ports.ts';
+import { RotatingTail } from './rotating-tail.ts';
+import { StartProgress } from './start-progress.ts';
 import { overrideConfig } from './tidb-config.ts';
 
-const START_LIMIT_MS = 60_000;
+const NOTICE_MS = 10_000;
 const PREPARE_LIMIT_MS = 600_000;
 const POLL_MS = 50;
 const LINES_QUOTED = 5;
@@ -34,6 +38,7 @@ const NEEDS_TABLE = 'SELECT 1 FROM mysql.db LIMIT 1';
 export interface ServerSetup {
   readonly name: string;
   readonly kind: ServerKind;
+  readonly component: TargetKind;
   readonly folder: string;
   /** Values of the `{placeholders}` in commands and files. */
   readonly values: ReadonlyMap<string, string>;
@@ -41,6 +46,7 @@ export interface ServerSetup {
   /** The database user; undefined if the server does not speak SQL, and only its port is probed. */
   readonly user: string | undefined;
   readonly guard: Guard;
+  readonly startTimeoutMs: number;
 }
 
 /** A server that Wavetank started: it can be killed, paused and restarted. */
@@ -57,25 +63,28 @@ export class ServerProcess {
   membership: 'cut-off' | 'rejoin' = 'rejoin';
   private readonly account: ReturnType<typeof accountOf>;
   readonly logFiles: readonly string[];
-  private tails: readonly LogTail[];
+  private tails: readonly RotatingTail[];
   /** The last lines of logs that were deleted. */
   private readonly undrained: string[] = [];
   private configFlag: readonly string[] = [];
   private child: ChildProcess | undefined = undefined;
   private shouldRun = false;
+  private launchedMs = 0;
+  /** Variables of its environment, besides those of its kind. */
+  environment: Readonly<Record<string, string>> = {};
+  /** No health probe is sent to its HTTP port meanwhile: see `clock-offset.ts`. */
+  isMeasured = false;
   private readonly fill = (text: string): string => fillIn(text, this.setup.values);
 
   constructor(readonly setup: ServerSetup) {
-    const { name, kind, folder, port, user } = setup;
+    const { name, kind, folder, port } = setup;
     this.name = name;
     this.link = new ClientLink(port);
-    const sql = user && { ...localOptions(port, user), stream: () => this.link.open() };
-    const check = sql ? sqlCheck(sql, NEEDS_TABLE) : portCheck({ host: '127.0.0.1', port });
-    this.probe = new HealthProbe(name, check);
+    this.probe = this.createProbe();
     this.account = accountOf(kind['run-as']);
     const log = kind.log === undefined ? [] : [this.fill(kind.log)];
     this.logFiles = [join(folder, 'output.log'), ...log];
-    this.tails = this.logFiles.map((path) => new LogTail(path));
+    this.tails = this.logFiles.map((path) => new RotatingTail(path));
   }
 
   get speaksSql(): boolean {
@@ -84,6 +93,19 @@ export class ServerProcess {
 
   get isKilled(): boolean {
     return !this.shouldRun;
+  }
+
+  /** Whether the current process has responded, and still does. */
+  get isServing(): boolean {
+    return this.shouldRun && this.child !== undefined && this.probe.isHealthySince(this.launchedMs);
+  }
+
+  /** Its HTTP endpoint, if it is part of a TiDB cluster and its file names that port. */
+  get http(): { readonly port: number; readonly path: string } | undefined {
+    const { component, values } = this.setup;
+    const endpoint = HTTP_ENDPOINTS[component];
+    const port = endpoint && values.get(endpoint.port);
+    return endpoint && port ? { port: Number(port), path: endpoint.path } : undefined;
   }
 
   get pid(): number | undefined {
@@ -105,10 +127,7 @@ export class ServerProcess {
       reject: false,
       timeout: PREPARE_LIMIT_MS,
     });
-    const { pid } = preparing;
-    if (pid !== undefined) guard.add(pid);
-    const result = await preparing;
-    if (pid !== undefined) guard.forget(pid);
+    const result = await guard.watch(preparing);
     if (!result.failed) return;
     const output = (result.all ?? '').split('\n').slice(-LINES_QUOTED).join('\n');
     throw new UsageError(`--target: ${this.name}: ${result.shortMessage}\n${output}`);
@@ -116,7 +135,7 @@ export class ServerProcess {
 
   /** @param alone whether no other server of the file is up */
   launch(alone: boolean): void {
-    if (this.child !== undefined) return;
+    if (this.child !== undefined || this.probe.isStopped) return;
     const { folder, kind, guard } = this.setup;
     const words = [...kind.command, ...(alone ? kind['when-alone'] : [])];
     const [command = '', ...rest] = words.map(this.fill);
@@ -128,6 +147,7 @@ export class ServerProcess {
     });
     closeSync(log);
     this.shouldRun = true;
+    this.launchedMs = performance.now();
     this.excerpt = new LogExcerpt();
     this.child = child;
     const { pid } = child;
@@ -152,13 +172,11 @@ export class ServerProcess {
     const { folder, kind } = this.setup;
     const outages = this.probe.downtimes.length;
     this.kill();
-    while (this.child !== undefined) await sleep(POLL_MS);
+    await this.untilExited();
     if (this.probe.isStopped) return 'the run has ended';
     for (const tail of this.tails) tail.read((line) => this.undrained.push(line));
     rmSync(folder, { recursive: true });
-    this.tails = this.logFiles.map(
-      (path) => new LogTail(path, statSync(path, { throwIfNoEntry: false })?.size),
-    );
+    this.tails = this.logFiles.map((path) => new RotatingTail(path));
     await this.prepare();
     this.configFlag = [overrideConfig(folder, kind.command.map(this.fill), config)];
     this.launch(false);
@@ -169,14 +187,22 @@ export class ServerProcess {
   }
 
   /** Resolves to undefined once the server responds, or to the reason why it does not. */
-  async untilHealthy(): Promise<string | undefined> {
-    const untilMs = Date.now() + START_LIMIT_MS;
-    while (!this.probe.isHealthy) {
+  async untilHealthy(say?: (text: string) => void): Promise<string | undefined> {
+    const progress = new StartProgress(this.logFiles, this.setup.startTimeoutMs);
+    for (let noticeMs = NOTICE_MS; !this.isServing; await sleep(POLL_MS)) {
       if (this.child === undefined) return this.exit ?? 'it exited';
-      if (Date.now() > untilMs) return `no response after ${START_LIMIT_MS / 1000} s`;
-      await sleep(POLL_MS);
+      const elapsedMs = performance.now() - this.launchedMs;
+      const failure = progress.failureAfter(elapsedMs);
+      if (failure !== undefined) return failure;
+      if (elapsedMs < noticeMs) continue;
+      say?.(`${this.name} is still starting (${noticeMs / 1000} s)`);
+      noticeMs += NOTICE_MS;
     }
     return undefined;
+  }
+
+  async untilExited(): Promise<void> {
+    while (this.child !== undefined) await sleep(POLL_MS);
   }
 
   /** Executes the statement that the file has under that key. */
@@ -212,9 +238,36 @@ export class ServerProcess {
     }
   }
 
+  private createProbe(): HealthProbe {
+    const check = this.healthCheck();
+    const isHttp = !this.speaksSql && this.http !== undefined;
+    const run = async (): Promise<void> => {
+      // A process accepts connections for a moment after SIGKILL.
+      if (this.isKilled) throw new Error('killed');
+      if (!(isHttp && this.isMeasured && this.isServing)) await check.run();
+    };
+    return new HealthProbe(this.name, { ...check, run }, isHttp ? HTTP_PROBE_MS : undefined);
+  }
+
+  private healthCheck(): HealthCheck {
+    const {
+      http,
+      setup: { component, port, user },
+    } = this;
+    if (user === undefined) {
+      const endpoint = { host: LOOPBACK, port: http?.port ?? port };
+      return http ? httpCheck(endpoint, http.path) : portCheck(endpoint);
+    }
+    const stream = () => this.link.open();
+    // TiDB holds no data, so a table would only show whether its stores are slow.
+    return component === 'tidb'
+      ? sqlCheck({ ...localOptions(port, user, PATIENT_MS), stream }, 'SELECT 1')
+      : sqlCheck({ ...localOptions(port, user), stream }, NEEDS_TABLE);
+  }
+
   private options() {
     const { kind, folder } = this.setup;
-    const env: NodeJS.ProcessEnv = { ...process.env, PATH: PATHS };
+    const env: NodeJS.ProcessEnv = { ...process.env, PATH: PATHS, ...this.environment };
     for (const [name, text] of Object.entries(kind.environment)) env[name] = this.fill(text);
     return { env, cwd: folder, detached: true, ...this.account };
   }

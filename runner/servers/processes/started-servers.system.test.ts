@@ -11,14 +11,14 @@ function fileWith(command: readonly string[], port = 'sql'): ClusterFile {
 }
 
 test('a missing program is named', async () => {
-  await expect(StartedServers.start(fileWith(['no-such-server']), () => {})).rejects.toThrow(
+  await expect(StartedServers.start(fileWith(['no-such-server']), { say() {} })).rejects.toThrow(
     /^--target: db-0 did not start: program no-such-server not found: install it, or give its path$/,
   );
 });
 
 test('a server that exits at once is reported with the end of its log', async () => {
   const file = fileWith(['sh', '-c', 'echo "unknown option"; exit 7']);
-  await expect(StartedServers.start(file, () => {})).rejects.toThrow(
+  await expect(StartedServers.start(file, { say() {} })).rejects.toThrow(
     '--target: db-0 did not start: exit code 7\n  unknown option',
   );
 });
@@ -27,7 +27,7 @@ test('a server that cannot restart after a kill is given up, and is a finding', 
   const listen = 'require("net").createServer().listen({port}, "127.0.0.1")';
   const again = '[ -e started ] && echo "the log is torn" && exit 3';
   const once = `${again}; touch started; exec node -e '${listen}'`;
-  const servers = await StartedServers.start(fileWith(['sh', '-c', once], 'port'), () => {});
+  const servers = await StartedServers.start(fileWith(['sh', '-c', once], 'port'), { say() {} });
   try {
     const times = { atUs: 0, untilUs: 1, nemesis: 'by hand', parameters: {} };
     const kill = servers.arm({ fault: 'kill', target: 'db-0', ...times });

@@ -1,6 +1,4 @@
-import { once } from 'node:events';
 import { chmodSync } from 'node:fs';
-import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { UsageError } from '../../../base/usage-error.ts';
@@ -9,31 +7,39 @@ import type { CheckResult } from '../../../checker/checker.ts';
 import { UPTIME_CHECK } from '../../../checker/run-checks.ts';
 import { ConnectionLost } from '../../../cluster/shared/errors.ts';
 import type { PlannedFault } from '../../../nemesis/fault.ts';
+import { integerParameter } from '../../../nemesis/inject/handler.ts';
 import type { ArmedFault, NotNow } from '../../../nemesis/inject/index.ts';
 import { groupBy } from '../../../reports/group-by.ts';
 import { Interrupted } from '../../phases/interrupted.ts';
 import type { Address } from '../../settings/address.ts';
 import { describeCrash } from '../crash-line.ts';
 import type { Diagnosis } from '../diagnosis.ts';
-import { cannotInject } from '../diagnosis.ts';
+import { cannotInject, omitted } from '../diagnosis.ts';
 import { faultsSupportedBy, isSupportedBy, sampleFault } from '../fault-support.ts';
-import { type HealthProbe, openSession } from '../health-probe.ts';
+import { openSession } from '../health-checks.ts';
+import type { HealthProbe } from '../health-probe.ts';
+import { inspectKeepUp, keepUpRefusal } from '../keep-up.ts';
 import { PdApi } from '../pd/pd-api.ts';
 import { armPdFault, inspectPd, samplePdFaults } from '../pd/pd-faults.ts';
-import type { Intent, OwnServer, Servers } from '../servers.ts';
+import type { Intent, Opening, OwnServer, Servers } from '../servers.ts';
+import { clockSetterOf } from './clocks/clock-tools.ts';
+import { ServerClock } from './clocks/server-clock.ts';
 import {
   type ClusterFile,
   fillIn,
-  KEEP_UP_REACHED,
+  keepUpLimits,
   serversIn,
+  targetKindOf,
   topologyOf,
 } from './cluster-file.ts';
 import { PROCESS_FAULTS, processProblem } from './faults.ts';
 import { Guard } from './guard.ts';
 import { createWorkFolder, killOrphans } from './orphans.ts';
+import { LOOPBACK, type ReservedPorts, reservePorts } from './reserve-ports.ts';
 import { ServerProcess } from './server-process.ts';
+import { startGroups, untilReplicated } from './start-order.ts';
 
-const HOST = '127.0.0.1';
+const START_TIMEOUT_US = 60_000_000;
 const SET_UP_LIMIT_MS = 60_000;
 const POLL_MS = 100;
 
@@ -43,15 +49,21 @@ export class StartedServers implements Servers {
   readonly nodes: Servers['nodes'];
   private readonly guard: Guard;
   private readonly servers: readonly ServerProcess[];
-  private readonly pd: PdApi | undefined;
+  readonly pd: PdApi | undefined;
+  private readonly root: string;
+  /** By server: its clock, or why that cannot be skewed. */
+  private readonly clocks = new Map<string, ServerClock | string>();
   /** Whether the case restarts a server that has crashed. */
   private isSupervised = false;
 
   private constructor(
     private readonly file: ClusterFile,
-    ports: ReadonlyMap<string, number>,
+    private readonly reserved: ReservedPorts,
   ) {
+    const ports = new Map(portNames(file).map((name, i) => [name, reserved.ports[i] as number]));
+    const startTimeoutMs = (file['start-timeout'] ?? START_TIMEOUT_US) / 1000;
     const root = createWorkFolder();
+    this.root = root;
     // Servers that run as another user must be able to reach their own folder.
     chmodSync(root, 0o711);
     this.guard = new Guard(root);
@@ -59,33 +71,39 @@ export class StartedServers implements Servers {
     const pd = file['pd-api'];
     this.pd = pd === undefined ? undefined : new PdApi(fillIn(pd, shared));
     this.nodes = topologyOf(file);
-    this.servers = serversIn(file).map(({ name, settings: kind }) => {
+    this.servers = serversIn(file).map(({ name, kind: kindName, settings: kind }) => {
       const folder = join(root, name);
       const own = kind.ports.map((port) => [port, String(ports.get(`${name}.${port}`))] as const);
       const values = new Map([['data', folder], ['name', name], ...own, ...shared]);
       const user = kind.ports.includes('sql') ? file.user : undefined;
       const port = ports.get(`${name}.${user === undefined ? kind.ports[0] : 'sql'}`) as number;
-      return new ServerProcess({ name, kind, folder, values, port, user, guard: this.guard });
+      return new ServerProcess({
+        name,
+        kind,
+        folder,
+        values,
+        port,
+        user,
+        guard: this.guard,
+        component: targetKindOf(kindName),
+        startTimeoutMs,
+      });
     });
     const servers = this.servers
       .filter(({ speaksSql }) => speaksSql)
-      .map(({ link }) => ({ host: HOST, port: link.port, stream: () => link.open() }));
+      .map(({ link }) => ({ host: LOOPBACK, port: link.port, stream: () => link.open() }));
     this.address = { user: file.user, servers, tls: 'off' };
   }
 
-  /** Starts the servers one by one. Rejects with `Interrupted` as soon as `stopping` says so. */
-  static async start(file: ClusterFile, say: (text: string) => void, stopping = () => false) {
+  /** Rejects with `Interrupted` as soon as the user stops the start. */
+  static async start(file: ClusterFile, opening: Opening): Promise<StartedServers> {
+    const { say, stopping = () => false } = opening;
     const killed = killOrphans();
     if (killed > 0) say(`killed ${killed} servers that an earlier run left running`);
-    const names = serversIn(file).flatMap(({ name, settings }) =>
-      settings.ports.map((port) => `${name}.${port}`),
-    );
-    const free = await freePorts(names.length);
-    const ports = new Map(names.map((name, i) => [name, free[i] as number]));
-    const all = new StartedServers(file, ports);
+    const all = new StartedServers(file, await reservePorts(portNames(file).length));
     const over = new AbortController();
     try {
-      await Promise.race([all.setUp(say), interruption(stopping, over.signal)]);
+      await Promise.race([all.setUp(opening, over.signal), interruption(stopping, over.signal)]);
     } catch (error) {
       await all.stop();
       throw error;
@@ -105,12 +123,19 @@ export class StartedServers implements Servers {
     return this.pd === undefined ? onProcesses : [...onProcesses, ...samplePdFaults()];
   }
 
-  async inspect({ plan }: Intent): Promise<readonly Diagnosis[]> {
+  async inspect({ plan, isSample }: Intent): Promise<readonly Diagnosis[]> {
     const problems = plan.faults.flatMap((fault) => {
       const problem = processProblem(fault, this.file);
-      return problem === undefined ? [] : [cannotInject(fault, problem)];
+      if (problem !== undefined) return [cannotInject(fault, problem)];
+      const clock = fault.fault === 'skew' && this.clocks.get(fault.target);
+      return typeof clock === 'string' ? [omitted(fault, clock)] : [];
     });
-    return [...(await inspectPd(this.pd, plan)), ...problems];
+    const limited = { faults: plan.faults.filter(({ fault }) => fault !== 'skew') };
+    return [
+      ...(await inspectPd(this.pd, plan)),
+      ...(isSample ? [] : inspectKeepUp(keepUpLimits(this.file), limited)),
+      ...problems,
+    ];
   }
 
   own(index: number): OwnServer {
@@ -138,6 +163,12 @@ export class StartedServers implements Servers {
         return exit;
       },
     };
+  }
+
+  nodeAt(address: string): string | undefined {
+    const hasIt = ({ setup: { kind, values } }: ServerProcess): boolean =>
+      kind.ports.some((port) => address.endsWith(`:${values.get(port)}`));
+    return this.servers.find(hasIt)?.name;
   }
 
   watch(): readonly HealthProbe[] {
@@ -168,24 +199,47 @@ export class StartedServers implements Servers {
     if (server === undefined) return `there is no ${planned.target}`;
     const { fault } = planned;
     if (!isSupportedBy('process', fault)) throw new Error(`${fault} should have been refused`);
-    const up = this.servers.filter(({ probe }) => probe.isHealthy);
-    if (up.length <= this.file['keep-up']) return KEEP_UP_REACHED;
+    if (fault === 'skew') {
+      const clock = this.clocks.get(server.name) ?? 'its clock was not prepared';
+      return typeof clock === 'string' ? clock : clock.skew(integerParameter(planned, 'offsetUs'));
+    }
+    const isUp = (wanted: string): boolean =>
+      this.servers.some(({ name, probe }) => name === wanted && probe.isHealthy);
+    const refusal = keepUpRefusal(keepUpLimits(this.file), server.name, isUp);
+    if (refusal !== undefined) return refusal;
     const restart = (): void => server.launch(this.isAlone());
     return { ...PROCESS_FAULTS[fault](server, restart, planned), hit: server.name };
   }
 
-  async stop(): Promise<void> {
+  async halt(): Promise<string> {
     for (const server of this.servers) {
       server.probe.stop();
       server.kill();
     }
-    await this.guard.end();
+    await Promise.all(this.servers.map((server) => server.untilExited()));
+    return this.root;
   }
 
-  private async startFirst(server: ServerProcess, say: (text: string) => void): Promise<void> {
+  async stop(): Promise<void> {
+    await this.halt();
+    await this.guard.end();
+    this.reserved.release();
+  }
+
+  private async startFirst(server: ServerProcess, { say, plan }: Opening): Promise<void> {
     await server.prepare();
+    // libfaketime slows a server down, so it is loaded only where a skew may come.
+    const mayBeSkewed =
+      plan?.faults.some(({ fault, target }) => fault === 'skew' && target === server.name) ?? true;
+    if (mayBeSkewed && server.http !== undefined) {
+      const setter = await clockSetterOf(server);
+      this.clocks.set(
+        server.name,
+        typeof setter === 'string' ? setter : new ServerClock(server, setter),
+      );
+    }
     server.launch(this.isAlone());
-    const failure = await server.untilHealthy();
+    const failure = await server.untilHealthy(say);
     if (failure === undefined) return say(`${server.name} is up`);
     // It may have been waiting for an earlier server that crashed.
     const culprit = this.servers.find(({ exit }) => exit !== undefined) ?? server;
@@ -195,8 +249,12 @@ export class StartedServers implements Servers {
     throw new UsageError(`--target: ${server.name} did not start: ${failure}${cause}${lines}`);
   }
 
-  private async setUp(say: (text: string) => void): Promise<void> {
-    for (const server of this.servers) await this.startFirst(server, say);
+  private async setUp(opening: Opening, over: AbortSignal): Promise<void> {
+    for (const group of startGroups(this.servers)) {
+      await Promise.all(group.map((server) => this.startFirst(server, opening)));
+    }
+    const stores = this.nodes.filter(({ kind }) => kind === 'tikv').length;
+    if (this.pd !== undefined && stores > 1) await untilReplicated(this.pd, stores, over);
     const [first] = this.address.servers;
     if (first === undefined) return;
     await this.executeAll(first.port, this.file['set-up']).catch((error: Error) => {
@@ -228,19 +286,17 @@ async function interruption(stopping: () => boolean, over: AbortSignal): Promise
   throw new Interrupted();
 }
 
+/** `galera-0.group`, for each port of each server. */
+function portNames(file: ClusterFile): string[] {
+  return serversIn(file).flatMap(({ name, settings }) =>
+    settings.ports.map((port) => `${name}.${port}`),
+  );
+}
+
 /** `galera.group` → the addresses of all servers of that kind, `galera-0.group` → that of one. */
 function addressesOf(ports: ReadonlyMap<string, number>): Map<string, string> {
-  const addresses = new Map([...ports].map(([name, port]) => [name, `${HOST}:${port}`]));
+  const addresses = new Map([...ports].map(([name, port]) => [name, `${LOOPBACK}:${port}`]));
   const kinds = groupBy(addresses, ([name]) => name.replace(/-\d+\./, '.'));
   for (const [kind, all] of kinds) addresses.set(kind, all.map(([, address]) => address).join());
   return addresses;
-}
-
-/** Returns `count` distinct loopback ports that are free now. */
-export async function freePorts(count: number): Promise<number[]> {
-  const servers = Array.from({ length: count }, () => createServer().listen(0, '127.0.0.1'));
-  await Promise.all(servers.map((server) => once(server, 'listening')));
-  const ports = servers.map((server) => (server.address() as AddressInfo).port);
-  await Promise.all(servers.map((server) => once(server.close(), 'close')));
-  return ports;
 }

@@ -1,8 +1,9 @@
 import { type CaseName, capabilitiesOf } from '../../../cases/index.ts';
 import { cancelsWithoutPanic } from '../../../checker/quota/quota-evidence.ts';
 import type { ProfileName } from '../../../cluster/shared/profiles.ts';
-import { DEFAULTS } from '../../settings/defaults.ts';
+import { versionOn } from '../../settings/options.ts';
 import { targetOf } from '../../settings/target.ts';
+import { simulatedProfile } from '../../settings/tidb-version.ts';
 import { pick, type Swarm } from '../swarm.ts';
 import type { Streams } from './draws.ts';
 import { pinsBreaches } from './memory.ts';
@@ -43,11 +44,13 @@ export function generateFeatures(
     cancelsWithoutPanic(version) || !pinsBreaches(pins);
   // The case `memory` always exceeds quotas. On real servers it needs TiDB and the user's consent.
   const maySearch =
-    targetOf(pins).evidence === 'internal' && mayBreachOn(pins.profile ?? DEFAULTS.profile);
+    targetOf(pins).evidence === 'internal' && mayBreachOn(simulatedProfile(pins.profile));
   const name = named ?? caseOfSeed(seed, maySearch);
   const { requiresQuota = false, searchesMemory = false } = capabilitiesOf(name);
   const profiles = searchesMemory ? WEIGHTED_PROFILES.filter(mayBreachOn) : WEIGHTED_PROFILES;
-  const profile = pins.profile ?? pick(stream('profile'), profiles);
+  const profile = pins.profile
+    ? versionOn(targetOf(pins), pins).profile
+    : pick(stream('profile'), profiles);
   const mayBreach = mayBreachOn(profile);
   const hasReaders =
     requiresQuota && !searchesMemory && mayBreach && stream('readers').chance(3, 7);

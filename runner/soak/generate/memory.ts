@@ -1,7 +1,8 @@
 import { SECOND_US } from '../../../base/time-units.ts';
 import { PROFILES, type ProfileName } from '../../../cluster/shared/profiles.ts';
-import { hasSetting } from '../../settings/options.ts';
+import { hasSetting, versionOn } from '../../settings/options.ts';
 import type { SettingName, Settings } from '../../settings/settings.ts';
+import { targetOf } from '../../settings/target.ts';
 import { MEBIBYTE, pick } from '../swarm.ts';
 import { type Generated, logUniform, type Streams } from './draws.ts';
 
@@ -44,7 +45,8 @@ export function generateReaders(
     executorConcurrency: pick(stream('executors'), [1, 2, 2, 5]),
     scaleDenominator: scale,
   };
-  const { serverLimit } = PROFILES[profile ?? 'v8.5.0'].memory;
+  const { serverLimit } =
+    PROFILES[versionOn(targetOf(pins), profile ? { profile } : {}).profile].memory;
   if (serverLimit !== 'none' && stream('limit').chance(2, 5)) {
     const isSerial = (pins.executorConcurrency ?? memory.executorConcurrency) === 1;
     return {

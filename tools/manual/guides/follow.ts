@@ -1,5 +1,5 @@
-import { freePorts } from '../../../runner/servers/processes/started-servers.ts';
 import { startExistingMariaDb } from '../../../testing/servers/existing-mariadb.ts';
+import { freePorts } from '../../../testing/servers/free-ports.ts';
 import { systemProgram } from '../../../testing/servers/system-package.ts';
 import { type Page, pages } from '../pages.ts';
 import { type OutputComparison, type Pace, shortened } from './shortening.ts';

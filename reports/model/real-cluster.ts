@@ -1,0 +1,68 @@
+/** The state of real TiDB servers during a run, as far as it shows from outside. */
+export interface RealClusterReport {
+  readonly samples: readonly ClusterSample[];
+  /** The ledger's verifications of the whole table. A long run keeps an even sample. */
+  readonly verifications: readonly VerificationUsage[];
+}
+
+/** Totals of a run on real servers. */
+export interface ServersSummary {
+  /** Each component with its version, such as `TiKV v8.5.5`; without PD's API only TiDB. */
+  readonly versions: readonly string[];
+  /** The changes of the workload's regions; absent without PD's API. */
+  readonly regionChanges?: RegionChanges;
+  /** Commits since the workload began; absent without TiDB's status port. */
+  readonly commits?: CommitCounts;
+  /** Limits of what the run has tested, each with its remedy, such as a fault that was dropped. */
+  readonly shortfalls: readonly string[];
+  /** Where the servers' data is after an invalid run on `--target=local`, or why it is not kept. */
+  readonly data?: string;
+}
+
+/** Regions are polled once a second, so these are lower bounds. */
+export interface RegionChanges {
+  /** Leaders that moved to another store. */
+  readonly leaderChanges: number;
+  /** Voters that appeared on another store. */
+  readonly peerMoves: number;
+  /** Regions that were split off. */
+  readonly splits: number;
+  /** Regions that were merged into another. */
+  readonly merges: number;
+}
+
+/** From TiDB's metrics, whose counts by protocol include its internal transactions. */
+export interface CommitCounts {
+  /** Commits in two phases. */
+  readonly twoPhase: number;
+  /** Async commits. */
+  readonly async: number;
+  /** One-phase commits. */
+  readonly onePhase: number;
+  /** Prewrites of clients. The retry of one batch counts as another. */
+  readonly prewrites: number;
+  /** Those of them that went to a single region. */
+  readonly singleRegionPrewrites: number;
+}
+
+export interface ClusterSample {
+  readonly atUs: number;
+  /** The workload's regions on each store; absent while PD does not respond. */
+  readonly stores?: Readonly<Record<string, StoreShare>>;
+  /** Since the workload began. */
+  readonly commits?: CommitCounts;
+}
+
+export interface StoreShare {
+  readonly leaders: number;
+  readonly regions: number;
+}
+
+export interface VerificationUsage {
+  readonly atUs: number;
+  readonly ending: 'completed' | 'spilled' | 'cancelled';
+  /** 0 if it had none. */
+  readonly quotaBytes: number;
+  /** Absent if the statement summary did not show it. */
+  readonly memoryBytes?: number;
+}

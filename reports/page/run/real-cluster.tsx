@@ -1,0 +1,59 @@
+import type { JSX } from 'preact';
+import { useMemo } from 'preact/hooks';
+import { commitLines, type SampledLine, storeLines } from '../../drawing/cluster-series.ts';
+import type { ClusterSample } from '../../model/real-cluster.ts';
+import { clusterFacts } from '../../real-cluster.ts';
+import { Chart } from '../charts/chart.tsx';
+import type { ChartSpec } from '../charts/chart-spec.ts';
+import { verificationChart } from '../memory/memory-charts.ts';
+import { Section } from '../parts/section.tsx';
+import type { Run } from './run.ts';
+
+const COLOURS = ['--blue', '--vermilion', '--green', '--purple', '--soft'];
+
+export function hasClusterSection({ summary, realCluster }: Run['report']): boolean {
+  return clusterFacts(summary.servers).length > 0 || Boolean(realCluster?.verifications.length);
+}
+
+/** The versions, regions and commits of real servers. */
+export function RealCluster({ report, view, ledger }: Run): JSX.Element {
+  const { realCluster, summary } = report;
+  const specs = useMemo(() => {
+    // A valid ledger has this chart at the top of the page.
+    const verification = ledger ? undefined : verificationChart(realCluster?.verifications);
+    return [...(verification ? [verification] : []), ...chartsOf(realCluster?.samples ?? [])];
+  }, [realCluster, ledger]);
+  return (
+    <Section id="cluster" title="Cluster">
+      <div class="card">
+        {clusterFacts(summary.servers).map(([name, text]) => (
+          <p key={name}>
+            <span class="soft">{name}:</span> {text}
+          </p>
+        ))}
+        {specs.map((spec) => (
+          <Chart key={spec.name} spec={spec} report={report} view={view} />
+        ))}
+      </div>
+    </Section>
+  );
+}
+
+function chartsOf(samples: readonly ClusterSample[]): ChartSpec[] {
+  const chart = (name: string, lines: readonly SampledLine[]): ChartSpec => ({
+    name,
+    kind: 'count',
+    atUs: samples.map(({ atUs }) => atUs),
+    stepped: true,
+    lines: lines.map((line, i) => ({
+      ...line,
+      colour: COLOURS[i % COLOURS.length] as string,
+      dashed: i >= COLOURS.length,
+    })),
+  });
+  return [
+    chart('Leaders of the workload’s regions on each store', storeLines(samples, 'leaders')),
+    chart('Regions of the workload on each store', storeLines(samples, 'regions')),
+    chart('Commits per second by protocol, including TiDB’s own', commitLines(samples)),
+  ].filter(({ lines }) => lines.length > 0);
+}

@@ -1,0 +1,36 @@
+import { count, counted } from '../base/counted.ts';
+import type { CommitCounts, RegionChanges, ServersSummary } from './model/real-cluster.ts';
+
+export function describeChanges({
+  leaderChanges,
+  peerMoves,
+  splits,
+  merges,
+}: RegionChanges): string {
+  return [
+    counted(leaderChanges, 'leader change'),
+    counted(peerMoves, 'peer move'),
+    counted(merges, 'merge'),
+    counted(splits, 'split'),
+  ].join(', ');
+}
+
+function describeCommits(commits: CommitCounts): string {
+  const { twoPhase, async, onePhase, prewrites, singleRegionPrewrites } = commits;
+  const protocols = `${count(async)} async, ${count(twoPhase)} 2PC, ${count(onePhase)} 1PC`;
+  if (prewrites === 0) return protocols;
+  const percent = Math.floor((100 * (prewrites - singleRegionPrewrites)) / prewrites);
+  return `${protocols}; ${percent} % of prewrites spanned regions`;
+}
+
+/** The facts of a real cluster, for the terminal and the page. */
+export function clusterFacts(servers: ServersSummary | undefined): [name: string, text: string][] {
+  const { versions = [], commits, regionChanges, data } = servers ?? {};
+  const facts: [string, string][] = [
+    ['servers', versions.length > 1 ? versions.join(', ') : ''],
+    ['commits', commits ? describeCommits(commits) : ''],
+    ['regions', regionChanges ? describeChanges(regionChanges) : ''],
+    ['server data', data ?? ''],
+  ];
+  return facts.filter(([, text]) => text !== '');
+}

@@ -1,0 +1,160 @@
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import { parse } from 'smol-toml';
+import { afterEach, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { wavetankIn } from '../../../testing/command-line.ts';
+import { temporaryFolder } from '../../../testing/temporary-folder.ts';
+import { type RunOptions, resolveOptions, settingsFor } from '../../settings/options.ts';
+import { replayCommand } from '../../settings/replay-command.ts';
+import type { Settings } from '../../settings/settings.ts';
+import { LOCAL } from '../../settings/target.ts';
+import { type ClusterFile, readClusterFile } from '../processes/cluster-file.ts';
+import { realTarget } from '../real-target.ts';
+import { localCluster } from './local-cluster.ts';
+
+afterEach(() => {
+  vi.unstubAllEnvs();
+});
+
+/** @param programs `tidb` on the PATH, or `tidb:v8.5.0` in TiUP's layout */
+function install(...programs: string[]): string {
+  const root = temporaryFolder();
+  for (const program of programs) {
+    const [component = '', version] = program.split(':');
+    const folder = version ? join(root, 'components', component, version) : join(root, 'my bin');
+    mkdirSync(folder, { recursive: true });
+    writeFileSync(join(folder, `${component}-server`), '', { mode: 0o755 });
+  }
+  vi.stubEnv('PATH', join(root, 'my bin'));
+  vi.stubEnv('TIUP_HOME', root);
+  return root;
+}
+
+function runOn(name: NodeJS.Platform): void {
+  const platform = vi.spyOn(process, 'platform', 'get').mockReturnValue(name);
+  onTestFinished(() => platform.mockRestore());
+}
+
+const release = (version: string): string[] =>
+  ['pd', 'tikv', 'tidb'].map((each) => `${each}:${version}`);
+
+function optionsOf(settings: Settings = {}, name = 'ledger'): RunOptions {
+  return resolveOptions(name, { target: 'local', ...settings }, () => '1');
+}
+
+function fileOf(settings?: Settings, name?: string): ClusterFile {
+  return readClusterFile('servers.yaml', localCluster(optionsOf(settings, name)).fileText);
+}
+
+/** The folders of PD, TiKV and TiDB. */
+function sources(settings?: Settings): string[] {
+  return Object.values(fileOf(settings).servers).map(({ command }) =>
+    basename(dirname(command[0] ?? '')),
+  );
+}
+
+describe('the binaries', () => {
+  test('a TiDB on the PATH runs with the newest release that has both PD and TiKV', () => {
+    install(
+      'tidb',
+      ...release('v8.5.9'),
+      ...release('v8.5.10'),
+      ...release('v9.0.0-beta.1'),
+      'pd:v9.1.0',
+    );
+    expect(sources()).toEqual(['v8.5.10', 'v8.5.10', 'my bin']);
+  });
+
+  test('an explicit version overrides the PATH, and stays in the printed command', () => {
+    install('tidb', ...release('v8.5.0'), ...release('v8.5.5'), ...release('v9.0.0-alpha-nightly'));
+    expect(sources({ profile: 'v8.5.0' })).toEqual(Array(3).fill('v8.5.0'));
+    expect(sources({ profile: 'nightly' })).toEqual(Array(3).fill('v9.0.0-alpha-nightly'));
+    expect(replayCommand(optionsOf({ profile: 'v8.5.0' }), '')).toContain('--tidb-version=v8.5.0');
+    expect(replayCommand(optionsOf(), '')).not.toContain('--tidb-version');
+  });
+
+  test.each([
+    ['run ledger', 'tiup install pd tikv'],
+    ['run memory --tikv-replicas=4', 'tiup install pd tikv'],
+    ['preflight ledger', 'tiup install pd tikv'],
+    ['soak --tidb-version=v7.5.1', 'tiup install pd:v7.5.1 tikv:v7.5.1 tidb:v7.5.1'],
+    ['reproduce 32624 --tidb-version=v7.5.1', 'tiup install tidb:v7.5.1'],
+    ['quota query.sql --tidb-version=v7.5.1', 'tiup install tidb:v7.5.1'],
+  ])('%s exits with 2 for a missing one, and prints: %s', async (command, remedy) => {
+    const folder = install('tidb');
+    runOn('linux');
+    writeFileSync(join(folder, 'query.sql'), 'CREATE TABLE t (a INT); SELECT a FROM t;');
+    const { exitCode, stderr } = await wavetankIn(folder, ...command.split(' '), '--target=local');
+    expect([exitCode, stderr]).toEqual([2, expect.stringContaining(remedy)]);
+  });
+
+  test('the case memory runs on TiDB alone, and says so', () => {
+    install('tidb');
+    expect(Object.keys(fileOf({}, 'memory').servers)).toEqual(['tidb']);
+    expect(localCluster(optionsOf({}, 'memory')).notices.join()).toContain('on its embedded store');
+  });
+});
+
+describe('the settings', () => {
+  test('topology, commit protocols and memory control reach the servers', () => {
+    install('pd', 'tikv', 'tidb');
+    const file = fileOf({
+      pd: 1,
+      tikv: 5,
+      maxReplicas: 5,
+      onePhaseCommit: 'off',
+      executorConcurrency: 2,
+      tmpStorageQuotaBytes: 1024,
+    });
+    const kinds = Object.values(file.servers);
+    expect(kinds.map(({ count }) => count)).toEqual([1, 5, 2]);
+    expect(file['set-up']).toEqual([
+      'SET GLOBAL tidb_executor_concurrency = 2',
+      "SET GLOBAL tidb_enable_1pc = 'off'",
+    ]);
+    expect(kinds.map(({ files }) => parse(files['config.toml'] ?? ''))).toMatchObject([
+      { replication: { 'max-replicas': 5 } },
+      { storage: { 'reserve-space': '0KB' } },
+      { 'tmp-storage-quota': 1024 },
+    ]);
+  });
+
+  test.each<[Settings, string]>([
+    [{ gcLifeTimeUs: 30e6 }, 'use 10m or more'],
+    [{ serverMemoryLimit: '64MB' }, 'use 512MB or more'],
+    [{ tikv: 10 }, 'at most 9'],
+    [{ bugs: ['txn.pointGetSkipsLock'] }, 'only with the simulated cluster'],
+    [{ logFiles: ['tidb.log'] }, 'only with existing servers'],
+    [{ target: 'sim', profile: 'v8.5.5' }, 'v8.5.5 is not simulated'],
+  ])('%j is refused rather than ignored', (settings, message) => {
+    expect(() => fileOf(settings)).toThrow(message);
+  });
+
+  test('the ledger is the scale model, and other cases are not paced', () => {
+    expect([optionsOf().preset, optionsOf({}, 'bank').preset]).toEqual(['oom', 'hot']);
+  });
+
+  test('the version in a configuration file applies unless that is for another target', () => {
+    const versionIn = (file: Settings) =>
+      settingsFor(LOCAL, { profile: 'v8.5.0', ...file }).profile;
+    expect([{}, { target: 'local' }, { target: 'sim' }].map(versionIn)).toEqual([
+      'v8.5.0',
+      'v8.5.0',
+      undefined,
+    ]);
+  });
+
+  test('--tikv-replicas is checked against a servers file', async () => {
+    const target = `--target=processes:${join(import.meta.dirname, '../../../examples/tidb-cluster.yaml')}`;
+    const plan = (stores: number) =>
+      wavetankIn(temporaryFolder(), 'plan', 'ledger', target, `-tikv-replicas=${stores}`);
+    expect((await plan(4)).exitCode).toBe(0);
+    expect((await plan(5)).stderr).toContain('--tikv-replicas=5: the target has 4');
+  });
+});
+
+test('Windows is refused before any binary is looked for', () => {
+  install();
+  runOn('win32');
+  expect(() => realTarget(optionsOf())).toThrow('cannot start servers on Windows: run it in WSL');
+});

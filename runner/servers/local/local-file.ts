@@ -1,0 +1,156 @@
+/** The servers file of `--target=local`. A run parses the same text that it saves. */
+import { stringify } from 'yaml';
+import { SECOND_US } from '../../../base/time-units.ts';
+import { MAX_REPLICAS } from '../../../cluster/shared/replicas.ts';
+import { type RunOptions, systemVariables } from '../../settings/options.ts';
+import type { Binaries } from './binaries.ts';
+
+export type LocalSettings = Pick<
+  RunOptions,
+  'tidb' | 'tikv' | 'pd' | 'maxReplicas' | 'memory' | 'commit' | 'background'
+>;
+
+const HEADER = `# The servers of --target=local. To change them, edit a copy, and run with
+# --target=processes:<copy> --preset=oom
+`;
+
+/** TiKV leaves lock files in the temporary folder, and gRPC would use a proxy even on loopback. */
+const ENVIRONMENT = { TMPDIR: '{data}', no_proxy: '127.0.0.1', no_grpc_proxy: '127.0.0.1' };
+
+/** The run folder has the whole log, compressed. */
+const LOG_LIMITS = ['log.file.max-size = 64', 'log.file.max-backups = 1'];
+
+export function localFileText({ tidb, storage }: Binaries, settings: LocalSettings): string {
+  const file = {
+    ...(storage && { 'pd-api': '{pd.client}' }),
+    'set-up': globalVariables(settings).map(([name, value]) => `SET GLOBAL ${name} = ${value}`),
+    servers: {
+      ...(storage && { pd: pdKind(storage.pd, settings), tikv: tikvKind(storage.tikv, settings) }),
+      tidb: tidbKind(tidb, settings, storage !== undefined),
+    },
+  };
+  return HEADER + stringify(file, { aliasDuplicateObjects: false, lineWidth: 0 });
+}
+
+/** The quota is set in each session of the case instead, so that it spares the observers. */
+function globalVariables({ memory, commit, background }: LocalSettings): [string, string][] {
+  const { memQuotaBytes: _, ...global } = memory;
+  const variables = systemVariables({ ...global, ...commit });
+  const lifetimeUs = background?.gcLifeTimeUs;
+  if (lifetimeUs !== undefined) {
+    variables.push(
+      ['tidb_gc_life_time', seconds(lifetimeUs)],
+      ['tidb_gc_run_interval', seconds(lifetimeUs)],
+    );
+  }
+  return variables.map(([name, value]) => [name, /^\d+$/.test(value) ? value : `'${value}'`]);
+}
+
+function pdKind(
+  program: string,
+  { pd, tikv, maxReplicas = MAX_REPLICAS, background = {} }: LocalSettings,
+): object {
+  const { splitMergeIntervalUs, maxStoreDownTimeUs } = background;
+  const members = Array.from({ length: pd }, (_, i) => `pd-${i}=http://{pd-${i}.peer}`);
+  return {
+    count: pd,
+    ports: ['client', 'peer'],
+    ...commandOf(
+      program,
+      [
+        '--name={name}',
+        '--data-dir={data}/db',
+        '--client-urls=http://127.0.0.1:{client}',
+        '--peer-urls=http://127.0.0.1:{peer}',
+        `--initial-cluster=${members.join()}`,
+      ],
+      [
+        `replication.max-replicas = ${Math.min(maxReplicas, tikv)}`,
+        'dashboard.enable-telemetry = false',
+        '# By default, PD moves no peer to a store whose disk is 80 % full.',
+        'schedule.low-space-ratio = 0.99',
+        'schedule.high-space-ratio = 0.98',
+        '# The default of 10 ms keeps a core busy with a few regions.',
+        'schedule.patrol-region-interval = "100ms"',
+        splitMergeIntervalUs &&
+          `schedule.split-merge-interval = "${seconds(splitMergeIntervalUs)}"`,
+        maxStoreDownTimeUs && `schedule.max-store-down-time = "${seconds(maxStoreDownTimeUs)}"`,
+      ],
+    ),
+  };
+}
+
+function tikvKind(program: string, { tikv }: LocalSettings): object {
+  return {
+    count: tikv,
+    ports: ['server', 'status'],
+    ...commandOf(
+      program,
+      [
+        '--addr=127.0.0.1:{server}',
+        '--status-addr=127.0.0.1:{status}',
+        '--pd-endpoints={pd.client}',
+        '--data-dir={data}/db',
+      ],
+      [
+        '# By default, a store sizes itself for a machine of its own.',
+        'rocksdb.max-open-files = 256',
+        'rocksdb.defaultcf.write-buffer-size = "16MB"',
+        'rocksdb.writecf.write-buffer-size = "16MB"',
+        'rocksdb.lockcf.write-buffer-size = "8MB"',
+        'rocksdb.max-total-wal-size = "64MB"',
+        'raftdb.max-open-files = 256',
+        'raft-engine.target-file-size = "16MB"',
+        'raft-engine.purge-threshold = "128MB"',
+        'storage.reserve-space = "0KB"',
+        'storage.reserve-raft-space = "0KB"',
+        'storage.block-cache.capacity = "128MB"',
+      ],
+    ),
+  };
+}
+
+function tidbKind(program: string, { tidb, memory }: LocalSettings, hasStores: boolean): object {
+  const { tmpStorageQuotaBytes } = memory;
+  return {
+    count: hasStores ? tidb : 1,
+    ports: ['sql', 'status'],
+    ...commandOf(
+      program,
+      [
+        ...(hasStores
+          ? ['--store=tikv', '--path={pd.client}']
+          : ['--store=unistore', '--path={data}/db']),
+        '--host=127.0.0.1',
+        '-P={sql}',
+        '--status-host=127.0.0.1',
+        '--status={status}',
+      ],
+      [
+        'socket = ""',
+        'temp-dir = "{data}/tmp"',
+        'tmp-storage-path = "{data}/tmp"',
+        tmpStorageQuotaBytes !== undefined && `tmp-storage-quota = ${tmpStorageQuotaBytes}`,
+        'enable-telemetry = false',
+        "# With a region for each system table, PD's schedulers would seldom meet the workload.",
+        'split-table = false',
+        'log.slow-query-file = "{data}/slow.log"',
+      ],
+    ),
+  };
+}
+
+/** @param config lines of TOML; other values stand for settings that were not given */
+function commandOf(program: string, flags: readonly string[], config: readonly unknown[]): object {
+  const lines = [...config, ...LOG_LIMITS].filter((line) => typeof line === 'string');
+  return {
+    command: [program, '--config={data}/config.toml', '--log-file={data}/server.log', ...flags],
+    environment: ENVIRONMENT,
+    files: { 'config.toml': `${lines.join('\n')}\n` },
+    log: '{data}/server.log',
+  };
+}
+
+function seconds(us: number): string {
+  return `${us / SECOND_US}s`;
+}

@@ -1,0 +1,33 @@
+import { readdirSync, type Stats, statSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { LogTail } from './log-tail.ts';
+
+/** Reads the lines that are added to a log from now on, also after a rotation. */
+export class RotatingTail {
+  /** Whether a file was truncated or removed before all its lines were read. */
+  hasGap = false;
+  private file: Stats | undefined;
+  private tail: LogTail;
+
+  constructor(private readonly path: string) {
+    this.file = statSync(path, { throwIfNoEntry: false });
+    this.tail = new LogTail(path, this.file?.size);
+  }
+
+  read(sink: (line: string) => void): void {
+    const { path, file: old } = this;
+    const file = statSync(path, { throwIfNoEntry: false });
+    if (file === undefined) return;
+    this.file = file;
+    if (old !== undefined && (file.ino !== old.ino || file.size < old.size)) {
+      // The servers rename a full file, so the rest of its lines are still in the folder.
+      const renamed = readdirSync(dirname(path))
+        .map((name) => join(dirname(path), name))
+        .find((other) => statSync(other, { throwIfNoEntry: false })?.ino === old.ino);
+      if (renamed === undefined || file.ino === old.ino) this.hasGap = true;
+      else this.tail.read(sink, renamed);
+      this.tail = new LogTail(path);
+    } else if (file.size === old?.size) return;
+    this.tail.read(sink);
+  }
+}

@@ -1,0 +1,53 @@
+import { capabilitiesOf } from '../../cases/index.ts';
+import type { PhasesInput } from '../phases/input-and-result.ts';
+import type { RunOptions } from '../settings/options.ts';
+import type { RunTarget } from '../settings/target.ts';
+import { ClusterWatch } from './cluster/cluster-watch.ts';
+import { observedShortfalls } from './fault-shortfalls.ts';
+import { VerificationWatch } from './ledger/verification-watch.ts';
+import { sessionsOfCase } from './quota-source.ts';
+import type { RealWorld } from './real-world.ts';
+
+/**
+ * Connects the observers that the servers and the case allow to the phases of a run.
+ *
+ * @param foreseen the shortfalls that were known before the run
+ */
+export function observersOf(
+  world: RealWorld,
+  { isDisposable }: RunTarget,
+  options: RunOptions,
+  foreseen: readonly string[],
+): Pick<PhasesInput, 'source' | 'afterSetup' | 'ofServers'> {
+  const { product, name, hasEmbeddedStore } = world.version;
+  const { ownsRegions, verifiesTransfers } = capabilitiesOf(options.case);
+  const isTidb = product === 'TiDB';
+  const cluster = isTidb && !hasEmbeddedStore ? new ClusterWatch(world, !ownsRegions) : undefined;
+  const verification =
+    isTidb && verifiesTransfers ? new VerificationWatch(world, options, isDisposable) : undefined;
+  world.watcher = cluster;
+  return {
+    source: sessionsOfCase(world, options.memory.memQuotaBytes, verification),
+    async afterSetup() {
+      await cluster?.start();
+      if (verification) verification.startUs = world.nowUs();
+    },
+    ofServers(faults) {
+      const shortfalls = [
+        ...foreseen,
+        ...observedShortfalls(faults),
+        cluster?.splitFailure && `the tables were not split into regions: ${cluster.splitFailure}`,
+        verification?.shortfall(),
+      ].filter((line) => line !== undefined);
+      const versions = hasEmbeddedStore ? [name, 'its embedded store (unistore)'] : [name];
+      const series = {
+        samples: cluster?.samples.items ?? [],
+        verifications: verification?.usages.items ?? [],
+      };
+      return {
+        summary: { versions, ...cluster?.summary(), shortfalls },
+        cluster: isTidb ? series : undefined,
+      };
+    },
+  };
+}
