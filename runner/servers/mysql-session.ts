@@ -30,6 +30,9 @@ export interface RowSink {
 
 export const NO_RESPONSE = 'timed out waiting for a response';
 
+/** mysql2 allocates its cache of prepared statements in advance: 0.5 MB for each connection. */
+const CONNECTION_DEFAULTS = { multipleStatements: true, maxPreparedStatements: 1 };
+
 /** A mysql2 connection as a session of a case. */
 export class MysqlSession implements Session {
   readonly id: number;
@@ -53,7 +56,7 @@ export class MysqlSession implements Session {
    */
   static open({ statementTimeout, ...options }: SessionOptions): Promise<MysqlSession> {
     return new Promise((resolve, reject) => {
-      const connection = createConnection({ multipleStatements: true, ...options });
+      const connection = createConnection({ ...CONNECTION_DEFAULTS, ...options });
       connection.on('connect', () => resolve(new MysqlSession(connection, statementTimeout)));
       // Later errors reach the statement in flight; without a listener they would end the process.
       connection.on('error', (error) => {
