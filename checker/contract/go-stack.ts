@@ -55,7 +55,12 @@ export function tidbFrames(stack: string): string[] {
  */
 export function topFrame(stack: string, within?: RegExp): string | undefined {
   const frames = tidbFrames(stack).filter((frame) => !PLUMBING.test(frame));
-  return (frames.find((frame) => within?.test(frame)) ?? frames[0])
+  return frameName(frames.find((frame) => within?.test(frame)) ?? frames[0]);
+}
+
+/** One of `tidbFrames` as a signature has it. */
+export function frameName(frame: string | undefined): string | undefined {
+  return frame
     ?.replaceAll(/\[.*\]|[(*)]/g, '')
     .replace(/^.*\//, '')
     .replace(/(?:\.(?:func|gowrap|deferwrap)?\d+|-fm|-range\d+)+$/, '');

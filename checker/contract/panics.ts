@@ -2,7 +2,7 @@
 import { isIntendedPanic, logsQuotaPanic } from './errors.ts';
 import type { LoggedPanic } from './execution.ts';
 import { type ContractProblem, symptomOfText } from './finding.ts';
-import { tidbFrames, topFrame } from './go-stack.ts';
+import { frameName, tidbFrames, topFrame } from './go-stack.ts';
 
 export const NO_PANIC = {
   rule: 'quota.no-panic',
@@ -39,10 +39,12 @@ export function panicProblem({ message, value, stack }: LoggedPanic): ContractPr
 }
 
 export function crashProblem({ message, value, stack }: LoggedPanic): ContractProblem {
+  // A recursion in shared code, such as the memory tracker, fills the stack and hides its caller.
+  const recursion = value.includes('stack overflow') ? frameName(tidbFrames(stack)[0]) : undefined;
   return {
     ...NO_PANIC,
     kind: 'dead server',
-    symptom: topFrame(stack) ?? symptomOfText(value || message),
+    symptom: topFrame(stack) ?? recursion ?? symptomOfText(value || message),
     observed: `the server died: ${[withoutAdvice(value), message].filter(Boolean).join('; ')}`,
     ...(stack !== '' && { stack }),
   };

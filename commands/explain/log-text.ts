@@ -1,5 +1,7 @@
 import { LogEntry } from '../../runner/servers/evidence/log-entry.ts';
 import { timeAt, withoutRotationTime } from '../../runner/servers/evidence/log-time.ts';
+import { isFatal } from './fatal-entry.ts';
+import { CRASH_START, GoCrash } from './go-crash.ts';
 import type { LogExtent } from './incident.ts';
 import { parseLimitError } from './limit-error.ts';
 import { openAfter, unquoted, unwrapped } from './line-repair.ts';
@@ -16,13 +18,11 @@ import { ThrottleRuns } from './throttle-runs.ts';
  */
 
 const RELEVANT =
-  /emory|EMORY|uota|OOM|oom|[pP]anic|Welcome|signal|expensive_query|dispatched|KILL|[kp]ill|runtime error|[mM]em[-_ ]|not alloc|_alloc|InDisk|tmp-storage|:81\d\d\]/;
+  /emory|EMORY|uota|OOM|oom|[pP]anic|FATAL|[fF]atal|Welcome|signal|expensive_query|dispatched|KILL|[kp]ill|runtime error|[mM]em[-_ ]|not alloc|_alloc|InDisk|tmp-storage|:81\d\d\]/;
 
 /** The start of an entry: its time, or its caller if a viewer shows time and level separately. */
 const HEAD = /\[\d{4}\/\d\d\/\d\d\s+\d\d:\d\d|\[[\w.-]+\.(?:go|rs|cpp|cc|h):\d+\]\s*\[/;
 const CALLER = /\.(?:go|rs|cpp|cc|h):\d+\]/;
-/** The Go runtime's report of a crash. */
-const CRASH = /(?:^|[\s|>\]])(?=(?:panic|fatal error): \S)/;
 /** A line may have been wrapped between two fields. */
 const FIELD = /^\s?\[(?:"[^"]+"|[\w.:-]+)[=\]]/;
 /** Markup that people and their tools add. */
@@ -45,8 +45,10 @@ const MARGIN = /^[\s>]*/;
 /** containerd splits long lines. */
 const CONTAINERD = /^\S+ std(?:out|err) [FP] /;
 
-/** An entry or stack trace with more lines has lost its end. */
+/** An entry with more lines has lost its end. */
 const MAX_ENTRY_LINES = 10_000;
+/** Each line that is no entry is offered to every unfinished crash report. */
+const MAX_OPEN_CRASHES = 100;
 /** A shorter line cannot be an entry, or mention anything. */
 const MIN_LINE_CHARS = 3;
 /** Of a line that is not an entry, only this much is examined. */
@@ -65,7 +67,8 @@ export class LogText {
   /** The lines of the current entry, and where it starts in the first. */
   private lines: string[] = [];
   private head = 0;
-  private isCrash = false;
+  /** The unfinished crash report of each server: a collector interleaves their lines. */
+  private readonly crashes = new Map<string, GoCrash>();
   private node: string | undefined;
   /** The brackets and quotes that are open after `lines`, once a second line has arrived. */
   private open: number | undefined;
@@ -96,7 +99,7 @@ export class LogText {
     const head = line.search(HEAD);
     if (head < 0 || line[head + 5] === '/' || this.lines.length === 0) return head;
     // An entry may have been wrapped between its time and its caller.
-    return this.isCrash || CALLER.test(this.lines.join('')) ? head : -1;
+    return CALLER.test(this.lines.join('')) ? head : -1;
   }
 
   isIrrelevant(line: string): boolean {
@@ -107,7 +110,7 @@ export class LogText {
   push(line: string, head: number, node?: string): void {
     if (head >= 0) {
       const prefix = line[head + 5] === '/' ? '' : this.viewerColumns;
-      this.start(prefix + line, prefix.length + head, node, false);
+      this.start(prefix + line, prefix.length + head, node);
     } else if (line.length < MIN_LINE_CHARS && this.lines.length === 0) {
       if (/\w/.test(line)) this.countUnread(line);
     } else this.pushOther(line, node);
@@ -116,6 +119,7 @@ export class LogText {
   /** Takes an entry that is known to be irrelevant. */
   skip(line: string, head: number): void {
     this.flush();
+    this.endCrash(this.file);
     this.sample(line, head);
   }
 
@@ -137,6 +141,7 @@ export class LogText {
 
   end(): ReadLog {
     this.flush();
+    this.endCrashes();
     this.throttles.flush();
     const problem = this.problem();
     if (problem === undefined) this.order.end();
@@ -166,7 +171,7 @@ export class LogText {
 
   private pushOther(line: string, node: string | undefined): void {
     const start = line.slice(0, OTHER_LINE_CHARS);
-    const crash = start.search(CRASH);
+    const crash = start.search(CRASH_START);
     const isKill = parseKillLine(start) !== undefined;
     const isColumn = VIEWER_COLUMN.test(start);
     if (!isKill && !isColumn && this.continues(line, crash)) return;
@@ -176,14 +181,41 @@ export class LogText {
     const file = FILE_NAME.exec(start)?.[1];
     const server = node ?? host ?? this.file;
     if (isColumn) this.viewerColumns = `${columns.slice(-200)}${line.trim()} `;
-    else if (file !== undefined) this.file = file;
-    else if (isKill) {
+    else if (file !== undefined) {
+      this.endCrashes();
+      this.file = file;
+    } else if (isKill) {
       this.isAccepted = true;
       this.emit('OOM killer', start, server, start);
-    } else if (crash >= 0) this.start(line, crash, node, true);
+    } else if (this.continuesCrash(start, node)) return;
+    else if (crash >= 0) this.startCrash(line, crash, node ?? this.nodeOf(line.slice(0, crash)));
     else if (!program.includes('tidb') || DMESG.test(start)) {
       if (SYSTEM_SHORTAGE.test(start) || parseLimitError(start)) this.pushUnknown(start, server);
     } else if (!MARKUP.test(start) || /Mem_max/.test(start)) this.pushUnknown(start, server);
+  }
+
+  private startCrash(line: string, head: number, node: string): void {
+    if (this.crashes.size >= MAX_OPEN_CRASHES) this.endCrashes();
+    this.endCrash(node);
+    this.crashes.set(node, new GoCrash(line, head, node));
+    this.isAccepted = true;
+  }
+
+  private continuesCrash(line: string, node: string | undefined): boolean {
+    const open = node === undefined ? [...this.crashes.values()] : [this.crashes.get(node)];
+    const crash = open.findLast((each) => each?.hasPrefixOf(line)) ?? open.at(-1);
+    return crash?.take(line) === true;
+  }
+
+  private endCrash(node: string): void {
+    const crash = this.crashes.get(node);
+    if (crash === undefined) return;
+    this.crashes.delete(node);
+    this.emit('Go panic', crash.text, node, crash.firstLine);
+  }
+
+  private endCrashes(): void {
+    for (const node of this.crashes.keys()) this.endCrash(node);
   }
 
   private countUnread(line: string): void {
@@ -191,10 +223,9 @@ export class LogText {
     if (this.unread === 1) this.firstUnread = `line ${this.number}: ${line.trim().slice(0, 80)}`;
   }
 
-  private start(line: string, head: number, node: string | undefined, isCrash: boolean): void {
+  private start(line: string, head: number, node: string | undefined): void {
     this.flush();
     this.lines.push(line);
-    this.isCrash = isCrash;
     this.head = head;
     this.node = node;
   }
@@ -206,7 +237,7 @@ export class LogText {
     this.open ??= openAfter(first.slice(this.head), 0);
     const fragment = this.fragmentOf(line);
     const isOpen = crash < 0 && (this.open !== 0 || FIELD.test(fragment));
-    if (!this.isCrash && !isOpen) return false;
+    if (!isOpen) return false;
     this.open = openAfter(fragment, this.open);
     this.lines.push(line);
     return true;
@@ -228,17 +259,12 @@ export class LogText {
     if (lines.length > 1) {
       const fragments = [line, ...lines.slice(1).map((each) => this.fragmentOf(each))];
       const isFixedWidth = lines.every((each, at) => !lines[at + 1] || each.length === line.length);
-      if (this.isCrash) text = fragments.join('\n');
-      else text = unwrapped(fragments, isFixedWidth || CONTAINERD.test(second));
+      text = unwrapped(fragments, isFixedWidth || CONTAINERD.test(second));
     }
     this.lines = [];
     this.open = undefined;
-    if (!this.isCrash) {
-      this.emitEntry(text, head);
-      return;
-    }
-    this.isAccepted = true;
-    this.emit('Go panic', text.slice(head), this.node ?? this.nodeOf(text.slice(0, head)), line);
+    if (this.crashes.size > 0) this.endCrash(this.node ?? this.nodeOf(text.slice(0, head)));
+    this.emitEntry(text, head);
   }
 
   private emitEntry(text: string, head: number): void {
@@ -256,12 +282,13 @@ export class LogText {
     if (isError && entry.text('err') === undefined && !/\]\s*$/.test(text)) {
       this.countUnread(text.slice(head));
     }
-    this.isAccepted ||= isAboutMemory(entry);
+    this.isAccepted ||= isAboutMemory(entry) || isFatal(entry);
     this.order.add(entry);
   }
 
   /** Converts text in another format to an entry with the field `text`. */
   private emit(message: string, text: string, node: string, time: string): void {
+    this.endCrash(node);
     this.throttles.flush();
     this.order.add(new LogEntry(`["${message}"] [text=${JSON.stringify(text)}]`, node, time));
   }

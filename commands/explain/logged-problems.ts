@@ -8,6 +8,7 @@ import { panicProblem, UNTYPED_CANCELLATION } from '../../checker/contract/panic
 import type { LogEntry } from '../../runner/servers/evidence/log-entry.ts';
 import { crashOf, panicIn } from '../../runner/servers/evidence/panic-reader.ts';
 import type { LoggedBreach } from './breach.ts';
+import { isFatal } from './fatal-entry.ts';
 import { parseLimitError } from './limit-error.ts';
 
 /** A cheap filter: `panicIn` reads every stack of an entry. */
@@ -34,6 +35,8 @@ export function runtimeErrorOf(failure: LogEntry | undefined): string | undefine
 }
 
 export function crashIn(entry: LogEntry): LoggedPanic {
+  if (isFatal(entry))
+    return { message: '', value: entry.message, stack: entry.whole('stack') ?? '' };
   return crashOf((entry.text('text') ?? '').trim().split('\n'));
 }
 

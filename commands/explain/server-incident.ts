@@ -1,12 +1,14 @@
 import { span } from '../../base/virtual-time.ts';
 import { shortened } from '../../reports/text/terminal.ts';
 import { bytes } from '../../reports/wording.ts';
-import type { LogEntry } from '../../runner/servers/evidence/log-entry.ts';
+import { ERROR_FIELDS, type LogEntry } from '../../runner/servers/evidence/log-entry.ts';
 import type { Incident } from './incident.ts';
+
+const CAUSE_CHARS = 400;
 
 /** An event of a whole server, rather than of one statement. */
 export interface ServerEvent {
-  readonly kind: 'alarm' | 'no victim' | 'started' | 'crashed' | 'TiFlash crashed';
+  readonly kind: 'alarm' | 'no victim' | 'started' | 'crashed' | 'fatal' | 'TiFlash crashed';
   readonly entry: LogEntry;
   /** The time since it was last short of memory, if that was recent. */
   readonly sinceShortageMs: number | undefined;
@@ -49,10 +51,16 @@ export function eventIncident(event: ServerEvent, node: string): Incident {
       const why = isOutOfMemory ? 'because the system was out of memory' : 'with a panic';
       return incident('crashed', `the server crashed ${why}`, { cause });
     }
+    case 'fatal':
     case 'TiFlash crashed': {
       const [cause = ''] = entry.message.split('\n');
-      return incident('crashed', 'TiFlash crashed at its memory limit', {
-        cause: shortened(cause, 400),
+      const title =
+        kind === 'fatal'
+          ? 'the server exited with a FATAL entry'
+          : 'TiFlash crashed at its memory limit';
+      return incident('crashed', title, {
+        cause: shortened(cause, CAUSE_CHARS),
+        error: shortened(entry.text(...ERROR_FIELDS) ?? '', CAUSE_CHARS),
       });
     }
   }

@@ -11,6 +11,7 @@ import {
   survivedMsIn,
 } from './breach.ts';
 import type { EntryKind } from './entry-kind.ts';
+import { isFatal } from './fatal-entry.ts';
 import type { Incident } from './incident.ts';
 import { fileErrorIn, type LimitError, limitErrorIn } from './limit-error.ts';
 import { closesConnection, crashIn, defectIn, runtimeErrorOf } from './logged-problems.ts';
@@ -80,7 +81,9 @@ export class ServerLogReader {
     this.releasePanics(ms);
     const mayPanic = kind === undefined || kind === 'spill failed' || kind === 'failed';
     const panic = mayPanic ? defectIn(entry) : undefined;
-    if (kind === 'failed' || (panic && closesConnection(panic))) this.readFailure(entry, ms, panic);
+    if (isFatal(entry)) this.readFatal(entry, ms);
+    else if (kind === 'failed' || (panic && closesConnection(panic)))
+      this.readFailure(entry, ms, panic);
     else if (panic) this.panics.add({ panic, entry, ms, connection: connectionOf(entry) ?? '' });
     else if (kind === undefined) this.readOther(entry, ms);
     else this.read(kind, entry, ms);
@@ -142,10 +145,7 @@ export class ServerLogReader {
   /** An entry that matters only if it has a limit error, or mentions memory. */
   private readOther(entry: LogEntry, ms: number, kind?: EntryKind): void {
     const error = limitErrorIn(entry);
-    if (error?.limit === 'tiflash' && entry.level === 'FATAL') {
-      this.readEvent('TiFlash crashed', entry, ms);
-    } else if (error !== undefined)
-      this.readError(kind ?? kindOfError(entry, error), entry, ms, error);
+    if (error !== undefined) this.readError(kind ?? kindOfError(entry, error), entry, ms, error);
     else if (isAboutMemory(entry)) this.findings.unrecognized(entry);
   }
 
@@ -258,6 +258,11 @@ export class ServerLogReader {
     this.isDown = true;
   }
 
+  private readFatal(entry: LogEntry, ms: number): void {
+    const isTiflashLimit = limitErrorIn(entry)?.limit === 'tiflash';
+    this.readEvent(isTiflashLimit ? 'TiFlash crashed' : 'fatal', entry, ms);
+  }
+
   private readCrash(entry: LogEntry, ms: number): void {
     const trace = entry.text('text') ?? '';
     const error = limitErrorIn(entry);
@@ -282,17 +287,18 @@ export class ServerLogReader {
     // The server repeats "no victim" every five seconds.
     const isRepeated = kind === 'no victim' && ms - this.noVictimMs <= PAUSE_MS;
     const isExpected = kind === 'started' && (this.isDown || !this.hasRun);
+    const isCrash = kind === 'crashed' || kind === 'fatal';
     if (!isRepeated && !isExpected) {
       const sinceMs = ms - this.shortageMs;
       const event = { kind, entry, sinceShortageMs: sinceMs > SHORTAGE_MS ? undefined : sinceMs };
-      const problems = kind === 'crashed' ? [crashProblem(crashIn(entry))] : [];
+      const problems = isCrash ? [crashProblem(crashIn(entry))] : [];
       this.findings.event(ms, () => eventIncident(event, this.node), problems);
     }
     if (kind === 'no victim') this.noVictimMs = ms;
     this.shortageMs = kind === 'started' ? Number.NEGATIVE_INFINITY : ms;
-    if (kind !== 'started' && kind !== 'crashed') return;
+    if (kind !== 'started' && !isCrash) return;
     this.closeAll('server ended');
-    this.isDown = kind === 'crashed';
+    this.isDown = isCrash;
   }
 
   /** The open breach of a connection if the entry belongs to it; otherwise a new one. */
