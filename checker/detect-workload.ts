@@ -43,6 +43,7 @@ export class WorkloadDetector implements OperationSink {
   private read: Shape | undefined = undefined;
   private readonly values = new Set<string>();
   private hasRepeats = false;
+  private writesScalars = false;
 
   get best(): WorkloadName | undefined {
     if (this.certain !== undefined) return this.certain;
@@ -66,7 +67,8 @@ export class WorkloadDetector implements OperationSink {
     if (this.certain !== undefined) return;
     const name = tape.scalars.textOf(f);
     const mayHaveApplied = outcome !== undefined && outcome !== FAIL;
-    if (isTransaction(tape, value)) this.observeTransaction(name, tape, value, mayHaveApplied);
+    if (this.writesScalars && name !== 'read' && name !== 'write') this.certain = 'cas-register';
+    else if (isTransaction(tape, value)) this.observeTransaction(name, tape, value, mayHaveApplied);
     else if (Object.hasOwn(DISTINCTIVE, name)) this.certain = DISTINCTIVE[name];
     else if (name === 'enqueue' || name === 'dequeue') this.likely ??= 'queue';
     else if (name === 'add') {
@@ -76,10 +78,16 @@ export class WorkloadDetector implements OperationSink {
       this.likely ??= 'cas-register';
       const shape = shapeOf(tape, value);
       if (name === 'read' && outcome === OK) this.read = shape ?? this.read;
-      else if (name === 'write' && shape === 'scalar') this.certain = 'cas-register';
+      else if (name === 'write' && shape === 'scalar') this.writesScalars = true;
       else if (name === 'write' && this.read === 'keyed list') this.certain = 'sequential';
     }
-    this.certain ??= this.setOrCounter();
+    this.certain ??= this.registerOrSequential() ?? this.setOrCounter();
+  }
+
+  /** Jepsen writes a single number in both, so only a read tells them apart. */
+  private registerOrSequential(): WorkloadName | undefined {
+    if (!this.writesScalars || this.read === undefined) return undefined;
+    return this.read === 'keyed list' ? 'sequential' : 'cas-register';
   }
 
   /** Both have `add`. A read of a counter has the same shape as an add, a read of a set has not. */

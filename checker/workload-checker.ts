@@ -102,30 +102,32 @@ export class WorkloadChecker implements HistoryChecker {
   soFar(): readonly CheckResult[] {
     if (this.needsWholeHistory) return [];
     // Where the money went is traced only at the end, when no transfer is in flight.
-    if (this.provisional?.verdict !== 'invalid') this.provisional = this.result(undefined);
+    if (this.provisional?.verdict !== 'invalid') this.provisional = this.result(false);
     return [this.provisional];
   }
 
   conclude(): readonly CheckResult[] {
-    return [this.result(this.losses), runCheck(PROGRESS_CHECK, { progress: this.progress })];
+    return [this.result(true), runCheck(PROGRESS_CHECK, { progress: this.progress })];
   }
 
-  private result(losses: BankLosses | undefined): CheckResult {
-    const run = (findings: Findings): number => this.checkHistory(findings, losses);
+  /** @param isComplete false while operations are in flight, which the history still lacks */
+  private result(isComplete: boolean): CheckResult {
+    const run = (findings: Findings): number => this.checkHistory(findings, isComplete);
     return runCheck(defineCheck(this.rule, run, this.name), undefined);
   }
 
-  private checkHistory(findings: Findings, losses: BankLosses | undefined): number {
+  private checkHistory(findings: Findings, isComplete: boolean): number {
     if (this.unreadable !== undefined) {
       findings.inconclusive(this.unreadable);
       return 0;
     }
-    const { anomalies, problem, succeeded } = this.checker.conclude(true);
+    const { anomalies, problem, succeeded } = this.checker.conclude(isComplete);
     const forbidden = anomalies.filter((anomaly) => isForbiddenBy(this.model, anomaly.name));
     const [worst] = forbidden;
     if (worst !== undefined) {
       const names = forbidden.map((anomaly) => `${anomaly.name} × ${anomaly.count}`);
-      const traced = worst.name === 'wrong-total' ? losses?.explain() : undefined;
+      const traced =
+        isComplete && worst.name === 'wrong-total' ? this.losses?.explain() : undefined;
       const finding = traced ?? findingOf(worst, this.model);
       const message = say`${finding.message}${{ detail: say` (${names.join(', ')})` }}`;
       findings.add(this.seenAtUs(worst), () => ({ ...finding, message, variant: worst.name }));

@@ -3,6 +3,7 @@ import type { OperationEvent } from '../recorded/event-reader.ts';
 import { FAIL, OK } from '../recorded/operations.ts';
 import { NIL, type Scalars } from '../recorded/scalars.ts';
 import { MAP } from '../recorded/tape.ts';
+import { BankAccounts } from './bank-accounts.ts';
 
 /**
  * Transfers move money between accounts. Every read of all accounts is a snapshot, so its sum is
@@ -11,6 +12,7 @@ import { MAP } from '../recorded/tape.ts';
 export class BankChecker extends StreamingChecker {
   readonly names = ['read', 'transfer'];
   private readonly read = this.scalars.codeOf('read');
+  private readonly accounts = new BankAccounts(this.scalars);
   private sum = this.total;
   private reads = 0;
   private hasTransfers = false;
@@ -22,6 +24,10 @@ export class BankChecker extends StreamingChecker {
     private readonly total?: number,
   ) {
     super(scalars);
+  }
+
+  override begin(_operation: number, { f, tape, value }: OperationEvent): void {
+    if (f !== this.read) this.accounts.transfer(tape, value);
   }
 
   end(operation: number, outcome: number, { f, tape, value }: OperationEvent): void {
@@ -42,7 +48,10 @@ export class BankChecker extends StreamingChecker {
     let sum = 0;
     let lowest = 0;
     for (let node = value + 1; node < tape.after(value); node = tape.after(node)) {
-      if (tape.kinds[value] === MAP) node = tape.after(node);
+      if (tape.kinds[value] === MAP) {
+        this.accounts.read(operation, tape.codeAt(node), tape.numberAt(tape.after(node)));
+        node = tape.after(node);
+      }
       const balance = tape.numberAt(node);
       if (Number.isNaN(balance)) {
         if (tape.codeAt(node) !== NIL) throw tape.unexpected(node, 'expected a balance');
@@ -64,7 +73,14 @@ export class BankChecker extends StreamingChecker {
       add('negative-balance', `read a balance of ${lowest}`, 'at least 0', `${lowest}`);
   }
 
-  protected finish(): string | undefined {
+  protected finish(hasStart: boolean): string | undefined {
+    // After a wrong total, the first read may be the one that lacks an account.
+    const knowsAccounts = hasStart && this.hasTransfers && this.log.names.length === 0;
+    for (const { account, read } of knowsAccounts ? this.accounts.unexpected() : []) {
+      const explain = (reader: string): string =>
+        `${reader} found money in account ${account}, which neither the first read nor a transfer has`;
+      this.log.add('unexpected-account', [read], explain, () => 'read');
+    }
     if (this.reads === 0) return 'no read of the accounts succeeded';
     if (this.reads === 1 && this.total === undefined) {
       return 'the accounts were read only once, and no expected total was given';

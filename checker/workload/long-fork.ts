@@ -1,7 +1,7 @@
 import { cached } from '../../base/cached.ts';
 import { StreamingChecker } from '../recorded/checker.ts';
 import type { OperationEvent } from '../recorded/event-reader.ts';
-import { OK } from '../recorded/operations.ts';
+import { FAIL, OK } from '../recorded/operations.ts';
 import { NIL } from '../recorded/scalars.ts';
 import type { Tape } from '../recorded/tape.ts';
 
@@ -22,9 +22,16 @@ export class LongForkChecker extends StreamingChecker {
   private readonly read = new Set(['r', 'read', 'get'].map((word) => this.scalars.codeOf(word)));
   /** The distinct states in which each group of keys was read. */
   private readonly groups = new Map<string, Map<string, GroupRead>>();
+  private readonly writtenKeys = new Set<number>();
+  /** The first value that was read from each key. */
+  private readonly values = new Map<number, number>();
+  /** A key with several writes or values, between which a fork would go unnoticed. */
+  private rewritten: number | undefined = undefined;
 
   end(operation: number, outcome: number, { tape, value }: OperationEvent): void {
-    if (outcome !== OK || !tape.isCollection(value)) return;
+    if (outcome === FAIL || !tape.isCollection(value)) return;
+    this.noteWrite(tape, value);
+    if (outcome !== OK) return;
     const written = this.statesIn(tape, value);
     if (written.size < 2) return;
     const keys = [...written.keys()].sort((a, b) => a - b);
@@ -37,7 +44,19 @@ export class LongForkChecker extends StreamingChecker {
   }
 
   protected finish(): string | undefined {
+    if (this.rewritten !== undefined) {
+      const key = this.scalars.textOf(this.rewritten);
+      return `key ${key} was written more than once, which long-fork cannot check`;
+    }
     return this.groups.size === 0 ? 'no read of several keys succeeded' : undefined;
+  }
+
+  private noteWrite(tape: Tape, value: number): void {
+    const isOneAccess = tape.isTuple(value, 1) && tape.isTuple(value + 1, 3);
+    if (!isOneAccess || this.read.has(tape.codeAt(value + 2))) return;
+    const key = tape.codeAt(value + 3);
+    if (this.writtenKeys.has(key)) this.rewritten ??= key;
+    this.writtenKeys.add(key);
   }
 
   /** For each key that a transaction read, whether it had been written. */
@@ -45,9 +64,11 @@ export class LongForkChecker extends StreamingChecker {
     const written = new Map<number, boolean>();
     for (let node = value + 1; node < tape.after(value); node = tape.after(node)) {
       if (!tape.isCollection(node) || !this.read.has(tape.codeAt(node + 1))) continue;
-      const key = node + 2;
-      const read = tape.after(key);
-      written.set(tape.codeAt(key), read < tape.after(node) && tape.codeAt(read) !== NIL);
+      const key = tape.codeAt(node + 2);
+      const read = tape.after(node + 2);
+      const found = read < tape.after(node) ? tape.codeAt(read) : NIL;
+      written.set(key, found !== NIL);
+      if (found !== NIL && cached(this.values, key, () => found) !== found) this.rewritten ??= key;
     }
     return written;
   }
