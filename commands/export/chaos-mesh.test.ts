@@ -3,6 +3,7 @@ import { parse } from 'yaml';
 import type { PlannedFault } from '../../nemesis/fault.ts';
 import { ofVersion1 } from '../../runner/servers/kubernetes/operators.ts';
 import { toChaosMesh } from './chaos-mesh.ts';
+import { reasonsFor } from './omitted-faults.ts';
 
 const WHERE = ofVersion1('chaos', 'basic');
 
@@ -70,9 +71,9 @@ test('network, clock and disk faults become the matching experiments', () => {
 
 test('a fault that Chaos Mesh cannot inject is named once, with the reason', () => {
   const faults = [planned('pause', 'pd-0'), planned('pause', 'pd-0'), planned('kill', 'pd-leader')];
-  expect(toChaosMesh({ faults }, WHERE).unsupported).toEqual([
-    'pause pd-0: it cannot suspend a process: use kill',
-    'kill pd-leader: it cannot find the pd-leader: name a member, such as pd-0',
+  expect(reasonsFor(toChaosMesh({ faults }, WHERE).unsupported)).toEqual([
+    'Chaos Mesh does not support pause pd-0: it cannot suspend a process: use kill',
+    'Chaos Mesh does not support kill pd-leader: it cannot find the pd-leader: name a member, such as pd-0',
   ]);
 });
 
@@ -90,6 +91,12 @@ test('adjacent kills of one pod are merged, and another plan has another name', 
   expect(kills.map(({ deadline }) => deadline)).toEqual(['73000ms', '58000ms', '8000ms']);
   expect(metadata.name).toMatch(/^wavetank-plan-[\da-f]{8}$/);
   expect(read([first]).metadata.name).not.toBe(metadata.name);
+});
+
+test('a kill that waits for an event is not merged with one that can be exported', () => {
+  const kill = planned('kill', 'tikv-1');
+  const faults = [{ ...kill, after: { event: 'split', nth: 1 } }, kill];
+  expect(toChaosMesh({ faults }, WHERE).yaml).toBe(toChaosMesh({ faults: [kill] }, WHERE).yaml);
 });
 
 test('under Operator v2, which reverts a pod-failure, a kill is only a container-kill', () => {

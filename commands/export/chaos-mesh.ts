@@ -10,6 +10,7 @@ import {
   podFailure,
 } from '../../runner/servers/kubernetes/experiment.ts';
 import type { OperatedCluster } from '../../runner/servers/kubernetes/operators.ts';
+import type { OmittedFault } from './omitted-faults.ts';
 
 /** The field of a template that holds an experiment of that kind. */
 const FIELDS: Readonly<Record<Experiment['kind'], string>> = {
@@ -32,13 +33,16 @@ const KILL_US = 2_000_000;
  * returns the faults that Chaos Mesh does not support, with the reason.
  */
 export function toChaosMesh({ faults }: FaultPlan, cluster: OperatedCluster) {
-  const unsupported = new Set<string>();
-  const branches = mergeAdjacentKills(faults).flatMap((planned, index) => {
-    const experiment = experimentFor(planned, cluster);
-    if (typeof experiment !== 'string') return [branch(planned, index, experiment, cluster)];
-    unsupported.add(`${planned.fault} ${planned.target}: ${experiment}`);
-    return [];
+  const unsupported: OmittedFault[] = [];
+  // Before kills are merged, or an unsupported one would take its neighbour with it.
+  const exported = faults.filter((planned) => {
+    const reason = experimentFor(planned, cluster);
+    if (typeof reason === 'string') unsupported.push({ ...planned, reason });
+    return typeof reason !== 'string';
   });
+  const branches = mergeAdjacentKills(exported).map((planned, index) =>
+    branch(planned, index, experimentFor(planned, cluster) as Experiment, cluster),
+  );
   const entry = {
     name: 'plan',
     templateType: 'Parallel',
@@ -55,7 +59,7 @@ export function toChaosMesh({ faults }: FaultPlan, cluster: OperatedCluster) {
     spec,
   };
   const yaml = stringify(workflow, { aliasDuplicateObjects: false });
-  return { yaml, unsupported: [...unsupported] };
+  return { yaml, exported, unsupported };
 }
 
 /**

@@ -1,4 +1,6 @@
 import { UsageError } from '../../base/usage-error.ts';
+import type { PlannedFault } from '../../nemesis/fault.ts';
+import { MIX_NEMESIS } from '../../nemesis/mix.ts';
 import { ANY_SIZE } from '../../nemesis/targets.ts';
 import { parseFlag } from '../../runner/request/parse-flags.ts';
 import { warn } from '../../runner/run/warn.ts';
@@ -9,6 +11,7 @@ import { FILE_LIMITS, readText } from '../../runner/settings/read-text.ts';
 import { durationOf } from '../../runner/settings/scalar.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
 import { toChaosMesh } from './chaos-mesh.ts';
+import { reasonsFor, summaryOf } from './omitted-faults.ts';
 
 export interface ExportFlags {
   readonly chaosMesh: string;
@@ -25,13 +28,20 @@ export async function exportCommand(flags: ExportFlags): Promise<number> {
   const lengthUs = parseFlag('run-time', durationOf(1_000_000), flags.runTime) ?? 0;
   const plan = readPlan(file, readText('--chaos-mesh', file, FILE_LIMITS.plan), ANY_SIZE, lengthUs);
   const cluster = await clusterOf(flags);
-  const { yaml, unsupported } = toChaosMesh(plan, cluster);
-  const skipped = unsupported.map((line) => `Chaos Mesh does not support ${line}`).join('\n');
-  if (unsupported.length > 0 && flags.skipUnsupported !== true) {
+  const { yaml, exported, unsupported } = toChaosMesh(plan, cluster);
+  // The mix is a default, and any part of it is still a test. Other faults were asked for.
+  const isOptional = ({ nemesis }: PlannedFault): boolean =>
+    nemesis === MIX_NEMESIS.name && exported.length > 0;
+  const skipped = reasonsFor(unsupported.filter((fault) => !isOptional(fault))).join('\n');
+  if (skipped !== '' && flags.skipUnsupported !== true) {
     throw new UsageError(`${skipped}\nadd --skip-unsupported to export the other faults`);
   }
   if (skipped !== '') process.stderr.write(`${skipped}\n`);
-  if (cluster.operator === 'v2' && plan.faults.some(({ fault }) => fault === 'kill')) {
+  if (unsupported.some(isOptional)) {
+    warn(summaryOf(unsupported, plan.faults.length));
+    warn('no fault is skipped in a plan with --nemesis random_kill');
+  }
+  if (cluster.operator === 'v2' && exported.some(({ fault }) => fault === 'kill')) {
     warn(
       'under TiDB Operator v2 a Workflow cannot keep a pod down: killed servers restart at once',
     );
