@@ -1,0 +1,40 @@
+/**
+ * A release's file has the commands that its manual added, with long runs shortened. Each follows
+ * its exit code, or `-` if it is only parsed: it needs a server, a user's file, or too much time.
+ */
+import { readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { expect, test } from 'vitest';
+import { packageRoot } from '../package-root.ts';
+import { parseSettings, type RawFlags } from '../runner/request/parse-flags.ts';
+import { wavetankIn } from '../testing/command-line.ts';
+import { temporaryProjects } from '../testing/projects.ts';
+import { readArguments } from './flags/arguments.ts';
+import { buildProgram } from './program.ts';
+
+const textOf = (path: string): string => readFileSync(join(packageRoot(), path), 'utf8');
+const RELEASES: readonly string[] = textOf('CHANGELOG.md').match(/(?<=^## )\d\S+(?= – \d)/gm) ?? [];
+
+const project = temporaryProjects();
+
+async function parseOnly(words: readonly string[]): Promise<void> {
+  const program = buildProgram((command: string, _: unknown, flags: RawFlags): void => {
+    if (command === 'run' || command === 'preflight') parseSettings(flags);
+  });
+  await program.parseAsync(readArguments(words).args, { from: 'user' });
+}
+
+test.each(RELEASES)('the commands of the manual of %s still work', async (release) => {
+  const folder = dirname(project(release, { 'package.json': '{}' }));
+  for (const line of textOf(`testing/released-manuals/${release}.txt`).trim().split(/\r?\n/)) {
+    const [command = '', output] = line.split(' > ');
+    const [expected, ...words] = command.split(' ');
+    if (expected === '-') {
+      await expect.soft(parseOnly(words), line).resolves.toBeUndefined();
+      continue;
+    }
+    const { exitCode, stdout, stderr } = await wavetankIn(folder, ...words);
+    expect.soft(exitCode, [line, stderr, stdout].join('\n')).toBe(Number(expected));
+    if (output !== undefined) writeFileSync(join(folder, output), stdout);
+  }
+});
