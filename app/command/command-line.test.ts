@@ -17,6 +17,13 @@ const cwd = dirname(
     'bin/www': '#!/usr/bin/env node\r\n',
     'node_modules/.bin/tool':
       '#!/bin/sh\nexport NODE_PATH="/store"\nexec node  "$basedir/../tool/cli.js" "$@"\n',
+    '.env': 'loaded',
+    'node_modules/.bin/dotenv': `#!/usr/bin/env node
+      process.env.B = require('fs').readFileSync(process.argv[3], 'utf8');
+      require('child_process').spawn(process.argv[5], process.argv.slice(6), {});`,
+    'node_modules/.bin/env-cmd': `#!/usr/bin/env node
+      import('child_process').then(({ spawn }) =>
+        spawn(process.argv[3], [], { shell: true, env: { ...process.env, B: 'loaded' } }));`,
     'node_modules/.bin/native': '#!/bin/sh\nexec "$basedir/../native/bin" "$@"\n',
   }),
 );
@@ -46,6 +53,22 @@ test("a command has the variables of its script, and of pnpm's executable", () =
 });
 
 test.each([
+  'dotenv -e .env -- npm run serve -- loaded',
+  'npx dotenv -e .env -- cross-env A=1 node main.js loaded',
+  "A=1 ./node_modules/.bin/env-cmd --use-shell 'node main.js $B'",
+])('%s runs the inner command with the loaded variables', (line) => {
+  expect(commands(line)).toMatchObject([
+    { args: ['main.js', 'loaded'], env: { A: '1', B: 'loaded' } },
+  ]);
+});
+
+test('NODE_OPTIONS applies to the command of dotenv, but not to dotenv itself', () => {
+  expect(commands('NODE_OPTIONS="-r ./absent.js" dotenv -e .env -- node main.js')).toMatchObject([
+    { env: { NODE_OPTIONS: '-r ./absent.js' } },
+  ]);
+});
+
+test.each([
   'tsx watch main.js',
   'node --import tsx main.js',
   'node --loader=ts-node/esm main.js',
@@ -63,6 +86,7 @@ test.each([
   ['node main.js | pino-pretty', '"|" needs a shell'],
   ['python3 app.py', '"python3" is not a Node program'],
   ['native', '"native" is not a Node program'],
+  ['dotenv -e absent -- node main.js', /started no command: Error: ENOENT.*'absent'$/],
   ['node', 'node needs a file'],
 ])('%s is refused', (line, message) => {
   expect(() => commands(line)).toThrow(message);

@@ -2,6 +2,7 @@
 
 import { parse, quote } from 'shell-quote';
 import type { CommandEnvironment, NodeCommand } from './command.ts';
+import { ENV_LOADER, loadedCommand } from './env-loader.ts';
 import { executableOf } from './executable.ts';
 import { nodeCommand } from './node-arguments.ts';
 import { scriptCalledBy } from './package-script.ts';
@@ -66,6 +67,12 @@ function expand(
   }
   const [prefix] = PREFIX.exec(words.join(' ')) ?? [];
   if (prefix) return expand(words.slice(prefix.split(' ').length), surroundings, callers);
+  if (ENV_LOADER.test(program)) {
+    const loaded = loadedCommand(program, rest, surroundings);
+    const inner = { cwd, env: loaded.env };
+    if (loaded.usesShell) return commandsOf(loaded.words.join(' '), inner, callers);
+    return expand(loaded.words, inner, callers);
+  }
   if (RUNNERS.includes(program)) return [nodeCommand(program, rest, surroundings)];
   const { file, variables } = executableOf(program, cwd);
   return [nodeCommand('node', [file, ...rest], { cwd, env: { ...variables, ...env } })];
