@@ -46,6 +46,12 @@ export type SweepRecord = ExecutionRecord & Execution;
 
 type Observed = Omit<ExecutionRecord, 'quotaBytes' | 'sql'>;
 
+/** `max_execution_time`, and the server's clock just before the query. */
+interface ServerLimit {
+  readonly ms: number;
+  readonly fromMs: number;
+}
+
 /**
  * Executes the query on one connection and in one transaction, so that all results come from the
  * same snapshot. The transaction is optimistic and never committed: it could neither lock nor
@@ -145,10 +151,11 @@ export class QueryRunner {
     };
     const serverLimitMs = await connection.limitOnServer(limits);
     await inspect(session, () => this.usage.before(session));
+    const serverLimit = { ms: serverLimitMs, fromMs: await this.serverClockMs() };
     await setQuota(session, quotaBytes || NO_QUOTA);
     const endProfile = measuresHeap ? await target.monitor.profileHeap() : undefined;
     const startedMs = performance.now();
-    const observed = await this.observe(limits, startedMs, serverLimitMs);
+    const observed = await this.observe(limits, startedMs, serverLimit);
     const seconds = Math.round(performance.now() - startedMs) / 1000;
     const liveMemory = await endProfile?.();
     const usage = await inspect(session, () => this.usage.after(session));
@@ -190,7 +197,7 @@ export class QueryRunner {
   private async observe(
     limits: Limits,
     startedMs: number,
-    serverLimitMs: number,
+    serverLimit: ServerLimit,
   ): Promise<Observed> {
     const { sql, tokens } = this.file.query;
     const checksum = new ResultChecksum();
@@ -214,12 +221,29 @@ export class QueryRunner {
     const error = shortened(failureText(outcome.error), ERROR_CHARACTERS);
     // Up to v7.1, `max_execution_time` ends a statement with an ordinary KILL.
     const isKilledOnTime =
-      hasKillError({ error }) && performance.now() - startedMs >= serverLimitMs;
+      hasKillError({ error }) && (await this.hasReached(serverLimit, startedMs));
     if (isKilledOnTime || error.startsWith(`${ER.QUERY_TIMEOUT} `)) {
-      const limit = `the server's max_execution_time of ${span(serverLimitMs * 1000)}`;
+      const limit = `the server's max_execution_time of ${span(serverLimit.ms * 1000)}`;
       return { ending: 'timed out', error: `${error}: raise ${limit}` };
     }
     return { ending: endingOf(outcome.error), error };
+  }
+
+  /**
+   * The limit counts on the server's clock, and that of a simulated server runs ahead of ours. Two
+   * readings that enclose the query need no margin. Our own clock covers a server whose time is
+   * unreadable, or fixed by `SET timestamp`.
+   */
+  private async hasReached({ ms, fromMs }: ServerLimit, startedMs: number): Promise<boolean> {
+    return performance.now() - startedMs >= ms || (await this.serverClockMs()) - fromMs >= ms;
+  }
+
+  /** NaN if the session cannot read it. */
+  private async serverClockMs(): Promise<number> {
+    const { session } = this.connection;
+    const sql = "SELECT TIMESTAMPDIFF(MICROSECOND, '2000-01-01', UTC_TIMESTAMP(6))";
+    const result = await inspect(session, () => session.execute(sql));
+    return Number(result?.rows[0]?.[0] ?? Number.NaN) / 1000;
   }
 
   private async sessionState(): Promise<NonNullable<Execution['session']>> {
