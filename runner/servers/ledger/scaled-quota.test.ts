@@ -1,38 +1,40 @@
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { ScaledQuota } from './scaled-quota.ts';
 
 const MIB = 2 ** 20;
 
-/** A verification that spills below its need, and is cancelled below a fifth of it. */
-function endings(verifications: number, growth: number): string[] {
-  const quota = new ScaledQuota();
-  quota.completed(4 * MIB, 0);
+/** The endings in order, of a verification that spills only between two shares of its need. */
+function endings(verifications: number, growth: number, [least, most]: [number, number]): string[] {
+  const quota = new ScaledQuota(4 * MIB);
   const all = Array.from({ length: verifications }, (_, i) => {
     const elapsed = i / verifications;
     const need = 4 * MIB * (1 + growth * elapsed);
-    const { bytes = 0 } = quota;
-    if (bytes < need / 5) return 'cancelled';
-    quota.completed(Math.min(need, bytes), elapsed);
-    return bytes < need ? 'spilled' : 'fits';
+    const share = quota.bytes / need;
+    const breach = least <= share && share <= most ? 'spilled' : 'cancelled';
+    const ending = share >= 1 ? 'completed' : breach;
+    quota.update({ ending, memoryBytes: Math.min(need, quota.bytes) }, elapsed);
+    return ending;
   });
   return all.filter((ending, i) => ending !== all[i - 1]);
 }
 
-test.each([
-  [20, 0],
+describe.each([
+  [40, 0],
   [200, 0.2],
   [5000, 8],
   [5000, 200],
-])(
-  '%i verifications of a table that grows by %f times its size fit, spill, and are cancelled',
-  (verifications, growth) => {
-    expect(endings(verifications, growth)).toEqual(['fits', 'spilled', 'cancelled']);
-  },
-);
+])('%i verifications of a table that grows by %f times its size', (verifications, growth) => {
+  test('first fit, then spill, and are then cancelled', () => {
+    expect(endings(verifications, growth, [0.3, 1])).toEqual(['completed', 'spilled', 'cancelled']);
+  });
 
-test('after a long outage the quota falls in small steps, so that no spill is skipped', () => {
-  const quota = new ScaledQuota();
-  quota.completed(4 * MIB, 0);
-  quota.completed(4 * MIB, 0.9);
-  expect(quota.bytes).toBe(6 * MIB);
+  // Measured on TiDB master 9a5c8821c6 with TiKV.
+  test('find a narrow range of spills below the first cancellations', () => {
+    expect(endings(verifications, growth, [0.58, 0.66])).toEqual([
+      'completed',
+      'cancelled',
+      'spilled',
+      'cancelled',
+    ]);
+  });
 });

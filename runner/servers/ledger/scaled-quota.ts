@@ -1,38 +1,52 @@
 /**
  * In TiDB issue 32624 the table outgrew a quota of 1 GiB in four hours. How fast it grows here
- * depends on the machine, so the quota comes to meet it. It starts above the verification's
- * measured need, and falls with the run time until the verification is cancelled.
+ * depends on the machine, so the quota starts above the verification's measured need, and falls.
+ *
+ * The quotas under which TiDB spills and completes may be a narrow range, with cancellations both
+ * above and below it. So a cancellation does not end the fall, and no step can skip that range.
  */
+import type { VerificationUsage } from '../../../reports/model/real-cluster.ts';
 
 const FIRST_FACTOR = 2;
 
-/**
- * TiDB spills only down to about half of the need, so the quota passes that range slowly. It then
- * falls faster, for a version that holds out longer.
- */
-function halvingsAt(elapsed: number): number {
-  return 3 * Math.max(0, elapsed) + 8 * Math.max(0, elapsed - 2 / 3);
-}
+/** Below the need, each quota is at least this share of the previous one. */
+const STEP = 0.93;
 
-/** After an outage, one large step would skip the quotas under which the statement spills. */
-const LARGEST_STEP = 0.75;
+/** The fall ends with a cancellation below this share of the need. */
+const LAST_FACTOR = 1 / 4;
+
+/** Until this share of the run time, a quota stays as long as the statement spills. */
+const SPILLS_UNTIL = 2 / 3;
 
 /** Below this, the statement that restores the session's quota could be cancelled too. */
 const LEAST_BYTES = 4096;
 
-export class ScaledQuota {
-  /** Undefined until the first verification has been measured. */
-  bytes: number | undefined = undefined;
-  private firstBytes = 0;
+/** One halving in each third of the run time, and more in the last. */
+function halvingsAt(elapsed: number): number {
+  return 3 * Math.max(0, elapsed) + 8 * Math.max(0, elapsed - SPILLS_UNTIL);
+}
 
-  /**
-   * Called when a verification has returned its total. Only that lowers the quota.
-   *
-   * @param elapsed the share of the run time that has passed
-   */
-  completed(memoryBytes: number, elapsed: number): void {
-    if (this.bytes === undefined) this.firstBytes = FIRST_FACTOR * memoryBytes;
+export class ScaledQuota {
+  bytes: number;
+  private readonly firstBytes: number;
+
+  /** @param needBytes the peak of the verification after the load */
+  constructor(private needBytes: number) {
+    this.firstBytes = Math.max(LEAST_BYTES, FIRST_FACTOR * needBytes);
+    this.bytes = this.firstBytes;
+  }
+
+  /** @param elapsed the share of the run time that has passed */
+  update(
+    { ending, memoryBytes = 0 }: Pick<VerificationUsage, 'ending' | 'memoryBytes'>,
+    elapsed: number,
+  ): void {
+    if (ending === 'completed') this.needBytes = Math.max(this.needBytes, memoryBytes);
+    if (ending === 'spilled' && elapsed < SPILLS_UNTIL) return;
+    if (ending === 'cancelled' && this.bytes < LAST_FACTOR * this.needBytes) return;
     const due = this.firstBytes / 2 ** halvingsAt(elapsed);
-    this.bytes = Math.round(Math.max(due, LARGEST_STEP * (this.bytes ?? 0), LEAST_BYTES));
+    this.bytes = Math.round(
+      Math.max(due, STEP * Math.min(this.bytes, this.needBytes), LEAST_BYTES),
+    );
   }
 }

@@ -19,7 +19,9 @@ export class VerificationWatch {
   readonly usages = new EvenSample<VerificationUsage>();
   /** When the safety phase began. */
   startUs = Number.POSITIVE_INFINITY;
-  private readonly scaled: ScaledQuota | undefined;
+  private readonly isScaled: boolean;
+  /** Once a verification has been measured. */
+  private scaled: ScaledQuota | undefined = undefined;
   private peakBytes = 0;
   private quotaBytes = 0;
   private hasBreached = false;
@@ -29,9 +31,8 @@ export class VerificationWatch {
     private readonly options: RunOptions,
     isDisposable: boolean,
   ) {
-    const isScaled =
+    this.isScaled =
       isDisposable && options.preset === 'oom' && options.memory.memQuotaBytes === undefined;
-    this.scaled = isScaled ? new ScaledQuota() : undefined;
   }
 
   watching(session: Session, node: number): Session {
@@ -87,11 +88,6 @@ export class VerificationWatch {
       world.contract
         ?.sessionsOn(node)
         .addSpill({ sql: VERIFY, quotaBytes, ending, ...usage }, fromUs);
-    if (this.peakBytes > 0)
-      this.scaled?.completed(
-        this.peakBytes,
-        (world.nowUs() - this.startUs) / this.options.runTimeUs,
-      );
     return result;
   }
 
@@ -102,6 +98,11 @@ export class VerificationWatch {
       quotaBytes,
       ...(memoryBytes > 0 && { memoryBytes }),
     });
+    this.scaled?.update(
+      { ending, memoryBytes },
+      (this.world.nowUs() - this.startUs) / this.options.runTimeUs,
+    );
+    if (this.isScaled && memoryBytes > 0) this.scaled ??= new ScaledQuota(memoryBytes);
     this.quotaBytes = quotaBytes;
     this.peakBytes = Math.max(this.peakBytes, memoryBytes);
     this.hasBreached ||= ending !== 'completed' || (quotaBytes > 0 && memoryBytes > quotaBytes);
