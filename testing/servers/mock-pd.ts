@@ -19,6 +19,11 @@ export class MockPd {
   readonly schedulers = new Set(['balance-leader-scheduler', 'balance-region-scheduler']);
   readonly operators: unknown[] = [];
   hasLeader = true;
+  /** Its stores, the leader's first. */
+  firstRegion = [1, 2, 3];
+  maxReplicas = 3;
+  /** A store that has just restarted, and may not lead yet. */
+  restarted = 0;
   port = 0;
   private readonly server = createServer(async (request, response) => {
     let text = '';
@@ -44,7 +49,10 @@ export class MockPd {
     this.server.closeAllConnections();
   }
 
-  private respond(route: string, body: { name: string; target_region_id?: number }): Response {
+  private respond(
+    route: string,
+    body: { name: string; target_region_id?: number; to_store_id?: number },
+  ): Response {
     if (!this.hasLeader) return [500, '[PD:apiutil:ErrRedirect]redirect failed'];
     const [, removed] = /^DELETE \/schedulers\/(.+)/.exec(route) ?? [];
     if (removed !== undefined) {
@@ -53,7 +61,10 @@ export class MockPd {
     }
     switch (route) {
       case 'GET /region/key/0':
-        return [200, region(2, [1, 2, 3])];
+      case 'GET /region/id/2':
+        return [200, region(2, this.firstRegion)];
+      case 'GET /config/replicate':
+        return [200, { 'max-replicas': this.maxReplicas }];
       case 'GET /regions/sibling/2':
         return [200, { count: 2, regions: [NO_REGION, region(8, [2, 3, 4])] }];
       case 'GET /stores':
@@ -68,6 +79,8 @@ export class MockPd {
         return [200, 'The scheduler is created.'];
       case 'POST /operators':
         if (body.target_region_id === 0) return [500, 'region 0 not found'];
+        if (body.to_store_id === this.restarted)
+          return [500, 'cannot create operator: target leader is not allowed'];
         this.operators.push(body);
         return [200, 'The operator is created.'];
       default:

@@ -11,6 +11,7 @@ const FIRST_FACTOR = 2;
 
 /** Below the need, each quota is at least this share of the previous one. */
 const STEP = 0.93;
+const STEP_AFTER_SPILL = 0.75;
 
 /** The fall ends with a cancellation below this share of the need. */
 const LAST_FACTOR = 1 / 4;
@@ -44,9 +45,10 @@ export class ScaledQuota {
     if (ending === 'completed') this.needBytes = Math.max(this.needBytes, memoryBytes);
     if (ending === 'spilled' && elapsed < SPILLS_UNTIL) return;
     if (ending === 'cancelled' && this.bytes < LAST_FACTOR * this.needBytes) return;
+    const step = ending === 'spilled' ? STEP_AFTER_SPILL : STEP;
     const due = this.firstBytes / 2 ** halvingsAt(elapsed);
     this.bytes = Math.round(
-      Math.max(due, STEP * Math.min(this.bytes, this.needBytes), LEAST_BYTES),
+      Math.max(due, step * Math.min(this.bytes, this.needBytes), LEAST_BYTES),
     );
   }
 }

@@ -86,3 +86,21 @@ test('before the run, such a scheduler is a warning, and an unreachable PD a fai
   pd.stop();
   expect(await statuses()).toEqual(['failed']);
 });
+
+test('a leader transfer tries another store, and is idle until its region changes', async () => {
+  pd.restarted = 2;
+  const fault = armPdFault(api, planned({ operation: 'transfer-leader', pick: 0 })) as ArmedFault;
+  fault.inject();
+  await expect.poll(() => fault.isActive(), POLLING).toBe(true);
+  expect(pd.operators).toMatchObject([{ to_store_id: 3 }]);
+  expect(fault.whyIdle?.()).toContain('the region was not seen to change');
+  pd.firstRegion = [3, 1, 2];
+  await expect.poll(() => fault.whyIdle?.(), POLLING).toBeUndefined();
+});
+
+test('without a spare store, shuffling regions gets a warning with its remedy', async () => {
+  const plan = { faults: [planned({ scheduler: 'shuffle-region-scheduler' })] };
+  expect(await inspectPd(api, plan)).toHaveLength(1);
+  pd.maxReplicas = 4;
+  expect((await inspectPd(api, plan))[1]?.detail).toContain('--tikv-replicas=5');
+});

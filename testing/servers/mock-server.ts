@@ -1,0 +1,52 @@
+/**
+ * A process in the place of `pd-server`, `tikv-server` or `tidb-server`, with their flags. HTTP
+ * responses are recorded ones, and the simulation serves SQL.
+ */
+import { spawn } from 'node:child_process';
+import { appendFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import { PROGRAM } from '../program.ts';
+import { recorded, recordedOfPd } from './recordings.ts';
+
+const [component, ...flags] = process.argv.slice(2);
+const flag = (name: string): string | undefined =>
+  flags.find((each) => each.startsWith(`${name}=`))?.slice(name.length + 1);
+
+const schedulers = new Set<string>();
+let isShuffled = false;
+
+function respond(method: string, path: string, body: string): unknown {
+  const route = path.replace('/pd/api/v1/', '');
+  if (route.startsWith('schedulers')) {
+    if (method === 'POST') schedulers.add(JSON.parse(body).name);
+    if (method === 'DELETE') schedulers.delete(route.replace('schedulers/', ''));
+    isShuffled ||= schedulers.has('shuffle-leader-scheduler');
+    return [...schedulers];
+  }
+  return recordedOfPd(route === 'regions/key' && isShuffled ? 'regions, shuffled' : route) ?? {};
+}
+
+if (!flags.includes('--version')) {
+  const time = new Date()
+    .toISOString()
+    .replaceAll('-', '/')
+    .replace('T', ' ')
+    .replace('Z', ' +00:00');
+  appendFileSync(
+    flag('--log-file') as string,
+    `[${time}] [INFO] [main.go:1] ["Welcome to ${component}"]\n`,
+  );
+  const address = flag('--client-urls') ?? flag('--status-addr') ?? flag('--status') ?? '';
+  let scrapes = 0;
+  createServer(async (request, response) => {
+    const [path = ''] = String(request.url).split('?');
+    const body = (await request.toArray()).join('');
+    response.setHeader('Date', new Date().toUTCString());
+    if (path === '/metrics') response.end(recorded(`metrics-${scrapes++ === 0 ? 1 : 2}.txt`));
+    else response.end(JSON.stringify(respond(String(request.method), path, body)));
+  }).listen(Number(address.split(':').at(-1)), '127.0.0.1');
+  if (component === 'tidb')
+    spawn(process.execPath, [PROGRAM, 'serve', `--port=${flag('-P')}`, '--seed=1'], {
+      stdio: 'ignore',
+    });
+}
