@@ -93,12 +93,15 @@ function keysAt(schema: z.ZodType, path: Path): string[] {
   for (const key of path) {
     if (here instanceof z.ZodObject) here = unwrapped(here.shape[String(key)]);
     else if (here instanceof z.ZodArray) here = unwrapped(here.element);
+    else if (here instanceof z.ZodRecord) here = unwrapped(here.valueType);
   }
   return here instanceof z.ZodObject ? Object.keys(here.shape) : [];
 }
 
 function unwrapped(schema: unknown): unknown {
-  return schema instanceof z.ZodOptional ? unwrapped(schema.unwrap()) : schema;
+  if (schema instanceof z.ZodPipe) return unwrapped(schema.out);
+  const isWrapped = schema instanceof z.ZodOptional || schema instanceof z.ZodDefault;
+  return isWrapped ? unwrapped(schema.unwrap()) : schema;
 }
 
 /** The offset of a path's key, of its value in a list, or else of its parent. */

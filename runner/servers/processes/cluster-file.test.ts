@@ -86,3 +86,10 @@ test('a fault that cannot be injected into processes is refused with the reason'
     /its kind has no cut-off and rejoin/,
   );
 });
+
+test('an unknown key of a kind is answered with the known ones', () => {
+  const text = 'servers: { db: { ports: [sql], command: db, keepup: 1 } }';
+  expect(() => readClusterFile('servers.yaml', text)).toThrow(
+    'expected one of count, ports, keep-up',
+  );
+});
