@@ -11,7 +11,17 @@ test.each([
   ['server-memory-quota', '1105 Out Of Global Memory Limit!', 'panicked'],
   ['v6.5.4 and later patches, and v7.1 to v7.5', `1105 ${QUERY}`, 'panicked'],
   ['the server limit of those', `1105 ${SERVER}`, 'panicked'],
+  [
+    'the memory arbitrator of v9',
+    '8180 Query execution was stopped by the global memory arbitrator',
+    'cancelled',
+  ],
   ['v7.6 and later', `8175 ${QUERY}`, 'cancelled'],
+  [
+    'the memory arbitrator of v9',
+    '8180 Query execution was stopped by the global memory arbitrator',
+    'cancelled',
+  ],
   ['the server limit of those', `8176 ${SERVER}`, 'cancelled'],
   ['a spill worker of those', `1105 [executor:8175]${QUERY}`, 'cancelled'],
   ['a full disk', '1105 Out Of Quota For Local Temporary Space!', 'cancelled'],

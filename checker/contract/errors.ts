@@ -10,17 +10,18 @@
 
 import { ER } from '../../base/error-codes.ts';
 
-/** The errors of the query quota and of the server limit. */
+/** The errors of the query quota, of the server limit, and of the memory arbitrator of v9. */
 const TYPED_CODES: ReadonlySet<number> = new Set([
   ER.MEMORY_EXCEED_FOR_QUERY,
   ER.MEMORY_EXCEED_FOR_INSTANCE,
+  ER.QUERY_EXEC_STOPPED,
 ]);
 
 /**
  * The type in the text of an error: `[executor:8175]`, also in the JSON of a log field. A spill
  * worker passes a typed error on as such a text, with code 1105 (`util/chunk/row_container.go`).
  */
-const TYPE_IN_TEXT = /executor:817[56]/;
+const TYPE_IN_TEXT = /executor:81(?:75|76|80)/;
 
 /** The messages of the memory limits. Spaces are optional, because line wrapping removes them. */
 const MEMORY_MESSAGE =

@@ -20,7 +20,7 @@ const VARIABLES: readonly (readonly [
   ['tidb_enable_paging', 16, ['OFF']],
   ['tidb_enable_rate_limit_action', 8, ['ON']],
   ['tidb_enable_parallel_hashagg_spill', 16, ['OFF']],
-  ['tidb_hash_join_version', 2, ["'optimized'"]],
+  ['tidb_hash_join_version', 2, ["'optimized'", "'legacy'"]],
   ['tidb_enable_parallel_apply', 3, ['ON']],
   ['tidb_enable_pipelined_window_function', 4, ['OFF']],
   ['tidb_merge_join_concurrency', 6, [3]],
