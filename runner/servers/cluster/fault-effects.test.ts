@@ -51,3 +51,11 @@ test('a kill counts the voters and leaders of its store, and is idle without any
   });
   expect(outcomeOf('tikv-4', 'regions/key').whyIdle).toContain('no region of the workload');
 });
+
+test('a region that its neighbour has absorbed is a merge, and the reverse is a split', () => {
+  const [before, after] = ['regions, before a merge', 'regions, after a merge'];
+  expect(outcomeOf('random-merge-scheduler', before, after)).toEqual({
+    effect: expect.stringContaining('1 merge, 0 splits'),
+  });
+  expect(outcomeOf('random-merge-scheduler', after, before).effect).toContain('0 merges, 1 split');
+});

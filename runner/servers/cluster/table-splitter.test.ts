@@ -22,7 +22,7 @@ function tableWith(indexes: string[][], samples: Record<string, string[][]>) {
     id: 1,
     close() {},
     execute: async (sql: string) => ({ rows: rowsOf(sql) }),
-  } as Session;
+  } as unknown as Session;
   const splitter = new TableSplitter('t', 2);
   return Object.assign(table, { tend: () => splitter.ensureSplit(session) });
 }

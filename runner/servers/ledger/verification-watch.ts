@@ -43,10 +43,11 @@ export class VerificationWatch {
     };
   }
 
-  /** How to make the verification reach its quota, if it has not. */
+  /** How to make the verification reach its quota, if it has not and is not on its way. */
   shortfall(): string | undefined {
     const { peakBytes, quotaBytes } = this;
     if (this.hasBreached || this.usages.items.length === 0) return undefined;
+    if (this.scaled !== undefined && this.elapsed < 1) return undefined;
     const isMeasured = peakBytes > 0 && quotaBytes > 0;
     const figures = isMeasured ? ` (${formatSize(peakBytes)} of ${formatSize(quotaBytes)})` : '';
     const flags =
@@ -54,6 +55,11 @@ export class VerificationWatch {
         ? `--mem-quota=${Math.ceil(peakBytes / 2 / 1024)}KB`
         : ADVICE_FOR_HOT;
     return `the verification did not reach its quota${figures}: add ${flags}`;
+  }
+
+  /** The share of the run time that has passed. */
+  private get elapsed(): number {
+    return (this.world.nowUs() - this.startUs) / this.options.runTimeUs;
   }
 
   /** Only this statement gets the scaled quota, so the total can still be checked in parts. */
@@ -98,10 +104,7 @@ export class VerificationWatch {
       quotaBytes,
       ...(memoryBytes > 0 && { memoryBytes }),
     });
-    this.scaled?.update(
-      { ending, memoryBytes },
-      (this.world.nowUs() - this.startUs) / this.options.runTimeUs,
-    );
+    this.scaled?.update({ ending, memoryBytes }, this.elapsed);
     if (this.isScaled && memoryBytes > 0) this.scaled ??= new ScaledQuota(memoryBytes);
     this.quotaBytes = quotaBytes;
     this.peakBytes = Math.max(this.peakBytes, memoryBytes);
