@@ -35,6 +35,11 @@ test('a fault on another server explains a timeout, but not a refused connection
   expect(explained(silent, outage('db-1', 12))).toEqual(['kill db-0', undefined]);
 });
 
+test.each(['scheduler', 'skew'])('a %s explains no outage', (fault) => {
+  const [seen] = explainOutages([outage('db-0', 11, 'timeout')], [{ ...KILL, fault }], new Waits());
+  expect(seen).not.toHaveProperty('fault');
+});
+
 test('clients wait from their first failure to the next success', () => {
   const waits = new Waits();
   const add = (outcome: Op['outcome'], from: number, until: number): void =>

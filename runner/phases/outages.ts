@@ -2,6 +2,7 @@ import { counted } from '../../base/counted.ts';
 import { SECOND_US } from '../../base/time-units.ts';
 import type { Op } from '../../checker/history.ts';
 import type { FaultRecord } from '../../nemesis/fault.ts';
+import type { FaultName } from '../../nemesis/fault-kinds.ts';
 import type { Outage } from '../../reports/model/run-report.ts';
 
 /** An observed outage, before it is attributed to a fault and to client wait times. */
@@ -9,6 +10,13 @@ export type SeenOutage = Omit<Outage, 'waitedUs' | 'fault'>;
 
 /** Tolerance for matching outages to faults, because both are timed by polling. */
 const SLACK_US = SECOND_US / 2;
+
+const STOPS_NO_SERVER: readonly string[] = [
+  'scheduler',
+  'region_operation',
+  'skew',
+  'strobe',
+] satisfies FaultName[];
 
 /** Attributes each outage to a planned fault, and adds how long clients waited during it. */
 export function explainOutages(
@@ -37,7 +45,8 @@ function explainingFault(
   faults: readonly FaultRecord[],
 ): FaultRecord | undefined {
   const active = faults.filter(
-    ({ tookEffect, wasIdle, healed, atUs, untilUs }) =>
+    ({ fault, tookEffect, wasIdle, healed, atUs, untilUs }) =>
+      !STOPS_NO_SERVER.includes(fault) &&
       (tookEffect || wasIdle) &&
       fromUs >= atUs - SLACK_US &&
       (!healed || fromUs <= untilUs + SLACK_US),

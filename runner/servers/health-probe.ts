@@ -35,7 +35,7 @@ export class HealthProbe {
   readonly downtimes: Downtime[] = [];
   private pendingSinceMs: number | undefined = undefined;
   /** When the latest successful check started. */
-  private healthyAtMs = Number.NEGATIVE_INFINITY;
+  healthyAtMs = Number.NEGATIVE_INFINITY;
   isStopped = false;
   private readonly timer: NodeJS.Timeout;
 

@@ -23,6 +23,9 @@ const SPILLERS: readonly (readonly [file: RegExp, operator: string])[] = [
 /** Entries that only pass on an error, which the client receives too. */
 const RELAYING = /^(?:command dispatched failed|kill initiated)$/;
 
+/** A FATAL entry from the main goroutine is of no statement. `servers.stayed-up` checks it. */
+const FAILED_START = /\\nmain\.main\\n/;
+
 const CRASH_LINES = 80;
 
 type Entry = Pick<LogEntry, 'message' | 'text' | 'whole'>;
@@ -55,7 +58,11 @@ export class PanicReader {
   private crash: string[] = [];
 
   push(line: string): void {
-    if (this.crash.length > 0 ? this.crash.length < CRASH_LINES : isCrashLine(line))
+    if (
+      this.crash.length > 0
+        ? this.crash.length < CRASH_LINES
+        : isCrashLine(line) && !FAILED_START.test(line)
+    )
       this.crash.push(line);
     const entry = MAY_MATTER.test(line) ? entryOf(line) : undefined;
     if (entry === undefined) return;

@@ -26,6 +26,8 @@ import { overrideConfig } from './tidb-config.ts';
 
 const NOTICE_MS = 10_000;
 const PREPARE_LIMIT_MS = 600_000;
+/** After a FATAL entry. A Go panic has the code 2. */
+const FATAL_EXIT = 'exit code 1';
 const POLL_MS = 50;
 const LINES_QUOTED = 5;
 /** Server programs are often only on root's PATH. */
@@ -47,6 +49,8 @@ export interface ServerSetup {
   readonly user: string | undefined;
   readonly guard: Guard;
   readonly startTimeoutMs: number;
+  /** Whether a server that it needs has been down since that time of `performance.now()`. */
+  hadOutageSince(ms: number): boolean;
 }
 
 /** A server that Wavetank started: it can be killed, paused and restarted. */
@@ -55,6 +59,10 @@ export class ServerProcess {
   readonly probe: HealthProbe;
   readonly link: ClientLink;
   excerpt = new LogExcerpt();
+  /** The excerpt at the time of `exit`. */
+  exitLines: readonly string[] = [];
+  /** Starts that failed during an outage of the servers that it needs. */
+  postponedStarts = 0;
   /** How it first exited without being killed, if it did. */
   exit: string | undefined = undefined;
   /** Starts that ended in an exit since it was last healthy. */
@@ -64,7 +72,7 @@ export class ServerProcess {
   private readonly account: ReturnType<typeof accountOf>;
   readonly logFiles: readonly string[];
   private tails: readonly RotatingTail[];
-  /** The last lines of logs that were deleted. */
+  /** Lines that were read before they were asked for. */
   private readonly undrained: string[] = [];
   private configFlag: readonly string[] = [];
   private child: ChildProcess | undefined = undefined;
@@ -154,10 +162,7 @@ export class ServerProcess {
     if (pid !== undefined) guard.add(pid);
     const onExit = (how: string): void => {
       if (pid !== undefined) guard.forget(pid);
-      if (this.shouldRun) {
-        this.exit ??= how;
-        this.failedStarts = this.probe.isHealthy ? 0 : this.failedStarts + 1;
-      }
+      if (this.shouldRun) this.noteExit(how);
       this.child = undefined;
     };
     const missing = `program ${command} not found: install it, or give its path`;
@@ -174,7 +179,7 @@ export class ServerProcess {
     this.kill();
     await this.untilExited();
     if (this.probe.isStopped) return 'the run has ended';
-    for (const tail of this.tails) tail.read((line) => this.undrained.push(line));
+    this.readLogs();
     rmSync(folder, { recursive: true });
     this.tails = this.logFiles.map((path) => new RotatingTail(path));
     await this.prepare();
@@ -229,13 +234,33 @@ export class ServerProcess {
   }
 
   drainLog(sink: (line: string) => void): void {
+    this.readLogs();
     for (const line of this.undrained.splice(0)) sink(line);
+  }
+
+  private readLogs(): void {
     for (const tail of this.tails) {
       tail.read((line) => {
         this.excerpt.add(line);
-        sink(line);
+        this.undrained.push(line);
       });
     }
+  }
+
+  /** TiDB and PD give up a start while PD or the stores are down. The heal retries it. */
+  private noteExit(how: string): void {
+    const { component, hadOutageSince } = this.setup;
+    const wasStarting = this.probe.healthyAtMs < this.launchedMs;
+    const hasGivenUp =
+      wasStarting && how === FATAL_EXIT && (component === 'tidb' || component === 'pd');
+    this.readLogs();
+    if (hasGivenUp && hadOutageSince(this.launchedMs)) {
+      this.postponedStarts++;
+      return;
+    }
+    if (this.exit === undefined) this.exitLines = [...this.excerpt.lines];
+    this.exit ??= how;
+    this.failedStarts = wasStarting ? this.failedStarts + 1 : 0;
   }
 
   private createProbe(): HealthProbe {

@@ -1,6 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
+import type { ArmedFault } from '../../../nemesis/inject/index.ts';
+import { sampleFault } from '../fault-support.ts';
 import type { ClusterFile } from './cluster-file.ts';
+import { readClusterFile } from './cluster-file.ts';
 import { StartedServers } from './started-servers.ts';
 
 /** A file with one server that is started by a command, and reached at a port. */
@@ -44,4 +47,33 @@ test('a server that cannot restart after a kill is given up, and is a finding', 
   } finally {
     await servers.stop();
   }
+});
+
+test.each([
+  [
+    'is retried and noted while a store is down',
+    ['tikv-0'],
+    { verdict: 'valid', note: expect.stringContaining('tidb-0 had 1 failed start') },
+  ],
+  [
+    'is a finding otherwise, with its own log',
+    [],
+    { verdict: 'invalid', cause: expect.stringMatching(/exit code 1.*no quorum$/) },
+  ],
+])('a failed start of TiDB %s', async (_, down, expected) => {
+  const listen = `exec node -e 'require("net").createServer().listen({port}, "127.0.0.1")'`;
+  const second = 'echo >> starts; [ $(wc -l < starts) = 2 ] && echo "no quorum" && exit 1';
+  const kind = (script: string) => ({ ports: ['port'], command: ['sh', '-c', script] });
+  const text = JSON.stringify({
+    servers: { tikv: kind(listen), tidb: kind(`${second}; echo welcome; ${listen}`) },
+  });
+  const servers = await StartedServers.start(readClusterFile('servers.yaml', text), { say() {} });
+  onTestFinished(() => servers.stop());
+  const kills = ['tidb-0', ...down].map(
+    (name) => servers.arm(sampleFault('kill', name)) as ArmedFault,
+  );
+  for (const kill of kills) kill.inject();
+  for (const [ofTidb] = kills; !ofTidb?.isOver(); await sleep(10)) ofTidb?.heal();
+  servers.drainLogs(() => {});
+  expect(servers.findings()).toMatchObject([expected]);
 });

@@ -1,6 +1,7 @@
 import { chmodSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { counted } from '../../../base/counted.ts';
 import { UsageError } from '../../../base/usage-error.ts';
 import { runCheck } from '../../../checker/check.ts';
 import type { CheckResult } from '../../../checker/checker.ts';
@@ -87,6 +88,8 @@ export class StartedServers implements Servers {
         guard: this.guard,
         component: targetKindOf(kindName),
         startTimeoutMs,
+        hadOutageSince: (ms) =>
+          this.hadOutageSince(ms, name, kindName === 'pd' ? ['pd'] : ['pd', 'tikv']),
       });
     });
     const servers = this.servers
@@ -181,9 +184,16 @@ export class StartedServers implements Servers {
 
   findings(): readonly CheckResult[] {
     const crashed = this.servers.find(({ exit }) => exit !== undefined);
-    const excerpt = crashed?.excerpt.lines.join(' / ') || undefined;
+    const excerpt = crashed?.exitLines.join(' / ') || undefined;
     const crash = crashed && describeCrash(crashed.name, excerpt, crashed.exit);
-    return [runCheck(UPTIME_CHECK, { servers: this.servers.length, crash })];
+    const note = this.servers
+      .filter(({ postponedStarts }) => postponedStarts > 0)
+      .map(
+        ({ name, postponedStarts }) =>
+          `${name} had ${counted(postponedStarts, 'failed start')} during an outage of PD or TiKV`,
+      )
+      .join('; ');
+    return [runCheck(UPTIME_CHECK, { servers: this.servers.length, crash, ...(note && { note }) })];
   }
 
   /** Whether all SQL servers have crashed: nothing restarts them. */
@@ -270,6 +280,12 @@ export class StartedServers implements Servers {
     } finally {
       session.close();
     }
+  }
+
+  private hadOutageSince(ms: number, except: string, components: readonly string[]): boolean {
+    return this.servers
+      .filter(({ name, setup }) => name !== except && components.includes(setup.component))
+      .some(({ probe }) => probe.downtimes.some(({ untilMs = Infinity }) => untilMs > ms));
   }
 
   private isAlone(): boolean {
