@@ -70,7 +70,12 @@ function pdKind(
         '# By default, PD moves no peer to a store whose disk is 80 % full.',
         'schedule.low-space-ratio = 0.99',
         'schedule.high-space-ratio = 0.98',
-        '# The default of 10 ms keeps a core busy with a few regions.',
+        '# On a busy machine, PD would take one store for slow, and keep all leaders away from it.',
+        'schedule.schedulers = [',
+        '  { type = "balance-region" }, { type = "balance-leader" }, { type = "hot-region" },',
+        '  { type = "evict-slow-store", disable = true },',
+        ']',
+        '# The default of 10 ms is meant for many thousands of regions.',
         'schedule.patrol-region-interval = "100ms"',
         splitMergeIntervalUs &&
           `schedule.split-merge-interval = "${seconds(splitMergeIntervalUs)}"`,
