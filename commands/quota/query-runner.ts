@@ -231,7 +231,7 @@ export class QueryRunner {
 
   /**
    * The limit counts on the server's clock, and that of a simulated server runs ahead of ours. Two
-   * readings that enclose the query need no margin. Our own clock covers a server whose time is
+   * timestamps around the query need no margin. Our own clock covers a server whose time is
    * unreadable, or fixed by `SET timestamp`.
    */
   private async hasReached({ ms, fromMs }: ServerLimit, startedMs: number): Promise<boolean> {

@@ -32,6 +32,11 @@ export function isCrashLine(line: string): boolean {
 
 const QUOTED_CHARACTERS = 300;
 
+/** A FATAL entry has its whole stack in one line. */
+export function clipped(line: string): string {
+  return line.length > QUOTED_CHARACTERS ? `${line.slice(0, QUOTED_CHARACTERS)}…` : line;
+}
+
 /**
  * Describes a crash from what is known of it.
  *
@@ -40,6 +45,5 @@ const QUOTED_CHARACTERS = 300;
 export function describeCrash(node: string, line: string | undefined, exit?: string): Crash {
   const crashed = exit === undefined ? `${node} crashed` : `${node} crashed: ${exit}`;
   if (line === undefined) return { node, description: crashed };
-  const quote = line.length > QUOTED_CHARACTERS ? `${line.slice(0, QUOTED_CHARACTERS)}…` : line;
-  return { node, description: `${crashed}; its log says: ${quote}` };
+  return { node, description: `${crashed}; its log says: ${clipped(line)}` };
 }

@@ -3,7 +3,7 @@
  * responses are recorded ones, and the simulation serves SQL.
  */
 import { spawn } from 'node:child_process';
-import { appendFileSync } from 'node:fs';
+import { appendFileSync, existsSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { PROGRAM } from '../program.ts';
 import { recorded, recordedOfPd } from './recordings.ts';
@@ -14,6 +14,9 @@ const flag = (name: string): string | undefined =>
 
 const schedulers = new Set<string>();
 let isShuffled = false;
+
+/** PD responds before it has a leader. Here it gets one after the first request to its API. */
+const HAS_LEADER = '../pd-0/has-leader';
 
 function respond(method: string, path: string, body: string): unknown {
   const route = path.replace('/pd/api/v1/', '');
@@ -27,6 +30,8 @@ function respond(method: string, path: string, body: string): unknown {
 }
 
 if (!flags.includes('--version')) {
+  if (component === 'tikv' && !existsSync(HAS_LEADER))
+    throw new Error('failed to get timestamp from PD');
   const time = new Date()
     .toISOString()
     .replaceAll('-', '/')
@@ -42,7 +47,11 @@ if (!flags.includes('--version')) {
     const [path = ''] = String(request.url).split('?');
     const body = (await request.toArray()).join('');
     response.setHeader('Date', new Date().toUTCString());
-    if (path === '/metrics') response.end(recorded(`metrics-${scrapes++ === 0 ? 1 : 2}.txt`));
+    if (path.startsWith('/pd/') && !existsSync(HAS_LEADER)) {
+      appendFileSync(HAS_LEADER, '');
+      response.writeHead(503).end('no leader');
+    } else if (path === '/metrics')
+      response.end(recorded(`metrics-${scrapes++ === 0 ? 1 : 2}.txt`));
     else response.end(JSON.stringify(respond(String(request.method), path, body)));
   }).listen(Number(address.split(':').at(-1)), '127.0.0.1');
   if (component === 'tidb')

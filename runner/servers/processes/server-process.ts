@@ -247,13 +247,15 @@ export class ServerProcess {
     }
   }
 
-  /** TiDB and PD give up a start while PD or the stores are down. The heal retries it. */
+  /** A server may give up its start while PD or the stores are down. The heal retries it. */
   private noteExit(how: string): void {
     const { component, hadOutageSince } = this.setup;
     const wasStarting = this.probe.healthyAtMs < this.launchedMs;
-    const hasGivenUp =
-      wasStarting && how === FATAL_EXIT && (component === 'tidb' || component === 'pd');
     this.readLogs();
+    // TiKV has that code after any panic, so only its message tells.
+    const mayLackOthers =
+      component === 'tikv' ? /pd_client/.test(this.excerpt.lines.join()) : component !== 'server';
+    const hasGivenUp = wasStarting && how === FATAL_EXIT && mayLackOthers;
     if (hasGivenUp && hadOutageSince(this.launchedMs)) {
       this.postponedStarts++;
       return;

@@ -4,7 +4,7 @@ import { groupBy } from '../../../reports/group-by.ts';
 import { type PdApi, votersOf } from '../pd/pd-api.ts';
 import type { ServerProcess } from './server-process.ts';
 
-const REPLICATION_MS = 120_000;
+const LIMIT_MS = 120_000;
 const POLL_MS = 500;
 
 /**
@@ -18,22 +18,36 @@ export function startGroups(servers: readonly ServerProcess[]): ServerProcess[][
   return [...groups.values()];
 }
 
+/**
+ * TiKV panics if its first request for a timestamp fails. PD's API responds only through a leader
+ * that has initialised its TSO, which is later than its members respond.
+ */
+export function untilPdServes(pd: PdApi, over: AbortSignal): Promise<void> {
+  return untilSuccess(() => pd.maxReplicas(), over);
+}
+
 /** A new cluster has one replica of each region, so the first kill of a store could stop it. */
-export async function untilReplicated(pd: PdApi, stores: number, over: AbortSignal): Promise<void> {
-  const untilMs = performance.now() + REPLICATION_MS;
-  const shortfall = async (): Promise<string | undefined> => {
+export function untilReplicated(pd: PdApi, stores: number, over: AbortSignal): Promise<void> {
+  return untilSuccess(async () => {
     const wanted = Math.min(stores, await pd.maxReplicas());
     const short = (await pd.regionsIn(['', ''])).find((region) => votersOf(region).length < wanted);
-    return short && `region ${short.id} has fewer than ${wanted} replicas`;
-  };
+    if (short === undefined) return;
+    throw new Error(
+      `region ${short.id} has fewer than ${wanted} replicas: check that the temporary folder has free space, or set TMPDIR`,
+    );
+  }, over);
+}
+
+async function untilSuccess(attempt: () => Promise<unknown>, over: AbortSignal): Promise<void> {
+  const untilMs = performance.now() + LIMIT_MS;
   while (!over.aborted) {
-    const problem = await shortfall().catch(({ message }: Error) => message);
+    const problem = await attempt().then(
+      () => undefined,
+      ({ message }: Error) => message,
+    );
     if (problem === undefined) return;
-    if (performance.now() > untilMs) {
-      throw new UsageError(
-        `--target: after ${REPLICATION_MS / 1000} s, ${problem}: check that the temporary folder has free space, or set TMPDIR`,
-      );
-    }
+    if (performance.now() > untilMs)
+      throw new UsageError(`--target: after ${LIMIT_MS / 1000} s, ${problem}`);
     await sleep(POLL_MS);
   }
 }

@@ -13,7 +13,7 @@ import type { ArmedFault, NotNow } from '../../../nemesis/inject/index.ts';
 import { groupBy } from '../../../reports/group-by.ts';
 import { Interrupted } from '../../phases/interrupted.ts';
 import type { Address } from '../../settings/address.ts';
-import { describeCrash } from '../crash-line.ts';
+import { clipped, describeCrash } from '../crash-line.ts';
 import type { Diagnosis } from '../diagnosis.ts';
 import { cannotInject, omitted } from '../diagnosis.ts';
 import { faultsSupportedBy, isSupportedBy, sampleFault } from '../fault-support.ts';
@@ -38,10 +38,12 @@ import { Guard } from './guard.ts';
 import { createWorkFolder, killOrphans } from './orphans.ts';
 import { LOOPBACK, type ReservedPorts, reservePorts } from './reserve-ports.ts';
 import { ServerProcess } from './server-process.ts';
-import { startGroups, untilReplicated } from './start-order.ts';
+import { startGroups, untilPdServes, untilReplicated } from './start-order.ts';
 
 const START_TIMEOUT_US = 60_000_000;
 const SET_UP_LIMIT_MS = 60_000;
+/** A server responds before its group has a leader again. */
+const ELECTION_MS = 20_000;
 const POLL_MS = 100;
 
 /** The servers of a file, started by Wavetank, each with its own folder and ports. */
@@ -89,7 +91,7 @@ export class StartedServers implements Servers {
         component: targetKindOf(kindName),
         startTimeoutMs,
         hadOutageSince: (ms) =>
-          this.hadOutageSince(ms, name, kindName === 'pd' ? ['pd'] : ['pd', 'tikv']),
+          this.hadOutageSince(ms, name, kindName === 'tidb' ? ['pd', 'tikv'] : ['pd']),
       });
     });
     const servers = this.servers
@@ -254,7 +256,7 @@ export class StartedServers implements Servers {
     // It may have been waiting for an earlier server that crashed.
     const culprit = this.servers.find(({ exit }) => exit !== undefined) ?? server;
     culprit.drainLog(() => undefined);
-    const lines = culprit.excerpt.lines.map((line) => `\n  ${line}`).join('');
+    const lines = culprit.excerpt.lines.map((line) => `\n  ${clipped(line)}`).join('');
     const cause = culprit === server ? '' : `; ${culprit.name} had crashed: ${culprit.exit}`;
     throw new UsageError(`--target: ${server.name} did not start: ${failure}${cause}${lines}`);
   }
@@ -262,6 +264,7 @@ export class StartedServers implements Servers {
   private async setUp(opening: Opening, over: AbortSignal): Promise<void> {
     for (const group of startGroups(this.servers)) {
       await Promise.all(group.map((server) => this.startFirst(server, opening)));
+      if (this.pd && group[0]?.setup.component === 'pd') await untilPdServes(this.pd, over);
     }
     const stores = this.nodes.filter(({ kind }) => kind === 'tikv').length;
     if (this.pd !== undefined && stores > 1) await untilReplicated(this.pd, stores, over);
@@ -285,7 +288,9 @@ export class StartedServers implements Servers {
   private hadOutageSince(ms: number, except: string, components: readonly string[]): boolean {
     return this.servers
       .filter(({ name, setup }) => name !== except && components.includes(setup.component))
-      .some(({ probe }) => probe.downtimes.some(({ untilMs = Infinity }) => untilMs > ms));
+      .some(({ probe }) =>
+        probe.downtimes.some(({ untilMs = Infinity }) => untilMs + ELECTION_MS > ms),
+      );
   }
 
   private isAlone(): boolean {
