@@ -27,7 +27,7 @@ export type Protocol = 'text' | 'prepared' | 'cursor';
 export interface Scenario {
   /** Statements that create and fill its tables. */
   readonly setup: readonly string[];
-  /** Present if `setup` only defines the tables, because their rows are the user's. */
+  /** Present if `setup` lacks rows of its tables, because they are a user's or the ledger's. */
   readonly lacksRows?: true;
   /** SET statements of its session. */
   readonly settings: readonly string[];

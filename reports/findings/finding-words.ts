@@ -22,7 +22,7 @@ export function extraStepOf({ scenario }: ContractFinding): string | undefined {
   if (scenario === undefined)
     return 'No script is known: its statement is unknown, or its tables are too large.';
   if (scenario.lacksRows)
-    return "The rows are a user's own and were not saved: fill the tables first.";
+    return "The rows were not saved: fill the tables first.";
   const steps = [
     scenario.protocol === 'cursor' ? 'read the result through a cursor (COM_STMT_FETCH)' : [],
     eventStepOf(scenario) ?? [],
