@@ -138,3 +138,8 @@ export function briefFinding(finding: ContractFinding): BriefFinding {
   const { signature, name, rule, count, firstAtUs, isExpected, rate } = finding;
   return { signature, name, rule, count, firstAtUs, isExpected, ...(rate && { rate }) };
 }
+
+/** Whether its steps repeat it on an empty database. */
+export function isRepeatable({ scenario }: ContractFinding): boolean {
+  return scenario !== undefined && scenario.lacksRows !== true;
+}

@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { basename, dirname, join, normalize } from 'node:path';
 import { UsageError } from '../../base/usage-error.ts';
 import type { ContractFinding } from '../../checker/contract/finding.ts';
+import { isRepeatable } from '../../checker/contract/finding.ts';
 import type { QuotaReport } from '../../reports/model/quota-sweep.ts';
 import { render, withFindings } from '../../runner/report/render.ts';
 import { readStoredReport } from '../../runner/report/stored-report.ts';
@@ -52,7 +53,7 @@ export async function savedFindings(
   const findings = saved.findings.filter((finding) => !isOne || finding.name === basename(path));
   if (findings.length === 0)
     throw new UsageError(`no finding ${name}: see ${join(saved.folder, FILES.findings)}`);
-  if (findings.every(({ scenario }) => scenario === undefined || scenario.lacksRows)) {
+  if (!findings.some(isRepeatable)) {
     throw new UsageError(
       `the rows of its tables were not saved, so no finding can be repeated: ${join(saved.folder, FILES.findings)}/*/issue.md has the command that finds each again`,
     );

@@ -1,7 +1,7 @@
 import { SECOND_US } from '../../base/time-units.ts';
 import { type Case, capabilitiesOf, kindNamed } from '../../cases/index.ts';
 import { type CheckResult, compose, decidingCheck } from '../../checker/checker.ts';
-import { briefFinding } from '../../checker/contract/finding.ts';
+import { briefFinding, isRepeatable } from '../../checker/contract/finding.ts';
 import type { Op } from '../../checker/history.ts';
 import { cancelsWithoutPanic } from '../../checker/quota/quota-evidence.ts';
 import { BUGS, type BugName } from '../../cluster/shared/bugs.ts';
@@ -59,7 +59,7 @@ function nextCommands(
   const step = (purpose: string, words: string) => ({ purpose, command: `npx wavetank ${words}` });
   const folder = quoted(paths.folder);
   if (!targetOf(options).isDeterministic) {
-    if (!result.contract?.findings.some(({ scenario }) => scenario !== undefined)) return [again];
+    if (!result.contract?.findings.some(isRepeatable)) return [again];
     return [
       step('Repeat the findings', `replay ${folder}`),
       step('Find smaller scripts', `shrink ${folder}`),
