@@ -18,7 +18,7 @@ const HEADER = `# The servers of --target=local. To change them, edit a copy, an
 const ENVIRONMENT = { TMPDIR: '{data}', no_proxy: '127.0.0.1', no_grpc_proxy: '127.0.0.1' };
 
 /** The run folder has the whole log, compressed. */
-const LOG_LIMITS = ['log.file.max-size = 64', 'log.file.max-backups = 1'];
+const LOG_LIMITS = ['log.file.max-size = 32', 'log.file.max-backups = 1'];
 
 export function localFileText({ tidb, storage }: Binaries, settings: LocalSettings): string {
   const file = {
