@@ -21,8 +21,7 @@ export function serverNeedsOf({ scenario }: ContractFinding): string[] {
 export function extraStepOf({ scenario }: ContractFinding): string | undefined {
   if (scenario === undefined)
     return 'No script is known: its statement is unknown, or its tables are too large.';
-  if (scenario.lacksRows)
-    return "The rows were not saved: fill the tables first.";
+  if (scenario.lacksRows) return 'The rows were not saved: fill the tables first.';
   const steps = [
     scenario.protocol === 'cursor' ? 'read the result through a cursor (COM_STMT_FETCH)' : [],
     eventStepOf(scenario) ?? [],
