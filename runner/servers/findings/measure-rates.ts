@@ -1,6 +1,6 @@
 import { counted } from '../../../base/counted.ts';
 import { UsageError } from '../../../base/usage-error.ts';
-import type { ContractFinding } from '../../../checker/contract/finding.ts';
+import { type ContractFinding, isRepeatable } from '../../../checker/contract/finding.ts';
 import { Interrupted } from '../../phases/interrupted.ts';
 import type { ServerOptions } from '../servers.ts';
 import { FindingRepeater, REPETITIONS, type RepeatControl, type Repeated } from './repeater.ts';
@@ -13,8 +13,8 @@ export async function withRates(
 ): Promise<ContractFinding[]> {
   // Without goroutine dumps, every repetition of a hang would take a minute.
   const due = findings.filter(
-    ({ isExpected, scenario, kind, stack }) =>
-      !isExpected && scenario && !scenario.lacksRows && (kind !== 'hang' || stack),
+    (finding) =>
+      !finding.isExpected && isRepeatable(finding) && (finding.kind !== 'hang' || finding.stack),
   );
   const rated = new Map<ContractFinding, ContractFinding>();
   if (due.length === 0 || control.stopping()) return [...findings];
