@@ -1,3 +1,5 @@
+import type { Excuse } from '../checker/causes/fault-periods.ts';
+import type { Symptom } from '../checker/causes/symptoms.ts';
 import type { HistoryChecker } from '../checker/checker.ts';
 import type { HistorySink } from '../checker/history.ts';
 import type { SessionSource } from '../cluster/shared/session.ts';
@@ -23,10 +25,10 @@ export interface CaseContext {
   readonly simulatedSql?: SqlSupport | undefined;
   /** A TiDB node with its evidence, for a case that searches for memory defects. */
   readonly server?: ServerAccess | undefined;
-  /**
-   * Whether a fault has been active since that time, or so shortly before that it may still act.
-   */
-  hadFaultSince?(us: number): boolean;
+  /** The fault that explains a symptom on any node since that time. */
+  excuseFor?(symptom: Symptom, fromUs: number): Excuse | undefined;
+  /** The quota of the ledger's next verification, where the runner scales it. */
+  readonly verificationQuotaBytes?: (() => number | undefined) | undefined;
   /** The random stream with this label. Request each label only once. */
   rng(label: string): CaseRandom;
   /** Whether the run is being aborted; clients must then start no new operation. */
@@ -55,6 +57,8 @@ export interface Case {
   readonly settings: readonly (readonly [name: string, value: string])[];
   /** Whether it uses `CaseContext.server` where the servers are disposable. */
   readonly usesServer?: boolean;
+  /** The time in which a client must be served, if the case has an option for it. */
+  readonly livenessBoundUs?: number;
   /** Creates the schema and the initial rows, without faults. Rejects if that fails. */
   setup(ctx: CaseContext): Promise<void>;
   /**

@@ -73,6 +73,10 @@ export interface Crash {
   readonly node: string;
   /** One sentence, with how it ended and what it logged. */
   readonly description: string;
+  /** When it stopped responding, if that is known. */
+  readonly atUs?: number | undefined;
+  /** The description without times, if it has any. */
+  readonly variant?: string;
 }
 
 interface Uptime {
@@ -92,10 +96,10 @@ export const UPTIME_CHECK: Check<Uptime> = defineCheck(
     findings.note = note;
     if (blindSpot !== undefined) findings.inconclusive(blindSpot);
     if (crash === undefined) return servers;
-    const { node, description } = crash;
-    findings.add(NO_TIME, () => ({
+    const { node, description, atUs = NO_TIME, variant = description } = crash;
+    findings.add(atUs, () => ({
       message: [description],
-      variant: description,
+      variant,
       evidence: {
         kind: 'symptom',
 

@@ -62,7 +62,8 @@ const DIRECTIONS: Readonly<Record<string, Direction>> = {
       '^cluster/tidb/index\\.ts$',
       '^cluster/inspect/',
       '^cluster/shared/columns/',
-      '^nemesis/fault\\.ts$',
+      '^cluster/shared/failed-request\\.ts$',
+      '^nemesis/(fault|fault-kinds|targets)\\.ts$',
     ],
   },
   cases: {

@@ -32,8 +32,9 @@ async function startServer(
   const data = new DataFolder(expect.unreachable);
   data.open(folder, '1');
   const cluster = { seed: '1', tidb: 1, tikv: 1, pd: 1, scaleDenominator: 1, onBroken() {} };
+  const world = await liveWorld({ ...cluster, profile, bugs, dataFolder: data.path });
   const serving = await serve({
-    world: () => liveWorld({ ...cluster, profile, bugs, dataFolder: data.path }),
+    world: async () => world,
     host: '127.0.0.1',
     port: 0,
     hurryUs: HURRY_US,
@@ -60,7 +61,13 @@ async function startServer(
     `--tmp-storage-path=${data.path}/tidb-0/tmp-storage`,
   ];
   const valuesOf = async (sql: string) => (await session.execute(sql)).rows.flat();
-  return { port, target, flags: [target, ...files, '--yes'], valuesOf };
+  return {
+    port,
+    target,
+    flags: [target, ...files, '--yes'],
+    valuesOf,
+    source: world.cluster.source,
+  };
 }
 
 /** Runs `wavetank quota` against served clusters. Call it at the top of a test file. */

@@ -4,11 +4,13 @@ import type { Op } from '../checker/history.ts';
 import type { ProtocolSource, SessionSource } from '../cluster/shared/session.ts';
 import type { FaultPlan } from '../nemesis/plan.ts';
 import type { LogLine } from '../reports/model/run-report.ts';
+import type { ClientReports } from '../runner/phases/client-reports.ts';
 import { type PhasesResult, UNWATCHED } from '../runner/phases/input-and-result.ts';
 import { runPhases } from '../runner/phases/run-phases.ts';
 import { type RunOptions, resolveOptions } from '../runner/settings/options.ts';
 import type { Settings } from '../runner/settings/settings.ts';
 import { assemble } from '../runner/simulation/assemble.ts';
+import { observedSource } from '../runner/simulation/simulated-connection.ts';
 
 /** A complete run and its outputs, with no files written. */
 export interface RunInMemory {
@@ -44,6 +46,8 @@ export async function runInMemory(
     log: (line: LogLine) => void logs.push(line),
   };
   const input = assemble(options, observer, drain);
-  const result = await runPhases({ ...input, source: over(input.cluster.source) });
+  const { cluster, reports } = input;
+  const source = observedSource(cluster, reports as ClientReports, over(cluster.source));
+  const result = await runPhases({ ...input, source });
   return { options, result, verdict: compose(result.checks), ops, logs };
 }

@@ -5,11 +5,14 @@ import type { BugName } from '../../cluster/shared/bugs.ts';
 import { ConnectionLost, SqlError } from '../../cluster/shared/errors.ts';
 import type { Session, SessionSource } from '../../cluster/shared/session.ts';
 import { Rng } from '../../cluster/sim/rng.ts';
+import { ClientReports } from '../../runner/phases/client-reports.ts';
 import { drain } from '../../runner/run/run.ts';
 import type { Settings } from '../../runner/settings/settings.ts';
+import { SimulatedConnection } from '../../runner/simulation/simulated-connection.ts';
 import { runInMemory } from '../../testing/run-in-memory.ts';
 import { SimulatedSql } from '../../testing/sql/simulated-sql.ts';
 import { Choices } from '../choices.ts';
+import { WrappedSession } from '../wrapped-session.ts';
 import { OperationGenerator } from './generate/operations.ts';
 import { Judge } from './judge.ts';
 import type { Step } from './step.ts';
@@ -141,7 +144,12 @@ describe('each other check detects a seeded defect on its own', () => {
     ['quota', 'mem.aggPartitionLost', '4'],
   ])('%s: %s', async (check, bug, seed) => {
     const cluster = new SimulatedSql('v8.5.0', 64, 1, [bug]);
-    const session = await cluster.connect();
+    const plain = await cluster.connect();
+    const reports = new ClientReports(cluster.cluster);
+    const session = new WrappedSession(
+      plain,
+      new SimulatedConnection(cluster.cluster, reports, plain, 'tidb-0'),
+    );
     const features = { dialect: 'tidb', savepoints: true, collations: true } as const;
     const generator = new OperationGenerator(new Choices(new Rng(seed, check)), features, 4);
     const judge = new Judge({ ...features, isOptimistic: false, limitsMemory: true });

@@ -3,12 +3,12 @@
 import { ER } from '../../base/error-codes.ts';
 import type { SqlCheck } from '../../checker/generated-sql/records.ts';
 import { SqlError } from '../../cluster/shared/errors.ts';
-import { usageOf } from '../ledger/quota-probe.ts';
-import { isCancellation } from '../ledger/session-quota.ts';
+import type { MeasuredResult, QueryPressure } from '../pressure/case-query.ts';
+import { isCancellation } from '../pressure/session-quota.ts';
 import { failureText, numberOf } from '../responses.ts';
 import { startOf } from './model/expression.ts';
 import { evaluate, type Rewrite, selectSql } from './model/select.ts';
-import { type ModelDatabase, NAME_PREFIX } from './model/tables.ts';
+import type { ModelDatabase } from './model/tables.ts';
 import { combinationsOf, edgeCasesOf } from './probe.ts';
 import {
   type ComparisonMode,
@@ -37,12 +37,10 @@ export class QueryJudge {
   private readonly comparison: ComparisonMode;
   private readonly plans = new Map<Rewrite, string>();
 
-  /** @param serial numbers the queries of a round */
   constructor(
     private readonly transcript: Transcript,
     private readonly server: ServerTraits,
     private readonly step: QueryStep,
-    private readonly serial: number,
   ) {
     this.comparison = comparisonOf(step.select);
   }
@@ -81,9 +79,19 @@ export class QueryJudge {
 
   /** Undefined if the server rejects a query that it may reject. */
   private async rowsOf(rewrite: Rewrite, check: SqlCheck, mayFail: boolean) {
+    const result = await this.resultOf(rewrite, check, mayFail);
+    return result && serverRows(result);
+  }
+
+  private async resultOf(
+    rewrite: Rewrite,
+    check: SqlCheck,
+    mayFail: boolean,
+    pressure?: QueryPressure,
+  ): Promise<MeasuredResult | undefined> {
     const { transcript } = this;
     try {
-      return serverRows(await transcript.execute(selectSql(this.step.select, rewrite)));
+      return await transcript.execute(selectSql(this.step.select, rewrite), pressure);
     } catch (error) {
       if (isUnsupported(error) && this.server.supportsAll) throw error;
       const isAllowed = isRejection(error) && mayFail;
@@ -153,20 +161,17 @@ export class QueryJudge {
   private async underQuota(variant: QuotaVariant, plain: TextRows): Promise<void> {
     const { transcript } = this;
     const { percent, concurrency, hint } = variant;
-    const measured = async (attempt: number) => {
-      // A column name gives the statement its own row in the statement summary.
-      const tag = `${NAME_PREFIX}${this.serial}_${attempt}_run`;
-      const rows = await this.rowsOf({ tag, hint }, 'quota', false);
-      // The first attempt has no limit, so only the hint or the concurrency could change it.
-      if (attempt > 0) this.compare('quota', plain, rows);
-      else this.assertSame('plans', plain, rows ?? plain);
-      return usageOf(transcript.session, transcript.named(tag));
-    };
     await transcript.execute(`SET tidb_executor_concurrency = ${concurrency}`);
-    let quota = (((await measured(0))?.memory || ASSUMED_PEAK_BYTES) * percent) / 100;
+    // Without a limit, only the hint or the concurrency could change the result, or cause an error.
+    const unlimited = await this.resultOf({ hint }, 'quota', false, { mayFailWith: () => true });
+    if (unlimited === undefined) return;
+    this.assertSame('plans', plain, serverRows(unlimited));
+    let quota = ((unlimited.memoryBytes || ASSUMED_PEAK_BYTES) * percent) / 100;
     for (let attempt = 1; attempt <= QUOTAS_TRIED; attempt++, quota /= 2) {
       await transcript.execute(`SET tidb_mem_quota_query = ${Math.ceil(quota)}`);
-      if (((await measured(attempt))?.disk ?? 0) > 0) return transcript.count('spilled');
+      const limited = await this.resultOf({ hint }, 'quota', false, {});
+      this.compare('quota', plain, limited && serverRows(limited));
+      if (limited?.diskBytes) return transcript.count('spilled');
     }
   }
 

@@ -2,7 +2,8 @@
 import { UNCHANGED } from '../../checker/generated-sql/combinations.ts';
 import { SqlError } from '../../cluster/shared/errors.ts';
 import type { QueryResult } from '../../cluster/shared/session.ts';
-import { isCancellation } from '../ledger/session-quota.ts';
+import type { QueryPressure } from '../pressure/case-query.ts';
+import { isCancellation } from '../pressure/session-quota.ts';
 import { failureText, numberOf, throwIfInvalidStatement } from '../responses.ts';
 import { compareResponse } from './compare-response.ts';
 import { QueryJudge } from './judge-query.ts';
@@ -35,7 +36,6 @@ export class Judge {
   private isDoomed = false;
   /** A probe of the open transaction has written rows with their own values. */
   private hasUnchangedRows = false;
-  private queries = 0;
 
   constructor(private readonly server: ServerTraits) {}
 
@@ -58,7 +58,7 @@ export class Judge {
       else if (step.kind === 'read') await this.read(step, database, transcript);
       else if (step.kind !== 'query') await this.control(step.kind, transcript);
       else {
-        const judge = new QueryJudge(transcript, this.server, step, this.queries++);
+        const judge = new QueryJudge(transcript, this.server, step);
         await judge.run(database, this.hasUnchangedRows);
       }
     } catch (error) {
@@ -177,9 +177,13 @@ function refusal({ kind }: Step, error: SqlError, transcript: Transcript): Error
 }
 
 /** Throws the errors of faults, memory limits and unsupported SQL, and returns the others. */
-async function responseTo(sql: string, transcript: Transcript): Promise<QueryResult | SqlError> {
+async function responseTo(
+  sql: string,
+  transcript: Transcript,
+  pressure?: QueryPressure,
+): Promise<QueryResult | SqlError> {
   try {
-    return await transcript.execute(sql);
+    return await transcript.execute(sql, pressure);
   } catch (error) {
     if (isUnsupported(error)) throw error;
     if (isRejection(error) || isInternalError(error)) return error;
@@ -191,7 +195,7 @@ async function responseTo(sql: string, transcript: Transcript): Promise<QueryRes
 async function underQuota(quota: number, sql: string, transcript: Transcript) {
   const [[usual] = []] = (await transcript.executeAside('SELECT @@tidb_mem_quota_query')).rows;
   await transcript.execute(`SET tidb_mem_quota_query = ${quota}`);
-  const response = await responseTo(sql, transcript).catch((error: unknown) =>
+  const response = await responseTo(sql, transcript, {}).catch((error: unknown) =>
     isCancellation(error) ? undefined : Promise.reject(error),
   );
   await transcript.execute(`SET tidb_mem_quota_query = ${numberOf(usual)}`);

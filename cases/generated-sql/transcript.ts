@@ -1,5 +1,10 @@
 import type { Counter, Mismatch, SqlValue } from '../../checker/generated-sql/records.ts';
 import type { QueryResult, Session } from '../../cluster/shared/session.ts';
+import {
+  type MeasuredResult,
+  type QueryPressure,
+  queryUnderPressure,
+} from '../pressure/case-query.ts';
 import { NAME_PREFIX } from './model/tables.ts';
 
 /** Longer statements are shortened in the history. */
@@ -30,9 +35,11 @@ export class Transcript {
     return sql.replaceAll(NAME_PREFIX, this.prefix);
   }
 
-  execute(sql: string): Promise<QueryResult> {
+  /** @param pressure only of a statement that is measured, or whose quota has been lowered */
+  execute(sql: string, pressure?: QueryPressure): Promise<MeasuredResult> {
     this.statements.push(sql);
-    return this.executeAside(sql);
+    if (pressure === undefined) return this.executeAside(sql);
+    return queryUnderPressure(this.session, this.named(sql), pressure);
   }
 
   /** For a statement that a script does not need. */

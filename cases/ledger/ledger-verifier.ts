@@ -1,14 +1,15 @@
 import { SECOND_US } from '../../base/time-units.ts';
 import { LEDGER_F, VERIFIER, type VerifyValue } from '../../checker/ledger/ledger-ops.ts';
-import type { Session } from '../../cluster/shared/session.ts';
+import type { QueryResult, Session } from '../../cluster/shared/session.ts';
 import { CaseClient } from '../case-client.ts';
 import type { Client } from '../client.ts';
 import type { Deadline } from '../deadline.ts';
+import { queryUnderPressure } from '../pressure/case-query.ts';
+import { isCancellation, quotaOf } from '../pressure/session-quota.ts';
 import { integerOrNull } from '../responses.ts';
 import type { LedgerOptions } from './ledger-options.ts';
 import { READ_FROM_TIKV, readFrom, STALENESS_SECONDS, VERIFY } from './ledger-sql.ts';
 import { beginSnapshot, scanTotal, type TableSlices } from './ledger-table-scan.ts';
-import { isCancellation } from './session-quota.ts';
 import { totalInParts } from './total-in-parts.ts';
 
 /** Wait after loading before the first stale read; one extra second, because PD's clock lags. */
@@ -105,6 +106,16 @@ export class LedgerVerifier extends CaseClient {
     this.ctx.liveness.restartAt(nowUs);
   }
 
+  /** Only this statement gets a scaled quota, so the total can still be checked in parts. */
+  private async queryWhole(session: Session): Promise<QueryResult> {
+    const quotaBytes = this.ctx.verificationQuotaBytes?.();
+    if (quotaBytes === undefined) return queryUnderPressure(session, VERIFY);
+    return queryUnderPressure(session, VERIFY, {
+      quotaBytes,
+      nextQuotaBytes: await quotaOf(session),
+    });
+  }
+
   private async queryTotal(session: Session, isInParts: boolean): Promise<VerifyValue> {
     const { verifyFrom } = this.options;
     const fromUs = this.ctx.nowUs();
@@ -114,7 +125,7 @@ export class LedgerVerifier extends CaseClient {
     const statement = { sql: VERIFY, connection: session.id, beganUs: this.ctx.nowUs() };
     const value = isInParts
       ? await totalInParts(this.client, session, this.slices, (parts) => this.summed(parts, fromUs))
-      : { total: integerOrNull((await session.execute(VERIFY)).rows[0]?.[0])?.toString() ?? null };
+      : { total: integerOrNull((await this.queryWhole(session)).rows[0]?.[0])?.toString() ?? null };
     if (!isInParts) this.summed(1, fromUs);
     const { total } = value;
     if (total === '0' || this.scanned || verifyFrom === 'stale') return value;

@@ -16,10 +16,10 @@ import {
   type MemoryMix,
   parseMemoryMix,
 } from '../index.ts';
+import { resultDigest } from './compare-results.ts';
 import { LedgerCase } from './ledger.ts';
 import { VERIFY } from './ledger-sql.ts';
 import { READ_QUERIES, sampleKind, WHOLE_TABLE } from './memory-mix.ts';
-import { resultDigest } from './result-digest.ts';
 
 const SMALL: LedgerOptions = { ...LEDGER_DEFAULTS, accounts: 250, concurrency: 3 };
 

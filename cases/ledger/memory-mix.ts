@@ -5,16 +5,16 @@ export const WHOLE_TABLE: RowSource = (alias) =>
   alias === undefined ? 'ledger_accounts' : `ledger_accounts ${alias}`;
 
 /**
- * The first rows in key order. `tag` is an alias of the table.
+ * The first rows in key order.
  *
  * @param byRowId for a nonclustered table, which would otherwise be read in full. It takes the
  *   highest ids, where transfers insert: rows that never change could not show a wrong snapshot.
  */
-export function firstRows(count: number, tag = '', byRowId = false): RowSource {
+export function firstRows(count: number, byRowId = false): RowSource {
   const key = byRowId ? '_tidb_rowid DESC' : 'account_id, posting_group_id';
   const query =
     'SELECT account_id, posting_group_id, causality_id, amount, balance ' +
-    `FROM ledger_accounts ${tag} ORDER BY ${key} LIMIT ${count}`;
+    `FROM ledger_accounts ORDER BY ${key} LIMIT ${count}`;
   return (alias = 'first_rows') => `(${query}) ${alias}`;
 }
 

@@ -44,12 +44,11 @@ describe('a default ledger run on v8.5.0', () => {
   test('has not exercised the limits that it never reached', () => {
     const idle = run.result.checks.filter(({ examined }) => examined === 0);
     expect(idle.map(({ name }) => name)).toEqual([
+      'progress.with-quorum',
       'quota.tmp-storage',
       'quota.server-limit',
       // The search begins after a minute.
-      'quota.ends',
       'quota.same-answer',
-      'quota.enforced',
     ]);
   });
 });

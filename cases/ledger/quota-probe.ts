@@ -2,7 +2,7 @@
  * The quota probe makes every ledger run exceed a memory quota, while the faults are active.
  *
  * Each round is one read-only transaction. The probe runs a query without a quota, and learns from
- * the server's statement summary how much memory that took. It then repeats the query at the same
+ * the server how much memory that took. It then repeats the query at the same
  * snapshot under a session quota below that amount, and halves the quota until the query is
  * cancelled. Every result is recorded beside the unrestricted one, for `ledger.same-answer`.
  *
@@ -17,19 +17,18 @@ import { CaseClient } from '../case-client.ts';
 import type { CaseRandom } from '../case-definition.ts';
 import type { Client } from '../client.ts';
 import type { Deadline } from '../deadline.ts';
-import { failureText, numberOf, rollBack } from '../responses.ts';
-import type { LedgerOptions } from './ledger-options.ts';
-import { beginSnapshot } from './ledger-table-scan.ts';
-import { firstRows, READ_QUERIES, type ReadKind } from './memory-mix.ts';
-import { compareResults, type DigestedResult, digested } from './result-digest.ts';
+import { queryUnderPressure, tryUnderPressure } from '../pressure/case-query.ts';
 import {
-  currentTs,
-  inspect,
+  ASSUMED_NEED_BYTES,
   isCancellation,
   NO_QUOTA,
   setQuota,
-  transactionState,
-} from './session-quota.ts';
+} from '../pressure/session-quota.ts';
+import { failureText, rollBack } from '../responses.ts';
+import { compareResults, type DigestedResult, digested } from './compare-results.ts';
+import type { LedgerOptions } from './ledger-options.ts';
+import { beginSnapshot } from './ledger-table-scan.ts';
+import { firstRows, READ_QUERIES, type ReadKind } from './memory-mix.ts';
 
 /** The queries whose operators can spill. Rounds use them in turn. */
 const KINDS: readonly ReadKind[] = ['sort', 'join', 'aggregate'];
@@ -45,8 +44,6 @@ const ROWS = 8192;
 
 /** The first quota of a round, as a percentage of the query's peak memory. */
 const FIRST_PERCENT = { least: 55, range: 40 };
-/** Assumed peak memory on a server whose statement summary is disabled. */
-const ASSUMED_PEAK_BYTES = 4 * 2 ** 20;
 /** Ends a round that no cancellation ends, as with `oom-action=log`. */
 const MAX_STEPS = 6;
 
@@ -55,17 +52,17 @@ const FIRST_PAUSE_US = 2 * SECOND_US;
 const FREQUENT = { growth: 3, longestUs: 180 * SECOND_US, retryUs: FIRST_PAUSE_US };
 const INFREQUENT = { growth: 6, longestUs: 900 * SECOND_US, retryUs: 15 * SECOND_US };
 
+const TRANSACTION_OF: Readonly<Record<string, ProbeValue['transaction']>> = {
+  usable: 'open',
+  'transaction ended': 'ended',
+};
+
 /** The unrestricted query of a round. */
 interface Baseline {
   readonly kind: ReadKind;
   readonly result: DigestedResult;
-  readonly startTs: string;
-}
-
-/** Peak usage of one statement in bytes. */
-interface Usage {
-  readonly memory: number;
-  readonly disk: number;
+  readonly sql: string;
+  readonly needBytes: number;
 }
 
 export class QuotaProbe extends CaseClient {
@@ -122,14 +119,14 @@ export class QuotaProbe extends CaseClient {
     const concurrency = CONCURRENCIES[this.random.nextInt(CONCURRENCIES.length)];
     await session.execute(`SET tidb_executor_concurrency = ${concurrency}`);
     await beginSnapshot(this.ctx, session);
-    const startTs = await currentTs(session);
-    const tag = this.nextTag();
-    const result = digested(await session.execute(this.queryOf(kind, tag)));
-    const peak = (await usageOf(session, tag))?.memory || ASSUMED_PEAK_BYTES;
+    const sql = READ_QUERIES[kind](firstRows(ROWS, this.table.primaryKey === 'nonclustered'));
+    const unlimited = await queryUnderPressure(session, sql);
+    const needBytes = unlimited.memoryBytes || ASSUMED_NEED_BYTES;
+    const baseline = { kind, sql, needBytes, result: digested(unlimited) };
     const percent = FIRST_PERCENT.least + this.random.nextInt(FIRST_PERCENT.range);
-    let quota = Math.ceil((peak * percent) / 100);
+    let quota = Math.ceil((needBytes * percent) / 100);
     for (let step = 0; step < MAX_STEPS && !this.ctx.stopping(); step++) {
-      const outcome = await this.step(session, { kind, result, startTs }, quota);
+      const outcome = await this.step(session, baseline, quota);
       if (outcome !== 'succeeded') return outcome === 'cancelled';
       quota = Math.ceil(quota / 2);
     }
@@ -139,55 +136,27 @@ export class QuotaProbe extends CaseClient {
   /** Runs the query under a quota, and records how it ended. */
   private async step(
     session: Session,
-    { kind, result: unlimited, startTs }: Baseline,
+    { kind, result: unlimited, sql, needBytes }: Baseline,
     quota: number,
   ): Promise<'succeeded' | 'cancelled' | 'failed'> {
-    const tag = this.nextTag();
-    await setQuota(session, quota);
     const operation = { f: LEDGER_F.probe, invokedAtUs: this.ctx.nowUs() };
-    const sql = this.queryOf(kind, tag);
-    const statement = { sql, connection: session.id, beganUs: operation.invokedAtUs };
-    let limited: DigestedResult;
-    try {
-      limited = digested(await session.execute(sql));
-    } catch (thrown) {
-      const error = failureText(thrown);
+    const pressure = { quotaBytes: quota, needBytes };
+    const { record, result, thrown } = await tryUnderPressure(session, sql, pressure);
+    if (result === undefined) {
       const isCancelled = isCancellation(thrown);
-      const transaction = isCancelled ? await transactionState(session, startTs) : undefined;
+      const transaction = isCancelled && record?.session && TRANSACTION_OF[record.session];
       const value: ProbeValue = { kind, quota, ...(transaction && { transaction }) };
-      this.record({ ...operation, outcome: 'fail', value, error });
+      this.record({ ...operation, outcome: 'fail', value, error: failureText(thrown) });
       return isCancelled ? 'cancelled' : 'failed';
     }
-    const usage = await usageOf(session, tag);
+    const statement = { sql, connection: session.id, beganUs: operation.invokedAtUs };
     const value: ProbeValue = {
       kind,
       quota,
-      ...compareResults(statement, limited, unlimited),
-      ...(usage && { diskBytes: usage.disk }),
+      ...compareResults(statement, digested(result), unlimited),
+      ...(record?.diskBytes !== undefined && { diskBytes: record.diskBytes }),
     };
     this.record({ ...operation, outcome: 'ok', value });
     return 'succeeded';
   }
-
-  /** A table alias that gives one statement its own digest, and so its own summary row. */
-  private nextTag(): string {
-    const digits = this.random.nextInt(2 ** 30).toString(16);
-    return `probe${digits.padStart(8, '0')}`;
-  }
-
-  private queryOf(kind: ReadKind, tag: string): string {
-    return READ_QUERIES[kind](firstRows(ROWS, tag, this.table.primaryKey === 'nonclustered'));
-  }
-}
-
-/** Undefined if the statement summary has no row for the statement, or cannot be read. */
-export function usageOf(session: Session, tag: string): Promise<Usage | undefined> {
-  return inspect(session, async () => {
-    const { rows } = await session.execute(
-      'SELECT max_mem, max_disk FROM information_schema.statements_summary ' +
-        `WHERE digest_text LIKE '%${tag}%' AND exec_count = 1`,
-    );
-    const [memory, disk] = rows[0] ?? [];
-    return memory === undefined ? undefined : { memory: numberOf(memory), disk: numberOf(disk) };
-  });
 }

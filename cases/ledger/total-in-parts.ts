@@ -3,10 +3,11 @@ import { LEDGER_F, type VerifyValue } from '../../checker/ledger/ledger-ops.ts';
 import { SqlError } from '../../cluster/shared/errors.ts';
 import type { Session } from '../../cluster/shared/session.ts';
 import type { Client } from '../client.ts';
+import { queryUnderPressure } from '../pressure/case-query.ts';
+import { currentTs, isCancellation, SERVER_LIMIT_EXCEEDED } from '../pressure/session-quota.ts';
 import { failureText, integerOrNull } from '../responses.ts';
 import { type AccountRange, verifyPart } from './ledger-sql.ts';
 import type { TableSlices } from './ledger-table-scan.ts';
-import { currentTs, isCancellation, SERVER_LIMIT_EXCEEDED } from './session-quota.ts';
 
 /** Ranges are split down to 1/64 of the table; more of them would take too many scans. */
 const MAX_SPLITS = 6;
@@ -42,7 +43,7 @@ export async function totalInParts(
   async function add(range: AccountRange, splits: number, failures = 0): Promise<void> {
     const invokedAtUs = ctx.nowUs();
     try {
-      sums.push(integerOrNull((await session.execute(verifyPart(range))).rows[0]?.[0]));
+      sums.push(integerOrNull((await queryUnderPressure(session, verifyPart(range))).rows[0]?.[0]));
       onPart?.(sums.length);
     } catch (thrown) {
       const isTooLarge =
@@ -50,7 +51,6 @@ export async function totalInParts(
         (thrown.code !== SERVER_LIMIT_EXCEEDED || failures >= SERVER_LIMIT_RETRIES);
       const isExhausted = isTooLarge ? splits >= MAX_SPLITS : retries++ >= MAX_RETRIES;
       if (!(thrown instanceof SqlError) || isExhausted || ctx.stopping()) throw thrown;
-      // `transactionState` would lift the session's quota.
       if ((await currentTs(session).catch(() => undefined)) !== startTs) throw thrown;
       const error = failureText(thrown);
       client.record({ f: LEDGER_F.verify, outcome: 'fail', value: null, invokedAtUs, error });

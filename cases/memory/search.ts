@@ -3,13 +3,13 @@ import { EXECUTION, type ExecutionRecord, wroteToDisk } from '../../checker/cont
 import type { ContractProblem } from '../../checker/contract/finding.ts';
 import { judge } from '../../checker/contract/judge.ts';
 import type { Scenario, ServerSettings } from '../../checker/contract/scenario.ts';
-import { EXHAUSTED, SKIPPED } from '../../checker/memory/memory-checker.ts';
+import { EXHAUSTED, SKIPPED } from '../../checker/memory/search-log.ts';
 import type { QueryResult } from '../../cluster/shared/session.ts';
 import { CaseClient } from '../case-client.ts';
 import { Choices } from '../choices.ts';
 import type { Client } from '../client.ts';
 import type { Deadline } from '../deadline.ts';
-import { failureText, ignoreFailure } from '../responses.ts';
+import { ignoreFailure } from '../responses.ts';
 import { Damage } from './execute/damage.ts';
 import {
   type ExplainedScenario,
@@ -152,25 +152,15 @@ export class MemorySearch extends CaseClient {
         STATEMENT_LIMIT_US / 2,
       );
       this.report(reference.record, invokedAtUs);
-      if (reference.observed.digest === undefined) return false;
+      if (reference.observed.result === undefined) return false;
       await this.applyPressure(reference, isOver);
       return true;
     } catch (thrown) {
       // A statement may also kill the server while it is planned, or long after its end.
-      const error = failureText(thrown);
-      const record: ExecutionRecord = {
-        sql: scenario?.sql ?? '',
-        ...(scenario && { scenario }),
-        quotaBytes: 0,
-        ending: 'interrupted',
-        error,
-        ...(await this.server.aftermath('', 'interrupted')),
-      };
-      if (record.crash !== undefined) runner.tables.reset();
-      this.report(
-        { ...record, ...(ctx.hadFaultSince?.(invokedAtUs) && { isNearFault: true }) },
-        invokedAtUs,
-      );
+      const seen = { ...runner.interrupted(thrown, invokedAtUs), sql: scenario?.sql ?? '' };
+      const aftermath = await this.server.aftermath('', seen);
+      if (aftermath.crash !== undefined) runner.tables.reset();
+      this.report({ ...seen, ...(scenario && { scenario }), ...aftermath }, invokedAtUs);
       return false;
     }
   }

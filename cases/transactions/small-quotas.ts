@@ -1,6 +1,6 @@
 import type { Session } from '../../cluster/shared/session.ts';
 import type { CaseRandom } from '../case-definition.ts';
-import { setQuota } from '../ledger/session-quota.ts';
+import { setQuota } from '../pressure/session-quota.ts';
 
 const LIMITED_ONE_IN = 8;
 /** Quotas are log-uniform from 16 bytes to 32 KiB: from less than a row to a few chunks. */

@@ -7,7 +7,7 @@ import type { CheckResult } from '../checker.ts';
 import { type ExecutionRecord, hasResult, isBreaching } from './execution.ts';
 import type { ContractFinding, ContractProblem } from './finding.ts';
 import { FindingGroups } from './finding-groups.ts';
-import { judge } from './judge.ts';
+import { isFarAboveQuota, judge } from './judge.ts';
 import { UNTYPED_CANCELLATION } from './panics.ts';
 
 /** Evidence from outside the connection. */
@@ -36,19 +36,44 @@ export function notExamined(sources: Sources): string[] {
 
 /** The checks of the contract, each with the executions that could fail it. */
 const EXAMINES = {
-  'quota.ends': ({ ending, isNearFault }) => ending !== 'interrupted' && !isNearFault,
+  'quota.ends': ({ ending }) => ending !== 'interrupted',
   'quota.same-answer': ({ result = 'reference', contents }) =>
     result !== 'reference' || contents !== undefined,
   'quota.enforced': (record) =>
     record.quotaBytes > 0 &&
     record.memoryBytes !== undefined &&
-    (record.liveMemory !== undefined || (record.enforcement !== undefined && hasResult(record))),
+    (record.liveMemory !== undefined || (record.enforcement === 'cancels' && hasResult(record))),
   'quota.no-panic': isBreaching,
   'quota.clean-cancel': ({ session, error }) => session !== undefined && error !== undefined,
-  'quota.no-leak': (record) => isBreaching(record) && !record.isNearFault,
+  'quota.no-leak': isBreaching,
 } as const satisfies Record<string, (record: ExecutionRecord) => boolean>;
 
 type ContractCheck = keyof typeof EXAMINES;
+
+/** The executions for which a check could not be decided, however the server behaved. */
+const SKIPS = {
+  'quota.ends': ({ ending, excuse }) =>
+    ending === 'timed out' || (ending === 'disconnected' && !!excuse),
+  'quota.enforced': (record) =>
+    record.quotaBytes > 0 &&
+    hasResult(record) &&
+    record.enforcement !== undefined &&
+    (record.memoryBytes === undefined ||
+      (record.enforcement === 'throttles' && isFarAboveQuota(record))),
+  'quota.clean-cancel': ({ ending, excuse }) => ending !== 'interrupted' && excuse !== undefined,
+  'quota.no-leak': ({ ending, excuse, remainsLostTo }) =>
+    remainsLostTo !== undefined ||
+    (ending !== 'interrupted' && excuse?.symptom === 'lost connection'),
+} as const satisfies Partial<Record<ContractCheck, (record: ExecutionRecord) => boolean>>;
+
+function canSkip(check: ContractCheck): check is keyof typeof SKIPS {
+  return check in SKIPS;
+}
+
+/** Whether any clause of the contract stays undecided for an execution. */
+export function isPartlyDecided(record: ExecutionRecord): boolean {
+  return Object.values(SKIPS).some((skips) => skips(record));
+}
 
 export const CONTRACT_CHECKS = Object.keys(EXAMINES) as readonly ContractCheck[];
 
@@ -63,6 +88,7 @@ export interface Expectations {
 export class ContractChecker {
   readonly groups: FindingGroups;
   private readonly examined = new Map<string, number>();
+  private readonly skipped = new Map<string, number>();
   /** For each check, the first problem that may be no defect. */
   private readonly undecided = new Map<string, string>();
 
@@ -70,15 +96,21 @@ export class ContractChecker {
     this.groups = new FindingGroups(expectations.expectedFindings ?? []);
   }
 
-  /** Returns the problems of the execution that are findings. */
-  add(record: ExecutionRecord, atUs: number): ContractProblem[] {
+  /**
+   * Returns the problems of the execution that are findings.
+   *
+   * @param checks those that count it as a case
+   */
+  add(record: ExecutionRecord, atUs: number, checks = CONTRACT_CHECKS): ContractProblem[] {
     const isAccepted = ({ symptom }: ContractProblem): boolean =>
       this.expectations.expectsKnownPanic === true && symptom === UNTYPED_CANCELLATION;
     const problems = judge(record).filter((problem) => !isAccepted(problem));
-    for (const check of CONTRACT_CHECKS) {
-      const isCase =
-        EXAMINES[check](record) || problems.some(({ rule }) => checkOf(rule) === check);
-      if (isCase) this.examined.set(check, (this.examined.get(check) ?? 0) + 1);
+    for (const check of checks) {
+      const hasProblem = problems.some(({ rule }) => checkOf(rule) === check);
+      const isSkipped = !hasProblem && canSkip(check) && SKIPS[check](record);
+      const counts = isSkipped ? this.skipped : this.examined;
+      if (hasProblem || isSkipped || EXAMINES[check](record))
+        counts.set(check, (counts.get(check) ?? 0) + 1);
     }
     for (const problem of problems) {
       const { rule, observed, caveat } = problem;
@@ -103,6 +135,7 @@ export class ContractChecker {
         const atUs = finding === all[0] ? finding.firstAtUs : NO_TIME;
         findings.report(finding.rule, atUs, () => violationOf(finding));
       }
+      if (canSkip(check)) findings.skipped[check] += this.skipped.get(check) ?? 0;
       const cause = this.undecided.get(check);
       if (cause !== undefined) findings.inconclusive(cause);
       const isVisible = sources === undefined || noteSources(findings, check, sources);

@@ -40,7 +40,7 @@ const TOO_MANY_SPILLS = 'Exceed max spill round';
 const KILL_IN_TEXT = /executor:(1317|3024|8253)\]/;
 
 /** The messages of Go's `runtime.Error`, and of misused synchronization. */
-const RUNTIME_ERROR =
+export const RUNTIME_ERROR =
   /runtime error|interface conversion:|(?:send on|close of) (?:closed|nil) channel|entry in nil map|\bsync: |\breflect[.:]/;
 
 /** Whether a response, as a history records it, carries the value of a Go runtime panic. */

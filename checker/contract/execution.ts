@@ -1,4 +1,6 @@
 import { ER } from '../../base/error-codes.ts';
+import type { Excuse } from '../causes/fault-periods.ts';
+import { type Symptom, symptomsOfError } from '../causes/symptoms.ts';
 import type { Scenario, SecondEvent } from './scenario.ts';
 
 /**
@@ -74,6 +76,10 @@ export interface Aftermath {
   readonly leakedGoroutines?: readonly string[];
   /** The same on the simulation, which has no stacks: a number of coprocessor workers. */
   readonly leakedWorkers?: number;
+  /** The fault that killed its server while it still had files or goroutines. */
+  readonly remainsLostTo?: string;
+  /** Why the loss of its session may have nothing to do with the statement. */
+  readonly sessionCaveat?: string;
 }
 
 /** Memory that stayed allocated across a garbage collection while a statement ran. */
@@ -81,6 +87,17 @@ export interface LiveMemory {
   readonly bytes: number;
   /** Where most of it was allocated. */
   readonly stack: string;
+}
+
+/** What a server does at the quota. A throttled statement may exceed it while it has tokens. */
+export type Enforcement = 'cancels' | 'throttles' | 'logs';
+
+export function enforcementOf({
+  cancels,
+  throttles,
+}: Readonly<Record<'cancels' | 'throttles', boolean>>): Enforcement {
+  if (!cancels) return 'logs';
+  return throttles ? 'throttles' : 'cancels';
 }
 
 /** An execution under pressure, with all that is known about it. */
@@ -104,14 +121,23 @@ export interface ExecutionRecord extends Observation, Aftermath {
   /** Only on the simulation: the time since its last allocation minus the stores' queue time. */
   readonly idleSeconds?: number;
   readonly liveMemory?: LiveMemory;
-  /** How the server enforces the quota. Absent if `memoryBytes` is not all that counts for it. */
-  readonly enforcement?: 'cancels' | 'throttles';
-  /** A fault was active, which may explain any error, a lost connection or a long wait. */
-  readonly isNearFault?: boolean;
+  readonly seconds?: number;
+  /** Its peak memory without pressure, if the quota was chosen from that. */
+  readonly needBytes?: number;
+  /** The executor sets it for every statement that it measures. */
+  readonly enforcement?: Enforcement;
+  /**
+   * Its transaction's writes or locks may count against the quota, and are not in `memoryBytes`.
+   */
+  readonly hasWriteBuffer?: boolean;
+  /** The fault that explains its error, its lost connection or its timeout. */
+  readonly excuse?: Excuse;
   /** Why a correct server could have returned another result. */
   readonly resultCaveat?: string;
   /** Why its error or the loss of its connection may have nothing to do with the quota. */
   readonly errorCaveat?: string;
+  /** Why a correct server could have let it grow far beyond its quota. */
+  readonly peakCaveat?: string;
 }
 
 /** The operation of a history whose value is an `ExecutionRecord`. */
@@ -151,4 +177,22 @@ export function wroteToDisk({
   spilledBy = [],
 }: Observation & Aftermath): boolean {
   return ending === 'spilled' || diskBytes > 0 || spilledBy.length > 0;
+}
+
+/** Whether the server is known to have acted on a memory limit. */
+export function hasDegraded(record: ExecutionRecord): boolean {
+  return record.ending === 'cancelled' || record.ending === 'panicked' || wroteToDisk(record);
+}
+
+/** The symptoms of a fault that its ending may be. */
+export function symptomsOf({
+  ending,
+  error = '',
+  session,
+  event,
+}: ExecutionRecord): readonly Symptom[] {
+  if (ending === 'timed out') return ['long wait'];
+  if (event === 'disconnect') return [];
+  if (ending === 'disconnected' || session === 'closed') return ['lost connection'];
+  return ending === 'failed' ? symptomsOfError(error) : [];
 }

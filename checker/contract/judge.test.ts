@@ -34,7 +34,10 @@ test.each<[string, Seen]>([
   ],
   ['a slow statement that KILL ends', { ending: 'timed out' }],
   ['a connection that the client has closed', { ending: 'disconnected', event: 'disconnect' }],
-  ['a connection that is lost during a fault', { ending: 'disconnected', isNearFault: true }],
+  [
+    'a connection that is lost during a fault',
+    { ending: 'disconnected', excuse: { symptom: 'lost connection', fault: 'kill tidb-0' } },
+  ],
   ['SQL that the server lacks', { ...failed('1235 not supported'), result: 'reference' }],
   [
     'memory that is roughly tracked',
@@ -45,7 +48,10 @@ test.each<[string, Seen]>([
 });
 
 test.each<[string, Seen]>([
-  ['wrong result: missing rows in HashAgg', { ...NO_ROWS, isNearFault: true }],
+  [
+    'wrong result: missing rows in HashAgg',
+    { ...NO_ROWS, excuse: { symptom: 'lost connection', fault: 'kill tidb-0' } },
+  ],
   ['wrong result: a failed statement changed rows', { ...CANCELLED, contents: 'changed' }],
   [
     'dead server: SIGKILL',

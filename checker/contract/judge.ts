@@ -3,10 +3,9 @@
  *
  * Every statement under memory pressure becomes one record, and one function judges it:
  *
- *     the case `memory`                 ─┐
- *     any other case, on a real server  ─┼─▶ ExecutionRecord ─▶ judge ─▶ problems ─▶ findings
- *     `wavetank quota`                  ─┤   execution.ts      this file            by signature
- *     the simulated nodes' own reports  ─┘
+ *     the executor (`cases/pressure/`)     ─┐
+ *     other statements on a real server    ─┼─▶ ExecutionRecord ─▶ judge ─▶ problems ─▶ findings
+ *     the simulated nodes' own reports     ─┘   execution.ts      this file            by signature
  *
  * Those on the left only observe. A record leaves out what its observer could not see, and the
  * judge concludes nothing from an absent field. `contract-checker.ts` counts what was examined and
@@ -16,10 +15,11 @@
 import { counted } from '../../base/counted.ts';
 import { ER } from '../../base/error-codes.ts';
 import { formatSize } from '../../base/size.ts';
+import { isClusterError, symptomsOfError } from '../causes/symptoms.ts';
 import { codeOf, isRuntimeError, quotaEnding } from './errors.ts';
-import { type ExecutionRecord, hasResult } from './execution.ts';
+import { type ExecutionRecord, hasResult, isBreaching } from './execution.ts';
 import { type ContractProblem, signatureOf, symptomOfText, worstFirst } from './finding.ts';
-import { isPassiveWorker, topFrame } from './go-stack.ts';
+import { isPassiveWorker, tidbFrames, topFrame } from './go-stack.ts';
 import { holdersAmong, suspectsAmong } from './operators.ts';
 import { crashProblem, NO_PANIC, panicProblem } from './panics.ts';
 import type { SecondEvent } from './scenario.ts';
@@ -95,7 +95,7 @@ function panicsOf({ panics = [], error = '' }: ExecutionRecord): ContractProblem
 }
 
 function lostSession(record: ExecutionRecord, hasPanicked: boolean): ContractProblem | undefined {
-  const { ending, session, error, event, isNearFault, errorCaveat } = record;
+  const { ending, session, error, event, excuse, errorCaveat } = record;
   const facts = { kind: 'session panic', rule: 'quota.clean-cancel' } as const;
   if (session === 'transaction ended') {
     return {
@@ -105,7 +105,7 @@ function lostSession(record: ExecutionRecord, hasPanicked: boolean): ContractPro
       observed: 'cancelling the statement also ended its transaction',
     };
   }
-  if (isNearFault || event === 'disconnect') return undefined;
+  if (excuse?.symptom === 'lost connection' || event === 'disconnect') return undefined;
   if (session === 'unusable') {
     return {
       ...facts,
@@ -128,14 +128,14 @@ function lostSession(record: ExecutionRecord, hasPanicked: boolean): ContractPro
     ...NO_PANIC,
     kind: 'session panic',
     symptom: 'connection lost',
-    observed: `exceeding the memory quota closed the connection${error ? `: ${error}` : ''}`,
-    caveat: ending === 'disconnected' ? errorCaveat : undefined,
+    observed: `${isBreaching(record) ? 'exceeding the memory quota' : 'the server'} closed the connection${error ? `: ${error}` : ''}`,
+    caveat: record.sessionCaveat ?? (ending === 'disconnected' ? errorCaveat : undefined),
   };
 }
 
 function hang(record: ExecutionRecord): ContractProblem | undefined {
-  const { ending, error, blocked = [], isNearFault } = record;
-  if (ending !== 'hung' || isNearFault) return undefined;
+  const { ending, error, blocked = [] } = record;
+  if (ending !== 'hung') return undefined;
   const frame = topFrame(blocked[0] ?? '');
   return {
     kind: 'hang',
@@ -148,24 +148,43 @@ function hang(record: ExecutionRecord): ContractProblem | undefined {
 }
 
 /** Longer than a lock wait, which is the longest that a healthy simulated statement is idle. */
-const MAX_IDLE_SECONDS = 55;
+export const MAX_IDLE_SECONDS = 55;
 
+/** Unlike a wait in SLEEP or for the memory arbitrator, these end only by another worker's step. */
+const AMONG_WORKERS = /^(?:executor|store\/copr|util\/(?:chunk|channel))\b/;
+
+/** Without the trackers or goroutine dumps, a statement that KILL ends may only have been slow. */
 function stall(record: ExecutionRecord): ContractProblem | undefined {
-  const { ending, idleSeconds = 0, isNearFault } = record;
-  if (ending !== 'timed out' || idleSeconds <= MAX_IDLE_SECONDS || isNearFault) return undefined;
-  return {
+  const { ending, error, idleSeconds, seconds = 0, blocked = [], excuse } = record;
+  if (ending !== 'timed out' || excuse !== undefined) return undefined;
+  const facts = {
     kind: 'hang',
     rule: 'quota.ends',
     symptom: 'no progress until KILL',
     expected: 'a result or a cancellation',
-    observed: `the statement hung: it allocated nothing for ${idleSeconds} s, until it was killed`,
-  };
+  } as const;
+  if (
+    blocked.length > 0 &&
+    blocked.every((stack) => AMONG_WORKERS.test(tidbFrames(stack)[0] ?? ''))
+  ) {
+    const observed = 'the statement hung: all its goroutines were blocked, until it was killed';
+    return { ...facts, observed, suspects: suspectsOf(record), stack: blocked.join('\n\n') };
+  }
+  if ((idleSeconds ?? seconds) <= MAX_IDLE_SECONDS) return undefined;
+  if (idleSeconds === undefined)
+    return {
+      ...facts,
+      observed: `the statement timed out (${error})`,
+      caveat: 'it may only be slow',
+    };
+  const observed = `the statement hung: it allocated nothing for ${idleSeconds} s, until it was killed`;
+  return { ...facts, observed };
 }
 
-/** A statement that is still running has a right to its files and goroutines. */
+/** A statement that is still running has a right to its files, and a killed server leaves them. */
 function leaks(record: ExecutionRecord): ContractProblem[] {
-  const { ending, leakedFiles = 0, leakedGoroutines: stacks = [], isNearFault } = record;
-  if (ending === 'hung' || isNearFault) return [];
+  const { ending, leakedFiles = 0, leakedGoroutines: stacks = [], excuse } = record;
+  if (ending === 'hung' || excuse?.symptom === 'lost connection') return [];
   const problems: ContractProblem[] = [];
   if (leakedFiles > 0) {
     problems.push({
@@ -208,21 +227,25 @@ function leaks(record: ExecutionRecord): ContractProblem[] {
  * quota, together with the somewhat larger copy that an operator makes of it. A cancelled statement
  * has no such bound: its peak includes all responses that were in flight.
  */
+function allowedPeak(quotaBytes: number): number {
+  return quotaBytes < MIB ? 8 * MIB : 2.25 * quotaBytes + MIB;
+}
+
+export function isFarAboveQuota({ quotaBytes, memoryBytes = 0 }: ExecutionRecord): boolean {
+  return quotaBytes > 0 && memoryBytes > allowedPeak(quotaBytes);
+}
+
 function unenforcedQuota(record: ExecutionRecord): ContractProblem | undefined {
   const { quotaBytes, memoryBytes = 0, enforcement } = record;
-  const allowed = quotaBytes < MIB ? 8 * MIB : 2.25 * quotaBytes + MIB;
-  if (!enforcement || quotaBytes === 0 || !hasResult(record) || memoryBytes <= allowed)
-    return undefined;
-  const throttled =
-    'throttling allows that: set tidb_enable_rate_limit_action to OFF, and try again';
+  if (enforcement !== 'cancels' || !hasResult(record) || !isFarAboveQuota(record)) return undefined;
   return {
     kind: 'excess memory',
     rule: 'quota.enforced',
     symptom: 'not cancelled',
     suspects: suspectsOf(record),
-    expected: `a cancellation, or a peak of at most ${formatSize(allowed)}`,
+    expected: `a cancellation, or a peak of at most ${formatSize(allowedPeak(quotaBytes))}`,
     observed: `the statement held ${formatSize(memoryBytes)} and was not cancelled`,
-    caveat: enforcement === 'throttles' ? throttled : undefined,
+    caveat: record.peakCaveat,
   };
 }
 
@@ -259,9 +282,9 @@ export function isCausedBy(event: SecondEvent | undefined, error: string): boole
 }
 
 function wrongError(record: ExecutionRecord): ContractProblem | undefined {
-  const { ending, error, event, isNearFault, errorCaveat } = record;
-  if (error === undefined || (ending !== 'failed' && ending !== 'cancelled') || isNearFault)
-    return undefined;
+  const { ending, error, event, excuse, errorCaveat } = record;
+  if (error === undefined || (ending !== 'failed' && ending !== 'cancelled')) return undefined;
+  if (isClusterError(error) || (excuse && symptomsOfError(error).length > 0)) return undefined;
   // Without pressure, it may just be SQL that this version lacks.
   if (record.result === 'reference') return undefined;
   if (quotaEnding(error, false) || isRuntimeError(error) || isCausedBy(event, error))
@@ -285,6 +308,7 @@ function earlyCancellation(record: ExecutionRecord): ContractProblem | undefined
   const { error = '', quotaBytes, memoryBytes = 0, enforcement } = record;
   if (!enforcement || codeOf(error) !== ER.MEMORY_EXCEED_FOR_QUERY || memoryBytes === 0)
     return undefined;
+  if (record.hasWriteBuffer || record.event === 'forced cancellation') return undefined;
   if (memoryBytes >= quotaBytes - Math.max(quotaBytes / 10, MIB / 16)) return undefined;
   return {
     kind: 'wrong error',

@@ -1,8 +1,9 @@
+import { counted } from '../../base/counted.ts';
 import { isVerification } from '../ledger/ledger-ops.ts';
 import type { QuotaBreach } from '../quota/breaches.ts';
 import { ContractChecker, notExamined, type Sources } from './contract-checker.ts';
 import { CoverageMatrix, type MatrixCell } from './coverage-matrix.ts';
-import { type ExecutionRecord, isBreaching, wroteToDisk } from './execution.ts';
+import { type ExecutionRecord, hasDegraded, isBreaching, wroteToDisk } from './execution.ts';
 import type { ContractFinding } from './finding.ts';
 import { judge } from './judge.ts';
 import { MEMORY_OPERATORS } from './operators.ts';
@@ -15,16 +16,24 @@ export interface ContractSummary {
   readonly notExamined: readonly string[];
 }
 
+/** One round of the quota probe has that many. */
+const ENOUGH_ATTEMPTS = 5;
+
 /** The quota contract over the executions of a run. */
 export class RunContract extends ContractChecker {
   readonly breaches: QuotaBreach[] = [];
   /** Whether a breach has ended in a session panic. */
   hasPanicked = false;
+  private hasDegraded = false;
+  /** Executions that completed in memory, although they needed far more than their quota. */
+  private unaffected = 0;
   private readonly matrix = new CoverageMatrix();
 
   observe(record: ExecutionRecord, fromUs: number, untilUs: number): void {
     const problems = this.add(record, untilUs);
     this.matrix.add(record, problems, untilUs);
+    this.hasDegraded ||= hasDegraded(record);
+    if (isUnaffected(record)) this.unaffected++;
     if (!isBreaching(record)) return;
 
     // An expected panic is not among the problems, but is still counted.
@@ -37,6 +46,21 @@ export class RunContract extends ContractChecker {
       hasSpilled: wroteToDisk(record),
       isOfVerification: isVerification(record.sql),
     });
+  }
+
+  /** Takes the result of an execution that has already been observed, compared with another. */
+  compare(record: ExecutionRecord, atUs: number): void {
+    this.add(record, atUs, ['quota.same-answer']);
+  }
+
+  /** A run that was meant to breach a quota, and never did, has not tested the contract. */
+  conclude(): void {
+    if (this.hasDegraded || this.unaffected < ENOUGH_ATTEMPTS) return;
+    const needed = `${counted(this.unaffected, 'statement')} needed at least twice their quota`;
+    this.leaveUndecided(
+      'quota.enforced',
+      `${needed}, but none spilled or was cancelled: does the server apply tidb_mem_quota_query?`,
+    );
   }
 
   summary(sources: Sources | undefined): ContractSummary {
@@ -55,4 +79,10 @@ function outcomeOf({ ending }: ExecutionRecord): QuotaBreach['outcome'] {
   return ending === 'spilled' || ending === 'cancelled' || ending === 'completed'
     ? ending
     : 'interrupted';
+}
+
+function isUnaffected(record: ExecutionRecord): boolean {
+  const { ending, enforcement, quotaBytes, memoryBytes = 0, needBytes = 0 } = record;
+  const isLimited = enforcement === 'cancels' && quotaBytes > 0;
+  return isLimited && ending === 'completed' && Math.max(memoryBytes, needBytes) >= 2 * quotaBytes;
 }

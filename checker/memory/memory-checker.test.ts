@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
 import { EXECUTION } from '../contract/execution.ts';
 import type { Op } from '../history.ts';
-import { EXHAUSTED, MemoryChecker, SKIPPED } from './memory-checker.ts';
+import { MemoryChecker } from './memory-checker.ts';
+import { EXHAUSTED, SKIPPED } from './search-log.ts';
 
 const COMPLETED = { f: EXECUTION, value: { ending: 'completed', quotaBytes: 9, memoryBytes: 1 } };
 const SPILLED = { f: EXECUTION, value: { ending: 'spilled', quotaBytes: 9 } };
@@ -17,11 +18,19 @@ test('a search is valid once a statement has exceeded its quota', () => {
 });
 
 test('a search without a breach is unknown, and names the latest error', () => {
-  const result = searched(COMPLETED, { f: SKIPPED, error: '1146 no such table' });
+  const result = searched(COMPLETED, { f: SKIPPED, value: {}, error: '1146 no such table' });
   expect(result?.verdict).toBe('unknown');
   expect(result?.cause).toContain('1146 no such table');
 });
 
 test('a search that has stopped to spare its server is unknown', () => {
   expect(searched(SPILLED, { f: EXHAUSTED, error: '20 statements hang' })?.verdict).toBe('unknown');
+});
+
+test('a search is unknown if most statements fail without pressure, unless faults are the cause', () => {
+  const failing = (value: object): Partial<Op>[] =>
+    Array(10).fill({ f: SKIPPED, value, error: '9005 x' });
+  expect(searched(SPILLED, ...failing({}))?.verdict).toBe('unknown');
+  const excuse = { symptom: 'storage error', fault: 'kill tikv-0' };
+  expect(searched(SPILLED, ...failing({ excuse }))?.verdict).toBe('valid');
 });

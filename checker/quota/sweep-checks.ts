@@ -1,4 +1,6 @@
 /** Passes the executions of a sweep to the judge, with what only the whole sweep shows. */
+
+import { isClusterError } from '../causes/symptoms.ts';
 import { defineCheck, type Findings, runCheck } from '../check.ts';
 import type { CheckResult } from '../checker.ts';
 import { CONTRACT_CHECKS, ContractChecker, under } from '../contract/contract-checker.ts';
@@ -15,6 +17,9 @@ export const SWEEP_CHECKS = [...CONTRACT_CHECKS, 'quota.sweep-complete'] as cons
 
 export const NO_SPILL_COMPARED = 'no spilled result was compared';
 
+const UNAVAILABLE = 'the cluster may have been unavailable';
+const THROTTLED = 'throttling allows that: set tidb_enable_rate_limit_action to OFF, and try again';
+
 export interface CheckedSweep {
   readonly checks: readonly CheckResult[];
   readonly findings: readonly ContractFinding[];
@@ -23,12 +28,14 @@ export interface CheckedSweep {
 export function checkSweep(sweep: SweepEvidence): CheckedSweep {
   const contract = new ContractChecker(sweep);
   for (const execution of sweep.executions) {
+    const { ending, error = '' } = execution;
+    if (ending === 'timed out')
+      contract.leaveUndecided('quota.ends', `${under(execution)}the query timed out: ${error}`);
+    if (ending === 'failed' && isClusterError(error)) {
+      const failed = `${under(execution)}the statement failed with error ${error}`;
+      contract.leaveUndecided('quota.clean-cancel', `${failed}, but ${UNAVAILABLE}`);
+    }
     contract.add(inContext(execution, sweep), 0);
-    if (execution.ending !== 'timed out') continue;
-    contract.leaveUndecided(
-      'quota.ends',
-      `${under(execution)}the query timed out: ${execution.error}`,
-    );
   }
   const remarks: Readonly<Record<string, string>> = {
     'quota.same-answer': remarksOnResults(sweep.executions),
@@ -55,7 +62,9 @@ function inContext(execution: ExecutionRecord, sweep: SweepEvidence): ExecutionR
     ...execution,
     ...(isOnlyRepeated && { result: 'reference' }),
     ...(sweep.sources.tmpStorage.state !== 'examined' && { leakedFiles: 0 }),
-    ...(!sweep.onlyLogs && { enforcement: sweep.throttles ? 'throttles' : 'cancels' }),
+    // The user asks about this very query, so a throttled one is not just skipped.
+    enforcement: sweep.onlyLogs ? 'logs' : 'cancels',
+    ...(sweep.throttles && { peakCaveat: THROTTLED }),
     ...(resultCaveat && { resultCaveat }),
     ...(errorCaveat && { errorCaveat }),
   };
@@ -91,7 +100,7 @@ function whyMayFail(execution: ExecutionRecord, { executions }: SweepEvidence): 
   // Above its quota, the query was being cancelled anyway.
   if (hasKillError(execution) && execution.ending === 'failed')
     return 'another session may have sent KILL';
-  if (STORAGE_ERROR.test(execution.error ?? '')) return 'the cluster may have been unavailable';
+  if (STORAGE_ERROR.test(execution.error ?? '')) return UNAVAILABLE;
   return executions.some(hasResult)
     ? undefined
     : 'the query never completed, so the quota may not be the cause';

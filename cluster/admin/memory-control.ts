@@ -19,7 +19,11 @@ export class MemoryControl {
     const probe = new AllocationProbe(forced, () => this.unqueuedUs());
     for (const { sessions } of this.nodes) {
       const session = sessions.get(connection);
-      if (session !== undefined) session.memory.nextProbe = probe;
+      if (session === undefined) continue;
+      const { quota: quotaBytes, oomAction } = session.memory.settings;
+      const throttles = session.variables.text('tidb_enable_rate_limit_action') === 'ON';
+      probe.settings = { quotaBytes, cancels: oomAction === 'cancel', throttles };
+      session.memory.nextProbe = probe;
     }
     return probe;
   }

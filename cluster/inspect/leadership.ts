@@ -46,8 +46,10 @@ const KEPT = 24;
 
 type Mutable<T> = { -readonly [Key in keyof T]: T[Key] };
 
-/** Records each region's leaders and key range changes, for the report only. */
+/** Records each region's leaders and key range changes. */
 export class RegionLeaders {
+  /** The latest of either, in any region. */
+  changedUs = 0;
   private readonly byRegion = new Map<number, Mutable<LeaderTerm<number>>[]>();
   private readonly borders = new Map<number, BorderChange[]>();
 
@@ -57,6 +59,7 @@ export class RegionLeaders {
 
   elected(region: number, term: number, node: number, nowUs: number): void {
     const terms = this.byRegion.get(region) ?? [];
+    this.changedUs = nowUs;
     this.byRegion.set(region, terms);
     keep(terms, { node, fromUs: nowUs, untilUs: Number.POSITIVE_INFINITY, term });
   }
@@ -71,6 +74,7 @@ export class RegionLeaders {
 
   bordersChanged(region: number, text: string, nowUs: number): void {
     const changes = this.borders.get(region) ?? [];
+    this.changedUs = nowUs;
     this.borders.set(region, changes);
     keep(changes, { atUs: nowUs, text });
   }

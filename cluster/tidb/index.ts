@@ -85,6 +85,7 @@ export type { Expression, Statement } from './sql/index.ts';
 export { parse } from './sql/parser/parser.ts';
 export { conjuncts, nodesIn } from './sql/planner/walk.ts';
 export type * from './statement/observer.ts';
+export type { FailedStatement } from './statement/observer.ts';
 export type { ScanSpec } from './transaction.ts';
 export { BUDGET_MS, GcWorker, TxnClient, TxnStorage } from './txn/index.ts';
 export type * from './txn/observer.ts';

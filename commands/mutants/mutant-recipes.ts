@@ -27,6 +27,7 @@ const OF_STORE = 'the golden tests of `cluster/tikv`';
 const OF_PD = 'the golden tests of `cluster/pd`';
 const OF_COPR = '`cluster/tidb/copr/defects.test.ts`';
 const OF_RESPONSES = '`cluster/checks/responses/defects.test.ts`';
+const OF_CAUSES = '`checker/causes/causes.test.ts`';
 const OF_GC = '`cluster/tidb/txn/gc-worker.test.ts`';
 
 /** Defects without a recipe, and the tests that detect each. A soak finds some of them. */
@@ -60,6 +61,8 @@ export const WITHOUT_RECIPE: Readonly<Partial<Record<BugName, string>>> = {
   'tso.lateCallerJoinsBatch': OF_RESPONSES,
   'txn.ackBeforeApply': OF_RESPONSES,
   'txn.waitersNotWoken': OF_RESPONSES,
+  'txn.lockWaitEndsEarly': OF_CAUSES,
+  'txn.deadStoreRetried': OF_CAUSES,
   'txn.lockNotRetried': OF_RESPONSES,
   'txn.lockOnlyKeysNotSent': OF_RESPONSES,
   'read.epochIgnored': OF_RESPONSES,

@@ -28,7 +28,7 @@ export async function composeSweep(sweep: Sweep, flags: QuotaFlags): Promise<Tar
   const hasSpilled = executions.some(
     ({ diskBytes = 0, leakedFiles = 0 }) => diskBytes + leakedFiles > 0,
   );
-  const sources = target.isSimulated ? NO_SOURCES : target.monitor.sources(hasSpilled);
+  const sources = target.isSimulated ? NO_SOURCES : target.observer.monitor.sources(hasSpilled);
   const { checks, findings } = checkSweep({
     executions: records,
     expectedFindings: request.settings.expectedFindings,
@@ -132,15 +132,15 @@ async function completeRecords({
   definitions,
   plan,
 }: Sweep): Promise<SweepRecord[]> {
-  const last = executions.length - 1;
-  const leaks = last < 0 ? undefined : await target.monitor.leaks(last);
-  const late = (target.monitor.logged().panics ?? []).filter(
+  const last = executions.at(-1);
+  const leaks = last && (await target.observer.monitor.leaks(last));
+  const late = (target.observer.monitor.logged().panics ?? []).filter(
     ({ connection }) => connection === undefined,
   );
-  return executions.map((execution, at) => ({
+  return executions.map((execution) => ({
     ...execution,
-    ...(isOver(execution) && leaks?.get(at)),
-    ...(at === last && { panics: [...(execution.panics ?? []), ...late] }),
+    ...(isOver(execution) && leaks?.get(execution)),
+    ...(execution === last && { panics: [...(execution.panics ?? []), ...late] }),
     ...(plan !== '' && { plan, operators: operatorsIn(plan) }),
     scenario: scenarioOf(request.file, definitions, execution),
   }));
@@ -170,6 +170,9 @@ function storedPartOf(record: SweepRecord): Execution {
     blocked,
     liveMemory,
     errorCaveat,
+    enforcement,
+    hasWriteBuffer,
+    event,
     ...execution
   } = record;
   const panic = crash ?? panics.find(panicProblem);

@@ -1,39 +1,30 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import { ER } from '../../base/error-codes.ts';
 import { span } from '../../base/virtual-time.ts';
-import {
-  currentTs,
-  inspect,
-  NO_QUOTA,
-  setQuota,
-  transactionState,
-} from '../../cases/ledger/session-quota.ts';
 import { planOf } from '../../cases/memory/execute/scenario-runner.ts';
-import { failureText, ignoreFailure } from '../../cases/responses.ts';
-import { quotaEnding } from '../../checker/contract/errors.ts';
+import { executeUnderPressure } from '../../cases/pressure/executor.ts';
+import type { ResultDigest } from '../../cases/pressure/result-digest.ts';
+import { NO_QUOTA, setQuota } from '../../cases/pressure/session-quota.ts';
+import { Supervisor } from '../../cases/pressure/supervisor.ts';
+import { ignoreFailure } from '../../cases/responses.ts';
 import {
   type Execution,
-  type ExecutionEnding,
   type ExecutionRecord,
   endingByUsage,
   hasKillError,
 } from '../../checker/contract/execution.ts';
-import { ConnectionLost, SqlError } from '../../cluster/shared/errors.ts';
+import { SqlError } from '../../cluster/shared/errors.ts';
 import { shortened } from '../../reports/text/terminal.ts';
-import { StatementUsage } from '../../runner/servers/evidence/statement-usage.ts';
 import { rowsOrNone, variableOf } from '../../runner/servers/server-queries.ts';
-import { Connection, type Limits } from './connection.ts';
+import { Connection, timeLimitsOf, withAdvice } from './connection.ts';
+import { DigestSink } from './digest-sink.ts';
 import { isOrdered } from './guard/nondeterminism.ts';
 import type { QueryFile } from './guard/query-file.ts';
-import { ResultChecksum } from './observe/result-checksum.ts';
 import { runAll } from './setup.ts';
 import { definitionsFor } from './sweep-scenario.ts';
 import { type SweepSettings, timeLimitMs } from './sweep-settings.ts';
 import type { SweepTarget } from './target.ts';
 
 const ERROR_CHARACTERS = 300;
-/** Workers may still log or spill when the client already has their error. */
-const WORKERS_MS = 100;
 const SPILL_SWITCHES = [
   'tidb_enable_tmp_storage_on_oom',
   'tidb_enable_parallel_hashagg_spill',
@@ -43,8 +34,6 @@ const SPILL_SWITCHES = [
 export type Remedy = readonly [variable: string, value: string];
 
 export type SweepRecord = ExecutionRecord & Execution;
-
-type Observed = Omit<ExecutionRecord, 'quotaBytes' | 'sql'>;
 
 /** `max_execution_time`, and the server's clock just before the query. */
 interface ServerLimit {
@@ -58,7 +47,7 @@ interface ServerLimit {
  * change a row even if the guards had missed a way to do so.
  */
 export class QueryRunner {
-  private reference: { readonly checksum: ResultChecksum; readonly ms: number } | undefined;
+  private reference: { readonly digest: ResultDigest; readonly ms: number } | undefined;
 
   private constructor(
     private readonly target: SweepTarget,
@@ -66,8 +55,6 @@ export class QueryRunner {
     private readonly settings: SweepSettings,
     private readonly stop: AbortSignal,
     private readonly connection: Connection,
-    private readonly usage: StatementUsage,
-    private readonly startTs: string,
   ) {}
 
   static async open(
@@ -76,16 +63,13 @@ export class QueryRunner {
     settings: SweepSettings,
     stop: AbortSignal,
   ) {
-    const connection = await Connection.open(target.options);
+    const connection = await Connection.open(target);
     const { session } = connection;
     try {
       const limits = { ...settings, timeoutMs: timeLimitMs(settings), stop };
       await runAll(target, connection, file.assignments, limits);
-      const usage = await StatementUsage.of(session, file.query.sql);
       await session.execute('BEGIN OPTIMISTIC');
-      const startTs = await currentTs(session);
-
-      return new QueryRunner(target, file, settings, stop, connection, usage, startTs);
+      return new QueryRunner(target, file, settings, stop, connection);
     } catch (error) {
       session.close();
       throw error;
@@ -142,51 +126,47 @@ export class QueryRunner {
   /** Rejects only if the server fails before the query is sent. */
   async execute(quotaBytes: number, measuresHeap: boolean): Promise<SweepRecord> {
     const { connection, settings, stop, target } = this;
-    const { session } = connection;
-    const limits = {
-      ...settings,
-      timeoutMs: timeLimitMs(settings, this.reference?.ms),
-      stop,
-      monitor: target.monitor,
+    const { sql } = this.file.query;
+    if (stop.aborted)
+      return {
+        sql,
+        quotaBytes,
+        seconds: 0,
+        ending: 'interrupted',
+        error: 'no statement was running',
+      };
+    const limits = { ...settings, timeoutMs: timeLimitMs(settings, this.reference?.ms), stop };
+    await setQuota(connection.session, NO_QUOTA);
+    const serverLimit = {
+      ms: await connection.limitOnServer(limits),
+      fromMs: await this.serverClockMs(),
     };
-    const serverLimitMs = await connection.limitOnServer(limits);
-    await inspect(session, () => this.usage.before(session));
-    const serverLimit = { ms: serverLimitMs, fromMs: await this.serverClockMs() };
-    await setQuota(session, quotaBytes || NO_QUOTA);
-    const endProfile = measuresHeap ? await target.monitor.profileHeap() : undefined;
-    const startedMs = performance.now();
-    const observed = await this.observe(limits, startedMs, serverLimit);
-    const seconds = Math.round(performance.now() - startedMs) / 1000;
-    const liveMemory = await endProfile?.();
-    const usage = await inspect(session, () => this.usage.after(session));
-    if (
-      observed.error !== undefined &&
-      (target.monitor.has('log') || target.monitor.has('tmpStorage'))
-    )
-      await sleep(WORKERS_MS);
-    const { panics = [], ...logged } = target.monitor.logged(
-      observed.ending === 'cancelled' ? connection.id : undefined,
-    );
+    const sink = new DigestSink();
+    const { record, result, tookUs } = await executeUnderPressure(connection.session, {
+      sql,
+      quotaBytes: quotaBytes || NO_QUOTA,
+      measuresHeap,
+      send: () => connection.send(sql, sink).then(() => sink.digest),
+      ...timeLimitsOf(limits),
+    });
+    // The report shows the state of a session only after an error.
+    const { session, ...withoutSession } = record;
+    const seen = {
+      ...(result && session === 'usable' ? withoutSession : record),
+      ...(result && this.compare(result, tookUs / 1000)),
+      ...(await this.explainError(record, serverLimit, tookUs / 1000)),
+    };
     const execution = {
-      sql: this.file.query.sql,
-      quotaBytes,
-      seconds,
-      ...observed,
-      ...usage,
-      ...(liveMemory && { liveMemory }),
-      ...logged,
-      // Workers log their panics without a connection.
-      panics: panics.filter((panic) => (panic.connection ?? connection.id) === connection.id),
+      seconds: 0,
+      ...seen,
+      ...(await target.observer.evidenceOf(connection.id, seen)),
     };
-    const ending = endingByUsage(execution);
-    const hasError = ending === 'cancelled' || ending === 'panicked' || ending === 'failed';
-    const state = hasError && { session: await this.sessionState() };
-    return { ...execution, ending, ...state };
+    return { ...execution, ending: endingByUsage(execution) };
   }
 
   /** After a lost connection: kills the query if it still runs, and returns whether it did. */
   killLeftover(): Promise<boolean> {
-    return this.connection.killConnection();
+    return new Supervisor(this.connection).kill('CONNECTION');
   }
 
   /** Ends the transaction without a commit. */
@@ -194,39 +174,25 @@ export class QueryRunner {
     this.connection.session.close();
   }
 
-  private async observe(
-    limits: Limits,
-    startedMs: number,
+  private compare(digest: ResultDigest, ms: number): Partial<ExecutionRecord> {
+    this.reference ??= { digest, ms };
+    const { digest: reference } = this.reference;
+    const result = digest.comparedWith(reference, isOrdered(this.file.query.tokens));
+    return { rows: digest.rows, referenceRows: reference.rows, result };
+  }
+
+  /** Up to v7.1, `max_execution_time` ends a statement with an ordinary KILL. */
+  private async explainError(
+    record: ExecutionRecord,
     serverLimit: ServerLimit,
-  ): Promise<Observed> {
-    const { sql, tokens } = this.file.query;
-    const checksum = new ResultChecksum();
-    const outcome = await this.connection.run(sql, limits, checksum);
-    if (outcome.kind !== 'response')
-      return {
-        ending: outcome.kind,
-        error: outcome.detail,
-        ...(outcome.blocked && { blocked: outcome.blocked }),
-      };
-    if (outcome.error === undefined) {
-      this.reference ??= { checksum, ms: performance.now() - startedMs };
-      const result = checksum.comparedWith(this.reference.checksum, isOrdered(tokens));
-      return {
-        ending: 'completed',
-        rows: checksum.rows,
-        referenceRows: this.reference.checksum.rows,
-        result,
-      };
-    }
-    const error = shortened(failureText(outcome.error), ERROR_CHARACTERS);
-    // Up to v7.1, `max_execution_time` ends a statement with an ordinary KILL.
-    const isKilledOnTime =
-      hasKillError({ error }) && (await this.hasReached(serverLimit, startedMs));
-    if (isKilledOnTime || error.startsWith(`${ER.QUERY_TIMEOUT} `)) {
-      const limit = `the server's max_execution_time of ${span(serverLimit.ms * 1000)}`;
-      return { ending: 'timed out', error: `${error}: raise ${limit}` };
-    }
-    return { ending: endingOf(outcome.error), error };
+    tookMs: number,
+  ): Promise<Partial<ExecutionRecord>> {
+    if (record.error === undefined) return {};
+    const error = withAdvice(shortened(record.error, ERROR_CHARACTERS));
+    const isKilledOnTime = hasKillError(record) && (await this.hasReached(serverLimit, tookMs));
+    if (!isKilledOnTime && !error.startsWith(`${ER.QUERY_TIMEOUT} `)) return { error };
+    const limit = `the server's max_execution_time of ${span(serverLimit.ms * 1000)}`;
+    return { ending: 'timed out', error: `${error}: raise ${limit}` };
   }
 
   /**
@@ -234,30 +200,15 @@ export class QueryRunner {
    * timestamps around the query need no margin. Our own clock covers a server whose time is
    * unreadable, or fixed by `SET timestamp`.
    */
-  private async hasReached({ ms, fromMs }: ServerLimit, startedMs: number): Promise<boolean> {
-    return performance.now() - startedMs >= ms || (await this.serverClockMs()) - fromMs >= ms;
+  private async hasReached({ ms, fromMs }: ServerLimit, tookMs: number): Promise<boolean> {
+    return tookMs >= ms || (await this.serverClockMs()) - fromMs >= ms;
   }
 
   /** NaN if the session cannot read it. */
   private async serverClockMs(): Promise<number> {
     const { session } = this.connection;
     const sql = "SELECT TIMESTAMPDIFF(MICROSECOND, '2000-01-01', UTC_TIMESTAMP(6))";
-    const result = await inspect(session, () => session.execute(sql));
+    const result = await session.execute(sql).catch(ignoreFailure);
     return Number(result?.rows[0]?.[0] ?? Number.NaN) / 1000;
   }
-
-  private async sessionState(): Promise<NonNullable<Execution['session']>> {
-    const state = await transactionState(this.connection.session, this.startTs);
-    if (state === undefined)
-      return this.connection.session.ping().then(
-        () => 'unusable' as const,
-        () => 'closed' as const,
-      );
-    return state === 'open' ? 'usable' : 'transaction ended';
-  }
-}
-
-function endingOf(error: SqlError | ConnectionLost): ExecutionEnding {
-  if (error instanceof ConnectionLost) return 'disconnected';
-  return quotaEnding(failureText(error), true) ?? 'failed';
 }

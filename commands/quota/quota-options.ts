@@ -24,7 +24,6 @@ export type QuotaFlags = OutputFlags &
 export const QUOTA_DEFAULTS = {
   rounds: 2,
   /** The last quota, in percent of the memory that the query needs. */
-  downToPercent: 1,
   timeoutMs: 600_000,
   /** Once the query has completed, its time limit is this multiple of its time, or the minimum. */
   slowdown: 30,
@@ -48,10 +47,7 @@ export function withQuotaOptions(command: Command): Command {
     .addOption(settingOption(SETTINGS.expectedFindings))
     .option('--from <size>', "first quota (default: the server's tidb_mem_quota_query)")
     .option('--up-to <size>', 'if the first quota is too small, double it up to this size')
-    .option(
-      '--down-to <size>',
-      `last quota (default: ${QUOTA_DEFAULTS.downToPercent} % of the memory that it needs)`,
-    )
+    .option('--down-to <size>', 'last quota (default: 1KiB)')
     .option('--rounds <n>', `executions under each quota (default: ${rounds})`)
     .option('--no-remedies', 'try no session variables that may save the query')
     .option('--deterministic', 'the query has one correct result, despite LIMIT or the like')

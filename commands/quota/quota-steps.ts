@@ -1,8 +1,7 @@
 /** Chooses the quotas of a sweep, from the executions so far. */
-import { SERVER_LIMIT_EXCEEDED } from '../../cases/ledger/session-quota.ts';
+import { SERVER_LIMIT_EXCEEDED } from '../../cases/pressure/session-quota.ts';
 import { type Aftermath, type Execution, hasResult } from '../../checker/contract/execution.ts';
 import { panicProblem } from '../../checker/contract/panics.ts';
-import { QUOTA_DEFAULTS } from './quota-options.ts';
 import type { SweepSettings } from './sweep-settings.ts';
 
 const MIN_QUOTA_BYTES = 1024;
@@ -111,7 +110,8 @@ export function isRight(execution: Execution & Aftermath): boolean {
 }
 
 /**
- * Further quotas, from the memory that the query needs down to `--down-to`, each 3/4 of the last.
+ * Further quotas, from the memory that the query needs down to `--down-to`, each 3/4 of the last,
+ * and in larger steps below 1 % of the need.
  * They give no advice, but many defects are races that show only in a narrow range of quotas.
  */
 export function probingQuotas(
@@ -122,10 +122,18 @@ export function probingQuotas(
   const quotas: number[] = [];
   for (
     let quota = Math.floor(need * 0.9);
-    quota >= Math.max(downTo, (need * QUOTA_DEFAULTS.downToPercent) / 100);
+    quota >= Math.max(downTo, need / 100);
     quota = Math.floor(quota * 0.75)
   )
     quotas.push(quota);
+  // A cancellation at the first allocations meets operators that are still being opened.
+  for (
+    let quota = Math.floor((quotas.at(-1) ?? 0) / 4);
+    quota > downTo;
+    quota = Math.floor(quota / 4)
+  )
+    quotas.push(quota);
+  if (need > downTo) quotas.push(downTo);
   return quotas.filter((quota) => quota < from);
 }
 

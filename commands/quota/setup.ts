@@ -1,10 +1,11 @@
 import { UsageError } from '../../base/usage-error.ts';
+import { Supervisor } from '../../cases/pressure/supervisor.ts';
 import { failureText } from '../../cases/responses.ts';
 import { Interrupted } from '../../runner/phases/interrupted.ts';
 import { warn } from '../../runner/run/warn.ts';
 import { withMarks } from '../../runner/servers/table-marks.ts';
 import { TestDatabase } from '../../runner/servers/test-database.ts';
-import { Connection, type Limits } from './connection.ts';
+import { Connection, type Limits, timeLimitsOf, withAdvice } from './connection.ts';
 import type { LocatedStatement } from './guard/query-file.ts';
 import type { SweepTarget } from './target.ts';
 
@@ -30,7 +31,7 @@ export async function withSetup(
       ...statement,
       sql: withMarks(statement.sql, name),
     }));
-    const connection = await Connection.open(target.options);
+    const connection = await Connection.open(target);
     await connection.session.execute('SET SESSION autocommit = 1');
     await runAll(target, connection, marked, limits).finally(() => connection.session.close());
     await work.run();
@@ -52,11 +53,14 @@ export async function runAll(
   limits: Limits,
 ): Promise<void> {
   for (const statement of statements) {
-    const outcome = await connection.run(statement.sql, limits);
-    if (outcome.kind === 'interrupted')
-      throw new Interrupted(`interrupted in the setup: ${outcome.detail}`);
-    if (outcome.kind !== 'response') throw failureOf(target, statement, outcome.detail);
-    if (outcome.error !== undefined) throw failureOf(target, statement, failureText(outcome.error));
+    if (limits.stop.aborted)
+      throw new Interrupted('interrupted in the setup: no statement was running');
+    const response = connection.send(statement.sql).then(() => undefined, failureText);
+    const overdue = await new Supervisor(connection).awaitResponse(response, timeLimitsOf(limits));
+    if (overdue?.ending === 'interrupted')
+      throw new Interrupted(`interrupted in the setup: ${overdue.error}`);
+    const error = overdue?.error ?? (await response);
+    if (error !== undefined) throw failureOf(target, statement, withAdvice(error));
   }
 }
 

@@ -1,6 +1,6 @@
 /**
  * The sweep of one server: the first quota, higher ones if that fails, lower ones until the query
- * is cancelled, a search between those, the remedies, and then quotas down to 1 % of the need.
+ * is cancelled, a search between those, the remedies, and then quotas down to the first allocation.
  * It goes on after a finding, on a new connection if necessary, but ends when a statement hangs or
  * times out: the server is the user's, and each hung statement would stay on it.
  */
@@ -79,8 +79,8 @@ export class Sweep {
 
   /** Throws a `UsageError` if the query fails at first for another reason than memory. */
   async run(): Promise<void> {
-    this.target.monitor.logged();
-    await this.target.monitor.ignorePresent();
+    this.target.observer.monitor.logged();
+    await this.target.observer.monitor.ignorePresent();
     const runner = await this.connect();
     try {
       Object.assign(this, await runner.describe());
@@ -210,9 +210,7 @@ export class Sweep {
           'the server was still running the query, so the network or a proxy has closed it',
       }),
     };
-    await (execution.ending === 'hung'
-      ? target.monitor.ignoreNew()
-      : target.monitor.attribute(executions.length));
+    await target.observer.monitor.attribute(execution);
     executions.push(execution);
     this.request.progress(target, execution);
     return execution;

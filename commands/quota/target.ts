@@ -1,12 +1,12 @@
 import { UsageError } from '../../base/usage-error.ts';
+import type { ExecutionRecord } from '../../checker/contract/execution.ts';
 import type { Session } from '../../cluster/shared/session.ts';
+import { ClientReports } from '../../runner/phases/client-reports.ts';
 import { warn } from '../../runner/run/warn.ts';
 import { nameOf } from '../../runner/servers/addressed-servers.ts';
-import {
-  assertOneForEach,
-  configured,
-  openEvidence,
-} from '../../runner/servers/evidence/open-evidence.ts';
+import { NodeObserver } from '../../runner/servers/contract/node-observer.ts';
+import { readEnforcement } from '../../runner/servers/contract/server-enforcement.ts';
+import { assertOneForEach, openEvidence } from '../../runner/servers/evidence/open-evidence.ts';
 import { ServerMonitor } from '../../runner/servers/evidence/server-monitor.ts';
 import { MysqlSession, type SessionOptions } from '../../runner/servers/mysql-session.ts';
 import { MysqlSource } from '../../runner/servers/mysql-source.ts';
@@ -24,6 +24,9 @@ import type { QuotaFlags } from './quota-options.ts';
 
 /** The database of setup statements, unless the address names another of Wavetank's. */
 const SETUP_DATABASE = `${DEFAULT_DATABASE}_quota`;
+
+/** Time limit of the statements that find and kill another one. */
+const CONTROL_LIMIT_MS = 5_000;
 
 /** A comma also separates the hosts of one address. */
 const NEXT_ADDRESS = /,(?=[\w+]+:\D|[^,/]*tcp\()/;
@@ -84,10 +87,14 @@ export async function inspectTarget(request: TargetRequest, file: QueryFile) {
     const { name: version, build = '' } = found;
     const database = hasSetup && named ? await unblockedDatabase(session, named) : named;
     const options = inDatabase(database);
-    const connect = (): Promise<Session> => MysqlSession.open(server);
-    const monitor = new ServerMonitor<number>(
+    const connect = (): Promise<Session> =>
+      MysqlSession.open({ ...server, statementTimeout: CONTROL_LIMIT_MS });
+    const monitor = new ServerMonitor<ExecutionRecord>(
       await openEvidence({ connect, own: request.own, named: request.evidence ?? {}, index: 0 }),
     );
+    const reports = new ClientReports({ nowUs: () => performance.now() * 1000, nodes: () => [] });
+    const observer = new NodeObserver({ name: undefined, reports, connect }, monitor);
+    observer.isSerial = true;
     const nondeterminism = await applyGuards(session, file, database);
     const settings = await readSettings(session);
     return {
@@ -97,7 +104,7 @@ export async function inspectTarget(request: TargetRequest, file: QueryFile) {
       database,
       version,
       build,
-      monitor,
+      observer,
       nondeterminism,
       ...settings,
     };
@@ -138,16 +145,13 @@ async function applyGuards(session: Session, file: QueryFile, database: string |
 
 async function readSettings(session: Session) {
   const variable = (name: string): Promise<string> => variableOf(session, name);
-  const config = await variable('tidb_config');
-
-  const action = (await variable('tidb_mem_oom_action')) || configured(config, 'oom-action');
+  const { cancels, throttles } = await readEnforcement(session);
   return {
     /** 0 if it has none. */
     quotaBytes: Math.max(0, Number(await variable('tidb_mem_quota_query'))),
     /** Whether a breach is only logged, so that no statement is ever cancelled. */
-    onlyLogs: action?.toLowerCase() === 'log',
-    throttles: /^(?:1|on)$/i.test(await variable('tidb_enable_rate_limit_action')),
-
+    onlyLogs: !cancels,
+    throttles,
     /** Whether it is Wavetank's simulation, also if it was reached through `--target`. */
     isServed: (await variable('version_comment')).includes('simulated by Wavetank'),
   };

@@ -1,6 +1,7 @@
 import { UsageError } from '../../base/usage-error.ts';
+import type { CaseSession } from '../../cases/pressure/connection.ts';
 import { serverVersion } from '../../cluster/shared/profiles.ts';
-import type { Session, SessionSource } from '../../cluster/shared/session.ts';
+import type { SessionSource } from '../../cluster/shared/session.ts';
 import { renderCause } from '../../rules/render.ts';
 import type { Violation } from '../../rules/violation.ts';
 import { UNWATCHED } from '../../runner/phases/input-and-result.ts';
@@ -60,7 +61,7 @@ export async function pastOf(
   const loaded = await loadDefinitions(options);
   const input = assemble(loaded.options, observer, drain, loaded.kind);
   let isPaused = false;
-  const source = pausable(input.cluster.source, () => isPaused);
+  const source = pausable(input.source ?? input.cluster.source, () => isPaused);
   try {
     const { simulatedUs } = await runPhases({ ...input, source, haltUs: untilUs });
     const end = formatDuration(simulatedUs);
@@ -85,7 +86,8 @@ export async function pastOf(
  */
 function pausable(source: SessionSource, isPaused: () => boolean): SessionSource {
   const never = new Promise<never>(() => {});
-  const wrap = (session: Session): Session => ({
+  const wrap = (session: CaseSession): CaseSession => ({
+    observed: session.observed,
     id: session.id,
     execute: (sql, params) => (isPaused() ? never : session.execute(sql, params)),
     close: () => (isPaused() ? undefined : session.close()),

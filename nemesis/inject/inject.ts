@@ -1,5 +1,5 @@
 import { SECOND_US } from '../../base/time-units.ts';
-import type { FaultRecord, PlannedFault } from '../fault.ts';
+import type { AppliedFault, FaultRecord, PlannedFault } from '../fault.ts';
 import { isMild } from '../fault-kinds.ts';
 import type { FaultPlan } from '../plan.ts';
 import { pairOf } from '../sequences.ts';
@@ -40,6 +40,7 @@ interface FaultState {
   whyIdle?: string | undefined;
   /** The time inside the work that it has waited for. */
   landedUs?: number;
+  reportHeal?: (() => void) | undefined;
 }
 
 /**
@@ -53,6 +54,8 @@ export class Injector {
   private readonly actedPairs = new Set<string>();
   /** Those that are running or ending, in the order in which they began. */
   private readonly active = new Set<FaultState>();
+  /** Learns of each injected fault, and returns the function that learns of its heal. */
+  onInjected: ((fault: AppliedFault) => () => void) | undefined = undefined;
   private begunCount = 0;
   /** When the last fault that took effect ended. */
   private lastEndedUs = Number.NEGATIVE_INFINITY;
@@ -217,6 +220,7 @@ export class Injector {
       this.verify(fault, armed, this.site.nowUs() + this.site.settleUs);
     }
     fault.armed = armed;
+    fault.reportHeal = this.onInjected?.({ ...planned, hit: armed.hit, isMild: !disturbs(fault) });
     fault.crowdedOut = already && !fault.tookEffect && this.hasRecentFault();
     fault.atUs = this.site.nowUs();
     return undefined;
@@ -280,6 +284,7 @@ export class Injector {
     const wasBrief = fault.untilUs - fault.atUs < Math.min(POLL_US, this.site.settleUs);
     if (!fault.tookEffect && wasBrief) fault.crowdedOut = true;
     fault.healed = healed;
+    if (healed) fault.reportHeal?.();
     if (!healed) fault.note = `${fault.armed?.hit} did not recover${troubleSuffix(fault.armed)}`;
     this.log(
       `${fault.planned.fault} of ${fault.armed?.hit} ${healed ? 'is over' : 'was not healed'}`,

@@ -1,3 +1,4 @@
+import type { ErrorSummary } from '../../checker/causes/error-summary.ts';
 import type { CheckResult, VerdictKind } from '../../checker/checker.ts';
 import type { BriefFinding } from '../../checker/contract/finding.ts';
 import type { ContractSummary } from '../../checker/contract/run-contract.ts';
@@ -170,6 +171,8 @@ export interface RunSummary {
   readonly memory?: MemorySummary;
   /** How much the run exercised; absent in runs of release 0.2.0 and earlier. */
   readonly coverage?: Coverage;
+  /** The causes of its errors; absent for an application, and up to release 0.4.0. */
+  readonly errors?: ErrorSummary;
   /** Of generated SQL: the operators and edge cases that met, as in `UNION: NULL on the left`. */
   readonly sqlCombinations?: readonly string[];
   /**

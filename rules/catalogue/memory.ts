@@ -36,10 +36,12 @@ export const QUOTA_RULES = declareRules(
     },
     'quota.clean-cancel': {
       text: 'a cancelled statement returns the right error and keeps its transaction open',
+      skips: 'a fault explains how it ended',
       unit: 'cancellation',
     },
     'quota.no-leak': {
       text: 'a statement leaks no file or request, and spills only when an action requests it',
+      skips: 'a fault stopped its server before its remains could be examined',
       unit: 'statement',
     },
     'quota.no-leak.resources': {
@@ -123,6 +125,7 @@ export const CLIENT_QUOTA_RULES = declareRules(
   {
     'quota.ends': {
       text: 'a statement ends within its time limit, or at the latest after KILL',
+      skips: 'a fault ended it, or it was killed while it may still have made progress',
       unit: 'execution',
     },
     'quota.same-answer': {
@@ -131,6 +134,7 @@ export const CLIENT_QUOTA_RULES = declareRules(
     },
     'quota.enforced': {
       text: 'a statement that grows far beyond its quota is cancelled, and tracks what it holds',
+      skips: 'the server did not report its peak, or throttling allowed it',
       unit: 'result',
     },
     'quota.no-leak.files': {

@@ -46,6 +46,16 @@ export const RUN_RULES = declareRules(
       text: 'every fault was observed to end after it was healed',
       unit: 'fault',
     },
+    'errors.explained': {
+      text: 'every failed request has a conflict, a limit, a KILL or a fault behind it',
+      unit: 'error',
+      skips: 'the error was about the statement or its data, which the case checks',
+      ranksLast: true,
+    },
+    'progress.with-quorum': {
+      text: 'clients are served within 60 s while the faults leave a quorum; on real servers, within the liveness bound',
+      unit: 'long fault',
+    },
     'servers.stayed-up': {
       text: 'no real server crashed or exited unless a fault stopped it',
       unit: 'server',

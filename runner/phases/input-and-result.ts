@@ -1,6 +1,7 @@
 import type { Case, SqlSupport } from '../../cases/case.ts';
 import type { CaseRandom } from '../../cases/case-definition.ts';
 import type { ServerAccess } from '../../cases/memory/server-access.ts';
+import type { ErrorSummary } from '../../checker/causes/error-summary.ts';
 import type { CheckResult } from '../../checker/checker.ts';
 import type { ContractSummary } from '../../checker/contract/run-contract.ts';
 import type { Op, Origin } from '../../checker/history.ts';
@@ -24,6 +25,7 @@ import type {
   Scene,
   Series,
 } from '../../reports/model/run-report.ts';
+import type { ClientReports } from './client-reports.ts';
 import type { Embedding } from './embedding.ts';
 import type { Tally } from './series.ts';
 import type { World } from './world.ts';
@@ -40,6 +42,12 @@ export interface PhasesInput {
   readonly auditing?: Auditing | undefined;
   /** Source of the case's sessions; defaults to that of the cluster. */
   readonly source?: SessionSource;
+  /** Absent for an application, whose run tests only the application. */
+  readonly reports?: ClientReports | undefined;
+  /** See `CaseContext`. */
+  readonly verificationQuotaBytes?: () => number | undefined;
+  /** Why the run has not tested the quota that it was meant to, if that is so. */
+  readonly whyUnbreached?: () => string | undefined;
   /** The TiDB version, simulated or real. */
   readonly version: string;
   /** The output of `tidb_version()` on a real server. */
@@ -160,6 +168,7 @@ export interface PhasesResult {
   readonly breaches: readonly QuotaBreach[];
   /** Only on real TiDB servers, and of the case `memory`. */
   readonly contract?: ContractSummary | undefined;
+  readonly errors?: ErrorSummary | undefined;
   /** Absent on real servers. */
   readonly counters?: ClusterCounters;
   readonly memory?: MemoryUsage;

@@ -1,8 +1,8 @@
 import { counted } from '../../base/counted.ts';
 import { SECOND_US } from '../../base/time-units.ts';
+import { stopsServer } from '../../checker/causes/fault-table.ts';
 import type { Op } from '../../checker/history.ts';
 import type { FaultRecord } from '../../nemesis/fault.ts';
-import type { FaultName } from '../../nemesis/fault-kinds.ts';
 import type { Outage } from '../../reports/model/run-report.ts';
 
 /** An observed outage, before it is attributed to a fault and to client wait times. */
@@ -10,13 +10,6 @@ export type SeenOutage = Omit<Outage, 'waitedUs' | 'fault'>;
 
 /** Tolerance for matching outages to faults, because both are timed by polling. */
 const SLACK_US = SECOND_US / 2;
-
-const STOPS_NO_SERVER: readonly string[] = [
-  'scheduler',
-  'region_operation',
-  'skew',
-  'strobe',
-] satisfies FaultName[];
 
 /** Attributes each outage to a planned fault, and adds how long clients waited during it. */
 export function explainOutages(
@@ -46,7 +39,7 @@ function explainingFault(
 ): FaultRecord | undefined {
   const active = faults.filter(
     ({ fault, tookEffect, wasIdle, healed, atUs, untilUs }) =>
-      !STOPS_NO_SERVER.includes(fault) &&
+      stopsServer(fault) &&
       (tookEffect || wasIdle) &&
       fromUs >= atUs - SLACK_US &&
       (!healed || fromUs <= untilUs + SLACK_US),

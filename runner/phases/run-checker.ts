@@ -1,4 +1,7 @@
 import { capabilitiesOf } from '../../cases/index.ts';
+import type { LivenessClock } from '../../cases/liveness-clock.ts';
+import { RECOVERY_US } from '../../checker/causes/fault-table.ts';
+import { QUORUM_CHECK, QuorumProgress } from '../../checker/causes/quorum-progress.ts';
 import { notExercised, runCheck, runChecks } from '../../checker/check.ts';
 import type { CheckResult, HistoryChecker } from '../../checker/checker.ts';
 import { worst } from '../../checker/checker.ts';
@@ -27,7 +30,6 @@ import type { FaultRecord } from '../../nemesis/fault.ts';
 import type { Collector } from '../../rules/collector.ts';
 import type { Violation } from '../../rules/violation.ts';
 import { withCircumstance } from './circumstance.ts';
-import type { FaultPeriods } from './fault-periods.ts';
 import type { PhasesInput } from './input-and-result.ts';
 
 const NEEDS_TRACKERS = 'needs the memory trackers of the simulated cluster';
@@ -59,14 +61,16 @@ export class RunChecker {
   private readonly history: HistoryChecker;
   /** Only in a simulated run. */
   private readonly truth: TruthObservers | undefined;
-  /** On real TiDB servers, and for a case that records its own executions. */
-  private readonly contract: RunContract | undefined;
+  /** On real TiDB servers; in a simulation, for a search or from the first execution on. */
+  private contract: RunContract | undefined;
+  /** Only if the number of replicas is known. */
+  readonly quorum: QuorumProgress | undefined;
 
   constructor(
     private readonly input: PhasesInput,
-    private readonly faultPeriods: FaultPeriods,
+    liveness: LivenessClock,
   ) {
-    const { inspection, version, expectsKnownPanic } = input;
+    const { inspection, version, expectsKnownPanic, reports } = input;
     this.history = input.case.checker();
     this.truth = inspection && {
       inspection,
@@ -76,6 +80,13 @@ export class RunChecker {
     };
     this.truth?.inspection.memory().copyEventsTo(this.truth.quota.pending);
     this.contract = (input.cluster.contract ?? input.server) && new RunContract(input);
+    this.quorum = reports?.cluster.replicas
+      ? new QuorumProgress(
+          reports.periods,
+          (...wait) => liveness.deadlineUs(...wait),
+          inspection ? RECOVERY_US : Math.max(2 * RECOVERY_US, input.case.livenessBoundUs ?? 0),
+        )
+      : undefined;
   }
 
   observe(op: Op): void {
@@ -84,12 +95,19 @@ export class RunChecker {
     // In a simulation the case's own check judges its comparisons, and shows the rows that differ.
     const isJudged = this.truth === undefined ? this.contract !== undefined : op.f === EXECUTION;
     const record = isJudged && comparisonIn(this.input.case.name, op);
-    if (record) this.contract?.observe(record, op.invokedAtUs, op.completedAtUs);
+    if (record && op.f === EXECUTION)
+      this.contract?.observe(record, op.invokedAtUs, op.completedAtUs);
+    else if (record) this.contract?.compare(record, op.completedAtUs);
     this.history.observe(op);
   }
 
   contractSummary(): ContractSummary | undefined {
-    return this.contract?.summary(this.input.cluster.contract?.sources());
+    const { cluster, server } = this.input;
+    const summary =
+      (cluster.contract ?? server) && this.contract?.summary(cluster.contract?.sources());
+    if (summary === undefined || this.truth === undefined) return summary;
+    // For other statements than the search's, the seed repeats more than a script could.
+    return { ...summary, findings: summary.findings.filter(({ scenario }) => scenario) };
   }
 
   /** Whether a session has panicked recently. */
@@ -109,13 +127,14 @@ export class RunChecker {
   soFar(): CheckResult[] {
     const { truth } = this;
     const ofHistory = this.history.soFar?.() ?? [];
-    if (truth === undefined) return [...this.quotaChecks(), ...ofHistory];
+    if (truth === undefined) return [...this.quotaChecks(), ...ofHistory, ...this.causeChecks()];
     return [
       ...this.quotaChecks(),
       ...ofHistory,
       runCheck(OUTCOME_CHECK_SO_FAR, truth.outcomes),
       runCheck(ORDER_CHECK, truth.inspection.truth),
       ...this.audits(),
+      ...this.causeChecks(),
     ];
   }
 
@@ -148,11 +167,15 @@ export class RunChecker {
   conclude(end: PhasesEnd): CheckResult[] {
     const { truth } = this;
     this.judgeRecords(true);
+    this.contract?.conclude();
+    const unbreached = this.input.whyUnbreached?.();
+    if (unbreached !== undefined) this.contract?.leaveUndecided('quota.enforced', unbreached);
     return [
       runCheck(COMPLETE_CHECK, end),
       ...(truth === undefined ? [] : [checkInvariants(end, truth.inspection.collector)]),
       ...runChecks(FAULT_CHECKS, end.faults),
-      ...(this.input.cluster.findings?.() ?? []),
+      ...(this.input.cluster.findings?.(end.faults) ?? []),
+      ...this.causeChecks(),
       ...this.quotaChecks(),
       ...this.history.conclude(),
     ];
@@ -165,11 +188,20 @@ export class RunChecker {
   }
 
   private judgeRecords(isLast: boolean): void {
-    for (const { record, fromUs, untilUs } of this.input.cluster.contract?.takeRecords(isLast) ??
-      []) {
-      const isNearFault = this.faultPeriods.overlaps(fromUs, untilUs);
-      this.contract?.observe({ isNearFault, ...record }, fromUs, untilUs);
+    const { cluster, reports } = this.input;
+    cluster.contract?.collect(isLast);
+    for (const { record, fromUs, untilUs } of reports?.records.splice(0) ?? []) {
+      this.contract ??= new RunContract(this.input);
+      this.contract.observe(record, fromUs, untilUs);
     }
+  }
+
+  private causeChecks(): CheckResult[] {
+    const results = [
+      this.input.reports?.errors.result(),
+      this.quorum && runCheck(QUORUM_CHECK, this.quorum),
+    ];
+    return results.filter((result) => result !== undefined);
   }
 
   /** A check that both the nodes and the client have evidence for gets the worse result. */

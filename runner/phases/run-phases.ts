@@ -13,7 +13,6 @@ import type { EarlyEnd, EarlyEndReason, Phase, PhaseName } from '../../reports/m
 import type { Violation } from '../../rules/violation.ts';
 import { composeScene } from './compose-scene.ts';
 import { noteOf, shortfallOf } from './early-end.ts';
-import { FaultPeriods } from './fault-periods.ts';
 import type { PhasesInput, PhasesResult, RunState } from './input-and-result.ts';
 import { LiveFindings } from './live-findings.ts';
 import { explainOutages, Waits } from './outages.ts';
@@ -30,6 +29,8 @@ const PHASE_TIMEOUT_SHARE = 0.25;
 const WIND_DOWN_US = 120 * SECOND_US;
 /** The liveness bound covers a TSO that is this far ahead of the clock. */
 const COVERED_TSO_LEAD_US = 30 * SECOND_US;
+/** Longer than the time limit of a statement and that of its KILL. */
+const MAX_SUPERVISION_US = 240 * SECOND_US;
 const MAX_TSO_WAIT_US = 1800 * SECOND_US;
 
 /**
@@ -78,7 +79,7 @@ class Phases {
   private readonly live: LiveFindings;
   private readonly tally: Tally;
   private readonly series: SeriesCollector;
-  private readonly faultPeriods = new FaultPeriods();
+  private readonly liveness = new LivenessClock();
   private readonly waits = new Waits();
   private readonly phases: Phase[] = [];
   private injector: Injector | undefined = undefined;
@@ -90,7 +91,7 @@ class Phases {
   private observerError: { readonly error: unknown } | undefined = undefined;
 
   constructor(private readonly input: PhasesInput) {
-    this.checker = new RunChecker(input, this.faultPeriods);
+    this.checker = new RunChecker(input, this.liveness);
     this.live = new LiveFindings(this.checker, input.inspection);
     this.tally = new Tally(input.case.name);
     this.series = new SeriesCollector(bucketLengthUs(input.runTimeUs));
@@ -160,6 +161,7 @@ class Phases {
       planStartUs: this.safety()?.fromUs ?? simulatedUs,
       series: this.series.until(simulatedUs),
       tally: this.tally,
+      errors: this.input.reports?.errors.summary(),
       ...(inspection && {
         counters: { ...inspection.counters(), faultPairs: this.injector?.pairs ?? [] },
         memory: inspection.memory(),
@@ -224,6 +226,8 @@ class Phases {
     if (set.why !== undefined) return { why: set.why, crashed: false };
     const startUs = cluster.nowUs();
     this.injector = new Injector(faults, plan, startUs);
+    const { reports } = this.input;
+    this.injector.onInjected = reports && ((fault) => reports.periods.begin(fault));
     this.input.safetyBegins?.(startUs);
     if (this.input.generator !== undefined) this.injector.watchEvents();
     const deadline = new Deadline(this.context, startUs + runTimeUs);
@@ -236,6 +240,7 @@ class Phases {
       await this.untilHealed();
       await this.untilTsoAdvances();
       await workload.finish(this.context);
+      await this.untilHangsAreDecided();
       // A worker of a cancelled statement may still be in an RPC or a backoff.
       if (this.input.inspection?.truth.stranded() !== undefined) await cluster.sleep(WIND_DOWN_US);
     });
@@ -244,6 +249,13 @@ class Phases {
   /** The liveness bound starts once every fault has ended, and some take time to heal. */
   private async untilHealed(): Promise<void> {
     while ((this.injector?.running ?? 0) > 0) await this.input.cluster.sleep(SECOND_US);
+  }
+
+  /** The case may have given up on a statement that has not reached its time limits yet. */
+  private async untilHangsAreDecided(): Promise<void> {
+    const { cluster, reports } = this.input;
+    const untilUs = cluster.nowUs() + MAX_SUPERVISION_US;
+    while (reports?.running && cluster.nowUs() < untilUs) await cluster.sleep(SECOND_US);
   }
 
   /**
@@ -282,7 +294,8 @@ class Phases {
         const why = `${name} failed: a promise was rejected but not awaited: ${messageOf(stray.error)}`;
         box.ending = { why, crashed: true };
       }
-      this.faultPeriods.update(cluster.nowUs(), this.injector);
+      if (name === 'safety')
+        this.checker.quorum?.update(cluster.nowUs(), this.tally.unfinished > 0);
       this.live.update(cluster.nowUs());
       const saving = observer.step(this.state(name));
       if (saving instanceof Promise) await saving;
@@ -380,14 +393,13 @@ class Phases {
       },
       sleepUs: (us) => cluster.sleep(us),
       nowUs: () => cluster.nowUs(),
-      liveness: new LivenessClock(),
+      liveness: this.liveness,
       isVirtual: cluster.isVirtual === true,
       simulatedSql: this.input.simulatedSql,
       server: this.input.server,
-      hadFaultSince: (us) => {
-        this.faultPeriods.update(cluster.nowUs(), this.injector);
-        return this.faultPeriods.overlaps(us, cluster.nowUs());
-      },
+      excuseFor: (symptom, fromUs) =>
+        this.input.reports?.periods.excuseFor(symptom, undefined, fromUs),
+      verificationQuotaBytes: this.input.verificationQuotaBytes,
       rng: random,
       // Does not call `observer.stopping()`: that can change in the middle of a step, which a
       // replay could not reproduce.
@@ -408,6 +420,7 @@ class Phases {
     this.checker.observe(op);
     this.series.add(op);
     if (this.input.cluster.outagesSeen !== undefined) this.waits.add(op);
+    if (this.tally.isLoad(op)) this.checker.quorum?.observe(op);
     this.tally.add(op);
   }
 

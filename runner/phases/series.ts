@@ -143,9 +143,13 @@ export class Tally {
     this.countsTransfers = verifiesTransfers;
   }
 
+  isLoad({ f }: Pick<Op, 'f'>): boolean {
+    return f !== VERIFICATION && !this.others.has(f);
+  }
+
   add(op: Pick<Op, 'f' | 'outcome'>): void {
     if (op.f === VERIFICATION) this.verifications[op.outcome === 'ok' ? 'ok' : 'failed']++;
-    else if (!this.others.has(op.f)) this.operations[op.outcome]++;
+    else if (this.isLoad(op)) this.operations[op.outcome]++;
     if (this.countsTransfers && op.f === 'transfer' && op.outcome === 'ok') this.transfers++;
   }
 }

@@ -1,7 +1,7 @@
 import type { CheckResult } from '../../checker/checker.ts';
 import type { Sources } from '../../checker/contract/contract-checker.ts';
-import type { ExecutionRecord } from '../../checker/contract/execution.ts';
 import type { SessionSource } from '../../cluster/shared/session.ts';
+import type { FaultRecord } from '../../nemesis/fault.ts';
 import type { FaultHost } from '../../nemesis/inject/index.ts';
 import type { Target } from '../../nemesis/targets.ts';
 import type { SeenOutage } from './outages.ts';
@@ -33,20 +33,14 @@ export interface World extends Pick<FaultHost, 'nowUs'> {
   /** Only of real TiDB servers. */
   readonly contract?: ContractEvidence | undefined;
   /** Results of the target's own checks, once the run is over. */
-  findings?(): readonly CheckResult[];
+  findings?(faults: readonly FaultRecord[]): readonly CheckResult[];
   /** Cleans up after the run: pending sessions reject, servers started for it are stopped. */
   stop(): void | Promise<void>;
 }
 
-export interface TimedRecord {
-  readonly record: ExecutionRecord;
-  readonly fromUs: number;
-  readonly untilUs: number;
-}
-
-/** The executions under pressure that were observed on real servers. */
+/** The evidence of real servers, which joins the records of `ClientReports`. */
 export interface ContractEvidence {
   /** @param isLast whether the servers have stopped, so that no more evidence will come */
-  takeRecords(isLast: boolean): readonly TimedRecord[];
+  collect(isLast: boolean): void;
   sources(): Sources;
 }

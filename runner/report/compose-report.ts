@@ -223,6 +223,7 @@ function summarize(input: ReportInput, headline: RunReport['headline']): RunSumm
     ...(memory === undefined ? {} : { memory }),
     ...(result.ofServers && { servers: result.ofServers.summary }),
     coverage,
+    ...(result.errors && { errors: result.errors }),
     ...(sqlCombinations && { sqlCombinations }),
     ...(result.contract && { findings: result.contract.findings.map(briefFinding) }),
     checks: result.checks.map(summaryOfCheck),

@@ -7,7 +7,8 @@ import {
   type QueryError,
   type ResultSetHeader,
 } from 'mysql2';
-import type { RowDigest } from '../../cases/memory/execute/row-digest.ts';
+import type { ResultDigest } from '../../cases/pressure/result-digest.ts';
+import { NO_RESPONSE } from '../../checker/causes/symptoms.ts';
 import type { Protocol } from '../../checker/contract/scenario.ts';
 import { type Datum, type Parameter, toInt } from '../../cluster/shared/datum.ts';
 import { ConnectionLost, SqlError } from '../../cluster/shared/errors.ts';
@@ -27,8 +28,6 @@ export interface RowSink {
   columns(fields: readonly FieldPacket[]): void;
   row(values: readonly (Buffer | null)[]): void;
 }
-
-export const NO_RESPONSE = 'timed out waiting for a response';
 
 /** mysql2 allocates its cache of prepared statements in advance: 0.5 MB for each connection. */
 const CONNECTION_DEFAULTS = { multipleStatements: true, maxPreparedStatements: 1 };
@@ -70,6 +69,11 @@ export class MysqlSession implements Session {
 
   execute(sql: string, params: readonly Parameter[] = []): Promise<QueryResult> {
     if (params.length > 0) throw new Error('this session does not support parameters');
+    return this.executeWithin(sql, this.timeout);
+  }
+
+  /** @param timeoutMs undefined: no limit */
+  executeWithin(sql: string, timeoutMs: number | undefined): Promise<QueryResult> {
     if (this.isClosed) return Promise.reject(new ConnectionLost('MySQL server has gone away'));
     return new Promise((resolve, reject) => {
       this.abandon = reject;
@@ -80,7 +84,7 @@ export class MysqlSession implements Session {
         this.close();
       };
       // The response may have arrived while this process was busy.
-      const timer = this.timeout && setTimeout(() => setImmediate(timeOut), this.timeout).unref();
+      const timer = timeoutMs && setTimeout(() => setImmediate(timeOut), timeoutMs).unref();
       const options = { sql, rowsAsArray: true, typeCast };
       this.connection.query(options, (error: QueryError | null, result, fields) => {
         hasResponse = true;
@@ -122,7 +126,7 @@ export class MysqlSession implements Session {
   }
 
   /** Like `stream`, for a result of which only a digest is needed. */
-  digest(sql: string, protocol: Protocol, stallMs: number): Promise<RowDigest> {
+  digest(sql: string, protocol: Protocol, stallMs: number): Promise<ResultDigest> {
     return this.raw((commands) => commands.digest(sql, protocol, stallMs));
   }
 

@@ -1,5 +1,5 @@
 import { connect, isIP, type Socket } from 'node:net';
-import type { PressureSession } from '../../cases/memory/server-access.ts';
+import { STATEMENT_LIMIT_US } from '../../cases/pressure/case-query.ts';
 import { ConnectionLost, SqlError } from '../../cluster/shared/errors.ts';
 import type { QueryResult, Session, SessionSource } from '../../cluster/shared/session.ts';
 import type { Address, ServerAddress } from '../settings/address.ts';
@@ -12,8 +12,6 @@ import { withMarks } from './table-marks.ts';
 import { OWNER_TABLE } from './test-database.ts';
 
 const CONNECT_LIMIT_MS = 5_000;
-/** Long enough for a verification over millions of rows. */
-const STATEMENT_LIMIT_MS = 120_000;
 /** Time for a server that refuses connections to restart. */
 const REFUSED_LIMIT_MS = 30_000;
 /** Time for a failover from a server that does not respond. */
@@ -21,7 +19,9 @@ const SILENT_LIMIT_MS = 180_000;
 
 const PROBE_LIMITS = { connectTimeout: 2_000, statementTimeout: 1_000 };
 
-export interface RealSession extends PressureSession, Pick<MysqlSession, 'ping'> {
+export interface RealSession extends Session, Pick<MysqlSession, 'digest' | 'ping'> {
+  /** For a statement that has a supervisor. */
+  executeUntimed(sql: string): Promise<QueryResult>;
   isInTransaction(): boolean | undefined;
 }
 
@@ -56,7 +56,7 @@ export class MysqlSource implements SessionSource {
       password,
       ...(tls === 'off' ? {} : { ssl }),
       connectTimeout: CONNECT_LIMIT_MS,
-      statementTimeout: STATEMENT_LIMIT_MS,
+      statementTimeout: STATEMENT_LIMIT_US / 1000,
     });
     this.servers = servers.map(this.optionsFor);
     this.nodeCount = servers.length;
@@ -86,6 +86,7 @@ export class MysqlSource implements SessionSource {
     return {
       id: opened.id,
       execute,
+      executeUntimed: (sql) => opened.executeWithin(sql, undefined),
       close,
       digest: (...statement) => opened.digest(...statement),
       ping: () => opened.ping(),

@@ -1,17 +1,14 @@
-import { setQuota } from '../../cases/ledger/session-quota.ts';
+import { setQuota } from '../../cases/pressure/session-quota.ts';
 import type { SessionSource } from '../../cluster/shared/session.ts';
-import type { VerificationWatch } from './ledger/verification-watch.ts';
 import type { RealWorld } from './real-world.ts';
+import { ReportingSession } from './reporting-session.ts';
 
 /**
  * The sessions of a case. On TiDB they are observed for the quota contract. Each gets
  * `--mem-quota`, so that the server's global setting stays as it is.
  */
-export function sessionsOfCase(
-  { source, contract, version }: RealWorld,
-  memoryQuota: number | undefined,
-  verification: VerificationWatch | undefined,
-): SessionSource {
+export function sessionsOfCase(world: RealWorld, memoryQuota: number | undefined): SessionSource {
+  const { source, contract, version } = world;
   return {
     nodeCount: source.nodeCount,
     dialect: source.dialect,
@@ -20,14 +17,14 @@ export function sessionsOfCase(
     ...(memoryQuota && { memoryQuota }),
     beginWith: (sql) => source.beginWith(sql),
     async connect(node = 0) {
-      const session = await (contract ?? source).connect(node);
+      const session = await (contract?.connect(node) ?? ReportingSession.open(world.sqlNode(node)));
       try {
         if (memoryQuota) await setQuota(session, memoryQuota);
       } catch (error) {
         session.close();
         throw error;
       }
-      return verification?.watching(session, node) ?? session;
+      return session;
     },
   };
 }

@@ -5,7 +5,7 @@
 
 import { crc32 } from 'node:zlib';
 import type { Connection } from 'mysql2';
-import { RowDigest } from '../../cases/memory/execute/row-digest.ts';
+import { ResultDigest } from '../../cases/pressure/result-digest.ts';
 import type { Protocol } from '../../checker/contract/scenario.ts';
 import { ConnectionLost, SqlError } from '../../cluster/shared/errors.ts';
 
@@ -36,8 +36,8 @@ export class RawCommands {
     return ok.readUInt16LE(afterInteger(ok, afterInteger(ok, 1)));
   }
 
-  async digest(sql: string, protocol: Protocol, stallMs: number): Promise<RowDigest> {
-    const digest = new RowDigest();
+  async digest(sql: string, protocol: Protocol, stallMs: number): Promise<ResultDigest> {
+    const digest = new ResultDigest();
     const addRow = (payload: Buffer): boolean => {
       if (isEof(payload)) return true;
       if (digest.rows === 0 && stallMs > 0) this.stall(stallMs);
@@ -110,7 +110,7 @@ export class RawCommands {
 
 /** Reads an OK packet, or columns and then rows. With a cursor, the columns end the response. */
 function resultReader(
-  digest: RowDigest,
+  digest: ResultDigest,
   addRow: (payload: Buffer) => boolean,
 ): (payload: Buffer) => boolean {
   let part: 'header' | 'columns' | 'rows' = 'header';

@@ -1,22 +1,29 @@
 import { setImmediate } from 'node:timers/promises';
 import { UsageError } from '../../base/usage-error.ts';
 import type { CheckResult } from '../../checker/checker.ts';
-import type { PlannedFault } from '../../nemesis/fault.ts';
+import type { FaultRecord, PlannedFault } from '../../nemesis/fault.ts';
+import { FAULT_KINDS } from '../../nemesis/fault-kinds.ts';
 import type { ArmedFault, FaultSite } from '../../nemesis/inject/index.ts';
 import type { Target } from '../../nemesis/targets.ts';
+import { ClientReports } from '../phases/client-reports.ts';
 import type { SeenOutage } from '../phases/outages.ts';
 import type { World } from '../phases/world.ts';
 import type { NamedEvidence } from '../settings/options.ts';
+import { nameOf } from './addressed-servers.ts';
 import { RealContract } from './contract/real-contract.ts';
 import type { Diagnosis } from './diagnosis.ts';
 import { lineAges } from './evidence/log-clock.ts';
 import type { HealthProbe } from './health-probe.ts';
 import type { MysqlSource } from './mysql-source.ts';
 import { keepData } from './processes/keep-data.ts';
+import type { SqlNode } from './reporting-session.ts';
 import type { ServerVersion } from './server-info.ts';
 import type { Servers } from './servers.ts';
 import type { Cleanup, TestDatabase } from './test-database.ts';
+import { type FinalOutage, unplannedExits } from './unplanned-exits.ts';
 import { WallClock } from './wall-clock.ts';
+
+const LEAK_INTERVAL_US = 1_000_000;
 
 /** A run on real servers: time is wall-clock time, and their internals are not visible. */
 export class RealWorld extends WallClock implements World, FaultSite {
@@ -30,6 +37,10 @@ export class RealWorld extends WallClock implements World, FaultSite {
   watcher: { observe(planned: PlannedFault, armed: ArmedFault): void } | undefined = undefined;
   /** Whether `stop` leaves the data of started servers for `dispose`, which the caller owes. */
   holdsData = false;
+  /** Replicas of each region, if PD tells. */
+  replicas: number | undefined = undefined;
+  readonly reports: ClientReports = new ClientReports(this);
+  private finalOutages: readonly FinalOutage[] = [];
   private readonly probes: readonly HealthProbe[];
 
   constructor(
@@ -45,7 +56,22 @@ export class RealWorld extends WallClock implements World, FaultSite {
 
   /** Throws a `UsageError` if the named evidence does not fit the servers. */
   async observeContract(named: NamedEvidence): Promise<void> {
-    this.contract = await RealContract.open(this.source, this.servers, named, () => this.nowUs());
+    this.contract = await RealContract.open(this.source, this.servers, named, (index) =>
+      this.sqlNode(index),
+    );
+    for (const observer of this.contract.observers)
+      this.every(LEAK_INTERVAL_US, () => observer.examineLeaks());
+    const wanted = await this.servers.pd?.maxReplicas().catch(() => undefined);
+    const stores = this.nodes().filter(({ kind }) => kind === 'tikv').length;
+    this.replicas = wanted && Math.min(wanted, stores);
+  }
+
+  /** The server at that position of the address. */
+  sqlNode(index: number): SqlNode {
+    const { servers, source, reports } = this;
+    const address = servers.address.servers[index % source.nodeCount];
+    const name = address && servers.nodeAt?.(nameOf(address));
+    return { name, reports, connect: () => source.connect(index) };
   }
 
   nodes(): readonly Target[] {
@@ -62,9 +88,9 @@ export class RealWorld extends WallClock implements World, FaultSite {
     });
   }
 
-  outagesSeen(): readonly SeenOutage[] {
+  outagesSeen(nowMs = performance.now()): readonly SeenOutage[] {
     return this.probes.flatMap(({ name, downtimes }) =>
-      downtimes.map(({ fromMs, untilMs = performance.now(), why }) => ({
+      downtimes.map(({ fromMs, untilMs = nowMs, why }) => ({
         node: name,
         fromUs: this.usAt(fromMs),
         untilUs: this.usAt(untilMs),
@@ -80,8 +106,10 @@ export class RealWorld extends WallClock implements World, FaultSite {
     if (down) throw new UsageError(`--target: ${down.name} does not respond: ${down.lastError}`);
   }
 
-  findings(): readonly CheckResult[] {
-    return this.servers.findings?.() ?? [];
+  findings(faults: readonly FaultRecord[] = []): readonly CheckResult[] {
+    return (
+      this.servers.findings?.({ faults, exits: unplannedExits(this.finalOutages, faults) }) ?? []
+    );
   }
 
   isGone(): boolean {
@@ -94,13 +122,24 @@ export class RealWorld extends WallClock implements World, FaultSite {
 
   arm(...fault: Parameters<FaultSite['arm']>): ReturnType<FaultSite['arm']> {
     const armed = this.servers.arm(...fault);
-    if (typeof armed !== 'string') this.watcher?.observe(fault[0], armed);
+    if (typeof armed === 'string') return armed;
+    const [planned] = fault;
+    this.watcher?.observe(planned, armed);
+    for (const observer of FAULT_KINDS[planned.fault].impact === 'down'
+      ? (this.contract?.observers ?? [])
+      : [])
+      if (observer.node.name === armed.hit) observer.killing(`${planned.fault} ${armed.hit}`);
     return armed;
   }
 
   override async stop(): Promise<void> {
     super.stop();
-    this.contract?.endRun();
+    const endMs = performance.now();
+    this.finalOutages = this.outagesSeen(endMs).map((outage) => ({
+      ...outage,
+      lasts: outage.untilUs === this.usAt(endMs),
+    }));
+    this.reports.isEnding = true;
     this.source.closeSessions();
     // Lets the case record its operations in flight as indeterminate.
     await setImmediate();

@@ -18,7 +18,10 @@ export function observersOf(
   { isDisposable }: RunTarget,
   options: RunOptions,
   foreseen: readonly string[],
-): Pick<PhasesInput, 'source' | 'afterSetup' | 'ofServers'> {
+): Pick<
+  PhasesInput,
+  'source' | 'reports' | 'verificationQuotaBytes' | 'whyUnbreached' | 'afterSetup' | 'ofServers'
+> {
   const { product, name, hasEmbeddedStore } = world.version;
   const { ownsRegions, verifiesTransfers } = capabilitiesOf(options.case);
   const isTidb = product === 'TiDB';
@@ -26,8 +29,12 @@ export function observersOf(
   const verification =
     isTidb && verifiesTransfers ? new VerificationWatch(world, options, isDisposable) : undefined;
   world.watcher = cluster;
+  world.reports.onExecuted = (record) => verification?.add(record);
   return {
-    source: sessionsOfCase(world, options.memory.memQuotaBytes, verification),
+    source: sessionsOfCase(world, options.memory.memQuotaBytes),
+    reports: world.reports,
+    verificationQuotaBytes: () => verification?.scaled?.bytes,
+    whyUnbreached: () => verification?.whyUnbreached(),
     async afterSetup() {
       await cluster?.start();
       if (verification) verification.startUs = world.nowUs();

@@ -10,6 +10,7 @@ import type { Diagnosis } from './diagnosis.ts';
 import type { HealthProbe } from './health-probe.ts';
 import type { MysqlSource } from './mysql-source.ts';
 import type { PdApi } from './pd/pd-api.ts';
+import type { ServerHistory } from './unplanned-exits.ts';
 
 /** The faults that the servers have to be ready for. */
 export interface Intent {
@@ -80,5 +81,5 @@ export interface Servers {
   /** Ends the processes, and resolves to the folder with their data, which `stop` removes. */
   halt?(): Promise<string>;
   stop(): Promise<void>;
-  findings?(): readonly CheckResult[];
+  findings?(history?: ServerHistory): readonly CheckResult[];
 }

@@ -6,6 +6,7 @@ import { PROFILES } from '../../cluster/shared/profiles.ts';
 import { Rng } from '../../cluster/sim/rng.ts';
 import type { ClusterOptions, LoadableCluster } from '../../cluster/surface.ts';
 import { caseFor, requestFor } from '../phases/case-for.ts';
+import { ClientReports } from '../phases/client-reports.ts';
 import { type Embedding, isEmbedded } from '../phases/embedding.ts';
 import type { Observer, PhasesInput } from '../phases/input-and-result.ts';
 import { panicPolicyOf } from '../phases/panic-policy.ts';
@@ -16,6 +17,7 @@ import { parseDefect } from '../settings/seeded-defects.ts';
 import { targetOf } from '../settings/target.ts';
 import { IMPORTED_ACCOUNTS, importAccounts } from './import-accounts.ts';
 import { SimulatedAccess } from './simulated-access.ts';
+import { observedSource } from './simulated-connection.ts';
 import { simulated } from './simulated-world.ts';
 
 /**
@@ -64,13 +66,15 @@ export function assemble(
   const embedding: Embedding | undefined = isEmbedded(workload)
     ? workload.embed(cluster, profile, random)
     : undefined;
+  const reports = new ClientReports(cluster);
+  if (embedding === undefined) cluster.watchFailures((failure) => reports.errors.add(failure));
   return {
     ...simulated(cluster, embedding?.instances),
-    ...(embedding && { embedding }),
+    ...(embedding ? { embedding } : { reports, source: observedSource(cluster, reports) }),
     version: profile,
     simulatedSql: PROFILES[profile].sql,
     case: workload,
-    server: workload.usesServer ? new SimulatedAccess(cluster, options) : undefined,
+    server: workload.usesServer ? new SimulatedAccess(cluster, reports, options) : undefined,
     plan: decidePlan(options),
     generator: generatorOf(options),
     runTimeUs,

@@ -3,7 +3,7 @@ import { SECOND_US } from '../../base/time-units.ts';
 import { Choices } from '../../cases/choices.ts';
 import { generateServerSettings } from '../../cases/memory/generate/scenarios.ts';
 import { SECOND_EVENTS } from '../../checker/contract/scenario.ts';
-import { SKIPPED } from '../../checker/memory/memory-checker.ts';
+import { SKIPPED } from '../../checker/memory/search-log.ts';
 import { Rng } from '../../cluster/sim/rng.ts';
 import type { LoadableCluster } from '../../cluster/surface.ts';
 import { reproScript } from '../../reports/findings/repro-script.ts';

@@ -1,24 +1,16 @@
 import { SECOND_US } from '../../base/time-units.ts';
 import { capabilitiesOf } from '../../cases/index.ts';
-import { RowDigest } from '../../cases/memory/execute/row-digest.ts';
-import type {
-  PressureSession,
-  ServerAccess,
-  StatementFigures,
-} from '../../cases/memory/server-access.ts';
+import type { PressureSession, ServerAccess } from '../../cases/memory/server-access.ts';
+import { digestOf } from '../../cases/pressure/result-digest.ts';
 import type { Aftermath } from '../../checker/contract/execution.ts';
-import type { Scenario, SecondEvent, ServerSettings } from '../../checker/contract/scenario.ts';
-import type { ProtocolSession, QueryResult, Session } from '../../cluster/shared/session.ts';
-import { hashText, Rng } from '../../cluster/sim/rng.ts';
+import type { SecondEvent, ServerSettings } from '../../checker/contract/scenario.ts';
+import type { ProtocolSession } from '../../cluster/shared/session.ts';
+import { Rng } from '../../cluster/sim/rng.ts';
 import type { LoadableCluster } from '../../cluster/surface.ts';
-import type { ForcedEvent } from '../../cluster/tidb/index.ts';
+import type { ClientReports } from '../phases/client-reports.ts';
 import { pinnedSettings } from '../phases/pinned-settings.ts';
 import { hasSetting, type RunOptions, VARIABLES } from '../settings/options.ts';
-
-const FORCED: Partial<Record<SecondEvent, ForcedEvent['kind']>> = {
-  'forced spill': 'spill',
-  'forced cancellation': 'cancellation',
-};
+import { SimulatedConnection, tidbNames } from './simulated-connection.ts';
 
 /** Three sessions run the statement, so a heap with room for up to two is exceeded in any phase. */
 const MAX_ROOM = 2;
@@ -40,6 +32,7 @@ export class SimulatedAccess implements ServerAccess {
 
   constructor(
     private readonly cluster: LoadableCluster,
+    private readonly reports: ClientReports,
     options: RunOptions,
   ) {
     this.events = eventsOf(options);
@@ -48,9 +41,10 @@ export class SimulatedAccess implements ServerAccess {
   }
 
   async connect(): Promise<PressureSession> {
-    const session = await this.connectToLiveNode();
+    const { session, node } = await this.connectToLiveNode();
     return {
       id: session.id,
+      observed: new SimulatedConnection(this.cluster, this.reports, session, node),
       execute: (sql) => session.execute(sql),
       digest: async (sql, protocol) => {
         if (protocol !== 'text') await session.prepare(sql);
@@ -75,23 +69,6 @@ export class SimulatedAccess implements ServerAccess {
     return async () => restore();
   }
 
-  async watch(
-    { id }: Session,
-    { event, eventAt: allocation = 1, server }: Scenario,
-  ): Promise<() => Promise<StatementFigures>> {
-    const { cluster } = this;
-    // Set for each statement, because a nemesis may have restarted the node.
-    cluster.memoryControl.limitTmpStorage(server?.tmpStorageQuotaBytes);
-    const kind = event && FORCED[event];
-    const probe = cluster.memoryControl.probe(id, kind && { kind, allocation });
-    return async () => {
-      const { memoryBytes, diskBytes, allocations, wasForced, idleUs } = probe;
-      if (idleUs === undefined) return {};
-      const idleSeconds = Math.floor(idleUs / SECOND_US);
-      return { memoryBytes, diskBytes, allocations, wasForced, idleSeconds };
-    };
-  }
-
   /** The nodes report their panics and all other leaks themselves (`checker/quota/`). */
   async aftermath(): Promise<Aftermath> {
     const { cluster, leakedWorkers: before } = this;
@@ -99,15 +76,25 @@ export class SimulatedAccess implements ServerAccess {
     const running = (): number => cluster.truth.stranded()?.workers ?? 0;
     for (let us = WORKERS_US.first; running() > before && us <= WORKERS_US.last; us *= 2)
       await cluster.sleep(us);
+    // A worker may wait for a store until after the heal.
+    const isDelayed = (): boolean =>
+      this.reports.periods.excuseFor('long wait', undefined, cluster.nowUs() - WORKERS_US.last) !==
+      undefined;
+    while (running() > before && isDelayed()) await cluster.sleep(SECOND_US);
     this.leakedWorkers = running();
     return this.leakedWorkers > before ? { leakedWorkers: this.leakedWorkers - before } : {};
   }
 
-  private async connectToLiveNode(): Promise<ProtocolSession> {
+  private async connectToLiveNode(): Promise<{
+    session: ProtocolSession;
+    node: string | undefined;
+  }> {
     const { source } = this.cluster;
     for (let tried = 1; ; tried++) {
       try {
-        return await source.connect(this.node % source.nodeCount);
+        const position = this.node % source.nodeCount;
+        const node = tidbNames(this.cluster)[position];
+        return { session: await source.connect(position), node };
       } catch (error) {
         this.node++;
         if (tried >= source.nodeCount) throw error;
@@ -135,16 +122,4 @@ function fixedSettingsOf({ case: name, profile, memory }: RunOptions): Set<strin
   if (!hasSetting(profile, 'tmpStorage') || !capabilitiesOf(name).searchesMemory)
     names.add(VARIABLES.tmpStorage);
   return names;
-}
-
-function digestOf({ rows, affectedRows }: QueryResult): RowDigest {
-  const digest = new RowDigest();
-  digest.rows = affectedRows;
-  for (const row of rows) {
-    const cells = row.map((cell) =>
-      typeof cell === 'object' ? Object.values(cell ?? ['NULL']) : cell,
-    );
-    digest.add(hashText(cells.join()));
-  }
-  return digest;
 }

@@ -55,8 +55,6 @@ export interface Rewrite {
   readonly hint?: string;
   /** Replaces `table alias`, by slot. */
   readonly sources?: ReadonlyMap<number, string>;
-  /** Name of the first column. */
-  readonly tag?: string;
 }
 
 export function tableRelation(table: Table): Relation {
@@ -97,14 +95,13 @@ export function fromSql(from: readonly FromItem[], { sources }: Rewrite = {}): s
 export function selectSql(select: ModelSelect, rewrite: Rewrite = {}): string {
   const { items, from, where, groupBy = [], having, combined, orderBy, limit } = select;
   const definitions = [...new Set(from.flatMap(({ relation }) => relation.definition ?? []))];
-  const nameOf = (at: number): string => (at === 0 && rewrite.tag) || `r${at}`;
   const keys = orderBy?.map(({ at, descending }) => `${at + 1}${descending ? ' DESC' : ''}`);
   const clauses = [
     definitions.length > 0 && `WITH RECURSIVE ${definitions.join(', ')}`,
     'SELECT',
     rewrite.hint,
     select.distinct && 'DISTINCT',
-    items.map(({ sql }, at) => `${sql} AS ${nameOf(at)}`).join(', '),
+    items.map(({ sql }, at) => `${sql} AS r${at}`).join(', '),
     `FROM ${fromSql(from, rewrite)}`,
     where && `WHERE ${where.sql}`,
     groupBy.length > 0 && `GROUP BY ${groupBy.map(({ sql }) => sql).join(', ')}`,

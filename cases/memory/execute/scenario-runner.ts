@@ -1,19 +1,17 @@
 import { SECOND_US } from '../../../base/time-units.ts';
-import {
-  type Aftermath,
-  type ExecutionRecord,
-  endingByUsage,
-} from '../../../checker/contract/execution.ts';
+import { symptomsOfError } from '../../../checker/causes/symptoms.ts';
+import { type ExecutionRecord, endingByUsage } from '../../../checker/contract/execution.ts';
 import { CURSOR, operatorsIn } from '../../../checker/contract/operators.ts';
 import type { Scenario } from '../../../checker/contract/scenario.ts';
 import type { Session } from '../../../cluster/shared/session.ts';
+import type { CaseContext } from '../../case.ts';
+import type { ResultDigest } from '../../pressure/result-digest.ts';
+import { ASSUMED_NEED_BYTES } from '../../pressure/session-quota.ts';
 import { failureText } from '../../responses.ts';
-import type { PressureSession } from '../server-access.ts';
+import type { PressureSession, ServerAccess } from '../server-access.ts';
 import { AMPLE_QUOTA_BYTES } from './ample-quota.ts';
-import type { RowDigest } from './row-digest.ts';
 import { ScenarioTables } from './scenario-tables.ts';
-import type { SupervisorContext } from './supervisor.ts';
-import { type Observed, Trial, type TrialLimits } from './trial.ts';
+import { type Observed, runTrial, type TrialLimits } from './trial.ts';
 
 /**
  * A statement under pressure may take this many times as long as without, and at least this long.
@@ -23,8 +21,9 @@ const SLOWDOWN = { factor: 10, leastUs: 5 * SECOND_US };
 /** Virtual time is cheap, and only a long wait tells a stalled statement from a slow one. */
 const SIMULATED_LIMIT_US = 90 * SECOND_US;
 
-/** Assumed peak memory on a server whose statement summary is disabled. */
-const ASSUMED_NEED_BYTES = 4 * 2 ** 20;
+export interface RunnerContext extends Pick<CaseContext, 'isVirtual' | 'nowUs' | 'excuseFor'> {
+  readonly server: ServerAccess;
+}
 
 export interface ExplainedScenario {
   readonly scenario: Scenario;
@@ -37,7 +36,7 @@ export interface ExecutedScenario {
   readonly observed: Observed;
 }
 
-/** An execution without pressure. It has failed if `observed` has no digest. */
+/** An execution without pressure. It has failed if `observed` has no result. */
 export interface ReferenceExecution extends ExplainedScenario, ExecutedScenario {
   readonly needBytes: number;
 }
@@ -51,7 +50,7 @@ export type Pressure = Pick<Scenario, 'quotaBytes' | 'event' | 'eventAt'>;
 export class ScenarioRunner {
   readonly tables: ScenarioTables;
 
-  constructor(private readonly around: SupervisorContext) {
+  constructor(private readonly around: RunnerContext) {
     this.tables = new ScenarioTables(around.server);
   }
 
@@ -81,7 +80,7 @@ export class ScenarioRunner {
       { quotaBytes: AMPLE_QUOTA_BYTES },
       limits,
     );
-    const needBytes = observed.memoryBytes || ASSUMED_NEED_BYTES;
+    const needBytes = record.memoryBytes || ASSUMED_NEED_BYTES;
     return { ...explained, observed, needBytes, record: { ...record, result: 'reference' } };
   }
 
@@ -98,21 +97,30 @@ export class ScenarioRunner {
       measuresHeap,
       needBytes,
     });
-    const { digest, contentsAfter } = observed;
+    const { result: digest, contentsAfter } = observed;
     if (digest === undefined) {
       const contents = areEqual(contentsAfter, right.contentsBefore) ? 'unchanged' : 'changed';
       return { observed, record: { ...record, ...(contentsAfter && { contents }) } };
     }
     const agrees = (other: Observed): boolean =>
-      areEqual(other.digest, right.digest, scenario.isOrdered) &&
+      areEqual(other.result, right.result, scenario.isOrdered) &&
       areEqual(other.contentsAfter, right.contentsAfter);
-    if (right.digest === undefined) return { record, observed };
+    if (right.result === undefined) return { record, observed };
     const result = agrees(observed) ? 'same' : 'different';
     // A result that also varies without pressure is not known to be wrong because of it.
     for (let again = 0; result === 'different' && again < 2; again++) {
       if (!agrees((await this.reference(reference, limitUs)).observed)) return { record, observed };
     }
-    return { observed, record: { ...record, result, referenceRows: right.digest.rows } };
+    return { observed, record: { ...record, result, referenceRows: right.result.rows } };
+  }
+
+  /** The record of a statement whose preparation has failed. */
+  interrupted(thrown: unknown, fromUs: number): ExecutionRecord {
+    const error = failureText(thrown);
+    const excuse = symptomsOfError(error, true)
+      .map((symptom) => this.around.excuseFor?.(symptom, fromUs))
+      .find(Boolean);
+    return { sql: '', quotaBytes: 0, ending: 'interrupted', error, ...(excuse && { excuse }) };
   }
 
   private async trial(
@@ -124,24 +132,20 @@ export class ScenarioRunner {
     const { event: _event, eventAt: _eventAt, ...plain } = given;
     const scenario = { ...plain, ...pressure };
     await tables.prepare(scenario);
-    const fromUs = around.nowUs();
     const limitUs = Math.max(limits.limitUs, around.isVirtual ? SIMULATED_LIMIT_US : 0);
     const { connection, observed } = await this.observe(scenario, { ...limits, limitUs });
-    const aftermath = await around.server.aftermath(connection, observed.ending);
-    this.recover(scenario, observed, aftermath);
-    const { digest, tookUs, contentsBefore, contentsAfter, allocations, wasForced, ...seen } =
-      observed;
+    const { needBytes } = limits;
+    const seen = { ...observed.record, sql: scenario.sql, quotaBytes: scenario.quotaBytes };
     const record: ExecutionRecord = {
-      sql: scenario.sql,
-      quotaBytes: scenario.quotaBytes,
+      ...seen,
       scenario,
       plan,
       operators,
-      ...seen,
-      ...(digest && { rows: digest.rows }),
-      ...aftermath,
-      ...(around.hadFaultSince?.(fromUs) && { isNearFault: true }),
+      ...(needBytes && { needBytes }),
+      ...(observed.result && { rows: observed.result.rows }),
+      ...(await around.server.aftermath(connection, seen)),
     };
+    this.recover(scenario, record);
     return { observed, record: { ...record, ending: endingByUsage(record) } };
   }
 
@@ -159,24 +163,21 @@ export class ScenarioRunner {
       ...(contents && { contents: tables.named(contents) }),
     };
     let connection = '';
-    const run = async (session: PressureSession, control: Session): Promise<Observed> => {
-      connection = String((await session.execute('SELECT CONNECTION_ID()')).rows[0]?.[0]);
-      return new Trial(around, named, session, control, connection).run(limits);
+    const fromUs = around.nowUs();
+    const run = (session: PressureSession): Promise<Observed> => {
+      connection = session.observed.id;
+      return runTrial(around.server, session, named, limits);
     };
     const observed = await tables
-      .withSession((control) => tables.withSession((session) => run(session, control)))
+      .withSession(run)
       .catch(
-        (error: unknown): Observed => ({
-          ending: 'interrupted',
-          error: failureText(error),
-          tookUs: 0,
-        }),
+        (error: unknown): Observed => ({ record: this.interrupted(error, fromUs), tookUs: 0 }),
       );
     return { connection, observed };
   }
 
   /** Keeps what a failed execution has left from counting against the next. */
-  private recover({ past }: Scenario, { ending }: Observed, { crash }: Aftermath): void {
+  private recover({ past }: Scenario, { ending, crash }: ExecutionRecord): void {
     if (crash !== undefined) this.tables.reset();
     if (ending !== 'hung') return;
     if (past.length > 0) this.tables.abandon();
@@ -185,8 +186,12 @@ export class ScenarioRunner {
 }
 
 /** A result that could not be read contradicts nothing. */
-function areEqual(a: RowDigest | undefined, b: RowDigest | undefined, isOrdered = false): boolean {
-  return a === undefined || b === undefined || a.equals(b, isOrdered);
+function areEqual(
+  a: ResultDigest | undefined,
+  b: ResultDigest | undefined,
+  isOrdered = false,
+): boolean {
+  return a === undefined || b === undefined || a.comparedWith(b, isOrdered) === 'same';
 }
 
 /** The output of EXPLAIN, in aligned columns. */

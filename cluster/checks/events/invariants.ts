@@ -13,6 +13,7 @@ import { type Facts, findingOf } from '../facts.ts';
 import { borderChange, duration, held } from '../message-parts.ts';
 import { contains, isOlder } from '../region-predicates.ts';
 import { ClientResponses } from '../responses/client-responses.ts';
+import { OwnCauses } from '../responses/own-causes.ts';
 import type { ResponseContext } from '../responses/response-context.ts';
 import { Sampler } from '../responses/sampler.ts';
 import { classOfCommand, StoreResponses } from '../responses/store-responses.ts';
@@ -78,6 +79,7 @@ export class Invariants extends RegionCounters implements StoreObserver {
   readonly garbage: SafePointRules;
   /** Since when no fault has been active, apart from mild ones. */
   calmSinceUs = 0;
+  readonly ownCauses = new OwnCauses(() => this.nowUs(), this.leaders);
   private readonly rows: RowRules;
   private readonly reads: ReadRules;
   private readonly commands: CommandRules;
@@ -343,7 +345,7 @@ export class Invariants extends RegionCounters implements StoreObserver {
 
   /** An observer for the transaction client of a TiDB process. */
   clientObserver(): ClientObserver {
-    return new ClientResponses(this.context);
+    return new ClientResponses(this.context, this.ownCauses.refused);
   }
 
   /** A node may take a violation for one of its own errors, and continue. This ends the run. */

@@ -30,7 +30,10 @@ export class ClientResponses implements ClientObserver {
   private readonly logs = new Map<number, TransactionLog>();
   private lastTs = 0;
 
-  constructor(private readonly context: ResponseContext) {}
+  constructor(
+    private readonly context: ResponseContext,
+    private readonly onRefusal?: TransactionLog['onRefusal'],
+  ) {}
 
   mark(): number {
     return this.context.newestTs();
@@ -60,7 +63,7 @@ export class ClientResponses implements ClientObserver {
   began(startTs: number): void {
     this.logs.set(
       startTs,
-      new TransactionLog(startTs, this.context.nowUs(), this.context.newestTs),
+      new TransactionLog(startTs, this.context.nowUs(), this.context.newestTs, this.onRefusal),
     );
   }
 

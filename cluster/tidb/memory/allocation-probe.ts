@@ -25,18 +25,21 @@ export class AllocationProbe {
   /** Peak bytes, as of the statement's latest allocation or its end. */
   memoryBytes = 0;
   diskBytes = 0;
-  private allocatedUs: number | undefined = undefined;
+  /** The session's settings when the probe was placed. */
+  settings = { quotaBytes: 0, cancels: false, throttles: false };
+  private allocatedUs: number;
 
   /** @param clockUs the clock that measures idle time */
   constructor(
     private readonly forced: ForcedEvent | undefined,
     private readonly clockUs: () => number,
-  ) {}
+  ) {
+    this.allocatedUs = clockUs();
+  }
 
-  /** Time since the latest allocation; undefined before the first. */
-  get idleUs(): number | undefined {
-    const { allocatedUs } = this;
-    return allocatedUs === undefined ? undefined : Math.max(0, this.clockUs() - allocatedUs);
+  /** Time since the latest allocation, or since the probe was placed. */
+  get idleUs(): number {
+    return Math.max(0, this.clockUs() - this.allocatedUs);
   }
 
   allocated(statement: ProbedStatement, bytes: number): void {

@@ -4,6 +4,7 @@ import type { SessionTransaction } from './session-transaction.ts';
 
 /** Activity of a session, as SHOW PROCESSLIST reports it. */
 export interface SessionActivity {
+  readonly variables: { text(name: string): string };
   readonly connectionId: number;
   readonly peer: ConnectedClient;
   readonly database: string;

@@ -48,6 +48,8 @@ export class SessionTransaction {
   private savepoints: { readonly name: string; readonly checkpoint: number }[] = [];
   /** The transaction's statements so far, oldest first. */
   texts: string[] = [];
+  /** Start timestamp of the latest transaction, even if that has ended. */
+  latestTs = 0;
   /** With MySQL's behaviour: the counterpart of the current transaction, until it commits. */
   mysql: MysqlTransaction | undefined = undefined;
 
@@ -229,6 +231,7 @@ export class SessionTransaction {
   private configured(txn: Transaction): Transaction {
     const { variables, rowLocks, process, interruption } = this.dependencies;
     const { settings } = variables;
+    this.latestTs = txn.startTs;
     txn.replicaRead = settings.replicaRead as ReplicaRead;
     if (settings.nextIsolation !== '') variables.set('tx_isolation_one_shot', '');
     const isolation = settings.nextIsolation || settings.isolation;

@@ -83,6 +83,10 @@ export class SqlSession implements StatementSession {
   /** The most recent statement that had a plan. */
   private planned: BoundStatement | undefined = undefined;
   sinceUs: number;
+  /** When it last received KILL, or reached its `wait_timeout`. */
+  killedUs = -1;
+  /** Of its latest statement with a plan; 0 if that had none. */
+  timeLimitUs = 0;
   private closed = false;
   private stream: Rng | undefined = undefined;
   /** Killed or disconnected: the session closes as soon as its statement ends. */
@@ -232,6 +236,8 @@ export class SqlSession implements StatementSession {
 
   /** KILL. An idle connection is closed at once. */
   kill(target: 'connection' | 'query'): void {
+    this.killedUs = this.node.parts.process.world.nowUs;
+    if (target === 'connection') this.node.killedConnections.add(this.connectionId);
     if (this.running !== undefined) {
       interrupt(
         this.interruption,
@@ -442,8 +448,10 @@ export class SqlSession implements StatementSession {
     { statementHints, reads }: Planned,
     body: Wait<T>,
   ): Wait<T> {
+    this.timeLimitUs = 0;
     if (!isQuery(statement) || reads !== 'snapshot') return body;
     const limitMs = statementHints.maxExecutionMs ?? this.variables.number('max_execution_time');
+    this.timeLimitUs = limitMs * 1000;
     return limitMs === 0 ? body : withinMs(limitMs, this, body);
   }
 

@@ -1,12 +1,12 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Aftermath, ExecutionEnding } from '../../../checker/contract/execution.ts';
+import type { Aftermath, ExecutionRecord } from '../../../checker/contract/execution.ts';
 import type { SecondEvent, ServerSettings } from '../../../checker/contract/scenario.ts';
 import { pinnedSettings } from '../../phases/pinned-settings.ts';
 import type { RunOptions } from '../../settings/options.ts';
-import type { ServerMonitor } from '../evidence/server-monitor.ts';
-import type { MysqlSource } from '../mysql-source.ts';
+import type { SqlNode } from '../reporting-session.ts';
 import { rowsOrNone } from '../server-queries.ts';
 import type { OwnServer } from '../servers.ts';
+import type { NodeObserver } from './node-observer.ts';
 import { RealAccess, SESSION_EVENTS } from './real-access.ts';
 
 const MIB = 2 ** 20;
@@ -27,18 +27,17 @@ const EXIT_MS = 200;
 /** A TiDB server that Wavetank has started, and may therefore configure and restart. */
 export class OwnAccess extends RealAccess {
   override readonly events: readonly SecondEvent[];
-  readonly fixed: ReadonlySet<string>;
 
   /** @param reopen gives the monitor the files of the new process */
   constructor(
-    source: MysqlSource,
-    monitor: ServerMonitor<unknown>,
+    node: SqlNode,
+    observer: NodeObserver,
+    private readonly database: string | undefined,
     private readonly own: OwnServer,
     private readonly reopen: () => Promise<void>,
     private readonly memory: RunOptions['memory'],
   ) {
-    super(source, monitor);
-    this.fixed = pinnedSettings(memory);
+    super(node, observer, pinnedSettings(memory));
     this.events =
       memory.serverMemoryLimit === undefined ? [...SESSION_EVENTS, 'server limit'] : SESSION_EVENTS;
   }
@@ -47,7 +46,7 @@ export class OwnAccess extends RealAccess {
     tmpStorageQuotaBytes = this.memory.tmpStorageQuotaBytes ?? TMP_STORAGE_BYTES,
     globals = [],
   }: ServerSettings): Promise<boolean> {
-    const create = `CREATE DATABASE IF NOT EXISTS \`${this.source.database}\``;
+    const create = `CREATE DATABASE IF NOT EXISTS \`${this.database}\``;
     const isEmptied = await this.own.restart({ 'tmp-storage-quota': tmpStorageQuotaBytes }, create);
     const defaults = [MEMORY_BOUND, 'tidb_enable_tmp_storage_on_oom = ON'].filter(
       (assignment) => !this.fixed.has(assignment.split(' ')[0] ?? ''),
@@ -59,7 +58,7 @@ export class OwnAccess extends RealAccess {
 
   /** An idle session fills the heap with variables, which no tracker counts and no kill frees. */
   async tightenMemoryLimit(): Promise<() => Promise<void>> {
-    const ballast = await this.connect();
+    const ballast = await this.node.connect();
     const [[usedBytes] = []] = await rowsOrNone(
       ballast,
       'SELECT memory_current FROM information_schema.memory_usage',
@@ -80,25 +79,26 @@ export class OwnAccess extends RealAccess {
     };
   }
 
-  override async aftermath(connection: string, ending: ExecutionEnding): Promise<Aftermath> {
+  override async aftermath(connection: string, record: ExecutionRecord): Promise<Aftermath> {
+    const { ending } = record;
     if (ending === 'disconnected' || ending === 'interrupted') await sleep(EXIT_MS);
-    const seen = await super.aftermath(connection, ending);
+    const seen = await super.aftermath(connection, record);
     if (seen.crash !== undefined) await sleep(EXIT_MS);
     const message = this.own.takeExit();
     if (message === undefined) return seen;
     return {
-      crash: { value: '', stack: '', ...(seen.crash ?? this.monitor.logged().crash), message },
+      crash: {
+        value: '',
+        stack: '',
+        ...(seen.crash ?? this.observer.monitor.logged().crash),
+        message,
+      },
     };
-  }
-
-  /** Nobody else uses the server. */
-  protected override isOurs(): boolean {
-    return true;
   }
 
   /** An older version may lack a variable. */
   private async setGlobals(...assignments: readonly string[]): Promise<void> {
-    const session = await this.connect();
+    const session = await this.node.connect();
     try {
       for (const assignment of assignments) await rowsOrNone(session, `SET GLOBAL ${assignment}`);
     } finally {

@@ -1,5 +1,5 @@
 import { ER } from '../../../base/error-codes.ts';
-import { isRuntimeError, logsQuotaPanic } from '../../../checker/contract/errors.ts';
+import { isRuntimeError, logsQuotaPanic, RUNTIME_ERROR } from '../../../checker/contract/errors.ts';
 import type { Aftermath, LoggedPanic } from '../../../checker/contract/execution.ts';
 import { isPanicking } from '../../../checker/contract/go-stack.ts';
 import { ROW_CONTAINER } from '../../../checker/contract/operators.ts';
@@ -7,7 +7,7 @@ import { isCrashLine } from '../crash-line.ts';
 import { CONNECTION_FIELDS, ERROR_FIELDS, LogEntry } from './log-entry.ts';
 
 /** A cheap filter: most lines are of no interest. */
-const MAY_MATTER = /panic|runtime error|Memory Quota!|memory exceeds quota, /i;
+const MAY_MATTER = /panic|Memory Quota!|memory exceeds quota, /i;
 
 const ENTRY_START = /\[\d{4}\/\d\d\/\d\d /;
 
@@ -64,7 +64,7 @@ export class PanicReader {
         : isCrashLine(line) && !FAILED_START.test(line)
     )
       this.crash.push(line);
-    const entry = MAY_MATTER.test(line) ? entryOf(line) : undefined;
+    const entry = MAY_MATTER.test(line) || RUNTIME_ERROR.test(line) ? entryOf(line) : undefined;
     if (entry === undefined) return;
     const panic = panicIn(entry);
     if (panic !== undefined) this.panics.push(panic);

@@ -35,7 +35,7 @@ const PATIENCE: Patience = { firstMs: 4000, againMs: 150, busyMs: 20_000 };
 
 const MAX_PROFILES = 30;
 
-type Leak = Pick<Aftermath, 'leakedFiles' | 'leakedGoroutines'>;
+export type Leak = Pick<Aftermath, 'leakedFiles' | 'leakedGoroutines'>;
 
 interface Remains {
   readonly files: readonly string[];
@@ -53,6 +53,11 @@ export class ServerMonitor<Origin> {
   readonly reader = new PanicReader();
   /** By file name or goroutine id. */
   private origins = new Map<string, Origin | typeof OLD>();
+  /** By the same keys: when each was first seen, and when first without a statement to own it. */
+  private seenMs = new Map<string, number>();
+  private orphanedMs = new Map<string, number>();
+  /** The files and workers of the latest look that are neither old nor reported. */
+  private undecided: readonly string[] = [];
   private readonly confirmed = new Set<string>();
   private readonly caveats: { tmpStorage?: string; statusPort?: string } = {};
   private hasDump = false;
@@ -104,13 +109,63 @@ export class ServerMonitor<Origin> {
 
   /** The leaks of each execution. Their connections must have been closed. */
   async leaks(latest: Origin): Promise<Map<Origin, Leak>> {
-    const { files, goroutines } = await this.lastingRemains(latest);
+    const leaks = this.byOrigin(await this.lastingRemains(latest));
+    this.ignoreSeen();
+    return leaks;
+  }
+
+  get hasUndecided(): boolean {
+    return this.undecided.length > 0;
+  }
+
+  /**
+   * The leaks that show while other statements run: what is older than all of those, and has stayed
+   * so since an earlier call.
+   *
+   * @param runningSinceMs by the process list, which omits other users and the server's own SQL
+   */
+  async orphans(runningSinceMs: number, latest: Origin): Promise<Map<Origin, Leak>> {
+    const { files, goroutines } = await this.look(latest);
+    const nowMs = performance.now();
+    const seenMs = (key: string): number => this.seenMs.get(key) ?? nowMs;
+    const parents = new Set(goroutines.map(({ parent }) => parent));
+    const mayOwn = ({ id, role, isBlocked }: Goroutine): boolean =>
+      role === 'worker' ? !isBlocked : role === 'internal' || isBlocked || parents.has(id);
+    const ownedSinceMs = Math.min(
+      runningSinceMs,
+      ...goroutines.filter(mayOwn).map(({ id }) => seenMs(id)),
+    );
+    const orphaned = this.undecided.filter((key) => seenMs(key) < ownedSinceMs);
+    this.orphanedMs = new Map(orphaned.map((key) => [key, this.orphanedMs.get(key) ?? nowMs]));
+    const isLasting = (key: string): boolean =>
+      nowMs - (this.orphanedMs.get(key) ?? Infinity) >= this.patience.firstMs;
+    const lasting = {
+      files: files.filter(isLasting),
+      goroutines: goroutines.filter(({ id }) => isLasting(id)),
+    };
+    const leaks = this.byOrigin(lasting);
+    if (lasting.files.length > 0 && (await this.evidence.othersMayBeSpilling())) return new Map();
+    for (const key of orphaned.filter(isLasting)) this.origins.set(key, OLD);
+    return leaks;
+  }
+
+  /**
+   * The process ends, and leaves its files. Returns the executions that still had some, or workers.
+   */
+  forgetUndecided(): Set<Origin> {
+    const origins = this.undecided.map((key) => this.origins.get(key) ?? OLD);
+    this.origins = new Map(this.evidence.spills?.files().map((name) => [name, OLD]));
+    this.seenMs.clear();
+    this.undecided = [];
+    return new Set(origins.filter((origin) => origin !== OLD) as Origin[]);
+  }
+
+  private byOrigin({ files, goroutines }: Remains): Map<Origin, Leak> {
     const byOrigin = new Map<Origin, { files: number; goroutines: Goroutine[] }>();
     const of = (key: string) =>
       cached(byOrigin, this.origins.get(key) as Origin, () => ({ files: 0, goroutines: [] }));
     for (const name of files) of(name).files++;
     for (const goroutine of goroutines) of(goroutine.id).goroutines.push(goroutine);
-    this.ignoreSeen();
     const leakOf = (left: { files: number; goroutines: Goroutine[] }): Leak => ({
       ...(left.files > 0 && { leakedFiles: left.files }),
       ...(left.goroutines.length > 0 && { leakedGoroutines: distinctStacks(left.goroutines) }),
@@ -122,9 +177,9 @@ export class ServerMonitor<Origin> {
    * The stacks of the running statement, if successive dumps show all its goroutines blocked in the
    * same places. Undefined as soon as one can run.
    *
-   * @param isDecisive whether the result decides that it hangs, which takes longer
+   * @param wasKilled a place that blocks a statement until its KILL need not block it afterwards
    */
-  async blockedStacks(isDecisive: boolean): Promise<string[] | undefined> {
+  async blockedStacks(wasKilled: boolean): Promise<string[] | undefined> {
     const fromMs = performance.now();
     let stuck = await this.newGoroutines();
     for (let dumps = 1; ; dumps++) {
@@ -133,13 +188,13 @@ export class ServerMonitor<Origin> {
       if (connections.length === 0 || isMoving) return undefined;
       const places = stuck
         .filter(({ isBlocked }) => isBlocked)
-        .map(({ stack }) => `hang ${topFrame(stack)}`);
-      const waitMs = isDecisive ? this.patienceWith(places) : this.patience.againMs;
+        .map(({ stack }) => `${wasKilled ? 'hang' : 'stall'} ${topFrame(stack)}`);
+      const waitMs = this.patienceWith(places);
       if (dumps >= 3 && performance.now() - fromMs >= waitMs) {
-        if (isDecisive) this.confirm(places);
+        this.confirm(places);
         return distinctStacks(stuck.filter(({ isBlocked }) => isBlocked));
       }
-      await sleep(waitMs / 3);
+      await sleep(Math.min(waitMs, dumps * this.patience.againMs) / 3);
       const stacks = new Map(
         stuck.filter(({ isBlocked }) => isBlocked).map(({ id, stack }) => [id, stack]),
       );
@@ -284,6 +339,10 @@ export class ServerMonitor<Origin> {
       [...this.origins.keys()].filter((key) => /^\d+$/.test(key));
     this.origins = new Map([...files, ...ids].map((key) => [key, this.origins.get(key) ?? origin]));
     const isNew = (key: string): boolean => this.origins.get(key) !== OLD;
+    const nowMs = performance.now();
+    this.seenMs = new Map([...files, ...ids].map((key) => [key, this.seenMs.get(key) ?? nowMs]));
+    const workers = (goroutines ?? []).flatMap(({ id, role }) => (role === 'worker' ? id : []));
+    this.undecided = [...files, ...workers].filter(isNew);
     return {
       files: files.filter(isNew),
       goroutines: (goroutines ?? []).filter(({ id }) => isNew(id)),

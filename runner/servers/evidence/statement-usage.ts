@@ -19,9 +19,8 @@ const NO_TOTALS: Totals = { window: '', count: 0, memory: 0, disk: 0 };
 const MAX_COUNT = 50_000;
 
 /**
- * Measures one execution as the difference that it makes to the statement summary. The quota probe
- * gives each execution a digest of its own instead, but a user's query would lose its SQL bindings
- * that way. The slow-query log would need a lower threshold, which is not a session variable.
+ * Measures one execution as the difference that it makes to the statement summary. The slow-query
+ * log would need a lower threshold, which is not a session variable.
  */
 export class StatementUsage {
   private totals = NO_TOTALS;

@@ -15,6 +15,7 @@ import type { MysqlSource } from '../mysql-source.ts';
 import { PD_ROOT, PdApi, type SchedulerJournal } from '../pd/pd-api.ts';
 import { armPdFault, inspectPd, samplePdFaults } from '../pd/pd-faults.ts';
 import type { Intent, Servers } from '../servers.ts';
+import type { ServerHistory } from '../unplanned-exits.ts';
 import { CommandFault } from './command-fault.ts';
 import { LogCollector } from './log-collector.ts';
 import { isInstalled, runCommand } from './run-command.ts';
@@ -150,8 +151,8 @@ export class ExistingServers implements Servers {
     return this.stopping;
   }
 
-  findings(): readonly CheckResult[] {
-    return this.logs.findings();
+  findings(history?: ServerHistory): readonly CheckResult[] {
+    return this.logs.findings(history);
   }
 
   private async cleanUp(): Promise<void> {

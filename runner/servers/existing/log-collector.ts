@@ -3,10 +3,14 @@ import type { CheckResult } from '../../../checker/checker.ts';
 import { type Crash, UPTIME_CHECK } from '../../../checker/run-checks.ts';
 import { describeCrash, isCrashLine } from '../crash-line.ts';
 import { type Diagnosis, failed, ok, skipped } from '../diagnosis.ts';
+import { mayStop, type ServerHistory } from '../unplanned-exits.ts';
 import { ServerLog } from './server-log.ts';
 import { commandFor, type ExistingServer } from './servers-file.ts';
 
 const LOG_LIMIT_MS = 30_000;
+
+/** The first entry of a new process. */
+const BANNER = /(?:\] \[|"message": ?)"Welcome to (?:TiKV|TiDB|Placement Driver)/;
 
 /**
  * Fetches the logs of the existing servers that have a `log` command, and finds crashes in them.
@@ -14,6 +18,7 @@ const LOG_LIMIT_MS = 30_000;
 export class LogCollector {
   private readonly logs = new Map<string, ServerLog>();
   private readonly notes: string[] = [];
+  private readonly restarted = new Set<string>();
   private crash: Crash | undefined = undefined;
   private blindSpot: string | undefined = undefined;
 
@@ -52,6 +57,7 @@ export class LogCollector {
         if (hasGap) this.notes.push(`the log of ${name} was rotated, so lines may be missing`);
         if (lines.length === 0) this.notes.push(`${name} logged nothing`);
         for (const line of lines) sink(name, line);
+        if (!hasGap && lines.some((line) => BANNER.test(line))) this.restarted.add(name);
         const crash = lines.find(isCrashLine);
         if (crash !== undefined) this.crash ??= describeCrash(name, crash);
       } catch (error) {
@@ -62,10 +68,16 @@ export class LogCollector {
     await Promise.all(collected);
   }
 
-  /** Without a log the check examines nothing: a crash then looks like any other outage. */
-  findings(): CheckResult[] {
-    const { crash, blindSpot } = this;
-    const note = this.notes.join('; ');
-    return [runCheck(UPTIME_CHECK, { servers: this.logs.size, crash, blindSpot, note })];
+  /** Without a log, a crash shows only if a health probe has met it. */
+  findings({ faults, exits }: ServerHistory = { faults: [], exits: [] }): CheckResult[] {
+    const { blindSpot } = this;
+    const node = [...this.restarted].find((name) => !faults.some((fault) => mayStop(fault, name)));
+    const restart =
+      node === undefined
+        ? undefined
+        : { node, description: `${node} restarted without a fault on it` };
+    const crash = this.crash ?? exits[0] ?? restart;
+    const servers = Math.max(this.logs.size, Number(crash !== undefined));
+    return [runCheck(UPTIME_CHECK, { servers, crash, blindSpot, note: this.notes.join('; ') })];
   }
 }

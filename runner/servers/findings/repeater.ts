@@ -61,7 +61,6 @@ export class FindingRepeater {
       server: this.access,
       isVirtual: false,
       nowUs: () => world.nowUs(),
-      sleepUs: (us) => world.sleep(us),
     });
   }
 
@@ -170,10 +169,9 @@ export class FindingRepeater {
       Object.keys(scenario.server ?? {}).length > 0 || scenario.event === 'server limit';
     if (changesServer && !this.isOwn)
       return 'it changes settings of the server: use --target=local';
-    if (kind === 'excess memory' && stack === undefined)
-      return 'only wavetank quota compares a peak with its quota';
     const isPanic = kind === 'worker panic' && stack !== undefined;
-    const needsDumps = rule === 'quota.no-leak.goroutines' || kind === 'excess memory';
+    const needsDumps =
+      rule === 'quota.no-leak.goroutines' || (kind === 'excess memory' && stack !== undefined);
     const needed =
       rule === 'quota.no-leak.files'
         ? 'tmpStorage'

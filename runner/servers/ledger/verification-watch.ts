@@ -1,30 +1,35 @@
 import { formatSize } from '../../../base/size.ts';
 import { VERIFY } from '../../../cases/ledger/ledger-sql.ts';
-import { isCancellation, setQuota } from '../../../cases/ledger/session-quota.ts';
-import { ignoreFailure } from '../../../cases/responses.ts';
-import type { QueryResult, Session } from '../../../cluster/shared/session.ts';
+import type { ExecutionEnding, ExecutionRecord } from '../../../checker/contract/execution.ts';
 import type { VerificationUsage } from '../../../reports/model/real-cluster.ts';
 import type { RunOptions } from '../../settings/options.ts';
 import { EvenSample } from '../cluster/even-sample.ts';
-import { watchUsage } from '../evidence/statement-usage.ts';
 import type { RealWorld } from '../real-world.ts';
-import { variableOf } from '../server-queries.ts';
 import { ScaledQuota } from './scaled-quota.ts';
 
 /** Below the need of the scale model's table at its start. */
 const ADVICE_FOR_HOT = '--preset=oom --mem-quota=2MB';
 
-/** Measures the ledger's verification on a real TiDB, and gives it a quota that it will reach. */
+const USAGE_ENDINGS: Partial<Record<ExecutionEnding, VerificationUsage['ending']>> = {
+  completed: 'completed',
+  spilled: 'spilled',
+  cancelled: 'cancelled',
+  panicked: 'cancelled',
+};
+
+/** Follows the ledger's verification on a real TiDB, and gives it a quota that it will reach. */
 export class VerificationWatch {
   readonly usages = new EvenSample<VerificationUsage>();
   /** When the safety phase began. */
   startUs = Number.POSITIVE_INFINITY;
   private readonly isScaled: boolean;
   /** Once a verification has been measured. */
-  private scaled: ScaledQuota | undefined = undefined;
+  scaled: ScaledQuota | undefined = undefined;
   private peakBytes = 0;
   private quotaBytes = 0;
   private hasBreached = false;
+  private hasDegraded = false;
+  private cancels = true;
 
   constructor(
     private readonly world: RealWorld,
@@ -35,12 +40,13 @@ export class VerificationWatch {
       isDisposable && options.preset === 'oom' && options.memory.memQuotaBytes === undefined;
   }
 
-  watching(session: Session, node: number): Session {
-    return {
-      id: session.id,
-      execute: (sql) => (sql === VERIFY ? this.verify(session, node) : session.execute(sql)),
-      close: () => session.close(),
-    };
+  /** A scaled quota ends below the need, unless there were too few verifications for its steps. */
+  whyUnbreached(): string | undefined {
+    const { scaled, peakBytes, quotaBytes, hasDegraded } = this;
+    if (scaled === undefined || hasDegraded || !this.cancels || quotaBytes > peakBytes / 2)
+      return undefined;
+    const figures = `${formatSize(peakBytes)} under a quota of ${formatSize(quotaBytes)}`;
+    return `the verification needed ${figures}, but never spilled and was never cancelled`;
   }
 
   /** How to make the verification reach its quota, if it has not and is not on its way. */
@@ -62,42 +68,9 @@ export class VerificationWatch {
     return (this.world.nowUs() - this.startUs) / this.options.runTimeUs;
   }
 
-  /** Only this statement gets the scaled quota, so the total can still be checked in parts. */
-  private async verify(session: Session, node: number): Promise<QueryResult> {
-    const usualBytes = Number(await variableOf(session, 'tidb_mem_quota_query'));
-    const scaledBytes = this.scaled?.bytes;
-    if (scaledBytes === undefined) return this.measure(session, node, Math.max(0, usualBytes));
-    await setQuota(session, scaledBytes);
-    try {
-      return await this.measure(session, node, scaledBytes);
-    } finally {
-      await setQuota(session, usualBytes).catch(ignoreFailure);
-    }
-  }
-
-  private async measure(session: Session, node: number, quotaBytes: number): Promise<QueryResult> {
-    const { world } = this;
-    const readUsage = await world.source
-      .connect(node)
-      .then((observer) => watchUsage(observer, VERIFY))
-      .catch(ignoreFailure);
-    const fromUs = world.nowUs();
-    const result = await session.execute(VERIFY).catch(async (error: unknown) => {
-      const usage = await readUsage?.();
-      if (isCancellation(error)) this.note('cancelled', quotaBytes, usage?.memoryBytes);
-      throw error;
-    });
-    const usage = await readUsage?.();
-    const ending = usage?.diskBytes ? 'spilled' : 'completed';
-    this.note(ending, quotaBytes, usage?.memoryBytes);
-    if (ending === 'spilled')
-      world.contract
-        ?.sessionsOn(node)
-        .addSpill({ sql: VERIFY, quotaBytes, ending, ...usage }, fromUs);
-    return result;
-  }
-
-  private note(ending: VerificationUsage['ending'], quotaBytes: number, memoryBytes = 0): void {
+  add({ sql, ending: seen, quotaBytes, memoryBytes = 0, enforcement }: ExecutionRecord): void {
+    const ending = USAGE_ENDINGS[seen];
+    if (sql !== VERIFY || ending === undefined) return;
     this.usages.add({
       atUs: this.world.nowUs(),
       ending,
@@ -108,6 +81,8 @@ export class VerificationWatch {
     if (this.isScaled && memoryBytes > 0) this.scaled ??= new ScaledQuota(memoryBytes);
     this.quotaBytes = quotaBytes;
     this.peakBytes = Math.max(this.peakBytes, memoryBytes);
-    this.hasBreached ||= ending !== 'completed' || (quotaBytes > 0 && memoryBytes > quotaBytes);
+    this.cancels = enforcement === 'cancels';
+    this.hasDegraded ||= ending !== 'completed';
+    this.hasBreached ||= this.hasDegraded || (quotaBytes > 0 && memoryBytes > quotaBytes);
   }
 }

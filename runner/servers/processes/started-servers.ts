@@ -23,6 +23,7 @@ import { inspectKeepUp, keepUpRefusal } from '../keep-up.ts';
 import { PdApi } from '../pd/pd-api.ts';
 import { armPdFault, inspectPd, samplePdFaults } from '../pd/pd-faults.ts';
 import type { Intent, Opening, OwnServer, Servers } from '../servers.ts';
+import type { ServerHistory } from '../unplanned-exits.ts';
 import { clockSetterOf } from './clocks/clock-tools.ts';
 import { ServerClock } from './clocks/server-clock.ts';
 import {
@@ -184,10 +185,11 @@ export class StartedServers implements Servers {
     for (const server of this.servers) server.drainLog((line) => sink(server.name, line));
   }
 
-  findings(): readonly CheckResult[] {
+  findings(history?: ServerHistory): readonly CheckResult[] {
     const crashed = this.servers.find(({ exit }) => exit !== undefined);
     const excerpt = crashed?.exitLines.join(' / ') || undefined;
-    const crash = crashed && describeCrash(crashed.name, excerpt, crashed.exit);
+    const atUs = history?.exits.find(({ node }) => node === crashed?.name)?.atUs;
+    const crash = crashed && { ...describeCrash(crashed.name, excerpt, crashed.exit), atUs };
     const note = this.servers
       .filter(({ postponedStarts }) => postponedStarts > 0)
       .map(

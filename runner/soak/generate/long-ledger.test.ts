@@ -1,7 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { SECOND_US } from '../../../base/time-units.ts';
 import { NEMESES } from '../../../nemesis/index.ts';
-import { FaultPeriods } from '../../phases/fault-periods.ts';
 import { decidePlan } from '../../settings/decide-plan.ts';
 import { type RunOptions, resolveOptions } from '../../settings/options.ts';
 import { changedSettings, shownSettings } from '../../settings/replay-command.ts';
@@ -26,18 +25,16 @@ function valuesOf(runs: readonly RunOptions[], setting: SettingName): (string | 
   return [...new Set(values)].sort();
 }
 
-/** The share of a run's time in which the rules of hangs and leaks apply. */
+/** The share of a run's time in which no fault has been active for 30 s. */
 function calmShareOf(run: RunOptions): number {
   const { faults } = decidePlan(run);
-  const periods = new FaultPeriods();
   const stepUs = 10 * SECOND_US;
   let [begun, busyUntilUs, calmUs] = [0, 0, 0];
   for (let nowUs = stepUs; nowUs <= run.runTimeUs; nowUs += stepUs) {
     for (let next = faults[begun]; next && next.atUs <= nowUs; next = faults[++begun]) {
       busyUntilUs = Math.max(busyUntilUs, next.untilUs);
     }
-    periods.update(nowUs, { begun, running: Number(busyUntilUs > nowUs) });
-    if (!periods.overlaps(nowUs - stepUs, nowUs)) calmUs += stepUs;
+    if (nowUs - stepUs > busyUntilUs + 30 * SECOND_US) calmUs += stepUs;
   }
   return calmUs / run.runTimeUs;
 }

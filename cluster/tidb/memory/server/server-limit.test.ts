@@ -17,6 +17,7 @@ const SECOND = 1_000_000;
 
 /** A mock session with one statement, for memory control only. */
 class FakeSession implements SessionActivity {
+  readonly variables = { text: () => '' };
   readonly connectionId: number;
   readonly peer = { user: 'root', address: '127.0.0.1:34394' };
   readonly database = 'test';

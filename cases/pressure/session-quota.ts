@@ -1,11 +1,14 @@
 import { ER } from '../../base/error-codes.ts';
 import { quotaEnding } from '../../checker/contract/errors.ts';
-import { ConnectionLost, SqlError } from '../../cluster/shared/errors.ts';
+import { SqlError } from '../../cluster/shared/errors.ts';
 import type { Session } from '../../cluster/shared/session.ts';
 import { failureText } from '../responses.ts';
 
 /** Value of `tidb_mem_quota_query` that disables the quota. */
 export const NO_QUOTA = -1;
+
+/** Assumed peak memory on a server whose statement summary is disabled. */
+export const ASSUMED_NEED_BYTES = 4 * 2 ** 20;
 
 /** No session quota is large enough to avoid this error. */
 export const SERVER_LIMIT_EXCEEDED = ER.MEMORY_EXCEED_FOR_INSTANCE;
@@ -20,26 +23,9 @@ export function isCancellation(error: unknown): error is SqlError {
   return error instanceof SqlError && quotaEnding(failureText(error), false) !== undefined;
 }
 
-/** Whether the transaction of `startTs` is still open; undefined if the session is unusable. */
-export function transactionState(
-  session: Session,
-  startTs: string,
-): Promise<'open' | 'ended' | undefined> {
-  return inspect(session, async () => ((await currentTs(session)) === startTs ? 'open' : 'ended'));
-}
-
-/** Runs a diagnostic query without a quota. Its failure must not lose the result of the step. */
-export async function inspect<T>(
-  session: Session,
-  query: () => Promise<T>,
-): Promise<T | undefined> {
-  try {
-    await setQuota(session, NO_QUOTA);
-    return await query();
-  } catch (error) {
-    if (error instanceof SqlError || error instanceof ConnectionLost) return undefined;
-    throw error;
-  }
+/** The session's quota, as `setQuota` takes it. */
+export async function quotaOf(session: Session): Promise<number> {
+  return Number((await session.execute('SELECT @@tidb_mem_quota_query')).rows[0]?.[0]);
 }
 
 export async function currentTs(session: Session): Promise<string> {

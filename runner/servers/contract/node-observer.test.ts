@@ -6,11 +6,13 @@ import { ignoreFailure } from '../../../cases/responses.ts';
 import { ContractChecker } from '../../../checker/contract/contract-checker.ts';
 import type { ExecutionRecord } from '../../../checker/contract/execution.ts';
 import { ConnectionLost, SqlError } from '../../../cluster/shared/errors.ts';
+import { ClientReports } from '../../phases/client-reports.ts';
 import { LogWatch } from '../evidence/log-watch.ts';
 import { ServerMonitor } from '../evidence/server-monitor.ts';
 import { SpillWatch } from '../evidence/spill-watch.ts';
 import type { RealSession } from '../mysql-source.ts';
-import { SessionsWatch } from './sessions-watch.ts';
+import { NodeObserver } from './node-observer.ts';
+import { ContractSession } from './observed-session.ts';
 import { TableJournal } from './table-journal.ts';
 
 const CANCELLED = '[executor:8175]Your query has been cancelled';
@@ -93,23 +95,22 @@ async function findingsOf(kind: LogKind, ...scripts: readonly string[][]) {
   let sessions = 0;
   let nowUs = 0;
   const connect = async () => fakeSession(++sessions, act);
-  const watch = new SessionsWatch(
-    monitor,
-    connect,
-    () => nowUs,
-    kind === 'streamed' || kind === 'fetched',
-  );
+  const reports = new ClientReports({ nowUs: () => nowUs, nodes: () => [] });
+  const node = { name: 'tidb-0', reports, connect };
+  const hasLateLog = kind === 'streamed' || kind === 'fetched';
+  const observer = new NodeObserver({ ...node, hasLateLog }, monitor);
   const journal = new TableJournal();
   const run = async (script: readonly string[]): Promise<void> => {
-    const session = await watch.open(journal);
+    const session = await ContractSession.open(node, observer, journal);
     for (const sql of script) await session.execute(sql).catch(ignoreFailure);
   };
   await Promise.all(scripts.map(run));
   const checker = new ContractChecker();
   for (const step of ['streamed', 'idle', 'fetched']) {
     if (step === kind) collected.read((line) => monitor.reader.push(line));
-    if (step === 'fetched') await watch.finish();
-    for (const { record } of watch.take(step === 'fetched')) checker.add(record, nowUs);
+    if (step === 'fetched') await observer.finish();
+    observer.collect(step === 'fetched');
+    for (const { record } of reports.records.splice(0)) checker.add(record, nowUs);
     nowUs += 10_000_000;
   }
   return checker.groups.findings();

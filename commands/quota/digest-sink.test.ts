@@ -1,17 +1,18 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { ResultChecksum } from './result-checksum.ts';
+import type { ResultDigest } from '../../cases/pressure/result-digest.ts';
+import { DigestSink } from './digest-sink.ts';
 
 type Rows = readonly (readonly (string | null)[])[];
 
 const [VARCHAR, DOUBLE] = [253, 5];
 
-function checksumOf(rows: Rows, types: readonly number[]): ResultChecksum {
-  const checksum = new ResultChecksum();
+function checksumOf(rows: Rows, types: readonly number[]): ResultDigest {
+  const checksum = new DigestSink();
   checksum.columns(types.map((columnType) => ({ columnType })));
   for (const row of rows)
     checksum.row(row.map((value) => (value === null ? null : Buffer.from(value))));
-  return checksum;
+  return checksum.digest;
 }
 
 function compare(a: Rows, b: Rows, isOrdered = false, types = [VARCHAR, VARCHAR]) {

@@ -1,0 +1,76 @@
+import { ER } from '../../base/error-codes.ts';
+import { SECOND_US } from '../../base/time-units.ts';
+import { NO_RESPONSE } from '../../checker/causes/symptoms.ts';
+import type { ExecutionRecord } from '../../checker/contract/execution.ts';
+import { ConnectionLost, type SqlError } from '../../cluster/shared/errors.ts';
+import type { QueryResult } from '../../cluster/shared/session.ts';
+import { isRejection } from '../responses.ts';
+import type { CaseSession, SupervisedSession } from './connection.ts';
+import { executeUnderPressure, type PressuredStatement, type PressureOutcome } from './executor.ts';
+import { setQuota } from './session-quota.ts';
+
+/** Long enough for a verification over millions of rows. */
+export const STATEMENT_LIMIT_US = 120 * SECOND_US;
+
+/** Conflicts with other clients, limits that the server's owner has set, and expired snapshots. */
+const UNRELATED: ReadonlySet<number> = new Set([
+  ER.LOCK_WAIT_TIMEOUT,
+  ER.LOCK_DEADLOCK,
+  ER.WRITE_CONFLICT,
+  ER.INFO_SCHEMA_CHANGED,
+  ER.QUERY_TIMEOUT,
+  ER.GC_TOO_EARLY,
+  ER.SNAPSHOT_TOO_OLD,
+  ER.AS_OF,
+]);
+
+export interface QueryPressure
+  extends Pick<PressuredStatement<QueryResult>, 'quotaBytes' | 'nextQuotaBytes' | 'mayFailWith'>,
+    Pick<ExecutionRecord, 'needBytes'> {}
+
+export type QueryOutcome = Partial<
+  Pick<PressureOutcome<QueryResult>, 'record' | 'result' | 'thrown'>
+>;
+
+/** Executes a statement of a workload, and passes it to the judge. It may not have a result. */
+export async function tryUnderPressure(
+  session: CaseSession,
+  sql: string,
+  { needBytes, ...pressure }: QueryPressure = {},
+): Promise<QueryOutcome> {
+  const send = (): Promise<QueryResult> => session.execute(sql);
+  if (!isObserved(session)) {
+    if (pressure.quotaBytes !== undefined) await setQuota(session, pressure.quotaBytes);
+    return send().then(
+      (result) => ({ result }),
+      (thrown: unknown) => ({ thrown }),
+    );
+  }
+  const limits = { limitUs: STATEMENT_LIMIT_US, isPatient: true };
+  const running = executeUnderPressure(session, { sql, send, mayFailWith, ...limits, ...pressure });
+  await session.observed.report(
+    running.then(({ record }) => ({ ...record, ...(needBytes && { needBytes }) })),
+  );
+  const executed = await running;
+  const hasResponse = executed.result !== undefined || executed.thrown !== undefined;
+  return hasResponse ? executed : { ...executed, thrown: new ConnectionLost(NO_RESPONSE) };
+}
+
+export type MeasuredResult = QueryResult & Pick<ExecutionRecord, 'memoryBytes' | 'diskBytes'>;
+
+/** Like `tryUnderPressure`, but it rejects as the session would. */
+export async function queryUnderPressure(
+  ...query: Parameters<typeof tryUnderPressure>
+): Promise<MeasuredResult> {
+  const { record, result, thrown } = await tryUnderPressure(...query);
+  if (result === undefined) throw thrown;
+  return { ...result, memoryBytes: record?.memoryBytes ?? 0, diskBytes: record?.diskBytes ?? 0 };
+}
+
+function isObserved(session: CaseSession): session is SupervisedSession {
+  return session.observed !== undefined;
+}
+
+function mayFailWith(error: SqlError): boolean {
+  return isRejection(error) || UNRELATED.has(error.code);
+}

@@ -1,0 +1,124 @@
+import type { AppliedFault } from '../../nemesis/fault.ts';
+import type { Target, TargetKind } from '../../nemesis/targets.ts';
+import { AFTERMATH_US, explainedBy, type FaultPlace, stopsServer } from './fault-table.ts';
+import { leavesQuorum } from './quorum.ts';
+import type { Symptom } from './symptoms.ts';
+
+/** A symptom, and the fault that explains it. */
+export interface Excuse {
+  readonly symptom: Symptom;
+  /** Its kind and its target: `kill tikv-1`. */
+  readonly fault: string;
+}
+
+export interface FaultedCluster {
+  nowUs(): number;
+  nodes(): readonly Target[];
+  /** Replicas of each region; absent if that is not known. */
+  readonly replicas?: number | undefined;
+  readonly isVirtual?: boolean;
+}
+
+interface FaultPeriod extends AppliedFault {
+  /** A target without a name stands for any node of its kind. */
+  readonly targets: readonly { readonly kind: TargetKind; readonly name?: string }[];
+  /** When it ceased to act; infinite while it is active. */
+  untilUs: number;
+}
+
+/** Applies the table to the faults of a run, as they begin and end. */
+export class FaultPeriods {
+  /** Since when the same servers have been down, and have left a quorum; otherwise undefined. */
+  quorumSinceUs: number | undefined = undefined;
+  private readonly active = new Set<FaultPeriod>();
+  /** In the order of `untilUs`. */
+  private readonly ended: FaultPeriod[] = [];
+  /** The latest change that the cluster has to recover from. It may lie ahead. */
+  private changedUs = 0;
+
+  constructor(private readonly cluster: FaultedCluster) {}
+
+  /** Returns the function to call when the fault has been healed. */
+  begin(fault: AppliedFault): () => void {
+    if (fault.fault === 'point' && fault.isMild) return () => {};
+    const targets = targetsOf(fault, this.cluster.nodes());
+    const period = { ...fault, targets, untilUs: Number.POSITIVE_INFINITY };
+    if (this.symptomsOf(period, undefined).length === 0) return () => {};
+    this.active.add(period);
+    this.changed(this.cluster.nowUs());
+    return () => this.end(period);
+  }
+
+  /** The faults that are active, and can explain something. */
+  get activeFaults(): string[] {
+    return [...this.active].map(nameOf);
+  }
+
+  /**
+   * The fault that explains a symptom which a client has seen between that time and now.
+   *
+   * @param node the client's server; undefined: it may be any
+   */
+  excuseFor(symptom: Symptom, node: string | undefined, fromUs: number): Excuse | undefined {
+    const sinceUs = fromUs - AFTERMATH_US[symptom];
+    // A real cluster may have too few servers left for its load.
+    const hasRecovered = this.cluster.isVirtual && (this.quorumSinceUs ?? Infinity) < sinceUs;
+    if (hasRecovered) return undefined;
+    const first = this.ended.findLastIndex(({ untilUs }) => untilUs < sinceUs) + 1;
+    // Of several, one that was active and that stops a server is the likeliest cause.
+    const rankOf = ({ fault, untilUs }: FaultPeriod): number =>
+      (untilUs < fromUs ? 2 : 0) + (stopsServer(fault) ? 0 : 1);
+    const [period] = [...this.active, ...this.ended.slice(first)]
+      .filter((each) => this.symptomsOf(each, node).includes(symptom))
+      .sort((a, b) => rankOf(a) - rankOf(b));
+    return period && { symptom, fault: nameOf(period) };
+  }
+
+  private symptomsOf({ fault, targets }: FaultPeriod, node: string | undefined): Symptom[] {
+    return targets.flatMap(({ kind, name }) => {
+      const isOwn = name === undefined || node === undefined || name === node;
+      const symptoms = placesOf(kind, isOwn).flatMap((place) => explainedBy(fault, place));
+      // A user's command or Chaos Mesh may cut a server off from its clients, too.
+      const isCutOff = !this.cluster.isVirtual && stopsServer(fault) && kind === 'tidb' && isOwn;
+      return isCutOff ? [...symptoms, 'lost connection'] : symptoms;
+    });
+  }
+
+  /** Timestamps stay ahead for as long as the clock was, and a delayed message is still to come. */
+  private end(period: FaultPeriod): void {
+    const { offsetUs, latencyUs, delayUs } = period.parameters;
+    period.untilUs = this.cluster.nowUs() + Math.abs(Number(offsetUs ?? latencyUs ?? delayUs ?? 0));
+    this.active.delete(period);
+    const before = this.ended.findLastIndex(({ untilUs }) => untilUs <= period.untilUs);
+    this.ended.splice(before + 1, 0, period);
+    this.changed(period.untilUs);
+  }
+
+  private changed(atUs: number): void {
+    this.changedUs = Math.max(this.changedUs, atUs);
+    this.quorumSinceUs = leavesQuorum([...this.active], this.cluster) ? this.changedUs : undefined;
+  }
+}
+
+function nameOf({ fault, hit, parameters: { operation = hit } }: AppliedFault): string {
+  return `${fault} ${operation}`;
+}
+
+/** A server of another database has every role, and drops its clients when it loses its quorum. */
+function placesOf(kind: TargetKind, isOwn: boolean): readonly FaultPlace[] {
+  if (kind === 'tikv') return ['TiKV'];
+  if (kind === 'pd') return ['PD'];
+  if (kind === 'server') return ['own TiDB', 'any TiDB', 'TiKV', 'PD'];
+  return isOwn ? ['own TiDB', 'any TiDB'] : ['any TiDB'];
+}
+
+function targetsOf(applied: AppliedFault, nodes: readonly Target[]): FaultPeriod['targets'] {
+  const { fault, hit } = applied;
+  if (fault === 'scheduler' || fault === 'region_operation') return [{ kind: 'tikv' }];
+  if (fault === 'scale_out') return [{ kind: hit as TargetKind }];
+  if (fault === 'point') return [{ kind: /^pd\.|no-retry/.test(hit) ? 'pd' : 'tikv' }];
+  if (fault === 'bridge') return nodes.filter(({ name }) => name !== hit);
+  return hit
+    .split(',')
+    .map((name) => nodes.find((node) => node.name === name) ?? { kind: 'server' });
+}
