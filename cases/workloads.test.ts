@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { UNPACED } from '../commands/mutants/mutant-recipe.ts';
-import { drain } from '../runner/run/run.ts';
+import { drain } from '../runner/run/drain.ts';
 import type { Settings } from '../runner/settings/settings.ts';
 import { runInMemory } from '../testing/run-in-memory.ts';
 import { CASES, type CaseName } from './index.ts';

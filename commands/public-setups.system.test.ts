@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { WrappedSession } from '../cases/wrapped-session.ts';
 import type { RunSummary } from '../reports/model/run-report.ts';
 import { readStoredReport } from '../runner/report/stored-report.ts';
-import { drain } from '../runner/run/run.ts';
+import { drain } from '../runner/run/drain.ts';
 import { optionsOfSeed } from '../runner/soak/generate-run.ts';
 import { wavetankIn } from '../testing/command-line.ts';
 import { newProject } from '../testing/own-case.ts';

@@ -1,9 +1,10 @@
 import { count } from '../base/counted.ts';
 import { capabilitiesOf } from '../cases/index.ts';
 import { githubNoteOfRun } from '../reports/ci/github.ts';
-import type { RunSummary } from '../reports/model/run-report.ts';
-import { fitted, joined } from '../reports/text/terminal.ts';
+import type { RunReport, RunSummary } from '../reports/model/run-report.ts';
+import { fitted, joined, oneLine } from '../reports/text/terminal.ts';
 import { renderText } from '../reports/text/text.ts';
+import { signed } from '../reports/wording.ts';
 import type { RunState } from '../runner/phases/input-and-result.ts';
 import type { OutputFlags, RunCommandFlags } from '../runner/request/common-flags.ts';
 import { type OutFlags, resolve } from '../runner/request/resolve.ts';
@@ -57,7 +58,9 @@ export async function runCommand(
   // Imported late, so that usage errors and the first line appear at once.
   const { run } = await import('../runner/run/run.ts');
   let exitCode: number = EXIT.unknown;
-  const notify = (): void => progress.say(FINISHING);
+  let hasVerdict = false;
+  const notify = (): void =>
+    progress.say(hasVerdict ? 'stopping; the verdict is saved' : FINISHING);
   const interrupt = new Interrupt(notify, flags.tied, () => process.exit(exitCode));
   if (isLarge) receiveInterrupts();
   const update = (state: RunState): void => {
@@ -66,10 +69,17 @@ export async function runCommand(
   };
   const onVerdict = (summary: RunSummary): void => {
     exitCode = summary.exitCode;
+    hasVerdict = true;
   };
   const unwritable = (error: StoreError): void => {
     progress.done();
     warn(pasteable(error.message));
+  };
+  const beforeSlowReplay = ({ summary }: RunReport): void => {
+    progress.say(
+      `${signed(summary.verdict)}: ${oneLine(summary.headline?.sentence ?? summary.cause)}`,
+    );
+    progress.say(`report so far: ${summary.report}`);
   };
   const report = await run({
     options,
@@ -80,6 +90,7 @@ export async function runCommand(
     stopping: () => false,
     finishing: () => (interrupt.asked ? 'interrupt' : undefined),
     onVerdict,
+    beforeSlowReplay,
     unwritable,
   }).finally(() => {
     progress.done();

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { SECOND_US } from '../base/time-units.ts';
 import { composeCoverage } from '../runner/report/compose-coverage.ts';
-import { drain } from '../runner/run/run.ts';
+import { drain } from '../runner/run/drain.ts';
 import { decidePlan } from '../runner/settings/decide-plan.ts';
 import { resolveOptions, topologyFor } from '../runner/settings/options.ts';
 import { readPlan } from '../runner/settings/plan-file.ts';

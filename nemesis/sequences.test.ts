@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { SECOND_US } from '../base/time-units.ts';
-import { drain } from '../runner/run/run.ts';
+import { drain } from '../runner/run/drain.ts';
 import { decidePlan } from '../runner/settings/decide-plan.ts';
 import { resolveOptions } from '../runner/settings/options.ts';
 import { readPlan } from '../runner/settings/plan-file.ts';

@@ -1,5 +1,5 @@
 import { span } from '../base/virtual-time.ts';
-import type { PlannedFault } from '../nemesis/fault.ts';
+import type { FaultRecord, PlannedFault } from '../nemesis/fault.ts';
 
 /** A fault with its parameters: `skew offset=-145 ms`, `shuffle-leader-scheduler`. */
 export function describeFault(kind: string, parameters: PlannedFault['parameters'] = {}): string {
@@ -10,4 +10,26 @@ export function describeFault(kind: string, parameters: PlannedFault['parameters
       : `${key}=${value}`,
   );
   return [name, ...values].join(' ');
+}
+
+const NOUNS: Readonly<Record<string, string>> = {
+  power_cut: 'power cut of',
+  skew: 'clock skew of',
+  strobe: 'clock strobe of',
+  slow_disk: 'slow disk of',
+  stall_disk: 'disk stall of',
+  point: 'fault point',
+  points: 'fault points',
+};
+
+/** `kill tikv-1`, `clock skew of pd-0`, `split of region 7`, `scale-out that added tikv-3`. */
+export function faultInWords({
+  fault,
+  hit,
+  effect,
+}: Pick<FaultRecord, 'fault' | 'hit' | 'effect'>): string {
+  if (fault === 'scheduler') return hit;
+  if (fault === 'region_operation') return effect.split(':')[0] || 'an operation on a region';
+  if (fault === 'scale_out') return effect ? `scale-out that ${effect}` : `scale-out of ${hit}`;
+  return `${NOUNS[fault] ?? fault} ${hit}`;
 }

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterAll, expect, test } from 'vitest';
 import { SECOND_US } from '../base/time-units.ts';
-import { drain } from '../runner/run/run.ts';
+import { drain } from '../runner/run/drain.ts';
 import { type RunOptions, resolveOptions } from '../runner/settings/options.ts';
 import { attempt } from '../runner/simulation/attempt.ts';
 import { withPage } from '../testing/browser.ts';

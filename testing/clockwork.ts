@@ -81,7 +81,7 @@ export class EmptyWorld extends BareSurface implements SimulatedCluster {
   finalAudit(): void {}
 
   leadership() {
-    return { leaders: [], borders: [], leases: [], issues: [] };
+    return { leaders: [], borders: [], moves: [], leases: [], issues: [] };
   }
 
   counters(): ClusterCounters {

@@ -1,7 +1,7 @@
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import { bundleForBrowser } from '../reports/browser-script.ts';
-import { drain } from '../runner/run/run.ts';
+import { drain } from '../runner/run/drain.ts';
 import { withPage } from './browser.ts';
 import { shortLedger } from './determinism.ts';
 

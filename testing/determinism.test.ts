@@ -1,6 +1,6 @@
 import { beforeAll, describe, expect, test } from 'vitest';
 import { NEMESES } from '../nemesis/index.ts';
-import { drain } from '../runner/run/run.ts';
+import { drain } from '../runner/run/drain.ts';
 import { generateSettings } from '../runner/soak/swarm.ts';
 import { type ShortRun, shortLedger } from './determinism.ts';
 import { runInMemory } from './run-in-memory.ts';

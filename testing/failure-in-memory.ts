@@ -6,7 +6,7 @@ import { UNWATCHED } from '../runner/phases/input-and-result.ts';
 import { runPhases } from '../runner/phases/run-phases.ts';
 import { composeReport } from '../runner/report/compose-report.ts';
 import { failureOf, retrace } from '../runner/report/retrace/retrace.ts';
-import { drain } from '../runner/run/run.ts';
+import { drain } from '../runner/run/drain.ts';
 import type { RunOptions } from '../runner/settings/options.ts';
 import { assemble } from '../runner/simulation/assemble.ts';
 import { windowOf } from '../runner/store/log-files.ts';

@@ -8,7 +8,7 @@ import { SECOND_US } from '../base/time-units.ts';
 import { compose } from '../checker/checker.ts';
 import { QuotaChecker } from '../checker/quota/quota-checker.ts';
 import type { ActionEvent } from '../cluster/tidb/index.ts';
-import { drain } from '../runner/run/run.ts';
+import { drain } from '../runner/run/drain.ts';
 import type { Settings } from '../runner/settings/settings.ts';
 import { runInMemory } from './run-in-memory.ts';
 import { SimulatedSql } from './sql/simulated-sql.ts';

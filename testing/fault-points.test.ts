@@ -10,7 +10,7 @@ import type { FaultPlan } from '../nemesis/plan.ts';
 import { planProblems } from '../nemesis/plan-problems.ts';
 import { topologyOf } from '../nemesis/targets.ts';
 import { groupPoints } from '../reports/group-points.ts';
-import { drain } from '../runner/run/run.ts';
+import { drain } from '../runner/run/drain.ts';
 import { simulatedOnly } from '../runner/servers/fault-support.ts';
 import { decidePlan } from '../runner/settings/decide-plan.ts';
 import { resolveOptions } from '../runner/settings/options.ts';

@@ -7,7 +7,7 @@ import { describe, expect, test } from 'vitest';
 import { SECOND_US } from '../base/time-units.ts';
 import { NEMESES } from '../nemesis/index.ts';
 import type { FaultPlan } from '../nemesis/plan.ts';
-import { drain } from '../runner/run/run.ts';
+import { drain } from '../runner/run/drain.ts';
 import type { Settings } from '../runner/settings/settings.ts';
 import { runInMemory } from './run-in-memory.ts';
 

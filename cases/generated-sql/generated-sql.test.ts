@@ -6,7 +6,7 @@ import { ConnectionLost, SqlError } from '../../cluster/shared/errors.ts';
 import type { Session, SessionSource } from '../../cluster/shared/session.ts';
 import { Rng } from '../../cluster/sim/rng.ts';
 import { ClientReports } from '../../runner/phases/client-reports.ts';
-import { drain } from '../../runner/run/run.ts';
+import { drain } from '../../runner/run/drain.ts';
 import type { Settings } from '../../runner/settings/settings.ts';
 import { SimulatedConnection } from '../../runner/simulation/simulated-connection.ts';
 import { runInMemory } from '../../testing/run-in-memory.ts';

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { COMBINATIONS } from '../../checker/generated-sql/combinations.ts';
 import { UNWATCHED } from '../../runner/phases/input-and-result.ts';
 import { runPhasesOnNode } from '../../runner/phases/run-phases-on-node.ts';
-import { drain } from '../../runner/run/run.ts';
+import { drain } from '../../runner/run/drain.ts';
 import { assemble } from '../../runner/simulation/assemble.ts';
 import { optionsOfPlainSeed } from '../../tools/mutation/plain-seed.ts';
 

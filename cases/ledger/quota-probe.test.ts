@@ -3,7 +3,7 @@ import { SECOND_US } from '../../base/time-units.ts';
 import type { OpWith } from '../../checker/history.ts';
 import type { ProbeValue } from '../../checker/ledger/ledger-ops.ts';
 import { composeCoverage } from '../../runner/report/compose-coverage.ts';
-import { drain } from '../../runner/run/run.ts';
+import { drain } from '../../runner/run/drain.ts';
 import type { Settings } from '../../runner/settings/settings.ts';
 import { type RunInMemory, runInMemory } from '../../testing/run-in-memory.ts';
 

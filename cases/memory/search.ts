@@ -195,7 +195,7 @@ export class MemorySearch extends CaseClient {
   /** Only a record with a problem keeps its plan and its steps, which are most of its size. */
   private report(record: ExecutionRecord, invokedAtUs: number): ContractProblem[] {
     const problems = judge(record);
-    const { scenario, plan, panics, liveMemory, ...brief } = record;
+    const { scenario, plan, panics, liveMemory, sent, ...brief } = record;
     const { error = '', ending, result } = record;
     this.damage.add(record);
     const isSkipped = ending === 'interrupted' || (result === 'reference' && error !== '');

@@ -8,7 +8,7 @@ import type { Session } from '../../cluster/shared/session.ts';
 export interface StatementFigures
   extends Pick<
     ExecutionRecord,
-    'memoryBytes' | 'diskBytes' | 'liveMemory' | 'idleSeconds' | 'hasWriteBuffer'
+    'memoryBytes' | 'diskBytes' | 'liveMemory' | 'idleSeconds' | 'hasWriteBuffer' | 'sent'
   > {
   readonly enforcement: Enforcement;
   /** The quota that was in effect; 0 if there was none. */

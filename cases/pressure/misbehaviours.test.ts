@@ -7,7 +7,7 @@ import type { AllocationProbe } from '../../cluster/tidb/index.ts';
 import type { PlannedFault } from '../../nemesis/fault.ts';
 import { UNWATCHED } from '../../runner/phases/input-and-result.ts';
 import { runPhases } from '../../runner/phases/run-phases.ts';
-import { drain } from '../../runner/run/run.ts';
+import { drain } from '../../runner/run/drain.ts';
 import { resolveOptions } from '../../runner/settings/options.ts';
 import type { Settings } from '../../runner/settings/settings.ts';
 import { assemble } from '../../runner/simulation/assemble.ts';
@@ -154,7 +154,7 @@ describe.each(CALLERS)('under $name', (caller) => {
   });
 });
 
-test('a failed statement of the search that has changed rows violates quota.same-answer', async () => {
+test('a failed statement that has changed rows violates quota.same-answer', async () => {
   const failsAfterWrite: Misbehaviour['act'] = ({ sql, send }, quotaBytes) =>
     /^(?:INSERT|UPDATE|DELETE|REPLACE)/.test(sql) && quotaBytes < 2 ** 30
       ? send(`SET tidb_mem_quota_query = -1; ${sql}`).then(() =>

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { SECOND_US } from '../../base/time-units.ts';
-import { drain } from '../../runner/run/run.ts';
+import { drain } from '../../runner/run/drain.ts';
 import { runInMemory } from '../../testing/run-in-memory.ts';
 
 test('a bank whose transfers all fail in an outage goes on until one succeeds', async () => {

@@ -3,7 +3,7 @@ import { SECOND_US } from '../../base/time-units.ts';
 import type { FailedRequest } from '../../cluster/shared/failed-request.ts';
 import type { FaultName } from '../../nemesis/fault-kinds.ts';
 import { topologyOf } from '../../nemesis/targets.ts';
-import { drain } from '../../runner/run/run.ts';
+import { drain } from '../../runner/run/drain.ts';
 import type { Settings } from '../../runner/settings/settings.ts';
 import { runInMemory } from '../../testing/run-in-memory.ts';
 import { ErrorCauses } from './error-causes.ts';

@@ -1,3 +1,4 @@
+import { cached } from '../../base/cached.ts';
 import { formatSize } from '../../base/size.ts';
 import { checkOf } from '../../rules/catalogue/index.ts';
 import { say } from '../../rules/message.ts';
@@ -5,7 +6,7 @@ import { type Finding, NO_TIME } from '../../rules/violation.ts';
 import { defineCheck, type Findings, runCheck } from '../check.ts';
 import type { CheckResult } from '../checker.ts';
 import { type ExecutionRecord, hasResult, isBreaching } from './execution.ts';
-import type { ContractFinding, ContractProblem } from './finding.ts';
+import { type ContractFinding, type ContractProblem, signatureOf } from './finding.ts';
 import { FindingGroups } from './finding-groups.ts';
 import { isFarAboveQuota, judge } from './judge.ts';
 import { UNTYPED_CANCELLATION } from './panics.ts';
@@ -89,6 +90,11 @@ export class ContractChecker {
   readonly groups: FindingGroups;
   private readonly examined = new Map<string, number>();
   private readonly skipped = new Map<string, number>();
+  /** The first execution of each signature. */
+  private readonly firsts = new Map<
+    string,
+    { record: ExecutionRecord; problem: ContractProblem; atUs: number }
+  >();
   /** For each check, the first problem that may be no defect. */
   private readonly undecided = new Map<string, string>();
 
@@ -114,6 +120,8 @@ export class ContractChecker {
     }
     for (const problem of problems) {
       const { rule, observed, caveat } = problem;
+      if (caveat === undefined && record.sent)
+        cached(this.firsts, signatureOf(problem), () => ({ record, problem, atUs }));
       if (caveat === undefined) this.groups.add(problem, record, atUs);
       else this.leaveUndecided(checkOf(rule), `${under(record)}${observed}, but ${caveat}`);
     }
@@ -133,7 +141,7 @@ export class ContractChecker {
       for (const finding of own.filter(({ isExpected }) => !isExpected)) {
         // The earliest violation decides a verdict, so only the worst finding has a time.
         const atUs = finding === all[0] ? finding.firstAtUs : NO_TIME;
-        findings.report(finding.rule, atUs, () => violationOf(finding));
+        findings.report(finding.rule, atUs, () => this.violationOf(finding));
       }
       if (canSkip(check)) findings.skipped[check] += this.skipped.get(check) ?? 0;
       const cause = this.undecided.get(check);
@@ -146,6 +154,21 @@ export class ContractChecker {
     return CONTRACT_CHECKS.map((check) => runCheck(defineCheck(check, decide), check)).map(
       ({ rules: _, ...result }) => result,
     );
+  }
+
+  /** A finding shows its simplest execution. In a simulation, its violation shows the first. */
+  private violationOf(finding: ContractFinding): Finding {
+    const { signature, name, sql, firstAtUs } = finding;
+    const first = [...this.firsts.values()].find(
+      ({ atUs, problem }) => atUs === firstAtUs && problem.rule === finding.rule,
+    );
+    const { expected, observed } = first?.problem ?? finding;
+    const statement = first?.record.sent ?? { sql };
+    return {
+      message: say`${under(first?.record ?? finding)}${observed}${{ detail: say` (${signature})` }}`,
+      variant: name,
+      evidence: { kind: 'symptom', expected, observed, ...(sql !== '' && { statement }) },
+    };
   }
 }
 
@@ -176,13 +199,4 @@ export function under({
   if (event === 'forced spill' || event === 'forced cancellation')
     return `with a ${event} at allocation ${eventAt}, `;
   return quotaBytes > 0 ? `under a quota of ${formatSize(quotaBytes)}, ` : '';
-}
-
-function violationOf(finding: ContractFinding): Finding {
-  const { signature, name, expected, observed, sql } = finding;
-  return {
-    message: say`${under(finding)}${observed}${{ detail: say` (${signature})` }}`,
-    variant: name,
-    evidence: { kind: 'symptom', expected, observed, ...(sql !== '' && { statement: { sql } }) },
-  };
 }

@@ -1,4 +1,5 @@
 import { ER } from '../../base/error-codes.ts';
+import type { InvolvedStatement } from '../../rules/evidence.ts';
 import type { Excuse } from '../causes/fault-periods.ts';
 import { type Symptom, symptomsOfError } from '../causes/symptoms.ts';
 import type { Scenario, SecondEvent } from './scenario.ts';
@@ -122,6 +123,8 @@ export interface ExecutionRecord extends Observation, Aftermath {
   readonly idleSeconds?: number;
   readonly liveMemory?: LiveMemory;
   readonly seconds?: number;
+  /** The statement as it was sent, by which a simulated run finds its memory and its requests. */
+  readonly sent?: InvolvedStatement;
   /** Its peak memory without pressure, if the quota was chosen from that. */
   readonly needBytes?: number;
   /** The executor sets it for every statement that it measures. */

@@ -27,7 +27,7 @@ test('a search that has stopped to spare its server is unknown', () => {
   expect(searched(SPILLED, { f: EXHAUSTED, error: '20 statements hang' })?.verdict).toBe('unknown');
 });
 
-test('a search is unknown if most statements fail without pressure, unless faults are the cause', () => {
+test('a search is unknown if most statements fail without pressure and without a fault', () => {
   const failing = (value: object): Partial<Op>[] =>
     Array(10).fill({ f: SKIPPED, value, error: '9005 x' });
   expect(searched(SPILLED, ...failing({}))?.verdict).toBe('unknown');

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { drain } from '../../runner/run/run.ts';
+import { drain } from '../../runner/run/drain.ts';
 import { runInMemory } from '../../testing/run-in-memory.ts';
 
 const QUOTA = 256;

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { SECOND_US } from '../../base/time-units.ts';
-import { drain } from '../../runner/run/run.ts';
+import { drain } from '../../runner/run/drain.ts';
 import { createCluster } from '../cluster.ts';
 import type { SimulatedCluster } from '../surface.ts';
 

@@ -3,7 +3,7 @@ import { SECOND_US } from '../../base/time-units.ts';
 import { AUDIT_CHECKS } from '../../checker/truth/audit-checks.ts';
 import type { AuditRuleId } from '../../rules/catalogue/index.ts';
 import { Collector } from '../../rules/collector.ts';
-import { drain } from '../../runner/run/run.ts';
+import { drain } from '../../runner/run/drain.ts';
 import { runInMemory } from '../../testing/run-in-memory.ts';
 import { createCluster } from '../cluster.ts';
 import { PutWrite } from '../mvcc/engine.ts';

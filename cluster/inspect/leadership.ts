@@ -1,5 +1,7 @@
+import { cached } from '../../base/cached.ts';
 import type { PdObserver } from '../pd/observer.ts';
 import { virtualUs } from '../shared/timestamp.ts';
+import type { RegionInfo } from '../tikv/request.ts';
 
 /**
  * A period in which a node believed that it was leader: of a region in a term, or of PD by its
@@ -31,11 +33,19 @@ export interface BorderChange {
   readonly text: string;
 }
 
+export interface PeerChange<Node = string> {
+  readonly node: Node;
+  readonly atUs: number;
+  readonly isAdded: boolean;
+}
+
 /** The latest leaders of a region and of PD, oldest first. */
 export interface Leadership {
   readonly leaders: readonly LeaderTerm[];
   /** Of the same region. */
   readonly borders: readonly BorderChange[];
+  /** The stores on which that region has gained or lost a peer. */
+  readonly moves: readonly PeerChange[];
   /** Leases of PD's leaders. */
   readonly leases: readonly LeaderTerm[];
   readonly issues: readonly TimestampRun[];
@@ -52,6 +62,8 @@ export class RegionLeaders {
   changedUs = 0;
   private readonly byRegion = new Map<number, Mutable<LeaderTerm<number>>[]>();
   private readonly borders = new Map<number, BorderChange[]>();
+
+  readonly moves = new Map<number, PeerChange<number>[]>();
 
   of(region: number): readonly LeaderTerm<number>[] {
     return this.byRegion.get(region) ?? [];
@@ -77,6 +89,19 @@ export class RegionLeaders {
     this.changedUs = nowUs;
     this.borders.set(region, changes);
     keep(changes, { atUs: nowUs, text });
+  }
+
+  peersChanged(before: RegionInfo, after: RegionInfo, atUs: number): void {
+    const has = ({ peers }: RegionInfo, node: number): boolean =>
+      peers.some(({ store }) => store === node);
+    for (const { store: node } of [...before.peers, ...after.peers]) {
+      const isAdded = has(after, node);
+      if (isAdded !== has(before, node))
+        keep(
+          cached(this.moves, after.id, () => []),
+          { node, atUs, isAdded },
+        );
+    }
   }
 
   died(node: number, nowUs: number): void {
@@ -147,6 +172,7 @@ export function leadershipOf(
   return {
     leaders: named(leaders.of(region)),
     borders: leaders.bordersOf(region),
+    moves: named(leaders.moves.get(region) ?? []),
     leases: named(leases),
     issues: named(issues),
   };

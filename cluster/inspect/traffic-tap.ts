@@ -9,6 +9,7 @@ import { raftMessagesIn } from './raft-messages.ts';
 import type {
   Exchange,
   PeerMessage,
+  PointFiring,
   ReplicaState,
   SentStatement,
   StoreRequest,
@@ -114,6 +115,18 @@ export class TrafficTap implements Tap {
     for (const { arrivalsUs } of this.inFlight.get(payload as object) ?? []) {
       arrivalsUs.push(this.cluster.world.nowUs);
     }
+  }
+
+  fired(point: string, subject: PointFiring['subject']): void {
+    const { world, known } = this.cluster;
+    const node = known.nameOf(world.scheduler.activeNode);
+    this.listener.pointFired?.({
+      point,
+      node,
+      atUs: world.nowUs,
+      subject,
+      statement: this.activeStatement(),
+    });
   }
 
   private activeStatement(): SentStatement | undefined {

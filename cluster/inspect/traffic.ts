@@ -61,6 +61,17 @@ export interface PeerMessage {
   readonly arrivalsUs: number[];
 }
 
+/** A fault point has fired. */
+export interface PointFiring {
+  readonly point: string;
+  readonly node: string;
+  readonly atUs: number;
+  /** The id of its region or its encoded key, if the code names one. */
+  readonly subject: number | string | undefined;
+  /** The statement in whose task it fired. */
+  readonly statement: SentStatement | undefined;
+}
+
 export interface TrafficListener {
   /** Raft messages are reported only from this time on. */
   readonly messagesFromUs: number;
@@ -68,4 +79,5 @@ export interface TrafficListener {
   storeRequest(request: StoreRequest): void;
   pdCall(call: PdCall): void;
   message(message: PeerMessage): void;
+  pointFired?(firing: PointFiring): void;
 }

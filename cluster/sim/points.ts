@@ -60,6 +60,8 @@ export class Points implements Faulty<PointFault> {
   readonly counts: Map<string, number> = new Map();
   /** Called for each point that fires and for each mark in the code, so that faults can follow. */
   onEvent: (name: string, subject: Subject | undefined) => void = () => {};
+  /** Only in a replay that records its traffic. */
+  onFired: ((name: string, subject: Subject | undefined) => void) | undefined = undefined;
   private readonly byPoint = new Map<string, readonly ActivePoint[]>();
   /** How often each point was passed while on. A stream that never fired must not be used again. */
   private readonly passes = new Map<string, number>();
@@ -88,6 +90,7 @@ export class Points implements Faulty<PointFault> {
     const fired = candidates.find(({ rng, fault }) => rng.chance(fault.percent, 100));
     if (fired === undefined) return undefined;
     fired.hits++;
+    this.onFired?.(point, subject);
     this.count(point, subject);
     return fired;
   }

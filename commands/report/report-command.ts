@@ -1,7 +1,9 @@
 import { printable } from '../../reports/text/printable.ts';
+import { readStoredReport } from '../../runner/report/stored-report.ts';
 import { warn } from '../../runner/run/warn.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
 import { pasteable } from '../flags/pasteable.ts';
+import { Interrupt } from '../shared/interrupt.ts';
 import { findResult } from './find-result.ts';
 import { openInBrowser } from './open-in-browser.ts';
 import type { ReportFlags } from './report-options.ts';
@@ -13,9 +15,21 @@ export async function reportCommand(run: string | undefined, flags: ReportFlags)
   const result = await findResult(run, flags);
   // Scripts read the page's path from standard output.
   if (result.kind === 'soak' && result.overview) process.stderr.write(`${result.overview}\n`);
+  if (result.kind === 'run') await completeReport(result.folder);
   const page = writePage(result, notify);
   process.stdout.write(`report: ${printable(page)}\n`);
   const problem = flags.open ? await openInBrowser(page) : undefined;
   if (problem !== undefined) warn(`${problem}: open the file in a browser; it needs no other file`);
   return EXIT.valid;
+}
+
+/** Makes up for the replay of a failure that was interrupted or left out. */
+async function completeReport(folder: string): Promise<void> {
+  const { awaitsReplay, running, summary } = readStoredReport(folder);
+  if (!awaitsReplay || running) return;
+  process.stderr.write(`report so far: ${printable(summary.report)}\n`);
+  const { traceRuns } = await import('../shared/trace-runs.ts');
+  const interrupt = new Interrupt(warn);
+  await traceRuns([folder], () => interrupt.asked);
+  interrupt.dispose();
 }

@@ -16,7 +16,7 @@ import {
   SessionBackend,
   WireConnection,
 } from '../../cluster/wire/index.ts';
-import { drain } from '../../runner/run/run.ts';
+import { drain } from '../../runner/run/drain.ts';
 import { type ClockOptions, LiveClock } from './live-clock.ts';
 
 /** The delay after which systemd restarts TiDB, as TiUP configures it. */

@@ -85,13 +85,16 @@ function renderShrinkText(report: ShrinkReport, look: TextOptions): string {
     time: 'the budget ran out: a longer --budget may find a smaller run',
     stopped: 'interrupted',
   };
+  const tried = `${counted(trials, 'run')} tried in ${span(wallSeconds * 1e6)}; ${why[ending]}`;
+  if (report.report === undefined && formatRunSize(before) === formatRunSize(after))
+    return `no smaller run violates ${anomalyName(report)}: ${tried}\n`;
   return `${[
     `${anomalyName(report)} still fails`,
     `before: ${formatRunSize(before)}`,
     `now:    ${formatRunSize(after)}`,
     ...explainShrunk(report).map((sentence) => fitted(look, sentence)),
     ...(rows.length === 0 ? [] : [framed(['remaining', 'without it', 'threshold'], rows)]),
-    `${counted(trials, 'run')} tried in ${span(wallSeconds * 1e6)}; ${why[ending]}`,
+    tried,
     ...(timedOut === undefined ? [] : [`${counted(timedOut, 'trial')} timed out`]),
     ...(report.report === undefined ? [] : [`report: ${join(report.run, report.report)}`]),
     `run it: ${command}`,

@@ -9,6 +9,8 @@ export type ShrinkFlags = OutputFlags & OutFlags & Texts<'budget' | 'jobs'>;
 const MINUTE_MS = 60_000;
 /** Trials as long as the saved run for which the default budget has room. */
 const FULL_TRIALS = 5;
+/** It also has room for this many trials of one round of faults, which take at most that long. */
+const ROUND_TRIALS = { count: 50, mostMs: 5000 };
 /** Default of `--budget` for each finding of a real server. */
 export const FINDING_BUDGET_MS = 2 * MINUTE_MS;
 
@@ -18,7 +20,8 @@ export const FINDING_BUDGET_MS = 2 * MINUTE_MS;
  * @param trialMs the wall time that the saved run took up to its failure
  */
 export function defaultBudgetMs(trialMs: number): number {
-  return MINUTE_MS * Math.max(1, Math.ceil((FULL_TRIALS * trialMs) / MINUTE_MS));
+  const roundsMs = ROUND_TRIALS.count * Math.min(trialMs, ROUND_TRIALS.mostMs);
+  return MINUTE_MS * Math.max(1, Math.ceil(Math.max(roundsMs, FULL_TRIALS * trialMs) / MINUTE_MS));
 }
 
 export function withShrinkOptions(command: Command): Command {
@@ -26,7 +29,7 @@ export function withShrinkOptions(command: Command): Command {
     .description('find the smallest run that fails in the same way as a saved one')
     .option(
       '--budget <duration>',
-      `wall time limit (default: ${defaultBudgetMs(0) / MINUTE_MS}m, or ${FULL_TRIALS} times the wall time up to the failure; ${FINDING_BUDGET_MS / MINUTE_MS}m for each finding of a real server)`,
+      `wall time limit (default: ${defaultBudgetMs(0) / MINUTE_MS}m to ${defaultBudgetMs(ROUND_TRIALS.mostMs) / MINUTE_MS}m, or ${FULL_TRIALS} times the wall time up to the failure; ${FINDING_BUDGET_MS / MINUTE_MS}m for each finding of a real server)`,
     )
     .addOption(jobsOption());
 }

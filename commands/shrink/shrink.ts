@@ -47,6 +47,7 @@ import { Trials, type TrialWatcher, trialTimeoutMs } from './trials.ts';
  * ```
  *
  * 1. The run is cut off just after its first violation, so that all later trials are short.
+ *    Of a long run, the last round of faults is tried alone first (`around-violation.ts`).
  * 2. `reductions.ts` proposes smaller runs, simplest first: fewer faults, clients and rows, less
  *    time, fewer nodes, fewer operations. One that fails is the new best, and the search restarts.
  *    The best is then saved as a run of its own, with a report.
@@ -234,6 +235,7 @@ async function failureIn(folder: RunFolder): Promise<SavedFailure> {
       options.stopAtUs === undefined ? planned : endedAfter(planned, safetyLengthUs(options)),
     operations: ok + fail + info + (summary.unfinishedOperations ?? 0),
     ...(violationAtUs === undefined ? {} : { violationAtUs }),
+    setupUs: reportOf(folder)?.phases[0]?.untilUs,
     ...(quotaBytes > 0 && { quotaBytes }),
   };
   const { wallSeconds, simulatedSeconds } = summary;

@@ -1,3 +1,4 @@
+import { join } from 'node:path';
 import { DEFAULT_CONFIG } from '../../runner/request/resolve.ts';
 import { warn } from '../../runner/run/warn.ts';
 import { quoted } from '../../runner/settings/replay-command.ts';
@@ -67,6 +68,13 @@ export async function soakCommand(caseName: string | undefined, flags: SoakFlags
     const limits = { program: ownProgram(), jobs: resolved.jobs, stop: stop.signal };
     const shrunk = await shrinkFailures({ ...limits, folder, failures: report.failures, say });
     if (shrunk > 0) report = saveSoakReport({ ...resolved, end });
+  }
+  if (report.verdict === 'invalid' && target.isDeterministic) {
+    const { traceRuns } = await import('../shared/trace-runs.ts');
+    const runs = report.failures.flatMap(({ runDir }) =>
+      runDir === '' ? [] : join(folder.path, runDir),
+    );
+    await traceRuns(runs, () => stop.signal.aborted, flags.quiet);
   }
   interrupt.dispose();
   return printSoakReport(report, flags, folder.record.shard);

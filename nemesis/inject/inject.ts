@@ -1,6 +1,6 @@
 import { SECOND_US } from '../../base/time-units.ts';
 import type { AppliedFault, FaultRecord, PlannedFault } from '../fault.ts';
-import { isMild } from '../fault-kinds.ts';
+import { countsAsFault, isMild } from '../fault-kinds.ts';
 import type { FaultPlan } from '../plan.ts';
 import { pairOf } from '../sequences.ts';
 import { isAimed, REGION_LEADER } from '../trigger-events.ts';
@@ -56,6 +56,8 @@ export class Injector {
   private readonly active = new Set<FaultState>();
   /** Learns of each injected fault, and returns the function that learns of its heal. */
   onInjected: ((fault: AppliedFault) => () => void) | undefined = undefined;
+  /** The faults that have ended, and that `countsAsFault`. */
+  acted = 0;
   private begunCount = 0;
   /** When the last fault that took effect ended. */
   private lastEndedUs = Number.NEGATIVE_INFINITY;
@@ -285,6 +287,7 @@ export class Injector {
     if (!fault.tookEffect && wasBrief) fault.crowdedOut = true;
     fault.healed = healed;
     if (healed) fault.reportHeal?.();
+    if (countsAsFault(recordOf(fault))) this.acted++;
     if (!healed) fault.note = `${fault.armed?.hit} did not recover${troubleSuffix(fault.armed)}`;
     this.log(
       `${fault.planned.fault} of ${fault.armed?.hit} ${healed ? 'is over' : 'was not healed'}`,

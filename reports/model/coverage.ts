@@ -8,6 +8,10 @@ export interface Coverage {
   readonly operations: number;
   /** Faults that took effect. */
   readonly faults: number;
+  /** Errors that a fault explains; absent up to release 0.4.0. */
+  readonly excusedErrors?: number;
+  /** Errors without a known cause; absent up to release 0.4.0. */
+  readonly unexplainedErrors?: number;
   /** Verifications of the ledger that returned a total. */
   readonly verifications: number;
   /** Statements that exceeded a memory limit, by outcome. */

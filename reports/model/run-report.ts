@@ -49,6 +49,8 @@ export interface RunReport {
   readonly firstViolation?: ViolationWindow;
   /** The transactions that the headline is about, if the run could be replayed up to them. */
   readonly retraced?: Retraced;
+  /** Present until the failure has been replayed, which adds its statements and requests. */
+  readonly awaitsReplay?: true;
   /** The events that led to the headline's violation; absent in release 0.2.0 and earlier. */
   readonly sequence?: Sequence;
   /** Log lines from the whole run, if it has no first violation. */

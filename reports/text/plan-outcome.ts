@@ -1,8 +1,8 @@
 import { clock, span } from '../../base/virtual-time.ts';
 import type { FaultRecord, PlannedFault } from '../../nemesis/fault.ts';
 import { MAX_WAIT_US } from '../../nemesis/fault-kinds.ts';
+import { faultInWords } from '../fault-words.ts';
 import { groupBy } from '../group-by.ts';
-import { groupPoints } from '../group-points.ts';
 import type { ShownFault } from '../model/shown-fault.ts';
 
 /**
@@ -74,27 +74,45 @@ export function rowsAround(
  * fault and the next one, which may have destroyed what was written.
  */
 export function faultsAround(faults: readonly FaultRecord[], atUs: number, beganUs = atUs): string {
-  const seen = groupPoints(faults).filter(({ tookEffect }) => tookEffect);
+  const seen = faults.filter(({ tookEffect }) => tookEffect);
   const active = seen.filter((fault) => fault.atUs <= atUs && beganUs <= fault.untilUs);
-  if (active.length > 0) return `Active faults: ${active.map(since).join(', ')}.`;
+  if (active.length > 0) return describeActive(active);
   const [last] = seen
     .filter((fault) => fault.untilUs < beganUs)
     .toSorted((a, b) => b.untilUs - a.untilUs);
   const [next] = seen.filter((fault) => fault.atUs > atUs).toSorted((a, b) => a.atUs - b.atUs);
-  const after = next && `${next.fault} ${next.hit}, began ${span(next.atUs - atUs)} later`;
+  const after = next && `${faultInWords(next)}, began ${span(next.atUs - atUs)} later`;
   if (last === undefined) {
     return `No fault had been injected yet${after ? `; the first, ${after}` : ''}.`;
   }
   const ago = span(atUs - last.untilUs);
   return (
-    `No fault was active; the last, ${last.fault} ${last.hit}, had ended ${ago} earlier` +
+    `No fault was active; the last, ${faultInWords(last)}, had ended ${ago} earlier` +
     `${after ? `, and the next, ${after}` : ''}.`
   );
 }
 
+/** A skew often affects every node, and many fault points are on together. Each is one item. */
+function describeActive(active: readonly ShownFault[]): string {
+  const targetsOf = (faults: readonly FaultRecord[]): string =>
+    [...new Set(faults.map(({ hit }) => hit))].join(', ');
+  const points = active.filter(({ fault }) => fault === 'point');
+  const skews = active.filter(({ fault }) => fault === 'skew');
+  const others = active.filter(({ fault }) => fault !== 'point' && fault !== 'skew');
+  const items = [
+    ...others,
+    ...skews.slice(0, 1).map((first) => ({ ...first, hit: targetsOf(skews) })),
+  ];
+  const sentences = [
+    items.length > 0 && `Active faults: ${items.map(since).join(', ')}.`,
+    points.length > 0 && `Active fault points: ${targetsOf(points)}.`,
+  ];
+  return sentences.filter(Boolean).join(' ');
+}
+
 function since(fault: ShownFault): string {
   const sides = describeSides(fault);
-  return `${fault.fault} ${fault.hit} (${sides && `${sides}; `}since ${clock(fault.atUs)})`;
+  return `${faultInWords(fault)} (${sides && `${sides}; `}since ${clock(fault.atUs)})`;
 }
 
 /** `separates tikv-1 from tidb-0, tikv-0`; empty for any fault but a bridge. */

@@ -39,12 +39,12 @@ export const RUN_RULES = declareRules(
     },
     'faults.took-effect': {
       text: 'every fault affected its target, unless another fault prevented it',
-      unit: 'fault',
+      unit: 'injection',
       skips: 'another fault prevented it, or PD had nothing to move',
     },
     'faults.healed': {
       text: 'every fault was observed to end after it was healed',
-      unit: 'fault',
+      unit: 'injection',
     },
     'errors.explained': {
       text: 'every failed request has a conflict, a limit, a KILL or a fault behind it',
@@ -54,7 +54,7 @@ export const RUN_RULES = declareRules(
     },
     'progress.with-quorum': {
       text: 'clients are served within 60 s while the faults leave a quorum; on real servers, within the liveness bound',
-      unit: 'long fault',
+      unit: 'long outage',
     },
     'servers.stayed-up': {
       text: 'no real server crashed or exited unless a fault stopped it',

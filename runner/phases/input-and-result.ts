@@ -127,6 +127,8 @@ export interface RunState {
   readonly safety: { readonly fromUs: number; readonly untilUs: number } | undefined;
   readonly tally: Tally;
   readonly faults: {
+    /** Those that have ended, and that the result counts. The other numbers are of plan entries. */
+    readonly acted: number;
     readonly begun: number;
     readonly running: number;
     readonly planned: number;

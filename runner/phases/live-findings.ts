@@ -44,8 +44,9 @@ export class LiveFindings {
     this.findings = findings.length;
     for (const { rule, signature, firstAtUs, isExpected } of findings) {
       const isNew = !isExpected && !this.violations.some(({ cause }) => cause === signature);
-      if (isNew)
-        this.violations = [...this.violations, { check: rule, cause: signature, atUs: firstAtUs }];
+      if (!isNew) continue;
+      this.violations = [...this.violations, { check: rule, cause: signature, atUs: firstAtUs }];
+      inspection?.memory().pinLatest();
     }
     for (const check of checker.soFar()) {
       if (check.verdict !== 'invalid') continue;

@@ -8,7 +8,7 @@ import { InvariantError } from '../../cluster/checks/index.ts';
 import { violationOf } from '../../rules/violation.ts';
 import { Clockwork, EmptyWorld } from '../../testing/clockwork.ts';
 import { runInMemory } from '../../testing/run-in-memory.ts';
-import { drain } from '../run/run.ts';
+import { drain } from '../run/drain.ts';
 import { simulated } from '../simulation/simulated-world.ts';
 import type { PhasesResult, RunState } from './input-and-result.ts';
 import { runPhases } from './run-phases.ts';

@@ -146,7 +146,7 @@ class Phases {
   /** The result so far, without the checks. */
   private outcome(): Omit<PhasesResult, 'checks' | 'breaches' | 'crashed'> {
     const { cluster, inspection, embedding, generator, plan } = this.input;
-    const faults = this.injector?.records() ?? [];
+    const faults = this.injector?.records(cluster.nowUs()) ?? [];
     const seen = cluster.outagesSeen?.();
     const simulatedUs = cluster.nowUs();
     const generated = generator && this.injector?.plan.faults.toSorted(inOrder);
@@ -183,7 +183,6 @@ class Phases {
     return {
       ...outcome,
       phases: this.phases.map(untilNow),
-      faults: this.injector?.records(nowUs) ?? [],
       breaches: this.checker.breaches(),
       contract: this.checker.contractSummary(),
       checks: this.live.provisionalChecks(),
@@ -438,7 +437,7 @@ class Phases {
   private state(phase: PhaseName): RunState {
     const { cluster, inspection, plan, stopAtUs = Number.POSITIVE_INFINITY } = this.input;
     const safety = this.safety();
-    const { begun = 0, running = 0, planned = plan.faults.length } = this.injector ?? {};
+    const { acted = 0, begun = 0, running = 0, planned = plan.faults.length } = this.injector ?? {};
     return {
       phase,
       nowUs: cluster.nowUs(),
@@ -447,7 +446,7 @@ class Phases {
         untilUs: Math.min(safety.untilUs, safety.fromUs + stopAtUs),
       },
       tally: this.tally,
-      faults: { begun, running, planned },
+      faults: { acted, begun, running, planned },
       events: inspection?.events ?? 0,
       breaches: this.live.breaches,
       findings: this.live.findings,

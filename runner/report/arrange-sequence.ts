@@ -12,14 +12,24 @@ const LANE_ORDER: readonly SequenceLane['kind'][] = ['client', 'server', 'tidb',
 /**
  * Builds a diagram from events in any order, one of which is the violating one. Repeated events are
  * folded, those far from the violation are left out, and so are lanes without an event.
+ *
+ * @param unrelated shown only to a reader who asks for all events
  */
 export function arrangeSequence(
   lanes: readonly SequenceLane[],
   events: readonly SequenceEvent[],
+  unrelated: readonly SequenceEvent[] = [],
 ): Sequence {
-  const folded = foldRepeats(events.toSorted((a, b) => a.atUs - b.atUs));
-  const short = diagramOf(lanes, folded, EVENTS_MAX);
-  return short.omitted === 0 ? short : { ...short, whole: diagramOf(lanes, folded, WHOLE_MAX) };
+  const inOrder = (some: readonly SequenceEvent[]): SequenceEvent[] =>
+    foldRepeats(some.toSorted((a, b) => a.atUs - b.atUs));
+  const short = diagramOf(lanes, inOrder(events), EVENTS_MAX);
+  const omitted = short.omitted + unrelated.length;
+  if (omitted === 0) return short;
+  return {
+    ...short,
+    omitted,
+    whole: diagramOf(lanes, inOrder([...unrelated, ...events]), WHOLE_MAX),
+  };
 }
 
 function diagramOf(

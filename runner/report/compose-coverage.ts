@@ -1,22 +1,26 @@
 import { capabilitiesOf } from '../../cases/index.ts';
 import { countByOutcome, type QuotaBreach } from '../../checker/quota/breaches.ts';
 import type { FaultRecord } from '../../nemesis/fault.ts';
+import { countsAsFault } from '../../nemesis/fault-kinds.ts';
 import type { Coverage } from '../../reports/model/coverage.ts';
 import type { PhasesResult } from '../phases/input-and-result.ts';
 
 /** Counts what a run exercised. */
 export function composeCoverage(
-  { tally, faults, breaches }: PhasesResult,
+  { tally, faults, breaches, errors }: PhasesResult,
   caseName: string,
 ): Coverage {
-  // A fault point that was on may never have fired; they are counted separately.
-  const effective = faults.filter(({ tookEffect, fault }) => tookEffect && fault !== 'point');
+  const effective = faults.filter(countsAsFault);
   const { verifiesTransfers } = capabilitiesOf(caseName);
   const ofVerification = breaches.filter(({ isOfVerification }) => isOfVerification);
   return {
     transfers: tally.transfers,
     operations: tally.operations.ok - tally.transfers,
     faults: effective.length,
+    ...(errors && {
+      excusedErrors: sumOf(errors.excused),
+      unexplainedErrors: sumOf(errors.unexplained),
+    }),
     verifications: verifiesTransfers ? tally.verifications.ok : 0,
     breaches: countBreaches(breaches, effective),
     ...(verifiesTransfers && {
@@ -24,6 +28,10 @@ export function composeCoverage(
       verificationBreaches: countBreaches(ofVerification, effective),
     }),
   };
+}
+
+function sumOf(groups: readonly { readonly count: number }[]): number {
+  return groups.reduce((sum, { count }) => sum + count, 0);
 }
 
 function countBreaches(

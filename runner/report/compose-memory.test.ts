@@ -3,7 +3,7 @@ import type { CaseName } from '../../cases/index.ts';
 import type { MemoryUsage } from '../../cluster/inspect/memory-record.ts';
 import { runInMemory } from '../../testing/run-in-memory.ts';
 import { BREACH_LOG } from '../../testing/samples/sample-breach.ts';
-import { drain } from '../run/run.ts';
+import { drain } from '../run/drain.ts';
 import { type LogStore, windowOf } from '../store/log-files.ts';
 import { composeMemory } from './compose-memory.ts';
 

@@ -148,12 +148,25 @@ export async function composeReport(input: ReportInput): Promise<RunReport> {
     rules: rulesOf(result.checks),
     ...(violation ? { firstViolation: violation } : { logSample: sampleLogs(input.logs.sample) }),
     ...(sequence && { sequence }),
+    ...(violation && gainsByReplay(options, headline) && { awaitsReplay: true }),
     keyOperations: operations,
     notChecked: notChecked(input),
     replayCommand: replay,
     ...(canRunInPage(input) ? { options: withWholePlan(input) } : {}),
     commands: nextCommands(input, replay, violation !== undefined),
   });
+}
+
+/**
+ * An application records its statements as it runs, and a mismatch of generated SQL has a script.
+ */
+function gainsByReplay(options: RunOptions, headline: RunReport['headline']): boolean {
+  if (headline?.evidence === undefined || options.application !== undefined) return false;
+  const isOwnCheck = headline.violated.startsWith(`${options.case}.`);
+  return (
+    targetOf(options).isDeterministic &&
+    !(isOwnCheck && capabilitiesOf(options.case).explainsMismatches)
+  );
 }
 
 /** The diagram of what the run itself recorded. A replay replaces it with a detailed one. */

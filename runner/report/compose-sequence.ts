@@ -1,8 +1,5 @@
-import { SECOND_US } from '../../base/time-units.ts';
 import type { Op } from '../../checker/history.ts';
 import { LEDGER_F } from '../../checker/ledger/ledger-ops.ts';
-import type { FaultRecord } from '../../nemesis/fault.ts';
-import { groupPoints } from '../../reports/group-points.ts';
 import type { RunReport, WorstStatement } from '../../reports/model/run-report.ts';
 import type {
   Sequence,
@@ -15,11 +12,7 @@ import { shortened } from '../../reports/text/terminal.ts';
 import { bytes } from '../../reports/wording.ts';
 import type { Evidence } from '../../rules/evidence.ts';
 import { arrangeSequence } from './arrange-sequence.ts';
-
-/** A fault that ended longer than this before the first event is not shown; µs. */
-const RECENT_US = 30 * SECOND_US;
-/** The lane of a cluster whose nodes the history does not tell apart. */
-const DATABASE = 'database';
+import { CLUSTER_LANE, DATABASE_LANE, faultNotes, PD_LANE } from './fault-notes.ts';
 
 interface SequenceInput extends Pick<RunReport, 'nodes' | 'faults'> {
   readonly evidence: Evidence;
@@ -39,30 +32,24 @@ export function composeSequence({
   const marked = events.some(({ violating }) => violating)
     ? events
     : [...events, markOf(evidence, atUs, events)];
-  const names = [
-    ...new Set(marked.flatMap((one) => ('to' in one ? [one.lane, one.to] : [one.lane]))),
-  ];
-  const times = marked.filter(({ kind }) => kind !== 'leader').map((event) => event.atUs);
-  const waits = (evidence.wait ?? []).map(({ sinceUs }) => sinceUs);
-  const [fromUs, untilUs] = [Math.min(...times, ...waits), Math.max(...times)];
-  const home = marked.find(({ violating }) => violating)?.lane ?? DATABASE;
-  const isNode = (name: string): boolean => nodes.some((node) => node.name === name);
-  const notes = groupPoints(faults)
-    .filter((fault) => fault.tookEffect && fault.atUs <= untilUs)
-    .flatMap((fault) => {
-      const targets = fault.hit.split(',');
-      const own = targets.find((name) => names.includes(name));
-      // A fault that has ended is shown only on a node that takes part in the events.
-      if (fault.untilUs < fromUs - (own === undefined ? 0 : RECENT_US)) return [];
-      return faultNote(fault, own ?? targets.find(isNode) ?? home);
-    });
+  const { related, folded } = faultNotes(faults, marked, evidence);
+  const names = [...marked, ...related, ...folded].flatMap((one) =>
+    'to' in one ? [one.lane, one.to] : [one.lane],
+  );
   const lanes = [
-    ...nodes.map(({ name, kind }): SequenceLane => ({ name, kind: laneKindOf(kind) })),
+    ...nodes.map(({ name, kind }) => ({ name, kind: laneKindOf(kind) })),
     ...names
-      .filter((name) => !isNode(name))
-      .map((name): SequenceLane => ({ name, kind: name === DATABASE ? 'server' : 'client' })),
+      .filter((name) => !nodes.some((node) => node.name === name))
+      .map((name) => ({ name, kind: kindOfLane(name) })),
   ];
-  return arrangeSequence(lanes, [...notes, ...marked]);
+  return arrangeSequence(lanes, [...related, ...marked], folded);
+}
+
+/** A node that a fault has added may have left again. */
+function kindOfLane(name: string): SequenceLane['kind'] {
+  if (name === PD_LANE) return 'pd';
+  if (name === DATABASE_LANE || name === CLUSTER_LANE) return 'server';
+  return (['tidb', 'tikv', 'pd'] as const).find((kind) => name.startsWith(`${kind}-`)) ?? 'client';
 }
 
 function laneKindOf(kind: string): SequenceLane['kind'] {
@@ -76,17 +63,12 @@ function markOf(evidence: Evidence, atUs: number, events: readonly SequenceEvent
   return {
     kind: 'violation',
     atUs,
-    lane: node ?? own?.lane ?? events.at(-1)?.lane ?? DATABASE,
+    lane: node ?? own?.lane ?? events.at(-1)?.lane ?? DATABASE_LANE,
     text: shortened(observed),
     detail: `expected: ${expected}`,
     ...(first && { transaction: first.name }),
     violating: true,
   };
-}
-
-function faultNote({ fault, hit, atUs, untilUs, effect }: FaultRecord, lane: string): SequenceNote {
-  const text = `${fault} ${hit}${effect && ` (${effect})`}`;
-  return { kind: 'fault', atUs, untilUs, lane, text };
 }
 
 const OUTCOMES = { ok: 'ok', fail: 'error', info: 'lost' } as const;
@@ -98,7 +80,7 @@ export function operationEvents(
   nodes: RunReport['nodes'],
 ): SequenceEvent[] {
   const [only, ...others] = nodes;
-  const to = only !== undefined && others.length === 0 ? only.name : DATABASE;
+  const to = only !== undefined && others.length === 0 ? only.name : DATABASE_LANE;
   return ops.map((op) => {
     const { name, role } = transactions.find((one) => one.op === op.index) ?? {};
     const words = shortened(operationWords(op));

@@ -13,7 +13,7 @@ function state(seconds: number): RunState {
     nowUs: seconds * SECOND_US,
     safety: { fromUs: 0, untilUs: 4000 * SECOND_US },
     tally,
-    faults: { begun: 3, running: 1, planned: 34 },
+    faults: { acted: 3, begun: 3, running: 1, planned: 34 },
     events: seconds * 1000,
     breaches: { spilled: 0, cancelled: 0, panicked: 0, interrupted: 0, completed: 0 },
     violations: [],

@@ -36,6 +36,8 @@ export function replaceable(parts: readonly string[], { columns }: ProgressStrea
 export interface Progress {
   /** After each step. Prints a new violation at once, and the state at most once per interval. */
   update(state: RunState): void;
+  /** After each step of the replay of a failure. */
+  replaying?(nowUs: number, untilUs: number): void;
   /** Prints a separate line. */
   say(text: string): void;
   done(): void;
@@ -58,6 +60,7 @@ export function progressOn(
     stream.write(`${isTerminal ? ERASE_LINE : ''}${printable(text)}\n`);
   };
   let printed = 0;
+  let replay: { readonly untilUs: number; readonly fromMs: number; shownMs: number } | undefined;
   let last = { ms: beganMs, events: 0, nowUs: 0 };
   /** When the safety phase was first seen, and where it was then. */
   let first: { readonly ms: number; readonly nowUs: number } | undefined;
@@ -81,6 +84,19 @@ export function progressOn(
       last = { ms, events: state.events, nowUs: state.nowUs };
       stream.write(isTerminal ? replaceable(parts, stream) : `${parts.join(BETWEEN)}\n`);
     },
+    replaying(nowUs, untilUs) {
+      const ms = now();
+      if (untilUs !== replay?.untilUs) replay = { untilUs, fromMs: ms, shownMs: ms };
+      if (ms - replay.shownMs < (isTerminal ? TERMINAL_MS : plainMs(ms))) return;
+      replay.shownMs = ms;
+      const leftUs = (1000 * (ms - replay.fromMs) * (untilUs - nowUs)) / nowUs;
+      const parts = [
+        `replay   ${clock(nowUs)} of ${clock(untilUs)}`,
+        `${span(leftUs)} left`,
+        'Ctrl-C skips it',
+      ];
+      stream.write(isTerminal ? replaceable(parts, stream) : `${parts.join(BETWEEN)}\n`);
+    },
     say,
     done() {
       if (isTerminal) stream.write(ERASE_LINE);
@@ -101,14 +117,13 @@ interface Rates {
 function describe(state: RunState, rates: Rates): string[] {
   const { tally, faults } = state;
   const { ok, fail, info } = tally.operations;
-  const now = faults.running > 0 ? ` (${faults.running} now)` : '';
   return [
     `${state.phase.padEnd(8)} ${position(state)}`,
     ...timeLeft(state, rates),
     ...findings(state),
     `${count(ok)} ok, ${count(fail)} fail, ${count(info)} info`,
     `${tally.verifications.ok} verified`,
-    `faults ${faults.begun}${hasNoEnd(state) ? '' : `/${faults.planned}`}${now}`,
+    counted(faults.acted, 'fault'),
     // On real servers there are no events to count, and time is wall time.
     ...(state.events === 0
       ? []
@@ -129,7 +144,7 @@ function describeBriefly(state: RunState, rates: Rates): string[] {
     state.violations.length > 0 && '✗ invalid',
     panicked > 0 && counted(panicked, 'panic'),
     `${count(ok + fail + info)} ops`,
-    counted(state.faults.begun, 'fault'),
+    counted(state.faults.acted, 'fault'),
     spilled + cancelled > 0 && `${count(spilled)} spilled, ${count(cancelled)} cancelled`,
     position(state),
   ];

@@ -18,11 +18,11 @@ import {
   type TraceChange,
 } from '../store/stored-run.ts';
 import { versions } from '../store/version.ts';
+import { drain } from './drain.ts';
 import { HistoryComparison } from './history-comparison.ts';
 import { loadDefinitions } from './load-definitions.ts';
 import type { Progress } from './progress.ts';
 import { type Recurrence, recurrenceOf, rerun, stopReasonOf } from './rerun.ts';
-import { drain } from './run.ts';
 
 /** Output of `replay --json`. */
 export interface ReplayAnswer {

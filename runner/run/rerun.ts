@@ -6,9 +6,9 @@ import { runPhasesOnNode } from '../phases/run-phases-on-node.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { assemble } from '../simulation/assemble.ts';
 import { anomalyName, anomalyOf, failuresIn, findFailure } from './anomaly.ts';
+import { drain } from './drain.ts';
 import { loadDefinitions } from './load-definitions.ts';
 import type { Progress } from './progress.ts';
-import { drain } from './run.ts';
 
 /** A run of another trace version cannot be compared event by event, only by its outcome. */
 

@@ -1,12 +1,9 @@
-import { setImmediate } from 'node:timers/promises';
-import { capabilitiesOf } from '../../cases/index.ts';
 import { compose, type VerdictKind } from '../../checker/checker.ts';
 import type { RunReport, RunSummary } from '../../reports/model/run-report.ts';
 import { stoppedAt } from '../phases/early-end.ts';
 import type { PhasesResult } from '../phases/input-and-result.ts';
 import { composeReport } from '../report/compose-report.ts';
 import { render, withExistingPage, withFindings } from '../report/render.ts';
-import { failureOf, retrace } from '../report/retrace/retrace.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { targetOf } from '../settings/target.ts';
 import { writePlan } from '../settings/write-yaml.ts';
@@ -14,10 +11,12 @@ import { FILES, RunFolder, type RunRecord } from '../store/run-folder.ts';
 import { RunMarker } from '../store/run-marker.ts';
 import { StoreError } from '../store/store-error.ts';
 import { versions } from '../store/version.ts';
+import { drain } from './drain.ts';
 import { LiveReport } from './live-report.ts';
-import { type Given, kindOf, type Loaded, loadDefinitions } from './load-definitions.ts';
+import { type Given, type Loaded, loadDefinitions } from './load-definitions.ts';
 import { openRun } from './open-run.ts';
 import { type RunControl, RunObserver } from './run-observer.ts';
+import { replayMsOf, withTrace } from './trace-failure.ts';
 
 /**
  * The runner brings a case, a nemesis and a cluster together.
@@ -38,10 +37,8 @@ import { type RunControl, RunObserver } from './run-observer.ts';
  * 5. `replay.ts` repeats a run without saving anything, and compares the two.
  */
 
-/** Time limit for the replay of a failure; wall ms. */
-const RETRACE_MS = 60_000;
-/** The replay of a symptom may take this many times as long as the run, to find its cause. */
-const SYMPTOM_FACTOR = 3;
+/** A result waits for a replay of up to this wall time. */
+const QUICK_REPLAY_MS = 20_000;
 
 /** A run on Node: its options, its folder and its listeners. */
 export interface NodeRunRequest extends RunControl {
@@ -59,22 +56,10 @@ export interface NodeRunRequest extends RunControl {
   readonly isUnattended?: boolean;
   /** Called once the verdict is on disk, before the report is rendered. */
   onVerdict?(summary: RunSummary): void;
+  /** Called with the saved report of a failure whose replay will take a while. */
+  beforeSlowReplay?(report: RunReport): void;
   /** Called with a write error that is not thrown because the run is invalid. */
   unwritable?(error: StoreError): void;
-}
-
-/** Drains per turn of Node's event loop, which serves signals, timers and sockets. */
-const TURN_EVERY = 64;
-let drains = 0;
-
-/**
- * Lets user code run until it waits for the cluster again. It only awaits promises, and Node
- * runs the next tick once the microtask queue is empty. A turn of the event loop would achieve no
- * more, and costs several times as much.
- */
-export function drain(): Promise<void> {
-  if (++drains % TURN_EVERY === 0) return setImmediate();
-  return new Promise((resolve) => process.nextTick(resolve));
 }
 
 /**
@@ -166,9 +151,13 @@ async function explain(
   request: NodeRunRequest,
 ): Promise<RunReport | undefined> {
   if (targetOf(loaded.options).isDeterministic) {
-    const traced = await retraceFailure(report, loaded.options, request);
-    const summary = { ...report.summary, ...(traced?.headline && { headline: traced.headline }) };
-    return traced && { ...report, ...traced, summary };
+    if (request.isBrief || !report.awaitsReplay || isInterrupted(request)) return undefined;
+    // A soak replays one late failure of each cause at its end, outside the time limits of seeds.
+    const isSlow = replayMsOf(report) > QUICK_REPLAY_MS;
+    if (isSlow && request.isUnattended) return undefined;
+    if (isSlow) request.beforeSlowReplay?.(report);
+    const control = { progress: request.progress, stopping: () => isInterrupted(request) };
+    return withTrace(report, loaded.options, control, request.given?.definition);
   }
   // The seeds of a soak find the same defects again and again, and have a time limit.
   if (!report.contract?.findings.length || request.isUnattended) return undefined;
@@ -179,35 +168,6 @@ async function explain(
 
 function isInterrupted(request: NodeRunRequest): boolean {
   return request.stopping() || request.finishing?.() === 'interrupt';
-}
-
-/** Replays a failed run to trace the events that led to its violation, within a time limit. */
-async function retraceFailure(
-  report: RunReport,
-  options: RunOptions,
-  request: NodeRunRequest,
-): ReturnType<typeof retrace> {
-  const { progress, isBrief = false } = request;
-  const stopping = (): boolean => isInterrupted(request);
-  const failure = failureOf(report);
-  if (isBrief || failure === undefined || stopping()) return undefined;
-  // An application records its statements as it runs.
-  if (options.application !== undefined) return undefined;
-  // The audit knows only simple statements, and a mismatch of generated SQL has its script.
-  const isOwnCheck = failure.headline.violated.startsWith(`${options.case}.`);
-  if (isOwnCheck && capabilitiesOf(options.case).explainsMismatches) return undefined;
-  // A second cluster doubles the memory, so none is built for a failure that is out of reach.
-  const { wallSeconds, simulatedSeconds } = report.summary;
-  const neededMs = (failure.atUs / 1000) * (wallSeconds / simulatedSeconds);
-  if (neededMs > 5 * RETRACE_MS) return undefined;
-  progress.say('repeating the run up to the failure, to trace it step by step');
-  const isSymptom = failure.headline.evidence.kind === 'symptom';
-  const untilMs =
-    performance.now() + Math.max(RETRACE_MS, isSymptom ? SYMPTOM_FACTOR * neededMs : 0);
-  const isOver = (): boolean => stopping() || performance.now() > untilMs;
-  // Loaded again, to reset the variables of a user's case.
-  const kind = await kindOf(options.case, request.given?.definition).catch(() => undefined);
-  return kind && retrace({ options, kind, failure, stopping: isOver }, drain);
 }
 
 /** Wraps the writes of a finished run. For an invalid run, the first error is only reported. */

@@ -5,9 +5,9 @@ import { runPhasesOnNode } from '../phases/run-phases-on-node.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { assemble } from '../simulation/assemble.ts';
 import { type FailedCheck, failuresIn } from './anomaly.ts';
+import { drain } from './drain.ts';
 import { type Exercised, exercisedIn } from './exercised.ts';
 import { loadDefinitions } from './load-definitions.ts';
-import { drain } from './run.ts';
 
 /** Result of a trial: an in-memory run that only shows whether it fails. */
 export interface TrialAnswer {

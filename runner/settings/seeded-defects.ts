@@ -1,7 +1,7 @@
 import { UsageError } from '../../base/usage-error.ts';
 import { span } from '../../base/virtual-time.ts';
 import { BUGS, type BugName, type TimedBug } from '../../cluster/shared/bugs.ts';
-import { DURATION_EXPECTED, parseDuration } from './duration.ts';
+import { DURATION_EXPECTED, formatDuration, parseDuration } from './duration.ts';
 import { oneNamed } from './suggest.ts';
 
 /** The name in a value of `--bug`, without its time. */
@@ -18,6 +18,12 @@ export function parseDefect(text: string): TimedBug {
     throw new UsageError(`--bug=${timeProblemOf(text)}`);
   }
   return { name: name as BugName, fromUs };
+}
+
+/** The same value of `--bug` with another time. */
+export function defectFrom(text: string, fromUs: number): string {
+  if (fromUs === startOf(text)) return text;
+  return fromUs > 0 ? `${defectName(text)}@${formatDuration(fromUs)}` : defectName(text);
 }
 
 /** Undefined if the value has a valid time, or none. */

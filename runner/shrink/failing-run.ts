@@ -6,6 +6,10 @@ export interface FailingRun {
   /** Time of the first violation, if known; virtual µs from the start of the safety phase. */
   readonly violationAtUs?: number;
   readonly operations: number;
+  /**
+   * Of the saved run: the length of its setup phase, which the time of a seeded defect includes.
+   */
+  readonly setupUs?: number | undefined;
   /** Of the saved run, if it failed a check of the memory quota: the quota of most statements. */
   readonly quotaBytes?: number;
 }

@@ -1,9 +1,10 @@
 import { planProblems } from '../../nemesis/plan-problems.ts';
 import { hasStoresForReplicas, topologyFor } from '../settings/options.ts';
 import { SHORTEST_RUN_US } from '../settings/settings.ts';
+import { aroundViolation } from './around-violation.ts';
 import type { FailingRun, FirstFailing, PlannedOptions } from './failing-run.ts';
 import { lowerQuota } from './lower-quota.ts';
-import { endSooner, guessSmallRun, lessTime, REDUCTIONS } from './reductions.ts';
+import { endSooner, FIRST_REDUCTIONS, guessSmallRun, lessTime, REDUCTIONS } from './reductions.ts';
 import { singleEpisode } from './single-episode.ts';
 
 /**
@@ -22,7 +23,11 @@ export async function reduce(start: FailingRun, firstFailing: FirstFailing): Pro
   const possible: FirstFailing = (runs) => firstFailing(runs.filter(isPossible));
   const withFewSeeds: FirstFailing = (runs) => possible(withSeeds(runs, SEEDS.slice(0, FEW)));
   const withAllSeeds: FirstFailing = (runs) => possible(withSeeds(runs, SEEDS));
-  const shorter = await singleEpisode(await lowerQuota(start, possible), withFewSeeds);
+  const lowered = await lowerQuota(start, possible);
+  const near = await possible(aroundViolation(lowered));
+  // Small loads seldom fail under dozens of faults, so those go first.
+  const fewer = near && (await round(near, possible, FIRST_REDUCTIONS));
+  const shorter = await singleEpisode(fewer ?? lowered, withFewSeeds);
   let best = await round(await guessSmallRun(shorter, withFewSeeds), possible);
   for (;;) {
     let smaller = await round(best, withFewSeeds);
@@ -32,9 +37,13 @@ export async function reduce(start: FailingRun, firstFailing: FirstFailing): Pro
   }
 }
 
-async function round(start: FailingRun, firstFailing: FirstFailing): Promise<FailingRun> {
+async function round(
+  start: FailingRun,
+  firstFailing: FirstFailing,
+  reductions = REDUCTIONS,
+): Promise<FailingRun> {
   let best = await endSooner(start, firstFailing);
-  for (const reduction of REDUCTIONS) {
+  for (const reduction of reductions) {
     const smaller = await reduction(best, firstFailing);
     if (smaller !== best) best = await endSooner(smaller, firstFailing);
   }

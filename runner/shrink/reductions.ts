@@ -1,5 +1,6 @@
 import { SECOND_US } from '../../base/time-units.ts';
 import { fewestParts } from '../../cases/fewest-parts.ts';
+import { defectName } from '../settings/seeded-defects.ts';
 import { type FailingRun, type PlannedOptions, type Reduction, simplest } from './failing-run.ts';
 import { fewerClientsAndRows, fewerOperations, rateOf, withLoad } from './reduce-load.ts';
 import {
@@ -77,8 +78,18 @@ const fewerNodes: Reduction = simplest(({ options }) => {
     .map((nodes) => ({ ...options, ...nodes }));
 });
 
+/** A defect with a time keeps every shorter run from failing. */
+const defectsFromStart: Reduction = simplest(({ options }) => {
+  const bugs = options.bugs.map(defectName);
+  return bugs.join() === options.bugs.join() ? [] : [{ ...options, bugs }];
+});
+
+/** The reductions of a run that has just been cut out of a long one. */
+export const FIRST_REDUCTIONS: readonly Reduction[] = [defectsFromStart, fewerFaults];
+
 /** Reductions of each round, in this order: first those that make all later trials cheap. */
 export const REDUCTIONS: readonly Reduction[] = [
+  defectsFromStart,
   startLater,
   fewerFaults,
   fewerDefects,

@@ -1,4 +1,7 @@
-import type { PlannedFault } from '../../nemesis/fault.ts';
+import { SECOND_US } from '../../base/time-units.ts';
+import type { AwaitedEvent, PlannedFault } from '../../nemesis/fault.ts';
+import { endedAt, inOrder } from '../../nemesis/plan.ts';
+import { defectFrom, parseDefect } from '../settings/seeded-defects.ts';
 import type { FailingRun, PlannedOptions } from './failing-run.ts';
 
 /** From this length on, even a run with little load takes seconds of wall time. */
@@ -9,10 +12,6 @@ export function isLate({ options, violationAtUs = options.runTimeUs }: FailingRu
   return violationAtUs > LATE_US;
 }
 
-import { SECOND_US } from '../../base/time-units.ts';
-import type { AwaitedEvent } from '../../nemesis/fault.ts';
-import { endedAt, inOrder } from '../../nemesis/plan.ts';
-
 /** The run cut off at `untilUs`, without the faults that would start later. */
 export function endedAfter(options: PlannedOptions, untilUs: number): PlannedOptions {
   const { stopAtUs: _, ...fixed } = options;
@@ -20,8 +19,8 @@ export function endedAfter(options: PlannedOptions, untilUs: number): PlannedOpt
 }
 
 /**
- * The run with an interval removed: later faults start earlier, and faults that span it become
- * shorter. Of a fault that waits for an event, only the period of that wait moves.
+ * The run with an interval removed: later faults and defects start earlier, and faults that span it
+ * become shorter. Of a fault that waits for an event, only the period of that wait moves.
  */
 export function withoutInterval(
   options: PlannedOptions,
@@ -41,7 +40,8 @@ export function withoutInterval(
       ? { ...fault, atUs: moved(fault.atUs), untilUs: moved(fault.untilUs) }
       : { ...fault, after: movedWait(fault.after) };
   const faults = options.plan.faults.map(move).sort(inOrder);
-  return { ...options, runTimeUs: moved(options.runTimeUs), plan: { faults } };
+  const bugs = options.bugs.map((text) => defectFrom(text, moved(parseDefect(text).fromUs)));
+  return { ...options, bugs, runTimeUs: moved(options.runTimeUs), plan: { faults } };
 }
 
 /** The intervals in which no fault starts or ends, in order. */
@@ -72,4 +72,13 @@ export function roundUp(us: number): number {
 /** A run time that still includes the events at `us`. */
 export function timeAfter(us: number): number {
   return roundUp(Math.max(us, 0) + 1000);
+}
+
+/** The period in which a fault acts. For one that waits for an event, it includes the wait. */
+export function periodOf({ after, atUs, untilUs }: PlannedFault): {
+  fromUs: number;
+  untilUs: number;
+} {
+  if (after === undefined) return { fromUs: atUs, untilUs };
+  return { fromUs: after.fromUs ?? 0, untilUs: (after.untilUs ?? Infinity) + untilUs };
 }

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { LEDGER_F } from '../../checker/ledger/ledger-ops.ts';
 import { runInMemory } from '../../testing/run-in-memory.ts';
-import { drain } from '../run/run.ts';
+import { drain } from '../run/drain.ts';
 import { IMPORTED_ACCOUNTS } from './import-accounts.ts';
 
 test('a large ledger is bulk-imported, and all its rows are present at the end', async () => {

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { SECOND_US } from '../../base/time-units.ts';
 import { runInMemory } from '../../testing/run-in-memory.ts';
-import { drain } from '../run/run.ts';
+import { drain } from '../run/drain.ts';
 import type { Settings } from '../settings/settings.ts';
 
 const RUN_US = 40 * SECOND_US;

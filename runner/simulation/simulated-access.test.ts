@@ -10,7 +10,7 @@ import { reproScript } from '../../reports/findings/repro-script.ts';
 import { reportInMemory } from '../../testing/failure-in-memory.ts';
 import { runInMemory } from '../../testing/run-in-memory.ts';
 import { UNWATCHED } from '../phases/input-and-result.ts';
-import { drain } from '../run/run.ts';
+import { drain } from '../run/drain.ts';
 import { resolveOptions } from '../settings/options.ts';
 import type { Settings } from '../settings/settings.ts';
 import { assemble } from './assemble.ts';

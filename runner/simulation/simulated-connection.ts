@@ -75,7 +75,7 @@ export class SimulatedConnection implements ObservedConnection {
   }
 
   async measure(
-    { event, eventAt: allocation = 1, server }: MeasuredStatement,
+    { sql, event, eventAt: allocation = 1, server }: MeasuredStatement,
     applyLimits: () => Promise<void>,
   ): Promise<() => Promise<StatementFigures>> {
     const { memoryControl } = this.cluster;
@@ -85,11 +85,14 @@ export class SimulatedConnection implements ObservedConnection {
     const kind = event && FORCED[event];
     const probe = memoryControl.probe(this.session.id, kind && { kind, allocation });
     this.probe = probe;
+    const { node } = this;
+    const sent = { sql, connection: this.session.id, beganUs: this.nowUs(), ...(node && { node }) };
     return async () => {
       const { memoryBytes, diskBytes, allocations, wasForced, idleUs, settings } = probe;
       return {
         quotaBytes: Math.max(0, settings.quotaBytes),
         enforcement: enforcementOf(settings),
+        sent,
         memoryBytes,
         diskBytes,
         idleSeconds: Math.floor(idleUs / SECOND_US),

@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { countsAsFault } from '../../nemesis/fault-kinds.ts';
 import type { RunSummary } from '../../reports/model/run-report.ts';
 import { stoppedAt } from '../phases/early-end.ts';
 import { warn } from '../run/warn.ts';
@@ -152,7 +153,7 @@ function reachOf({ case: name, operations, faults, cluster }: RunSummary): Reach
   return {
     case: name,
     operations: ok + fail + info,
-    faults: faults.filter(({ tookEffect, fault }) => tookEffect && fault !== 'point').length,
+    faults: faults.filter(countsAsFault).length,
     events: {
       elections: cluster?.elections ?? 0,
       splits: cluster?.splits ?? 0,

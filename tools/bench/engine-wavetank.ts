@@ -5,7 +5,7 @@ import { createCluster } from '../../cluster/cluster.ts';
 import type { Column } from '../../cluster/shared/columns/column.ts';
 import type { Session } from '../../cluster/shared/session.ts';
 import type { LoadableCluster } from '../../cluster/surface.ts';
-import { drain } from '../../runner/run/run.ts';
+import { drain } from '../../runner/run/drain.ts';
 import {
   type EngineResult,
   median,

@@ -7,7 +7,7 @@ import { builtFile } from '../../app/link/built-file.ts';
 import { packageRoot } from '../../package-root.ts';
 import { UNWATCHED } from '../../runner/phases/input-and-result.ts';
 import { runPhases } from '../../runner/phases/run-phases.ts';
-import { drain } from '../../runner/run/run.ts';
+import { drain } from '../../runner/run/drain.ts';
 import { resolveOptions } from '../../runner/settings/options.ts';
 import { assemble } from '../../runner/simulation/assemble.ts';
 import { PROGRAM } from '../../testing/program.ts';

@@ -15,7 +15,7 @@ import { render } from '../../rules/render.ts';
 import { type Observer, UNWATCHED } from '../../runner/phases/input-and-result.ts';
 import { runPhases } from '../../runner/phases/run-phases.ts';
 import { Recorder } from '../../runner/report/retrace/recorder.ts';
-import { drain } from '../../runner/run/run.ts';
+import { drain } from '../../runner/run/drain.ts';
 import { assemble } from '../../runner/simulation/assemble.ts';
 import { optionsOfPlainSeed } from '../mutation/plain-seed.ts';
 

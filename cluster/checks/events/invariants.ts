@@ -390,6 +390,7 @@ export class Invariants extends RegionCounters implements StoreObserver {
 
   override membersChanged(before: RegionInfo, after: RegionInfo, leads: boolean): void {
     super.membersChanged(before, after, leads);
+    if (leads) this.leaders.peersChanged(before, after, this.nowUs());
     this.changed(after, 'a membership change');
     checkPeers(after, this.rules);
   }

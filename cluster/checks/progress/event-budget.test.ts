@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { SECOND_US } from '../../../base/time-units.ts';
 import { render } from '../../../rules/render.ts';
-import { drain } from '../../../runner/run/run.ts';
+import { drain } from '../../../runner/run/drain.ts';
 import { runInMemory } from '../../../testing/run-in-memory.ts';
 import { type Process, SimWorld, sleep, type Wait } from '../../sim/index.ts';
 import type { KvReply, KvRequest } from '../../tikv/request.ts';

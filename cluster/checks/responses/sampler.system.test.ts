@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { SECOND_US } from '../../../base/time-units.ts';
 import { UNWATCHED } from '../../../runner/phases/input-and-result.ts';
 import { runPhases } from '../../../runner/phases/run-phases.ts';
-import { drain } from '../../../runner/run/run.ts';
+import { drain } from '../../../runner/run/drain.ts';
 import { resolveOptions } from '../../../runner/settings/options.ts';
 import { assemble } from '../../../runner/simulation/assemble.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { SECOND_US } from '../../../base/time-units.ts';
-import { drain } from '../../../runner/run/run.ts';
+import { drain } from '../../../runner/run/drain.ts';
 import { runInMemory } from '../../../testing/run-in-memory.ts';
 
 test('a TiDB node that keeps asking a former PD leader is reported between faults', async () => {

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { SECOND_US } from '../../../base/time-units.ts';
 import { symptom } from '../../../checker/evidence-parts.ts';
 import { createCluster } from '../../../cluster/cluster.ts';
-import { drain } from '../../run/run.ts';
+import { drain } from '../../run/drain.ts';
 import { followWait } from './follow-wait.ts';
 import { Recorder } from './recorder.ts';
 

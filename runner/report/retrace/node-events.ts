@@ -24,6 +24,9 @@ const LOST_US = 1_000_000;
 /** An election this long before a transaction may still have affected it; µs. */
 const RECENT_US = 100_000;
 
+/** The changes of a region or of a leader that is the subject are shown for this long; µs. */
+const HISTORY_US = 120_000_000;
+
 /** The Raft messages and the requests that the first node of the evidence got just before. */
 export function nodeEvents(recorder: Recorder, evidence: Evidence, atUs: number): SequenceEvent[] {
   const { nodes: [node] = [], component, transactions = [], wait } = evidence;
@@ -41,8 +44,16 @@ export function nodeEvents(recorder: Recorder, evidence: Evidence, atUs: number)
   const messages = sent
     .flatMap((one) => messageArrows(one, atUs))
     .filter((one) => one.atUs <= atUs);
+  const latest = messages.sort((a, b) => a.atUs - b.atUs).slice(-MESSAGES);
+  // A snapshot replaces the whole state of a replica, so the latest one matters however old it is.
+  const snapshots = recorder.snapshots
+    .flatMap((one) => messageArrows(one, atUs))
+    .filter((one) => one.atUs <= atUs && !one.lost)
+    .slice(-1)
+    .filter((one) => !latest.some((shown) => shown.atUs === one.atUs));
   return [
-    ...messages.sort((a, b) => a.atUs - b.atUs).slice(-MESSAGES),
+    ...snapshots,
+    ...latest,
     ...(component === 'pd' ? calls.filter(isRelevant).slice(-REQUESTS).map(callArrow) : []),
     ...open
       .filter(isShown)
@@ -114,24 +125,38 @@ function callArrow(call: PdCall): SequenceArrow {
 /** The latest elections, splits and merges of the evidence's region or of PD, within a period. */
 export function leaderEvents(
   cluster: Pick<SimulatedCluster, 'leadership'>,
-  { component, region }: Evidence,
+  { component, region, nodes = [] }: Evidence,
   fromUs: number,
   untilUs: number,
 ): SequenceNote[] {
-  const { leaders, leases, borders } = cluster.leadership(region ?? 0);
+  const { leaders, leases, borders, moves } = cluster.leadership(region ?? 0);
   const terms = (component === 'pd' ? leases : leaders).filter((term) => term.fromUs <= untilUs);
   const elections = terms.map(({ node: lane, fromUs: atUs, term }): SequenceNote => {
     const of = term === undefined ? 'PD' : `region ${region} in term ${term}`;
     return { kind: 'leader', atUs, lane, text: `became leader of ${of}` };
   });
+  const sinceUs = component === 'region' || component === 'raft' ? fromUs - HISTORY_US : fromUs;
+  const moved = moves
+    .filter(({ node, atUs }) => atUs >= sinceUs && atUs <= untilUs && nodes.includes(node))
+    .map(
+      ({ node: lane, atUs, isAdded }): SequenceNote => ({
+        kind: 'region',
+        atUs,
+        lane,
+        text: `${isAdded ? 'gets a' : 'loses its'} peer of region ${region}`,
+      }),
+    );
   const changes = borders.flatMap(({ atUs, text }): SequenceNote[] => {
     const lane = terms.findLast((term) => term.fromUs <= atUs)?.node;
-    const isShown =
-      lane !== undefined && atUs <= untilUs && (atUs >= fromUs || component === 'region');
+    const isShown = lane !== undefined && atUs <= untilUs && atUs >= sinceUs;
     return isShown ? [{ kind: 'region', atUs, lane, text: `region ${region} has ${text}` }] : [];
   });
   // Leadership is the subject of these components, however old the last election is.
   const isSubject = ['raft', 'region', 'pd'].includes(component);
-  const shown = elections.filter(({ atUs }) => isSubject || atUs >= fromUs - RECENT_US);
-  return [...shown.slice(-LEADERS), ...changes.slice(-LEADERS)];
+  const shown = elections.filter(
+    ({ atUs }) =>
+      atUs >= fromUs - (isSubject ? HISTORY_US : RECENT_US) ||
+      (isSubject && atUs === terms.at(-1)?.fromUs),
+  );
+  return [...shown.slice(-LEADERS), ...changes.slice(-LEADERS), ...moved.slice(-LEADERS)];
 }

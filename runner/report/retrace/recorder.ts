@@ -4,16 +4,19 @@ import { isResolving, readTsOf, startTsOf } from '../../../cluster/inspect/store
 import type {
   PdCall,
   PeerMessage,
+  PointFiring,
   SentStatement,
   StoreRequest,
   TrafficListener,
 } from '../../../cluster/inspect/traffic.ts';
 import type { Evidence, InvolvedTransaction } from '../../../rules/evidence.ts';
 
-/** Raft messages are recorded for this long before the violation; µs. */
+/** Other Raft messages than snapshots are recorded for this long before the violation; µs. */
 const MESSAGES_US = 30_000_000;
 /** Recent entries that are kept of each kind of traffic. */
 const KEPT = 2000;
+/** No operation pauses this long between two statements; µs. */
+const IDLE_US = 1_200_000_000;
 /** Recent operations that are kept of each client. */
 const OPERATIONS_KEPT = 4;
 
@@ -48,19 +51,26 @@ export class Recorder implements TrafficListener {
   /** The latest requests to the first node of the evidence, and its latest Raft messages. */
   readonly received: StoreRequest[] = [];
   readonly messages: PeerMessage[] = [];
+  /** The snapshots of its region that were sent to any of its nodes. */
+  readonly snapshots: PeerMessage[] = [];
+  /** The latest fault points that fired before the violation. */
+  readonly firings: PointFiring[] = [];
   /** The latest calls to PD, by caller. */
   readonly pdCalls = new Map<string, PdCall[]>();
   private readonly connections = new Map<number, Connection>();
   private readonly byClient = new Map<number, OperationTrace[]>();
+  /** The statement that the evidence names. */
+  private subject: SentStatement | undefined = undefined;
+  private forgottenUs = 0;
   private readonly named = new Map<string, NamedTrace>();
 
   constructor(
     private readonly evidence: Evidence,
-    atUs: number,
+    private readonly atUs: number,
     private readonly onStatement: (statement: SentStatement) => void = () => {},
   ) {
     const isOfPeers = ['raft', 'region', 'pd'].includes(evidence.component);
-    this.messagesFromUs = isOfPeers ? atUs - MESSAGES_US : Number.POSITIVE_INFINITY;
+    this.messagesFromUs = isOfPeers ? 0 : Number.POSITIVE_INFINITY;
   }
 
   statement(statement: SentStatement): void {
@@ -70,6 +80,12 @@ export class Recorder implements TrafficListener {
       statements: [],
     }));
     keep(connection.statements, statement);
+    const { connection: wanted, beganUs = 0, sql } = this.evidence.statement ?? {};
+    // The evidence has the time at which it was sent, or at which the server began it.
+    const isCloser =
+      Math.abs(statement.atUs - beganUs) < Math.abs((this.subject?.atUs ?? Infinity) - beganUs);
+    if (id === wanted && statement.sql === sql && isCloser) this.subject = statement;
+    if (statement.atUs >= this.forgottenUs + IDLE_US) this.forgetIdle(statement.atUs);
     this.onStatement(statement);
   }
 
@@ -89,9 +105,16 @@ export class Recorder implements TrafficListener {
   }
 
   message(message: PeerMessage): void {
-    const { nodes: [node] = [], region } = this.evidence;
-    const isOwn = message.from === node || message.to === node;
-    if (isOwn && message.region === region) keep(this.messages, message);
+    const { nodes = [], region } = this.evidence;
+    if (message.region !== region) return;
+    if (message.message.kind === 'snapshot' && nodes.includes(message.to))
+      keep(this.snapshots, message);
+    const isOwn = message.from === nodes[0] || message.to === nodes[0];
+    if (isOwn && message.atUs >= this.atUs - MESSAGES_US) keep(this.messages, message);
+  }
+
+  pointFired(firing: PointFiring): void {
+    if (firing.atUs <= this.atUs) keep(this.firings, firing);
   }
 
   /** An operation has completed: it takes the statements that its connection sent meanwhile. */
@@ -124,7 +147,22 @@ export class Recorder implements TrafficListener {
   involved(): NamedTrace[] {
     for (const trace of this.inProgress()) this.match(trace);
     const { transactions = [] } = this.evidence;
-    return transactions.flatMap(({ name }) => this.named.get(name) ?? []);
+    const traces = transactions.flatMap(({ name }) => this.named.get(name) ?? []);
+    const { subject } = this;
+    if (traces.length > 0 || subject === undefined) return traces;
+    const client = `connection ${subject.connection}`;
+    return [{ name: client, client, op: undefined, statements: [subject] }];
+  }
+
+  /** Closed connections are not reported, and a search opens one for each statement. */
+  private forgetIdle(nowUs: number): void {
+    this.forgottenUs = nowUs;
+    for (const [id, connection] of this.connections) {
+      const { atUs = 0 } = connection.statements.at(-1) ?? {};
+      if (nowUs - atUs < IDLE_US) continue;
+      this.match({ ...connection, op: undefined });
+      this.connections.delete(id);
+    }
   }
 
   private inProgress(): OperationTrace[] {

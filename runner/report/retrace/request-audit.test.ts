@@ -5,7 +5,7 @@ import { RequestAudit } from '../../../cluster/checks/requests/request-audit.ts'
 import { render } from '../../../rules/render.ts';
 import { type Observer, UNWATCHED } from '../../phases/input-and-result.ts';
 import { runPhases } from '../../phases/run-phases.ts';
-import { drain } from '../../run/run.ts';
+import { drain } from '../../run/drain.ts';
 import { resolveOptions } from '../../settings/options.ts';
 import type { Settings } from '../../settings/settings.ts';
 import { assemble } from '../../simulation/assemble.ts';

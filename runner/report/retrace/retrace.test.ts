@@ -7,7 +7,7 @@ import type { Truth } from '../../../cluster/inspect/truth.ts';
 import { renderJunit } from '../../../reports/ci/junit.ts';
 import { renderText } from '../../../reports/text/text.ts';
 import { reportInMemory, retracedInMemory } from '../../../testing/failure-in-memory.ts';
-import { drain } from '../../run/run.ts';
+import { drain } from '../../run/drain.ts';
 import { resolveOptions } from '../../settings/options.ts';
 import { composeSteps } from './compose-steps.ts';
 import { explain } from './explain.ts';

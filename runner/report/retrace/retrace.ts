@@ -5,13 +5,15 @@
  *     evidence ─▶ recorder ─▶ statements and requests ─┬▶ audit, follow-wait ─▶ headline
  *                                                      └▶ steps and sequence diagram
  *
- * A run checks a sample of its responses, and the replay checks all. If that finds an earlier
- * violation, it becomes the headline, and is traced in a second replay.
+ * A run checks a sample of its responses, and the replay checks all: near a cause, and from the
+ * start for a symptom. If that finds an earlier violation, it becomes the headline, and is traced
+ * in a second replay.
  */
 
 import type { CaseKind } from '../../../cases/index.ts';
 import type { Op, Origin } from '../../../checker/history.ts';
 import { RequestAudit } from '../../../cluster/checks/index.ts';
+import { virtualUs } from '../../../cluster/shared/timestamp.ts';
 import type { LoadableCluster } from '../../../cluster/surface.ts';
 import type { Headline, RunReport } from '../../../reports/model/run-report.ts';
 import type { Sequence, SequenceEvent } from '../../../reports/model/sequence.ts';
@@ -34,6 +36,7 @@ import { explain } from './explain.ts';
 import { CauseFinder } from './find-cause.ts';
 import { followWait } from './follow-wait.ts';
 import { leaderEvents, nodeEvents } from './node-events.ts';
+import { pointEvents } from './point-events.ts';
 import { type NamedTrace, Recorder } from './recorder.ts';
 import { SURROUNDING_STEPS, Surroundings } from './surroundings.ts';
 import { transactionEvents } from './transaction-events.ts';
@@ -45,6 +48,9 @@ const OMITTED_MAX = 5000;
 const AFTER_US = 200_000;
 /** Very large responses and the data of all replicas are checked this long before a failure; µs. */
 const THOROUGH_US = 60_000_000;
+
+/** The recording begins this long before the first thing that the evidence names; µs. */
+const LEAD_US = 600_000_000;
 
 /** The part of a report that a replay starts from. */
 export type Failure = Pick<
@@ -73,8 +79,9 @@ export interface RetraceRequest {
   readonly options: RunOptions;
   readonly kind: CaseKind;
   readonly failure: Failure;
-  /** Whether the time budget is used up. */
   stopping(): boolean;
+  /** Called after every step, with the time that the replay must reach. */
+  reached?(nowUs: number, untilUs: number): void;
 }
 
 /** The parts of the report that the replay adds or replaces; undefined if it was stopped. */
@@ -86,7 +93,8 @@ export async function retrace(
   const { worst } = failure.memory ?? {};
   const culprit = worst?.isCulprit === true ? worst : undefined;
   const { cluster, ...input } = assemble(options, UNWATCHED, drain, kind);
-  if (culprit === undefined) cluster.checkEveryResponse(failure.atUs - THOROUGH_US);
+  const isSymptom = failure.headline.evidence.kind === 'symptom';
+  if (culprit === undefined && isSymptom) cluster.checkEveryResponse(failure.atUs - THOROUGH_US);
   const surroundings = isForeign(options.case)
     ? new Surroundings(failure.summary, failure.atUs)
     : undefined;
@@ -102,7 +110,12 @@ export async function retrace(
     .map(({ op }) => op.completedAtUs);
   const haltUs =
     (culprit?.endedUs ?? Math.max(surroundings?.untilUs ?? failure.atUs, ...ends)) + AFTER_US;
-  const observer = { ...UNWATCHED, operation, stopping };
+  const step = (): void => {
+    tracer?.attachIfDue();
+    request.reached?.(cluster.nowUs(), haltUs);
+  };
+  tracer?.attachIfDue();
+  const observer = { ...UNWATCHED, operation, step, stopping };
   await runPhases({ ...input, cluster, observer, haltUs }).catch((error) => {
     if (!(error instanceof Halted)) throw error;
   });
@@ -147,10 +160,25 @@ function isNamed({ index }: Op, { headline }: Failure): boolean {
   return headline.evidence.transactions?.some(({ op }) => op === index) === true;
 }
 
+/** The earliest time of anything that the evidence names. */
+function firstTimeOf(failure: Failure): number {
+  const { transactions = [], statement, wait = [] } = failure.headline.evidence;
+  const timestamps = transactions.flatMap(({ startTs, readTs }) => startTs ?? readTs ?? []);
+  return Math.min(
+    failure.atUs,
+    statement?.beganUs ?? Infinity,
+    ...timestamps.map(virtualUs),
+    ...wait.map(({ sinceUs }) => sinceUs),
+    ...failure.keyOperations.map(({ op }) => op.invokedAtUs),
+  );
+}
+
 /** Watches the replay of a failure, and draws the conclusions. */
 class Tracer {
   private readonly recorder: Recorder;
   private readonly causes: CauseFinder;
+  private readonly fromUs: number;
+  private attachedUs = Number.POSITIVE_INFINITY;
   private wait: TracedCause | undefined = undefined;
 
   constructor(
@@ -164,11 +192,21 @@ class Tracer {
     } = failure;
     const audit = new RequestAudit(cluster.truth);
     this.recorder = new Recorder(evidence, atUs, (statement) => audit.observe(statement));
-    cluster.watchTraffic(this.recorder);
+    this.fromUs = surroundings ? 0 : firstTimeOf(failure) - LEAD_US;
     this.causes = new CauseFinder(audit, evidence, atUs);
   }
 
+  /** The hours before a late failure run without the tap, as fast as the run itself. */
+  attachIfDue(): void {
+    const { cluster, failure } = this;
+    if (cluster.nowUs() < this.fromUs || cluster.nowUs() >= this.attachedUs) return;
+    this.attachedUs = cluster.nowUs();
+    cluster.watchTraffic(this.recorder);
+    cluster.checkEveryResponse(failure.atUs - THOROUGH_US);
+  }
+
   completed(op: Op, origin: Origin | undefined): void {
+    if (op.invokedAtUs < this.attachedUs) return;
     const {
       headline: { evidence, violated },
       keyOperations,
@@ -209,8 +247,13 @@ class Tracer {
     const fromUs = Math.min(failure.atUs, ...own.map(({ atUs }) => atUs));
     const leaders = leaderEvents(cluster, evidence, fromUs, failure.atUs);
     const nodes = nodeEvents(recorder, evidence, failure.atUs);
+    const points = pointEvents(recorder.firings, traces, [...own, ...nodes], evidence);
     const diagramOf = (events: readonly SequenceEvent[]): Sequence =>
-      composeSequence({ ...failure, evidence, events: [...leaders, ...events, ...nodes] });
+      composeSequence({
+        ...failure,
+        evidence,
+        events: [...leaders, ...points, ...events, ...nodes],
+      });
     const short = diagramOf(own);
     const long = omitted > 0 && omitted <= OMITTED_MAX ? diagramOf(all()) : undefined;
     const whole = long && { whole: long.whole ?? long };

@@ -1,0 +1,103 @@
+/** Decides which faults have touched the events of a diagram, and on which lane they acted. */
+import { SECOND_US } from '../../base/time-units.ts';
+import type { FaultRecord } from '../../nemesis/fault.ts';
+import { faultInWords } from '../../reports/fault-words.ts';
+import type { SequenceEvent, SequenceNote } from '../../reports/model/sequence.ts';
+import type { Evidence } from '../../rules/evidence.ts';
+
+/** A fault that ended longer than this before the first event is not shown. */
+const RECENT_US = 30 * SECOND_US;
+
+/** The lanes of faults that act on no single node. */
+export const PD_LANE = 'PD';
+export const CLUSTER_LANE = 'all nodes';
+
+/** A history has no lanes for single servers. */
+export const DATABASE_LANE = 'database';
+
+export interface FaultNotes {
+  readonly related: readonly SequenceNote[];
+  /** The other faults of that time. */
+  readonly folded: readonly SequenceNote[];
+}
+
+export function faultNotes(
+  faults: readonly FaultRecord[],
+  events: readonly SequenceEvent[],
+  evidence: Evidence,
+): FaultNotes {
+  // An election or a split may be hours old.
+  const own = events.filter(({ kind }) => kind !== 'leader' && kind !== 'region');
+  const times = own.flatMap((one) => [
+    one.atUs,
+    ('response' in one && one.response?.atUs) || one.atUs,
+  ]);
+  const fromUs = Math.min(...times, ...(evidence.wait ?? []).map(({ sinceUs }) => sinceUs));
+  const untilUs = Math.max(...times);
+  const lanes = new Set(own.flatMap((one) => ('to' in one ? [one.lane, one.to] : [one.lane])));
+  const changes = events.filter((one) => !own.includes(one));
+  const recent = faults.filter(
+    (one) => one.tookEffect && one.atUs <= untilUs && one.untilUs >= fromUs - RECENT_US,
+  );
+  const related = recent.filter((fault) => hasTouched(fault, { evidence, lanes, changes, fromUs }));
+  const folded = recent.filter((fault) => fault.untilUs >= fromUs && !related.includes(fault));
+  const noteOf = (fault: FaultRecord): SequenceNote => {
+    const { atUs, untilUs, effect } = fault;
+    const places = lanesOf(fault);
+    const lane = places.find((name) => lanes.has(name)) ?? places[0] ?? CLUSTER_LANE;
+    return {
+      kind: 'fault',
+      atUs,
+      untilUs,
+      lane,
+      text: faultInWords(fault),
+      ...(effect && { detail: effect }),
+    };
+  };
+  return { related: related.map(noteOf), folded: folded.map(noteOf) };
+}
+
+interface Subject {
+  readonly evidence: Evidence;
+  readonly lanes: ReadonlySet<string>;
+  /** The elections, splits, merges and peer moves of its region. */
+  readonly changes: readonly SequenceEvent[];
+  readonly fromUs: number;
+}
+
+function hasTouched(record: FaultRecord, { evidence, lanes, changes, fromUs }: Subject): boolean {
+  const { fault, hit, effect, atUs, untilUs } = record;
+  const { component, region } = evidence;
+  if (lanes.has(DATABASE_LANE)) return fault !== 'point' && untilUs >= fromUs;
+  const hasChanged = changes.some((change) => change.atUs >= atUs && change.atUs <= untilUs);
+  switch (fault) {
+    // A replay shows where a point has fired.
+    case 'point':
+      return false;
+    case 'scheduler':
+      return component === 'pd' ? region !== undefined && untilUs >= fromUs : hasChanged;
+    case 'region_operation':
+      return new RegExp(`region ${region}\\b`).test(effect);
+    // Only timestamps, and the TTLs and safe points that are measured in them, follow a clock.
+    case 'skew':
+    case 'strobe':
+      return (
+        lanes.has(hit) &&
+        (component === 'pd' || component === 'gc' || /ttl/.test(evidence.subRule ?? ''))
+      );
+    case 'bridge':
+      return untilUs >= fromUs && component !== 'memory';
+    default: {
+      const isOnLane = lanesOf(record).some((name) => lanes.has(name));
+      if (component === 'memory' || component === 'sql') return isOnLane && untilUs >= fromUs;
+      // A former leader takes no part in the events, but its fault caused the election.
+      return isOnLane || (hasChanged && changes.some(({ lane }) => lanesOf(record).includes(lane)));
+    }
+  }
+}
+
+function lanesOf({ fault, hit, effect }: FaultRecord): readonly string[] {
+  if (fault === 'scheduler' || fault === 'region_operation') return [PD_LANE];
+  if (fault === 'scale_out') return effect.match(/\b\w+-\d+/g) ?? [];
+  return fault === 'point' ? [] : hit.split(',');
+}
