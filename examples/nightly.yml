@@ -100,7 +100,7 @@ jobs:
           touch "$overview" "$RUNNER_TEMP/soaks.md"
           # Without a soak of its own, this night would report the one before.
           if [ -d "store/soak/short-$NIGHT" ] || [ -d "store/soak/ledger-$NIGHT" ]; then
-            npx --no -- wavetank report --out store --no-open 2> "$overview" || true
+            npx --no --loglevel=silent -- wavetank report --out store --no-open 2> "$overview" || true
           fi
           { sed 's/^/    /' "$overview"; echo; cat "$RUNNER_TEMP/soaks.md"; } >> "$GITHUB_STEP_SUMMARY"
           { echo 'overview<<END'; cat "$overview"; echo END; } >> "$GITHUB_OUTPUT"

@@ -1,12 +1,12 @@
 /**
  * The default faults of a simulated ledger. Each round overlaps short rounds of other nemeses, and
- * then rests, because the rules of liveness, hangs and leaks apply only while no fault is active.
+ * then rests, so that the cluster must recover, and no fault can explain an error or a hang.
  */
 import { SECOND_US } from '../base/time-units.ts';
 import { type EntryName, nemesisOf } from './entries.ts';
 import { FAULT_POINT_NEMESIS } from './fault-points.ts';
 import { timedRound } from './in-flight.ts';
-import type { FaultOfRound, Nemesis, NemesisEntry, Occasion } from './nemesis.ts';
+import type { FaultOfRound, Nemesis, Occasion } from './nemesis.ts';
 import { repeatedTooEarly } from './plan-problems.ts';
 import { awaitingWithin, compressed, faultBetween, logUniform, roundOf } from './round.ts';
 import { SEQUENCE_NEMESIS } from './sequences.ts';
@@ -22,7 +22,8 @@ const FULL_RATE_US = 36 * 3600 * SECOND_US;
 /** A run that would need longer rests would hardly have faults, and is refused instead. */
 const LONGEST_ROUND_US = 5 * 3600 * SECOND_US;
 
-type Source = Pick<NemesisEntry, 'generate'>;
+/** Its name is the one that excludes it. */
+type Source = Pick<Nemesis, 'name' | 'generate'>;
 
 interface Ingredient {
   /** One of them is drawn. */
@@ -40,14 +41,16 @@ function named(...names: readonly EntryName[]): Source[] {
 
 /** Restricts nemeses to the nodes of one component. */
 function on(kind: TargetKind, ...names: readonly EntryName[]): Source[] {
-  return named(...names).map(({ generate }) => ({
+  return named(...names).map(({ name, generate }) => ({
+    name,
     generate: (occasion) =>
       generate({ ...occasion, topology: { nodes: nodesOfKind(occasion.topology, kind) } }),
   }));
 }
 
-function onPdLeader(fault: string, parameters = {}): Source {
+function onPdLeader(name: EntryName, fault: string, parameters = {}): Source {
   return {
+    name,
     generate: (occasion) => roundOf(occasion, [{ fault, target: 'pd-leader', parameters }]),
   };
 }
@@ -60,6 +63,7 @@ function hasAtLeast(count: number, kind: TargetKind): (topology: Topology) => bo
 const hasSpareStore = hasAtLeast(4, 'tikv');
 
 const SPARE_STORE: Source = {
+  name: 'scaling' satisfies EntryName,
   generate: (occasion) =>
     roundOf(occasion, [{ fault: 'scale_out', target: 'tikv', parameters: { count: 2 } }]),
 };
@@ -81,9 +85,9 @@ const INGREDIENTS: readonly Ingredient[] = [
   },
   {
     sources: [
-      onPdLeader('kill'),
-      onPdLeader('pause'),
-      onPdLeader('partition', { direction: 'both' }),
+      onPdLeader('short_kill_pd_leader', 'kill'),
+      onPdLeader('pause', 'pause'),
+      onPdLeader('partition_one', 'partition', { direction: 'both' }),
     ],
     seconds: [4, 16],
     oneIn: 2,
@@ -118,34 +122,52 @@ const MERGES = {
 };
 const MERGING = { afterUs: 20 * SECOND_US, untilUs: 24 * SECOND_US };
 
-export const MIX_NEMESIS: Nemesis = {
-  name: 'mix',
-  origin: 'wavetank',
-  summary:
-    'overlap kills, partitions, skews, disk faults, leader shuffles, region changes and fault ' +
-    'points that suit the topology for 80 s of every 5 min',
-  generate(occasion) {
-    const { random, topology, startUs, endUs = Number.POSITIVE_INFINITY } = occasion;
-    const active = { ...occasion, endUs: Math.min(endUs, startUs + ACTIVE_US) };
-    const drawn = INGREDIENTS.filter(
-      ({ oneIn = 1, suits }) => random.nextInt(oneIn) === 0 && (suits?.(topology) ?? true),
-    );
-    const faults = [
-      ...drawn.flatMap((ingredient) => faultsOf(ingredient, active)),
-      faultBetween(MERGES, active.endUs + MERGING.afterUs, active.endUs + MERGING.untilUs),
-      ...FAULT_POINT_NEMESIS.generate(active).faults,
-      ...SEQUENCE_NEMESIS.generate(active).faults.map((fault) =>
-        awaitingWithin(fault, startUs, active.endUs),
-      ),
-    ];
-    const early = repeatedTooEarly(faults);
-    const slowdown = Math.max(1, startUs / FULL_RATE_US);
-    return {
-      faults: faults.filter((fault) => !early.has(fault)),
-      untilUs: startUs + Math.min(LONGEST_ROUND_US, Math.round(ROUND_US * slowdown * slowdown)),
-    };
-  },
-};
+export const MIX_NEMESIS: Nemesis = mixWithout([]);
+
+/** @param excluded names of nemeses */
+export function mixWithout(excluded: readonly string[]): Nemesis {
+  return {
+    name: 'mix',
+    origin: 'wavetank',
+    summary:
+      'overlap kills, partitions, skews, disk faults, leader shuffles, region changes and fault ' +
+      'points that suit the topology for 80 s of every 5 min',
+    generate: (occasion) => roundWithout(excluded, occasion),
+  };
+}
+
+function roundWithout(
+  excluded: readonly string[],
+  occasion: Occasion,
+): ReturnType<Source['generate']> {
+  const { random, topology, startUs, endUs = Number.POSITIVE_INFINITY } = occasion;
+  const active = { ...occasion, endUs: Math.min(endUs, startUs + ACTIVE_US) };
+  const isUsed = ({ name }: Source): boolean => !excluded.includes(name);
+  const throughout = (source: Source): readonly FaultOfRound[] =>
+    isUsed(source) ? source.generate(active).faults : [];
+  const drawn = INGREDIENTS.filter(
+    ({ oneIn = 1, suits }) => random.nextInt(oneIn) === 0 && (suits?.(topology) ?? true),
+  )
+    .map((ingredient) => ({ ...ingredient, sources: ingredient.sources.filter(isUsed) }))
+    .filter(({ sources }) => sources.length > 0);
+  const merges = faultBetween(
+    MERGES,
+    active.endUs + MERGING.afterUs,
+    active.endUs + MERGING.untilUs,
+  );
+  const faults = [
+    ...drawn.flatMap((ingredient) => faultsOf(ingredient, active)),
+    ...(excluded.includes(MERGES.parameters.scheduler) ? [] : [merges]),
+    ...throughout(FAULT_POINT_NEMESIS),
+    ...throughout(SEQUENCE_NEMESIS).map((fault) => awaitingWithin(fault, startUs, active.endUs)),
+  ];
+  const early = repeatedTooEarly(faults);
+  const slowdown = Math.max(1, startUs / FULL_RATE_US);
+  return {
+    faults: faults.filter((fault) => !early.has(fault)),
+    untilUs: startUs + Math.min(LONGEST_ROUND_US, Math.round(ROUND_US * slowdown * slowdown)),
+  };
+}
 
 /** One round of an ingredient, at a random time of the active period. A short run shortens it. */
 function faultsOf(

@@ -64,7 +64,11 @@ function otherOutcomes({
 }
 
 /** Beside statements that spilled before their cancellation, "0 spilled" would be misleading. */
-function degradations({ spilled, cancelled, cancelledAfterSpill: both = 0 }: BreachCounts) {
+export function degradations({
+  spilled,
+  cancelled,
+  cancelledAfterSpill: both = 0,
+}: BreachCounts): string[] {
   if (spilled > 0 || both === 0) {
     return [`${count(spilled)} spilled`, `${count(cancelled)} cancelled`];
   }

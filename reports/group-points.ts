@@ -5,7 +5,7 @@ import { groupBy } from './group-by.ts';
 const SHOWN_APART = 3;
 
 /**
- * Replaces many fault points of one interval by a single record, whose note names them. Otherwise
+ * Replaces many fault points of one interval by a single record, which names them. Otherwise
  * they would crowd the other faults out of a diagram or a sentence.
  */
 export function groupPoints(faults: readonly FaultRecord[]): FaultRecord[] {
@@ -17,6 +17,12 @@ export function groupPoints(faults: readonly FaultRecord[]): FaultRecord[] {
     if (group === undefined || group.length <= SHOWN_APART) return record;
     if (record !== group[0]) return [];
     const note = group.map(({ hit, effect }) => `${hit} ${effect}`).join('\n');
-    return { ...record, fault: 'points', hit: `×${group.length}`, effect: '', note };
+    return {
+      ...record,
+      fault: 'points',
+      hit: group.map(({ hit }) => hit).join(', '),
+      effect: '',
+      note,
+    };
   });
 }

@@ -1,7 +1,7 @@
 import { count } from '../base/counted.ts';
 import type { VerdictKind } from '../checker/checker.ts';
 import type { IndexedFailure, IndexedRun, IndexedSoak, StoreIndex } from './model/store-index.ts';
-import { countNovelties, isKnown } from './novelty.ts';
+import { countNovelties, isKnown, NEW } from './novelty.ts';
 
 /** Results that began within this time before the newest one belong to the same night. */
 const NIGHT_MS = 12 * 3_600_000;
@@ -40,8 +40,12 @@ export function latestOf({ runs, soaks }: StoreIndex): LatestResults | undefined
   const [worst] = results;
   if (worst === undefined) return undefined;
   const since = new Date(Math.min(...results.map(startOf))).toISOString();
-  const failures = distinctFailures(results);
-  const newAndKnown = countNovelties(failures.map(({ novelty }) => novelty));
+  const distinct = distinctFailures(results);
+  const newAndKnown = countNovelties(distinct.map(({ novelty }) => novelty));
+  // The first soak of a store had none to compare with, but its failures count as new.
+  const failures = distinct.map((one) =>
+    newAndKnown && !one.novelty ? { ...one, novelty: NEW } : one,
+  );
   const headline = headlineOf(worst, results);
   return { verdict: worst.verdict, headline, since, failures, newAndKnown, results };
 }

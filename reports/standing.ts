@@ -1,8 +1,7 @@
 /** The result of a run, also of one in progress. The page and the terminal open with it. */
 import type { VerdictKind } from '../checker/checker.ts';
 import { hasPassed } from './check-counts.ts';
-import { describeCoverage } from './coverage.ts';
-import type { RunReport } from './model/run-report.ts';
+import type { NextCommand, RunReport } from './model/run-report.ts';
 import { asSentence } from './wording.ts';
 
 type ReportWithChecks = Pick<RunReport, 'summary' | 'running' | 'headline' | 'checks'>;
@@ -10,24 +9,25 @@ type ReportWithChecks = Pick<RunReport, 'summary' | 'running' | 'headline' | 'ch
 export interface Standing {
   /** `running`: it has found no violation yet. */
   readonly verdict: VerdictKind | 'running';
-  /** The cause, or what was shown. */
+  /** The cause of the verdict. */
   readonly sentence: string;
   /** Whether the sentence is the finding of a check, whose rule then belongs to it. */
   readonly isFinding: boolean;
 }
 
+/** The rows of the result say what was shown. */
+export const NO_VIOLATION = 'no check was violated';
+
 export function standingOf(report: ReportWithChecks): Standing {
   const { summary, running, headline } = report;
   if (running !== undefined && summary.verdict !== 'invalid') {
-    const sentence = `no violation so far${evidenceOf(report)}`;
-    return { verdict: 'running', sentence, isFinding: false };
+    return { verdict: 'running', sentence: 'no violation so far', isFinding: false };
   }
   if (hasPassedUntilItsEnd(report)) {
-    return {
-      verdict: summary.verdict,
-      sentence: summary.cause + evidenceOf(report),
-      isFinding: false,
-    };
+    return { verdict: summary.verdict, sentence: summary.cause, isFinding: false };
+  }
+  if (summary.verdict === 'valid' && summary.coverage !== undefined) {
+    return { verdict: 'valid', sentence: NO_VIOLATION, isFinding: false };
   }
   const sentence = headline?.sentence ?? summary.cause;
   return { verdict: summary.verdict, sentence, isFinding: headline !== undefined };
@@ -65,10 +65,16 @@ export function isMoneyConserved({
   return check.verdict !== 'invalid' && (check.examined ?? 0) > 0;
 }
 
-/** `: 12,832 transfers under 31 faults; …`. Verifications count only once they were checked. */
-function evidenceOf(report: ReportWithChecks): string {
-  const { coverage } = report.summary;
-  if (coverage === undefined) return '';
-  const verifications = isMoneyConserved(report) ? coverage.verifications : 0;
-  return `: ${describeCoverage({ ...coverage, verifications })}`;
+/** What the report of a late failure lacks, and the command that adds it. */
+export function pendingTrace({
+  awaitsReplay,
+  running,
+  commands,
+}: Pick<RunReport, 'awaitsReplay' | 'running' | 'commands'>): NextCommand | undefined {
+  const replay = commands.find(({ command }) => command.includes(' replay '));
+  if (!awaitsReplay || running || replay === undefined) return undefined;
+  return {
+    purpose: 'Add the statements and requests of the failure to the report',
+    command: replay.command.replace(' replay ', ' report '),
+  };
 }

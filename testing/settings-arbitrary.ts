@@ -17,6 +17,7 @@ const SIZES = ['1', '1KB', '64KB', '1MB', '8191TB'];
 const VALUES: Readonly<Record<SettingName, readonly string[] | 'words'>> = {
   runTimeUs: ['1ms', '50ms', '1s', '2s', '5s', '15s', '40s', '20m'],
   nemeses: ['none', ...[...NEMESES, ...JEPSEN_NEMESES].map(({ name }) => name)],
+  excludedNemeses: ['pause', 'random_kill,reset'],
   nemesisMode: 'words',
   seed: ['0', '1', '2', '3', '18446744073709551615'],
   preset: 'words',

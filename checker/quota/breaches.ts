@@ -1,4 +1,4 @@
-import { NO_SPACE } from '../contract/errors.ts';
+import { NO_SPACE, quotaEnding } from '../contract/errors.ts';
 import { isVerification } from '../ledger/ledger-ops.ts';
 import { isSessionPanic } from './quota.ts';
 import {
@@ -60,7 +60,14 @@ function reachedOwnQuota({ steps, quota, maxConsumed }: Episode): boolean {
   return steps.some(({ forServer }) => !forServer) || (quota > 0 && maxConsumed >= quota);
 }
 
-function outcomeOf({ cancel, picked, errorText, maxDisk }: Episode): QuotaBreach['outcome'] {
+function outcomeOf({
+  cancel,
+  picked,
+  errorCode = 0,
+  errorText,
+  maxDisk,
+}: Episode): QuotaBreach['outcome'] {
   if (errorText === undefined) return maxDisk > 0 ? 'spilled' : 'completed';
+  if (quotaEnding(`${errorCode} ${errorText}`, false) === 'panicked') return 'panicked';
   return cancel !== undefined || picked || NO_SPACE.has(errorText) ? 'cancelled' : 'interrupted';
 }

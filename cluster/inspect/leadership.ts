@@ -33,7 +33,7 @@ export interface BorderChange {
   readonly text: string;
 }
 
-export interface PeerChange<Node = string> {
+export interface PeerMove<Node = string> {
   readonly node: Node;
   readonly atUs: number;
   readonly isAdded: boolean;
@@ -45,7 +45,7 @@ export interface Leadership {
   /** Of the same region. */
   readonly borders: readonly BorderChange[];
   /** The stores on which that region has gained or lost a peer. */
-  readonly moves: readonly PeerChange[];
+  readonly moves: readonly PeerMove[];
   /** Leases of PD's leaders. */
   readonly leases: readonly LeaderTerm[];
   readonly issues: readonly TimestampRun[];
@@ -63,7 +63,7 @@ export class RegionLeaders {
   private readonly byRegion = new Map<number, Mutable<LeaderTerm<number>>[]>();
   private readonly borders = new Map<number, BorderChange[]>();
 
-  readonly moves = new Map<number, PeerChange<number>[]>();
+  readonly moves = new Map<number, PeerMove<number>[]>();
 
   of(region: number): readonly LeaderTerm<number>[] {
     return this.byRegion.get(region) ?? [];

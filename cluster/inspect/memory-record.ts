@@ -27,7 +27,7 @@ export interface MemoryUsage extends MemoryEvents {
   readonly leaks: readonly LeakEvent[];
   /** Number of finished statements that tracked memory. */
   readonly measured: number;
-  /** The statement with the highest peak relative to its quota, preferring those that failed. */
+  /** The statement that used the most bytes of its quota, preferring those that failed. */
   readonly worst: StatementEvent | undefined;
   readonly levels: readonly MemoryLevel[];
   readonly audit: MemoryFindings;
@@ -144,11 +144,17 @@ export class MemoryRecord extends MemorySamples implements MemoryObserver, Memor
   }
 }
 
-/** A statement that failed despite an action ranks above any that succeeded. */
+/**
+ * A statement that failed despite an action ranks above any that succeeded. Bytes above the quota
+ * only break ties, because one chunk of rows can be thousands of times a tiny quota.
+ */
 function severity({ maxConsumed, quota, actions, errorText }: StatementEvent): number {
-  const part = quota > 0 ? maxConsumed / quota : 0;
-  return actions > 0 && errorText !== undefined ? FAILED + part : part;
+  const bytes =
+    maxConsumed > quota && quota > 0
+      ? quota + 1 - quota / maxConsumed
+      : Math.min(maxConsumed, quota);
+  return actions > 0 && errorText !== undefined ? FAILED + bytes : bytes;
 }
 
-/** No statement holds this many times its quota. */
-const FAILED = 1_000_000;
+/** No statement holds this many bytes. */
+const FAILED = 2 ** 40;

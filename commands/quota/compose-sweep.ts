@@ -102,7 +102,7 @@ function originOf(
       isSweep: true,
       quotedFolder: '',
       command,
-      ...(target.isSimulated && { isSimulated: true }),
+      ...((target.isSimulated || target.isServed) && { isSimulated: true }),
     },
     ...(settings && { settings }),
   };

@@ -38,10 +38,17 @@ export interface EndedSoak {
  * Writes the summary, the JUnit file, the page and the index of the store. A write error is only a
  * warning: the result is still printed, and it is in the results log.
  */
-export function saveSoakReport(ended: EndedSoak): SoakReport {
+export function saveSoakReport(
+  ended: EndedSoak,
+  notShrunk: ReadonlyMap<string, string> = new Map(),
+): SoakReport {
   const { folder, end, out } = ended;
   const composed = composeSoakReport({ ...ended, index: join(out, INDEX) });
-  const withoutPage = withHistory(composed, historyBefore(out, folder));
+  const failures = composed.failures.map((group) => {
+    const reason = notShrunk.get(group.signature);
+    return reason === undefined ? group : { ...group, notShrunk: reason };
+  });
+  const withoutPage = withHistory({ ...composed, failures }, historyBefore(out, folder));
   const report = { ...withoutPage, page: folder.file(SOAK_FILES.page) };
   try {
     folder.write(SOAK_FILES.summary, `${JSON.stringify(report, null, 2)}\n`);

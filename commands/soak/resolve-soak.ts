@@ -16,12 +16,7 @@ import {
 } from '../../runner/settings/options.ts';
 import { wholeNumber } from '../../runner/settings/scalar.ts';
 import { rejectLateDefects } from '../../runner/settings/seeded-defects.ts';
-import {
-  SETTING_LIST,
-  type SettingName,
-  type Settings,
-  splitList,
-} from '../../runner/settings/settings.ts';
+import { SETTING_LIST, type SettingName, type Settings } from '../../runner/settings/settings.ts';
 import { oneNamed } from '../../runner/settings/suggest.ts';
 import {
   absoluteName,
@@ -172,7 +167,7 @@ async function resumed(
   flags: SoakFlags,
 ): Promise<Place> {
   const settings = SETTING_LIST.map(([, { flag }]) => flag).filter((flag) => flag !== 'out');
-  const fixed = [...settings, 'config', 'plan', 'exclude-nemesis', 'check-determinism', 'folder'];
+  const fixed = [...settings, 'config', 'plan', 'check-determinism', 'folder'];
   const extra = fixed.find((flag) => flags[camelCased(flag)] !== undefined);
   if (extra !== undefined || caseName !== undefined) {
     const excess = extra === undefined ? `case ${caseName}` : `--${extra}`;
@@ -217,7 +212,7 @@ async function planOf(
   const { options } = await loadDefinitions(
     resolveOptions(first, settings, () => '0', application),
   );
-  const { out = DEFAULTS.out, seed: __, runTimeUs, ...given } = settings;
+  const { out = DEFAULTS.out, seed: __, runTimeUs, excludedNemeses = [], ...given } = settings;
   const isPaced =
     first !== DEFAULT_CASE && !generatesLoad(named) && !isOnWallClock && application === undefined;
   const pins = isPaced ? { ...SOAK_DEFAULTS.pacing, ...given } : given;
@@ -228,10 +223,10 @@ async function planOf(
   const usual = isOnWallClock ? real : simulated;
   const range = parseFlag('run-time', RUN_TIME_RANGE, runTime) ?? fixed ?? usual;
   rejectLateDefects(options.bugs, range.toUs);
-  if (application !== undefined && flags.excludeNemesis !== undefined) {
+  if (application !== undefined && excludedNemeses.length > 0) {
     throw new UsageError('--exclude-nemesis does not work with an application: use --nemesis');
   }
-  const all = eligibleNemeses(flags, pins);
+  const all = eligibleNemeses(excludedNemeses, pins);
   const onServers = isOnWallClock ? await realServers(options, all, flags, say) : { nemeses: all };
   const generic: Swarm = {
     pins,
@@ -323,8 +318,7 @@ function overriddenKeys(all: Settings, kept: Settings): string[] {
   return SETTING_LIST.filter(([name]) => isGenerated(name)).map(([, { key }]) => key.join('.'));
 }
 
-function eligibleNemeses({ excludeNemesis }: SoakFlags, pins: Settings): string[] {
-  const excluded = splitList(excludeNemesis ?? '');
+function eligibleNemeses(excluded: readonly string[], pins: Settings): string[] {
   if (excluded.length > 0 && pins.nemeses !== undefined) {
     throw new UsageError('--exclude-nemesis and --nemesis cannot be combined: remove one');
   }

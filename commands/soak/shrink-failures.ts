@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { messageOf } from '../../checker/error-message.ts';
 import { oneLine } from '../../reports/text/terminal.ts';
 import type { SoakFolder } from '../../runner/soak/soak-folder.ts';
 import type { FailureGroup } from '../../runner/soak/soak-report.ts';
@@ -7,8 +8,9 @@ import { readShrinkReport } from '../../runner/store/shrunk-files.ts';
 import type { WorkerProgram } from '../../runner/worker/worker-process.ts';
 import { shrink } from '../shrink/shrink.ts';
 
-/** Wall time per failure, and the number of failures to shrink: ten minutes in total at most. */
+/** Wall time per failure. */
 const BUDGET_MS = 60_000;
+/** No more than this many are shrunk, and none after the time of that many. */
 const FAILURES_MAX = 10;
 
 /** The failures of a soak, and the workers that shrink them. */
@@ -16,6 +18,8 @@ export interface ShrinkFailures {
   readonly folder: SoakFolder;
   /** In the order of the report, so that new ones are not left out. */
   readonly failures: readonly FailureGroup[];
+  /** Wall time since the last seed, which went into replays. */
+  readonly spentMs: number;
   readonly jobs: number;
   readonly program: WorkerProgram;
   readonly stop: AbortSignal;
@@ -23,26 +27,31 @@ export interface ShrinkFailures {
 }
 
 /**
- * Shrinks the smallest run of each failure, unless an earlier session did, and returns how many it
- * shrank. Never rejects: the failures are reported even if shrinking fails.
+ * Shrinks the smallest run of each failure, unless an earlier session did, and returns by signature
+ * why some were not shrunk. Never rejects: the failures are reported even if shrinking fails.
  */
-export async function shrinkFailures(request: ShrinkFailures): Promise<number> {
-  let shrunk = 0;
+export async function shrinkFailures(request: ShrinkFailures): Promise<Map<string, string>> {
+  const reasons = new Map<string, string>();
+  const lastStartMs = performance.now() + (FAILURES_MAX - 1) * BUDGET_MS - request.spentMs;
   const { folder, jobs, program, stop, say } = request;
-  for (const { seeds, check, runDir } of shrinkable(request)) {
+  for (const { seeds, check, runDir, signature } of shrinkable(request)) {
     const [seed] = seeds;
     const path = join(folder.path, runDir);
     if (stop.aborted || readShrinkReport(path) !== undefined) continue;
+    if (performance.now() > lastStartMs) {
+      reasons.set(signature, 'the time for shrinking was over');
+      continue;
+    }
     say(`shrinking seed ${seed} (${oneLine(check)}) for at most ${BUDGET_MS / 1000} s`);
     const limits = { budgetMs: BUDGET_MS, jobs, program, stop };
     try {
       await shrink({ ...limits, folder: new RunFolder(path), smaller() {}, warn: say });
-      shrunk++;
     } catch (error) {
-      say(`seed ${seed} was not shrunk: ${error instanceof Error ? error.message : String(error)}`);
+      say(`seed ${seed} was not shrunk: ${messageOf(error)}`);
+      reasons.set(signature, messageOf(error));
     }
   }
-  return shrunk;
+  return reasons;
 }
 
 function shrinkable({ failures }: ShrinkFailures): FailureGroup[] {

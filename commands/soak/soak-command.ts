@@ -62,19 +62,20 @@ export async function soakCommand(caseName: string | undefined, flags: SoakFlags
   }
   // Save the results before shrinking, which can fail or be interrupted.
   let report = saveSoakReport({ ...resolved, end });
-  if (flags.shrink !== false && end.ending !== 'failed' && target.isDeterministic) {
-    const { shrinkFailures } = await import('./shrink-failures.ts');
-    const say = (text: string): void => progress.say(text);
-    const limits = { program: ownProgram(), jobs: resolved.jobs, stop: stop.signal };
-    const shrunk = await shrinkFailures({ ...limits, folder, failures: report.failures, say });
-    if (shrunk > 0) report = saveSoakReport({ ...resolved, end });
-  }
-  if (report.verdict === 'invalid' && target.isDeterministic) {
+  if (report.failures.length > 0 && target.isDeterministic) {
+    const { failures } = report;
+    const endedMs = performance.now();
     const { traceRuns } = await import('../shared/trace-runs.ts');
-    const runs = report.failures.flatMap(({ runDir }) =>
-      runDir === '' ? [] : join(folder.path, runDir),
-    );
+    const runs = failures.flatMap(({ runDir }) => (runDir === '' ? [] : join(folder.path, runDir)));
     await traceRuns(runs, () => stop.signal.aborted, flags.quiet);
+    if (flags.shrink !== false && end.ending !== 'failed') {
+      const { shrinkFailures } = await import('./shrink-failures.ts');
+      const say = (text: string): void => progress.say(text);
+      const limits = { program: ownProgram(), jobs: resolved.jobs, stop: stop.signal };
+      const spentMs = performance.now() - endedMs;
+      const notShrunk = await shrinkFailures({ ...limits, folder, failures, spentMs, say });
+      report = saveSoakReport({ ...resolved, end }, notShrunk);
+    }
   }
   interrupt.dispose();
   return printSoakReport(report, flags, folder.record.shard);

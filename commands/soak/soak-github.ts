@@ -5,6 +5,7 @@ import {
   type GithubNote,
   jobSummary,
   markdown,
+  rowsBlock,
   shellBlock,
 } from '../../reports/ci/github.ts';
 import { formatRunSize } from '../../reports/text/shrink-text.ts';
@@ -16,9 +17,8 @@ import { formatShard, type Shard } from '../../runner/soak/soak-seeds.ts';
 import {
   caseOf,
   extentOf,
-  notCoveredBy,
+  rowsOfSoak,
   seedsOf,
-  shownBy,
   summaryRows,
 } from '../../runner/soak/soak-totals.ts';
 import { FAILURES_SHOWN, moreFailures, undetectedDefects } from './soak-text.ts';
@@ -69,12 +69,11 @@ function failureBlocks(soak: SoakReport, group: FailureGroup): string[] {
 }
 
 function coverageBlocks(report: SoakReport): string[] {
-  const missing = notCoveredBy(report);
-  const sentences = [extentOf(report), shownBy(report), missing && `not covered: ${missing}`]
-    .filter((sentence) => sentence !== '')
-    .map((sentence) => `${asSentence(sentence)}.`);
-  const rows = summaryRows(report).map(([name, value]) => `- **${name}:** ${markdown(value)}`);
-  return [markdown(sentences.join(' ')), folded('Statistics', rows.join('\n'))];
+  return [
+    rowsBlock(rowsOfSoak(report)),
+    markdown(`${asSentence(extentOf(report))}.`),
+    folded('Statistics', rowsBlock(summaryRows(report))),
+  ].filter(Boolean);
 }
 
 function folded(title: string, content: string): string {

@@ -76,7 +76,6 @@ export function withSoakOptions(command: Command): Command {
       'folder of this soak, which is resumed if unfinished (default: a new one in --out)',
     )
     .option('--resume <soak>', 'resume a soak, given by folder, name, or last')
-    .option('--exclude-nemesis <a,b,…>', 'never use these nemeses')
     .option(
       '--run-time <a..b>',
       `time with faults, a value or a range (default: ${formatRunTime(ANY_RUNS)}; ` +

@@ -13,14 +13,13 @@ import type { FailureGroup, SoakReport } from '../../runner/soak/soak-report.ts'
 import {
   caseOf,
   extentOf,
-  notCoveredBy,
+  rowsOfSoak,
   seedsOf,
-  shownBy,
   summaryRows,
 } from '../../runner/soak/soak-totals.ts';
 import { FILES, runsIn } from '../../runner/store/run-folder.ts';
 import { readShrinkReport } from '../../runner/store/shrunk-files.ts';
-import { renderSoakText } from './soak-text.ts';
+import { renderSoakText, resumeCommand } from './soak-text.ts';
 
 /** With a queue, hundreds of seeds wait for a worker. */
 const RUNNING_SHOWN = 128;
@@ -47,7 +46,7 @@ export function renderSoakPage(
 }
 
 function pageOf(report: SoakReport): SoakPageData {
-  const { verdict, cause, startedAt, resume, folder, index } = report;
+  const { verdict, cause, startedAt, folder, index } = report;
   const files = [
     ['all runs and soaks', index],
     ...[SOAK_FILES.summary, SOAK_FILES.junit, SOAK_FILES.results].map(
@@ -62,12 +61,10 @@ function pageOf(report: SoakReport): SoakPageData {
     seeds: seedsOf(report),
     startedAt,
     extent: extentOf(report),
-    shown: shownBy(report),
-    notCovered: notCoveredBy(report),
+    rows: rowsOfSoak(report),
     failures: report.failures.map((group) => failureOf(report, group)),
-    totals:
-      report.seeds.done === 0 ? [] : summaryRows(report).filter(([name]) => name !== 'coverage'),
-    resume,
+    totals: report.seeds.done === 0 ? [] : summaryRows(report),
+    resume: resumeCommand(report),
     files: files
       // The index is written after this page.
       .filter(([, path]) => (path === index ? index !== '' : existsSync(path)))
@@ -125,6 +122,7 @@ function failureOf(report: SoakReport, group: FailureGroup): PageFailure {
     command,
     report: linkInRun(FILES.html),
     ...(shrunk && { shrunk }),
+    ...(group.notShrunk && { notShrunk: group.notShrunk }),
   };
 }
 

@@ -1,5 +1,6 @@
 import { count, counted } from '../../base/counted.ts';
 import { headlineLines } from '../../reports/text/evidence-text.ts';
+import { rowLines } from '../../reports/text/row-lines.ts';
 import { describeNoReturn, formatRunSize } from '../../reports/text/shrink-text.ts';
 import {
   fitted,
@@ -12,7 +13,7 @@ import {
 import { signed } from '../../reports/wording.ts';
 import { newAndKnown, noveltyOf } from '../../runner/soak/soak-history.ts';
 import type { FailureGroup, SoakReport } from '../../runner/soak/soak-report.ts';
-import { extentOf, notCoveredBy, shownBy, summaryRows } from '../../runner/soak/soak-totals.ts';
+import { extentOf, rowsOfSoak, summaryRows } from '../../runner/soak/soak-totals.ts';
 
 /** Distinct failures that are shown in full; `summary.json` and the page have all of them. */
 export const FAILURES_SHOWN = 10;
@@ -59,19 +60,26 @@ export function moreFailures({ failures, folder }: SoakReport, shown: number): s
 }
 
 function brief(report: SoakReport, options: TextOptions): string[] {
-  const { failures, seeds, verdict } = report;
+  const { failures, seeds } = report;
   if (seeds.done === 0) return [];
   const named = failures.slice(0, FAILURES_NAMED).map((group) => titleOf(report, group, options));
-  const found = [...named, ...moreFailures(report, FAILURES_NAMED), extentOf(report)];
-  if (verdict === 'invalid') return found;
-  const missing = notCoveredBy(report);
-  return [...found, shownBy(report), missing && `not covered: ${missing}`];
+  const rows = rowLines(rowsOfSoak(report), options);
+  return [...named, ...moreFailures(report, FAILURES_NAMED), ...rows, extentOf(report)];
 }
 
-function nextCommands({ resume, failures: [first], verdict }: SoakReport): string[] {
-  // A CI runner is gone by the time its log is read.
+/** Empty in CI, whose runner is gone by the time its output is read. */
+export function resumeCommand({ resume }: SoakReport): string {
   const { CI } = process.env;
-  const next = resume === '' || (CI && CI !== 'false') ? [] : [`resume: ${resume}`];
+  return CI && CI !== 'false' ? '' : resume;
+}
+
+function nextCommands(report: SoakReport): string[] {
+  const {
+    failures: [first],
+    verdict,
+  } = report;
+  const resume = resumeCommand(report);
+  const next = resume === '' ? [] : [`resume: ${resume}`];
   if (first === undefined || verdict === 'valid') return next;
   const { smallest, command, seeds } = first;
   if (smallest === undefined) return [`run seed ${seeds[0]} again: ${command}`, ...next];
@@ -94,6 +102,7 @@ function detailsOf(group: FailureGroup): (string | undefined)[] {
     ...headlineLines(group.headline),
     seededDefects && `seeded defect: ${seededDefects.join(', ')}`,
     smallest && `smallest, ${formatRunSize(smallest.after)}: ${smallest.command}`,
+    group.notShrunk && `not shrunk: ${oneLine(group.notShrunk)}`,
     ...(smallest ? describeNoReturn(smallest) : []),
     `seed ${first}${seeds}: ${command}`,
     report && `report: ${report}`,

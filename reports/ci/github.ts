@@ -1,6 +1,7 @@
 import type { VerdictKind } from '../../checker/checker.ts';
 import type { Headline, RunReport } from '../model/run-report.ts';
 import { panicLine } from '../panics.ts';
+import { type ResultRow, rowsOfRun } from '../result-rows.ts';
 import { earlyEndOf } from '../standing.ts';
 import { headlineLines } from '../text/evidence-text.ts';
 import { printable } from '../text/printable.ts';
@@ -20,8 +21,9 @@ export function githubNoteOfRun(report: RunReport): GithubNote {
   const { verdict } = summary;
   const title = `${summary.case} on ${summary.profile}, seed ${summary.seed}`;
   const ending = earlyEndOf(report);
+  const rows = rowsBlock(rowsOfRun(report));
   if (headline === undefined) {
-    const blocks = [summary.cause, ending].filter((line) => line !== '').map(markdown);
+    const blocks = [rows || markdown(summary.cause), markdown(ending)].filter(Boolean);
     return { summary: jobSummary(verdict, title, blocks), annotations: '' };
   }
   const { sentence, violated, rule } = headline;
@@ -32,6 +34,7 @@ export function githubNoteOfRun(report: RunReport): GithubNote {
   const blocks = [
     `**${markdown(sentence)}**`,
     ...details.map(markdown),
+    ...(rows === '' ? [] : [rows]),
     ...evidenceBlocks(headline),
     shellBlock(report.replayCommand),
   ];
@@ -57,6 +60,10 @@ export function markdown(text: string): string {
   return oneLine(text)
     .replace(/[\\`*_{}[\]<>#|~&$]/g, '\\$&')
     .replace(/\s+/g, ' ');
+}
+
+export function rowsBlock(rows: readonly ResultRow[]): string {
+  return rows.map(([name, value]) => `- **${name}:** ${markdown(value)}`).join('\n');
 }
 
 export function evidenceBlocks(headline: Headline | undefined): string[] {

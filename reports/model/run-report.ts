@@ -51,6 +51,8 @@ export interface RunReport {
   readonly retraced?: Retraced;
   /** Present until the failure has been replayed, which adds its statements and requests. */
   readonly awaitsReplay?: true;
+  /** Absent up to release 0.4.0, where only the cause of a valid run has them. */
+  readonly remarks?: Remarks;
   /** The events that led to the headline's violation; absent in release 0.2.0 and earlier. */
   readonly sequence?: Sequence;
   /** Log lines from the whole run, if it has no first violation. */
@@ -502,4 +504,12 @@ export interface Versions {
   readonly trace?: number;
   /** The commit that CI was testing, if known. */
   readonly commit?: string;
+}
+
+/** What the rows of a result add to their counts. */
+export interface Remarks {
+  /** How to cause a quota breach, if there was none. */
+  readonly memory?: string;
+  /** Outages of real servers, and a scheduler without effect. */
+  readonly faults: readonly string[];
 }

@@ -14,10 +14,8 @@ export interface SoakPageData {
   readonly startedAt: string;
   /** How much ran, in a sentence. */
   readonly extent: string;
-  /** Coverage of the seeds that passed; empty if none did. */
-  readonly shown: string;
-  /** Checks and paths that no seed exercised; empty if that is not known. */
-  readonly notCovered: string;
+  /** The rows of the result; empty if no seed passed. */
+  readonly rows: readonly (readonly [name: string, value: string])[];
   readonly failures: readonly PageFailure[];
   readonly totals: readonly (readonly [name: string, value: string])[];
   /** Shell command that continues the soak; empty if it is complete. */
@@ -46,6 +44,8 @@ export interface PageFailure {
   readonly also: readonly string[];
   readonly command: string;
   readonly report: string;
+  /** Why shrinking failed. */
+  readonly notShrunk?: string;
   readonly shrunk?: { readonly size: string; readonly command: string; readonly report: string };
 }
 

@@ -22,6 +22,7 @@ import { TopBar } from './parts/top-bar.tsx';
 import { AtCursor } from './run/at-cursor.tsx';
 import { Checks } from './run/checks.tsx';
 import { Details } from './run/details.tsx';
+import { Errors } from './run/errors.tsx';
 import { Faults } from './run/faults.tsx';
 import { LedgerResults } from './run/ledger-results.tsx';
 import { Logs } from './run/logs.tsx';
@@ -89,6 +90,7 @@ function Page(data: PageData): JSX.Element {
         <Reproduce {...run} />
         <Checks {...run} />
         <Faults {...run} />
+        <Errors {...run} />
         <Details {...run} />
       </main>
     </>

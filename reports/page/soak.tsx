@@ -12,10 +12,11 @@ import { RunningNote } from './parts/running-note.tsx';
 import { Section } from './parts/section.tsx';
 import type { SectionLink } from './parts/sections.ts';
 import { type Columns, Table } from './parts/table.tsx';
+import { Terms } from './parts/terms.tsx';
 import { TopBar } from './parts/top-bar.tsx';
 
 function Page(soak: SoakPageData): JSX.Element {
-  const { verdict, cause, failures, running, extent, shown, notCovered, resume, files } = soak;
+  const { verdict, cause, failures, running, extent, rows, resume, files } = soak;
   const started = `${soak.startedAt.slice(0, 16).replace('T', ' ')} UTC`;
   const sections: SectionLink[] = [
     ['summary', 'Summary'],
@@ -35,6 +36,7 @@ function Page(soak: SoakPageData): JSX.Element {
             headline={soak.newAndKnown ? `Failures: ${soak.newAndKnown}` : cause}
           >
             {soak.newAndKnown && <p>{asSentence(cause)}.</p>}
+            <Terms class="facts result-rows" terms={rows} />
             <p class="soft">{asSentence(extent)}.</p>
           </Banner>
         </section>
@@ -50,16 +52,7 @@ function Page(soak: SoakPageData): JSX.Element {
         )}
         <Section id="coverage" title="Coverage">
           {soak.totals.length === 0 && <p class="soft">A seed counts once it has finished.</p>}
-          {shown && <p id="shown">{asSentence(shown)}.</p>}
-          {notCovered && <p id="not-covered">Not covered: {notCovered}.</p>}
-          <dl class="facts totals">
-            {soak.totals.map(([name, value]) => (
-              <div key={name}>
-                <dt>{name}</dt>
-                <dd>{value}</dd>
-              </div>
-            ))}
-          </dl>
+          <Terms class="facts totals" terms={soak.totals} />
           {resume && labelled('Continue the soak', resume)}
         </Section>
         <footer>
@@ -100,6 +93,7 @@ function failureCard(failure: PageFailure): JSX.Element {
       </p>
       {seededDefects.length > 0 && <p class="soft">Seeded defect: {seededDefects.join(', ')}</p>}
       {also.length > 0 && <p class="soft">Also reported as {also.join('; ')}</p>}
+      {failure.notShrunk && <p class="soft">Not shrunk: {failure.notShrunk}</p>}
       {shrunk && labelled(`Shrunk to ${shrunk.size}`, shrunk.command)}
       <details open={shrunk === undefined}>
         <summary>Run seed {first} again</summary>

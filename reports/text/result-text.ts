@@ -4,20 +4,19 @@ import { findingsLines } from '../findings/findings-text.ts';
 import type { NextCommand, RunReport } from '../model/run-report.ts';
 import { isKnownIssue, KNOWN_ISSUE, panicLine } from '../panics.ts';
 import { clusterFacts } from '../real-cluster.ts';
+import { rowsOfRun } from '../result-rows.ts';
 import { hasVirtualClock } from '../run-clock.ts';
-import { describeLastNew } from '../search-progress.ts';
-import { earlyEndOf, standingOf } from '../standing.ts';
+import { earlyEndOf, NO_VIOLATION, pendingTrace, standingOf } from '../standing.ts';
 import { seededDefects, signed, violatedOrNot } from '../wording.ts';
 import { faultsAround } from './plan-outcome.ts';
-import { fitted, joined, oneLine, painted, shortened, type TextOptions } from './terminal.ts';
+import { rowLines } from './row-lines.ts';
+import { fitted, joined, oneLine, painted, type TextOptions } from './terminal.ts';
 
-/** Characters of the list of active faults; the report has all of them. */
-const FAULTS_SHOWN = 200;
 /** Further violated checks that are named. */
 const NAMES_SHOWN = 4;
 
 /**
- * The result of a run in about ten lines: the verdict, its cause or what was shown, the path of the
+ * The result of a run in about ten lines: the verdict, its cause, its rows, the path of the
  * report, and the next command. With `verbose`, all commands.
  */
 export function resultLines(report: RunReport, options: TextOptions): string {
@@ -28,10 +27,11 @@ export function resultLines(report: RunReport, options: TextOptions): string {
     verdict === 'running'
       ? painted(options, 'plain', '… running')
       : painted(options, verdict, signed(verdict) + (isRunning ? ', still running' : ''));
-  const prose = [
-    sentence,
+  const cause = [
+    sentence === NO_VIOLATION ? '' : sentence,
     ...(isFinding ? findingLines(report) : []),
-    isFinding ? '' : describeLastNew(report.contract?.matrix),
+  ];
+  const context = [
     earlyEndOf(report),
     seededDefects(summary),
     extentOf(report),
@@ -39,9 +39,13 @@ export function resultLines(report: RunReport, options: TextOptions): string {
     ...(summary.servers?.shortfalls ?? []).map((text) => `warning: ${text}`),
   ];
   const next = isRunning ? [] : options.verbose === true ? commands : nextCommand(report);
+  const prose = (line: string): string => fitted(options, oneLine(line));
+  const steps = [pendingTrace(report) ?? [], next].flat();
   return joined([
     label,
-    ...prose.map((line) => fitted(options, oneLine(line))),
+    ...cause.map(prose),
+    ...rowLines(rowsOfRun(report), options),
+    ...context.map(prose),
     ...findingsLines(summary.findings),
     ...(report.contract?.notExamined ?? []).map((text) =>
       fitted(options, `not examined: ${oneLine(text)}`),
@@ -50,7 +54,7 @@ export function resultLines(report: RunReport, options: TextOptions): string {
       !isRunning &&
       `${report.contract?.origin.isSimulated ? 'scripts' : 'bug reports'}: ${summary.runDir}/findings`,
     summary.report !== '' && `report: ${summary.report}`,
-    ...next.map(({ purpose, command }) => `${purpose}: ${command}`),
+    ...steps.map(({ purpose, command }) => `${purpose}: ${command}`),
   ]);
 }
 
@@ -65,8 +69,7 @@ function extentOf({ summary }: RunReport): string {
 
 function findingLines(report: RunReport): string[] {
   const { firstViolation: first } = report;
-  const around =
-    first && shortened(faultsAround(withSides(report), first.atUs, first.beganUs), FAULTS_SHOWN);
+  const around = first && faultsAround(withSides(report), first.atUs, first.beganUs);
   return [
     violatedLine(report),
     alsoViolated(report),

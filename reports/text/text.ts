@@ -1,12 +1,14 @@
 import { count } from '../../base/counted.ts';
 import { clock, clockMs, span } from '../../base/virtual-time.ts';
 import type { FaultRecord } from '../../nemesis/fault.ts';
+import { countsAsFault } from '../../nemesis/fault-kinds.ts';
 import { checkCounts, isNotExercised } from '../check-counts.ts';
 import { describeBreaches } from '../coverage.ts';
 import type { RunReport, RunSummary } from '../model/run-report.ts';
 import { actionCounts } from '../panics.ts';
 import { describeLeaderWaits, describeTsoOutages } from '../recovery.ts';
 import { hasVirtualClock } from '../run-clock.ts';
+import { describeLastNew } from '../search-progress.ts';
 import {
   bytes,
   type CheckLine,
@@ -44,7 +46,12 @@ function detailsOf(report: RunReport, options: TextOptions): string {
   const isApplication = report.headline?.evidence?.component === 'application';
   const statements =
     isApplication && report.sequence ? joined(statementLines(report.sequence)) : '';
-  return joined([counters(report), joined(failed), evidence, statements], '\n\n');
+  const { verdict, cause } = report.summary;
+  const shown = joined([
+    verdict === 'valid' && oneLine(cause),
+    describeLastNew(report.contract?.matrix),
+  ]);
+  return joined([counters(report), shown, joined(failed), evidence, statements], '\n\n');
 }
 
 function counters(report: RunReport): string {
@@ -56,7 +63,7 @@ function counters(report: RunReport): string {
     ['time', times(summary)],
     ['operations', `${count(ok)} ok, ${count(fail)} fail, ${count(info)} info`],
     ...verificationRows(summary),
-    ['faults', faults(report.faults.filter(({ fault }) => fault !== 'point'))],
+    ['faults', faults(report.faults.filter(countsAsFault))],
     ...pointRows(report),
     ...clusterRows(summary.cluster),
     ['memory', memory(summary)],
@@ -100,11 +107,10 @@ function times(summary: RunSummary): string {
 
 function faults(records: readonly FaultRecord[]): string {
   if (records.length === 0) return 'none';
-  const took = records.filter((record) => record.tookEffect).length;
   const healed = records.filter((record) => record.healed).length;
-  const timed = records.filter(({ tookEffect, during }) => tookEffect && during).length;
+  const timed = records.filter(({ during }) => during).length;
   const inside = timed > 0 ? ` (${timed} inside a commit or a spill)` : '';
-  return `${records.length} injected, ${took} took effect${inside}, ${healed} healed`;
+  return `${count(records.length)} took effect${inside}, ${count(healed)} healed`;
 }
 
 /** The fault points that were on, each with the number of times that it fired. */

@@ -27,7 +27,13 @@ export function wrapCommand(command: string, width = TERMINAL_COLUMNS): string {
   return [program, ...lines].join(' \\\n');
 }
 
-function fill(words: readonly string[], width: number, indent: string, space = ' '): string[] {
+/** Joins words to lines of at most this width. */
+export function fill(
+  words: readonly string[],
+  width: number,
+  indent: string,
+  space = ' ',
+): string[] {
   const lines: string[] = [];
   for (const word of words) {
     const last = lines.pop();

@@ -3,11 +3,8 @@ import { type Case, capabilitiesOf, kindNamed } from '../../cases/index.ts';
 import { type CheckResult, compose, decidingCheck } from '../../checker/checker.ts';
 import { briefFinding, isRepeatable } from '../../checker/contract/finding.ts';
 import type { Op } from '../../checker/history.ts';
-import { cancelsWithoutPanic } from '../../checker/quota/quota-evidence.ts';
 import { BUGS, type BugName } from '../../cluster/shared/bugs.ts';
 import { isNotExercised } from '../../reports/check-counts.ts';
-import { describeCoverage } from '../../reports/coverage.ts';
-import type { Coverage } from '../../reports/model/coverage.ts';
 import type {
   KeyOperation,
   RunReport,
@@ -19,7 +16,6 @@ import type {
 import { skippedCases } from '../../reports/rule-counts.ts';
 import { asSentence } from '../../reports/wording.ts';
 import type { PhasesResult } from '../phases/input-and-result.ts';
-import { describeOutages } from '../phases/outages.ts';
 import { isInProgram, labelOfRun } from '../settings/case-name.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { quoted, replayCommand, shownSettings } from '../settings/replay-command.ts';
@@ -33,6 +29,7 @@ import { composeApplicationSequence } from './compose-application-sequence.ts';
 import { composeCoverage } from './compose-coverage.ts';
 import { composeHeadline, rulesOf } from './compose-headline.ts';
 import { comparedResults, composeMemory, findCulprit } from './compose-memory.ts';
+import { composeRemarks, evidenceOfValid } from './compose-remarks.ts';
 import { composeSequence, memoryEvents, operationEvents } from './compose-sequence.ts';
 import { markPanics } from './mark-panics.ts';
 import { sampleLogs } from './sample-logs.ts';
@@ -150,6 +147,7 @@ export async function composeReport(input: ReportInput): Promise<RunReport> {
     ...(sequence && { sequence }),
     ...(violation && gainsByReplay(options, headline) && { awaitsReplay: true }),
     keyOperations: operations,
+    remarks: composeRemarks(input),
     notChecked: notChecked(input),
     replayCommand: replay,
     ...(canRunInPage(input) ? { options: withWholePlan(input) } : {}),
@@ -207,7 +205,7 @@ function summarize(input: ReportInput, headline: RunReport['headline']): RunSumm
     schema: 'wavetank.run/1',
     verdict,
     exitCode: result.crashed ? EXIT.crashed : exitCodeOf(verdict, result.checks),
-    cause: cause === '' ? evidenceOfValid(input, coverage) : cause,
+    cause: cause === '' ? evidenceOfValid(coverage, composeRemarks(input)) : cause,
     check,
     case: labelOfRun(options),
     profile: input.version,
@@ -259,31 +257,6 @@ function summaryOfCheck(check: CheckResult): SummaryCheck {
     ...(rule && { rule }),
     ...(variant && { variant }),
   };
-}
-
-/** The cause of a valid run: the evidence that it produced. */
-function evidenceOfValid(input: ReportInput, coverage: Coverage): string {
-  const { outages } = input.result;
-  const hint = coverage.breaches.total === 0 ? probeHint(input) : '';
-  const seen = outages === undefined ? '' : `; ${describeOutages(outages)}`;
-  const idle = input.result.faults.find(({ fault, wasIdle }) => fault === 'scheduler' && wasIdle);
-  const unused =
-    idle === undefined || input.result.ofServers
-      ? ''
-      : `; ${idle.hit} had no effect (${idle.note})`;
-  return `${describeCoverage(coverage)}${hint}${seen}${unused}`;
-}
-
-/** How to exercise the quota, if the ledger ran on TiDB without the quota probe. */
-function probeHint({ case: workload, options, version }: ReportInput): string {
-  const isOff = workload.settings.some(
-    ([name, value]) => name === 'quota-probe' && value === 'off',
-  );
-  const isTidb = targetOf(options).evidence === 'internal' || version.startsWith('TiDB');
-  if (!isOff || !isTidb) return '';
-  return cancelsWithoutPanic(version)
-    ? ' (--quota-probe=on causes some)'
-    : ` (--quota-probe=on causes some; on ${version} each ends in the known panic)`;
 }
 
 /** Gaps that no check of this run covers. Unexercised checks are listed separately. */

@@ -39,7 +39,9 @@ export function faultNotes(
   const recent = faults.filter(
     (one) => one.tookEffect && one.atUs <= untilUs && one.untilUs >= fromUs - RECENT_US,
   );
-  const related = recent.filter((fault) => hasTouched(fault, { evidence, lanes, changes, fromUs }));
+  const related = recent.filter((fault) =>
+    hasTouched(fault, { evidence, own, lanes, changes, fromUs }),
+  );
   const folded = recent.filter((fault) => fault.untilUs >= fromUs && !related.includes(fault));
   const noteOf = (fault: FaultRecord): SequenceNote => {
     const { atUs, untilUs, effect } = fault;
@@ -59,13 +61,18 @@ export function faultNotes(
 
 interface Subject {
   readonly evidence: Evidence;
+  /** Its statements, requests and messages. */
+  readonly own: readonly SequenceEvent[];
   readonly lanes: ReadonlySet<string>;
   /** The elections, splits, merges and peer moves of its region. */
   readonly changes: readonly SequenceEvent[];
   readonly fromUs: number;
 }
 
-function hasTouched(record: FaultRecord, { evidence, lanes, changes, fromUs }: Subject): boolean {
+function hasTouched(
+  record: FaultRecord,
+  { evidence, own, lanes, changes, fromUs }: Subject,
+): boolean {
   const { fault, hit, effect, atUs, untilUs } = record;
   const { component, region } = evidence;
   if (lanes.has(DATABASE_LANE)) return fault !== 'point' && untilUs >= fromUs;
@@ -88,12 +95,20 @@ function hasTouched(record: FaultRecord, { evidence, lanes, changes, fromUs }: S
     case 'bridge':
       return untilUs >= fromUs && component !== 'memory';
     default: {
-      const isOnLane = lanesOf(record).some((name) => lanes.has(name));
+      const isOnLane = own.some((event) => hasMet(event, record, evidence));
       if (component === 'memory' || component === 'sql') return isOnLane && untilUs >= fromUs;
       // A former leader takes no part in the events, but its fault caused the election.
       return isOnLane || (hasChanged && changes.some(({ lane }) => lanesOf(record).includes(lane)));
     }
   }
+}
+
+/** Whether an event was on a node during its fault, or soon after. A wait lasts until its event. */
+function hasMet(event: SequenceEvent, fault: FaultRecord, { wait }: Evidence): boolean {
+  const nodes = 'to' in event ? [event.lane, event.to] : [event.lane];
+  const endUs = ('response' in event && event.response?.atUs) || event.atUs;
+  const isInTime = fault.atUs <= endUs && event.atUs <= fault.untilUs + RECENT_US;
+  return (isInTime || wait !== undefined) && lanesOf(fault).some((name) => nodes.includes(name));
 }
 
 function lanesOf({ fault, hit, effect }: FaultRecord): readonly string[] {

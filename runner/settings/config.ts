@@ -9,7 +9,14 @@ import { type CheckedYaml, readCheckedYaml, scalarSchema } from './checked-yaml.
 import { NONE } from './options.ts';
 import { someText } from './scalar.ts';
 import { defectName, timeProblemOf } from './seeded-defects.ts';
-import { SETTING_LIST, type Setting, type Settings, settingsFrom, splitList } from './settings.ts';
+import {
+  SETTING_LIST,
+  SETTINGS,
+  type Setting,
+  type Settings,
+  settingsFrom,
+  splitList,
+} from './settings.ts';
 import { nearMatches, unknownName } from './suggest.ts';
 
 export interface FileSettings {
@@ -39,7 +46,14 @@ function valueSchema(setting: Setting<unknown>): z.ZodType {
   const value = scalarSchema(setting.scalar);
   if (!setting.many) return value;
   const listed = (given: unknown) => (typeof given === 'string' ? splitList(given) : given);
-  return z.preprocess(listed, z.array(value));
+  const item = setting === SETTINGS.expectedFindings ? z.preprocess(asSignature, value) : value;
+  return z.preprocess(listed, z.array(item));
+}
+
+/** Without quotes, YAML reads `- hang: sortexec.SortExec.Close` as a map with one key. */
+function asSignature(given: unknown): unknown {
+  const [pair, another] = typeof given === 'object' ? Object.entries(given ?? {}) : [];
+  return pair && !another && typeof pair[1] !== 'object' ? pair.join(': ') : given;
 }
 
 /** Throws a `UsageError` with one line `file:line:column path: …` for each problem. */
@@ -69,6 +83,7 @@ function checkNames({ value, locate }: CheckedYaml<FileValue>): void {
   for (const [key, kind, known] of [
     ['case', 'case', Object.keys(CASES)],
     ['nemesis', 'nemesis', [...ALL_NEMESES.map(({ name }) => name), NONE]],
+    ['exclude-nemesis', 'nemesis', ALL_NEMESES.map(({ name }) => name)],
     ['bugs', 'defect', [...Object.keys(BUGS), NONE]],
   ] as const) {
     for (const name of [value[key] ?? []].flat().map(String)) {

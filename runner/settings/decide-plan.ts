@@ -6,6 +6,7 @@ import { periodicKills } from '../../nemesis/application.ts';
 import type { Template } from '../../nemesis/fault.ts';
 import { hittingWork } from '../../nemesis/in-flight.ts';
 import { findNemesis } from '../../nemesis/index.ts';
+import { mixWithout } from '../../nemesis/mix.ts';
 import type { Nemesis } from '../../nemesis/nemesis.ts';
 import {
   type FaultPlan,
@@ -65,7 +66,10 @@ export function planFrom(templates: readonly Template[], options: RunOptions): F
 }
 
 function builtInNemeses(options: RunOptions): Nemesis[] {
-  const found = options.nemeses.flatMap((name) => findNemesis(name) ?? []);
+  const mix = mixWithout(options.excludedNemeses ?? []);
+  const found = options.nemeses.flatMap((name) =>
+    name === mix.name ? mix : (findNemesis(name) ?? []),
+  );
   if (!aimsAtWork(options)) return found;
   // A nemesis that is listed twice stays one.
   const timed = new Map<Nemesis, Nemesis>();

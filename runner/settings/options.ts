@@ -3,6 +3,7 @@ import { UsageError } from '../../base/usage-error.ts';
 import type { Deployment } from '../../cases/case-definition.ts';
 import {
   CASES,
+  capabilitiesOf,
   kindNamed,
   type LedgerPreset,
   OPTIONS_OF_DEFINED,
@@ -79,6 +80,8 @@ export interface RunOptions extends NamedEvidence {
   /** Names or files, in the order in which they take turns. */
   readonly nemeses: readonly string[];
   /** Whether they take turns or overlap. */
+  /** Parts of `mix` that are left out. */
+  readonly excludedNemeses?: readonly string[];
   readonly nemesisMode: NemesisMode;
   readonly preset: LedgerPreset;
   /** N of the scale 1/N. */
@@ -138,7 +141,12 @@ export function resolveOptions(
   if (application !== undefined) rejectForApplication(settings, application);
   rejectUnsupported(target, settings);
   if (target.topology === 'flags') rejectImpossible(caseName, merged);
-  const nemeses = listed('nemeses', merged.nemeses);
+  if (target.evidence === 'internal') rejectTinyScale(caseName, settings);
+  const { excludedNemeses = [] } = settings;
+  for (const name of excludedNemeses) oneNamed('nemesis', name, NEMESIS_NAMES);
+  const nemeses = listed('nemeses', merged.nemeses).filter(
+    (name) => !excludedNemeses.includes(name),
+  );
   const bugs = listed('bugs', merged.bugs);
   if (target.faults === 'none' && nemeses.length > 0) {
     throw new UsageError(
@@ -159,6 +167,7 @@ export function resolveOptions(
     seed: settings.seed ?? randomSeed(),
     runTimeUs,
     nemeses,
+    ...(excludedNemeses.length > 0 && { excludedNemeses }),
     nemesisMode,
     preset,
     tidb,
@@ -215,6 +224,20 @@ function rejectImpossible(caseName: string, settings: Settings): void {
       `--max-replicas: each replica needs a store: add --tikv-replicas=${maxReplicas}`,
     );
   }
+}
+
+/** At this scale the default quota is 64 KiB. Under half of that, every transfer is cancelled. */
+export const SMALLEST_LEDGER_SCALE = 16_384;
+
+function rejectTinyScale(caseName: string, settings: Settings): void {
+  const { scaleDenominator = 1, memQuotaBytes, oomAction } = settings;
+  const isCancelled = memQuotaBytes === undefined && oomAction !== 'log';
+  if (scaleDenominator <= SMALLEST_LEDGER_SCALE || !isCancelled) return;
+  if (!capabilitiesOf(caseName).verifiesTransfers) return;
+  throw new UsageError(
+    `--scale=1/${scaleDenominator}: no transfer fits the memory quota at this scale: ` +
+      `use --scale=1/${SMALLEST_LEDGER_SCALE} or larger`,
+  );
 }
 
 /** A nemesis without a target would silently inject nothing. */

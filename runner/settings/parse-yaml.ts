@@ -9,6 +9,7 @@ import {
   Parser,
   visit,
 } from 'yaml';
+import { FENCE } from '../../base/code-fence.ts';
 import { UsageError } from '../../base/usage-error.ts';
 
 /** Parses YAML in linear time, and reports what is wrong with `file:line:column`. */
@@ -27,7 +28,8 @@ export interface ParsedYaml {
 }
 
 /** Throws a `UsageError` with one line for each syntax error. */
-export function parseYaml(file: string, text: string): ParsedYaml {
+export function parseYaml(file: string, saved: string): ParsedYaml {
+  const text = insideFence(file, saved);
   const lines = new LineCounter();
   const at = (offset: number, message: string): string => {
     const { line, col } = lines.linePos(offset);
@@ -43,6 +45,22 @@ export function parseYaml(file: string, text: string): ParsedYaml {
       : [[second.range[0], 'the file has a second YAML document: remove it']];
   if (problems.length === 0) return { document, at };
   throw listProblems(problems, ([offset, message]) => at(offset, message));
+}
+
+/** The code block of a text that was copied from Markdown. Its lines keep their numbers. */
+function insideFence(file: string, text: string): string {
+  if (!/^(?:```|~~~)/m.test(text)) return text;
+  const lines = text.split('\n');
+  // An indented fence may be a part of a value.
+  const fences = lines.flatMap((line, i) => (/^\S/.test(line) && FENCE.test(line) ? i : []));
+  const [open, close, another] = fences;
+  if (open === undefined) return text;
+  if (another !== undefined) {
+    throw new UsageError(`${file}:${another + 1}:1 the file has a second code block: remove it`);
+  }
+  // A single fence is the rest of a block that was copied in part.
+  const isKept = (i: number): boolean => (close === undefined ? i !== open : open < i && i < close);
+  return lines.map((line, i) => (isKept(i) ? line : '')).join('\n');
 }
 
 /** An error with a line for each of the first problems. */

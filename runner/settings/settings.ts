@@ -1,6 +1,7 @@
 import { SECOND_US } from '../../base/time-units.ts';
 import { ISOLATION_LEVELS, PRIMARY_KEYS, READ_LOCKS, VERIFY_FROM } from '../../cases/index.ts';
 import { TXN_MODES } from '../../cases/txn-mode.ts';
+import { FINDING_KINDS, folderNameOf } from '../../checker/contract/finding.ts';
 import { NEMESIS_MODES } from '../../nemesis/plan.ts';
 import { ownAddress } from './address.ts';
 import {
@@ -104,6 +105,16 @@ function many<const Path extends string, const Flag extends string = LastKey<Pat
 
 const NAMES: Scalar<string> = { ...someText('a name'), placeholder: '<a,b,…>' };
 
+/** The name of a finding's folder is accepted too. */
+const SIGNATURES: Scalar<string> = {
+  ...NAMES,
+  expected: `a signature that begins with its kind (${FINDING_KINDS.join(', ')})`,
+  parse: (text) =>
+    FINDING_KINDS.some((kind) => folderNameOf(text).startsWith(`${folderNameOf(kind)}-`))
+      ? text
+      : undefined,
+};
+
 /** Key in the file, kind of value, help. The order is that of the help text. */
 export const SETTINGS = {
   runTimeUs: one(
@@ -112,6 +123,7 @@ export const SETTINGS = {
     'duration of the phase with faults, in virtual time, such as 6h',
   ),
   nemeses: many('nemesis', 'faults to inject, see: wavetank list nemeses; none: no faults'),
+  excludedNemeses: many('exclude-nemesis', 'never use these nemeses, also not as a part of mix'),
   nemesisMode: one(
     'nemesis-mode',
     oneOf(NEMESIS_MODES),
@@ -243,10 +255,13 @@ export const SETTINGS = {
     'status port of each existing TiDB, to check for hangs, leaked goroutines and untracked memory',
     { value: '<host:port,…>' },
   ),
-  expectedFindings: many(
-    'expected-findings',
-    'signatures of findings on real servers that are shown, but do not fail a run',
-  ),
+  expectedFindings: {
+    ...many(
+      'expected-findings',
+      'signatures of findings on real servers that are shown, but do not fail a run',
+    ),
+    scalar: SIGNATURES,
+  },
   out: one('out', someText('a folder'), 'the store: the folder of all runs and soaks', {
     value: '<folder>',
   }),

@@ -26,9 +26,11 @@ export function isEarlier({ swarm }: SoakPlan): boolean {
 
 /** The plan that the release of `stored` would have made of the flags that gave `plan`. */
 export function asOfRelease(plan: SoakPlan, stored: SoakPlan): SoakPlan {
-  if (!isEarlier(stored)) return plan;
+  // Release 0.4.0 used no `mix` if a nemesis was excluded.
+  const lacksMix = plan.swarm.notInMix !== undefined && stored.swarm.allowsMix === undefined;
+  if (!isEarlier(stored) && !lacksMix) return plan;
   const { draws } = stored.swarm;
-  const { draws: _, allowsMix: __, ...swarm } = plan.swarm;
+  const { draws: _, allowsMix: __, notInMix: ___, ...swarm } = plan.swarm;
   const nemeses = swarm.nemeses.filter((name) => (NEMESIS_VERSIONS[name] ?? 1) <= (draws ?? 1));
   return { ...plan, swarm: { ...swarm, nemeses, ...(draws === undefined ? {} : { draws }) } };
 }

@@ -20,6 +20,12 @@ const LONG_OUTAGES: readonly string[] = ['storm', 'bridge'];
 export function forLongRuns(swarm: Swarm): Swarm {
   if (swarm.runTime.toUs <= LONG_RUN_US) return swarm;
   const nemeses = swarm.nemeses.filter((name) => !LONG_OUTAGES.includes(name));
-  const allowsMix = NEMESES.every(({ name }) => swarm.nemeses.includes(name));
-  return { ...swarm, nemeses, ...(allowsMix && { allowsMix }), pins: { ...PINS, ...swarm.pins } };
+  const notInMix = NEMESES.map(({ name }) => name).filter((name) => !swarm.nemeses.includes(name));
+  return {
+    ...swarm,
+    nemeses,
+    allowsMix: true,
+    ...(notInMix.length > 0 && { notInMix }),
+    pins: { ...PINS, ...swarm.pins },
+  };
 }

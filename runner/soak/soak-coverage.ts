@@ -66,6 +66,10 @@ function add(a: Coverage, b: Coverage): Coverage {
     transfers: a.transfers + b.transfers,
     operations: a.operations + b.operations,
     faults: a.faults + b.faults,
+    ...((a.excusedErrors ?? b.excusedErrors) !== undefined && {
+      excusedErrors: (a.excusedErrors ?? 0) + (b.excusedErrors ?? 0),
+      unexplainedErrors: (a.unexplainedErrors ?? 0) + (b.unexplainedErrors ?? 0),
+    }),
     verifications: a.verifications + b.verifications,
     breaches: addBreaches(a.breaches, b.breaches),
     ...((a.verificationBreaches ?? b.verificationBreaches) && {

@@ -139,6 +139,8 @@ export interface FailureGroup {
   readonly report?: string;
   /** The shrunk run of the first seed, if it was shrunk. */
   readonly smallest?: Pick<ShrinkReport, 'after' | 'command' | 'contributions' | 'noReturn'>;
+  /** Why the first seed could not be shrunk. */
+  readonly notShrunk?: string;
 }
 
 /** An upper bound on the failure rate, estimated from the seeds that ran. */

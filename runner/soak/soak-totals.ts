@@ -1,6 +1,13 @@
 import { count, counted } from '../../base/counted.ts';
 import { span } from '../../base/virtual-time.ts';
 import { describeCoverage } from '../../reports/coverage.ts';
+import {
+  countRows,
+  namedOrCounted,
+  notCheckedRow,
+  type ResultRow,
+  VERIFICATION_BREACH,
+} from '../../reports/result-rows.ts';
 import { joined } from '../../reports/text/terminal.ts';
 import { factor } from '../../reports/wording.ts';
 import { ALL_CASES } from './all-cases.ts';
@@ -11,8 +18,6 @@ import { ENDLESS_SEEDS } from './soak-seeds.ts';
 const SEEDS_SHOWN = 50;
 /** Unreached paths or points that are listed; `summary.json` has all of them. */
 const NAMES_SHOWN = 12;
-/** Unexercised checks that the one line on coverage names. */
-const CHECKS_NAMED = 3;
 
 /** The example of a rare defect affects one seed in this many. */
 const RARE = 1000;
@@ -33,7 +38,7 @@ export function extentOf(report: SoakReport): string {
   if (done === 0) return 'nothing was tested';
   const early = endedEarly > 0 ? ` (${count(endedEarly)} ended early, with all checks)` : '';
   const times = `${span(simulatedSeconds * 1e6)} tested in ${span(wallSeconds * 1e6)}`;
-  return joined([`${counted(done, 'seed')}${early}, ${times}`, outgrownIn(report)], '; ');
+  return `${counted(done, 'seed')}${early}, ${times}`;
 }
 
 /** `the verification outgrew its quota in 9 of 10 ledger seeds`; empty if no seed recorded it. */
@@ -54,23 +59,23 @@ export function shownBy({ coverage, seeds: { done, outcomes } }: SoakReport): st
   return scope + describeCoverage(totals);
 }
 
-/** `2 checks (a, b), 12 of 80 rare paths`; empty if everything was covered, or nothing recorded. */
-export function notCoveredBy({ coverage, reachability }: SoakReport): string {
-  const checks = coverage?.notExercised ?? [];
-  const named = joined(
-    [...checks.slice(0, CHECKS_NAMED), checks.length > CHECKS_NAMED && '…'],
-    ', ',
-  );
+/** The rows of the result. They add up the seeds that passed, and say so if those are not all. */
+export function rowsOfSoak({ coverage, reachability, seeds }: SoakReport): ResultRow[] {
+  if (coverage === undefined || coverage.passedSeeds === 0) return [];
+  const { passedSeeds, totals, notExercised, ledger } = coverage;
+  const scope: ResultRow = ['totals of', counted(passedSeeds, 'valid seed')];
   const share = (names: readonly string[], all: object, noun: string): string | false =>
     names.length > 0 && `${count(names.length)} of ${counted(Object.keys(all).length, noun)}`;
-  return joined(
-    [
-      checks.length > 0 && `${counted(checks.length, 'check')} (${named})`,
+  return [
+    ...(passedSeeds < seeds.done ? [scope] : []),
+    ...countRows(totals),
+    notCheckedRow([
+      namedOrCounted(notExercised),
+      ledger?.outgrewQuota === 0 && VERIFICATION_BREACH,
       reachability && share(reachability.neverReached, reachability.rarePaths, 'rare path'),
       reachability && share(reachability.neverFired, reachability.faultPoints, 'fault point'),
-    ],
-    ', ',
-  );
+    ]),
+  ];
 }
 
 const ENDINGS = {
@@ -81,10 +86,8 @@ const ENDINGS = {
   failed: ', aborted',
 };
 
-type Row = readonly [name: string, value: string];
-
 /** The totals of a soak, for the terminal, the page and the job summary. */
-export function summaryRows(report: SoakReport): Row[] {
+export function summaryRows(report: SoakReport): ResultRow[] {
   const { simulatedSeconds, wallSeconds, speedMedian, determinism, ending } = report;
   const { done, asked, range, outcomes } = report.seeds;
   const outOf = range === ENDLESS_SEEDS ? '' : ` of ${count(asked)} (${range})`;
@@ -106,16 +109,16 @@ export function summaryRows(report: SoakReport): Row[] {
   ];
 }
 
-function coverageRows(report: SoakReport): Row[] {
+function coverageRows(report: SoakReport): ResultRow[] {
   if (report.coverage === undefined) return [];
   const { seeds, notExercised } = report.coverage;
   const among = amongSeeds(seeds, report.seeds.done);
-  const unexercised: Row = ['not exercised', `${notExercised.join(', ') || 'none'}${among}`];
+  const unexercised: ResultRow = ['not exercised', `${notExercised.join(', ') || 'none'}${among}`];
   const shown = joined([shownBy(report), outgrownIn(report)], '; ');
   return shown === '' ? [unexercised] : [['coverage', shown], unexercised];
 }
 
-function reachabilityRows({ reachability, seeds: { done } }: SoakReport): Row[] {
+function reachabilityRows({ reachability, seeds: { done } }: SoakReport): ResultRow[] {
   if (done === 0) return [];
   if (reachability === undefined) {
     return [['never reached', 'not recorded: it needs finished simulated runs of this release']];
@@ -131,13 +134,13 @@ function reachabilityRows({ reachability, seeds: { done } }: SoakReport): Row[] 
   ];
 }
 
-function sqlRow(combinations: Readonly<Record<string, number>>): Row {
+function sqlRow(combinations: Readonly<Record<string, number>>): ResultRow {
   const missed = Object.keys(combinations).filter((name) => combinations[name] === 0);
   return ['SQL missed', missing(missed, combinations, 'operator edge case')];
 }
 
 /** How many pairs of an event and a second fault were reached, and after how many events. */
-function pairRow(faultPairs: Readonly<Record<string, number>>): Row {
+function pairRow(faultPairs: Readonly<Record<string, number>>): ResultRow {
   const all = Object.keys(faultPairs);
   const reached = all.filter((pair) => faultPairs[pair] !== 0);
   const events = (pairs: string[]): number => new Set(pairs.map((pair) => pair.split(' ')[0])).size;
@@ -159,7 +162,7 @@ function amongSeeds(seeds: number, done: number): string {
   return seeds < done ? ` (in the ${count(seeds)} of ${count(done)} seeds that recorded it)` : '';
 }
 
-function tolerated({ tolerance }: SoakReport): Row[] {
+function tolerated({ tolerance }: SoakReport): ResultRow[] {
   if (tolerance === undefined || tolerance.seeds.length === 0) return [];
   const { seeds, allowed, percent } = tolerance;
   const more = seeds.length > SEEDS_SHOWN ? ', … (all in summary.json)' : '';
@@ -169,7 +172,7 @@ function tolerated({ tolerance }: SoakReport): Row[] {
 }
 
 /** Empty if no seed recorded these totals, as in soaks of 0.1.0. */
-function searched({ searched, coverage, seeds }: SoakReport): Row[] {
+function searched({ searched, coverage, seeds }: SoakReport): ResultRow[] {
   if (searched === undefined) return [];
   const { cases, operations, faults, events } = searched;
   const names = Object.keys(cases);

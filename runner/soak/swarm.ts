@@ -30,6 +30,7 @@ export const SWARM_DIMENSIONS = [
 /** Settings that are never generated, with the reason. */
 export const NOT_GENERATED: Readonly<Partial<Record<SettingName, string>>> = {
   seed: 'the other settings are generated from it',
+  excludedNemeses: 'it restricts the generator',
   bugs: 'seeded defects only test Wavetank itself',
   target: 'all seeds run on the same servers',
   passwordFile: 'it only applies to real servers',
@@ -57,6 +58,8 @@ export interface Swarm {
   readonly nemeses: readonly string[];
   /** Whether long ledger seeds may get `mix`, which combines many of them. */
   readonly allowsMix?: true;
+  /** The nemeses that it then leaves out. */
+  readonly notInMix?: readonly string[];
   readonly runTime: RunTimeRange;
   /** Product of the servers in `pins.target`. */
   readonly product?: ServerVersion['product'];

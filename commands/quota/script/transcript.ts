@@ -3,9 +3,10 @@
  * line keeps its number. Outside Markdown's prose only text that is recognised is removed, so that
  * no statement is lost silently.
  */
+
+import { FENCE } from '../../../base/code-fence.ts';
 import type { Ignored } from './ignored.ts';
 
-const FENCE = /^\s*(?:`{3,}|~{3,})\s*([\w+-]*)\s*$/;
 const SQL_LANGUAGE = /^(?:|.*sql|tidb|console|shell|text|plain(?:text)?)$/i;
 const STARTS_AS_SQL = /^\s*(?:--|\/\*|\(|(?:select|with|create|drop|insert|set|use)\s)/i;
 

@@ -17,6 +17,7 @@ export function Finding({ report, transactions }: Run): JSX.Element | null {
     ['expected', <span class="expected">{short(expected)}</span>],
     ['observed', <span class="observed">{short(observed)}</span>],
     note !== undefined && ['note', note],
+    evidence.statement !== undefined && ['statement', <code>{short(evidence.statement.sql)}</code>],
     places.length > 0 && ['where', places.join(', ')],
     keys.length > 0 && ['keys', <code>{short(keys.join(', '))}</code>],
     subRule !== undefined &&

@@ -1,8 +1,7 @@
 import type { ComponentChildren, JSX } from 'preact';
 import { clockMs, span } from '../../../base/virtual-time.ts';
-import type { FaultRecord } from '../../../nemesis/fault.ts';
-import { groupPoints } from '../../group-points.ts';
 import type { RetracedStep } from '../../model/run-report.ts';
+import type { SequenceNote } from '../../model/sequence.ts';
 import { short } from '../../wording.ts';
 import { Card } from '../parts/card.tsx';
 import { useObserved } from '../parts/observable.ts';
@@ -26,10 +25,13 @@ export function Statements({ report, view, rows }: Run): JSX.Element | null {
     </button>
   );
   const sql = (step: RetracedStep) => <code title={step.sql}>{short(step.sql)}</code>;
+  const faults = (report.sequence?.events ?? []).filter(
+    (event): event is SequenceNote => event.kind === 'fault',
+  );
   const columns: Columns<RetracedStep> = [
     ['at', 'tight', start],
     ['client', 'tight', ({ who, node }) => `${who}, ${node}`],
-    ['statement and result', 'wide', (step) => [sql(step), eventsOf(step, report.faults)]],
+    ['statement and result', 'wide', (step) => [sql(step), eventsOf(step, faults)]],
     ['took', 'num tight', (step) => span(step.untilUs - step.atUs)],
   ];
   const rowProps = (step: RetracedStep) => ({
@@ -49,11 +51,11 @@ export function Statements({ report, view, rows }: Run): JSX.Element | null {
 const REPLICAS = 3;
 
 /** The result of a statement and the events that explain it, in order of time. */
-function eventsOf(step: RetracedStep, faults: readonly FaultRecord[]): ComponentChildren {
+function eventsOf(step: RetracedStep, faults: readonly SequenceNote[]): ComponentChildren {
   const { atUs, untilUs, answer, failed, requests } = step;
-  const overlapping = groupPoints(faults).filter((fault) => {
-    return failed && fault.tookEffect && fault.atUs <= untilUs && fault.untilUs >= atUs;
-  });
+  const overlapping = faults.filter(
+    (fault) => failed && fault.atUs <= untilUs && (fault.untilUs ?? fault.atUs) >= atUs,
+  );
   const served = [
     ...requests.filter(({ sign }) => sign === 'odd' || (failed && sign === 'commit')),
     ...requests.filter(({ sign }) => sign === 'replica').slice(0, REPLICAS),
@@ -63,7 +65,7 @@ function eventsOf(step: RetracedStep, faults: readonly FaultRecord[]): Component
   const line = (us: number, text: string, style: string) =>
     [us, <div class={style}>{`${clockMs(us)} ${short(text)}`}</div>] as const;
   const lines = [
-    ...overlapping.map((one) => line(one.atUs, `fault: ${one.fault} ${one.hit}`, 'unknown')),
+    ...overlapping.map((one) => line(one.atUs, `fault: ${one.text}`, 'unknown')),
     ...served.map((one) =>
       line(one.atUs, `${one.store} ${one.text}`, one.sign === 'odd' ? 'invalid' : ''),
     ),

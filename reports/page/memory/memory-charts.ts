@@ -64,6 +64,31 @@ export function shareOfQuotaChart(memory: MemoryReport): ChartSpec {
   };
 }
 
+/** Leaves out what a lowered quota or the server limit has triggered. */
+export function withoutProvoked(memory: MemoryReport): MemoryReport {
+  return { ...memory, actions: memory.actions.filter((one) => !isProvoked(one, memory)) };
+}
+
+function isProvoked({ action, quota }: QuotaAction, memory: MemoryReport): boolean {
+  return action === 'server-kill' || (quota !== undefined && quota !== memory.quota);
+}
+
+/** Undefined without such an action. A kill by the server limit is drawn on the limit. */
+export function provokedChart(memory: MemoryReport): ChartSpec | undefined {
+  const provoked = memory.actions.filter((one) => isProvoked(one, memory));
+  if (provoked.length === 0) return undefined;
+  const { atUs } = levelRows(memory);
+  return {
+    name: 'Provoked breaches: each action against its lowered quota or the server limit',
+    kind: 'percent',
+    atUs,
+    stepped: true,
+    limit: MOST_PERCENT,
+    lines: [{ ...quotaLine(atUs, 100), name: 'limit' }],
+    marks: marksOf(provoked, ({ consumed, quota }) => (quota ? (100 * consumed) / quota : 100)),
+  };
+}
+
 /** The peaks of all nodes as one curve over the whole run, with each panic. */
 export function growthChart(memory: MemoryReport, untilUs: number): ChartSpec {
   const height = 140;

@@ -6,7 +6,7 @@ import { Chart } from '../charts/chart.tsx';
 import { Section } from '../parts/section.tsx';
 import type { Run } from '../run/run.ts';
 import { countedActions } from './actions.tsx';
-import { bytesChart } from './memory-charts.ts';
+import { bytesChart, provokedChart, withoutProvoked } from './memory-charts.ts';
 import { MemoryCloseUp } from './memory-close-up.tsx';
 
 /** A statement that used less than this part of its quota is of no interest. */
@@ -22,7 +22,11 @@ export function hasMemorySection({ memory }: Run['report']): boolean {
 /** Memory of statements against their quota, the actions taken, and the worst statement. */
 export function Memory({ report, view }: Run): JSX.Element | undefined {
   const { memory, summary, configuration } = report;
-  const spec = useMemo(() => memory && bytesChart(memory), [memory]);
+  const [spec, provoked] = useMemo(() => {
+    if (memory === undefined) return [];
+    if (summary.coverage?.verificationBreaches === undefined) return [bytesChart(memory)];
+    return [bytesChart(withoutProvoked(memory)), provokedChart(memory)];
+  }, [memory]);
   if (memory === undefined || spec === undefined) return undefined;
   const { quota, actions, worst } = memory;
   const all = Object.values(summary.memory?.actions ?? {}).reduce((sum, times) => sum + times, 0);
@@ -39,6 +43,7 @@ export function Memory({ report, view }: Run): JSX.Element | undefined {
           {actions.length < all && <span class="soft">({count(actions.length)} drawn)</span>}
         </p>
         <Chart spec={spec} report={report} view={view} />
+        {provoked && <Chart spec={provoked} report={report} view={view} />}
       </div>
       {worst?.isCulprit === false && <MemoryCloseUp worst={worst} view={view} />}
     </Section>

@@ -1,6 +1,7 @@
 import type { ComponentChildren, JSX } from 'preact';
 import { clock, clockMs, span } from '../../../base/virtual-time.ts';
 import { endOf } from '../../drawing/sequence-rows.ts';
+import { faultInWords } from '../../fault-words.ts';
 import { groupPoints } from '../../group-points.ts';
 import type { Moment } from '../../moment-link.ts';
 import { describeSides } from '../../text/plan-outcome.ts';
@@ -51,7 +52,7 @@ function State(run: Run & { cursor: Moment }): JSX.Element {
     .filter((fault) => fault.tookEffect && fault.atUs <= atUs && atUs <= fault.untilUs)
     .map((one) => (
       <p>
-        {one.fault} {one.hit} {describeSides(one)}{' '}
+        {faultInWords(one)} {describeSides(one)}{' '}
         <span class="soft">{`${clock(one.atUs)} to ${clock(one.untilUs)}`}</span>
       </p>
     ));

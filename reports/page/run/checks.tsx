@@ -3,7 +3,7 @@ import type { RuleCounts } from '../../../rules/collector.ts';
 import { checkCounts, examinedBy } from '../../check-counts.ts';
 import { type CheckRow, checkGroups } from '../../check-groups.ts';
 import { describeCounts } from '../../rule-counts.ts';
-import { short } from '../../wording.ts';
+import { asSentence, short } from '../../wording.ts';
 import { Badge } from '../parts/badge.tsx';
 import { Section } from '../parts/section.tsx';
 import { TimeLink } from '../time/time-link.tsx';
@@ -11,7 +11,7 @@ import type { Run } from './run.ts';
 
 /** Every check with its rule and the cases that it examined, and what no check covers. */
 export function Checks(run: Run): JSX.Element {
-  const { checks, notChecked } = run.report;
+  const { checks, notChecked, summary } = run.report;
   const isRunning = run.report.running !== undefined;
   const groups = checkGroups(checks, isRunning).map(({ title, rows }) => (
     <tbody key={title}>
@@ -25,6 +25,7 @@ export function Checks(run: Run): JSX.Element {
   ));
   return (
     <Section id="checks" title="Checks" hint={checkCounts(checks, isRunning)}>
+      {summary.verdict === 'valid' && <p id="shown">{asSentence(summary.cause)}.</p>}
       <div class="framed">
         <table class="stack">
           <thead>

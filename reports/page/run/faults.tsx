@@ -1,7 +1,9 @@
 import type { JSX } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
+import { count } from '../../../base/counted.ts';
 import { clock, span } from '../../../base/virtual-time.ts';
 import type { FaultRecord } from '../../../nemesis/fault.ts';
+import { countsAsFault } from '../../../nemesis/fault-kinds.ts';
 import { describeFault } from '../../fault-words.ts';
 import {
   describeSides,
@@ -31,7 +33,9 @@ export function Faults({ report, view }: Run): JSX.Element {
   const rowProps = ({ happened }: PlanOutcome) => ({
     class: happened && happened.atUs <= atUs && atUs <= happened.untilUs ? 'current' : '',
   });
-  const hint = `${rows.length || 'none'} planned`;
+  const effective = report.faults.filter(countsAsFault).length;
+  const others = rows.length > effective ? '; the table also has the rest of the plan' : '';
+  const hint = rows.length === 0 ? 'none planned' : `${count(effective)} took effect${others}`;
   const tools = shown.length < rows.length && (
     <button type="button" onClick={() => showAll(true)}>
       Show all; {shown.length} shown

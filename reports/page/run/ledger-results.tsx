@@ -5,10 +5,9 @@ import { examinedBy, hasPassed } from '../../check-counts.ts';
 import { describeBreaches } from '../../coverage.ts';
 import type { LedgerProgress } from '../../drawing/ledger-progress.ts';
 import type { MemoryReport, RunSummary } from '../../model/run-report.ts';
-import { bytes } from '../../wording.ts';
 import { Chart } from '../charts/chart.tsx';
 import type { ChartSpec } from '../charts/chart-spec.ts';
-import { shareOfQuotaChart, verificationChart } from '../memory/memory-charts.ts';
+import { shareOfQuotaChart, verificationChart, withoutProvoked } from '../memory/memory-charts.ts';
 import { Card } from '../parts/card.tsx';
 import type { Run } from './run.ts';
 
@@ -20,7 +19,9 @@ export function LedgerResults(run: Run & { ledger: LedgerProgress }): JSX.Elemen
   const { summary, memory, realCluster } = report;
   const money = useMemo(() => progressChart(ledger), [ledger]);
   const quota = useMemo(() => {
-    const spec = memory ? shareOfQuotaChart(memory) : verificationChart(realCluster?.verifications);
+    const spec = memory
+      ? shareOfQuotaChart(withoutProvoked(memory))
+      : verificationChart(realCluster?.verifications);
     return spec && { ...spec, height: HEIGHT };
   }, [memory, realCluster]);
   const [title, text] = quotaResult(summary);
@@ -32,7 +33,7 @@ export function LedgerResults(run: Run & { ledger: LedgerProgress }): JSX.Elemen
       </Card>
       <Card id="quota" title={title}>
         <p>
-          {text} {memory && lowerQuotas(memory)}
+          {text} {memory && provokedNote(memory)}
         </p>
         {quota && <Chart spec={quota} report={report} view={view} />}
       </Card>
@@ -46,10 +47,12 @@ function moneyResult({ report: { summary, checks } }: Run): string {
   const { ok, failed } = summary.verifications;
   const acknowledged = checks.find(({ name }) => name === 'ledger.acked-present');
   const found = acknowledged && hasPassed(acknowledged) ? examinedBy(acknowledged) : '';
+  const unknown = summary.coverage?.unknownCommits ?? 0;
   const sentences = [
     `The balances summed to 0 in ${counted(ok, 'verification')}`,
     failed > 0 && `; ${count(failed)} more ended with an error and returned no total`,
     found === '' ? '.' : `. The final read found ${found}, none lost.`,
+    unknown > 0 && ` ${counted(unknown, 'commit')} had an unknown outcome.`,
   ];
   return sentences.filter(Boolean).join('');
 }
@@ -81,10 +84,9 @@ function quotaResult({ coverage, memory }: RunSummary): [title: JSX.Element, tex
   ];
 }
 
-/** Explains spills and cancellations in a run whose memory stayed below the usual quota. */
-function lowerQuotas({ actions, quota: usual }: MemoryReport): string {
-  const areLower = actions.length > 0 && actions.every(({ quota = usual }) => quota < usual);
-  return areLower ? `These statements had quotas below the usual ${bytes(usual)}.` : '';
+function provokedNote(memory: MemoryReport): string {
+  const hasProvoked = withoutProvoked(memory).actions.length < memory.actions.length;
+  return hasProvoked ? 'The provoked ones have a chart of their own, under Memory.' : '';
 }
 
 function progressChart({ atUs, transfers, verifications }: LedgerProgress): ChartSpec {

@@ -1,12 +1,14 @@
 import type { JSX } from 'preact';
 import { clock } from '../../../base/virtual-time.ts';
 import { isKnownIssue, KNOWN_ISSUE, panickedStatement, panicLine } from '../../panics.ts';
+import { rowsOfRun } from '../../result-rows.ts';
 import { hasVirtualClock } from '../../run-clock.ts';
-import { earlyEndOf, standingOf } from '../../standing.ts';
+import { earlyEndOf, pendingTrace, standingOf } from '../../standing.ts';
 import { faultsAround } from '../../text/plan-outcome.ts';
 import { formatRunSize } from '../../text/shrink-text.ts';
 import { short, violatedOrNot } from '../../wording.ts';
 import { Banner } from '../parts/banner.tsx';
+import { Terms } from '../parts/terms.tsx';
 import { TimeLink } from '../time/time-link.tsx';
 import type { Run } from './run.ts';
 import { ShrunkLink } from './smallest.tsx';
@@ -18,6 +20,7 @@ export function Verdict({ report, view, shrunk }: Run): JSX.Element {
   const length = clock(summary.simulatedSeconds * 1e6);
   const time = hasVirtualClock(summary) ? `${length} of virtual time` : length;
   const context = `${summary.case} on ${summary.profile} · seed ${summary.seed} · ${time}`;
+  const pending = pendingTrace(report);
   // Without this note, a reader would search for a defect that was enabled on purpose.
   const defects = (summary.seededDefects ?? []).map(({ name, effect }) => (
     <span key={name}>
@@ -49,6 +52,12 @@ export function Verdict({ report, view, shrunk }: Run): JSX.Element {
           </p>
         ) : (
           isFinding && !panickedStatement(report) && <p>{panicLine(report)}</p>
+        )}
+        <Terms class={`facts result-rows ${isFinding ? 'paired' : ''}`} terms={rowsOfRun(report)} />
+        {pending && (
+          <p id="pending-trace" class="shortfall">
+            <b>This page is incomplete.</b> {pending.purpose}: <code>{pending.command}</code>
+          </p>
         )}
         <p id="early-end">{earlyEndOf(report)}</p>
         {summary.servers?.shortfalls.map((text) => (

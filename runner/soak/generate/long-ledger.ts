@@ -35,6 +35,7 @@ export function generateLongLedger(stream: Streams, short: Generated, swarm: Swa
     nemeses: getsMix(seed, swarm)
       ? [MIX_NEMESIS.name]
       : generateNemeses(stream, short.nemeses ?? [], swarm.nemeses),
+    ...(getsMix(seed, swarm) && swarm.notInMix && { excludedNemeses: swarm.notInMix }),
     intervalUs: pick(stream('interval'), [2, 2, 5, 10]) * SECOND_US,
     // A stale read that is cancelled cannot be repeated in parts.
     verifyFrom: pick(stream('verify-from'), [
@@ -51,8 +52,8 @@ export function generateLongLedger(stream: Streams, short: Generated, swarm: Swa
 }
 
 /**
- * Named nemeses follow each other without a rest, so a fault could explain every hang, leak or lost
- * connection, and those rules examine nothing. `mix` rests. Seeds alternate, because a night may
+ * Named nemeses follow each other without a rest, while `mix` overlaps its faults and then
+ * rests. Seeds alternate, because a night may
  * have time for only two.
  */
 function getsMix(seed = '0', { allowsMix }: Swarm): boolean {

@@ -1,0 +1,37 @@
+import type { JSX } from 'preact';
+import { count, counted } from '../../../base/counted.ts';
+import { short } from '../../wording.ts';
+import { ScrollBox } from '../parts/scroll-box.tsx';
+import { Section } from '../parts/section.tsx';
+import { type Columns, Table } from '../parts/table.tsx';
+import { TimeLink } from '../time/time-link.tsx';
+import type { Run } from './run.ts';
+
+/** The failed requests that have no known cause, and those that a fault explains. */
+export function Errors({ report, view }: Run): JSX.Element | null {
+  const { errors } = report.summary;
+  if (errors === undefined || errors.total === 0) return null;
+  const { total, conflicts, limits, kills, excused, unexplained } = errors;
+  const rows = [
+    ...unexplained.map((one) => ({ ...one, fault: '', symptom: short(one.example) })),
+    ...excused,
+  ];
+  const columns: Columns<(typeof rows)[number]> = [
+    ['count', 'num', (row) => count(row.count)],
+    ['first at', 'num', ({ firstAtUs }) => <TimeLink view={view} atUs={firstAtUs} />],
+    ['excused by', 'tight', ({ fault }) => fault || <span class="unknown">unexplained</span>],
+    ['error', 'wide', ({ symptom }) => symptom],
+  ];
+  const hint =
+    `Of ${counted(total, 'failed request')}, conflicts caused ${count(conflicts)}, ` +
+    `limits ${count(limits)}, and KILL ${count(kills)}.`;
+  return (
+    <Section id="errors" class="screen-only" title="Errors" hint={hint}>
+      {rows.length > 0 && (
+        <ScrollBox label="Errors" class="framed">
+          <Table columns={columns} rows={rows} />
+        </ScrollBox>
+      )}
+    </Section>
+  );
+}

@@ -1,0 +1,46 @@
+import type { Case } from '../../cases/index.ts';
+import { cancelsWithoutPanic } from '../../checker/quota/quota-evidence.ts';
+import { describeCoverage } from '../../reports/coverage.ts';
+import type { Coverage } from '../../reports/model/coverage.ts';
+import type { Remarks } from '../../reports/model/run-report.ts';
+import type { PhasesResult } from '../phases/input-and-result.ts';
+import { describeOutages } from '../phases/outages.ts';
+import type { RunOptions } from '../settings/options.ts';
+import { targetOf } from '../settings/target.ts';
+
+interface FinishedRun {
+  readonly options: RunOptions;
+  readonly case: Case;
+  readonly version: string;
+  readonly result: PhasesResult;
+}
+
+export function composeRemarks(run: FinishedRun): Remarks {
+  const { outages, faults, breaches, ofServers } = run.result;
+  const idle = faults.find(({ fault, wasIdle }) => fault === 'scheduler' && wasIdle);
+  const memory = breaches.length === 0 && probeHint(run);
+  return {
+    ...(memory && { memory }),
+    faults: [
+      ...(outages === undefined ? [] : [describeOutages(outages)]),
+      ...(idle === undefined || ofServers ? [] : [`${idle.hit} had no effect (${idle.note})`]),
+    ],
+  };
+}
+
+/** The cause of a valid run: the evidence that it produced. */
+export function evidenceOfValid(coverage: Coverage, { memory, faults }: Remarks): string {
+  return [describeCoverage(coverage) + (memory ? ` (${memory})` : ''), ...faults].join('; ');
+}
+
+/** How to exercise the quota, if the ledger ran on TiDB without the quota probe. */
+function probeHint({ case: workload, options, version }: FinishedRun): string | undefined {
+  const isOff = workload.settings.some(
+    ([name, value]) => name === 'quota-probe' && value === 'off',
+  );
+  const isTidb = targetOf(options).evidence === 'internal' || version.startsWith('TiDB');
+  if (!isOff || !isTidb) return undefined;
+  return cancelsWithoutPanic(version)
+    ? '--quota-probe=on causes some'
+    : `--quota-probe=on causes some; on ${version} each ends in the known panic`;
+}
