@@ -124,6 +124,12 @@ const MERGING = { afterUs: 20 * SECOND_US, untilUs: 24 * SECOND_US };
 
 export const MIX_NEMESIS: Nemesis = mixWithout([]);
 
+/** Whether these nemeses leave a mix that has a fault in each round. */
+export function canMix(names: readonly string[]): boolean {
+  const regular = INGREDIENTS.filter(({ oneIn }) => oneIn === undefined);
+  return regular.some(({ sources }) => sources.some(({ name }) => names.includes(name)));
+}
+
 /** @param excluded names of nemeses */
 export function mixWithout(excluded: readonly string[]): Nemesis {
   return {

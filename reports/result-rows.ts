@@ -75,7 +75,7 @@ export function rowsOfRun(report: Reported): ResultRow[] {
     money: violated(/^ledger\./) ?? (isMoneyConserved(report) ? undefined : 'not decided'),
     memory: violated(/^(?:quota|memory)\./) ?? (hasPanics ? counted(panicked, 'panic') : undefined),
     remarks,
-    codes: errors?.unexplained.map((one) => `${one.code} ×${count(one.count)}`).join(', '),
+    codes: errors?.unexplained.map((one) => `${one.code}×${count(one.count)}`).join(', '),
   });
   return running ? rows : [...rows, notCheckedRow(gapsOf(report))];
 }

@@ -93,11 +93,13 @@ test('a run with all points on is valid, repeatable, and counts what it reached'
   expect(Object.keys(rarePaths).length).toBeGreaterThan(5);
   const [first] = result.faults;
   expect(first?.effect).toBe(`fired ${faultPoints[first?.target ?? '']} times`);
-  const fired = result.faults.filter(({ tookEffect }) => tookEffect).length;
-  expect(groupPoints(result.faults)).toMatchObject([
-    { hit: `×${fired}`, tookEffect: true },
-    { hit: `×${faults.length - fired}`, tookEffect: false },
-  ]);
+  const groupOf = (tookEffect: boolean) => {
+    const names = result.faults
+      .filter((one) => one.tookEffect === tookEffect)
+      .map(({ hit }) => hit);
+    return { hit: names.join(', '), tookEffect };
+  };
+  expect(groupPoints(result.faults)).toMatchObject([groupOf(true), groupOf(false)]);
   expect(groupPoints(result.faults.slice(0, 2))).toHaveLength(2);
 });
 

@@ -31,7 +31,7 @@ const WITNESSES: readonly (readonly [FaultPlace, SingleFault, readonly Symptom[]
   ['TiKV', fault('duplicate', 'tikv-0', { percent: 50 }, { tikv: 3 }), []],
   ['PD', fault('kill', 'pd-0'), ['PD timeout', 'long wait']],
   ['PD', fault('loss', 'pd-0', { percent: 95 }, IN_COMMIT), ['lost lock']],
-  ['PD', fault('skew', 'pd-0', SKEW, { holdSeconds: 3 }), ['lost lock']],
+  ['PD', fault('skew', 'pd-0', SKEW, { holdSeconds: 8 }), ['lost lock']],
 ];
 
 describe.each(WITNESSES)('on %s, %j', (place, single, expected) => {

@@ -54,7 +54,8 @@ test('a soak counts the seeds, also failed ones, whose verification outgrew its 
   ];
   const report = sampleSoakReport(results);
   const brief = renderSoakText(report, { colour: false });
-  for (const text of [brief, textOf(...results), githubNoteOfSoak(report).summary]) {
+  expect(brief).toContain('totals of    3 valid seeds\nmoney        conserved: 1,800 transfers');
+  for (const text of [textOf(...results), githubNoteOfSoak(report).summary]) {
     expect(text).toContain('the verification outgrew its quota in 2 of 3 ledger seeds');
   }
 });

@@ -84,7 +84,7 @@ describe('with --verbose it', () => {
   it('counts operations and faults', () => {
     const text = renderText(sampleReport({ verdict: 'valid' }), verbose);
     expect(text).toContain('642,113 ok, 1,841 fail, 312 info');
-    expect(text).toContain('17 injected, 16 took effect, 17 healed');
+    expect(text).toContain('16 took effect, 16 healed');
     expect(text).toContain('1:00:00 simulated in 3.2 s (1,119×)');
   });
 

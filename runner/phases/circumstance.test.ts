@@ -3,28 +3,30 @@ import { SECOND_US } from '../../base/time-units.ts';
 import type { FaultRecord } from '../../nemesis/fault.ts';
 import { say } from '../../rules/message.ts';
 import { render } from '../../rules/render.ts';
+import { fault } from '../../testing/fault-record.ts';
 import { withCircumstance } from './circumstance.ts';
-
-function fault(kind: string, hit: string, from: number, until: number): FaultRecord {
-  return {
-    nemesis: 'hand',
-    fault: kind,
-    target: hit,
-    hit,
-    effect: '',
-    note: '',
-    atUs: from * SECOND_US,
-    untilUs: until * SECOND_US,
-    tookEffect: true,
-    crowdedOut: false,
-    healed: true,
-  };
-}
 
 describe('a sentence about a node', () => {
   const issued = say`${{ node: 'pd-0' }} issued a timestamp 10.0 s older than one already issued`;
-  const issuedAfter = (faults: FaultRecord[], atUs: number): string =>
-    render(withCircumstance(issued, faults, atUs));
+  const issuedAfter = (
+    faults: FaultRecord[],
+    atUs: number,
+    component: 'pd' | 'raft' = 'pd',
+  ): string =>
+    render(
+      withCircumstance(issued, faults, atUs, {
+        kind: 'cause',
+        component,
+        expected: '',
+        observed: '',
+      }),
+    );
+
+  test('mentions no clock skew if its rule does not depend on a clock', () => {
+    expect(issuedAfter([fault('skew', 'pd-0', 10, 20)], 12 * SECOND_US, 'raft')).toMatch(
+      /^pd-0 issued/,
+    );
+  });
 
   test('mentions the fault that the node has recovered from', () => {
     const sentence = issuedAfter([fault('pause', 'pd-0', 5, 15)], 16 * SECOND_US);

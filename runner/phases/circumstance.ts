@@ -1,17 +1,27 @@
 import type { FaultRecord } from '../../nemesis/fault.ts';
 import { FAULT_KINDS, type FaultKind, isFaultName } from '../../nemesis/fault-kinds.ts';
+import type { Evidence } from '../../rules/evidence.ts';
 import { isNode, type Message } from '../../rules/message.ts';
 
 /** A fault that ended longer ago than this is unlikely to be the cause, µs. */
 const RECENT_US = 30_000_000;
+
+/**
+ * Only timestamps follow a wall clock, and what is measured in time: a TTL, a lease, a lifetime.
+ */
+export function mayFollowClock({ component, expected, observed }: Evidence): boolean {
+  return component === 'pd' || /\b(?:TTL|lease|lifetime)\b/.test(`${expected} ${observed}`);
+}
 
 /** Adds its fault to the first node of a message that had a recent one. */
 export function withCircumstance(
   message: Message,
   faults: readonly FaultRecord[],
   atUs: number,
+  evidence: Evidence,
 ): Message {
   const suspects = faults
+    .filter(({ fault }) => (fault !== 'skew' && fault !== 'strobe') || mayFollowClock(evidence))
     .filter((fault) => fault.tookEffect && fault.atUs <= atUs && fault.untilUs >= atUs - RECENT_US)
     .sort((a, b) => b.untilUs - a.untilUs);
   for (const [at, part] of message.entries()) {

@@ -233,7 +233,7 @@ export function checkInvariants(
 ): CheckResult {
   const explained = violation && {
     ...violation,
-    message: withCircumstance(violation.message, faults, violation.atUs ?? 0),
+    message: withCircumstance(violation.message, faults, violation.atUs ?? 0, violation.evidence),
   };
   return runCheck(INVARIANT_CHECK, { violation: explained, events, collector });
 }

@@ -4,6 +4,7 @@ import type { FaultRecord } from '../../nemesis/fault.ts';
 import { faultInWords } from '../../reports/fault-words.ts';
 import type { SequenceEvent, SequenceNote } from '../../reports/model/sequence.ts';
 import type { Evidence } from '../../rules/evidence.ts';
+import { mayFollowClock } from '../phases/circumstance.ts';
 
 /** A fault that ended longer than this before the first event is not shown. */
 const RECENT_US = 30 * SECOND_US;
@@ -85,13 +86,9 @@ function hasTouched(
       return component === 'pd' ? region !== undefined && untilUs >= fromUs : hasChanged;
     case 'region_operation':
       return new RegExp(`region ${region}\\b`).test(effect);
-    // Only timestamps, and the TTLs and safe points that are measured in them, follow a clock.
     case 'skew':
     case 'strobe':
-      return (
-        lanes.has(hit) &&
-        (component === 'pd' || component === 'gc' || /ttl/.test(evidence.subRule ?? ''))
-      );
+      return mayFollowClock(evidence) && (evidence.nodes ?? [...lanes]).includes(hit);
     case 'bridge':
       return untilUs >= fromUs && component !== 'memory';
     default: {

@@ -66,13 +66,13 @@ describe('progress', () => {
     const progress = progressOn({ write: (text: string) => lines.push(text) }, () => ms, 65_000);
     const safety = { fromUs: 0, untilUs: OPEN_ENDED_US };
     for (ms of [0, 5000]) progress.update({ ...state(ms), safety });
-    expect(lines[0]).toMatch(/^safety {3}1:23:20 · 1 min 00 s left · .* · faults 3 \(1 now\) · /);
+    expect(lines[0]).toMatch(/^safety {3}1:23:20 · 1 min 00 s left · .* · 3 faults · /);
   });
 
   test('without a terminal is a plain line every few seconds', () => {
     expect(printed(false)).toEqual([
       'safety   0:41:40 of 1:06:40 62 % · 3 s left · 1,234 ok, 0 fail, 0 info · 0 verified · ' +
-        'faults 3/34 (1 now) · 500,000 events/s · 500×\n',
+        '3 faults · 500,000 events/s · 500×\n',
       'a word\n',
     ]);
   });

@@ -147,3 +147,23 @@ describe('a configuration', () => {
     },
   );
 });
+
+test('an expected finding needs no quotes, but a known kind', () => {
+  const { settings } = parseConfig(FILE, 'expected-findings:\n  - hang: sortexec.SortExec.Close');
+  expect(settings.expectedFindings).toEqual(['hang: sortexec.SortExec.Close']);
+  expect(complaints('expected-findings: ["hnag: typo"]')[0]).toContain('begins with its kind');
+});
+
+test.each([
+  'Use this:\n```yaml\nseed: 7\n```\nThen run it.',
+  '```yaml\r\nseed: 7\r\n```\r\n',
+  'seed: 7\n```',
+])('YAML in a Markdown fence is read: %j', (text) => {
+  expect(parseConfig(FILE, text).settings).toEqual({ seed: '7' });
+});
+
+test('a second code block is refused instead of ignored', () => {
+  expect(complaints('```\nseed: 7\n```\n```\nseed: 8\n```')[0]).toContain(
+    ':4:1 the file has a second',
+  );
+});

@@ -1,5 +1,6 @@
 import { SECOND_US } from '../../base/time-units.ts';
 import { NEMESES } from '../../nemesis/index.ts';
+import { canMix } from '../../nemesis/mix.ts';
 import type { Settings } from '../settings/settings.ts';
 import type { Swarm } from './swarm.ts';
 
@@ -24,7 +25,7 @@ export function forLongRuns(swarm: Swarm): Swarm {
   return {
     ...swarm,
     nemeses,
-    allowsMix: true,
+    ...(canMix(swarm.nemeses) && { allowsMix: true }),
     ...(notInMix.length > 0 && { notInMix }),
     pins: { ...PINS, ...swarm.pins },
   };

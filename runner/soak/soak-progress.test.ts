@@ -68,8 +68,20 @@ describe('the progress of a soak', () => {
       progress.ended('7', sampleResult('7', { outcome: 'invalid', check: 'x', cause: 'one\ntwo' }));
     });
     expect(lines).toEqual([
-      'seed 7 invalid: x: one two\n  run it again: npx wavetank run ledger --seed=7\n',
+      'seed 7 invalid: x: one two\n',
+      '  run it again: npx wavetank run ledger --seed=7\n',
     ]);
+  });
+
+  test('breaks a failure between words on a terminal', () => {
+    let text = '';
+    const write = (more: string): void => {
+      text += more;
+    };
+    soakProgressOn({ isTTY: true, columns: 20, write }, () => 0).say(
+      'the statement returned nothing',
+    );
+    expect(text).toContain('the statement\n  returned nothing\n');
   });
 
   test('uses the time limit if that comes before the last seed', () => {

@@ -78,7 +78,7 @@ export function checkMerge(
     say`${both} on a store that had not applied ${missing} of its entries`,
     {
       expected: `all entries of region ${source.id} are applied first`,
-      observed: `${missing} were not applied`,
+      observed: `the store had not applied ${missing} of them`,
       region: target.id,
     },
   );

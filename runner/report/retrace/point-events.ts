@@ -7,7 +7,10 @@ import type { OperationTrace } from './recorder.ts';
 
 const POINTS_SHOWN = 4;
 
-/** The fault points that fired in the traced statements and their requests, or on their region. */
+/**
+ * The fault points that fired in the traced statements and their requests, or amid the messages of
+ * their region.
+ */
 export function pointEvents(
   firings: readonly PointFiring[],
   traces: readonly OperationTrace[],
@@ -22,11 +25,15 @@ export function pointEvents(
       `${to} ${response?.atUs}`,
     ]),
   );
-  const fromUs = Math.min(...events.map(({ atUs }) => atUs));
+  const fromUs = Math.min(
+    ...events.filter(({ kind }) => kind === 'message').map(({ atUs }) => atUs),
+  );
   const hasTouched = ({ statement, node, atUs, subject, point }: PointFiring): boolean => {
     if (statement !== undefined) return statements.has(statement);
     const isOfSubject =
-      component === 'pd' ? point.startsWith('pd.') : region !== undefined && subject === region;
+      component === 'pd'
+        ? point.startsWith('pd.')
+        : subject === region && !/^(?:txn|copr)\./.test(point);
     return served.has(`${node} ${atUs}`) || (isOfSubject && atUs >= fromUs && nodes.includes(node));
   };
   const groups = groupBy(

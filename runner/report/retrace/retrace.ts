@@ -146,7 +146,7 @@ function earlierFailure(failure: Failure, violations: readonly Violation[]): Fai
   if (first?.atUs === undefined || first.atUs >= failure.atUs) return undefined;
   const { rule, atUs, message, evidence: own } = first;
   const evidence = { ...own, subRule: rule };
-  const sentence = render(withCircumstance(message, failure.faults, atUs), evidence);
+  const sentence = render(withCircumstance(message, failure.faults, atUs, evidence), evidence);
   return { ...failure, headline: { ...failure.headline, sentence, evidence }, message, atUs };
 }
 
@@ -287,7 +287,7 @@ function withServer(
   );
   return {
     ...headline,
-    sentence: render(withCircumstance(named, faults, atUs), evidence),
+    sentence: render(withCircumstance(named, faults, atUs, evidence), evidence),
     evidence: { ...evidence, nodes: [server] },
   };
 }

@@ -2,6 +2,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
 import { expect, onTestFinished, test } from 'vitest';
 import { notExamined } from '../../../checker/contract/contract-checker.ts';
 import type { ExecutionRecord } from '../../../checker/contract/execution.ts';
@@ -156,4 +157,32 @@ test('only memory of this statement that survives a whole collection counts as h
 
 test('the background loops of a restarted server belong to no statement', () => {
   expect(statementGoroutines(IDLE)).toEqual([]);
+});
+
+test('a runtime error is a finding under any log message', async () => {
+  const entry = '[2026/01/02 03:04:05.678 +00:00] [ERROR] [executor.go:1] ["encountered error"]';
+  const seen = await logged(
+    `${entry} [error="close of closed channel"] [stack="main.f\\n\\tf.go:1"]`,
+  );
+  expect(signaturesOf(seen)).toEqual([expect.stringMatching(/^worker panic: /)]);
+});
+
+test('a file that is older than every running statement is a leak before the next kill', async () => {
+  const { monitor, spill } = await watched();
+  spill('chunk-1');
+  const twice = async (runningSinceMs: number) => {
+    await monitor.orphans(runningSinceMs, 'first');
+    await setTimeout(40);
+    return [...(await monitor.orphans(runningSinceMs, 'second'))];
+  };
+  expect(await twice(0)).toEqual([]);
+  expect(await twice(performance.now())).toEqual([['first', { leakedFiles: 1 }]]);
+});
+
+test('a file that may still be in use at a kill is undecided, and no leak afterwards', async () => {
+  const { monitor, spill } = await watched();
+  spill('chunk-1');
+  await monitor.orphans(0, 'first');
+  expect([...monitor.forgetUndecided()]).toEqual(['first']);
+  expect((await monitor.leaks('second')).size).toBe(0);
 });

@@ -90,9 +90,13 @@ test('one of any two long ledger seeds spends a third of its time far from every
   }
 });
 
-test('no long ledger seed gets the mix once a nemesis is excluded', () => {
+test('a long ledger seed gets the mix without an excluded nemesis', () => {
   const runs = runsOf(4, { nemeses: NAMES.filter((name) => name !== 'bridge') });
-  expect(runs.flatMap(({ nemeses }) => nemeses)).not.toContain('mix');
+  const kindsOf = (some: typeof runs) =>
+    some.flatMap((run) => decidePlan(run).faults.map(({ fault }) => fault));
+  expect(runs.flatMap(({ nemeses }) => nemeses)).toContain('mix');
+  expect(kindsOf(runsOf(4))).toContain('bridge');
+  expect(kindsOf(runs)).not.toContain('bridge');
 });
 
 test('a long ledger seed respects pinned settings and excluded nemeses', () => {

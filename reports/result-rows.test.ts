@@ -1,0 +1,58 @@
+import { expect, test } from 'vitest';
+import type { Coverage } from './model/coverage.ts';
+import type { ReportedCheck, RunSummary } from './model/run-report.ts';
+import { rowsOfRun } from './result-rows.ts';
+import { rowLines } from './text/row-lines.ts';
+
+const breaches = { total: 2247, spilled: 770, cancelled: 1099, panicked: 0, duringFaults: 9 };
+const COVERAGE: Coverage = {
+  transfers: 67_259,
+  operations: 0,
+  faults: 1426,
+  excusedErrors: 15_000,
+  verifications: 863,
+  breaches,
+  verificationBreaches: breaches,
+};
+
+function check(name: string, verdict = 'valid', examined = 1): ReportedCheck {
+  return { name, verdict, examined } as ReportedCheck;
+}
+
+function linesOf(checks: ReportedCheck[], changes: object = {}): string[] {
+  const summary = { verdict: 'valid', hash: '1', coverage: COVERAGE, ...changes } as RunSummary;
+  return rowLines(rowsOfRun({ summary, checks }), { colour: false });
+}
+
+test('six valid hours have one row each for money, memory, faults and what was not checked', () => {
+  expect(linesOf([check('ledger.total-zero'), check('quota.ends', 'valid', 0)])).toEqual([
+    'money        conserved: 67,259 transfers, 863 verifications',
+    'memory       no panic in 2,247 quota breaches (770 spilled, 1,099 cancelled)',
+    'faults       1,426 took effect; 15,000 errors excused',
+    'not checked  quota.ends',
+  ]);
+});
+
+test.each([
+  [[check('ledger.total-zero', 'unknown')], 'not decided'],
+  [[check('ledger.total-zero', 'valid', 0)], 'not decided'],
+  [[check('ledger.total-zero'), check('ledger.chain', 'invalid')], 'ledger.chain violated'],
+])('money is not called conserved after %j', (checks, state) => {
+  expect(linesOf(checks)[0]).toContain(`money        ${state}: `);
+});
+
+test('a panic that only the log shows is not reported as no panic', () => {
+  expect(linesOf([check('quota.no-panic', 'invalid')])[1]).toBe(
+    'memory       quota.no-panic violated: 2,247 quota breaches',
+  );
+});
+
+test('unexplained errors of real servers are listed by code, within 80 columns', () => {
+  const unexplained = [9001, 9002, 9003, 9004, 9005, 9007].map((code) => ({ code, count: 1000 }));
+  const coverage = { ...COVERAGE, unexplainedErrors: 6000 };
+  expect(linesOf([], { hash: '', coverage, errors: { unexplained } }).slice(3)).toEqual([
+    'errors       6,000 unexplained: 9001×1,000, 9002×1,000, 9003×1,000, 9004×1,000,',
+    '             9005×1,000, 9007×1,000',
+    'not checked  server internals',
+  ]);
+});

@@ -1,0 +1,32 @@
+import { expect, test } from 'vitest';
+import { SECOND_US } from '../../base/time-units.ts';
+import { decidePlan } from '../settings/decide-plan.ts';
+import { resolveOptions } from '../settings/options.ts';
+import { aroundViolation } from './around-violation.ts';
+import { periodOf } from './timeline.ts';
+
+const HOUR_US = 3600 * SECOND_US;
+const violationAtUs = 4.5 * HOUR_US + 60 * SECOND_US;
+const settings = { runTimeUs: 6 * HOUR_US, bugs: ['raft.snapshotOmitsLocks@4h'] };
+const options = resolveOptions('ledger', settings, () => '7');
+const candidates = aroundViolation({
+  options: { ...options, plan: decidePlan(options) },
+  violationAtUs,
+  operations: 50_000,
+  setupUs: 20 * SECOND_US,
+});
+
+test('the first candidate for a late failure is its round of faults, with the defect moved along', () => {
+  const [first] = candidates;
+  expect(first?.runTimeUs).toBeLessThan(90 * SECOND_US);
+  expect(first?.plan.faults.length).toBeGreaterThan(5);
+  expect(first).toMatchObject({ seed: '7', bugs: ['raft.snapshotOmitsLocks@20s'] });
+});
+
+test('the last candidate is the run itself, without what follows the violation', () => {
+  const last = candidates.at(-1);
+  const starts = last?.plan.faults.map((fault) => periodOf(fault).fromUs) ?? [];
+  expect(last).toMatchObject({ bugs: settings.bugs, runTimeUs: violationAtUs + 10 * SECOND_US });
+  expect(starts.length).toBeGreaterThan(1000);
+  expect(Math.max(...starts)).toBeLessThanOrEqual(violationAtUs);
+});
