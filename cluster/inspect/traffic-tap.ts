@@ -29,10 +29,12 @@ interface TappedCluster {
  */
 export class TrafficTap implements Tap {
   private readonly exchanges = new WeakMap<Call, Exchange<unknown>>();
-  private readonly origins = new WeakMap<Task, SentStatement>();
+  private readonly origins = new WeakMap<Task | Call, SentStatement>();
   private readonly inFlight = new WeakMap<object, readonly PeerMessage[]>();
   /** The statement that a server received last, and the number of that event. */
   private latest: { readonly statement: SentStatement; readonly event: number } | undefined;
+  /** The same for the latest call of any kind. */
+  private served: { readonly call: Call; readonly event: number } | undefined;
 
   constructor(
     private readonly cluster: TappedCluster,
@@ -48,10 +50,12 @@ export class TrafficTap implements Tap {
     const { world, known } = this.cluster;
     const route = { from: call.caller.name, to: known.nameOf(call.to), atUs: world.nowUs };
     const kind = this.cluster.kindOf(call.to);
+    const origin = this.activeStatement();
+    if (origin !== undefined) this.origins.set(call, origin);
     if (kind === 'tikv') {
       const request: StoreRequest = { ...route, request: call.request as KvRequest };
       this.exchanges.set(call, request);
-      this.activeStatement()?.requests.push(request);
+      origin?.requests.push(request);
       this.listener.storeRequest(request);
     } else if (kind === 'pd') {
       const pdCall = { ...route, request: call.request as PdRequest };
@@ -81,6 +85,7 @@ export class TrafficTap implements Tap {
     if (exchange === undefined) return;
     const { nowUs, scheduler } = this.cluster.world;
     exchange.acceptedUs = nowUs;
+    this.served = { call, event: scheduler.trace.events };
     if (!('sql' in exchange)) return;
     this.latest = { statement: exchange as SentStatement, event: scheduler.trace.events };
   }
@@ -127,6 +132,14 @@ export class TrafficTap implements Tap {
       subject,
       statement: this.activeStatement(),
     });
+  }
+
+  violated(): void {
+    const { served } = this;
+    const isServing = served?.event === this.cluster.world.scheduler.trace.events;
+    const statement =
+      this.activeStatement() ?? (isServing ? this.origins.get(served.call) : undefined);
+    if (statement !== undefined) this.listener.violatedBy?.(statement);
   }
 
   private activeStatement(): SentStatement | undefined {

@@ -80,4 +80,6 @@ export interface TrafficListener {
   pdCall(call: PdCall): void;
   message(message: PeerMessage): void;
   pointFired?(firing: PointFiring): void;
+  /** An invariant was violated while a node worked for this statement. */
+  violatedBy?(statement: SentStatement): void;
 }

@@ -92,6 +92,9 @@ export function faultsAround(faults: readonly FaultRecord[], atUs: number, began
   );
 }
 
+/** The page names all of them at its cursor, and its diagram those that touched the failure. */
+const POINTS_NAMED = 3;
+
 /** A skew often affects every node, and many fault points are on together. Each is one item. */
 function describeActive(active: readonly ShownFault[]): string {
   const targetsOf = (faults: readonly FaultRecord[]): string =>
@@ -103,9 +106,13 @@ function describeActive(active: readonly ShownFault[]): string {
     ...others,
     ...skews.slice(0, 1).map((first) => ({ ...first, hit: targetsOf(skews) })),
   ];
+  const isLong = points.length > POINTS_NAMED;
   const sentences = [
     items.length > 0 && `Active faults: ${items.map(since).join(', ')}.`,
-    points.length > 0 && `Active fault points: ${targetsOf(points)}.`,
+    points.length > 0 &&
+      (isLong
+        ? `${points.length} fault points were on.`
+        : `Active fault points: ${targetsOf(points)}.`),
   ];
   return sentences.filter(Boolean).join(' ');
 }

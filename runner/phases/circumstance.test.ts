@@ -11,19 +11,20 @@ describe('a sentence about a node', () => {
   const issuedAfter = (
     faults: FaultRecord[],
     atUs: number,
-    component: 'pd' | 'raft' = 'pd',
+    expected = 'a newer timestamp',
   ): string =>
     render(
       withCircumstance(issued, faults, atUs, {
         kind: 'cause',
-        component,
-        expected: '',
+        component: 'pd',
+        nodes: ['pd-0'],
+        expected,
         observed: '',
       }),
     );
 
   test('mentions no clock skew if its rule does not depend on a clock', () => {
-    expect(issuedAfter([fault('skew', 'pd-0', 10, 20)], 12 * SECOND_US, 'raft')).toMatch(
+    expect(issuedAfter([fault('skew', 'pd-0', 10, 20)], 12 * SECOND_US, 'a vote')).toMatch(
       /^pd-0 issued/,
     );
   });

@@ -7,10 +7,12 @@ import { isNode, type Message } from '../../rules/message.ts';
 const RECENT_US = 30_000_000;
 
 /**
- * Only timestamps follow a wall clock, and what is measured in time: a TTL, a lease, a lifetime.
+ * Only PD's timestamps can follow a wall clock, and a TTL, a lease or a lifetime.
  */
-export function mayFollowClock({ component, expected, observed }: Evidence): boolean {
-  return component === 'pd' || /\b(?:TTL|lease|lifetime)\b/.test(`${expected} ${observed}`);
+export function mayFollowClock({ nodes = [], expected, observed }: Evidence): boolean {
+  const isOfPd = nodes.some((node) => node.startsWith('pd-'));
+  const timed = isOfPd ? /timestamp|physical time|\blease/ : /\b(?:TTL|lease|lifetime)\b/;
+  return timed.test(`${expected} ${observed}`);
 }
 
 /** Adds its fault to the first node of a message that had a recent one. */

@@ -69,6 +69,8 @@ class RegionState {
 
 /** Observes the stores and PD. Every method may throw an {@link InvariantError}. */
 export class Invariants extends RegionCounters implements StoreObserver {
+  /** Called within the step that ends the run. */
+  onViolation: (() => void) | undefined = undefined;
   /** Shared with the other checks of the cluster. */
   readonly collector = new Collector();
   readonly raft: RaftRules;
@@ -137,6 +139,7 @@ export class Invariants extends RegionCounters implements StoreObserver {
       const atUs = this.nowUs();
       collector.report(rule, atUs, () => finding);
       const error = new InvariantError(violationOf(rule, atUs, finding));
+      if (this.violated === undefined) this.onViolation?.();
       this.violated ??= error;
       throw error;
     };

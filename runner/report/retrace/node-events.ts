@@ -34,7 +34,10 @@ export function nodeEvents(recorder: Recorder, evidence: Evidence, atUs: number)
   const calls = [...recorder.pdCalls.values()].flat().sort((a, b) => a.atUs - b.atUs);
   const isRelevant = (call: PdCall): boolean =>
     hasArrived(call) &&
-    (wait ? call.from === wait.at(-1)?.waiter : call.to === node && call.request.kind === 'tso');
+    (wait
+      ? call.from === wait.at(-1)?.waiter
+      : (call.to === node || call.from === node) &&
+        (call.request.kind === 'tso' || call.acceptedUs === atUs));
   // The open requests show what the node was serving. Those of a transaction are shown with it.
   const isShown = ({ request }: StoreRequest): boolean =>
     transactions.length === 0 || request.body.kind === 'read-index';

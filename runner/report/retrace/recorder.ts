@@ -61,6 +61,8 @@ export class Recorder implements TrafficListener {
   private readonly byClient = new Map<number, OperationTrace[]>();
   /** The statement that the evidence names. */
   private subject: SentStatement | undefined = undefined;
+  /** The statement for which a node worked when it violated an invariant. */
+  private violator: SentStatement | undefined = undefined;
   private forgottenUs = 0;
   private readonly named = new Map<string, NamedTrace>();
 
@@ -117,6 +119,20 @@ export class Recorder implements TrafficListener {
     if (firing.atUs <= this.atUs) keep(this.firings, firing);
   }
 
+  violatedBy(statement: SentStatement): void {
+    this.violator = statement;
+  }
+
+  /**
+   * The statement at the violation, if the evidence leads to no other. Call it after `involved`.
+   */
+  unnamedStatement(): SentStatement | undefined {
+    const { violator, subject, named, atUs } = this;
+    // A task may outlive the statement that started it.
+    const isRunning = violator !== undefined && violator.atUs <= atUs && violator.end === undefined;
+    return isRunning && subject === undefined && named.size === 0 ? violator : undefined;
+  }
+
   /** An operation has completed: it takes the statements that its connection sent meanwhile. */
   completed(op: Op, origin: Origin | undefined): OperationTrace {
     const client = `client ${op.process}`;
@@ -148,10 +164,13 @@ export class Recorder implements TrafficListener {
     for (const trace of this.inProgress()) this.match(trace);
     const { transactions = [] } = this.evidence;
     const traces = transactions.flatMap(({ name }) => this.named.get(name) ?? []);
-    const { subject } = this;
+    const subject = this.subject ?? this.unnamedStatement();
     if (traces.length > 0 || subject === undefined) return traces;
     const client = `connection ${subject.connection}`;
-    return [{ name: client, client, op: undefined, statements: [subject] }];
+    // A transaction that fails before its first request cannot be found by its timestamp.
+    const [only, other] = subject === this.violator ? transactions : [];
+    const name = only && !other ? only.name : client;
+    return [{ name, client, op: undefined, statements: [subject] }];
   }
 
   /** Closed connections are not reported, and a search opens one for each statement. */

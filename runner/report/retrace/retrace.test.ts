@@ -110,3 +110,17 @@ test('a replica read is shown with how far the replica lagged', () => {
     },
   ]);
 });
+
+test('an invariant that names no transaction gets the statement for which its node worked', async () => {
+  const load = { preset: 'hot', nemeses: [], runTimeUs: 50_000 } as const;
+  const options = resolveOptions(
+    'bank',
+    { ...load, bugs: ['tso.lateCallerJoinsBatch'] },
+    () => '1',
+  );
+  const { headline, sequence } = await retracedInMemory(options, await reportInMemory(options));
+  expect(headline?.evidence?.statement?.node).toBe(headline?.evidence?.nodes?.[0]);
+  expect(sequence?.events.map(({ kind }) => kind)).toEqual(
+    expect.arrayContaining(['statement', 'rpc']),
+  );
+});

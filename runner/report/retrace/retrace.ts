@@ -13,6 +13,7 @@
 import type { CaseKind } from '../../../cases/index.ts';
 import type { Op, Origin } from '../../../checker/history.ts';
 import { RequestAudit } from '../../../cluster/checks/index.ts';
+import type { SentStatement } from '../../../cluster/inspect/traffic.ts';
 import { virtualUs } from '../../../cluster/shared/timestamp.ts';
 import type { LoadableCluster } from '../../../cluster/surface.ts';
 import type { Headline, RunReport } from '../../../reports/model/run-report.ts';
@@ -230,12 +231,13 @@ class Tracer {
     const { cluster, recorder, failure } = this;
     const involved = recorder.involved();
     const diagnosis = this.wait ?? this.causes.diagnosis(involved);
+    const unnamed = diagnosis ? undefined : recorder.unnamedStatement();
     const stated = diagnosis
       ? diagnosed(failure.headline, diagnosis)
       : withServer(failure, involved);
     const { traces, evidence } = distinctTransactions(
       diagnosis?.traces ?? involved,
-      stated.evidence,
+      withStatement(stated.evidence, unnamed),
     );
     const recording = {
       traces,
@@ -252,7 +254,7 @@ class Tracer {
       composeSequence({
         ...failure,
         evidence,
-        events: [...leaders, ...points, ...events, ...nodes],
+        events: [...leaders, ...points, ...(unnamed ? events.map(unmarked) : events), ...nodes],
       });
     const short = diagramOf(own);
     const long = omitted > 0 && omitted <= OMITTED_MAX ? diagramOf(all()) : undefined;
@@ -264,6 +266,17 @@ class Tracer {
       : composeSteps(recording);
     return { headline: { ...stated, evidence }, retraced, sequence };
   }
+}
+
+/** Such a statement has only met the faulty step, which gets an event of its own. */
+function unmarked({ violating: _, ...event }: SequenceEvent): SequenceEvent {
+  return event;
+}
+
+function withStatement(evidence: Evidence, sent: SentStatement | undefined): Evidence {
+  if (sent === undefined) return evidence;
+  const { sql, to: node, connection, atUs: beganUs } = sent;
+  return { statement: { sql, node, connection, beganUs }, ...evidence };
 }
 
 function diagnosed(headline: Headline, { sentence, evidence }: TracedCause): Failure['headline'] {
