@@ -168,6 +168,25 @@ test('a failed statement that has changed rows violates quota.same-answer', asyn
   );
 });
 
+test.each<[string, Misbehaviour['act']]>([
+  [
+    'loses a write that it has reported',
+    ({ sql, send }) =>
+      /^(?:INSERT|UPDATE|DELETE|REPLACE)/.test(sql)
+        ? send(sql).then((result) => send('ROLLBACK; BEGIN').then(() => result))
+        : undefined,
+  ],
+  [
+    'reverses sorted rows',
+    ({ sql, send }) => send(sql).then((result) => ({ ...result, rows: result.rows.toReversed() })),
+  ],
+])('a server that %s under a quota violates quota.same-answer', async (_, spoiled) => {
+  const act: Misbehaviour['act'] = (statement, quotaBytes) =>
+    quotaBytes < 2 ** 30 ? spoiled(statement, quotaBytes) : undefined;
+  const longer = { ...SEARCH, settings: { transfersPerSecond: 20 } };
+  expect(violated(await checksOf(longer, { act }, []))).toContain('quota.same-answer');
+});
+
 test.each([PROBE, SEARCH])(
   'under $name, a server that ignores every quota is unknown',
   async (caller) => {
