@@ -35,6 +35,14 @@ test('a fault on another server explains a timeout, but not a refused connection
   expect(explained(silent, outage('db-1', 12))).toEqual(['kill db-0', undefined]);
 });
 
+test.each([
+  ['pd-0', 'tidb-0', true],
+  ['tidb-0', 'pd-0', false],
+])('a kill of %s explains a timeout of %s: %s', (hit, node, isExplained) => {
+  const [seen] = explainOutages([outage(node, 11, 'timeout')], [{ ...KILL, hit }], new Waits());
+  expect(seen?.fault !== undefined).toBe(isExplained);
+});
+
 test.each(['scheduler', 'skew'])('a %s explains no outage', (fault) => {
   const [seen] = explainOutages([outage('db-0', 11, 'timeout')], [{ ...KILL, fault }], new Waits());
   expect(seen).not.toHaveProperty('fault');

@@ -45,7 +45,21 @@ function explainingFault(
       (!healed || fromUs <= untilUs + SLACK_US),
   );
   const own = active.find(({ hit }) => hit.split(',').includes(node));
-  return own ?? (why.includes('ECONNREFUSED') ? undefined : active[0]);
+  return (
+    own ??
+    (why.includes('ECONNREFUSED') ? undefined : active.find((fault) => mayWaitFor(node, fault)))
+  );
+}
+
+/** TiDB depends on TiKV, and both on PD. Servers with other names may depend on any. */
+function mayWaitFor(node: string, { fault, hit }: FaultRecord): boolean {
+  const layerOf = (name: string): number =>
+    ['pd', 'tikv', 'tidb'].findIndex((kind) => name.startsWith(`${kind}-`));
+  return (
+    fault === 'bridge' ||
+    layerOf(node) < 0 ||
+    hit.split(',').some((name) => layerOf(name) <= layerOf(node))
+  );
 }
 
 /** Summarizes the outages for the verdict line of a valid run. */

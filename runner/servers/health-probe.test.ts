@@ -20,3 +20,12 @@ test('a TiDB that waits for its stores has no outage until it stops responding',
   failures.add('refused');
   await expect.poll(() => probe.downtimes, POLLING).toMatchObject([{ why: 'refused' }]);
 });
+
+test('a reset that is followed by a refused connection is an exit', async () => {
+  const probe = new HealthProbe('pd-0', { async run() {} }, 1);
+  await probe.becomesHealthy(POLLING.timeout);
+  probe.stop();
+  probe.markDown('read ECONNRESET');
+  probe.markDown('connect ECONNREFUSED');
+  expect(probe.downtimes).toMatchObject([{ why: 'connect ECONNREFUSED' }]);
+});

@@ -22,8 +22,11 @@ interface Downtime {
   /** Absent while it lasts. */
   untilMs?: number;
   /** The error from the network or the server. */
-  readonly why: string;
+  why: string;
 }
+
+/** A process that exits drops its connections first, and refuses the next within this time. */
+const EXIT_MS = 3000;
 
 /** Runs a health check of one server at regular intervals, and records its downtimes. */
 export class HealthProbe {
@@ -77,6 +80,10 @@ export class HealthProbe {
 
   markDown(why: string, fromMs = performance.now()): void {
     if (this.isHealthy || this.isSlow) this.downtimes.push({ fromMs, why });
+    const last = this.downtimes.at(-1);
+    const wasDropped = last !== undefined && /ECONNRESET|hang up|closed/.test(last.why);
+    if (wasDropped && why.includes('ECONNREFUSED') && fromMs - last.fromMs < EXIT_MS)
+      last.why = why;
     this.isSlow = false;
     this.isHealthy = false;
     this.lastError = why;

@@ -187,7 +187,9 @@ export class StartedServers implements Servers {
 
   findings(history?: ServerHistory): readonly CheckResult[] {
     const crashed = this.servers.find(({ exit }) => exit !== undefined);
-    const excerpt = crashed?.exitLines.join(' / ') || undefined;
+    // A process cannot log its SIGKILL.
+    const lines = crashed?.exit === 'SIGKILL' ? [] : crashed?.exitLines;
+    const excerpt = lines?.join(' / ') || undefined;
     const atUs = history?.exits.find(({ node }) => node === crashed?.name)?.atUs;
     const crash = crashed && { ...describeCrash(crashed.name, excerpt, crashed.exit), atUs };
     const note = this.servers
