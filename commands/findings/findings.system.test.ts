@@ -52,7 +52,7 @@ test('shrink replaces the script with a smaller one, and states its rate', async
   expect(read(`findings/${NAME}/repro.sql`)).toContain('spare');
   expect((await wavetankIn(folder, 'shrink', saved, '--yes')).exitCode).toBe(0);
   expect(read(`findings/${NAME}/repro.sql`)).not.toContain('spare');
-  expect(read(`findings/${NAME}/issue.md`)).toContain('20 of 20 repetitions');
+  expect(read(`findings/${NAME}/issue.md`)).toMatch(/20 of 20 repetitions.*simulated /s);
 });
 
 test.each([

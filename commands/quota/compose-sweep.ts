@@ -98,11 +98,12 @@ function originOf(
   return {
     origin: {
       version,
-      build: target.build,
+      // The simulation imitates the output of tidb_version().
+      build: target.isServed ? '' : target.build,
       isSweep: true,
       quotedFolder: '',
       command,
-      ...((target.isSimulated || target.isServed) && { isSimulated: true }),
+      ...(target.isSimulated && { isSimulated: true }),
     },
     ...(settings && { settings }),
   };

@@ -125,7 +125,7 @@ export async function shrink(request: ShrinkRequest): Promise<ShrinkReport | Not
     const looksFirst = traceChange !== undefined && wallSeconds * 1000 < time * SHARE_OF_FIRST_RUN;
     const first = looksFirst ? await confirm(trials, start, anomaly, explaining) : start;
     if ('anomaly' in first) return first;
-    const reduced = await reduce(first, firstFailing);
+    const reduced = await reduce(first, firstFailing, () => reducing.aborted);
     const ending = stop.aborted ? 'stopped' : reducing.aborted ? 'time' : 'complete';
     const best = reduced === start ? await confirm(trials, start, anomaly, explaining) : reduced;
     if ('anomaly' in best) return best;

@@ -107,7 +107,9 @@ describe('a soak from the command line', { timeout: TIMEOUT_MS }, () => {
     running.kill('SIGINT');
     const { exitCode, stdout, stderr } = await running;
     expect(stderr).toMatch(/healing and checking the running seeds/);
-    expect(stdout).toMatch(/^\? unknown\n1 valid, .*; the soak was interrupted\n1 seed \(1 ended/);
+    expect(stdout).toMatch(
+      /^\? unknown\n1 valid, .*; the soak was interrupted\n.*\n1 seed \(1 ended/s,
+    );
     expect(stdout).toMatch(/\nresume: node .*cli\.js soak --resume \/\S+\/night$/);
     expect(exitCode).toBe(3);
     expect(JSON.parse(dataOf(page))).not.toHaveProperty('running');

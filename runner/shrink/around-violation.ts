@@ -15,6 +15,9 @@ const REST_US = 30 * SECOND_US;
 /** A nemesis that never rests is cut into rounds of this length. */
 const LONGEST_ROUND_US = 150 * SECOND_US;
 
+/** Two rounds of GC. */
+const CALM_US = 22 * 60 * SECOND_US;
+
 const LEAD_US = 2 * SECOND_US;
 /** In another run, the failure may take a little longer to show. */
 const TAIL_US = 10 * SECOND_US;
@@ -47,7 +50,17 @@ export function aroundViolation(run: FailingRun): PlannedOptions[] {
     return [window, ...others.filter(({ seed }) => seed !== window.seed)];
   });
   const isSmaller = cut.runTimeUs < options.runTimeUs || faults.length < options.plan.faults.length;
-  return isSmaller ? [...moved, cut] : moved;
+  const short = [...moved.slice(0, 1), ...withoutFaults(cut, run.setupUs), ...moved.slice(1)];
+  return isSmaller ? [...short, cut] : short;
+}
+
+/** GC and other background work need time instead of faults. */
+function withoutFaults(options: PlannedOptions, setupUs: number | undefined): PlannedOptions[] {
+  if (options.runTimeUs < 2 * CALM_US) return [];
+  const bugs = options.bugs.map((text) =>
+    defectFrom(text, Math.min(parseDefect(text).fromUs, setupUs ?? 0)),
+  );
+  return [{ ...options, bugs, runTimeUs: CALM_US, plan: { faults: [] } }];
 }
 
 /** Long after the last fault, the time just before the violation counts as a round too. */

@@ -15,11 +15,33 @@ import { singleEpisode } from './single-episode.ts';
 const SEEDS = Array.from({ length: 16 }, (_, i) => `${i + 1}`);
 const FEW = 3;
 
+/** Ends a reduction, because even proposing the candidates of a large plan takes minutes. */
+class Stopped extends Error {}
+
 /**
- * Reduces a failing run until no candidate fails. It uses neither files nor clocks: once the budget
- * has run out no candidate fails, so the smallest run so far is returned.
+ * Reduces a failing run until no candidate fails, or until it is stopped, and returns the smallest.
+ * It uses neither files nor clocks.
  */
-export async function reduce(start: FailingRun, firstFailing: FirstFailing): Promise<FailingRun> {
+export async function reduce(
+  start: FailingRun,
+  firstFailing: FirstFailing,
+  stopping = (): boolean => false,
+): Promise<FailingRun> {
+  let best = start;
+  try {
+    return await reduceFully(start, async (candidates) => {
+      const found = await firstFailing(candidates);
+      best = found ?? best;
+      if (stopping()) throw new Stopped();
+      return found;
+    });
+  } catch (error) {
+    if (error instanceof Stopped) return best;
+    throw error;
+  }
+}
+
+async function reduceFully(start: FailingRun, firstFailing: FirstFailing): Promise<FailingRun> {
   const possible: FirstFailing = (runs) => firstFailing(runs.filter(isPossible));
   const withFewSeeds: FirstFailing = (runs) => possible(withSeeds(runs, SEEDS.slice(0, FEW)));
   const withAllSeeds: FirstFailing = (runs) => possible(withSeeds(runs, SEEDS));
