@@ -34,7 +34,9 @@ export function pointEvents(
       component === 'pd'
         ? point.startsWith('pd.')
         : subject === region && !/^(?:txn|copr)\./.test(point);
-    return served.has(`${node} ${atUs}`) || (isOfSubject && atUs >= fromUs && nodes.includes(node));
+    // After a pause, a node handles all its requests and messages at one time.
+    const isOfRequest = served.has(`${node} ${atUs}`) && !point.startsWith('raft.');
+    return isOfRequest || (isOfSubject && atUs >= fromUs && nodes.includes(node));
   };
   const groups = groupBy(
     firings.filter(hasTouched).reverse(),
