@@ -38,7 +38,9 @@ export function parseSettings(flags: RawFlags): Settings {
   return settingsFrom(({ flag, many, scalar }) => {
     const text = flags[camelCased(flag)];
     if (typeof text !== 'string') return undefined;
-    return many ? splitList(text) : parseFlag(flag, scalar, text);
+    return many
+      ? splitList(text).map((item) => parseFlag(flag, scalar, item))
+      : parseFlag(flag, scalar, text);
   });
 }
 

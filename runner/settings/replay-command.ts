@@ -74,6 +74,9 @@ export function shownSettings(options: RunOptions) {
 /** Formats a setting as the value of its flag. */
 export function printed(name: SettingName, value: unknown): string {
   if (value === undefined) return '';
+  // A comma would split a signature, and its punctuation is not compared.
+  if (name === 'expectedFindings' && Array.isArray(value))
+    return value.map((signature: string) => signature.replaceAll(',', ' ')).join();
   if (name === 'scaleDenominator') return formatScale(Number(value));
   if (name === 'memoryMix') return formatMemoryMix(value as MemoryMix);
   if (name.endsWith('Us')) return formatDuration(Number(value));
