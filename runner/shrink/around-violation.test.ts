@@ -18,7 +18,7 @@ const late = {
 };
 const candidates = aroundViolation(late);
 
-test('the first candidate for a late failure is its round of faults, with the defect moved along', () => {
+test('the first candidate is the last round of faults, with the defect moved along', () => {
   const [first] = candidates;
   expect(first?.runTimeUs).toBeLessThan(90 * SECOND_US);
   expect(first?.plan.faults.length).toBeGreaterThan(5);

@@ -111,7 +111,7 @@ test('a replica read is shown with how far the replica lagged', () => {
   ]);
 });
 
-test('an invariant that names no transaction gets the statement for which its node worked', async () => {
+test('an invariant without a transaction gets the statement that its node served', async () => {
   const load = { preset: 'hot', nemeses: [], runTimeUs: 50_000 } as const;
   const options = resolveOptions(
     'bank',

@@ -167,7 +167,7 @@ test('a runtime error is a finding under any log message', async () => {
   expect(signaturesOf(seen)).toEqual([expect.stringMatching(/^worker panic: /)]);
 });
 
-test('a file that is older than every running statement is a leak before the next kill', async () => {
+test('a file older than every running statement is a leak before the next kill', async () => {
   const { monitor, spill } = await watched();
   spill('chunk-1');
   const twice = async (runningSinceMs: number) => {
