@@ -28,7 +28,7 @@ export interface TimeLimits {
   stopping?(): boolean;
 }
 
-/** The outcome of a statement that did not end by itself. */
+/** The outcome of a statement that timed out, hung or was interrupted. */
 export interface Overdue extends Pick<ExecutionRecord, 'blocked'> {
   readonly ending: 'timed out' | 'hung' | 'interrupted';
   readonly error: string;

@@ -32,13 +32,17 @@ export function arrangeSequence(
   };
 }
 
+export function lanesOfEvent(event: SequenceEvent): string[] {
+  return 'to' in event ? [event.lane, event.to] : [event.lane];
+}
+
 function diagramOf(
   lanes: readonly SequenceLane[],
   folded: readonly SequenceEvent[],
   most: number,
 ): Sequence {
   const shown = aroundViolation(folded, most);
-  const names = new Set(shown.flatMap((one) => ('to' in one ? [one.lane, one.to] : [one.lane])));
+  const names = new Set(shown.flatMap(lanesOfEvent));
   const distinct = [...new Map(lanes.map((lane) => [lane.name, lane])).values()];
   return {
     lanes: LANE_ORDER.flatMap((kind) =>

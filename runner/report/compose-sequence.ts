@@ -11,7 +11,7 @@ import { operationWords } from '../../reports/text/operation-words.ts';
 import { shortened } from '../../reports/text/terminal.ts';
 import { bytes } from '../../reports/wording.ts';
 import type { Evidence } from '../../rules/evidence.ts';
-import { arrangeSequence } from './arrange-sequence.ts';
+import { arrangeSequence, lanesOfEvent } from './arrange-sequence.ts';
 import { CLUSTER_LANE, DATABASE_LANE, faultNotes, PD_LANE } from './fault-notes.ts';
 
 interface SequenceInput extends Pick<RunReport, 'nodes' | 'faults'> {
@@ -33,9 +33,7 @@ export function composeSequence({
     ? events
     : [...events, markOf(evidence, atUs, events)];
   const { related, folded } = faultNotes(faults, marked, evidence);
-  const names = [...marked, ...related, ...folded].flatMap((one) =>
-    'to' in one ? [one.lane, one.to] : [one.lane],
-  );
+  const names = [...marked, ...related, ...folded].flatMap(lanesOfEvent);
   const lanes = [
     ...nodes.map(({ name, kind }) => ({ name, kind: laneKindOf(kind) })),
     ...names

@@ -5,6 +5,7 @@ import { faultInWords } from '../../reports/fault-words.ts';
 import type { SequenceEvent, SequenceNote } from '../../reports/model/sequence.ts';
 import type { Evidence } from '../../rules/evidence.ts';
 import { mayFollowClock } from '../phases/circumstance.ts';
+import { lanesOfEvent } from './arrange-sequence.ts';
 
 /** A fault that ended longer than this before the first event is not shown. */
 const RECENT_US = 30 * SECOND_US;
@@ -29,13 +30,10 @@ export function faultNotes(
 ): FaultNotes {
   // An election or a split may be hours old.
   const own = events.filter(({ kind }) => kind !== 'leader' && kind !== 'region');
-  const times = own.flatMap((one) => [
-    one.atUs,
-    ('response' in one && one.response?.atUs) || one.atUs,
-  ]);
+  const times = own.flatMap((one) => [one.atUs, endUsOf(one)]);
   const fromUs = Math.min(...times, ...(evidence.wait ?? []).map(({ sinceUs }) => sinceUs));
   const untilUs = Math.max(...times);
-  const lanes = new Set(own.flatMap((one) => ('to' in one ? [one.lane, one.to] : [one.lane])));
+  const lanes = new Set(own.flatMap(lanesOfEvent));
   const changes = events.filter((one) => !own.includes(one));
   const recent = faults.filter(
     (one) => one.tookEffect && one.atUs <= untilUs && one.untilUs >= fromUs - RECENT_US,
@@ -102,10 +100,13 @@ function hasTouched(
 
 /** Whether an event was on a node during its fault, or soon after. A wait lasts until its event. */
 function hasMet(event: SequenceEvent, fault: FaultRecord, { wait }: Evidence): boolean {
-  const nodes = 'to' in event ? [event.lane, event.to] : [event.lane];
-  const endUs = ('response' in event && event.response?.atUs) || event.atUs;
-  const isInTime = fault.atUs <= endUs && event.atUs <= fault.untilUs + RECENT_US;
+  const nodes = lanesOfEvent(event);
+  const isInTime = fault.atUs <= endUsOf(event) && event.atUs <= fault.untilUs + RECENT_US;
   return (isInTime || wait !== undefined) && lanesOf(fault).some((name) => nodes.includes(name));
+}
+
+function endUsOf(event: SequenceEvent): number {
+  return ('response' in event && event.response?.atUs) || event.atUs;
 }
 
 function lanesOf({ fault, hit, effect }: FaultRecord): readonly string[] {

@@ -20,7 +20,7 @@ test.each([
   expect(unplannedExits([DEAD], [active])).toMatchObject([{ node: 'tikv-1' }]);
 });
 
-test('a store that was killed has not exited by itself', () => {
+test('a store that was killed has not crashed', () => {
   expect(unplannedExits([DEAD], [fault('kill', 'tikv-1', 19, 60)])).toEqual([]);
 });
 
