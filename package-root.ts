@@ -15,3 +15,8 @@ export function packageRoot(): string {
   }
   return folder;
 }
+
+/** The path of a file of the bundle, which other processes and threads load even from source. */
+export function builtFile(name: string): string {
+  return join(packageRoot(), 'dist', 'bundle', name);
+}

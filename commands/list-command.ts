@@ -1,3 +1,4 @@
+import { UsageError } from '../base/usage-error.ts';
 import { CASES } from '../cases/index.ts';
 import { BUGS } from '../cluster/shared/bugs.ts';
 import { FAULT_POINTS, type FaultPoint } from '../cluster/shared/fault-points.ts';
@@ -15,10 +16,14 @@ import {
   type RuleId,
 } from '../rules/catalogue/index.ts';
 import { WORKLOAD_RULES } from '../rules/catalogue/workloads.ts';
+import { DEFAULT_CASE } from '../runner/request/common-flags.ts';
+import { parseSettings } from '../runner/request/parse-flags.ts';
 import { type OutFlags, outOf } from '../runner/request/resolve.ts';
 import { warn } from '../runner/run/warn.ts';
 import { DEFAULTS } from '../runner/settings/defaults.ts';
+import { resolveOptions } from '../runner/settings/options.ts';
 import { oneNamed } from '../runner/settings/suggest.ts';
+import { targetOf } from '../runner/settings/target.ts';
 import { soaksOf } from '../runner/soak/find-run.ts';
 import { readStore } from '../runner/soak/read-store.ts';
 import { EXIT } from '../runner/store/exit-code.ts';
@@ -30,7 +35,7 @@ type Row = readonly string[];
 const LISTS: Readonly<Record<ListKind, (flags: OutFlags) => Row[] | Promise<Row[]>>> = {
   runs: async (flags) => runRows(await outOf(flags)),
   cases: () => Object.entries(CASES).map(([name, { summary }]) => [name, summary]),
-  nemeses: () => ALL_NEMESES.map(nemesisRow),
+  nemeses: nemesisRows,
   faults: () => Object.entries(FAULT_KINDS).map(([name, kind]) => [name, describeFault(kind)]),
   checks: () => checksIn({ ...COMMON_RULES, ...CASE_RULES, ...WORKLOAD_RULES }).map(checkRow),
   versions: () => Object.values(PROFILES).map(versionRow),
@@ -52,6 +57,8 @@ const GAP = '  ';
 
 /** `wavetank list`: names and one line about each. */
 export async function listCommand(given: string | undefined, flags: OutFlags): Promise<number> {
+  if ('target' in flags && given !== 'nemeses')
+    throw new UsageError('--target applies only to nemeses: leave it out, or use list nemeses');
   const kinds = Object.keys(LIST_KINDS) as ListKind[];
   const rows =
     given === undefined
@@ -86,6 +93,22 @@ function runRows(out: string): Row[] {
     ...(labels[at] ?? []),
     room > 1 ? shortened(oneLine(cause), room) : '',
   ]);
+}
+
+/** On real servers, those that run come first. */
+async function nemesisRows(flags: OutFlags): Promise<Row[]> {
+  const settings = parseSettings(flags);
+  if (targetOf(settings).faults === 'internal') return ALL_NEMESES.map(nemesisRow);
+  const { realTarget, withNodesOf } = await import('../runner/servers/real-target.ts');
+  const { nemesisProblem } = await import('../runner/servers/nemesis-support.ts');
+  const given = resolveOptions(DEFAULT_CASE, settings, () => '1');
+  const target = realTarget(given);
+  const options = withNodesOf(target, given);
+  const rows = ALL_NEMESES.map(nemesisRow).map(([name = '', summary = '']): Row => {
+    const problem = nemesisProblem(name, target, options);
+    return problem === undefined ? [name, 'runs', summary] : [name, 'refused', problem];
+  });
+  return ['runs', 'refused'].flatMap((wanted) => rows.filter(([, status]) => status === wanted));
 }
 
 function nemesisRow({ name, origin, summary, leastPd }: Nemesis): Row {

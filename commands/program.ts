@@ -77,7 +77,9 @@ export function buildProgram(
   add(OTHER, 'init').description(
     'write harness.config.yaml and a nightly GitHub Actions workflow, unless they exist',
   );
-  withOut(add(OTHER, 'list [kind]')).description('list names, with one line about each');
+  withOut(add(OTHER, 'list [kind]'))
+    .description('list names, with one line about each')
+    .option('--target <where>', 'with nemeses: say which of them run on these servers');
   add(CHECK, 'explain <tidb.log...>')
     .description('find the memory incidents in TiDB, slow-query and kernel logs, and explain them')
     .option('--json', 'print the result as one JSON object');

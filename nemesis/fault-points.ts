@@ -5,12 +5,15 @@ import {
   type FaultPoint,
   type FaultPointName,
 } from '../cluster/shared/fault-points.ts';
+import { HOLD_US, interruptedCommit } from './held-commits.ts';
 import type { FaultOfRound, Nemesis, RandomSource } from './nemesis.ts';
+import { isOffered } from './offers.ts';
 import { between, type FaultSpec, faultBetween, MS_US } from './round.ts';
 import { oneOf } from './targets.ts';
 
 /** A longer run gets a new selection of points this often. */
 const ROUND_US = 300 * SECOND_US;
+const REAL_TURN_US = 25 * SECOND_US;
 /**
  * Points that turn the effect of another into a rare path: a delayed prewrite is rolled back only
  * if its TTL is short, and a lost response stays undetermined only without a retry.
@@ -45,8 +48,13 @@ export const FAULT_POINT_NEMESIS: Nemesis = {
   summary:
     'turn on a random subset of the fault points in the code for up to 5 min, beside all other nemeses',
   isBackground: true,
-  generate({ random, startUs, endUs = Number.POSITIVE_INFINITY }) {
+  generate({ random, topology, startUs, endUs = Number.POSITIVE_INFINITY }) {
     const untilUs = Math.min(endUs, startUs + ROUND_US);
+    const offered = FAULT_POINT_NAMES.filter((target) =>
+      isOffered(topology, { fault: 'point', target }),
+    );
+    if (topology.offers !== undefined && offered.length > 0)
+      return { faults: onRealServers(random, offered, startUs, untilUs), untilUs };
     const lengthUs = Math.ceil(((untilUs - startUs) * between(random, 4, 9)) / 8);
     const fromUs = startUs + random.nextInt(untilUs - startUs - lengthUs + 1);
     const faults = selectPoints(random).map((target): FaultOfRound => {
@@ -58,15 +66,37 @@ export const FAULT_POINT_NEMESIS: Nemesis = {
   },
 };
 
+/** Wall time is scarce, so the selection changes often. Each turn ends with a held commit. */
+function onRealServers(
+  random: RandomSource,
+  offered: readonly FaultPointName[],
+  startUs: number,
+  endUs: number,
+): FaultOfRound[] {
+  const faults: FaultOfRound[] = [];
+  for (let fromUs = startUs; fromUs < endUs; fromUs += REAL_TURN_US) {
+    const untilUs = Math.min(endUs, fromUs + REAL_TURN_US - HOLD_US);
+    const selected = offered.filter((name) => random.nextInt(10) < tenthsOf(name));
+    for (const name of selected.length > 0 ? selected : [oneOf(random, offered)])
+      faults.push(faultBetween(pointFault(name, random, HOLD_US), fromUs, untilUs));
+    if (untilUs + HOLD_US <= endUs) faults.push(...interruptedCommit(random, untilUs));
+  }
+  return faults;
+}
+
+/** The chance that a point is selected. */
+function tenthsOf(name: FaultPointName): number {
+  const { isMild, percent } = FAULT_POINTS[name];
+  return AMPLIFIERS.includes(name) || (!isMild && percent >= SELDOM_PERCENT) ? 6 : 3;
+}
+
 /** At least one point. */
 function selectPoints(random: RandomSource): readonly FaultPointName[] {
   const components = [...new Set(FAULT_POINT_NAMES.map(componentOf))];
   const disrupted = components.filter((name) => random.nextInt(6) < (SIXTHS[name] ?? 2));
   const selected = FAULT_POINT_NAMES.filter((name) => {
-    const { isMild, percent } = FAULT_POINTS[name];
-    if (!isMild && !disrupted.includes(componentOf(name))) return false;
-    const isFavoured = AMPLIFIERS.includes(name) || (!isMild && percent >= SELDOM_PERCENT);
-    return random.nextInt(10) < (isFavoured ? 6 : 3);
+    if (!FAULT_POINTS[name].isMild && !disrupted.includes(componentOf(name))) return false;
+    return random.nextInt(10) < tenthsOf(name);
   });
   return selected.length > 0 ? selected : [oneOf(random, FAULT_POINT_NAMES)];
 }

@@ -25,7 +25,8 @@ export function timedRound(round: Round, occasion: Occasion): Round {
     faults.every(({ target }) => target === name),
   );
   const during = isOnTidb ? 'commit' : SHARES[random.nextInt(SHARES.length)];
-  if (during === undefined) return round;
+  // Real servers report no spill while it is under way.
+  if (during === undefined || (during === 'spill' && topology.offers !== undefined)) return round;
   const untilUs = round.untilUs + MAX_WAIT_US[during];
   return untilUs > endUs
     ? round

@@ -1,5 +1,5 @@
 /**
- * The default faults of a simulated ledger. Each round overlaps short rounds of other nemeses, and
+ * The default faults of the ledger. Each round overlaps short rounds of other nemeses, and
  * then rests, so that the cluster must recover, and no fault can explain an error or a hang.
  */
 import { SECOND_US } from '../base/time-units.ts';
@@ -7,6 +7,7 @@ import { type EntryName, nemesisOf } from './entries.ts';
 import { FAULT_POINT_NEMESIS } from './fault-points.ts';
 import { timedRound } from './in-flight.ts';
 import type { FaultOfRound, Nemesis, Occasion } from './nemesis.ts';
+import { isOffered } from './offers.ts';
 import { repeatedTooEarly } from './plan-problems.ts';
 import { awaitingWithin, compressed, faultBetween, logUniform, roundOf } from './round.ts';
 import { SEQUENCE_NEMESIS } from './sequences.ts';
@@ -14,6 +15,10 @@ import { nodesOfKind, oneOf, type TargetKind, type Topology } from './targets.ts
 
 const ACTIVE_US = 80 * SECOND_US;
 const ROUND_US = 300 * SECOND_US;
+
+/** On real servers a rest costs wall time, and a fault takes seconds to act. */
+const REAL_ROUND_US = 120 * SECOND_US;
+const REAL_LEAST_US = 12 * SECOND_US;
 
 /**
  * From this time on the rests grow, so that a run of a thousand hours stays within `MAX_FAULTS`.
@@ -23,7 +28,10 @@ const FULL_RATE_US = 36 * 3600 * SECOND_US;
 const LONGEST_ROUND_US = 5 * 3600 * SECOND_US;
 
 /** Its name is the one that excludes it. */
-type Source = Pick<Nemesis, 'name' | 'generate'>;
+interface Source extends Pick<Nemesis, 'name' | 'generate'> {
+  /** A component without which it has no target. */
+  readonly needs?: TargetKind;
+}
 
 interface Ingredient {
   /** One of them is drawn. */
@@ -43,6 +51,7 @@ function named(...names: readonly EntryName[]): Source[] {
 function on(kind: TargetKind, ...names: readonly EntryName[]): Source[] {
   return named(...names).map(({ name, generate }) => ({
     name,
+    needs: kind,
     generate: (occasion) =>
       generate({ ...occasion, topology: { nodes: nodesOfKind(occasion.topology, kind) } }),
   }));
@@ -93,15 +102,10 @@ const INGREDIENTS: readonly Ingredient[] = [
     oneIn: 2,
   },
   {
-    sources: named(
-      'bridge',
-      'partition_one',
-      'pause',
-      'reset',
-      'far_node',
-      'slow_disk',
-      'stall_disk',
-    ),
+    sources: [
+      ...named('bridge', 'partition_one', 'pause', 'reset', 'far_node'),
+      ...named('slow_disk', 'stall_disk').map((source): Source => ({ ...source, needs: 'tikv' })),
+    ],
     seconds: [4, 32],
   },
   { sources: named('subcritical_skews', 'huge_skews', 'huge_skews'), seconds: [40, 80], oneIn: 2 },
@@ -137,7 +141,7 @@ export function mixWithout(excluded: readonly string[]): Nemesis {
     origin: 'wavetank',
     summary:
       'overlap kills, partitions, skews, disk faults, leader shuffles, region changes and fault ' +
-      'points that suit the topology for 80 s of every 5 min',
+      'points that suit the topology for 80 s of every 5 min (2 min on real servers)',
     generate: (occasion) => roundWithout(excluded, occasion),
   };
 }
@@ -150,12 +154,16 @@ function roundWithout(
   const active = { ...occasion, endUs: Math.min(endUs, startUs + ACTIVE_US) };
   const isUsed = ({ name }: Source): boolean => !excluded.includes(name);
   const throughout = (source: Source): readonly FaultOfRound[] =>
-    isUsed(source) ? source.generate(active).faults : [];
+    isUsed(source) && fits(source, topology) ? source.generate(active).faults : [];
   const drawn = INGREDIENTS.filter(
     ({ oneIn = 1, suits }) => random.nextInt(oneIn) === 0 && (suits?.(topology) ?? true),
   )
-    .map((ingredient) => ({ ...ingredient, sources: ingredient.sources.filter(isUsed) }))
+    .map((ingredient) => ({
+      ...ingredient,
+      sources: ingredient.sources.filter((source) => isUsed(source) && fits(source, topology)),
+    }))
     .filter(({ sources }) => sources.length > 0);
+  const isReal = topology.offers !== undefined;
   const merges = faultBetween(
     MERGES,
     active.endUs + MERGING.afterUs,
@@ -163,7 +171,7 @@ function roundWithout(
   );
   const faults = [
     ...drawn.flatMap((ingredient) => faultsOf(ingredient, active)),
-    ...(excluded.includes(MERGES.parameters.scheduler) ? [] : [merges]),
+    ...(isReal || excluded.includes(MERGES.parameters.scheduler) ? [] : [merges]),
     ...throughout(FAULT_POINT_NEMESIS),
     ...throughout(SEQUENCE_NEMESIS).map((fault) => awaitingWithin(fault, startUs, active.endUs)),
   ];
@@ -171,8 +179,22 @@ function roundWithout(
   const slowdown = Math.max(1, startUs / FULL_RATE_US);
   return {
     faults: faults.filter((fault) => !early.has(fault)),
-    untilUs: startUs + Math.min(LONGEST_ROUND_US, Math.round(ROUND_US * slowdown * slowdown)),
+    untilUs:
+      startUs +
+      Math.min(
+        LONGEST_ROUND_US,
+        Math.round((isReal ? REAL_ROUND_US : ROUND_US) * slowdown * slowdown),
+      ),
   };
+}
+
+/** Whether the target offers the faults of a source, judged by its first choices. */
+function fits({ generate, needs }: Source, topology: Topology): boolean {
+  if (topology.offers === undefined) return true;
+  if (needs && nodesOfKind(topology, needs).length === 0) return false;
+  const { faults } = generate({ random: { nextInt: () => 0 }, topology, startUs: 0 });
+  const timed = faults.filter(({ after }) => after === undefined);
+  return timed.length > 0 && timed.every((fault) => isOffered(topology, fault));
 }
 
 /** One round of an ingredient, at a random time of the active period. A short run shortens it. */
@@ -183,9 +205,12 @@ function faultsOf(
   const { random, topology } = active;
   const spanUs = active.endUs - active.startUs;
   const drawnUs = logUniform(random, least * SECOND_US, most * SECOND_US);
-  const lengthUs = Math.ceil(drawnUs * (spanUs / ACTIVE_US));
+  const leastUs = topology.offers === undefined ? 0 : Math.min(REAL_LEAST_US, spanUs);
+  const lengthUs = Math.max(leastUs, Math.ceil(drawnUs * (spanUs / ACTIVE_US)));
   const startUs = active.startUs + random.nextInt(Math.max(1, spanUs - lengthUs));
   const whole = oneOf(random, sources).generate({ random, topology, startUs: 0 }).faults;
-  const faults = whole.map((fault) => compressed(fault, whole, startUs, lengthUs));
+  const faults = whole
+    .filter((fault) => isOffered(topology, fault))
+    .map((fault) => compressed(fault, whole, startUs, lengthUs));
   return timedRound({ faults, untilUs: startUs + lengthUs }, { ...active, startUs }).faults;
 }

@@ -16,6 +16,8 @@ export interface Topology {
   readonly nodes: readonly Target[];
   /** The processes of an application: `app-0`, `app-1`. Absent for any other case. */
   readonly instances?: readonly string[];
+  /** Only of real servers: the targets of each kind of fault that they support. See `offers.ts`. */
+  readonly offers?: Readonly<Record<string, readonly string[]>>;
 }
 
 /**

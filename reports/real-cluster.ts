@@ -1,5 +1,10 @@
 import { count, counted } from '../base/counted.ts';
-import type { CommitCounts, RegionChanges, ServersSummary } from './model/real-cluster.ts';
+import type {
+  CommitCounts,
+  InterruptedCommits,
+  RegionChanges,
+  ServersSummary,
+} from './model/real-cluster.ts';
 
 export function describeChanges({
   leaderChanges,
@@ -23,12 +28,24 @@ function describeCommits(commits: CommitCounts): string {
   return `${protocols}; ${percent} % of prewrites spanned regions`;
 }
 
+function describeInterrupted({ lostResponse, killed }: InterruptedCommits): string {
+  if (lostResponse + killed === 0) return '';
+  return `${counted(lostResponse, 'commit')} by a lost response, ${count(killed)} by a kill of TiDB`;
+}
+
+function describeResolved({ resolvedForward, resolvedBack }: CommitCounts): string {
+  if (!(resolvedForward || resolvedBack)) return '';
+  return `${counted(resolvedForward, 'transaction')} resolved forward, ${count(resolvedBack)} back`;
+}
+
 /** The facts of a real cluster, for the terminal and the page. */
 export function clusterFacts(servers: ServersSummary | undefined): [name: string, text: string][] {
-  const { versions = [], commits, regionChanges, data } = servers ?? {};
+  const { versions = [], commits, interruptedCommits, regionChanges, data } = servers ?? {};
   const facts: [string, string][] = [
     ['servers', versions.length > 1 ? versions.join(', ') : ''],
     ['commits', commits ? describeCommits(commits) : ''],
+    ['interrupted', interruptedCommits ? describeInterrupted(interruptedCommits) : ''],
+    ['locks', commits ? describeResolved(commits) : ''],
     ['regions', regionChanges ? describeChanges(regionChanges) : ''],
     ['server data', data ?? ''],
   ];

@@ -1,4 +1,4 @@
-import { builtFile } from '../app/link/built-file.ts';
+import { builtFile } from '../package-root.ts';
 
 /**
  * The program as users run it; `setup/current-build.ts` builds it from the current sources.

@@ -1,10 +1,10 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { execa } from 'execa';
 import { describe, expect, test } from 'vitest';
+import { builtFile } from '../../package-root.ts';
 import { faultOnApp, inProcess, runApp } from '../../testing/application.ts';
 import { temporaryProjects } from '../../testing/projects.ts';
 import type { Host } from '../index.ts';
-import { builtFile } from '../link/built-file.ts';
 
 const project = temporaryProjects();
 const request = () => ({ f: 'nothing', perform() {} });

@@ -1,5 +1,5 @@
+import { builtFile } from '../../package-root.ts';
 import { DATABASE_HOST, DATABASE_URL } from '../database-url.ts';
-import { builtFile } from '../link/built-file.ts';
 
 /** Variables of the test runner, which would make the application act as one of its workers. */
 const RUNNER_VARIABLE = /^(?:VITEST|JEST_|NODE_(?:TEST_|CHANNEL_|UNIQUE_ID|OPTIONS|V8_COVERAGE))/;

@@ -6,6 +6,7 @@ import { execa } from 'execa';
 import type { Pool } from 'mysql2/promise';
 import { afterAll, describe, expect, test, vi } from 'vitest';
 import { simulate } from '../../library/index.ts';
+import { builtFile } from '../../package-root.ts';
 import { createTable, faultOnApp, ONE_CLIENT, poolOf, SMALL } from '../../testing/application.ts';
 import { temporaryProjects } from '../../testing/projects.ts';
 import {
@@ -15,7 +16,6 @@ import {
   type ExploreRequest,
   explore,
 } from '../index.ts';
-import { builtFile } from '../link/built-file.ts';
 import { readExploration } from './read-exploration.ts';
 import { runSeed } from './seed-runner.ts';
 import { shrinkHere } from './shrink-here.ts';

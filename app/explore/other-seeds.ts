@@ -1,8 +1,9 @@
 /** Runs the seeds after the first one, on several cores if the definition is a file. */
+
+import { builtFile } from '../../package-root.ts';
 import { type Exercised, exercisedIn } from '../../runner/run/exercised.ts';
 import type { RunOptions } from '../../runner/settings/options.ts';
 import { WorkerPool } from '../../runner/worker/worker-pool.ts';
-import { builtFile } from '../link/built-file.ts';
 import type { Exploration } from './read-exploration.ts';
 import { runSeed, type SeedRun } from './seed-runner.ts';
 

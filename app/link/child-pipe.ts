@@ -1,5 +1,5 @@
 import { MessageChannel, receiveMessageOnPort, Worker } from 'node:worker_threads';
-import { builtFile } from './built-file.ts';
+import { builtFile } from '../../package-root.ts';
 import { readFrom, writeTo } from './descriptor.ts';
 import type { Pipe } from './link.ts';
 import {

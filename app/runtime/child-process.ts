@@ -1,6 +1,6 @@
 import { inspect } from 'node:util';
+import { builtFile } from '../../package-root.ts';
 import type { NodeCommand } from '../command/command.ts';
-import { builtFile } from '../link/built-file.ts';
 import { ChildPipe, PipeClosed } from '../link/child-pipe.ts';
 import { forwarding, ProcessLink } from '../link/link.ts';
 import { Membrane, type OtherSide } from '../link/membrane.ts';

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname } from 'node:path';
-import { builtFile } from '../link/built-file.ts';
+import { builtFile } from '../../package-root.ts';
 import { unscoped } from '../node/scope.ts';
 import type { CompiledModule, ModuleSource } from './compiler.ts';
 import { compilerOptionsOf, type Format } from './project.ts';

@@ -1,7 +1,7 @@
 /** Teaches Node's module loaders TypeScript, as the nearest `tsconfig.json` describes it. */
 import module, { SourceMap } from 'node:module';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { builtFile } from '../link/built-file.ts';
+import { builtFile } from '../../package-root.ts';
 import type { Callback } from '../node/patches.ts';
 import { compile } from './compile.ts';
 import { load, resolve } from './import-hooks.ts';

@@ -41,7 +41,7 @@ const OF_MESSAGE: readonly (readonly [RegExp, Symptom])[] = [
   [/tikv aborts txn|PessimisticLockNotFound|TxnLockNotFound/, 'lost lock'],
   [/\[PD:|\bTSO\b|get timestamp|from PD/i, 'PD timeout'],
   [
-    /rpc error|no available connections|wait recvLoop|connection (?:refused|reset)/,
+    /rpc error|injected RPC error|no available connections|wait recvLoop|connection (?:refused|reset)/,
     'storage error',
   ],
   [/region unavailable|epoch_not_match|not[ _]leader|undetermined|\[tikv:900/i, 'storage error'],

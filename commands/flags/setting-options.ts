@@ -6,11 +6,7 @@ import { PROFILES } from '../../cluster/shared/profiles.ts';
 import { MAX_REPLICAS } from '../../cluster/shared/replicas.ts';
 import { GlobalVariables } from '../../cluster/tidb/language.ts';
 import { groupBy } from '../../reports/group-by.ts';
-import {
-  DEFAULTS,
-  PANIC_DEFAULTS,
-  SIMULATED_LEDGER_DEFAULTS,
-} from '../../runner/settings/defaults.ts';
+import { DEFAULTS, OWN_LEDGER_DEFAULTS, PANIC_DEFAULTS } from '../../runner/settings/defaults.ts';
 import { formatDuration } from '../../runner/settings/duration.ts';
 import { VARIABLES } from '../../runner/settings/options.ts';
 import { printed } from '../../runner/settings/replay-command.ts';
@@ -111,7 +107,7 @@ const WITHOUT_VALUE: Partial<Record<SettingName, string>> = {
   seed: 'a new one for each run',
   tmpStorageQuotaBytes: 'no limit',
   memoryMix: 'no readers',
-  nemeses: `${SIMULATED_LEDGER_DEFAULTS.nemeses} for a simulated ledger, otherwise ${DEFAULTS.nemeses}`,
+  nemeses: `${OWN_LEDGER_DEFAULTS.nemeses} for a simulated or local ledger, otherwise ${DEFAULTS.nemeses}`,
   quotaProbe: 'on for the ledger and generated-sql from TiDB v7.6, otherwise off',
 };
 

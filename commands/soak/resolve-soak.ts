@@ -2,6 +2,7 @@ import { resolve as resolvePath } from 'node:path';
 import { UsageError } from '../../base/usage-error.ts';
 import { capabilitiesOf } from '../../cases/index.ts';
 import { NEMESES } from '../../nemesis/index.ts';
+import { canMix } from '../../nemesis/mix.ts';
 import { DEFAULT_CASE } from '../../runner/request/common-flags.ts';
 import { camelCased, parseFlag, parseSettings, wallMs } from '../../runner/request/parse-flags.ts';
 import { folderAt, locate, located, outOf, readConfig } from '../../runner/request/resolve.ts';
@@ -45,6 +46,7 @@ import {
 } from '../../runner/soak/swarm.ts';
 import {
   ANY_RUNS,
+  LOCAL_RUNS,
   REAL_RUNS,
   REAL_SEARCHES,
   RUN_TIME_RANGE,
@@ -219,7 +221,8 @@ async function planOf(
   const isFixed = runTimeUs !== undefined || application !== undefined;
   const fixed = isFixed ? { fromUs: options.runTimeUs, toUs: options.runTimeUs } : undefined;
   const simulated = generatesLoad(named) ? ANY_RUNS : SOAK_DEFAULTS.runTime;
-  const real = capabilitiesOf(named).searchesMemory ? REAL_SEARCHES : REAL_RUNS;
+  const workloads = target.topology === 'flags' ? LOCAL_RUNS : REAL_RUNS;
+  const real = capabilitiesOf(named).searchesMemory ? REAL_SEARCHES : workloads;
   const usual = isOnWallClock ? real : simulated;
   const range = parseFlag('run-time', RUN_TIME_RANGE, runTime) ?? fixed ?? usual;
   rejectLateDefects(options.bugs, range.toUs);
@@ -266,7 +269,7 @@ async function realServers(
   nemeses: readonly string[],
   flags: SoakFlags,
   say: (text: string) => void,
-): Promise<Pick<Swarm, 'nemeses' | 'product'>> {
+): Promise<Pick<Swarm, 'nemeses' | 'product' | 'allowsMix' | 'notInMix'>> {
   const simulated = (['queue', 'checkDeterminism'] as const).find((flag) => flags[flag]);
   if (simulated !== undefined) {
     const flag = simulated === 'queue' ? simulated : 'check-determinism';
@@ -299,7 +302,13 @@ async function realServers(
     say,
   });
   await world.stop();
-  return { nemeses: possible, product: world.version.product };
+  const { excludedNemeses: notInMix } = options;
+  return {
+    nemeses: possible,
+    product: world.version.product,
+    ...(target.topology === 'flags' &&
+      canMix(possible) && { allowsMix: true, ...(notInMix && { notInMix }) }),
+  };
 }
 
 function withoutGenerated(settings: Settings, caseName: string): Settings {

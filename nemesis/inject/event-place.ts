@@ -6,7 +6,7 @@ export interface EventPlace {
   readonly node: string;
   /** The store that leads its region; `node` if it has no region, or PD does not know it. */
   readonly regionLeader: string;
-  /** A key of its region, if it has one. */
+  /** A key of its region, if it has one. On real servers, the id of the region. */
   readonly key: string | undefined;
 }
 

@@ -17,6 +17,8 @@ export interface ArmedFault {
    * them ends. Absent: no other fault shares its state.
    */
   readonly state?: string;
+  /** The servers carry it out on request, so the outage of another fault can prevent it. */
+  readonly needsCluster?: true;
   /** Injects the fault, or returns why that is not possible now. */
   inject(): NotNow | undefined;
   /** Heals the fault. Retried for a while until `isOver` returns true. */

@@ -7,7 +7,7 @@
 import type { TriggerEvent } from '../../cluster/shared/trigger-event.ts';
 import type { DiskFault } from '../../cluster/sim/disk.ts';
 import type { PlannedFault } from '../fault.ts';
-import type { FaultName } from '../fault-kinds.ts';
+import type { FaultName, WorkInFlight } from '../fault-kinds.ts';
 import { processFault, regionOperation, scaleOut, scheduler } from './cluster-faults.ts';
 import { type EventPlace, placeOf } from './event-place.ts';
 import {
@@ -65,16 +65,20 @@ const HANDLERS: Readonly<Record<FaultName, FaultHandler>> = {
   quota_cancel: notAnInstance,
 };
 
+export type EventListener = (event: TriggerEvent, place: () => EventPlace | undefined) => void;
+
 /** Where a plan is executed: the simulated cluster or real servers. */
 export interface FaultSite extends Pick<FaultHost, 'nowUs' | 'at'> {
   /**
    * Resolves the target of a fault, or returns why that is not possible now.
    *
-   * @param key of the region that a fault on regions aims at
+   * @param key identifies the region that a fault on regions aims at: see `EventPlace`
    */
   arm(planned: PlannedFault, label: string, key?: string): ArmedFault | NotNow;
   /** Subscribes to the events that faults can wait for; absent if the site reports none. */
-  watch?(listener: (event: TriggerEvent, place: () => EventPlace | undefined) => void): void;
+  watch?: ((listener: EventListener) => void) | undefined;
+  /** Real work is over before its event is read, so it is held until the result is called. */
+  hold?(work: WorkInFlight): (() => void) | undefined;
   /** Called with whether any fault that is not mild is active. */
   disturbed?(isNow: boolean): void;
   /**

@@ -284,7 +284,10 @@ export class Injector {
     if (fault.tookEffect) this.lastEndedUs = fault.untilUs;
     // It was injected so late that it ended before its effect could be polled again.
     const wasBrief = fault.untilUs - fault.atUs < Math.min(POLL_US, this.site.settleUs);
-    if (!fault.tookEffect && wasBrief) fault.crowdedOut = true;
+    const wasPrevented = fault.armed?.needsCluster && this.hasRecentFault();
+    if (!fault.tookEffect && (wasBrief || wasPrevented)) fault.crowdedOut = true;
+    // The servers may have finished their part only after its planned end.
+    if (fault.armed?.needsCluster) noteEffect(fault);
     fault.healed = healed;
     if (healed) fault.reportHeal?.();
     if (countsAsFault(recordOf(fault))) this.acted++;
@@ -354,7 +357,8 @@ function recordOf(fault: FaultState, nowUs = fault.atUs): FaultRecord {
     fault.whyIdle !== undefined &&
     healed &&
     ({ tookEffect: false, wasIdle: true, note: fault.whyIdle } as const);
-  const landed = during && fault.landedUs === atUs && { during };
+  // A refused injection is retried later, when the work is over.
+  const landed = during && atUs - (fault.landedUs ?? -Infinity) < RETRY_US && { during };
   const seen = { ...landed, tookEffect, crowdedOut, healed, effect, note, ...idle };
   return { nemesis, fault: kind, target, ...(after && { after }), hit, atUs, untilUs, ...seen };
 }

@@ -73,11 +73,18 @@ export class Triggers {
   during(work: WorkInFlight, planned: PlannedFault, begin: WaitingForWork['begin']): void {
     const { site, waitingForWork } = this;
     this.watch();
-    const waiting = { planned, begin };
     site.at(this.startUs + planned.atUs, () => {
+      const release = site.hold?.(work);
+      const waiting: WaitingForWork = {
+        planned,
+        begin(atUs, hasLanded) {
+          release?.();
+          begin(atUs, hasLanded);
+        },
+      };
       waitingForWork.add(waiting);
       site.at(site.nowUs() + MAX_WAIT_US[work], () => {
-        if (waitingForWork.delete(waiting)) begin(site.nowUs(), false);
+        if (waitingForWork.delete(waiting)) waiting.begin(site.nowUs(), false);
       });
     });
   }

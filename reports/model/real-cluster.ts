@@ -13,6 +13,8 @@ export interface ServersSummary {
   readonly regionChanges?: RegionChanges;
   /** Commits since the workload began; absent without TiDB's status port. */
   readonly commits?: CommitCounts;
+  /** Commits of clients that fault points have interrupted; absent without failpoints. */
+  readonly interruptedCommits?: InterruptedCommits;
   /** Limits of what the run has tested, each with its remedy, such as a fault that was dropped. */
   readonly shortfalls: readonly string[];
   /** Where the servers' data is after an invalid run on `--target=local`, or why it is not kept. */
@@ -43,6 +45,18 @@ export interface CommitCounts {
   readonly prewrites: number;
   /** Those of them that went to a single region. */
   readonly singleRegionPrewrites: number;
+  /** Transactions whose lock a resolver met, and whose primary key it found committed. */
+  readonly resolvedForward: number;
+  /** Those that it rolled back, or found rolled back. */
+  readonly resolvedBack: number;
+}
+
+/** From TiDB's log. A transaction counts once. */
+export interface InterruptedCommits {
+  /** The response to one of their prewrite or commit requests was lost. */
+  readonly lostResponse: number;
+  /** Their TiDB node was killed after the prewrite, and before the commit of the primary key. */
+  readonly killed: number;
 }
 
 export interface ClusterSample {

@@ -61,6 +61,20 @@ export const RUN_RULES = declareRules(
       unit: 'server',
       component: 'server',
     },
+    'servers.no-stuck-lock': {
+      text: 'after the heal, no lock keeps a reader from any row or index entry of a started cluster',
+      unit: 'table',
+      component: 'transaction',
+    },
+    'servers.indexes': {
+      text: 'at the end, each table of a started cluster agrees with its indexes (ADMIN CHECK TABLE)',
+      unit: 'table',
+    },
+    'servers.replicas': {
+      text: 'at the end, each store of a started cluster serves the same data (ADMIN CHECKSUM TABLE)',
+      unit: 'replica',
+      component: 'region',
+    },
   },
 );
 

@@ -81,6 +81,8 @@ export interface PhasesInput {
   readonly safetyBegins?: (atUs: number) => void;
   /** Prepares the loaded tables, as the last step of the setup phase. */
   readonly afterSetup?: () => Promise<void>;
+  /** The last step of the liveness phase on real servers. */
+  readonly afterFinalReads?: () => Promise<void>;
   /** Only on real servers: what they have shown so far. */
   readonly ofServers?: (faults: readonly FaultRecord[]) => ServersOutcome;
   /** Returns the random stream with a label. */

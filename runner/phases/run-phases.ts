@@ -240,6 +240,7 @@ class Phases {
       await this.untilTsoAdvances();
       await workload.finish(this.context);
       await this.untilHangsAreDecided();
+      await this.input.afterFinalReads?.();
       // A worker of a cancelled statement may still be in an RPC or a backoff.
       if (this.input.inspection?.truth.stranded() !== undefined) await cluster.sleep(WIND_DOWN_US);
     });

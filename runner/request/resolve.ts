@@ -114,7 +114,7 @@ export function folderAt(flag: string, path: string): string {
 
 /** The nodes that a plan can aim at, where a file says which servers there are. */
 async function withTopology(options: RunOptions): Promise<RunOptions> {
-  if (targetOf(options).topology !== 'file') return options;
+  if (targetOf(options).faults !== 'external') return options;
   const { realTarget, withNodesOf } = await import('../servers/real-target.ts');
   return withNodesOf(realTarget(options), options);
 }

@@ -9,6 +9,7 @@ import { decidePlan } from '../settings/decide-plan.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { EVIDENCE_SETTINGS } from '../settings/setting-groups.ts';
 import { SETTINGS, type Settings } from '../settings/settings.ts';
+import { type CarriedPlan, carryOver } from './carry-over.ts';
 import { foreseenShortfalls } from './fault-shortfalls.ts';
 import { openWorld } from './open-world.ts';
 import { type RealTarget, realTarget, withNodesOf } from './real-target.ts';
@@ -43,7 +44,7 @@ export async function assembleTarget(
   let workload = caseFor(options, kind);
   const target = realTarget(options);
   const { passwordFile, runTimeUs } = options;
-  const plan = decidePlan(withNodesOf(target, options));
+  const { plan, losses } = planOn(target, options);
   const { checksTable, onEmbeddedStore } = capabilitiesOf(workload.name);
   const world = await openWorld({
     target,
@@ -60,7 +61,7 @@ export async function assembleTarget(
   });
   if (onEmbeddedStore && world.version.hasEmbeddedStore)
     observer.say(`warning: ${onEmbeddedStore}`);
-  const foreseen = foreseenShortfalls(options, plan, world.omitted);
+  const foreseen = [...losses, ...foreseenShortfalls(options, plan, world.omitted)];
   for (const line of foreseen) observer.say(`warning: ${line}`);
   const omitted = new Set(world.omitted.map(({ fault }) => fault));
   return {
@@ -79,6 +80,14 @@ export async function assembleTarget(
     random: (label) => new Rng(options.seed, label),
     observer,
   };
+}
+
+/** Only a cluster that the flags describe has the nodes of a simulated run. */
+function planOn(target: RealTarget, options: RunOptions): CarriedPlan {
+  const plan = decidePlan(withNodesOf(target, options));
+  const { problemWith, topology } = target;
+  const maybeSimulated = options.plan !== undefined && topology === 'flags';
+  return maybeSimulated && problemWith ? carryOver(plan, problemWith) : { plan, losses: [] };
 }
 
 /** A search may damage its server, so it joins other clients only where that is disposable. */

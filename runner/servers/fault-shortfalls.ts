@@ -29,14 +29,16 @@ export function foreseenShortfalls(
   ];
 }
 
+/** A nemesis such as `mix` tries many faults, of which some always find nothing to act on. */
+const MAX_REASONS = 2;
+
 export function observedShortfalls(faults: readonly FaultRecord[]): string[] {
-  const idle = faults.filter(({ tookEffect, healed }) => !tookEffect && healed);
-  const byNemesis = groupBy(faults, ({ nemesis }) => nemesis);
-  return [
-    ...groupBy(idle, ({ nemesis, note }) => `${nemesis} ${note.replaceAll(/\d+/g, '')}`).values(),
-  ].map((same) => {
-    const [{ nemesis, note }] = same;
-    const all = counted(byNemesis.get(nemesis)?.length ?? 0, 'fault');
-    return `${same.length} of ${all} of ${nemesis} had no effect: ${note}`;
+  return [...groupBy(faults, ({ nemesis }) => nemesis)].flatMap(([nemesis, all]) => {
+    const idle = all.filter(({ tookEffect, healed }) => !tookEffect && healed);
+    const line = (count: number, reason: string): string =>
+      `${count} of ${counted(all.length, 'fault')} of ${nemesis} had no effect: ${reason}`;
+    const byReason = groupBy(idle, ({ note }) => note.replaceAll(/\d+/g, ''));
+    if (byReason.size > MAX_REASONS) return line(idle.length, 'the report has each reason');
+    return [...byReason.values()].map((same) => line(same.length, same[0].note));
   });
 }

@@ -22,7 +22,8 @@ interface FaultSupport {
 }
 
 export const SHARED_CLOCK = 'the processes of one machine share its clock';
-const NO_NETWORK = 'Wavetank does not control the network between them';
+const NO_PACKETS =
+  'it acts on single packets, and Wavetank sees only TCP streams: use delay or reset';
 const NO_DISK = 'Wavetank does not control their disks';
 const VIA_PD = 'only PD can do this: use pd-ctl';
 const BY_PD = { process: VIA_PD, command: VIA_PD, chaosMesh: VIA_PD, pd: true } as const;
@@ -35,7 +36,7 @@ const ON_INSTANCE = {
   sample: {},
 } as const;
 const NO_POINTS =
-  'fault points exist only in the simulated cluster: remove them from --nemesis or the plan';
+  'fault points exist only in the simulated cluster and on --target=local: remove them from --nemesis or the plan';
 const SOME_PACKETS = { percent: 10, correlation: 0 };
 
 export const FAULT_SUPPORT = {
@@ -54,7 +55,7 @@ export const FAULT_SUPPORT = {
   },
   partition: { process: true, command: true, chaosMesh: true, sample: { direction: 'both' } },
   bridge: {
-    process: NO_NETWORK,
+    process: true,
     command: true,
     chaosMesh: 'it has no bridge partition: use two partitions',
     sample: { side: '' },
@@ -65,17 +66,17 @@ export const FAULT_SUPPORT = {
     chaosMesh: 'it cannot hold packets: use loss or delay',
     sample: {},
   },
-  loss: { process: NO_NETWORK, command: true, chaosMesh: true, sample: SOME_PACKETS },
-  corrupt: { process: NO_NETWORK, command: true, chaosMesh: true, sample: SOME_PACKETS },
-  duplicate: { process: NO_NETWORK, command: true, chaosMesh: true, sample: SOME_PACKETS },
+  loss: { process: NO_PACKETS, command: true, chaosMesh: true, sample: SOME_PACKETS },
+  corrupt: { process: NO_PACKETS, command: true, chaosMesh: true, sample: SOME_PACKETS },
+  duplicate: { process: NO_PACKETS, command: true, chaosMesh: true, sample: SOME_PACKETS },
   reorder: {
-    process: NO_NETWORK,
+    process: NO_PACKETS,
     command: true,
     chaosMesh: 'it reorders only delayed packets: use delay',
     sample: SOME_PACKETS,
   },
   reset: {
-    process: NO_NETWORK,
+    process: true,
     command: true,
     chaosMesh: 'it cannot reset single requests: use loss',
     sample: SOME_PACKETS,
@@ -88,7 +89,7 @@ export const FAULT_SUPPORT = {
   },
   skew: { process: true, command: true, chaosMesh: true, sample: { offsetUs: 100_000 } },
   strobe: {
-    process: SHARED_CLOCK,
+    process: true,
     command: true,
     chaosMesh: 'it shifts a clock only once: use skew',
     sample: { offsetUs: 100_000, periodUs: 1_000_000 },
@@ -103,12 +104,12 @@ export const FAULT_SUPPORT = {
   scheduler: { ...BY_PD, sample: { scheduler: 'shuffle-leader-scheduler' } },
   region_operation: { ...BY_PD, sample: { operation: 'transfer-leader', pick: 0 } },
   scale_out: {
-    process: FIXED_SERVERS,
+    process: true,
     command: FIXED_SERVERS,
     chaosMesh: 'only TiDB Operator can do this: change the replicas of the cluster',
     sample: { count: 1 },
   },
-  point: { process: NO_POINTS, command: NO_POINTS, chaosMesh: NO_POINTS, sample: {} },
+  point: { process: true, command: NO_POINTS, chaosMesh: NO_POINTS, sample: { percent: 10 } },
   cut: ON_INSTANCE,
   black_hole: ON_INSTANCE,
   deadlock: ON_INSTANCE,
@@ -135,10 +136,9 @@ export function faultsSupportedBy<M extends Mechanism>(mechanism: M): SupportedB
   return names.filter((name) => isSupportedBy(mechanism, name));
 }
 
-/** Real servers report no internal events, so no fault can wait for one. */
 const NO_TRIGGERS = 'real servers do not report events: remove "after" from the plan';
 
-/** Why no real target supports a fault, if that is so. */
+/** Why real servers without failpoints do not support a fault, if that is so. */
 export function simulatedOnly({ after, fault }: PlannedFault): string | undefined {
   if (after !== undefined) return NO_TRIGGERS;
   return fault === 'point' ? NO_POINTS : undefined;

@@ -14,8 +14,9 @@ import {
   type ServersFile,
 } from './existing/servers-file.ts';
 import { localCluster } from './local/local-cluster.ts';
+import { withOffers } from './offered-faults.ts';
 import { type ClusterFile, readClusterFile, topologyOf } from './processes/cluster-file.ts';
-import { processProblem } from './processes/faults.ts';
+import { processProblem } from './processes/process-problem.ts';
 import { StartedServers } from './processes/started-servers.ts';
 import type { Opening, ServerOptions, Servers } from './servers.ts';
 
@@ -57,8 +58,8 @@ export function realTarget(options: ServerOptions): RealTarget {
 }
 
 /** The options with the nodes that a plan can aim at. */
-export function withNodesOf({ nodes: topology }: RealTarget, options: RunOptions): RunOptions {
-  return topology === undefined ? options : { ...options, topology };
+export function withNodesOf({ nodes, problemWith }: RealTarget, options: RunOptions): RunOptions {
+  return nodes && problemWith ? { ...options, topology: withOffers(nodes, problemWith) } : options;
 }
 
 function existing(target: RunTarget, file: ServersFile): RealTarget {

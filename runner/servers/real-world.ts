@@ -1,8 +1,10 @@
 import { setImmediate } from 'node:timers/promises';
 import { UsageError } from '../../base/usage-error.ts';
+import { runChecks } from '../../checker/check.ts';
 import type { CheckResult } from '../../checker/checker.ts';
+import { SERVER_AUDIT_CHECKS, type ServerAudit } from '../../checker/server-audit.ts';
 import type { FaultRecord, PlannedFault } from '../../nemesis/fault.ts';
-import { FAULT_KINDS } from '../../nemesis/fault-kinds.ts';
+import { FAULT_KINDS, type WorkInFlight } from '../../nemesis/fault-kinds.ts';
 import type { ArmedFault, FaultSite } from '../../nemesis/inject/index.ts';
 import type { Target } from '../../nemesis/targets.ts';
 import { ClientReports } from '../phases/client-reports.ts';
@@ -39,7 +41,10 @@ export class RealWorld extends WallClock implements World, FaultSite {
   holdsData = false;
   /** Replicas of each region, if PD tells. */
   replicas: number | undefined = undefined;
+  /** Only of a disposable cluster, once its final reads are over. */
+  audit: ServerAudit | undefined = undefined;
   readonly reports: ClientReports = new ClientReports(this);
+  readonly watch: FaultSite['watch'];
   private finalOutages: readonly FinalOutage[] = [];
   private readonly probes: readonly HealthProbe[];
 
@@ -52,6 +57,16 @@ export class RealWorld extends WallClock implements World, FaultSite {
   ) {
     super();
     this.probes = servers.watch(source);
+    const { points } = servers;
+    this.watch =
+      points &&
+      ((listener) => {
+        points.listener = listener;
+      });
+  }
+
+  hold(work: WorkInFlight): (() => void) | undefined {
+    return work === 'commit' ? this.servers.points?.holdCommits() : undefined;
   }
 
   /** Throws a `UsageError` if the named evidence does not fit the servers. */
@@ -107,9 +122,11 @@ export class RealWorld extends WallClock implements World, FaultSite {
   }
 
   findings(faults: readonly FaultRecord[] = []): readonly CheckResult[] {
-    return (
-      this.servers.findings?.({ faults, exits: unplannedExits(this.finalOutages, faults) }) ?? []
-    );
+    const exits = unplannedExits(this.finalOutages, faults);
+    return [
+      ...(this.servers.findings?.({ faults, exits }) ?? []),
+      ...(this.audit ? runChecks(SERVER_AUDIT_CHECKS, this.audit) : []),
+    ];
   }
 
   isGone(): boolean {

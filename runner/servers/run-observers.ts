@@ -3,6 +3,7 @@ import type { PhasesInput } from '../phases/input-and-result.ts';
 import type { RunOptions } from '../settings/options.ts';
 import type { RunTarget } from '../settings/target.ts';
 import { ClusterWatch } from './cluster/cluster-watch.ts';
+import { FinalAudit } from './cluster/final-audit.ts';
 import { observedShortfalls } from './fault-shortfalls.ts';
 import { VerificationWatch } from './ledger/verification-watch.ts';
 import { sessionsOfCase } from './quota-source.ts';
@@ -20,7 +21,13 @@ export function observersOf(
   foreseen: readonly string[],
 ): Pick<
   PhasesInput,
-  'source' | 'reports' | 'verificationQuotaBytes' | 'whyUnbreached' | 'afterSetup' | 'ofServers'
+  | 'source'
+  | 'reports'
+  | 'verificationQuotaBytes'
+  | 'whyUnbreached'
+  | 'afterSetup'
+  | 'afterFinalReads'
+  | 'ofServers'
 > {
   const { product, name, hasEmbeddedStore } = world.version;
   const { ownsRegions, verifiesTransfers } = capabilitiesOf(options.case);
@@ -38,6 +45,19 @@ export function observersOf(
     async afterSetup() {
       await cluster?.start();
       if (verification) verification.startUs = world.nowUs();
+    },
+    async afterFinalReads() {
+      const { servers, source } = world;
+      if (cluster === undefined || servers.pd === undefined || !isDisposable) return;
+      cluster.freeze();
+      let node = 0;
+      world.audit = await new FinalAudit({
+        pd: servers.pd,
+        connect: () => source.connect(node++),
+        nodeAt: (address) => servers.nodeAt?.(address),
+        nowUs: () => world.nowUs(),
+        sleep: (us) => world.sleep(us),
+      }).run();
     },
     ofServers(faults) {
       const shortfalls = [

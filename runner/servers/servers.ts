@@ -7,6 +7,7 @@ import type { World } from '../phases/world.ts';
 import type { Address } from '../settings/address.ts';
 import type { RunOptions } from '../settings/options.ts';
 import type { Diagnosis } from './diagnosis.ts';
+import type { ServerPoints } from './failpoints/server-points.ts';
 import type { HealthProbe } from './health-probe.ts';
 import type { MysqlSource } from './mysql-source.ts';
 import type { PdApi } from './pd/pd-api.ts';
@@ -56,6 +57,8 @@ export interface Servers {
   readonly address: Address;
   readonly nodes: readonly Target[];
   readonly pd?: PdApi | undefined;
+  /** Only of started TiDB nodes with failpoints. */
+  readonly points?: ServerPoints | undefined;
   /** The node with an address that PD lists. */
   nodeAt?(address: string): string | undefined;
   /** One sample of each kind of fault that they support, for `wavetank preflight`. */

@@ -34,8 +34,8 @@ const APPLICATION_DEFAULTS = {
   nemeses: ['app_faults'],
 } as const satisfies Settings;
 
-/** Real servers have no fault points, and few of them allow partitions. */
-export const SIMULATED_LEDGER_DEFAULTS = {
+/** Where Wavetank builds the cluster. Other targets offer few of its ingredients. */
+export const OWN_LEDGER_DEFAULTS = {
   ...DEFAULTS,
   nemeses: ['mix'],
 } as const satisfies Settings;
@@ -56,8 +56,9 @@ type Defaults = Omit<typeof DEFAULTS, 'nemeses' | 'preset'> &
 
 export function defaultsFor(run: RunSubject): Defaults {
   if (run.application !== undefined) return APPLICATION_DEFAULTS;
-  if (aimsAtWork(run)) return SIMULATED_LEDGER_DEFAULTS;
-  const { faults, evidence, clock, ledgerPreset } = targetOf(run);
+  const { faults, evidence, clock, ledgerPreset, topology } = targetOf(run);
+  if (topology === 'flags' && capabilitiesOf(run.case).verifiesTransfers)
+    return OWN_LEDGER_DEFAULTS;
   // The other cases are paced only to save simulated events.
   const preset =
     clock === 'virtual' || capabilitiesOf(run.case).verifiesTransfers ? ledgerPreset : 'hot';

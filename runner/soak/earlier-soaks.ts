@@ -25,7 +25,8 @@ export function isEarlier({ swarm }: SoakPlan): boolean {
 }
 
 /** The plan that the release of `stored` would have made of the flags that gave `plan`. */
-export function asOfRelease(plan: SoakPlan, stored: SoakPlan): SoakPlan {
+export function asOfRelease(current: SoakPlan, stored: SoakPlan): SoakPlan {
+  const plan = withStoredSupport(current, stored);
   // Release 0.4.0 used no `mix` if a nemesis was excluded.
   const lacksMix = plan.swarm.notInMix !== undefined && stored.swarm.allowsMix === undefined;
   if (!isEarlier(stored) && !lacksMix) return plan;
@@ -33,6 +34,13 @@ export function asOfRelease(plan: SoakPlan, stored: SoakPlan): SoakPlan {
   const { draws: _, allowsMix: __, notInMix: ___, ...swarm } = plan.swarm;
   const nemeses = swarm.nemeses.filter((name) => (NEMESIS_VERSIONS[name] ?? 1) <= (draws ?? 1));
   return { ...plan, swarm: { ...swarm, nemeses, ...(draws === undefined ? {} : { draws }) } };
+}
+
+/** Real servers supported fewer nemeses in earlier releases. */
+function withStoredSupport(plan: SoakPlan, { swarm: stored }: SoakPlan): SoakPlan {
+  if (stored.product === undefined || stored.allowsMix) return plan;
+  const nemeses = plan.swarm.nemeses.filter((name) => stored.nemeses.includes(name));
+  return { ...plan, swarm: { ...plan.swarm, nemeses } };
 }
 
 /** The case of a soak that names none. Release 0.1.0 had no soak of all cases. */

@@ -56,7 +56,10 @@ export interface Swarm {
   readonly pins: Settings;
   /** Nemeses that may be selected. */
   readonly nemeses: readonly string[];
-  /** Whether long ledger seeds may get `mix`, which combines many of them. */
+  /**
+   * Whether long ledger seeds, and seeds on a local cluster, may get `mix`, which combines many of
+   * them.
+   */
   readonly allowsMix?: true;
   /** The nemeses that it then leaves out. */
   readonly notInMix?: readonly string[];

@@ -1,12 +1,7 @@
-/**
- * A process in the place of `pd-server`, `tikv-server` or `tidb-server`, with their flags. HTTP
- * responses are recorded ones, and the simulation serves SQL.
- */
-import { spawn } from 'node:child_process';
 import { appendFileSync, existsSync } from 'node:fs';
 import { createServer } from 'node:http';
-import { PROGRAM } from '../program.ts';
-import { recorded, recordedOfPd } from './recordings.ts';
+import { serveFailpoints, serveSql } from './mock-tidb.ts';
+import { recorded, recordedOfPd, recordedRegions } from './recordings.ts';
 
 const [component, ...flags] = process.argv.slice(2);
 const flag = (name: string): string | undefined =>
@@ -14,6 +9,8 @@ const flag = (name: string): string | undefined =>
 
 const schedulers = new Set<string>();
 let isShuffled = false;
+/** By region, after a leader transfer. */
+const leaders = new Map<number, object>();
 
 /** PD responds before it has a leader. Here it gets one after the first request to its API. */
 const HAS_LEADER = '../pd-0/has-leader';
@@ -26,7 +23,17 @@ function respond(method: string, path: string, body: string): unknown {
     isShuffled ||= schedulers.has('shuffle-leader-scheduler');
     return [...schedulers];
   }
-  return recordedOfPd(route === 'regions/key' && isShuffled ? 'regions, shuffled' : route) ?? {};
+  if (route === 'members')
+    return { leader: { name: flag('--name'), client_urls: [flag('--advertise-client-urls')] } };
+  if (route === 'operators') {
+    const { region_id: region, to_store_id: store } = JSON.parse(body);
+    leaders.set(region, { store_id: store });
+  }
+  if (route !== 'regions/key') return recordedOfPd(route) ?? {};
+  const regions = recordedRegions(isShuffled ? 'regions, shuffled' : route);
+  return {
+    regions: regions.map((each) => ({ ...each, leader: leaders.get(each.id) ?? each.leader })),
+  };
 }
 
 if (!flags.includes('--version')) {
@@ -54,8 +61,7 @@ if (!flags.includes('--version')) {
       response.end(recorded(`metrics-${scrapes++ === 0 ? 1 : 2}.txt`));
     else response.end(JSON.stringify(respond(String(request.method), path, body)));
   }).listen(Number(address.split(':').at(-1)), '127.0.0.1');
-  if (component === 'tidb')
-    spawn(process.execPath, [PROGRAM, 'serve', `--port=${flag('-P')}`, '--seed=1'], {
-      stdio: 'ignore',
-    });
+  const { GO_FAILPOINTS_HTTP } = process.env;
+  if (GO_FAILPOINTS_HTTP) serveFailpoints(GO_FAILPOINTS_HTTP);
+  if (component === 'tidb') await serveSql(Number(flag('-P')), flag('--log-file') as string);
 }

@@ -1,6 +1,7 @@
 /**
  * Responses of PD a186e0cc61, with four TiKV v8.5.5, and the commit metrics of TiDB 9a5c8821c6.
  * They were recorded while the ledger, table 120, ran on `--target=local` under PD's schedulers.
+ * `failpoints.txt` has lines that the same TiDB logged under `fault_points`.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -21,4 +22,11 @@ export function recordedOfPd(wanted: string): unknown {
 
 export function recordedRegions(name: string): PdRegion[] {
   return (recordedOfPd(name) as { regions: PdRegion[] }).regions;
+}
+
+/** The first recorded line of TiDB's failpoints that matches. */
+export function recordedFiring(pattern: RegExp): string {
+  return recorded('failpoints.txt')
+    .split('\n')
+    .find((line) => pattern.test(line)) as string;
 }

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, relative } from 'node:path';
 import type { TestProject } from 'vitest/node';
-import { builtFile } from '../../app/link/built-file.ts';
+import { builtFile } from '../../package-root.ts';
 import { REPOSITORY, repositoryFiles, repositoryText } from '../conventions/repository.ts';
 
 const NOT_BUILT = /^(?:testing|docs|examples)\/|\/testdata\/|\.test\.ts$|\.md$/;

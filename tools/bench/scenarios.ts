@@ -1,10 +1,10 @@
 import { performance } from 'node:perf_hooks';
-import { builtFile } from '../../app/link/built-file.ts';
 import { SECOND_US } from '../../base/time-units.ts';
 import type { Case } from '../../cases/case.ts';
 import { ledgerOptions } from '../../cases/index.ts';
 import { SimWorld, sleep, type Wait } from '../../cluster/sim/index.ts';
 import { ISSUE_RUN } from '../../commands/reproduce/issue-32624.ts';
+import { builtFile } from '../../package-root.ts';
 import { type Observer, type RunState, UNWATCHED } from '../../runner/phases/input-and-result.ts';
 import { runPhases } from '../../runner/phases/run-phases.ts';
 import { drain } from '../../runner/run/drain.ts';

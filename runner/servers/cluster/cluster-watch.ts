@@ -6,12 +6,12 @@ import type { ArmedFault } from '../../../nemesis/inject/index.ts';
 import type { ClusterSample, ServersSummary } from '../../../reports/model/real-cluster.ts';
 import type { HexRange } from '../pd/pd-api.ts';
 import type { RealWorld } from '../real-world.ts';
-import { OWNER_TABLE } from '../test-database.ts';
+import { tablesOfCase } from './case-tables.ts';
 import { CommitMetrics } from './commit-metrics.ts';
 import { EvenSample } from './even-sample.ts';
 import { effectOnRegions } from './fault-effects.ts';
 import { TableSplitter } from './table-splitter.ts';
-import { rangeOfTable, WorkloadRegions } from './workload-regions.ts';
+import { WorkloadRegions } from './workload-regions.ts';
 
 const REGIONS_US = SECOND_US;
 const SAMPLE_US = 10 * SECOND_US;
@@ -33,6 +33,7 @@ export class ClusterWatch {
   private ranges: readonly HexRange[] = [];
   private sampledViews = 0;
   private node = 0;
+  private isFrozen = false;
 
   /** @param splits false for a case that creates and splits tables as it goes */
   constructor(
@@ -52,6 +53,11 @@ export class ClusterWatch {
     world.every(SPLIT_US, () => this.tendTables().catch(ignoreFailure));
   }
 
+  /** The final audit moves leaders itself, which is no effect of the run. */
+  freeze(): void {
+    this.isFrozen = true;
+  }
+
   /** Adds its effect on the workload's regions to a fault. */
   observe(planned: PlannedFault, armed: ArmedFault): void {
     Object.assign(armed, effectOnRegions(planned, armed.hit, this.regions, this.stores));
@@ -59,8 +65,10 @@ export class ClusterWatch {
 
   summary(): Omit<ServersSummary, 'shortfalls'> {
     const { regions, commits } = this;
+    const { points } = this.world.servers;
     return {
       versions: [this.world.version.name, ...this.versions],
+      ...(points && { interruptedCommits: points.interruptions.counts }),
       ...(regions.views > 0 && { regionChanges: regions.changes }),
       ...(commits.total && { commits: commits.total }),
     };
@@ -81,7 +89,7 @@ export class ClusterWatch {
     const { pd } = this.world.servers;
     const views =
       pd && (await Promise.all(this.ranges.map((range) => pd.regionsIn(range))).catch(() => []));
-    if (views?.length) this.regions.update(views.flat());
+    if (views?.length && !this.isFrozen) this.regions.update(views.flat());
   }
 
   private async sample(): Promise<void> {
@@ -100,6 +108,7 @@ export class ClusterWatch {
 
   /** The nodes take turns, because one may be down for minutes. */
   private async tendTables(): Promise<void> {
+    if (this.isFrozen) return;
     const session = await this.world.source.connect(this.node++);
     try {
       if (this.splitters === undefined) await this.findTables(session);
@@ -112,12 +121,9 @@ export class ClusterWatch {
   }
 
   private async findTables(session: Session): Promise<void> {
-    const { rows } = await session.execute(
-      'SELECT table_name, tidb_table_id FROM information_schema.tables ' +
-        `WHERE table_schema = DATABASE() AND table_type = 'BASE TABLE' AND table_name <> '${OWNER_TABLE}'`,
-    );
-    this.ranges = rows.map(([, id]) => rangeOfTable(BigInt(String(id))));
+    const tables = await tablesOfCase(session);
+    this.ranges = tables.map(({ range }) => range);
     const parts = Math.min(PARTS.most, Math.max(PARTS.least, this.stores.size));
-    if (this.splits) this.splitters = rows.map(([name]) => new TableSplitter(String(name), parts));
+    if (this.splits) this.splitters = tables.map(({ name }) => new TableSplitter(name, parts));
   }
 }

@@ -10,6 +10,8 @@ const SERIES: Readonly<Record<keyof CommitCounts, RegExp>> = {
   onePhase: series('one_pc_txn_counter', 'type="ok"'),
   prewrites: series('txn_regions_num_count', PREWRITE),
   singleRegionPrewrites: series('txn_regions_num_bucket', `${PREWRITE},le="1"`),
+  resolvedForward: series('lock_resolver_actions_total', 'type="query_txn_status_committed"'),
+  resolvedBack: series('lock_resolver_actions_total', 'type="query_txn_status_rolled_back"'),
 };
 
 function series(name: string, labels: string): RegExp {

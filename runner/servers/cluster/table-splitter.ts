@@ -4,6 +4,7 @@
  */
 import type { Session } from '../../../cluster/shared/session.ts';
 import { groupBy } from '../../../reports/group-by.ts';
+import { quoted } from './case-tables.ts';
 
 const SAMPLED_ROWS = 200;
 
@@ -68,8 +69,4 @@ export class TableSplitter {
     );
     return [...new Set(picked.flatMap((row) => (row ? `(${row.join(', ')})` : [])))];
   }
-}
-
-function quoted(name: string): string {
-  return `\`${name.replaceAll('`', '``')}\``;
 }

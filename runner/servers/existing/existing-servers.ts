@@ -14,6 +14,7 @@ import { inspectKeepUp, type KeepUpLimit, keepUpRefusal } from '../keep-up.ts';
 import type { MysqlSource } from '../mysql-source.ts';
 import { PD_ROOT, PdApi, type SchedulerJournal } from '../pd/pd-api.ts';
 import { armPdFault, inspectPd, samplePdFaults } from '../pd/pd-faults.ts';
+import { addressOfMember, PdRoles } from '../pd/pd-roles.ts';
 import type { Intent, Servers } from '../servers.ts';
 import type { ServerHistory } from '../unplanned-exits.ts';
 import { CommandFault } from './command-fault.ts';
@@ -54,6 +55,7 @@ export class ExistingServers implements Servers {
   private readonly servers: readonly ExistingServer[];
   private readonly logs: LogCollector;
   readonly pd: PdApi | undefined;
+  private readonly roles: PdRoles;
   private readonly probes = new Map<string, HealthProbe>();
   private readonly started: CommandFault[] = [];
   private readonly lines: [node: string, line: string][] = [];
@@ -70,6 +72,13 @@ export class ExistingServers implements Servers {
     this.logs = new LogCollector(this.servers, this.journal.folder);
     const pd = file['pd-api'];
     this.pd = pd === undefined ? undefined : new PdApi(pd, schedulerJournal(this.journal, pd));
+    const members = this.nodes.filter(({ kind }) => kind === 'pd').map(({ name }) => name);
+    this.roles = new PdRoles(
+      this.pd,
+      members,
+      (member) =>
+        this.nodeAt(addressOfMember(member)) ?? members.find((name) => name === member.name),
+    );
   }
 
   /** Each fault of each kind of server, on the first server of that kind. */
@@ -113,9 +122,11 @@ export class ExistingServers implements Servers {
   arm(planned: PlannedFault): ArmedFault | NotNow {
     const byPd = armPdFault(this.pd, planned);
     if (byPd !== undefined) return byPd;
-    const { fault, target } = planned;
+    const resolved = this.roles.resolve(planned);
+    if (typeof resolved === 'string') return resolved;
+    const { fault, target } = resolved;
     const probe = this.probes.get(target);
-    const commands = this.commandsOf(planned);
+    const commands = this.commandsOf(resolved);
     if (!probe || !commands) return `${target} has no command for ${fault}`;
     return new CommandFault({
       ...commands,

@@ -4,6 +4,7 @@ import { UsageError } from '../../../base/usage-error.ts';
 import type { PlannedFault } from '../../../nemesis/fault.ts';
 import { parametersOf } from '../../../nemesis/fault-kinds.ts';
 import type { Target } from '../../../nemesis/targets.ts';
+import { isRole } from '../../../nemesis/targets.ts';
 import { type HostAndPort, hostAndPort, ownAddress } from '../../settings/address.ts';
 import { readCheckedYaml, scalarSchema } from '../../settings/checked-yaml.ts';
 import { formatDuration } from '../../settings/duration.ts';
@@ -134,9 +135,12 @@ export function commandProblem(planned: PlannedFault, file: ServersFile): string
   const { fault, target, parameters } = planned;
   const refusal = simulatedOnly(planned);
   if (refusal !== undefined) return refusal;
-  if (isSupportedBy('pd', fault)) return pdProblem(planned, file['pd-api']);
+  if (isSupportedBy('pd', fault)) return pdProblem(file['pd-api']);
   const servers = existingServers(file);
-  const server = servers.find(({ name }) => name === target);
+  if (isRole(target) && file['pd-api'] === undefined) return pdProblem(undefined);
+  const server = servers.find(({ name, kind }) =>
+    isRole(target) ? kind === 'pd' : name === target,
+  );
   if (server === undefined) return `expected one of ${servers.map(({ name }) => name).join(', ')}`;
   const commands = server.faults[fault];
   if (commands === undefined) {

@@ -7,7 +7,6 @@ import { type Crash, UPTIME_CHECK } from '../../../checker/run-checks.ts';
 import type { PlannedFault } from '../../../nemesis/fault.ts';
 import type { ArmedFault, NotNow } from '../../../nemesis/inject/index.ts';
 import type { FaultPlan } from '../../../nemesis/plan.ts';
-import { isRole } from '../../../nemesis/targets.ts';
 import { Interrupted } from '../../phases/interrupted.ts';
 import type { Address, ClusterAddress } from '../../settings/address.ts';
 import { describeCrash, isCrashLine } from '../crash-line.ts';
@@ -17,6 +16,7 @@ import { HealthProbe } from '../health-probe.ts';
 import type { MysqlSource } from '../mysql-source.ts';
 import { PdApi } from '../pd/pd-api.ts';
 import { armPdFault, inspectPd, samplePdFaults } from '../pd/pd-faults.ts';
+import { PdRoles } from '../pd/pd-roles.ts';
 import type { Intent, Servers } from '../servers.ts';
 import { ApiServer, asUsageError, reasonOf } from './api-server.ts';
 import { chaosFor, listChaos } from './chaos-object.ts';
@@ -50,8 +50,7 @@ export class KubernetesServers implements Servers {
   private hasChaosMesh = false;
   /** Why the objects of Chaos Mesh cannot be listed. That matters only to a run with faults. */
   private chaosMeshError: string | undefined = undefined;
-  /** PD's leader, fetched for the next fault that names a role. */
-  private leader: string | undefined = undefined;
+  private readonly roles: PdRoles;
   private polledMs = performance.now();
   private pollError: string | undefined = undefined;
   private stopping: Promise<void> | undefined = undefined;
@@ -78,6 +77,13 @@ export class KubernetesServers implements Servers {
       adding: (scheduler) => this.lease?.adding(scheduler),
       removed: (scheduler) => this.lease?.removed(scheduler),
     });
+    const members = this.membersOf('pd');
+    this.roles = new PdRoles(
+      this.pd,
+      members.map(({ name }) => name),
+      (leader) =>
+        members.find(({ name, pod, label }) => [name, pod, label].includes(leader.name))?.name,
+    );
     this.logs = this.nodes.map((node) => new PodLog(api, node, (line) => this.addLine(node, line)));
   }
 
@@ -159,8 +165,9 @@ export class KubernetesServers implements Servers {
   arm(planned: PlannedFault): ArmedFault | NotNow {
     const byPd = armPdFault(this.pd, planned);
     if (byPd !== undefined) return byPd;
-    const target = isRole(planned.target) ? this.memberWithRole(planned) : planned.target;
-    if (target === undefined) return 'PD has not reported its leader yet';
+    const resolved = this.roles.resolve(planned);
+    if (typeof resolved === 'string') return resolved;
+    const { target } = resolved;
     const members = this.nodes.filter(({ name }) => target.split(',').includes(name));
     const down = members.find((member) => !this.states.isUp(member));
     if (down !== undefined) return `${down.name} is not up`;
@@ -306,25 +313,6 @@ export class KubernetesServers implements Servers {
     const newChaos = () => chaosFor(experiment, planned, cluster.cluster);
     if (planned.fault !== 'kill') return new ChaosMeshFault(planned.target, api, newChaos());
     return new PodKill({ api, states, member, newChaos: this.hasChaosMesh ? newChaos : undefined });
-  }
-
-  /** The PD member that has a role now; undefined while the request for the leader is pending. */
-  private memberWithRole({ target, parameters }: PlannedFault): string | undefined {
-    const { leader } = this;
-    this.leader = undefined;
-    if (leader === undefined) {
-      const remember = (name: string): void => {
-        this.leader = name;
-      };
-      this.pd.leader().then(remember, () => undefined);
-      return undefined;
-    }
-    const all = this.membersOf('pd');
-    const leading = all.find(({ name, pod, label }) => [name, pod, label].includes(leader));
-    if (target === 'pd-leader') return leading?.name;
-    const followers = all.filter((member) => member !== leading);
-    const { pick = 0 } = parameters;
-    return followers[Number(pick) % followers.length]?.name;
   }
 
   private membersOf(component: Member['kind']): Member[] {

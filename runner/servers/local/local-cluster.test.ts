@@ -2,14 +2,25 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { parse } from 'smol-toml';
 import { afterEach, describe, expect, onTestFinished, test, vi } from 'vitest';
+import type { FaultPlan } from '../../../nemesis/plan.ts';
+import { planProblems } from '../../../nemesis/plan-problems.ts';
+import { TIPOCKET_NEMESES } from '../../../nemesis/tipocket.ts';
 import { wavetankIn } from '../../../testing/command-line.ts';
 import { temporaryFolder } from '../../../testing/temporary-folder.ts';
-import { type RunOptions, resolveOptions, settingsFor } from '../../settings/options.ts';
+import { decidePlan } from '../../settings/decide-plan.ts';
+import {
+  type RunOptions,
+  resolveOptions,
+  settingsFor,
+  topologyFor,
+} from '../../settings/options.ts';
 import { replayCommand } from '../../settings/replay-command.ts';
 import type { Settings } from '../../settings/settings.ts';
 import { LOCAL } from '../../settings/target.ts';
+import { carryOver } from '../carry-over.ts';
 import { type ClusterFile, readClusterFile } from '../processes/cluster-file.ts';
-import { realTarget } from '../real-target.ts';
+import { processProblem } from '../processes/process-problem.ts';
+import { realTarget, withNodesOf } from '../real-target.ts';
 import { localCluster } from './local-cluster.ts';
 
 afterEach(() => {
@@ -157,4 +168,59 @@ test('Windows is refused before any binary is looked for', () => {
   install();
   runOn('win32');
   expect(() => realTarget(optionsOf())).toThrow('cannot start servers on Windows: run it in WSL');
+});
+
+describe('the faults', () => {
+  /** Asserts that the plan is valid, and that the cluster refuses none of it. */
+  function defaultPlanOn(platform: NodeJS.Platform): FaultPlan {
+    install('pd', 'tikv', 'tidb');
+    runOn(platform);
+    const target = realTarget(optionsOf());
+    const options = withNodesOf(target, optionsOf());
+    const plan = decidePlan(options);
+    expect(planProblems(plan, topologyFor(options), options.runTimeUs)).toEqual([]);
+    expect(plan.faults.flatMap((fault) => target.problemWith?.(fault) ?? [])).toEqual([]);
+    return plan;
+  }
+
+  test("the ledger's default mixes all that the cluster offers, and aims at held commits", () => {
+    const { faults } = defaultPlanOn('linux');
+    expect([...new Set(faults.map(({ fault }) => fault))].sort().join(' ')).toBe(
+      'bridge delay kill partition pause point region_operation reset scale_out scheduler skew',
+    );
+    const aimed = faults.filter(({ after, fault }) => after && fault === 'kill');
+    expect(new Set(aimed.map(({ target }) => target))).toEqual(new Set(['there', 'region-leader']));
+  });
+
+  test('without a proxy, the mix has no partition', () => {
+    expect(defaultPlanOn('darwin').faults.map(({ fault }) => fault)).not.toContain('partition');
+  });
+
+  test('a simulated plan keeps what carries over, and every other fault is counted', () => {
+    install('pd', 'tikv', 'tidb');
+    const file = fileOf();
+    const simulated = decidePlan(resolveOptions('ledger', {}, () => '1'));
+    const { plan, losses } = carryOver(simulated, (fault) => processProblem(fault, file));
+    const omitted = losses.map((line) =>
+      Number(/omits ([\d,]+)/.exec(line)?.[1]?.replace(',', '') ?? 0),
+    );
+    expect(omitted.reduce((a, b) => a + b, plan.faults.length)).toBe(simulated.faults.length);
+    expect(losses.join('\n')).toMatch(/no such failpoint \(.*raft\.slow-apply/);
+    expect(new Set(plan.faults.map(({ during }) => during))).toEqual(
+      new Set([undefined, 'commit']),
+    );
+  });
+
+  test("list nemeses refuses only the three of tipocket's that need single packets", async () => {
+    const root = install('pd', 'tikv', 'tidb');
+    runOn('linux');
+    const { stdout } = await wavetankIn(root, 'list', 'nemeses', '--target=local');
+    const refused = stdout.match(/^\S+(?= +refused)/gm) ?? [];
+    expect(refused.filter((name) => name in TIPOCKET_NEMESES)).toEqual([
+      'loss',
+      'duplicate',
+      'corrupt',
+    ]);
+    expect(stdout).toMatch(/^partition-ring +runs/m);
+  });
 });

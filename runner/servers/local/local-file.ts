@@ -3,6 +3,7 @@ import { stringify } from 'yaml';
 import { SECOND_US } from '../../../base/time-units.ts';
 import { MAX_REPLICAS } from '../../../cluster/shared/replicas.ts';
 import { type RunOptions, systemVariables } from '../../settings/options.ts';
+import { FAILPOINT_ENVIRONMENT, FAILPOINT_PORT } from '../failpoints/client-points.ts';
 import type { Binaries } from './binaries.ts';
 
 export type LocalSettings = Pick<
@@ -15,15 +16,39 @@ const HEADER = `# The servers of --target=local. To change them, edit a copy, an
 `;
 
 /** TiKV leaves lock files in the temporary folder, and gRPC would use a proxy even on loopback. */
-const ENVIRONMENT = { TMPDIR: '{data}', no_proxy: '127.0.0.1', no_grpc_proxy: '127.0.0.1' };
+const ENVIRONMENT = { TMPDIR: '{data}', no_proxy: '{host}', no_grpc_proxy: '{host}' };
 
 /** The run folder has the whole log, compressed. */
 const LOG_LIMITS = ['log.file.max-size = 32', 'log.file.max-backups = 1'];
 
+/** PD's default of an hour would allow no merge in most runs. */
+const SPLIT_MERGE_INTERVAL_US = 60 * SECOND_US;
+
+const FAST_TIKV = [
+  '# An election takes 4 to 8 s instead of 10 to 20 s.',
+  'raftstore.raft-base-tick-interval = "400ms"',
+  'raftstore.raft-store-max-leader-lease = "3s"',
+  'raftstore.pd-heartbeat-tick-interval = "10s"',
+  'raftstore.pd-store-heartbeat-tick-interval = "4s"',
+  '# A peer that has missed so many entries needs a snapshot.',
+  'raftstore.raft-log-gc-count-limit = 100',
+  'coprocessor.region-split-size = "8MB"',
+  'coprocessor.region-split-keys = 50000',
+  '# So little data is seldom compacted, and GC would remove nothing.',
+  'gc.enable-compaction-filter = false',
+];
+
+/** The system variable allows no less than 10m, but the GC worker reads this row. */
+const FREQUENT_GC =
+  "REPLACE INTO mysql.tidb (variable_name, variable_value) VALUES ('tikv_gc_run_interval', '1m')";
+
 export function localFileText({ tidb, storage }: Binaries, settings: LocalSettings): string {
   const file = {
-    ...(storage && { 'pd-api': '{pd.client}' }),
-    'set-up': globalVariables(settings).map(([name, value]) => `SET GLOBAL ${name} = ${value}`),
+    ...(storage && { 'pd-api': '{pd.client}', proxy: process.platform === 'linux' }),
+    'set-up': [
+      ...(storage ? [FREQUENT_GC] : []),
+      ...globalVariables(settings).map(([name, value]) => `SET GLOBAL ${name} = ${value}`),
+    ],
     servers: {
       ...(storage && { pd: pdKind(storage.pd, settings), tikv: tikvKind(storage.tikv, settings) }),
       tidb: tidbKind(tidb, settings, storage !== undefined),
@@ -37,12 +62,7 @@ function globalVariables({ memory, commit, background }: LocalSettings): [string
   const { memQuotaBytes: _, ...global } = memory;
   const variables = systemVariables({ ...global, ...commit });
   const lifetimeUs = background?.gcLifeTimeUs;
-  if (lifetimeUs !== undefined) {
-    variables.push(
-      ['tidb_gc_life_time', seconds(lifetimeUs)],
-      ['tidb_gc_run_interval', seconds(lifetimeUs)],
-    );
-  }
+  if (lifetimeUs !== undefined) variables.push(['tidb_gc_life_time', seconds(lifetimeUs)]);
   return variables.map(([name, value]) => [name, /^\d+$/.test(value) ? value : `'${value}'`]);
 }
 
@@ -50,7 +70,7 @@ function pdKind(
   program: string,
   { pd, tikv, maxReplicas = MAX_REPLICAS, background = {} }: LocalSettings,
 ): object {
-  const { splitMergeIntervalUs, maxStoreDownTimeUs } = background;
+  const { splitMergeIntervalUs = SPLIT_MERGE_INTERVAL_US, maxStoreDownTimeUs } = background;
   const members = Array.from({ length: pd }, (_, i) => `pd-${i}=http://{pd-${i}.peer}`);
   return {
     count: pd,
@@ -62,6 +82,8 @@ function pdKind(
         '--data-dir={data}/db',
         '--client-urls=http://127.0.0.1:{client}',
         '--peer-urls=http://127.0.0.1:{peer}',
+        '--advertise-client-urls=http://{host}:{client}',
+        '--advertise-peer-urls=http://{host}:{peer}',
         `--initial-cluster=${members.join()}`,
       ],
       [
@@ -77,8 +99,9 @@ function pdKind(
         ']',
         '# The default of 10 ms is meant for many thousands of regions.',
         'schedule.patrol-region-interval = "100ms"',
-        splitMergeIntervalUs &&
-          `schedule.split-merge-interval = "${seconds(splitMergeIntervalUs)}"`,
+        'schedule.max-merge-region-size = 2',
+        'schedule.max-merge-region-keys = 10000',
+        `schedule.split-merge-interval = "${seconds(splitMergeIntervalUs)}"`,
         maxStoreDownTimeUs && `schedule.max-store-down-time = "${seconds(maxStoreDownTimeUs)}"`,
       ],
     ),
@@ -94,6 +117,8 @@ function tikvKind(program: string, { tikv }: LocalSettings): object {
       [
         '--addr=127.0.0.1:{server}',
         '--status-addr=127.0.0.1:{status}',
+        '--advertise-addr={host}:{server}',
+        '--advertise-status-addr={host}:{status}',
         '--pd-endpoints={pd.client}',
         '--data-dir={data}/db',
       ],
@@ -110,6 +135,7 @@ function tikvKind(program: string, { tikv }: LocalSettings): object {
         'storage.reserve-space = "0KB"',
         'storage.reserve-raft-space = "0KB"',
         'storage.block-cache.capacity = "128MB"',
+        ...FAST_TIKV,
       ],
     ),
   };
@@ -119,7 +145,7 @@ function tidbKind(program: string, { tidb, memory }: LocalSettings, hasStores: b
   const { tmpStorageQuotaBytes } = memory;
   return {
     count: hasStores ? tidb : 1,
-    ports: ['sql', 'status'],
+    ports: ['sql', 'status', ...(hasStores ? [FAILPOINT_PORT] : [])],
     ...commandOf(
       program,
       [
@@ -127,6 +153,7 @@ function tidbKind(program: string, { tidb, memory }: LocalSettings, hasStores: b
           ? ['--store=tikv', '--path={pd.client}']
           : ['--store=unistore', '--path={data}/db']),
         '--host=127.0.0.1',
+        '--advertise-address={host}',
         '-P={sql}',
         '--status-host=127.0.0.1',
         '--status={status}',
@@ -142,6 +169,7 @@ function tidbKind(program: string, { tidb, memory }: LocalSettings, hasStores: b
         'log.slow-query-file = "{data}/slow.log"',
       ],
     ),
+    ...(hasStores && { environment: { ...ENVIRONMENT, ...FAILPOINT_ENVIRONMENT } }),
   };
 }
 

@@ -59,6 +59,36 @@ test('faults count as they were observed, and the result says which did not act'
   expect(machine.leftovers()).toEqual([]);
 });
 
+test("a plan kills PD's leader inside a commit, and names what it omits", async () => {
+  const machine = new LocalMachine('mock');
+  const plan = planWith(
+    machine,
+    'at: 1s, until: 2s, fault: point, target: txn.commit.delay, parameters: { percent: 100, delayUs: 1s }',
+    'at: 0s, until: 3s, fault: kill, target: pd-leader, after: { event: txn.commit.delay }',
+    'at: 1s, until: 2s, fault: kill, target: tikv-0, during: commit',
+    'at: 1s, until: 3s, fault: pause, target: tikv-1',
+    'at: 1500ms, until: 2s, fault: kill, target: tikv-1',
+    'at: 1s, until: 2s, fault: stall_disk, target: tikv-0',
+  );
+  const { summary, faults } = await machine.run(...BANK, '--run-time=7s', plan).report();
+  expect(summary.verdict, summary.cause).toBe('valid');
+  const acted = faults.filter(({ tookEffect, healed }) => tookEffect && healed);
+  expect(
+    acted.map(({ fault, hit, during = '' }) => `${fault} ${hit} ${during}`.trim()).sort(),
+  ).toEqual([
+    'kill pd-0',
+    'kill tikv-0 commit',
+    'kill tikv-1',
+    'pause tikv-1',
+    'point txn.commit.delay',
+  ]);
+  expect(summary.servers?.shortfalls[0]).toMatch(/omits 1 fault of the plan: .* \(stall_disk\)/);
+  expect(summary.checks.find(({ name }) => name === 'servers.replicas')?.examined).toBeGreaterThan(
+    0,
+  );
+  expect(machine.leftovers()).toEqual([]);
+});
+
 test("the verification's quota falls from twice its need, unless one is given", async () => {
   const machine = new LocalMachine('mock');
   const ledger = [

@@ -15,6 +15,7 @@ export interface PdRegion {
   readonly peers?: readonly Peer[];
   /** Without a store while the region has no leader. */
   readonly leader?: Peer;
+  readonly pending_peers?: readonly Peer[];
 }
 
 export interface PdStore {
@@ -23,7 +24,14 @@ export interface PdStore {
   readonly address: string;
   readonly status_address?: string;
   readonly version?: string;
+  readonly last_heartbeat_ts?: string;
+  readonly region_count?: number;
   readonly labels?: readonly { readonly key: string; readonly value: string }[];
+}
+
+export interface PdMember {
+  readonly name: string;
+  readonly client_urls?: readonly string[];
 }
 
 export type HexRange = readonly [start: string, end: string];
@@ -46,7 +54,7 @@ export interface SchedulerJournal {
   removed(name: string): void | Promise<void>;
 }
 
-class PdError extends Error {
+export class PdError extends Error {
   constructor(
     readonly status: number,
     body: string,
@@ -57,10 +65,14 @@ class PdError extends Error {
 
 /** A client of PD's HTTP API. Any member will do: followers forward requests to the leader. */
 export class PdApi {
+  /** By id, of the stores that PD has listed so far. */
+  readonly storeAddresses = new Map<number, string>();
   /** Only these schedulers are ever removed. */
   private readonly added = new Set<string>();
   private readonly preexisting = new Set<string>();
   private readonly additions = new Set<Promise<void>>();
+  /** Asked first, because a member that is paused or cut off costs a timeout. */
+  private responsive: readonly string[] = [];
 
   /** @param addresses `host:port` of each member, separated by commas */
   constructor(
@@ -68,10 +80,10 @@ export class PdApi {
     private readonly journal?: SchedulerJournal,
   ) {}
 
-  async leader(): Promise<string> {
-    const { leader } = await this.request<{ leader?: { name: string } }>('GET', '/members');
+  async leader(): Promise<PdMember> {
+    const { leader } = await this.request<{ leader?: PdMember }>('GET', '/members');
     if (leader === undefined) throw new Error('PD has no leader');
-    return leader.name;
+    return leader;
   }
 
   async schedulers(): Promise<readonly string[]> {
@@ -169,14 +181,30 @@ export class PdApi {
 
   /** The TiKV stores. TiFlash stores cannot hold voters. */
   async stores(): Promise<readonly PdStore[]> {
-    const { stores } = await this.request<{ stores: { store: PdStore }[] }>('GET', '/stores');
+    const { stores } = await this.request<{ stores: { store: PdStore; status?: object }[] }>(
+      'GET',
+      '/stores',
+    );
+    for (const { store } of stores) this.storeAddresses.set(store.id, store.address);
     const isTiFlash = ({ labels = [] }: PdStore): boolean =>
       labels.some(({ key, value }) => key === 'engine' && value.startsWith('tiflash'));
-    return stores.map(({ store }) => store).filter((store) => !isTiFlash(store));
+    return stores
+      .map(({ store, status }) => ({ ...status, ...store }))
+      .filter((store) => !isTiFlash(store));
   }
 
   async storesUp(): Promise<readonly number[]> {
     return (await this.stores()).filter((store) => store.state_name === 'Up').map(({ id }) => id);
+  }
+
+  /** PD moves its peers away, and then no longer lists it. */
+  async removeStore(id: number): Promise<void> {
+    await this.request('DELETE', `/store/${id}`);
+  }
+
+  /** As `pd-ctl config set` does. */
+  async configure(values: Readonly<Record<string, number>>): Promise<void> {
+    await this.request('POST', '/config', values);
   }
 
   /** As `pd-ctl operator add` does. */
@@ -199,7 +227,7 @@ export class PdApi {
   private async request<Result>(method: string, path: string, json?: object): Promise<Result> {
     const body = json && JSON.stringify(json);
     let failure: Error | undefined;
-    for (const member of this.addresses.split(',')) {
+    for (const member of new Set([...this.responsive, ...this.addresses.split(',')])) {
       try {
         const response = await httpRequest(
           `http://${member}${PD_ROOT}${path}`,
@@ -208,7 +236,10 @@ export class PdApi {
           body,
         );
         const text = response.body.toString();
-        if (response.isOk) return JSON.parse(text || 'null');
+        if (response.isOk) {
+          this.responsive = [member];
+          return JSON.parse(text || 'null');
+        }
         failure = new PdError(response.status, text);
       } catch (error) {
         // The response of another member says more than the silence of this one.

@@ -10,19 +10,23 @@ import {
   sampleFault,
 } from '../fault-support.ts';
 import type { PdApi } from './pd-api.ts';
-import { FIRST_REGION_ONLY, regionOperation } from './region-operation.ts';
+import { regionOperation } from './region-operation.ts';
 import { RetriedRequest } from './retried-request.ts';
 
 const PD_FAULTS: Readonly<
-  Record<SupportedBy<'pd'>, (pd: PdApi, planned: PlannedFault) => ArmedFault>
+  Record<SupportedBy<'pd'>, (pd: PdApi, planned: PlannedFault, regionId?: string) => ArmedFault>
 > = { scheduler, region_operation: regionOperation };
 
 const NO_PD_API = "the file has no pd-api: add the address of PD's HTTP API";
 
 /** Undefined for a fault that PD does not inject. */
-export function armPdFault(pd: PdApi | undefined, planned: PlannedFault): ArmedFault | undefined {
+export function armPdFault(
+  pd: PdApi | undefined,
+  planned: PlannedFault,
+  regionId?: string,
+): ArmedFault | undefined {
   const { fault } = planned;
-  return pd && isSupportedBy('pd', fault) ? PD_FAULTS[fault](pd, planned) : undefined;
+  return pd && isSupportedBy('pd', fault) ? PD_FAULTS[fault](pd, planned, regionId) : undefined;
 }
 
 export function samplePdFaults(): PlannedFault[] {
@@ -68,12 +72,8 @@ export function noSpareStore(replicas: number): string {
 }
 
 /** Why a fault of PD cannot be injected into the servers of a file; undefined if it can. */
-export function pdProblem(
-  { parameters }: PlannedFault,
-  api: string | undefined,
-): string | undefined {
-  if (api === undefined) return NO_PD_API;
-  return 'region' in parameters ? FIRST_REGION_ONLY : undefined;
+export function pdProblem(api: string | undefined): string | undefined {
+  return api === undefined ? NO_PD_API : undefined;
 }
 
 /** Adds a scheduler to PD, and removes it again. */
@@ -83,6 +83,7 @@ function scheduler(pd: PdApi, planned: PlannedFault): ArmedFault {
   const removal = new RetriedRequest(() => pd.removeScheduler(name));
   return {
     hit: name,
+    needsCluster: true,
     state: `scheduler ${name}`,
     inject: () => void addition.start(),
     heal() {

@@ -7,7 +7,7 @@ import type { PlannedFault } from '../../../nemesis/fault.ts';
 import { nemesisOf } from '../../../nemesis/index.ts';
 import type { Target } from '../../../nemesis/targets.ts';
 import { readClusterFile, topologyOf } from './cluster-file.ts';
-import { processProblem } from './faults.ts';
+import { processProblem } from './process-problem.ts';
 
 const EXAMPLES = fileURLToPath(new URL('../../../examples/', import.meta.url));
 

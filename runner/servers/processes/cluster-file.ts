@@ -67,6 +67,8 @@ const CLUSTER = z.strictObject({
   'keep-up': scalarSchema(wholeNumber(0, MAX_COUNT)).default(0),
   /** The address of PD's HTTP API, such as `{pd.client}`, for schedulers and region operations. */
   'pd-api': z.string().optional(),
+  /** Servers reach each other through Wavetank's proxy, at the address `{host}`. Linux only. */
+  proxy: z.boolean().optional(),
   /** A start fails after this time without progress in the server's log. */
   'start-timeout': scalarSchema(durationOf(SECOND_US)).optional(),
   /** SQL that one server executes when all are up, before the run, such as SET GLOBAL. */

@@ -8,6 +8,8 @@ import { createServer, type Server } from 'node:net';
 import { UsageError } from '../../../base/usage-error.ts';
 
 export const LOOPBACK = '127.0.0.1';
+/** On Linux, all of 127.0.0.0/8 is loopback. */
+export const PROXY_HOST = '127.0.0.2';
 
 /** Above the default ports of TiKV and TiFlash, and below Kubernetes' node ports. */
 const FIRST_PORT = 21_000;

@@ -1,4 +1,5 @@
 import { type ChildProcess, spawn } from 'node:child_process';
+import { EventEmitter } from 'node:events';
 import { chownSync, closeSync, mkdirSync, openSync, rmSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -35,7 +36,7 @@ const { PATH = '' } = process.env;
 const PATHS = [PATH, '/usr/sbin', '/usr/local/sbin'].join(delimiter);
 
 /** A server without a quorum still responds to statements that read no table. */
-const NEEDS_TABLE = 'SELECT 1 FROM mysql.db LIMIT 1';
+export const NEEDS_TABLE = 'SELECT 1 FROM mysql.db LIMIT 1';
 
 export interface ServerSetup {
   readonly name: string;
@@ -58,6 +59,11 @@ export class ServerProcess {
   readonly name: string;
   readonly probe: HealthProbe;
   readonly link: ClientLink;
+  readonly events = new EventEmitter<{ launch: [pid: number]; kill: []; line: [line: string] }>();
+  /** Whether it has got SIGSTOP. */
+  isPaused = false;
+  /** Whether its clock is being set. A tracer would undo a pause, or wait for its end. */
+  isTraced = false;
   excerpt = new LogExcerpt();
   /** The excerpt at the time of `exit`. */
   exitLines: readonly string[] = [];
@@ -120,6 +126,11 @@ export class ServerProcess {
     return this.child?.pid;
   }
 
+  hasAddress(address: string): boolean {
+    const { kind, values } = this.setup;
+    return kind.ports.some((port) => address.endsWith(`:${values.get(port)}`));
+  }
+
   async prepare(): Promise<void> {
     const { folder, kind, guard } = this.setup;
     mkdirSync(folder);
@@ -159,7 +170,10 @@ export class ServerProcess {
     this.excerpt = new LogExcerpt();
     this.child = child;
     const { pid } = child;
-    if (pid !== undefined) guard.add(pid);
+    if (pid !== undefined) {
+      guard.add(pid);
+      this.events.emit('launch', pid);
+    }
     const onExit = (how: string): void => {
       if (pid !== undefined) guard.forget(pid);
       if (this.shouldRun) this.noteExit(how);
@@ -227,9 +241,17 @@ export class ServerProcess {
     this.shouldRun = false;
     this.probe.markDown('killed');
     this.signal('SIGKILL');
+    this.events.emit('kill');
+  }
+
+  /** Kills it for good. */
+  retire(): void {
+    this.probe.stop();
+    this.kill();
   }
 
   signal(signal: NodeJS.Signals): void {
+    this.isPaused = signal === 'SIGSTOP';
     if (this.pid !== undefined) process.kill(-this.pid, signal);
   }
 
@@ -243,6 +265,7 @@ export class ServerProcess {
       tail.read((line) => {
         this.excerpt.add(line);
         this.undrained.push(line);
+        this.events.emit('line', line);
       });
     }
   }

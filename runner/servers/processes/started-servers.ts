@@ -1,5 +1,3 @@
-import { chmodSync } from 'node:fs';
-import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { counted } from '../../../base/counted.ts';
 import { UsageError } from '../../../base/usage-error.ts';
@@ -8,93 +6,56 @@ import type { CheckResult } from '../../../checker/checker.ts';
 import { UPTIME_CHECK } from '../../../checker/run-checks.ts';
 import { ConnectionLost } from '../../../cluster/shared/errors.ts';
 import type { PlannedFault } from '../../../nemesis/fault.ts';
-import { integerParameter } from '../../../nemesis/inject/handler.ts';
 import type { ArmedFault, NotNow } from '../../../nemesis/inject/index.ts';
-import { groupBy } from '../../../reports/group-by.ts';
 import { Interrupted } from '../../phases/interrupted.ts';
 import type { Address } from '../../settings/address.ts';
 import { clipped, describeCrash } from '../crash-line.ts';
 import type { Diagnosis } from '../diagnosis.ts';
 import { cannotInject, omitted } from '../diagnosis.ts';
-import { faultsSupportedBy, isSupportedBy, sampleFault } from '../fault-support.ts';
+import { sampleFault } from '../fault-support.ts';
 import { openSession } from '../health-checks.ts';
 import type { HealthProbe } from '../health-probe.ts';
-import { inspectKeepUp, keepUpRefusal } from '../keep-up.ts';
-import { PdApi } from '../pd/pd-api.ts';
-import { armPdFault, inspectPd, samplePdFaults } from '../pd/pd-faults.ts';
+import { inspectKeepUp } from '../keep-up.ts';
+import type { PdApi } from '../pd/pd-api.ts';
+import { inspectPd, samplePdFaults } from '../pd/pd-faults.ts';
 import type { Intent, Opening, OwnServer, Servers } from '../servers.ts';
 import type { ServerHistory } from '../unplanned-exits.ts';
-import { clockSetterOf } from './clocks/clock-tools.ts';
-import { ServerClock } from './clocks/server-clock.ts';
-import {
-  type ClusterFile,
-  fillIn,
-  keepUpLimits,
-  serversIn,
-  targetKindOf,
-  topologyOf,
-} from './cluster-file.ts';
-import { PROCESS_FAULTS, processProblem } from './faults.ts';
-import { Guard } from './guard.ts';
-import { createWorkFolder, killOrphans } from './orphans.ts';
-import { LOOPBACK, type ReservedPorts, reservePorts } from './reserve-ports.ts';
-import { ServerProcess } from './server-process.ts';
+import { type ClusterFile, keepUpLimits, topologyOf } from './cluster-file.ts';
+import { GroupFaults, isOnClock } from './group-faults.ts';
+import { killOrphans } from './orphans.ts';
+import { processProblem } from './process-problem.ts';
+import { LOOPBACK } from './reserve-ports.ts';
+import { ServerGroup } from './server-group.ts';
+import type { ServerProcess } from './server-process.ts';
 import { startGroups, untilPdServes, untilReplicated } from './start-order.ts';
 
-const START_TIMEOUT_US = 60_000_000;
 const SET_UP_LIMIT_MS = 60_000;
-/** A server responds before its group has a leader again. */
-const ELECTION_MS = 20_000;
 const POLL_MS = 100;
+
+/** The other kinds use the same mechanisms. */
+const SAMPLED = ['kill', 'pause', 'partition', 'clog', 'delay', 'skew'] as const;
 
 /** The servers of a file, started by Wavetank, each with its own folder and ports. */
 export class StartedServers implements Servers {
   readonly address: Address;
   readonly nodes: Servers['nodes'];
-  private readonly guard: Guard;
-  private readonly servers: readonly ServerProcess[];
   readonly pd: PdApi | undefined;
-  private readonly root: string;
-  /** By server: its clock, or why that cannot be skewed. */
-  private readonly clocks = new Map<string, ServerClock | string>();
+  readonly points: Servers['points'];
+  private readonly file: ClusterFile;
+  /** Those of the file, without the ones that faults add. */
+  private readonly servers: readonly ServerProcess[];
+  private readonly faults: GroupFaults;
   /** Whether the case restarts a server that has crashed. */
   private isSupervised = false;
 
-  private constructor(
-    private readonly file: ClusterFile,
-    private readonly reserved: ReservedPorts,
-  ) {
-    const ports = new Map(portNames(file).map((name, i) => [name, reserved.ports[i] as number]));
-    const startTimeoutMs = (file['start-timeout'] ?? START_TIMEOUT_US) / 1000;
-    const root = createWorkFolder();
-    this.root = root;
-    // Servers that run as another user must be able to reach their own folder.
-    chmodSync(root, 0o711);
-    this.guard = new Guard(root);
-    const shared = addressesOf(ports);
-    const pd = file['pd-api'];
-    this.pd = pd === undefined ? undefined : new PdApi(fillIn(pd, shared));
+  private constructor(private readonly group: ServerGroup) {
+    const { file } = group;
+    this.file = file;
+    this.pd = group.pd;
     this.nodes = topologyOf(file);
-    this.servers = serversIn(file).map(({ name, kind: kindName, settings: kind }) => {
-      const folder = join(root, name);
-      const own = kind.ports.map((port) => [port, String(ports.get(`${name}.${port}`))] as const);
-      const values = new Map([['data', folder], ['name', name], ...own, ...shared]);
-      const user = kind.ports.includes('sql') ? file.user : undefined;
-      const port = ports.get(`${name}.${user === undefined ? kind.ports[0] : 'sql'}`) as number;
-      return new ServerProcess({
-        name,
-        kind,
-        folder,
-        values,
-        port,
-        user,
-        guard: this.guard,
-        component: targetKindOf(kindName),
-        startTimeoutMs,
-        hadOutageSince: (ms) =>
-          this.hadOutageSince(ms, name, kindName === 'tidb' ? ['pd', 'tikv'] : ['pd']),
-      });
-    });
+    this.servers = [...group.servers];
+    this.faults = new GroupFaults(group);
+    this.points = this.faults.points;
     const servers = this.servers
       .filter(({ speaksSql }) => speaksSql)
       .map(({ link }) => ({ host: LOOPBACK, port: link.port, stream: () => link.open() }));
@@ -106,7 +67,7 @@ export class StartedServers implements Servers {
     const { say, stopping = () => false } = opening;
     const killed = killOrphans();
     if (killed > 0) say(`killed ${killed} servers that an earlier run left running`);
-    const all = new StartedServers(file, await reservePorts(portNames(file).length));
+    const all = new StartedServers(await ServerGroup.of(file));
     const over = new AbortController();
     try {
       await Promise.race([all.setUp(opening, over.signal), interruption(stopping, over.signal)]);
@@ -122,9 +83,7 @@ export class StartedServers implements Servers {
   /** Each possible fault, on the first server of each kind. */
   async sampleFaults(): Promise<readonly PlannedFault[]> {
     const onProcesses = Object.keys(this.file.servers)
-      .flatMap((kind) =>
-        faultsSupportedBy('process').map((fault) => sampleFault(fault, `${kind}-0`)),
-      )
+      .flatMap((kind) => SAMPLED.map((fault) => sampleFault(fault, `${kind}-0`)))
       .filter((fault) => processProblem(fault, this.file) === undefined);
     return this.pd === undefined ? onProcesses : [...onProcesses, ...samplePdFaults()];
   }
@@ -133,10 +92,10 @@ export class StartedServers implements Servers {
     const problems = plan.faults.flatMap((fault) => {
       const problem = processProblem(fault, this.file);
       if (problem !== undefined) return [cannotInject(fault, problem)];
-      const clock = fault.fault === 'skew' && this.clocks.get(fault.target);
-      return typeof clock === 'string' ? [omitted(fault, clock)] : [];
+      const missing = this.faults.missingTool(fault);
+      return missing === undefined ? [] : [omitted(fault, missing)];
     });
-    const limited = { faults: plan.faults.filter(({ fault }) => fault !== 'skew') };
+    const limited = { faults: plan.faults.filter((fault) => !isOnClock(fault)) };
     return [
       ...(await inspectPd(this.pd, plan)),
       ...(isSample ? [] : inspectKeepUp(keepUpLimits(this.file), limited)),
@@ -172,9 +131,7 @@ export class StartedServers implements Servers {
   }
 
   nodeAt(address: string): string | undefined {
-    const hasIt = ({ setup: { kind, values } }: ServerProcess): boolean =>
-      kind.ports.some((port) => address.endsWith(`:${values.get(port)}`));
-    return this.servers.find(hasIt)?.name;
+    return this.group.nodeAt(address);
   }
 
   watch(): readonly HealthProbe[] {
@@ -182,11 +139,11 @@ export class StartedServers implements Servers {
   }
 
   drainLogs(sink: (node: string, line: string) => void): void {
-    for (const server of this.servers) server.drainLog((line) => sink(server.name, line));
+    for (const server of this.group.servers) server.drainLog((line) => sink(server.name, line));
   }
 
   findings(history?: ServerHistory): readonly CheckResult[] {
-    const crashed = this.servers.find(({ exit }) => exit !== undefined);
+    const crashed = this.group.servers.find(({ exit }) => exit !== undefined);
     // A process cannot log its SIGKILL.
     const lines = crashed?.exit === 'SIGKILL' ? [] : crashed?.exitLines;
     const excerpt = lines?.join(' / ') || undefined;
@@ -208,53 +165,29 @@ export class StartedServers implements Servers {
     return this.servers.every(({ speaksSql, exit }) => !speaksSql || exit !== undefined);
   }
 
-  arm(planned: PlannedFault): ArmedFault | NotNow {
-    const byPd = armPdFault(this.pd, planned);
-    if (byPd !== undefined) return byPd;
-    const server = this.servers.find(({ name }) => name === planned.target);
-    if (server === undefined) return `there is no ${planned.target}`;
-    const { fault } = planned;
-    if (!isSupportedBy('process', fault)) throw new Error(`${fault} should have been refused`);
-    if (fault === 'skew') {
-      const clock = this.clocks.get(server.name) ?? 'its clock was not prepared';
-      return typeof clock === 'string' ? clock : clock.skew(integerParameter(planned, 'offsetUs'));
-    }
-    const isUp = (wanted: string): boolean =>
-      this.servers.some(({ name, probe }) => name === wanted && probe.isHealthy);
-    const refusal = keepUpRefusal(keepUpLimits(this.file), server.name, isUp);
-    if (refusal !== undefined) return refusal;
-    const restart = (): void => server.launch(this.isAlone());
-    return { ...PROCESS_FAULTS[fault](server, restart, planned), hit: server.name };
+  lostControl(): string | undefined {
+    return this.group.network?.failure;
+  }
+
+  arm(planned: PlannedFault, _label?: string, regionId?: string): ArmedFault | NotNow {
+    return this.faults.arm(planned, regionId);
   }
 
   async halt(): Promise<string> {
-    for (const server of this.servers) {
-      server.probe.stop();
-      server.kill();
-    }
-    await Promise.all(this.servers.map((server) => server.untilExited()));
-    return this.root;
+    this.points?.stop();
+    await this.group.halt();
+    return this.group.root;
   }
 
   async stop(): Promise<void> {
     await this.halt();
-    await this.guard.end();
-    this.reserved.release();
+    await this.group.remove();
   }
 
   private async startFirst(server: ServerProcess, { say, plan }: Opening): Promise<void> {
-    await server.prepare();
-    // libfaketime slows a server down, so it is loaded only where a skew may come.
-    const mayBeSkewed =
-      plan?.faults.some(({ fault, target }) => fault === 'skew' && target === server.name) ?? true;
-    if (mayBeSkewed && server.http !== undefined) {
-      const setter = await clockSetterOf(server);
-      this.clocks.set(
-        server.name,
-        typeof setter === 'string' ? setter : new ServerClock(server, setter),
-      );
-    }
-    server.launch(this.isAlone());
+    await this.group.prepare(server);
+    await this.faults.prepareClock(server, plan);
+    this.group.launch(server);
     const failure = await server.untilHealthy(say);
     if (failure === undefined) return say(`${server.name} is up`);
     // It may have been waiting for an earlier server that crashed.
@@ -288,18 +221,6 @@ export class StartedServers implements Servers {
       session.close();
     }
   }
-
-  private hadOutageSince(ms: number, except: string, components: readonly string[]): boolean {
-    return this.servers
-      .filter(({ name, setup }) => name !== except && components.includes(setup.component))
-      .some(({ probe }) =>
-        probe.downtimes.some(({ untilMs = Infinity }) => untilMs + ELECTION_MS > ms),
-      );
-  }
-
-  private isAlone(): boolean {
-    return this.servers.every(({ pid }) => pid === undefined);
-  }
 }
 
 /** Rejects when the user interrupts the start; resolves when the start is over. */
@@ -309,19 +230,4 @@ async function interruption(stopping: () => boolean, over: AbortSignal): Promise
     if (over.aborted) return;
   }
   throw new Interrupted();
-}
-
-/** `galera-0.group`, for each port of each server. */
-function portNames(file: ClusterFile): string[] {
-  return serversIn(file).flatMap(({ name, settings }) =>
-    settings.ports.map((port) => `${name}.${port}`),
-  );
-}
-
-/** `galera.group` → the addresses of all servers of that kind, `galera-0.group` → that of one. */
-function addressesOf(ports: ReadonlyMap<string, number>): Map<string, string> {
-  const addresses = new Map([...ports].map(([name, port]) => [name, `${LOOPBACK}:${port}`]));
-  const kinds = groupBy(addresses, ([name]) => name.replace(/-\d+\./, '.'));
-  for (const [kind, all] of kinds) addresses.set(kind, all.map(([, address]) => address).join());
-  return addresses;
 }

@@ -1,3 +1,5 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { counted } from '../../../../base/counted.ts';
 import type { ArmedFault } from '../../../../nemesis/inject/index.ts';
 import { LOOPBACK } from '../reserve-ports.ts';
 import type { ServerProcess } from '../server-process.ts';
@@ -7,11 +9,18 @@ import type { ClockSetter } from './clock-tools.ts';
 /** The latency of a request allows no better measurement. */
 const LEAST_TOLERANCE_MS = 10;
 
+/** Each jump of a strobe attaches to the process, or waits until it has read a file. */
+const LEAST_PAUSE_MS = 1000;
+const POLL_MS = 100;
+
+/** TiKV reuses the date of a recent request, such as a late health probe. That spoils one. */
+const MEASUREMENTS = 3;
+
 const UNKNOWN: OffsetBounds = [Number.NEGATIVE_INFINITY, Number.POSITIVE_INFINITY];
 
 type SkewedServer = Pick<
   ServerProcess,
-  'name' | 'pid' | 'http' | 'isServing' | 'isKilled' | 'isMeasured'
+  'name' | 'pid' | 'http' | 'isServing' | 'isKilled' | 'isMeasured' | 'isPaused' | 'isTraced'
 >;
 
 /** The wall clock of a started server. A skew takes effect only if the server shows it. */
@@ -24,13 +33,23 @@ export class ServerClock {
     private readonly setOffset: ClockSetter,
   ) {}
 
-  skew(offsetUs: number): ArmedFault {
+  /** @param periodUs of a strobe: once its offset is measured, the clock jumps back and forth */
+  skew(offsetUs: number, periodUs?: number): ArmedFault {
     const { server } = this;
     const toleranceMs = Math.max(LEAST_TOLERANCE_MS, Math.abs(offsetUs) / 4000);
     let measured: OffsetBounds | undefined;
     let isHealing = false;
     let isOver = false;
     let trouble = '';
+    let jumps = 0;
+    let hasEnded = false;
+    const strobe = async (pauseMs: number): Promise<void> => {
+      while (!hasEnded && server.isServing) {
+        await this.inTurn(() => this.set(jumps % 2 === 0 ? 0 : offsetUs));
+        jumps++;
+        await sleep(pauseMs, undefined, { ref: false });
+      }
+    };
     const fail = ({ message }: Error): void => {
       trouble = message;
       isHealing = false;
@@ -40,12 +59,16 @@ export class ServerClock {
       state: `clock of ${server.name}`,
       inject: () => {
         if (!server.isServing) return `${server.name} is down`;
-        this.shift(offsetUs, toleranceMs).then((bounds) => {
-          measured = bounds;
-        }, fail);
+        this.shift(offsetUs, toleranceMs)
+          .then(async (bounds) => {
+            measured = bounds;
+            if (periodUs !== undefined) await strobe(Math.max(LEAST_PAUSE_MS, periodUs / 2000));
+          })
+          .catch(fail);
         return undefined;
       },
       heal: () => {
+        hasEnded = true;
         if (isHealing) return;
         isHealing = true;
         this.shift(0, toleranceMs).then(() => {
@@ -55,7 +78,10 @@ export class ServerClock {
       isActive: () => measured !== undefined,
       isOver: () => isOver,
       trouble: () => trouble,
-      effect: () => (measured?.every(Number.isFinite) ? describe(measured) : ''),
+      effect: () => {
+        if (!measured?.every(Number.isFinite)) return '';
+        return describe(measured) + (jumps > 0 ? `, then ${counted(jumps, 'jump')}` : '');
+      },
       whyIdle: () =>
         contains(measured ?? UNKNOWN, 0)
           ? 'no offset could be measured: the skew was too small, or the server was down'
@@ -64,9 +90,22 @@ export class ServerClock {
   }
 
   private shift(offsetUs: number, toleranceMs: number): Promise<OffsetBounds> {
-    const shifted = this.queue.then(() => this.setAndMeasure(offsetUs, toleranceMs));
-    this.queue = shifted.catch(() => {});
-    return shifted;
+    return this.inTurn(() => this.setAndMeasure(offsetUs, toleranceMs));
+  }
+
+  private inTurn<T>(work: () => Promise<T>): Promise<T> {
+    const done = this.queue.then(work);
+    this.queue = done.catch(() => {});
+    return done;
+  }
+
+  private async set(offsetUs: number): Promise<void> {
+    const { server } = this;
+    while (server.isPaused) await sleep(POLL_MS, undefined, { ref: false });
+    server.isTraced = true;
+    await this.setOffset(offsetUs).finally(() => {
+      server.isTraced = false;
+    });
   }
 
   /** Rejects if the server shows another offset. */
@@ -74,12 +113,16 @@ export class ServerClock {
     const { server } = this;
     const { pid, http } = server;
     const isGone = (): boolean => server.isKilled || pid === undefined || server.pid !== pid;
-    await this.setOffset(offsetUs).catch((error: unknown) => {
+    await this.set(offsetUs).catch((error: unknown) => {
       if (!isGone()) throw error;
     });
     server.isMeasured = true;
     const dates = datesAt(`http://${LOOPBACK}:${http?.port}${http?.path}`);
-    const bounds = await measureOffset(dates, offsetUs / 1000, toleranceMs, isGone);
+    let bounds = UNKNOWN;
+    for (let tried = 0; tried < MEASUREMENTS; tried++) {
+      bounds = await measureOffset(dates, offsetUs / 1000, toleranceMs, isGone);
+      if (contains(bounds, offsetUs / 1000)) break;
+    }
     server.isMeasured = false;
     if (isGone()) return UNKNOWN;
     if (!contains(bounds, offsetUs / 1000)) throw new Error(describe(bounds));

@@ -1,0 +1,91 @@
+/** Judges what a real cluster has shown of its data at the end of a run. */
+import { ER } from '../base/error-codes.ts';
+import { say } from '../rules/message.ts';
+import { type Check, defineCheck } from './check.ts';
+import { codeOf } from './contract/errors.ts';
+import { symptom } from './evidence-parts.ts';
+
+/** The last attempt of a statement on one table. */
+export interface TableReading {
+  readonly table: string;
+  readonly error: string | undefined;
+}
+
+/** The checksums of all tables at one timestamp, while a store led every region that it has. */
+export interface StoreReading {
+  readonly store: string;
+  readonly regions: number;
+  readonly checksums: ReadonlyMap<string, string>;
+}
+
+export interface ServerAudit {
+  readonly atUs: number;
+  /** Reads of all rows and index entries. */
+  readonly scans: readonly TableReading[];
+  readonly indexChecks: readonly TableReading[];
+  /** Or why they could not be read. */
+  readonly stores: readonly StoreReading[] | string;
+}
+
+/** ErrAdminCheckTable, and the three forms of ErrDataInconsistent. */
+const INCONSISTENCIES: readonly number[] = [8003, 8133, 8134, 8223];
+
+function isInconsistency(error: string): boolean {
+  return INCONSISTENCIES.includes(codeOf(error));
+}
+
+const LOCK_CHECK = defineCheck(
+  'servers.no-stuck-lock',
+  (findings, { scans, atUs }: ServerAudit) => {
+    for (const { table, error } of scans) {
+      if (error === undefined) continue;
+      if (codeOf(error) === ER.RESOLVE_LOCK_TIMEOUT) {
+        findings.add(atUs, () => ({
+          message: say`a lock still blocks readers of ${table} after the heal: ${error}`,
+          evidence: symptom('a reader resolves the lock of a transaction that has ended', error),
+        }));
+      } else findings.inconclusive(`${table} could not be read: ${error}`);
+    }
+    return scans.length;
+  },
+);
+
+const INDEX_CHECK = defineCheck(
+  'servers.indexes',
+  (findings, { indexChecks, atUs }: ServerAudit) => {
+    for (const { table, error } of indexChecks) {
+      if (error === undefined) continue;
+      if (isInconsistency(error)) {
+        findings.add(atUs, () => ({
+          message: say`${table} and one of its indexes differ${{ detail: say`: ${error}` }}`,
+          evidence: symptom('ADMIN CHECK TABLE succeeds', error),
+        }));
+      } else findings.inconclusive(`${table} could not be checked: ${error}`);
+    }
+    return indexChecks.length;
+  },
+);
+
+const REPLICA_CHECK = defineCheck('servers.replicas', (findings, { stores, atUs }: ServerAudit) => {
+  if (typeof stores === 'string') {
+    findings.inconclusive(`the replicas could not be compared: ${stores}`);
+    return 0;
+  }
+  for (const [table, first] of stores[0]?.checksums ?? []) {
+    if (stores.every(({ checksums }) => checksums.get(table) === first)) continue;
+    const seen = stores
+      .map(({ store, checksums }) => `${store}: ${checksums.get(table)}`)
+      .join('; ');
+    findings.add(atUs, () => ({
+      message: say`the replicas of ${table} differ${{ detail: say` (${seen})` }}`,
+      evidence: symptom('one checksum at one timestamp, whichever store leads', seen),
+    }));
+  }
+  return stores.length < 2 ? 0 : stores.reduce((sum, { regions }) => sum + regions, 0);
+});
+
+export const SERVER_AUDIT_CHECKS: readonly Check<ServerAudit>[] = [
+  LOCK_CHECK,
+  INDEX_CHECK,
+  REPLICA_CHECK,
+];

@@ -1,0 +1,65 @@
+import { expect, test } from 'vitest';
+import { runChecks } from '../../../checker/check.ts';
+import { SERVER_AUDIT_CHECKS } from '../../../checker/server-audit.ts';
+import { SqlError } from '../../../cluster/shared/errors.ts';
+import type { Session } from '../../../cluster/shared/session.ts';
+import { FinalAudit } from './final-audit.ts';
+
+const STORES = [1, 2, 3];
+
+interface Defect {
+  /** The store whose replica lacks a key. */
+  readonly lacksKey?: number;
+  readonly cannotLead?: number;
+  readonly fails?: readonly [statement: string, code: number, times: number];
+}
+
+/** Audits one table in one region. Returns the checks that are not valid. */
+async function audited({ lacksKey, cannotLead, fails = ['', 0, 0] }: Defect): Promise<string[]> {
+  let [leader, nowUs, failures] = [1, 0, 0];
+  const execute = async (sql: string): Promise<object> => {
+    if (sql.startsWith(fails[0]) && failures++ < fails[2]) throw new SqlError(fails[1], 'failed');
+    return {
+      rows: [sql.startsWith('SELECT') ? ['t', 120] : ['db', 't', 7, leader === lacksKey ? 9 : 10]],
+    };
+  };
+  const audit = await new FinalAudit({
+    pd: {
+      configure: async () => {},
+      stores: async () => STORES.map((id) => ({ id, state_name: 'Up', address: `tikv-${id}` })),
+      regionsIn: async () => [
+        { id: 2, leader: { store_id: leader }, peers: STORES.map((id) => ({ store_id: id })) },
+      ],
+      async addOperator({ to_store_id: to = 0 }: { to_store_id?: number }) {
+        if (to !== cannotLead) leader = to;
+      },
+    },
+    connect: async () => ({ execute, close() {} }) as Session,
+    nodeAt: (address) => address,
+    nowUs: () => nowUs,
+    async sleep(us) {
+      nowUs += us;
+    },
+  }).run();
+  return runChecks(SERVER_AUDIT_CHECKS, audit)
+    .filter(({ verdict }) => verdict !== 'valid')
+    .map(({ name, verdict, cause }) => `${name} ${verdict}: ${cause}`);
+}
+
+test('a healthy cluster passes, also if a lock takes a while to expire', async () => {
+  expect(await audited({ fails: ['ADMIN CHECKSUM', 9004, 3] })).toEqual([]);
+});
+
+test.each<[string, Defect, RegExp]>([
+  ['a follower that lacks a key', { lacksKey: 3 }, /^servers.replicas invalid: .*tikv-3: 9 keys/],
+  ['a store that cannot lead', { cannotLead: 2 }, /^servers.replicas unknown: .*tikv-2 did not/],
+  ['a wrong index', { fails: ['ADMIN CHECK ', 8223, 1] }, /^servers.indexes invalid/],
+  ['a lock that stays', { fails: ['ADMIN', 9004, Infinity] }, /^servers.no-stuck-lock invalid/],
+  [
+    'a store that times out',
+    { fails: ['ADMIN', 9002, Infinity] },
+    /^servers.no-stuck-lock unknown/,
+  ],
+])('%s fails exactly one check', async (_, defect, expected) => {
+  expect(await audited(defect)).toEqual([expect.stringMatching(expected)]);
+});

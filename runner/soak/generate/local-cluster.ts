@@ -1,0 +1,30 @@
+/** A seed on a local cluster costs a start and minutes of wall time, so none may be idle. */
+import { SECOND_US } from '../../../base/time-units.ts';
+import { MIX_NEMESIS } from '../../../nemesis/mix.ts';
+import type { Settings } from '../../settings/settings.ts';
+import type { Swarm } from '../swarm.ts';
+import type { Generated } from './draws.ts';
+
+/** Fewer seldom conflict, and more only queue, because all servers share one machine. */
+const CLIENTS = { least: 4, most: 16 };
+/** A longer pause is there to outlast a TTL, which the point `txn.short-ttl` does sooner. */
+const MAX_THINK_US = SECOND_US / 10;
+/** One in so many seeds keeps its own nemeses, whose faults are few but last minutes. */
+const OWN_NEMESES_IN = 5n;
+
+export function generateLocal(seed: string, base: Settings, { pins, notInMix }: Swarm): Generated {
+  const { concurrency = CLIENTS.most, thinkUs = 0, nemeses = [] } = base;
+  const keepsNemeses =
+    pins.nemeses !== undefined || (nemeses.length > 0 && BigInt(seed) % OWN_NEMESES_IN === 0n);
+  return {
+    ...base,
+    preset: 'hot',
+    concurrency: Math.min(CLIENTS.most, Math.max(CLIENTS.least, concurrency)),
+    thinkUs: Math.min(MAX_THINK_US, thinkUs),
+    ...(!keepsNemeses && {
+      nemeses: [MIX_NEMESIS.name],
+      nemesisMode: 'round-robin',
+      excludedNemeses: notInMix,
+    }),
+  };
+}

@@ -1,0 +1,51 @@
+/** What the mock of `tidb-server` has beyond a served simulation. */
+import { spawn } from 'node:child_process';
+import { appendFileSync } from 'node:fs';
+import { createServer as createHttpServer } from 'node:http';
+import { connect, createServer } from 'node:net';
+import { PROGRAM } from '../program.ts';
+import { freePorts } from './free-ports.ts';
+import { recordedFiring } from './recordings.ts';
+
+const HEADER_BYTES = 4;
+
+/** Statements that the simulation lacks, and others with a result of the same form. */
+const REWRITES: readonly (readonly [RegExp, string])[] = [
+  [/REPLACE INTO mysql\.tidb .*/, 'SELECT 1'],
+  [/ADMIN CHECKSUM TABLE `(\w+)`.*/, "SELECT DATABASE(), '$1', 0, COUNT(*) FROM $1"],
+];
+
+const failpoints = new Map<string, string>();
+
+export async function serveSql(port: number, logFile: string): Promise<void> {
+  const [inner = 0] = await freePorts(1);
+  spawn(process.execPath, [PROGRAM, 'serve', `--port=${inner}`, '--seed=1'], { stdio: 'ignore' });
+  createServer({ noDelay: true }, (client) => {
+    const server = connect({ port: inner, host: '127.0.0.1', noDelay: true });
+    server.on('error', () => client.destroy()).pipe(client);
+    client.on('error', () => {}).on('close', () => server.destroy());
+    client.on('data', (packet: Buffer) => {
+      if (failpoints.has('/tikvclient/beforeCommit') && packet.includes('COMMIT'))
+        appendFileSync(logFile, `${recordedFiring(/delay before commit/)}\n`);
+      server.write(rewritten(packet));
+    });
+  }).listen(port, '127.0.0.1');
+}
+
+/** As in http.go of pingcap/failpoint. */
+export function serveFailpoints(address: string): void {
+  createHttpServer(async (request, response) => {
+    const name = String(request.url);
+    if (request.method === 'PUT') failpoints.set(name, (await request.toArray()).join(''));
+    response.writeHead(request.method === 'PUT' || failpoints.delete(name) ? 204 : 400).end();
+  }).listen(Number(address.split(':')[1]), '127.0.0.1');
+}
+
+function rewritten(packet: Buffer): Buffer {
+  const text = packet.toString('latin1');
+  const rewrite = REWRITES.find(([pattern]) => pattern.test(text));
+  if (rewrite === undefined) return packet;
+  const changed = Buffer.from(text.replace(...rewrite), 'latin1');
+  changed.writeUIntLE(changed.length - HEADER_BYTES, 0, 3);
+  return changed;
+}
