@@ -2,6 +2,7 @@
  * A tap on the stores of a {@link KvCluster}: it records every request that arrives, and a rule may
  * intercept it.
  */
+import { HEALTH_CHECK } from '../cluster/shared/health-check.ts';
 import type { Process, RpcError } from '../cluster/sim/index.ts';
 import { Call } from '../cluster/sim/rpc.ts';
 import type { KvRequest, KvRequestBody, RegionError } from '../cluster/tikv/request.ts';
@@ -48,6 +49,7 @@ export class KvTap {
     const process = this.cluster.world.process(store) as Process;
     const accept = process.accept.bind(process);
     process.accept = (call) => {
+      if (call.request === HEALTH_CHECK) return accept(call);
       const { body } = call.request as KvRequest;
       this.received.push({ store, atUs: this.cluster.world.nowUs, body });
       const reaction = this.rule?.(body, store);

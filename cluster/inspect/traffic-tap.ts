@@ -1,5 +1,6 @@
 import type { Invariants } from '../checks/events/invariants.ts';
 import type { PdRequest } from '../pd/request.ts';
+import { HEALTH_CHECK } from '../shared/health-check.ts';
 import type { NodeKind } from '../shared/node-kind.ts';
 import type { Call, RpcError, SimWorld, Tap, Task } from '../sim/index.ts';
 import type { ClientRequest } from '../tidb/index.ts';
@@ -47,6 +48,7 @@ export class TrafficTap implements Tap {
   }
 
   called(call: Call): void {
+    if (call.request === HEALTH_CHECK) return;
     const { world, known } = this.cluster;
     const route = { from: call.caller.name, to: known.nameOf(call.to), atUs: world.nowUs };
     const kind = this.cluster.kindOf(call.to);

@@ -1,5 +1,6 @@
 import type { MessageKind } from '../raft/index.ts';
 import type { MessageType, MessageTypes } from '../shared/disturbed-handler.ts';
+import { HEALTH_CHECK } from '../shared/health-check.ts';
 import type { KvRequest, KvRequestBody } from './request.ts';
 import type { StoreMessage } from './store.ts';
 
@@ -46,7 +47,8 @@ const OTHER_MESSAGES: Readonly<Partial<Record<StoreMessage['kind'], MessageType>
 
 /** The fault points that apply to the messages of a store. */
 export const STORE_MESSAGE_TYPES: MessageTypes = {
-  ofRequest: (request) => REQUESTS[(request as KvRequest).body.kind],
+  ofRequest: (request) =>
+    request === HEALTH_CHECK ? undefined : REQUESTS[(request as KvRequest).body.kind],
   ofMessage(message) {
     const received = message as StoreMessage;
     if (received.kind !== 'batch-raft') return OTHER_MESSAGES[received.kind];

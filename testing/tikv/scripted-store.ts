@@ -3,8 +3,10 @@
  * how much memory is held and when. The script sets the size of the responses; nothing is allocated
  * for them.
  */
+
 import { type Bugs, NO_BUGS } from '../../cluster/shared/bugs.ts';
 import { NumberColumn } from '../../cluster/shared/columns/column.ts';
+import { HEALTH_CHECK } from '../../cluster/shared/health-check.ts';
 import { prefixEnd } from '../../cluster/shared/key.ts';
 import type { ProfileName } from '../../cluster/shared/profiles.ts';
 import { type Process, sleep, type Wait } from '../../cluster/sim/index.ts';
@@ -152,6 +154,7 @@ export class ScriptedStores {
     const process = this.cluster.world.process(store) as Process;
     const accept = process.accept.bind(process);
     process.accept = (call) => {
+      if (call.request === HEALTH_CHECK) return accept(call);
       const { body } = call.request as KvRequest;
       if (body.kind !== 'cop') return accept(call);
       call.server = process;

@@ -1,8 +1,10 @@
 /** Describes an event of the simulation as a step of a loop. */
+
 import type { Component } from '../../../rules/evidence.ts';
 import { raftMessagesIn } from '../../inspect/raft-messages.ts';
 import { blockingLockOf, keysOf, rejectionOf, subjectOf } from '../../inspect/store-requests.ts';
 import type { PdReply, PdRequest } from '../../pd/request.ts';
+import { HEALTH_CHECK } from '../../shared/health-check.ts';
 import type { Key } from '../../shared/key.ts';
 import { Call, Delivery, type FiredEvent, isRpcError } from '../../sim/index.ts';
 import type { ClientReply, ClientRequest } from '../../tidb/index.ts';
@@ -39,6 +41,8 @@ function responseStep(call: Call, reply: unknown, nameOf: NameOf): LoopStep {
   const route = { node: nameOf(call.caller.node), peer: nameOf(call.to), sender: call.task };
   const request = call.request as KvRequest | PdRequest | ClientRequest;
   const failure = isRpcError(reply) ? reply.reason : undefined;
+  if (call.request === HEALTH_CHECK)
+    return { ...route, component: 'transaction', request: HEALTH_CHECK.kind, error: failure };
   if (!('body' in request)) {
     const error = failure ?? errorIn(reply as PdReply | ClientReply);
     if (!('connection' in request))

@@ -16,7 +16,8 @@
  * **Errors are routine.** If a region has moved or split, the store returns a region error, the
  * cache is updated (`region-cache.ts`) and the keys are located again (`region-request.ts`). If
  * another transaction's lock is in the way, its primary decides the outcome (`lock-resolver.ts`).
- * If a store does not respond, the request is retried within a backoff budget (`backoff.ts`).
+ * If a store does not respond, the request is retried within a backoff budget (`backoff.ts`),
+ * on other peers if the store also fails a health check (`store-liveness.ts`).
  *
  * **Undetermined results.** If the response to the deciding request is lost (the primary's commit
  * or, with async commit, any prewrite) and no retry gets one, the outcome is unknown. The
