@@ -1,6 +1,7 @@
 import type { Assertions } from '../cluster/checks/events/assertions.ts';
 import type { ResponseContext } from '../cluster/checks/responses/response-context.ts';
 import { Sampler } from '../cluster/checks/responses/sampler.ts';
+import { Latest } from '../cluster/shared/latest.ts';
 import { Collector } from '../rules/collector.ts';
 import { render } from '../rules/render.ts';
 
@@ -19,5 +20,13 @@ export function throwingContext(
   newestTs = (): number => 0,
 ): ResponseContext {
   const [rules, sampler] = [throwingAssertions(), new Sampler(nowUs)];
-  return { rules, sampler, nowUs, newestTs, activeNode: () => 1, activeName: () => ['node 1'] };
+  return {
+    rules,
+    sampler,
+    acknowledgedUs: new Latest(16),
+    nowUs,
+    newestTs,
+    activeNode: () => 1,
+    activeName: () => ['node 1'],
+  };
 }

@@ -156,6 +156,8 @@ function commitAtOnce(txn: MvccTxn, locks: Draft[], ts: number, unlocks: boolean
   if (bugs.has('txn.commitsAhead')) commitTs += composeTs((physicalMs(startTs) % 3) * 100, 0);
   for (const lock of locks) {
     lock.minCommitTs = commitTs;
+    // Like an async commit's lock, it must block reads at the maximum timestamp (`use_one_pc`).
+    lock.secondaries = NONE;
     txn.putCommitRecord(lock, commitTs);
     if (unlocks) txn.unlock(lock.key);
   }

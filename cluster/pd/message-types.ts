@@ -9,6 +9,7 @@ const REQUESTS: Readonly<Record<PdRequest['kind'], MessageType | undefined>> = {
   'scan-regions': 'pd.route',
   'store-heartbeat': 'pd.heartbeat',
   'region-heartbeat': 'pd.heartbeat',
+  'load-safe-point': undefined,
   'alloc-id': undefined,
   'ask-batch-split': undefined,
 };

@@ -17,6 +17,8 @@ export type PdRequest =
   /** Allocates `count` unique ids for tables, indexes and sessions. */
   | { readonly kind: 'alloc-id'; readonly count: number }
   | { readonly kind: 'get-region-by-id'; readonly id: number }
+  /** Stands for TiDB's read of the GC safe point from PD's etcd. */
+  | { readonly kind: 'load-safe-point' }
   | { readonly kind: 'store-heartbeat'; readonly stats: StoreHeartbeat }
   | { readonly kind: 'region-heartbeat'; readonly heartbeats: readonly RegionHeartbeat[] }
   /** Ids for `count` regions that are to be split off a region. */

@@ -70,6 +70,7 @@ export function bootTidb(context: BootContext): void {
   client.onDeadlock = (waits) => node.deadlocked(waits);
   shared.instances.set(process.node, node);
   process.handle(new Server(node));
+  process.spawn(client.safePointCache.run());
   process.spawn(new GcWorker(client, () => gcSettings(shared.globals)).run());
 }
 

@@ -4,6 +4,7 @@ import { violationOf } from '../../../rules/violation.ts';
 import { RegionCounters } from '../../inspect/region-counters.ts';
 import type { Lock } from '../../mvcc/records.ts';
 import type { Key } from '../../shared/key.ts';
+import { Latest } from '../../shared/latest.ts';
 import { LogWindow } from '../../shared/log-window.ts';
 import type { ClientObserver, MemoryLeak } from '../../tidb/index.ts';
 import type { RaftCommand } from '../../tikv/command.ts';
@@ -45,6 +46,8 @@ import { needsWriteLocks } from './write-locks.ts';
 const SQL_SHOWN = 120;
 /** Terms of a region that are remembered. */
 const TERMS_KEPT = 16;
+/** Acknowledged commits remembered, to check the reads that hit their remaining locks. */
+const COMMITS_KEPT = 4096;
 
 /** The remembered state of one region. */
 class RegionState {
@@ -114,6 +117,7 @@ export class Invariants extends RegionCounters implements StoreObserver {
     this.context = {
       rules,
       sampler: this.sampler,
+      acknowledgedUs: new Latest(COMMITS_KEPT),
       nowUs,
       newestTs: () => this.pd.newestTs,
       activeNode,

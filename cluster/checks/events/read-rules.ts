@@ -132,7 +132,10 @@ export class ReadRules {
     end: string,
     readTs: number,
   ): void {
-    if (readTs < MAX_TS) reads.readUpTo(readTs);
+    // Real time orders such a read, not its timestamp: it may miss a concurrent write.
+    // `raft.fresh-read` has just required every entry that a leader applied before it began.
+    if (readTs === MAX_TS) return;
+    reads.readUpTo(readTs);
     const { changes } = reads;
     for (let i = changes.length - 1; i >= 0; i--) {
       const { index, write, encoded, space } = changes[i] as Change;

@@ -2,9 +2,11 @@
  * A read of the client may take many requests: one for each region, page, lock and region error.
  * Its result must be the one that a single request would give.
  */
+
 import { type Message, say } from '../../../rules/message.ts';
 import type { Key, Stored } from '../../shared/key.ts';
 import { KeyMap } from '../../shared/key-map.ts';
+import { MAX_TS } from '../../shared/timestamp.ts';
 import type { BatchGetWatch, ScanSpec, ScanWatch } from '../../tidb/index.ts';
 import type {
   BatchGetReply,
@@ -25,7 +27,7 @@ abstract class ClientRead {
   protected attempts = 0;
 
   constructor(
-    private readonly context: ResponseContext,
+    protected readonly context: ResponseContext,
     protected readonly readTs: number,
   ) {}
 
@@ -75,6 +77,35 @@ export class WatchedBatchGet extends ClientRead implements BatchGetWatch {
       const expected = known === undefined ? 'a response for the key' : describeRow(value);
       this.fail([keyPart(key)], expected, `returned ${describeRow(values[at])}`, [key]);
     }
+  }
+}
+
+/** A read at the maximum timestamp has no snapshot, and must be linearizable instead. */
+export class WatchedLatestGet extends WatchedBatchGet {
+  private readonly beganUs: number;
+
+  constructor(context: ResponseContext) {
+    super(context, MAX_TS);
+    this.beganUs = context.nowUs();
+  }
+
+  override received(request: BatchGetRequest, reply: BatchGetReply | undefined): void {
+    super.received(request, reply);
+    const key = request.keys[0] as Key;
+    for (const startTs of request.bypass) {
+      this.context.rules.examined['txn.client.reads']++;
+      const acknowledgedUs = this.context.acknowledgedUs.get(startTs);
+      if (acknowledgedUs === undefined || acknowledgedUs >= this.beganUs) continue;
+      const observed = `bypassed the lock of transaction ${startTs}`;
+      this.fail([keyPart(key)], 'every commit acknowledged before the read', observed, [key]);
+    }
+  }
+
+  override returned(keys: readonly Key[], values: Values): void {
+    const [, second] = keys;
+    if (second !== undefined)
+      this.fail([keyPart(second)], 'one key, or a snapshot', `read ${keys.length} keys`, [second]);
+    super.returned(keys, values);
   }
 }
 

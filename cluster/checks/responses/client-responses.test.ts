@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { throwingContext } from '../../../testing/assertions.ts';
 import { keyOf } from '../../../testing/kv-cluster.ts';
 import type { PrewriteRequest } from '../../mvcc/request.ts';
+import { MAX_TS } from '../../shared/timestamp.ts';
 import type { ReportedOutcome } from '../../tidb/index.ts';
 import { TxnMemBuffer } from '../../tidb/txn/mem-buffer.ts';
 import type { KvReply, KvRequestBody } from '../../tikv/request.ts';
@@ -81,5 +82,32 @@ describe('a client may report only what its responses prove', () => {
       if (allowed.includes(reported)) expect(play(steps, reported)).not.toThrow();
       else expect(play(steps, reported)).toThrow(`was reported as ${reported}, although`);
     }
+  });
+});
+
+describe('a read at the maximum timestamp', () => {
+  test('may bypass a concurrent commit, but not one that was acknowledged before it', () => {
+    let nowUs = 0;
+    const client = new ClientResponses(
+      throwingContext(
+        () => nowUs,
+        () => 15,
+      ),
+    );
+    const concurrent = client.batchGet(MAX_TS);
+    const buffer = new TxnMemBuffer();
+    buffer.put(A, [1], false);
+    client.began(10);
+    client.sent({ ...ASYNC, minCommitTs: 16 })?.ended(prewritten(16));
+    client.ended({ startTs: 10, pessimistic: false, buffer }, 'committed');
+    nowUs++;
+    const request = { kind: 'batch-get', keys: [A], readTs: MAX_TS, bypass: [10] } as const;
+    concurrent.received(request, undefined);
+    expect(() => client.batchGet(MAX_TS).received(request, undefined)).toThrow('bypassed the lock');
+  });
+
+  test('must have only one key', () => {
+    const read = new ClientResponses(throwingContext()).batchGet(MAX_TS);
+    expect(() => read.returned([A, B], [[1], [1]])).toThrow('read 2 keys');
   });
 });

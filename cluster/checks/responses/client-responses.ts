@@ -6,7 +6,7 @@ import type {
   TxnHeartBeatRequest,
 } from '../../mvcc/request.ts';
 import type { Key } from '../../shared/key.ts';
-import { physicalMs } from '../../shared/timestamp.ts';
+import { MAX_TS, physicalMs } from '../../shared/timestamp.ts';
 import type {
   ClientObserver,
   EndedTransaction,
@@ -16,7 +16,7 @@ import type {
 import type { KvRequestBody } from '../../tikv/request.ts';
 import { duration, lockPart, newerThan, older } from '../message-parts.ts';
 import { checkGcLifetime, checkHeartbeatTtl, checkLockTtl } from './client-lifetimes.ts';
-import { WatchedBatchGet, WatchedScan } from './client-reads.ts';
+import { WatchedBatchGet, WatchedLatestGet, WatchedScan } from './client-reads.ts';
 import type { ResponseContext } from './response-context.ts';
 import { type LoggedRequest, TransactionLog } from './transaction-log.ts';
 import { checkTransaction } from './transaction-specification.ts';
@@ -138,6 +138,7 @@ export class ClientResponses implements ClientObserver {
     const log = this.logs.get(startTs);
     this.logs.delete(startTs);
     if (log === undefined || (log.steps === 0 && buffer.size === 0)) return;
+    if (reported === 'committed') this.context.acknowledgedUs.set(startTs, this.context.nowUs());
     if (!sampler.takes(reported === 'committed' ? log.responseClass : reported)) {
       rules.skipped['txn.client']++;
       return;
@@ -169,6 +170,7 @@ export class ClientResponses implements ClientObserver {
   }
 
   batchGet(readTs: number): WatchedBatchGet {
+    if (readTs === MAX_TS) return new WatchedLatestGet(this.context);
     return new WatchedBatchGet(this.context, readTs);
   }
 

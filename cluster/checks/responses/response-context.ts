@@ -1,4 +1,5 @@
 import type { Message } from '../../../rules/message.ts';
+import type { Latest } from '../../shared/latest.ts';
 import type { Assertions } from '../events/assertions.ts';
 import type { Sampler } from './sampler.ts';
 
@@ -12,4 +13,6 @@ export interface ResponseContext {
   /** The node on which the current event happens, and its name. */
   readonly activeNode: () => number;
   readonly activeName: () => Message;
+  /** When recent commits were reported to their sessions, by start timestamp. */
+  readonly acknowledgedUs: Latest<number>;
 }

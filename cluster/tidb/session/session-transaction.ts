@@ -2,6 +2,7 @@ import { ER } from '../../../base/error-codes.ts';
 import type { Bugs } from '../../shared/bugs.ts';
 import { SqlError, unsupported } from '../../shared/errors.ts';
 import { prefixEnd } from '../../shared/key.ts';
+import { MAX_TS } from '../../shared/timestamp.ts';
 import type { Process, Wait } from '../../sim/index.ts';
 import { MysqlTransaction, type RowLockTable } from '../mysql/index.ts';
 import type { SchemaStore } from '../schema/catalog.ts';
@@ -155,6 +156,19 @@ export class SessionTransaction {
     }
     if (this.mysql?.isReadOnly === true && !reads) throw readOnlyError();
     return statement(this.open);
+  }
+
+  /**
+   * A snapshot at the maximum timestamp, which saves an autocommit read of one key the request to
+   * PD; undefined if the session needs a real timestamp. A follower read does, because a follower
+   * may apply a write before its leader. Source: TiDB `AdviseOptimizeWithPlan`.
+   */
+  latestSnapshot(): Transaction | undefined {
+    const { storage, variables, rowLocks } = this.dependencies;
+    const { autocommits, replicaRead } = variables.settings;
+    if (this.isOpen || !autocommits || replicaRead !== 'leader' || rowLocks !== undefined)
+      return undefined;
+    return this.configured(storage.snapshot(MAX_TS));
   }
 
   private *beginAndRun<T>(statement: (txn: Transaction) => Wait<T>): Wait<T> {

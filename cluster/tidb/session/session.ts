@@ -45,6 +45,7 @@ import {
   type StatementOutcome,
   StatementRunner,
 } from '../statement/run-statement.ts';
+import { isSingleKeyRead } from '../statement/single-key-read.ts';
 import { runUnplanned } from '../statement/unplanned-statement.ts';
 import { type Interruption, interrupt } from '../transaction.ts';
 import { UserLocks } from '../user-locks.ts';
@@ -422,6 +423,8 @@ export class SqlSession implements StatementSession {
       statement.from === undefined &&
       execution.planned.subqueries.length === 0;
     if (readsNoTable) return this.runner.runWithoutTables(execution);
+    const latest = isSingleKeyRead(execution.planned) ? this.txn.latestSnapshot() : undefined;
+    if (latest !== undefined) return this.runner.run(execution, latest);
     return this.txn.run(isQuery(statement), (txn) => {
       // An autocommit statement that is retried after a conflict starts with a new write buffer.
       execution.memory.onReverted(txn.buffer.bytes);

@@ -30,6 +30,9 @@
  * **Replica reads.** A follower can serve a snapshot (`RegionRequestSender.read`) after a ReadIndex
  * request to its leader, or a stale read below its resolved timestamp.
  *
+ * **Autocommit point reads** use the maximum timestamp, so they work without PD until the cached GC
+ * safe point expires (`safe-point-cache.ts`).
+ *
  * Not simulated: replica selectors that avoid slow stores, gRPC request batching.
  */
 

@@ -1,3 +1,4 @@
+import type { Lock } from '../../mvcc/records.ts';
 import type { Key, Stored } from '../../shared/key.ts';
 import { KeyMap } from '../../shared/key-map.ts';
 import { MAX_TS } from '../../shared/timestamp.ts';
@@ -70,6 +71,8 @@ interface BatchGet {
   readonly values: KeyMap<readonly Stored[] | undefined>;
   readonly watch: BatchGetWatch | undefined;
   bypass: readonly number[];
+  /** The transaction whose lock a read at the maximum timestamp hit first. */
+  firstLockTs?: number;
 }
 
 function* getInRegion(batch: BatchGet, region: CachedRegion, keys: readonly Key[]): Wait<boolean> {
@@ -83,10 +86,22 @@ function* getInRegion(batch: BatchGet, region: CachedRegion, keys: readonly Key[
       for (let i = 0; i < keys.length; i++) values.set(keys[i] as Key, reply.values[i]);
       return true;
     }
+    if (readTs === MAX_TS && bypassLaterLock(batch, reply.locked[0] as Lock)) continue;
     const resolution = yield* client.resolver.resolve(reply.locked, readTs);
     batch.bypass = [...batch.bypass, ...resolution.bypass];
     if (resolution.blocked) yield* backoff.wait('txnLockFast');
   }
+}
+
+/**
+ * Every new lock would block a read of one key at the maximum timestamp, so a hot row could starve
+ * it. But only the first lock can be older than the read. Source: client-go `KVSnapshot.get`.
+ */
+function bypassLaterLock(batch: BatchGet, { startTs }: Lock): boolean {
+  batch.firstLockTs ??= startTs;
+  if (startTs === batch.firstLockTs) return false;
+  batch.bypass = [...batch.bypass, startTs];
+  return true;
 }
 
 /** A seeded defect: reads each key at a different time. */

@@ -174,7 +174,7 @@ test('a region that is down for longer than the backoff budget fails the read', 
   const cluster = new KvCluster();
   cluster.killStore(cluster.storeOf('a'));
   const reading = read(cluster, 'a');
-  expect(() => cluster.run(reading, 200 * SECOND)).toThrow(expect.objectContaining({ code: 9002 }));
+  expect(() => cluster.run(reading, 200 * SECOND)).toThrow(expect.objectContaining({ code: 9005 }));
 });
 
 test('a scan follows a region that was split under it', () => {
