@@ -4,6 +4,7 @@ import { say } from '../rules/message.ts';
 import { type Check, defineCheck } from './check.ts';
 import { codeOf } from './contract/errors.ts';
 import { symptom } from './evidence-parts.ts';
+import { INDEX_MISMATCH } from './ledger/ledger-ops.ts';
 
 /** The last attempt of a statement on one table. */
 export interface TableReading {
@@ -27,13 +28,6 @@ export interface ServerAudit {
   readonly stores: readonly StoreReading[] | string;
 }
 
-/** ErrAdminCheckTable, and the three forms of ErrDataInconsistent. */
-const INCONSISTENCIES: readonly number[] = [8003, 8133, 8134, 8223];
-
-function isInconsistency(error: string): boolean {
-  return INCONSISTENCIES.includes(codeOf(error));
-}
-
 const LOCK_CHECK = defineCheck(
   'servers.no-stuck-lock',
   (findings, { scans, atUs }: ServerAudit) => {
@@ -55,7 +49,7 @@ const INDEX_CHECK = defineCheck(
   (findings, { indexChecks, atUs }: ServerAudit) => {
     for (const { table, error } of indexChecks) {
       if (error === undefined) continue;
-      if (isInconsistency(error)) {
+      if (INDEX_MISMATCH.test(error)) {
         findings.add(atUs, () => ({
           message: say`${table} and one of its indexes differ${{ detail: say`: ${error}` }}`,
           evidence: symptom('ADMIN CHECK TABLE succeeds', error),

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { SECOND_US } from '../../base/time-units.ts';
 import { BareHost } from '../../testing/fault-host.ts';
 import type { FaultRecord, PlannedFault } from '../fault.ts';
-import { simulatedSite } from './index.ts';
+import { type ArmedFault, simulatedSite } from './index.ts';
 import { Injector } from './inject.ts';
 
 function planned(
@@ -79,6 +79,27 @@ describe('an injector', () => {
     const injector = new Injector(site, { faults: [kill(10, untilUs, 'tikv-0')] }, 0);
     host.advanceTo(10 * SECOND_US);
     expect(injector.records()).toMatchObject([{ tookEffect: false, crowdedOut }]);
+  });
+
+  test('on real servers: an effect that first shows at the heal stays recorded', () => {
+    const host = stores();
+    let isDown = false;
+    const armed: ArmedFault = {
+      hit: 'tikv-0',
+      inject: () =>
+        void host.at(15, () => {
+          isDown = true;
+        }),
+      heal() {
+        isDown = false;
+      },
+      isActive: () => isDown,
+      isOver: () => host.nowUs() > SECOND_US,
+    };
+    const site = { ...simulatedSite(host), settleUs: 60 * SECOND_US, arm: () => armed };
+    const injector = new Injector(site, { faults: [kill(10, 20, 'tikv-0')] }, 0);
+    host.advanceTo(10 * SECOND_US);
+    expect(injector.records()).toMatchObject([{ tookEffect: true, healed: true }]);
   });
 
   test('detects a restart that leaves the node dead, despite retries', () => {

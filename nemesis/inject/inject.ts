@@ -236,7 +236,8 @@ export class Injector {
     const nowUs = this.site.nowUs();
     if (fault.tookEffect || nowUs >= settledUs) return;
     this.site.at(nowUs + POLL_US, () => {
-      if (fault.stage !== 'over') this.verify(fault, armed, settledUs);
+      // The heal may have seen the effect meanwhile, and has then undone it.
+      if (fault.stage !== 'over' && !fault.tookEffect) this.verify(fault, armed, settledUs);
     });
   }
 

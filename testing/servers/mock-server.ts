@@ -50,10 +50,13 @@ if (!flags.includes('--version')) {
   );
   const address = flag('--client-urls') ?? flag('--status-addr') ?? flag('--status') ?? '';
   let scrapes = 0;
+  let dateMs = 0;
   createServer(async (request, response) => {
     const [path = ''] = String(request.url).split('?');
     const body = (await request.toArray()).join('');
-    response.setHeader('Date', new Date().toUTCString());
+    // As in TiKV's HTTP library, the date never goes back.
+    dateMs = Math.max(dateMs, Date.now());
+    response.setHeader('Date', new Date(dateMs).toUTCString());
     if (path.startsWith('/pd/') && !existsSync(HAS_LEADER)) {
       appendFileSync(HAS_LEADER, '');
       response.writeHead(503).end('no leader');

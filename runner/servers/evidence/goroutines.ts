@@ -25,6 +25,8 @@ const IN_EXECUTOR =
   /pingcap\/tidb\/(?:pkg\/)?(?:executor|distsql|store\/copr|util\/chunk)[\w/]*\.(?!go:)/;
 /** The loops that these packages start with the server. After a restart they have new ids. */
 const BACKGROUND = /^created by \S+\(\*MPP(?:FailedStoreProber|CoordinatorManager)\)\.Run\b/m;
+/** The root of a statement, whichever package has begun it. No worker has it in its stack. */
+const RUNS_STATEMENT = /executor\.\(\*(?:ExecStmt|recordSet)\)\./;
 const OWNS_SESSION = /^(?:server|session|domain|ddl|statistics|ttl|timer|disttask|bindinfo)\b/;
 
 /**
@@ -52,7 +54,8 @@ function parse(text: string): Goroutine {
   const waiter = functionsOf(frames).find((name) => !RUNTIME.test(name)) ?? '';
   const isInTidb = waiter.includes('pingcap/tidb/') && !waiter.includes('unistore');
   const isThrottled = waiter.endsWith('(*RateLimit).GetToken');
-  const isInternal = tidbFrames(frames).some((frame) => OWNS_SESSION.test(frame));
+  const isInternal =
+    RUNS_STATEMENT.test(frames) || tidbFrames(frames).some((frame) => OWNS_SESSION.test(frame));
   return {
     id,
     parent: / in goroutine (\d+)$/m.exec(text)?.[1],

@@ -100,6 +100,13 @@ test.each([
   expect(await monitor.blockedStacks(true)).toBeUndefined();
 });
 
+// This stack is of master 9a5c8821c6.
+test("a statement of the server's own that waits for a store is no leak", async () => {
+  const { monitor, dumps } = await watched();
+  dumps.push(recorded('internal-statement.goroutines'));
+  expect((await monitor.leaks('first')).size).toBe(0);
+});
+
 test('files and goroutines count once, for the execution that left them', async () => {
   const { monitor, dumps, spill } = await watched();
   spill('chunk-1');

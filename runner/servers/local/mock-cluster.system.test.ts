@@ -29,7 +29,7 @@ test('faults count as they were observed, and the result says which did not act'
     machine,
     'at: 1s, until: 6s, fault: scheduler, target: pd, parameters: { scheduler: shuffle-leader-scheduler }',
     'at: 1s, until: 6s, fault: scheduler, target: pd, parameters: { scheduler: random-merge-scheduler }',
-    'at: 1s, until: 3s, fault: skew, target: tikv-0, parameters: { offsetUs: 2400ms }',
+    'at: 1s, until: 3s, fault: skew, target: tikv-0, parameters: { offsetUs: -6000000 }',
     'at: 1s, until: 3s, fault: skew, target: pd-0, parameters: { offsetUs: 150ms }',
     'at: 1s, until: 10s, fault: pause, target: tikv-1',
   );
@@ -43,7 +43,7 @@ test('faults count as they were observed, and the result says which did not act'
     'tikv-1': true,
   });
   expect(faults.find(({ fault }) => fault === 'skew')?.effect).toMatch(
-    /^measured an offset of \+\d+ to \+\d{4} ms$/,
+    /^measured an offset of -\d{4} to -\d{4} ms$/,
   );
   expect(outages).toMatchObject([{ node: 'tikv-1', fault: 'pause tikv-1' }]);
   const remedy = /cannot act on pd-0: .*operation not permitted.*setcap cap_sys_ptrace/;

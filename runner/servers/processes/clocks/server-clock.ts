@@ -13,23 +13,19 @@ const LEAST_TOLERANCE_MS = 10;
 const LEAST_PAUSE_MS = 1000;
 const POLL_MS = 100;
 
-/** TiKV reuses the date of a recent request, such as a late health probe. That spoils one. */
-const MEASUREMENTS = 3;
+/** After a jump back, TiKV repeats its last date until its clock has passed that again. */
+const MAX_CATCH_UP_MS = 30_000;
 
 const UNKNOWN: OffsetBounds = [Number.NEGATIVE_INFINITY, Number.POSITIVE_INFINITY];
-
-type SkewedServer = Pick<
-  ServerProcess,
-  'name' | 'pid' | 'http' | 'isServing' | 'isKilled' | 'isMeasured' | 'isPaused' | 'isTraced'
->;
 
 /** The wall clock of a started server. A skew takes effect only if the server shows it. */
 export class ServerClock {
   /** One change and its measurement at a time. */
   private queue: Promise<unknown> = Promise.resolve();
+  private offsetUs = 0;
 
   constructor(
-    private readonly server: SkewedServer,
+    private readonly server: ServerProcess,
     private readonly setOffset: ClockSetter,
   ) {}
 
@@ -84,7 +80,7 @@ export class ServerClock {
       },
       whyIdle: () =>
         contains(measured ?? UNKNOWN, 0)
-          ? 'no offset could be measured: the skew was too small, or the server was down'
+          ? 'no offset could be measured: the skew was too small or too far back, or the server was down'
           : undefined,
     };
   }
@@ -106,6 +102,7 @@ export class ServerClock {
     await this.setOffset(offsetUs).finally(() => {
       server.isTraced = false;
     });
+    this.offsetUs = offsetUs;
   }
 
   /** Rejects if the server shows another offset. */
@@ -113,16 +110,15 @@ export class ServerClock {
     const { server } = this;
     const { pid, http } = server;
     const isGone = (): boolean => server.isKilled || pid === undefined || server.pid !== pid;
+    const catchUpMs = server.setup.component === 'tikv' ? (this.offsetUs - offsetUs) / 1000 : 0;
     await this.set(offsetUs).catch((error: unknown) => {
       if (!isGone()) throw error;
     });
+    if (catchUpMs > MAX_CATCH_UP_MS) return UNKNOWN;
+    if (catchUpMs > 0) await sleep(catchUpMs, undefined, { ref: false });
     server.isMeasured = true;
     const dates = datesAt(`http://${LOOPBACK}:${http?.port}${http?.path}`);
-    let bounds = UNKNOWN;
-    for (let tried = 0; tried < MEASUREMENTS; tried++) {
-      bounds = await measureOffset(dates, offsetUs / 1000, toleranceMs, isGone);
-      if (contains(bounds, offsetUs / 1000)) break;
-    }
+    const bounds = await measureOffset(dates, offsetUs / 1000, toleranceMs, isGone);
     server.isMeasured = false;
     if (isGone()) return UNKNOWN;
     if (!contains(bounds, offsetUs / 1000)) throw new Error(describe(bounds));
