@@ -19,8 +19,24 @@ export interface StoreReading {
   readonly checksums: ReadonlyMap<string, string>;
 }
 
+/** TiKV has refused to commit a lock, because its `min_commit_ts` is after the commit timestamp. */
+export interface RefusedResolution {
+  readonly atUs: number;
+  readonly startTs: string;
+  readonly line: string;
+}
+
+const REFUSED_RESOLUTION = /"resolveLock error".*?commit_ts_expired:<start_ts:(\d+)/;
+
+export function refusedResolutionIn(line: string, atUs: number): RefusedResolution | undefined {
+  const startTs = REFUSED_RESOLUTION.exec(line)?.[1];
+  return startTs === undefined ? undefined : { atUs, startTs, line };
+}
+
 export interface ServerAudit {
   readonly atUs: number;
+  /** The latest one. Readers see through such a lock, so only TiDB's log shows it. */
+  readonly refusal?: RefusedResolution | undefined;
   /** Reads of all rows and index entries. */
   readonly scans: readonly TableReading[];
   readonly indexChecks: readonly TableReading[];
@@ -30,7 +46,13 @@ export interface ServerAudit {
 
 const LOCK_CHECK = defineCheck(
   'servers.no-stuck-lock',
-  (findings, { scans, atUs }: ServerAudit) => {
+  (findings, { scans, refusal, atUs }: ServerAudit) => {
+    if (refusal !== undefined && refusal.atUs >= atUs) {
+      findings.add(refusal.atUs, () => ({
+        message: say`a lock of a committed transaction cannot be resolved after the heal${{ detail: say`: start_ts ${refusal.startTs}` }}`,
+        evidence: symptom('TiKV commits the lock at the commit timestamp', refusal.line),
+      }));
+    }
     for (const { table, error } of scans) {
       if (error === undefined) continue;
       if (codeOf(error) === ER.RESOLVE_LOCK_TIMEOUT) {

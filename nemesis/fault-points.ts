@@ -5,15 +5,15 @@ import {
   type FaultPoint,
   type FaultPointName,
 } from '../cluster/shared/fault-points.ts';
-import { HOLD_US, interruptedCommit } from './held-commits.ts';
-import type { FaultOfRound, Nemesis, RandomSource } from './nemesis.ts';
+import { HOLD_US, type Interruption, interrupting, interruptionsOf } from './held-commits.ts';
+import type { FaultOfRound, Nemesis, Occasion, RandomSource } from './nemesis.ts';
 import { isOffered } from './offers.ts';
 import { between, type FaultSpec, faultBetween, MS_US } from './round.ts';
 import { oneOf } from './targets.ts';
 
 /** A longer run gets a new selection of points this often. */
 const ROUND_US = 300 * SECOND_US;
-const REAL_TURN_US = 25 * SECOND_US;
+const REAL_TURN_US = 15 * SECOND_US;
 /**
  * Points that turn the effect of another into a rare path: a delayed prewrite is rolled back only
  * if its TTL is short, and a lost response stays undetermined only without a retry.
@@ -54,7 +54,10 @@ export const FAULT_POINT_NEMESIS: Nemesis = {
       isOffered(topology, { fault: 'point', target }),
     );
     if (topology.offers !== undefined && offered.length > 0)
-      return { faults: onRealServers(random, offered, startUs, untilUs), untilUs };
+      return {
+        faults: onRealServers({ random, topology, startUs, endUs: untilUs }, offered),
+        untilUs,
+      };
     const lengthUs = Math.ceil(((untilUs - startUs) * between(random, 4, 9)) / 8);
     const fromUs = startUs + random.nextInt(untilUs - startUs - lengthUs + 1);
     const faults = selectPoints(random).map((target): FaultOfRound => {
@@ -68,18 +71,19 @@ export const FAULT_POINT_NEMESIS: Nemesis = {
 
 /** Wall time is scarce, so the selection changes often. Each turn ends with a held commit. */
 function onRealServers(
-  random: RandomSource,
+  { random, topology, startUs, endUs }: Required<Occasion>,
   offered: readonly FaultPointName[],
-  startUs: number,
-  endUs: number,
 ): FaultOfRound[] {
   const faults: FaultOfRound[] = [];
+  const pending: Interruption[] = [];
   for (let fromUs = startUs; fromUs < endUs; fromUs += REAL_TURN_US) {
     const untilUs = Math.min(endUs, fromUs + REAL_TURN_US - HOLD_US);
     const selected = offered.filter((name) => random.nextInt(10) < tenthsOf(name));
     for (const name of selected.length > 0 ? selected : [oneOf(random, offered)])
       faults.push(faultBetween(pointFault(name, random, HOLD_US), fromUs, untilUs));
-    if (untilUs + HOLD_US <= endUs) faults.push(...interruptedCommit(random, untilUs));
+    if (pending.length === 0) pending.push(...interruptionsOf(random, topology));
+    if (untilUs + HOLD_US <= endUs)
+      faults.push(...interrupting(pending.pop() as Interruption, untilUs));
   }
   return faults;
 }

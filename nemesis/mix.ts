@@ -18,7 +18,10 @@ const ROUND_US = 300 * SECOND_US;
 
 /** On real servers a rest costs wall time, and a fault takes seconds to act. */
 const REAL_ROUND_US = 120 * SECOND_US;
+const REAL_ACTIVE_US = 105 * SECOND_US;
 const REAL_LEAST_US = 12 * SECOND_US;
+/** Outages stop the commits that fault points need, so they get only the end of that period. */
+const REAL_OUTAGES_US = 35 * SECOND_US;
 
 /**
  * From this time on the rests grow, so that a run of a thousand hours stays within `MAX_FAULTS`.
@@ -141,7 +144,7 @@ export function mixWithout(excluded: readonly string[]): Nemesis {
     origin: 'wavetank',
     summary:
       'overlap kills, partitions, skews, disk faults, leader shuffles, region changes and fault ' +
-      'points that suit the topology for 80 s of every 5 min (2 min on real servers)',
+      'points that suit the topology for 80 s of every 5 min; on real servers, 105 s of every 2 min',
     generate: (occasion) => roundWithout(excluded, occasion),
   };
 }
@@ -151,7 +154,9 @@ function roundWithout(
   occasion: Occasion,
 ): ReturnType<Source['generate']> {
   const { random, topology, startUs, endUs = Number.POSITIVE_INFINITY } = occasion;
-  const active = { ...occasion, endUs: Math.min(endUs, startUs + ACTIVE_US) };
+  const isReal = topology.offers !== undefined;
+  const activeUs = isReal ? REAL_ACTIVE_US : ACTIVE_US;
+  const active = { ...occasion, endUs: Math.min(endUs, startUs + activeUs) };
   const isUsed = ({ name }: Source): boolean => !excluded.includes(name);
   const throughout = (source: Source): readonly FaultOfRound[] =>
     isUsed(source) && fits(source, topology) ? source.generate(active).faults : [];
@@ -163,14 +168,19 @@ function roundWithout(
       sources: ingredient.sources.filter((source) => isUsed(source) && fits(source, topology)),
     }))
     .filter(({ sources }) => sources.length > 0);
-  const isReal = topology.offers !== undefined;
+  const calmUs =
+    isReal && isUsed(FAULT_POINT_NEMESIS) && fits(FAULT_POINT_NEMESIS, topology)
+      ? Math.floor((active.endUs - startUs) * (1 - REAL_OUTAGES_US / activeUs))
+      : 0;
   const merges = faultBetween(
     MERGES,
     active.endUs + MERGING.afterUs,
     active.endUs + MERGING.untilUs,
   );
   const faults = [
-    ...drawn.flatMap((ingredient) => faultsOf(ingredient, active)),
+    ...drawn.flatMap((ingredient) =>
+      faultsOf(ingredient, { ...active, startUs: startUs + calmUs }),
+    ),
     ...(isReal || excluded.includes(MERGES.parameters.scheduler) ? [] : [merges]),
     ...throughout(FAULT_POINT_NEMESIS),
     ...throughout(SEQUENCE_NEMESIS).map((fault) => awaitingWithin(fault, startUs, active.endUs)),

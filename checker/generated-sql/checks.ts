@@ -74,7 +74,7 @@ const WORDING: Readonly<Record<SqlCheck, Wording>> = {
     ],
   },
   conflicts: {
-    violation: 'concurrent writes left the shared table in an impossible state',
+    violation: 'concurrent writes to the shared table gave an impossible result',
     compared: '',
     notes: [],
   },

@@ -38,7 +38,7 @@ describe('defaults in the help text', () => {
     );
     expect(defaultOf('nemeses')).toContain(
       name === 'ledger'
-        ? `${options.nemeses} for a simulated ledger`
+        ? `${options.nemeses} for a simulated or local ledger`
         : `otherwise ${options.nemeses}`,
     );
     for (const setting of own) expect(defaultOf(setting.name)).toBe(setting.value);

@@ -34,6 +34,8 @@ export interface ArmedFault {
 
   /** Why it had nothing to act on, if that is so. Asked when it ends. */
   whyIdle?(): string | undefined;
+  /** Why the servers have declined it, as they may. It is then idle, and has not failed. */
+  whyRefused?(): string | undefined;
   /** The effect so far, for the report; absent if it cannot be measured. */
   effect?(): string;
 }

@@ -318,8 +318,8 @@ export class Injector {
 
 function noteEffect(fault: FaultState): void {
   fault.effect = fault.armed?.effect?.() ?? '';
-  // A fault that was never seen in place has failed, and is not idle.
-  if (fault.tookEffect) fault.whyIdle = fault.armed?.whyIdle?.();
+  // A fault that was never seen in place has failed, unless it was refused.
+  fault.whyIdle = fault.tookEffect ? fault.armed?.whyIdle?.() : fault.armed?.whyRefused?.();
 }
 
 function disturbs({ planned: { fault, target } }: FaultState): boolean {

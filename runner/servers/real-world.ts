@@ -2,7 +2,12 @@ import { setImmediate } from 'node:timers/promises';
 import { UsageError } from '../../base/usage-error.ts';
 import { runChecks } from '../../checker/check.ts';
 import type { CheckResult } from '../../checker/checker.ts';
-import { SERVER_AUDIT_CHECKS, type ServerAudit } from '../../checker/server-audit.ts';
+import {
+  type RefusedResolution,
+  refusedResolutionIn,
+  SERVER_AUDIT_CHECKS,
+  type ServerAudit,
+} from '../../checker/server-audit.ts';
 import type { FaultRecord, PlannedFault } from '../../nemesis/fault.ts';
 import { FAULT_KINDS, type WorkInFlight } from '../../nemesis/fault-kinds.ts';
 import type { ArmedFault, FaultSite } from '../../nemesis/inject/index.ts';
@@ -43,6 +48,7 @@ export class RealWorld extends WallClock implements World, FaultSite {
   replicas: number | undefined = undefined;
   /** Only of a disposable cluster, once its final reads are over. */
   audit: ServerAudit | undefined = undefined;
+  private refusal: RefusedResolution | undefined = undefined;
   readonly reports: ClientReports = new ClientReports(this);
   readonly watch: FaultSite['watch'];
   private finalOutages: readonly FinalOutage[] = [];
@@ -99,7 +105,9 @@ export class RealWorld extends WallClock implements World, FaultSite {
     this.servers.drainLogs?.((node, line) => {
       const kind = this.nodes().find(({ name }) => name === node)?.kind;
       if (kind !== 'tikv' && kind !== 'pd') this.contract?.addCollectedLine(line);
-      sink(node, line, this.usAt(nowMs - (ageOf(node, line) ?? 0)));
+      const atUs = this.usAt(nowMs - (ageOf(node, line) ?? 0));
+      if (kind === 'tidb') this.refusal = refusedResolutionIn(line, atUs) ?? this.refusal;
+      sink(node, line, atUs);
     });
   }
 
@@ -125,7 +133,9 @@ export class RealWorld extends WallClock implements World, FaultSite {
     const exits = unplannedExits(this.finalOutages, faults);
     return [
       ...(this.servers.findings?.({ faults, exits }) ?? []),
-      ...(this.audit ? runChecks(SERVER_AUDIT_CHECKS, this.audit) : []),
+      ...(this.audit
+        ? runChecks(SERVER_AUDIT_CHECKS, { ...this.audit, refusal: this.refusal })
+        : []),
     ];
   }
 

@@ -3,7 +3,7 @@ import type { PhasesInput } from '../phases/input-and-result.ts';
 import type { RunOptions } from '../settings/options.ts';
 import type { RunTarget } from '../settings/target.ts';
 import { ClusterWatch } from './cluster/cluster-watch.ts';
-import { FinalAudit } from './cluster/final-audit.ts';
+import { DataAudit } from './cluster/data-audit.ts';
 import { observedShortfalls } from './fault-shortfalls.ts';
 import { VerificationWatch } from './ledger/verification-watch.ts';
 import { sessionsOfCase } from './quota-source.ts';
@@ -51,7 +51,7 @@ export function observersOf(
       if (cluster === undefined || servers.pd === undefined || !isDisposable) return;
       cluster.freeze();
       let node = 0;
-      world.audit = await new FinalAudit({
+      world.audit = await new DataAudit({
         pd: servers.pd,
         connect: () => source.connect(node++),
         nodeAt: (address) => servers.nodeAt?.(address),

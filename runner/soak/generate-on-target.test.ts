@@ -37,7 +37,7 @@ test('every generated run is supported by the servers', () => {
   const generated = Array.from({ length: 100 }, (_, seed) => optionsOfSeed(String(seed), plan));
   for (const run of generated) {
     expect(run.case).not.toBe('memory');
-    expect(run.topology).toEqual(topology);
+    expect(run.topology).toMatchObject(topology);
     expect(run.caseOverrides).not.toHaveProperty('txnMode');
     expect(decidePlan(run).faults.filter(problemWith)).toEqual([]);
   }

@@ -14,7 +14,7 @@ import {
   versionOn,
 } from '../settings/options.ts';
 import type { Settings } from '../settings/settings.ts';
-import { targetOf } from '../settings/target.ts';
+import { LOCAL, targetOf } from '../settings/target.ts';
 import { ALL_CASES } from './all-cases.ts';
 import { generateBackground } from './generate/background.ts';
 import { type Generated, type Streams, streamsOf, withPins } from './generate/draws.ts';
@@ -23,6 +23,7 @@ import { generateFeatures } from './generate/features.ts';
 import { generateLoad } from './generate/load.ts';
 import { generateLongLedger } from './generate/long-ledger.ts';
 import { knownTo, pinsBreaches } from './generate/memory.ts';
+import { localCaseOfSeed } from './generate/rotation.ts';
 import { onTarget } from './generate-on-target.ts';
 import { LONG_RUN_US } from './long-runs.ts';
 import type { SoakPlan } from './soak-folder.ts';
@@ -54,13 +55,14 @@ function generatedOptions(seed: string, { case: name, swarm }: SoakPlan): RunOpt
     return resolveOptions(name, { ...pins, runTimeUs }, () => seed, application);
   }
   const { evidence, clock } = targetOf(pins);
-  if (evidence === 'external' && capabilitiesOf(name).searchesMemory) {
+  const chosen = name === ALL_CASES && targetOf(pins) === LOCAL ? localCaseOfSeed(seed) : name;
+  if (evidence === 'external' && capabilitiesOf(chosen).searchesMemory) {
     // The case varies its settings itself, and a fault would hide what it looks for.
     const { runTimeUs = 0 } = generateSettings(seed, swarm);
-    return onTarget(seed, { case: name, settings: { ...pins, runTimeUs } }, swarm);
+    return onTarget(seed, { case: chosen, settings: { ...pins, runTimeUs } }, swarm);
   }
   const generated = generatesLoad(name)
-    ? generateAnyCase(seed, swarm, name === ALL_CASES ? undefined : (name as CaseName))
+    ? generateAnyCase(seed, swarm, chosen === ALL_CASES ? undefined : (chosen as CaseName))
     : { case: name, settings: generateForCase(seed, swarm, name) };
   if (clock === 'wall') return onTarget(seed, generated, swarm);
   return resolveOptions(generated.case, generated.settings, () => seed);

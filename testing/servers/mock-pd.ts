@@ -21,6 +21,8 @@ export class MockPd {
   hasLeader = true;
   /** Its stores, the leader's first. */
   firstRegion = [1, 2, 3];
+  /** Of the first region. */
+  epoch = 1;
   maxReplicas = 3;
   /** A store that has just restarted, and may not lead yet. */
   restarted = 0;
@@ -62,7 +64,7 @@ export class MockPd {
     switch (route) {
       case 'GET /region/key/0':
       case 'GET /region/id/2':
-        return [200, region(2, this.firstRegion)];
+        return [200, { ...region(2, this.firstRegion), epoch: { version: this.epoch } }];
       case 'GET /config/replicate':
         return [200, { 'max-replicas': this.maxReplicas }];
       case 'GET /regions/sibling/2':

@@ -1,7 +1,7 @@
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { afterAll, describe, expect, test } from 'vitest';
+import { delimiter, join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { readArguments } from '../../commands/flags/arguments.ts';
 import { buildProgram } from '../../commands/program.ts';
 import type { QuotaFlags } from '../../commands/quota/quota-options.ts';
@@ -33,7 +33,18 @@ const LINES = pages().flatMap(({ name, text }) =>
 );
 
 const folder = mkdtempSync(join(tmpdir(), 'wavetank-manual-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+// The options of a local cluster depend on which binaries exist. None is started.
+beforeAll(() => {
+  for (const name of ['pd-server', 'tikv-server', 'tidb-server']) {
+    writeFileSync(join(folder, name), '', { mode: 0o755 });
+  }
+  const { PATH } = process.env;
+  vi.stubEnv('PATH', [folder, PATH].join(delimiter));
+});
+afterAll(() => {
+  vi.unstubAllEnvs();
+  rmSync(folder, { recursive: true });
+});
 
 describe('commands in the manual', () => {
   const own = LINES.filter(({ text }) => text.startsWith('npx wavetank '));

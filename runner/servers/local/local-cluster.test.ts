@@ -17,6 +17,10 @@ import {
 import { replayCommand } from '../../settings/replay-command.ts';
 import type { Settings } from '../../settings/settings.ts';
 import { LOCAL } from '../../settings/target.ts';
+import { ALL_CASES } from '../../soak/all-cases.ts';
+import { optionsOfSeed } from '../../soak/generate-run.ts';
+import type { Swarm } from '../../soak/swarm.ts';
+import { REAL_RUNS } from '../../soak/swarm-run-time.ts';
 import { carryOver } from '../carry-over.ts';
 import { type ClusterFile, readClusterFile } from '../processes/cluster-file.ts';
 import { processProblem } from '../processes/process-problem.ts';
@@ -120,6 +124,7 @@ describe('the settings', () => {
     const kinds = Object.values(file.servers);
     expect(kinds.map(({ count }) => count)).toEqual([1, 5, 2]);
     expect(file['set-up']).toEqual([
+      expect.stringContaining('tikv_gc_run_interval'),
       'SET GLOBAL tidb_executor_concurrency = 2',
       "SET GLOBAL tidb_enable_1pc = 'off'",
     ]);
@@ -223,4 +228,24 @@ describe('the faults', () => {
     ]);
     expect(stdout).toMatch(/^partition-ring +runs/m);
   });
+});
+
+test('the first seeds of a soak test transactions under the mix, and memory without faults', () => {
+  install('pd', 'tikv', 'tidb');
+  const swarm: Swarm = {
+    pins: { target: 'local' },
+    nemeses: ['random_kill', 'fault_points'],
+    runTime: REAL_RUNS,
+    product: 'TiDB',
+    allowsMix: true,
+  };
+  const runs = ['1', '2', '3', '4'].map((seed) =>
+    optionsOfSeed(seed, { case: ALL_CASES, swarm, checkDeterminism: false }),
+  );
+  expect(runs.map((run) => [run.case, ...run.nemeses])).toEqual([
+    ['ledger', 'mix'],
+    ['bank', 'mix'],
+    ['memory'],
+    ['list-append', 'mix'],
+  ]);
 });

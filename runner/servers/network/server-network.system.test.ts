@@ -55,7 +55,7 @@ async function injectIntoA(
   return armed;
 }
 
-describe.runIf(process.platform === 'linux')('between three processes', () => {
+describe('between three processes', () => {
   beforeEach(async () => {
     network = new ServerNetwork();
     const lines: string[] = [];

@@ -29,7 +29,7 @@ export interface PdStore {
   readonly labels?: readonly { readonly key: string; readonly value: string }[];
 }
 
-export interface PdMember {
+export interface ListedMember {
   readonly name: string;
   readonly client_urls?: readonly string[];
 }
@@ -80,8 +80,8 @@ export class PdApi {
     private readonly journal?: SchedulerJournal,
   ) {}
 
-  async leader(): Promise<PdMember> {
-    const { leader } = await this.request<{ leader?: PdMember }>('GET', '/members');
+  async leader(): Promise<ListedMember> {
+    const { leader } = await this.request<{ leader?: ListedMember }>('GET', '/members');
     if (leader === undefined) throw new Error('PD has no leader');
     return leader;
   }

@@ -25,6 +25,8 @@ async function injectAndHeal(parameters: PlannedFault['parameters']): Promise<Ar
   const fault = armPdFault(api, planned(parameters)) as ArmedFault;
   fault.inject();
   const heal = (): boolean => {
+    // An operator's heal waits for a change of its region.
+    if (fault.isActive()) pd.epoch++;
     fault.heal();
     return fault.isOver();
   };
@@ -96,6 +98,14 @@ test('a leader transfer tries another store, and is idle until its region change
   expect(fault.whyIdle?.()).toContain('the region was not seen to change');
   pd.firstRegion = [3, 1, 2];
   await expect.poll(() => fault.whyIdle?.(), POLLING).toBeUndefined();
+});
+
+test('an operator that PD declines is refused, but not one that finds no leader', async () => {
+  const transfer = { operation: 'transfer-leader', pick: 0 };
+  pd.restarted = 2;
+  expect((await injectAndHeal(transfer)).whyRefused?.()).toContain('is not allowed');
+  pd.hasLeader = false;
+  expect((await injectAndHeal(transfer)).whyRefused?.()).toBeUndefined();
 });
 
 test('without a spare store, shuffling regions gets a warning with its remedy', async () => {

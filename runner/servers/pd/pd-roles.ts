@@ -1,7 +1,7 @@
 import type { PlannedFault } from '../../../nemesis/fault.ts';
 import type { NotNow } from '../../../nemesis/inject/index.ts';
 import { isRole, type Role } from '../../../nemesis/targets.ts';
-import type { PdApi, PdMember } from './pd-api.ts';
+import type { ListedMember, PdApi } from './pd-api.ts';
 
 /** The injector asks again after a second. */
 const FRESH_MS = 2000;
@@ -14,7 +14,7 @@ export class PdRoles {
   constructor(
     private readonly pd: PdApi | undefined,
     private readonly members: readonly string[],
-    private readonly nodeOf: (member: PdMember) => string | undefined,
+    private readonly nodeOf: (member: ListedMember) => string | undefined,
   ) {}
 
   resolve(planned: PlannedFault): PlannedFault | NotNow {
@@ -30,7 +30,7 @@ export class PdRoles {
 
   private freshLeader(): string | undefined {
     if (this.leader && performance.now() < this.leader.atMs + FRESH_MS) return this.leader.node;
-    const remember = (member: PdMember): void => {
+    const remember = (member: ListedMember): void => {
       this.leader = { node: this.nodeOf(member), atMs: performance.now() };
     };
     this.pd?.leader().then(remember, () => undefined);
@@ -60,6 +60,6 @@ export function withRoles(
 }
 
 /** `host:port` of a member's API. */
-export function addressOfMember({ client_urls: [url = ''] = [] }: PdMember): string {
+export function addressOfMember({ client_urls: [url = ''] = [] }: ListedMember): string {
   return url.replace(/^\w+:\/\//, '');
 }

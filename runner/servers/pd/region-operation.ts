@@ -62,13 +62,14 @@ export function regionOperation(pd: PdApi, planned: PlannedFault, regionId?: str
       hasEnded = !request.isPending && !(mayChange && performance.now() < beganMs + LEAST_MS);
       if (hasEnded) change.cancel();
     },
-    isActive: () => request.hasSucceeded || refusal !== undefined,
+    isActive: () => request.hasSucceeded,
+    whyRefused: () => refusal,
     isOver: () => hasEnded,
     trouble: () => request.error,
     whyIdle: () =>
       change.hasSucceeded
         ? undefined
-        : (refusal ?? 'PD accepted the operator, but the region was not seen to change'),
+        : 'PD accepted the operator, but the region was not seen to change',
     effect: () => effect,
   };
 }

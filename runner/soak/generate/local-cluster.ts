@@ -6,7 +6,7 @@ import type { Swarm } from '../swarm.ts';
 import type { Generated } from './draws.ts';
 
 /** Fewer seldom conflict, and more only queue, because all servers share one machine. */
-const CLIENTS = { least: 4, most: 16 };
+const CLIENTS = { least: 8, most: 16 };
 /** A longer pause is there to outlast a TTL, which the point `txn.short-ttl` does sooner. */
 const MAX_THINK_US = SECOND_US / 10;
 /** One in so many seeds keeps its own nemeses, whose faults are few but last minutes. */
@@ -19,6 +19,8 @@ export function generateLocal(seed: string, base: Settings, { pins, notInMix }: 
   return {
     ...base,
     preset: 'hot',
+    // With a spare store, peers move by snapshots.
+    tikv: 4,
     concurrency: Math.min(CLIENTS.most, Math.max(CLIENTS.least, concurrency)),
     thinkUs: Math.min(MAX_THINK_US, thinkUs),
     ...(!keepsNemeses && {

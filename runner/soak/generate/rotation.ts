@@ -14,9 +14,20 @@ const TURNS: readonly CaseName[] = [
   'ledger', 'generated-sql', 'bank',
 ];
 
+/**
+ * A local cluster completes about 15 seeds an hour, so the first few must differ most: inserts,
+ * contended updates, memory control, isolation and constraints.
+ */
+// biome-ignore format: a word list is easier to scan in rows
+const LOCAL_TURNS: readonly CaseName[] = [
+  'register', 'ledger', 'bank', 'memory', 'list-append', 'ledger', 'generated-sql',
+];
+
 const NAMES = Object.keys(CASES) as CaseName[];
 
 export const ROTATION = rotationOf(TURNS, NAMES);
+
+const LOCAL_ROTATION = rotationOf(LOCAL_TURNS, NAMES);
 
 const WITHOUT_SEARCH = rotationOf(
   TURNS,
@@ -25,7 +36,14 @@ const WITHOUT_SEARCH = rotationOf(
 
 /** @param maySearch whether the case `memory` is included */
 export function caseOfSeed(seed: string, maySearch: boolean): CaseName {
-  const rotation = maySearch ? ROTATION : WITHOUT_SEARCH;
+  return turnOf(seed, maySearch ? ROTATION : WITHOUT_SEARCH);
+}
+
+export function localCaseOfSeed(seed: string): CaseName {
+  return turnOf(seed, LOCAL_ROTATION);
+}
+
+function turnOf(seed: string, rotation: readonly CaseName[]): CaseName {
   return rotation[Number(BigInt(seed) % BigInt(rotation.length))] as CaseName;
 }
 

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { runChecks } from '../../../checker/check.ts';
-import { SERVER_AUDIT_CHECKS } from '../../../checker/server-audit.ts';
+import { refusedResolutionIn, SERVER_AUDIT_CHECKS } from '../../../checker/server-audit.ts';
 import { SqlError } from '../../../cluster/shared/errors.ts';
 import type { Session } from '../../../cluster/shared/session.ts';
-import { FinalAudit } from './final-audit.ts';
+import { DataAudit } from './data-audit.ts';
 
 const STORES = [1, 2, 3];
 
@@ -23,7 +23,7 @@ async function audited({ lacksKey, cannotLead, fails = ['', 0, 0] }: Defect): Pr
       rows: [sql.startsWith('SELECT') ? ['t', 120] : ['db', 't', 7, leader === lacksKey ? 9 : 10]],
     };
   };
-  const audit = await new FinalAudit({
+  const audit = await new DataAudit({
     pd: {
       configure: async () => {},
       stores: async () => STORES.map((id) => ({ id, state_name: 'Up', address: `tikv-${id}` })),
@@ -62,4 +62,17 @@ test.each<[string, Defect, RegExp]>([
   ],
 ])('%s fails exactly one check', async (_, defect, expected) => {
   expect(await audited(defect)).toEqual([expect.stringMatching(expected)]);
+});
+
+test('a lock that TiKV refuses to commit is stuck if the audit still meets it', () => {
+  // The beginning of a line of a TiDB whose lock resolver computes too low a commit timestamp.
+  const line =
+    '[ERROR] [lock_resolver.go:1289] ["resolveLock error"] [error="unexpected resolve err: ' +
+    'commit_ts_expired:<start_ts:471506971712290817 attempted_commit_ts:471506972629532676';
+  const audit = { atUs: 5, scans: [{ table: 't', error: undefined }], indexChecks: [], stores: [] };
+  const verdicts = [4, 6].map((atUs) => {
+    const refusal = refusedResolutionIn(line, atUs);
+    return runChecks(SERVER_AUDIT_CHECKS, { ...audit, refusal })[0]?.verdict;
+  });
+  expect(verdicts).toEqual(['valid', 'invalid']);
 });

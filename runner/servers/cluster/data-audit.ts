@@ -22,7 +22,7 @@ const NO_SCHEDULING = {
   'hot-region-schedule-limit': 0,
 };
 
-export interface AuditedCluster {
+export interface AuditedServers {
   readonly pd: Pick<PdApi, 'configure' | 'stores' | 'regionsIn' | 'addOperator'>;
   connect(): Promise<Session>;
   nodeAt(address: string): string | undefined;
@@ -30,10 +30,10 @@ export interface AuditedCluster {
   sleep(us: number): Promise<void>;
 }
 
-export class FinalAudit {
+export class DataAudit {
   private tables: readonly CaseTable[] = [];
 
-  constructor(private readonly cluster: AuditedCluster) {}
+  constructor(private readonly cluster: AuditedServers) {}
 
   async run(): Promise<ServerAudit> {
     const atUs = this.cluster.nowUs();
