@@ -1,6 +1,7 @@
 /** The differences between servers that the generated statements depend on. */
 
 import { ER } from '../../base/error-codes.ts';
+import { codeOf, unwrapped } from '../../checker/contract/errors.ts';
 import { SqlError } from '../../cluster/shared/errors.ts';
 import type { Dialect, Session } from '../../cluster/shared/session.ts';
 import type { SqlSupport } from '../case.ts';
@@ -122,8 +123,8 @@ const INTERNAL_MESSAGE = /Can't find column|inconsistent/;
  */
 export function isInternalError(error: unknown): error is SqlError {
   if (!(error instanceof SqlError)) return false;
+  const code = codeOf(unwrapped(`${error.code} ${error.message}`));
   return (
-    INCONSISTENT.has(error.code) ||
-    (error.code === ER.UNKNOWN_ERROR && INTERNAL_MESSAGE.test(error.message))
+    INCONSISTENT.has(code) || (code === ER.UNKNOWN_ERROR && INTERNAL_MESSAGE.test(error.message))
   );
 }

@@ -90,3 +90,12 @@ export function quotaEnding(
 export function logsQuotaPanic(text: string): boolean {
   return MEMORY_MESSAGE.test(text) && (!TYPE_IN_TEXT.test(text) || text.startsWith('panic: '));
 }
+
+/** With deferred uniqueness checks, TiDB wraps every error of a write in 8147. */
+const WRAPPED = /^8147 .*? an error occurred: (?:\[\w+:(\d+)\])?(.*)/s;
+
+/** The error that has aborted the transaction, with its own code. */
+export function unwrapped(error: string): string {
+  const [, code = ER.UNKNOWN_ERROR, message] = WRAPPED.exec(error) ?? [];
+  return message === undefined ? error : `${code} ${message}`;
+}

@@ -47,3 +47,16 @@ test.each([126, -145, 2000])(
     expect(ms < unmoved[0] || unmoved[1] < ms).toBe(true);
   },
 );
+
+test('a date that the server computed for an abandoned request refutes no skew', async () => {
+  const server = serverWith(-2652, 2, 0);
+  let requests = 0;
+  const read = async (): Promise<number> => {
+    const dateMs = await server.read();
+    requests++;
+    if (requests === 2) return Number.NaN;
+    return requests === 3 ? dateMs - 1000 : dateMs;
+  };
+  const [least, most] = await measureOffset({ ...server, read }, -2652, 30, () => false);
+  expect([least <= -2652, -2652 <= most, most - least <= 60]).toEqual([true, true, true]);
+});

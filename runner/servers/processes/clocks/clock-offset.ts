@@ -33,7 +33,11 @@ export function datesAt(url: string): DateSource {
   };
 }
 
-/** Narrows the bounds until they are within `toleranceMs` of the expected offset, or exclude it. */
+/**
+ * Narrows the bounds until they are within `toleranceMs` of the expected offset, or exclude it.
+ * A paused server responds to abandoned requests when it resumes, and then reuses that date. So
+ * after a request without a response, the next response gives no upper bound.
+ */
 export async function measureOffset(
   source: DateSource,
   expectedMs: number,
@@ -41,18 +45,24 @@ export async function measureOffset(
   isAbandoned: () => boolean,
 ): Promise<OffsetBounds> {
   let [least, most] = [Number.NEGATIVE_INFINITY, Number.POSITIVE_INFINITY];
+  // A health probe may have been abandoned too.
+  let mayBeStale = true;
   for (let sent = 0; sent < MAX_REQUESTS && !isAbandoned(); sent++) {
     const [below, above] = [expectedMs - least, most - expectedMs];
     if (Math.min(below, above) < 0 || Math.max(below, above) <= toleranceMs) break;
-    const aimMs = expectedMs + (below > above ? -toleranceMs / 4 : toleranceMs / 2);
+    const aimMs = expectedMs + (below >= above ? -toleranceMs / 4 : toleranceMs / 2);
     const changeMs = Math.ceil((source.nowMs() + PAUSE_MS + aimMs) / 1000) * 1000;
     await source.sleep(changeMs - aimMs - source.nowMs());
     const sentMs = source.nowMs();
     const dateMs = await source.read();
-    if (Number.isNaN(dateMs)) continue;
+    if (Number.isNaN(dateMs)) {
+      mayBeStale = true;
+      continue;
+    }
     // Our own clock is rounded down to a millisecond.
     least = Math.max(least, dateMs - source.nowMs() - 1);
-    most = Math.min(most, dateMs + 1000 - sentMs);
+    if (!mayBeStale) most = Math.min(most, dateMs + 1000 - sentMs);
+    mayBeStale = false;
   }
   return [least, most];
 }
