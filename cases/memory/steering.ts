@@ -1,7 +1,8 @@
 import { CoverageMatrix, type MatrixCell } from '../../checker/contract/coverage-matrix.ts';
 import type { ExecutionRecord } from '../../checker/contract/execution.ts';
-import { type ContractProblem, signatureOf } from '../../checker/contract/finding.ts';
+import type { ContractProblem } from '../../checker/contract/finding.ts';
 import type { SecondEvent } from '../../checker/contract/scenario.ts';
+import { signatureOf } from '../../checker/contract/signature.ts';
 import type { Choices } from '../choices.ts';
 import type { ExplainedScenario } from './execute/scenario-runner.ts';
 

@@ -6,10 +6,11 @@ import { type Finding, NO_TIME } from '../../rules/violation.ts';
 import { defineCheck, type Findings, runCheck } from '../check.ts';
 import type { CheckResult } from '../checker.ts';
 import { type ExecutionRecord, hasResult, isBreaching } from './execution.ts';
-import { type ContractFinding, type ContractProblem, signatureOf } from './finding.ts';
+import type { ContractFinding, ContractProblem } from './finding.ts';
 import { FindingGroups } from './finding-groups.ts';
 import { isFarAboveQuota, judge } from './judge.ts';
 import { UNTYPED_CANCELLATION } from './panics.ts';
+import { signatureOf } from './signature.ts';
 
 /** Evidence from outside the connection. */
 export interface EvidenceSource {

@@ -2,9 +2,9 @@ import { cached } from '../../base/cached.ts';
 import type { ExecutionRecord } from './execution.ts';
 import { wroteToDisk } from './execution.ts';
 import type { ContractProblem } from './finding.ts';
-import { signatureOf } from './finding.ts';
 import { isCausedBy } from './judge.ts';
 import type { SecondEvent } from './scenario.ts';
+import { signatureOf } from './signature.ts';
 
 /** The executions in which an operator met an event, and that ended in one way. */
 export interface MatrixCell {

@@ -1,14 +1,8 @@
 import { cached } from '../../base/cached.ts';
 import type { ExecutionRecord } from './execution.ts';
-import {
-  type ContractFinding,
-  type ContractProblem,
-  folderNameOf,
-  possibleSignatures,
-  signatureOf,
-  worstFirst,
-} from './finding.ts';
+import { type ContractFinding, type ContractProblem, worstFirst } from './finding.ts';
 import { isPlainSql } from './scenario.ts';
+import { folderNameOf, possibleSignatures, signatureOf } from './signature.ts';
 
 interface Example {
   readonly problem: ContractProblem;

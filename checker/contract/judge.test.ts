@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { compose } from '../checker.ts';
 import type { ExecutionRecord } from './execution.ts';
-import { signatureOf } from './finding.ts';
 import { judge } from './judge.ts';
 import { RunContract } from './run-contract.ts';
+import { signatureOf } from './signature.ts';
 
 type Seen = Partial<ExecutionRecord>;
 

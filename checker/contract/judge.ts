@@ -18,11 +18,12 @@ import { formatSize } from '../../base/size.ts';
 import { isClusterError, symptomsOfError } from '../causes/symptoms.ts';
 import { codeOf, isRuntimeError, quotaEnding } from './errors.ts';
 import { type ExecutionRecord, hasResult, isBreaching } from './execution.ts';
-import { type ContractProblem, signatureOf, symptomOfText, worstFirst } from './finding.ts';
+import { type ContractProblem, worstFirst } from './finding.ts';
 import { isPassiveWorker, tidbFrames, topFrame } from './go-stack.ts';
 import { holdersAmong, suspectsAmong } from './operators.ts';
 import { crashProblem, NO_PANIC, panicProblem } from './panics.ts';
 import type { SecondEvent } from './scenario.ts';
+import { signatureOf, symptomOfText } from './signature.ts';
 
 const MIB = 2 ** 20;
 const EXECUTOR = /^executor\b/;

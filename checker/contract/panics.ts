@@ -1,8 +1,9 @@
 /** The clause "no panic other than a known cancellation", which `explain` applies to logs too. */
 import { isIntendedPanic, logsQuotaPanic } from './errors.ts';
 import type { LoggedPanic } from './execution.ts';
-import { type ContractProblem, symptomOfText } from './finding.ts';
+import type { ContractProblem } from './finding.ts';
 import { frameName, tidbFrames, topFrame } from './go-stack.ts';
+import { symptomOfText } from './signature.ts';
 
 export const NO_PANIC = {
   rule: 'quota.no-panic',

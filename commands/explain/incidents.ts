@@ -1,4 +1,5 @@
-import { type ContractProblem, signatureOf, worstFirst } from '../../checker/contract/finding.ts';
+import { type ContractProblem, worstFirst } from '../../checker/contract/finding.ts';
+import { signatureOf } from '../../checker/contract/signature.ts';
 import { sqlDigest } from '../../cluster/tidb/language.ts';
 import { shortened } from '../../reports/text/terminal.ts';
 import type { LogEntry } from '../../runner/servers/evidence/log-entry.ts';

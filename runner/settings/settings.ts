@@ -1,7 +1,8 @@
 import { SECOND_US } from '../../base/time-units.ts';
 import { ISOLATION_LEVELS, PRIMARY_KEYS, READ_LOCKS, VERIFY_FROM } from '../../cases/index.ts';
 import { TXN_MODES } from '../../cases/txn-mode.ts';
-import { FINDING_KINDS, folderNameOf } from '../../checker/contract/finding.ts';
+import { FINDING_KINDS } from '../../checker/contract/finding.ts';
+import { folderNameOf } from '../../checker/contract/signature.ts';
 import { NEMESIS_MODES } from '../../nemesis/plan.ts';
 import { ownAddress } from './address.ts';
 import {

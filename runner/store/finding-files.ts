@@ -1,7 +1,7 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ContractFinding } from '../../checker/contract/finding.ts';
-import { folderNameOf } from '../../checker/contract/finding.ts';
+import { folderNameOf } from '../../checker/contract/signature.ts';
 import { issueText } from '../../reports/findings/issue-text.ts';
 import { reproScript } from '../../reports/findings/repro-script.ts';
 import type { FindingOrigin } from '../../reports/model/finding-origin.ts';

@@ -4,16 +4,11 @@ import {
   ScenarioRunner,
 } from '../../../cases/memory/execute/scenario-runner.ts';
 import { failureText, ignoreFailure } from '../../../cases/responses.ts';
-import {
-  type ContractFinding,
-  type ContractProblem,
-  hasSymptomOf,
-  type Rate,
-  signatureOf,
-} from '../../../checker/contract/finding.ts';
+import type { ContractFinding, ContractProblem, Rate } from '../../../checker/contract/finding.ts';
 import { exampleOf } from '../../../checker/contract/finding-groups.ts';
 import { judge } from '../../../checker/contract/judge.ts';
 import type { Scenario } from '../../../checker/contract/scenario.ts';
+import { hasSymptomOf, signatureOf } from '../../../checker/contract/signature.ts';
 import { OwnAccess } from '../contract/own-access.ts';
 import type { RealAccess } from '../contract/real-access.ts';
 import type { RealContract } from '../contract/real-contract.ts';
