@@ -5,7 +5,7 @@ import {
   type FaultPoint,
   type FaultPointName,
 } from '../cluster/shared/fault-points.ts';
-import { HOLD_US, type Interruption, interrupting, interruptionsOf } from './held-commits.ts';
+import { type CommitInterruption, HOLD_US, interrupting, interruptionsOf } from './held-commits.ts';
 import type { FaultOfRound, Nemesis, Occasion, RandomSource } from './nemesis.ts';
 import { isOffered } from './offers.ts';
 import { between, type FaultSpec, faultBetween, MS_US } from './round.ts';
@@ -75,7 +75,7 @@ function onRealServers(
   offered: readonly FaultPointName[],
 ): FaultOfRound[] {
   const faults: FaultOfRound[] = [];
-  const pending: Interruption[] = [];
+  const pending: CommitInterruption[] = [];
   for (let fromUs = startUs; fromUs < endUs; fromUs += REAL_TURN_US) {
     const untilUs = Math.min(endUs, fromUs + REAL_TURN_US - HOLD_US);
     const selected = offered.filter((name) => random.nextInt(10) < tenthsOf(name));
@@ -83,7 +83,7 @@ function onRealServers(
       faults.push(faultBetween(pointFault(name, random, HOLD_US), fromUs, untilUs));
     if (pending.length === 0) pending.push(...interruptionsOf(random, topology));
     if (untilUs + HOLD_US <= endUs)
-      faults.push(...interrupting(pending.pop() as Interruption, untilUs));
+      faults.push(...interrupting(pending.pop() as CommitInterruption, untilUs));
   }
   return faults;
 }

@@ -29,7 +29,7 @@ const COMMITTED: Step = { 'txn.skip-secondaries': 100 };
 /** Otherwise the locks of a held transaction would stop all clients for 20 s. */
 const SHORT_TTL: Step = { 'txn.short-ttl': 100 };
 
-export interface Interruption {
+export interface CommitInterruption {
   readonly step: Step;
   /** Its times count from the first transaction that is held. */
   readonly second?: FaultOfRound;
@@ -40,7 +40,7 @@ function lasting(fromSeconds: number, untilSeconds: number, spec: FaultSpec): Fa
 }
 
 /** Those that the servers offer, in random order. A run is too short to leave one to chance. */
-export function interruptionsOf(random: RandomSource, topology: Topology): Interruption[] {
+export function interruptionsOf(random: RandomSource, topology: Topology): CommitInterruption[] {
   const stores = nodesOfKind(topology, 'tikv').map(({ name }) => name);
   // More commits reach the step in the second before the kill.
   const killTidb = lasting(1, 2, { fault: 'kill', target: THERE });
@@ -58,7 +58,7 @@ export function interruptionsOf(random: RandomSource, topology: Topology): Inter
   });
   const scheduler = stores.length > 3 ? 'shuffle-region-scheduler' : 'shuffle-leader-scheduler';
   const moveLocks = lasting(0, 14, { fault: 'scheduler', target: 'pd', parameters: { scheduler } });
-  const all: Interruption[] = [
+  const all: CommitInterruption[] = [
     { step: LOCKED },
     { step: PARTLY_PREWRITTEN, second: killTidb },
     { step: IN_PREWRITE, second: isolateLeader },
@@ -71,7 +71,7 @@ export function interruptionsOf(random: RandomSource, topology: Topology): Inter
   return someOf(random, offered, offered.length);
 }
 
-export function interrupting({ step, second }: Interruption, fromUs: number): FaultOfRound[] {
+export function interrupting({ step, second }: CommitInterruption, fromUs: number): FaultOfRound[] {
   const untilUs = fromUs + HOLD_US;
   const points = Object.entries({ ...step, ...SHORT_TTL }).map(([target, percent]) => {
     const delayUs = FAULT_POINTS[target as FaultPointName].delayUs > 0 ? DELAY_US : undefined;

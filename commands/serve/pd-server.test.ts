@@ -120,7 +120,7 @@ describe('faults through that API', () => {
     fault.heal();
     const expected = fault.isActive()
       ? /^$/
-      : /^PD responded with 500|^no store or region is eligible/;
+      : /^PD responded with 500|^no store or region was eligible/;
     expect(fault.trouble?.()).toMatch(expected);
   });
 });
