@@ -1,5 +1,6 @@
 import { tmpdir } from 'node:os';
 import { describe, expect, test } from 'vitest';
+import { idsOf, RULES } from '../rules/catalogue/index.ts';
 import { wavetankIn } from '../testing/command-line.ts';
 import { LIST_KINDS } from './list-kinds.ts';
 
@@ -14,11 +15,22 @@ describe('wavetank list', () => {
     ['cases', /^ledger +\S/m],
     ['nemeses', /^random_kill +kill one node/],
     ['faults', /^delay +.*; target: .*; latencyUs: a duration/m],
+    ['events', /^split +a region is split$/m],
     ['checks', /^ledger\.final-total +\S/m],
     ['bugs', /^txn\.pointGetSkipsLock +a point get with FOR UPDATE locks nothing$/m],
     ['points', /^txn\.prewrite\.late +.*\(needs delayUs\)$/m],
   ])('%s has a line about each name', async (kind, line) => {
     expect(await list(kind)).toMatch(line);
+  });
+
+  test('checks has every rule once, below the check that reports it', async () => {
+    const text = await list('checks');
+    const names = text.split('\n').flatMap((line) => /\S+/.exec(line) ?? []);
+    const ids = names.map((name) => name.replace('<case>', 'case').replace('<rule>', 'own-rule'));
+    expect(ids.sort()).toEqual(idsOf(RULES).sort());
+    expect(text).toMatch(/^cluster\.invariants .*\n(?: {2}.*\n)* {2}raft\.one-leader /m);
+    expect(text).toMatch(/^ {2}pd\.routes .*\(skipped if it was not in the sample/m);
+    expect(text).toMatch(/^requests\.own-writes .*\(only in the replay of a failure\)$/m);
   });
 
   test('versions says which of them panic', async () => {

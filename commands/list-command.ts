@@ -7,15 +7,9 @@ import { RARE_PATHS } from '../cluster/shared/rare-paths.ts';
 import { FAULT_KINDS, type FaultKind } from '../nemesis/fault-kinds.ts';
 import { ALL_NEMESES } from '../nemesis/index.ts';
 import type { Nemesis } from '../nemesis/nemesis.ts';
+import { TRIGGER_EVENTS } from '../nemesis/trigger-events.ts';
 import { joined, oneLine, shortened } from '../reports/text/terminal.ts';
-import {
-  CASE_RULES,
-  COMMON_RULES,
-  checksIn,
-  RULES,
-  type RuleId,
-} from '../rules/catalogue/index.ts';
-import { WORKLOAD_RULES } from '../rules/catalogue/workloads.ts';
+import { checkOf, checksIn, idsOf, RULES, type RuleId } from '../rules/catalogue/index.ts';
 import { DEFAULT_CASE } from '../runner/request/common-flags.ts';
 import { parseSettings } from '../runner/request/parse-flags.ts';
 import { type OutFlags, outOf } from '../runner/request/resolve.ts';
@@ -37,7 +31,8 @@ const LISTS: Readonly<Record<ListKind, (flags: OutFlags) => Row[] | Promise<Row[
   cases: () => Object.entries(CASES).map(([name, { summary }]) => [name, summary]),
   nemeses: nemesisRows,
   faults: () => Object.entries(FAULT_KINDS).map(([name, kind]) => [name, describeFault(kind)]),
-  checks: () => checksIn({ ...COMMON_RULES, ...CASE_RULES, ...WORKLOAD_RULES }).map(checkRow),
+  events: () => Object.entries(TRIGGER_EVENTS),
+  checks: () => checksIn(RULES).flatMap(checkRows),
   versions: () => Object.values(PROFILES).map(versionRow),
   bugs: () => Object.entries(BUGS),
   points: () => Object.entries(FAULT_POINTS).map(([name, point]) => [name, describePoint(point)]),
@@ -131,11 +126,24 @@ function describePoint({ summary, delayUs, isMild }: FaultPoint): string {
   return joined([summary, delayUs > 0 && '(needs delayUs)', isMild && '(mild)'], ' ');
 }
 
+/** A check, and below it the other rules that it reports. */
+function checkRows(check: RuleId): Row[] {
+  const parts = idsOf(RULES).filter((id) => id !== check && checkOf(id) === check);
+  return [
+    [nameOfCheck(check), describeRule(check)],
+    ...parts.map((id) => [`  ${id}`, describeRule(id)]),
+  ];
+}
+
 /** A check that several cases share begins with the name of the case. */
-function checkRow(id: RuleId): Row {
-  const { text, skips } = RULES[id];
-  const name = id === 'case.own-rule' ? '<case>.<rule>' : id.replace(/^case\./, '<case>.');
-  return [name, skips === undefined ? text : `${text} (skipped if ${skips})`];
+function nameOfCheck(id: RuleId): string {
+  return id === 'case.own-rule' ? '<case>.<rule>' : id.replace(/^case\./, '<case>.');
+}
+
+function describeRule(id: RuleId): string {
+  const { text, skips, when } = RULES[id];
+  const skipped = skips !== undefined && `(skipped if ${skips})`;
+  return joined([text, skipped, when === 'replay' && '(only in the replay of a failure)'], ' ');
 }
 
 function versionRow({ name, memory, clusteredIndex }: Profile): Row {

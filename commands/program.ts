@@ -22,68 +22,61 @@ import { withShrinkOptions } from './shrink/shrink-options.ts';
 import { withSoakOptions } from './soak/soak-options.ts';
 import { withWorkerOptions } from './soak/worker-options.ts';
 
-/** Headings of the commands in help. */
-const TEST = 'Test a simulated cluster, or real servers:';
-const INVESTIGATE = 'Investigate a failure:';
-const CHECK = 'Check histories and logs from elsewhere:';
-const OTHER = 'Other commands:';
-
 /**
  * The commands and flags; every flag that sets something comes from the table of settings.
  *
  * @param act is called with the command's name, its arguments, its flags, and the program
- * @param isFullHelp whether help shows every flag
+ * @param isFullHelp whether help shows every command and flag
  */
 export function buildProgram(
   act: (command: string, ...given: never[]) => unknown,
   isFullHelp = false,
 ): Command {
   const program = new Command('wavetank')
-    .description('Chaos testing for a TiDB-like cluster that is simulated in one process.')
     .version(wavetankVersion(), '-V, --version', 'print the version')
     .helpCommand(false)
     .showSuggestionAfterError(true)
     .configureOutput({ outputError: () => {} })
     .exitOverride();
-  const add = (heading: string, usage: string) => program.command(usage).helpGroup(heading);
+  const add = (usage: string): Command => program.command(usage);
   // For the workers of a soak, which must not outlive it.
   const tied = new Option('--tied', 'stop when standard input closes').hideHelp();
-  withVerbose(withOutput(withYes(withSettings(withRunLength(add(TEST, 'run [case]'))))))
+  withVerbose(withOutput(withYes(withSettings(withRunLength(add('run [case]'))))))
     .description('run a case under faults and check its history')
     .option('--plan <file>', 'inject the faults of this plan file')
     .addOption(tied);
-  const soak = withYes(withSoakOptions(add(TEST, 'soak [case]')));
+  const soak = withYes(withSoakOptions(add('soak [case]')));
   const merge = soak
     .command('merge <folders...>')
     .description('merge the shards of a soak into one result');
-  withOutput(withSettings(add(TEST, 'preflight [case]')))
+  withOutput(withSettings(add('preflight [case]')))
     .description('check real servers before a run: try each privilege and each kind of fault once')
     .option('--plan <file>', 'try the kinds of fault in this plan file')
     .option('--force', 'also inject a fault whose undo command fails on a healthy server');
-  withSettings(add(TEST, 'plan [case]'))
+  withSettings(add('plan [case]'))
     .description('print the fault plan of a run without running it')
     .option('--plan <file>', 'validate this plan file and print it')
     .option('--json', 'print JSON instead of YAML');
-  withReportOptions(add(INVESTIGATE, 'report [run]'));
-  withOutput(withOtherTarget(withOut(add(INVESTIGATE, 'replay [run]'))))
+  withReportOptions(add('report [run]'));
+  withOutput(withOtherTarget(withOut(add('replay [run]'))))
     .description('repeat a run, and compare its trace, history and verdict')
     .addOption(tied);
-  withOtherTarget(withShrinkOptions(add(INVESTIGATE, 'shrink [run]')));
-  withOut(withCheckOptions(add(CHECK, 'check <files...>')));
-  withMutantsOptions(add(OTHER, 'mutants [names...]'));
-  withReproduceOptions(add(TEST, 'reproduce <issue>'));
-  withQuotaOptions(add(TEST, 'quota <query.sql>'));
-  withServeOptions(add(INVESTIGATE, 'serve'));
-  add(OTHER, 'init').description(
+  withOtherTarget(withShrinkOptions(add('shrink [run]')));
+  withOut(withCheckOptions(add('check <files...>')));
+  withMutantsOptions(add('mutants [names...]'));
+  withReproduceOptions(add('reproduce <issue>'));
+  withQuotaOptions(add('quota <query.sql>'));
+  withServeOptions(add('serve'));
+  add('init').description(
     'write harness.config.yaml and a nightly GitHub Actions workflow, unless they exist',
   );
-  withOut(add(OTHER, 'list [kind]'))
+  withOut(add('list [kind]'))
     .description('list names, with one line about each')
     .option('--target <where>', 'with nemeses: say which of them run on these servers');
-  add(CHECK, 'explain <tidb.log...>')
+  add('explain <tidb.log...>')
     .description('find the memory incidents in TiDB, slow-query and kernel logs, and explain them')
     .option('--json', 'print the result as one JSON object');
-  add(OTHER, 'export')
+  add('export')
     .description('convert a plan to a Chaos Mesh Workflow, for a cluster on Kubernetes')
     .requiredOption('--chaos-mesh <plan>', 'plan file, as wavetank plan prints it')
     .option('--cluster <name>', 'name of the TidbCluster', 'basic')
@@ -91,8 +84,8 @@ export function buildProgram(
     .option('--namespace <name>', 'namespace of the pods', 'default')
     .option('--run-time <duration>', 'length of the run; later faults are an error', '24h')
     .option('--skip-unsupported', 'skip faults that Chaos Mesh does not support');
-  withWorkerOptions(add(TEST, 'worker'));
-  add(OTHER, 'completion <shell>').description('print a completion script for bash, zsh or fish');
+  withWorkerOptions(add('worker'));
+  add('completion <shell>').description('print a completion script for bash, zsh or fish');
   program.commands.forEach(beStrict);
   withHelp(program, isFullHelp);
   for (const command of [...program.commands, merge]) {

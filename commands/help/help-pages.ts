@@ -3,7 +3,7 @@ import { DEFAULTS } from '../../runner/settings/defaults.ts';
 import { LIST_KINDS } from '../list-kinds.ts';
 
 export interface HelpPage {
-  /** Its line in `wavetank --help`. */
+  /** Its line in the overview. */
   readonly summary: string;
   /** The flags of `--help`, without their dashes. */
   readonly common: readonly string[];
@@ -13,16 +13,20 @@ export interface HelpPage {
   readonly notes?: readonly string[];
   /** Paragraphs that only `--help-all` has. */
   readonly details?: readonly string[];
+  /** Whether the configuration file can set its settings; `--help-all` then names their keys. */
+  readonly readsSettings?: true;
 }
 
 const DEFAULTS_APPLY =
   `These defaults apply to --preset ${DEFAULTS.preset}, --tidb-version ${DEFAULTS.profile} ` +
   'and the simulated cluster.';
+const KEYS =
+  "In brackets: the key in harness.config.yaml, and its values. A list's flag may be repeated.";
 const TIPOCKET =
   'Flags of tipocket also work, with one dash; those without an effect here are reported and ignored.';
 const RUN_ARGUMENT =
   'The run is a folder, a name from `wavetank list runs`, a seed, or last, which is the default. ' +
-  'A soak or a store stands for its last run.';
+  'A soak or a results folder stands for its last run.';
 
 /** By the name of the command. */
 export const HELP_PAGES: Readonly<Record<string, HelpPage>> = {
@@ -35,7 +39,8 @@ export const HELP_PAGES: Readonly<Record<string, HelpPage>> = {
       'run bank --nemesis loss,random_kill --nemesis-mode overlap',
       'run ./my-case.ts',
     ],
-    details: [DEFAULTS_APPLY, TIPOCKET],
+    details: [KEYS, DEFAULTS_APPLY, TIPOCKET],
+    readsSettings: true,
   },
   soak: {
     summary: 'run many seeds, each with its own cluster and faults',
@@ -46,7 +51,8 @@ export const HELP_PAGES: Readonly<Record<string, HelpPage>> = {
       'soak --resume last',
       'soak merge shard-1 shard-2',
     ],
-    details: [TIPOCKET],
+    details: [KEYS, TIPOCKET],
+    readsSettings: true,
   },
   merge: {
     summary: 'merge the shards of a soak',
@@ -61,13 +67,15 @@ export const HELP_PAGES: Readonly<Record<string, HelpPage>> = {
       'preflight ledger --target processes:./my-servers.yaml',
     ],
     notes: ['It takes the flags of run, and injects real faults.'],
-    details: [DEFAULTS_APPLY],
+    details: [KEYS, DEFAULTS_APPLY],
+    readsSettings: true,
   },
   plan: {
     summary: 'print the faults of a run without running it',
     common: ['seed', 'run-time', 'nemesis', 'plan', 'json'],
     examples: ['plan ledger --seed 7 > plan.yaml', 'plan --plan plan.yaml'],
-    details: [DEFAULTS_APPLY, TIPOCKET],
+    details: [KEYS, DEFAULTS_APPLY, TIPOCKET],
+    readsSettings: true,
   },
   reproduce: {
     summary: 'reproduce the session panic of TiDB issue 32624',
@@ -173,5 +181,9 @@ export const HELP_PAGES: Readonly<Record<string, HelpPage>> = {
     summary: 'print a completion script for bash, zsh or fish',
     common: [],
     examples: ['completion fish | source', 'completion bash > wavetank.bash'],
+    notes: [
+      "For bash or zsh, add these lines to your profile:\n  alias wavetank='npx wavetank'\n" +
+        '  source <(wavetank completion bash)',
+    ],
   },
 };

@@ -1,5 +1,6 @@
 import { tmpdir } from 'node:os';
 import { describe, expect, test } from 'vitest';
+import { SETTING_LIST } from '../../runner/settings/settings.ts';
 import { wavetankIn } from '../../testing/command-line.ts';
 import { buildProgram } from '../program.ts';
 import { pageOf } from './help.ts';
@@ -24,7 +25,28 @@ function flagsIn(text: string): string[] {
   return [...text.matchAll(/^ {2}--([\w-]+)/gm)].map(([, flag = '']) => flag);
 }
 
+function commandsIn(text: string): string[] {
+  return [...text.matchAll(/^ {2}([a-z]+) {2,}/gm)].map(([, name = '']) => name);
+}
+
 describe('--help', () => {
+  test('leads with run, soak and report, and leaves rare commands to --help-all', async () => {
+    const text = await help('--help');
+    expect(commandsIn(text).slice(0, 3)).toEqual(['run', 'soak', 'report']);
+    expect(commandsIn(text)).not.toContain('mutants');
+    expect(text).toContain('npx wavetank --help-all');
+  });
+
+  test('has examples that parse', async () => {
+    const examples = (await help('--help')).match(/(?<=^ {2}npx wavetank ).*/gm) ?? [];
+    expect(examples).not.toHaveLength(0);
+    for (const example of examples) {
+      expect(() =>
+        buildProgram(() => {}).parse(example.split(' '), { from: 'user' }),
+      ).not.toThrow();
+    }
+  });
+
   test.each(['', ...COMMANDS.map(({ line }) => line)])(
     'of "%s" fits on a screen, with examples',
     async (line) => {
@@ -54,6 +76,18 @@ describe('--help', () => {
 
 describe('--help-all', () => {
   const withFlags = COMMANDS.filter(({ command }) => command.options.length > 0);
+
+  test('has every command once', async () => {
+    const names = buildProgram(() => {}).commands.map((command) => command.name());
+    expect(commandsIn(await help('--help-all')).sort()).toEqual(names.sort());
+  });
+
+  test('of run has the key and the values of every setting', async () => {
+    const text = (await help('run --help-all')).replaceAll(/\s+/g, ' ');
+    const keys = SETTING_LIST.map(([, { key }]) => key.join('.'));
+    expect(keys.filter((key) => !text.includes(`[${key}: `))).toEqual([]);
+    expect(text).toContain('(default: 3) [cluster.tikv: a whole number from 1 to 64]');
+  });
 
   test.each(withFlags)('of $line has every flag once', async ({ line, command }) => {
     const flags = command.options.filter(({ hidden }) => !hidden).map((option) => option.name());

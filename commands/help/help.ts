@@ -1,34 +1,24 @@
 /**
- * `--help` fits on a screen: the flags that most users need, and examples. `--help-all` has every
- * flag, in groups. `help-pages.ts` has the content; the flags describe themselves.
+ * `--help` fits on a screen: the commands or flags that most users need, and examples. `--help-all`
+ * has all of them, in groups. `overview.ts` and `help-pages.ts` have the content; the flags
+ * describe themselves.
  */
 import type { Command, Help, Option } from 'commander';
-import { EXIT } from '../../runner/store/exit-code.ts';
+import { SETTING_LIST } from '../../runner/settings/settings.ts';
 import { FLAG_GROUPS, groupOf } from './flag-groups.ts';
 import { HELP_PAGES, type HelpPage } from './help-pages.ts';
+import { overview } from './overview.ts';
 
 export const HELP_ALL = '--help-all';
-
-const OVERVIEW = `
-Examples:
-  npx wavetank run ledger --for 2h
-  npx wavetank soak --help
-
-Exit codes: ${EXIT.valid} valid, ${EXIT.invalid} invalid, ${EXIT.usage} wrong usage, ${EXIT.unknown} unknown, \
-${EXIT.noProgress} no progress
-after the faults were healed, ${EXIT.crashed} Wavetank itself failed`;
 
 /** @param isFull whether the command line has `--help-all`, which is then the flag for help */
 export function withHelp(program: Command, isFull: boolean): void {
   const flags = isFull ? `-h, ${HELP_ALL}` : '-h, --help';
-  program
-    .helpOption(flags, 'print this help')
-    .addHelpText('after', OVERVIEW)
-    .configureHelp({ subcommandTerm: (command) => command.name() });
+  program.helpOption(flags).configureHelp({ formatHelp: () => overview(isFull) });
   for (const command of program.commands.flatMap((each) => [each, ...each.commands])) {
     const page = pageOf(command);
     const formatHelp = (_: Command, helper: Help): string => render(command, page, helper, isFull);
-    command.summary(page.summary).helpOption(flags).configureHelp({ formatHelp });
+    command.helpOption(flags).configureHelp({ formatHelp });
   }
 }
 
@@ -46,6 +36,8 @@ function render(command: Command, page: HelpPage, helper: Help, isFull: boolean)
   const chosen = common.flatMap((flag) => known.filter((option) => option.name() === flag));
   const shown = isFull && own.length > 0 ? own : chosen;
   const paragraph = (text: string): string => helper.boxWrap(text, helper.helpWidth ?? 80);
+  const describe = (option: Option): string =>
+    helper.optionDescription(option) + (isFull && page.readsSettings ? keyAndValues(option) : '');
   const omitted = own.length - shown.length;
   const blocks = [
     `Usage: ${helper.commandUsage(command)}`,
@@ -56,7 +48,7 @@ function render(command: Command, page: HelpPage, helper: Help, isFull: boolean)
         .concat('.'),
     ),
     ...notes.map(paragraph),
-    ...flagBlocks(shown, helper, isFull),
+    ...flagBlocks(shown, describe, helper, isFull),
     ...(isFull ? details.map(paragraph) : []),
     ['Examples:', ...examples.map((example) => `  npx wavetank ${example}`)].join('\n'),
     ...(omitted > 0 ? [`All ${own.length} flags: npx wavetank ${command.name()} ${HELP_ALL}`] : []),
@@ -64,10 +56,26 @@ function render(command: Command, page: HelpPage, helper: Help, isFull: boolean)
   return `${blocks.join('\n\n')}\n`;
 }
 
-function flagBlocks(options: readonly Option[], helper: Help, isGrouped: boolean): string[] {
+/** The key of a setting in the configuration file, and its values. Empty for any other flag. */
+function keyAndValues(option: Option): string {
+  // A command may give the name of a setting to a flag of its own.
+  const [, setting] =
+    SETTING_LIST.find(
+      ([, { flag, help }]) => flag === option.name() && option.description.includes(help),
+    ) ?? [];
+  if (setting === undefined) return '';
+  return `\n[${setting.key.join('.')}: ${setting.many ? 'a list' : setting.scalar.expected}]`;
+}
+
+function flagBlocks(
+  options: readonly Option[],
+  describe: (option: Option) => string,
+  helper: Help,
+  isGrouped: boolean,
+): string[] {
   const width = Math.max(...options.map(({ flags }) => flags.length));
   const line = (option: Option): string =>
-    helper.formatItem(option.flags, width, helper.optionDescription(option), helper);
+    helper.formatItem(option.flags, width, describe(option), helper);
   return FLAG_GROUPS.flatMap((group) => {
     const members = options.filter(
       (option) => (isGrouped ? groupOf(option.name()) : 'Options') === group,
