@@ -210,7 +210,9 @@ describe("a nemesis in a user's project", () => {
 
 test('the examples in the manual type-check against the package', async () => {
   const page = readFileSync(join(ROOT, 'docs', '3-reference', 'library.md'), 'utf8');
-  const files = [...page.matchAll(/^```ts\n(.*?)^```$/gms)].map(([, code = ''], i) => {
+  const printed = [...page.matchAll(/^```ts\n(.*?)^```$/gms)].map(([, code = '']) => code);
+  const linked = readFileSync(join(ROOT, 'examples', 'tickets.mjs'), 'utf8');
+  const files = [linked, ...printed].map((code, i) => {
     writeFileSync(join(home, `example-${i}.ts`), code);
     return `example-${i}.ts`;
   });

@@ -92,7 +92,7 @@ function newestIn(out: string): SavedResult {
   }
   if (run === undefined) {
     throw new UsageError(
-      `no run in ${out}/: name a run's folder, give the store with --out, or make a ` +
+      `no run in ${out}/: name a run's folder, give the results folder with --out, or make a ` +
         'run with: npx wavetank run ledger',
     );
   }

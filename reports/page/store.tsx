@@ -209,7 +209,7 @@ function failureOfSoak(failure: IndexedFailure): JSX.Element {
   return (
     <div class="failure">
       <b class={verdict}>{times}</b> {short(what)} (smallest:{' '}
-      {link ? <a href={link}>seed {seed}</a> : `seed ${seed}, not in this store`})
+      {link ? <a href={link}>seed {seed}</a> : `seed ${seed}, not in this folder`})
       {seeded(seededDefects?.join(', '))}
       <CopyableCommand command={command} />
     </div>

@@ -263,7 +263,7 @@ export const SETTINGS = {
     ),
     scalar: SIGNATURES,
   },
-  out: one('out', someText('a folder'), 'the store: the folder of all runs and soaks', {
+  out: one('out', someText('a folder'), 'the results folder, for all runs and soaks', {
     value: '<folder>',
   }),
   accounts: one(

@@ -1,7 +1,9 @@
 /**
  * Sends the statements of the case `generated-sql` to the simulation and to MariaDB, and compares
  * the two responses directly. Both must also agree with the model.
- * `docs/3-reference/generated-sql.md` lists the differences that are allowed.
+ * `allowance` has the differences that are allowed. In the function library, MariaDB prints other
+ * numbers of fractional digits, truncates fractions of a second instead of rounding them, accepts
+ * invalid dates, and holds JSON as text.
  */
 import type { Choices } from '../../cases/choices.ts';
 import { OperationGenerator } from '../../cases/generated-sql/generate/operations.ts';

@@ -20,7 +20,8 @@ import { membersOf } from './declarations.ts';
 import { pages } from './pages.ts';
 
 /** Commands that end at once are really run, in the order of their page. */
-const QUICK = /^npx wavetank (plan|list|export) /;
+const QUICK = /^npx wavetank (plan|list|export)\b/;
+const HELP = /^npx wavetank .*--help/;
 /** Programs of others, with which a reader reaches a server or starts one. */
 const OTHERS = ['mysql', 'redis-server', 'kubectl'];
 
@@ -47,7 +48,7 @@ afterAll(() => {
 });
 
 describe('commands in the manual', () => {
-  const own = LINES.filter(({ text }) => text.startsWith('npx wavetank '));
+  const own = LINES.filter(({ text }) => text.startsWith('npx wavetank ') && !HELP.test(text));
 
   test.each(own)('$page: $text is understood', async ({ text, words }) => {
     const end = words.indexOf('>');
@@ -71,7 +72,8 @@ describe('commands in the manual', () => {
   });
 
   test('that end at once are run', async () => {
-    for (const { text, words } of LINES.filter((line) => QUICK.test(line.text))) {
+    const quick = LINES.filter(({ text }) => QUICK.test(text) || HELP.test(text));
+    for (const { text, words } of quick) {
       const end = words.indexOf('>');
       const args = words.slice(2, end < 0 ? undefined : end);
       const { exitCode, stdout, stderr } = await wavetankIn(folder, ...args);

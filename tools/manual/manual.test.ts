@@ -4,10 +4,11 @@ import { describe, expect, test } from 'vitest';
 import { packageRoot } from '../../package-root.ts';
 import { repositoryFiles, repositoryText } from '../../testing/conventions/repository.ts';
 import { withCopiedFiles } from './guides/steps.ts';
-import { allMarkdown, pages } from './pages.ts';
+import { allMarkdown, pages, readPage } from './pages.ts';
 import { fillTables } from './tables.ts';
 
 const ALL = pages();
+const INDEX = 'docs/README.md';
 
 /** Pages that a released version names in its output. Each holds only a link to the new place. */
 const MOVED = ['docs/generated-sql.md'];
@@ -20,10 +21,11 @@ describe('the manual', () => {
     ).toBe(text);
   });
 
-  test('the README links to every page', () => {
-    const links = linksOf(ALL.find(({ name }) => name === 'README.md')?.text ?? '');
+  test('the README links to the index, and the index to every page', () => {
+    expect(linksOf(readPage('README.md').text)).toContain(INDEX);
+    const linked = linksOf(readPage(INDEX).text).map((link) => `docs/${link}`);
     const names = ALL.map(({ name }) => name).filter((name) => name.startsWith('docs/'));
-    expect(names.filter((name) => !links.includes(name))).toEqual(MOVED);
+    expect(names.filter((name) => name !== INDEX && !linked.includes(name))).toEqual(MOVED);
   });
 
   test.each(allMarkdown())('every internal link of $name resolves', ({ path, text }) => {

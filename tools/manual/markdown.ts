@@ -13,13 +13,3 @@ function cell(text: string): string {
   const parts = text.replaceAll('|', '\\|').split('`');
   return parts.map((part, i) => (i % 2 === 0 ? part.replaceAll('<', '&lt;') : part)).join('`');
 }
-
-/** A table of items by name, with the name in the first column. */
-export function namedTable<T>(
-  head: readonly string[],
-  items: Readonly<Record<string, T>>,
-  cellsOf: (item: T) => string[] = (item) => [String(item)],
-): string {
-  const rows = Object.entries(items).map(([name, item]) => [code(name), ...cellsOf(item)]);
-  return table(head, rows);
-}

@@ -1,6 +1,69 @@
 /**
  * SQL that TiDB supports and Wavetank does not simulate: functions, and clauses that the grammar
  * lacks. `docs/3-reference/sql.md` gives the reasons.
+ *
+ * ## Rare results that differ from those of TiDB
+ *
+ * `docs/3-reference/sql.md` has those that applications are likely to meet. The last digits of
+ * other rare expressions can differ too.
+ *
+ * - An invalid use of a feature that is not simulated, such as `JSON_KEYS('{}', 'a')`, or its use
+ *   on a version that lacks it. TiDB: the error of that function or version. Here: error 1235 (such
+ *   features are not validated).
+ * - Listings: the tables in INFORMATION_SCHEMA.TABLES, the warnings after error 1235. TiDB: include
+ *   features that are not simulated. Here: omit them; error 1235 is among the warnings (those
+ *   features do not exist here).
+ * - `tidb_enable_1pc`, `tidb_enable_async_commit`. TiDB: OFF on a server with the embedded store.
+ *   Here: ON (as on a cluster with TiKV).
+ * - `MID(string, position)` before v8.5. TiDB: error 1582: the length is required. Here: the rest
+ *   of the string, as in v8.5 (it is parsed as SUBSTRING).
+ * - Tables about stores and regions, such as `INFORMATION_SCHEMA.TIKV_STORE_STATUS`, on a server
+ *   without PD. TiDB: error 1105. Here: error 1235 (they are not simulated).
+ * - `ALGORITHM` and `LOCK` in DDL. TiDB: an error for an algorithm that the change cannot use.
+ *   Here: ignored (they do not change the result).
+ * - The expression of a generated column in SHOW CREATE TABLE. TiDB: printed from its syntax tree.
+ *   Here: the same expression, sometimes with other spacing or spelling (it is printed from its
+ *   tokens).
+ * - A BIT in `AVG` or in a user variable, SUM of JSON dates. TiDB: other digits or conversions.
+ *   Here: as for the number, the bytes or the text (applications do not depend on them).
+ * - JSON on v5.5 and v6.5. TiDB: other error codes for some invalid arguments; v5.5 has no JSON
+ *   types for times and bytes. Here: as in v8.5 (applications are tested on v8.5).
+ * - `@@version_comment`. TiDB: TiDB's edition. Here: says that this is a simulation (it should not
+ *   be mistaken for a real server).
+ * - `CREATE_TIME` of tables. TiDB: the time. Here: NULL (it is not recorded).
+ * - `@sum := @sum + price`, where `@sum` was an integer. TiDB: error 1105, a panic. Here: the sum
+ *   (a TiDB quirk that is not reproduced).
+ * - `SELECT COUNT(*), (SELECT COUNT(*) FROM u WHERE u.a > t.a) FROM t` with `t` empty. TiDB: NULL
+ *   in the second column. Here: 0 (TiDB rewrites the subquery as a join).
+ * - Strings in a recursive CTE whose seed part computes them. TiDB: truncated to the function's
+ *   inferred result length. Here: not truncated (string functions do not infer a result length).
+ * - `STR_TO_DATE`, and `+ INTERVAL` on a string. TiDB: a DATE or DATETIME column, depending on the
+ *   format. Here: a string column with the same text (one plan serves all formats).
+ * - SUM and AVG of a quotient over a window, or of one computed in a derived table. TiDB: uses nine
+ *   or more digits of each quotient. Here: uses the displayed digits, four more than the dividend
+ *   has (a quotient is stored as it is displayed).
+ * - COALESCE of a DATE and a DATETIME; before v8.5 also IF and CASE. TiDB: a DATE result is shown
+ *   as a DATE. Here: it is shown as a DATETIME at midnight (a column has one type).
+ * - A point UPDATE that assigns a negative number to an unsigned column, outside strict mode. TiDB:
+ *   the unsigned number with the same bits, as far as it fits. Here: 0 (consistent with other
+ *   writes).
+ * - `SELECT _utf8mb4'a' = 'A'` with a case-insensitive connection collation. TiDB: compares code
+ *   points. Here: ignores case (the character set introducer is dropped).
+ * - The last digit of `EXP`, `LN`, `LOG` and `POW`. TiDB: from the processor's instructions. Here:
+ *   from a portable algorithm (replays must be identical on every JavaScript engine).
+ * - A stored generated column whose input is set to `DEFAULT` or by `ON UPDATE CURRENT_TIMESTAMP`.
+ *   TiDB: may keep a stale value, or fail. Here: recomputed, as in MySQL (the result contradicts
+ *   the column's definition).
+ * - Virtual generated columns. TiDB: computed when they are read. Here: computed when the row is
+ *   written, like stored ones (this matters only if the expression depends on the session, as on
+ *   its time zone).
+ * - `AS OF TIMESTAMP` before the table was created. TiDB: error 1146. Here: no rows (all nodes
+ *   share one schema object).
+ * - An optimistic transaction writes a duplicate unique value, and reads it by that index before
+ *   COMMIT fails. TiDB: both rows. Here: the new row (a unique index holds one entry per value).
+ * - A quotient converted to a string, such as `CONCAT(1 / 3)`. TiDB: up to nine more digits,
+ *   truncated: `0.3333333`. Here: the displayed digits: `0.3333` (DECIMAL is not stored in MySQL's
+ *   nine-digit groups; ROUND gives the same result in both).
  */
 
 import { ER } from '../../../base/error-codes.ts';

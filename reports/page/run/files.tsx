@@ -17,7 +17,7 @@ export function Files({ logs, others, index }: RunFiles): JSX.Element {
     ['others', links(others.filter((path) => !isHistory(path)))],
   ];
   if (index !== undefined)
-    terms.push(['all runs', <FileLink path={index}>index of the store</FileLink>]);
+    terms.push(['all runs', <FileLink path={index}>index of the results folder</FileLink>]);
   return (
     <Card id="files" title="Files">
       <Terms class="facts" terms={terms} />

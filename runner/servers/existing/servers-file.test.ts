@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import type { PlannedFault } from '../../../nemesis/fault.ts';
 import { isFaultName } from '../../../nemesis/fault-kinds.ts';
+import { repositoryFiles, repositoryText } from '../../../testing/conventions/repository.ts';
 import { pages } from '../../../tools/manual/pages.ts';
 import { commandFor, commandProblem, existingServers, readServersFile } from './servers-file.ts';
 
@@ -72,10 +73,14 @@ test.each([
   expect(() => read(text)).toThrow(message);
 });
 
-test('the files in the manual can be read, and allow their faults', () => {
-  const files = pages().flatMap(({ text }) => [...text.matchAll(/^```yml\n(address:.*?)^```$/gms)]);
-  expect(files.length).toBeGreaterThan(3);
-  for (const [, text = ''] of files) {
+test('the recipes and the files in the manual can be read, and allow their faults', () => {
+  const printed = pages().flatMap(
+    ({ text }) => text.match(/(?<=^```yml\n)address:.*?(?=^```$)/gms) ?? [],
+  );
+  const recipes = repositoryFiles().filter((path) => path.startsWith('examples/recipes/'));
+  expect(printed).not.toHaveLength(0);
+  expect(recipes).not.toHaveLength(0);
+  for (const text of [...printed, ...recipes.map(repositoryText)]) {
     const path = join(folder, 'manual.yaml');
     writeFileSync(path, text);
     const file = readServersFile(path);

@@ -53,7 +53,7 @@ beforeAll(async () => {
   controllers = new Controllers(kubernetes.admin, 'default', pods, kubernetes.certificate, portOf);
   await controllers.start();
   const manual = readFileSync(
-    new URL('../../../docs/3-reference/real-servers.md', import.meta.url),
+    new URL('../../../docs/3-reference/kubernetes.md', import.meta.url),
     'utf8',
   );
   const { rules } = parse(/^```yml\n(apiVersion: rbac.*?)^```$/ms.exec(manual)?.[1] ?? '');

@@ -27,6 +27,48 @@
  * serves all statements of the same shape. `rewrite.ts` and `semi-join.ts` turn subqueries into
  * joins where they can. Other correlated subqueries run once per row (`Apply`), and uncorrelated
  * ones once before the statement. Not simulated: index merge.
+ *
+ * ## Plans that differ from those of TiDB
+ *
+ * - A range, such as `day < '2020-01-10'`. TiDB: estimates its rows from a histogram. Here: assumes
+ *   a third of the table.
+ * - OR over several indexes. TiDB: reads them all (`IndexMerge`). Here: scans the table.
+ * - DML on a table with foreign keys. TiDB: shows `Foreign_Key_Check` and `Foreign_Key_Cascade`.
+ *   Here: shows neither, and handles the keys after the change.
+ * - A scalar subquery. TiDB: runs it first, and plans with its value. Here: runs it first, but
+ *   plans without its value.
+ * - A subquery of a SELECT, correlated by an equality of integers or strings. TiDB: rewrites it as
+ *   a join where possible. Here: does so for EXISTS as a condition of WHERE, and for COUNT, SUM,
+ *   AVG, MIN and MAX correlated only by equalities.
+ * - Any other correlated subquery. TiDB: rewrites it as a join where possible. Here: runs it for
+ *   each row (`Apply`).
+ * - Joins on expressions. TiDB: a `Projection` computes them below the join. Here: the join
+ *   computes them.
+ * - Joins on columns of different types. TiDB: a `Projection` below the join, with a conversion.
+ *   Here: compares every pair of rows.
+ * - `LIKE 'a%'`. TiDB: scans that range of an index. Here: scans the table.
+ * - A condition on an index column that does not directly follow the range's columns. TiDB: filters
+ *   the index entries. Here: filters the table rows.
+ * - A covering index that includes a string column. TiDB: reads only the index. Here: also reads
+ *   the table rows, since index keys drop trailing spaces.
+ * - A prefix index. TiDB: compares the prefix, then the table row. Here: stores the whole string.
+ * - `MIN(id), MAX(id)`, and `WHERE 1 = 0`. TiDB: reads two rows, or nothing. Here: scans the table.
+ * - A LIMIT or GROUP BY that could use the order of a join, or a LIMIT larger than the table. TiDB:
+ *   chooses by cost. Here: sorts, or pushes the limit down to the stores.
+ * - An outer join whose outer side is the smaller one. TiDB: builds the hash table from the outer
+ *   side. Here: builds it from the inner side.
+ * - Joins with USING or NATURAL. TiDB: starts with the cheapest table. Here: joins in the order
+ *   written.
+ * - Joins with nearly equal costs. TiDB: uses costs that account for the width and order of all
+ *   rows. Here: may choose the other join.
+ * - Hints for one side of a join (`HASH_JOIN_BUILD`), MERGE_JOIN over an index, and hints of a
+ *   later version. TiDB: follows them, or warns. Here: ignores them, or follows them.
+ * - Conditions on a UNION or a CTE, and unused columns of `SELECT *`. TiDB: pushes them down, or
+ *   prunes them. Here: leaves them above.
+ * - A UNION or DELETE that needs only some columns, from v8.5 on. TiDB: prunes the others early.
+ *   Here: reads them.
+ * - A window in the order of an index, before v8.5. TiDB: always reads in that order
+ *   (`IndexLookUp`). Here: sorts if the index does not cover the query.
  */
 
 import type { Plan } from '../../executor/plan.ts';
