@@ -60,6 +60,7 @@ export function buildProgram(
   withReportOptions(add('report [run]'));
   withOutput(withOtherTarget(withOut(add('replay [run]'))))
     .description('repeat a run, and compare its trace, history and verdict')
+    .option('--expect-fixed', 'for the findings of real servers: exit with 0 if none recurs')
     .addOption(tied);
   withOtherTarget(withShrinkOptions(add('shrink [run]')));
   withOut(withCheckOptions(add('check <files...>')));

@@ -1,4 +1,5 @@
 import { count } from '../base/counted.ts';
+import { UsageError } from '../base/usage-error.ts';
 import { capabilitiesOf } from '../cases/index.ts';
 import { githubNoteOfRun } from '../reports/ci/github.ts';
 import type { RunReport, RunSummary } from '../reports/model/run-report.ts';
@@ -121,10 +122,15 @@ function reportingToSupervisor(progress: Progress): Progress {
  */
 export async function replayCommand(
   run: string | undefined,
-  flags: OutputFlags & OutFlags,
+  flags: OutputFlags & OutFlags & { readonly expectFixed?: boolean },
 ): Promise<number> {
   const saved = await (await import('./findings/saved-findings.ts')).savedFindings(run, flags);
   if (saved) return (await import('./findings/replay-findings.ts')).replayFindings(saved, flags);
+  if (flags.expectFixed) {
+    throw new UsageError(
+      '--expect-fixed: this run was simulated, and has no findings of a real server: leave out the flag',
+    );
+  }
   const folder = await runNamed(run, flags);
   // Imported late, so that usage errors appear at once.
   const { replay, replayAnswer } = await import('../runner/run/replay.ts');

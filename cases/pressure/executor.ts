@@ -4,7 +4,7 @@
  * Every one of them is executed here, on any target:
  *
  *     the verification, the probe, --memory-mix, generated SQL ─▶ case-query.ts ─┐
- *     the search, `replay` and `shrink`  (../memory/execute/)                    ├─▶ this file
+ *     the search (../memory/execute/), the scripts of its findings               ├─▶ this file
  *     `wavetank quota`                                                           ┘
  *
  * The executor sets the quota, supervises the statement (`supervisor.ts`), and then examines its

@@ -71,6 +71,28 @@ export interface ContractFinding {
   readonly scenario?: Scenario;
   /** How often those steps showed it again; absent if they were not repeated. */
   readonly rate?: Rate;
+  /** The result of its statement without pressure; absent if the steps were not repeated. */
+  readonly output?: ScriptOutput;
+  /** The listed defect of TiDB that it matches. This does not change a verdict. */
+  readonly knownDefect?: KnownDefect;
+}
+
+/** The result of a script's statement. */
+export interface ScriptOutput {
+  /** Number of rows that the statement returns. */
+  readonly rows: number;
+  /** Its columns, if the script selects only the number of rows and a checksum of these. */
+  readonly checksumOf?: readonly string[];
+}
+
+/** A defect of TiDB that Wavetank has found before. */
+export interface KnownDefect {
+  /** What goes wrong, in a sentence or two. */
+  readonly description: string;
+  /** The number of its issue in pingcap/tidb; absent if none is known. */
+  readonly issue?: number;
+  /** How that issue differs from the defect, if it does. */
+  readonly remark?: string;
 }
 
 /** The outcome of repeating a finding. */
@@ -88,12 +110,13 @@ export function worstFirst(a: { kind: FindingKind }, b: { kind: FindingKind }): 
 /** A finding without its example. */
 export type BriefFinding = Pick<
   ContractFinding,
-  'signature' | 'name' | 'rule' | 'count' | 'firstAtUs' | 'isExpected' | 'rate'
+  'signature' | 'name' | 'rule' | 'count' | 'firstAtUs' | 'isExpected' | 'rate' | 'knownDefect'
 >;
 
 export function briefFinding(finding: ContractFinding): BriefFinding {
-  const { signature, name, rule, count, firstAtUs, isExpected, rate } = finding;
-  return { signature, name, rule, count, firstAtUs, isExpected, ...(rate && { rate }) };
+  const { signature, name, rule, count, firstAtUs, isExpected, rate, knownDefect } = finding;
+  const optional = { ...(rate && { rate }), ...(knownDefect && { knownDefect }) };
+  return { signature, name, rule, count, firstAtUs, isExpected, ...optional };
 }
 
 /** Whether its steps repeat it on an empty database. */

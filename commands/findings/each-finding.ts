@@ -1,10 +1,10 @@
 import type { ContractFinding } from '../../checker/contract/finding.ts';
 import { oneLine } from '../../reports/text/terminal.ts';
 import type { OutputFlags } from '../../runner/request/common-flags.ts';
-import { describeRepeated } from '../../runner/servers/findings/measure-rates.ts';
 import { FindingRepeater, type Repeated } from '../../runner/servers/findings/repeater.ts';
+import { describeRepeated } from '../../runner/servers/findings/shrink-new-findings.ts';
 import { type ConfirmFlags, confirmPressure } from '../shared/confirm.ts';
-import { LongWork } from '../shared/long-work.ts';
+import { LongWork, type WorkState } from '../shared/long-work.ts';
 import type { SavedFindings } from './saved-findings.ts';
 
 interface Outcomes<T> {
@@ -13,23 +13,36 @@ interface Outcomes<T> {
   readonly interrupted: boolean;
 }
 
+/** The work on one finding. */
+export interface FindingWork {
+  readonly repeater: FindingRepeater;
+  readonly stop: AbortSignal;
+  /** Sets the function that tells how far this finding is. */
+  showProgress(state: () => WorkState): void;
+}
+
 /** Opens the servers, and works on one finding after the other, with progress. */
 export async function eachFinding<T extends Repeated>(
   { findings, where }: SavedFindings,
   flags: OutputFlags & ConfirmFlags,
-  act: (repeater: FindingRepeater, finding: ContractFinding, stop: AbortSignal) => Promise<T>,
+  act: (finding: ContractFinding, work: FindingWork) => Promise<T>,
 ): Promise<Outcomes<T>> {
   await confirmPressure(where, flags);
   const results: T[] = [];
-  const work = new LongWork(flags, () => ({
-    parts: [`finding ${results.length + 1} of ${findings.length}`],
-    done: results.length / findings.length,
-  }));
+  let state = (): WorkState => ({ parts: ['connecting'], done: 0 });
+  const work = new LongWork(flags, () => state());
   const { stop, say } = work;
   return FindingRepeater.using(where, { say, stopping: () => stop.aborted }, async (repeater) => {
-    for (const finding of findings) {
+    for (const [at, finding] of findings.entries()) {
       if (stop.aborted) break;
-      const result = await act(repeater, finding, stop);
+      const showProgress = (ofFinding: () => WorkState): void => {
+        state = () => {
+          const { parts, done } = ofFinding();
+          const position = `finding ${at + 1} of ${findings.length}`;
+          return { parts: [position, ...parts], done: (at + done) / findings.length };
+        };
+      };
+      const result = await act(finding, { repeater, stop, showProgress });
       results.push(result);
       if (findings.length > 1) say(oneLine(describeRepeated(result)));
     }

@@ -55,6 +55,19 @@ test('shrink replaces the script with a smaller one, and states its rate', async
   expect(read(`findings/${NAME}/issue.md`)).toMatch(/20 of 20 repetitions.*simulated /s);
 });
 
+test('--expect-fixed exits with 0 only if a script that is known to fail has passed', async () => {
+  const { saved } = await faultySweep(TABLE + SORT);
+  const fixed = await server([], 'v8.5.0', 'SELECT 1');
+  const replay = (...target: readonly string[]) =>
+    wavetankIn(folder, 'replay', saved, '--yes', '--expect-fixed', ...target);
+  expect(await replay(fixed.target)).toMatchObject({
+    exitCode: 3,
+    stdout: expect.stringContaining('no saved rate'),
+  });
+  await wavetankIn(folder, 'shrink', saved, '--yes');
+  expect([(await replay()).exitCode, (await replay(fixed.target)).exitCode]).toEqual([1, 0]);
+});
+
 test.each([
   ["the user's tables", SORT],
   ['a dump', `-- MySQL dump 10.13\n${TABLE}${SORT}`],

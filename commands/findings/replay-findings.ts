@@ -1,29 +1,58 @@
 import { join } from 'node:path';
 import { counted } from '../../base/counted.ts';
+import type { ContractFinding, Rate } from '../../checker/contract/finding.ts';
 import type { RepeatedFinding, RepeatedFindings } from '../../reports/model/repeated-findings.ts';
 import { oneLine } from '../../reports/text/terminal.ts';
 import type { OutputFlags } from '../../runner/request/common-flags.ts';
 import type { Repeated } from '../../runner/servers/findings/repeater.ts';
+import { REPETITIONS, repetitionsFor } from '../../runner/servers/findings/repetitions.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
 import { FILES } from '../../runner/store/run-folder.ts';
 import type { ConfirmFlags } from '../shared/confirm.ts';
 import { printResult } from '../shared/output.ts';
-import { eachFinding } from './each-finding.ts';
+import { eachFinding, type FindingWork } from './each-finding.ts';
 import type { SavedFindings } from './saved-findings.ts';
 
-/** As for a simulated run, the exit code is 0 if the failure recurs, and 1 if it does not. */
+const NO_SAVED_RATE =
+  'its script has no saved rate, so a pass shows no fix: run shrink on the defective server first';
+
+/**
+ * As for a simulated run, the exit code is 0 if the failure recurs, and 1 if it does not. With
+ * `--expect-fixed` it is that of the verdict.
+ */
 export async function replayFindings(
   saved: SavedFindings,
-  flags: OutputFlags & ConfirmFlags,
+  flags: OutputFlags & ConfirmFlags & { readonly expectFixed?: boolean },
 ): Promise<number> {
-  const outcomes = await eachFinding(saved, flags, (repeater, finding) => repeater.repeat(finding));
+  const outcomes = await eachFinding(saved, flags, async (finding, work) => {
+    const repeated = await repeatWithProgress(finding, work);
+    const isUnproven =
+      flags.expectFixed && finding.rate === undefined && repeated.rate.failed === 0;
+    return isUnproven ? { obstacle: NO_SAVED_RATE, ...repeated } : repeated;
+  });
   const report = composeRepeated(saved, outcomes);
   const recurring = report.findings.filter(({ rate }) => rate.failed > 0).length;
   const headline = `${recurring} of ${counted(saved.findings.length, 'finding')} recurred on ${report.version} (${report.verdict})`;
   const lines = [oneLine(headline), ...report.findings.flatMap(linesOf)];
   printResult(flags, report, () => `${lines.join('\n')}\n`);
-  if (report.verdict === 'unknown') return EXIT.unknown;
+  if (flags.expectFixed || report.verdict === 'unknown') return EXIT[report.verdict];
   return report.verdict === 'invalid' ? EXIT.valid : EXIT.invalid;
+}
+
+function repeatWithProgress(
+  finding: ContractFinding,
+  { repeater, showProgress }: FindingWork,
+): Promise<Repeated> {
+  let rate: Rate = { failed: 0, of: 0 };
+  showProgress(() => {
+    const { failed, of } = rate;
+    const planned = failed === 0 ? repetitionsFor(finding.rate) : Math.max(REPETITIONS, of);
+    const parts = [`${of} of ${planned} repetitions`, `${failed} failed`];
+    return { parts, done: of / (planned + 1) };
+  });
+  return repeater.repeat(finding, (now) => {
+    rate = now;
+  });
 }
 
 export function composeRepeated(
@@ -60,10 +89,14 @@ export function linesOf({
   obstacle,
 }: RepeatedFinding): string[] {
   const before = savedRate === undefined ? '' : ` (saved: ${savedRate.failed} of ${savedRate.of})`;
-  const outcome =
-    obstacle === undefined
-      ? `failed in ${rate.failed} of ${counted(rate.of, 'repetition')}${before}`
-      : `not repeated: ${obstacle}`;
-  const details = [outcome, ...others.map((other) => `also: ${other}`)];
+  const details = [
+    ...(rate.of > 0
+      ? [`failed in ${rate.failed} of ${counted(rate.of, 'repetition')}${before}`]
+      : []),
+    ...(obstacle === undefined
+      ? []
+      : [`${rate.of > 0 ? 'undecided' : 'not repeated'}: ${obstacle}`]),
+    ...others.map((other) => `also: ${other}`),
+  ];
   return [oneLine(signature), ...details.map((line) => `  ${oneLine(line)}`)];
 }

@@ -1,15 +1,22 @@
 import { join } from 'node:path';
 import { count, counted } from '../../base/counted.ts';
+import { span } from '../../base/virtual-time.ts';
 import type { ContractFinding } from '../../checker/contract/finding.ts';
+import { withKnownDefect } from '../../checker/contract/known-defects.ts';
 import { statementsOf } from '../../reports/findings/repro-script.ts';
 import { printable } from '../../reports/text/printable.ts';
 import type { OutputFlags } from '../../runner/request/common-flags.ts';
-import { type ShrunkFinding, shrinkFinding } from '../../runner/servers/findings/shrink-finding.ts';
+import { notRepeated } from '../../runner/servers/findings/repeater.ts';
+import {
+  AFTER_BUDGET_US,
+  type ShrunkFinding,
+  shrinkFinding,
+} from '../../runner/servers/findings/shrink-finding.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
 import type { ConfirmFlags } from '../shared/confirm.ts';
 import { printResult } from '../shared/output.ts';
 import { FINDING_BUDGET_MS } from '../shrink/shrink-options.ts';
-import { eachFinding } from './each-finding.ts';
+import { eachFinding, type FindingWork } from './each-finding.ts';
 import { composeRepeated, linesOf } from './replay-findings.ts';
 import type { SavedFindings } from './saved-findings.ts';
 
@@ -27,30 +34,13 @@ export async function shrinkFindings(
   budgetMs = FINDING_BUDGET_MS,
 ): Promise<number> {
   const changed: ContractFinding[] = [];
-  const outcomes = await eachFinding(
-    saved,
-    flags,
-    async (repeater, finding, stop): Promise<ShrunkFinding> => {
-      if (finding.kind === 'hang' && !repeater.isOwn) {
-        return {
-          finding,
-          rate: { failed: 0, of: 0 },
-          others: [],
-          obstacle: MANY_HANGS,
-          candidates: 0,
-          isComplete: false,
-        };
-      }
-      const shrunk = await shrinkFinding(repeater, finding, () => {
-        const untilMs = performance.now() + budgetMs;
-        return () => stop.aborted || performance.now() > untilMs;
-      });
-      if (shrunk.rate.failed === 0) return shrunk;
-      changed.push({ ...shrunk.finding, rate: shrunk.rate });
-      saved.update(changed);
-      return shrunk;
-    },
-  );
+  const outcomes = await eachFinding(saved, flags, async (finding, work) => {
+    const shrunk = await shrinkWithProgress(finding, work, budgetMs * 1000);
+    if (shrunk.rate.failed === 0) return shrunk;
+    changed.push(withKnownDefect({ ...shrunk.finding, rate: shrunk.rate }));
+    saved.update(changed);
+    return shrunk;
+  });
   const report = composeRepeated(saved, outcomes);
   const lines = report.findings.flatMap((repeated, at) => {
     const { finding, candidates, isComplete } = outcomes.results[at] as ShrunkFinding;
@@ -70,7 +60,33 @@ export async function shrinkFindings(
   return changed.length > 0 ? EXIT.valid : EXIT.unknown;
 }
 
+async function shrinkWithProgress(
+  finding: ContractFinding,
+  { repeater, stop, showProgress }: FindingWork,
+  budgetUs: number,
+): Promise<ShrunkFinding> {
+  if (finding.kind === 'hang' && !repeater.isOwn)
+    return { ...notRepeated(finding, MANY_HANGS), candidates: 0, isComplete: false };
+  const fromUs = repeater.nowUs();
+  let smallest = finding;
+  showProgress(() => {
+    const spentUs = repeater.nowUs() - fromUs;
+    const budget =
+      spentUs < budgetUs ? `${span(budgetUs - spentUs)} of its budget left` : 'measuring its rate';
+    // A statement that is still running may outlast every limit.
+    const done = Math.min(0.99, spentUs / (budgetUs + AFTER_BUDGET_US));
+    return { parts: [sizeOf(smallest), budget], done };
+  });
+  return shrinkFinding(repeater, finding, {
+    budgetUs,
+    stopping: () => stop.aborted,
+    smaller(found) {
+      smallest = found;
+    },
+  });
+}
+
 function sizeOf(finding: ContractFinding): string {
-  const statements = finding.scenario === undefined ? [] : statementsOf(finding, finding.scenario);
+  const statements = statementsOf(finding);
   return `${counted(statements.length, 'statement')}, ${count(statements.join('').length)} characters`;
 }

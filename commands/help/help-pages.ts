@@ -113,7 +113,11 @@ export const HELP_PAGES: Readonly<Record<string, HelpPage>> = {
     summary: 'repeat a run, and compare the results',
     common: ['out', 'json'],
     examples: ['replay', 'replay 20261121T070000Z-7'],
-    notes: [RUN_ARGUMENT],
+    notes: [
+      RUN_ARGUMENT,
+      'The findings of a real server are repeated as often as their saved rates need. The exit ' +
+        'code is 0 if one recurs; to check a fix, add --target and --expect-fixed.',
+    ],
   },
   shrink: {
     summary: 'find the smallest run with the same failure',

@@ -6,7 +6,7 @@ import { renderQuotaText } from '../../reports/text/quota-text.ts';
 import { Interrupted } from '../../runner/phases/interrupted.ts';
 import { camelCased, parseFlag, parseSettings } from '../../runner/request/parse-flags.ts';
 import { outOf, readConfig } from '../../runner/request/resolve.ts';
-import { withRates } from '../../runner/servers/findings/measure-rates.ts';
+import { shrinkNewFindings } from '../../runner/servers/findings/shrink-new-findings.ts';
 import { readPassword } from '../../runner/servers/password.ts';
 import { realTarget } from '../../runner/servers/real-target.ts';
 import { isServerFailure } from '../../runner/servers/server-queries.ts';
@@ -140,7 +140,7 @@ async function sweepAll(
       };
       sweeps.push(
         where && !target.isServed
-          ? { ...swept, findings: await withRates(findings, where, control) }
+          ? { ...swept, findings: await shrinkNewFindings(findings, where, control) }
           : swept,
       );
     }

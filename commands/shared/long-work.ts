@@ -7,7 +7,7 @@ import { Interrupt } from './interrupt.ts';
 const TERMINAL_MS = 1000;
 const PLAIN_MS = 15_000;
 
-interface WorkState {
+export interface WorkState {
   /** Segments of the progress line, such as `v8.5.0 12 %`. */
   readonly parts: readonly string[];
   /** Completed fraction of the work, 0 to 1. */

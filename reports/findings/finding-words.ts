@@ -1,37 +1,58 @@
 import { counted } from '../../base/counted.ts';
-import type { ContractFinding } from '../../checker/contract/finding.ts';
-import type { Scenario } from '../../checker/contract/scenario.ts';
+import type { ContractFinding, KnownDefect } from '../../checker/contract/finding.ts';
+import type { Protocol, Scenario, SecondEvent } from '../../checker/contract/scenario.ts';
+import { printsManyRows } from './repro-steps.ts';
 
 export function describeRate({ rate, count }: Pick<ContractFinding, 'rate' | 'count'>): string {
   if (rate === undefined) return `seen in ${counted(count, 'execution')}, and not repeated`;
   return `failed in ${rate.failed} of ${counted(rate.of, 'repetition')}`;
 }
 
-/** The settings that a script cannot make itself, as sentences. */
-export function serverNeedsOf({ scenario }: ContractFinding): string[] {
-  const bytes = scenario?.server?.tmpStorageQuotaBytes;
-  if (bytes !== undefined)
-    return [`Start the server with tmp-storage-quota = ${bytes} in its configuration file.`];
-  return scenario === undefined
-    ? []
-    : ['Wavetank has changed no setting of the server for it, besides those in the script.'];
+export function issueUrl(issue: number): string {
+  return `https://github.com/pingcap/tidb/issues/${issue}`;
 }
 
-/** The step that SQL alone cannot take, as a sentence; undefined if there is none. */
-export function extraStepOf({ scenario }: ContractFinding): string | undefined {
+/** Its public issue as a sentence; undefined if it has none. */
+export function describeIssue(known: KnownDefect | undefined): string | undefined {
+  if (known?.issue === undefined) return undefined;
+  return `Reported before: ${issueUrl(known.issue)}${known.remark ? ` (${known.remark})` : ''}`;
+}
+
+/** The setting that a script cannot make itself, as a sentence. */
+export function serverNeedOf({ scenario }: ContractFinding): string | undefined {
+  const bytes = scenario?.server?.tmpStorageQuotaBytes;
+  return bytes === undefined
+    ? undefined
+    : `Start the server with tmp-storage-quota = ${bytes} in its configuration file.`;
+}
+
+/** Why its steps do not repeat it on an empty database, as a sentence; undefined if they do. */
+export function missingPartOf({ scenario }: ContractFinding): string | undefined {
   if (scenario === undefined)
     return 'No script is known: its statement is unknown, or its tables are too large.';
-  if (scenario.lacksRows) return 'The rows were not saved: fill the tables first.';
+  return scenario.lacksRows && 'The rows were not saved: fill the tables first.';
+}
+
+const PROTOCOL_STEPS: Readonly<Partial<Record<Protocol, string>>> = {
+  prepared: 'prepare the statement with COM_STMT_PREPARE',
+  cursor: 'read the result through a cursor (COM_STMT_FETCH)',
+};
+
+/** The steps that a SQL client cannot take, as a sentence; undefined if there are none. */
+export function extraStepOf(finding: ContractFinding): string | undefined {
+  const { scenario, kind } = finding;
+  if (scenario === undefined) return undefined;
   const steps = [
-    scenario.protocol === 'cursor' ? 'read the result through a cursor (COM_STMT_FETCH)' : [],
-    eventStepOf(scenario) ?? [],
-  ].flat();
-  return steps.length === 0 ? undefined : `SQL alone does not repeat it: ${steps.join(', and ')}.`;
+    PROTOCOL_STEPS[scenario.protocol ?? 'text'],
+    eventStepOf(scenario),
+    kind === 'wrong result' && printsManyRows(finding) && 'compare the checksums of both results',
+  ].filter(Boolean);
+  return steps.length === 0 ? undefined : `SQL alone does not show it: ${steps.join(', and ')}.`;
 }
 
 function eventStepOf({ event, eventAt }: Scenario): string | undefined {
   const when = `${eventAt} ms after the statement under the quota begins`;
-  const steps: Partial<Record<NonNullable<typeof event>, string>> = {
+  const steps: Partial<Record<SecondEvent, string>> = {
     KILL: `send KILL QUERY from another connection ${when}`,
     disconnect: `close the connection ${when}`,
     'slow reader': `stop reading the result for ${eventAt} ms after its first row`,

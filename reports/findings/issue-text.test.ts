@@ -2,7 +2,9 @@ import { expect, test } from 'vitest';
 import type { ContractFinding } from '../../checker/contract/finding.ts';
 import type { Scenario } from '../../checker/contract/scenario.ts';
 import { issueText } from './issue-text.ts';
+import { reproProgram } from './repro-program.ts';
 import { reproScript } from './repro-script.ts';
+import { triggerOf } from './trigger.ts';
 
 const ORIGIN = {
   version: 'TiDB v8.5.0',
@@ -43,34 +45,64 @@ test("a bug report follows TiDB's template, with rate, plan, stack and settings"
   );
 });
 
-test('the Wavetank command is given only where SQL alone cannot repeat a finding', () => {
+test('the title names the trigger, and the report the public issue of a known defect', () => {
+  const sql = "select var_pop(a), 'join' from t group by b";
+  const steps = { protocol: 'cursor', server: { tmpStorageQuotaBytes: 9 } } as const;
+  const knownDefect = { description: 'It hangs.', issue: 7 };
+  expect(issueText(finding(steps, { sql, knownDefect }), ORIGIN).split('\n\n', 2)).toEqual([
+    '## hang: sortexec.SortExec.Close, on SELECT with VAR_POP and GROUP BY, read through a cursor, with a full temporary storage, under a quota of 4.0 KiB',
+    'Reported before: https://github.com/pingcap/tidb/issues/7',
+  ]);
+  expect(triggerOf(finding({}, { sql: '' }))).toBeUndefined();
+});
+
+test.each([
+  [{ protocol: 'prepared' }, /quota_query = 4096"\);\s+test\(db.*db\.prepareStatement/s],
+  [{ protocol: 'cursor' }, /useCursorFetch=true.*setFetchSize\(1000\)/s],
+  [{ event: 'KILL', eventAt: 5 }, /KILL TIDB QUERY " \+ id\), 5,/],
+  [{ event: 'disconnect', eventAt: 5 }, /db\.abort.*, 5,/],
+  [{ event: 'slow reader', eventAt: 5 }, /Thread\.sleep\(5\)/],
+  [{ event: 'server limit' }, /tidb_server_memory_limit = '512MB'/],
+] as const)('a finding with %j has a program, which needs no Wavetank', (steps, code) => {
+  expect(reproProgram(finding(steps), ORIGIN)).toMatch(code);
+  expect(issueText(finding(steps), ORIGIN)).toMatch(code);
+  expect(issueText(finding(steps), ORIGIN)).not.toContain('npx');
+  expect(reproScript(finding(steps), ORIGIN)).toContain('Run Repro.java instead');
+});
+
+test('plain SQL has no program, and only missing rows need the Wavetank command', () => {
+  const timed = finding({ event: 'time limit', eventAt: 5 });
+  expect(reproProgram(timed, ORIGIN)).toBeUndefined();
   for (const render of [issueText, reproScript]) {
-    expect(render(finding({ event: 'time limit', eventAt: 5 }), ORIGIN)).not.toContain('npx');
-    expect(render(finding({ event: 'KILL', eventAt: 5 }), ORIGIN)).toContain(
-      'npx wavetank replay run/findings/hang',
-    );
+    expect(render(timed, ORIGIN)).not.toContain('npx');
     expect(render(finding({ lacksRows: true }), ORIGIN)).toContain(ORIGIN.command);
   }
 });
 
-test('the script of a wrong result shows the right one first', () => {
-  const script = reproScript(finding({ protocol: 'prepared' }, { kind: 'wrong result' }), ORIGIN);
-  expect(statementsIn(script)).toEqual([
+test('the script of a wrong result shows the right one first, as a count and a checksum', () => {
+  const output = { rows: 500, checksumOf: ['a'] };
+  const query =
+    "SELECT COUNT(*) AS row_count, SUM(CRC32(CONCAT_WS(',', `a`))) AS checksum FROM (SELECT 'a' FROM t) q;";
+  expect(statementsIn(reproScript(finding({}, { kind: 'wrong result', output }), ORIGIN))).toEqual([
     'CREATE TABLE t (a INT);',
-    "PREPARE s FROM 'SELECT \\'a\\' FROM t';",
-    'EXECUTE s;',
-    'SELECT FOUND_ROWS() AS expected_rows;',
+    query,
     'SET tidb_mem_quota_query = 4096;',
-    'EXECUTE s;',
-    'SET tidb_mem_quota_query = DEFAULT;',
-    'SELECT FOUND_ROWS() AS observed_rows;',
+    query,
   ]);
+});
+
+test('many rows are cut from the output, or compared by a program if they are wrong', () => {
+  const output = { rows: 500 };
+  expect(reproScript(finding({}, { output }), ORIGIN)).toContain('repro.sql | tail');
+  expect(reproProgram(finding({}, { kind: 'wrong result', output }), ORIGIN)).toContain('checksum');
 });
 
 test("a server's text leaves neither its comment nor its code block", () => {
   const hostile = finding({}, { observed: 'x\nDROP TABLE t;\n```' });
   expect(statementsIn(reproScript(hostile, ORIGIN))).not.toContain('DROP TABLE t;');
   expect(issueText(hostile, ORIGIN)).toContain('````text\nx\nDROP TABLE t;\n```\n````');
+  const escaping = finding({ protocol: 'cursor' }, { observed: String.raw`\u000a exit();` });
+  expect(reproProgram(escaping, ORIGIN)).toContain(String.raw`// Observed: \\u000a exit();`);
 });
 
 test('a simulated run is repeated by `replay`, and a simulated sweep by its own command', () => {

@@ -2,23 +2,31 @@ import type { ContractFinding } from '../../checker/contract/finding.ts';
 import type { FindingOrigin } from '../model/finding-origin.ts';
 import { oneLine } from '../text/terminal.ts';
 import { asSentence } from '../wording.ts';
-import { describeRate, extraStepOf, serverNeedsOf, whereToLook } from './finding-words.ts';
-import { repeatCommand, statementsOf } from './repro-script.ts';
+import {
+  describeIssue,
+  describeRate,
+  extraStepOf,
+  missingPartOf,
+  serverNeedOf,
+  whereToLook,
+} from './finding-words.ts';
+import { clientCommand, PROGRAM_COMMAND, PROGRAM_FILE, repeatCommand } from './repro-commands.ts';
+import { programCodeOf } from './repro-program.ts';
+import { statementsOf } from './repro-script.ts';
+import { titleOf } from './trigger.ts';
 
 /** `issue.md`: a finding in the four parts of TiDB's template for bug reports. */
 export function issueText(finding: ContractFinding, origin: FindingOrigin): string {
-  const { signature, expected, observed, scenario, sql, plan, stack } = finding;
-  const extraStep = extraStepOf(finding);
+  const { expected, observed, plan, stack } = finding;
+  const missing = missingPartOf(finding);
   const parts = [
-    `## ${oneLine(signature).replaceAll(/[<[`*@]/g, '\\$&')}`,
+    `## ${oneLine(titleOf(finding)).replaceAll(/[<[`*@]/g, '\\$&')}`,
+    describeIssue(finding.knownDefect),
     '### 1. Minimal reproduce step (Required)',
-    ...serverNeedsOf(finding),
-    scenario && 'Run this on an empty database, with `mysql --comments --force`:',
-    scenario
-      ? fenced(statementsOf(finding, scenario).join('\n'), 'sql')
-      : sql && fenced(sql, 'sql'),
-    extraStep && `${extraStep} This Wavetank command repeats it:`,
-    extraStep && fenced(repeatCommand(finding, origin), 'sh'),
+    serverNeedOf(finding),
+    ...stepParts(finding),
+    missing && `${missing} This Wavetank command repeats it:`,
+    missing && fenced(repeatCommand(finding, origin), 'sh'),
     whereToLook(finding),
     '### 2. What did you expect to see? (Required)',
     `${asSentence(expected)}.`,
@@ -31,6 +39,18 @@ export function issueText(finding: ContractFinding, origin: FindingOrigin): stri
     fenced(origin.build || origin.version),
   ];
   return `${parts.filter(Boolean).join('\n\n')}\n`;
+}
+
+function stepParts(finding: ContractFinding): string[] {
+  const { scenario, sql } = finding;
+  if (scenario === undefined) return sql === '' ? [] : [fenced(sql, 'sql')];
+  const program = programCodeOf(finding);
+  if (program === undefined) {
+    const run = `Run this on an empty database, with \`${clientCommand(finding)}\`:`;
+    return [run, fenced(statementsOf(finding).join('\n'), 'sql')];
+  }
+  const run = `Save this as ${PROGRAM_FILE}, and run it on an empty database with Connector/J: \`${PROGRAM_COMMAND}\``;
+  return [`${extraStepOf(finding)} ${run}`, fenced(program, 'java')];
 }
 
 /** The fence is longer than any run of backticks in the text. */

@@ -11,7 +11,7 @@ export interface RepeatedFindings {
   readonly version: string;
   /** Whether the user interrupted it. */
   readonly interrupted: boolean;
-  /** Worst first. */
+  /** In the order of the report. */
   readonly findings: readonly RepeatedFinding[];
 }
 
@@ -27,6 +27,6 @@ export interface RepeatedFinding {
   readonly savedRate?: Rate;
   /** The signatures of other problems in its repetitions. */
   readonly others: readonly string[];
-  /** Why it was not repeated, if it was not. */
+  /** Why it was not repeated, or why its repetitions decide nothing. */
   readonly obstacle?: string;
 }

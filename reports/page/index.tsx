@@ -5,7 +5,7 @@
  */
 import type { JSX } from 'preact';
 import { useLayoutEffect, useMemo } from 'preact/hooks';
-import { countFindings } from '../findings/findings-text.ts';
+import { findingsHeading } from '../findings/findings-text.ts';
 import type { PageData } from '../page-data.ts';
 import { busiest, timesOf } from './charts/operation-charts.tsx';
 import { Finding } from './evidence/finding.tsx';
@@ -66,11 +66,7 @@ function Page(data: PageData): JSX.Element {
         <Verdict {...run} />
         {ledger !== undefined && <LedgerResults {...run} ledger={ledger} />}
         {contract !== undefined && contract.findings.length > 0 && (
-          <Section
-            id="findings"
-            title="Findings"
-            hint={`${countFindings(contract.findings)}, worst first`}
-          >
+          <Section id="findings" title="Findings" hint={findingsHeading(contract.findings)}>
             <FindingCards {...contract} />
           </Section>
         )}

@@ -1,7 +1,12 @@
 import { SECOND_US } from '../../base/time-units.ts';
 import { type Case, capabilitiesOf, kindNamed } from '../../cases/index.ts';
 import { type CheckResult, compose, decidingCheck } from '../../checker/checker.ts';
-import { briefFinding, isRepeatable } from '../../checker/contract/finding.ts';
+import {
+  briefFinding,
+  type ContractFinding,
+  isRepeatable,
+} from '../../checker/contract/finding.ts';
+import { markKnownDefects } from '../../checker/contract/known-defects.ts';
 import type { Op } from '../../checker/history.ts';
 import { BUGS, type BugName } from '../../cluster/shared/bugs.ts';
 import { isNotExercised } from '../../reports/check-counts.ts';
@@ -139,7 +144,9 @@ export async function composeReport(input: ReportInput): Promise<RunReport> {
     ...(result.ofServers?.cluster && { realCluster: result.ofServers.cluster }),
     series: result.series,
     ...(memory === undefined ? {} : { memory }),
-    ...(result.contract && { contract: { ...result.contract, origin } }),
+    ...(result.contract && {
+      contract: { ...result.contract, findings: findingsOf(input), origin },
+    }),
     checks: result.checks,
     ...(headline === undefined ? {} : { headline }),
     rules: rulesOf(result.checks),
@@ -236,11 +243,17 @@ function summarize(input: ReportInput, headline: RunReport['headline']): RunSumm
     coverage,
     ...(result.errors && { errors: result.errors }),
     ...(sqlCombinations && { sqlCombinations }),
-    ...(result.contract && { findings: result.contract.findings.map(briefFinding) }),
+    ...(result.contract && { findings: findingsOf(input).map(briefFinding) }),
     checks: result.checks.map(summaryOfCheck),
     runDir: paths.folder,
     report: paths.html,
   };
+}
+
+/** Those of the simulation are no defects of TiDB. */
+function findingsOf({ options, result }: ReportInput): readonly ContractFinding[] {
+  const findings = result.contract?.findings ?? [];
+  return targetOf(options).evidence === 'internal' ? findings : markKnownDefects(findings);
 }
 
 function summaryOfCheck(check: CheckResult): SummaryCheck {

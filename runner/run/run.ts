@@ -143,7 +143,7 @@ async function runInFolder(request: NodeRunRequest, started: Started): Promise<R
 }
 
 /**
- * Adds what only repeating a failure shows: its steps on the simulation, its rates on real servers.
+ * Adds what only repeating a failure shows: its steps on the simulation, a script on real servers.
  */
 async function explain(
   report: RunReport,
@@ -161,9 +161,10 @@ async function explain(
   }
   // The seeds of a soak find the same defects again and again, and have a time limit.
   if (!report.contract?.findings.length || request.isUnattended) return undefined;
-  const { withRates } = await import('../servers/findings/measure-rates.ts');
+  const { shrinkNewFindings } = await import('../servers/findings/shrink-new-findings.ts');
   const control = { say: request.progress.say, stopping: () => isInterrupted(request) };
-  return withFindings(report, await withRates(report.contract.findings, loaded.options, control));
+  const findings = await shrinkNewFindings(report.contract.findings, loaded.options, control);
+  return withFindings(report, findings);
 }
 
 function isInterrupted(request: NodeRunRequest): boolean {

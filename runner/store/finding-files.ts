@@ -1,8 +1,10 @@
-import { mkdirSync } from 'node:fs';
+import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ContractFinding } from '../../checker/contract/finding.ts';
 import { folderNameOf } from '../../checker/contract/signature.ts';
 import { issueText } from '../../reports/findings/issue-text.ts';
+import { PROGRAM_FILE } from '../../reports/findings/repro-commands.ts';
+import { reproProgram } from '../../reports/findings/repro-program.ts';
 import { reproScript } from '../../reports/findings/repro-script.ts';
 import type { FindingOrigin } from '../../reports/model/finding-origin.ts';
 import { replaceFile } from './replace-file.ts';
@@ -21,5 +23,9 @@ export function writeFindings(
     StoreError.guard(path, () => mkdirSync(path, { recursive: true }));
     replaceFile(join(path, 'repro.sql'), reproScript(finding, origin));
     if (!origin.isSimulated) replaceFile(join(path, 'issue.md'), issueText(finding, origin));
+    const program = reproProgram(finding, origin);
+    const programPath = join(path, PROGRAM_FILE);
+    if (program !== undefined) replaceFile(programPath, program);
+    else StoreError.guard(programPath, () => rmSync(programPath, { force: true }));
   }
 }

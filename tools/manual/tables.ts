@@ -1,5 +1,6 @@
 import { PROFILES, type Profile } from '../../cluster/shared/profiles.ts';
 import { membersOf } from './declarations.ts';
+import { defectTable } from './defect-table.ts';
 import { code, table } from './markdown.ts';
 
 /**
@@ -8,6 +9,7 @@ import { code, table } from './markdown.ts';
  */
 const TABLES: Readonly<Record<string, (...words: string[]) => string>> = {
   profiles: profileTable,
+  defects: defectTable,
   /** The members of a constant that lists file names. */
   files(file, name) {
     const rows = membersOf(file, name).map(({ text, comment }) => [code(text), comment]);

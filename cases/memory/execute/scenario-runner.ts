@@ -44,9 +44,7 @@ export interface ReferenceExecution extends ExplainedScenario, ExecutedScenario 
 /** The pressure of one execution. */
 export type Pressure = Pick<Scenario, 'quotaBytes' | 'event' | 'eventAt'>;
 
-/**
- * Executes scenarios, for the search and for `replay` and `shrink`. Rejects with database errors.
- */
+/** Executes the scenarios of the search. Rejects with database errors. */
 export class ScenarioRunner {
   readonly tables: ScenarioTables;
 
@@ -91,7 +89,7 @@ export class ScenarioRunner {
     measuresHeap = false,
   ): Promise<ExecutedScenario> {
     const { observed: right, needBytes, scenario } = reference;
-    const limitUs = Math.max(SLOWDOWN.leastUs, SLOWDOWN.factor * right.tookUs);
+    const limitUs = limitUnderPressureUs(right.tookUs);
     const { record, observed } = await this.trial(reference, pressure, {
       limitUs,
       measuresHeap,
@@ -177,7 +175,7 @@ export class ScenarioRunner {
   }
 
   /** Keeps what a failed execution has left from counting against the next. */
-  private recover({ past }: Scenario, { ending, crash }: ExecutionRecord): void {
+  recover({ past }: Scenario, { ending, crash }: ExecutionRecord): void {
     if (crash !== undefined) this.tables.reset();
     if (ending !== 'hung') return;
     if (past.length > 0) this.tables.abandon();
@@ -185,8 +183,13 @@ export class ScenarioRunner {
   }
 }
 
+/** @param tookUs its time without pressure */
+export function limitUnderPressureUs(tookUs: number): number {
+  return Math.max(SLOWDOWN.leastUs, SLOWDOWN.factor * tookUs);
+}
+
 /** A result that could not be read contradicts nothing. */
-function areEqual(
+export function areEqual(
   a: ResultDigest | undefined,
   b: ResultDigest | undefined,
   isOrdered = false,

@@ -31,14 +31,19 @@ export class ScenarioTables {
     if (this.setup === setup.join()) return;
     await this.drop();
     await this.withSession(async (session) => {
-      // An earlier run may have left tables that a hung statement still holds.
-      this.suffix = `_w${session.id}`;
-      this.names = new Set(setup.flatMap((sql) => createdTable(sql) ?? []));
-      this.droppable = [...this.names].map((name) => this.named(name));
+      this.register(session, setup);
       const named = setup.map((sql) => this.named(sql));
       for (const sql of [quotaSql(AMPLE_QUOTA_BYTES), ...named]) await session.execute(sql);
     });
     this.setup = setup.join();
+  }
+
+  /** Names the tables that a session is about to create, and drops them later. */
+  register(session: PressureSession, setup: readonly string[]): void {
+    // An earlier run may have left tables that a hung statement still holds.
+    this.suffix = `_w${session.id}`;
+    this.names = new Set(setup.flatMap((sql) => createdTable(sql) ?? []));
+    this.droppable = [...this.names].map((name) => this.named(name));
   }
 
   /** The text with the names that the tables have now. */

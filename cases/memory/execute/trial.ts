@@ -25,6 +25,10 @@ export interface Observed extends PressureOutcome<ResultDigest> {
 /** The locks of a lost session outlive it, and the next one waits for them. */
 const LOCK_ERRORS: readonly number[] = [ER.LOCK_WAIT_TIMEOUT, ER.LOCK_DEADLOCK];
 
+export function mayFailWith({ code }: { readonly code: number }): boolean {
+  return LOCK_ERRORS.includes(code);
+}
+
 /**
  * Executes a scenario once, on a connection of its own. Rejects with the error of any statement
  * before the one under pressure.
@@ -45,7 +49,7 @@ export async function runTrial(
     ...limits,
     nextQuotaBytes: AMPLE_QUOTA_BYTES,
     send: () => session.digest(sql, protocol, event === 'slow reader' ? eventAt : 0),
-    mayFailWith: ({ code }) => LOCK_ERRORS.includes(code),
+    mayFailWith,
     ...(event === 'server limit' && {
       alongside: () => busySessions(server, scenario, needBytes ?? 0),
     }),

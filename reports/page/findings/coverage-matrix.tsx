@@ -11,6 +11,9 @@ import { type Columns, Table } from '../parts/table.tsx';
 
 type Row = readonly [operator: string, cells: readonly MatrixCell[]];
 
+/** The endings that have a colour of their own, each also after a spill. */
+const ENDINGS = ['completed', 'spilled', 'cancelled', 'killed', 'other'] as const;
+
 /** Operator × event × ending, with the number of each finding in the cells where it was seen. */
 export function CoverageMatrix({
   matrix,
@@ -32,14 +35,13 @@ export function CoverageMatrix({
       </button>
     );
   };
-  const endings = (cells: readonly MatrixCell[]): JSX.Element[] =>
-    cells
-      .toSorted((a, b) => b.count - a.count)
-      .map((cell) => (
-        <div key={cell.ending}>
-          {count(cell.count)} {cell.ending} {cell.signatures.map(link)}
-        </div>
-      ));
+  const cellOf = (cells: readonly MatrixCell[]): JSX.Element | false =>
+    cells.length > 0 && (
+      <div class="cell">
+        <Endings cells={cells} />
+        {[...new Set(cells.flatMap(({ signatures }) => signatures))].map(link)}
+      </div>
+    );
   const columns: Columns<Row> = [
     ['operator', '', ([operator]) => <b>{operator}</b>],
     ...events.map(
@@ -47,7 +49,7 @@ export function CoverageMatrix({
         [
           event === 'quota' ? 'quota alone' : event,
           '',
-          ([, cells]: Row) => endings(cells.filter((cell) => cell.event === event)),
+          ([, cells]: Row) => cellOf(cells.filter((cell) => cell.event === event)),
         ] as const,
     ),
   ];
@@ -60,6 +62,15 @@ export function CoverageMatrix({
       <p>
         {describeLastNew(matrix)} {describeGrowth(matrix, lengthUs)}
       </p>
+      <div class="ending-legend soft">
+        {ENDINGS.map((ending) => (
+          <span key={ending}>
+            <i class={`ending-${ending}`} />
+            {ending}
+          </span>
+        ))}
+        <span>Point at a bar for its counts. #1 is a finding.</span>
+      </div>
       <ScrollBox label="Coverage matrix">
         <Table class="matrix" columns={columns} rows={rows} />
       </ScrollBox>
@@ -67,5 +78,33 @@ export function CoverageMatrix({
         <p class="soft">In no plan: {unreachedOperators.join(', ')}.</p>
       )}
     </Section>
+  );
+}
+
+/** The number of executions, and a bar with the share of each ending. */
+function Endings({ cells }: { readonly cells: readonly MatrixCell[] }): JSX.Element {
+  const totalOf = (some: readonly MatrixCell[]): number =>
+    some.reduce((sum, cell) => sum + cell.count, 0);
+  const groups = groupBy(
+    cells,
+    ({ ending }) => ENDINGS.find((name) => ending.startsWith(name)) ?? 'other',
+  );
+  const counts = cells
+    .toSorted((a, b) => b.count - a.count)
+    .map((cell) => `${count(cell.count)} ${cell.ending}`)
+    .join(', ');
+  return (
+    <>
+      <span class="total">{count(totalOf(cells))}</span>
+      <span class="endings" role="img" title={counts} aria-label={counts}>
+        {ENDINGS.filter((name) => groups.has(name)).map((name) => (
+          <i
+            key={name}
+            class={`ending-${name}`}
+            style={{ flexGrow: totalOf(groups.get(name) ?? []) }}
+          />
+        ))}
+      </span>
+    </>
   );
 }

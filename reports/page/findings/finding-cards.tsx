@@ -1,25 +1,31 @@
 import type { JSX } from 'preact';
 import { counted } from '../../../base/counted.ts';
-import { formatSize } from '../../../base/size.ts';
 import type { ContractFinding } from '../../../checker/contract/finding.ts';
 import { describeRate } from '../../findings/finding-words.ts';
 import { issueText } from '../../findings/issue-text.ts';
-import { repeatCommand, reproScript } from '../../findings/repro-script.ts';
+import { repeatCommand } from '../../findings/repro-commands.ts';
+import { reproProgram } from '../../findings/repro-program.ts';
+import { reproScript } from '../../findings/repro-script.ts';
+import { triggerOf } from '../../findings/trigger.ts';
 import type { FindingOrigin } from '../../model/finding-origin.ts';
 import { Card } from '../parts/card.tsx';
 import { CopyButton } from '../parts/copy-button.tsx';
 import { ScrollBox } from '../parts/scroll-box.tsx';
 import { type Term, Terms } from '../parts/terms.tsx';
+import { FindingsTable } from './findings-table.tsx';
 
 interface FindingCardsProps {
   readonly findings: readonly ContractFinding[];
   readonly origin: FindingOrigin;
 }
 
-/** A card for each finding of the quota contract, from which it can be filed. */
+/** The findings of the quota contract: a table, then a card from which each can be filed. */
 export function FindingCards({ findings, origin }: FindingCardsProps): JSX.Element {
   return (
     <div class="finding-cards">
+      {findings.length > 0 && (
+        <FindingsTable findings={findings} isSimulated={origin.isSimulated === true} />
+      )}
       {findings.map((finding, at) => (
         <FindingCard key={finding.name} finding={finding} origin={origin} number={at + 1} />
       ))}
@@ -34,8 +40,11 @@ interface FindingCardProps {
 }
 
 function FindingCard({ finding, origin, number }: FindingCardProps): JSX.Element {
-  const { signature, name, count, rate, isExpected, expected, observed, sql, quotaBytes } = finding;
+  const { signature, name, count, rate, isExpected, expected, observed, sql, knownDefect } =
+    finding;
   const script = reproScript(finding, origin);
+  const program = reproProgram(finding, origin);
+  const trigger = triggerOf(finding);
   const hints = [
     isExpected && 'expected',
     counted(count, 'execution'),
@@ -50,20 +59,27 @@ function FindingCard({ finding, origin, number }: FindingCardProps): JSX.Element
           text={() => issueText(finding, origin)}
         />
       )}
-      {finding.scenario && <CopyButton label="Copy SQL" purpose={signature} text={() => script} />}
+      {program !== undefined ? (
+        <CopyButton label="Copy program" purpose={signature} text={() => program} />
+      ) : (
+        finding.scenario && <CopyButton label="Copy SQL" purpose={signature} text={() => script} />
+      )}
     </>
   );
   const terms: (Term | false)[] = [
     ['expected', <span class="expected">{expected}</span>],
     ['observed', <span class="observed">{observed}</span>],
     sql !== '' && ['statement', <code>{sql}</code>],
-    quotaBytes > 0 && [
-      'quota',
-      [formatSize(quotaBytes), finding.scenario?.event].filter(Boolean).join(', with '),
-    ],
+    trigger !== undefined && ['trigger', trigger],
+    knownDefect !== undefined && ['known as', knownDefect.description],
     ['repeat', <code>{repeatCommand(finding, origin)}</code>],
   ];
-  const texts = { Script: finding.scenario && script, Plan: finding.plan, Stack: finding.stack };
+  const texts = {
+    Script: finding.scenario && script,
+    Program: program,
+    Plan: finding.plan,
+    Stack: finding.stack,
+  };
   return (
     <Card
       id={name}

@@ -4,7 +4,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { Choices } from '../../../cases/choices.ts';
-import type { ReferenceExecution } from '../../../cases/memory/execute/scenario-runner.ts';
 import { generateTables } from '../../../cases/memory/generate/tables.ts';
 import type { ContractFinding } from '../../../checker/contract/finding.ts';
 import type { Scenario } from '../../../checker/contract/scenario.ts';
@@ -13,6 +12,7 @@ import type { RunReport } from '../../../reports/model/run-report.ts';
 import { wavetankIn } from '../../../testing/command-line.ts';
 import { MissingProgram, optionalProgram } from '../../../testing/servers/system-package.ts';
 import { FindingRepeater } from './repeater.ts';
+import type { Baseline } from './script-runner.ts';
 
 const { setup } = generateTables(new Choices(new Rng('1', 'tables')), 12_000);
 const SORT = 'SELECT id, note FROM t1 ORDER BY note, id';
@@ -27,25 +27,17 @@ function withServer(work: (repeater: FindingRepeater) => Promise<void>): Promise
   return FindingRepeater.using({ target: target() }, { say() {}, stopping: () => false }, work);
 }
 
-async function referenceOf(
-  repeater: FindingRepeater,
-  steps: Partial<Scenario>,
-): Promise<ReferenceExecution> {
-  const reference = await repeater.referenceOf({
-    setup,
-    settings: [SMALL_PAGES],
-    past: [],
-    sql: SORT,
-    quotaBytes: 0,
-    ...steps,
+async function baselineOf(repeater: FindingRepeater, steps: Partial<Scenario>): Promise<Baseline> {
+  const baseline = await repeater.baselineOf({
+    scenario: { setup, settings: [SMALL_PAGES], past: [], sql: SORT, quotaBytes: 0, ...steps },
   });
-  return typeof reference === 'string' ? expect.unreachable(reference) : reference;
+  return typeof baseline === 'string' ? expect.unreachable(baseline) : baseline;
 }
 
 test('text, a prepared statement and a cursor deliver all rows', () =>
   withServer(async (repeater) => {
     for (const protocol of ['text', 'prepared', 'cursor'] as const) {
-      expect((await referenceOf(repeater, { protocol })).record.rows).toBe(12_000);
+      expect((await baselineOf(repeater, { protocol })).output?.rows).toBe(12_000);
     }
   }));
 
@@ -76,14 +68,14 @@ test('the defects of v8.5.0 are seen without any flag', () =>
         'tidb-server (optional): another version is on the PATH, put v8.5.0 there',
       );
     for (const [signature, share, steps] of DEFECTS) {
-      const reference = await referenceOf(repeater, steps);
+      const baseline = await baselineOf(repeater, steps);
       const scenario = {
-        ...reference.scenario,
-        quotaBytes: Math.ceil(share * reference.needBytes),
+        ...baseline.scenario,
+        quotaBytes: Math.ceil(share * baseline.needBytes),
       };
       const { rate, others } = await repeater.execute(
         { signature } as ContractFinding,
-        { ...reference, scenario },
+        { ...baseline, scenario },
         ({ failed }) => failed > 0,
       );
       expect.soft(rate.failed, `${signature}, but ${others}`).toBe(1);

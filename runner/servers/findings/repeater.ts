@@ -1,14 +1,13 @@
 import { SECOND_US } from '../../../base/time-units.ts';
-import {
-  type ReferenceExecution,
-  ScenarioRunner,
-} from '../../../cases/memory/execute/scenario-runner.ts';
+import { Damage } from '../../../cases/memory/execute/damage.ts';
 import { failureText, ignoreFailure } from '../../../cases/responses.ts';
+import type { ExecutionRecord } from '../../../checker/contract/execution.ts';
 import type { ContractFinding, ContractProblem, Rate } from '../../../checker/contract/finding.ts';
 import { exampleOf } from '../../../checker/contract/finding-groups.ts';
 import { judge } from '../../../checker/contract/judge.ts';
-import type { Scenario } from '../../../checker/contract/scenario.ts';
+import type { Scenario, SecondEvent } from '../../../checker/contract/scenario.ts';
 import { hasSymptomOf, signatureOf } from '../../../checker/contract/signature.ts';
+import type { Repro } from '../../../reports/findings/repro-steps.ts';
 import { OwnAccess } from '../contract/own-access.ts';
 import type { RealAccess } from '../contract/real-access.ts';
 import type { RealContract } from '../contract/real-contract.ts';
@@ -17,11 +16,14 @@ import { realTarget } from '../real-target.ts';
 import type { RealWorld } from '../real-world.ts';
 import { assertHasQuota } from '../server-info.ts';
 import type { ServerOptions } from '../servers.ts';
+import { REPETITIONS, repetitionsFor } from './repetitions.ts';
+import { type Baseline, ScriptRunner } from './script-runner.ts';
 
-export const REPETITIONS = 20;
+/** The repetitions of a finding that has recurred end after this time. */
+const FAILING_LIMIT_US = 120 * SECOND_US;
 
-/** The repetitions of one finding end after this time, and its reference within it. */
-const FINDING_LIMIT_US = 120 * SECOND_US;
+/** Repetitions that may fail before they reach the statement. */
+const MAX_LOST = 10;
 
 /** A hung statement stays on an existing server until its owner restarts it. */
 const MAX_HANGS_ON_EXISTING = 4;
@@ -39,12 +41,21 @@ export interface Repeated {
   readonly others: readonly string[];
   /** Why the finding could not be repeated, or could not have been seen. */
   readonly obstacle?: string;
+  /** The second event that reached the first repetition that failed. */
+  readonly reached?: SecondEvent | undefined;
 }
 
-/** Executes the scenarios of findings again, without faults. */
+export function notRepeated(finding: ContractFinding, obstacle: string): Repeated {
+  return { rate: { failed: 0, of: 0 }, finding, others: [], obstacle };
+}
+
+/** Executes the scripts of findings again, without faults. */
 export class FindingRepeater {
   private readonly access: RealAccess;
-  private readonly runner: ScenarioRunner;
+  private readonly runner: ScriptRunner;
+  /** Both since the work on the current finding began. */
+  private damage = new Damage();
+  private hangs = 0;
 
   private constructor(
     readonly world: RealWorld,
@@ -52,11 +63,7 @@ export class FindingRepeater {
     { memory = {} }: ServerOptions,
   ) {
     this.access = (world.contract as RealContract).exclusiveAccess(memory);
-    this.runner = new ScenarioRunner({
-      server: this.access,
-      isVirtual: false,
-      nowUs: () => world.nowUs(),
-    });
+    this.runner = new ScriptRunner(this.access, () => world.nowUs());
   }
 
   /** Opens the servers for `work`. Throws a `UsageError` if they are not TiDB. */
@@ -82,69 +89,117 @@ export class FindingRepeater {
     }
   }
 
-  /** Measures the rate of a finding. A server of our own is restarted for it. */
-  async repeat(finding: ContractFinding): Promise<Repeated> {
-    const none = { rate: { failed: 0, of: 0 }, finding, others: [] };
-    const obstacle = this.obstacleTo(finding);
-    if (obstacle !== undefined) return { ...none, obstacle };
+  /** Begins the work on a finding. A server of our own is restarted for it. */
+  begin(): void {
     this.runner.tables.reset();
-    const reference = await this.referenceOf(finding.scenario as Scenario);
-    if (typeof reference === 'string') return { ...none, obstacle: reference };
-    return this.execute(finding, reference, ({ of }) => of >= REPETITIONS);
+    this.damage = new Damage();
+    this.hangs = 0;
   }
 
-  /** The execution without pressure, or why the scenario cannot run. */
-  async referenceOf(scenario: Scenario): Promise<ReferenceExecution | string> {
+  /**
+   * Executes the whole script of a finding, as often as its saved rate needs to show it. Once it
+   * has failed, the usual number is enough.
+   *
+   * @param watch is told the rate so far
+   */
+  async repeat(finding: ContractFinding, watch?: (rate: Rate) => void): Promise<Repeated> {
+    const obstacle = this.obstacleTo(finding);
+    if (obstacle !== undefined) return notRepeated(finding, obstacle);
+    this.begin();
+    const baseline = await this.baselineOf({ ...finding, scenario: finding.scenario as Scenario });
+    if (typeof baseline === 'string') return notRepeated(finding, baseline);
+    const needed = repetitionsFor(finding.rate);
+    const untilUs = this.nowUs() + FAILING_LIMIT_US;
+    const isEnough = ({ failed, of }: Rate): boolean => {
+      watch?.({ failed, of });
+      return failed === 0 ? of >= needed : of >= REPETITIONS || this.nowUs() > untilUs;
+    };
+    const repeated = await this.execute(finding, baseline, isEnough, true);
+    const { failed, of } = repeated.rate;
+    const isCutShort = failed === 0 && of > 0 && of < needed && !this.control.stopping();
+    return isCutShort
+      ? { ...repeated, obstacle: `only ${of} of ${needed} repetitions could be completed` }
+      : repeated;
+  }
+
+  /** What a script does without pressure, or why it cannot run. */
+  async baselineOf(repro: Repro): Promise<Baseline | string> {
     // Nobody reads them, and they must not pile up.
     this.world.drainLogs(() => {});
     try {
-      await this.runner.tables.prepare(scenario);
-      // The finding may be that the statement cannot even be planned.
-      const explained = (await this.runner.explain(scenario).catch(ignoreFailure)) ?? {
-        scenario,
-        plan: '',
-        operators: [],
-      };
-      const reference = await this.runner.reference(explained, FINDING_LIMIT_US);
-      const { error } = reference.record;
-      return error !== undefined && judge(reference.record).length === 0
-        ? `it fails without pressure: ${error}`
-        : reference;
+      const { baseline, record } = await this.runner.baselineOf(repro);
+      return record.error !== undefined && judge(record).length === 0
+        ? `it fails without pressure: ${record.error}`
+        : baseline;
     } catch (error) {
       return `its setup failed: ${failureText(error)}`;
     }
   }
 
-  /** Executes the scenario of a reference until `isEnough`, and counts the finding. */
+  /** The columns of its result; undefined if it cannot be a derived table. */
+  columnsOf(repro: Repro): Promise<readonly string[] | undefined> {
+    return this.runner.columnsOf(repro).catch(ignoreFailure);
+  }
+
+  /**
+   * Executes a script until `isEnough`, and counts the finding.
+   *
+   * @param isWhole whether every repetition also creates the tables
+   */
   async execute(
     original: ContractFinding,
-    reference: ReferenceExecution,
+    baseline: Baseline,
     isEnough: (rate: Rate) => boolean,
+    isWhole = false,
   ): Promise<Repeated> {
-    const untilUs = this.world.nowUs() + FINDING_LIMIT_US;
     const rate = { failed: 0, of: 0 };
     const others = new Set<string>();
-    let finding = original;
-    let hangsLeft = this.isOwn ? Infinity : MAX_HANGS_ON_EXISTING;
+    const { scenario, output } = baseline;
+    const { sql, quotaBytes } = scenario;
+    let finding: ContractFinding = {
+      ...original,
+      scenario,
+      sql,
+      quotaBytes,
+      ...(output && { output }),
+    };
+    let reached: SecondEvent | undefined;
     let obstacle = 'interrupted';
-    for (let tries = 0; tries < 2 * REPETITIONS && !isEnough(rate) && hangsLeft > 0; tries++) {
-      if (this.control.stopping() || this.world.nowUs() > untilUs) break;
-      const executed = await this.runner
-        .execute(reference, reference.scenario, original.kind === 'excess memory')
-        .catch(ignoreFailure);
-      if (executed === undefined) break;
-      const { record } = executed;
+    for (let lost = 0; lost < MAX_LOST && !isEnough(rate) && this.mayGoOn(); ) {
+      const record = await this.runner.execute(baseline, isWhole).catch(ignoreFailure);
+      if (record === undefined) break;
+      this.addDamage(record);
       const problems = judge(record);
       const exact = problems.find((problem) => hasSymptomOf(problem, original.signature));
       const same = exact ?? problems.find((problem) => this.lacksOnlyStack(problem, original));
       for (const problem of problems) if (problem !== same) others.add(signatureOf(problem));
-      if (record.ending === 'hung') hangsLeft--;
-      if (same !== undefined && rate.failed++ === 0 && same === exact)
-        finding = { ...original, ...exampleOf(same, record) };
+      if (same !== undefined && rate.failed++ === 0) {
+        reached = record.event;
+        if (same === exact) finding = { ...finding, ...exampleOf(same, record) };
+      }
       if (same !== undefined || record.ending !== 'interrupted') rate.of++;
-      else obstacle = `its preparation failed: ${record.error}`;
+      else {
+        lost++;
+        obstacle = `its preparation failed: ${record.error}`;
+      }
     }
-    return { rate, finding, others: [...others], ...(rate.of === 0 && { obstacle }) };
+    return { rate, finding, reached, others: [...others], ...(rate.of === 0 && { obstacle }) };
+  }
+
+  nowUs(): number {
+    return this.world.nowUs();
+  }
+
+  private mayGoOn(): boolean {
+    const isDamaged = this.hangs >= MAX_HANGS_ON_EXISTING || this.damage.excess !== undefined;
+    return !this.control.stopping() && (this.isOwn || !isDamaged);
+  }
+
+  /** Only a restart frees what hangs and leaks leave. */
+  private addDamage(record: ExecutionRecord): void {
+    this.damage.add(record);
+    if (record.ending === 'hung') this.hangs++;
+    if (this.isOwn && this.damage.excess !== undefined) this.begin();
   }
 
   /** Without a log file, a session panic shows only as a lost connection. */

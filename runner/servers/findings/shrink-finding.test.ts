@@ -1,8 +1,10 @@
 import { expect, test } from 'vitest';
-import type { ReferenceExecution } from '../../../cases/memory/execute/scenario-runner.ts';
 import type { ContractFinding, Rate } from '../../../checker/contract/finding.ts';
 import type { Scenario } from '../../../checker/contract/scenario.ts';
+import { repetitionsFor } from './repetitions.ts';
+import type { Baseline } from './script-runner.ts';
 import { shrinkFinding } from './shrink-finding.ts';
+import { firstCandidates } from './smaller-scenarios.ts';
 import { smallerStatements } from './smaller-statements.ts';
 
 test('a statement loses items, conditions, hints and outer queries, not part of a string', () => {
@@ -17,44 +19,86 @@ test('a statement loses items, conditions, hints and outer queries, not part of 
   ]);
 });
 
-test('a race that fails one time in three keeps only what it needs', async () => {
-  const rowsOf = ({ setup }: Scenario): number => Number(/i < (\d+)/.exec(setup.join())?.[1] ?? 0);
-  const isFaulty = (scenario: Scenario): boolean =>
-    scenario.sql.includes('STDDEV') &&
-    scenario.settings.includes('SET b = 2') &&
-    rowsOf(scenario) >= 2000 &&
-    scenario.quotaBytes < rowsOf(scenario);
-  const execute = async (
-    finding: ContractFinding,
-    { scenario }: Pick<ReferenceExecution, 'scenario'>,
-    isEnough: (rate: Rate) => boolean,
-  ) => {
-    const rate = { failed: 0, of: 0 };
-    while (!isEnough(rate)) rate.failed += Number(++rate.of % 3 === 0 && isFaulty(scenario));
-    return { rate, finding: { ...finding, scenario }, others: [] };
+const SCENARIO: Scenario = {
+  setup: [
+    'CREATE TABLE other (id INT)',
+    'CREATE TABLE t (id INT PRIMARY KEY, k INT, n DECIMAL(9,2), KEY k (k))',
+    'INSERT INTO t SELECT i, i % 7, IF(i, 1, 2) FROM numbers WHERE i < 8000',
+  ],
+  settings: ['SET a = 1', 'SET b = 2'],
+  past: ['BEGIN', 'DELETE FROM other'],
+  sql: 'SELECT * FROM (SELECT MAX(k), STDDEV(n) FROM t GROUP BY k, id) s',
+  quotaBytes: 6000,
+  event: 'KILL',
+  eventAt: 5,
+};
+
+const rowsOf = ({ setup }: Scenario): number => Number(/i < (\d+)/.exec(setup.join())?.[1] ?? 0);
+
+/** Shrinks on a server whose statements need a byte for each row, and take a second. */
+function shrink(
+  fails: (script: Baseline, execution: number, isWhole: boolean) => boolean,
+  facts: Partial<ContractFinding> = {},
+  budgetUs = Infinity,
+) {
+  let executions = 0;
+  const server: Parameters<typeof shrinkFinding>[0] = {
+    isOwn: true,
+    begin() {},
+    obstacleTo: () => undefined,
+    nowUs: () => executions * 1e6,
+    columnsOf: async () => ['c'],
+    baselineOf: async ({ scenario, output }) => ({
+      scenario,
+      output: { ...output, rows: rowsOf(scenario) },
+      plan: '',
+      operators: [],
+      needBytes: rowsOf(scenario),
+      tookUs: 1e4,
+    }),
+    async execute(finding, baseline, isEnough, isWhole = false) {
+      const rate = { failed: 0, of: 0 };
+      for (; !isEnough(rate); executions++)
+        rate.failed += Number(fails(baseline, ++rate.of, isWhole));
+      const { scenario, output } = baseline;
+      return { rate, finding: { ...finding, scenario, ...(output && { output }) }, others: [] };
+    },
   };
-  const server = {
-    execute,
-    referenceOf: async (scenario: Scenario) =>
-      ({ scenario, needBytes: rowsOf(scenario) }) as ReferenceExecution,
-    repeat: (finding: ContractFinding) =>
-      execute(finding, { scenario: finding.scenario as Scenario }, ({ of }) => of === 20),
-  };
-  const scenario: Scenario = {
+  const finding = { signature: '', kind: 'leak', sql: SCENARIO.sql, scenario: SCENARIO, ...facts };
+  return shrinkFinding(server, finding as ContractFinding, { budgetUs, stopping: () => false });
+}
+
+test('the first candidate has no unused table, column, index, partition or setting', () => {
+  const setup = [
+    'create table digit (d int primary key)',
+    'insert into digit values (0), (1)',
+    'create table t (id int primary key, k int, n int, x text, key k (k), key n (n)) partition by hash (id) partitions 4',
+    'insert into t select d, d % 7, if(d, 1, 2), md5(d) from digit',
+    'create table t2 (id int)',
+    'insert into t2 select id from t',
+    'analyze table t2',
+  ];
+  const scenario = { ...SCENARIO, setup, past: [], sql: 'SELECT N FROM T WHERE k < 3' };
+  expect(firstCandidates(scenario, 'IndexRangeScan table:t, index:k(k)')[0]).toMatchObject({
     setup: [
-      'CREATE TABLE other (id INT)',
-      'CREATE TABLE t (id INT PRIMARY KEY, k INT, n DECIMAL(9,2), KEY k (k))',
-      'INSERT INTO t SELECT i, i % 7, IF(i, 1, 2) FROM numbers WHERE i < 8000',
+      ...setup.slice(0, 2),
+      'create table t (id int primary key, k int, n int, key k (k))',
+      'insert into t select d, d % 7, if(d, 1, 2) from digit',
     ],
-    settings: ['SET a = 1', 'SET b = 2'],
-    past: ['BEGIN', 'DELETE FROM other'],
-    sql: 'SELECT * FROM (SELECT MAX(k), STDDEV(n) FROM t GROUP BY id) s',
-    quotaBytes: 6000,
-    event: 'KILL',
-    eventAt: 5,
-  };
-  const shrunk = await shrinkFinding(server, { scenario } as ContractFinding, () => () => false);
-  expect(shrunk).toMatchObject({ rate: { failed: 6, of: 20 }, isComplete: true });
+    settings: [],
+  });
+});
+
+test('a race that fails one time in two keeps only what it needs', async () => {
+  const shrunk = await shrink(
+    ({ scenario }, execution) =>
+      execution % 2 === 0 &&
+      /STDDEV.*id/.test(scenario.sql) &&
+      scenario.settings.includes('SET b = 2') &&
+      rowsOf(scenario) >= 2000 &&
+      scenario.quotaBytes < rowsOf(scenario),
+  );
+  expect(shrunk).toMatchObject({ rate: { failed: 10, of: 20 }, isComplete: true });
   expect(shrunk.finding.scenario).toEqual({
     setup: [
       'CREATE TABLE t (id INT PRIMARY KEY, n DECIMAL(9,2))',
@@ -66,4 +110,34 @@ test('a race that fails one time in three keeps only what it needs', async () =>
     isOrdered: false,
     quotaBytes: 1500,
   });
+});
+
+test('a quota that seldom fails gives way to the middle of the reliable range', async () => {
+  const shrunk = await shrink(({ scenario }) => {
+    const share = scenario.quotaBytes / rowsOf(scenario);
+    return rowsOf(scenario) === 8000 && share >= 0.15 && share <= 0.45;
+  });
+  expect([shrunk.finding.scenario?.quotaBytes, shrunk.rate.failed]).toEqual([2400, 20]);
+});
+
+test('a wrong result is printed as a checksum, even after the budget has run out', async () => {
+  const shrunk = await shrink(() => true, { kind: 'wrong result' }, 15e6);
+  expect(shrunk).toMatchObject({ isComplete: false, finding: { output: { checksumOf: ['c'] } } });
+  expect(shrunk.finding.scenario?.setup.join()).not.toContain('other');
+});
+
+test('a script keeps the function that its signature names', async () => {
+  const shrunk = await shrink(() => true, { signature: 'leak: files with STDDEV' });
+  expect(shrunk.finding.scenario?.sql).toMatch(/^SELECT STDDEV\(n\) FROM/);
+});
+
+test('a reduced script that fails only on older tables is not reported', async () => {
+  const shrunk = await shrink(({ scenario }, _, isWhole) => !isWhole || scenario === SCENARIO);
+  expect(shrunk.finding.scenario).toBe(SCENARIO);
+  expect(shrunk.rate.failed).toBe(shrunk.rate.of);
+});
+
+test('the rarer a finding, the more repetitions must pass before it counts as gone', () => {
+  const rates = [20, 4, 1, 0].map((failed): Rate => ({ failed, of: 20 }));
+  expect([...rates, undefined].map(repetitionsFor)).toEqual([20, 29, 185, 20, 20]);
 });

@@ -1,11 +1,37 @@
-import type { ReferenceExecution } from '../../../cases/memory/execute/scenario-runner.ts';
+/**
+ * Turns a finding into a short script that shows it reliably:
+ *
+ *     drop all that is unused ─▶ one reduction after another ─▶ shorten the output
+ *                             ─▶ choose the quota ─▶ measure the rate of the whole script
+ *
+ * Candidates share their tables while they can. Only the last step creates them every time.
+ */
+import { SECOND_US } from '../../../base/time-units.ts';
 import type { ContractFinding, Rate } from '../../../checker/contract/finding.ts';
-import type { Scenario } from '../../../checker/contract/scenario.ts';
-import { type FindingRepeater, REPETITIONS, type Repeated } from './repeater.ts';
-import { REDUCTIONS } from './smaller-scenarios.ts';
+import { operatorsIn } from '../../../checker/contract/operators.ts';
+import { isPlainSql, type Scenario } from '../../../checker/contract/scenario.ts';
+import { printsManyRows, type Repro } from '../../../reports/findings/repro-steps.ts';
+import { mostReliable, scaledVariants, shareOf, type TriedScript } from './reliable-pressure.ts';
+import { type FindingRepeater, notRepeated, type Repeated } from './repeater.ts';
+import { REPETITIONS } from './repetitions.ts';
+import type { Baseline } from './script-runner.ts';
+import { firstCandidates, REDUCTIONS, withBareTables } from './smaller-scenarios.ts';
 
 /** A candidate must fail this often, so that a lucky race does not replace a reliable script. */
 const FAILURES = 3;
+
+/** A first candidate that fails this often ends the search for one. */
+const GOOD_SHARE = 0.5;
+
+/** After the budget: the time for the output and the quota, and that for the rate. */
+const FINISH_US = 30 * SECOND_US;
+const RATE_US = 60 * SECOND_US;
+
+/** The longest that a finding takes beyond its budget, apart from a statement that still runs. */
+export const AFTER_BUDGET_US = FINISH_US + RATE_US;
+
+/** Otherwise TiDB does not sort the rows of a derived table. */
+const KEEP_ORDER = 'SET tidb_remove_orderby_in_subquery = OFF';
 
 export interface ShrunkFinding extends Repeated {
   readonly candidates: number;
@@ -13,65 +39,202 @@ export interface ShrunkFinding extends Repeated {
   readonly isComplete: boolean;
 }
 
-type Executor = Pick<FindingRepeater, 'repeat' | 'referenceOf' | 'execute'>;
+type Executor = Pick<
+  FindingRepeater,
+  'begin' | 'obstacleTo' | 'baselineOf' | 'columnsOf' | 'execute' | 'nowUs' | 'isOwn'
+>;
 
-/**
- * Reduces the statement, the settings and the rows of a finding, and measures its rate again.
- *
- * @param startBudget starts the clock of the candidates, and returns whether it has run out
- */
+export interface ShrinkLimits {
+  /** For the candidates. */
+  readonly budgetUs: number;
+  stopping(): boolean;
+  /** Is told the finding with each smaller script. */
+  smaller?(finding: ContractFinding): void;
+}
+
+/** Reduces a finding, and measures the rate of its script. */
 export async function shrinkFinding(
   repeater: Executor,
   original: ContractFinding,
-  startBudget: () => () => boolean,
+  limits: ShrinkLimits,
 ): Promise<ShrunkFinding> {
-  const first = await repeater.repeat(original);
-  const start =
-    first.rate.failed > 0 && (await repeater.referenceOf(original.scenario as Scenario));
-  if (typeof start !== 'object') return { ...first, candidates: 0, isComplete: false };
-  const isOver = startBudget();
-  // Enough for a candidate with half the original rate.
-  const tries = Math.min(
-    REPETITIONS,
-    Math.ceil((2 * FAILURES * first.rate.of) / first.rate.failed),
-  );
-  const isDecided = ({ failed, of }: Rate): boolean =>
-    failed >= FAILURES || failed + tries - of < FAILURES || isOver();
-  const tried = new Set<string>();
-  let best = { finding: first.finding, reference: start };
-
-  const adopts = async (candidate: Scenario): Promise<boolean> => {
-    if (isOver() || tried.has(JSON.stringify(candidate))) return false;
-    tried.add(JSON.stringify(candidate));
-    const plain = await repeater.referenceOf(candidate);
-    if (typeof plain === 'string') return false;
-    for (const reference of withQuotas(plain, best.reference)) {
-      const { rate, finding } = await repeater.execute(original, reference, isDecided);
-      if (rate.failed < FAILURES) continue;
-      best = { finding, reference };
-      return true;
-    }
-    return false;
-  };
-
-  for (const reduce of REDUCTIONS) {
-    let candidates = reduce(best.reference.scenario);
-    for (let next = candidates.shift(); next !== undefined; next = candidates.shift()) {
-      if (await adopts(next)) candidates = reduce(best.reference.scenario);
-    }
-  }
-  const outcome = { candidates: tried.size, isComplete: !isOver() };
-  const last = best.reference === start ? first : await repeater.repeat(best.finding);
-  return { ...(last.rate.failed > 0 ? last : first), ...outcome };
+  const obstacle = repeater.obstacleTo(original);
+  if (obstacle !== undefined)
+    return { ...notRepeated(original, obstacle), candidates: 0, isComplete: false };
+  repeater.begin();
+  return new Shrinker(repeater, original, limits).shrink();
 }
 
-/** A smaller statement needs less memory, so its quota is first scaled with that need. */
-function withQuotas(
-  candidate: ReferenceExecution,
-  current: ReferenceExecution,
-): ReferenceExecution[] {
-  const ratio = candidate.needBytes / current.needBytes;
-  if (Math.abs(ratio - 1) < 0.1) return [candidate];
-  const quotaBytes = Math.ceil(candidate.scenario.quotaBytes * ratio);
-  return [{ ...candidate, scenario: { ...candidate.scenario, quotaBytes } }, candidate];
+class Shrinker {
+  private readonly tried = new Set<string>();
+  private readonly saved: Repro;
+  private untilUs: number;
+  /** The smallest script that has failed. */
+  private best: TriedScript | undefined = undefined;
+  /** The executions that a candidate gets, by the rate of the first that failed. */
+  private tries = REPETITIONS;
+
+  constructor(
+    private readonly repeater: Executor,
+    private readonly original: ContractFinding,
+    private readonly limits: ShrinkLimits,
+  ) {
+    this.saved = { ...original, scenario: original.scenario as Scenario };
+    this.untilUs = repeater.nowUs() + limits.budgetUs;
+  }
+
+  async shrink(): Promise<ShrunkFinding> {
+    const { original, repeater } = this;
+    // Only a wrong result compares the written rows.
+    const { contents: _, ...rest } = this.saved.scenario;
+    const scenario = original.kind === 'wrong result' ? this.saved.scenario : rest;
+    // Every candidate that hangs would stay on an existing server.
+    const mayReduce = original.kind !== 'hang' || repeater.isOwn;
+    if (mayReduce) await this.start(scenario);
+    const first = this.best?.baseline;
+    await this.reduce();
+    const isComplete = this.best !== undefined && !this.isOver();
+    await this.finish();
+    // A rare race may have escaped every candidate, and new tables may behave differently.
+    const [bare] = withBareTables(scenario, original.plan ?? '');
+    const scripts = [this.best?.baseline ?? { kind: original.kind, scenario: bare }, first];
+    const measured = await this.measure([...new Set(scripts)].filter((one) => one !== undefined));
+    return { ...measured, candidates: this.tried.size, isComplete };
+  }
+
+  /** Finds the first script that fails, among those that drop much at once. */
+  private async start(scenario: Scenario): Promise<void> {
+    for (const candidate of firstCandidates(scenario, this.original.plan ?? '')) {
+      const baseline = await this.baselineOfNew({ scenario: candidate });
+      if (baseline === undefined) continue;
+      const tried = await mostReliable(baseline, this.execute);
+      if (shareOf(tried) > (this.best ? shareOf(this.best) : 0)) this.adopt(tried);
+      if (shareOf(tried) >= GOOD_SHARE) break;
+    }
+    if (this.best !== undefined)
+      this.tries = Math.min(REPETITIONS, Math.ceil(FAILURES / shareOf(this.best)) + 1);
+  }
+
+  private async reduce(): Promise<void> {
+    for (const reduction of REDUCTIONS) {
+      const candidatesOf = ({ baseline, reached }: TriedScript): Scenario[] =>
+        reduction(baseline.scenario, { plan: baseline.plan, reached });
+      let candidates = this.best ? candidatesOf(this.best) : [];
+      for (let next = candidates.shift(); next !== undefined; next = candidates.shift()) {
+        const smaller = await this.attempt({ scenario: next });
+        if (smaller !== undefined) candidates = candidatesOf(smaller);
+      }
+    }
+  }
+
+  /** The steps that a report needs even if the budget has run out. */
+  private async finish(): Promise<void> {
+    if (this.best === undefined) return;
+    this.untilUs = this.repeater.nowUs() + FINISH_US;
+    const { scenario, plan } = this.best.baseline;
+    for (const bare of withBareTables(scenario, plan))
+      if (await this.attempt({ scenario: bare })) break;
+    await this.shortenOutput(this.best.baseline);
+    const reliable = await mostReliable(this.best.baseline, this.execute);
+    if (reliable.rate.failed >= FAILURES) this.adopt(reliable);
+  }
+
+  /** An error or a hang prints no rows, so its statement stays as it is. */
+  private async shortenOutput(baseline: Baseline): Promise<void> {
+    const { scenario, output } = baseline;
+    const printsRows = ['wrong result', 'excess memory'].includes(this.original.kind);
+    const isPlain = isPlainSql(scenario) && scenario.protocol === undefined;
+    if (!printsRows || !isPlain || output === undefined || !printsManyRows(baseline)) return;
+    const checksumOf = await this.repeater.columnsOf(baseline);
+    if (checksumOf === undefined) return;
+    const sorted = { ...scenario, settings: [...scenario.settings, KEEP_ORDER] };
+    for (const candidate of /\bORDER\s+BY\b/i.test(scenario.sql) ? [scenario, sorted] : [scenario])
+      if (await this.attempt({ scenario: candidate, output: { ...output, checksumOf } })) return;
+  }
+
+  /** The rate of the first of the scripts that fails as a whole, or else that of the saved one. */
+  private async measure(scripts: readonly Repro[]): Promise<Repeated> {
+    const { repeater, original } = this;
+    const untilUs = repeater.nowUs() + RATE_US;
+    let repeated = notRepeated(original, 'interrupted');
+    for (const script of [...scripts, this.saved]) {
+      if (this.limits.stopping()) break;
+      const baseline = await repeater.baselineOf(script);
+      if (typeof baseline === 'string') {
+        repeated = notRepeated(original, baseline);
+        continue;
+      }
+      // A script that does not fail leaves half of the remaining time to the next.
+      const isLast = script === this.saved;
+      const giveUpUs = isLast ? untilUs : (repeater.nowUs() + untilUs) / 2;
+      const isEnough = ({ failed, of }: Rate): boolean =>
+        of >= REPETITIONS || (of > 0 && repeater.nowUs() > (failed > 0 ? untilUs : giveUpUs));
+      const measured = await repeater.execute(original, baseline, isEnough, true);
+      if (measured.rate.failed > 0 || isLast) return measured;
+    }
+    return repeated;
+  }
+
+  /** Adopts a candidate if it fails about as often as the first script did. */
+  private async attempt(candidate: Repro): Promise<TriedScript | undefined> {
+    const { best, tries } = this;
+    const baseline = best && (await this.baselineOfNew(candidate));
+    if (best === undefined || baseline === undefined) return undefined;
+    const isDecided = ({ failed, of }: Rate): boolean =>
+      failed >= FAILURES || failed + tries - of < FAILURES || (failed === 0 && of >= tries / 2);
+    for (const variant of scaledVariants(baseline, best.baseline)) {
+      const tried = await this.execute(variant, isDecided);
+      if (tried.rate.failed >= FAILURES) return this.adopt(tried);
+    }
+    return undefined;
+  }
+
+  /** Undefined if it was tried before, cannot run, or has lost what the signature names. */
+  private async baselineOfNew(candidate: Repro): Promise<Baseline | undefined> {
+    const key = keyOf(candidate);
+    if (this.isOver() || this.tried.has(key) || key === (this.best && keyOf(this.best.baseline)))
+      return undefined;
+    this.tried.add(key);
+    const baseline = await this.repeater.baselineOf({ ...candidate, kind: this.original.kind });
+    return typeof baseline !== 'string' && keepsCause(this.original, baseline)
+      ? baseline
+      : undefined;
+  }
+
+  private readonly execute = async (
+    baseline: Baseline,
+    isEnough: (rate: Rate) => boolean,
+  ): Promise<TriedScript> => {
+    const isDone = (rate: Rate): boolean => isEnough(rate) || this.isOver();
+    return { ...(await this.repeater.execute(this.original, baseline, isDone)), baseline };
+  };
+
+  private adopt(tried: TriedScript): TriedScript {
+    this.best = tried;
+    this.limits.smaller?.(tried.finding);
+    return tried;
+  }
+
+  private isOver(): boolean {
+    return this.limits.stopping() || this.repeater.nowUs() > this.untilUs;
+  }
+}
+
+function keyOf({ scenario, output }: Repro): string {
+  return JSON.stringify([scenario, output?.checksumOf]);
+}
+
+/**
+ * Another defect may have the same symptom. So a candidate keeps one of the operators that the
+ * signature names, and one of its functions.
+ */
+function keepsCause({ signature, plan = '', sql }: ContractFinding, candidate: Baseline): boolean {
+  const words = signature.split(' ');
+  const operators = operatorsIn(plan).filter((name) => words.includes(name));
+  const isCalledIn = (text: string) => (name: string) => text.toUpperCase().includes(`${name}(`);
+  const functions = words.filter((word) => /^[A-Z_]+$/.test(word)).filter(isCalledIn(sql));
+  return (
+    (operators.length === 0 || operators.some((name) => candidate.operators.includes(name))) &&
+    (functions.length === 0 || functions.some(isCalledIn(candidate.scenario.sql)))
+  );
 }

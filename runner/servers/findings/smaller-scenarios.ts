@@ -1,23 +1,56 @@
-import { createdTable } from '../../../cases/memory/execute/scenario-tables.ts';
 import { WHOLE_LISTS } from '../../../cases/memory/generate/scenarios.ts';
-import type { Scenario } from '../../../checker/contract/scenario.ts';
-import { itemsAfter, lexemesOf, smallerStatements } from './smaller-statements.ts';
+import type { Scenario, SecondEvent } from '../../../checker/contract/scenario.ts';
+import { smallerStatements } from './smaller-statements.ts';
+import { plainerTables, withoutIndexes, withoutUnusedColumns } from './smaller-tables.ts';
 
-type Reduction = (scenario: Scenario) => Scenario[];
+/** What the scenario that is being reduced has shown. */
+interface Known {
+  readonly plan: string;
+  /** The second event that reached its statement. */
+  readonly reached?: SecondEvent | undefined;
+}
 
-/** The ways to make a scenario smaller. Those that need no new tables come first. */
+type Reduction = (scenario: Scenario, known: Known) => Scenario[];
+
+/** The ways to make a scenario smaller. Those that matter most to a reader come first. */
 export const REDUCTIONS: readonly Reduction[] = [
-  ({ event, eventAt: _, ...rest }) => (event === undefined ? [] : [rest]),
-  ({ protocol, ...rest }) => (protocol === undefined ? [] : [rest]),
-  fewerSettings,
+  plainerEvent,
+  plainerProtocol,
   shorterPast,
   shorterStatement,
-  ({ server = {}, ...rest }) => (Object.keys(server).length === 0 ? [] : [rest]),
+  ({ server = {}, ...rest }, { reached }) =>
+    Object.keys(server).length === 0 || reached === 'full storage' ? [] : [rest],
+  fewerSettings,
   ({ contents, ...rest }) => (contents === undefined ? [] : [rest]),
-  fewerTables,
-  fewerColumns,
+  (scenario, { plan }) => withBareTables(scenario, plan),
+  plainerTables,
   fewerRows,
 ];
+
+/** Candidates that drop much at once, the smallest first. The last is the scenario itself. */
+export function firstCandidates(scenario: Scenario, plan: string): Scenario[] {
+  const [bare, indexed] = withBareTables(scenario, plan);
+  const settings = scenario.settings.filter((sql) => !isOptionalSetting(scenario, sql));
+  return [{ ...bare, settings }, bare, indexed, scenario];
+}
+
+/** Without unused tables and columns; the first also without unused indexes and partitions. */
+export function withBareTables(scenario: Scenario, plan: string): [Scenario, Scenario] {
+  return [withoutUnusedColumns(withoutIndexes(scenario, plan)), withoutUnusedColumns(scenario)];
+}
+
+/** A time limit stops a statement like KILL, and needs only SQL. */
+function plainerEvent(scenario: Scenario): Scenario[] {
+  const { event, eventAt: _, ...rest } = scenario;
+  if (event === undefined) return [];
+  const isStopped = event === 'KILL' || event === 'disconnect';
+  return isStopped ? [rest, { ...scenario, event: 'time limit' }] : [rest];
+}
+
+function plainerProtocol({ protocol, ...rest }: Scenario): Scenario[] {
+  if (protocol === undefined) return [];
+  return protocol === 'cursor' ? [rest, { ...rest, protocol: 'prepared' }] : [rest];
+}
 
 /** A list without all its optional items, and then without each. */
 function sublists<T>(items: readonly T[], isOptional: (item: T) => boolean): T[][] {
@@ -26,9 +59,12 @@ function sublists<T>(items: readonly T[], isOptional: (item: T) => boolean): T[]
 }
 
 function fewerSettings(scenario: Scenario): Scenario[] {
-  const isOptional = (sql: string): boolean =>
-    sql !== WHOLE_LISTS || !scenario.sql.includes('GROUP_CONCAT');
-  return sublists(scenario.settings, isOptional).map((settings) => ({ ...scenario, settings }));
+  const lists = sublists(scenario.settings, (sql) => isOptionalSetting(scenario, sql));
+  return lists.map((settings) => ({ ...scenario, settings }));
+}
+
+function isOptionalSetting({ sql }: Scenario, setting: string): boolean {
+  return setting !== WHOLE_LISTS || !sql.includes('GROUP_CONCAT');
 }
 
 /** A write needs its transaction, so that it can be rolled back. */
@@ -51,67 +87,15 @@ function shorterStatement(scenario: Scenario): Scenario[] {
   }));
 }
 
-function wordsUsedBy({ past, sql, contents = '' }: Scenario): Set<string> {
-  return new Set(lexemesOf([...past, sql.replaceAll(/\/\*\+|\*\//g, ' '), contents].join(' ')));
-}
-
-function fewerTables(scenario: Scenario): Scenario[] {
-  const used = wordsUsedBy(scenario);
-  const unused = scenario.setup
-    .flatMap((sql) => createdTable(sql) ?? [])
-    .filter((name) => !used.has(name));
-  return unused.map((name) => ({
-    ...scenario,
-    setup: scenario.setup.filter((sql) => !lexemesOf(sql).includes(name)),
-  }));
-}
-
-/** Drops the unused columns of a table that is filled by the INSERT … SELECT after it. */
-function fewerColumns(scenario: Scenario): Scenario[] {
-  const used = wordsUsedBy(scenario);
-  return scenario.setup.flatMap((sql, at): Scenario[] => {
-    const insert = scenario.setup[at + 1] ?? '';
-    if (createdTable(sql) === undefined || !/^INSERT INTO \w+ SELECT /i.test(insert)) return [];
-    const definitions = listIn(sql, /^\($/);
-    const values = listIn(insert, /^SELECT$/i);
-    const isKept = (_: string, position: number): boolean => {
-      const definition = definitions.items[position] ?? '';
-      const name = /^KEY\b.*\((\w+)/i.exec(definition)?.[1] ?? /^\w+/.exec(definition)?.[0] ?? '';
-      return used.has(name) || /PRIMARY KEY/i.test(definition);
-    };
-    if (definitions.items.every(isKept)) return [];
-    const create = definitions.with(definitions.items.filter(isKept).join(', '));
-    const fill = values.with(` ${values.items.filter(isKept).join(', ')} `);
-    return [{ ...scenario, setup: scenario.setup.toSpliced(at, 2, create, fill) }];
-  });
-}
-
-/** The list after the first lexeme that matches, and a function that replaces it. */
-function listIn(sql: string, opening: RegExp): { items: string[]; with(list: string): string } {
-  const lexemes = lexemesOf(sql);
-  const start = lexemes.findIndex((lexeme) => opening.test(lexeme));
-  const ranges = itemsAfter(lexemes, start);
-  return {
-    items: ranges.map((range) =>
-      lexemes
-        .slice(...range)
-        .join('')
-        .trim(),
-    ),
-    with: (list) =>
-      [...lexemes.slice(0, start + 1), list, ...lexemes.slice(ranges.at(-1)?.[1])].join(''),
-  };
-}
-
-/** Halves the bound that ends an INSERT … SELECT, or leaves out a write. */
+/** Leaves out a write, or halves the bound that ends an INSERT … SELECT. */
 function fewerRows(scenario: Scenario): Scenario[] {
   const { setup } = scenario;
   const halved = setup.flatMap((sql, at) => {
     const [, head, bound] = /^(INSERT\b.*<=?\s*)(\d{2,})$/is.exec(sql) ?? [];
     return head === undefined ? [] : [setup.with(at, `${head}${Math.ceil(Number(bound) / 2)}`)];
   });
-  const fewer = sublists(setup, (sql) =>
-    /^(?:INSERT|REPLACE|UPDATE|DELETE|ALTER|ANALYZE|SPLIT)\b/i.test(sql),
+  const fewer = [/^(?:ALTER|ANALYZE|SPLIT)\b/i, /^(?:INSERT|REPLACE|UPDATE|DELETE)\b/i].flatMap(
+    (kind) => sublists(setup, (sql) => kind.test(sql)),
   );
-  return [...halved, ...fewer].map((smaller) => ({ ...scenario, setup: smaller }));
+  return [...fewer, ...halved].map((smaller) => ({ ...scenario, setup: smaller }));
 }

@@ -22,14 +22,36 @@ export function smallerStatements(sql: string): string[] {
     if (/^(?:WHERE|HAVING)$/i.test(lexeme)) return [replaced([at, endOf(lexemes, at + 1, CLAUSE)])];
     if (/^SELECT$/i.test(lexeme))
       return cutsOfList(lexemes, at).map((range) => replaced(range, ' '));
+    if (/^BY$/i.test(lexeme) && /^GROUP$/i.test(lexemes[at - 2] ?? ''))
+      return cutsOfList(lexemes, at).map((range) => replaced(range, ' '));
     if (lexeme !== '(' || !/^(?:SELECT|WITH)$/i.test(lexemes[at + 1] ?? '')) return [];
     return [text([at + 1, endOf(lexemes, at + 1)])];
   });
   return [...new Set(variants.map(tidied))].sort((a, b) => a.length - b.length);
 }
 
+/** The list after the first lexeme that matches, and a function that replaces it. */
+export function listIn(
+  sql: string,
+  opening: RegExp,
+): { readonly items: readonly string[]; with(list: string): string } {
+  const lexemes = lexemesOf(sql);
+  const start = lexemes.findIndex((lexeme) => opening.test(lexeme));
+  const ranges = itemsAfter(lexemes, start);
+  return {
+    items: ranges.map((range) =>
+      lexemes
+        .slice(...range)
+        .join('')
+        .trim(),
+    ),
+    with: (list) =>
+      [...lexemes.slice(0, start + 1), list, ...lexemes.slice(ranges.at(-1)?.[1])].join(''),
+  };
+}
+
 /** The items of the list that begins after `at`, such as the definitions of a table's columns. */
-export function itemsAfter(lexemes: readonly string[], at: number): Range[] {
+function itemsAfter(lexemes: readonly string[], at: number): Range[] {
   const end = endOf(lexemes, at + 1, CLAUSE);
   const items: Range[] = [];
   for (let from = at + 1; from < end; from = (items.at(-1)?.[1] ?? end) + 1) {
@@ -42,7 +64,7 @@ export function lexemesOf(sql: string): string[] {
   return sql.match(LEXEME) ?? [];
 }
 
-/** Each item of a select list with one of its commas. The first keeps the hint before it. */
+/** Each item of a select list or of GROUP BY, with one comma. The first keeps its hint. */
 function cutsOfList(lexemes: readonly string[], select: number): Range[] {
   const start = /^(?:\/\*\+|DISTINCT$)/i.test(lexemes[select + 2] ?? '') ? select + 2 : select;
   const items = itemsAfter(lexemes, start);

@@ -1,0 +1,64 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import type { ContractFinding } from './finding.ts';
+import { markKnownDefects, withKnownDefect } from './known-defects.ts';
+import { TIDB_DEFECTS } from './tidb-defects.ts';
+
+const VARIANCE = 'SELECT VAR_POP(a), GROUP_CONCAT(b) FROM t GROUP BY c';
+const MISSING = 'wrong result: missing rows in HashAgg';
+
+function finding(signature: string, more: Partial<ContractFinding> = {}): ContractFinding {
+  const [kind] = signature.split(':');
+  const facts = { signature, kind, sql: VARIANCE, observed: '', isExpected: false };
+  return { ...facts, ...more } as ContractFinding;
+}
+
+const issueOf = (one: ContractFinding): number | undefined =>
+  withKnownDefect(one).knownDefect?.issue;
+
+test('a finding with the signature and the trigger of a listed defect gets its issue', () => {
+  expect([finding(MISSING), finding(`${MISSING} with VAR_POP`)].map(issueOf)).toEqual([
+    70596, 70596,
+  ]);
+});
+
+test.each([
+  ['another function', finding(MISSING, { sql: 'SELECT MAX(a) FROM t GROUP BY c' })],
+  ['another trigger', finding(`${MISSING} with GROUP_CONCAT`)],
+  ['a full storage', finding(`${MISSING} with full storage`)],
+  ['a second suspect', finding(`${MISSING} or Sort`)],
+  ['room in the storage', finding('leak: temporary files in Sort')],
+  ['no KILL', finding('wrong error: 1105 context canceled')],
+  ['an earlier mark', finding('hang: new.Frame', { knownDefect: { description: '', issue: 1 } })],
+])('a finding with %s is not known', (_, one) => {
+  expect(withKnownDefect(one).knownDefect).toBeUndefined();
+});
+
+test('unknown findings come before worse ones that are known, and expected ones last', () => {
+  const findings = [
+    finding('dead server: expected.Frame', { isExpected: true }),
+    finding(MISSING),
+    finding('wrong error: 1105 new'),
+    finding('hang: new.Frame'),
+  ];
+  expect(markKnownDefects(findings).map(({ kind }) => kind)).toEqual([
+    'hang',
+    'wrong error',
+    'wrong result',
+    'dead server',
+  ]);
+});
+
+test('every example script belongs to one defect, and begins with its signature', () => {
+  const folder = join(import.meta.dirname, '../../examples/tidb-defects');
+  const scripts = TIDB_DEFECTS.flatMap(({ script }) => script ?? []);
+  expect(scripts.toSorted()).toEqual(readdirSync(folder).sort());
+  for (const { script, signatures } of TIDB_DEFECTS.filter((one) => one.script)) {
+    const [title = ''] = readFileSync(join(folder, script ?? ''), 'utf8').split('\n');
+    expect(
+      signatures.some((one) => title.slice(3).startsWith(one)),
+      title,
+    ).toBe(true);
+  }
+});

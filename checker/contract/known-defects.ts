@@ -1,0 +1,43 @@
+/** Tells the findings of a real TiDB that are known defects from the rest. In doubt, none is. */
+import { type ContractFinding, worstFirst } from './finding.ts';
+import { TIDB_DEFECTS, type TidbDefect } from './tidb-defects.ts';
+
+/** The findings with their marks: unknown ones first, then known ones, then expected ones. */
+export function markKnownDefects(findings: readonly ContractFinding[]): ContractFinding[] {
+  const rankOf = ({ isExpected, knownDefect }: ContractFinding): number =>
+    2 * Number(isExpected) + Number(knownDefect !== undefined);
+  return findings.map(withKnownDefect).sort((a, b) => rankOf(a) - rankOf(b) || worstFirst(a, b));
+}
+
+/** A smaller script may match another defect than the saved one did, or none. */
+export function withKnownDefect({ knownDefect: _, ...finding }: ContractFinding): ContractFinding {
+  const defect = TIDB_DEFECTS.find((one) => isNamed(finding, one) && hasNeeds(finding, one));
+  if (defect === undefined) return finding;
+  const { description, issue, remark } = defect;
+  return {
+    ...finding,
+    knownDefect: { description, ...(issue && { issue }), ...(remark && { remark }) },
+  };
+}
+
+/** A signature that ends in a trigger is a defect's only if the defect needs that trigger. */
+function isNamed({ signature }: ContractFinding, { signatures, needs }: TidbDefect): boolean {
+  if (signatures.includes(signature)) return true;
+  const start = signatures.map((one) => `${one} with `).find((one) => signature.startsWith(one));
+  if (start === undefined) return false;
+  const trigger = signature.slice(start.length);
+  return (trigger === 'full storage' ? needs?.hasFullStorage : needs?.sql?.test(trigger)) === true;
+}
+
+function hasNeeds(finding: ContractFinding, { needs = {} }: TidbDefect): boolean {
+  const { sql, plan = '', observed, scenario } = finding;
+  const isKilled = scenario?.event === 'KILL' || scenario?.event === 'time limit';
+  const hasFullStorage = scenario?.server?.tmpStorageQuotaBytes !== undefined;
+  return (
+    (needs.sql?.test(sql) ?? true) &&
+    (needs.plan?.test(plan) ?? true) &&
+    (needs.observed?.test(observed) ?? true) &&
+    (needs.isKilled ?? isKilled) === isKilled &&
+    (needs.hasFullStorage ?? hasFullStorage) === hasFullStorage
+  );
+}

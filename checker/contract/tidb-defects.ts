@@ -1,0 +1,171 @@
+/**
+ * The defects of TiDB that Wavetank has found. The table of `docs/3-reference/tidb-defects.md` is
+ * generated from this list, and `known-defects.ts` marks the findings that match it.
+ */
+import type { KnownDefect } from './finding.ts';
+
+export interface TidbDefect extends KnownDefect {
+  /** Without the trigger that a signature may end in. */
+  readonly signatures: readonly [string, ...string[]];
+  /** Its script in `examples/tidb-defects/`. */
+  readonly script?: string;
+  /** Present if nobody has looked for a public report. */
+  readonly isNotSearched?: true;
+  readonly needs?: DefectNeeds;
+}
+
+/** What a finding must show besides the signature, which other defects may share. */
+export interface DefectNeeds {
+  readonly sql?: RegExp;
+  readonly plan?: RegExp;
+  readonly observed?: RegExp;
+  /** Absent: the storage may be full or not. */
+  readonly hasFullStorage?: boolean;
+  /** Whether KILL or a time limit stops the statement; absent: either. */
+  readonly isKilled?: boolean;
+}
+
+const LOST_BY_SPILL = /\b(?:STD|STDDEV\w*|VAR_POP|VAR_SAMP|VARIANCE|APPROX_\w+)\b/i;
+
+export const TIDB_DEFECTS: readonly TidbDefect[] = [
+  {
+    signatures: [
+      'wrong result: missing rows in HashAgg',
+      'worker panic: aggregate.parallelHashAggSpillHelper.processRow',
+    ],
+    description:
+      'Variances and APPROX_… functions return no rows once a parallel aggregation spills. After another function they panic.',
+    script: 'stddev-no-rows.sql',
+    issue: 70596,
+    remark: 'for APPROX_PERCENTILE',
+    needs: { sql: LOST_BY_SPILL, hasFullStorage: false },
+  },
+  {
+    signatures: [
+      'wrong result: missing rows in HashJoin or CTE',
+      'wrong result: missing rows in CTE',
+    ],
+    description:
+      'A join of a shared CTE loses rows, without an error, when the temporary storage is full.',
+    script: 'cte-loses-rows.sql',
+    needs: { plan: /CTEFullScan/, hasFullStorage: true },
+  },
+  {
+    signatures: ['dead server: session.session.SetMemoryFootprintChangeHook'],
+    description: 'KILL QUERY crashes the server if it arrives just after a locking read.',
+    script: 'kill-crashes-server.sql',
+    issue: 63956,
+    needs: { observed: /executor:1317/ },
+  },
+  {
+    signatures: ['session panic: session.session.SetMemoryFootprintChangeHook'],
+    description: 'A cancelled locking read panics again in its rollback, and loses its connection.',
+    script: 'lock-then-breach.sql',
+    issue: 63052,
+    remark: 'it has the same frames',
+    needs: { observed: /executor:8175/ },
+  },
+  {
+    signatures: ['session panic: chunk.DataInDiskByRows.Add'],
+    description:
+      'A cursor that fills the temporary storage loses its connection, and leaves its files.',
+    script: 'cursor-full-storage.sql',
+    issue: 59963,
+    remark: 'for the files',
+    needs: { observed: /Out Of Quota For Local Temporary Space/, hasFullStorage: true },
+  },
+  {
+    signatures: ['session panic: core.PlanBuilder.replaceGroupingFunc'],
+    description:
+      'The planner dereferences nil for NOT EXISTS over a derived table with ROLLUP, under any quota.',
+    isNotSearched: true,
+    needs: { sql: /\bROLLUP\b/i, observed: /nil pointer/ },
+  },
+  {
+    signatures: ['hang: sortexec.SortExec.Close'],
+    description: 'A cancelled parallel sort hangs.',
+    script: 'sort-hangs.sql',
+    issue: 59655,
+    needs: { hasFullStorage: false },
+  },
+  {
+    signatures: ['hang: aggregate.HashAggExec.Close'],
+    description: 'An aggregation hangs in its spill when the temporary storage is full.',
+    script: 'aggregation-hangs.sql',
+    issue: 57546,
+    remark: 'it is similar',
+    needs: { hasFullStorage: true },
+  },
+  {
+    signatures: ['worker panic: serialization.SerializeInterface'],
+    description: 'JSON aggregates panic when they spill a NULL.',
+    script: 'json-aggregate-null.sql',
+    needs: { sql: /\bJSON_\w+AGG\b/i, observed: /unexpected interface type/ },
+  },
+  {
+    signatures: ['worker panic: serialization.SerializeBytesBuffer'],
+    description: 'GROUP_CONCAT dereferences nil when it spills a group without a value.',
+    script: 'group-concat-null.sql',
+    issue: 61749,
+    needs: { sql: /\bGROUP_CONCAT\b/i, observed: /nil pointer/ },
+  },
+  {
+    signatures: ['worker panic: chunk.DataInDiskByChunks.GetChunk'],
+    description: 'TopN reads an empty spill file when the temporary storage is full.',
+    script: 'topn-empty-file.sql',
+    isNotSearched: true,
+    needs: { plan: /TopN/, observed: /with length 0/, hasFullStorage: true },
+  },
+  {
+    signatures: ['worker panic: chunk.Column.GetBytes'],
+    description: 'JSON_OBJECTAGG reads back an incomplete spill.',
+    isNotSearched: true,
+    needs: { sql: /\bJSON_OBJECTAGG\b/i },
+  },
+  {
+    signatures: ['leak: goroutines in HashAgg'],
+    description: 'A cancelled aggregation leaves the goroutines and files of its input.',
+    script: 'aggregation-leaks.sql',
+    issue: 58004,
+    needs: { hasFullStorage: false },
+  },
+  {
+    signatures: ['leak: goroutines in TopN'],
+    description: 'A cancelled TopN leaves the goroutines of its input.',
+    script: 'topn-leaks.sql',
+    needs: { hasFullStorage: false },
+  },
+  {
+    signatures: ['leak: temporary files in Sort', 'leak: temporary files in TopN'],
+    description: 'Sort and TopN leave files when the temporary storage is full.',
+    script: 'sort-leaks-files.sql',
+    issue: 63216,
+    needs: { hasFullStorage: true },
+  },
+  {
+    signatures: ['excess memory: untracked in Window'],
+    description: 'A window keeps its partition outside the quota.',
+    script: 'window-untracked.sql',
+    issue: 70629,
+  },
+  {
+    signatures: ['wrong error: 1105 context canceled'],
+    description: 'KILL or a time limit gives error 1105 instead of 1317 or 3024.',
+    script: 'context-canceled.sql',
+    issue: 68097,
+    needs: { isKilled: true },
+  },
+  {
+    signatures: ['wrong error: killing the query closed its connection'],
+    description: 'KILL QUERY closes the connection if the statement has just ended.',
+    script: 'kill-closes-connection.sql',
+    issue: 57840,
+    needs: { observed: /after the KILL/ },
+  },
+  {
+    signatures: ['wrong error: 1317 Query execution was interrupted'],
+    description: 'A memory limit is reported as KILL.',
+    isNotSearched: true,
+    needs: { isKilled: false },
+  },
+];

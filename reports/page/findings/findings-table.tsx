@@ -1,0 +1,57 @@
+import type { JSX } from 'preact';
+import { count } from '../../../base/counted.ts';
+import type { ContractFinding } from '../../../checker/contract/finding.ts';
+import { issueUrl } from '../../findings/finding-words.ts';
+import { describeKnown } from '../../findings/findings-text.ts';
+import { triggerOf } from '../../findings/trigger.ts';
+import { ScrollBox } from '../parts/scroll-box.tsx';
+import { goToSection } from '../parts/sections.ts';
+import { type Columns, Table } from '../parts/table.tsx';
+
+interface FindingsTableProps {
+  readonly findings: readonly ContractFinding[];
+  /** The simulation has none of TiDB's defects, and measures no rate. */
+  readonly isSimulated: boolean;
+}
+
+/** A row for each finding, with its trigger and a link to its card. */
+export function FindingsTable({ findings, isSimulated }: FindingsTableProps): JSX.Element {
+  const columns: Columns<ContractFinding> = [
+    ['#', 'num', (finding) => findings.indexOf(finding) + 1],
+    ['finding', 'signature', (finding) => <CardLink {...finding} />],
+    ['trigger', 'trigger', (finding) => triggerOf(finding) ?? 'unknown'],
+    ['seen', 'num', (finding) => count(finding.count)],
+    !isSimulated && ['repeats', 'num tight', ({ rate }) => rate && `${rate.failed} of ${rate.of}`],
+    (!isSimulated || findings.some(({ isExpected }) => isExpected)) && [
+      'status',
+      'tight',
+      (finding) => <Status {...finding} />,
+    ],
+  ];
+  return (
+    <ScrollBox label="Findings and their triggers">
+      <Table class="findings-table" columns={columns} rows={findings} />
+    </ScrollBox>
+  );
+}
+
+function CardLink({ name, signature }: ContractFinding): JSX.Element {
+  return (
+    <button type="button" onClick={() => goToSection(name)}>
+      {signature}
+    </button>
+  );
+}
+
+function Status({ isExpected, knownDefect }: ContractFinding): JSX.Element {
+  if (knownDefect === undefined)
+    return isExpected ? <span>expected</span> : <b class="invalid">unknown</b>;
+  const { issue, description } = knownDefect;
+  const words = describeKnown(knownDefect);
+  return (
+    <span title={description}>
+      {isExpected && 'expected, '}
+      {issue === undefined ? words : <a href={issueUrl(issue)}>{words}</a>}
+    </span>
+  );
+}

@@ -1,0 +1,122 @@
+/** Smaller variants of a scenario's setup. They are cut from its text, so some are invalid. */
+import { createdTable } from '../../../cases/memory/execute/scenario-tables.ts';
+import type { Scenario } from '../../../checker/contract/scenario.ts';
+import { lexemesOf, listIn } from './smaller-statements.ts';
+
+const INDEX = /^(?:KEY|INDEX)\b/i;
+const CONSTRAINT = /^(?:PRIMARY|UNIQUE|FOREIGN|CONSTRAINT|CHECK)\b/i;
+const PARTITIONING = /\s+PARTITION\s+BY\b.*$/is;
+const CLUSTERING = /\s+(?:NON)?CLUSTERED\b/i;
+
+/** The table that a statement of the setup fills or changes. */
+const CHANGED_TABLE =
+  /^\s*(?:(?:INSERT|REPLACE)\s+(?:IGNORE\s+)?INTO|(?:ALTER|ANALYZE|SPLIT)\s+TABLE|UPDATE|DELETE\s+FROM)\s+`?([\p{L}\d_$]+)/iu;
+
+/** Without partitions, and without the indexes that the plan does not read. */
+export function withoutIndexes(scenario: Scenario, plan: string): Scenario {
+  const isRead = (index: string): boolean => {
+    const [, name] = wordsOf(index);
+    return plan.toLowerCase().includes(`index:${name}(`);
+  };
+  const setup = scenario.setup.map((sql) => {
+    if (createdTable(sql) === undefined) return sql;
+    const plain = sql.replace(PARTITIONING, '');
+    return withDefinitions(plain, (one) => !INDEX.test(one) || isRead(one));
+  });
+  return { ...scenario, setup };
+}
+
+/** Without the tables and columns that no statement names, and the indexes on those. */
+export function withoutUnusedColumns(scenario: Scenario): Scenario {
+  const { past, sql, contents = '' } = scenario;
+  // A hint names indexes and tables.
+  const statements = [...past, sql.replaceAll(/\/\*\+|\*\//g, ' '), contents];
+  let setup = ofUsedTables(scenario.setup, statements);
+  for (let at = 0; at < setup.length; at++) setup = withUsedColumns(setup, at, statements);
+  return { ...scenario, setup };
+}
+
+/** Each without one index, its partitions, or the kind of its primary key. */
+export function plainerTables(scenario: Scenario): Scenario[] {
+  return scenario.setup.flatMap((sql, at) => {
+    if (createdTable(sql) === undefined) return [];
+    const indexes = listIn(sql, /^\($/).items.filter((one) => INDEX.test(one));
+    const variants = [
+      sql.replace(PARTITIONING, ''),
+      ...indexes.map((index) => withDefinitions(sql, (one) => one !== index)),
+      sql.replace(CLUSTERING, ''),
+    ];
+    return variants
+      .filter((variant) => variant !== sql)
+      .map((variant) => ({ ...scenario, setup: scenario.setup.with(at, variant) }));
+  });
+}
+
+function ownerOf(sql: string): string | undefined {
+  return (createdTable(sql) ?? CHANGED_TABLE.exec(sql)?.[1])?.toLowerCase();
+}
+
+/** A table is also used if one that is used is filled from it, or refers to it. */
+function ofUsedTables(setup: readonly string[], statements: readonly string[]): string[] {
+  const used = new Set(statements.flatMap(wordsOf));
+  const isKept = (sql: string): boolean => {
+    const owner = ownerOf(sql);
+    return owner === undefined || used.has(owner);
+  };
+  for (let size = 0; size < used.size; ) {
+    size = used.size;
+    for (const word of setup.filter(isKept).flatMap(wordsOf)) used.add(word);
+  }
+  return setup.filter(isKept);
+}
+
+/** Columns can go from a table that is empty, or that the INSERT … SELECT after it fills. */
+function withUsedColumns(setup: string[], at: number, statements: readonly string[]): string[] {
+  const create = setup[at] as string;
+  const table = createdTable(create)?.toLowerCase();
+  if (table === undefined) return setup;
+  const inserts = setup.filter(
+    (sql) => /^\s*(?:INSERT|REPLACE)/i.test(sql) && ownerOf(sql) === table,
+  );
+  const [insert] = inserts;
+  const isFilledNext =
+    insert === setup[at + 1] && /^\s*INSERT INTO \S+\s+SELECT\s/i.test(insert ?? '');
+  if (inserts.length > Number(isFilledNext)) return setup;
+  const { items } = listIn(create, /^\($/);
+  const others = setup.filter(
+    (sql) =>
+      createdTable(sql) === undefined && !inserts.includes(sql) && wordsOf(sql).includes(table),
+  );
+  const used = new Set(
+    [
+      ...statements,
+      ...others,
+      ...items.filter((one) => CONSTRAINT.test(one) || /\bPRIMARY\s+KEY\b/i.test(one)),
+      PARTITIONING.exec(create)?.[0] ?? '',
+    ].flatMap(wordsOf),
+  );
+  const isKept = (definition: string): boolean => {
+    if (CONSTRAINT.test(definition)) return true;
+    if (!INDEX.test(definition)) return used.has(wordsOf(definition)[0] ?? '');
+    return listIn(definition, /^\($/).items.every((part) => used.has(wordsOf(part)[0] ?? ''));
+  };
+  if (items.every(isKept)) return setup;
+  const smaller = setup.with(at, withDefinitions(create, isKept));
+  if (insert === undefined) return smaller;
+  const values = listIn(insert, /^SELECT$/i);
+  const kept = values.items.filter((_, position) => isKept(items[position] ?? ''));
+  return smaller.with(at + 1, values.with(` ${kept.join(', ')} `));
+}
+
+function withDefinitions(create: string, isKept: (definition: string) => boolean): string {
+  const definitions = listIn(create, /^\($/);
+  const { items } = definitions;
+  return items.every(isKept) ? create : definitions.with(items.filter(isKept).join(', '));
+}
+
+/** Its keywords and names, in lower case and without quotes. */
+function wordsOf(sql: string): string[] {
+  return lexemesOf(sql)
+    .filter((lexeme) => /^[\w`]/.test(lexeme))
+    .map((lexeme) => lexeme.replaceAll('`', '').toLowerCase());
+}

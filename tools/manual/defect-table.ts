@@ -1,0 +1,19 @@
+import { TIDB_DEFECTS, type TidbDefect } from '../../checker/contract/tidb-defects.ts';
+import { issueUrl } from '../../reports/findings/finding-words.ts';
+import { code, table } from './markdown.ts';
+
+/** The defects of TiDB, each with its script and its public report. */
+export function defectTable(): string {
+  const rows = TIDB_DEFECTS.map((one) => [signaturesOf(one), one.description, reportOf(one)]);
+  return table(['signature', 'defect', 'public report'], rows);
+}
+
+function signaturesOf({ signatures: [first, ...others], script }: TidbDefect): string {
+  const linked = script ? `[${code(first)}](../../examples/tidb-defects/${script})` : code(first);
+  return [linked, ...others.map(code)].join(', ');
+}
+
+function reportOf({ issue, remark, isNotSearched }: TidbDefect): string {
+  if (issue === undefined) return isNotSearched ? 'not searched' : 'none found';
+  return `[${issue}](${issueUrl(issue)})${remark ? ` (${remark})` : ''}`;
+}
