@@ -1,11 +1,12 @@
 /** Runs a query, compares it with the model, and then with each of its variants. */
 
 import { ER } from '../../base/error-codes.ts';
+import { operatorsIn } from '../../checker/contract/operators.ts';
 import type { SqlCheck } from '../../checker/generated-sql/records.ts';
 import { SqlError } from '../../cluster/shared/errors.ts';
 import type { MeasuredResult, QueryPressure } from '../pressure/case-query.ts';
-import { isCancellation } from '../pressure/session-quota.ts';
-import { failureText, numberOf } from '../responses.ts';
+import { isCancellation, NO_QUOTA, setQuota } from '../pressure/session-quota.ts';
+import { failureText, ignoreFailure, numberOf } from '../responses.ts';
 import { startOf } from './model/expression.ts';
 import { evaluate, type Rewrite, selectSql } from './model/select.ts';
 import type { ModelDatabase } from './model/tables.ts';
@@ -170,9 +171,23 @@ export class QueryJudge {
     for (let attempt = 1; attempt <= QUOTAS_TRIED; attempt++, quota /= 2) {
       await transcript.execute(`SET tidb_mem_quota_query = ${Math.ceil(quota)}`);
       const limited = await this.resultOf({ hint }, 'quota', false, {});
-      this.compare('quota', plain, limited && serverRows(limited));
+      if (limited !== undefined) await this.compareLimited(plain, serverRows(limited), { hint });
       if (limited?.diskBytes) return transcript.count('spilled');
     }
+  }
+
+  /** A wrong result under a quota is identified by its operator, so it needs the plan. */
+  private async compareLimited(plain: TextRows, limited: TextRows, how: Rewrite): Promise<void> {
+    const { transcript } = this;
+    transcript.count('quota');
+    const difference = differenceOf(plain, limited, this.comparison);
+    if (difference === undefined) return;
+    const plan = await setQuota(transcript.session, NO_QUOTA)
+      .then(() => this.planOf(how))
+      .catch(ignoreFailure);
+    const operators = operatorsIn(plan?.replaceAll(',', ' ') ?? '');
+    const losesRows = limited.length < plain.length;
+    throw transcript.mismatch({ check: 'quota', ...difference, operators, losesRows });
   }
 
   private async withSmallBuffers(plain: TextRows): Promise<void> {

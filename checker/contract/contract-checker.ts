@@ -10,7 +10,7 @@ import type { ContractFinding, ContractProblem } from './finding.ts';
 import { FindingGroups } from './finding-groups.ts';
 import { isFarAboveQuota, judge } from './judge.ts';
 import { UNTYPED_CANCELLATION } from './panics.ts';
-import { signatureOf } from './signature.ts';
+import { folderNameOf, signatureOf } from './signature.ts';
 
 /** Evidence from outside the connection. */
 export interface EvidenceSource {
@@ -119,6 +119,7 @@ export class ContractChecker {
       if (hasProblem || isSkipped || EXAMINES[check](record))
         counts.set(check, (counts.get(check) ?? 0) + 1);
     }
+    if (problems.length === 0) this.groups.addClean(record);
     for (const problem of problems) {
       const { rule, observed, caveat } = problem;
       if (caveat === undefined && record.sent)
@@ -171,6 +172,12 @@ export class ContractChecker {
       evidence: { kind: 'symptom', expected, observed, ...(sql !== '' && { statement }) },
     };
   }
+}
+
+/** For a case that reports a wrong result under its own rule: the variant that a finding has. */
+export function variantOf(record: ExecutionRecord): Pick<Finding, 'variant'> {
+  const [problem] = judge(record);
+  return problem === undefined ? {} : { variant: folderNameOf(signatureOf(problem)) };
 }
 
 /** Returns whether the check had any evidence. */

@@ -90,6 +90,16 @@ export interface LiveMemory {
   readonly stack: string;
 }
 
+/** What further experiments have shown about the cause of a wrong result. */
+export interface Attribution {
+  /** The operators at which the result went wrong. */
+  readonly operators?: readonly string[];
+  /** Whether one of them returned too few rows. */
+  readonly losesRows?: boolean;
+  /** The triggers without which the result was wrong too. */
+  readonly ruledOut?: readonly string[];
+}
+
 /** What a server does at the quota. A throttled statement may exceed it while it has tokens. */
 export type Enforcement = 'cancels' | 'throttles' | 'logs';
 
@@ -113,6 +123,7 @@ export interface ExecutionRecord extends Observation, Aftermath {
   readonly referenceRows?: number;
   /** How its result differs, where more is known than the numbers of rows. */
   readonly difference?: string;
+  readonly attribution?: Attribution;
   /** The second event that reached it while it ran. */
   readonly event?: SecondEvent;
   /** The rows of its transaction after an error, compared with those before the statement. */

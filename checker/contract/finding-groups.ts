@@ -1,8 +1,9 @@
 import { cached } from '../../base/cached.ts';
-import type { ExecutionRecord } from './execution.ts';
+import { type ExecutionRecord, hasDegraded } from './execution.ts';
 import { type ContractFinding, type ContractProblem, worstFirst } from './finding.ts';
+import { suspectsAmong } from './operators.ts';
 import { isPlainSql } from './scenario.ts';
-import { folderNameOf, possibleSignatures, signatureOf } from './signature.ts';
+import { folderNameOf, signatureOf, sufficientSignatures } from './signature.ts';
 
 interface Example {
   readonly problem: ContractProblem;
@@ -21,13 +22,20 @@ interface Group {
 /** A statement that has failed this often is reliable enough, and a shorter one is preferred. */
 const RELIABLE_HITS = 3;
 
+/**
+ * An operator is cleared of a leak or a hang after this many breaches without one, in statements in
+ * which it was the only suspect. A wrong result is too grave to be excused by that.
+ */
+const CLEARING_EXECUTIONS = 10;
+
 /** Problems by signature. It keeps two executions of each, so it does not grow with the run. */
 export class FindingGroups {
   private readonly groups = new Map<string, Group>();
+  private readonly cleanAlone = new Map<string, number>();
   private readonly expectedNames: ReadonlySet<string>;
 
   /** @param expected signatures, or the names of their folders */
-  constructor(expected: readonly string[]) {
+  constructor(private readonly expected: readonly string[]) {
     this.expectedNames = new Set(expected.map(folderNameOf));
   }
 
@@ -45,14 +53,17 @@ export class FindingGroups {
     if (isEasier(group.latest, group.best)) group.best = group.latest;
   }
 
-  /**
-   * The signature under which a problem is reported. One with several suspects is no new finding
-   * if one of them is known to have that symptom.
-   */
+  /** Notes an execution without a problem, which speaks for its operator if it has only one. */
+  addClean(record: ExecutionRecord): void {
+    if (!hasDegraded(record)) return;
+    const [operator, ...others] = suspectsAmong(record.operators, record.spilledBy);
+    if (operator !== undefined && others.length === 0)
+      this.cleanAlone.set(operator, (this.cleanAlone.get(operator) ?? 0) + 1);
+  }
+
+  /** The signature under which a problem is reported. */
   resolve(problem: ContractProblem): string {
-    const isKnown = (signature: string): boolean =>
-      this.groups.has(signature) || this.isExpected(signature);
-    return possibleSignatures(problem).find(isKnown) ?? signatureOf(problem);
+    return this.known(problem) ?? this.knownOfOneSuspect(problem) ?? signatureOf(problem);
   }
 
   /** New ones before expected ones, and then the worst first. */
@@ -71,14 +82,59 @@ export class FindingGroups {
       );
   }
 
+  /** The signatures that a later run must expect in order to fail only for new findings. */
+  expectedNext(): string[] {
+    const found = this.findings().flatMap(({ signature, isExpected, alsoSeenAs = [] }) =>
+      isExpected ? alsoSeenAs : [signature, ...alsoSeenAs],
+    );
+    return [...this.expected, ...found.filter((signature) => !this.isExpected(signature))];
+  }
+
+  /** Another signature that explains the problem whichever suspect has caused it, or its own. */
+  private known(problem: ContractProblem): string | undefined {
+    const { kind, former } = problem;
+    const sufficient = sufficientSignatures(problem);
+    const stored = [...sufficient, ...(former ? [signatureOf({ kind, ...former })] : [])];
+    return (
+      stored.find((signature) => this.isExpected(signature)) ??
+      sufficient.slice(0, -1).find((signature) => this.groups.has(signature))
+    );
+  }
+
+  /**
+   * A problem with several suspects counts for one that has the symptom alone. That hides nothing
+   * while the finding is new. An expected one takes it only if no other suspect is in doubt.
+   */
+  private knownOfOneSuspect(problem: ContractProblem): string | undefined {
+    const { kind, suspects = [] } = problem;
+    if (suspects.length < 2) return undefined;
+    const alone = suspects.map((operator) => {
+      const single = { ...problem, suspects: [operator] };
+      const sufficient = sufficientSignatures(single);
+      const expected = sufficient.find((signature) => this.isExpected(signature));
+      const isCleared =
+        kind !== 'wrong result' && (this.cleanAlone.get(operator) ?? 0) >= CLEARING_EXECUTIONS;
+      return { expected, isCleared, seen: sufficient.find((one) => this.groups.has(one)) };
+    });
+    const unexpected = alone.find(({ expected, seen }) => !expected && seen)?.seen;
+    if (unexpected !== undefined) return unexpected;
+    const isDecided = alone.every(({ expected, isCleared }) => expected || isCleared);
+    return isDecided ? alone.find(({ expected }) => expected)?.expected : undefined;
+  }
+
   private isExpected(signature: string): boolean {
     return this.expectedNames.has(folderNameOf(signature));
   }
 
   private findingOf(signature: string, groups: readonly Group[]): ContractFinding {
-    const { problem, record } = (this.groups.get(signature) ?? (groups[0] as Group)).best;
+    const own = groups.find(({ best }) => signatureOf(best.problem) === signature);
+    const { problem, record } = (own ?? (groups[0] as Group)).best;
+    const alsoSeenAs = groups
+      .filter((group) => group !== own && (group.best.problem.suspects?.length ?? 0) > 1)
+      .map(({ best }) => signatureOf(best.problem));
     return {
       signature,
+      ...(alsoSeenAs.length > 0 && { alsoSeenAs }),
       name: folderNameOf(signature),
       count: groups.reduce((sum, { count }) => sum + count, 0),
       firstAtUs: Math.min(...groups.map(({ firstAtUs }) => firstAtUs)),

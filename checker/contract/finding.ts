@@ -31,6 +31,10 @@ export interface ContractProblem {
   readonly symptom: string;
   /** For a symptom without a frame, the operators that may have caused it. */
   readonly suspects?: readonly string[];
+  /** For a wrong result, what else those operators may need to return it. */
+  readonly triggers?: readonly string[];
+  /** What its signature had up to 0.4.0, where that differs and names the same cause. */
+  readonly former?: Pick<ContractProblem, 'symptom' | 'suspects'>;
   readonly expected: string;
   /** A clause that can stand alone. */
   readonly observed: string;
@@ -41,8 +45,10 @@ export interface ContractProblem {
 
 /** The executions with one signature. */
 export interface ContractFinding {
-  /** Its kind, then the top TiDB frame or the symptom and operator. */
+  /** Its kind, then the top TiDB frame, or the symptom with its operator and trigger. */
   readonly signature: string;
+  /** Signatures with several suspects that count for it; absent if there are none. */
+  readonly alsoSeenAs?: readonly string[];
   /** The name of its folder in `findings/`. */
   readonly name: string;
   /** How bad it is, from `wrong result` to `wrong error`. */

@@ -1,7 +1,7 @@
-import type { SqlValue } from '../generated-sql/records.ts';
+import { type SqlValue, wrongUnderQuota } from '../generated-sql/records.ts';
 import type { Op } from '../history.ts';
 import type { ProbeValue } from '../ledger/ledger-ops.ts';
-import { withoutHash } from '../ledger/same-result.ts';
+import { comparisonOf } from '../ledger/query-result.ts';
 import { quotaEnding } from './errors.ts';
 import { EXECUTION, type ExecutionRecord } from './execution.ts';
 
@@ -9,7 +9,7 @@ import { EXECUTION, type ExecutionRecord } from './execution.ts';
 export function comparisonIn(caseName: string, { f, value }: Op): ExecutionRecord | undefined {
   const searches = caseName === 'memory' || caseName === 'ledger';
   if (searches && f === EXECUTION) return upgraded(value as StoredRecord);
-  if (caseName === 'ledger') return ofLedger((value ?? {}) as Partial<ProbeValue>);
+  if (caseName === 'ledger') return ofLedger((value ?? {}) as ProbeValue);
   return caseName === 'generated-sql'
     ? ofGeneratedSql((value ?? {}) as Partial<SqlValue>)
     : undefined;
@@ -26,34 +26,16 @@ export function upgraded({ isNearFault, ...record }: StoredRecord): ExecutionRec
   return { ...record, excuse, ...(isUndecided && { ending: 'interrupted' }) };
 }
 
-function ofLedger({
-  quota,
-  answer,
-  unlimited,
-  diskBytes,
-  mismatch,
-}: Partial<ProbeValue>): ExecutionRecord | undefined {
-  if (answer === undefined || unlimited === undefined) return undefined;
-  return {
-    sql: mismatch?.statement.sql ?? '',
-    quotaBytes: quota ?? 0,
-    ending: diskBytes ? 'spilled' : 'completed',
-    result: answer === unlimited ? 'same' : 'different',
-    difference: `${withoutHash(answer)} instead of ${withoutHash(unlimited)}`,
-  };
+function ofLedger(value: ProbeValue): ExecutionRecord | undefined {
+  if (value.answer === undefined || value.unlimited === undefined) return undefined;
+  return { ...comparisonOf(value), ...(value.diskBytes && { ending: 'spilled' }) };
 }
 
 function ofGeneratedSql({ counts = {}, mismatch }: Partial<SqlValue>): ExecutionRecord | undefined {
   if (counts.quota === undefined) return undefined;
-  const record = {
-    sql: '',
-    quotaBytes: 0,
-    ending: counts.spilled ? 'spilled' : 'completed',
-  } as const;
-  if (mismatch?.check !== 'quota' || mismatch.code !== undefined)
-    return { ...record, result: 'same' };
-  const { sql, observed, expected } = mismatch;
-  return { ...record, sql, result: 'different', difference: `${observed} instead of ${expected}` };
+  const ending = counts.spilled ? 'spilled' : 'completed';
+  const wrong = mismatch && wrongUnderQuota(mismatch);
+  return { sql: '', quotaBytes: 0, result: 'same', ...wrong, ending };
 }
 
 /**

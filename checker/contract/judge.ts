@@ -21,9 +21,10 @@ import { type ExecutionRecord, hasResult, isBreaching } from './execution.ts';
 import { type ContractProblem, worstFirst } from './finding.ts';
 import { isPassiveWorker, tidbFrames, topFrame } from './go-stack.ts';
 import { holdersAmong, suspectsAmong } from './operators.ts';
-import { crashProblem, NO_PANIC, panicProblem } from './panics.ts';
+import { crashProblem, NO_PANIC, originalPanics, panicProblem } from './panics.ts';
 import type { SecondEvent } from './scenario.ts';
-import { signatureOf, symptomOfText } from './signature.ts';
+import { DIFFERENT_ROWS, MISSING_ROWS, symptomOfText } from './signature.ts';
+import { triggersOf } from './triggers.ts';
 
 const MIB = 2 ** 20;
 const EXECUTOR = /^executor\b/;
@@ -39,7 +40,7 @@ export function judge(record: ExecutionRecord): ContractProblem[] {
     ...panics,
     lostSession(record, hasSessionPanic),
     hang(record) ?? stall(record),
-    ...leaks(record),
+    ...(panics.length === 0 ? leaks(record) : []),
     unenforcedQuota(record),
     untrackedMemory(record),
     panics.length === 0 ? (wrongError(record) ?? earlyCancellation(record)) : undefined,
@@ -52,17 +53,22 @@ function suspectsOf({ operators, spilledBy }: ExecutionRecord): readonly string[
 }
 
 function wrongResult(record: ExecutionRecord): ContractProblem | undefined {
-  const { result, rows = 0, referenceRows = 0, resultCaveat } = record;
+  const { result, rows = 0, referenceRows = 0, resultCaveat, attribution } = record;
   if (result !== 'different' && result !== 'approximate') return undefined;
   const difference =
     rows === referenceRows
       ? `the same number of rows (${rows}), with other values`
       : `${counted(rows, 'row')} instead of ${counted(referenceRows, 'row')}`;
+  const symptomOf = (losesRows: boolean): string => (losesRows ? MISSING_ROWS : DIFFERENT_ROWS);
+  const former = { symptom: symptomOf(rows < referenceRows), suspects: suspectsOf(record) };
+  const suspects = attribution?.operators ?? former.suspects;
   return {
     kind: 'wrong result',
     rule: 'quota.same-answer',
-    symptom: rows < referenceRows ? 'missing rows' : 'different rows',
-    suspects: suspectsOf(record),
+    symptom: symptomOf(attribution?.losesRows ?? rows < referenceRows),
+    suspects,
+    triggers: triggersOf(record, suspects),
+    ...(suspects.every((name) => former.suspects.includes(name)) && { former }),
     expected: 'the same result as with ample memory, or an error',
     observed: `the statement returned a different result: ${record.difference ?? difference}`,
     caveat: resultCaveat,
@@ -83,10 +89,8 @@ function partialWrite({ contents, error, session }: ExecutionRecord): ContractPr
 /** The log has the stack, so a response counts only if the log shows nothing. */
 function panicsOf({ panics = [], error = '' }: ExecutionRecord): ContractProblem[] {
   const value = error.replace(/^\d+ /, '');
-  const logged = panics.flatMap((panic) => panicProblem(panic) ?? []);
-  const signatures = logged.map(signatureOf);
-  const distinct = logged.filter((one, at) => signatures.indexOf(signatureOf(one)) === at);
-  if (distinct.length > 0 || quotaEnding(error, true) !== 'panicked') return distinct;
+  const logged = originalPanics(panics);
+  if (logged.length > 0 || quotaEnding(error, true) !== 'panicked') return logged;
   const problem = panicProblem({
     message: 'the response was a Go runtime error',
     value,
@@ -294,7 +298,9 @@ function wrongError(record: ExecutionRecord): ContractProblem | undefined {
   return {
     kind: 'wrong error',
     rule: 'quota.clean-cancel',
-    symptom: symptomOfText(error),
+    // Go's contexts have two errors, and the code that lets one through lets both.
+    symptom: symptomOfText(error.replace('context deadline exceeded', 'context canceled')),
+    former: { symptom: symptomOfText(error) },
     expected: `a result, or the error of a memory limit${code ? `, or ${code} for the ${event}` : ''}`,
     observed: `the statement failed with error ${error}`,
     caveat: errorCaveat,

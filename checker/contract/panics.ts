@@ -39,6 +39,19 @@ export function panicProblem({ message, value, stack }: LoggedPanic): ContractPr
   return { ...facts, kind: 'worker panic', observed: `${message}${quoted}` };
 }
 
+/**
+ * The causes among the panics of one execution. After the first, its workers meet the state that it
+ * has left, and outer recover sites log it again without a stack. The loss of the session is a
+ * defect of its own, because a recovered panic must not end it.
+ */
+export function originalPanics(panics: readonly LoggedPanic[]): ContractProblem[] {
+  const problems = panics.flatMap((panic) => panicProblem(panic) ?? []);
+  return [...new Set(problems.map(({ kind }) => kind))].map((kind) => {
+    const alike = problems.filter((problem) => problem.kind === kind);
+    return alike.find(({ stack }) => stack !== undefined) ?? (alike[0] as ContractProblem);
+  });
+}
+
 export function crashProblem({ message, value, stack }: LoggedPanic): ContractProblem {
   // A recursion in shared code, such as the memory tracker, fills the stack and hides its caller.
   const recursion = value.includes('stack overflow') ? frameName(tidbFrames(stack)[0]) : undefined;

@@ -11,6 +11,8 @@ import { MEMORY_OPERATORS } from './operators.ts';
 /** The findings of a run, and how much it has searched and seen. */
 export interface ContractSummary {
   readonly findings: readonly ContractFinding[];
+  /** Their signatures, after those that the run expected; absent up to 0.4.0. */
+  readonly expectedNext?: readonly string[];
   readonly matrix: readonly MatrixCell[];
   readonly unreachedOperators: readonly string[];
   readonly notExamined: readonly string[];
@@ -68,6 +70,7 @@ export class RunContract extends ContractChecker {
     const reached = new Set(matrix.map(({ operator }) => operator));
     return {
       findings: this.groups.findings(),
+      expectedNext: this.groups.expectedNext(),
       matrix,
       unreachedOperators: MEMORY_OPERATORS.filter((name) => !reached.has(name)),
       notExamined: sources === undefined ? [] : notExamined(sources),

@@ -7,6 +7,7 @@ import { say } from '../../rules/message.ts';
 import type { Finding } from '../../rules/violation.ts';
 import { type Check, defineCheck, runCheck, runChecks } from '../check.ts';
 import type { CheckResult, HistoryChecker } from '../checker.ts';
+import { variantOf } from '../contract/contract-checker.ts';
 import type { Op } from '../history.ts';
 import { LEDGER_F } from '../ledger/ledger-ops.ts';
 import { PROGRESS_CHECK } from '../progress.ts';
@@ -18,6 +19,7 @@ import {
   type ScriptValue,
   type SqlCheck,
   type SqlValue,
+  wrongUnderQuota,
 } from './records.ts';
 
 interface Comparisons {
@@ -113,10 +115,12 @@ function findingOf(op: Op, mismatch: Mismatch, script: ScriptValue | undefined):
   const { check, sql, expected, observed, rows, code } = mismatch;
   const { violation, compared } = WORDING[check];
   const lines = script?.lines;
+  const wrong = wrongUnderQuota(mismatch);
   const remark = script && !lines ? '; it did not recur when its statements were repeated' : '';
   return {
     message: say`${violation}: expected ${{ value: expected }}, got ${{ value: observed }}${remark}`,
     ...(code !== undefined && { variant: String(code) }),
+    ...(wrong && variantOf(wrong)),
     ops: [op.index],
     evidence: {
       kind: 'symptom',

@@ -1,5 +1,7 @@
 /** The values of the operations that the case `generated-sql` records. */
+
 import type { DifferingRows } from '../../rules/evidence.ts';
+import type { ExecutionRecord } from '../contract/execution.ts';
 
 /** The last part of the name of each check. */
 export type SqlCheck =
@@ -43,6 +45,25 @@ export interface Mismatch {
   readonly code?: number;
   /** The check supplies their title. */
   readonly rows?: DifferingRows;
+  /** Of a wrong result under a quota: the operators of its plan that hold memory. */
+  readonly operators?: readonly string[];
+  /** Of such a result too: whether it had too few rows. */
+  readonly losesRows?: boolean;
+}
+
+/** The mismatch as the judge of the quota contract takes it; undefined if it is another kind. */
+export function wrongUnderQuota(mismatch: Mismatch): ExecutionRecord | undefined {
+  const { check, code, sql, observed, expected, operators = [], losesRows = false } = mismatch;
+  if (check !== 'quota' || code !== undefined) return undefined;
+  return {
+    sql,
+    quotaBytes: 0,
+    ending: 'completed',
+    result: 'different',
+    difference: `${observed} instead of ${expected}`,
+    operators,
+    attribution: { losesRows },
+  };
 }
 
 export interface SqlValue {

@@ -1,9 +1,11 @@
 import { count } from '../../base/counted.ts';
 import { type Message, say } from '../../rules/message.ts';
 import type { Findings } from '../check.ts';
+import { variantOf } from '../contract/contract-checker.ts';
 import { involved } from '../evidence-parts.ts';
 import type { LedgerLog } from './ledger-log.ts';
 import type { ReaderQueryValue } from './ledger-ops.ts';
+import { comparisonOf, withoutHash } from './query-result.ts';
 
 /**
  * A query returns the same rows under a quota as without one, at the same snapshot: throttling and
@@ -17,6 +19,7 @@ export function checkSameResult(findings: Findings, log: LedgerLog): number {
     const text = say`with ${under} the ${kind} query returned ${difference(answer, unlimited)}`;
     findings.add(completedAtUs, () => ({
       message: say`${text} (${f} #${index})`,
+      ...variantOf(comparisonOf(value as ReaderQueryValue)),
       ops: [index],
       evidence: {
         kind: 'symptom',
@@ -40,11 +43,6 @@ export function checkSameResult(findings: Findings, log: LedgerLog): number {
     );
   }
   return compared;
-}
-
-/** The digest of a long result is its row count followed by a hash. */
-export function withoutHash(digest: string): string {
-  return digest === '' ? 'no row' : digest.replace(/^(\d+ rows), .*/, '$1');
 }
 
 /** The first value that differs. Of a long result only the row count and a hash are known. */

@@ -23,6 +23,7 @@ const THROTTLED = 'throttling allows that: set tidb_enable_rate_limit_action to 
 export interface CheckedSweep {
   readonly checks: readonly CheckResult[];
   readonly findings: readonly ContractFinding[];
+  readonly expectedNext: readonly string[];
 }
 
 export function checkSweep(sweep: SweepEvidence): CheckedSweep {
@@ -48,7 +49,12 @@ export function checkSweep(sweep: SweepEvidence): CheckedSweep {
     return note ? { note, ...check } : check;
   });
   const complete = runCheck(defineCheck('quota.sweep-complete', checkComplete), sweep);
-  return { checks: [...checks, complete], findings: contract.groups.findings() };
+  const { groups } = contract;
+  return {
+    checks: [...checks, complete],
+    findings: groups.findings(),
+    expectedNext: groups.expectedNext(),
+  };
 }
 
 /** The query and the server are the user's, so some observations have other explanations. */

@@ -29,7 +29,7 @@ export async function composeSweep(sweep: Sweep, flags: QuotaFlags): Promise<Tar
     ({ diskBytes = 0, leakedFiles = 0 }) => diskBytes + leakedFiles > 0,
   );
   const sources = target.isSimulated ? NO_SOURCES : target.observer.monitor.sources(hasSpilled);
-  const { checks, findings } = checkSweep({
+  const { checks, findings, expectedNext } = checkSweep({
     executions: records,
     expectedFindings: request.settings.expectedFindings,
     nondeterminism: request.settings.isDeterministic
@@ -64,6 +64,7 @@ export async function composeSweep(sweep: Sweep, flags: QuotaFlags): Promise<Tar
     ...(untriedRemedies.length > 0 && { untriedRemedies }),
     checks,
     findings,
+    ...(!isServed && !target.isSimulated && { expectedNext }),
     ...originOf(sweep, version, flags),
     notExamined: gaps,
   };
@@ -132,6 +133,7 @@ async function completeRecords({
   request,
   definitions,
   plan,
+  attribution,
 }: Sweep): Promise<SweepRecord[]> {
   const last = executions.at(-1);
   const leaks = last && (await target.observer.monitor.leaks(last));
@@ -143,6 +145,7 @@ async function completeRecords({
     ...(isOver(execution) && leaks?.get(execution)),
     ...(execution === last && { panics: [...(execution.panics ?? []), ...late] }),
     ...(plan !== '' && { plan, operators: operatorsIn(plan) }),
+    ...(execution.result === 'different' && attribution && { attribution }),
     scenario: scenarioOf(request.file, definitions, execution),
   }));
 }

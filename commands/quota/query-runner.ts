@@ -12,13 +12,16 @@ import {
   endingByUsage,
   hasKillError,
 } from '../../checker/contract/execution.ts';
+import type { AnalyzedPlan } from '../../checker/contract/row-counts.ts';
 import { SqlError } from '../../cluster/shared/errors.ts';
 import { shortened } from '../../reports/text/terminal.ts';
+import type { RowSink } from '../../runner/servers/mysql-session.ts';
 import { rowsOrNone, variableOf } from '../../runner/servers/server-queries.ts';
 import { Connection, timeLimitsOf, withAdvice } from './connection.ts';
 import { DigestSink } from './digest-sink.ts';
 import { isOrdered } from './guard/nondeterminism.ts';
 import type { QueryFile } from './guard/query-file.ts';
+import { PlanSink } from './plan-sink.ts';
 import { runAll } from './setup.ts';
 import { definitionsFor } from './sweep-scenario.ts';
 import { type SweepSettings, timeLimitMs } from './sweep-settings.ts';
@@ -124,9 +127,31 @@ export class QueryRunner {
   }
 
   /** Rejects only if the server fails before the query is sent. */
-  async execute(quotaBytes: number, measuresHeap: boolean): Promise<SweepRecord> {
+  execute(quotaBytes: number, measuresHeap: boolean): Promise<SweepRecord> {
+    const sink = new DigestSink();
+    return this.run({ sql: this.file.query.sql, quotaBytes, measuresHeap }, sink, (tookMs) =>
+      this.compare(sink.digest, tookMs),
+    );
+  }
+
+  /** Executes the query under EXPLAIN ANALYZE. The plan is empty unless it has completed. */
+  async analyze(quotaBytes: number): Promise<{ record: SweepRecord; plan: AnalyzedPlan }> {
+    const sink = new PlanSink();
+    const sql = `EXPLAIN ANALYZE ${this.file.query.sql}`;
+    const record = await this.run({ sql, quotaBytes, measuresHeap: false }, sink, () => ({}));
+    return { record, plan: sink.plan };
+  }
+
+  private async run(
+    {
+      sql,
+      quotaBytes,
+      measuresHeap,
+    }: Pick<SweepRecord, 'sql' | 'quotaBytes'> & { measuresHeap: boolean },
+    sink: RowSink,
+    describeResult: (tookMs: number) => Partial<ExecutionRecord>,
+  ): Promise<SweepRecord> {
     const { connection, settings, stop, target } = this;
-    const { sql } = this.file.query;
     if (stop.aborted)
       return {
         sql,
@@ -141,19 +166,18 @@ export class QueryRunner {
       ms: await connection.limitOnServer(limits),
       fromMs: await this.serverClockMs(),
     };
-    const sink = new DigestSink();
     const { record, result, tookUs } = await executeUnderPressure(connection.session, {
       sql,
       quotaBytes: quotaBytes || NO_QUOTA,
       measuresHeap,
-      send: () => connection.send(sql, sink).then(() => sink.digest),
+      send: () => connection.send(sql, sink).then(() => sink),
       ...timeLimitsOf(limits),
     });
     // The report shows the state of a session only after an error.
     const { session, ...withoutSession } = record;
     const seen = {
       ...(result && session === 'usable' ? withoutSession : record),
-      ...(result && this.compare(result, tookUs / 1000)),
+      ...(result && describeResult(tookUs / 1000)),
       ...(await this.explainError(record, serverLimit, tookUs / 1000)),
     };
     const execution = {

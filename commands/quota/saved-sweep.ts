@@ -4,6 +4,7 @@ import type { QuotaReport } from '../../reports/model/quota-sweep.ts';
 import { renderQuotaHtml } from '../../reports/quota-html.ts';
 import { readReportFile } from '../../runner/report/stored-report.ts';
 import { quoted } from '../../runner/settings/replay-command.ts';
+import { writeExpectedFindings } from '../../runner/store/expected-findings-file.ts';
 import { writeFindings } from '../../runner/store/finding-files.ts';
 import { replaceFile } from '../../runner/store/replace-file.ts';
 import { FILES, foldersIn } from '../../runner/store/run-folder.ts';
@@ -34,6 +35,8 @@ export function writeSweep(folder: string, report: QuotaReport): QuotaReport {
   for (const { findings = [], origin } of saved.targets.toReversed()) {
     if (origin !== undefined) writeFindings(folder, findings, origin);
   }
+  const expected = saved.targets.flatMap(({ expectedNext = [] }) => expectedNext);
+  writeExpectedFindings(folder, [...new Set(expected)]);
   replaceFile(saved.report, renderQuotaHtml(saved));
   return saved;
 }

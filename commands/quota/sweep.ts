@@ -1,11 +1,19 @@
 /**
  * The sweep of one server: the first quota, higher ones if that fails, lower ones until the query
  * is cancelled, a search between those, the remedies, and then quotas down to the first allocation.
+ * After a wrong result, EXPLAIN ANALYZE looks for the operator behind it.
  * It goes on after a finding, on a new connection if necessary, but ends when a statement hangs or
  * times out: the server is the user's, and each hung statement would stay on it.
  */
 
-import { type Execution, hasKillError, hasResult } from '../../checker/contract/execution.ts';
+import { locateByRows } from '../../cases/pressure/row-experiment.ts';
+import {
+  type Attribution,
+  type Execution,
+  hasKillError,
+  hasResult,
+} from '../../checker/contract/execution.ts';
+import { judge } from '../../checker/contract/judge.ts';
 import { panicProblem } from '../../checker/contract/panics.ts';
 import type { TargetSweep } from '../../reports/model/quota-sweep.ts';
 import { isServerFailure } from '../../runner/servers/server-queries.ts';
@@ -58,6 +66,8 @@ export class Sweep {
   readonly executions: SweepRecord[] = [];
   plan = '';
   definitions: readonly string[] = [];
+  /** The cause of its wrong results, if an experiment has found it. */
+  attribution: Attribution | undefined = undefined;
   /** Undefined after its session was lost. */
   private runner: QueryRunner | undefined = undefined;
   private lostSessions = 0;
@@ -93,6 +103,7 @@ export class Sweep {
       const isProbed = !this.target.isServed && !this.target.onlyLogs;
       for (const quota of isProbed ? probingQuotas(this.steps, this.request.settings) : [])
         await this.step(quota);
+      await this.locateWrongResult();
     } catch (error) {
       if (error instanceof SweepEnded) this.abortReason = error.message;
       else if (isServerFailure(error)) this.abortReason = `the server failed: ${error.message}`;
@@ -158,9 +169,32 @@ export class Sweep {
     }
   }
 
+  /** An analysis is no step of the sweep, so it is listed only if it breaks the contract. */
+  private async locateWrongResult(): Promise<void> {
+    const wrong = this.executions.filter(({ result, remedy }) => result === 'different' && !remedy);
+    const reference = this.executions.find(({ result }) => result === 'reference');
+    if (wrong.length === 0 || reference === undefined) return;
+    let attempts = 0;
+    this.attribution = await locateByRows(async (isPressured) => {
+      const { quotaBytes } = isPressured
+        ? (wrong[attempts++ % wrong.length] as SweepRecord)
+        : reference;
+      const { record, plan } = await (this.runner ?? (await this.connect())).analyze(quotaBytes);
+      if (judge(record).length > 0) this.executions.push(record);
+      this.proceedAfter(record);
+      return hasResult(record) ? { plan, spilledBy: record.spilledBy } : undefined;
+    });
+  }
+
   private async execute(quotaBytes: number, remedy?: string) {
     const runner = this.runner ?? (await this.connect());
     const execution = await this.record(runner, quotaBytes, remedy);
+    this.proceedAfter(execution);
+    return execution;
+  }
+
+  /** Throws if the sweep must end, and closes a session that can no longer be used. */
+  private proceedAfter(execution: SweepRecord): void {
     const { ending, error = '', session = 'usable' } = execution;
     if (ending === 'failed' && hasKillError(execution)) {
       throw new SweepEnded('the sweep stopped, because another session may have killed the query');
@@ -179,14 +213,13 @@ export class Sweep {
     }
     if (ending === 'timed out') throw new SweepEnded('the sweep stopped at the time limit');
     if (ending === 'disconnected' || session !== 'usable') {
-      runner.close();
+      this.runner?.close();
       this.runner = undefined;
       const isHopeless =
         ++this.lostSessions === MAX_LOST_SESSIONS || !this.executions.some(hasResult);
       if (isHopeless || execution.errorCaveat)
         throw new SweepEnded('the sweep stopped, because its transaction was lost');
     }
-    return execution;
   }
 
   private async record(

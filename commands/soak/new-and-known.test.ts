@@ -37,6 +37,14 @@ test('a failure is known since the first soak that had it, even after that soak 
   expect(novelties(last)).toEqual(['new', 'new', 'known since 2026-11-20']);
 });
 
+test('a known failure does not hide a new one that fails in the same runs', () => {
+  const failed = (seed: string, signature: string, ...also: string[]) =>
+    sampleResult(seed, { outcome: 'invalid', signature, also });
+  saveNight(out, 20, [failed('1', 'old')]);
+  const report = saveNight(out, 21, [failed('1', 'old'), failed('2', 'fresh', 'old')]);
+  expect(novelties(report)).toEqual(['new']);
+});
+
 test('a failure is not known from a shard of the same soak', () => {
   saveNight(out, 20, VALID);
   saveNight(out, 21, WRONG_TOTAL, { shard: { part: 1, of: 2 } });

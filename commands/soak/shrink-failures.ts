@@ -56,8 +56,7 @@ export async function shrinkFailures(request: ShrinkFailures): Promise<Map<strin
 
 function shrinkable({ failures }: ShrinkFailures): FailureGroup[] {
   return failures
-    .filter(({ outcome, runDir }) => {
-      return (outcome === 'invalid' || outcome === 'no-progress') && runDir !== '';
-    })
+    .filter(({ outcome }) => outcome === 'invalid' || outcome === 'no-progress')
+    .filter(({ runDir, notShrunk }) => runDir !== '' && notShrunk === undefined)
     .slice(0, FAILURES_MAX);
 }

@@ -61,6 +61,8 @@ export interface TargetSweep {
   readonly checks: readonly CheckResult[];
   /** Its violations of the quota contract, by signature and worst first. */
   readonly findings?: readonly ContractFinding[];
+  /** On a real server: their signatures, after those that the sweep expected. */
+  readonly expectedNext?: readonly string[];
   /** The server and the command, as its bug reports name them. */
   readonly origin?: FindingOrigin;
   /**

@@ -2,7 +2,7 @@ import { SECOND_US } from '../../base/time-units.ts';
 import type { CheckResult } from '../../checker/checker.ts';
 import type { Op } from '../../checker/history.ts';
 import { LEDGER_F, type ReaderQueryValue } from '../../checker/ledger/ledger-ops.ts';
-import { withoutHash } from '../../checker/ledger/same-result.ts';
+import { withoutHash } from '../../checker/ledger/query-result.ts';
 import { type MemoryUsage, SERVER_KILL } from '../../cluster/inspect/memory-record.ts';
 import type { StatementEvent, TrackerSnapshot } from '../../cluster/tidb/index.ts';
 import { LEVEL_US, TRACKER_NAMES } from '../../cluster/tidb/language.ts';

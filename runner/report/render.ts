@@ -4,6 +4,7 @@ import { renderJunit } from '../../reports/ci/junit.ts';
 import { renderHtml } from '../../reports/html.ts';
 import type { RunReport } from '../../reports/model/run-report.ts';
 import type { ShrunkRun } from '../../reports/page-data.ts';
+import { writeExpectedFindings } from '../store/expected-findings-file.ts';
 import { writeFindings } from '../store/finding-files.ts';
 import { FILES, type RunFolder } from '../store/run-folder.ts';
 import { readShrinkReport, shrunkPaths } from '../store/shrunk-files.ts';
@@ -25,6 +26,8 @@ export function render(folder: RunFolder, given: RunReport): RunReport {
     .find(Boolean);
   if (script !== undefined) folder.write(FILES.script, `${script.join('\n')}\n`);
   if (report.contract) writeFindings(folder.path, report.contract.findings, report.contract.origin);
+  if (report.contract && !report.contract.origin.isSimulated)
+    writeExpectedFindings(folder.path, report.contract.expectedNext);
   const warnings = [
     ...tryWrite(folder, FILES.html, () => pageOf(folder, report, true)),
     ...tryWrite(folder, FILES.junit, () => renderJunit(withExistingPage(folder, report))),

@@ -2,7 +2,7 @@ import { SECOND_US } from '../../base/time-units.ts';
 import { ISOLATION_LEVELS, PRIMARY_KEYS, READ_LOCKS, VERIFY_FROM } from '../../cases/index.ts';
 import { TXN_MODES } from '../../cases/txn-mode.ts';
 import { FINDING_KINDS } from '../../checker/contract/finding.ts';
-import { folderNameOf } from '../../checker/contract/signature.ts';
+import { namesFinding } from '../../checker/contract/signature.ts';
 import { NEMESIS_MODES } from '../../nemesis/plan.ts';
 import { ownAddress } from './address.ts';
 import {
@@ -110,10 +110,7 @@ const NAMES: Scalar<string> = { ...someText('a name'), placeholder: '<a,b,…>' 
 const SIGNATURES: Scalar<string> = {
   ...NAMES,
   expected: `a signature that begins with its kind (${FINDING_KINDS.join(', ')})`,
-  parse: (text) =>
-    FINDING_KINDS.some((kind) => folderNameOf(text).startsWith(`${folderNameOf(kind)}-`))
-      ? text
-      : undefined,
+  parse: (text) => (namesFinding(text) ? text : undefined),
 };
 
 /** Key in the file, kind of value, help. The order is that of the help text. */

@@ -6,6 +6,7 @@ import type { Headline } from '../../reports/model/run-report.ts';
 import { AppendFile } from '../store/append-file.ts';
 import { StoreError } from '../store/store-error.ts';
 import { type SoakOutcome, worseOutcome } from './soak-outcome.ts';
+import type { FurtherFailure } from './soak-signature.ts';
 
 /** Counts of the operations, faults and cluster events of a run. */
 export interface Reach {
@@ -35,8 +36,10 @@ export interface SeedResult {
   readonly headline?: Headline;
   /** Identifies the failure; absent if the run has no verdict, and in soaks of older releases. */
   readonly signature?: string;
-  /** Signatures of the other failed checks; absent if there are none, and in soaks of 0.1.0. */
+  /** Signatures of its other symptoms; absent if there are none, and in soaks of 0.1.0. */
   readonly also?: readonly string[];
+  /** Its failures that are independent of that one; absent if none, and up to 0.4.0. */
+  readonly further?: readonly FurtherFailure[];
   /** Present if the soak cut the run short. A resumed soak runs such a seed again if it passed. */
   readonly endedEarly?: true;
   /** Present if a soak of an earlier release ran this seed with a newer generator. */

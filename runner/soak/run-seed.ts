@@ -29,7 +29,10 @@ import { signaturesOf } from './soak-signature.ts';
 export type SeedEnd = Omit<SeedResult, 'soakSeconds'>;
 
 /** The outcome of a run or of its replay. */
-type Ending = Pick<SeedResult, 'outcome' | 'check' | 'cause' | 'signature' | 'also' | 'headline'>;
+type Ending = Pick<
+  SeedResult,
+  'outcome' | 'check' | 'cause' | 'signature' | 'also' | 'further' | 'headline'
+>;
 
 /** A request to run one seed of a soak. */
 export interface SeedRequest {

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
+import { relatedNames } from '../../checker/contract/signature.ts';
 import { countNovelties, NEW } from '../../reports/novelty.ts';
 import { SOAK_FILES, SoakFolder } from './soak-folder.ts';
 import type { FailureGroup, SoakReport } from './soak-report.ts';
@@ -45,12 +46,19 @@ export function historyBefore(out: string, { path, record }: SoakFolder): SoakHi
   return { soaks: earlier.length, firstSeen };
 }
 
-/** Adds to each failure since when it is known, and puts the new ones first. */
+/**
+ * Adds to each failure since when it is known, and puts the new ones first. One is known only if
+ * all its signatures are, or else an old defect would hide a new one that fails in the same runs.
+ */
 export function withHistory(report: SoakReport, { soaks, firstSeen }: SoakHistory): SoakReport {
+  const sinceOfSignature = (signature: string): KnownSince | undefined =>
+    [signature, ...relatedNames(signature).sufficient]
+      .map((one) => firstSeen.get(one))
+      .find(Boolean);
   const failures = report.failures.map((failure) => {
-    const [knownSince] = signaturesIn(failure)
-      .flatMap((signature) => firstSeen.get(signature) ?? [])
-      .sort((a, b) => (a.startedAt < b.startedAt ? -1 : 1));
+    const dates = signaturesIn(failure).map(sinceOfSignature);
+    if (!dates.every((date) => date !== undefined)) return failure;
+    const [knownSince] = dates.sort((a, b) => (a.startedAt < b.startedAt ? -1 : 1));
     return knownSince === undefined ? failure : { ...failure, knownSince };
   });
   return withNewFirst({ ...report, failures, earlierSoaks: soaks });

@@ -2,7 +2,6 @@ import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { count, counted } from '../../base/counted.ts';
 import type { VerdictKind } from '../../checker/checker.ts';
-import { defectsOf } from '../../reports/causes.ts';
 import type { Headline } from '../../reports/model/run-report.ts';
 import type { ShrinkReport } from '../../reports/model/shrink-report.ts';
 import { joined } from '../../reports/text/terminal.ts';
@@ -14,6 +13,7 @@ import { quoted } from '../settings/replay-command.ts';
 import { EXIT } from '../store/exit-code.ts';
 import { FILES } from '../store/run-folder.ts';
 import { readShrinkReport, shrunkPaths } from '../store/shrunk-files.ts';
+import { groupFailures, type SeedsOfFailure } from './group-failures.ts';
 import type { Reach, SeedResult } from './results-log.ts';
 import type { SoakEnd, SoakEnding } from './soak.ts';
 import { coverageOfSoak, type SoakCoverage } from './soak-coverage.ts';
@@ -27,11 +27,12 @@ import {
   worseOutcome,
 } from './soak-outcome.ts';
 import { type Reachability, reachabilityOfSoak } from './soak-reachability.ts';
-import { signatureOfSeed } from './soak-signature.ts';
 import { type Tolerance, toleranceOf } from './tolerance.ts';
 
 /** Seeds listed with each failure. */
 const SEEDS_LISTED = 20;
+
+const FAILS_EARLIER = 'another failure decides the verdict of each of its runs';
 
 /** Output of `soak --json`, and the source of its text, JUnit file and index row. */
 export interface SoakReport {
@@ -181,7 +182,7 @@ export function composeSoakReport(input: SoakReportInput): SoakReport {
   const endedEarly = results.filter((result) => result.endedEarly).length;
   const mismatches = outcomes.mismatch;
   const compared = results.filter((result) => result.compared).length;
-  const failures = failuresOf(results).map((group) => failureGroup(group, folder));
+  const failures = groupFailures(results).map((group) => failureGroup(group, folder));
   const seededDefects = (plan.swarm.pins.bugs ?? []).filter((name) => name !== NONE);
   return {
     schema: 'wavetank.soak/1',
@@ -295,39 +296,15 @@ function countNemeses(results: readonly SeedResult[]): Record<string, number> {
   return Object.fromEntries([...counts].sort(([a], [b]) => (a < b ? -1 : 1)));
 }
 
-/** Groups seeds by failure: the worst failure first, and within it the smallest run first. */
-function failuresOf(results: readonly SeedResult[]): (readonly [SeedResult, ...SeedResult[]])[] {
-  const failed = results.filter(({ outcome }) => outcome !== 'valid');
-  const failedRuns = failed.map((result) => ({ ...result, signature: signatureOfSeed(result) }));
-  const defects = defectsOf(failedRuns);
-  const groups = new Map<string, [SeedResult, ...SeedResult[]]>();
-  for (const [i, result] of failed.entries()) {
-    const kind = result.outcome === 'no-progress' ? 'invalid' : result.outcome;
-    const key = `${kind} ${defects.get(failedRuns[i]?.signature ?? '')}`;
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, [result]);
-    else group.push(result);
-  }
-  const rank = ({ outcome }: SeedResult): number => OUTCOMES.indexOf(outcome);
-  // The first seed is the one to investigate, so prefer one whose run was saved.
-  const isGone = ({ runDir }: SeedResult): number => (runDir === '' ? 1 : 0);
-  for (const group of groups.values()) {
-    group.sort(
-      (a, b) =>
-        rank(b) - rank(a) || isGone(a) - isGone(b) || a.simulatedSeconds - b.simulatedSeconds,
-    );
-  }
-  return [...groups.values()].sort((a, b) => rank(b[0]) - rank(a[0]) || b.length - a.length);
-}
-
 function failureGroup(
-  group: readonly [SeedResult, ...SeedResult[]],
+  group: SeedsOfFailure,
   { path, record }: SoakReportInput['folder'],
 ): FailureGroup {
-  const [{ check, cause, outcome, verdict, command, runDir, headline }] = group;
+  const [{ signature, check, cause, outcome, verdict, command, runDir, headline, isFurther }] =
+    group;
   const { swarm } = record.plan;
-  const signature = signatureOfSeed(group[0]);
-  const ways = new Set(group.map(signatureOfSeed));
+  const ways = new Set(group.map((failure) => failure.signature));
+  const seeds = [...new Set(group.map(({ seed }) => seed))];
   ways.delete(signature);
   const { bugs = [] } = swarm.pins;
   const report = join(path, runDir, FILES.html);
@@ -335,9 +312,9 @@ function failureGroup(
     signature,
     outcome,
     verdict,
-    count: group.length,
+    count: seeds.length,
     ...(verdict === 'invalid' && bugs.length > 0 ? { seededDefects: bugs } : {}),
-    seeds: group.slice(0, SEEDS_LISTED).map(({ seed }) => seed),
+    seeds: seeds.slice(0, SEEDS_LISTED),
     check,
     cause,
     ...(headline && { headline }),
@@ -345,7 +322,7 @@ function failureGroup(
     runDir,
     ...(ways.size === 0 ? {} : { also: [...ways] }),
     ...(runDir !== '' && existsSync(report) ? { report } : {}),
-    ...smallestOf(join(path, runDir)),
+    ...(isFurther ? { notShrunk: FAILS_EARLIER } : smallestOf(join(path, runDir))),
   };
 }
 

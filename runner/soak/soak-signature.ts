@@ -1,8 +1,10 @@
 /** Seeds with equal signatures have probably found the same defect. */
 
+import { namesFinding } from '../../checker/contract/signature.ts';
 import type { Signatures } from '../../reports/causes.ts';
+import { groupBy } from '../../reports/group-by.ts';
 import type { RunSummary, SummaryCheck } from '../../reports/model/run-report.ts';
-import { isInvariant, isSubRule } from '../../rules/catalogue/index.ts';
+import { checkOf, isInvariant, isSubRule } from '../../rules/catalogue/index.ts';
 import { type DecidedRun, decidingCheckOf } from '../store/deciding-check.ts';
 import type { SeedResult } from './results-log.ts';
 
@@ -30,35 +32,74 @@ export function signatureOfText(check: string, text: string): string {
   return `${check}: ${masked.length > TEXT_CHARS ? `${masked.slice(0, TEXT_CHARS - 1)}…` : masked}`;
 }
 
+/** Rules of cases that compare results under a quota. Their variant is the name of a finding. */
+const SAME_ANSWER: readonly string[] = ['ledger.same-answer', 'generated-sql.quota'];
+
 /** The signature of a violation is its rule and its variant. */
 function signatureOfCheck({ name, cause, rule, variant }: SummaryCheck): string {
   if (rule === undefined) return signatureOfText(name, cause);
   const violated = isInvariant(rule) || isSubRule(rule) ? rule : name;
   if (variant === undefined) return violated;
+  if (SAME_ANSWER.includes(rule) && namesFinding(variant)) return `quota.same-answer: ${variant}`;
   // A single word is a name or a code, whose digits matter.
   return /\s/.test(variant) ? signatureOfText(violated, variant) : `${violated}: ${variant}`;
 }
 
-/** The signatures of a run: that of the deciding check, and those of the other violations. */
+/** A failure of a run that is independent of the one that decided its verdict. */
+export interface FurtherFailure extends Signatures {
+  readonly check: string;
+  readonly cause: string;
+}
+
+/**
+ * The signatures of a run. Each finding of the quota contract names its own cause, so it is a
+ * failure of its own. The other violations are taken for the symptoms of one.
+ */
 export function signaturesOf(
   summary: DecidedRun & Pick<RunSummary, 'findings' | 'headline'>,
-): Signatures {
+): Signatures & { readonly further?: readonly FurtherFailure[] } {
   const { verdict, cause, checks, headline } = summary;
   if (verdict === 'valid') return { signature: '' };
   const deciding = decidingCheckOf(summary);
-  const also = checks
-    .filter((check) => check.verdict === 'invalid' && check !== deciding)
-    .map(signatureOfCheck);
   const signature =
     deciding?.rule === undefined
       ? signatureOfSeed({ check: deciding?.name ?? 'run', cause, ...(headline && { headline }) })
       : signatureOfCheck(deciding);
-  // A check names only its worst finding, and a new one must not hide behind a known one.
-  const found = (summary.findings ?? [])
+  const violations = checks
+    .filter((check) => check.verdict === 'invalid')
+    .map((check) => ({
+      signature: signatureOfCheck(check),
+      check: check.name,
+      cause: check.cause,
+    }));
+  // A check names only its worst finding.
+  const findings = (summary.findings ?? [])
     .filter(({ isExpected }) => !isExpected)
-    .map(({ rule, name }) => `${rule}: ${name}`);
-  const others = [...new Set([...also, ...found])].filter((other) => other !== signature);
-  return { signature, ...(others.length > 0 && { also: others }) };
+    .map((one) => ({
+      signature: `${one.rule}: ${one.name}`,
+      check: checkOf(one.rule),
+      cause: one.signature,
+    }));
+  const others = [...groupBy([...violations, ...findings], (one) => one.signature)].flatMap(
+    ([other, [first]]) => (other === signature ? [] : first),
+  );
+  const further: FurtherFailure[] = others.filter((one) => isOfFinding(one.signature));
+  const symptoms = others.filter((one) => !isOfFinding(one.signature));
+  const [first, ...rest] = symptoms;
+  if (first !== undefined && isOfFinding(signature)) further.push({ ...first, ...alsoOf(rest) });
+  return {
+    signature,
+    ...(!isOfFinding(signature) && alsoOf(symptoms)),
+    ...(further.length > 0 && { further }),
+  };
+}
+
+function alsoOf(symptoms: readonly Signatures[]): Pick<Signatures, 'also'> {
+  return symptoms.length === 0 ? {} : { also: symptoms.map(({ signature }) => signature) };
+}
+
+function isOfFinding(signature: string): boolean {
+  return signature.startsWith('quota.') && namesFinding(signature.split(': ')[1] ?? '');
 }
 
 /** Older releases stored no signature. Their headline, if they had one, names the violated rule. */

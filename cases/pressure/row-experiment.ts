@@ -1,0 +1,35 @@
+import type { Attribution } from '../../checker/contract/execution.ts';
+import { type AnalyzedPlan, attributeByRows } from '../../checker/contract/row-counts.ts';
+
+/** Many wrong results are races, so one execution may not show them again. */
+const ATTEMPTS = 8;
+
+/** Two executions without pressure show which numbers of rows vary anyway. */
+const REFERENCES = 2;
+
+export interface Analysis {
+  readonly plan: AnalyzedPlan;
+  readonly spilledBy?: readonly string[] | undefined;
+}
+
+/**
+ * Finds the operator behind a wrong result by EXPLAIN ANALYZE, with and without its pressure.
+ *
+ * @param analyze resolves to undefined if the statement did not complete
+ */
+export async function locateByRows(
+  analyze: (isPressured: boolean) => Promise<Analysis | undefined>,
+): Promise<Attribution | undefined> {
+  const references: AnalyzedPlan[] = [];
+  while (references.length < REFERENCES) {
+    const reference = await analyze(false);
+    if (reference === undefined) return undefined;
+    references.push(reference.plan);
+  }
+  for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
+    const pressured = await analyze(true);
+    const found = pressured && attributeByRows(references, pressured.plan, pressured.spilledBy);
+    if (found !== undefined) return found;
+  }
+  return undefined;
+}

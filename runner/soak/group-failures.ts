@@ -1,0 +1,39 @@
+import { relatedNames } from '../../checker/contract/signature.ts';
+import { defectsOf } from '../../reports/causes.ts';
+import { groupBy } from '../../reports/group-by.ts';
+import { failuresOfSeed, type SeedFailure } from './failures-of-seed.ts';
+import type { SeedResult } from './results-log.ts';
+import { OUTCOMES } from './soak-outcome.ts';
+
+export type SeedsOfFailure = readonly [SeedFailure, ...SeedFailure[]];
+
+/** Groups seeds by failure: the worst failure first, and within it the best example first. */
+export function groupFailures(results: readonly SeedResult[]): SeedsOfFailure[] {
+  const failures = results.flatMap(failuresOfSeed);
+  const defects = defectsOf(failures);
+  const causeOf = (signature: string): string => {
+    const { sufficient, possible } = relatedNames(signature);
+    const related = [...possible, ...sufficient].find((other) => defects.has(other));
+    return related === undefined ? (defects.get(signature) ?? signature) : causeOf(related);
+  };
+  const groups = groupBy(failures, ({ outcome, signature }) => {
+    return `${outcome === 'no-progress' ? 'invalid' : outcome} ${causeOf(signature)}`;
+  });
+  const rank = ({ outcome }: SeedFailure): number => OUTCOMES.indexOf(outcome);
+  // The first seed is the one to investigate: its run was saved, and its page shows this failure.
+  const bestFirst = (a: SeedFailure, b: SeedFailure): number =>
+    rank(b) - rank(a) ||
+    Number(a.runDir === '') - Number(b.runDir === '') ||
+    Number(a.isFurther ?? false) - Number(b.isFurther ?? false) ||
+    ambiguityOf(a) - ambiguityOf(b) ||
+    a.simulatedSeconds - b.simulatedSeconds;
+  return [...groups.values()]
+    .map((group) => group.sort(bestFirst))
+    .sort((a, b) => rank(b[0]) - rank(a[0]) || b.length - a.length);
+}
+
+/** Grows with the triggers and suspects in its signature. */
+function ambiguityOf({ signature }: SeedFailure): number {
+  const { sufficient, possible } = relatedNames(signature);
+  return sufficient.length + possible.length;
+}
