@@ -7,7 +7,7 @@ const ATTEMPTS = 8;
 /** Two executions without pressure show which numbers of rows vary anyway. */
 const REFERENCES = 2;
 
-export interface Analysis {
+interface AnalyzedExecution {
   readonly plan: AnalyzedPlan;
   readonly spilledBy?: readonly string[] | undefined;
 }
@@ -18,7 +18,7 @@ export interface Analysis {
  * @param analyze resolves to undefined if the statement did not complete
  */
 export async function locateByRows(
-  analyze: (isPressured: boolean) => Promise<Analysis | undefined>,
+  analyze: (isPressured: boolean) => Promise<AnalyzedExecution | undefined>,
 ): Promise<Attribution | undefined> {
   const references: AnalyzedPlan[] = [];
   while (references.length < REFERENCES) {

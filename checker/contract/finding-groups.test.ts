@@ -109,7 +109,7 @@ describe('a leak with several suspects', () => {
     expect(newOnes([{ ...LEAK, ...NESTED }], [KNOWN])).toEqual([`${KNOWN} or Sort`]);
   });
 
-  test('counts for the expected one once the others have often spilled alone without a leak', () => {
+  test('counts for the expected one once the others have often spilled alone without it', () => {
     const clean = Array<Seen>(10).fill({ operators: ['Sort'], result: 'same' });
     expect(newOnes([{ ...LEAK, ...NESTED }, ...clean], [KNOWN])).toEqual([]);
     const ofSort = { ...LEAK, operators: ['Sort'] };
@@ -144,7 +144,7 @@ describe('one panic is one finding', () => {
   });
 });
 
-test('a run that expects the list of an earlier one finds nothing new in the same executions', () => {
+test('a run that expects the list of an earlier one finds nothing new in its executions', () => {
   const all = [VARIANCE, { ...VARIANCE, ...NESTED }, LEAK, { ...LEAK, ...NESTED }];
   const { findings, expectedNext = [] } = summaryOf(all, ['hang: rare.Close']);
   expect(findings).toHaveLength(2);

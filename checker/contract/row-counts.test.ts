@@ -33,8 +33,8 @@ test('wrong values of a spilled input remain suspect if a join or a filter loses
     losesRows: false,
   });
   expect(attribution(lines('MergeJoin_2 | root | 9 | 5 | 1 KB', input))?.operators).toEqual([
-    'MergeJoin',
     'Sort',
+    'MergeJoin',
   ]);
 });
 

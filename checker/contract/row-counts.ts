@@ -3,6 +3,7 @@
  * returns another number of rows under pressure than without.
  */
 import type { Attribution } from './execution.ts';
+import { MEMORY_OPERATORS } from './operators.ts';
 
 /** A result of EXPLAIN ANALYZE. */
 export interface AnalyzedPlan {
@@ -61,9 +62,15 @@ export function attributeByRows(
   // An operator that runs dry makes a join stop reading its other input.
   const blamed = suspects.some(hasSpilled) ? suspects.filter(hasSpilled) : suspects;
   return {
-    operators: [...new Set(blamed.map(({ operator }) => operator))].sort(),
+    operators: [...new Set(blamed.map(({ operator }) => operator))].sort(inListOrder),
     losesRows: blamed.some((node) => node.rows < (rightRows.get(node.id) ?? 0)),
   };
+}
+
+/** As in other signatures. Operators that hold no memory come first. */
+function inListOrder(a: string, b: string): number {
+  const names: readonly string[] = MEMORY_OPERATORS;
+  return names.indexOf(a) - names.indexOf(b);
 }
 
 function isPerPage({ isInStore, operator }: PlanNode): boolean {
