@@ -78,7 +78,12 @@ const DIRECTIONS: Readonly<Record<string, Direction>> = {
   },
   reports: {
     from: REPORTS,
-    may: ['^(?!\\w+/)', 'node_modules/', '^nemesis/fault-kinds\\.ts$'],
+    may: [
+      '^(?!\\w+/)',
+      'node_modules/',
+      '^nemesis/fault-kinds\\.ts$',
+      '^checker/contract/scenario-sql\\.ts$',
+    ],
     mayKnow: [CHECKER, NEMESIS, CLUSTER],
   },
 };

@@ -1,7 +1,9 @@
 import { hasResult } from '../../checker/contract/execution.ts';
-import type { SecondEvent } from '../../checker/contract/scenario.ts';
+import type { QuotaSource, SecondEvent } from '../../checker/contract/scenario.ts';
+import { takesHint } from '../../checker/contract/scenario-sql.ts';
 import type { Choices } from '../choices.ts';
 import type { ExecutedScenario, Pressure, ReferenceExecution } from './execute/scenario-runner.ts';
+import type { SearchFeatures } from './features.ts';
 
 /** Hangs and leaks mostly need quotas far below the edge. */
 const WHOLE_RANGE_ONE_IN = 2;
@@ -9,6 +11,15 @@ const AT_THE_EDGE_FIRST = 2;
 
 /** From 1 % of the need to all of it, each doubling is equally likely. */
 const DOUBLINGS = [10, 20, 40, 80, 160, 320, 500];
+
+/** TiDB raises a lower quota to this. */
+const LEAST_QUOTA_BYTES = 128;
+
+/** Planning and opening a statement take up to so many doublings of that. */
+const FIRST_DOUBLINGS = 10;
+
+/** A smaller quota is too far from a whole MiB, which most sources need. */
+const LEAST_COARSE_BYTES = 2 ** 19;
 
 const STALL_MS = { least: 120, most: 400 };
 
@@ -27,12 +38,58 @@ export class PressureSteps {
   constructor(
     private readonly choices: Choices,
     private readonly reference: ReferenceExecution,
+    private readonly features: SearchFeatures,
+    private readonly sources: readonly QuotaSource[],
   ) {
     this.edgeBytes = this.percentOf(reference.needBytes, 70, 95);
     this.tookUs = reference.observed.tookUs;
   }
 
   next(event: SecondEvent | undefined): Pressure {
+    return this.varied(this.quotaFor(event));
+  }
+
+  /** A quota that stops the statement while it is planned or opened, or at its first rows. */
+  atFirstAllocations(): Pressure {
+    const { choices } = this;
+    const least = LEAST_QUOTA_BYTES << choices.between(0, FIRST_DOUBLINGS - 1);
+    return this.varied({ quotaBytes: choices.between(least, 2 * least) });
+  }
+
+  /** A quota under which the statement holds all that it needs, tracked or not. */
+  aboveNeed(): Pressure {
+    return this.varied({ quotaBytes: this.percentOf(this.reference.needBytes, 130, 160) });
+  }
+
+  /** A quota under which an operator spills most of its input, if it can. */
+  forSpill(): Pressure {
+    return this.varied({ quotaBytes: this.percentOf(this.reference.needBytes, 35, 80) });
+  }
+
+  /** Sometimes the quota has another source, or the session executes the statement again. */
+  private varied(given: Pressure): Pressure {
+    const { choices, features } = this;
+    const { scenario } = this.reference;
+    const least = features.has('stages') ? LEAST_QUOTA_BYTES : 0;
+    const pressure = { ...given, quotaBytes: Math.max(least, given.quotaBytes) };
+    const sources = this.sources.filter((source) => this.canSet(source, pressure));
+    // A later write would see the rows of an earlier one.
+    const isRepeatable = /^(?:SELECT|WITH)/.test(scenario.sql) && given.event !== 'server limit';
+    return {
+      ...pressure,
+      ...(sources.length > 0 && choices.oneIn(5) && { quotaSource: choices.pick(sources) }),
+      ...(features.has('repetition') && isRepeatable && choices.oneIn(8) && { executions: 3 }),
+    };
+  }
+
+  private canSet(source: QuotaSource, { quotaBytes }: Pressure): boolean {
+    const { sql, protocol } = this.reference.scenario;
+    // TiDB does not promise SET_VAR for this variable, and older plan caches drop it.
+    if (source === 'SET_VAR') return takesHint(sql) && protocol === undefined;
+    return takesHint(sql) && quotaBytes > LEAST_COARSE_BYTES;
+  }
+
+  private quotaFor(event: SecondEvent | undefined): Pressure {
     const { choices, reference } = this;
     if (event === 'forced spill' || event === 'forced cancellation') {
       // The phases during and after a spill exist only under a quota that causes one.
@@ -56,6 +113,9 @@ export class PressureSteps {
     }
     if (this.steps++ < AT_THE_EDGE_FIRST || !choices.oneIn(WHOLE_RANGE_ONE_IN))
       return { quotaBytes: this.edgeBytes };
+    // The last allocation fails, or one of the last.
+    if (this.features.has('stages') && choices.oneIn(3))
+      return { quotaBytes: reference.needBytes - this.percentOf(reference.needBytes / 10, 0, 30) };
     const perMille = choices.pick(DOUBLINGS);
     return { quotaBytes: this.percentOf(reference.needBytes / 10, perMille, 2 * perMille) };
   }

@@ -1,6 +1,8 @@
 import type { Session } from '../../cluster/shared/session.ts';
 import type { Choices } from '../choices.ts';
-import { generateTables, type Tables } from './generate/tables.ts';
+import { SEARCH_FEATURES, type SearchFeatures } from './features.ts';
+import { withForeignKey } from './generate/foreign-keys.ts';
+import { generateTables, generateWideTables, type Tables } from './generate/tables.ts';
 
 /** How hard a search works on one statement. */
 export interface Effort {
@@ -17,28 +19,40 @@ export interface Effort {
 export interface SearchProfile {
   /** See `Generator`. */
   readonly isSmall: boolean;
+  readonly features: SearchFeatures;
   /** A round has its own tables and server settings. */
   readonly statementsPerRound: number;
   /** The wait before the first statement, and after one that a fault has prevented. */
   readonly delayUs?: number;
   readonly retryUs?: number;
   /** @param execute runs a query; its errors postpone the round */
-  tables(choices: Choices, execute: Session['execute']): Tables | Promise<Tables>;
+  tables(choices: Choices, execute: Session['execute'], round: number): Tables | Promise<Tables>;
   effortIn(round: number): Effort;
 }
 
 /** Rows of the large table. More found nothing more on a real server, and fewer no wrong result. */
 const ROWS = [12_000, 12_000, 20_000];
 
+/** A statement on wide rows takes seconds, so few rounds have them, with few executions. */
+function hasWideRows(round: number): boolean {
+  return round % 12 === 4;
+}
+
 /** The first round goes for breadth: a defect that needs no race shows in the first spill. */
 export const ON_REAL_SERVER: SearchProfile = {
   isSmall: false,
+  features: new Set(SEARCH_FEATURES),
   statementsPerRound: 30,
-  tables: (choices) => generateTables(choices, choices.pick(ROWS)),
-  effortIn: (round) =>
-    round === 0
+  tables: (choices, _execute, round) =>
+    hasWideRows(round)
+      ? generateWideTables(choices)
+      : withForeignKey(choices, generateTables(choices, choices.pick(ROWS))),
+  effortIn(round) {
+    if (hasWideRows(round)) return { candidates: 2, executions: 1, afterSpill: 0, withoutEvent: 2 };
+    return round === 0
       ? { candidates: 1, executions: 2, afterSpill: 2, withoutEvent: 4 }
-      : { candidates: 2, executions: 5, afterSpill: 7, withoutEvent: 2 },
+      : { candidates: 2, executions: 4, afterSpill: 5, withoutEvent: 2 };
+  },
 };
 
 /** Small tables make a simulated seed cheap. A few are larger than a chunk of 1,024 rows. */
@@ -47,6 +61,7 @@ const SIMULATED_ROWS = { usual: [60, 100, 100, 100, 300], large: 1200, largeOneI
 /** The simulation audits every step, so it need not repeat a statement until a symptom shows. */
 export const IN_SIMULATION: SearchProfile = {
   isSmall: true,
+  features: new Set(),
   statementsPerRound: 30,
   tables(choices) {
     const { usual, large, largeOneIn } = SIMULATED_ROWS;

@@ -12,25 +12,29 @@ import type { Deadline } from '../deadline.ts';
 import { ignoreFailure } from '../responses.ts';
 import { Damage } from './execute/damage.ts';
 import {
+  type ExecutedScenario,
   type ExplainedScenario,
+  type Pressure,
   type ReferenceExecution,
   ScenarioRunner,
 } from './execute/scenario-runner.ts';
-import {
-  generateScenario,
-  generateServerSettings,
-  VARIED_VARIABLES,
-} from './generate/scenarios.ts';
-import { DIGITS, type Tables } from './generate/tables.ts';
+import { isMultiplied } from './generate/joins.ts';
+import { ARBITRATOR_MODE, generateScenario, generateServerSettings } from './generate/scenarios.ts';
+import { sliceOf, type Tables, withLargeRows } from './generate/tables.ts';
 import { PressureSteps } from './pressure.ts';
 import type { SearchProfile } from './search-profile.ts';
 import type { ServerAccess } from './server-access.ts';
+import { readOffers, type ServerOffers } from './server-offers.ts';
 import { Steering } from './steering.ts';
+import { StorageEdge } from './storage-edge.ts';
 
 /** No statement takes more of the run than this, and one that needs half of it once is skipped. */
 const STATEMENT_LIMIT_US = 10 * SECOND_US;
 
 const RETRY_US = SECOND_US / 2;
+
+/** Executions of a statement that approaches a full storage. */
+const STORAGE_STEPS = 7;
 
 interface Round {
   readonly tables: Tables;
@@ -43,7 +47,7 @@ export class MemorySearch extends CaseClient {
   private readonly runner: ScenarioRunner;
   private readonly steering: Steering;
   private damage = new Damage();
-  private variables: ReadonlySet<string> | undefined = undefined;
+  private offers: ServerOffers | undefined = undefined;
   private round: Round | undefined = undefined;
   private statements = 0;
 
@@ -64,7 +68,7 @@ export class MemorySearch extends CaseClient {
   async setup(): Promise<void> {
     this.round = await this.newRound();
     await this.runner.tables.prepare({ setup: this.round.tables.setup });
-    this.variables = await this.knownVariables();
+    this.offers = await this.readOffers();
   }
 
   /** After the heal, the server must complete a statement without pressure. */
@@ -107,26 +111,21 @@ export class MemorySearch extends CaseClient {
     return this.runner.tables.withSession((session) => session.execute(sql));
   }
 
-  /** The varied variables that this version has, and that the user has not set. */
-  private async knownVariables(): Promise<ReadonlySet<string>> {
-    const { rows } = await this.query("SHOW SESSION VARIABLES LIKE 'tidb%'");
-    return new Set(
-      VARIED_VARIABLES.filter(
-        (name) => !this.server.fixed?.has(name) && rows.some(([known]) => known === name),
-      ),
-    );
+  private readOffers(): Promise<ServerOffers> {
+    return readOffers(this.server, this.profile.features, (sql) => this.query(sql));
   }
 
   private async newRound(): Promise<Round> {
     const { choices } = this;
-    const tables = await this.profile.tables(choices, (sql) => this.query(sql));
+    const tables = await this.profile.tables(choices, (sql) => this.query(sql), this.roundNumber);
     if (this.server.configure === undefined) return { tables, server: {} };
     this.runner.tables.reset();
     this.damage = new Damage();
-
+    const hasArbitrator = this.offers?.variables.has(ARBITRATOR_MODE);
+    const { fixed } = this.server;
     return {
       tables,
-      server: generateServerSettings(choices, this.roundNumber, tables.rows, this.server.fixed),
+      server: generateServerSettings(choices, this.roundNumber, tables.rows, fixed, hasArbitrator),
     };
   }
 
@@ -139,12 +138,16 @@ export class MemorySearch extends CaseClient {
     let scenario: Scenario | undefined;
     try {
       this.round ??= await this.newRound();
-      this.variables ??= await this.knownVariables();
+      this.offers ??= await this.readOffers();
       const { tables, server } = this.round;
       const hasFullSql = ctx.simulatedSql === undefined;
-      const generator = { choices, tables, hasFullSql, isSmall: this.profile.isSmall };
+      const { isSmall, features } = this.profile;
+      const { tmpStorageQuotaBytes } = server;
+      const isSliced = tmpStorageQuotaBytes && features.has('stages') && !choices.oneIn(3);
+      const input = isSliced ? { ...tables, large: sliceOf(tables) } : tables;
+      const generator = { choices, tables: input, hasFullSql, isSmall, features };
       while (candidates.length < this.profile.effortIn(this.roundNumber).candidates) {
-        scenario = { ...generateScenario(generator, this.variables), server };
+        scenario = generateScenario(generator, this.offers.variables, server);
         candidates.push(await runner.explain(scenario));
       }
       const reference = await runner.reference(
@@ -153,7 +156,11 @@ export class MemorySearch extends CaseClient {
       );
       this.report(reference.record, invokedAtUs);
       if (reference.observed.result === undefined) return false;
-      await this.applyPressure(reference, isOver);
+      const { sql } = reference.scenario;
+      if (isSliced && withLargeRows(sql, 0) !== sql) {
+        const edge = new StorageEdge(choices, tmpStorageQuotaBytes, tables.rows);
+        await this.approachFullStorage(reference, edge, isOver);
+      } else await this.applyPressure(reference, isOver);
       return true;
     } catch (thrown) {
       // A statement may also kill the server while it is planned, or long after its end.
@@ -165,14 +172,28 @@ export class MemorySearch extends CaseClient {
     }
   }
 
+  private stepsFor(reference: ReferenceExecution): PressureSteps {
+    const { choices, profile, offers } = this;
+    return new PressureSteps(choices, reference, profile.features, offers?.quotaSources ?? []);
+  }
+
   private async applyPressure(reference: ReferenceExecution, isOver: () => boolean): Promise<void> {
-    const { ctx, choices, steering } = this;
-    const steps = new PressureSteps(choices, reference);
+    const { ctx, choices, steering, profile } = this;
+    const steps = this.stepsFor(reference);
     const untilUs = ctx.nowUs() + STATEMENT_LIMIT_US;
-    // Only multiplied rows are enough to show in a profile of the heap.
-    const { sql, past } = reference.scenario;
-    const isProfiled = sql.includes(DIGITS) && past.length === 0;
-    const effort = this.profile.effortIn(this.roundNumber);
+    // Only wide or multiplied rows are enough to show in a profile of the heap.
+    const hasWideRows = this.round?.tables.large.hasWideRows === true;
+    const isProfiled = hasWideRows || isMultiplied(reference.scenario.sql);
+    const opening = [
+      ...(hasWideRows ? [steps.aboveNeed()] : []),
+      ...(profile.features.has('stages')
+        ? choices.list(1, 2, () => steps.atFirstAllocations())
+        : []),
+    ];
+    for (const [at, pressure] of opening.entries()) {
+      if (!isOver()) await this.execute(reference, pressure, hasWideRows && at === 0);
+    }
+    const effort = profile.effortIn(this.roundNumber);
     let allowed = effort.executions;
     let hasSpilled = false;
     for (let done = 0; done < allowed && ctx.nowUs() < untilUs && !isOver(); done++) {
@@ -180,16 +201,49 @@ export class MemorySearch extends CaseClient {
       const pressure = steps.next(
         hasEvent ? steering.chooseEvent(reference, this.server.events) : undefined,
       );
-      const invokedAtUs = ctx.nowUs();
-      const executed = await this.runner.execute(reference, pressure, isProfiled && done === 0);
-      const { record } = executed;
+      const executed = await this.execute(reference, pressure, isProfiled && done === 0);
       steps.learn(executed);
-      allowed += steering.learn(record, this.report(record, invokedAtUs));
-      if (!hasSpilled && wroteToDisk(record)) {
+      allowed += executed.earned;
+      if (!hasSpilled && wroteToDisk(executed.record)) {
         hasSpilled = true;
         allowed += effort.afterSpill;
       }
     }
+  }
+
+  /** Resizes the input of a statement until its spill needs just more than the storage. */
+  private async approachFullStorage(
+    whole: ReferenceExecution,
+    edge: StorageEdge,
+    isOver: () => boolean,
+  ): Promise<void> {
+    const { ctx, runner } = this;
+    const untilUs = ctx.nowUs() + STATEMENT_LIMIT_US;
+    let reference = whole;
+    for (let done = 0; done < STORAGE_STEPS && ctx.nowUs() < untilUs && !isOver(); done++) {
+      if (edge.rows === undefined) return;
+      const sql = withLargeRows(whole.scenario.sql, edge.rows);
+      if (sql !== reference.scenario.sql) {
+        const invokedAtUs = ctx.nowUs();
+        const explained = await runner.explain({ ...whole.scenario, sql });
+        reference = await runner.reference(explained, STATEMENT_LIMIT_US / 2);
+        this.report(reference.record, invokedAtUs);
+        if (reference.observed.result === undefined) return;
+      }
+      edge.learn((await this.execute(reference, this.stepsFor(reference).forSpill())).record);
+    }
+  }
+
+  /** `earned`: the further executions that the statement has earned or lost by this one. */
+  private async execute(
+    reference: ReferenceExecution,
+    pressure: Pressure,
+    measuresHeap = false,
+  ): Promise<ExecutedScenario & { readonly earned: number }> {
+    const invokedAtUs = this.ctx.nowUs();
+    const executed = await this.runner.execute(reference, pressure, measuresHeap);
+    const { record } = executed;
+    return { ...executed, earned: this.steering.learn(record, this.report(record, invokedAtUs)) };
   }
 
   /** Only a record with a problem keeps its plan and its steps, which are most of its size. */

@@ -2,6 +2,7 @@ import { CoverageMatrix, type MatrixCell } from '../../checker/contract/coverage
 import type { ExecutionRecord } from '../../checker/contract/execution.ts';
 import type { ContractProblem } from '../../checker/contract/finding.ts';
 import type { SecondEvent } from '../../checker/contract/scenario.ts';
+import { isAnalyze } from '../../checker/contract/scenario-sql.ts';
 import { signatureOf } from '../../checker/contract/signature.ts';
 import type { Choices } from '../choices.ts';
 import type { ExplainedScenario } from './execute/scenario-runner.ts';
@@ -32,10 +33,9 @@ export class Steering {
     { operators, scenario }: ExplainedScenario,
     events: readonly SecondEvent[],
   ): SecondEvent {
-    // Other sessions would wait for the locks of a transaction, or commit its write.
-    const possible = events.filter(
-      (event) => event !== 'server limit' || scenario.past.length === 0,
-    );
+    // Other sessions would wait for its locks, commit its write, or share its quota.
+    const isShareable = scenario.past.length === 0 && !isAnalyze(scenario.sql);
+    const possible = events.filter((event) => event !== 'server limit' || isShareable);
     return this.byNovelty(possible, (event) => this.noveltyOf(operators, event));
   }
 

@@ -19,7 +19,8 @@ export interface StatementFigures
   readonly wasForced?: boolean;
 }
 
-export interface MeasuredStatement extends Pick<Scenario, 'sql' | 'event' | 'eventAt' | 'server'> {
+export interface MeasuredStatement
+  extends Pick<Scenario, 'sql' | 'protocol' | 'event' | 'eventAt' | 'server'> {
   readonly measuresHeap?: boolean;
 }
 

@@ -30,6 +30,8 @@ export interface PressuredStatement<Result> extends MeasuredStatement, TimeLimit
   send(): Promise<Result>;
   /** Absent: the session keeps its quota. `NO_QUOTA` lifts it. */
   readonly quotaBytes?: number | undefined;
+  /** The statements that set that quota, if it is not the session variable. */
+  readonly quotaSql?: readonly string[];
   /** The quota that the session gets afterwards instead; by default none. */
   readonly nextQuotaBytes?: number;
   /** Whether an error is a correct response that has nothing to do with memory. */
@@ -57,11 +59,12 @@ export async function executeUnderPressure<Result>(
   statement: PressuredStatement<Result>,
 ): Promise<PressureOutcome<Result>> {
   const { observed: connection } = session;
-  const { sql, event, eventAt = 1, quotaBytes } = statement;
+  const { sql, event, eventAt = 1, quotaBytes, quotaSql } = statement;
   const preparedUs = connection.nowUs();
   const readFigures = await connection.measure(statement, async () => {
     if (event === 'time limit') await session.execute(`SET max_execution_time = ${eventAt}`);
-    if (quotaBytes !== undefined) await setQuota(session, quotaBytes);
+    for (const each of quotaSql ?? []) await session.execute(each);
+    if (quotaBytes !== undefined && quotaSql === undefined) await setQuota(session, quotaBytes);
   });
   const wasInTransaction = connection.isInTransaction() === true;
   const endOthers = await statement.alongside?.().catch(async (error: unknown) => {
@@ -188,7 +191,7 @@ function eventOf(
   wasForced = false,
 ): SecondEvent | undefined {
   if (isOutOfSpace(error)) return 'full storage';
-  if (error.includes('tidb-server instance')) return 'server limit';
+  if (/tidb-server instance|memory arbitrator/.test(error)) return 'server limit';
   const isTimed = event === 'time limit' || event === 'slow reader';
   return wasForced || (isTimed && tookUs >= eventAt * 1000) ? event : undefined;
 }

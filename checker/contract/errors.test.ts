@@ -11,11 +11,7 @@ test.each([
   ['server-memory-quota', '1105 Out Of Global Memory Limit!', 'panicked'],
   ['v6.5.4 and later patches, and v7.1 to v7.5', `1105 ${QUERY}`, 'panicked'],
   ['the server limit of those', `1105 ${SERVER}`, 'panicked'],
-  [
-    'the memory arbitrator of v9',
-    '8180 Query execution was stopped by the global memory arbitrator',
-    'cancelled',
-  ],
+  ['tidb_mem_quota_analyze', '1105 analyze panic due to memory quota exceeds, please', 'cancelled'],
   ['v7.6 and later', `8175 ${QUERY}`, 'cancelled'],
   [
     'the memory arbitrator of v9',

@@ -36,6 +36,13 @@ export const NO_SPACE: ReadonlySet<string> = new Set([
 /** The hash join of v8.4 gives up if a partition still does not fit after several spills. */
 const TOO_MANY_SPILLS = 'Exceed max spill round';
 
+/**
+ * `tidb_mem_quota_analyze` has no typed error: the value of its panic, and what a client receives.
+ * Source: TiDB `executor/analyze_utils.go`.
+ */
+const ANALYZE_LIMIT =
+  /Out Of Global Analyze Memory Limit!|analyze panic due to memory quota exceeds/;
+
 /** The tracker also stops a statement that was killed: by KILL, a time limit or a runaway rule. */
 const KILL_IN_TEXT = /executor:(1317|3024|8253)\]/;
 
@@ -59,7 +66,8 @@ export function isOutOfSpace(error: string): boolean {
 
 /** Whether the value of a panic is one with which TiDB stops a statement on purpose. */
 export function isIntendedPanic(value: string): boolean {
-  return TYPE_IN_TEXT.test(value) || KILL_IN_TEXT.test(value) || isOutOfSpace(value);
+  const isLimit = TYPE_IN_TEXT.test(value) || ANALYZE_LIMIT.test(value) || isOutOfSpace(value);
+  return isLimit || KILL_IN_TEXT.test(value);
 }
 
 /** Whether an error that ended a statement at a limit is anything but a clean cancellation. */
@@ -83,7 +91,8 @@ export function quotaEnding(
   if (isUnderQuota && isRuntimeError(error)) return 'panicked';
   if (logsQuotaPanic(error)) return 'panicked';
   const isSpillRefused = isOutOfSpace(error) || error.includes(TOO_MANY_SPILLS);
-  return isSpillRefused || TYPE_IN_TEXT.test(error) ? 'cancelled' : undefined;
+  const isLimit = TYPE_IN_TEXT.test(error) || ANALYZE_LIMIT.test(error);
+  return isSpillRefused || isLimit ? 'cancelled' : undefined;
 }
 
 /** Whether text from TiDB's log shows a session panic, or a cancellation that nothing recovered. */

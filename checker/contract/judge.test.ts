@@ -89,6 +89,14 @@ test.each<[string, Seen]>([
       liveMemory: { bytes: 99 * MIB, stack: WINDOW },
     },
   ],
+  [
+    'excess memory: untracked long parameter',
+    {
+      operators: ['Projection'],
+      memoryBytes: 0,
+      liveMemory: { bytes: 99 * MIB, stack: 'server.(*clientConn).handleStmtSendLongData' },
+    },
+  ],
   ['wrong error: 1105 context canceled', { ...failed('1105 context canceled'), event: 'KILL' }],
   [
     'wrong error: 1317 Query execution was interrupted',

@@ -263,12 +263,13 @@ function untrackedMemory(record: ExecutionRecord): ContractProblem | undefined {
   const { bytes, stack } = liveMemory;
   if (bytes <= Math.max(quotaBytes, UNTRACKED.factor * memoryBytes) + UNTRACKED.bytes)
     return undefined;
+  const isParameter = stack.includes('handleStmtSendLongData');
   return {
     kind: 'excess memory',
     rule: 'quota.enforced',
     // The stack is that of the allocation, which is seldom in the operator that keeps the rows.
-    symptom: 'untracked',
-    suspects: holdersAmong(record.operators),
+    symptom: isParameter ? 'untracked long parameter' : 'untracked',
+    suspects: isParameter ? [] : holdersAmong(record.operators),
     expected: 'the memory that a statement holds counts against its quota',
     observed: `the statement held at least ${formatSize(bytes)}, of which it tracked ${formatSize(memoryBytes)}`,
     stack,

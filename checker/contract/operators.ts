@@ -10,6 +10,9 @@ export const MEMORY_OPERATORS = [
   'IndexReader', 'IndexLookUp', 'IndexMerge', 'UnionScan', 'SelectLock', 'Insert', 'Update', 'Delete',
 ] as const;
 
+/** They keep rows or keys too, but only some searches generate them. */
+const RARE_OPERATORS = ['Batch_Point_Get', 'Foreign_Key_Check', 'Foreign_Key_Cascade'];
+
 /** A cursor is in no plan, but keeps its result as they keep their rows. */
 export const CURSOR = 'Cursor';
 
@@ -25,8 +28,8 @@ const UBIQUITOUS = /^(?:Projection|Selection|TableReader|IndexReader)$/;
 /** The operators of a plan that run in TiDB and hold memory, in the order of the list above. */
 export function operatorsIn(plan: string): string[] {
   const atRoot = plan.split('\n').filter((line) => /\sroot\b/.test(line));
-  const names = new Set(atRoot.map((line) => /[A-Za-z]+/.exec(line)?.[0]));
-  return MEMORY_OPERATORS.filter((name) => names.has(name));
+  const names = new Set(atRoot.map((line) => /[A-Za-z]+(?:_[A-Za-z]+)*/.exec(line)?.[0]));
+  return [...MEMORY_OPERATORS, ...RARE_OPERATORS].filter((name) => names.has(name));
 }
 
 /** The operators that a symptom without a stack may come from: as few as the evidence allows. */
@@ -46,7 +49,7 @@ export function suspectsAmong(
   return candidates.find(({ length }) => length > 0) ?? operators;
 }
 
-const WITHOUT_TRACKER: readonly string[] = ['Window', 'Shuffle'];
+const WITHOUT_TRACKER: readonly string[] = ['Window', 'Shuffle', 'Batch_Point_Get'];
 
 /** The operators that may hold untracked memory. */
 export function holdersAmong(operators: readonly string[] = []): readonly string[] {

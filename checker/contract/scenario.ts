@@ -23,6 +23,9 @@ export interface ServerSettings {
 /** How a client receives a result: as text, from a prepared statement, or through a cursor. */
 export type Protocol = 'text' | 'prepared' | 'cursor';
 
+/** What sets a statement's quota, if not the session variable. The last two are hints. */
+export type QuotaSource = 'global variable' | 'MEMORY_QUOTA' | 'SET_VAR';
+
 /** Everything that repeats an execution on an empty database. */
 export interface Scenario {
   /** Statements that create and fill its tables. */
@@ -33,7 +36,7 @@ export interface Scenario {
   readonly settings: readonly string[];
   /** The earlier statements of its transaction, from BEGIN on; none under autocommit. */
   readonly past: readonly string[];
-  /** The statement under pressure. */
+  /** The statement under pressure. It may mark values as parameters (`scenario-sql.ts`). */
   readonly sql: string;
   /** Whether the order of its rows is part of the result. */
   readonly isOrdered?: boolean;
@@ -41,14 +44,24 @@ export interface Scenario {
   readonly contents?: string;
   /** Absent: `text`. */
   readonly protocol?: Protocol;
-  /** Its `tidb_mem_quota_query`, in bytes. */
+  /** Its `tidb_mem_quota_query`, or for ANALYZE its `tidb_mem_quota_analyze`, in bytes. */
   readonly quotaBytes: number;
+  /** Absent: the session variable. */
+  readonly quotaSource?: QuotaSource;
+  /** How often the session executes it under that pressure; absent: once. Only a read has more. */
+  readonly executions?: number;
   /** Its second event, if it has one. */
   readonly event?: SecondEvent;
   /** When that happens: after so many ms, or at that allocation if it is forced. */
   readonly eventAt?: number;
   /** The settings that the server needs. */
   readonly server?: ServerSettings;
+}
+
+/** The scenario with nothing left of its pressure but its quota. */
+export function withOnlyQuota(scenario: Scenario): Scenario {
+  const { event: _a, eventAt: _b, quotaSource: _c, executions: _d, ...rest } = scenario;
+  return rest;
 }
 
 /** Whether a SQL client can repeat it alone. */

@@ -59,6 +59,10 @@ test('the title names the trigger, and the report the public issue of a known de
 test.each([
   [{ protocol: 'prepared' }, /quota_query = 4096"\);\s+test\(db.*db\.prepareStatement/s],
   [{ protocol: 'cursor' }, /useCursorFetch=true.*setFetchSize\(1000\)/s],
+  [
+    { protocol: 'prepared', sql: "SELECT /*?*/ 7, /*?*/ REPEAT('x', 9)" },
+    /"SELECT \?, \?".*setLong\(1, 7L\).*setCharacterStream\(2, .*"x"\.repeat\(9\)/s,
+  ],
   [{ event: 'KILL', eventAt: 5 }, /KILL TIDB QUERY " \+ id\), 5,/],
   [{ event: 'disconnect', eventAt: 5 }, /db\.abort.*, 5,/],
   [{ event: 'slow reader', eventAt: 5 }, /Thread\.sleep\(5\)/],
@@ -68,6 +72,23 @@ test.each([
   expect(issueText(finding(steps), ORIGIN)).toMatch(code);
   expect(issueText(finding(steps), ORIGIN)).not.toContain('npx');
   expect(reproScript(finding(steps), ORIGIN)).toContain('Run Repro.java instead');
+});
+
+test.each([
+  [
+    { quotaSource: 'SET_VAR', executions: 2 },
+    Array(2).fill("SELECT /*+ SET_VAR(tidb_mem_quota_query = 4096) */ 'a' FROM t;"),
+  ],
+  [
+    { sql: 'ANALYZE TABLE t' },
+    [
+      'SET GLOBAL tidb_mem_quota_analyze = 4096;',
+      'ANALYZE TABLE t;',
+      'SET GLOBAL tidb_mem_quota_analyze = DEFAULT;',
+    ],
+  ],
+] as const)('the script of %j sets the quota as its execution did', (steps, statements) => {
+  expect(statementsIn(reproScript(finding(steps), ORIGIN)).slice(1)).toEqual(statements);
 });
 
 test('plain SQL has no program, and only missing rows need the Wavetank command', () => {

@@ -4,6 +4,7 @@
  */
 import type { ContractFinding } from '../../checker/contract/finding.ts';
 import type { Scenario } from '../../checker/contract/scenario.ts';
+import { preparedForm } from '../../checker/contract/scenario-sql.ts';
 import type { FindingOrigin } from '../model/finding-origin.ts';
 import { extraStepOf, missingPartOf } from './finding-words.ts';
 import { PROGRAM_COMMAND } from './repro-commands.ts';
@@ -68,11 +69,18 @@ export function programCodeOf(finding: ContractFinding): string | undefined {
 }
 
 function linesOfStep({ sql, role }: ReproStep, scenario: Scenario): string[] {
-  if (role === 'reference') return [`test(db, ${literal(sql)});`];
-  if (role !== 'pressure') return [`run(db, ${literal(sql)});`];
-  if (scenario.event === 'server limit') return atServerLimit(sql, scenario);
-  const test = `test(db, ${literal(sql)});`;
+  if (role !== 'reference' && role !== 'pressure') return [`run(db, ${literal(sql)});`];
+  const text = literal(isBinary(scenario) ? preparedForm(sql).text : sql);
+  const test = `test(db, ${text});`;
+  if (role === 'reference') return [test];
+  if (scenario.event === 'server limit') return atServerLimit(text, scenario);
   if (!hasTimer(scenario)) return [test];
+  const lines = withTimer(test, scenario);
+  // Each execution declares the same variables.
+  return scenario.executions === undefined ? lines : ['{', ...lines.map((one) => `  ${one}`), '}'];
+}
+
+function withTimer(test: string, scenario: Scenario): string[] {
   const isKill = scenario.event === 'KILL';
   const action = isKill
     ? 'run(other, "KILL TIDB QUERY " + id)'
@@ -93,9 +101,9 @@ const KILL_PREPARATION: readonly string[] = [
 ];
 
 /** An idle session fills the heap with variables, which no tracker counts and no kill frees. */
-function atServerLimit(sql: string, { settings }: Scenario): string[] {
+function atServerLimit(text: string, { settings }: Scenario): string[] {
   return [
-    `String sql = ${literal(sql)};`,
+    `String sql = ${text};`,
     'Connection idle = DriverManager.getConnection(url);',
     'for (int i = 0; i < 16; i++) run(idle, "SET @ballast" + i + " = REPEAT(SPACE(1024), 32768)");',
     'run(idle, "SET GLOBAL tidb_server_memory_limit_sess_min_size = 128");',
@@ -121,6 +129,7 @@ function testMethod(scenario: Scenario): string {
     isBinary(scenario)
       ? 'PreparedStatement s = db.prepareStatement(sql);'
       : 'Statement s = db.createStatement();',
+    ...(isBinary(scenario) ? bindingsOf(scenario) : []),
     fetchSize !== undefined && `s.setFetchSize(${fetchSize});`,
     `ResultSet r = s.execute(${isBinary(scenario) ? '' : 'sql'}) ? s.getResultSet() : null;`,
     'long rows = r == null ? s.getUpdateCount() : 0, checksum = 0;',
@@ -140,6 +149,15 @@ ${lines.flatMap((line) => (line === false ? [] : `      ${line}`)).join('\n')}
       System.out.println("ERROR: " + e.getMessage());
     }
   }`;
+}
+
+/** The driver sends a stream as long data. */
+function bindingsOf({ sql }: Scenario): string[] {
+  return preparedForm(sql).parameters.map(({ value }, at) => {
+    if (typeof value === 'number') return `s.setLong(${at + 1}, ${value}L);`;
+    const reader = `new java.io.StringReader(${literal(value.text)}.repeat(${value.count}))`;
+    return `s.setCharacterStream(${at + 1}, ${reader});`;
+  });
 }
 
 function isBinary({ protocol = 'text' }: Scenario): boolean {

@@ -5,6 +5,7 @@
  */
 import type { ContractFinding, FindingKind } from '../../checker/contract/finding.ts';
 import type { Scenario } from '../../checker/contract/scenario.ts';
+import { isAnalyze, quotaSteps } from '../../checker/contract/scenario-sql.ts';
 
 /** The parts of a finding from which its steps follow. */
 export interface Repro extends Pick<ContractFinding, 'output'> {
@@ -61,21 +62,25 @@ function referenceSteps(repro: Repro): ReproStep[] {
 }
 
 function pressureSteps(repro: Repro): ReproStep[] {
-  const { quotaBytes, event, eventAt } = repro.scenario;
-  const limits = [
-    ...(event === 'time limit' ? [['max_execution_time', eventAt]] : []),
-    ...(quotaBytes === DEFAULT_QUOTA_BYTES ? [] : [['tidb_mem_quota_query', quotaBytes]]),
-  ];
+  const { quotaBytes, event, eventAt, executions = 1 } = repro.scenario;
+  const statement = statementOf(repro);
+  const { before, sql, after } =
+    quotaBytes === DEFAULT_QUOTA_BYTES
+      ? { before: [], sql: statement, after: [] }
+      : quotaSteps({ ...repro.scenario, sql: statement });
+  const timeLimit = (value: unknown): string[] =>
+    event === 'time limit' ? [`SET max_execution_time = ${value}`] : [];
   const queries = [
     ...contentsSteps(repro),
     ...inSession(SHOWN_BY_NEXT.includes(repro.kind) ? ['SELECT @@tidb_current_ts'] : []),
   ];
-  const lifted = queries.length > 0 ? limits : [];
+  // The quota of ANALYZE would outlive the session.
+  const isLifted = queries.length > 0 || isAnalyze(sql);
   return [
-    ...inSession(limits.map(([name, value]) => `SET ${name} = ${value}`)),
-    { sql: statementOf(repro), role: 'pressure' },
+    ...inSession([...timeLimit(eventAt), ...before]),
+    ...Array.from({ length: executions }, (): ReproStep => ({ sql, role: 'pressure' })),
     ...rowCountSteps(repro, 'observed_rows'),
-    ...inSession(lifted.map(([name]) => `SET ${name} = DEFAULT`)),
+    ...inSession(isLifted ? [...timeLimit('DEFAULT'), ...after] : []),
     ...queries,
   ];
 }

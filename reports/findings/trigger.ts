@@ -1,7 +1,12 @@
 /** What a finding needs, read from its steps. The fewer these are, the more exact it is. */
 import { formatSize } from '../../base/size.ts';
 import type { ContractFinding } from '../../checker/contract/finding.ts';
-import type { Protocol, Scenario, SecondEvent } from '../../checker/contract/scenario.ts';
+import type {
+  Protocol,
+  QuotaSource,
+  Scenario,
+  SecondEvent,
+} from '../../checker/contract/scenario.ts';
 import { DEFAULT_QUOTA_BYTES } from './repro-steps.ts';
 
 const STRING_OR_COMMENT =
@@ -35,6 +40,12 @@ const MAX_FEATURES = 4;
 const PROTOCOLS: Readonly<Partial<Record<Protocol, string>>> = {
   prepared: 'prepared with COM_STMT_PREPARE',
   cursor: 'read through a cursor',
+};
+
+const QUOTA_SOURCES: Readonly<Record<QuotaSource, string>> = {
+  'global variable': 'limited by the global variable',
+  MEMORY_QUOTA: 'limited by MEMORY_QUOTA',
+  SET_VAR: 'limited by SET_VAR',
 };
 
 const EVENTS: Readonly<Partial<Record<SecondEvent, string>>> = {
@@ -76,11 +87,13 @@ function describeStatement(sql: string): string {
 }
 
 function circumstancesOf(scenario: Scenario): (string | false | undefined)[] {
-  const { past, protocol = 'text', event, server } = scenario;
+  const { past, protocol = 'text', event, server, quotaSource, executions } = scenario;
   return [
     past.length > 0 && 'in a transaction',
     PROTOCOLS[protocol],
     event && EVENTS[event],
+    executions !== undefined && `executed ${executions} times`,
+    quotaSource && QUOTA_SOURCES[quotaSource],
     server?.tmpStorageQuotaBytes !== undefined && 'with a full temporary storage',
     ...(server?.globals ?? []).map((assignment) => `with ${assignment}`),
   ];

@@ -7,12 +7,22 @@ import { crc32 } from 'node:zlib';
 import type { Connection } from 'mysql2';
 import { ResultDigest } from '../../cases/pressure/result-digest.ts';
 import type { Protocol } from '../../checker/contract/scenario.ts';
+import { preparedForm, type StatementParameter } from '../../checker/contract/scenario-sql.ts';
 import { ConnectionLost, SqlError } from '../../cluster/shared/errors.ts';
 
-const COM = { QUERY: 0x03, PING: 0x0e, STMT_PREPARE: 0x16, STMT_EXECUTE: 0x17, STMT_FETCH: 0x1c };
+const COM = {
+  QUERY: 0x03,
+  PING: 0x0e,
+  STMT_PREPARE: 0x16,
+  STMT_EXECUTE: 0x17,
+  STMT_SEND_LONG_DATA: 0x18,
+  STMT_FETCH: 0x1c,
+};
 const HEADER = { OK: 0x00, EOF: 0xfe, ERROR: 0xff };
 export const STATUS = { IN_TRANSACTION: 0x01, CURSOR_EXISTS: 0x40, LAST_ROW_SENT: 0x80 } as const;
+const TYPE = { LONGLONG: 0x08, STRING: 0xfe };
 const ROWS_PER_FETCH = 1000;
+const LONG_DATA_BYTES = 2 ** 20;
 
 interface Packet {
   readonly buffer: Buffer;
@@ -49,12 +59,14 @@ export class RawCommands {
       await this.exchange(COM.QUERY, Buffer.from(sql), readResult);
       return digest;
     }
-    const id = await this.prepare(sql);
+    const { text, parameters } = preparedForm(sql);
+    const id = await this.prepare(text);
     const flags = Buffer.from([Number(protocol === 'cursor')]);
     let last = await this.exchange(
       COM.STMT_EXECUTE,
-      Buffer.concat([id, flags, uint32(1)]),
+      Buffer.concat([id, flags, uint32(1), ...bound(parameters)]),
       readResult,
+      longData(id, parameters),
     );
     while (hasOpenCursor(last)) {
       last = await this.exchange(
@@ -66,14 +78,17 @@ export class RawCommands {
     return digest;
   }
 
-  /** Resolves to the id of a statement without parameters. */
+  /** Resolves to the id of the statement. */
   private async prepare(sql: string): Promise<Buffer> {
     let id = Buffer.alloc(0);
+    // Those of its columns and of its parameters, if it has any.
+    let lists = 0;
     await this.exchange(COM.STMT_PREPARE, Buffer.from(sql), (payload) => {
-      if (id.length > 0) return isEof(payload);
-      id = Buffer.from(payload.subarray(1, 5));
-      const columns = payload.readUInt16LE(5);
-      return columns === 0;
+      if (id.length === 0) {
+        id = Buffer.from(payload.subarray(1, 5));
+        lists = [payload.readUInt16LE(5), payload.readUInt16LE(7)].filter(Boolean).length;
+      } else if (isEof(payload)) lists--;
+      return lists === 0;
     });
     return id;
   }
@@ -83,18 +98,23 @@ export class RawCommands {
     setTimeout(() => this.connection.resume(), ms);
   }
 
-  /** Sends a command, and resolves to the packet of its response for which `isLast` is true. */
+  /**
+   * Sends a command, and resolves to the packet of its response for which `isLast` is true.
+   *
+   * @param preceding the packets of commands that have no response
+   */
   private exchange(
     code: number,
     body: Buffer,
     isLast: (payload: Buffer) => boolean,
+    preceding: readonly Buffer[] = [],
   ): Promise<Buffer> {
     const queue = this.connection as unknown as CommandQueue;
     return new Promise((resolve, reject) => {
       const execute = (packet?: Packet): boolean => {
         if (packet === undefined) {
           queue.sequenceId = 1;
-          queue.write(Buffer.concat([uint32(1 + body.length), Buffer.from([code]), body]));
+          queue.write(Buffer.concat([...preceding, packetOf(code, body)]));
           return false;
         }
         const payload = packet.buffer.subarray(packet.offset, packet.end);
@@ -106,6 +126,37 @@ export class RawCommands {
       queue.addCommand({ execute, onResult: () => reject(new ConnectionLost()) });
     });
   }
+}
+
+function packetOf(code: number, body: Buffer): Buffer {
+  return Buffer.concat([uint32(1 + body.length), Buffer.from([code]), body]);
+}
+
+/** The end of COM_STMT_EXECUTE: no NULLs, the types, and the values that are not long data. */
+function bound(parameters: readonly StatementParameter[]): Buffer[] {
+  if (parameters.length === 0) return [];
+  const types = parameters.flatMap(({ value }) => [
+    typeof value === 'number' ? TYPE.LONGLONG : TYPE.STRING,
+    0,
+  ]);
+  const integers = parameters.flatMap(({ value }) =>
+    typeof value === 'number' ? [uint32(value % 2 ** 32), uint32(Math.floor(value / 2 ** 32))] : [],
+  );
+  return [Buffer.alloc(Math.ceil(parameters.length / 8)), Buffer.from([1, ...types]), ...integers];
+}
+
+/** Each string in pieces, as a driver sends a stream. */
+function longData(id: Buffer, parameters: readonly StatementParameter[]): Buffer[] {
+  return parameters.flatMap(({ value }, position) => {
+    if (typeof value === 'number') return [];
+    const bytes = Buffer.from(value.text.repeat(value.count));
+    const head = Buffer.concat([id, uint32(position).subarray(0, 2)]);
+    const length = Math.max(1, Math.ceil(bytes.length / LONG_DATA_BYTES));
+    return Array.from({ length }, (_, at) => {
+      const piece = bytes.subarray(at * LONG_DATA_BYTES, (at + 1) * LONG_DATA_BYTES);
+      return packetOf(COM.STMT_SEND_LONG_DATA, Buffer.concat([head, piece]));
+    });
+  });
 }
 
 /** Reads an OK packet, or columns and then rows. With a cursor, the columns end the response. */

@@ -2,7 +2,8 @@ import { SECOND_US } from '../../../base/time-units.ts';
 import { symptomsOfError } from '../../../checker/causes/symptoms.ts';
 import { type ExecutionRecord, endingByUsage } from '../../../checker/contract/execution.ts';
 import { CURSOR, operatorsIn } from '../../../checker/contract/operators.ts';
-import type { Scenario } from '../../../checker/contract/scenario.ts';
+import { type Scenario, withOnlyQuota } from '../../../checker/contract/scenario.ts';
+import { appliedQuotaBytes } from '../../../checker/contract/scenario-sql.ts';
 import type { Session } from '../../../cluster/shared/session.ts';
 import type { CaseContext } from '../../case.ts';
 import type { ResultDigest } from '../../pressure/result-digest.ts';
@@ -20,6 +21,9 @@ const SLOWDOWN = { factor: 10, leastUs: 5 * SECOND_US };
 
 /** Virtual time is cheap, and only a long wait tells a stalled statement from a slow one. */
 const SIMULATED_LIMIT_US = 90 * SECOND_US;
+
+/** The operators of the statements that EXPLAIN does not take. */
+const UNPLANNED = ['Show', 'Analyze'];
 
 export interface RunnerContext extends Pick<CaseContext, 'isVirtual' | 'nowUs' | 'excuseFor'> {
   readonly server: ServerAccess;
@@ -42,7 +46,10 @@ export interface ReferenceExecution extends ExplainedScenario, ExecutedScenario 
 }
 
 /** The pressure of one execution. */
-export type Pressure = Pick<Scenario, 'quotaBytes' | 'event' | 'eventAt'>;
+export type Pressure = Pick<
+  Scenario,
+  'quotaBytes' | 'quotaSource' | 'executions' | 'event' | 'eventAt'
+>;
 
 /** Executes the scenarios of the search. Rejects with database errors. */
 export class ScenarioRunner {
@@ -55,6 +62,8 @@ export class ScenarioRunner {
   async explain(scenario: Scenario): Promise<ExplainedScenario> {
     const { tables } = this;
     await tables.prepare(scenario);
+    const unplanned = UNPLANNED.find((name) => scenario.sql.startsWith(`${name.toUpperCase()} `));
+    if (unplanned !== undefined) return { scenario, plan: '', operators: [unplanned] };
     const plan = await tables.withSession(async (session) => {
       // Earlier writes add a UnionScan, and only a transaction locks.
       const writes = scenario.past
@@ -94,6 +103,7 @@ export class ScenarioRunner {
       limitUs,
       measuresHeap,
       needBytes,
+      expected: right.result,
     });
     const { result: digest, contentsAfter } = observed;
     if (digest === undefined) {
@@ -127,8 +137,8 @@ export class ScenarioRunner {
     limits: TrialLimits,
   ): Promise<ExecutedScenario> {
     const { around, tables } = this;
-    const { event: _event, eventAt: _eventAt, ...plain } = given;
-    const scenario = { ...plain, ...pressure };
+    const asked = { ...withOnlyQuota(given), ...pressure };
+    const scenario = { ...asked, quotaBytes: appliedQuotaBytes(asked) };
     await tables.prepare(scenario);
     const limitUs = Math.max(limits.limitUs, around.isVirtual ? SIMULATED_LIMIT_US : 0);
     const { connection, observed } = await this.observe(scenario, { ...limits, limitUs });

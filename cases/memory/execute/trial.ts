@@ -1,5 +1,7 @@
 import { ER } from '../../../base/error-codes.ts';
+import { judge } from '../../../checker/contract/judge.ts';
 import type { Scenario } from '../../../checker/contract/scenario.ts';
+import { isAnalyze, quotaSteps } from '../../../checker/contract/scenario-sql.ts';
 import { executeUnderPressure, type PressureOutcome } from '../../pressure/executor.ts';
 import type { ResultDigest } from '../../pressure/result-digest.ts';
 import { isCancellation } from '../../pressure/session-quota.ts';
@@ -14,6 +16,8 @@ export interface TrialLimits {
   readonly measuresHeap: boolean;
   /** The statement's peak memory without pressure; absent while that is measured. */
   readonly needBytes?: number;
+  /** Its result without pressure. */
+  readonly expected?: ResultDigest | undefined;
 }
 
 /** An execution, with the rows of its transaction before and after it. */
@@ -30,30 +34,24 @@ export function mayFailWith({ code }: { readonly code: number }): boolean {
 }
 
 /**
- * Executes a scenario once, on a connection of its own. Rejects with the error of any statement
- * before the one under pressure.
+ * Executes a scenario on a connection of its own. Rejects with the error of any statement before
+ * the one under pressure.
  */
 export async function runTrial(
   server: ServerAccess,
   session: PressureSession,
   scenario: Scenario,
-  { needBytes, ...limits }: TrialLimits,
+  limits: TrialLimits,
 ): Promise<Observed> {
-  const { sql, protocol = 'text', event, eventAt = 1, contents, past } = scenario;
+  const { needBytes, expected } = limits;
+  const { contents, past } = scenario;
   const readContents = async (): Promise<ResultDigest | undefined> =>
     contents === undefined ? undefined : session.digest(contents, 'text', 0);
   await replayPast(session, scenario);
   const contentsBefore = needBytes === undefined ? await readContents() : undefined;
-  const executed = await executeUnderPressure(session, {
-    ...scenario,
-    ...limits,
-    nextQuotaBytes: AMPLE_QUOTA_BYTES,
-    send: () => session.digest(sql, protocol, event === 'slow reader' ? eventAt : 0),
-    mayFailWith,
-    ...(event === 'server limit' && {
-      alongside: () => busySessions(server, scenario, needBytes ?? 0),
-    }),
-  });
+  const executed = await untilFlawed(scenario, expected, () =>
+    executeOnce(server, session, scenario, limits),
+  );
   const { session: state, ending } = executed.record;
   // An error here must not lose what the statement itself has shown.
   const isReadable = state === 'usable' && ending !== 'interrupted';
@@ -62,12 +60,72 @@ export async function runTrial(
   return { ...executed, contentsBefore, contentsAfter };
 }
 
-async function replayPast(session: PressureSession, { settings, past }: Scenario): Promise<void> {
+/** Of the executions of a scenario in one session, the first that goes wrong, or else the last. */
+export async function untilFlawed(
+  { executions = 1, isOrdered = false }: Scenario,
+  expected: ResultDigest | undefined,
+  execute: () => Promise<PressureOutcome<ResultDigest>>,
+): Promise<PressureOutcome<ResultDigest>> {
+  const isFlawless = ({ record, result }: PressureOutcome<ResultDigest>): boolean =>
+    record.session === 'usable' &&
+    judge(record).length === 0 &&
+    !(result && expected && result.comparedWith(expected, isOrdered) !== 'same');
+  let executed = await execute();
+  for (let done = 1; done < executions && isFlawless(executed); done++) executed = await execute();
+  return executed;
+}
+
+async function executeOnce(
+  server: ServerAccess,
+  session: PressureSession,
+  scenario: Scenario,
+  { needBytes = 0, limitUs, measuresHeap }: TrialLimits,
+): Promise<PressureOutcome<ResultDigest>> {
+  const { protocol = 'text', event, eventAt = 1 } = scenario;
+  const { before, sql } = quotaSteps(scenario);
+  try {
+    return await executeUnderPressure(session, {
+      ...scenario,
+      sql,
+      limitUs,
+      measuresHeap,
+      quotaSql: before,
+      nextQuotaBytes: AMPLE_QUOTA_BYTES,
+      send: () => session.digest(sql, protocol, event === 'slow reader' ? eventAt : 0),
+      mayFailWith,
+      ...(event === 'server limit' && {
+        alongside: () => busySessions(server, scenario, needBytes),
+      }),
+    });
+  } finally {
+    await liftAnalyzeQuota(server, scenario);
+  }
+}
+
+/** The quota of ANALYZE outlives its session, which may have been lost. */
+export async function liftAnalyzeQuota(server: ServerAccess, scenario: Scenario): Promise<void> {
+  const other = isAnalyze(scenario.sql) ? await server.connect().catch(ignoreFailure) : undefined;
+  if (other === undefined) return;
+  for (const sql of quotaSteps(scenario).after) await other.execute(sql).catch(ignoreFailure);
+  other.close();
+}
+
+async function replayPast(session: PressureSession, scenario: Scenario): Promise<void> {
+  const { settings, past } = scenario;
   for (const sql of [quotaSql(AMPLE_QUOTA_BYTES), ...settings]) await session.execute(sql);
   for (const sql of past) {
     await session.execute(sql).catch((error: unknown) => {
-      // A write that is cancelled only sometimes would change the right result.
-      if (!isCancellation(error) || !/^SELECT/i.test(sql)) throw error;
+      if (!isCancellation(error) || !mayBeCancelled(sql, scenario)) throw error;
     });
   }
+}
+
+/** A write of the past that is cancelled only sometimes would change the right result. */
+export function mayBeCancelled(sql: string, { past }: Scenario): boolean {
+  const undoneAt = past.findIndex((each) => each.startsWith('ROLLBACK TO'));
+  const undone = past.slice(
+    past.findIndex((each) => each.startsWith('SAVEPOINT')),
+    undoneAt,
+  );
+  return /^SELECT/i.test(sql) || (undoneAt > 0 && undone.includes(sql));
 }

@@ -2,7 +2,7 @@
  * Every aggregate and window function of TiDB v8.5 (`executor/aggfuncs/builder.go`). Where a value
  * depends on the order of the input, only a part of it that does not is returned.
  */
-import { type Generator, type SqlTerm, termOf } from './query.ts';
+import { type Generator, type SqlTerm, termOf, weightOf } from './query.ts';
 import type { QueryRelation, ValueKind } from './tables.ts';
 
 interface Aggregate {
@@ -130,6 +130,17 @@ const FRAMES = [
   'RANGE CURRENT ROW',
 ];
 
+const VALUE_FRAMES = [
+  'RANGE BETWEEN 9 PRECEDING AND 9 FOLLOWING',
+  'RANGE BETWEEN 9 PRECEDING AND 3 PRECEDING',
+];
+
+/** Only for a function that slides. */
+const OPEN_FRAMES = [
+  'ROWS UNBOUNDED PRECEDING',
+  'ROWS BETWEEN CURRENT ROW AND UNBOUNDED FOLLOWING',
+];
+
 /** @param order has no ties */
 export function windowCall(
   generator: Generator,
@@ -170,5 +181,18 @@ export function windowCall(
       }),
     ],
     [6, () => aggregateCall(generator, input, choices.pick([over(), framed]))],
+    [
+      weightOf(generator, 'clauses', 2),
+      () => aggregateCall(generator, input, over('ORDER BY t.id', choices.pick(VALUE_FRAMES))),
+    ],
+    [
+      weightOf(generator, 'clauses', 2),
+      () => ({ sql: `COUNT(${sql})${over(order, choices.pick(OPEN_FRAMES))}`, kind: 'integer' }),
+    ],
+    // Here the order has ties.
+    [
+      weightOf(generator, 'clauses', 2),
+      () => ({ sql: `RANK()${over(`ORDER BY ${sql}`)}`, kind: 'integer' }),
+    ],
   ]);
 }

@@ -1,14 +1,24 @@
-/** Joins and subqueries. One side is a table with nearly unique keys, which bounds the result. */
-import { type Generator, type MemoryQuery, payload, select, termOf } from './query.ts';
+/** Joins and subqueries. Nearly unique keys or few rows on one side bound the result. */
+import { firstRows } from './inputs.ts';
+import { chance, type Generator, type MemoryQuery, payload, select, termOf } from './query.ts';
 import { DIGITS, JOIN_KEYS, type QueryRelation } from './tables.ts';
 
-const ALGORITHMS = [
+export const JOIN_ALGORITHMS = [
   'HASH_JOIN(t, u)',
   'HASH_JOIN_BUILD(t)',
   'HASH_JOIN_BUILD(u)',
   'MERGE_JOIN(t, u)',
   'INL_JOIN(u)',
   'INL_HASH_JOIN(u)',
+];
+
+/** A second key, a key that matches NULL, and filters of one side, which an outer join keeps. */
+const FURTHER_CONDITIONS = [
+  't.id % 2 = u.id % 2',
+  'NULLIF(t.id % 2, 0) <=> NULLIF(u.id % 2, 0)',
+  't.id % 3 > 0',
+  'u.id % 3 > 0',
+  'u.k < t.id',
 ];
 
 /** Above the id of any row of a table. */
@@ -31,11 +41,34 @@ export function join(generator: Generator, input: QueryRelation): MemoryQuery {
   const { other, left, right } = otherSide(generator, input);
   const type = choices.pick(['JOIN', 'JOIN', 'LEFT JOIN', 'RIGHT JOIN']);
   const residual = choices.oneIn(3) ? ' AND (t.id + u.id) % 3 > 0' : '';
+  const further = chance(generator, 'clauses', 3) ? ` AND ${choices.pick(FURTHER_CONDITIONS)}` : '';
   return select({
-    hint: choices.pick(ALGORITHMS),
+    hint: choices.pick(JOIN_ALGORITHMS),
     id: `IFNULL(t.id + 1, 0) + IFNULL(u.id + 1, 0) * ${idRangeOf(input)}`,
     terms: [...payload(choices, input), ...payload(choices, other, 'u')],
-    from: `${input.sql} t ${type} ${other.sql} u ON ${left} = ${right}${residual}`,
+    from: `${input.sql} t ${type} ${other.sql} u ON ${left} = ${right}${residual}${further}`,
+  });
+}
+
+/** Every key has hundreds of rows on one side, and several on the other. */
+export function duplicateJoin({ choices, tables }: Generator, input: QueryRelation): MemoryQuery {
+  const other = choices.pick([tables.large, tables.small]);
+  const [condition, rows] = choices.pick([
+    ['t.id % 5 = u.skew', 15],
+    ['t.id % 40 = u.n', 200],
+    ['NULLIF(t.id % 5, 0) <=> u.skew', 10],
+    ['t.id * 0 = u.id * 0', 3],
+    ['t.id % 3 <> u.id % 3', 4],
+  ]);
+  const sides = [`${firstRows(input, rows).sql} t`, `${other.sql} u`];
+  const type = choices.pick(['JOIN', 'JOIN', 'LEFT JOIN', 'RIGHT JOIN']);
+  const residual = choices.oneIn(2) ? ' AND (t.id + u.id) % 3 = 0' : '';
+  return select({
+    // A merge join keeps the rows of one key, and so spills only here.
+    hint: choices.oneIn(3) ? 'MERGE_JOIN(t, u)' : choices.pick(JOIN_ALGORITHMS),
+    id: `IFNULL(t.id + 1, 0) + IFNULL(u.id + 1, 0) * ${idRangeOf(input)}`,
+    terms: [...payload(choices, input), ...payload(choices, other, 'u')],
+    from: `${choices.some(sides, 2, 2).join(` ${type} `)} ON ${condition}${residual}`,
   });
 }
 
@@ -64,6 +97,29 @@ export function semiJoin(generator: Generator, input: QueryRelation): MemoryQuer
   return select({ terms, from: `${input.sql} t WHERE ${condition}` });
 }
 
+/** IN, ANY and ALL where NULLs matter, and semi-joins with each algorithm. */
+export function quantified(generator: Generator, input: QueryRelation): MemoryQuery {
+  const { choices } = generator;
+  const { other, left, right } = otherSide(generator, input);
+  const rows = `FROM ${other.sql} u WHERE u.id % 3 > 0`;
+  const not = choices.pick(['', 'NOT ']);
+  const rewrite = choices.oneIn(3) ? '/*+ SEMI_JOIN_REWRITE() */ ' : '';
+  const condition = choices.pick([
+    `${not}EXISTS (SELECT ${rewrite}1 ${rows} AND ${left} = ${right} AND u.note > MD5(t.id))`,
+    `${not}EXISTS (SELECT ${rewrite}1 ${rows} AND ${left} = ${right})`,
+    `${left} NOT IN (SELECT ${right} ${rows})`,
+    `(t.id, ${left}) NOT IN (SELECT u.skew, ${right} ${rows} AND u.id < 900)`,
+    `${left} ${choices.pick(['> ANY', '>= ALL'])} (SELECT ${right} ${rows})`,
+  ]);
+  const terms = payload(choices, input);
+  const isValue = choices.oneIn(3);
+  return select({
+    hint: choices.pick(['HASH_JOIN_BUILD(t)', 'HASH_JOIN_PROBE(t)', 'MERGE_JOIN(t)', '']),
+    terms: isValue ? [...terms, { sql: `(${condition})`, kind: 'small' }] : terms,
+    from: `${input.sql} t${isValue ? '' : ` WHERE ${condition}`}`,
+  });
+}
+
 /** A correlated subquery that cannot become a join, so that its operators are opened many times. */
 export function apply(generator: Generator, input: QueryRelation): MemoryQuery {
   const { choices, tables } = generator;
@@ -75,7 +131,7 @@ export function apply(generator: Generator, input: QueryRelation): MemoryQuery {
   ]);
   return select({
     terms: [...payload(choices, input), { sql: `(${subquery})`, kind: 'wide' }],
-    from: `(SELECT * FROM ${input.sql} t ORDER BY t.id LIMIT ${APPLIED_ROWS[generator.isSmall ? 'small' : 'large']}) t`,
+    from: `${firstRows(input, APPLIED_ROWS[generator.isSmall ? 'small' : 'large']).sql} t`,
   });
 }
 
@@ -93,4 +149,8 @@ export function multiplied({ choices, isSmall }: Generator, input: QueryRelation
     ],
     from: `${input.sql} t JOIN ${DIGITS} u ON u.d < ${choices.between(2, 5)}`,
   });
+}
+
+export function isMultiplied(sql: string): boolean {
+  return sql.includes(`JOIN ${DIGITS} u`);
 }

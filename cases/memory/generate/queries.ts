@@ -1,7 +1,8 @@
 /** A query for each operator that holds memory, alone or on the result of another. */
 import { aggregateCall, windowCall } from './functions.ts';
-import { apply, join, multiplied, semiJoin } from './joins.ts';
+import { apply, duplicateJoin, JOIN_ALGORITHMS, join, quantified, semiJoin } from './joins.ts';
 import {
+  chance,
   derived,
   type Generator,
   keysOf,
@@ -13,6 +14,7 @@ import {
   select,
   termsOf,
   totalOrder,
+  weightOf,
 } from './query.ts';
 import type { QueryRelation } from './tables.ts';
 
@@ -33,27 +35,33 @@ const BUILDERS: readonly (readonly [weight: number, build: QueryBuilder])[] = [
   [2, indexRead],
 ];
 
-export function generateQuery(generator: Generator): MemoryQuery {
-  const { choices, tables } = generator;
-  return choices.weighted<MemoryQuery>([
-    [14, () => queryOn(generator, tables.large)],
-    [1, () => queryOn(generator, tables.small)],
-    [5, () => queryOn(generator, derived(queryOn(generator, tables.large)))],
-    [1, () => checksum(queryOn(generator, derived(multiplied(generator, tables.large))))],
-  ]);
-}
-
 export function queryOn(generator: Generator, input: QueryRelation): MemoryQuery {
+  // Wide rows cannot be multiplied.
+  const duplicates = generator.tables.large.hasWideRows ? 0 : 6;
+  const builders: typeof BUILDERS = [
+    ...BUILDERS,
+    [weightOf(generator, 'extreme data', duplicates), duplicateJoin],
+    [weightOf(generator, 'clauses', 3), quantified],
+    [weightOf(generator, 'clauses', 2), firstOfEach],
+    [weightOf(generator, 'clauses', 3), limitedIndexRead],
+    [weightOf(generator, 'repetition', 3), recursiveJoin],
+    // Aggregations would otherwise use up the few statements of such a round.
+    [input.hasWideRows ? 8 : 0, windowed],
+  ];
   return generator.choices.weighted(
-    BUILDERS.map(([weight, build]) => [weight, () => build(generator, input)]),
+    builders.map(([weight, build]) => [weight, () => build(generator, input)]),
   );
 }
 
 /** One row that depends on all values, for a result that is too large to send. */
 export function checksum(query: MemoryQuery): MemoryQuery {
   const input = derived(query);
-  const sum = `SUM(CRC32(CONCAT_WS(',', t.id, ${listOf(termsOf(input))})))`;
+  const sum = sumOfHashes(input);
   return select({ id: 'COUNT(*)', terms: [{ sql: sum, kind: 'other' }], from: `${input.sql} t` });
+}
+
+export function sumOfHashes(input: QueryRelation): string {
+  return `SUM(CRC32(CONCAT_WS(',', t.id, ${listOf(termsOf(input))})))`;
 }
 
 function aggregation(generator: Generator, input: QueryRelation): MemoryQuery {
@@ -113,7 +121,9 @@ function sort({ choices }: Generator, input: QueryRelation): MemoryQuery {
 function topN(generator: Generator, input: QueryRelation): MemoryQuery {
   const { choices, tables } = generator;
   const many = (): number => choices.between(1, Math.floor(tables.rows / 2));
-  const limit = choices.pick([`${many()}`, `${many()}, 10`, `${many()}, ${many()}`]);
+  const limit = chance(generator, 'clauses', 4)
+    ? choices.pick(['1', `${many()}, 1`, `${tables.rows * 9}`, `${tables.rows * 9}, 10`])
+    : choices.pick([`${many()}`, `${many()}, 10`, `${many()}, ${many()}`]);
   const sorted = sort(generator, input);
   return { ...sorted, sql: `${sorted.sql} LIMIT ${limit}` };
 }
@@ -180,4 +190,46 @@ function indexRead({ choices, tables, hasFullSql }: Generator): MemoryQuery {
         }),
     ],
   ]);
+}
+
+/** An index that gives the order, or a part of it, under a LIMIT that is pushed into the reader. */
+function limitedIndexRead({ choices, tables }: Generator): MemoryQuery {
+  const { large, rows } = tables;
+  const direction = choices.pick(['', ' DESC']);
+  const [hint, condition, key] = choices.pick([
+    ['USE_INDEX(t, k)', 't.k > 9', 't.k'],
+    ['USE_INDEX(t, label)', "t.label > '2'", 't.label'],
+    ['USE_INDEX_MERGE(t, k, skew)', '(t.k IN (1, 2) OR t.skew IN (1, 3))', 't.id'],
+    ['USE_INDEX_MERGE(t, PRIMARY, k, label)', "(t.id < 900 OR t.k > 900 OR t.label > '8')", 't.k'],
+  ]);
+  const order = [...new Set([key, 't.id'])].map((sql) => sql + direction).join(', ');
+  const from = `${large.sql} t WHERE ${condition} ORDER BY ${order} LIMIT ${choices.between(1, rows)}`;
+  return { ...select({ hint, terms: payload(choices, large), from }), isOrdered: true };
+}
+
+/** The first rows of each partition, which the planner may turn into a TopN. */
+function firstOfEach({ choices }: Generator, input: QueryRelation): MemoryQuery {
+  const over = `PARTITION BY ${listOf(keysOf(choices, input))} ${totalOrder(choices, input)}`;
+  const place: SqlTerm = { sql: `ROW_NUMBER() OVER (${over})`, kind: 'integer' };
+  const terms = [place, ...payload(choices, input)];
+  const numbered = derived(select({ terms, from: `${input.sql} t` }));
+  return select({
+    terms: termsOf(numbered),
+    from: `${numbered.sql} t WHERE t.c0 <= ${choices.pick([1, 3, 1000])}`,
+  });
+}
+
+/** The join of the recursive part is opened again in each iteration. */
+function recursiveJoin({ choices, tables }: Generator, input: QueryRelation): MemoryQuery {
+  const note: SqlTerm = { sql: 'CONCAT(u.note, u.id)', kind: 'wide' };
+  const first = `${input.sql} t JOIN ${tables.large.sql} u ON u.id = t.id WHERE t.id % 4 = 0`;
+  const seed = select({ terms: [note], from: first });
+  const step = select({
+    hint: choices.pick(JOIN_ALGORITHMS),
+    id: 'u.id',
+    terms: [note],
+    from: `r t JOIN ${tables.large.sql} u ON u.id = t.id + 1 WHERE t.id % 4 < 3`,
+  });
+  const union = choices.pick(['UNION', 'UNION ALL']);
+  return { ...seed, sql: `WITH RECURSIVE r AS (${seed.sql} ${union} ${step.sql}) SELECT * FROM r` };
 }

@@ -1,5 +1,6 @@
 /** The parts from which queries are built. Any query can be the input of another. */
 import type { Choices } from '../../choices.ts';
+import type { SearchFeature, SearchFeatures } from '../features.ts';
 import type { QueryRelation, RelationColumn, Tables, ValueKind } from './tables.ts';
 
 export interface Generator {
@@ -9,6 +10,17 @@ export interface Generator {
   readonly hasFullSql: boolean;
   /** Whether statements must be cheap, with few and short rows. */
   readonly isSmall: boolean;
+  readonly features: SearchFeatures;
+}
+
+/** The weight of a choice that needs a feature. */
+export function weightOf({ features }: Generator, feature: SearchFeature, weight: number): number {
+  return features.has(feature) ? weight : 0;
+}
+
+/** Whether to make a choice that needs a feature. */
+export function chance(generator: Generator, feature: SearchFeature, oneIn: number): boolean {
+  return generator.features.has(feature) && generator.choices.oneIn(oneIn);
 }
 
 /** A query with one right result. One of its columns is the unique `id`. */
@@ -47,7 +59,8 @@ export function termOf(
 /** Columns that are passed on. Wide rows make an operator, and not its reader, hold the memory. */
 export function payload(choices: Choices, input: QueryRelation, alias = 't'): SqlTerm[] {
   const terms = termsOf(input, alias);
-  const wide = choices.oneIn(2) ? terms.filter(({ kind }) => kind === 'wide') : [];
+  const wide =
+    input.hasWideRows || choices.oneIn(2) ? terms.filter(({ kind }) => kind === 'wide') : [];
   return [...new Set([...choices.some(terms, 1, 3), ...wide])];
 }
 

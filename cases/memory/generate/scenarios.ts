@@ -1,9 +1,13 @@
 import type { Scenario, ServerSettings } from '../../../checker/contract/scenario.ts';
+import { ANALYZE_QUOTA } from '../../../checker/contract/scenario-sql.ts';
 import type { Choices } from '../../choices.ts';
 import { AMPLE_QUOTA_BYTES } from '../execute/ample-quota.ts';
 import { TMP_STORAGE_QUOTA } from '../server-access.ts';
-import { generateQuery } from './queries.ts';
-import type { Generator } from './query.ts';
+import { generateForeignKeyWrite } from './foreign-keys.ts';
+import { generateAnalyze, generateShow } from './metadata.ts';
+import { generateQuery } from './nesting.ts';
+import { holdingParameter, withParameters } from './parameters.ts';
+import { type Generator, weightOf } from './query.ts';
 import { contentsQuery, generateLockingRead, generatePast, generateWrite } from './transactions.ts';
 
 /** Session variables, how rarely each is set, and its values. */
@@ -38,22 +42,84 @@ const SIMULATED_VARIABLES: typeof VARIABLES = [
   ['tidb_enable_rate_limit_action', 2, ['ON', 'OFF']],
 ];
 
-export const VARIED_VARIABLES: readonly string[] = VARIABLES.map(([name]) => name);
+/** Those of the feature `clauses`. */
+const RARE_VARIABLES: typeof VARIABLES = [
+  ['tidb_init_chunk_size', 12, [1]],
+  ['tidb_partition_prune_mode', 10, ["'static'"]],
+  ['tidb_enable_chunk_rpc', 16, ['OFF']],
+  ['tidb_enable_vectorized_expression', 16, ['OFF']],
+  ['tidb_mem_quota_apply_cache', 8, [0, 1000]],
+  ['tidb_opt_range_max_size', 12, [1000]],
+  ['tidb_opt_agg_push_down', 10, ['ON']],
+  ['tidb_opt_distinct_agg_push_down', 10, ['ON']],
+  ['tidb_opt_derive_topn', 6, ['ON']],
+  ['tidb_hashagg_partial_concurrency', 12, [1, 8]],
+  ['tidb_hashagg_final_concurrency', 12, [1, 8]],
+  ['tidb_projection_concurrency', 12, [0]],
+  ['tidb_enable_non_prepared_plan_cache', 10, ['ON']],
+];
+
+/** Those of a round with the memory arbitrator. Two reservations exceed the tight server limit. */
+const ARBITRATOR_VARIABLES: typeof VARIABLES = [
+  ['tidb_mem_arbitrator_wait_averse', 2, ["'1'"]],
+  ['tidb_mem_arbitrator_query_reserved', 3, [2 ** 20, 2 ** 28]],
+];
+
+/** Between operators, wide rows pass in chunks that no tracker counts. These keep them few. */
+const WIDE_ROW_VARIABLES: typeof VARIABLES = [
+  ['tidb_executor_concurrency', 1, [1, 2]],
+  ['tidb_max_chunk_size', 1, [32]],
+  ['tidb_max_paging_size', 1, [128]],
+  ['tidb_hash_join_version', 2, ["'optimized'", "'legacy'"]],
+  ['tidb_enable_pipelined_window_function', 4, ['OFF']],
+];
+
+export const ARBITRATOR_MODE = 'tidb_mem_arbitrator_mode';
 
 /** A truncated list would depend on the order of its values. */
 export const WHOLE_LISTS = 'SET group_concat_max_len = 1073741824';
 
+type Statement = Pick<Scenario, 'sql' | 'past' | 'isOrdered' | 'contents' | 'protocol'>;
+
 /**
  * A statement with its session, under an ample quota.
  *
- * @param known the variables that the server has
+ * @param known the variables that the server has, and that may be set
  */
-export function generateScenario(generator: Generator, known: ReadonlySet<string>): Scenario {
+export function generateScenario(
+  generator: Generator,
+  known: ReadonlySet<string>,
+  server: ServerSettings = {},
+): Scenario {
+  const { choices, tables, features } = generator;
+  const statement = generateStatement(generator, known);
+  const varied = variablesFor(generator, server).filter(
+    ([name, oneIn]) => choices.oneIn(oneIn) && known.has(name),
+  );
+  const settings = varied.map(([name, , values]) => `SET ${name} = ${choices.pick(values)}`);
+  if (tables.isBorrowed && choices.oneIn(6)) settings.push("SET tidb_replica_read = 'follower'");
+  const scenario: Scenario = {
+    setup: tables.setup,
+    ...(tables.isBorrowed && { lacksRows: true }),
+    settings: statement.sql.includes('GROUP_CONCAT') ? [WHOLE_LISTS, ...settings] : settings,
+    ...(choices.oneIn(features.has('parameters') ? 4 : 8) && { protocol: 'prepared' }),
+    ...statement,
+    quotaBytes: AMPLE_QUOTA_BYTES,
+    server,
+  };
+  return scenario.protocol !== undefined && features.has('parameters')
+    ? { ...scenario, sql: withParameters(choices, scenario.sql) }
+    : scenario;
+}
+
+function generateStatement(generator: Generator, known: ReadonlySet<string>): Statement {
   const { choices, tables, hasFullSql, isSmall } = generator;
-  const inTransaction = () => ({
-    past: generatePast(generator),
-    contents: contentsQuery(generator),
-  });
+  const { hasWideRows } = tables.large;
+  // Only writes of the wide rows are large enough for a profile.
+  const writer = hasWideRows
+    ? { ...generator, tables: { ...tables, small: tables.large } }
+    : generator;
+  const inTransaction = () => ({ past: generatePast(writer), contents: contentsQuery(writer) });
   const query = () => {
     const { sql, isOrdered = false } = generateQuery(generator);
     return {
@@ -62,37 +128,49 @@ export function generateScenario(generator: Generator, known: ReadonlySet<string
       ...(hasFullSql && choices.oneIn(8) && { protocol: 'cursor' as const }),
     };
   };
-  const statement = choices.weighted<Pick<Scenario, 'sql' | 'past'>>([
+  const other = weightOf(generator, 'statements', 1);
+  return choices.weighted<Statement>([
     [isSmall ? 10 : 18, () => ({ ...query(), past: [] })],
     [2, () => ({ ...query(), ...inTransaction() })],
-    [3, () => ({ sql: generateWrite(generator), ...inTransaction() })],
-    [2, () => ({ sql: generateLockingRead(generator), ...inTransaction() })],
+    [3, () => ({ sql: generateWrite(writer), ...inTransaction() })],
+    [2, () => ({ sql: generateLockingRead(writer), ...inTransaction() })],
+    [tables.hasForeignKey ? 2 : 0, () => generateForeignKeyWrite(generator)],
+    [
+      weightOf(generator, 'parameters', hasWideRows ? 2 : 0),
+      () => ({ sql: holdingParameter(), past: [], protocol: 'prepared' }),
+    ],
+    [other, () => ({ sql: generateShow(generator), past: [] })],
+    [known.has(ANALYZE_QUOTA) ? other : 0, () => ({ sql: generateAnalyze(generator), past: [] })],
   ]);
-  const varied = (hasFullSql ? VARIABLES : SIMULATED_VARIABLES).filter(
-    ([name, oneIn]) => choices.oneIn(oneIn) && known.has(name),
-  );
-  const settings = varied.map(([name, , values]) => `SET ${name} = ${choices.pick(values)}`);
-  if (tables.isBorrowed && choices.oneIn(6)) settings.push("SET tidb_replica_read = 'follower'");
-  return {
-    setup: tables.setup,
-    ...(tables.isBorrowed && { lacksRows: true }),
-    settings: statement.sql.includes('GROUP_CONCAT') ? [WHOLE_LISTS, ...settings] : settings,
-    ...(choices.oneIn(8) && { protocol: 'prepared' }),
-    ...statement,
-    quotaBytes: AMPLE_QUOTA_BYTES,
-  };
+}
+
+function variablesFor(
+  { tables, hasFullSql, features }: Generator,
+  { globals = [] }: ServerSettings,
+): typeof VARIABLES {
+  if (tables.large.hasWideRows) return WIDE_ROW_VARIABLES;
+  return [
+    ...(hasFullSql ? VARIABLES : SIMULATED_VARIABLES),
+    ...(features.has('clauses') ? RARE_VARIABLES : []),
+    ...(globals.some((one) => one.startsWith(ARBITRATOR_MODE)) ? ARBITRATOR_VARIABLES : []),
+  ];
 }
 
 /**
  * The configuration of a server in one round. The first has the defaults, under which a finding
  * matters most, and every third a temporary storage that fills up during a spill.
+ *
+ * @param hasArbitrator whether every sixth may have the memory arbitrator
  */
 export function generateServerSettings(
   choices: Choices,
   round: number,
   rows: number,
   fixed: ReadonlySet<string> = new Set(),
+  hasArbitrator = false,
 ): ServerSettings {
+  if (round % 6 === 3 && hasArbitrator)
+    return { globals: [`${ARBITRATOR_MODE} = '${choices.pick(['standard', 'priority'])}'`] };
   if (round % 3 === 2 && !fixed.has(TMP_STORAGE_QUOTA))
     return { tmpStorageQuotaBytes: rows * choices.between(2, 60) };
   const spills = 'tidb_enable_tmp_storage_on_oom';

@@ -20,6 +20,8 @@ export interface RelationColumn {
 export interface QueryRelation {
   readonly sql: string;
   readonly columns: readonly RelationColumn[];
+  /** Its wide column holds enough to show in a profile of the heap. */
+  readonly hasWideRows?: true;
 }
 
 export interface Tables {
@@ -31,6 +33,8 @@ export interface Tables {
   readonly rows: number;
   /** They belong to another case, which has neither point locks nor follower reads of its own. */
   readonly isBorrowed?: true;
+  /** See `foreign-keys.ts`. */
+  readonly hasForeignKey?: true;
 }
 
 export const DIGITS = 'digit';
@@ -97,6 +101,42 @@ export function generateTables(choices: Choices, rows: number, isSplit = false):
     ...create(SMALL, Math.ceil(rows / SMALL_SHARE)),
   ];
   return { setup, large: relationOf(LARGE, defined), small: relationOf(SMALL, defined), rows };
+}
+
+/** Together 64 MB, which is twice what the contract allows a statement not to track. */
+const WIDE = { rows: 2000, note: 'REPEAT(MD5(i), 1000)' };
+
+/** A large table of few but wide rows, and the usual small one. */
+export function generateWideTables(choices: Choices): Tables {
+  const { rows, note } = WIDE;
+  const defined = definitions(choices, rows);
+  const widened = defined.map(
+    ([name, kind, type, value]): ColumnFormula => [
+      name,
+      kind,
+      type,
+      kind === 'wide' ? note : value,
+    ],
+  );
+  const setup = [
+    ...CREATE_DIGITS,
+    ...createTable(choices, LARGE, widened, numbers(rows)),
+    ...createTable(choices, SMALL, defined, numbers(rows / SMALL_SHARE)),
+  ];
+  const large = { ...relationOf(LARGE, defined), hasWideRows: true } as const;
+  return { setup, large, small: relationOf(SMALL, defined), rows };
+}
+
+/** The first rows of the large table, in the form that `withLargeRows` changes. */
+export function sliceOf({ large, rows }: Tables): QueryRelation {
+  return { ...large, sql: `(SELECT * FROM ${LARGE} WHERE id <= ${rows})` };
+}
+
+const SLICE = new RegExp(`(?<=FROM ${LARGE} WHERE id <= )\\d+`, 'g');
+
+/** A statement on a slice, with another number of rows in it. */
+export function withLargeRows(sql: string, rows: number): string {
+  return sql.replaceAll(SLICE, String(rows));
 }
 
 /**

@@ -1,11 +1,24 @@
 /** Writes, locking reads, and what a transaction has done before. All use the small table. */
 import { AMPLE_QUOTA_BYTES, quotaSql } from '../execute/ample-quota.ts';
+import { longPredicate } from './inputs.ts';
 import { checksum, queryOn } from './queries.ts';
-import { derived, type Generator, listOf, payload, select, termsOf, totalOrder } from './query.ts';
+import {
+  chance,
+  derived,
+  type Generator,
+  listOf,
+  payload,
+  select,
+  termsOf,
+  totalOrder,
+} from './query.ts';
 import { DIGITS, SMALL_SHARE } from './tables.ts';
 
 /** A condition for the first rows of the small table. */
-function someRows({ choices, tables }: Generator): string {
+function someRows(generator: Generator): string {
+  const { choices, tables } = generator;
+  if (tables.small.hasWideRows) return `t.id < ${tables.rows}`;
+  if (chance(generator, 'clauses', 5)) return longPredicate(choices, tables.rows / SMALL_SHARE);
   return `t.id < ${Math.ceil(tables.rows / SMALL_SHARE / choices.pick([2, 5, 5, 50]))}`;
 }
 
@@ -47,6 +60,7 @@ export function generateLockingRead(generator: Generator): string {
 /** The start of a transaction: any of a write, locks and a cancellation, in any order. */
 export function generatePast(generator: Generator): string[] {
   const { choices, tables } = generator;
+  if (tables.small.hasWideRows) return ['BEGIN PESSIMISTIC'];
   const table = tables.small.sql;
   const pointLocks = [
     // Only on a table without statistics is this certain to be a point get.
@@ -59,6 +73,16 @@ export function generatePast(generator: Generator): string[] {
     [`SELECT COUNT(*) FROM (SELECT * FROM ${table} t WHERE ${someRows(generator)} FOR UPDATE) s`],
     [quotaSql(1), `SELECT note FROM ${table} WHERE id < 9`, quotaSql(AMPLE_QUOTA_BYTES)],
   ];
+  if (generator.features.has('repetition')) {
+    // Wherever the quota stops the write, the savepoint undoes it.
+    steps.push([
+      'SAVEPOINT s',
+      quotaSql(choices.pick([1000, 10_000, 100_000])),
+      `UPDATE ${table} t SET t.k = t.k + 1 WHERE ${someRows(generator)}`,
+      quotaSql(AMPLE_QUOTA_BYTES),
+      'ROLLBACK TO SAVEPOINT s',
+    ]);
+  }
   const mode = choices.oneIn(4) ? 'OPTIMISTIC' : 'PESSIMISTIC';
   // The simulation audits their locks: of an absent row, and of one that does not change.
   const audited = tables.isBorrowed && choices.oneIn(2) ? pointLocks : [];

@@ -27,6 +27,7 @@ const EXIT_MS = 200;
 /** A TiDB server that Wavetank has started, and may therefore configure and restart. */
 export class OwnAccess extends RealAccess {
   override readonly events: readonly SecondEvent[];
+  private globals: readonly string[] = [];
 
   /** @param reopen gives the monitor the files of the new process */
   constructor(
@@ -51,7 +52,10 @@ export class OwnAccess extends RealAccess {
     const defaults = [MEMORY_BOUND, 'tidb_enable_tmp_storage_on_oom = ON'].filter(
       (assignment) => !this.fixed.has(assignment.split(' ')[0] ?? ''),
     );
-    await this.setGlobals(...defaults, ...globals);
+    // With TiKV, the variables of the previous round have survived the restart.
+    const stale = isEmptied ? [] : this.globals.map((one) => one.replace(/=.*/, '= DEFAULT'));
+    this.globals = globals;
+    await this.setGlobals(...stale, ...defaults, ...globals);
     await this.reopen();
     return isEmptied;
   }

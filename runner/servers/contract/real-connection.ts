@@ -9,6 +9,7 @@ import { ignoreFailure } from '../../../cases/responses.ts';
 import type { Excuse } from '../../../checker/causes/fault-periods.ts';
 import type { Symptom } from '../../../checker/causes/symptoms.ts';
 import { type ExecutionRecord, enforcementOf } from '../../../checker/contract/execution.ts';
+import { preparedForm } from '../../../checker/contract/scenario-sql.ts';
 import type { Session } from '../../../cluster/shared/session.ts';
 import { watchUsage } from '../evidence/statement-usage.ts';
 import type { RealSession } from '../mysql-source.ts';
@@ -90,7 +91,7 @@ export class RealConnection implements ObservedConnection {
   }
 
   async measure(
-    { sql, measuresHeap }: MeasuredStatement,
+    { sql, protocol = 'text', measuresHeap }: MeasuredStatement,
     applyLimits: () => Promise<void>,
   ): Promise<() => Promise<StatementFigures>> {
     const { observer } = this;
@@ -103,7 +104,9 @@ export class RealConnection implements ObservedConnection {
       ...ofServer,
       throttles: steps.throttles ?? ofServer.throttles,
     });
-    const readUsage = reader && (await watchUsage(reader, sql).catch(ignoreFailure));
+    // The summary knows a prepared statement by its placeholders.
+    const text = protocol === 'text' ? sql : preparedForm(sql).text;
+    const readUsage = reader && (await watchUsage(reader, text).catch(ignoreFailure));
     await applyLimits().catch((error: unknown) => {
       reader?.close();
       throw error;

@@ -21,6 +21,9 @@ const INUSE_SPACE = 3;
 /** Enough frames to reach the operator, and few enough to be the same under any parent. */
 const FRAMES = 12;
 
+/** A connection keeps the long parameters of a statement before there is an executor. */
+const OF_STATEMENT = /\/executor|\.handleStmtSendLongData\b/;
+
 export function parseHeapProfile(compressed: Uint8Array): HeapProfile {
   const profile = Profile.decode(gunzipSync(compressed));
   const { strings } = profile.stringTable;
@@ -43,7 +46,7 @@ export function parseHeapProfile(compressed: Uint8Array): HeapProfile {
       .map((id) => locations.get(id))
       .join('\n');
     // The embedded store's caches would be in TiKV's process.
-    if (!stack.includes('/executor') || stack.includes('unistore')) continue;
+    if (!OF_STATEMENT.test(stack) || stack.includes('unistore')) continue;
     const site = cached(sites, stack, () => ({ live: 0, allocated: 0 }));
     site.live += Number(value[INUSE_SPACE]);
     site.allocated += Number(value[ALLOC_SPACE]);

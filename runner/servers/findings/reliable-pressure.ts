@@ -2,6 +2,7 @@
 import { AMPLE_QUOTA_BYTES } from '../../../cases/memory/execute/ample-quota.ts';
 import type { Rate } from '../../../checker/contract/finding.ts';
 import type { Scenario } from '../../../checker/contract/scenario.ts';
+import { appliedQuotaBytes } from '../../../checker/contract/scenario-sql.ts';
 import type { Repeated } from './repeater.ts';
 import type { Baseline } from './script-runner.ts';
 
@@ -81,7 +82,8 @@ export function scaledVariants(candidate: Baseline, current: Baseline): Baseline
 }
 
 function withPressure(baseline: Baseline, pressure: Partial<Scenario>): Baseline {
-  return { ...baseline, scenario: { ...baseline.scenario, ...pressure } };
+  const asked = { ...baseline.scenario, ...pressure };
+  return { ...baseline, scenario: { ...asked, quotaBytes: appliedQuotaBytes(asked) } };
 }
 
 function isTimed({ event }: Scenario): boolean {

@@ -6,6 +6,7 @@ import type { ContractFinding, ContractProblem, Rate } from '../../../checker/co
 import { exampleOf } from '../../../checker/contract/finding-groups.ts';
 import { judge } from '../../../checker/contract/judge.ts';
 import type { Scenario, SecondEvent } from '../../../checker/contract/scenario.ts';
+import { hasGlobalQuota } from '../../../checker/contract/scenario-sql.ts';
 import { hasSymptomOf, signatureOf } from '../../../checker/contract/signature.ts';
 import type { Repro } from '../../../reports/findings/repro-steps.ts';
 import { OwnAccess } from '../contract/own-access.ts';
@@ -216,7 +217,9 @@ export class FindingRepeater {
     if (scenario === undefined || scenario.lacksRows)
       return 'the rows of its tables were not saved';
     const changesServer =
-      Object.keys(scenario.server ?? {}).length > 0 || scenario.event === 'server limit';
+      Object.keys(scenario.server ?? {}).length > 0 ||
+      scenario.event === 'server limit' ||
+      hasGlobalQuota(scenario);
     if (changesServer && !this.isOwn)
       return 'it changes settings of the server: use --target=local';
     const isPanic = kind === 'worker panic' && stack !== undefined;

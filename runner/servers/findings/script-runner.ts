@@ -11,13 +11,19 @@ import {
   ScenarioRunner,
 } from '../../../cases/memory/execute/scenario-runner.ts';
 import type { ScenarioTables } from '../../../cases/memory/execute/scenario-tables.ts';
-import { mayFailWith } from '../../../cases/memory/execute/trial.ts';
+import {
+  liftAnalyzeQuota,
+  mayBeCancelled,
+  mayFailWith,
+  untilFlawed,
+} from '../../../cases/memory/execute/trial.ts';
 import type { PressureSession, ServerAccess } from '../../../cases/memory/server-access.ts';
 import { executeUnderPressure, type PressureOutcome } from '../../../cases/pressure/executor.ts';
 import { digestOf, type ResultDigest } from '../../../cases/pressure/result-digest.ts';
 import { ASSUMED_NEED_BYTES, isCancellation } from '../../../cases/pressure/session-quota.ts';
 import { ignoreFailure } from '../../../cases/responses.ts';
 import { type ExecutionRecord, endingByUsage } from '../../../checker/contract/execution.ts';
+import { withOnlyQuota } from '../../../checker/contract/scenario.ts';
 import { ConnectionLost } from '../../../cluster/shared/errors.ts';
 import {
   isWrite,
@@ -113,8 +119,7 @@ export class ScriptRunner {
   }
 
   private withoutPressure({ scenario, output }: Repro): ReturnType<ScriptRunner['pass']> {
-    const { event: _event, eventAt: _eventAt, ...plain } = scenario;
-    const ample = { ...plain, quotaBytes: AMPLE_QUOTA_BYTES };
+    const ample = { ...withOnlyQuota(scenario), quotaBytes: AMPLE_QUOTA_BYTES };
     const repro = { scenario: ample, ...(output && { output }) };
     return this.pass({ repro, limitUs: REFERENCE_LIMIT_US, needBytes: 0, isWhole: false });
   }
@@ -150,6 +155,7 @@ export class ScriptRunner {
         return this.sendSteps(session, pass, responses);
       })
       .catch((error: unknown) => this.scenarios.interrupted(error, fromUs));
+    await liftAnalyzeQuota(server, scenario);
     const named = { ...seen, sql: scenario.sql, quotaBytes: scenario.quotaBytes };
     const record = { ...named, ...(await server.aftermath(connection, named)) };
     this.scenarios.recover(scenario, record);
@@ -177,15 +183,17 @@ export class ScriptRunner {
     await session.execute(quotaSql(AMPLE_QUOTA_BYTES));
     for (const step of steps.slice(0, at)) {
       await send(step).catch((error: unknown) => {
-        // A write that is cancelled only sometimes would change the right result.
-        if (!isCancellation(error) || !/^SELECT/i.test(step.sql)) throw error;
+        const sql = this.tables.unnamed(step.sql);
+        if (!isCancellation(error) || !mayBeCancelled(sql, repro.scenario)) throw error;
       });
     }
-    responses.outcome = await this.sendUnderPressure(session, pass, (steps[at] as ReproStep).sql);
+    responses.outcome = await untilFlawed(repro.scenario, responses.reference, () =>
+      this.sendUnderPressure(session, pass, (steps[at] as ReproStep).sql),
+    );
     const { record } = responses.outcome;
     if (record.session === undefined || record.session === 'closed') return record;
     try {
-      for (const step of steps.slice(at + 1)) await send(step);
+      for (const step of steps.slice(at)) if (step.role !== 'pressure') await send(step);
       return record;
     } catch (error) {
       if (error instanceof ConnectionLost) return { ...record, session: 'closed' };
@@ -209,6 +217,7 @@ export class ScriptRunner {
     const { event, eventAt = 1 } = scenario;
     const outcome = await executeUnderPressure(session, {
       sql,
+      ...(scenario.protocol && { protocol: scenario.protocol }),
       limitUs,
       mayFailWith,
       measuresHeap: kind === 'excess memory',

@@ -4,7 +4,7 @@ import type { Scenario } from '../../../checker/contract/scenario.ts';
 import { repetitionsFor } from './repetitions.ts';
 import type { Baseline } from './script-runner.ts';
 import { shrinkFinding } from './shrink-finding.ts';
-import { firstCandidates } from './smaller-scenarios.ts';
+import { firstCandidates, REDUCTIONS } from './smaller-scenarios.ts';
 import { smallerStatements } from './smaller-statements.ts';
 
 test('a statement loses items, conditions, hints and outer queries, not part of a string', () => {
@@ -17,6 +17,10 @@ test('a statement loses items, conditions, hints and outer queries, not part of 
     "SELECT f(a, b), ', WHERE (' FROM (SELECT * FROM t) s WHERE a > 1 ORDER BY a, id",
     "SELECT /*+ H() */ ', WHERE (' FROM (SELECT * FROM t) s WHERE a > 1 ORDER BY a, id",
   ]);
+});
+
+test('a long list loses its second half', () => {
+  expect(smallerStatements('SELECT a IN (1, 2, 3, 4, 5)')).toEqual(['SELECT a IN (1, 2)']);
 });
 
 const SCENARIO: Scenario = {
@@ -110,6 +114,15 @@ test('a race that fails one time in two keeps only what it needs', async () => {
     isOrdered: false,
     quotaBytes: 1500,
   });
+});
+
+test('a hint, further executions and parameters are each left out of a candidate', () => {
+  const sql = 'SELECT STDDEV(n) FROM t LIMIT /*?*/ 5';
+  const given = { ...SCENARIO, sql, protocol: 'prepared', quotaSource: 'SET_VAR', executions: 3 };
+  const candidates = REDUCTIONS.flatMap((reduce) => reduce(given as Scenario, { plan: '' }));
+  expect(candidates.some(({ quotaSource }) => quotaSource === undefined)).toBe(true);
+  expect(candidates.some(({ executions }) => executions === undefined)).toBe(true);
+  expect(candidates).toContainEqual({ ...given, sql: 'SELECT STDDEV(n) FROM t LIMIT 5' });
 });
 
 test('a quota that seldom fails gives way to the middle of the reliable range', async () => {

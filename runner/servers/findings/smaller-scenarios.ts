@@ -1,5 +1,6 @@
 import { WHOLE_LISTS } from '../../../cases/memory/generate/scenarios.ts';
 import type { Scenario, SecondEvent } from '../../../checker/contract/scenario.ts';
+import { withoutParameters } from '../../../checker/contract/scenario-sql.ts';
 import { smallerStatements } from './smaller-statements.ts';
 import { plainerTables, withoutIndexes, withoutUnusedColumns } from './smaller-tables.ts';
 
@@ -16,6 +17,8 @@ type Reduction = (scenario: Scenario, known: Known) => Scenario[];
 export const REDUCTIONS: readonly Reduction[] = [
   plainerEvent,
   plainerProtocol,
+  ({ quotaSource, ...rest }) => (quotaSource === undefined ? [] : [rest]),
+  ({ executions, ...rest }) => (executions === undefined ? [] : [rest]),
   shorterPast,
   shorterStatement,
   ({ server = {}, ...rest }, { reached }) =>
@@ -49,7 +52,12 @@ function plainerEvent(scenario: Scenario): Scenario[] {
 
 function plainerProtocol({ protocol, ...rest }: Scenario): Scenario[] {
   if (protocol === undefined) return [];
-  return protocol === 'cursor' ? [rest, { ...rest, protocol: 'prepared' }] : [rest];
+  const sql = withoutParameters(rest.sql);
+  return [
+    { ...rest, sql },
+    ...(protocol === 'cursor' ? [{ ...rest, protocol: 'prepared' } as const] : []),
+    ...(sql === rest.sql ? [] : [{ ...rest, protocol, sql }]),
+  ];
 }
 
 /** A list without all its optional items, and then without each. */

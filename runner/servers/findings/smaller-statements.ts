@@ -24,6 +24,8 @@ export function smallerStatements(sql: string): string[] {
       return cutsOfList(lexemes, at).map((range) => replaced(range, ' '));
     if (/^BY$/i.test(lexeme) && /^GROUP$/i.test(lexemes[at - 2] ?? ''))
       return cutsOfList(lexemes, at).map((range) => replaced(range, ' '));
+    if (/^IN$/i.test(lexeme) && /^[\d(]/.test(lexemes[at + 3] ?? ''))
+      return secondHalfOfList(lexemes, at + 2).map((range) => replaced(range));
     if (lexeme !== '(' || !/^(?:SELECT|WITH)$/i.test(lexemes[at + 1] ?? '')) return [];
     return [text([at + 1, endOf(lexemes, at + 1)])];
   });
@@ -70,6 +72,13 @@ function cutsOfList(lexemes: readonly string[], select: number): Range[] {
   const items = itemsAfter(lexemes, start);
   if (items.length < 2) return [];
   return items.map(([from, until], at) => (at === 0 ? [from, until + 1] : [from - 1, until]));
+}
+
+/** With the comma before it; none if the list is short. */
+function secondHalfOfList(lexemes: readonly string[], opening: number): Range[] {
+  const items = itemsAfter(lexemes, opening);
+  const [first, last] = [items[items.length >> 1], items.at(-1)];
+  return first && last && items.length > 3 ? [[first[0] - 1, last[1]]] : [];
 }
 
 /**

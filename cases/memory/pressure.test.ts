@@ -1,0 +1,53 @@
+import { expect, test } from 'vitest';
+import type { QuotaSource, Scenario } from '../../checker/contract/scenario.ts';
+import { Rng } from '../../cluster/sim/rng.ts';
+import { Choices } from '../choices.ts';
+import type { Pressure, ReferenceExecution } from './execute/scenario-runner.ts';
+import { SEARCH_FEATURES } from './features.ts';
+import { PressureSteps } from './pressure.ts';
+
+const NEED_BYTES = 4_000_000;
+const SOURCES: readonly QuotaSource[] = ['MEMORY_QUOTA', 'SET_VAR', 'global variable'];
+
+function pressures(
+  scenario: Partial<Scenario>,
+  next = (steps: PressureSteps): Pressure => steps.next(undefined),
+): Pressure[] {
+  const reference = { scenario, needBytes: NEED_BYTES, observed: { tookUs: 1000 } };
+  const steps = new PressureSteps(
+    new Choices(new Rng('1', 'pressure')),
+    reference as ReferenceExecution,
+    new Set(SEARCH_FEATURES),
+    SOURCES,
+  );
+  return Array.from({ length: 300 }, () => next(steps));
+}
+
+function sourcesOf(scenario: Partial<Scenario>): Set<QuotaSource> {
+  return new Set(pressures(scenario).flatMap(({ quotaSource }) => quotaSource ?? []));
+}
+
+test('reads and writes get their quota from every source', () => {
+  expect(sourcesOf({ sql: 'SELECT 1' })).toEqual(new Set(SOURCES));
+  expect(sourcesOf({ sql: 'DELETE FROM t' })).toEqual(new Set(SOURCES));
+});
+
+test('a source is left out where TiDB may not apply it', () => {
+  expect(sourcesOf({ sql: 'SELECT 1', protocol: 'prepared' })).not.toContain('SET_VAR');
+  expect(sourcesOf({ sql: 'SHOW COLLATION' })).toEqual(new Set());
+});
+
+test('only a read is executed again in its session', () => {
+  const isRepeated = ({ executions }: Pressure): boolean => executions !== undefined;
+  expect(pressures({ sql: 'SELECT 1' }).some(isRepeated)).toBe(true);
+  expect(pressures({ sql: 'DELETE FROM t' }).some(isRepeated)).toBe(false);
+});
+
+test('quotas reach from the least that TiDB accepts to just below the need', () => {
+  const bytesOf = (all: Pressure[]): number[] => all.map(({ quotaBytes }) => quotaBytes);
+  const first = bytesOf(pressures({ sql: 'SELECT 1' }, (steps) => steps.atFirstAllocations()));
+  expect(Math.min(...first)).toBeGreaterThanOrEqual(128);
+  expect(first.filter((bytes) => bytes < 1024).length).toBeGreaterThan(50);
+  const last = bytesOf(pressures({ sql: 'SELECT 1' })).filter((one) => one > 0.97 * NEED_BYTES);
+  expect(last.filter((bytes) => bytes < NEED_BYTES).length).toBeGreaterThan(20);
+});
