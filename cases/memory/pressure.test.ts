@@ -34,6 +34,7 @@ test('reads and writes get their quota from every source', () => {
 
 test('a source is left out where TiDB may not apply it', () => {
   expect(sourcesOf({ sql: 'SELECT 1', protocol: 'prepared' })).not.toContain('SET_VAR');
+  expect(sourcesOf({ sql: 'REPLACE INTO t SELECT 1' })).not.toContain('SET_VAR');
   expect(sourcesOf({ sql: 'SHOW COLLATION' })).toEqual(new Set());
 });
 

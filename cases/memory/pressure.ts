@@ -84,9 +84,10 @@ export class PressureSteps {
 
   private canSet(source: QuotaSource, { quotaBytes }: Pressure): boolean {
     const { sql, protocol } = this.reference.scenario;
-    // TiDB does not promise SET_VAR for this variable, and older plan caches drop it.
-    if (source === 'SET_VAR') return takesHint(sql) && protocol === undefined;
-    return takesHint(sql) && quotaBytes > LEAST_COARSE_BYTES;
+    if (!takesHint(sql)) return false;
+    // Older plan caches drop SET_VAR, and REPLACE does not take it from its SELECT.
+    if (source === 'SET_VAR') return protocol === undefined && !sql.startsWith('REPLACE');
+    return quotaBytes > LEAST_COARSE_BYTES;
   }
 
   private quotaFor(event: SecondEvent | undefined): Pressure {

@@ -21,6 +21,9 @@ const TIGHT_LIMIT_MIB = 512;
 /** Below the default `max_allowed_packet`. */
 const BALLAST_MIB = 32;
 
+const MEMORY_IN_USE = 'SELECT memory_current FROM information_schema.memory_usage';
+const RECOVERY = { tries: 50, pauseMs: 100 };
+
 /** The connection of a process closes before its exit is reported. */
 const EXIT_MS = 200;
 
@@ -63,10 +66,7 @@ export class OwnAccess extends RealAccess {
   /** An idle session fills the heap with variables, which no tracker counts and no kill frees. */
   async tightenMemoryLimit(): Promise<() => Promise<void>> {
     const ballast = await this.node.connect();
-    const [[usedBytes] = []] = await rowsOrNone(
-      ballast,
-      'SELECT memory_current FROM information_schema.memory_usage',
-    );
+    const [[usedBytes] = []] = await rowsOrNone(ballast, MEMORY_IN_USE);
     // About half of what is in use may be garbage.
     for (let mib = Number(usedBytes) / MIB / 2; mib < TIGHT_LIMIT_MIB; mib += BALLAST_MIB) {
       await ballast.execute(
@@ -80,7 +80,21 @@ export class OwnAccess extends RealAccess {
     return async () => {
       ballast.close();
       await this.setGlobals(MEMORY_BOUND, 'tidb_server_memory_limit_sess_min_size = DEFAULT');
+      await this.awaitRecovery();
     };
+  }
+
+  /** The memory arbitrator cancels every query until it has seen that there is room again. */
+  private async awaitRecovery(): Promise<void> {
+    const session = await this.node.connect();
+    try {
+      for (let tries = 0; tries < RECOVERY.tries; tries++) {
+        if ((await rowsOrNone(session, MEMORY_IN_USE)).length > 0) return;
+        await sleep(RECOVERY.pauseMs);
+      }
+    } finally {
+      session.close();
+    }
   }
 
   override async aftermath(connection: string, record: ExecutionRecord): Promise<Aftermath> {

@@ -9,7 +9,7 @@ import { ignoreFailure } from '../../../cases/responses.ts';
 import type { Excuse } from '../../../checker/causes/fault-periods.ts';
 import type { Symptom } from '../../../checker/causes/symptoms.ts';
 import { type ExecutionRecord, enforcementOf } from '../../../checker/contract/execution.ts';
-import { preparedForm } from '../../../checker/contract/scenario-sql.ts';
+import { isAnalyze, preparedForm } from '../../../checker/contract/scenario-sql.ts';
 import type { Session } from '../../../cluster/shared/session.ts';
 import { watchUsage } from '../evidence/statement-usage.ts';
 import type { RealSession } from '../mysql-source.ts';
@@ -37,6 +37,8 @@ export class RealConnection implements ObservedConnection {
   readonly id: string;
   /** Whether the executor is running a statement on it. */
   isMeasuring = false;
+  /** In a dump, the workers of ANALYZE cannot be told from the server's own statements. */
+  private hasHiddenWorkers = false;
 
   constructor(
     protected readonly observer: NodeObserver,
@@ -116,6 +118,7 @@ export class RealConnection implements ObservedConnection {
     const endProfile =
       measuresHeap && observer.isSerial ? await observer.monitor.profileHeap() : undefined;
     this.isMeasuring = true;
+    this.hasHiddenWorkers = isAnalyze(sql);
     return async () => {
       this.isMeasuring = false;
       const liveMemory = await endProfile?.();
@@ -134,6 +137,7 @@ export class RealConnection implements ObservedConnection {
   /** Beside other statements, a dump is worth its cost only once KILL has had no effect. */
   async blockedStacks(wasKilled: boolean): Promise<readonly string[] | undefined> {
     const { isSerial, monitor } = this.observer;
+    if (this.hasHiddenWorkers) return undefined;
     return isSerial || wasKilled ? monitor.blockedStacks(wasKilled) : undefined;
   }
 
