@@ -45,8 +45,8 @@ export function queryOn(generator: Generator, input: QueryRelation): MemoryQuery
     [weightOf(generator, 'clauses', 2), firstOfEach],
     [weightOf(generator, 'clauses', 3), limitedIndexRead],
     [weightOf(generator, 'repetition', 3), recursiveJoin],
-    // Aggregations would otherwise use up the few statements of such a round.
-    [input.hasWideRows ? 8 : 0, windowed],
+    // With a Sort below it, a window's rows would be tracked once.
+    [weightOf(generator, 'clauses', input.hasWideRows ? 12 : 1), wholeWindow],
   ];
   return generator.choices.weighted(
     builders.map(([weight, build]) => [weight, () => build(generator, input)]),
@@ -134,6 +134,12 @@ function windowed(generator: Generator, input: QueryRelation): MemoryQuery {
   const order = totalOrder(choices, input);
   const calls = choices.list(1, 2, () => windowCall(generator, input, partition, order));
   return select({ terms: [...payload(choices, input), ...calls], from: `${input.sql} t` });
+}
+
+/** One partition without an order, which needs no Sort. */
+function wholeWindow(generator: Generator, input: QueryRelation): MemoryQuery {
+  const terms = [...payload(generator.choices, input), aggregateCall(generator, input, ' OVER ()')];
+  return select({ terms, from: `${input.sql} t` });
 }
 
 function setOperation({ choices }: Generator, input: QueryRelation): MemoryQuery {
