@@ -5,6 +5,8 @@ import { pathToFileURL } from 'node:url';
 import axe from 'axe-core';
 import type { BrowserContextOptions, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import type { ContractFinding } from '../checker/contract/finding.ts';
+import { MEMORY_OPERATORS } from '../checker/contract/operators.ts';
 import { SAMPLE_ROWS, SAMPLE_WAIT, sampleFailure } from '../testing/samples/sample-failure.ts';
 import { sampleReport } from '../testing/samples/sample-report.ts';
 import { sampleReproduction } from '../testing/samples/sample-reproduction.ts';
@@ -29,6 +31,7 @@ beforeAll(async () => {
   writeFileSync(join(folder, 'failure.html'), renderHtml(fullReport(), template));
   writeFileSync(join(folder, 'valid.html'), renderHtml(valid, template));
   writeFileSync(join(folder, 'typical.html'), renderHtml(sampleFailure(), template));
+  writeFileSync(join(folder, 'findings.html'), renderHtml(withFindings(valid), template));
   const comparison = renderReproductionHtml(sampleReproduction(), await buildPage('reproduction'));
   writeFileSync(join(folder, 'reproduction.html'), comparison);
 });
@@ -62,6 +65,37 @@ function fullReport(): RunReport {
   };
 }
 
+/** A report with an unknown and a known finding, and every operator in its matrix. */
+function withFindings(report: RunReport): RunReport {
+  const statement = { sql: 'SELECT a FROM t ORDER BY a', quotaBytes: 4096 };
+  const unknown: ContractFinding = {
+    signature: 'hang: sortexec.SortExec.Close',
+    name: 'hang',
+    kind: 'hang',
+    rule: 'quota.ends',
+    count: 3,
+    firstAtUs: 0,
+    isExpected: false,
+    expected: 'an end',
+    observed: 'no end',
+    ...statement,
+    scenario: { setup: [], settings: [], past: [], protocol: 'cursor', ...statement },
+  };
+  const known = { ...unknown, name: 'known', knownDefect: { description: 'It hangs.', issue: 7 } };
+  const facts = { count: 100, firstAtUs: 0, signatures: [unknown.signature] };
+  const matrix = MEMORY_OPERATORS.flatMap((operator) =>
+    (['quota', 'KILL', 'full storage'] as const).flatMap((event) =>
+      ['completed', 'cancelled', 'hung'].map((ending) => ({ operator, event, ending, ...facts })),
+    ),
+  );
+  const origin = { version: 'TiDB v8.5.0', build: '', quotedFolder: 'run', command: '' };
+  const findings = [unknown, { ...known, signature: 'hang: other.Frame' }];
+  return {
+    ...report,
+    contract: { findings, matrix, unreachedOperators: [], notExamined: [], origin },
+  };
+}
+
 function on<T>(name: string, options: BrowserContextOptions, use: (page: Page) => Promise<T>) {
   return withPage(async (page) => {
     await page.goto(pathToFileURL(join(folder, `${name}.html`)).href);
@@ -70,7 +104,7 @@ function on<T>(name: string, options: BrowserContextOptions, use: (page: Page) =
   }, options);
 }
 
-describe.each(['failure', 'valid', 'reproduction'])('the page %s.html', (name) => {
+describe.each(['failure', 'valid', 'findings', 'reproduction'])('the page %s.html', (name) => {
   it('has no axe violations in either theme, and fits a phone screen', async () => {
     await on(name, {}, async (page) => {
       await page.evaluate(axe.source);
@@ -82,6 +116,17 @@ describe.each(['failure', 'valid', 'reproduction'])('the page %s.html', (name) =
       const width = () => page.evaluate('document.documentElement.scrollWidth');
       await expect.poll(width, { timeout: 30_000 }).toBe(390);
     });
+  });
+});
+
+it('findings begin with a table of their triggers, and their matrix fits one screen', async () => {
+  await on('findings', { viewport: { width: 1280, height: 900 } }, async (page) => {
+    expect(await page.locator('.findings-table tbody tr').allTextContents()).toEqual([
+      expect.stringMatching(/SortExec.*with ORDER BY, read through a cursor.*unknown$/),
+      expect.stringMatching(/other\.Frame.*known: issue 7$/),
+    ]);
+    expect((await page.locator('#coverage').boundingBox())?.height).toBeLessThan(900);
+    expect(await page.locator('.matrix tbody tr').count()).toBe(MEMORY_OPERATORS.length);
   });
 });
 

@@ -1,17 +1,12 @@
 /** Real MySQL clients against a served cluster; mysql2 is in `serve.test.ts`. */
 import { execFile, execFileSync } from 'node:child_process';
-import { existsSync, readdirSync } from 'node:fs';
-import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { connectorJFlags } from '../../testing/servers/connector-j.ts';
 import { mariadbShell } from '../../testing/servers/mariadb-shell.ts';
-import {
-  missingPackage,
-  missingProgram,
-  systemProgram,
-} from '../../testing/servers/system-package.ts';
+import { missingPackage, systemProgram } from '../../testing/servers/system-package.ts';
 import { HURRY_US } from './hurry.ts';
 import { liveWorld, type ServeOptions, type Serving, serve } from './serve.ts';
 
@@ -149,16 +144,8 @@ test('PyMySQL and SQLAlchemy', async () => {
 });
 
 test('Connector/J', { timeout: TIME_LIMIT_MS }, async () => {
-  // Running a source file takes a JDK, not only a runtime.
-  systemProgram('javac', 'default-jdk-headless');
-  if (connectorJ() === undefined) {
-    const driver = 'com.mysql:mysql-connector-j:9.1.0';
-    throw missingProgram('Connector/J', `mvn dependency:get -Dartifact=${driver}`);
-  }
   const program = join(PROGRAMS, 'Shop.java');
-  // The program is too short for the optimising compiler to pay off.
-  const flags = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-cp', connectorJ() ?? ''];
-  expect(await lines('java', ...flags, program, String(serving.port))).toEqual([
+  expect(await lines('java', ...connectorJFlags(), program, String(serving.port))).toEqual([
     VERSION,
     'generated 1',
     'generated 2',
@@ -174,15 +161,6 @@ test('Connector/J', { timeout: TIME_LIMIT_MS }, async () => {
     'key id',
   ]);
 });
-
-/** The driver in Maven's local repository. */
-function connectorJ(): string | undefined {
-  const folder = join(homedir(), '.m2/repository/com/mysql/mysql-connector-j');
-  const versions = existsSync(folder) ? readdirSync(folder).sort() : [];
-  return versions
-    .map((version) => join(folder, version, `mysql-connector-j-${version}.jar`))
-    .findLast((jar) => existsSync(jar));
-}
 
 test("Go's driver", { timeout: TIME_LIMIT_MS }, async () => {
   const folder = join(PROGRAMS, 'go');

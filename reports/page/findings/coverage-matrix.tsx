@@ -28,7 +28,7 @@ export function CoverageMatrix({
       <button
         type="button"
         title={signature}
-        aria-label={signature}
+        aria-label={`#${at + 1} ${signature}`}
         onClick={() => goToSection(findings[at]?.name ?? '')}
       >
         #{at + 1}
