@@ -18,14 +18,14 @@ const issueOf = (one: ContractFinding): number | undefined =>
   withKnownDefect(one).knownDefect?.issue;
 
 test('a finding with the signature and the trigger of a listed defect gets its issue', () => {
-  expect([finding(MISSING), finding(`${MISSING} with VAR_POP`)].map(issueOf)).toEqual([
+  expect([finding(MISSING), finding(`${MISSING} with variance`)].map(issueOf)).toEqual([
     70596, 70596,
   ]);
 });
 
 test.each([
   ['another function', finding(MISSING, { sql: 'SELECT MAX(a) FROM t GROUP BY c' })],
-  ['another trigger', finding(`${MISSING} with GROUP_CONCAT`)],
+  ['another trigger', finding(`${MISSING} with variance and GROUP_CONCAT`)],
   ['a full storage', finding(`${MISSING} with full storage`)],
   ['a second suspect', finding(`${MISSING} or Sort`)],
   ['room in the storage', finding('leak: temporary files in Sort')],

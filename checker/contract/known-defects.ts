@@ -20,13 +20,13 @@ export function withKnownDefect({ knownDefect: _, ...finding }: ContractFinding)
   };
 }
 
-/** A signature that ends in a trigger is a defect's only if the defect needs that trigger. */
-function isNamed({ signature }: ContractFinding, { signatures, needs }: TidbDefect): boolean {
+/** A signature with triggers is a defect's only if each of them is one of the defect. */
+function isNamed({ signature }: ContractFinding, { signatures, triggers }: TidbDefect): boolean {
   if (signatures.includes(signature)) return true;
   const start = signatures.map((one) => `${one} with `).find((one) => signature.startsWith(one));
   if (start === undefined) return false;
-  const trigger = signature.slice(start.length);
-  return (trigger === 'full storage' ? needs?.hasFullStorage : needs?.sql?.test(trigger)) === true;
+  const named = signature.slice(start.length).split(' and ');
+  return named.every((trigger) => triggers?.includes(trigger));
 }
 
 function hasNeeds(finding: ContractFinding, { needs = {} }: TidbDefect): boolean {

@@ -7,6 +7,8 @@ import type { KnownDefect } from './finding.ts';
 export interface TidbDefect extends KnownDefect {
   /** Without the trigger that a signature may end in. */
   readonly signatures: readonly [string, ...string[]];
+  /** The triggers that may follow. */
+  readonly triggers?: readonly string[];
   /** Its script in `examples/tidb-defects/`. */
   readonly script?: string;
   /** Present if nobody has looked for a public report. */
@@ -35,6 +37,7 @@ export const TIDB_DEFECTS: readonly TidbDefect[] = [
     ],
     description:
       'Variances and APPROX_… functions return no rows once a parallel aggregation spills. After another function they panic.',
+    triggers: ['variance', 'APPROX'],
     script: 'stddev-no-rows.sql',
     issue: 70596,
     remark: 'for APPROX_PERCENTILE',
@@ -47,6 +50,7 @@ export const TIDB_DEFECTS: readonly TidbDefect[] = [
     ],
     description:
       'A join of a shared CTE loses rows, without an error, when the temporary storage is full.',
+    triggers: ['full storage'],
     script: 'cte-loses-rows.sql',
     needs: { plan: /CTEFullScan/, hasFullStorage: true },
   },

@@ -5,7 +5,7 @@ import type { ExecutionRecord } from '../../../checker/contract/execution.ts';
 import type { ContractFinding, ContractProblem, Rate } from '../../../checker/contract/finding.ts';
 import { exampleOf } from '../../../checker/contract/finding-groups.ts';
 import { judge } from '../../../checker/contract/judge.ts';
-import type { Scenario, SecondEvent } from '../../../checker/contract/scenario.ts';
+import type { Scenario } from '../../../checker/contract/scenario.ts';
 import { hasGlobalQuota } from '../../../checker/contract/scenario-sql.ts';
 import { hasSymptomOf, signatureOf } from '../../../checker/contract/signature.ts';
 import type { Repro } from '../../../reports/findings/repro-steps.ts';
@@ -42,8 +42,8 @@ export interface Repeated {
   readonly others: readonly string[];
   /** Why the finding could not be repeated, or could not have been seen. */
   readonly obstacle?: string;
-  /** The second event that reached the first repetition that failed. */
-  readonly reached?: SecondEvent | undefined;
+  /** The first repetition that failed. */
+  readonly example?: ExecutionRecord | undefined;
 }
 
 export function notRepeated(finding: ContractFinding, obstacle: string): Repeated {
@@ -164,7 +164,7 @@ export class FindingRepeater {
       quotaBytes,
       ...(output && { output }),
     };
-    let reached: SecondEvent | undefined;
+    let example: ExecutionRecord | undefined;
     let obstacle = 'interrupted';
     for (let lost = 0; lost < MAX_LOST && !isEnough(rate) && this.mayGoOn(); ) {
       const record = await this.runner.execute(baseline, isWhole).catch(ignoreFailure);
@@ -175,7 +175,7 @@ export class FindingRepeater {
       const same = exact ?? problems.find((problem) => this.lacksOnlyStack(problem, original));
       for (const problem of problems) if (problem !== same) others.add(signatureOf(problem));
       if (same !== undefined && rate.failed++ === 0) {
-        reached = record.event;
+        example = record;
         if (same === exact) finding = { ...finding, ...exampleOf(same, record) };
       }
       if (same !== undefined || record.ending !== 'interrupted') rate.of++;
@@ -184,7 +184,7 @@ export class FindingRepeater {
         obstacle = `its preparation failed: ${record.error}`;
       }
     }
-    return { rate, finding, reached, others: [...others], ...(rate.of === 0 && { obstacle }) };
+    return { rate, finding, example, others: [...others], ...(rate.of === 0 && { obstacle }) };
   }
 
   nowUs(): number {

@@ -34,7 +34,8 @@ test('a repetition is the whole script in one session, and a checksum counts row
   const { port, source } = await server([], 'v8.5.0', 'SELECT 1');
   const sessions = new Map<object, string[]>();
   const losesRow: Misbehaviour['act'] = ({ sql, session, send }, quotaBytes) => {
-    sessions.set(session, [...(sessions.get(session) ?? []), `${sql.replaceAll(/_w\d+/g, '')};`]);
+    const unmarked = sql.replaceAll(/_w\d+| COMMENT=.*/g, '');
+    sessions.set(session, [...(sessions.get(session) ?? []), `${unmarked};`]);
     return send(quotaBytes < 2 ** 30 ? sql.replace(') q', ' WHERE a > 1) q') : sql);
   };
   spoilServed(source, { act: losesRow }, /./);

@@ -1,6 +1,9 @@
 import { expect, test } from 'vitest';
+import { Choices } from '../../../cases/choices.ts';
+import { generateTables } from '../../../cases/memory/generate/tables.ts';
 import type { ContractFinding, Rate } from '../../../checker/contract/finding.ts';
 import type { Scenario } from '../../../checker/contract/scenario.ts';
+import { Rng } from '../../../cluster/sim/rng.ts';
 import { repetitionsFor } from './repetitions.ts';
 import type { Baseline } from './script-runner.ts';
 import { shrinkFinding } from './shrink-finding.ts';
@@ -21,6 +24,12 @@ test('a statement loses items, conditions, hints and outer queries, not part of 
 
 test('a long list loses its second half', () => {
   expect(smallerStatements('SELECT a IN (1, 2, 3, 4, 5)')).toEqual(['SELECT a IN (1, 2)']);
+});
+
+test('a variance loses the constant with which the search has rounded it', () => {
+  expect(smallerStatements('SELECT FLOOR(VAR_POP(n) + 0.31830989) FROM t')).toEqual([
+    'SELECT ISNULL(VAR_POP(n)) FROM t',
+  ]);
 });
 
 const SCENARIO: Scenario = {
@@ -123,6 +132,17 @@ test('a hint, further executions and parameters are each left out of a candidate
   expect(candidates.some(({ quotaSource }) => quotaSource === undefined)).toBe(true);
   expect(candidates.some(({ executions }) => executions === undefined)).toBe(true);
   expect(candidates).toContainEqual({ ...given, sql: 'SELECT STDDEV(n) FROM t LIMIT 5' });
+});
+
+test('generated tables lose places of their row numbers, down to 1,000 rows', async () => {
+  const { setup } = generateTables(new Choices(new Rng('1', 'tables')), 12_000);
+  const scenario = { ...SCENARIO, setup, past: [], sql: 'SELECT MAX(n) FROM t1' };
+  const shrunk = await shrink((script) => script.scenario.setup.join().includes('INTO t1'), {
+    scenario,
+  });
+  expect(shrunk.finding.scenario?.setup.join('\n')).toMatch(
+    /\+ 100 \* d2\.d AS i FROM digit d0, digit d1, digit d2\) s$/m,
+  );
 });
 
 test('a quota that seldom fails gives way to the middle of the reliable range', async () => {

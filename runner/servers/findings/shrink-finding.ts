@@ -117,8 +117,8 @@ class Shrinker {
 
   private async reduce(): Promise<void> {
     for (const reduction of REDUCTIONS) {
-      const candidatesOf = ({ baseline, reached }: TriedScript): Scenario[] =>
-        reduction(baseline.scenario, { plan: baseline.plan, reached });
+      const candidatesOf = ({ baseline, example }: TriedScript): Scenario[] =>
+        reduction(baseline.scenario, { plan: baseline.plan, reached: example?.event });
       let candidates = this.best ? candidatesOf(this.best) : [];
       for (let next = candidates.shift(); next !== undefined; next = candidates.shift()) {
         const smaller = await this.attempt({ scenario: next });
@@ -184,7 +184,8 @@ class Shrinker {
       failed >= FAILURES || failed + tries - of < FAILURES || (failed === 0 && of >= tries / 2);
     for (const variant of scaledVariants(baseline, best.baseline)) {
       const tried = await this.execute(variant, isDecided);
-      if (tried.rate.failed >= FAILURES) return this.adopt(tried);
+      const isAsClear = losesRows(tried) || !losesRows(best);
+      if (tried.rate.failed >= FAILURES && isAsClear) return this.adopt(tried);
     }
     return undefined;
   }
@@ -218,6 +219,11 @@ class Shrinker {
   private isOver(): boolean {
     return this.limits.stopping() || this.repeater.nowUs() > this.untilUs;
   }
+}
+
+/** Lost rows are always wrong, but a cut may leave values that depend on the order of a spill. */
+function losesRows({ example }: Repeated): boolean {
+  return (example?.rows ?? 0) < (example?.referenceRows ?? 0);
 }
 
 function keyOf({ scenario, output }: Repro): string {

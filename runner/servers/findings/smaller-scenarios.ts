@@ -13,8 +13,9 @@ interface Known {
 
 type Reduction = (scenario: Scenario, known: Known) => Scenario[];
 
-/** The ways to make a scenario smaller. Those that matter most to a reader come first. */
+/** The ways to make a scenario smaller. The first saves time, and the next help a reader most. */
 export const REDUCTIONS: readonly Reduction[] = [
+  fewerDigits,
   plainerEvent,
   plainerProtocol,
   ({ quotaSource, ...rest }) => (quotaSource === undefined ? [] : [rest]),
@@ -93,6 +94,19 @@ function shorterStatement(scenario: Scenario): Scenario[] {
     sql,
     isOrdered: scenario.isOrdered === true && sql.endsWith(order),
   }));
+}
+
+/** The last place of generated row numbers that have more than three, and their bound. */
+const LAST_PLACE = / \+ (1000+) \* (d\d)\.d( AS i FROM .*), \w+ \2\) s(?: WHERE i < (\d+))?$/;
+
+/** A tenth of the generated row numbers, which are most of the time that a setup takes. */
+function fewerDigits(scenario: Scenario): Scenario[] {
+  const setup = scenario.setup.map((sql) =>
+    sql.replace(LAST_PLACE, (_, place: string, _alias, rest: string, bound = place) =>
+      Number(bound) < Number(place) ? `${rest}) s WHERE i < ${bound}` : `${rest}) s`,
+    ),
+  );
+  return [{ ...scenario, setup }];
 }
 
 /** Leaves out a write, or halves the bound that ends an INSERT … SELECT. */

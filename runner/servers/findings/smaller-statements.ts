@@ -20,6 +20,7 @@ export function smallerStatements(sql: string): string[] {
   const variants = lexemes.flatMap((lexeme, at): string[] => {
     if (lexeme.startsWith('/*+')) return [replaced([at, at + 2])];
     if (/^(?:WHERE|HAVING)$/i.test(lexeme)) return [replaced([at, endOf(lexemes, at + 1, CLAUSE)])];
+    if (lexeme === 'FLOOR') return withoutRounding(lexemes, at).map((cut) => replaced(...cut));
     if (/^SELECT$/i.test(lexeme))
       return cutsOfList(lexemes, at).map((range) => replaced(range, ' '));
     if (/^BY$/i.test(lexeme) && /^GROUP$/i.test(lexemes[at - 2] ?? ''))
@@ -30,6 +31,13 @@ export function smallerStatements(sql: string): string[] {
     return [text([at + 1, endOf(lexemes, at + 1)])];
   });
   return [...new Set(variants.map(tidied))].sort((a, b) => a.length - b.length);
+}
+
+/** The search rounds a variance by adding a constant. ISNULL has one right value without it. */
+function withoutRounding(lexemes: readonly string[], floor: number): [Range, string][] {
+  const end = endOf(lexemes, floor + 2);
+  const [, value] = /^(.*\)) \+ 0\.\d+$/s.exec(lexemes.slice(floor + 2, end).join('')) ?? [];
+  return value === undefined ? [] : [[[floor, end], `ISNULL(${value}`]];
 }
 
 /** The list after the first lexeme that matches, and a function that replaces it. */
