@@ -50,7 +50,7 @@ test('the title names the trigger, and the report the public issue of a known de
   const steps = { protocol: 'cursor', server: { tmpStorageQuotaBytes: 9 } } as const;
   const knownDefect = { description: 'It hangs.', issue: 7 };
   expect(issueText(finding(steps, { sql, knownDefect }), ORIGIN).split('\n\n', 2)).toEqual([
-    '## hang: sortexec.SortExec.Close, on SELECT with VAR_POP and GROUP BY, read through a cursor, with a full temporary storage, under a quota of 4.0 KiB',
+    '## hang: sortexec.SortExec.Close, on SELECT with VAR_POP and GROUP BY, read through a cursor, with a small temporary storage, under a quota of 4.0 KiB',
     'Reported before: https://github.com/pingcap/tidb/issues/7',
   ]);
   expect(triggerOf(finding({}, { sql: '' }))).toBeUndefined();

@@ -94,7 +94,7 @@ function circumstancesOf(scenario: Scenario): (string | false | undefined)[] {
     event && EVENTS[event],
     executions !== undefined && `executed ${executions} times`,
     quotaSource && QUOTA_SOURCES[quotaSource],
-    server?.tmpStorageQuotaBytes !== undefined && 'with a full temporary storage',
+    server?.tmpStorageQuotaBytes !== undefined && 'with a small temporary storage',
     ...(server?.globals ?? []).map((assignment) => `with ${assignment}`),
   ];
 }

@@ -6,7 +6,7 @@ import { appliedQuotaBytes } from '../../../checker/contract/scenario-sql.ts';
 import type { Repeated } from './repeater.ts';
 import type { Baseline } from './script-runner.ts';
 
-/** A script that has failed this often in a row is not compared with others. */
+/** The executions by which two variants are compared. */
 const TRIES = 6;
 
 /** A spill begins just below the need, and hangs and leaks mostly far below it. */
@@ -25,22 +25,31 @@ export function shareOf({ rate }: Repeated): number {
   return rate.failed / Math.max(1, rate.of);
 }
 
-/** The variant that fails most often. It is the script itself unless another is better. */
-export async function mostReliable(baseline: Baseline, execute: Execute): Promise<TriedScript> {
-  const isDecided = ({ failed, of }: Rate): boolean => of >= TRIES || (of >= 2 && failed === 0);
-  let best = await execute(baseline, isDecided);
-  if (best.rate.failed === TRIES) return best;
+/**
+ * The variant that fails most often. It is the script itself unless another is better.
+ *
+ * @param streak a variant that fails this often without a miss ends the comparison
+ */
+export async function mostReliable(
+  baseline: Baseline,
+  execute: Execute,
+  streak: number,
+): Promise<TriedScript> {
+  const isSure = ({ failed, of }: Rate): boolean => failed === of && of >= streak;
+  const isDone = (rate: Rate): boolean => isSure(rate) || rate.of >= TRIES;
+  let best = await execute(baseline, (rate) => isDone(rate) || (rate.of >= 2 && rate.failed === 0));
+  if (isSure(best.rate)) return best;
   const failing: Baseline[] = [];
   for (const variant of variantsOf(baseline)) {
     const tried = await execute(variant, ({ of }) => of > 0);
     if (tried.rate.failed > 0) failing.push(variant);
   }
   // The middle of the failing range is the most likely to fail on another machine too.
-  while (failing.length > 0 && best.rate.failed < TRIES) {
+  while (failing.length > 0 && !isSure(best.rate)) {
     const [variant] = failing.splice(failing.length >> 1, 1) as [Baseline];
     const cannotWin = ({ failed, of }: Rate): boolean => failed + TRIES - of <= best.rate.failed;
-    const tried = await execute(variant, (rate) => rate.of >= TRIES || cannotWin(rate));
-    if (tried.rate.failed > best.rate.failed) best = tried;
+    const tried = await execute(variant, (rate) => isDone(rate) || cannotWin(rate));
+    if (isSure(tried.rate) || tried.rate.failed > best.rate.failed) best = tried;
   }
   return best;
 }

@@ -154,13 +154,13 @@ test('a quota that seldom fails gives way to the middle of the reliable range', 
 });
 
 test('a wrong result is printed as a checksum, even after the budget has run out', async () => {
-  const shrunk = await shrink(() => true, { kind: 'wrong result' }, 15e6);
+  const shrunk = await shrink(() => true, { kind: 'wrong result' }, 10e6);
   expect(shrunk).toMatchObject({ isComplete: false, finding: { output: { checksumOf: ['c'] } } });
   expect(shrunk.finding.scenario?.setup.join()).not.toContain('other');
 });
 
 test('a script keeps the function that its signature names', async () => {
-  const shrunk = await shrink(() => true, { signature: 'leak: files with STDDEV' });
+  const shrunk = await shrink(() => true, { signature: 'leak: files with variance' });
   expect(shrunk.finding.scenario?.sql).toMatch(/^SELECT STDDEV\(n\) FROM/);
 });
 

@@ -10,6 +10,7 @@ import { SECOND_US } from '../../../base/time-units.ts';
 import type { ContractFinding, Rate } from '../../../checker/contract/finding.ts';
 import { operatorsIn } from '../../../checker/contract/operators.ts';
 import { isPlainSql, type Scenario } from '../../../checker/contract/scenario.ts';
+import { FUNCTION_TRIGGERS } from '../../../checker/contract/triggers.ts';
 import { printsManyRows, type Repro } from '../../../reports/findings/repro-steps.ts';
 import { mostReliable, scaledVariants, shareOf, type TriedScript } from './reliable-pressure.ts';
 import { type FindingRepeater, notRepeated, type Repeated } from './repeater.ts';
@@ -107,7 +108,7 @@ class Shrinker {
     for (const candidate of firstCandidates(scenario, this.original.plan ?? '')) {
       const baseline = await this.baselineOfNew({ scenario: candidate });
       if (baseline === undefined) continue;
-      const tried = await mostReliable(baseline, this.execute);
+      const tried = await mostReliable(baseline, this.execute, FAILURES);
       if (shareOf(tried) > (this.best ? shareOf(this.best) : 0)) this.adopt(tried);
       if (shareOf(tried) >= GOOD_SHARE) break;
     }
@@ -135,7 +136,7 @@ class Shrinker {
     for (const bare of withBareTables(scenario, plan))
       if (await this.attempt({ scenario: bare })) break;
     await this.shortenOutput(this.best.baseline);
-    const reliable = await mostReliable(this.best.baseline, this.execute);
+    const reliable = await mostReliable(this.best.baseline, this.execute, 2 * FAILURES);
     if (reliable.rate.failed >= FAILURES) this.adopt(reliable);
   }
 
@@ -234,13 +235,13 @@ function keyOf({ scenario, output }: Repro): string {
  * Another defect may have the same symptom. So a candidate keeps one of the operators that the
  * signature names, and one of its functions.
  */
-function keepsCause({ signature, plan = '', sql }: ContractFinding, candidate: Baseline): boolean {
+function keepsCause({ signature, plan = '' }: ContractFinding, candidate: Baseline): boolean {
   const words = signature.split(' ');
   const operators = operatorsIn(plan).filter((name) => words.includes(name));
-  const isCalledIn = (text: string) => (name: string) => text.toUpperCase().includes(`${name}(`);
-  const functions = words.filter((word) => /^[A-Z_]+$/.test(word)).filter(isCalledIn(sql));
+  const families = Object.entries(FUNCTION_TRIGGERS).filter(([name]) => words.includes(name));
+  const calls = candidate.scenario.sql.match(/\w+(?=\s*\()/g) ?? [];
   return (
     (operators.length === 0 || operators.some((name) => candidate.operators.includes(name))) &&
-    (functions.length === 0 || functions.some(isCalledIn(candidate.scenario.sql)))
+    (families.length === 0 || families.some(([, family]) => calls.some((one) => family.test(one))))
   );
 }
