@@ -11,11 +11,13 @@ interface Defect {
   /** The store whose replica lacks a key. */
   readonly lacksKey?: number;
   readonly cannotLead?: number;
+  readonly busyUntilUs?: number;
   readonly fails?: readonly [statement: string, code: number, times: number];
 }
 
 /** Audits one table in one region. Returns the checks that are not valid. */
-async function audited({ lacksKey, cannotLead, fails = ['', 0, 0] }: Defect): Promise<string[]> {
+async function audited(defect: Defect): Promise<string[]> {
+  const { lacksKey, cannotLead, busyUntilUs = Infinity, fails = ['', 0, 0] } = defect;
   let [leader, nowUs, failures] = [1, 0, 0];
   const execute = async (sql: string): Promise<object> => {
     if (sql.startsWith(fails[0]) && failures++ < fails[2]) throw new SqlError(fails[1], 'failed');
@@ -31,7 +33,8 @@ async function audited({ lacksKey, cannotLead, fails = ['', 0, 0] }: Defect): Pr
         { id: 2, leader: { store_id: leader }, peers: STORES.map((id) => ({ store_id: id })) },
       ],
       async addOperator({ to_store_id: to = 0 }: { to_store_id?: number }) {
-        if (to !== cannotLead) leader = to;
+        if (to === cannotLead && nowUs < busyUntilUs) throw new Error('leader is not allowed');
+        leader = to;
       },
     },
     connect: async () => ({ execute, close() {} }) as Session,
@@ -50,9 +53,13 @@ test('a healthy cluster passes, also if a lock takes a while to expire', async (
   expect(await audited({ fails: ['ADMIN CHECKSUM', 9004, 3] })).toEqual([]);
 });
 
+test('a store that is busy for five minutes after its restart is still compared', async () => {
+  expect(await audited({ cannotLead: 2, busyUntilUs: 300_000_000 })).toEqual([]);
+});
+
 test.each<[string, Defect, RegExp]>([
   ['a follower that lacks a key', { lacksKey: 3 }, /^servers.replicas invalid: .*tikv-3: 9 keys/],
-  ['a store that cannot lead', { cannotLead: 2 }, /^servers.replicas unknown: .*tikv-2 did not/],
+  ['a store that cannot lead', { cannotLead: 2 }, /^servers.replicas unknown: .*not allowed/],
   ['a wrong index', { fails: ['ADMIN CHECK ', 8223, 1] }, /^servers.indexes invalid/],
   ['a lock that stays', { fails: ['ADMIN', 9004, Infinity] }, /^servers.no-stuck-lock invalid/],
   [

@@ -13,6 +13,11 @@ import { type CaseTable, quoted, tablesOfCase } from './case-tables.ts';
 
 /** For each step. Several times the TTL of a lock, and the time of an election. */
 const PATIENCE_US = 120 * SECOND_US;
+/**
+ * After a restart, a store may report that it is busy for up to 5 min, and PD then gives it no
+ * leader. Source: `check_store_is_busy_on_apply` in TiKV's `raftstore/src/store/fsm/store.rs`.
+ */
+const LEADER_PATIENCE_US = 300 * SECOND_US + PATIENCE_US;
 const RETRY_US = SECOND_US / 2;
 
 const NO_SCHEDULING = {
@@ -28,6 +33,11 @@ export interface AuditedServers {
   nodeAt(address: string): string | undefined;
   nowUs(): number;
   sleep(us: number): Promise<void>;
+}
+
+interface Retries {
+  readonly isTransient?: (thrown: unknown) => boolean;
+  readonly patienceUs?: number;
 }
 
 export class DataAudit {
@@ -63,7 +73,7 @@ export class DataAudit {
     for (const { name } of this.tables) {
       const attempt = (): Promise<unknown> =>
         this.inSession((session) => session.execute(`${statement} ${quoted(name)}`));
-      const error = await this.retried(attempt, isTransient).then(() => undefined, failureText);
+      const error = await this.retried(attempt, { isTransient }).then(() => undefined, failureText);
       readings.push({ table: name, error });
       if (error !== undefined) break;
     }
@@ -78,7 +88,9 @@ export class DataAudit {
     const readings: StoreReading[] = [];
     for (const { id, address } of await pd.stores()) {
       const store = this.cluster.nodeAt(address) ?? address;
-      const regions = await this.retried(() => this.requireLeaders(id, store));
+      const regions = await this.retried(() => this.requireLeaders(id, store), {
+        patienceUs: LEADER_PATIENCE_US,
+      });
       if (regions === 0) continue;
       const names = this.tables.map(({ name }) => quoted(name));
       const { rows } = await session.execute(`ADMIN CHECKSUM TABLE ${names.join()}`);
@@ -98,7 +110,7 @@ export class DataAudit {
     const own = (await this.regions()).filter((region) => votersOf(region).includes(id));
     const others = own.filter(({ leader }) => leader?.store_id !== id);
     if (others.length === 0) return own.length;
-    await Promise.allSettled(
+    const [first] = await Promise.allSettled(
       others.map((region) =>
         this.cluster.pd.addOperator({
           name: 'transfer-leader',
@@ -107,7 +119,8 @@ export class DataAudit {
         }),
       ),
     );
-    throw new Error(`${store} did not become the leader of region ${others[0]?.id}`);
+    const why = first?.status === 'rejected' ? `: ${messageOf(first.reason)}` : '';
+    throw new Error(`${store} did not become the leader of region ${others[0]?.id}${why}`);
   }
 
   /** Up to the last key, because a partition has an id of its own, which follows its table's. */
@@ -123,10 +136,10 @@ export class DataAudit {
 
   private async retried<T>(
     attempt: () => Promise<T>,
-    isTransient: (thrown: unknown) => boolean = () => true,
+    { isTransient = () => true, patienceUs = PATIENCE_US }: Retries = {},
   ): Promise<T> {
     const { cluster } = this;
-    for (const untilUs = cluster.nowUs() + PATIENCE_US; ; await cluster.sleep(RETRY_US)) {
+    for (const untilUs = cluster.nowUs() + patienceUs; ; await cluster.sleep(RETRY_US)) {
       try {
         return await attempt();
       } catch (thrown) {
