@@ -10,6 +10,7 @@ import { Choices } from '../choices.ts';
 import type { Client } from '../client.ts';
 import type { Deadline } from '../deadline.ts';
 import { ignoreFailure } from '../responses.ts';
+import { Attributor } from './execute/attributor.ts';
 import { Damage } from './execute/damage.ts';
 import {
   type ExecutedScenario,
@@ -46,6 +47,7 @@ export class MemorySearch extends CaseClient {
   private readonly choices: Choices;
   private readonly runner: ScenarioRunner;
   private readonly steering: Steering;
+  private readonly attributor: Attributor;
   private damage = new Damage();
   private offers: ServerOffers | undefined = undefined;
   private round: Round | undefined = undefined;
@@ -61,6 +63,9 @@ export class MemorySearch extends CaseClient {
     super('memory-search', client);
     this.choices = new Choices(this.ctx.rng('memory'));
     this.runner = new ScenarioRunner({ ...this.ctx, server });
+    this.attributor = new Attributor(this.runner, STATEMENT_LIMIT_US / 2, (record) =>
+      this.report(record, this.ctx.nowUs()),
+    );
     this.steering = new Steering(new Choices(this.ctx.rng('memory-steering')));
   }
 
@@ -242,7 +247,11 @@ export class MemorySearch extends CaseClient {
   ): Promise<ExecutedScenario & { readonly earned: number }> {
     const invokedAtUs = this.ctx.nowUs();
     const executed = await this.runner.execute(reference, pressure, measuresHeap);
-    const { record } = executed;
+    const pressed = { ...pressure, quotaBytes: executed.record.quotaBytes };
+    const record = await this.attributor.attributed(executed.record, {
+      reference,
+      pressure: pressed,
+    });
     return { ...executed, earned: this.steering.learn(record, this.report(record, invokedAtUs)) };
   }
 

@@ -4,7 +4,7 @@ import { type ExecutionRecord, endingByUsage } from '../../../checker/contract/e
 import { CURSOR, operatorsIn } from '../../../checker/contract/operators.ts';
 import { type Scenario, withOnlyQuota } from '../../../checker/contract/scenario.ts';
 import { appliedQuotaBytes } from '../../../checker/contract/scenario-sql.ts';
-import type { Session } from '../../../cluster/shared/session.ts';
+import type { QueryResult, Session } from '../../../cluster/shared/session.ts';
 import type { CaseContext } from '../../case.ts';
 import type { ResultDigest } from '../../pressure/result-digest.ts';
 import { ASSUMED_NEED_BYTES } from '../../pressure/session-quota.ts';
@@ -120,6 +120,25 @@ export class ScenarioRunner {
       if (!agrees((await this.reference(reference, limitUs)).observed)) return { record, observed };
     }
     return { observed, record: { ...record, result, referenceRows: right.result.rows } };
+  }
+
+  /** Executes the statement under EXPLAIN ANALYZE, without pressure unless that is given. */
+  async analyze(
+    reference: ReferenceExecution,
+    pressure?: Pressure,
+  ): Promise<{ record: ExecutionRecord; plan: QueryResult | undefined }> {
+    const { scenario, observed, needBytes } = reference;
+    const sql = `EXPLAIN ANALYZE ${scenario.sql}`;
+    let plan: QueryResult | undefined;
+    const onRows = (result: QueryResult): void => {
+      plan = result;
+    };
+    const { record } = await this.trial(
+      { ...reference, scenario: { ...scenario, sql, protocol: 'text' } },
+      pressure ?? { quotaBytes: AMPLE_QUOTA_BYTES },
+      { limitUs: limitUnderPressureUs(observed.tookUs), measuresHeap: false, needBytes, onRows },
+    );
+    return { record: pressure ? record : { ...record, result: 'reference' }, plan };
   }
 
   /** The record of a statement whose preparation has failed. */

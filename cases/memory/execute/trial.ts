@@ -2,8 +2,9 @@ import { ER } from '../../../base/error-codes.ts';
 import { judge } from '../../../checker/contract/judge.ts';
 import type { Scenario } from '../../../checker/contract/scenario.ts';
 import { isAnalyze, quotaSteps } from '../../../checker/contract/scenario-sql.ts';
+import type { QueryResult } from '../../../cluster/shared/session.ts';
 import { executeUnderPressure, type PressureOutcome } from '../../pressure/executor.ts';
-import type { ResultDigest } from '../../pressure/result-digest.ts';
+import { digestOf, type ResultDigest } from '../../pressure/result-digest.ts';
 import { isCancellation } from '../../pressure/session-quota.ts';
 import { ignoreFailure, rollBack } from '../../responses.ts';
 import type { PressureSession, ServerAccess } from '../server-access.ts';
@@ -18,6 +19,8 @@ export interface TrialLimits {
   readonly needBytes?: number;
   /** Its result without pressure. */
   readonly expected?: ResultDigest | undefined;
+  /** Receives its rows, of which otherwise only a digest is kept. */
+  readonly onRows?: (result: QueryResult) => void;
 }
 
 /** An execution, with the rows of its transaction before and after it. */
@@ -79,10 +82,17 @@ async function executeOnce(
   server: ServerAccess,
   session: PressureSession,
   scenario: Scenario,
-  { needBytes = 0, limitUs, measuresHeap }: TrialLimits,
+  { needBytes = 0, limitUs, measuresHeap, onRows }: TrialLimits,
 ): Promise<PressureOutcome<ResultDigest>> {
   const { protocol = 'text', event, eventAt = 1 } = scenario;
   const { before, sql } = quotaSteps(scenario);
+  const send = async (): Promise<ResultDigest> => {
+    if (onRows === undefined)
+      return session.digest(sql, protocol, event === 'slow reader' ? eventAt : 0);
+    const result = await session.execute(sql);
+    onRows(result);
+    return digestOf(result);
+  };
   try {
     return await executeUnderPressure(session, {
       ...scenario,
@@ -91,7 +101,7 @@ async function executeOnce(
       measuresHeap,
       quotaSql: before,
       nextQuotaBytes: AMPLE_QUOTA_BYTES,
-      send: () => session.digest(sql, protocol, event === 'slow reader' ? eventAt : 0),
+      send,
       mayFailWith,
       ...(event === 'server limit' && {
         alongside: () => busySessions(server, scenario, needBytes),

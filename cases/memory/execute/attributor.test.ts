@@ -1,0 +1,34 @@
+import { expect, test } from 'vitest';
+import { SECOND_US } from '../../../base/time-units.ts';
+import { EXECUTION, type ExecutionRecord } from '../../../checker/contract/execution.ts';
+import { suspectsAmong } from '../../../checker/contract/operators.ts';
+import { drain } from '../../../runner/run/drain.ts';
+import { runInMemory } from '../../../testing/run-in-memory.ts';
+
+const SHORT = { seed: '2', nemeses: [], runTimeUs: 8 * SECOND_US, transfersPerSecond: 5 };
+
+async function searchWith(bug: string) {
+  const settings = { ...SHORT, bugs: [bug] };
+  const { result, ops } = await runInMemory(settings, drain, undefined, undefined, 'memory');
+  const wrong = ops
+    .flatMap(({ f, value }) => (f === EXECUTION ? [value as ExecutionRecord] : []))
+    .filter((record) => record.result === 'different');
+  return {
+    nested: wrong.filter(({ operators }) => suspectsAmong(operators).length > 1),
+    ruledOut: wrong.flatMap(({ attribution }) => attribution?.ruledOut ?? []),
+    signatures: result.contract?.findings.map(({ signature }) => signature),
+  };
+}
+
+test('a sort that loses rows is blamed among several operators, and without its KILL', async () => {
+  const { nested, ruledOut, signatures } = await searchWith('mem.sortPartitionLost');
+  expect(nested.map(({ attribution }) => attribution?.operators)).toContainEqual(['Sort']);
+  expect(ruledOut).toContain('KILL');
+  expect(signatures).toEqual(['wrong result: missing rows in Sort']);
+});
+
+test('a function is no trigger if the aggregation loses rows without it too', async () => {
+  const { ruledOut, signatures } = await searchWith('mem.aggPartitionLost');
+  expect(ruledOut).toContain('BIT');
+  expect(signatures).toEqual(['wrong result: missing rows in HashAgg']);
+});

@@ -1,0 +1,103 @@
+/**
+ * Experiments that find the cause of a wrong result: its operator, and which of the triggers in its
+ * statement it needs. A trigger is ruled out only if the result is wrong without it too, so a race
+ * that does not recur leaves a signature too specific, but never wrong.
+ */
+import type { Attribution, ExecutionRecord } from '../../../checker/contract/execution.ts';
+import { suspectsAmong } from '../../../checker/contract/operators.ts';
+import { FUNCTION_TRIGGERS, triggerOf, triggersOf } from '../../../checker/contract/triggers.ts';
+import { locateByRows } from '../../pressure/row-experiment.ts';
+import { ignoreFailure } from '../../responses.ts';
+import type { Pressure, ReferenceExecution, ScenarioRunner } from './scenario-runner.ts';
+
+/** Executions without a trigger, after which it stays in the signature. */
+const ATTEMPTS = 4;
+
+interface Experiment {
+  readonly reference: ReferenceExecution;
+  readonly pressure: Pressure;
+}
+
+export class Attributor {
+  /** The wrong results of one statement are taken to have one cause. */
+  private readonly known = new WeakMap<ReferenceExecution, Attribution>();
+
+  /** @param report receives each execution of an experiment, which may have problems of its own */
+  constructor(
+    private readonly runner: ScenarioRunner,
+    private readonly limitUs: number,
+    private readonly report: (record: ExecutionRecord) => void,
+  ) {}
+
+  /** The record, with its attribution if its result is wrong. No database error loses it. */
+  async attributed(record: ExecutionRecord, failed: Experiment): Promise<ExecutionRecord> {
+    if (record.result !== 'different') return record;
+    let attribution = this.known.get(failed.reference) ?? {};
+    if (attribution.operators === undefined)
+      attribution = { ...attribution, ...(await this.locate(failed).catch(ignoreFailure)) };
+    const suspects = attribution.operators ?? suspectsAmong(record.operators, record.spilledBy);
+    const ruledOut = [...(attribution.ruledOut ?? [])];
+    let simplest = failed;
+    for (const trigger of triggersOf({ ...record, attribution }, suspects)) {
+      const simpler = await this.failingWithout(trigger, simplest).catch(ignoreFailure);
+      if (simpler === undefined) continue;
+      ruledOut.push(trigger);
+      simplest = simpler;
+    }
+    attribution = { ...attribution, ruledOut };
+    this.known.set(failed.reference, attribution);
+    return { ...record, attribution };
+  }
+
+  private locate({ reference, pressure }: Experiment): Promise<Attribution | undefined> {
+    const { quotaBytes, event, eventAt } = pressure;
+    // Any other event would end the statement at a point at which it has only a part of its rows.
+    const spill = event === 'forced spill' && eventAt !== undefined && { event, eventAt };
+    return locateByRows(async (isPressured) => {
+      const limit = isPressured ? { quotaBytes, ...spill } : undefined;
+      const { record, plan } = await this.runner.analyze(reference, limit);
+      this.report(record);
+      return plan && { plan, spilledBy: record.spilledBy };
+    });
+  }
+
+  private async failingWithout(
+    trigger: string,
+    failed: Experiment,
+  ): Promise<Experiment | undefined> {
+    const simpler = await this.without(trigger, failed);
+    for (let attempt = 0; simpler !== undefined && attempt < ATTEMPTS; attempt++) {
+      const executed = await this.runner.execute(simpler.reference, simpler.pressure);
+      // Its wrong result counts as that of the original execution.
+      const { result, ...record } = executed.record;
+      this.report(record);
+      if (result === 'different') return simpler;
+    }
+    return undefined;
+  }
+
+  /** Undefined for a setting of the server, which only a restart would change. */
+  private async without(trigger: string, failed: Experiment): Promise<Experiment | undefined> {
+    const { reference, pressure } = failed;
+    const { event, eventAt: _, ...withoutEvent } = pressure;
+    if (trigger === triggerOf(event)) return { reference, pressure: withoutEvent };
+    const family = FUNCTION_TRIGGERS[trigger];
+    if (family === undefined) return undefined;
+    const scenario = { ...reference.scenario, sql: withCountFor(family, reference.scenario.sql) };
+    const plainer = await this.runner.reference(await this.runner.explain(scenario), this.limitUs);
+    this.report(plainer.record);
+    if (plainer.observed.result === undefined) return undefined;
+    const quotaBytes = Math.ceil((pressure.quotaBytes * plainer.needBytes) / reference.needBytes);
+    return { reference: plainer, pressure: { ...pressure, quotaBytes } };
+  }
+}
+
+/** Replaces each call of some aggregate functions by `COUNT(*)`. */
+function withCountFor(functions: RegExp, sql: string): string {
+  const call = [...sql.matchAll(/(\w+)\(/g)].find(([, name = '']) => functions.test(name));
+  if (call === undefined) return sql;
+  let end = call.index + call[0].length;
+  for (let depth = 1; depth > 0 && end < sql.length; end++)
+    depth += Number(sql[end] === '(') - Number(sql[end] === ')');
+  return `${sql.slice(0, call.index)}COUNT(*)${withCountFor(functions, sql.slice(end))}`;
+}
