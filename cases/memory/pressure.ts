@@ -21,6 +21,9 @@ const FIRST_DOUBLINGS = 10;
 /** A smaller quota is too far from a whole MiB, which most sources need. */
 const LEAST_COARSE_BYTES = 2 ** 19;
 
+/** Memory counts only if it outlives two garbage collections. */
+const PROFILE_STALL_MS = 1500;
+
 const STALL_MS = { least: 120, most: 400 };
 
 /**
@@ -56,9 +59,10 @@ export class PressureSteps {
     return this.varied({ quotaBytes: choices.between(least, 2 * least) });
   }
 
-  /** A quota under which the statement holds all that it needs, tracked or not. */
-  aboveNeed(): Pressure {
-    return this.varied({ quotaBytes: this.percentOf(this.reference.needBytes, 130, 160) });
+  /** The statement holds all that it needs, tracked or not, until its reader goes on. */
+  forProfile(): Pressure {
+    const quotaBytes = this.percentOf(this.reference.needBytes, 130, 160);
+    return { quotaBytes, event: 'slow reader', eventAt: PROFILE_STALL_MS };
   }
 
   /** A quota under which an operator spills most of its input, if it can. */

@@ -187,16 +187,12 @@ export class MemorySearch extends CaseClient {
     const steps = this.stepsFor(reference);
     const untilUs = ctx.nowUs() + STATEMENT_LIMIT_US;
     // Only wide or multiplied rows are enough to show in a profile of the heap.
-    const hasWideRows = this.round?.tables.large.hasWideRows === true;
-    const isProfiled = hasWideRows || isMultiplied(reference.scenario.sql);
-    const opening = [
-      ...(hasWideRows ? [steps.aboveNeed()] : []),
-      ...(profile.features.has('stages')
-        ? choices.list(1, 2, () => steps.atFirstAllocations())
-        : []),
-    ];
-    for (const [at, pressure] of opening.entries()) {
-      if (!isOver()) await this.execute(reference, pressure, hasWideRows && at === 0);
+    const isProfiled =
+      this.round?.tables.large.hasWideRows === true || isMultiplied(reference.scenario.sql);
+    if (profile.features.has('stages')) {
+      if (isProfiled && !isOver()) await this.execute(reference, steps.forProfile(), true);
+      for (let left = choices.between(1, 2); left > 0 && !isOver(); left--)
+        await this.execute(reference, steps.atFirstAllocations());
     }
     const effort = profile.effortIn(this.roundNumber);
     let allowed = effort.executions;

@@ -21,6 +21,11 @@ export function isPassiveWorker(stack: string): boolean {
   return PASSIVE.test(stack);
 }
 
+/** Whether an allocation is a parameter of a prepared statement, as it arrives or once decoded. */
+export function keepsParameter(stack: string): boolean {
+  return /\.(?:handleStmtSendLongData|ExecBinaryParam)\b/.test(stack);
+}
+
 /** The functions of a stack, innermost first, without their arguments. */
 export function functionsOf(stack: string): string[] {
   return stack

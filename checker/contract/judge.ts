@@ -19,7 +19,7 @@ import { isClusterError, symptomsOfError } from '../causes/symptoms.ts';
 import { codeOf, isRuntimeError, quotaEnding } from './errors.ts';
 import { type ExecutionRecord, hasResult, isBreaching } from './execution.ts';
 import { type ContractProblem, worstFirst } from './finding.ts';
-import { isPassiveWorker, tidbFrames, topFrame } from './go-stack.ts';
+import { isPassiveWorker, keepsParameter, tidbFrames, topFrame } from './go-stack.ts';
 import { holdersAmong, suspectsAmong } from './operators.ts';
 import { crashProblem, NO_PANIC, originalPanics, panicProblem } from './panics.ts';
 import type { SecondEvent } from './scenario.ts';
@@ -263,7 +263,7 @@ function untrackedMemory(record: ExecutionRecord): ContractProblem | undefined {
   const { bytes, stack } = liveMemory;
   if (bytes <= Math.max(quotaBytes, UNTRACKED.factor * memoryBytes) + UNTRACKED.bytes)
     return undefined;
-  const isParameter = stack.includes('handleStmtSendLongData');
+  const isParameter = keepsParameter(stack);
   return {
     kind: 'excess memory',
     rule: 'quota.enforced',

@@ -23,6 +23,10 @@ export function generateQuery(generator: Generator): MemoryQuery {
     [hasWideRows ? 0 : 1, () => on(small)],
     [5, () => on(derived(on(large)))],
     [hasWideRows ? 0 : 1, () => checksum(on(derived(multiplied(generator, large))))],
+    [
+      hasWideRows ? 0 : weightOf(generator, 'extreme data', 2),
+      () => on({ ...derived(multiplied(generator, large)), hasWideRows: true }),
+    ],
     [weightOf(generator, 'extreme data', 7), () => on(extreme(generator, large))],
     [hasWideRows ? 0 : weightOf(generator, 'repetition', 7), () => reopened(generator)],
     [weightOf(generator, 'clauses', 3), () => closedEarly(generator, on(large))],

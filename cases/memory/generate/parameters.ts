@@ -21,5 +21,5 @@ const HUGE_BYTES = 48_000_000;
 
 /** A statement that holds nothing but its parameter, for long enough to be profiled. */
 export function holdingParameter(): string {
-  return `SELECT CRC32(${asParameter(`REPEAT('x', ${HUGE_BYTES})`)}), SLEEP(0.5)`;
+  return `SELECT CRC32(${asParameter(`REPEAT('x', ${HUGE_BYTES})`)}), SLEEP(2)`;
 }

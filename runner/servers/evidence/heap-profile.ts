@@ -3,6 +3,7 @@ import { gunzipSync } from 'node:zlib';
 import { Profile } from 'pprof-format';
 import { cached } from '../../../base/cached.ts';
 import type { LiveMemory } from '../../../checker/contract/execution.ts';
+import { keepsParameter } from '../../../checker/contract/go-stack.ts';
 
 interface Site {
   /** Bytes that the latest collection found in use. */
@@ -20,9 +21,6 @@ const INUSE_SPACE = 3;
 
 /** Enough frames to reach the operator, and few enough to be the same under any parent. */
 const FRAMES = 12;
-
-/** A connection keeps the long parameters of a statement before there is an executor. */
-const OF_STATEMENT = /\/executor|\.handleStmtSendLongData\b/;
 
 export function parseHeapProfile(compressed: Uint8Array): HeapProfile {
   const profile = Profile.decode(gunzipSync(compressed));
@@ -46,7 +44,8 @@ export function parseHeapProfile(compressed: Uint8Array): HeapProfile {
       .map((id) => locations.get(id))
       .join('\n');
     // The embedded store's caches would be in TiKV's process.
-    if (!OF_STATEMENT.test(stack) || stack.includes('unistore')) continue;
+    if (stack.includes('unistore')) continue;
+    if (!stack.includes('/executor') && !keepsParameter(stack)) continue;
     const site = cached(sites, stack, () => ({ live: 0, allocated: 0 }));
     site.live += Number(value[INUSE_SPACE]);
     site.allocated += Number(value[ALLOC_SPACE]);
