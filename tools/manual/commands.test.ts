@@ -22,8 +22,8 @@ import { pages } from './pages.ts';
 /** Commands that end at once are really run, in the order of their page. */
 const QUICK = /^npx wavetank (plan|list|export)\b/;
 const HELP = /^npx wavetank .*--help/;
-/** Programs of others, with which a reader reaches a server or starts one. */
-const OTHERS = ['mysql', 'redis-server', 'kubectl'];
+/** Programs of others, with which a reader copies a file, reaches a server or starts one. */
+const OTHERS = ['cp', 'mysql', 'redis-server', 'kubectl'];
 
 /** Blocks of code without a language hold commands. `guides/` runs those of `console` blocks. */
 const BLOCK = /^ *```(\w*)\n(.*?)^ *```$/gms;
