@@ -7,13 +7,13 @@ import { symptom } from './evidence-parts.ts';
 import { INDEX_MISMATCH } from './ledger/ledger-ops.ts';
 
 /** The last attempt of a statement on one table. */
-export interface TableReading {
+export interface TableScan {
   readonly table: string;
   readonly error: string | undefined;
 }
 
 /** The checksums of all tables at one timestamp, while a store led every region that it has. */
-export interface StoreReading {
+export interface StoreChecksums {
   readonly store: string;
   readonly regions: number;
   readonly checksums: ReadonlyMap<string, string>;
@@ -38,10 +38,10 @@ export interface ServerAudit {
   /** The latest one. Readers see through such a lock, so only TiDB's log shows it. */
   readonly refusal?: RefusedResolution | undefined;
   /** Reads of all rows and index entries. */
-  readonly scans: readonly TableReading[];
-  readonly indexChecks: readonly TableReading[];
+  readonly scans: readonly TableScan[];
+  readonly indexChecks: readonly TableScan[];
   /** Or why they could not be read. */
-  readonly stores: readonly StoreReading[] | string;
+  readonly stores: readonly StoreChecksums[] | string;
 }
 
 const LOCK_CHECK = defineCheck(

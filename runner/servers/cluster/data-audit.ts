@@ -6,7 +6,7 @@ import { SECOND_US } from '../../../base/time-units.ts';
 import { failureText } from '../../../cases/responses.ts';
 import { symptomsOfError } from '../../../checker/causes/symptoms.ts';
 import { messageOf } from '../../../checker/error-message.ts';
-import type { ServerAudit, StoreReading, TableReading } from '../../../checker/server-audit.ts';
+import type { ServerAudit, StoreChecksums, TableScan } from '../../../checker/server-audit.ts';
 import type { Session } from '../../../cluster/shared/session.ts';
 import { type PdApi, type PdRegion, votersOf } from '../pd/pd-api.ts';
 import { type CaseTable, quoted, tablesOfCase } from './case-tables.ts';
@@ -66,26 +66,26 @@ export class DataAudit {
     return { atUs, scans, indexChecks, stores: await comparison.catch(messageOf) };
   }
 
-  private async onEachTable(statement: string): Promise<TableReading[]> {
-    const readings: TableReading[] = [];
+  private async onEachTable(statement: string): Promise<TableScan[]> {
+    const results: TableScan[] = [];
     const isTransient = (thrown: unknown): boolean =>
       symptomsOfError(failureText(thrown)).length > 0;
     for (const { name } of this.tables) {
       const attempt = (): Promise<unknown> =>
         this.inSession((session) => session.execute(`${statement} ${quoted(name)}`));
       const error = await this.retried(attempt, { isTransient }).then(() => undefined, failureText);
-      readings.push({ table: name, error });
+      results.push({ table: name, error });
       if (error !== undefined) break;
     }
-    return readings;
+    return results;
   }
 
-  private async readStores(session: Session): Promise<StoreReading[]> {
+  private async readStores(session: Session): Promise<StoreChecksums[]> {
     const { pd } = this.cluster;
     if (this.tables.length === 0) return [];
     await pd.configure(NO_SCHEDULING);
     await session.execute('BEGIN');
-    const readings: StoreReading[] = [];
+    const results: StoreChecksums[] = [];
     for (const { id, address } of await pd.stores()) {
       const store = this.cluster.nodeAt(address) ?? address;
       const regions = await this.retried(() => this.requireLeaders(id, store), {
@@ -98,9 +98,9 @@ export class DataAudit {
       const checksums = new Map(
         rows.map(([, table, crc, keys]) => [String(table), `${keys} keys, checksum ${crc}`]),
       );
-      readings.push({ store, regions, checksums });
+      results.push({ store, regions, checksums });
     }
-    return readings;
+    return results;
   }
 
   /**
