@@ -161,13 +161,14 @@ function applyRules(rules: readonly LinkRule[], connection: Connection): Delay |
   let longest: Delay | undefined;
   for (const rule of rules) {
     const { action } = rule;
+    if (action.kind === 'reset' && 100 * Math.random() >= action.percent) continue;
+    // Before the effect, which another thread may see at once.
+    count(rule, 'segments');
     if (action.kind === 'reset') {
-      if (100 * Math.random() >= action.percent) continue;
       reset(connection.incoming);
       reset(connection.outgoing);
     } else if (action.kind === 'hold') connection.heldBy.add(rule);
     else if (action.latencyMs >= (longest?.latencyMs ?? 0)) longest = action;
-    count(rule, 'segments');
   }
   return longest;
 }
