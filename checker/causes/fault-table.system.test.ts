@@ -16,6 +16,8 @@ function fault(
 const IN_COMMIT = { during: 'commit' };
 const SKEW = { offsetUs: 28 * SECOND_US };
 const SHUFFLE = { scheduler: 'shuffle-leader-scheduler' };
+/** A leader transfer loses a lock only in a narrow race. */
+const MANY_COMMITS = { tikv: 4, holdSeconds: 0, ...IN_COMMIT };
 
 /** The clients are those of tidb-1. */
 const WITNESSES: readonly (readonly [FaultPlace, SingleFault, readonly Symptom[]])[] = [
@@ -27,7 +29,7 @@ const WITNESSES: readonly (readonly [FaultPlace, SingleFault, readonly Symptom[]
   ['any TiDB', fault('kill', 'tidb-0', {}, IN_COMMIT), ['long wait']],
   ['TiKV', fault('kill', 'tikv-0'), ['storage error', 'long wait']],
   ['TiKV', fault('point', 'tikv.lose-lock', { percent: 100 }), ['lost lock']],
-  ['TiKV', fault('scheduler', 'pd', SHUFFLE, { tikv: 4, ...IN_COMMIT }), ['lost lock']],
+  ['TiKV', fault('scheduler', 'pd', SHUFFLE, MANY_COMMITS), ['lost lock']],
   ['TiKV', fault('duplicate', 'tikv-0', { percent: 50 }, { tikv: 3 }), []],
   ['PD', fault('kill', 'pd-0'), ['PD timeout', 'long wait']],
   ['PD', fault('loss', 'pd-0', { percent: 95 }, IN_COMMIT), ['lost lock']],
