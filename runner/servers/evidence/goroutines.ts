@@ -27,6 +27,7 @@ const IN_EXECUTOR =
 const BACKGROUND = /^created by \S+\(\*MPP(?:FailedStoreProber|CoordinatorManager)\)\.Run\b/m;
 /** The root of a statement, whichever package has begun it. No worker has it in its stack. */
 const RUNS_STATEMENT = /executor\.\(\*(?:ExecStmt|recordSet)\)\./;
+const OF_EXECUTOR = /^(?:executor|distsql|store\/copr)\b/;
 const OWNS_SESSION = /^(?:server|session|domain|ddl|statistics|ttl|timer|disttask|bindinfo)\b/;
 
 /**
@@ -54,8 +55,7 @@ function parse(text: string): Goroutine {
   const waiter = functionsOf(frames).find((name) => !RUNTIME.test(name)) ?? '';
   const isInTidb = waiter.includes('pingcap/tidb/') && !waiter.includes('unistore');
   const isThrottled = waiter.endsWith('(*RateLimit).GetToken');
-  const isInternal =
-    RUNS_STATEMENT.test(frames) || tidbFrames(frames).some((frame) => OWNS_SESSION.test(frame));
+  const isInternal = RUNS_STATEMENT.test(frames) || isCalledBySession(frames);
   return {
     id,
     parent: / in goroutine (\d+)$/m.exec(text)?.[1],
@@ -63,6 +63,13 @@ function parse(text: string): Goroutine {
     isBlocked: BLOCKED.test(state) && (isInTidb || isThrottled),
     stack: `goroutine [${state}]:\n${frames.trimEnd()}`,
   };
+}
+
+/** A worker may itself call the session, as it does to lock a row. Only its callers count. */
+function isCalledBySession(frames: string): boolean {
+  const functions = tidbFrames(frames);
+  const outermost = functions.findLastIndex((frame) => OF_EXECUTOR.test(frame));
+  return functions.slice(outermost + 1).some((frame) => OWNS_SESSION.test(frame));
 }
 
 const STACKS_SHOWN = 6;

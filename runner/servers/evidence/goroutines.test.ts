@@ -1,0 +1,27 @@
+import { expect, test } from 'vitest';
+import { statementGoroutines } from './goroutines.ts';
+
+const TIDB = 'github.com/pingcap/tidb/pkg';
+
+function parsed(...functions: string[]) {
+  const frames = functions.map((name) => `${name}(0x1)\n\tfile.go:1`);
+  return statementGoroutines(['goroutine 7 [select]:', ...frames].join('\n'));
+}
+
+test('a worker that waits for a row lock belongs to its statement, and is not blocked', () => {
+  const goroutines = parsed(
+    'github.com/tikv/client-go/v2/txnkv/transaction.(*KVTxn).lockKeys',
+    `${TIDB}/session.(*LazyTxn).LockKeysFunc`,
+    `${TIDB}/executor.(*SelectLockExec).Next`,
+    `${TIDB}/executor/sortexec.(*SortExec).fetchChunksFromChild`,
+  );
+  expect(goroutines).toMatchObject([{ role: 'worker', isBlocked: false }]);
+});
+
+test("an operator that one of the server's own loops has called is internal", () => {
+  const goroutines = parsed(
+    `${TIDB}/executor.(*SelectLockExec).Next`,
+    `${TIDB}/ttl/ttlworker.(*JobManager).jobLoop`,
+  );
+  expect(goroutines).toMatchObject([{ role: 'internal' }]);
+});
