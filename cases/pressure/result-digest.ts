@@ -98,3 +98,12 @@ function addDatum(hash: Hash64, datum: Datum): void {
     for (let i = 0; i < text.length; i++) hash.add(text.charCodeAt(i));
   }
 }
+
+/** A result that could not be read contradicts nothing. */
+export function areEqual(
+  a: ResultDigest | undefined,
+  b: ResultDigest | undefined,
+  isOrdered = false,
+): boolean {
+  return a === undefined || b === undefined || a.comparedWith(b, isOrdered) === 'same';
+}

@@ -64,10 +64,13 @@ export function isOutOfSpace(error: string): boolean {
   return [...NO_SPACE].some((message) => error.includes(message));
 }
 
+function namesMemoryLimit(text: string): boolean {
+  return TYPE_IN_TEXT.test(text) || ANALYZE_LIMIT.test(text);
+}
+
 /** Whether the value of a panic is one with which TiDB stops a statement on purpose. */
 export function isIntendedPanic(value: string): boolean {
-  const isLimit = TYPE_IN_TEXT.test(value) || ANALYZE_LIMIT.test(value) || isOutOfSpace(value);
-  return isLimit || KILL_IN_TEXT.test(value);
+  return namesMemoryLimit(value) || KILL_IN_TEXT.test(value) || isOutOfSpace(value);
 }
 
 /** Whether an error that ended a statement at a limit is anything but a clean cancellation. */
@@ -91,8 +94,7 @@ export function quotaEnding(
   if (isUnderQuota && isRuntimeError(error)) return 'panicked';
   if (logsQuotaPanic(error)) return 'panicked';
   const isSpillRefused = isOutOfSpace(error) || error.includes(TOO_MANY_SPILLS);
-  const isLimit = TYPE_IN_TEXT.test(error) || ANALYZE_LIMIT.test(error);
-  return isSpillRefused || isLimit ? 'cancelled' : undefined;
+  return isSpillRefused || namesMemoryLimit(error) ? 'cancelled' : undefined;
 }
 
 /** Whether text from TiDB's log shows a session panic, or a cancellation that nothing recovered. */

@@ -1,6 +1,7 @@
 /** Tells the findings of a real TiDB that are known defects from the rest. In doubt, none is. */
 import { type ContractFinding, worstFirst } from './finding.ts';
 import { TIDB_DEFECTS, type TidbDefect } from './tidb-defects.ts';
+import { triggerOf } from './triggers.ts';
 
 /** The findings with their marks: unknown ones first, then known ones, then expected ones. */
 export function markKnownDefects(findings: readonly ContractFinding[]): ContractFinding[] {
@@ -31,7 +32,7 @@ function isNamed({ signature }: ContractFinding, { signatures, triggers }: TidbD
 
 function hasNeeds(finding: ContractFinding, { needs = {} }: TidbDefect): boolean {
   const { sql, plan = '', observed, scenario } = finding;
-  const isKilled = scenario?.event === 'KILL' || scenario?.event === 'time limit';
+  const isKilled = triggerOf(scenario?.event) === 'KILL';
   const hasFullStorage = scenario?.server?.tmpStorageQuotaBytes !== undefined;
   return (
     (needs.sql?.test(sql) ?? true) &&

@@ -6,7 +6,7 @@ import { type Scenario, withOnlyQuota } from '../../../checker/contract/scenario
 import { appliedQuotaBytes } from '../../../checker/contract/scenario-sql.ts';
 import type { QueryResult, Session } from '../../../cluster/shared/session.ts';
 import type { CaseContext } from '../../case.ts';
-import type { ResultDigest } from '../../pressure/result-digest.ts';
+import { areEqual } from '../../pressure/result-digest.ts';
 import { ASSUMED_NEED_BYTES } from '../../pressure/session-quota.ts';
 import { failureText } from '../../responses.ts';
 import type { PressureSession, ServerAccess } from '../server-access.ts';
@@ -215,15 +215,6 @@ export class ScenarioRunner {
 /** @param tookUs its time without pressure */
 export function limitUnderPressureUs(tookUs: number): number {
   return Math.max(SLOWDOWN.leastUs, SLOWDOWN.factor * tookUs);
-}
-
-/** A result that could not be read contradicts nothing. */
-export function areEqual(
-  a: ResultDigest | undefined,
-  b: ResultDigest | undefined,
-  isOrdered = false,
-): boolean {
-  return a === undefined || b === undefined || a.comparedWith(b, isOrdered) === 'same';
 }
 
 /** The output of EXPLAIN, in aligned columns. */

@@ -4,7 +4,7 @@ import type { Scenario } from '../../../checker/contract/scenario.ts';
 import { isAnalyze, quotaSteps } from '../../../checker/contract/scenario-sql.ts';
 import type { QueryResult } from '../../../cluster/shared/session.ts';
 import { executeUnderPressure, type PressureOutcome } from '../../pressure/executor.ts';
-import { digestOf, type ResultDigest } from '../../pressure/result-digest.ts';
+import { areEqual, digestOf, type ResultDigest } from '../../pressure/result-digest.ts';
 import { isCancellation } from '../../pressure/session-quota.ts';
 import { ignoreFailure, rollBack } from '../../responses.ts';
 import type { PressureSession, ServerAccess } from '../server-access.ts';
@@ -72,7 +72,7 @@ export async function untilFlawed(
   const isFlawless = ({ record, result }: PressureOutcome<ResultDigest>): boolean =>
     record.session === 'usable' &&
     judge(record).length === 0 &&
-    !(result && expected && result.comparedWith(expected, isOrdered) !== 'same');
+    areEqual(result, expected, isOrdered);
   let executed = await execute();
   for (let done = 1; done < executions && isFlawless(executed); done++) executed = await execute();
   return executed;

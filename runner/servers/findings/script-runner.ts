@@ -6,7 +6,6 @@ import { SECOND_US } from '../../../base/time-units.ts';
 import { AMPLE_QUOTA_BYTES, quotaSql } from '../../../cases/memory/execute/ample-quota.ts';
 import { busySessions } from '../../../cases/memory/execute/busy-sessions.ts';
 import {
-  areEqual,
   limitUnderPressureUs,
   ScenarioRunner,
 } from '../../../cases/memory/execute/scenario-runner.ts';
@@ -19,7 +18,7 @@ import {
 } from '../../../cases/memory/execute/trial.ts';
 import type { PressureSession, ServerAccess } from '../../../cases/memory/server-access.ts';
 import { executeUnderPressure, type PressureOutcome } from '../../../cases/pressure/executor.ts';
-import { digestOf, type ResultDigest } from '../../../cases/pressure/result-digest.ts';
+import { areEqual, digestOf, type ResultDigest } from '../../../cases/pressure/result-digest.ts';
 import { ASSUMED_NEED_BYTES, isCancellation } from '../../../cases/pressure/session-quota.ts';
 import { ignoreFailure } from '../../../cases/responses.ts';
 import { type ExecutionRecord, endingByUsage } from '../../../checker/contract/execution.ts';
