@@ -46,6 +46,8 @@ servers:
         tmp-storage-path = "{data}/tmp"
         enable-telemetry = false
         [log]
+        # Some recovered panics are logged only as errors, and their frame is in the error's stack.
+        enable-error-stack = true
         slow-query-file = "{data}/slow.log"
         [log.file]
         filename = "{data}/tidb.log"

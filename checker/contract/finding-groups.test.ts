@@ -54,6 +54,16 @@ describe('a wrong result', () => {
     expect(newOnes([killed], [KNOWN])).toEqual([]);
   });
 
+  test('is the same with other values as with missing rows, if it has a trigger', () => {
+    const values = { ...VARIANCE, ...OTHER_VALUE };
+    expect(newOnes([values, VARIANCE])).toEqual([KNOWN]);
+    expect(newOnes([values], [KNOWN])).toEqual([]);
+    expect(newOnes([VARIANCE], [KNOWN.replace('missing', 'different')])).toEqual([]);
+    expect(newOnes([OTHER_VALUE], ['wrong result: missing rows in HashAgg'])).toEqual([
+      'wrong result: different rows in HashAgg',
+    ]);
+  });
+
   test('loses the triggers that an experiment has ruled out', () => {
     expect(newOnes([{ ...VARIANCE, event: 'KILL', attribution: { ruledOut: ['KILL'] } }])).toEqual([
       KNOWN,

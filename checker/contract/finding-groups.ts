@@ -95,9 +95,10 @@ export class FindingGroups {
     const { kind, former } = problem;
     const sufficient = sufficientSignatures(problem);
     const stored = [...sufficient, ...(former ? [signatureOf({ kind, ...former })] : [])];
+    const moreGeneral = sufficient.slice(0, sufficient.indexOf(signatureOf(problem)));
     return (
       stored.find((signature) => this.isExpected(signature)) ??
-      sufficient.slice(0, -1).find((signature) => this.groups.has(signature))
+      moreGeneral.find((signature) => this.groups.has(signature))
     );
   }
 

@@ -21,6 +21,11 @@ export function isPassiveWorker(stack: string): boolean {
   return PASSIVE.test(stack);
 }
 
+/** Whether a goroutine waits for the workers of a coprocessor request. */
+export function waitsForReader(stack: string): boolean {
+  return tidbFrames(stack)[0]?.endsWith('(*copIterator).recvFromRespCh') === true;
+}
+
 /** Whether an allocation is a parameter of a prepared statement, as it arrives or once decoded. */
 export function keepsParameter(stack: string): boolean {
   return /\.(?:handleStmtSendLongData|ExecBinaryParam)\b/.test(stack);

@@ -19,7 +19,13 @@ import { isClusterError, symptomsOfError } from '../causes/symptoms.ts';
 import { codeOf, isRuntimeError, quotaEnding } from './errors.ts';
 import { type ExecutionRecord, hasResult, isBreaching } from './execution.ts';
 import { type ContractProblem, worstFirst } from './finding.ts';
-import { isPassiveWorker, keepsParameter, tidbFrames, topFrame } from './go-stack.ts';
+import {
+  isPassiveWorker,
+  keepsParameter,
+  tidbFrames,
+  topFrame,
+  waitsForReader,
+} from './go-stack.ts';
 import { holdersAmong, suspectsAmong } from './operators.ts';
 import { crashProblem, NO_PANIC, originalPanics, panicProblem } from './panics.ts';
 import type { SecondEvent } from './scenario.ts';
@@ -173,7 +179,13 @@ function stall(record: ExecutionRecord): ContractProblem | undefined {
     blocked.every((stack) => AMONG_WORKERS.test(tidbFrames(stack)[0] ?? ''))
   ) {
     const observed = 'the statement hung: all its goroutines were blocked, until it was killed';
-    return { ...facts, observed, suspects: suspectsOf(record), stack: blocked.join('\n\n') };
+    const suspects = suspectsOf(record);
+    const stalled = { ...facts, observed, suspects, stack: blocked.join('\n\n') };
+    // Whatever operators are above a reader that delivers nothing, they only wait for their input.
+    const reader = blocked.find(waitsForReader);
+    if (reader === undefined) return stalled;
+    const symptom = `${facts.symptom} at ${topFrame(reader)}`;
+    return { ...stalled, symptom, suspects: [], former: { symptom: facts.symptom, suspects } };
   }
   if ((idleSeconds ?? seconds) <= MAX_IDLE_SECONDS) return undefined;
   if (idleSeconds === undefined)

@@ -38,6 +38,14 @@ test('wrong values of a spilled input remain suspect if a join or a filter loses
   ]);
 });
 
+test('an aggregation without any group is blamed alone, because no values explain that', () => {
+  const input = '└─HashJoin_6 | root | 90 | 90 | 9 KB';
+  const blamed = (groups: number) =>
+    attribution(lines(`HashAgg_2 | root | 9 | ${groups} | 1 KB`, input))?.operators;
+  expect(blamed(0)).toEqual(['HashAgg']);
+  expect(blamed(5)).toEqual(['HashAgg', 'HashJoin']);
+});
+
 test('the plan of a CTE is the input of its readers', () => {
   const plan = (cteRows: number): string =>
     lines(

@@ -24,6 +24,8 @@ interface PlanNode {
 /** They return all the rows that they get, or a fixed number, whatever the values are. */
 const COUNT_PRESERVING = /^(?:Sort|TopN|Window|Shuffle|Projection|Union|CTE)$/;
 
+const GROUPING = /^(?:HashAgg|StreamAgg)$/;
+
 /** A store applies these to each page, so the rows of their reader depend on the paging. */
 const PER_PAGE = /^(?:HashAgg|StreamAgg|TopN|Limit)$/;
 
@@ -56,7 +58,7 @@ export function attributeByRows(
     !node.isInStore && (node.wroteToDisk || spilledBy.includes(node.operator));
   const suspects = lowest.flatMap((node) => {
     // A filter, a join or a grouping also changes its rows if it receives wrong values.
-    const feeding = COUNT_PRESERVING.test(node.operator) ? [] : below(node).filter(hasSpilled);
+    const feeding = isIndependentOfValues(node) ? [] : below(node).filter(hasSpilled);
     return feeding.length === 0 || hasSpilled(node) ? [node, ...feeding] : feeding;
   });
   // An operator that runs dry makes a join stop reading its other input.
@@ -65,6 +67,11 @@ export function attributeByRows(
     operators: [...new Set(blamed.map(({ operator }) => operator))].sort(inListOrder),
     losesRows: blamed.some((node) => node.rows < (rightRows.get(node.id) ?? 0)),
   };
+}
+
+/** Whether no values in its input explain its number of rows. Any input has at least one group. */
+function isIndependentOfValues({ operator, rows }: PlanNode): boolean {
+  return COUNT_PRESERVING.test(operator) || (GROUPING.test(operator) && rows === 0);
 }
 
 /** As in other signatures. Operators that hold no memory come first. */

@@ -9,6 +9,9 @@ export type Signed = Pick<ContractProblem, 'kind' | 'symptom' | 'suspects' | 'tr
 export const MISSING_ROWS = 'missing rows';
 export const DIFFERENT_ROWS = 'different rows';
 
+/** The rows that an operator loses may reach the client as other values of an outer one. */
+const ROW_SYMPTOMS: readonly string[] = [MISSING_ROWS, DIFFERENT_ROWS];
+
 /** What may follow the symptom. */
 const QUALIFIER = /^(?:$| in | with )/;
 
@@ -21,11 +24,15 @@ export function signatureOf({ kind, symptom, suspects = [], triggers = [] }: Sig
 
 /**
  * The signatures of the defects that suffice to explain a problem: those of its suspects with any
- * subset of its triggers. The most general comes first, and its own last.
+ * subset of its triggers, the most general first. An operator and a trigger identify the cause of a
+ * wrong result, whichever symptom the statement above the operator has made of it.
  */
 export function sufficientSignatures(problem: Signed): string[] {
-  const subsets = subsetsOf(problem.triggers ?? []);
-  return subsets.map((triggers) => signatureOf({ ...problem, triggers }));
+  return subsetsOf(problem.triggers ?? []).flatMap((triggers) => {
+    const isIdentified = triggers.length > 0 && ROW_SYMPTOMS.includes(problem.symptom);
+    const symptoms = isIdentified ? ROW_SYMPTOMS : [problem.symptom];
+    return symptoms.map((symptom) => signatureOf({ ...problem, symptom, triggers }));
+  });
 }
 
 /** The smallest first. */
@@ -35,17 +42,15 @@ function subsetsOf(items: readonly string[]): string[][] {
   return subsets.sort((a, b) => a.length - b.length);
 }
 
-/**
- * Whether a problem is that of a signature. For one statement, the operators need not be compared.
- * The rows that an operator loses may reach the client as other values of an outer one.
- */
+/** Whether a problem is that of a signature. For one statement, no operators are compared. */
 export function hasSymptomOf(
   problem: Signed & Pick<ContractProblem, 'former'>,
   signature: string,
 ): boolean {
   const { kind, symptom, former } = problem;
-  const rows = [MISSING_ROWS, DIFFERENT_ROWS];
-  const symptoms = rows.includes(symptom) ? rows : [symptom, former?.symptom ?? symptom];
+  const symptoms = ROW_SYMPTOMS.includes(symptom)
+    ? ROW_SYMPTOMS
+    : [symptom, former?.symptom ?? symptom];
   return symptoms
     .map((one) => signatureOf({ kind, symptom: one }))
     .some((start) => signature.startsWith(start) && QUALIFIER.test(signature.slice(start.length)));
@@ -63,21 +68,39 @@ export function namesFinding(text: string): boolean {
   return FINDING_KINDS.some((kind) => folderNameOf(text).startsWith(`${folderNameOf(kind)}-`));
 }
 
+/** The inverse of `signatureOf` for the name of a folder, if that has suspects. */
+function problemOfName(name: string): Signed | undefined {
+  const kind = FINDING_KINDS.find((one) => name.startsWith(`${folderNameOf(one)}-`));
+  const rest = kind === undefined ? '' : name.slice(kind.length + 1);
+  const [, symptom, where, when] = /^(.*?)-in-(.+?)(?:-with-(.+))?$/.exec(rest) ?? [];
+  if (kind === undefined || symptom === undefined || where === undefined) return undefined;
+  return {
+    kind,
+    symptom: symptom.replaceAll('-', ' '),
+    suspects: where.split('-or-'),
+    triggers: when?.split('-and-') ?? [],
+  };
+}
+
 /**
  * Other names under which the finding of a folder's name may have been reported, for those who have
- * only names. `sufficient`: with fewer triggers. `possible`: with one of its several suspects.
+ * only names. `sufficient`: the more general ones. `possible`: with one of its several suspects.
+ *
+ * @param text the name, perhaps after a rule and a colon
  */
-export function relatedNames(name: string): Record<'sufficient' | 'possible', string[]> {
-  const [, start, where = '', when] = /^(.*?-in-)(.+?)(?:-with-(.+))?$/.exec(name) ?? [];
-  if (start === undefined) return { sufficient: [], possible: [] };
-  const namesIn = (suspects: string): string[] =>
-    subsetsOf(when?.split('-and-') ?? []).map((triggers) =>
-      [start + suspects, ...(triggers.length > 0 ? [triggers.join('-and-')] : [])].join('-with-'),
+export function relatedNames(text: string): Record<'sufficient' | 'possible', string[]> {
+  const [, rule = '', name = ''] = /^(.*: )?(.*)$/.exec(text) ?? [];
+  const problem = problemOfName(name);
+  if (problem === undefined) return { sufficient: [], possible: [] };
+  const { suspects = [] } = problem;
+  const namesIn = (operators: readonly string[]): string[] =>
+    sufficientSignatures({ ...problem, suspects: operators }).map(
+      (signature) => rule + folderNameOf(signature),
     );
-  const suspects = where.split('-or-');
+  const all = namesIn(suspects);
   return {
-    sufficient: namesIn(where).slice(0, -1),
-    possible: suspects.length > 1 ? suspects.flatMap(namesIn) : [],
+    sufficient: all.slice(0, Math.max(0, all.indexOf(text))),
+    possible: suspects.length > 1 ? suspects.flatMap((operator) => namesIn([operator])) : [],
   };
 }
 

@@ -17,7 +17,8 @@ export const FUNCTION_TRIGGERS: Readonly<Record<string, RegExp>> = {
   BIT: /^BIT_(?:AND|OR|XOR)$/i,
 };
 
-const AGGREGATING: readonly string[] = ['HashAgg', 'StreamAgg', 'Window'];
+/** The operators that evaluate those functions. */
+export const AGGREGATING: readonly string[] = ['HashAgg', 'StreamAgg', 'Window'];
 
 /** A time limit is a KILL that the server sends itself. A forced spill is only a spill. */
 const EVENT_TRIGGERS: Readonly<Partial<Record<SecondEvent, string>>> = {

@@ -5,18 +5,25 @@
  */
 import type { Attribution, ExecutionRecord } from '../../../checker/contract/execution.ts';
 import { suspectsAmong } from '../../../checker/contract/operators.ts';
-import { FUNCTION_TRIGGERS, triggerOf, triggersOf } from '../../../checker/contract/triggers.ts';
+import {
+  AGGREGATING,
+  FUNCTION_TRIGGERS,
+  triggerOf,
+  triggersOf,
+} from '../../../checker/contract/triggers.ts';
 import { locateByRows } from '../../pressure/row-experiment.ts';
 import { ignoreFailure } from '../../responses.ts';
 import type { Pressure, ReferenceExecution, ScenarioRunner } from './scenario-runner.ts';
 
-/** Executions without a trigger, after which it stays in the signature. */
+/** The executions of one experiment. */
 const ATTEMPTS = 4;
 
 interface Experiment {
   readonly reference: ReferenceExecution;
   readonly pressure: Pressure;
 }
+
+type Result = ExecutionRecord['result'];
 
 export class Attributor {
   /** The wrong results of one statement are taken to have one cause. */
@@ -38,13 +45,19 @@ export class Attributor {
     const suspects = attribution.operators ?? suspectsAmong(record.operators, record.spilledBy);
     const ruledOut = [...(attribution.ruledOut ?? [])];
     let simplest = failed;
+    let needsFunction = false;
     for (const trigger of triggersOf({ ...record, attribution }, suspects)) {
-      const simpler = await this.failingWithout(trigger, simplest).catch(ignoreFailure);
+      const simpler = await this.without(trigger, simplest).catch(ignoreFailure);
       if (simpler === undefined) continue;
-      ruledOut.push(trigger);
-      simplest = simpler;
+      const results = await this.repeat(simpler, 'different');
+      if (results.includes('different')) {
+        ruledOut.push(trigger);
+        simplest = simpler;
+      } else needsFunction ||= trigger in FUNCTION_TRIGGERS && results.includes('same');
     }
     attribution = { ...attribution, ruledOut };
+    if (needsFunction && (await this.isAlwaysWrong(simplest, suspects)))
+      attribution = { ...attribution, operators: suspects.filter(evaluatesFunctions) };
     this.known.set(failed.reference, attribution);
     return { ...record, attribution };
   }
@@ -61,19 +74,28 @@ export class Attributor {
     });
   }
 
-  private async failingWithout(
-    trigger: string,
-    failed: Experiment,
-  ): Promise<Experiment | undefined> {
-    const simpler = await this.without(trigger, failed);
-    for (let attempt = 0; simpler !== undefined && attempt < ATTEMPTS; attempt++) {
-      const executed = await this.runner.execute(simpler.reference, simpler.pressure);
+  /**
+   * If a result is always wrong with a function and never without, the operator that evaluates it
+   * is the cause. False without a further experiment if that would clear no suspect.
+   */
+  private async isAlwaysWrong(failed: Experiment, suspects: readonly string[]): Promise<boolean> {
+    if (suspects.every(evaluatesFunctions)) return false;
+    const results = await this.repeat(failed, 'same');
+    return results.includes('different') && !results.includes('same');
+  }
+
+  /** The results of up to `ATTEMPTS` executions, which end at the decisive one or at an error. */
+  private async repeat({ reference, pressure }: Experiment, decisive: Result): Promise<Result[]> {
+    const results: Result[] = [];
+    while (results.length < ATTEMPTS && !results.includes(decisive)) {
+      const executed = await this.runner.execute(reference, pressure).catch(ignoreFailure);
+      if (executed === undefined) break;
       // Its wrong result counts as that of the original execution.
       const { result, ...record } = executed.record;
       this.report(record);
-      if (result === 'different') return simpler;
+      results.push(result);
     }
-    return undefined;
+    return results;
   }
 
   /** Undefined for a setting of the server, which only a restart would change. */
@@ -90,6 +112,10 @@ export class Attributor {
     const quotaBytes = Math.ceil((pressure.quotaBytes * plainer.needBytes) / reference.needBytes);
     return { reference: plainer, pressure: { ...pressure, quotaBytes } };
   }
+}
+
+function evaluatesFunctions(operator: string): boolean {
+  return AGGREGATING.includes(operator);
 }
 
 /** Replaces each call of some aggregate functions by `COUNT(*)`. */

@@ -166,6 +166,8 @@ function tidbKind(program: string, { tidb, memory }: LocalSettings, hasStores: b
         'enable-telemetry = false',
         "# With a region for each system table, PD's schedulers would seldom meet the workload.",
         'split-table = false',
+        '# Some recovered panics are logged only as errors, whose stack has their frame.',
+        'log.enable-error-stack = true',
         'log.slow-query-file = "{data}/slow.log"',
       ],
     ),
