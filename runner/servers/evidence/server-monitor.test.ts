@@ -86,6 +86,19 @@ test('a statement hangs if its goroutines stay blocked in the same places', asyn
   expect(signaturesOf({ ending: 'hung', blocked })).toEqual(['hang: sortexec.SortExec.Close']);
 });
 
+test('a stall at a reader has one signature, whichever operators wait for it', () => {
+  const waitIn = (frame: string): string =>
+    `goroutine [select]:\ngithub.com/pingcap/tidb/pkg/${frame}\n\tfile.go:1`;
+  const join = waitIn('executor/join.wait4BuildSide');
+  const reader = waitIn('store/copr.(*copIterator).recvFromRespCh');
+  const stall = (...blocked: string[]) =>
+    signaturesOf({ ending: 'timed out', operators: ['HashJoin'], blocked });
+  expect(stall(join)).toEqual(['hang: no progress until KILL in HashJoin']);
+  expect(stall(join, reader)).toEqual([
+    'hang: no progress until KILL at copr.copIterator.recvFromRespCh',
+  ]);
+});
+
 test.each([
   ['a worker can run', [`${HANG}\n${LEAK.replace(/\[.*\]:/, '[runnable]:')}`]],
   [
@@ -123,6 +136,17 @@ test('files and goroutines count once, for the execution that left them', async 
 test('workers that end a little after their statement are no leak', async () => {
   const { monitor, dumps } = await watched();
   dumps.push(LEAK, '');
+  expect((await monitor.leaks('first')).size).toBe(0);
+});
+
+test('one dump shows no leak, even if it takes longer than the patience', async () => {
+  const dumps = ['', LEAK, ''];
+  const goroutines = async () => {
+    await setTimeout(40);
+    return statementGoroutines(`${IDLE}\n${dumps.shift()}`);
+  };
+  const status = { address: 'db:10080', goroutines, heap: async () => undefined };
+  const { monitor } = await watched({ status });
   expect((await monitor.leaks('first')).size).toBe(0);
 });
 

@@ -271,28 +271,32 @@ export class ServerMonitor<Origin> {
     const first = await this.look(latest);
     // Goroutines that begin later are of other statements, unless one of these has started them.
     const ids = new Set(first.goroutines.map(({ id }) => id));
-    let idleSinceMs = fromMs;
+    // However long a dump takes, the patience must lie between two of them.
+    let idleSinceMs = performance.now();
+    let lookedMs = fromMs;
     for (let left = first, pauseMs = 10; ; pauseMs = Math.min(2 * pauseMs, 500)) {
       const { files } = left;
       const known = left.goroutines.filter(({ id, parent = '' }) => ids.has(id) || ids.has(parent));
       const goroutines = known.filter(({ role }) => role === 'worker');
       if (files.length + goroutines.length === 0) return { files, goroutines };
       const nowMs = performance.now();
-      if (known.some(({ role, isBlocked }) => role !== 'worker' || !isBlocked)) idleSinceMs = nowMs;
+      const isBusy = known.some(({ role, isBlocked }) => role !== 'worker' || !isBlocked);
+      if (isBusy) idleSinceMs = nowMs;
       const places = [
         ...goroutines.map(({ stack }) => `leak ${topFrame(stack)}`),
         ...files.map(kindOfFile),
       ];
-      if (nowMs - idleSinceMs >= this.patienceWith(places)) {
+      if (lookedMs - idleSinceMs >= this.patienceWith(places)) {
         this.confirm(places);
         return { goroutines, files: await this.unlessOfOthers(files) };
       }
-      if (nowMs - fromMs > this.patience.busyMs) {
+      if (isBusy && nowMs - fromMs > this.patience.busyMs) {
         this.caveats.statusPort =
           'files or goroutines remained, but a statement was still running, which may own them';
         return { files: [], goroutines: [] };
       }
       await sleep(pauseMs);
+      lookedMs = performance.now();
       left = await this.look(latest);
     }
   }
