@@ -3,7 +3,7 @@
  * and the range. Absolute figures depend on the machine, so compare their ratio to the bare loop of
  * the same run.
  *
- *     npm run bench                 everything but `long-100h`, `long-local` and `long-defects`
+ *     npm run bench                 everything but those of `ON_REQUEST`
  *     npm run bench -- verify-1m    one scenario
  *
  * The scenarios `verify-…` compare with other databases. `npm install --prefix tools/bench/peers`
@@ -25,11 +25,12 @@ import { SCENARIOS, type ScenarioName } from './scenarios.ts';
 /** Measurements of each scenario. */
 const REPEATS = 3;
 
-/** These take half an hour or more. */
+/** These take a quarter of an hour or more. */
 const ON_REQUEST: readonly string[] = [
   'long-100h',
   'long-local',
   'long-defects',
+  'long-identity',
 ] satisfies ScenarioName[];
 
 async function measure(name: string): Promise<Figures> {

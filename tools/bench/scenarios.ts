@@ -13,6 +13,7 @@ import type { Settings } from '../../runner/settings/settings.ts';
 import { assemble } from '../../runner/simulation/assemble.ts';
 import { analytic } from './analytic.ts';
 import { applicationMemory, applicationSeeds } from './application.ts';
+import { defectIdentity } from './defect-identity.ts';
 import type { Figures } from './figures.ts';
 import { localRun } from './local-run.ts';
 import { longRun } from './long-run.ts';
@@ -61,6 +62,7 @@ export const SCENARIOS = {
   'long-100h': () => longRun(100),
   'long-local': () => localRun(builtFile('cli.js')),
   'long-defects': defectsInDefaultLedger,
+  'long-identity': () => defectIdentity(builtFile('cli.js')),
 } as const;
 
 export type ScenarioName = keyof typeof SCENARIOS;

@@ -1,15 +1,12 @@
 import { SECOND_US } from '../../base/time-units.ts';
 import { span } from '../../base/virtual-time.ts';
 import { BUGS } from '../../cluster/shared/bugs.ts';
-import { Rng } from '../../cluster/sim/rng.ts';
 import type { RunState } from '../../runner/phases/input-and-result.ts';
 import { type TrialAnswer, trial } from '../../runner/run/trial.ts';
 import { resolveOptions } from '../../runner/settings/options.ts';
 import type { Settings } from '../../runner/settings/settings.ts';
 import type { Figures } from './figures.ts';
-
-/** No workload or nemesis was tuned on this seed. */
-const SEED = '770004';
+import { BENCH_SEED, shuffled } from './shuffled.ts';
 
 /** Found defects that run again with a late start; each first needs two healthy hours. */
 const SAMPLED = 20;
@@ -22,7 +19,9 @@ const LATE: Settings = { runTimeUs: 3 * 3600 * SECOND_US };
 export async function defectsInDefaultLedger(): Promise<Figures> {
   const defects = Object.keys(BUGS);
   const found = await foundAmong(defects, {});
-  const sample = sampleOf(found).map((defect) => `${defect}@2h`);
+  const sample = shuffled(found, 'late-defects')
+    .slice(0, SAMPLED)
+    .map((defect) => `${defect}@2h`);
   const foundLate = await foundAmong(sample, LATE);
   return {
     'seeded defects': defects.length,
@@ -45,13 +44,6 @@ async function foundAmong(defects: readonly string[], settings: Settings): Promi
   return found;
 }
 
-function sampleOf(defects: readonly string[]): string[] {
-  const random = new Rng(SEED, 'late-defects');
-  const left = [...defects];
-  const length = Math.min(SAMPLED, left.length);
-  return Array.from({ length }, () => left.splice(random.nextInt(left.length), 1)).flat();
-}
-
 async function untilViolation(
   settings: Settings,
 ): Promise<TrialAnswer & { readonly endUs: number }> {
@@ -61,6 +53,6 @@ async function untilViolation(
     hasViolation = violations.length > 0;
     endUs = nowUs;
   };
-  const options = resolveOptions('ledger', settings, () => SEED);
+  const options = resolveOptions('ledger', settings, () => BENCH_SEED);
   return { ...(await trial(options, () => hasViolation, undefined, step)), endUs };
 }
