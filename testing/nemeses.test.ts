@@ -43,9 +43,7 @@ function stallAndStop(fault: 'kill' | 'power_cut'): FaultPlan {
   return { faults };
 }
 
-test('a store that acknowledges before persisting is detected, after a kill or a power cut', {
-  timeout: 120_000,
-}, async () => {
+test('a store that acknowledges before persisting is detected, after a kill or a power cut', async () => {
   const settings: Settings = {
     ...LOAD,
     runTimeUs: 30 * SECOND_US,
@@ -72,12 +70,12 @@ test('a PD member that loses power during a disk stall recovers an intact log', 
 });
 
 describe('a ledger survives', () => {
-  test.each(NEMESES.map(({ name }) => name))('%s', { timeout: 60_000 }, async (name) => {
+  test.each(NEMESES.map(({ name }) => name))('%s', async (name) => {
     await underFaults({ nemeses: [name], seed: '32624' });
   });
 
   const overlapping = ['random_kill', 'partition_one', 'loss', 'pause', 'big_skews', 'slow_disk'];
-  test('several at once', { timeout: 120_000 }, async () => {
+  test('several at once', async () => {
     const settings: Settings = { nemeses: overlapping, nemesisMode: 'overlap', seed: '5' };
     const result = await underFaults(settings);
     expect(new Set(result.faults.map(({ nemesis }) => nemesis))).toEqual(new Set(overlapping));

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { resolveOptions } from '../../runner/settings/options.ts';
 import { Trials, trialTimeoutMs } from './trials.ts';
 
-/** A fake worker whose trials fail after 300 ms, unless they are stopped first. */
+/** A fake worker whose trials fail after 300 ms. One with the seed `endless` must be stopped. */
 const WORKER = `
   const reply = (interrupted) => {
     const failures = interrupted ? [] : [{ check: 'slow', rule: '' }];
@@ -13,7 +13,7 @@ const WORKER = `
     clearTimeout(timer);
     if (message === 'leave') process.disconnect();
     else if (message === 'stop') reply(true);
-    else timer = setTimeout(reply, 300, false);
+    else if (message.task.trial.seed !== 'endless') timer = setTimeout(reply, 300, false);
   });`;
 
 test('the timeout of a candidate grows with the wall time of the saved run', () => {
@@ -30,7 +30,7 @@ test('a candidate that times out is counted, and the saved run has no timeout', 
   });
   const options = { ...resolveOptions('bank', {}, () => '1'), plan: { faults: [] } };
   const { signal } = new AbortController();
-  expect(await trials.run(options, signal)).toBeUndefined();
+  expect(await trials.run({ ...options, seed: 'endless' }, signal)).toBeUndefined();
   expect(await trials.runToEnd(options, signal)).toMatchObject({ failures: [{ check: 'slow' }] });
   expect([trials.timedOut, trials.count]).toEqual([1, 1]);
   await trials.close();

@@ -146,7 +146,7 @@ describe('a plan file', () => {
     });
     const text = ['faults:', ...faults].join('\n');
     expect(readPlan('p.yaml', text, topology, 20_000 * SECOND_US).faults).toHaveLength(20_000);
-  }, 60_000);
+  });
 
   test('of ten years is refused if it repeats too often', () => {
     const years = 10 * 365 * 86_400 * SECOND_US;

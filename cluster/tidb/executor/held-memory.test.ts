@@ -111,7 +111,7 @@ beforeAll(async () => {
     await sql.execute(session, `INSERT INTO t VALUES ${rows.join()}`);
     clients.set(profile, { sql, session });
   }
-}, 60_000);
+});
 
 test('operators track what they hold, and spill or fail under a smaller quota', async () => {
   const trial = async ({ profile, shape, rows, quotaPart }: Trial): Promise<void> => {
@@ -134,7 +134,7 @@ test('operators track what they hold, and spill or fail under a smaller quota', 
     expect(await run('SELECT 1')).toEqual([[1]]);
   };
   await fc.assert(fc.asyncProperty(TRIALS, trial), { seed: 13, numRuns: 24 });
-}, 120_000);
+});
 
 test('INL_MERGE_JOIN is rejected in versions that honour it, and ignored in others', async () => {
   const text = joining('INL_MERGE_JOIN(b)', 'b.id = a.other')(9);

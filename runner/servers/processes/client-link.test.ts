@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { NO_DELAY } from '../network/ordered-delivery.ts';
 import { ClientLink } from './client-link.ts';
 
@@ -49,7 +49,11 @@ test('a response is delayed by the latency until the delay is removed', async ()
   expect(late.response).toBe('late');
   expect(late.tookMs).toBeGreaterThanOrEqual(199);
   link.delay = NO_DELAY;
-  expect((await echo(connection, 'soon')).tookMs).toBeLessThan(late.tookMs);
+  // An upper bound on the latency would fail on a busy machine. Only a delay draws its jitter.
+  const jitter = vi.spyOn(Math, 'random');
+  onTestFinished(() => jitter.mockRestore());
+  expect((await echo(connection, 'soon')).response).toBe('soon');
+  expect(jitter).not.toHaveBeenCalled();
   connection.destroy();
 });
 
