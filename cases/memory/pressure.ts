@@ -91,6 +91,12 @@ export class PressureSteps {
     if (!takesHint(sql)) return false;
     // Older plan caches drop SET_VAR, and REPLACE does not take it from its SELECT.
     if (source === 'SET_VAR') return protocol === undefined && !sql.startsWith('REPLACE');
+    // Not every form of INSERT can have a binding, and the planner of point gets looks for none.
+    if (source === 'binding') {
+      const isBound =
+        !/^(?:INSERT|REPLACE)/.test(sql) && !this.reference.plan.includes('Point_Get');
+      return protocol === undefined && isBound;
+    }
     return quotaBytes > LEAST_COARSE_BYTES;
   }
 

@@ -1,6 +1,7 @@
 import type { QuotaSource } from '../../checker/contract/scenario.ts';
-import { ANALYZE_QUOTA } from '../../checker/contract/scenario-sql.ts';
+import { ANALYZE_QUOTA, quotaSteps } from '../../checker/contract/scenario-sql.ts';
 import type { Session } from '../../cluster/shared/session.ts';
+import { ignoreFailure } from '../responses.ts';
 import type { SearchFeatures } from './features.ts';
 import { ARBITRATOR_MODE } from './generate/scenarios.ts';
 import type { ServerAccess } from './server-access.ts';
@@ -28,14 +29,26 @@ export async function readOffers(
   if (!features.has('limits')) return { variables: new Set(ofSession), quotaSources: [] };
   // Only on a server of its own does a search change global variables.
   const globals = server.configure ? await namesOf("SHOW GLOBAL VARIABLES LIKE 'tidb_mem%'") : [];
-  // Older versions ignore this hint.
-  const { rows } = await execute(`SELECT /*+ SET_VAR(${QUOTA} = 123456) */ @@${QUOTA}`);
   return {
     variables: new Set([...ofSession, ...globals]),
     quotaSources: [
       'MEMORY_QUOTA',
-      ...(String(rows[0]?.[0]) === '123456' ? (['SET_VAR'] as const) : []),
+      ...((await applies(server, 'SET_VAR')) ? (['SET_VAR'] as const) : []),
+      ...((await applies(server, 'binding')) ? (['binding'] as const) : []),
       ...(globals.includes(QUOTA) ? (['global variable'] as const) : []),
     ],
   };
+}
+
+/** Older versions ignore SET_VAR, and the simulation has no bindings. */
+async function applies(server: ServerAccess, quotaSource: QuotaSource): Promise<boolean> {
+  const quotaBytes = 1_234_567;
+  const { before, sql } = quotaSteps({ sql: `SELECT @@${QUOTA}`, quotaBytes, quotaSource });
+  const session = await server.connect();
+  try {
+    for (const each of before) await session.execute(each).catch(ignoreFailure);
+    return Number((await session.execute(sql)).rows[0]?.[0]) === quotaBytes;
+  } finally {
+    session.close();
+  }
 }

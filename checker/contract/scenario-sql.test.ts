@@ -34,6 +34,16 @@ test('MEMORY_QUOTA rounds a quota up to whole MiB, and SET_VAR keeps it', () => 
   expect(quotaSteps({ ...limited, quotaSource: 'SET_VAR' }).sql).toContain('= 1500000)');
 });
 
+test('a binding gives its hint to an unchanged statement', () => {
+  expect(quotaSteps({ sql: 'SELECT 1', quotaBytes: 500, quotaSource: 'binding' })).toEqual({
+    before: [
+      'CREATE SESSION BINDING FOR SELECT 1 USING SELECT /*+ SET_VAR(tidb_mem_quota_query = 500) */ 1',
+    ],
+    sql: 'SELECT 1',
+    after: ['DROP SESSION BINDING FOR SELECT 1'],
+  });
+});
+
 test('ANALYZE gets its quota from its own global variable', () => {
   const analyze = { sql: 'ANALYZE TABLE t', quotaBytes: 500 };
   expect(hasGlobalQuota(analyze)).toBe(true);

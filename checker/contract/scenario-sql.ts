@@ -43,6 +43,7 @@ export function quotaSteps(scenario: Limited): QuotaSteps {
     after: [],
   });
   const after = [`SET ${QUERY_QUOTA} = DEFAULT`];
+  const setVar = `SET_VAR(${QUERY_QUOTA} = ${bytes})`;
   if (isAnalyze(sql)) {
     const set = `SET GLOBAL ${ANALYZE_QUOTA} =`;
     return { before: [`${set} ${bytes}`], sql, after: [`${set} DEFAULT`] };
@@ -51,7 +52,11 @@ export function quotaSteps(scenario: Limited): QuotaSteps {
     case 'MEMORY_QUOTA':
       return hinted(`MEMORY_QUOTA(${bytes / MIB} MB)`);
     case 'SET_VAR':
-      return hinted(`SET_VAR(${QUERY_QUOTA} = ${bytes})`);
+      return hinted(setVar);
+    case 'binding': {
+      const create = `CREATE SESSION BINDING FOR ${sql} USING ${withHint(sql, setVar)}`;
+      return { before: [create], sql, after: [`DROP SESSION BINDING FOR ${sql}`] };
+    }
     case 'global variable': {
       // DEFAULT gives a session the global value, as a new connection would get it.
       const set = `SET GLOBAL ${QUERY_QUOTA} = ${bytes}, SESSION ${QUERY_QUOTA} = DEFAULT`;

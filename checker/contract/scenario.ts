@@ -23,8 +23,8 @@ export interface ServerSettings {
 /** How a client receives a result: as text, from a prepared statement, or through a cursor. */
 export type Protocol = 'text' | 'prepared' | 'cursor';
 
-/** What sets a statement's quota, if not the session variable. The last two are hints. */
-export type QuotaSource = 'global variable' | 'MEMORY_QUOTA' | 'SET_VAR';
+/** What sets a statement's quota, if not the session variable. A binding adds the hint SET_VAR. */
+export type QuotaSource = 'global variable' | 'MEMORY_QUOTA' | 'SET_VAR' | 'binding';
 
 /** Everything that repeats an execution on an empty database. */
 export interface Scenario {

@@ -46,6 +46,7 @@ const QUOTA_SOURCES: Readonly<Record<QuotaSource, string>> = {
   'global variable': 'limited by the global variable',
   MEMORY_QUOTA: 'limited by MEMORY_QUOTA',
   SET_VAR: 'limited by SET_VAR',
+  binding: 'limited by a binding',
 };
 
 const EVENTS: Readonly<Partial<Record<SecondEvent, string>>> = {
