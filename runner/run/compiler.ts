@@ -4,9 +4,6 @@ import { setFlagsFromString } from 'node:v8';
 const KNOWS_ALL_FLAGS = Number.parseInt(process.versions.v8, 10) >= 13;
 const IS_NODE_20 = process.versions.node.startsWith('20.');
 
-/** V8's default for `--interrupt-budget` there. */
-const NODE_20_BUDGET = 67_584;
-
 /**
  * Tunes V8 for a program with many functions and no hot spot. By default V8 inlines so much of the
  * simulation's generators that a third of its optimized code is deoptimized again; less inlining
@@ -22,8 +19,9 @@ export function tuneCompiler(): void {
   setFlagsFromString('--no-parallel-scavenge');
   // An inlined `map` returns another kind of array than the built-in, which deoptimizes its users.
   setFlagsFromString('--no-turbo-inline-array-builtins');
-  // Node 20 has no middle tier, and a run spends less time in baseline code if it optimizes sooner.
-  if (IS_NODE_20) setFlagsFromString('--interrupt-budget=25000');
+  // Node 20 has only the costly optimizer. Code that is optimized before it has met a few faults is
+  // discarded at the next one, and most code that faults reach never repays its compilation.
+  if (IS_NODE_20) setFlagsFromString('--interrupt-budget=150000');
   if (!KNOWS_ALL_FLAGS) return;
   // Events, requests and messages each come in more than four shapes.
   setFlagsFromString('--max-valid-polymorphic-map-count=20');
@@ -37,20 +35,24 @@ export function tuneCompiler(): void {
  * take longer to optimize than they ever run.
  */
 export function optimiseLate(): void {
-  if (IS_NODE_20) setFlagsFromString(`--interrupt-budget=${NODE_20_BUDGET}`);
   if (!KNOWS_ALL_FLAGS) return;
   setFlagsFromString('--invocation-count-for-maglev=1000');
   setFlagsFromString('--invocation-count-for-turbofan=20000');
 }
 
+const SMALL_BYTES = 400 * 2 ** 20;
 const LARGE_BYTES = 3 * 2 ** 30;
-const LONG_MS = 60_000;
 
 /**
- * V8 lets garbage grow to three times the live data, and dead objects retain their typed arrays.
- * Neither a large process nor a run of hours can afford that.
+ * Sets how much garbage may accumulate before a full collection. Each one also discards the
+ * optimized code of short-lived closures, so a small process should have few. But dead objects
+ * retain their typed arrays, which a large process cannot afford.
  */
-export function spareMemory(residentBytes: number, elapsedMs: number): void {
-  if (residentBytes > LARGE_BYTES) setFlagsFromString('--heap-growing-percent=30');
-  else if (elapsedMs > LONG_MS) setFlagsFromString('--heap-growing-percent=40');
+export function limitGarbage(residentBytes: number): void {
+  setFlagsFromString(`--heap-growing-percent=${garbagePercent(residentBytes)}`);
+}
+
+function garbagePercent(residentBytes: number): number {
+  if (residentBytes > LARGE_BYTES) return 30;
+  return residentBytes > SMALL_BYTES ? 40 : 300;
 }

@@ -6,7 +6,7 @@ import { HistoryFiles } from '../store/history-files.ts';
 import { LogFiles } from '../store/log-files.ts';
 import { FILES, type RunFolder } from '../store/run-folder.ts';
 import { StoreError } from '../store/store-error.ts';
-import { spareMemory } from './compiler.ts';
+import { limitGarbage } from './compiler.ts';
 import type { LiveReport } from './live-report.ts';
 import type { Progress } from './progress.ts';
 import { measureResources, type Shortage, shortageOf } from './resources.ts';
@@ -128,7 +128,7 @@ export class RunObserver implements Observer {
     this.flushedMs = ms;
     this.write(() => this.history.flush());
     this.write(() => this.logs.flush());
-    spareMemory(this.peakMemoryBytes(), ms - (this.loadBeganMs ?? ms));
+    limitGarbage(this.peakMemoryBytes());
     if (state.phase === 'safety' && ms - this.measuredMs >= MEASURE_MS) {
       this.measuredMs = ms;
       const resources = measureResources(this.folder.path, process.memoryUsage.rss());
