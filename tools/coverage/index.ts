@@ -1,63 +1,48 @@
 /**
- * `npm run executor-coverage -- [case] [seeds] [jobs]`: the share of the executor's lines that the
- * first seeds of a soak never run, from V8's block coverage. It counts the lines of the compiled
- * code, so types, comments and closing brackets do not lower the share.
+ * `npm run executor-coverage -- [case] [seeds] [jobs]`: the branches of the simulated cluster that
+ * the first seeds of a soak never take, by area.
+ *
+ * A branch is an arm of `if` or `?:`, the right side of `&&`, `||` or `??`, a `case`, a `catch`, or
+ * the body of a loop or a function. The list leaves out those inside another that is not taken.
  */
-import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import type { Profiler } from 'node:inspector';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
-import { join } from 'node:path';
-import { build } from 'esbuild';
+import { join, relative, sep } from 'node:path';
+import { build, type OnLoadArgs, type OnLoadResult } from 'esbuild';
 import { execa } from 'execa';
-import { cached } from '../../base/cached.ts';
 import { packageRoot } from '../../package-root.ts';
+import { type CodeBranch, instrument, TAKEN } from './branches.ts';
 
-const EXECUTOR = 'cluster/tidb/executor/';
 const FOLDER = join(packageRoot(), 'dist', 'coverage');
 const PROGRAM = join(FOLDER, 'run-seeds.mjs');
-const COUNTS = join(FOLDER, 'v8');
+const LIST = join(FOLDER, 'never-taken.txt');
 
-interface Line {
-  readonly file: string;
-  readonly text: string;
-  readonly hasRun: boolean;
+/** Folders of `cluster/`. A file belongs to the first that contains it. */
+// biome-ignore format: a word list is easier to scan in rows
+const AREAS = [
+  'tidb/executor/expression', 'tidb/executor', 'tidb/memory', 'tidb/txn',
+  'mvcc', 'tikv', 'raft', 'pd',
+];
+
+/** Several times the branches that there are. */
+const MAX_BRANCHES = 2 ** 16;
+
+const branches: CodeBranch[] = [];
+
+function areaOf(file: string): string | undefined {
+  return AREAS.find((area) => file.startsWith(`cluster/${area}/`));
 }
 
-/** For each character of the program, whether it has run in the process with these counts. */
-function charactersRun(counts: string, length: number): Uint8Array {
-  const scripts: Profiler.ScriptCoverage[] = JSON.parse(readFileSync(counts, 'utf8')).result;
-  const { functions = [] } = scripts.find(({ url }) => url.endsWith('/run-seeds.mjs')) ?? {};
-  const ranges = functions.flatMap((each) => each.ranges);
-  // A nested range overrides the one around it.
-  ranges.sort((a, b) => b.endOffset - b.startOffset - (a.endOffset - a.startOffset));
-  const hasRun = new Uint8Array(length);
-  for (const { count, startOffset, endOffset } of ranges) {
-    hasRun.fill(Math.sign(count), startOffset, endOffset);
-  }
-  return hasRun;
+function load({ path }: OnLoadArgs): OnLoadResult | undefined {
+  const file = relative(packageRoot(), path).replaceAll(sep, '/');
+  if (areaOf(file) === undefined) return undefined;
+  return { contents: instrument(file, readFileSync(path, 'utf8'), branches), loader: 'ts' };
 }
 
-/** A line has run if its first token has. esbuild starts each module with a comment. */
-function executorLines(): Line[] {
-  const program = readFileSync(PROGRAM, 'utf8');
-  const shards = readdirSync(COUNTS).map((file) =>
-    charactersRun(join(COUNTS, file), program.length),
-  );
-  const lines: Line[] = [];
-  let file = '';
-  for (const { 1: text = '', 0: line, index } of program.matchAll(/^ *(.*)$/gm)) {
-    file = /^\/\/ (\S+\.ts)$/.exec(text)?.[1] ?? file;
-    if (!file.startsWith(EXECUTOR) || /^(?:$|\/\/|\/?\*|[\])};,]+$)/.test(text)) continue;
-    const hasRun = shards.some((characters) => characters[index + line.length - text.length] === 1);
-    lines.push({ file: file.slice(EXECUTOR.length), text, hasRun });
-  }
-  return lines;
-}
-
-function row(name: string, lines: readonly Line[]): string {
-  const missed = lines.filter(({ hasRun }) => !hasRun).length;
-  const share = ((100 * missed) / lines.length).toFixed(1);
-  return `${name.padEnd(12)}${share.padStart(5)} %  ${missed} of ${lines.length} lines never run\n`;
+function printRow(name: string, isInRow: (branch: CodeBranch) => boolean): void {
+  const [some, all] = [untaken.filter(isInRow).length, branches.filter(isInRow).length];
+  const share = ((100 * some) / all).toFixed(1).padStart(5);
+  process.stdout.write(`${name.padEnd(26)}${share} %  ${some} of ${all} branches never taken\n`);
 }
 
 const [name = 'all', seeds = '200', jobs = `${availableParallelism()}`] = process.argv.slice(2);
@@ -71,21 +56,23 @@ await build({
   packages: 'external',
   platform: 'node',
   format: 'esm',
+  plugins: [{ name: 'branches', setup: (plugin) => plugin.onLoad({ filter: /\.ts$/ }, load) }],
+  banner: { js: `const ${TAKEN} = new Uint8Array(${MAX_BRANCHES});` },
+  footer: { js: `process.stdout.write(${TAKEN}.join(''));` },
 });
-const env = { ...process.env, NODE_V8_COVERAGE: COUNTS };
-await Promise.all(
+const shards = await Promise.all(
   Array.from({ length: Number(jobs) }, (_, at) =>
-    execa(process.execPath, [PROGRAM, name, seeds, `${at + 1}`, jobs], { env, stdio: 'inherit' }),
+    execa(process.execPath, [PROGRAM, name, seeds, `${at + 1}`, jobs], { stderr: 'inherit' }),
   ),
 );
 
-const all = executorLines();
-const byFolder = new Map<string, Line[]>();
-for (const line of all)
-  cached(byFolder, /^(\w+)\//.exec(line.file)?.[1] ?? '(top)', () => []).push(line);
-for (const [folder, lines] of byFolder) process.stdout.write(row(folder, lines));
-process.stdout.write(row('executor', all));
-const list = join(FOLDER, 'never-run.txt');
-const missed = all.filter(({ hasRun }) => !hasRun);
-writeFileSync(list, missed.map(({ file, text }) => `${file}: ${text}\n`).join(''));
-process.stdout.write(`The lines are listed in ${list}\n`);
+const isTaken = (index: number): boolean => shards.some(({ stdout }) => stdout[index] === '1');
+const untaken = branches.filter((_, index) => !isTaken(index));
+for (const area of AREAS) printRow(area, ({ file }) => areaOf(file) === area);
+printRow('all', () => true);
+const lines = untaken
+  .filter(({ parent }) => parent === undefined || isTaken(parent))
+  .sort((a, b) => a.file.localeCompare(b.file))
+  .map(({ file, line, text }) => `${file}:${line}: ${text}\n`);
+writeFileSync(LIST, lines.join(''));
+process.stdout.write(`The branches are listed in ${LIST}\n`);
