@@ -10,6 +10,7 @@ import { QuotaChecker } from '../checker/quota/quota-checker.ts';
 import type { ActionEvent } from '../cluster/tidb/index.ts';
 import { drain } from '../runner/run/drain.ts';
 import type { Settings } from '../runner/settings/settings.ts';
+import { runBasicSearch } from './basic-search.ts';
 import { runInMemory } from './run-in-memory.ts';
 import { SimulatedSql } from './sql/simulated-sql.ts';
 
@@ -82,7 +83,7 @@ test('an aggregation has no chance to spill when a forced event lowers the quota
     knownPanic: 'expect',
     gcLifeTimeUs: 3 * SECOND_US,
   };
-  const { result, verdict } = await runInMemory(settings, drain, undefined, undefined, 'memory');
+  const { result, verdict } = await runBasicSearch(settings);
   const seemsNeedless = ({ consumed, quota, untried }: ActionEvent): boolean =>
     untried.some(({ action, bytes = 0 }) => action === 'agg-spill' && consumed - bytes < quota);
   expect(result.memory?.actions.some(seemsNeedless)).toBe(true);

@@ -11,7 +11,7 @@ import { SECOND_US } from '../../base/time-units.ts';
 import type { Session } from '../../cluster/shared/session.ts';
 import type { Choices } from '../choices.ts';
 import { type ColumnFormula, tablesOver } from '../memory/generate/tables.ts';
-import { IN_SIMULATION, type SearchProfile } from '../memory/search-profile.ts';
+import { BASIC_SEARCH, type SearchProfile } from '../memory/search-profile.ts';
 import { numberOf } from '../responses.ts';
 
 /** Rows of a slice, however large the table has grown. */
@@ -30,7 +30,7 @@ type Accounts = readonly [first: number, last: number];
 
 export function overLedger(accounts: number): SearchProfile {
   return {
-    ...IN_SIMULATION,
+    ...BASIC_SEARCH,
     statementsPerRound: 8,
     delayUs: 60 * SECOND_US,
     retryUs: 20 * SECOND_US,

@@ -34,7 +34,11 @@ export class MemoryCase implements Case {
   readonly settings: readonly (readonly [string, string])[];
   private search: MemorySearch | undefined = undefined;
 
-  constructor(private readonly options: MemoryOptions) {
+  /** @param simulated the profile on the simulation */
+  constructor(
+    private readonly options: MemoryOptions,
+    private readonly simulated = IN_SIMULATION,
+  ) {
     this.settings = [['transfers-per-second', String(options.transfersPerSecond ?? 'unpaced')]];
   }
 
@@ -45,7 +49,7 @@ export class MemoryCase implements Case {
     // Waits until the cluster serves requests.
     await executeWithRetry(client, 'BEGIN');
     client.close();
-    const profile = ctx.isVirtual ? IN_SIMULATION : ON_REAL_SERVER;
+    const profile = ctx.isVirtual ? this.simulated : ON_REAL_SERVER;
     this.search = new MemorySearch(
       client,
       ctx.server,

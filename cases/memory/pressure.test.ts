@@ -2,8 +2,7 @@ import { expect, test } from 'vitest';
 import type { QuotaSource, Scenario } from '../../checker/contract/scenario.ts';
 import { Rng } from '../../cluster/sim/rng.ts';
 import { Choices } from '../choices.ts';
-import type { Pressure, ReferenceExecution } from './execute/scenario-runner.ts';
-import { SEARCH_FEATURES } from './features.ts';
+import type { ExecutedScenario, Pressure, ReferenceExecution } from './execute/scenario-runner.ts';
 import { PressureSteps } from './pressure.ts';
 
 const NEED_BYTES = 4_000_000;
@@ -17,7 +16,7 @@ function pressures(
   const steps = new PressureSteps(
     new Choices(new Rng('1', 'pressure')),
     reference as ReferenceExecution,
-    new Set(SEARCH_FEATURES),
+    false,
     SOURCES,
   );
   return Array.from({ length: 300 }, () => next(steps));
@@ -51,4 +50,16 @@ test('quotas reach from the least that TiDB accepts to just below the need', () 
   expect(first.filter((bytes) => bytes < 1024).length).toBeGreaterThan(50);
   const last = bytesOf(pressures({ sql: 'SELECT 1' })).filter((one) => one > 0.97 * NEED_BYTES);
   expect(last.filter((bytes) => bytes < NEED_BYTES).length).toBeGreaterThan(20);
+});
+
+test('after a spill, the storage is full at its last write, or at an earlier one', () => {
+  const record = { ending: 'spilled', quotaBytes: 5000, diskBytes: 900 };
+  const all = pressures({ sql: 'SELECT 1' }, (steps) => {
+    steps.learn({ record, observed: { tookUs: 1000 } } as ExecutedScenario);
+    return steps.withoutEnoughStorage() as Pressure;
+  });
+  const storage = all.map(({ server }) => server?.tmpStorageQuotaBytes ?? Number.NaN);
+  expect(new Set(all.map(({ quotaBytes }) => quotaBytes))).toEqual(new Set([5000]));
+  expect(Math.max(...storage)).toBe(899);
+  expect(storage.filter((bytes) => bytes < 450).length).toBeGreaterThan(20);
 });

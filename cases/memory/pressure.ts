@@ -3,7 +3,6 @@ import type { QuotaSource, SecondEvent } from '../../checker/contract/scenario.t
 import { takesHint } from '../../checker/contract/scenario-sql.ts';
 import type { Choices } from '../choices.ts';
 import type { ExecutedScenario, Pressure, ReferenceExecution } from './execute/scenario-runner.ts';
-import type { SearchFeatures } from './features.ts';
 
 /** Hangs and leaks mostly need quotas far below the edge. */
 const WHOLE_RANGE_ONE_IN = 2;
@@ -41,7 +40,7 @@ export class PressureSteps {
   constructor(
     private readonly choices: Choices,
     private readonly reference: ReferenceExecution,
-    private readonly features: SearchFeatures,
+    private readonly isBasic: boolean,
     private readonly sources: readonly QuotaSource[],
   ) {
     this.edgeBytes = this.percentOf(reference.needBytes, 70, 95);
@@ -70,11 +69,25 @@ export class PressureSteps {
     return this.varied({ quotaBytes: this.percentOf(this.reference.needBytes, 35, 80) });
   }
 
+  /**
+   * The quota of the latest execution that spilled, with a temporary storage that is full at one of
+   * its last writes or at any other. Undefined if none has spilled.
+   */
+  withoutEnoughStorage(): Pressure | undefined {
+    const { choices, reference, spilled } = this;
+    const { quotaBytes, diskBytes } = spilled?.record ?? {};
+    if (quotaBytes === undefined || !diskBytes) return undefined;
+    const most = choices.pick([1, Math.ceil(diskBytes / 20), diskBytes - 1]);
+    const tmpStorageQuotaBytes = diskBytes - choices.between(1, most);
+    const server = { ...reference.scenario.server, tmpStorageQuotaBytes };
+    return this.varied({ quotaBytes, server });
+  }
+
   /** Sometimes the quota has another source, or the session executes the statement again. */
   private varied(given: Pressure): Pressure {
-    const { choices, features } = this;
+    const { choices, isBasic } = this;
     const { scenario } = this.reference;
-    const least = features.has('stages') ? LEAST_QUOTA_BYTES : 0;
+    const least = isBasic ? 0 : LEAST_QUOTA_BYTES;
     const pressure = { ...given, quotaBytes: Math.max(least, given.quotaBytes) };
     const sources = this.sources.filter((source) => this.canSet(source, pressure));
     // A later write would see the rows of an earlier one.
@@ -82,7 +95,7 @@ export class PressureSteps {
     return {
       ...pressure,
       ...(sources.length > 0 && choices.oneIn(5) && { quotaSource: choices.pick(sources) }),
-      ...(features.has('repetition') && isRepeatable && choices.oneIn(8) && { executions: 3 }),
+      ...(!isBasic && isRepeatable && choices.oneIn(8) && { executions: 3 }),
     };
   }
 
@@ -125,7 +138,7 @@ export class PressureSteps {
     if (this.steps++ < AT_THE_EDGE_FIRST || !choices.oneIn(WHOLE_RANGE_ONE_IN))
       return { quotaBytes: this.edgeBytes };
     // The last allocation fails, or one of the last.
-    if (this.features.has('stages') && choices.oneIn(3))
+    if (!this.isBasic && choices.oneIn(3))
       return { quotaBytes: reference.needBytes - this.percentOf(reference.needBytes / 10, 0, 30) };
     const perMille = choices.pick(DOUBLINGS);
     return { quotaBytes: this.percentOf(reference.needBytes / 10, perMille, 2 * perMille) };

@@ -1,6 +1,5 @@
 import type { Session } from '../../cluster/shared/session.ts';
 import type { Choices } from '../choices.ts';
-import { SEARCH_FEATURES, type SearchFeatures } from './features.ts';
 import { withForeignKey } from './generate/foreign-keys.ts';
 import { generateTables, generateWideTables, type Tables } from './generate/tables.ts';
 
@@ -19,7 +18,14 @@ export interface Effort {
 export interface SearchProfile {
   /** See `Generator`. */
   readonly isSmall: boolean;
-  readonly features: SearchFeatures;
+  /**
+   * A basic search runs beside another workload, and keeps to plain queries and writes under a
+   * session quota. It has no extreme data, rare clauses, parameters or repeated executions, and
+   * does not aim at the first or the last allocation.
+   */
+  readonly isBasic: boolean;
+  /** Some statements also run under EXPLAIN ANALYZE. */
+  readonly analyzes?: true;
   /** A round has its own tables and server settings. */
   readonly statementsPerRound: number;
   /** The wait before the first statement, and after one that a fault has prevented. */
@@ -41,7 +47,7 @@ function hasWideRows(round: number): boolean {
 /** The first round goes for breadth: a defect that needs no race shows in the first spill. */
 export const ON_REAL_SERVER: SearchProfile = {
   isSmall: false,
-  features: new Set(SEARCH_FEATURES),
+  isBasic: false,
   statementsPerRound: 30,
   tables: (choices, _execute, round) =>
     hasWideRows(round)
@@ -58,14 +64,26 @@ export const ON_REAL_SERVER: SearchProfile = {
 /** Small tables make a simulated seed cheap. A few are larger than a chunk of 1,024 rows. */
 const SIMULATED_ROWS = { usual: [60, 100, 100, 100, 300], large: 1200, largeOneIn: 50 };
 
+function smallTables(choices: Choices): Tables {
+  const { usual, large, largeOneIn } = SIMULATED_ROWS;
+  return generateTables(choices, choices.oneIn(largeOneIn) ? large : choices.pick(usual), true);
+}
+
 /** The simulation audits every step, so it need not repeat a statement until a symptom shows. */
-export const IN_SIMULATION: SearchProfile = {
+export const BASIC_SEARCH: SearchProfile = {
   isSmall: true,
-  features: new Set(),
+  isBasic: true,
   statementsPerRound: 30,
-  tables(choices) {
-    const { usual, large, largeOneIn } = SIMULATED_ROWS;
-    return generateTables(choices, choices.oneIn(largeOneIn) ? large : choices.pick(usual), true);
-  },
+  tables: smallTables,
   effortIn: () => ({ candidates: 2, executions: 4, afterSpill: 3, withoutEvent: 1 }),
+};
+
+export const IN_SIMULATION: SearchProfile = {
+  ...BASIC_SEARCH,
+  isBasic: false,
+  analyzes: true,
+  tables(choices) {
+    const tables = smallTables(choices);
+    return choices.oneIn(3) ? withForeignKey(choices, tables) : tables;
+  },
 };

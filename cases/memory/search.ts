@@ -117,7 +117,7 @@ export class MemorySearch extends CaseClient {
   }
 
   private readOffers(): Promise<ServerOffers> {
-    return readOffers(this.server, this.profile.features, (sql) => this.query(sql));
+    return readOffers(this.server, this.profile.isBasic, (sql) => this.query(sql));
   }
 
   private async newRound(): Promise<Round> {
@@ -146,11 +146,13 @@ export class MemorySearch extends CaseClient {
       this.offers ??= await this.readOffers();
       const { tables, server } = this.round;
       const hasFullSql = ctx.simulatedSql === undefined;
-      const { isSmall, features } = this.profile;
+      const lacksSavepoints = ctx.simulatedSql?.savepoints === false;
+      const { isSmall, isBasic } = this.profile;
       const { tmpStorageQuotaBytes } = server;
-      const isSliced = tmpStorageQuotaBytes && features.has('stages') && !choices.oneIn(3);
+      const isSliced =
+        tmpStorageQuotaBytes && !isBasic && !this.server.resizesStorage && !choices.oneIn(3);
       const input = isSliced ? { ...tables, large: sliceOf(tables) } : tables;
-      const generator = { choices, tables: input, hasFullSql, isSmall, features };
+      const generator = { choices, tables: input, hasFullSql, lacksSavepoints, isSmall, isBasic };
       while (candidates.length < this.profile.effortIn(this.roundNumber).candidates) {
         scenario = generateScenario(generator, this.offers.variables, server);
         candidates.push(await runner.explain(scenario));
@@ -179,7 +181,7 @@ export class MemorySearch extends CaseClient {
 
   private stepsFor(reference: ReferenceExecution): PressureSteps {
     const { choices, profile, offers } = this;
-    return new PressureSteps(choices, reference, profile.features, offers?.quotaSources ?? []);
+    return new PressureSteps(choices, reference, profile.isBasic, offers?.quotaSources ?? []);
   }
 
   private async applyPressure(reference: ReferenceExecution, isOver: () => boolean): Promise<void> {
@@ -189,8 +191,9 @@ export class MemorySearch extends CaseClient {
     // Only wide or multiplied rows are enough to show in a profile of the heap.
     const isProfiled =
       this.round?.tables.large.hasWideRows === true || isMultiplied(reference.scenario.sql);
-    if (profile.features.has('stages')) {
-      if (isProfiled && !isOver()) await this.execute(reference, steps.forProfile(), true);
+    if (!profile.isBasic) {
+      if (isProfiled && !profile.isSmall && !isOver())
+        await this.execute(reference, steps.forProfile(), true);
       for (let left = choices.between(1, 2); left > 0 && !isOver(); left--)
         await this.execute(reference, steps.atFirstAllocations());
     }
@@ -210,6 +213,18 @@ export class MemorySearch extends CaseClient {
         allowed += effort.afterSpill;
       }
     }
+    if (profile.isBasic || isOver()) return;
+    const withoutStorage = this.server.resizesStorage ? steps.withoutEnoughStorage() : undefined;
+    if (withoutStorage !== undefined) await this.execute(reference, withoutStorage);
+    if (profile.analyzes && reference.plan !== '' && choices.oneIn(4))
+      await this.analyze(reference, steps.forSpill());
+  }
+
+  /** EXPLAIN ANALYZE wraps every operator, and reads its trackers after it has been closed. */
+  private async analyze(reference: ReferenceExecution, { quotaBytes }: Pressure): Promise<void> {
+    const invokedAtUs = this.ctx.nowUs();
+    const { record } = await this.runner.analyze(reference, { quotaBytes });
+    this.report(record, invokedAtUs);
   }
 
   /** Resizes the input of a statement until its spill needs just more than the storage. */

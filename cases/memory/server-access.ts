@@ -20,6 +20,8 @@ export interface ServerAccess {
   readonly events: readonly SecondEvent[];
   /** Variables and configuration keys that the user has pinned, or that cannot be set. */
   readonly fixed?: ReadonlySet<string>;
+  /** Whether `tmp-storage-quota` may differ for each statement. A real server needs a restart. */
+  readonly resizesStorage?: boolean;
   connect(): Promise<PressureSession>;
   /**
    * Gives the server these settings, and resolves to whether that restarted it without its tables.

@@ -2,7 +2,6 @@ import type { QuotaSource } from '../../checker/contract/scenario.ts';
 import { ANALYZE_QUOTA, quotaSteps } from '../../checker/contract/scenario-sql.ts';
 import type { Session } from '../../cluster/shared/session.ts';
 import { ignoreFailure } from '../responses.ts';
-import type { SearchFeatures } from './features.ts';
 import { ARBITRATOR_MODE } from './generate/scenarios.ts';
 import type { ServerAccess } from './server-access.ts';
 
@@ -17,7 +16,7 @@ export interface ServerOffers {
 
 export async function readOffers(
   server: ServerAccess,
-  features: SearchFeatures,
+  isBasic: boolean,
   execute: Session['execute'],
 ): Promise<ServerOffers> {
   const namesOf = async (sql: string): Promise<string[]> =>
@@ -26,7 +25,7 @@ export async function readOffers(
       .filter((one) => !server.fixed?.has(one));
   const all = await namesOf("SHOW SESSION VARIABLES LIKE 'tidb%'");
   const ofSession = all.filter((name) => name !== ANALYZE_QUOTA && name !== ARBITRATOR_MODE);
-  if (!features.has('limits')) return { variables: new Set(ofSession), quotaSources: [] };
+  if (isBasic) return { variables: new Set(ofSession), quotaSources: [] };
   // Only on a server of its own does a search change global variables.
   const globals = server.configure ? await namesOf("SHOW GLOBAL VARIABLES LIKE 'tidb_mem%'") : [];
   return {

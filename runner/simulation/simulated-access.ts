@@ -1,9 +1,14 @@
 import { SECOND_US } from '../../base/time-units.ts';
 import { capabilitiesOf } from '../../cases/index.ts';
-import type { PressureSession, ServerAccess } from '../../cases/memory/server-access.ts';
+import {
+  type PressureSession,
+  type ServerAccess,
+  TMP_STORAGE_QUOTA,
+} from '../../cases/memory/server-access.ts';
 import { digestOf } from '../../cases/pressure/result-digest.ts';
 import type { Aftermath } from '../../checker/contract/execution.ts';
 import type { SecondEvent, ServerSettings } from '../../checker/contract/scenario.ts';
+import { preparedForm } from '../../checker/contract/scenario-sql.ts';
 import type { ProtocolSession } from '../../cluster/shared/session.ts';
 import { Rng } from '../../cluster/sim/rng.ts';
 import type { LoadableCluster } from '../../cluster/surface.ts';
@@ -25,6 +30,7 @@ const WORKERS_US = { first: SECOND_US / 64, last: 16 * SECOND_US };
 export class SimulatedAccess implements ServerAccess {
   readonly events: readonly SecondEvent[];
   readonly fixed: ReadonlySet<string>;
+  readonly resizesStorage: boolean;
   private readonly rng: Rng;
   private node = 0;
   private leakedWorkers = 0;
@@ -37,6 +43,7 @@ export class SimulatedAccess implements ServerAccess {
   ) {
     this.events = eventsOf(options);
     this.fixed = fixedSettingsOf(options);
+    this.resizesStorage = !this.fixed.has(TMP_STORAGE_QUOTA);
     this.rng = new Rng(options.seed, 'memory-access');
   }
 
@@ -47,8 +54,13 @@ export class SimulatedAccess implements ServerAccess {
       observed: new SimulatedConnection(this.cluster, this.reports, session, node),
       execute: (sql) => session.execute(sql),
       digest: async (sql, protocol) => {
-        if (protocol !== 'text') await session.prepare(sql);
-        return digestOf(await session.execute(sql));
+        if (protocol === 'text') return digestOf(await session.execute(sql));
+        const { text, parameters } = preparedForm(sql);
+        const values = parameters.map(({ value }) =>
+          typeof value === 'number' ? value : value.text.repeat(value.count),
+        );
+        await session.prepare(text);
+        return digestOf(await session.execute(text, values.length > 0 ? values : undefined));
       },
       close: () => session.close(),
     };

@@ -2,14 +2,13 @@ import { expect, test } from 'vitest';
 import { SECOND_US } from '../../../base/time-units.ts';
 import { EXECUTION, type ExecutionRecord } from '../../../checker/contract/execution.ts';
 import { suspectsAmong } from '../../../checker/contract/operators.ts';
-import { drain } from '../../../runner/run/drain.ts';
-import { runInMemory } from '../../../testing/run-in-memory.ts';
+import { runBasicSearch } from '../../../testing/basic-search.ts';
 
 const SHORT = { seed: '2', nemeses: [], runTimeUs: 8 * SECOND_US, transfersPerSecond: 5 };
 
 async function searchWith(bug: string) {
   const settings = { ...SHORT, bugs: [bug] };
-  const { result, ops } = await runInMemory(settings, drain, undefined, undefined, 'memory');
+  const { result, ops } = await runBasicSearch(settings);
   const wrong = ops
     .flatMap(({ f, value }) => (f === EXECUTION ? [value as ExecutionRecord] : []))
     .filter((record) => record.result === 'different');

@@ -48,7 +48,7 @@ export interface ReferenceExecution extends ExplainedScenario, ExecutedScenario 
 /** The pressure of one execution. */
 export type Pressure = Pick<
   Scenario,
-  'quotaBytes' | 'quotaSource' | 'executions' | 'event' | 'eventAt'
+  'quotaBytes' | 'quotaSource' | 'executions' | 'event' | 'eventAt' | 'server'
 >;
 
 /** Executes the scenarios of the search. Rejects with database errors. */

@@ -2,7 +2,7 @@
  * Every aggregate and window function of TiDB v8.5 (`executor/aggfuncs/builder.go`). Where a value
  * depends on the order of the input, only a part of it that does not is returned.
  */
-import { type Generator, type SqlTerm, termOf, weightOf } from './query.ts';
+import { type Generator, type SqlTerm, termOf, unlessBasic } from './query.ts';
 import type { QueryRelation, ValueKind } from './tables.ts';
 
 interface Aggregate {
@@ -182,16 +182,16 @@ export function windowCall(
     ],
     [6, () => aggregateCall(generator, input, choices.pick([over(), framed]))],
     [
-      weightOf(generator, 'clauses', 2),
+      unlessBasic(generator, 2),
       () => aggregateCall(generator, input, over('ORDER BY t.id', choices.pick(VALUE_FRAMES))),
     ],
     [
-      weightOf(generator, 'clauses', 2),
+      unlessBasic(generator, 2),
       () => ({ sql: `COUNT(${sql})${over(order, choices.pick(OPEN_FRAMES))}`, kind: 'integer' }),
     ],
     // Here the order has ties.
     [
-      weightOf(generator, 'clauses', 2),
+      unlessBasic(generator, 2),
       () => ({ sql: `RANK()${over(`ORDER BY ${sql}`)}`, kind: 'integer' }),
     ],
   ]);

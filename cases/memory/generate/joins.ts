@@ -1,6 +1,13 @@
 /** Joins and subqueries. Nearly unique keys or few rows on one side bound the result. */
 import { firstRows } from './inputs.ts';
-import { chance, type Generator, type MemoryQuery, payload, select, termOf } from './query.ts';
+import {
+  chanceUnlessBasic,
+  type Generator,
+  type MemoryQuery,
+  payload,
+  select,
+  termOf,
+} from './query.ts';
 import { DIGITS, JOIN_KEYS, type QueryRelation } from './tables.ts';
 
 export const JOIN_ALGORITHMS = [
@@ -41,7 +48,7 @@ export function join(generator: Generator, input: QueryRelation): MemoryQuery {
   const { other, left, right } = otherSide(generator, input);
   const type = choices.pick(['JOIN', 'JOIN', 'LEFT JOIN', 'RIGHT JOIN']);
   const residual = choices.oneIn(3) ? ' AND (t.id + u.id) % 3 > 0' : '';
-  const further = chance(generator, 'clauses', 3) ? ` AND ${choices.pick(FURTHER_CONDITIONS)}` : '';
+  const further = chanceUnlessBasic(generator, 3) ? ` AND ${choices.pick(FURTHER_CONDITIONS)}` : '';
   return select({
     hint: choices.pick(JOIN_ALGORITHMS),
     id: `IFNULL(t.id + 1, 0) + IFNULL(u.id + 1, 0) * ${idRangeOf(input)}`,

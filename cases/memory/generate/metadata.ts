@@ -3,7 +3,7 @@ import { CHILD } from './foreign-keys.ts';
 import type { Generator } from './query.ts';
 
 /** Where rows would vary, as estimates do, a condition drops them after they were all read. */
-export function generateShow({ choices, tables }: Generator): string {
+export function generateShow({ choices, tables, hasFullSql }: Generator): string {
   const table = tables.small.sql;
   return choices.pick([
     `SHOW FULL COLUMNS FROM ${table}`,
@@ -11,7 +11,7 @@ export function generateShow({ choices, tables }: Generator): string {
     `SHOW INDEX FROM ${table} WHERE Key_name = ''`,
     "SHOW TABLE STATUS FROM mysql WHERE Name = ''",
     'SHOW FULL TABLES FROM information_schema',
-    "SHOW STATS_BUCKETS WHERE Table_name = ''",
+    ...(hasFullSql ? ["SHOW STATS_BUCKETS WHERE Table_name = ''"] : []),
     "SHOW VARIABLES WHERE Variable_name LIKE 'character%'",
     'SHOW COLLATION',
     "SELECT table_name, column_name FROM information_schema.columns WHERE table_schema = 'mysql' ORDER BY 2, 1",

@@ -9,7 +9,7 @@ import {
   type MemoryQuery,
   select,
   termsOf,
-  weightOf,
+  unlessBasic,
 } from './query.ts';
 import { DIGITS, type QueryRelation } from './tables.ts';
 
@@ -24,16 +24,16 @@ export function generateQuery(generator: Generator): MemoryQuery {
     [5, () => on(derived(on(large)))],
     [hasWideRows ? 0 : 1, () => checksum(on(derived(multiplied(generator, large))))],
     [
-      hasWideRows ? 0 : weightOf(generator, 'extreme data', 2),
+      hasWideRows ? 0 : unlessBasic(generator, 2),
       () => on({ ...derived(multiplied(generator, large)), hasWideRows: true }),
     ],
-    [weightOf(generator, 'extreme data', 7), () => on(extreme(generator, large))],
-    [hasWideRows ? 0 : weightOf(generator, 'repetition', 7), () => reopened(generator)],
-    [weightOf(generator, 'clauses', 3), () => closedEarly(generator, on(large))],
-    [weightOf(generator, 'clauses', 1), () => distinctRows(on(large))],
-    [weightOf(generator, 'clauses', 1), () => on(filtered(large, longPredicate(choices, rows)))],
+    [unlessBasic(generator, 7), () => on(extreme(generator, large))],
+    [hasWideRows ? 0 : unlessBasic(generator, 7), () => reopened(generator)],
+    [unlessBasic(generator, 3), () => closedEarly(generator, on(large))],
+    [unlessBasic(generator, 1), () => distinctRows(on(large))],
+    [unlessBasic(generator, 1), () => on(filtered(large, longPredicate(choices, rows)))],
     [
-      weightOf(generator, 'clauses', hasWideRows ? 5 : 1),
+      unlessBasic(generator, hasWideRows ? 5 : 1),
       () =>
         select({
           terms: termsOf(large),

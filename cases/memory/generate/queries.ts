@@ -2,7 +2,7 @@
 import { aggregateCall, windowCall } from './functions.ts';
 import { apply, duplicateJoin, JOIN_ALGORITHMS, join, quantified, semiJoin } from './joins.ts';
 import {
-  chance,
+  chanceUnlessBasic,
   derived,
   type Generator,
   keysOf,
@@ -14,7 +14,7 @@ import {
   select,
   termsOf,
   totalOrder,
-  weightOf,
+  unlessBasic,
 } from './query.ts';
 import type { QueryRelation } from './tables.ts';
 
@@ -40,13 +40,13 @@ export function queryOn(generator: Generator, input: QueryRelation): MemoryQuery
   const duplicates = generator.tables.large.hasWideRows ? 0 : 6;
   const builders: typeof BUILDERS = [
     ...BUILDERS,
-    [weightOf(generator, 'extreme data', duplicates), duplicateJoin],
-    [weightOf(generator, 'clauses', 3), quantified],
-    [weightOf(generator, 'clauses', 2), firstOfEach],
-    [weightOf(generator, 'clauses', 3), limitedIndexRead],
-    [weightOf(generator, 'repetition', 3), recursiveJoin],
+    [unlessBasic(generator, duplicates), duplicateJoin],
+    [unlessBasic(generator, 3), quantified],
+    [unlessBasic(generator, 2), firstOfEach],
+    [unlessBasic(generator, 3), limitedIndexRead],
+    [unlessBasic(generator, 3), recursiveJoin],
     // With a Sort below it, a window's rows would be tracked once.
-    [weightOf(generator, 'clauses', input.hasWideRows ? 12 : 1), wholeWindow],
+    [unlessBasic(generator, input.hasWideRows ? 12 : 1), wholeWindow],
   ];
   return generator.choices.weighted(
     builders.map(([weight, build]) => [weight, () => build(generator, input)]),
@@ -121,7 +121,7 @@ function sort({ choices }: Generator, input: QueryRelation): MemoryQuery {
 function topN(generator: Generator, input: QueryRelation): MemoryQuery {
   const { choices, tables } = generator;
   const many = (): number => choices.between(1, Math.floor(tables.rows / 2));
-  const limit = chance(generator, 'clauses', 4)
+  const limit = chanceUnlessBasic(generator, 4)
     ? choices.pick(['1', `${many()}, 1`, `${tables.rows * 9}`, `${tables.rows * 9}, 10`])
     : choices.pick([`${many()}`, `${many()}, 10`, `${many()}, ${many()}`]);
   const sorted = sort(generator, input);

@@ -1,6 +1,5 @@
 /** The parts from which queries are built. Any query can be the input of another. */
 import type { Choices } from '../../choices.ts';
-import type { SearchFeature, SearchFeatures } from '../features.ts';
 import type { QueryRelation, RelationColumn, Tables, ValueKind } from './tables.ts';
 
 export interface Generator {
@@ -8,19 +7,22 @@ export interface Generator {
   readonly tables: Tables;
   /** Whether the target has all of TiDB's SQL, and not only the simulated part. */
   readonly hasFullSql: boolean;
+  /** The oldest simulated version has none. */
+  readonly lacksSavepoints?: boolean;
   /** Whether statements must be cheap, with few and short rows. */
   readonly isSmall: boolean;
-  readonly features: SearchFeatures;
+  /** See `SearchProfile`. */
+  readonly isBasic: boolean;
 }
 
-/** The weight of a choice that needs a feature. */
-export function weightOf({ features }: Generator, feature: SearchFeature, weight: number): number {
-  return features.has(feature) ? weight : 0;
+/** The weight of a choice that a basic search leaves out. */
+export function unlessBasic({ isBasic }: Generator, weight: number): number {
+  return isBasic ? 0 : weight;
 }
 
-/** Whether to make a choice that needs a feature. */
-export function chance(generator: Generator, feature: SearchFeature, oneIn: number): boolean {
-  return generator.features.has(feature) && generator.choices.oneIn(oneIn);
+/** Whether to make a choice that a basic search leaves out. */
+export function chanceUnlessBasic({ isBasic, choices }: Generator, oneIn: number): boolean {
+  return !isBasic && choices.oneIn(oneIn);
 }
 
 /** A query with one right result. One of its columns is the unique `id`. */

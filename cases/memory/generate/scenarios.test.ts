@@ -8,9 +8,8 @@ import {
 } from '../../../checker/contract/scenario-sql.ts';
 import { Rng } from '../../../cluster/sim/rng.ts';
 import { Choices } from '../../choices.ts';
-import type { SearchFeature } from '../features.ts';
-import { ON_REAL_SERVER } from '../search-profile.ts';
 import { withForeignKey } from './foreign-keys.ts';
+import type { Generator } from './query.ts';
 import { generateScenario, generateServerSettings } from './scenarios.ts';
 import {
   generateTables,
@@ -21,47 +20,60 @@ import {
 } from './tables.ts';
 
 const ROWS = 12_000;
-const ALL = [...ON_REAL_SERVER.features];
+const SIMULATED = { hasFullSql: false, isSmall: true };
 
 function generated(
-  features: readonly SearchFeature[],
+  traits: Partial<Generator>,
   tablesOf = (choices: Choices): Tables => generateTables(choices, ROWS),
   known = new Set([ANALYZE_QUOTA]),
 ): Scenario[] {
   const choices = new Choices(new Rng('1', 'scenarios'));
   const tables = tablesOf(choices);
-  const generator = { choices, tables, hasFullSql: true, isSmall: false };
-  return Array.from({ length: 600 }, () =>
-    generateScenario({ ...generator, features: new Set(features) }, known),
-  );
+  const generator = {
+    choices,
+    tables,
+    hasFullSql: true,
+    isSmall: false,
+    isBasic: false,
+    ...traits,
+  };
+  return Array.from({ length: 1500 }, () => generateScenario(generator, known));
 }
 
 function matching(scenarios: readonly Scenario[], pattern: RegExp): Scenario[] {
   return scenarios.filter(({ sql, past }) => pattern.test([sql, ...past].join('\n')));
 }
 
-describe('a feature adds its statements, and no other feature does', () => {
-  test.each<[SearchFeature, RegExp[]]>([
+describe('only a basic search leaves out', () => {
+  const basic = generated({ isBasic: true });
+  const real = generated({});
+  const simulated = generated(SIMULATED);
+
+  test.each<[string, RegExp[]]>([
     ['repetition', [/FROM digit o/, /FROM r t JOIN/, /ROLLBACK TO SAVEPOINT/]],
     [
       'extreme data',
       [/IF\(t\.id < 0, t\.\w+, NULL\)/, /% 7 > 7/, /t\.id % 5 = u\.skew/, /20000\)/],
     ],
     ['clauses', [/t\.id IN \(0, /, /t\.k = 0 OR/, /> ANY/, /^SELECT DISTINCT/, /RANGE BETWEEN/]],
-    ['statements', [/^SHOW /, /^ANALYZE /]],
+    ['SHOW', [/^SHOW /]],
     ['parameters', [/LIMIT \/\*\?\*\//, /\/\*\?\*\/ REPEAT/]],
-  ])('%s', (feature, patterns) => {
-    const alone = generated([feature]);
-    const others = generated(ALL.filter((one) => one !== feature));
+  ])('%s', (_, patterns) => {
     for (const pattern of patterns) {
-      expect(matching(alone, pattern), String(pattern)).not.toEqual([]);
-      expect(matching(others, pattern), String(pattern)).toEqual([]);
+      expect(matching(real, pattern), String(pattern)).not.toEqual([]);
+      expect(matching(simulated, pattern), String(pattern)).not.toEqual([]);
+      expect(matching(basic, pattern), String(pattern)).toEqual([]);
     }
   });
 });
 
-describe('with all features', () => {
-  const scenarios = generated(ALL, (choices) =>
+test('a simulated search keeps to the SQL of its version', () => {
+  const unsupported = /^ANALYZE|STATS_BUCKETS|SAVEPOINT/;
+  expect(matching(generated({ ...SIMULATED, lacksSavepoints: true }), unsupported)).toEqual([]);
+});
+
+describe('on a real server', () => {
+  const scenarios = generated({}, (choices) =>
     withForeignKey(choices, generateTables(choices, ROWS)),
   );
 
@@ -87,11 +99,12 @@ describe('with all features', () => {
   });
 
   test('ANALYZE is left out where its quota cannot be set', () => {
-    expect(matching(generated(ALL, undefined, new Set()), /^ANALYZE/)).toEqual([]);
+    expect(matching(scenarios, /^ANALYZE/)).not.toEqual([]);
+    expect(matching(generated({}, undefined, new Set()), /^ANALYZE/)).toEqual([]);
   });
 
   test('wide rows are written and locked, but never multiplied', () => {
-    const wide = generated(ALL, generateWideTables);
+    const wide = generated({}, generateWideTables);
     expect(matching(wide, /^UPDATE t1/)).not.toEqual([]);
     expect(matching(wide, /FROM t1 t WHERE .* FOR UPDATE/)).not.toEqual([]);
     expect(matching(wide, /digit|= u\.n\b/)).toEqual([]);

@@ -7,7 +7,7 @@ import { generateForeignKeyWrite } from './foreign-keys.ts';
 import { generateAnalyze, generateShow } from './metadata.ts';
 import { generateQuery } from './nesting.ts';
 import { holdingParameter, withParameters } from './parameters.ts';
-import { type Generator, weightOf } from './query.ts';
+import { type Generator, unlessBasic } from './query.ts';
 import { contentsQuery, generateLockingRead, generatePast, generateWrite } from './transactions.ts';
 
 /** Session variables, how rarely each is set, and its values. */
@@ -42,7 +42,14 @@ const SIMULATED_VARIABLES: typeof VARIABLES = [
   ['tidb_enable_rate_limit_action', 2, ['ON', 'OFF']],
 ];
 
-/** Those of the feature `clauses`. */
+const RARE_SIMULATED_VARIABLES: typeof VARIABLES = [
+  ['tidb_window_concurrency', 6, [1, 3]],
+  ['tidb_cost_model_version', 8, [1]],
+  ['tidb_lock_unchanged_keys', 8, ['OFF']],
+  ['tidb_constraint_check_in_place_pessimistic', 8, ['OFF']],
+];
+
+/** Those that a basic search leaves out. */
 const RARE_VARIABLES: typeof VARIABLES = [
   ['tidb_init_chunk_size', 12, [1]],
   ['tidb_partition_prune_mode', 10, ["'static'"]],
@@ -91,7 +98,7 @@ export function generateScenario(
   known: ReadonlySet<string>,
   server: ServerSettings = {},
 ): Scenario {
-  const { choices, tables, features } = generator;
+  const { choices, tables, isBasic } = generator;
   const statement = generateStatement(generator, known);
   const varied = variablesFor(generator, server).filter(
     ([name, oneIn]) => choices.oneIn(oneIn) && known.has(name),
@@ -102,12 +109,12 @@ export function generateScenario(
     setup: tables.setup,
     ...(tables.isBorrowed && { lacksRows: true }),
     settings: statement.sql.includes('GROUP_CONCAT') ? [WHOLE_LISTS, ...settings] : settings,
-    ...(choices.oneIn(features.has('parameters') ? 4 : 8) && { protocol: 'prepared' }),
+    ...(choices.oneIn(isBasic ? 8 : 4) && { protocol: 'prepared' }),
     ...statement,
     quotaBytes: AMPLE_QUOTA_BYTES,
     server,
   };
-  return scenario.protocol !== undefined && features.has('parameters')
+  return scenario.protocol !== undefined && !isBasic
     ? { ...scenario, sql: withParameters(choices, scenario.sql) }
     : scenario;
 }
@@ -128,7 +135,8 @@ function generateStatement(generator: Generator, known: ReadonlySet<string>): St
       ...(hasFullSql && choices.oneIn(8) && { protocol: 'cursor' as const }),
     };
   };
-  const other = weightOf(generator, 'statements', 1);
+  const other = unlessBasic(generator, 1);
+  const limitsAnalyze = hasFullSql && known.has(ANALYZE_QUOTA);
   return choices.weighted<Statement>([
     [isSmall ? 10 : 18, () => ({ ...query(), past: [] })],
     [2, () => ({ ...query(), ...inTransaction() })],
@@ -136,22 +144,23 @@ function generateStatement(generator: Generator, known: ReadonlySet<string>): St
     [2, () => ({ sql: generateLockingRead(writer), ...inTransaction() })],
     [tables.hasForeignKey ? 2 : 0, () => generateForeignKeyWrite(generator)],
     [
-      weightOf(generator, 'parameters', hasWideRows ? 2 : 0),
+      unlessBasic(generator, hasWideRows ? 2 : 0),
       () => ({ sql: holdingParameter(), past: [], protocol: 'prepared' }),
     ],
     [other, () => ({ sql: generateShow(generator), past: [] })],
-    [known.has(ANALYZE_QUOTA) ? other : 0, () => ({ sql: generateAnalyze(generator), past: [] })],
+    [limitsAnalyze ? other : 0, () => ({ sql: generateAnalyze(generator), past: [] })],
   ]);
 }
 
 function variablesFor(
-  { tables, hasFullSql, features }: Generator,
+  { tables, hasFullSql, isBasic }: Generator,
   { globals = [] }: ServerSettings,
 ): typeof VARIABLES {
   if (tables.large.hasWideRows) return WIDE_ROW_VARIABLES;
+  if (!hasFullSql) return [...SIMULATED_VARIABLES, ...(isBasic ? [] : RARE_SIMULATED_VARIABLES)];
   return [
-    ...(hasFullSql ? VARIABLES : SIMULATED_VARIABLES),
-    ...(features.has('clauses') ? RARE_VARIABLES : []),
+    ...VARIABLES,
+    ...(isBasic ? [] : RARE_VARIABLES),
     ...(globals.some((one) => one.startsWith(ARBITRATOR_MODE)) ? ARBITRATOR_VARIABLES : []),
   ];
 }

@@ -3,7 +3,7 @@ import { AMPLE_QUOTA_BYTES, quotaSql } from '../execute/ample-quota.ts';
 import { longPredicate } from './inputs.ts';
 import { checksum, queryOn } from './queries.ts';
 import {
-  chance,
+  chanceUnlessBasic,
   derived,
   type Generator,
   listOf,
@@ -18,7 +18,7 @@ import { DIGITS, SMALL_SHARE } from './tables.ts';
 function someRows(generator: Generator): string {
   const { choices, tables } = generator;
   if (tables.small.hasWideRows) return `t.id < ${tables.rows}`;
-  if (chance(generator, 'clauses', 5)) return longPredicate(choices, tables.rows / SMALL_SHARE);
+  if (chanceUnlessBasic(generator, 5)) return longPredicate(choices, tables.rows / SMALL_SHARE);
   return `t.id < ${Math.ceil(tables.rows / SMALL_SHARE / choices.pick([2, 5, 5, 50]))}`;
 }
 
@@ -73,7 +73,7 @@ export function generatePast(generator: Generator): string[] {
     [`SELECT COUNT(*) FROM (SELECT * FROM ${table} t WHERE ${someRows(generator)} FOR UPDATE) s`],
     [quotaSql(1), `SELECT note FROM ${table} WHERE id < 9`, quotaSql(AMPLE_QUOTA_BYTES)],
   ];
-  if (generator.features.has('repetition')) {
+  if (!generator.isBasic && !generator.lacksSavepoints) {
     // Wherever the quota stops the write, the savepoint undoes it.
     steps.push([
       'SAVEPOINT s',
