@@ -167,7 +167,7 @@ export class KvCluster {
   /** Locks a key in a new pessimistic transaction, which stays open. Returns its start_ts. */
   lockInMemory(name: string): number {
     const txn = this.run(this.storage.begin(true));
-    const options = { waitUs: 1_000_000, returnValues: false, retry: false };
+    const options = { waitUs: 1_000_000, retry: false };
     this.run(txn.lockKeys([keyOf(name)], { ...options, forUpdateTs: txn.startTs }));
     return txn.startTs;
   }

@@ -47,8 +47,6 @@ function defaults(denominator: number, mergeMib: number) {
     splitMergeIntervalUs: PD_DELAYS.splitMergeIntervalUs,
     /** A region may not be merged into a neighbour larger than this. */
     maxMergeTargetBytes: shrink(500 * MIB),
-    /** Merge only with the next region, never with the one before. */
-    oneWayMerge: false,
     /** Time without a heartbeat after which a store is disconnected and gets no more work. */
     storeDisconnectedUs: 20 * SECOND_US,
     /** Time without a heartbeat after which a store is down and its peers are replaced. */

@@ -87,7 +87,7 @@ function* lock(txn: Transaction, name: string, untilUs: number, nowUs: () => num
     const forUpdateTs = retry ? yield* txn.fetchForUpdateTs() : txn.forUpdateTs;
     const waitUs = Math.max(1, untilUs - nowUs());
     try {
-      yield* txn.lockKeys(keys, { forUpdateTs, waitUs, returnValues: false, retry });
+      yield* txn.lockKeys(keys, { forUpdateTs, waitUs, retry });
       return;
     } catch (error) {
       if (!(error instanceof LockConflict)) throw error;

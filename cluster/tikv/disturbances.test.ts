@@ -46,7 +46,7 @@ test('a prewrite that arrives after its retry has committed does not lock the ke
   for (const name of unlocked) {
     const txn = cluster.run(cluster.storage.begin(true));
     const forUpdateTs = cluster.run(txn.fetchForUpdateTs());
-    const options = { forUpdateTs, waitUs: SECOND_US, returnValues: false, retry: false };
+    const options = { forUpdateTs, waitUs: SECOND_US, retry: false };
     cluster.run(txn.lockKeys([keyOf('a')], options));
     txn.buffer.put(keyOf(name), [1], false);
     cluster.run(txn.commit());

@@ -27,7 +27,7 @@ export function longTransactionProbe({ client }: Probing): ClusterProbe {
 function* holdLock(client: TxnClient): ProbeAttempt {
   const txn = yield* new TxnStorage(client).begin(true);
   const { startTs } = txn;
-  const options = { forUpdateTs: startTs, waitUs: 0, returnValues: false, retry: false };
+  const options = { forUpdateTs: startTs, waitUs: 0, retry: false };
   try {
     yield* txn.lockKeys([makeKey(AUDIT_SPACE, [0, -startTs])], options);
     yield* sleep(client.process, OPEN_US);

@@ -14,7 +14,7 @@ function* write(cluster: KvCluster, ...names: string[]): Wait<void> {
 }
 
 function lock(txn: Transaction, ...names: string[]): Wait<unknown> {
-  const options = { waitUs: SECOND_US, returnValues: false, retry: false };
+  const options = { waitUs: SECOND_US, retry: false };
   return txn.lockKeys(names.map(keyOf), { ...options, forUpdateTs: txn.startTs });
 }
 

@@ -58,13 +58,12 @@ export function shuffleRegion(context: ScheduleContext): readonly RegionOperator
  * again. Source: PD `schedulers/random_merge.go`.
  */
 export function randomMerge(context: ScheduleContext): readonly RegionOperator[] {
-  const { cluster, config, rng } = context;
+  const { cluster, rng } = context;
   const store = pick(rng, regionSources(context));
   const region = store && cluster.randomRegion(store, 'leaders', rng);
   if (region === undefined) return [];
   const [before, behind] = cluster.neighbours(region);
-  let target = behind;
-  if (!config.oneWayMerge) target = rng.chance(1, 2) ? (before ?? behind) : (behind ?? before);
+  const target = rng.chance(1, 2) ? (before ?? behind) : (behind ?? before);
   if (target === undefined) return [];
   const purpose = { description: 'random-merge', kind: 0, priority };
   return unlessRefused(mergeOperators(context, purpose, region, target));

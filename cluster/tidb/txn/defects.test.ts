@@ -21,7 +21,7 @@ function settled(bugs: Bugs): { cluster: KvCluster; tap: KvTap } {
 }
 
 function* lock(txn: Transaction, ...names: string[]): Wait<void> {
-  const options = { waitUs: 5 * SECOND, returnValues: false, retry: false };
+  const options = { waitUs: 5 * SECOND, retry: false };
   const forUpdateTs = yield* txn.fetchForUpdateTs();
   yield* txn.lockKeys(names.map(keyOf), { ...options, forUpdateTs });
 }

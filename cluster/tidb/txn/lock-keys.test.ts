@@ -8,7 +8,7 @@ const SECOND = 1_000_000;
 
 function* lock(txn: Transaction, ...names: string[]): Wait<void> {
   const forUpdateTs = yield* txn.fetchForUpdateTs();
-  const options = { forUpdateTs, waitUs: 50 * SECOND, returnValues: false, retry: false };
+  const options = { forUpdateTs, waitUs: 50 * SECOND, retry: false };
   yield* txn.lockKeys(names.map(keyOf), options);
 }
 

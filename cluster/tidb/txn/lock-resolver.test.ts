@@ -94,7 +94,7 @@ test('a secondary lock seen before its primary is written does not abort the tra
 test('the pessimistic lock of a dead client is released without leaving a record', () => {
   const cluster = new KvCluster();
   const dead = cluster.run(cluster.storage.begin(true));
-  const options = { waitUs: 50 * SECOND, returnValues: false, retry: false };
+  const options = { waitUs: 50 * SECOND, retry: false };
   cluster.run(dead.lockKeys([keyOf('a')], { ...options, forUpdateTs: dead.startTs }));
   const tap = new KvTap(cluster);
   tap.rule = ({ kind }) => (kind === 'txn-heart-beat' ? { kind: 'break' } : undefined);
@@ -146,7 +146,7 @@ function* writeUnlocked(
 ): Wait<void> {
   const txn = yield* cluster.storage.begin(true);
   const forUpdateTs = yield* txn.fetchForUpdateTs();
-  const options = { forUpdateTs, waitUs: SECOND, returnValues: false, retry: false };
+  const options = { forUpdateTs, waitUs: SECOND, retry: false };
   yield* txn.lockKeys([keyOf(locked)], options);
   txn.buffer.put(keyOf(locked), [2], false);
   txn.buffer.put(keyOf(unlocked), [value], false);

@@ -28,16 +28,15 @@ function* lock(
   txn: Transaction,
   names: readonly string[],
   options: Partial<LockOptions> = {},
-): Wait<unknown> {
+): Wait<void> {
   const forUpdateTs = yield* cluster.storage.currentTs();
   const lockOptions = {
     forUpdateTs,
     waitUs: 50 * SECOND,
-    returnValues: true,
     retry: false,
     ...options,
   };
-  return yield* txn.lockKeys(names.map(keyOf), lockOptions);
+  yield* txn.lockKeys(names.map(keyOf), lockOptions);
 }
 
 test('rows committed over two regions are read back', () => {
@@ -76,7 +75,8 @@ test('a pessimistic lock makes another transaction wait, then retry', () => {
   cluster.run(first.commit());
   cluster.pass(SECOND / 10);
   expect(waiting.error).toBeInstanceOf(LockConflict);
-  expect(cluster.run(lock(cluster, second, ['a']))).toEqual([[1]]);
+  cluster.run(lock(cluster, second, ['a']));
+  expect(second.holds(keyOf('a'))).toBe(true);
 });
 
 test('NOWAIT fails at once, and a lock wait times out with 1205', () => {
