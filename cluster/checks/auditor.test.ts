@@ -11,6 +11,7 @@ import { type Lock, WRITE_PUT } from '../mvcc/records.ts';
 import type { BugName } from '../shared/bugs.ts';
 import { makeKey } from '../shared/key.ts';
 import type { Peer } from '../tikv/peer.ts';
+import { IGNORE_OUTCOME } from '../tikv/proposer.ts';
 import type { Auditor } from './auditor.ts';
 import { AUDIT_SPACE } from './final/audit-keys.ts';
 import { AuditLog } from './state/audit-log.ts';
@@ -109,6 +110,57 @@ describe('an audit objects to a wrong state before it has harmed anyone', () => 
     const idle = idleCluster();
     damage(idle);
     idle.auditor.audit();
+    expect(idle.rules()).toContain(rule);
+  });
+});
+
+describe('a state that is wrong only between two audits is found at a step', () => {
+  type Idle = ReturnType<typeof idleCluster>;
+  const transfer = ({ leader, follower }: Idle) => leader.transferLeader(follower.id);
+
+  test.each<Damage>([
+    [
+      'a vote on disk that is forgotten for one write',
+      'state.raft.monotonic',
+      (idle) => {
+        const { storage } = idle.leader;
+        const { hardState } = storage;
+        storage.hardState = { ...hardState, vote: 0 };
+        idle.auditor.cluster.invariants.raft.saved(storage);
+        storage.hardState = hardState;
+      },
+    ],
+    [
+      'an in-memory lock on a follower, which the next entry removes',
+      'state.regions.in-memory-locks',
+      ({ leader, follower }) => {
+        follower.locks.take([{ kind: 'put-lock', lock: LOCK }]);
+        const modifies = [{ kind: 'delete-lock', key: KEY }] as const;
+        leader.propose({ kind: 'write', epoch: leader.region.epoch, modifies }, IGNORE_OUTCOME);
+      },
+    ],
+    [
+      "a leader that PD has not counted, until the region's next heartbeat",
+      'state.pd.accounting',
+      (idle) => {
+        const { leaders } = idle.pd.coordinator.cluster.store(idle.follower.store.node) ?? {};
+        Object.assign(leaders ?? {}, { add() {} });
+        transfer(idle);
+      },
+    ],
+    [
+      'a replica that has other peers at the same epoch',
+      'state.regions.metadata',
+      (idle) => {
+        const { storage, region } = idle.follower;
+        storage.region = { ...region, peers: region.peers.toReversed() };
+        transfer(idle);
+      },
+    ],
+  ])('%s: %s', (_, rule, damage) => {
+    const idle = idleCluster();
+    damage(idle);
+    idle.cluster.world.scheduler.runUntil(33 * SECOND_US);
     expect(idle.rules()).toContain(rule);
   });
 });

@@ -2,6 +2,10 @@
  * Runs the audits. *State rules* (`state/*-state.ts`, `state/replica-data.ts`) hold at all times,
  * also during faults. *Liveness rules* (`state/*-liveness.ts`) bound how long a transient state
  * lasts while no fault is active; see `state/bounds.ts`.
+ *
+ * A wrong state can heal between two audits: a commit removes a missing lock, a heartbeat replaces
+ * PD's view, and a new term a forgotten vote. So each part is also audited at the steps that change
+ * it.
  */
 
 import { SECOND_US } from '../../base/time-units.ts';
@@ -10,14 +14,20 @@ import { FinalAudit } from './final/final-audit.ts';
 import { auditLocks } from './locks/lock-audit.ts';
 import { ReplicaLocator } from './locks/replica-locator.ts';
 import { AuditLog } from './state/audit-log.ts';
-import { type Audit, type AuditedCluster, pdLeaderOf, regionsOf } from './state/audited-cluster.ts';
+import {
+  type Audit,
+  type AuditedCluster,
+  pdLeaderOf,
+  regionsOf,
+  replicasOf,
+} from './state/audited-cluster.ts';
 import { auditClients } from './state/client-state.ts';
 import { watchPd, watchPdElection } from './state/pd-liveness.ts';
-import { auditPd } from './state/pd-state.ts';
+import { auditInventory, auditPd } from './state/pd-state.ts';
 import { RaftState } from './state/raft-state.ts';
 import { watchRegion, watchRequests } from './state/region-liveness.ts';
-import { auditRegions } from './state/region-state.ts';
-import { auditData } from './state/replica-data.ts';
+import { auditRegion, auditRegions } from './state/region-state.ts';
+import { auditData, auditWrittenLocks } from './state/replica-data.ts';
 
 /** Events between two audits, per region. It bounds their share of a run's cost. */
 const EVENTS_PER_REGION = 400;
@@ -45,9 +55,32 @@ export class Auditor implements Audit {
     this.replicas = new ReplicaLocator(cluster);
     this.raft = new RaftState(this.log);
     cluster.tidb.onFinished = (statement) => auditLocks(this, statement);
+    this.watchChanges();
+  }
+
+  private watchChanges(): void {
+    const { cluster, log } = this;
+    const { invariants } = cluster;
+    const auditChanged = (region: number): void => {
+      const replicas = replicasOf(cluster, region);
+      // The source of a merge applies its last entries without its log, and is then destroyed.
+      if (replicas === undefined || replicas.some(({ peer }) => peer?.detached)) return;
+      this.raft.audit(replicas);
+      auditRegion(log, replicas);
+    };
+    invariants.onChanged = auditChanged;
+    invariants.raft.onChanged = auditChanged;
     invariants.raft.onRestored = (region) => {
-      const replicas = regionsOf(cluster).byId.get(region);
-      if (replicas !== undefined) auditData(this.log, replicas);
+      auditChanged(region);
+      const replicas = replicasOf(cluster, region);
+      if (replicas !== undefined) auditData(log, replicas);
+    };
+    invariants.onWritten = (region, store, modifies) =>
+      auditWrittenLocks(this, region, store, modifies);
+    invariants.onHeartbeat = () => auditClients(this);
+    invariants.pd.onChanged = () => {
+      const leader = pdLeaderOf(cluster);
+      if (leader !== undefined) auditInventory(this, leader);
     };
   }
 

@@ -11,8 +11,8 @@
  *   the node entitled to answer, and does the answer agree with the state at that moment? The
  *   costly ones check a sample (`sampler.ts`).
  * - `state/`: *audits*. An invariant cannot see a step that is missing. An audit reads the nodes'
- *   memory and disks between two events, so it finds the effect of one. It also bounds how long a
- *   transient state lasts while no fault is active. `auditor.ts` decides when.
+ *   memory and disks, so it finds the effect of one. It also bounds how long a transient state
+ *   lasts while no fault is active. `auditor.ts` decides when.
  * - `final/`: *probes*. A workload touches only some regions and leaves few locks. After a valid
  *   run, a client of its own uses every region and service. Only these checks cause events, and
  *   they start after the trace hash has been taken.

@@ -43,6 +43,7 @@ const OWN_BUGS = {
   'txn.secondaryCheckLeavesNoRollback': 'a missing key of an async commit gets no rollback record',
   'txn.staleForceLockCommitted': 'a stale pessimistic lock is committed as a Lock record',
   'raft.followerSkipsWrite': 'a follower skips one in fifty of the writes that it should apply',
+  'raft.followerSkipsLock': 'a follower skips one in 47 of the writes that only add locks',
   'raft.applySkipsEpochCheck':
     'a write is applied although its region has since been split or merged',
   'raft.leaseSurvivesTransfer': 'a leader serves lease reads during a leader transfer',

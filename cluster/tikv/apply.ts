@@ -1,3 +1,4 @@
+import type { Modify } from '../mvcc/engine.ts';
 import type { Lock } from '../mvcc/records.ts';
 import type { Entry } from '../raft/index.ts';
 import { reach } from '../shared/rare-paths.ts';
@@ -35,7 +36,7 @@ export function applyCommand(
     return outdated(peer, payload);
   switch (payload.kind) {
     case 'write':
-      if (skipsWrite(peer, entry.index)) return 'done';
+      if (skipsWrite(peer, entry.index, payload.modifies)) return 'done';
       peer.store.engine.apply(payload.modifies, released);
       peer.locks.applied(payload.modifies, released);
       peer.store.splitCheck.wrote(peer, payload.modifies.length);
@@ -79,9 +80,12 @@ function applyGc({ store, region, isLeader }: Peer, safePoint: number): void {
   }
 }
 
-/** A seeded defect. */
-function skipsWrite(peer: Peer, index: number): boolean {
-  return index % 50 === 0 && !peer.isLeader && peer.store.bugs.has('raft.followerSkipsWrite');
+/** Seeded defects. */
+function skipsWrite(peer: Peer, index: number, modifies: readonly Modify[]): boolean {
+  const { bugs } = peer.store;
+  if (index % 50 === 0 && bugs.has('raft.followerSkipsWrite')) return !peer.isLeader;
+  if (index % 47 !== 0 || !bugs.has('raft.followerSkipsLock')) return false;
+  return !peer.isLeader && modifies.every(({ kind }) => kind === 'put-lock');
 }
 
 function outdated(peer: Peer, { kind }: RaftCommand): RegionError {

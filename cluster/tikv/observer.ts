@@ -53,6 +53,8 @@ export interface ObservedPeer {
   readonly storage: PeerStorage;
   readonly raft: Raft<RaftCommand>;
   readonly lease: Lease;
+  /** Its in-memory locks. */
+  readonly locks: { readonly size: number };
   readonly isLeader: boolean;
 }
 

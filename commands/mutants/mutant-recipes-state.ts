@@ -59,6 +59,7 @@ export const STATE_RECIPES: readonly MutantRecipe[] = [
   ofRegions('raft.confNotSaved', SPARE_STORE, { faults: MOVES }),
   ofRegions('raft.snapshotNeverSent', SPARE_STORE, { faults: MOVES }),
   ofRegions('raft.snapshotOmitsLocks', SPARE_STORE, { faults: MOVES }),
+  ofRegions('raft.followerSkipsLock', { ...QUIET, transfersPerSecond: 50, onePhaseCommit: 'off' }),
   ofTransactions('txn.heartbeatOutlivesTxn', QUIET),
   ofTransactions('txn.missingPrimaryKept', QUIET),
   ofTransactions('txn.rollbackLeavesNoRecord', QUIET),

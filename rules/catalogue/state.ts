@@ -35,7 +35,7 @@ export const STATE_RULES = declareRules(
       component: 'region',
     },
     'state.regions.metadata': {
-      text: 'replicas at the same applied index have the same range, epoch, peers and merge state',
+      text: 'replicas at the same epoch have the same range and peers, and at the same applied index also the same epoch and merge state',
       unit: 'replica pair',
       component: 'region',
     },
@@ -45,6 +45,13 @@ export const STATE_RULES = declareRules(
       component: 'region',
       skips:
         'the audit hashed another slice of 5,000 records of the region, and only counted this one',
+    },
+    'state.regions.locks': {
+      text: 'a replica has the locks of a write once it has applied it',
+      unit: 'lock',
+      component: 'region',
+      when: 'event',
+      skips: 'the write was not in the sample of its minute',
     },
     'state.regions.in-memory-locks': {
       text: 'only a leader holds in-memory pessimistic locks, and only on keys of its region',

@@ -2,6 +2,7 @@ import { Collector } from '../../../rules/collector.ts';
 import { say } from '../../../rules/message.ts';
 import { violationOf } from '../../../rules/violation.ts';
 import { RegionCounters } from '../../inspect/region-counters.ts';
+import type { Modify } from '../../mvcc/engine.ts';
 import type { Lock } from '../../mvcc/records.ts';
 import type { Key } from '../../shared/key.ts';
 import { Latest } from '../../shared/latest.ts';
@@ -74,6 +75,12 @@ class RegionState {
 export class Invariants extends RegionCounters implements StoreObserver {
   /** Called within the step that ends the run. */
   onViolation: (() => void) | undefined = undefined;
+  /** Called when a peer has applied an entry, with the regions that it has created or changed. */
+  onChanged: (region: number) => void = () => {};
+  /** Called when a peer has applied a write. */
+  onWritten: (region: number, store: number, modifies: readonly Modify[]) => void = () => {};
+  /** Called when a TiDB node is about to renew the TTL of a lock. */
+  onHeartbeat: () => void = () => {};
   /** Shared with the other checks of the cluster. */
   readonly collector = new Collector();
   readonly raft: RaftRules;
@@ -100,6 +107,8 @@ export class Invariants extends RegionCounters implements StoreObserver {
    */
   private readonly appliedIndex = new Map<number, number>();
   private readonly regions = new Map<number, RegionState>();
+  /** The regions that the entry being applied has changed. */
+  private readonly changedRegions: number[] = [];
   /** The region of the event that is being checked. */
   private activeRegion = 0;
 
@@ -219,6 +228,10 @@ export class Invariants extends RegionCounters implements StoreObserver {
       } else if (command?.kind === 'gc') this.garbage.collected(region, command.safePoint);
     }
     if (leads) state.log.led(index, this.nowUs());
+    if (command?.kind === 'write') this.onWritten(region.id, store, command.modifies);
+    else if (command?.kind === 'prepare-merge' || command?.kind === 'rollback-merge')
+      this.onChanged(region.id);
+    else for (const id of this.changedRegions.splice(0)) this.onChanged(id);
   }
 
   collecting({ region, applied }: PeerState, engine: Engine): void {
@@ -352,7 +365,7 @@ export class Invariants extends RegionCounters implements StoreObserver {
 
   /** An observer for the transaction client of a TiDB process. */
   clientObserver(): ClientObserver {
-    return new ClientResponses(this.context, this.ownCauses.refused);
+    return new ClientResponses(this.context, this.ownCauses.refused, () => this.onHeartbeat());
   }
 
   /** A node may take a violation for one of its own errors, and continue. This ends the run. */
@@ -405,6 +418,7 @@ export class Invariants extends RegionCounters implements StoreObserver {
   private changed(region: RegionInfo, change: RegionChange): void {
     const state = this.stateOf(region);
     const was = state.region;
+    this.changedRegions.push(region.id);
     checkEpochs(was, region, change, this.rules);
     if (isOlder(region.epoch, was.epoch)) return; // A lagging peer.
     if (region.epoch.version !== was.epoch.version) state.reads.scanTs = 0;

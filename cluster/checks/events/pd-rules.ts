@@ -18,6 +18,8 @@ const JUMP_MS = 100;
 
 /** Invariants of PD's timestamps, leadership and operators. */
 export class PdRules implements PdObserver {
+  /** Called when the leader has handled a heartbeat with another range, peer or leader. */
+  onChanged: () => void = () => {};
   readonly responses: PdResponses;
   /** The newest timestamp that was issued, and when. */
   newestTs = 0;
@@ -40,6 +42,7 @@ export class PdRules implements PdObserver {
   private readonly inventories = new Map<number, BasicCluster>();
   private readonly deposed = new WeakSet<BasicCluster>();
   private hasDeposed = false;
+  private isChanging = false;
   private readonly nowUs: () => number;
   private readonly rules: Assertions;
 
@@ -169,10 +172,16 @@ export class PdRules implements PdObserver {
 
   reported(heartbeats: readonly RegionHeartbeat[], cluster: BasicCluster): void {
     this.heartbeats.received(heartbeats, cluster);
+    this.isChanging = heartbeats.some(({ region, leader }) => {
+      const known = cluster.region(region.id);
+      return known?.region !== region || known.leader !== leader;
+    });
   }
 
   scheduled(operators: Iterable<RegionOperator>, cluster: BasicCluster, node: number): void {
     this.heartbeats.handled(cluster);
+    if (this.isChanging) this.onChanged();
+    this.isChanging = false;
     this.inventories.set(node, cluster);
     if (this.hasDeposed) this.rules.examined['pd.deposed']++;
     if (this.deposed.has(cluster)) {

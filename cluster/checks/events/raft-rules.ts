@@ -21,6 +21,9 @@ const NEVER = Number.NEGATIVE_INFINITY;
 class PeerRecord {
   /** Last entry on its disk. */
   lastOnDisk = INITIAL_INDEX;
+  /** The term and the vote on its disk. */
+  term = 0;
+  vote = 0;
   /** When it last responded to its leader. */
   respondedUs = NEVER;
   /** When it last received an append or a heartbeat from its leader. Responses do not count. */
@@ -37,6 +40,8 @@ class PeerRecord {
 export class RaftRules implements RaftObserver {
   /** Called when a peer of a region has written a snapshot to its disk. */
   onRestored: (region: number) => void = () => {};
+  /** Called when a peer has saved another term or vote, or follows with locks in its memory. */
+  onChanged: (region: number) => void = () => {};
   private isRestoring = false;
   private readonly peers = new Map<number, PeerRecord>();
   private readonly elections: ElectionRules;
@@ -55,8 +60,14 @@ export class RaftRules implements RaftObserver {
     this.elections = new ElectionRules(rules, (...violation) => this.blame(...violation));
   }
 
-  saved({ peer, log, region }: ObservedPeer['storage']): void {
-    this.of(peer).lastOnDisk = log.lastIndex;
+  saved({ peer, log, region, hardState: { term, vote } }: ObservedPeer['storage']): void {
+    const record = this.of(peer);
+    record.lastOnDisk = log.lastIndex;
+    if (term !== record.term || vote !== record.vote) {
+      record.term = term;
+      record.vote = vote;
+      this.onChanged(region.id);
+    }
     if (!this.isRestoring) return;
     this.isRestoring = false;
     this.onRestored(region.id);
@@ -89,6 +100,8 @@ export class RaftRules implements RaftObserver {
   }
 
   applies(peer: ObservedPeer, index: number): void {
+    // The entries may replace the locks that it should have dropped.
+    if (peer.locks.size > 0 && !peer.isLeader) this.onChanged(peer.region.id);
     this.rules.examined['raft.durable']++;
     const { lastIndex } = peer.storage.log;
     if (index <= lastIndex) return;

@@ -33,6 +33,7 @@ export class ClientResponses implements ClientObserver {
   constructor(
     private readonly context: ResponseContext,
     private readonly onRefusal?: TransactionLog['onRefusal'],
+    private readonly onHeartbeat?: () => void,
   ) {}
 
   mark(): number {
@@ -79,6 +80,7 @@ export class ClientResponses implements ClientObserver {
 
   heartbeat(body: TxnHeartBeatRequest, issuedTs: number): void {
     checkHeartbeatTtl(this.context, body, issuedTs);
+    this.onHeartbeat?.();
   }
 
   safePointPublished(safePoint: number, lifeMs: number): void {

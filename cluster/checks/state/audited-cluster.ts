@@ -46,22 +46,34 @@ export interface Regions {
   readonly current: readonly Replicas[];
 }
 
-export function regionsOf({ disks, stores, invariants }: AuditedCluster): Regions {
-  const byId = new Map<number, [Replica, ...Replica[]]>();
-  for (const [store, disk] of disks) {
-    const raft = stores.get(store)?.raft;
-    const name = invariants.nameOf(store);
-    for (const [id, storage] of disk.peers) {
-      if (!storage.initialised) continue;
-      const peer = raft?.process.alive === true ? raft.peers.get(id) : undefined;
-      const replica = { store, name, disk, storage, peer };
-      const others = byId.get(id);
-      if (others === undefined) byId.set(id, [replica]);
-      else if (storage.applied > others[0].storage.applied) others.unshift(replica);
-      else others.push(replica);
+export function regionsOf(cluster: AuditedCluster): Regions {
+  const byId = new Map<number, Replicas>();
+  for (const disk of cluster.disks.values()) {
+    for (const id of disk.peers.keys()) {
+      const replicas = byId.has(id) ? undefined : replicasOf(cluster, id);
+      if (replicas !== undefined) byId.set(id, replicas);
     }
   }
   return { byId, current: currentOf(byId.values()) };
+}
+
+/** Undefined if no store has an initialized replica. */
+export function replicasOf(
+  { disks, stores, invariants }: AuditedCluster,
+  region: number,
+): Replicas | undefined {
+  let replicas: [Replica, ...Replica[]] | undefined;
+  for (const [store, disk] of disks) {
+    const storage = disk.peers.get(region);
+    if (storage?.initialised !== true) continue;
+    const raft = stores.get(store)?.raft;
+    const peer = raft?.process.alive === true ? raft.peers.get(region) : undefined;
+    const replica = { store, name: invariants.nameOf(store), disk, storage, peer };
+    if (replicas === undefined) replicas = [replica];
+    else if (storage.applied > replicas[0].storage.applied) replicas.unshift(replica);
+    else replicas.push(replica);
+  }
+  return replicas;
 }
 
 /** Of the regions that start at one key, the one with the highest version owns it. */

@@ -7,10 +7,13 @@ import type { AuditLog } from './audit-log.ts';
 import type { Audit, PdLeader, Replicas } from './audited-cluster.ts';
 
 export function auditPd(audit: Audit, leader: PdLeader | undefined, current: readonly Replicas[]) {
-  const { log } = audit;
-  log.examined['state.pd']++;
+  audit.log.examined['state.pd']++;
   auditEtcd(audit, current);
-  if (leader === undefined) return;
+  if (leader !== undefined) auditInventory(audit, leader);
+}
+
+export function auditInventory(audit: Audit, leader: PdLeader): void {
+  const { log } = audit;
   const { cluster, operators } = leader.coordinator;
   const regions = cluster.scanRegions('', Number.POSITIVE_INFINITY);
   auditOrder(log, leader, regions);

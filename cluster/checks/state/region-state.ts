@@ -12,17 +12,19 @@ import type { Regions, Replica, Replicas } from './audited-cluster.ts';
 export function auditRegions(log: AuditLog, { byId, current }: Regions): void {
   auditCover(log, current);
   const newest = new Set(current);
-  for (const replicas of byId.values()) {
-    log.examined['state.regions']++;
-    const [first] = replicas;
-    for (const replica of replicas) {
-      if (replica !== first) auditMetadata(log, first, replica);
-      auditInMemoryLocks(log, replica);
-      // The current ranges are disjoint, so any overlap involves a replica with another range.
-      const isCurrent =
-        newest.has(replicas) && sameRange(replica.storage.region, first.storage.region);
-      if (!isCurrent) auditOverlap(log, replica);
-    }
+  for (const replicas of byId.values()) auditRegion(log, replicas, newest.has(replicas));
+}
+
+/** @param isCurrent whether it is known to be one of the regions that exist now */
+export function auditRegion(log: AuditLog, replicas: Replicas, isCurrent = false): void {
+  log.examined['state.regions']++;
+  const [first] = replicas;
+  for (const replica of replicas) {
+    if (replica !== first) auditMetadata(log, first, replica);
+    auditInMemoryLocks(log, replica);
+    // The current ranges are disjoint, so any overlap involves a replica with another range.
+    const hasCurrentRange = isCurrent && sameRange(replica.storage.region, first.storage.region);
+    if (!hasCurrentRange) auditOverlap(log, replica);
   }
 }
 
@@ -59,7 +61,7 @@ function auditMetadata(log: AuditLog, first: Replica, other: Replica): void {
   const agrees =
     a.applied === b.applied
       ? isSame(a.region, b.region) && a.merging?.commit === b.merging?.commit
-      : !isOlder(a.region.epoch, b.region.epoch);
+      : isSame(a.region, b.region) || isBefore(b.region, a.region);
   if (agrees) return;
   const { id } = a.region;
   const states = say`${describe(b)} on ${{ node: other.name }}, but ${describe(a)} on ${{ node: first.name }}`;
@@ -69,6 +71,10 @@ function auditMetadata(log: AuditLog, first: Replica, other: Replica): void {
     nodes: [other.name, first.name],
     region: id,
   });
+}
+
+function isBefore({ epoch }: RegionInfo, later: RegionInfo): boolean {
+  return isOlder(epoch, later.epoch) && !isOlder(later.epoch, epoch);
 }
 
 function isSame(a: RegionInfo, b: RegionInfo): boolean {
@@ -87,7 +93,8 @@ function auditInMemoryLocks(log: AuditLog, { peer, name }: Replica): void {
   log.examined['state.regions.in-memory-locks']++;
   const { raft, region, due } = peer;
   // A peer learns of its new role at the next poll.
-  const follows = !peer.isLeader && raft.leader !== 0 && !due;
+  if (due && !peer.isLeader) return;
+  const follows = !peer.isLeader && raft.leader !== 0;
   const lock = peer.locks
     .inRange('', '')
     .find(({ key }) => follows || !contains(region, key.encoded));

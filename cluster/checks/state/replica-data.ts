@@ -1,15 +1,20 @@
 /** Compares the locks and write records of replicas, including those that no read returns. */
 
 import { say, txn } from '../../../rules/message.ts';
+import type { Modify } from '../../mvcc/engine.ts';
 import type { Lock } from '../../mvcc/records.ts';
+import { KeyMap } from '../../shared/key-map.ts';
 import { hashText } from '../../sim/rng.ts';
 import { boundsIn } from '../../tikv/region/snapshot.ts';
 import { keyPart } from '../message-parts.ts';
 import type { AuditLog } from './audit-log.ts';
-import type { Replica, Replicas } from './audited-cluster.ts';
+import type { Audit, Replica, Replicas } from './audited-cluster.ts';
 
 /** Of a larger region, each audit hashes one slice of this size, and counts the rest. */
 const HASHED_RECORDS = 5000;
+
+/** So many changes of a write cost as much to check as a small response. */
+const MODIFIES_PER_COST = 4;
 
 export function auditData(log: AuditLog, [first, ...others]: Replicas): void {
   // Hashed, because regions take turns too, and the two cycles must not coincide.
@@ -36,6 +41,44 @@ export function auditData(log: AuditLog, [first, ...others]: Replicas): void {
       nodes: [other.name, first.name],
       region: region.id,
     });
+  }
+}
+
+/** A lock lasts milliseconds, so comparing replicas seldom finds one that is missing. */
+export function auditWrittenLocks(
+  { cluster, log }: Audit,
+  region: number,
+  store: number,
+  modifies: readonly Modify[],
+): void {
+  const { sampler, nameOf } = cluster.invariants;
+  if (!sampler.takes('applied write', Math.ceil(modifies.length / MODIFIES_PER_COST))) {
+    log.skipped['state.regions.locks']++;
+    return;
+  }
+  const written = new KeyMap<Lock>();
+  for (const modify of modifies) {
+    if (modify.kind === 'put-lock') written.set(modify.lock.key, modify.lock);
+    else if (modify.kind === 'delete-lock') written.delete(modify.key);
+  }
+  for (const lock of written.values()) {
+    log.examined['state.regions.locks']++;
+    const { key, startTs } = lock;
+    if (isSame(lock, cluster.disks.get(store)?.engine.lock(key))) continue;
+    const node = nameOf(store);
+    const held = say`the lock of ${txn(startTs)} on ${keyPart(key)}`;
+    log.report(
+      'state.regions.locks',
+      say`${{ node }} applied an entry, but did not store ${held}`,
+      {
+        expected: 'the lock is stored as the entry has it',
+        observed: say`${{ node }} lacks it, or has another`,
+        nodes: [node],
+        region,
+        keys: [key],
+        transactions: [{ startTs, role: 'holds the lock' }],
+      },
+    );
   }
 }
 
