@@ -2,6 +2,7 @@ import { APPLICATION_NEMESES } from './application.ts';
 import { ENTRIES, type EntryName, nemesisOf } from './entries.ts';
 import { FAULT_POINT_NEMESIS } from './fault-points.ts';
 import { JEPSEN_NEMESES } from './jepsen.ts';
+import { LONG_WAIT_NEMESIS } from './long-waits.ts';
 import { MIX_NEMESIS } from './mix.ts';
 import type { Nemesis } from './nemesis.ts';
 import { SEQUENCE_NEMESIS } from './sequences.ts';
@@ -63,6 +64,7 @@ export const NEMESES: readonly Nemesis[] = [
   stormOf(STORM_PARTS.flat().map(nemesisOf), STORM_BACKGROUND.map(nemesisOf)),
   FAULT_POINT_NEMESIS,
   SEQUENCE_NEMESIS,
+  LONG_WAIT_NEMESIS,
 ];
 
 /** Every nemesis, in the order in which `list nemeses` shows them. */

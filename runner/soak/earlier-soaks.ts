@@ -1,6 +1,6 @@
 import { DEFAULT_CASE } from '../request/common-flags.ts';
 import { ALL_CASES } from './all-cases.ts';
-import { FAULT_POINTS, SEQUENCES } from './generate/faults.ts';
+import { FAULT_POINTS, LONG_WAITS, SEQUENCES } from './generate/faults.ts';
 import type { SoakPlan } from './soak-folder.ts';
 import { GENERATOR_VERSION } from './swarm.ts';
 
@@ -17,6 +17,7 @@ const NEMESIS_VERSIONS: Readonly<Record<string, number>> = {
   'region-shuffle': 2,
   [FAULT_POINTS]: 3,
   [SEQUENCES]: 4,
+  [LONG_WAITS]: 6,
 };
 
 /** Whether an earlier generator ran the first seeds of this plan. */

@@ -58,8 +58,9 @@ describe('a soak of all cases', () => {
     const fixed = SETTING_LIST.map(([name]) => name).filter(
       (name) => (seen.get(name)?.size ?? 0) < 2,
     );
-    // Its other value is the default, which is left out.
-    const excused = [...Object.keys(NOT_GENERATED).filter((name) => name !== 'seed'), 'knownPanic'];
+    // Their other value is the default, which is left out.
+    const switches = ['knownPanic', 'followerRead'];
+    const excused = [...Object.keys(NOT_GENERATED).filter((name) => name !== 'seed'), ...switches];
     expect(fixed.sort()).toEqual(excused.sort());
   });
 
@@ -127,7 +128,7 @@ test('in most runs of one case faults start and end while clients are active', (
 });
 
 test.each([
-  [ALL_CASES, '5c0daf1c91f50c17'],
+  [ALL_CASES, '0589e411d3e8e50b'],
   ['ledger', 'd53b55d13c7d6b44'],
   ['bank', '554c496ed7318c98'],
 ])(

@@ -2,6 +2,7 @@ import { SECOND_US } from '../../base/time-units.ts';
 import { NEMESES } from '../../nemesis/index.ts';
 import { canMix } from '../../nemesis/mix.ts';
 import type { Settings } from '../settings/settings.ts';
+import { LONG_WAITS } from './generate/faults.ts';
 import type { Swarm } from './swarm.ts';
 
 /** A ledger run that is longer than this must verify the ledger while faults are injected. */
@@ -11,7 +12,7 @@ export const LONG_RUN_US = 15 * 60 * SECOND_US;
 const PINS: Settings = { preset: 'oom', nemesisMode: 'round-robin', tidb: 2, pd: 3 };
 
 /** These can keep a healthy cluster unavailable for longer than {@link LONG_RUN_US}. */
-const LONG_OUTAGES: readonly string[] = ['storm', 'bridge'];
+const LONG_OUTAGES: readonly string[] = ['storm', 'bridge', LONG_WAITS];
 
 /**
  * Restricts a soak of the ledger to settings that work for hours, unless the user chose others.

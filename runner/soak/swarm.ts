@@ -40,8 +40,6 @@ export const NOT_GENERATED: Readonly<Partial<Record<SettingName, string>>> = {
   expectedFindings: 'it only applies to real servers',
   onPanic: 'it only shortens a run that has already failed',
   out: 'it is a folder on this machine',
-  maxReplicas: 'more replicas slow a seed down, and test the same rules',
-  followerRead: 'the ledger covers follower reads, with verifyFrom',
   isolation: 'below repeatable read a healthy TiDB fails the checks of these cases',
 };
 
@@ -75,7 +73,7 @@ export interface Swarm {
 }
 
 /** The generator version of new soaks. */
-export const GENERATOR_VERSION = 5;
+export const GENERATOR_VERSION = 6;
 
 /** Half of the seeds verify on the leaders only, as tipocket does. */
 const VERIFY_FROM_WEIGHTED = [

@@ -8,6 +8,12 @@ const SCHEDULER_RUN_MAX_US = 120 * SECOND_US;
 
 export const FAULT_POINTS = 'fault_points';
 export const SEQUENCES = 'fault_sequences';
+export const LONG_WAITS = 'long_waits';
+
+export function getsLongWaits(stream: Streams, { pins, nemeses }: Swarm): boolean {
+  const isAllowed = pins.nemeses === undefined && nemeses.includes(LONG_WAITS);
+  return isAllowed && stream('long-waits').chance(1, 4);
+}
 
 /**
  * Three seeds in four get a storm, some with other nemeses as well. The others' faults last
@@ -16,14 +22,16 @@ export const SEQUENCES = 'fault_sequences';
 export function generateFaults(
   stream: Streams,
   { nemeses = [], runTimeUs = 0 }: Settings,
-  { pins, nemeses: all }: Swarm,
+  swarm: Swarm,
 ): Settings {
+  const { pins, nemeses: all } = swarm;
   if (pins.nemeses !== undefined || !all.includes('storm')) return {};
   const isLeftOut = (name: string): boolean =>
     name === 'storm' ||
     name === 'region-shuffle' ||
     name === FAULT_POINTS ||
     name === SEQUENCES ||
+    name === LONG_WAITS ||
     (runTimeUs > SCHEDULER_RUN_MAX_US && name.endsWith('-scheduler'));
   const others = nemeses.filter((name) => !isLeftOut(name));
   const rng = stream('faults');
@@ -32,7 +40,8 @@ export function generateFaults(
   const shuffle = rng.chance(1, 2) && all.includes('region-shuffle') ? ['region-shuffle'] : [];
   const points = stream('points').chance(5, 6) && all.includes(FAULT_POINTS) ? [FAULT_POINTS] : [];
   const second = stream('sequences').chance(1, 2) && all.includes(SEQUENCES) ? [SEQUENCES] : [];
-  const background = [...shuffle, ...points, ...second];
+  const waits = getsLongWaits(stream, swarm) ? [LONG_WAITS] : [];
+  const background = [...shuffle, ...points, ...second, ...waits];
   if (mix === 'none') return { nemeses: background };
   if (mix === 'others') return { nemeses: [...others, ...background] };
   const storm = { nemeses: ['storm', ...(mix === 'storm' ? [] : others), ...background] };

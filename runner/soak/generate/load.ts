@@ -1,13 +1,16 @@
 import { SECOND_US } from '../../../base/time-units.ts';
 import { capabilitiesOf, PRIMARY_KEYS, VERIFY_FROM } from '../../../cases/index.ts';
 import type { Rng } from '../../../cluster/sim/rng.ts';
+import { TIMERS_US } from '../../../nemesis/long-waits.ts';
+import { targetOf } from '../../settings/target.ts';
 import { generateSettings, pick, type Swarm } from '../swarm.ts';
 import type { RunTimeRange } from '../swarm-run-time.ts';
 import { type Generated, logUniform, type Streams } from './draws.ts';
-import { generateFaults } from './faults.ts';
+import { generateFaults, getsLongWaits } from './faults.ts';
 import type { SeedFeatures } from './features.ts';
 import { generateReaders, knownTo, minQuotaBytes } from './memory.ts';
 import { generateMemorySearch } from './memory-search.ts';
+import { generateRareSettings } from './rare-settings.ts';
 
 /** Approximate total of accounts read by all verifications of one ledger run. */
 const ACCOUNTS_READ = 20_000;
@@ -42,7 +45,10 @@ export function generateLoad(
   const { pins } = swarm;
   const { verifiesTransfers, searchesMemory } = capabilitiesOf(name);
   const base = knownTo(profile, generateSettings(seed, swarm, mayBreach));
-  const runTimeUs = generateRunTime(stream('run-time'), swarm.runTime, features.maxStretch);
+  const hasTimeToWait = getsLongWaits(stream, swarm) && !hasReaders && !searchesMemory;
+  const runTimeUs = hasTimeToWait
+    ? generateWaitingTime(stream('run-time'), swarm.runTime)
+    : generateRunTime(stream('run-time'), swarm.runTime, features.maxStretch);
   const accounts = logUniform(stream('accounts'), 4, verifiesTransfers ? 1000 : 300);
   // Each posting reads the history of its accounts, which grows with every posting.
   const most = verifiesTransfers ? POSTINGS_PER_ACCOUNT * accounts : Number.POSITIVE_INFINITY;
@@ -88,6 +94,8 @@ export function generateLoad(
   }
   if (name === 'generated-sql') Object.assign(generated, generateSqlLoad(stream, runTimeUs));
   if (searchesMemory) Object.assign(generated, generateMemorySearch(stream, generated));
+  if (targetOf(pins).clock !== 'wall')
+    Object.assign(generated, generateRareSettings(stream, generated, features, pins));
   const least = minQuotaBytes({ ...generated, ...pins });
   const quota = generated.memQuotaBytes ?? 2 ** 30 / (generated.scaleDenominator ?? 1);
   if (verifiesTransfers && quota < least) generated.memQuotaBytes = least;
@@ -122,6 +130,11 @@ function generateTransactions(stream: Streams, pins: Generated): Generated {
     generated.readLock = pick(stream('read-lock'), ['none', 'for-update']);
   }
   return generated;
+}
+
+/** A run in which one of the cluster's timers can expire. Each is as likely to be the longest. */
+function generateWaitingTime(rng: Rng, { fromUs, toUs }: RunTimeRange): number {
+  return Math.max(fromUs, Math.min(toUs, 2 * pick(rng, TIMERS_US)));
 }
 
 /**

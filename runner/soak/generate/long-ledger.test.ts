@@ -68,7 +68,7 @@ describe('1,000 six-hour ledger seeds', () => {
 
   test('use all nemeses but those with long outages', () => {
     const used = new Set(runs.flatMap(({ nemeses }) => nemeses));
-    expect(NAMES.filter((name) => !used.has(name))).toEqual(['bridge', 'storm']);
+    expect(NAMES.filter((name) => !used.has(name))).toEqual(['bridge', 'storm', 'long_waits']);
   });
 
   test('never verify by a stale read, which cannot be split once it is cancelled', () => {

@@ -2,8 +2,8 @@ import { SECOND_US } from '../../../base/time-units.ts';
 import { pick } from '../swarm.ts';
 import { type Generated, logUniform, type Streams } from './draws.ts';
 
-/** Statements before the heal; one more follows it. Each is executed five to eight times. */
-const STATEMENTS = { least: 2, most: 3 };
+/** Statements before the heal; one more follows it. Each is executed six to twelve times. */
+const STATEMENTS = { least: 3, most: 6 };
 
 /** One seed in this many keeps its nemeses. A fault excuses errors, hangs and lost connections. */
 const FAULTS_ONE_IN = 3;

@@ -1,0 +1,39 @@
+import { expect, test } from 'vitest';
+import { SECOND_US } from '../base/time-units.ts';
+import { drain } from '../runner/run/drain.ts';
+import { decidePlan } from '../runner/settings/decide-plan.ts';
+import { resolveOptions } from '../runner/settings/options.ts';
+import { runInMemory } from '../testing/run-in-memory.ts';
+import { TIMERS_US } from './long-waits.ts';
+
+function faultsOf(runTimeUs: number) {
+  const settings = { nemeses: ['long_waits'], runTimeUs };
+  return Array.from({ length: 40 }, (_, seed) =>
+    decidePlan(resolveOptions('bank', settings, () => String(seed))),
+  ).flatMap(({ faults }) => faults);
+}
+
+test.each(TIMERS_US)('in twice its time, a stall outlasts a timer of %d µs', (timerUs) => {
+  const stalls = faultsOf(2 * timerUs).filter(({ fault }) => fault !== 'region_operation');
+  const lengths = stalls.map(({ atUs, untilUs }) => untilUs - atUs);
+  expect(lengths.filter((us) => us > timerUs && us < 1.5 * timerUs)).not.toEqual([]);
+});
+
+test('every fault waits for an event, and regions change where it has happened', () => {
+  const faults = faultsOf(100 * SECOND_US);
+  const changes = faults.filter(({ fault }) => fault === 'region_operation');
+  expect(faults.filter(({ after }) => after === undefined)).toEqual([]);
+  expect(new Set(changes.map(({ target }) => target))).toEqual(new Set(['there']));
+});
+
+test('a healthy cluster is valid when a backoff budget runs out and a lock expires', async () => {
+  const load = { accounts: 4, concurrency: 4, transfersPerSecond: 1, runTimeUs: 160 * SECOND_US };
+  const missing = new Set(['txn.backoff-exhausted', 'mvcc.expired-primary']);
+  for (let seed = 1; seed <= 30 && missing.size > 0; seed++) {
+    const settings = { ...load, nemeses: ['long_waits'], seed: String(seed) };
+    const { result, verdict } = await runInMemory(settings, drain, undefined, undefined, 'bank');
+    expect(verdict).toMatchObject({ verdict: 'valid', cause: '' });
+    for (const path of Object.keys(result.counters?.rarePaths ?? {})) missing.delete(path);
+  }
+  expect([...missing]).toEqual([]);
+});
