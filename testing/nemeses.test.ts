@@ -43,7 +43,7 @@ function stallAndStop(fault: 'kill' | 'power_cut'): FaultPlan {
   return { faults };
 }
 
-test('a store that acknowledges before persisting is detected, after a kill or a power cut', async () => {
+test('an acknowledgement before persisting is detected, after a kill or a power cut', async () => {
   const settings: Settings = {
     ...LOAD,
     runTimeUs: 30 * SECOND_US,
