@@ -37,3 +37,15 @@ test('a healthy cluster is valid when a backoff budget runs out and a lock expir
   }
   expect([...missing]).toEqual([]);
 });
+
+test.each(['copr.slow-scan', 'txn.short-ttl'])('%s with a long delay is valid', async (target) => {
+  const load = { accounts: 20, concurrency: 2, transfersPerSecond: 2, runTimeUs: 3 * SECOND_US };
+  const parameters = { percent: 100, delayUs: 36_000 * SECOND_US };
+  const point = { atUs: 0, untilUs: 2 * SECOND_US, nemesis: 'test', fault: 'point' } as const;
+  // Only a scan of several pages can stall.
+  const pages = { ...point, target: 'copr.tiny-page', parameters: { percent: 100 } };
+  const faults = [pages, { ...point, target, parameters }];
+  const { result, verdict } = await runInMemory({ ...load, quotaProbe: 'off' }, drain, { faults });
+  expect(result.counters?.faultPoints?.[target]).toBeGreaterThan(0);
+  expect(verdict).toMatchObject({ verdict: 'valid', cause: '' });
+});
