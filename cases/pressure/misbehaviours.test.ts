@@ -1,4 +1,5 @@
 /** `commands/quota/` and `runner/servers/` apply the same table over the MySQL protocol. */
+
 import { describe, expect, test } from 'vitest';
 import { SECOND_US } from '../../base/time-units.ts';
 import type { CheckResult } from '../../checker/checker.ts';
@@ -13,6 +14,8 @@ import type { Settings } from '../../runner/settings/settings.ts';
 import { assemble } from '../../runner/simulation/assemble.ts';
 import { MISBEHAVIOURS, type Misbehaviour, spoil } from '../../testing/misbehaviours.ts';
 import type { CaseName } from '../index.ts';
+import { MemoryCase } from '../memory/index.ts';
+import { BASIC_SEARCH } from '../memory/search-profile.ts';
 
 interface Caller {
   readonly name: string;
@@ -201,7 +204,9 @@ test.each([PROBE, SEARCH])(
       { act: ({ send }) => send('SET @ignored = 1') },
       { selects, reportPeak() {} },
     );
-    const { checks } = await runPhases(input);
+    // Only a basic search sets every quota by that statement.
+    const search = new MemoryCase({ transfersPerSecond: 20 }, BASIC_SEARCH);
+    const { checks } = await runPhases({ ...input, ...(caller === SEARCH && { case: search }) });
     expect(checks.find(({ name }) => name === 'quota.enforced')).toMatchObject({
       verdict: 'unknown',
     });
