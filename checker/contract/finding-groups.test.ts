@@ -83,6 +83,28 @@ describe('a wrong result', () => {
   });
 });
 
+test('the list for the next run has the other signatures of a known defect', () => {
+  expect(summaryOf([VARIANCE]).expectedNext).toEqual([
+    'wrong result: missing rows in HashAgg with variance',
+    'wrong result: missing rows in HashAgg with APPROX',
+    'worker panic: aggregate.parallelHashAggSpillHelper.processRow',
+  ]);
+  expect(summaryOf([NO_ROWS]).expectedNext).toEqual(['wrong result: missing rows in HashAgg']);
+});
+
+test('a breach that a row container lets pass is one finding for all its users', () => {
+  const passed = (...operators: string[]): Seen => ({
+    operators,
+    spilledBy: ['RowContainer'],
+    enforcement: 'cancels',
+    memoryBytes: 2 ** 26,
+  });
+  expect(newOnes([passed('Cursor'), passed('MergeJoin', 'Cursor')])).toEqual([
+    'excess memory: not cancelled in RowContainer',
+  ]);
+  expect(newOnes([passed('Cursor')], ['excess memory: not cancelled in Cursor'])).toEqual([]);
+});
+
 describe('a signature of 0.4.0', () => {
   test.each<[string, Seen]>([
     ['wrong result: missing rows in HashAgg', VARIANCE],

@@ -1,6 +1,7 @@
 import { cached } from '../../base/cached.ts';
 import { type ExecutionRecord, hasDegraded } from './execution.ts';
 import { type ContractFinding, type ContractProblem, worstFirst } from './finding.ts';
+import { signaturesOfSameDefect } from './known-defects.ts';
 import { suspectsAmong } from './operators.ts';
 import { isPlainSql } from './scenario.ts';
 import { folderNameOf, signatureOf, sufficientSignatures } from './signature.ts';
@@ -84,10 +85,13 @@ export class FindingGroups {
 
   /** The signatures that a later run must expect in order to fail only for new findings. */
   expectedNext(): string[] {
-    const found = this.findings().flatMap(({ signature, isExpected, alsoSeenAs = [] }) =>
-      isExpected ? alsoSeenAs : [signature, ...alsoSeenAs],
-    );
-    return [...this.expected, ...found.filter((signature) => !this.isExpected(signature))];
+    const found = this.findings().flatMap((finding) => [
+      finding.signature,
+      ...(finding.alsoSeenAs ?? []),
+      // Whoever has removed one of those lines from the list wants to hear of that signature.
+      ...(finding.isExpected ? [] : signaturesOfSameDefect(finding)),
+    ]);
+    return [...this.expected, ...new Set(found.filter((signature) => !this.isExpected(signature)))];
   }
 
   /** Another signature that explains the problem whichever suspect has caused it, or its own. */

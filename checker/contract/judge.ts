@@ -26,7 +26,7 @@ import {
   topFrame,
   waitsForReader,
 } from './go-stack.ts';
-import { holdersAmong, suspectsAmong } from './operators.ts';
+import { holdersAmong, spillActionsAmong, suspectsAmong } from './operators.ts';
 import { crashProblem, NO_PANIC, originalPanics, panicProblem } from './panics.ts';
 import type { SecondEvent } from './scenario.ts';
 import { DIFFERENT_ROWS, MISSING_ROWS, symptomOfText } from './signature.ts';
@@ -259,7 +259,8 @@ function unenforcedQuota(record: ExecutionRecord): ContractProblem | undefined {
     kind: 'excess memory',
     rule: 'quota.enforced',
     symptom: 'not cancelled',
-    suspects: suspectsOf(record),
+    suspects: spillActionsAmong(record.operators, record.spilledBy),
+    former: { symptom: 'not cancelled', suspects: suspectsOf(record) },
     expected: `a cancellation, or a peak of at most ${formatSize(allowedPeak(quotaBytes))}`,
     observed: `the statement held ${formatSize(memoryBytes)} and was not cancelled`,
     caveat: record.peakCaveat,

@@ -12,13 +12,30 @@ export function markKnownDefects(findings: readonly ContractFinding[]): Contract
 
 /** A smaller script may match another defect than the saved one did, or none. */
 export function withKnownDefect({ knownDefect: _, ...finding }: ContractFinding): ContractFinding {
-  const defect = TIDB_DEFECTS.find((one) => isNamed(finding, one) && hasNeeds(finding, one));
+  const defect = defectOf(finding);
   if (defect === undefined) return finding;
   const { description, issue, remark } = defect;
   return {
     ...finding,
     knownDefect: { description, ...(issue && { issue }), ...(remark && { remark }) },
   };
+}
+
+/**
+ * The signatures under which the known defect of a finding shows, such as a panic in one statement
+ * and a wrong result in another. Those without a frame or a trigger would match other defects too.
+ */
+export function signaturesOfSameDefect(finding: ContractFinding): string[] {
+  const { signatures = [], triggers = [] } = defectOf(finding) ?? {};
+  return signatures.flatMap((signature) => {
+    if (signature.startsWith('wrong result: '))
+      return triggers.map((trigger) => `${signature} with ${trigger}`);
+    return signature.includes(' panic: ') ? [signature] : [];
+  });
+}
+
+function defectOf(finding: ContractFinding): TidbDefect | undefined {
+  return TIDB_DEFECTS.find((one) => isNamed(finding, one) && hasNeeds(finding, one));
 }
 
 /** A signature with triggers is a defect's only if each of them is one of the defect. */

@@ -49,6 +49,22 @@ export function suspectsAmong(
   return candidates.find(({ length }) => length > 0) ?? operators;
 }
 
+/**
+ * The owners of the spill actions that may have let a breach pass. The users of a row container
+ * share its action, so they are one suspect.
+ */
+export function spillActionsAmong(
+  operators: readonly string[] = [],
+  spilledBy: readonly string[] = [],
+): readonly string[] {
+  const isShared = (name: string): boolean =>
+    spilledBy.includes(ROW_CONTAINER) && CONTAINER_USERS.includes(name);
+  const owners = suspectsAmong(operators, spilledBy).map((name) =>
+    isShared(name) ? ROW_CONTAINER : name,
+  );
+  return [...new Set(owners)];
+}
+
 const WITHOUT_TRACKER: readonly string[] = ['Window', 'Shuffle', 'Batch_Point_Get'];
 
 /** The operators that may hold untracked memory. */

@@ -41,7 +41,7 @@ export const TIDB_DEFECTS: readonly TidbDefect[] = [
     script: 'stddev-no-rows.sql',
     issue: 70596,
     remark: 'for APPROX_PERCENTILE',
-    needs: { sql: LOST_BY_SPILL, hasFullStorage: false },
+    needs: { sql: LOST_BY_SPILL },
   },
   {
     signatures: [
