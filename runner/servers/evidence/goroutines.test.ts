@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { statementGoroutines } from './goroutines.ts';
+import { distinctStacks, statementGoroutines } from './goroutines.ts';
 
 const TIDB = 'github.com/pingcap/tidb/pkg';
 
@@ -24,4 +24,15 @@ test("an operator that one of the server's own loops has called is internal", ()
     `${TIDB}/ttl/ttlworker.(*JobManager).jobLoop`,
   );
   expect(goroutines).toMatchObject([{ role: 'internal' }]);
+});
+
+test('the stack of a waiting operator is shown, however many workers come before it', () => {
+  const workers = [...'abcdefg'].flatMap((name) => parsed(`${TIDB}/executor/aggregate.${name}`));
+  const operator = parsed(
+    `${TIDB}/executor.(*ShuffleExec).Next`,
+    `${TIDB}/executor/internal/exec.Next`,
+  );
+  const stacks = distinctStacks([...workers, ...operator]);
+  expect(stacks).toHaveLength(7);
+  expect(stacks.at(-1)).toContain('ShuffleExec');
 });

@@ -74,6 +74,9 @@ function isCalledBySession(frames: string): boolean {
 
 const STACKS_SHOWN = 6;
 
+/** These show even beyond that number, because the lowest operator that waits may be the cause. */
+const CALLS_OPERATOR = /internal\/exec\.(?:Next|Close)$/m;
+
 /** Each distinct stack once, with its number: the connection's, then operators', then readers'. */
 export function distinctStacks(goroutines: readonly Goroutine[]): string[] {
   const rankOf = ({ role, stack }: Goroutine): string => {
@@ -81,6 +84,6 @@ export function distinctStacks(goroutines: readonly Goroutine[]): string[] {
   };
   const ordered = goroutines.toSorted((a, b) => (rankOf(a) < rankOf(b) ? -1 : 1));
   return [...groupBy(ordered, ({ stack }) => stack)]
-    .slice(0, STACKS_SHOWN)
+    .filter(([stack], at) => at < STACKS_SHOWN || CALLS_OPERATOR.test(stack))
     .map(([stack, { length }]) => stack.replace('goroutine ', `goroutine ×${length} `));
 }
