@@ -69,8 +69,11 @@ export function whereToLook({ rule, kind, stack }: ContractFinding): string | un
   if (rule === 'quota.no-leak.files') return "Afterwards, list the server's tmp-storage-path.";
   if (rule === 'quota.no-leak.goroutines')
     return 'Afterwards, open /debug/pprof/goroutine?debug=2 on the status port.';
-  if (kind === 'excess memory' && stack)
-    return 'Meanwhile, open /debug/pprof/heap?gc=1&debug=1 on the status port.';
+  if (kind === 'excess memory') {
+    return stack
+      ? 'Meanwhile, open /debug/pprof/heap?gc=1&debug=1 on the status port.'
+      : 'Afterwards, read its MAX_MEM in information_schema.statements_summary.';
+  }
   return kind === 'worker panic'
     ? "The server's log has the panic, even if the client gets another error."
     : undefined;

@@ -35,7 +35,10 @@ export const REDUCTIONS: readonly Reduction[] = [
 export function firstCandidates(scenario: Scenario, plan: string): Scenario[] {
   const [bare, indexed] = withBareTables(scenario, plan);
   const settings = scenario.settings.filter((sql) => !isOptionalSetting(scenario, sql));
-  return [{ ...bare, settings }, bare, indexed, scenario];
+  // The other setting of a server takes a restart, so it is tried later.
+  const { server: { globals: _, ...server } = {}, ...rest } = bare;
+  const plainest = { ...rest, settings, ...(Object.keys(server).length > 0 && { server }) };
+  return [plainest, bare, indexed, scenario];
 }
 
 /** Without unused tables and columns; the first also without unused indexes and partitions. */
