@@ -167,6 +167,7 @@ function storedPartOf(record: SweepRecord): Execution {
     plan,
     operators,
     referenceRows,
+    attribution,
     panics = [],
     crash,
     spilledBy,

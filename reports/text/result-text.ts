@@ -47,15 +47,20 @@ export function resultLines(report: RunReport, options: TextOptions): string {
     ...rowLines(rowsOfRun(report), options),
     ...context.map(prose),
     ...findingsLines(summary.findings),
-    ...(report.contract?.notExamined ?? []).map((text) =>
-      fitted(options, `not examined: ${oneLine(text)}`),
-    ),
+    ...gapsOf(report).map((text) => prose(`not examined: ${text}`)),
     Boolean(summary.findings?.length) &&
       !isRunning &&
       `${report.contract?.origin.isSimulated ? 'scripts' : 'bug reports'}: ${summary.runDir}/findings`,
     summary.report !== '' && `report: ${summary.report}`,
     ...steps.map(({ purpose, command }) => `${purpose}: ${command}`),
   ]);
+}
+
+/** A short search passes without having met most operators. Other cases do not aim to meet them. */
+function gapsOf({ summary, contract }: RunReport): readonly string[] {
+  const { notExamined = [], unreachedOperators = [] } = contract ?? {};
+  if (summary.case !== 'memory' || unreachedOperators.length === 0) return notExamined;
+  return [...notExamined, `operators that were in no plan: ${unreachedOperators.join(', ')}`];
 }
 
 /** `ledger on v8.5.0, seed 2: 0:21:22 of virtual time in 15 s.` */

@@ -23,6 +23,23 @@ describe('the report on a terminal', () => {
     ]);
   });
 
+  it('names the operators that a search has not met', () => {
+    const report = sampleReport({ verdict: 'valid' });
+    const contract = { findings: [], matrix: [], notExamined: [], unreachedOperators: ['Sort'] };
+    const origin = { version: '', build: '', quotedFolder: '', command: '' };
+    const textOf = (name: string): string =>
+      renderText(
+        {
+          ...report,
+          summary: { ...report.summary, case: name },
+          contract: { ...contract, origin },
+        },
+        plain,
+      );
+    expect(textOf('memory')).toContain('not examined: operators that were in no plan: Sort');
+    expect(textOf('ledger')).not.toContain('in no plan');
+  });
+
   it('breaks sentences between words at the width of the terminal, but no command', () => {
     const report = sampleReport({ verdict: 'invalid' });
     const narrow = renderText(report, { ...plain, columns: 60 });

@@ -69,7 +69,7 @@ export function CoverageMatrix({
             {ending}
           </span>
         ))}
-        <span>Point at a bar for its counts. #1 is a finding.</span>
+        <span>Point at a bar for its counts.{findings.length > 0 && ' #1 is a finding.'}</span>
       </div>
       <ScrollBox label="Coverage matrix">
         <Table class="matrix" columns={columns} rows={rows} />
