@@ -21,6 +21,10 @@ export function isPassiveWorker(stack: string): boolean {
   return PASSIVE.test(stack);
 }
 
+export function closesOperator(stack: string): boolean {
+  return tidbFrames(stack).includes('executor/internal/exec.Close');
+}
+
 /** Whether a goroutine waits for the workers of a coprocessor request. */
 export function waitsForReader(stack: string): boolean {
   return tidbFrames(stack)[0]?.endsWith('(*copIterator).recvFromRespCh') === true;

@@ -20,6 +20,7 @@ import { codeOf, isRuntimeError, quotaEnding } from './errors.ts';
 import { type ExecutionRecord, hasResult, isBreaching } from './execution.ts';
 import { type ContractProblem, worstFirst } from './finding.ts';
 import {
+  closesOperator,
   isPassiveWorker,
   keepsParameter,
   tidbFrames,
@@ -147,12 +148,15 @@ function lostSession(record: ExecutionRecord, hasPanicked: boolean): ContractPro
 function hang(record: ExecutionRecord): ContractProblem | undefined {
   const { ending, error, blocked = [] } = record;
   if (ending !== 'hung') return undefined;
-  const frame = topFrame(blocked[0] ?? '');
+  // The connection may only wait for a worker that cannot close its operator.
+  const frame = topFrame(blocked.find(closesOperator) ?? blocked[0] ?? '');
+  const ofConnection = topFrame(blocked[0] ?? '');
   return {
     kind: 'hang',
     rule: 'quota.ends',
     symptom: frame ?? 'KILL has no effect',
     ...(frame === undefined ? { suspects: suspectsOf(record) } : { stack: blocked.join('\n\n') }),
+    ...(ofConnection !== undefined && { former: { symptom: ofConnection } }),
     expected: 'a result, a cancellation, or an end after KILL',
     observed: `the statement never ended: ${error}`,
   };

@@ -86,9 +86,20 @@ test('a statement hangs if its goroutines stay blocked in the same places', asyn
   expect(signaturesOf({ ending: 'hung', blocked })).toEqual(['hang: sortexec.SortExec.Close']);
 });
 
+function waitIn(...frames: string[]): string {
+  const lines = frames.map((frame) => `github.com/pingcap/tidb/pkg/${frame}\n\tfile.go:1`);
+  return ['goroutine [select]:', ...lines].join('\n');
+}
+
+test('a hang is named after the operator that cannot close, also if a worker closes it', () => {
+  const blocked = [
+    waitIn('executor.(*ParallelNestedLoopApplyExec).Next'),
+    waitIn('executor/aggregate.(*HashAggExec).Close', 'executor/internal/exec.Close'),
+  ];
+  expect(signaturesOf({ ending: 'hung', blocked })).toEqual(['hang: aggregate.HashAggExec.Close']);
+});
+
 test('a stall at a reader has one signature, whichever operators wait for it', () => {
-  const waitIn = (frame: string): string =>
-    `goroutine [select]:\ngithub.com/pingcap/tidb/pkg/${frame}\n\tfile.go:1`;
   const join = waitIn('executor/join.wait4BuildSide');
   const reader = waitIn('store/copr.(*copIterator).recvFromRespCh');
   const stall = (...blocked: string[]) =>
