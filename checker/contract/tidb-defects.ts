@@ -79,7 +79,10 @@ export const TIDB_DEFECTS: readonly TidbDefect[] = [
     needs: { observed: /Out Of Quota For Local Temporary Space/, hasFullStorage: true },
   },
   {
-    signatures: ['session panic: core.PlanBuilder.replaceGroupingFunc'],
+    signatures: [
+      'session panic: core.PlanBuilder.replaceGroupingFunc',
+      'worker panic: core.PlanBuilder.replaceGroupingFunc',
+    ],
     description:
       'The planner dereferences nil for NOT EXISTS over a derived table with ROLLUP, under any quota.',
     isNotSearched: true,
@@ -99,6 +102,27 @@ export const TIDB_DEFECTS: readonly TidbDefect[] = [
     issue: 57546,
     remark: 'it is similar',
     needs: { hasFullStorage: true },
+  },
+  {
+    signatures: ['hang: aggregate.HashAggExec.parallelExec'],
+    description: 'A parallel window in a correlated subquery hangs, under any quota.',
+    script: 'window-in-subquery-hangs.sql',
+    isNotSearched: true,
+    needs: { plan: /Apply[\s\S]*Shuffle/ },
+  },
+  {
+    signatures: ['worker panic: join.HashJoinV2Exec.Close'],
+    description: 'A hash join in a cancelled subquery closes its channel twice.',
+    script: 'hash-join-closed-twice.sql',
+    issue: 37932,
+    remark: 'for the older hash join',
+    needs: { observed: /close of closed channel/ },
+  },
+  {
+    signatures: ['worker panic: unionexec.UnionExec.Close'],
+    description: 'A union of partitions in a cancelled subquery closes its channel twice.',
+    script: 'union-closed-twice.sql',
+    needs: { observed: /close of closed channel/ },
   },
   {
     signatures: ['worker panic: serialization.SerializeInterface'],
@@ -151,6 +175,11 @@ export const TIDB_DEFECTS: readonly TidbDefect[] = [
     description: 'A window keeps its partition outside the quota.',
     script: 'window-untracked.sql',
     issue: 70629,
+  },
+  {
+    signatures: ['excess memory: untracked in Batch_Point_Get'],
+    description: 'A batch point get keeps its rows outside the quota.',
+    issue: 69526,
   },
   {
     signatures: ['wrong error: 1105 context canceled'],
