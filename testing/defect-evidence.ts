@@ -37,7 +37,7 @@ export const DEFECT_EVIDENCE: Readonly<Partial<Record<BugName, Expected>>> = {
   'read.safeTsBeforeApplied': ['transaction', 0, 0, 'advanced the safe_ts of region'],
   'raft.ack-before-persist': ['raft', 0, 0, 'acknowledged entry'],
   'raft.vote-not-persisted-before-reply': ['raft', 0, 0, 'granted a vote in term'],
-  'raft.leader-counts-itself-before-persist': ['raft', 0, 0, 'only 1 of 3 voters had persisted'],
+  'raft.leader-counts-itself-before-persist': ['raft', 0, 0, 'which does not have it'],
   'raft.pre-vote-bumps-term': ['raft', 0, 0, 'on a pre-vote request'],
   'raft.apply-before-persist': ['raft', 0, 0, 'applied entry'],
   'raft.single-step-joint': ['raft', 0, 0, 'without joint consensus'],
