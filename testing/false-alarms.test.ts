@@ -89,3 +89,20 @@ test('an aggregation has no chance to spill when a forced event lowers the quota
   expect(result.memory?.actions.some(seemsNeedless)).toBe(true);
   expect(verdict).toMatchObject({ verdict: 'valid', cause: '' });
 });
+
+test('foreign keys are checked under EXPLAIN ANALYZE, and undone rows are tracked', async () => {
+  const sql = new SimulatedSql();
+  const checker = new QuotaChecker({ version: 'v8.5.0', expectsKnownPanic: false });
+  sql.memory.copyEventsTo(checker.pending);
+  const session = await sql.connect();
+  const statements = [
+    'CREATE TABLE parent (id INT PRIMARY KEY)',
+    'CREATE TABLE child (id INT PRIMARY KEY, p INT, FOREIGN KEY (p) REFERENCES parent (id))',
+    'INSERT INTO parent VALUES (1)',
+    'BEGIN',
+    'EXPLAIN ANALYZE INSERT INTO child VALUES (1, 1)',
+    'INSERT IGNORE INTO child VALUES (2, 1), (3, 7), (4, 8)',
+  ];
+  for (const statement of statements) await sql.execute(session, statement);
+  expect(compose(checker.results(sql.memory))).toMatchObject({ verdict: 'valid', cause: '' });
+});

@@ -56,6 +56,7 @@ export function* enforceForeignKeys(ctx: StatementContext, run: RunNested): Wait
     if (!ctx.ignores) throw broken;
     ctx.warn(broken.code, broken.message);
     undoChange(ctx, row);
+    yield* ctx.memory.onBuffered(ctx.txn.buffer.bytes);
   }
   yield* cascade(ctx, kept, run);
 }
