@@ -32,14 +32,18 @@ export function operatorsIn(plan: string): string[] {
   return [...MEMORY_OPERATORS, ...RARE_OPERATORS].filter((name) => names.has(name));
 }
 
+/** The log does not say which operator a spilled row container belongs to. */
+function maySpillContainer(operator: string, spilledBy: readonly string[]): boolean {
+  return spilledBy.includes(ROW_CONTAINER) && CONTAINER_USERS.includes(operator);
+}
+
 /** The operators that a symptom without a stack may come from: as few as the evidence allows. */
 export function suspectsAmong(
   operators: readonly string[] = [],
   spilledBy: readonly string[] = [],
 ): readonly string[] {
   const hasSpilled = (name: string): boolean =>
-    spilledBy.includes(name) ||
-    (spilledBy.includes(ROW_CONTAINER) && CONTAINER_USERS.includes(name));
+    spilledBy.includes(name) || maySpillContainer(name, spilledBy);
   const candidates = [
     operators.filter(hasSpilled),
     SPILLING.filter((name) => spilledBy.includes(name)),
@@ -57,10 +61,8 @@ export function spillActionsAmong(
   operators: readonly string[] = [],
   spilledBy: readonly string[] = [],
 ): readonly string[] {
-  const isShared = (name: string): boolean =>
-    spilledBy.includes(ROW_CONTAINER) && CONTAINER_USERS.includes(name);
   const owners = suspectsAmong(operators, spilledBy).map((name) =>
-    isShared(name) ? ROW_CONTAINER : name,
+    maySpillContainer(name, spilledBy) ? ROW_CONTAINER : name,
   );
   return [...new Set(owners)];
 }

@@ -17,8 +17,11 @@ export const FUNCTION_TRIGGERS: Readonly<Record<string, RegExp>> = {
   BIT: /^BIT_(?:AND|OR|XOR)$/i,
 };
 
-/** The operators that evaluate those functions. */
-export const AGGREGATING: readonly string[] = ['HashAgg', 'StreamAgg', 'Window'];
+const AGGREGATING: readonly string[] = ['HashAgg', 'StreamAgg', 'Window'];
+
+export function evaluatesFunctions(operator: string): boolean {
+  return AGGREGATING.includes(operator);
+}
 
 /** A time limit is a KILL that the server sends itself. A forced spill is only a spill. */
 const EVENT_TRIGGERS: Readonly<Partial<Record<SecondEvent, string>>> = {
@@ -36,7 +39,7 @@ export function triggerOf(event: SecondEvent | undefined): string | undefined {
 /** The triggers that were present in an execution, except those that an experiment ruled out. */
 export function triggersOf(record: ExecutionRecord, suspects: readonly string[]): string[] {
   const { sql, event, scenario, attribution } = record;
-  const isAggregating = suspects.some((name) => AGGREGATING.includes(name));
+  const isAggregating = suspects.some(evaluatesFunctions);
   const calls = isAggregating ? (sql.match(/\w+(?=\s*\()/g) ?? []) : [];
   const functions = Object.entries(FUNCTION_TRIGGERS)
     .filter(([, family]) => calls.some((name) => family.test(name)))

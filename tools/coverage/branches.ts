@@ -12,7 +12,7 @@ export interface CodeBranch {
   readonly line: number;
   /** Its condition and its code, in one line. */
   readonly text: string;
-  /** The index of the branch that it lies in. */
+  /** The index of the enclosing branch. */
   readonly parent: number | undefined;
 }
 

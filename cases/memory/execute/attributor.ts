@@ -6,7 +6,7 @@
 import type { Attribution, ExecutionRecord } from '../../../checker/contract/execution.ts';
 import { suspectsAmong } from '../../../checker/contract/operators.ts';
 import {
-  AGGREGATING,
+  evaluatesFunctions,
   FUNCTION_TRIGGERS,
   triggerOf,
   triggersOf,
@@ -112,10 +112,6 @@ export class Attributor {
     const quotaBytes = Math.ceil((pressure.quotaBytes * plainer.needBytes) / reference.needBytes);
     return { reference: plainer, pressure: { ...pressure, quotaBytes } };
   }
-}
-
-function evaluatesFunctions(operator: string): boolean {
-  return AGGREGATING.includes(operator);
 }
 
 /** Replaces each call of some aggregate functions by `COUNT(*)`. */
