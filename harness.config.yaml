@@ -6,10 +6,10 @@ case: ledger            # see: wavetank list cases
 run-time: 1h2m          # duration of the phase with faults, in virtual time
 preset: oom             # oom: scale model of TiDB issue 32624; hot: few accounts, no pacing
 target: sim             # the simulated cluster; local: real PD, TiKV and TiDB
-out: store              # folder for saved runs
+out: store              # the results folder
 
 # Faults to inject, in turn; see: wavetank list nemeses
-# nemesis: [random_kill, partition_one]  # default: mix for a simulated ledger, otherwise random_kill
+# nemesis: [random_kill, partition_one]  # default: mix for a simulated or local ledger, otherwise random_kill
 nemesis-mode: round-robin  # or overlap: all nemeses run concurrently
 
 cluster:
@@ -46,7 +46,7 @@ cluster:
 #   accounts: 20000       # exact number, not scaled
 #   concurrency: 200      # clients that run transfers
 #   interval: 2s          # pause between two verifications
-#   txn-mode: pessimistic # or optimistic
+#   txn-mode: pessimistic # or optimistic, mixed
 #   memory-mix: sort=1,join=2,aggregate=3,distinct=1  # adds three readers; weights of their queries
 #   quota-probe: on       # exceed a session quota on purpose; off by default before TiDB v7.6
 #   primary-key: nonclustered  # or clustered; default lets the TiDB version decide

@@ -30,7 +30,7 @@ export const LEDGER_CAPABILITIES: Capabilities = {
   verifiesTransfers: true,
   checksTable: true,
   onEmbeddedStore:
-    "TiDB's embedded store (unistore) forgets the lock on an unchanged row at commit, so " +
+    "TiDB's embedded storage (unistore) forgets the lock on an unchanged row at commit, so " +
     'transfers also update the rows that they lock; use TiKV to test such locks',
   housekeeping: ['load', 'admin-check', 'read', 'probe', 'execution', 'skipped'],
   notChecked: [
@@ -45,8 +45,8 @@ export const GENERATED_SQL_CAPABILITIES: Capabilities = {
   explainsMismatches: true,
   ownsRegions: true,
   onEmbeddedStore:
-    "TiDB's embedded store (unistore) fails a deferred uniqueness check with error 8141 instead " +
-    'of 1062, so no pessimistic transaction defers one; use TiKV to test that',
+    "TiDB's embedded storage (unistore) fails a deferred uniqueness check with error 8141 " +
+    'instead of 1062, so no pessimistic transaction defers one; use TiKV to test that',
   notChecked: [
     'Isolation: clients share only one table, on which they compete for unique keys.',
     'Functions: most date, string, mathematical and JSON functions are compared only between ' +

@@ -3,7 +3,7 @@ export const LIST_KINDS = {
   runs: 'saved runs, also those of soaks, newest first',
   cases: 'workloads with their checks, for run and soak',
   nemeses: 'generators of faults, for --nemesis',
-  faults: 'kinds of fault, with the targets and parameters of a plan',
+  faults: 'kinds of fault, with their keys in a plan',
   events: 'events that a fault of a plan can wait for',
   checks: 'the checks that decide a verdict, each with its rules',
   versions: 'simulated TiDB versions, for --tidb-version, and which of them panic',

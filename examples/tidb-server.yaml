@@ -1,4 +1,4 @@
-# One TiDB with its embedded store, from a tidb-server on the PATH.
+# One TiDB with its embedded storage engine (unistore), from a tidb-server on the PATH.
 # npx wavetank run memory --for 20m --target=processes:examples/tidb-server.yaml
 # npx wavetank run ledger --accounts=20000 --concurrency=10 --transfers-per-second=50 --run-time=3m \
 #   --target=processes:examples/tidb-server.yaml

@@ -66,7 +66,7 @@ export function observersOf(
         cluster?.splitFailure && `the tables were not split into regions: ${cluster.splitFailure}`,
         verification?.shortfall(),
       ].filter((line) => line !== undefined);
-      const versions = hasEmbeddedStore ? [name, 'its embedded store (unistore)'] : [name];
+      const versions = hasEmbeddedStore ? [name, 'its embedded storage (unistore)'] : [name];
       const series = {
         samples: cluster?.samples.items ?? [],
         verifications: verification?.usages.items ?? [],

@@ -10,10 +10,10 @@ import { readSummary } from './soak-history.ts';
 export const LAST = 'last';
 
 /**
- * Finds a run by the path or the name of its folder, or as `last`. A seed, a soak or a store
- * stands for its last run. Throws a `UsageError`.
+ * Finds a run by the path or the name of its folder, or as `last`. A seed, a soak or a results
+ * folder stands for its last run. Throws a `UsageError`.
  *
- * @param out the store
+ * @param out the results folder
  */
 export function findRun(out: string, name: string): RunFolder {
   if (existsSync(join(name, FILES.run))) return new RunFolder(name);

@@ -15,7 +15,8 @@ export function makeFolder(path: string): void {
 
 /**
  * Makes a folder `<parent>/<time>-<label>` that nobody else has, with a numeric suffix if that name
- * is taken. `mkdir` itself claims the name, so processes that share a store never get the same one.
+ * is taken. `mkdir` itself claims the name, so processes that share a results folder never get
+ * the same one.
  *
  * @param label may be empty
  * @param startedAt ISO 8601

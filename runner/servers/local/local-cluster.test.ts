@@ -106,7 +106,7 @@ describe('the binaries', () => {
   test('the case memory runs on TiDB alone, and says so', () => {
     install('tidb');
     expect(Object.keys(fileOf({}, 'memory').servers)).toEqual(['tidb']);
-    expect(localCluster(optionsOf({}, 'memory')).notices.join()).toContain('on its embedded store');
+    expect(localCluster(optionsOf({}, 'memory')).notices.join()).toContain('embedded storage');
   });
 });
 

@@ -35,7 +35,7 @@ export function localCluster(options: ServerOptions): LocalCluster {
         `starting ${settings.tikv} × ${storage.tikv}`,
         `starting ${settings.tidb} × ${tidb}`,
       ]
-    : [`starting ${tidb} alone, on its embedded store; for a cluster: tiup install pd tikv`];
+    : [`starting ${tidb} alone, on its embedded storage; for a cluster: tiup install pd tikv`];
   return {
     fileText: localFileText(binaries, settings),
     notices,
