@@ -2,6 +2,10 @@
  * Faults in sequence. A path that waits, retries or recovers is seldom taken, and a defect on it
  * often does harm only if something changes meanwhile. So a second fault waits for the path, and
  * aims at its node, its region or the role of PD's leader.
+ *
+ * Steps of background work, and the replicas of a region, are normally too close together for a
+ * split, merge or move to fit between them. So each round also slows down some work with fault
+ * points.
  */
 
 import { SECOND_US } from '../base/time-units.ts';

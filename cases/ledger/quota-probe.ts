@@ -2,9 +2,9 @@
  * The quota probe makes every ledger run exceed a memory quota, while the faults are active.
  *
  * Each round is one read-only transaction. The probe runs a query without a quota, and learns from
- * the server how much memory that took. It then repeats the query at the same
- * snapshot under a session quota below that amount, and halves the quota until the query is
- * cancelled. Every result is recorded beside the unrestricted one, for `ledger.same-answer`.
+ * `information_schema.statements_summary` how much memory that took. It then repeats the query at
+ * the same snapshot under a session quota below that amount, and halves the quota until the query
+ * is cancelled. Every result is recorded beside the unrestricted one, for `ledger.same-answer`.
  *
  * The probe changes only session variables and needs no privilege, so it also runs on real servers.
  * Where the servers are disposable, a search runs beside it (`probe-tables.ts`).

@@ -9,6 +9,29 @@
  * One statement runs at a time, each execution on a new connection. So whatever appears in the
  * server's log, temporary storage or goroutines belongs to it. Transactions are rolled back, so the
  * tables never change, and a scenario repeats its execution on an empty database.
+ *
+ * The session's variable sets the quota of most executions. The other sources are used for:
+ *
+ * - the global variable, and the hint MEMORY_QUOTA: reads and writes, in whole MiB;
+ * - the hint SET_VAR: reads and writes as text, except REPLACE, on a server that applies it;
+ * - a binding with that hint: SELECT, UPDATE and DELETE as text, except point gets, on a real
+ *   server that applies it.
+ *
+ * Each statement is also stopped at its first allocations, under 128 bytes to 128 KiB.
+ *
+ * On a real server, in a round with a limited storage, the input of two statements in three is
+ * resized until the spill needs just more (`storage-edge.ts`). A round with wide rows has 2,000 of
+ * 32 KB, and profiles the heap for each read, write, ANALYZE and long parameter. Other rounds
+ * profile only the queries that multiply their rows.
+ *
+ * On the simulation, a table has up to 12 regions, so that an operator gets its input in several
+ * chunks. A statement that has spilled runs again with a storage that is at least one byte too
+ * small. There are two more events:
+ *
+ * - Forced spill: at a random allocation, or the next at which that is possible, an operator spills
+ *   whatever it holds.
+ * - Forced cancellation: at a random allocation, also after a spill, the quota drops to the size of
+ *   that allocation. From v7.6 the statement stops there; before, it may still spill.
  */
 import { SECOND_US } from '../../base/time-units.ts';
 import type { HistoryChecker } from '../../checker/checker.ts';

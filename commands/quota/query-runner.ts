@@ -220,6 +220,7 @@ export class QueryRunner {
   }
 
   /**
+   * Old versions report their time limit with the error of KILL, so only the time tells them apart.
    * The limit counts on the server's clock, and that of a simulated server runs ahead of ours. Two
    * timestamps around the query need no margin. Our own clock covers a server whose time is
    * unreadable, or fixed by `SET timestamp`.

@@ -47,11 +47,14 @@ import { Trials, type TrialWatcher, trialTimeoutMs } from './trials.ts';
  * ```
  *
  * 1. The run is cut off just after its first violation, so that all later trials are short.
- *    Of a long run, the last round of faults is tried alone first (`around-violation.ts`).
+ *    If that comes after more than ten virtual minutes, the last round of faults is tried alone
+ *    first (`around-violation.ts`), and for a quota check a lower quota (`lower-quota.ts`).
  * 2. `reductions.ts` proposes smaller runs, simplest first: fewer faults, clients and rows, less
  *    time, fewer nodes, fewer operations. One that fails is the new best, and the search restarts.
+ *    Seeded defects and keys are removed too, and finally other seeds are tried.
  *    The best is then saved as a run of its own, with a report.
- * 3. `point-of-no-return.ts` finds the time at which the failure became inevitable.
+ * 3. `point-of-no-return.ts` finds the time at which the failure became inevitable, with at most
+ *    32 runs and a fifth of the budget.
  * 4. `contributions.ts` removes each remaining fault and seeded defect in turn, and finds the
  *    thresholds of the faults' parameters.
  *

@@ -1,4 +1,8 @@
-/** Runs the plans of recordings from a real cluster, and compares what clients see. */
+/**
+ * Runs the plans of recordings from a real cluster, and compares what clients see: errors, lost
+ * connections and durations. `recorded/` is from source builds of TiKV v8.5.5, and of the master
+ * branches of TiDB and PD.
+ */
 import { beforeAll, expect, test } from 'vitest';
 import { type Observation, realObservations } from './recording.ts';
 import { SimulatedClients } from './simulated-clients.ts';

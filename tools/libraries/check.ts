@@ -1,7 +1,12 @@
 /**
  * `npm run test:libraries [-- --seeds N --batch N name…]`: runs an application on each supported
- * library, and each third-party program, under faults. It compares each seed's trace hash in a warm
- * and in a fresh process.
+ * library, and each third-party program, under faults. A library runs 20 seeds of 8 virtual
+ * seconds, and a program 20 seeds with two instances. Both get the default faults.
+ *
+ * A library passes if no statement is refused, the balances and the results of all reads are right,
+ * and every seed has the same trace hash in a warm process as in a fresh one. A crash, a hang or a
+ * leaked connection is only printed, because it is a defect of the library and not of its support.
+ * A program fails if a seed is unknown or does not repeat, or if the seeds miss its known bug.
  */
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';

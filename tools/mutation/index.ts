@@ -3,6 +3,18 @@
  *
  *     mutants.ts ─▶ instrument.ts ─▶ checkout.ts ─▶ mutant-soak.ts ─▶ summary.ts
  *     the sample    switches         one program    seeds, in worker.ts
+ *
+ * The mutants are in `raft`, `mvcc`, `tikv`, `pd`, `txn`, `memory` and the executor.
+ *
+ * - The tool measures commits, not the working tree. A sample of 60 takes about an hour of CPU time
+ *   for each commit. Outcomes are saved in `dist/mutation/`, so it resumes after an interrupt.
+ * - The seeds are those that fit into the CPU budget without a mutant, in memory and in a new
+ *   process. Measure on an idle machine.
+ * - A seed is skipped if the mutated code never gave another value in it. A mutant that makes a
+ *   seed unknown or endless counts as missed.
+ *
+ * Read the missed mutants: most are harmless, and the rest show a missing rule or a path that seeds
+ * rarely take. Improve the soak on one sample, and report a new one.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

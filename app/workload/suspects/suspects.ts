@@ -29,6 +29,9 @@ export interface Work {
  * Only writers of the rows that the check read are suspects, and only if its message names their
  * values or they show a pattern of a known bug. A check stops at its first violation, so the rows
  * of its last query come first.
+ *
+ * The order of preference: writers whose values the message names, then a write outside its own
+ * open transaction, a lost update, the retry of a commit, and a repeated POST to a stub.
  */
 export function suspectsIn(
   { cause, queries }: FailedAppCheck,

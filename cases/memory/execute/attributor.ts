@@ -2,6 +2,10 @@
  * Experiments that find the cause of a wrong result: its operator, and which of the triggers in its
  * statement it needs. A trigger is ruled out only if the result is wrong without it too, so a race
  * that does not recur leaves a signature too specific, but never wrong.
+ *
+ * The operator is the lowest one that, under EXPLAIN ANALYZE, returns another number of rows with
+ * pressure than without. For the triggers, the statement is repeated without each function and
+ * event.
  */
 import type { Attribution, ExecutionRecord } from '../../../checker/contract/execution.ts';
 import { suspectsAmong } from '../../../checker/contract/operators.ts';

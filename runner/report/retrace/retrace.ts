@@ -8,6 +8,18 @@
  * A run checks a sample of its responses, and the replay checks all: near a cause, and from the
  * start for a symptom. If that finds an earlier violation, it becomes the headline, and is traced
  * in a second replay.
+ *
+ * For a client that does not recover, the replay follows its statement, the request that it
+ * retries, and the lock holder or leader that this waits for. For a wrong result, it audits TiDB's
+ * requests for the operations of the symptom, and of the five minutes before it.
+ *
+ * Some symptoms are explained without a replay:
+ *
+ * - a wrong total of the bank, by the transfers whose update was lost, if they account for the
+ *   whole difference;
+ * - a wrong total of the ledger, by the first transfer whose entry breaks an account's chain,
+ *   unless a scan shows that the query was wrong;
+ * - another result under a memory quota, or replicas that differ, by the rows that differ.
  */
 
 import type { CaseKind } from '../../../cases/index.ts';

@@ -1,6 +1,8 @@
 /**
  * Looks inside a disposable cluster after the final reads. Clients see only leaders, and no read
- * can be sent to a chosen follower. So each store in turn is made the leader of all its regions.
+ * can be sent to a chosen follower. So each store in turn is made the leader of all its regions,
+ * and serves `ADMIN CHECKSUM TABLE` at one timestamp. That reads every row and index entry, so it
+ * also meets every stuck lock.
  */
 import { SECOND_US } from '../../../base/time-units.ts';
 import { failureText } from '../../../cases/responses.ts';

@@ -4,7 +4,9 @@
  *     drop all that is unused ─▶ one reduction after another ─▶ shorten the output
  *                             ─▶ choose the quota ─▶ measure the rate of the whole script
  *
- * Candidates share their tables while they can. Only the last step creates them every time.
+ * Candidates share their tables while they can. Only the last step creates them every time. The
+ * quota of a candidate is scaled with the memory that it still needs. Many findings are races, so a
+ * candidate must fail three times, at nearly the rate of the first.
  */
 import { SECOND_US } from '../../../base/time-units.ts';
 import type { ContractFinding, Rate } from '../../../checker/contract/finding.ts';

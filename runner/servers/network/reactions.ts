@@ -1,4 +1,8 @@
-/** The signs by which a cluster shows that one of its servers is cut off. */
+/**
+ * The signs by which a cluster shows that one of its servers is cut off: PD gets no heartbeat of
+ * the store, the PD member reaches no leader, or the TiDB node can read no table. A partition also
+ * counts as noticed if a server gives up a connection that the proxy holds.
+ */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { openSession, PATIENT_MS } from '../health-checks.ts';
 import { PdApi } from '../pd/pd-api.ts';

@@ -9,6 +9,7 @@ import { FAULT_POINTS, SEQUENCES } from './faults.ts';
 /**
  * A seed without `mix` gets one nemesis of each row: against a process, against the network, and
  * one that leaves the cluster available, so that the table grows and is verified between outages.
+ * It gets up to two others. About half of these seeds add fault points, and as many second faults.
  */
 // biome-ignore format: a word list is easier to scan in rows
 const NEMESIS_GROUPS: readonly (readonly string[])[] = [

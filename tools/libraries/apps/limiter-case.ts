@@ -1,4 +1,8 @@
-/** The clients of rate-limiter-flexible, and the check that its limit holds. */
+/**
+ * The clients of rate-limiter-flexible, and the check that its limit holds. To see it fail with a
+ * single connection, replace `createPool` with `createConnection` in `rate-limiter-flexible.ts`,
+ * and give the connection an `error` listener.
+ */
 import { ok, strictEqual } from 'node:assert';
 import type { Op } from 'wavetank';
 import { defineApp } from 'wavetank/app';
