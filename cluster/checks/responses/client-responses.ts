@@ -145,14 +145,15 @@ export class ClientResponses implements ClientObserver {
       rules.skipped['txn.client']++;
       return;
     }
-    const breach = checkTransaction(log, ended, reported, rules.examined);
-    if (breach === undefined) return;
-    const { rule, key, expected, observed } = breach;
-    rules.fail(rule, say`${txn(startTs)} on ${activeName()} ${observed}`, {
-      expected,
-      observed: say`it ${observed}`,
-      keys: key === undefined ? [] : [key],
-      transactions: [{ startTs, role: 'was run by the faulty client' }],
+    checkTransaction(log, ended, reported, {
+      examined: rules.examined,
+      fail: (rule, key, expected, observed) =>
+        rules.fail(rule, say`${txn(startTs)} on ${activeName()} ${observed}`, {
+          expected,
+          observed: say`it ${observed}`,
+          keys: [key],
+          transactions: [{ startTs, role: 'was run by the faulty client' }],
+        }),
     });
   }
 

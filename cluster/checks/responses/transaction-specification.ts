@@ -10,86 +10,85 @@ import { commitTime, keyPart } from '../message-parts.ts';
 import { CommitKnowledge } from './commit-knowledge.ts';
 import type { TransactionLog } from './transaction-log.ts';
 
-/** A rule that a client has violated. */
-export interface ClientViolation {
-  readonly rule: InvariantId;
-  readonly key: Key | undefined;
-  readonly expected: string;
-  /** A clause about the transaction. */
-  readonly observed: Message | string;
+/** The assertions on one transaction. */
+export interface ClientAssertions extends Pick<Assertions, 'examined'> {
+  /** @param observed a clause about the transaction */
+  fail(rule: InvariantId, key: Key, expected: string, observed: Message | string): never;
 }
 
-type Counts = Assertions['examined'];
+const COMMITTER = 'txn.decision.committer';
 
 export function checkTransaction(
   log: TransactionLog,
   txn: EndedTransaction,
   reported: ReportedOutcome,
-  examined: Counts,
-): ClientViolation | undefined {
-  const unlocked = txn.pessimistic ? checkGranted(log, examined) : undefined;
-  if (unlocked !== undefined || reported === 'rolled back') return unlocked;
+  rules: ClientAssertions,
+): void {
+  if (txn.pessimistic) checkGranted(log, rules);
+  if (reported === 'rolled back') return;
   const known = new CommitKnowledge(log);
-  return (
-    checkProtocol(known, examined) ??
-    checkIssued(log, known) ??
-    checkOutcome(log, known, reported, examined) ??
-    (reported === 'committed' ? checkMutations(log, known, txn, examined) : undefined)
-  );
+  checkProtocol(known, rules);
+  checkIssued(log, known, rules);
+  checkOutcome(log, known, reported, rules);
+  if (reported === 'committed') checkMutations(log, known, txn, rules);
 }
 
 /** The client reports a key as locked only after a store has granted the lock. */
-function checkGranted(log: TransactionLog, examined: Counts): ClientViolation | undefined {
-  if (log.requirements.length === 0) return undefined;
+function checkGranted(log: TransactionLog, rules: ClientAssertions): void {
+  if (log.requirements.length === 0) return;
   const grantedAt = new KeyMap<number>();
   for (const { body, hasSucceeded, endStep } of log.ofKind('pessimistic-lock')) {
     if (!hasSucceeded) continue;
     for (const key of body.keys) if (!grantedAt.has(key)) grantedAt.set(key, endStep);
   }
   for (const { keys, step } of log.requirements) {
-    examined['txn.client.locks']++;
+    rules.examined['txn.client.locks']++;
     const key = keys.find((one) => (grantedAt.get(one) ?? step) >= step);
     if (key === undefined) continue;
     const observed = say`went on as if it had locked ${keyPart(key)}, but no store had granted that`;
-    return { rule: 'txn.client.locks', key, expected: 'a successful lock request', observed };
+    rules.fail('txn.client.locks', key, 'a successful lock request', observed);
   }
-  return undefined;
 }
 
-function checkProtocol(known: CommitKnowledge, examined: Counts): ClientViolation | undefined {
+function checkProtocol(known: CommitKnowledge, rules: ClientAssertions): void {
   const { prewrites } = known;
   const primary = prewrites[0]?.body.primary;
-  if (primary === undefined) return undefined;
-  examined['txn.decision.committer']++;
+  if (primary === undefined) return;
+  rules.examined[COMMITTER]++;
   const sent = new KeyMap<true>();
   for (const { body } of prewrites) {
     const { mutations, txnSize, secondaries } = body;
     if (body.primary.encoded !== primary.encoded) {
       const observed = say`also named ${keyPart(primary)} as its primary key`;
-      return offProtocol(body.primary, 'all prewrites name the same primary key', observed);
+      rules.fail(COMMITTER, body.primary, 'all prewrites name the same primary key', observed);
     }
     if (body.tryOnePc === true && mutations.length !== txnSize) {
       const observed = `asked for a commit in one phase with ${mutations.length} of its ${txnSize} keys`;
-      return offProtocol(primary, 'one-phase commit only with all keys in one request', observed);
+      rules.fail(
+        COMMITTER,
+        primary,
+        'one-phase commit only with all keys in one request',
+        observed,
+      );
     }
     for (const { key } of mutations) {
       if (sent.set(key, true) === true && !body.isRetry) {
         const observed = 'resent a prewrite without is_retry_request';
-        return offProtocol(key, 'a resent prewrite asks for the checks of a retry', observed);
+        rules.fail(COMMITTER, key, 'a resent prewrite asks for the checks of a retry', observed);
       }
       const listed = (secondaries?.length ?? txnSize - 1) + 1;
       if (key.encoded !== primary.encoded || listed === txnSize) continue;
       const observed = `has ${txnSize} keys, but the primary lock of its async commit lists ${listed}`;
-      return offProtocol(key, 'recovery can find every key in the primary lock', observed);
+      rules.fail(COMMITTER, key, 'recovery can find every key in the primary lock', observed);
     }
   }
-  return checkSecondPhase(known, primary);
+  checkSecondPhase(known, primary, rules);
 }
 
-function checkSecondPhase(known: CommitKnowledge, primary: Key): ClientViolation | undefined {
+function checkSecondPhase(known: CommitKnowledge, primary: Key, rules: ClientAssertions): void {
   const { commits, prewrites, keys, calculatedTs, isTwoPhase } = known;
   const [first] = commits;
-  if (first === undefined) return undefined;
+  if (first === undefined) return;
   const txnSize = prewrites[0]?.body.txnSize ?? 0;
   let [prewritten, completeTs] = [0, 0];
   for (const { confirmed } of keys.values()) {
@@ -99,7 +98,7 @@ function checkSecondPhase(known: CommitKnowledge, primary: Key): ClientViolation
   }
   if (prewritten !== txnSize) {
     const observed = `was committed with ${prewritten} of its ${txnSize} keys prewritten`;
-    return offProtocol(primary, 'every key is prewritten before any is committed', observed);
+    rules.fail(COMMITTER, primary, 'every key is prewritten before any is committed', observed);
   }
   for (const { commitTs } of commits.map(({ body }) => body)) {
     if (commitTs === calculatedTs && !isTwoPhase) continue;
@@ -108,29 +107,24 @@ function checkSecondPhase(known: CommitKnowledge, primary: Key): ClientViolation
     const committed = say`was committed at ${commitTime(commitTs)}`;
     if (!isTwoPhase) {
       const observed = say`${committed}, which is not the commit_ts that its locks determine`;
-      return offProtocol(primary, `commit_ts ${calculatedTs}`, observed);
+      rules.fail(COMMITTER, primary, `commit_ts ${calculatedTs}`, observed);
     }
     const observed = say`${committed}, which PD had issued before its last prewrite`;
-    return offProtocol(primary, `a commit_ts above ${completeTs}`, observed);
+    rules.fail(COMMITTER, primary, `a commit_ts above ${completeTs}`, observed);
   }
-  return undefined;
 }
 
 /** A transaction that begins after the commit could not see a commit_ts from the future. */
-function checkIssued(log: TransactionLog, known: CommitKnowledge): ClientViolation | undefined {
+function checkIssued(log: TransactionLog, known: CommitKnowledge, rules: ClientAssertions): void {
   const reachedTs = Math.max(log.newestTs(), known.calculatedTs);
   const { keys: [key] = [], commitTs = 0 } = known.commits.at(-1)?.body ?? {};
-  if (key === undefined || commitTs <= reachedTs) return undefined;
+  if (key === undefined || commitTs <= reachedTs) return;
   const observed = say`was committed at ${commitTime(commitTs)}, which PD had not issued`;
-  return offProtocol(key, `a commit_ts of at most ${reachedTs}`, observed);
+  rules.fail(COMMITTER, key, `a commit_ts of at most ${reachedTs}`, observed);
 }
 
 function isAsync({ prewrites }: CommitKnowledge): boolean {
   return prewrites.every(({ body }) => body.secondaries !== undefined);
-}
-
-function offProtocol(key: Key, expected: string, observed: Message | string): ClientViolation {
-  return { rule: 'txn.decision.committer', key, expected, observed };
 }
 
 /** The reported outcome claims no more than the responses prove, and no less. */
@@ -138,20 +132,20 @@ function checkOutcome(
   log: TransactionLog,
   known: CommitKnowledge,
   reported: ReportedOutcome,
-  examined: Counts,
-): ClientViolation | undefined {
+  rules: ClientAssertions,
+): void {
   const key = known.prewrites[0]?.body.primary;
-  if (key === undefined) return undefined;
+  if (key === undefined) return;
   const { outcome } = known;
   if (reported === 'committed') {
-    examined['requests.commit-confirmed']++;
-    if (outcome === 'committed') return undefined;
+    rules.examined['requests.commit-confirmed']++;
+    if (outcome === 'committed') return;
     const missing = known.unconfirmed > 0 ? 'prewrite' : 'commit';
     const observed = `was reported as committed, although no store had confirmed its ${missing}`;
     const expected = 'an error, or an undetermined result';
-    return { rule: 'requests.commit-confirmed', key, expected, observed };
+    rules.fail('requests.commit-confirmed', key, expected, observed);
   }
-  examined['txn.client.outcome']++;
+  rules.examined['txn.client.outcome']++;
   const rule = 'txn.client.outcome';
   if (reported === 'failed' && outcome !== 'not committed') {
     const isSure = outcome === 'committed';
@@ -159,16 +153,16 @@ function checkOutcome(
       ? 'the stores had confirmed its commit'
       : 'its deciding request got no response';
     const observed = `was reported as failed, although ${why}`;
-    return { rule, key, expected: isSure ? 'success' : 'an undetermined result', observed };
+    rules.fail(rule, key, isSure ? 'success' : 'an undetermined result', observed);
   }
-  if (reported === 'failed') return undefined;
+  if (reported === 'failed') return;
   if (log.ofKind('batch-rollback').length > 0) {
     const observed = 'was rolled back by its client, although it may have committed';
-    return { rule, key, expected: 'its locks are left to the lock resolvers', observed };
+    rules.fail(rule, key, 'its locks are left to the lock resolvers', observed);
   }
-  if (log.exchanges.some(({ isUnknown }) => isUnknown)) return undefined;
+  if (log.exchanges.some(({ isUnknown }) => isUnknown)) return;
   const observed = 'was reported as undetermined, although every request had got its response';
-  return { rule, key, expected: `it is reported as ${outcome}`, observed };
+  rules.fail(rule, key, `it is reported as ${outcome}`, observed);
 }
 
 /** The prewrites carry every change of the transaction, and every lock that it relies on. */
@@ -176,15 +170,15 @@ function checkMutations(
   { requirements, abandoned }: TransactionLog,
   { keys }: CommitKnowledge,
   { buffer, pessimistic }: EndedTransaction,
-  examined: Counts,
-): ClientViolation | undefined {
-  if (buffer.size > 0 || requirements.length > 0) examined['txn.client.mutations']++;
+  rules: ClientAssertions,
+): void {
+  if (buffer.size > 0 || requirements.length > 0) rules.examined['txn.client.mutations']++;
   const rule = 'txn.client.mutations';
   for (const { key, values } of buffer.all()) {
     const { op = 'lock', value } = keys.get(key)?.mutation ?? {};
     if (op !== 'lock' && sameValue(value, values)) continue;
     const observed = say`committed without its change of ${keyPart(key)}`;
-    return { rule, key, expected: 'a prewrite of the buffered value', observed };
+    rules.fail(rule, key, 'a prewrite of the buffered value', observed);
   }
   for (const { keys: required, forUpdateTs } of requirements) {
     if (abandoned.includes(forUpdateTs)) continue;
@@ -192,8 +186,7 @@ function checkMutations(
       const mutation = keys.get(key)?.mutation;
       if (mutation !== undefined && mutation.pessimisticLock === pessimistic) continue;
       const observed = say`committed without the lock on ${keyPart(key)} that a statement took`;
-      return { rule, key, expected: 'a prewrite that checks the lock', observed };
+      rules.fail(rule, key, 'a prewrite that checks the lock', observed);
     }
   }
-  return undefined;
 }
