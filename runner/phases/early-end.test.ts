@@ -105,7 +105,7 @@ test('a panic is seen while the run goes on, and reading the results changes not
       expect(compose(state.resultSoFar().checks).check).toBe('quota.no-panic');
     },
   });
-  expect(first).toMatchObject({ phase: 'safety', violations: [{ check: 'quota.no-panic' }] });
+  expect(first).toMatchObject({ phase: 'safety', violations: [{ rule: 'quota.no-panic' }] });
   expect(first?.breaches.panicked).toBeGreaterThan(0);
   const unwatched = await watched(options);
   expect([result.hash, result.checks]).toEqual([unwatched.hash, unwatched.checks]);

@@ -2,7 +2,7 @@ import type { Case, SqlSupport } from '../../cases/case.ts';
 import type { CaseRandom } from '../../cases/case-definition.ts';
 import type { ServerAccess } from '../../cases/memory/server-access.ts';
 import type { ErrorSummary } from '../../checker/causes/error-summary.ts';
-import type { CheckResult } from '../../checker/checker.ts';
+import type { BriefViolation, CheckResult } from '../../checker/checker.ts';
 import type { ContractSummary } from '../../checker/contract/run-contract.ts';
 import type { Op, Origin } from '../../checker/history.ts';
 import type { BreachesByOutcome, QuotaBreach } from '../../checker/quota/breaches.ts';
@@ -140,17 +140,9 @@ export interface RunState {
   /** Signatures of the quota contract so far; absent where there are none. */
   readonly findings?: number;
   /** The first violation of each rule so far, in the order in which they were found. */
-  readonly violations: readonly FirstViolation[];
+  readonly violations: readonly Required<BriefViolation>[];
   /** The result of the run so far, in which every check without a violation is `unknown`. */
   resultSoFar(): PhasesResult;
-}
-
-export interface FirstViolation {
-  /** The name of the check, or the id of its sub-rule. */
-  readonly check: string;
-  readonly cause: string;
-  /** Virtual µs from the start of the run. */
-  readonly atUs: number;
 }
 
 export interface PhasesResult {

@@ -14,7 +14,7 @@ import type { Violation } from '../../rules/violation.ts';
 import { composeScene } from './compose-scene.ts';
 import { noteOf, shortfallOf } from './early-end.ts';
 import type { PhasesInput, PhasesResult, RunState } from './input-and-result.ts';
-import { LiveFindings } from './live-findings.ts';
+import { LiveChecks } from './live-checks.ts';
 import { explainOutages, Waits } from './outages.ts';
 import { checkInvariants, RunChecker } from './run-checker.ts';
 import { bucketLengthUs, SeriesCollector, Tally } from './series.ts';
@@ -76,7 +76,7 @@ function areValid(checks: readonly CheckResult[]): boolean {
 class Phases {
   private readonly context: CaseContext;
   private readonly checker: RunChecker;
-  private readonly live: LiveFindings;
+  private readonly live: LiveChecks;
   private readonly tally: Tally;
   private readonly series: SeriesCollector;
   private readonly liveness = new LivenessClock();
@@ -92,7 +92,7 @@ class Phases {
 
   constructor(private readonly input: PhasesInput) {
     this.checker = new RunChecker(input, this.liveness);
-    this.live = new LiveFindings(this.checker, input.inspection);
+    this.live = new LiveChecks(this.checker, input.inspection);
     this.tally = new Tally(input.case.name);
     this.series = new SeriesCollector(bucketLengthUs(input.runTimeUs));
     this.context = this.makeContext();

@@ -41,7 +41,9 @@ describe('progress', () => {
     const lines: string[] = [];
     let ms = 0;
     const progress = progressOn({ write: (text: string) => lines.push(text) }, () => ms);
-    const violations = [{ check: 'quota.no-panic', cause: 'it panicked', atUs: 61 * SECOND_US }];
+    const violations = [
+      { rule: 'quota.no-panic', cause: 'it panicked', atUs: 61 * SECOND_US },
+    ] as const;
     const breaches = { spilled: 3, cancelled: 0, panicked: 120, interrupted: 0, completed: 0 };
     for (ms of [1, 2, 5000]) progress.update({ ...state(62), violations, breaches });
     expect(lines).toEqual([

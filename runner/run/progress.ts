@@ -1,8 +1,9 @@
 import { count, counted } from '../../base/counted.ts';
 import { clock, clockMs, span } from '../../base/virtual-time.ts';
+import type { BriefViolation } from '../../checker/checker.ts';
 import { printable } from '../../reports/text/printable.ts';
 import { oneLine } from '../../reports/text/terminal.ts';
-import type { FirstViolation, RunState } from '../phases/input-and-result.ts';
+import type { RunState } from '../phases/input-and-result.ts';
 import { OPEN_ENDED_US } from '../settings/run-length.ts';
 
 /** A terminal line is rewritten this often; wall ms. */
@@ -66,8 +67,9 @@ export function progressOn(
   let first: { readonly ms: number; readonly nowUs: number } | undefined;
   return {
     update(state) {
-      for (; printed < state.violations.length; printed++) {
-        say(`✗ ${describeViolation(state.violations[printed] as FirstViolation)}`);
+      for (const violation of state.violations.slice(printed)) {
+        say(`✗ ${describeViolation(violation)}`);
+        printed++;
       }
       const ms = now();
       if (state.safety !== undefined) first ??= { ms, nowUs: state.nowUs };
@@ -187,6 +189,6 @@ function position(state: RunState): string {
   return `${clock(nowUs)} of ${clock(safety.untilUs)} ${percent} %`;
 }
 
-export function describeViolation({ check, cause, atUs }: FirstViolation): string {
-  return `${check} violated at ${clockMs(atUs)}: ${oneLine(cause)}`;
+export function describeViolation({ rule, cause, atUs }: Required<BriefViolation>): string {
+  return `${rule} violated at ${clockMs(atUs)}: ${oneLine(cause)}`;
 }

@@ -38,7 +38,7 @@ function longSeed(progress: SoakProgress): void {
     phase: 'safety',
     runTimeUs: 6 * hourUs,
     breaches: { spilled: 7, cancelled: 2, panicked: 1, interrupted: 0, completed: 0 },
-    violations: [{ check: 'quota.no-panic', cause: 'a session panicked', atUs: 3 * hourUs }],
+    violations: [{ rule: 'quota.no-panic', cause: 'a session panicked', atUs: 3 * hourUs }],
   });
   progress.started('2');
   for (let i = 0; i < 3; i++) {

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { defineCheck, runCheck } from '../../checker/check.ts';
 import { symptom } from '../../checker/evidence-parts.ts';
 import { countByOutcome } from '../../checker/quota/breaches.ts';
-import { LiveFindings } from './live-findings.ts';
+import { LiveChecks } from './live-checks.ts';
 
 type SubRule = 'quota.order.no-action' | 'quota.order.cancel-last';
 
@@ -20,14 +20,14 @@ test('each rule of a check is listed once, when it is first violated', () => {
     breachCounts: () => countByOutcome([]),
     soFar: () => [runCheck(check, violated)],
   };
-  const live = new LiveFindings(checker, undefined);
+  const live = new LiveChecks(checker, undefined);
   const rules = ['no-action', 'no-action', 'cancel-last', 'cancel-last'] as const;
   for (const [second, rule] of rules.entries()) {
     violated.push(`quota.order.${rule}`);
     live.update((second + 1) * 1_000_000);
   }
   expect(live.violations).toEqual([
-    { check: 'quota.order.no-action', cause: 'case 0', atUs: 0 },
-    { check: 'quota.order.cancel-last', cause: 'case 2', atUs: 2 },
+    { rule: 'quota.order.no-action', cause: 'case 0', atUs: 0 },
+    { rule: 'quota.order.cancel-last', cause: 'case 2', atUs: 2 },
   ]);
 });

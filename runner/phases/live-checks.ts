@@ -1,10 +1,9 @@
 import { SECOND_US } from '../../base/time-units.ts';
 import { runCheck } from '../../checker/check.ts';
-import type { CheckResult } from '../../checker/checker.ts';
+import type { BriefViolation, CheckResult } from '../../checker/checker.ts';
 import { type BreachesByOutcome, countByOutcome } from '../../checker/quota/breaches.ts';
 import { COMPLETE_CHECK, STILL_GOING } from '../../checker/run-checks.ts';
 import type { Inspection } from '../../cluster/surface.ts';
-import type { FirstViolation } from './input-and-result.ts';
 import type { RunChecker } from './run-checker.ts';
 
 /** The checks are evaluated after this many events, which take a fraction of a wall second. */
@@ -12,9 +11,9 @@ const POLL_EVENTS = 16_384;
 /** On real servers, after this much time. */
 const POLL_US = SECOND_US;
 
-/** The findings of a run that is still going. Reading them changes no result and no trace. */
-export class LiveFindings {
-  violations: readonly FirstViolation[] = [];
+/** The checks of a run that is still going. Reading them changes no result and no trace. */
+export class LiveChecks {
+  violations: readonly Required<BriefViolation>[] = [];
   breaches: BreachesByOutcome = countByOutcome([]);
   findings = 0;
   private polledEvents = 0;
@@ -45,22 +44,19 @@ export class LiveFindings {
     for (const { rule, signature, firstAtUs, isExpected } of findings) {
       const isNew = !isExpected && !this.violations.some(({ cause }) => cause === signature);
       if (!isNew) continue;
-      this.violations = [...this.violations, { check: rule, cause: signature, atUs: firstAtUs }];
+      this.violations = [...this.violations, { rule, cause: signature, atUs: firstAtUs }];
       inspection?.memory().pinLatest();
     }
     for (const check of checker.soFar()) {
       if (check.verdict !== 'invalid') continue;
-      for (const { rule = check.name, cause, atUs = nowUs } of [
-        check,
-        ...(check.alsoViolated ?? []),
-      ]) {
-        this.add({ check: rule, cause, atUs });
+      for (const { rule, cause, atUs = nowUs } of [check, ...(check.alsoViolated ?? [])]) {
+        if (rule !== undefined) this.add({ rule, cause, atUs });
       }
     }
   }
 
-  private add(violation: FirstViolation): void {
-    if (this.violations.some(({ check }) => check === violation.check)) return;
+  private add(violation: Required<BriefViolation>): void {
+    if (this.violations.some(({ rule }) => rule === violation.rule)) return;
     this.violations = [...this.violations, violation];
     this.inspection?.memory().pinLatest();
   }
