@@ -119,8 +119,8 @@ describe('when one worker fails while another is busy, no worker is left', () =>
   });
 
   test('shrink', async () => {
-    const anomaly = { check: 'ledger.total-zero', rule: '' };
-    const trials = new Trials({ ...common, anomaly, program: failing('store') });
+    const failedCheck = { check: 'ledger.total-zero', rule: '' };
+    const trials = new Trials({ ...common, failedCheck, program: failing('store') });
     const attempts = ['1', '2'].map((seed) =>
       trials.run({ ...resolveOptions('bank', {}, () => seed), plan: { faults: [] } }, stop),
     );

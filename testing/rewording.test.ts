@@ -7,7 +7,7 @@ import { MUTANT_RECIPES } from '../commands/mutants/mutant-recipes.ts';
 import { drawScene } from '../reports/drawing/timeline-lanes.ts';
 import type { RunReport } from '../reports/model/run-report.ts';
 import { renderCause } from '../rules/render.ts';
-import { anomalyOf, failuresIn, findFailure } from '../runner/run/anomaly.ts';
+import { decidingFailure, failuresIn, findFailure } from '../runner/run/failed-check.ts';
 import { signaturesOf } from '../runner/soak/soak-signature.ts';
 import { invalid } from './check-results.ts';
 import { QUICK_DEFECTS } from './defect-evidence.ts';
@@ -36,7 +36,7 @@ function conclusionsOf(report: RunReport) {
   return {
     violated: headline?.violated,
     soak: signaturesOf(summary),
-    shrink: [anomalyOf(summary), failuresIn(report.checks as CheckResult[], 0)],
+    shrink: [decidingFailure(summary), failuresIn(report.checks as CheckResult[], 0)],
     leaders: first?.scene && drawScene(first.scene, report, first.atUs).lanes,
     diagram: sequence,
   };
@@ -64,13 +64,13 @@ test('a smaller run that violates another sub-rule is another failure', () => {
   const [conflict, ttl] = (['txn.decision.write-conflict', 'txn.decision.lock-ttl'] as const).map(
     (rule) => ({ failures: failuresIn([invalid('cluster.invariants', '', { rule })], 0) }),
   );
-  const anomaly = {
+  const failedCheck = {
     check: 'cluster.invariants',
     rule: 'txn.decision',
     subRule: 'txn.decision.lock-ttl',
   };
-  expect([conflict, ttl].map((run) => run && findFailure(anomaly, run))).toEqual([
+  expect([conflict, ttl].map((run) => run && findFailure(failedCheck, run))).toEqual([
     undefined,
-    anomaly,
+    failedCheck,
   ]);
 });

@@ -1,4 +1,4 @@
-import { failuresIn, findFailure } from '../../runner/run/anomaly.ts';
+import { failuresIn, findFailure } from '../../runner/run/failed-check.ts';
 import { type Given, kindOf } from '../../runner/run/load-definitions.ts';
 import { DEFAULTS } from '../../runner/settings/defaults.ts';
 import type { FailingRun, FirstFailing } from '../../runner/shrink/failing-run.ts';
@@ -36,11 +36,11 @@ export async function shrinkHere(
   const { concurrency } = (await kindOf(options.case, given.definition)).defaults(options);
   const caseOverrides = { concurrency, ...options.caseOverrides };
   const explicit = { ...options, nemeses: [], nemesisMode: DEFAULTS.nemesisMode, caseOverrides };
-  const [anomaly = { check: found.check, rule: '' }] = failuresIn(found.result.checks, 0);
+  const [failedCheck = { check: found.check, rule: '' }] = failuresIn(found.result.checks, 0);
   const asFailing = ({ options: planned, result }: SeedRun): FailingRun | undefined => {
     // The check must also decide the verdict, or the report would be about another failure.
     const failures = failuresIn(result.checks, result.planStartUs).slice(0, 1);
-    const failure = findFailure(anomaly, { failures });
+    const failure = findFailure(failedCheck, { failures });
     const { ok, fail, info } = result.tally.operations;
     const when = failure?.atUs !== undefined && { violationAtUs: failure.atUs };
     return failure && { options: planned, operations: ok + fail + info, ...when };

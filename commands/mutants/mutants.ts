@@ -4,7 +4,7 @@ import pLimit from 'p-limit';
 import { cached } from '../../base/cached.ts';
 import { decidingCheck } from '../../checker/checker.ts';
 import type { ReportedCheck, RunReport, RunSummary } from '../../reports/model/run-report.ts';
-import { anomalyIn } from '../../runner/run/anomaly.ts';
+import { failureOfCheck } from '../../runner/run/failed-check.ts';
 import { replayCommand } from '../../runner/settings/replay-command.ts';
 import { writePlan } from '../../runner/settings/write-yaml.ts';
 import { decidingCheckOf } from '../../runner/store/deciding-check.ts';
@@ -199,7 +199,7 @@ function finding(end: RunEnd): Detection {
 
 /** The invariant that a check reports, or else its own name. */
 function alarmOf(check: ReportedCheck): string {
-  return anomalyIn(check).rule || check.name;
+  return failureOfCheck(check).rule || check.name;
 }
 
 /** The deciding check, which saw the earliest violation, and all checks that failed. */

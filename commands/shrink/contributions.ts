@@ -1,11 +1,11 @@
 import type { PlannedFault } from '../../nemesis/fault.ts';
 import type {
-  Anomaly,
   Boundary,
   Contribution,
+  FailedCheck,
   FailureThreshold,
 } from '../../reports/model/shrink-report.ts';
-import { anomalyName, findFailure } from '../../runner/run/anomaly.ts';
+import { failureName, findFailure } from '../../runner/run/failed-check.ts';
 import type { TrialAnswer } from '../../runner/run/trial.ts';
 import type { PlannedOptions } from '../../runner/shrink/failing-run.ts';
 import { boundaryBetween } from './boundary.ts';
@@ -30,13 +30,13 @@ const WEAKEST: Readonly<Record<string, number>> = {
 /** Removes each fault and seeded defect in turn, then finds the thresholds of the faults. */
 export async function contributionsTo(
   options: PlannedOptions,
-  anomaly: Anomaly,
+  failedCheck: FailedCheck,
   runTrial: RunTrial,
 ): Promise<Contribution[]> {
   const { plan, bugs } = options;
   const result = async (changed: PlannedOptions): Promise<string> => {
     const answer = await runTrial(changed);
-    return answer === undefined ? 'not tried' : describeResult(answer, anomaly);
+    return answer === undefined ? 'not tried' : describeResult(answer, failedCheck);
   };
   const defects = bugs.map(async (part): Promise<Contribution> => {
     const without = await result({ ...options, bugs: bugs.filter((bug) => bug !== part) });
@@ -51,17 +51,17 @@ export async function contributionsTo(
     const failsWith = async (changed: PlannedFault): Promise<boolean | undefined> => {
       const changedPlan = plan.faults.map((fault) => (fault === part ? changed : fault));
       const answer = await runTrial({ ...options, plan: { faults: changedPlan } });
-      return answer && findFailure(anomaly, answer) !== undefined;
+      return answer && findFailure(failedCheck, answer) !== undefined;
     };
     return { part, without, limits: await limitsOf(part, failsWith) };
   });
   return [...(await Promise.all(limited)), ...ofDefects];
 }
 
-function describeResult(answer: TrialAnswer, anomaly: Anomaly): string {
-  if (findFailure(anomaly, answer) !== undefined) return 'fails as well';
+function describeResult(answer: TrialAnswer, failedCheck: FailedCheck): string {
+  if (findFailure(failedCheck, answer) !== undefined) return 'fails as well';
   const [other] = answer.failures;
-  return other === undefined ? answer.verdict : `${anomalyName(other)} fails instead`;
+  return other === undefined ? answer.verdict : `${failureName(other)} fails instead`;
 }
 
 async function limitsOf(

@@ -3,19 +3,19 @@ import type { TrialAnswer } from '../../runner/run/trial.ts';
 import { resolveOptions } from '../../runner/settings/options.ts';
 import { pointOfNoReturn } from './point-of-no-return.ts';
 
-const ANOMALY = { check: 'ledger.total-zero', rule: '' };
+const FAILED_CHECK = { check: 'ledger.total-zero', rule: '' };
 const OPTIONS = { ...resolveOptions('ledger', {}, () => '1'), plan: { faults: [] } };
 
 /** The result for a run that failed at 1 s, if a branch from `atUs` with this salt `fails`. */
 async function found(fails: (atUs: number, salt: number) => boolean | undefined) {
   let tried = 0;
   const run = { options: OPTIONS, violationAtUs: 1_000_000, operations: 9 };
-  const point = await pointOfNoReturn(run, ANOMALY, async ({ atUs, salt }) => {
+  const point = await pointOfNoReturn(run, FAILED_CHECK, async ({ atUs, salt }) => {
     tried++;
     const failed = fails(atUs, salt);
     if (failed === undefined) return undefined;
     const verdict = failed ? 'invalid' : 'valid';
-    const failures = failed ? [ANOMALY] : [];
+    const failures = failed ? [FAILED_CHECK] : [];
     const answer = { verdict, failures, operations: 9, interrupted: false } as const;
     return { schema: 'wavetank.trial/1', ...answer } satisfies TrialAnswer;
   });

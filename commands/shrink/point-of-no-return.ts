@@ -1,5 +1,5 @@
-import type { Anomaly, PointOfNoReturn } from '../../reports/model/shrink-report.ts';
-import { findFailure } from '../../runner/run/anomaly.ts';
+import type { FailedCheck, PointOfNoReturn } from '../../reports/model/shrink-report.ts';
+import { findFailure } from '../../runner/run/failed-check.ts';
 import type { Branch, TrialAnswer } from '../../runner/run/trial.ts';
 import type { FailingRun } from '../../runner/shrink/failing-run.ts';
 
@@ -15,7 +15,7 @@ const POINTS = 8;
  */
 export async function pointOfNoReturn(
   { violationAtUs }: FailingRun,
-  anomaly: Anomaly,
+  failedCheck: FailedCheck,
   runBranch: (branch: Branch) => Promise<TrialAnswer | undefined>,
 ): Promise<PointOfNoReturn | undefined> {
   if (violationAtUs === undefined || violationAtUs <= 0) return undefined;
@@ -23,7 +23,7 @@ export async function pointOfNoReturn(
     const salts = Array.from({ length: BRANCHES }, (_, i) => i + 1);
     const results = await Promise.all(salts.map((salt) => runBranch({ atUs, salt })));
     if (results.includes(undefined)) return undefined;
-    return results.filter((result) => result && findFailure(anomaly, result)).length;
+    return results.filter((result) => result && findFailure(failedCheck, result)).length;
   };
   let failed = await failedFrom(0);
   if (failed === undefined) return undefined;

@@ -8,7 +8,7 @@ import { explainShrunk, formatRunSize } from '../../reports/text/shrink-text.ts'
 import { fitted, type TextOptions } from '../../reports/text/terminal.ts';
 import { contributionRow } from '../../runner/report/contribution-row.ts';
 import { parseFlag, wallMs } from '../../runner/request/parse-flags.ts';
-import { anomalyName } from '../../runner/run/anomaly.ts';
+import { failureName } from '../../runner/run/failed-check.ts';
 import { warn } from '../../runner/run/warn.ts';
 import { formatDuration } from '../../runner/settings/duration.ts';
 import { wholeNumber } from '../../runner/settings/scalar.ts';
@@ -53,7 +53,7 @@ export async function shrinkCommand(run: string | undefined, flags: ShrinkFlags)
     },
     smaller: (found) => progress.smaller(found),
   }).finally(() => work.end());
-  if ('anomaly' in report) {
+  if ('failedCheck' in report) {
     warn(`${folder.path}: ${whyNotShrunk(report, stop.aborted, budgetMs ?? 0)}`);
     return EXIT.unknown;
   }
@@ -62,7 +62,7 @@ export async function shrinkCommand(run: string | undefined, flags: ShrinkFlags)
 }
 
 function whyNotShrunk(
-  { anomaly, result }: NotReproduced,
+  { failedCheck, result }: NotReproduced,
   isStopped: boolean,
   budgetMs: number,
 ): string {
@@ -72,8 +72,8 @@ function whyNotShrunk(
   }
   const [other] = result.failures;
   const instead =
-    other === undefined ? `the run is ${result.verdict}` : `${anomalyName(other)} fails instead`;
-  return `${anomalyName(anomaly)} does not fail again: ${instead}`;
+    other === undefined ? `the run is ${result.verdict}` : `${failureName(other)} fails instead`;
+  return `${failureName(failedCheck)} does not fail again: ${instead}`;
 }
 
 function renderShrinkText(report: ShrinkReport, look: TextOptions): string {
@@ -87,9 +87,9 @@ function renderShrinkText(report: ShrinkReport, look: TextOptions): string {
   };
   const tried = `${counted(trials, 'run')} tried in ${span(wallSeconds * 1e6)}; ${why[ending]}`;
   if (report.report === undefined && formatRunSize(before) === formatRunSize(after))
-    return `no smaller run violates ${anomalyName(report)}: ${tried}\n`;
+    return `no smaller run violates ${failureName(report)}: ${tried}\n`;
   return `${[
-    `${anomalyName(report)} still fails`,
+    `${failureName(report)} still fails`,
     `before: ${formatRunSize(before)}`,
     `now:    ${formatRunSize(after)}`,
     ...explainShrunk(report).map((sentence) => fitted(look, sentence)),

@@ -3,10 +3,10 @@ import { relative } from 'node:path';
 import { SECOND_US } from '../../base/time-units.ts';
 import { UsageError } from '../../base/usage-error.ts';
 import type { RunReport } from '../../reports/model/run-report.ts';
-import type { Anomaly, ShrinkReport } from '../../reports/model/shrink-report.ts';
+import type { FailedCheck, ShrinkReport } from '../../reports/model/shrink-report.ts';
 import { pageOf, render } from '../../runner/report/render.ts';
 import { readStoredReport } from '../../runner/report/stored-report.ts';
-import { anomalyOf } from '../../runner/run/anomaly.ts';
+import { decidingFailure } from '../../runner/run/failed-check.ts';
 import { loadDefinitions } from '../../runner/run/load-definitions.ts';
 import type { TrialAnswer } from '../../runner/run/trial.ts';
 import { decidePlan } from '../../runner/settings/decide-plan.ts';
@@ -58,7 +58,7 @@ import { Trials, type TrialWatcher, trialTimeoutMs } from './trials.ts';
  * 4. `contributions.ts` removes each remaining fault and seeded defect in turn, and finds the
  *    thresholds of the faults' parameters.
  *
- * Only a run with the same anomaly counts as failing: see `runner/run/anomaly.ts`.
+ * Only a run with the same failure counts as failing: see `runner/run/failed-check.ts`.
  */
 
 /** Shares of the budget after which reduction ends, and after which the table is started. */
@@ -95,7 +95,7 @@ interface ShrinkRequest {
 
 /** The saved run itself did not fail again. */
 export interface NotReproduced {
-  readonly anomaly: Anomaly;
+  readonly failedCheck: FailedCheck;
   /** Its new result; absent if it did not finish in time. */
   readonly result?: TrialAnswer;
 }
@@ -107,12 +107,12 @@ export interface NotReproduced {
 export async function shrink(request: ShrinkRequest): Promise<ShrinkReport | NotReproduced> {
   const { folder, stop, smaller, warn } = request;
   const startedMs = performance.now();
-  const { start, anomaly, wallSeconds, trialMs, traceChange } = await failureIn(folder);
+  const { start, failedCheck, wallSeconds, trialMs, traceChange } = await failureIn(folder);
   const { budgetMs = defaultBudgetMs(trialMs) } = request;
   request.begin?.(budgetMs, trialMs);
   if (traceChange !== undefined) warn(describeTraceChange(traceChange));
   const timeoutMs = trialTimeoutMs(wallSeconds);
-  const trials = new Trials({ ...request, anomaly, timeoutMs });
+  const trials = new Trials({ ...request, failedCheck, timeoutMs });
   const time = budgetMs - MARGIN_MS;
   const limits = new TimeLimits(stop);
   const reducing = limits.after(time * SHARE_OF_REDUCTION);
@@ -126,12 +126,13 @@ export async function shrink(request: ShrinkRequest): Promise<ShrinkReport | Not
   try {
     // After an upgrade the failure may be gone or elsewhere: look first, if that is cheap.
     const looksFirst = traceChange !== undefined && wallSeconds * 1000 < time * SHARE_OF_FIRST_RUN;
-    const first = looksFirst ? await confirm(trials, start, anomaly, explaining) : start;
-    if ('anomaly' in first) return first;
+    const first = looksFirst ? await confirm(trials, start, failedCheck, explaining) : start;
+    if ('failedCheck' in first) return first;
     const reduced = await reduce(first, firstFailing, () => reducing.aborted);
     const ending = stop.aborted ? 'stopped' : reducing.aborted ? 'time' : 'complete';
-    const best = reduced === start ? await confirm(trials, start, anomaly, explaining) : reduced;
-    if ('anomaly' in best) return best;
+    const best =
+      reduced === start ? await confirm(trials, start, failedCheck, explaining) : reduced;
+    if ('failedCheck' in best) return best;
     const paths = writeShrunkRun(folder.path, best.options);
     const saved =
       best === start
@@ -139,15 +140,15 @@ export async function shrink(request: ShrinkRequest): Promise<ShrinkReport | Not
         : await trials.save(best.options, shrunkFolder(folder.path), explaining);
     const page = saved?.verdict === 'invalid' && saved.report !== '' ? saved.report : undefined;
     const quota = quotaChange(start, best);
-    const noReturn = await pointOfNoReturn(best, anomaly, (branch) =>
+    const noReturn = await pointOfNoReturn(best, failedCheck, (branch) =>
       trials.run(best.options, branching, branch),
     );
-    const contributions = await contributionsTo(best.options, anomaly, (options) =>
+    const contributions = await contributionsTo(best.options, failedCheck, (options) =>
       trials.run(options, explaining),
     );
     const report: ShrinkReport = {
       schema: 'wavetank.shrink/1',
-      ...anomaly,
+      ...failedCheck,
       run: folder.path,
       ending,
       before: sizeOfRun(start),
@@ -194,18 +195,18 @@ function quotaChange({ quotaBytes: before }: FailingRun, best: FailingRun): Shri
 async function confirm(
   trials: Trials,
   { options }: FailingRun,
-  anomaly: Anomaly,
+  failedCheck: FailedCheck,
   stop: AbortSignal,
 ): Promise<FailingRun | NotReproduced> {
   const result = await trials.runToEnd(options, stop);
-  if (result === undefined) return { anomaly };
-  return trials.failingRun(options, result) ?? { anomaly, result };
+  if (result === undefined) return { failedCheck };
+  return trials.failingRun(options, result) ?? { failedCheck, result };
 }
 
 /** A saved run that failed. */
 interface SavedFailure {
   readonly start: FailingRun;
-  readonly anomaly: Anomaly;
+  readonly failedCheck: FailedCheck;
   readonly wallSeconds: number;
   /** The part of its wall time that passed before the failure; ms. */
   readonly trialMs: number;
@@ -222,18 +223,18 @@ async function failureIn(folder: RunFolder): Promise<SavedFailure> {
         'only runs of the simulated cluster can be shrunk',
     );
   }
-  const anomaly = summary && anomalyOf(summary);
-  if (summary === undefined || anomaly === undefined) {
+  const failedCheck = summary && decidingFailure(summary);
+  if (summary === undefined || failedCheck === undefined) {
     const ending = whyUnfinished(stored) ?? `the run ended ${stored.verdict}`;
     throw new UsageError(`${folder.path}: ${ending}: there is no failure to shrink`);
   }
   const { ok, fail, info } = summary.operations;
   const loaded = await loadDefinitions(options);
-  const violationAtUs = violationTime(folder, anomaly);
+  const violationAtUs = violationTime(folder, failedCheck);
   // Made explicit, because only the definition of a case knows its default number of clients.
   const { concurrency } = loaded.kind.defaults(options);
   const caseOverrides = { concurrency, ...options.caseOverrides };
-  const quotaBytes = anomaly.check.startsWith('quota.') ? (summary.memory?.quota ?? 0) : 0;
+  const quotaBytes = failedCheck.check.startsWith('quota.') ? (summary.memory?.quota ?? 0) : 0;
   const plan = isOpenEnded(options) ? await savedPlan(folder, stored) : decidePlan(loaded.options);
   const planned = { ...options, ...NO_NEMESES, caseOverrides, plan };
   const start: FailingRun = {
@@ -247,11 +248,11 @@ async function failureIn(folder: RunFolder): Promise<SavedFailure> {
   };
   const { wallSeconds, simulatedSeconds } = summary;
   const part = Math.min(1, (violationAtUs ?? Infinity) / SECOND_US / simulatedSeconds);
-  return { start, anomaly, wallSeconds, trialMs: wallSeconds * 1000 * part, traceChange };
+  return { start, failedCheck, wallSeconds, trialMs: wallSeconds * 1000 * part, traceChange };
 }
 
 /** When a saved run failed, in virtual µs from the start of the safety phase. */
-function violationTime(folder: RunFolder, { check }: Anomaly): number | undefined {
+function violationTime(folder: RunFolder, { check }: FailedCheck): number | undefined {
   const { checks = [], phases = [] } = reportOf(folder) ?? {};
   const atUs = checks.find(({ name }) => name === check)?.atUs;
   const safety = phases.find(({ name }) => name === 'safety');

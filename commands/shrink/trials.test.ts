@@ -25,7 +25,7 @@ test('a candidate that times out is counted, and the saved run has no timeout', 
   const trials = new Trials({
     program,
     jobs: 1,
-    anomaly: { check: 'slow', rule: '' },
+    failedCheck: { check: 'slow', rule: '' },
     timeoutMs: 1,
   });
   const options = { ...resolveOptions('bank', {}, () => '1'), plan: { faults: [] } };

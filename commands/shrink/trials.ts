@@ -1,8 +1,8 @@
 import { setMaxListeners } from 'node:events';
 import pLimit, { type LimitFunction } from 'p-limit';
 import type { RunSummary } from '../../reports/model/run-report.ts';
-import type { Anomaly } from '../../reports/model/shrink-report.ts';
-import { findFailure } from '../../runner/run/anomaly.ts';
+import type { FailedCheck } from '../../reports/model/shrink-report.ts';
+import { findFailure } from '../../runner/run/failed-check.ts';
 import type { Branch, TrialAnswer } from '../../runner/run/trial.ts';
 import type { FailingRun, PlannedOptions } from '../../runner/shrink/failing-run.ts';
 import { runInWorker } from '../../runner/worker/run-in-worker.ts';
@@ -35,8 +35,8 @@ export interface TrialsRequest {
   readonly program: WorkerProgram;
   /** Number of worker processes. */
   readonly jobs: number;
-  /** The anomaly to look for. */
-  readonly anomaly: Anomaly;
+  /** The failure to look for. */
+  readonly failedCheck: FailedCheck;
   /** Wall time after which a candidate is abandoned; ms. */
   readonly timeoutMs: number;
   readonly watcher?: TrialWatcher;
@@ -114,9 +114,9 @@ export class Trials {
     return this.pool.close();
   }
 
-  /** The run of a trial, if it has the anomaly. */
+  /** The run of a trial, if it has the failure. */
   failingRun(options: PlannedOptions, result: TrialAnswer): FailingRun | undefined {
-    const failure = findFailure(this.request.anomaly, result);
+    const failure = findFailure(this.request.failedCheck, result);
     if (failure === undefined) return undefined;
     const { operations } = result;
     const { atUs } = failure;
@@ -141,11 +141,11 @@ export class Trials {
     timeoutMs: number,
   ): Promise<TrialAnswer | undefined> {
     if (stop.aborted) return undefined;
-    const { watcher, anomaly } = this.request;
+    const { watcher, failedCheck } = this.request;
     const reached = (part: number): void => watcher?.reached(task.trial, part);
     reached(0);
     const answer = await this.inWorker(task, { timeoutMs, graceMs: GRACE_MS, stop, reached });
-    const outcome = answer && (findFailure(anomaly, answer) ? 'fails' : 'passes');
+    const outcome = answer && (findFailure(failedCheck, answer) ? 'fails' : 'passes');
     watcher?.ended(task.trial, outcome ?? 'abandoned');
     return answer;
   }

@@ -1,16 +1,18 @@
 import type { PlannedFault } from '../../nemesis/fault.ts';
 
-/** The failure that shrinking must preserve. */
-export interface Anomaly {
+/** A failed check of a run. Shrinking preserves its rules. */
+export interface FailedCheck {
   readonly check: string;
   /** The cluster invariant that was violated; empty for other checks. */
   readonly rule: string;
   /** The sub-rule that was violated, if the check or the invariant has any. */
   readonly subRule?: string;
+  /** Time of the first violation, in virtual µs from the start of the safety phase. */
+  readonly atUs?: number;
 }
 
 /** Output of `shrink --json`, also saved with the shrunk run. */
-export interface ShrinkReport extends Anomaly {
+export interface ShrinkReport extends Omit<FailedCheck, 'atUs'> {
   /** Name and version of this format. */
   readonly schema: 'wavetank.shrink/1';
   /** Folder of the original run. */

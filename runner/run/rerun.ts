@@ -5,8 +5,8 @@ import { UNWATCHED } from '../phases/input-and-result.ts';
 import { runPhasesOnNode } from '../phases/run-phases-on-node.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { assemble } from '../simulation/assemble.ts';
-import { anomalyName, anomalyOf, failuresIn, findFailure } from './anomaly.ts';
 import { drain } from './drain.ts';
+import { decidingFailure, failureName, failuresIn, findFailure } from './failed-check.ts';
 import { loadDefinitions } from './load-definitions.ts';
 import type { Progress } from './progress.ts';
 
@@ -59,17 +59,17 @@ export function stopReasonOf({ verdict, endedEarly }: RunSummary): EarlyEndReaso
 export function recurrenceOf(saved: RunSummary, checks: readonly CheckResult[]): Recurrence {
   const { verdict, cause } = compose(checks);
   const now = verdict === 'valid' ? verdict : `${verdict} (${oneLine(cause)})`;
-  const anomaly = anomalyOf(saved);
-  if (anomaly === undefined) {
+  const failedCheck = decidingFailure(saved);
+  if (failedCheck === undefined) {
     const reproduced = verdict === saved.verdict;
     const change = reproduced ? 'is still' : `was ${saved.verdict} and is now`;
     return { verdict, reproduced, outcome: `the run ${change} ${now}` };
   }
-  const name = anomalyName(anomaly);
-  if (findFailure(anomaly, { failures: failuresIn(checks, 0) }) === undefined) {
+  const name = failureName(failedCheck);
+  if (findFailure(failedCheck, { failures: failuresIn(checks, 0) }) === undefined) {
     const outcome = `${name} does not fail again: the run is ${now}`;
     return { verdict, reproduced: false, outcome };
   }
-  const newCause = checks.find((check) => check.name === anomaly.check)?.cause ?? cause;
+  const newCause = checks.find((check) => check.name === failedCheck.check)?.cause ?? cause;
   return { verdict, reproduced: true, outcome: `${name} fails again: ${oneLine(newCause)}` };
 }

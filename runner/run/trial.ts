@@ -1,12 +1,13 @@
 import { compose, type VerdictKind } from '../../checker/checker.ts';
 import { Rng } from '../../cluster/sim/rng.ts';
+import type { FailedCheck } from '../../reports/model/shrink-report.ts';
 import { type Observer, type PhasesInput, UNWATCHED } from '../phases/input-and-result.ts';
 import { runPhasesOnNode } from '../phases/run-phases-on-node.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { assemble } from '../simulation/assemble.ts';
-import { type FailedCheck, failuresIn } from './anomaly.ts';
 import { drain } from './drain.ts';
 import { type Exercised, exercisedIn } from './exercised.ts';
+import { failuresIn } from './failed-check.ts';
 import { loadDefinitions } from './load-definitions.ts';
 
 /** Result of a trial: an in-memory run that only shows whether it fails. */

@@ -1,6 +1,6 @@
 import type { RunOptions } from '../settings/options.ts';
 
-/** A run that is known to have the anomaly. All its faults are in its plan. */
+/** A run that is known to have the failure. All its faults are in its plan. */
 export interface FailingRun {
   readonly options: PlannedOptions;
   /** Time of the first violation, if known; virtual µs from the start of the safety phase. */
@@ -18,7 +18,7 @@ export interface FailingRun {
 export type PlannedOptions = RunOptions & Required<Pick<RunOptions, 'plan'>>;
 
 /**
- * Runs candidates in parallel, and returns the first in their order that has the anomaly; undefined
+ * Runs candidates in parallel, and returns the first in their order that has the failure; undefined
  * if none has it, or the budget ran out.
  */
 export type FirstFailing = (

@@ -10,8 +10,9 @@ import { cached } from '../../base/cached.ts';
 
 const ENTRY = 'commands/json-output.ts';
 
-/** Names that release 0.3.0 exported. */
+/** Names that earlier releases exported. */
 const FORMER_NAMES = Object.entries({
+  Anomaly: 'FailedCheck',
   Anomaly2: 'HistoryAnomaly',
   Ending: 'IncidentEnding',
   Ending2: 'ExecutionEnding',

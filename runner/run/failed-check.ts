@@ -1,31 +1,29 @@
 import { type CheckResult, compose } from '../../checker/checker.ts';
 import type { RunSummary, SummaryCheck } from '../../reports/model/run-report.ts';
-import type { Anomaly } from '../../reports/model/shrink-report.ts';
+import type { FailedCheck } from '../../reports/model/shrink-report.ts';
 import { oneLine } from '../../reports/text/terminal.ts';
 import { isRuleId, isSubRule, mainRuleOf } from '../../rules/catalogue/index.ts';
 import { decidingCheckOf } from '../store/deciding-check.ts';
 
 /** Two runs fail in the same way if they violate the same rule. */
 
-/** A failed check of a run. */
-export interface FailedCheck extends Anomaly {
-  /** Time of the first violation, in virtual µs from the start of the safety phase. */
-  readonly atUs?: number;
-}
-
-/** The anomaly that decided the verdict of an invalid run; undefined for any other run. */
-export function anomalyOf(summary: RunSummary): Anomaly | undefined {
+/** The check that decided the verdict of an invalid run; undefined for any other run. */
+export function decidingFailure(summary: RunSummary): FailedCheck | undefined {
   const { verdict, cause, headline } = summary;
   if (verdict !== 'invalid') return undefined;
   const culprit = decidingCheckOf(summary);
-  if (culprit === undefined || culprit.rule !== undefined) return culprit && anomalyIn(culprit);
+  if (culprit === undefined || culprit.rule !== undefined)
+    return culprit && failureOfCheck(culprit);
   // Older releases saved no rule. Their format is fixed: an invariant's name begins the cause.
   const [invariant = ''] = cause.split(':');
-  return anomalyIn({ name: culprit.name, rule: headline?.evidence?.subRule ?? invariant });
+  return failureOfCheck({ name: culprit.name, rule: headline?.evidence?.subRule ?? invariant });
 }
 
-/** The anomaly of a failed check. */
-export function anomalyIn({ name, rule = name }: Pick<SummaryCheck, 'name' | 'rule'>): Anomaly {
+/** The rules that an invalid check has violated. */
+export function failureOfCheck({
+  name,
+  rule = name,
+}: Pick<SummaryCheck, 'name' | 'rule'>): FailedCheck {
   return {
     check: name,
     rule: name === 'cluster.invariants' ? mainRuleOf(rule) : '',
@@ -44,14 +42,14 @@ export function failuresIn(checks: readonly CheckResult[], startUs: number): Fai
     .filter(({ verdict }) => verdict === 'invalid')
     .sort((a, b) => Number(b.name === deciding) - Number(a.name === deciding))
     .map(({ atUs, ...check }) => ({
-      ...anomalyIn(check),
+      ...failureOfCheck(check),
       ...(atUs === undefined ? {} : { atUs: atUs - startUs }),
     }));
 }
 
-/** The failure that matches an anomaly, if any. That of an older release may lack its sub-rule. */
+/** The same failure in another run, if any. That of an older release may lack its sub-rule. */
 export function findFailure(
-  { check, rule, subRule }: Anomaly,
+  { check, rule, subRule }: FailedCheck,
   { failures }: { readonly failures: readonly FailedCheck[] },
 ): FailedCheck | undefined {
   return failures.find(
@@ -63,6 +61,6 @@ export function findFailure(
 }
 
 /** The name of the sub-rule, the invariant or the check, safe for a terminal. */
-export function anomalyName({ check, rule, subRule }: Anomaly): string {
+export function failureName({ check, rule, subRule }: FailedCheck): string {
   return oneLine(subRule ?? (rule || check));
 }
