@@ -1,4 +1,4 @@
-/** The tables and values of a statement, by which a finding relates it to others. */
+/** The tables and values of a statement, by which a violation relates it to others. */
 
 import { cached } from '../../base/cached.ts';
 import {

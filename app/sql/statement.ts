@@ -94,7 +94,7 @@ export function quotedName(name: string): string {
   return `\`${name.replaceAll('`', '``')}\``;
 }
 
-/** Longer statements are truncated in findings. */
+/** Longer statements are truncated in violations. */
 const TEXT_CHARS = 300;
 
 /** The statement on one line, with the values of its placeholders. */

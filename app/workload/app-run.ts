@@ -18,7 +18,7 @@ import { Machine } from '../runtime/machine.ts';
 import { type ProcessCrash, SimulatedProcess, TEST_PROCESS } from '../runtime/process.ts';
 import type { CompleteDefinition } from './app-case.ts';
 import { AppClient } from './client.ts';
-import { crashed } from './client-findings.ts';
+import { crashed } from './client-violations.ts';
 import { complete, preparationOf } from './commands.ts';
 import { checkConnections, checkTransactions } from './final-checks.ts';
 import { hostOf } from './host.ts';

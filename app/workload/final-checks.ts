@@ -2,7 +2,7 @@
 import { SECOND_US } from '../../base/time-units.ts';
 import type { AppRequest } from '../definition.ts';
 import type { Machine } from '../runtime/machine.ts';
-import { openTransaction } from './connection-findings.ts';
+import { openTransaction } from './connection-violations.ts';
 import type { Instance } from './instance.ts';
 import { probeForLeak } from './leak-probe.ts';
 import type { Observations } from './observations.ts';

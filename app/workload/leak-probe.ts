@@ -8,8 +8,8 @@ import { SECOND_US } from '../../base/time-units.ts';
 import type { AppRequest } from '../definition.ts';
 import type { DatabaseConnection } from '../sql/database-connection.ts';
 import type { AppStatement } from '../sql/statement.ts';
-import type { AppFinding } from './app-finding.ts';
-import { leakedConnection } from './connection-findings.ts';
+import type { AppViolation } from './app-violation.ts';
+import { leakedConnection } from './connection-violations.ts';
 import type { StartedProcess } from './instance.ts';
 
 /** New connections in a row that prove a leak. Several pools, chosen by key, explain only a few. */
@@ -29,7 +29,7 @@ interface Suspect {
 export interface ProbeResult {
   /** Connections that were found to be in use, or leaked. */
   readonly examined: number;
-  readonly leak?: AppFinding;
+  readonly leak?: AppViolation;
 }
 
 export async function probeForLeak<App>(

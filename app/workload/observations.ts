@@ -3,12 +3,13 @@ import {
   type ApplicationCheck,
   EXAMINED,
   type ExaminedRecord,
-  FINDING,
-  type FindingRecord,
+  VERDICT,
+  type VerdictRecord,
 } from '../../checker/application/records.ts';
 import type { Op } from '../../checker/history.ts';
 import type { SimulatedCluster } from '../../cluster/surface.ts';
 import type { SequenceEvent } from '../../reports/model/sequence.ts';
+import { render } from '../../rules/render.ts';
 import type { CompletedRequest } from '../definition.ts';
 import { unscoped } from '../node/scope.ts';
 import { addToTrace, type MachineObserver } from '../runtime/machine.ts';
@@ -16,10 +17,10 @@ import type { SimulatedProcess } from '../runtime/process.ts';
 import { differenceNote } from '../sql/differences.ts';
 import { refusalOf } from '../sql/refusal.ts';
 import { type Activity, type AppStatement, kindOf } from '../sql/statement.ts';
-import { type AppFinding, eventsOf, recordOf } from './app-finding.ts';
-import { nestedBegin } from './connection-findings.ts';
+import { type AppViolation, eventsOf, withEvidence } from './app-violation.ts';
+import { nestedBegin } from './connection-violations.ts';
 
-/** Collects the requests, statements and findings of a run, and records them in its history. */
+/** Collects the requests, statements and violations of a run, and records them in its history. */
 export class Observations implements MachineObserver {
   readonly history: CompletedRequest[] = [];
   readonly statements: AppStatement[] = [];
@@ -40,11 +41,11 @@ export class Observations implements MachineObserver {
   transactions = 0;
   /** The first statement that the simulator refused, as a sentence. */
   refusal: string | undefined = undefined;
-  /** Set when the leak probe starts to disturb the application, whose reactions are no findings. */
+  /** Set when the leak probe starts to disturb the application, whose reactions do not count. */
   isProbing = false;
   /** Set by `setup`. */
   ctx: CaseContext | undefined = undefined;
-  private readonly violations = new Map<ApplicationCheck, AppFinding | undefined>();
+  private readonly violations = new Map<ApplicationCheck, AppViolation | undefined>();
   private recorded = 0;
 
   constructor(
@@ -107,20 +108,22 @@ export class Observations implements MachineObserver {
   }
 
   /** Only the first violation of a check is kept, because later ones tend to follow from it. */
-  violated(check: ApplicationCheck, finding: AppFinding): void {
+  violated(check: ApplicationCheck, violation: AppViolation): void {
     if (this.violations.has(check) || this.skipped.includes(check)) return;
-    this.violations.set(check, finding);
-    const { atUs, activities } = finding;
+    this.violations.set(check, violation);
+    const { atUs, activities } = violation;
     const involved = activities.map(({ statements }) => statements);
     const note = differenceNote(this.cluster.database, { all: this.statements, involved });
-    this.recordFinding({ check, atUs, violation: recordOf(finding, this.cluster.truth, note) });
+    const stated = withEvidence(violation, this.cluster.truth, note);
+    const cause = render(stated.message, stated.evidence);
+    this.recordVerdict({ check, atUs, violation: { cause, ...stated } });
   }
 
   inconclusive(check: ApplicationCheck, reason: string): void {
     if (this.violations.has(check) || this.skipped.includes(check)) return;
     this.violations.set(check, undefined);
     this.inconclusiveReasons.set(check, reason);
-    this.recordFinding({ check, doubt: reason });
+    this.recordVerdict({ check, doubt: reason });
   }
 
   conclude(examined: ExaminedRecord): void {
@@ -129,12 +132,12 @@ export class Observations implements MachineObserver {
   }
 
   eventsOf(check: string): SequenceEvent[] {
-    const [, finding] = [...this.violations].find(([name]) => `app.${name}` === check) ?? [];
-    return finding === undefined ? [] : eventsOf(finding, this.cluster.truth);
+    const [, violation] = [...this.violations].find(([name]) => `app.${name}` === check) ?? [];
+    return violation === undefined ? [] : eventsOf(violation, this.cluster.truth);
   }
 
-  private recordFinding(record: FindingRecord): void {
-    this.recordOwn(FINDING, record);
+  private recordVerdict(record: VerdictRecord): void {
+    this.recordOwn(VERDICT, record);
   }
 
   private recordOwn(f: string, value: unknown): void {

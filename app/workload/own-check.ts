@@ -13,7 +13,7 @@ import type { Machine } from '../runtime/machine.ts';
 import type { SimulatedProcess } from '../runtime/process.ts';
 import { quotedName } from '../sql/statement.ts';
 import type { Sql } from '../sql/statement-parts.ts';
-import { type AppFinding, roleOf, turningPoint } from './app-finding.ts';
+import { type AppViolation, roleOf, turningPoint } from './app-violation.ts';
 import type { Observations } from './observations.ts';
 import { backgroundWorkFor, withAdjacentSteps } from './suspects/background-work.ts';
 import { NO_SUSPECTS, SUSPECTS_SHOWN, suspectsIn } from './suspects/suspects.ts';
@@ -38,7 +38,7 @@ export async function runOwnCheck(
     if (breach)
       observations.violated(
         'check',
-        findingOfBreach(breach, queries, observations, process.machine),
+        violationOfBreach(breach, queries, observations, process.machine),
       );
   } catch (error) {
     observations.inconclusive('check', `the application's check failed: ${messageOf(error)}`);
@@ -85,12 +85,12 @@ function breachIn(result: unknown): Breach | undefined {
   throw new Error('it must return nothing, a string or { cause, ops }');
 }
 
-function findingOfBreach(
+function violationOfBreach(
   breach: Breach,
   queries: readonly Sql[],
   observations: Observations,
   { cluster, requests: callers }: Machine,
-): AppFinding {
+): AppViolation {
   const { cause, ops = [] } = breach;
   const { truth } = cluster;
   const named = ops.flatMap((index) => observations.activities.get(index) ?? []);

@@ -6,7 +6,7 @@ import { oneLine, shortened } from '../../reports/text/terminal.ts';
 import { failureOf } from '../sql/failures.ts';
 import { type AppStatement, isWrite, shapeOf, touchesRows } from '../sql/statement.ts';
 import { partsOf } from '../sql/statement-parts.ts';
-import { summaryOf } from './connection-findings.ts';
+import { summaryOf } from './connection-violations.ts';
 import type { Observations } from './observations.ts';
 import { withRefusedConnections } from './refused-connections.ts';
 

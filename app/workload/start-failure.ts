@@ -2,7 +2,7 @@ import { messageOf } from '../../checker/error-message.ts';
 import { NOT_SIMULATED } from '../node/programs.ts';
 import type { SimulatedProcess } from '../runtime/process.ts';
 import { hasFailed } from '../sql/statement.ts';
-import { summaryOf } from './connection-findings.ts';
+import { summaryOf } from './connection-violations.ts';
 import type { Observations } from './observations.ts';
 import { withRefusedConnections } from './refused-connections.ts';
 

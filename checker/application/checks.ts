@@ -8,12 +8,12 @@ import {
   type ApplicationCheck,
   EXAMINED,
   type ExaminedRecord,
-  FINDING,
-  type FindingRecord,
+  VERDICT,
+  type VerdictRecord,
 } from './records.ts';
 
 interface Observations {
-  readonly found: ReadonlyMap<ApplicationCheck, FindingRecord>;
+  readonly found: ReadonlyMap<ApplicationCheck, VerdictRecord>;
   /** Undefined if the run ended early. */
   readonly examined: ExaminedRecord | undefined;
 }
@@ -43,15 +43,15 @@ function report(check: ApplicationCheck, findings: Findings, observations: Obser
 
 /** Reports the observations that a run of an application has recorded in its history. */
 export class ApplicationChecker implements HistoryChecker {
-  private readonly found = new Map<ApplicationCheck, FindingRecord>();
+  private readonly found = new Map<ApplicationCheck, VerdictRecord>();
   private examined: ExaminedRecord | undefined = undefined;
   private readonly requests: Op[] = [];
 
   observe(op: Op): void {
     if (op.f === EXAMINED) this.examined = op.value as ExaminedRecord;
-    else if (op.f !== FINDING) this.requests.push(op);
+    else if (op.f !== VERDICT) this.requests.push(op);
     else {
-      const record = op.value as FindingRecord;
+      const record = op.value as VerdictRecord;
       this.found.set(record.check, record);
     }
   }

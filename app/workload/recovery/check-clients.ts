@@ -2,7 +2,7 @@
 import { SECOND_US } from '../../../base/time-units.ts';
 import type { Machine } from '../../runtime/machine.ts';
 import type { AppClient } from '../client.ts';
-import { hung, notRecovered } from '../client-findings.ts';
+import { hung, notRecovered } from '../client-violations.ts';
 import type { Instance } from '../instance.ts';
 import type { Observations } from '../observations.ts';
 import { hasRefusedRedis, withRefusedConnections } from '../refused-connections.ts';

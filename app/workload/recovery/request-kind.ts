@@ -15,7 +15,7 @@ import {
   shapeOf,
   touchesRows,
 } from '../../sql/statement.ts';
-import { summaryOf } from '../connection-findings.ts';
+import { summaryOf } from '../connection-violations.ts';
 
 /** A completed request. */
 export interface RequestAttempt extends Pick<Op, 'f' | 'outcome' | 'invokedAtUs'> {

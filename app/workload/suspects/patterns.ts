@@ -10,7 +10,7 @@ import {
   shapeOf,
 } from '../../sql/statement.ts';
 import { mayShareRows, partsOf } from '../../sql/statement-parts.ts';
-import { hasCommittedUnseen, turningPoint } from '../app-finding.ts';
+import { hasCommittedUnseen, turningPoint } from '../app-violation.ts';
 import { failureBefore } from './background-work.ts';
 
 export interface Writer {

@@ -1,10 +1,9 @@
 import { counted } from '../../base/counted.ts';
-import type { RecordedFinding } from '../../checker/application/records.ts';
 import type { Truth } from '../../cluster/inspect/truth.ts';
 import type { SequenceEvent } from '../../reports/model/sequence.ts';
 import type { Evidence } from '../../rules/evidence.ts';
 import type { Message } from '../../rules/message.ts';
-import { render } from '../../rules/render.ts';
+import type { Finding } from '../../rules/violation.ts';
 import {
   type Activity,
   type AppStatement,
@@ -15,7 +14,7 @@ import {
 } from '../sql/statement.ts';
 
 /** A violation by the application, with the requests and statements that show it. */
-export interface AppFinding extends Pick<Evidence, 'kind' | 'expected' | 'observed' | 'wait'> {
+export interface AppViolation extends Pick<Evidence, 'kind' | 'expected' | 'observed' | 'wait'> {
   readonly atUs: number;
   readonly message: Message;
   readonly variant?: string;
@@ -33,10 +32,10 @@ const STATEMENTS_MAX = 24;
 const ERRORS_MAX = 3;
 const COMMITTED = 'it had committed';
 
-export function recordOf(finding: AppFinding, truth: Truth, note?: string): RecordedFinding {
+export function withEvidence(violation: AppViolation, truth: Truth, note?: string): Finding {
   const { message, variant, kind, expected, observed, wait, instance, activities, statement } =
-    finding;
-  const { output = [] } = finding;
+    violation;
+  const { output = [] } = violation;
   const nodes = [instance ?? statement?.instance, statement?.node].flatMap((name) => name ?? []);
   const transactions = activities.map((activity) => ({
     name: activity.name,
@@ -62,12 +61,12 @@ export function recordOf(finding: AppFinding, truth: Truth, note?: string): Reco
     ...(output.length > 0 && { output: [...output] }),
   };
   const ops = activities.flatMap(({ op }) => op ?? []);
-  return { cause: render(message, evidence), message, evidence, ops, ...(variant && { variant }) };
+  return { message, evidence, ops, ...(variant && { variant }) };
 }
 
 /** Called at the end of the run, when the fate of every transaction is known. */
-export function eventsOf(finding: AppFinding, truth: Truth): SequenceEvent[] {
-  const { activities, statement: violating, instance, atUs, observed } = finding;
+export function eventsOf(violation: AppViolation, truth: Truth): SequenceEvent[] {
+  const { activities, statement: violating, instance, atUs, observed } = violation;
   const shown = new Set(activities.flatMap(({ statements }) => latestOf(statements, violating)));
   if (violating !== undefined) shown.add(violating);
   const arrows = [...shown].map((statement): SequenceEvent => {

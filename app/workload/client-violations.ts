@@ -8,9 +8,9 @@ import { say } from '../../rules/message.ts';
 import type { Machine } from '../runtime/machine.ts';
 import type { ProcessCrash, SimulatedProcess } from '../runtime/process.ts';
 import { type AppStatement, hasFailed, textOf } from '../sql/statement.ts';
-import type { AppFinding } from './app-finding.ts';
+import type { AppViolation } from './app-violation.ts';
 import type { AppClient, SentRequest } from './client.ts';
-import { summaryOf } from './connection-findings.ts';
+import { summaryOf } from './connection-violations.ts';
 import type { Instance } from './instance.ts';
 import type { LastingFailure } from './recovery/recovery.ts';
 
@@ -24,7 +24,7 @@ export function crashed(
   { name: instance, output, loop }: SimulatedProcess,
   crash: ProcessCrash,
   statements: readonly AppStatement[],
-): AppFinding {
+): AppViolation {
   const atUs = loop.nowUs();
   const recent = statements.filter(
     ({ response }) => response?.outcome !== 'ok' && atUs - (response?.atUs ?? atUs) < RECENT_US,
@@ -50,7 +50,7 @@ export function hung<App>(
   client: AppClient<App>,
   request: SentRequest,
   machine: Machine,
-): AppFinding {
+): AppViolation {
   const { activity, invokedAtUs: sinceUs } = request;
   const { name: instance, process } = client.instance;
   const last = activity.statements.at(-1);
@@ -98,7 +98,7 @@ export function notRecovered<App>(
   failure: LastingFailure | undefined,
   statements: readonly AppStatement[],
   [healedUs, atUs]: readonly [number, number],
-): AppFinding {
+): AppViolation {
   const isDown = failure === undefined;
   const state = isDown
     ? `${instance} ${trouble}`

@@ -4,9 +4,9 @@ import { clockMs, span } from '../../base/virtual-time.ts';
 import { shortened } from '../../reports/text/terminal.ts';
 import { say } from '../../rules/message.ts';
 import { type AppStatement, textOf } from '../sql/statement.ts';
-import type { AppFinding } from './app-finding.ts';
+import type { AppViolation } from './app-violation.ts';
 
-export function nestedBegin(statement: AppStatement, open: AppStatement): AppFinding {
+export function nestedBegin(statement: AppStatement, open: AppStatement): AppViolation {
   const { instance, connection, activity, atUs, startTs } = statement;
   const isOwn = open.activity === activity;
   const whose = isOwn
@@ -28,7 +28,7 @@ export function openTransaction(
   begin: AppStatement,
   last: AppStatement,
   nowUs: number,
-): AppFinding {
+): AppViolation {
   const { instance, connection, activity, atUs } = begin;
   const statement = activity.statements.findLast((each) => each.connection === connection) ?? last;
   return {
@@ -42,7 +42,7 @@ export function openTransaction(
   };
 }
 
-export function leakedConnection(last: AppStatement, replacements: number): AppFinding {
+export function leakedConnection(last: AppStatement, replacements: number): AppViolation {
   const { instance, connection, activity, atUs } = last;
   return {
     kind: 'symptom',
