@@ -1,15 +1,15 @@
 import { checkOf, hasSubRules, partsOf, RULES, type RuleId } from '../rules/catalogue/index.ts';
 import { Collector } from '../rules/collector.ts';
 import { renderCause } from '../rules/render.ts';
-import type { Finding, Violation } from '../rules/violation.ts';
+import type { StatedViolation, Violation } from '../rules/violation.ts';
 import type { BriefViolation, CheckResult } from './checker.ts';
 
 /** The one form of every check: a rule of the catalogue and its parts, tested against an input. */
 export interface Check<Input> {
   readonly rule: RuleId;
   readonly name: string;
-  /** Reports violations to `findings`, and returns the number of cases that it examined. */
-  run(findings: Findings, input: Input): number;
+  /** Reports violations to `collector`, and returns the number of cases that it examined. */
+  run(collector: CheckCollector, input: Input): number;
 }
 
 /** @param name differs from that in the catalogue only if it contains the name of a case */
@@ -24,7 +24,7 @@ export function defineCheck<Input>(
 type Outcome = Omit<CheckResult, 'name' | 'examined' | 'unit'>;
 
 /** The collector of one check, which may also find that it cannot decide. */
-export class Findings extends Collector {
+export class CheckCollector extends Collector {
   /** Remark that is reported if the check is valid. */
   note: string | undefined = undefined;
   private unknownOutcome: Outcome | undefined = undefined;
@@ -34,19 +34,19 @@ export class Findings extends Collector {
   }
 
   /** Reports a violation of the check's own rule. `atUs` is `NO_TIME` if it is not known. */
-  add(atUs: number, describe: () => Finding): void {
+  add(atUs: number, describe: () => StatedViolation): void {
     this.report(this.rule, atUs, describe);
   }
 
   /** Takes over the check's rules from the collector of the cluster; returns its own count. */
-  adopt(collector: Collector): number {
-    this.include(collector, [this.rule, ...partsOf(this.rule)]);
-    return collector.examined[this.rule];
+  adopt(other: Collector): number {
+    this.include(other, [this.rule, ...partsOf(this.rule)]);
+    return other.examined[this.rule];
   }
 
-  copy(): Findings {
+  copy(): CheckCollector {
     const { rule, note, unknownOutcome } = this;
-    const copy: Findings = Object.assign(new Findings(rule), { note, unknownOutcome });
+    const copy: CheckCollector = Object.assign(new CheckCollector(rule), { note, unknownOutcome });
     copy.adopt(this);
     return copy;
   }
@@ -87,30 +87,30 @@ export function runCheck<Input>(check: Check<Input>, input: Input): CheckResult 
 
 /** A check whose cases are independent, so that a long run can pass them in batches. */
 export class BatchedCheck<Input> {
-  private readonly findings: Findings;
+  private readonly collector: CheckCollector;
   private examined = 0;
 
   constructor(private readonly check: Check<Input>) {
-    this.findings = new Findings(check.rule);
+    this.collector = new CheckCollector(check.rule);
   }
 
   add(batch: Input): void {
-    this.examined += this.run(this.findings, batch);
+    this.examined += this.run(this.collector, batch);
   }
 
   /** The result of the batches so far and of one more, which is not added. */
   resultWith(batch: Input): CheckResult {
     const { name, rule } = this.check;
-    const findings = this.findings.copy();
-    const examined = this.examined + this.run(findings, batch);
-    return { name, ...findings.outcome(), examined, unit: RULES[rule].unit };
+    const collector = this.collector.copy();
+    const examined = this.examined + this.run(collector, batch);
+    return { name, ...collector.outcome(), examined, unit: RULES[rule].unit };
   }
 
-  private run(findings: Findings, batch: Input): number {
+  private run(collector: CheckCollector, batch: Input): number {
     try {
-      return this.check.run(findings, batch);
+      return this.check.run(collector, batch);
     } catch (error) {
-      findings.inconclusive(`the checker itself failed: ${String(error)}`);
+      collector.inconclusive(`the checker itself failed: ${String(error)}`);
       return 0;
     }
   }

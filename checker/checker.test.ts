@@ -57,8 +57,11 @@ describe('a check', () => {
   });
 
   it('keeps a violation that it found before it threw', () => {
-    const throwing = check((findings) => {
-      findings.add(5, () => ({ message: ['a row is lost'], evidence: symptom('1 row', 'no row') }));
+    const throwing = check((collector) => {
+      collector.add(5, () => ({
+        message: ['a row is lost'],
+        evidence: symptom('1 row', 'no row'),
+      }));
       throw new RangeError('off by one');
     });
     expect(runCheck(throwing, {})).toMatchObject({ verdict: 'invalid', cause: 'a row is lost' });

@@ -26,7 +26,7 @@ export interface CheckResult extends Partial<Violation> {
   /** Name of the check, e.g. `ledger.causality-contiguous`. */
   readonly name: string;
   readonly verdict: VerdictKind;
-  /** One sentence: the finding, or why the check could not decide. Empty when valid. */
+  /** One sentence: the violation, or why the check could not decide. Empty when valid. */
   readonly cause: string;
   /** Number of cases that the check examined. A valid check with none was not exercised. */
   readonly examined: number;

@@ -1,6 +1,6 @@
 import { clockMs } from '../base/virtual-time.ts';
 import { say } from '../rules/message.ts';
-import { type Check, defineCheck, type Findings } from './check.ts';
+import { type Check, type CheckCollector, defineCheck } from './check.ts';
 import { symptom } from './evidence-parts.ts';
 import type { Op } from './history.ts';
 import { type ProgressValue, VERIFIER } from './ledger/ledger-ops.ts';
@@ -17,8 +17,11 @@ export const QUOTA_TOO_SMALL =
  * invalid. A stuck verifier makes it only unknown, because a memory quota may correctly cancel its
  * query on a healthy cluster.
  */
-function checkProgress(findings: Findings, { progress }: { progress: readonly Op[] }): number {
-  if (progress.length === 0) findings.inconclusive('the run ended before the liveness phase');
+function checkProgress(
+  collector: CheckCollector,
+  { progress }: { progress: readonly Op[] },
+): number {
+  if (progress.length === 0) collector.inconclusive('the run ended before the liveness phase');
   for (const op of progress) {
     const { index, process, outcome, value, error = '', invokedAtUs, completedAtUs } = op;
     if (outcome === 'ok') continue;
@@ -31,7 +34,7 @@ function checkProgress(findings: Findings, { progress }: { progress: readonly Op
     }: Partial<ProgressValue> = value ?? {};
     if (isRejected) {
       if (role === FINAL_READER)
-        findings.inconclusive(`a final read was rejected: ${error}`, [index]);
+        collector.inconclusive(`a final read was rejected: ${error}`, [index]);
       continue;
     }
     const isVerifier = role === VERIFIER;
@@ -43,14 +46,14 @@ function checkProgress(findings: Findings, { progress }: { progress: readonly Op
       `${boundUs / 1_000_000} s after the last heal at ${clockMs(invokedAtUs)}; ` +
       `its latest error, in attempt ${attempts}: ${error}`;
     if (isOverQuota)
-      findings.inconclusive(
+      collector.inconclusive(
         `${QUOTA_TOO_SMALL}; ${who} failed ${attempts} attempts after the last heal, the latest with: ${error}`,
         [index],
       );
-    else if (isVerifier) findings.inconclusive(text, [index]);
+    else if (isVerifier) collector.inconclusive(text, [index]);
     else {
       const wait = { waiter: client, waitsFor: 'a successful operation', sinceUs: invokedAtUs };
-      findings.add(completedAtUs, () => ({
+      collector.add(completedAtUs, () => ({
         message: say`${text}`,
         ops: [index],
         evidence: {

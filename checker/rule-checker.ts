@@ -1,6 +1,6 @@
 import { cached } from '../base/cached.ts';
 import { describeAssertion, hasFailedAssertion, isFailedAssertion } from './assertion.ts';
-import { type Check, defineCheck, type Findings, runCheck, runChecks } from './check.ts';
+import { type Check, type CheckCollector, defineCheck, runCheck, runChecks } from './check.ts';
 import type { CheckResult, HistoryChecker } from './checker.ts';
 import { messageOf } from './error-message.ts';
 import { involved, symptom } from './evidence-parts.ts';
@@ -30,7 +30,7 @@ export class RuleChecker implements HistoryChecker {
     this.checks = Object.entries(rules).map(([rule, find]) =>
       defineCheck(
         'case.own-rule',
-        (findings, history: History) => applyRule(findings, history, rule, find),
+        (collector, history: History) => applyRule(collector, history, rule, find),
         `${name}.${rule}`,
       ),
     );
@@ -52,31 +52,31 @@ export class RuleChecker implements HistoryChecker {
   private assertionChecks(): Check<History>[] {
     const failed = this.history.find(hasFailedAssertion);
     if (failed === undefined) return [];
-    const run = (findings: Findings, history: History): number => {
+    const run = (collector: CheckCollector, history: History): number => {
       const breach = { cause: failed.error ?? '', ops: [failed.index] };
-      report(findings, history, breach, 'every assertion holds', 'made the assertion');
+      report(collector, history, breach, 'every assertion holds', 'made the assertion');
       return history.length;
     };
     return [defineCheck('case.own-rule', run, `${this.name}.assertions`)];
   }
 }
 
-function applyRule(findings: Findings, history: History, name: string, rule: Rule): number {
+function applyRule(collector: CheckCollector, history: History, name: string, rule: Rule): number {
   if (!history.some(({ outcome }) => outcome === 'ok')) {
-    findings.inconclusive('no operation succeeded');
+    collector.inconclusive('no operation succeeded');
     return 0;
   }
   const found = evaluate(rule, history);
   if (found === undefined) return history.length;
   if ('problem' in found) {
-    findings.inconclusive(found.problem);
+    collector.inconclusive(found.problem);
     return 0;
   }
   const expected = `the rule "${name}" holds`;
-  if (found.ops.length > 0) report(findings, history, found, expected, 'was named by the rule');
+  if (found.ops.length > 0) report(collector, history, found, expected, 'was named by the rule');
   else {
     const located = { ...found, ops: [turningPoint(rule, history, found.cause).index] };
-    report(findings, history, located, expected, 'ends a part of the history that already fails');
+    report(collector, history, located, expected, 'ends a part of the history that already fails');
   }
   return history.length;
 }
@@ -122,7 +122,7 @@ function turningPoint(rule: Rule, history: History, cause: string): Op {
 }
 
 function report(
-  findings: Findings,
+  collector: CheckCollector,
   history: History,
   { cause, ops }: Required<Breach>,
   expected: string,
@@ -133,7 +133,7 @@ function report(
     .flatMap((at) => history.find(({ index }) => index === at) ?? []);
   const transactions = named.map((op) => involved(op, role));
   const ends = (named.length > 0 ? named : history.slice(-1)).map((op) => op.completedAtUs);
-  findings.add(Math.max(...ends), () => ({
+  collector.add(Math.max(...ends), () => ({
     message: [cause],
     variant: cause,
     ops,
@@ -147,16 +147,16 @@ const FAILURES_MAX = 10;
 /** An operation that never succeeds leaves the rules nothing to check. Often its SQL is wrong. */
 export const EACH_OPERATION_CHECK: Check<History> = defineCheck(
   'progress.each-operation',
-  (findings, history) => {
+  (collector, history) => {
     const kinds = new Map<string, Op[]>();
     for (const op of history) cached(kinds, op.f, () => []).push(op);
     const frequent = [...kinds].filter(([, ops]) => ops.length >= FAILURES_MAX);
-    findings.skipped['progress.each-operation'] += kinds.size - frequent.length;
+    collector.skipped['progress.each-operation'] += kinds.size - frequent.length;
     for (const [f, ops] of frequent) {
       if (ops.some(({ outcome }) => outcome === 'ok')) continue;
       const { index, error } = ops.at(-1) as Op;
       const cause = `no "${f}" succeeded in ${ops.length} attempts; the latest error was: ${error}`;
-      findings.inconclusive(cause, [index]);
+      collector.inconclusive(cause, [index]);
       break;
     }
     return frequent.length;

@@ -3,7 +3,7 @@ import type { FaultRecord } from '../nemesis/fault.ts';
 import { partsOf } from '../rules/catalogue/index.ts';
 import type { Collector } from '../rules/collector.ts';
 import { NO_TIME, type Violation } from '../rules/violation.ts';
-import { type Check, defineCheck, type Findings } from './check.ts';
+import { type Check, type CheckCollector, defineCheck } from './check.ts';
 
 /** The cause of the undecided checks in a report that is saved during a run. */
 export const STILL_GOING = 'the run is still going';
@@ -19,9 +19,9 @@ interface Completion {
 
 export const COMPLETE_CHECK: Check<Completion> = defineCheck(
   'run.complete',
-  (findings, { phases, abortReason, note }) => {
-    if (abortReason !== undefined) findings.inconclusive(abortReason);
-    findings.note = note;
+  (collector, { phases, abortReason, note }) => {
+    if (abortReason !== undefined) collector.inconclusive(abortReason);
+    collector.note = note;
     return phases;
   },
 );
@@ -37,35 +37,35 @@ interface Assertions {
 /** Reports the assertions of `cluster/checks/events/`. */
 export const INVARIANT_CHECK = defineCheck(
   'cluster.invariants',
-  (findings, { violation, events, collector }: Assertions) => {
-    findings.addCounts(collector, partsOf('cluster.invariants'));
+  (collector, { violation, events, collector: ofCluster }: Assertions) => {
+    collector.addCounts(ofCluster, partsOf('cluster.invariants'));
     if (violation !== undefined)
-      findings.report(violation.rule, violation.atUs ?? NO_TIME, () => violation);
+      collector.report(violation.rule, violation.atUs ?? NO_TIME, () => violation);
     return events;
   },
 );
 
 export const FAULT_CHECKS: readonly Check<readonly FaultRecord[]>[] = [
-  defineCheck('faults.took-effect', (findings, faults) => {
+  defineCheck('faults.took-effect', (collector, faults) => {
     const injected = faults.filter(
       ({ tookEffect, crowdedOut, wasIdle }) => tookEffect || !(crowdedOut || wasIdle),
     );
     const failed = injected.find(({ tookEffect }) => !tookEffect);
-    reportFault(findings, failed);
-    findings.skipped['faults.took-effect'] += faults.length - injected.length;
+    reportFault(collector, failed);
+    collector.skipped['faults.took-effect'] += faults.length - injected.length;
     return injected.length;
   }),
-  defineCheck('faults.healed', (findings, faults) => {
+  defineCheck('faults.healed', (collector, faults) => {
     const failed = faults.find(({ healed }) => !healed);
-    reportFault(findings, failed);
+    reportFault(collector, failed);
     return faults.filter(({ tookEffect }) => tookEffect).length;
   }),
 ];
 
-function reportFault(findings: Findings, record: FaultRecord | undefined): void {
+function reportFault(collector: CheckCollector, record: FaultRecord | undefined): void {
   if (record === undefined) return;
   const { nemesis, fault, hit, atUs, note } = record;
-  findings.inconclusive(`${nemesis}: ${fault} ${hit} at ${clockMs(atUs)}: ${note}`);
+  collector.inconclusive(`${nemesis}: ${fault} ${hit} at ${clockMs(atUs)}: ${note}`);
 }
 
 /** The crash of a real server. */
@@ -89,15 +89,15 @@ interface Uptime {
   readonly note?: string;
 }
 
-/** A crash of a real server is a finding even if no data is lost. */
+/** A crash of a real server is a violation even if no data is lost. */
 export const UPTIME_CHECK: Check<Uptime> = defineCheck(
   'servers.stayed-up',
-  (findings, { servers, crash, blindSpot, note }) => {
-    findings.note = note;
-    if (blindSpot !== undefined) findings.inconclusive(blindSpot);
+  (collector, { servers, crash, blindSpot, note }) => {
+    collector.note = note;
+    if (blindSpot !== undefined) collector.inconclusive(blindSpot);
     if (crash === undefined) return servers;
     const { node, description, atUs = NO_TIME, variant = description } = crash;
-    findings.add(atUs, () => ({
+    collector.add(atUs, () => ({
       message: [description],
       variant,
       evidence: {

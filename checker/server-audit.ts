@@ -46,9 +46,9 @@ export interface ServerAudit {
 
 const LOCK_CHECK = defineCheck(
   'servers.no-stuck-lock',
-  (findings, { scans, refusal, atUs }: ServerAudit) => {
+  (collector, { scans, refusal, atUs }: ServerAudit) => {
     if (refusal !== undefined && refusal.atUs >= atUs) {
-      findings.add(refusal.atUs, () => ({
+      collector.add(refusal.atUs, () => ({
         message: say`a lock of a committed transaction cannot be resolved after the heal${{ detail: say`: start_ts ${refusal.startTs}` }}`,
         evidence: symptom('TiKV commits the lock at the commit timestamp', refusal.line),
       }));
@@ -56,11 +56,11 @@ const LOCK_CHECK = defineCheck(
     for (const { table, error } of scans) {
       if (error === undefined) continue;
       if (codeOf(error) === ER.RESOLVE_LOCK_TIMEOUT) {
-        findings.add(atUs, () => ({
+        collector.add(atUs, () => ({
           message: say`a lock still blocks readers of ${table} after the heal: ${error}`,
           evidence: symptom('a reader resolves the lock of a transaction that has ended', error),
         }));
-      } else findings.inconclusive(`${table} could not be read: ${error}`);
+      } else collector.inconclusive(`${table} could not be read: ${error}`);
     }
     return scans.length;
   },
@@ -68,37 +68,40 @@ const LOCK_CHECK = defineCheck(
 
 const INDEX_CHECK = defineCheck(
   'servers.indexes',
-  (findings, { indexChecks, atUs }: ServerAudit) => {
+  (collector, { indexChecks, atUs }: ServerAudit) => {
     for (const { table, error } of indexChecks) {
       if (error === undefined) continue;
       if (INDEX_MISMATCH.test(error)) {
-        findings.add(atUs, () => ({
+        collector.add(atUs, () => ({
           message: say`${table} and one of its indexes differ${{ detail: say`: ${error}` }}`,
           evidence: symptom('ADMIN CHECK TABLE succeeds', error),
         }));
-      } else findings.inconclusive(`${table} could not be checked: ${error}`);
+      } else collector.inconclusive(`${table} could not be checked: ${error}`);
     }
     return indexChecks.length;
   },
 );
 
-const REPLICA_CHECK = defineCheck('servers.replicas', (findings, { stores, atUs }: ServerAudit) => {
-  if (typeof stores === 'string') {
-    findings.inconclusive(`the replicas could not be compared: ${stores}`);
-    return 0;
-  }
-  for (const [table, first] of stores[0]?.checksums ?? []) {
-    if (stores.every(({ checksums }) => checksums.get(table) === first)) continue;
-    const seen = stores
-      .map(({ store, checksums }) => `${store}: ${checksums.get(table)}`)
-      .join('; ');
-    findings.add(atUs, () => ({
-      message: say`the replicas of ${table} differ${{ detail: say` (${seen})` }}`,
-      evidence: symptom('one checksum at one timestamp, whichever store leads', seen),
-    }));
-  }
-  return stores.length < 2 ? 0 : stores.reduce((sum, { regions }) => sum + regions, 0);
-});
+const REPLICA_CHECK = defineCheck(
+  'servers.replicas',
+  (collector, { stores, atUs }: ServerAudit) => {
+    if (typeof stores === 'string') {
+      collector.inconclusive(`the replicas could not be compared: ${stores}`);
+      return 0;
+    }
+    for (const [table, first] of stores[0]?.checksums ?? []) {
+      if (stores.every(({ checksums }) => checksums.get(table) === first)) continue;
+      const seen = stores
+        .map(({ store, checksums }) => `${store}: ${checksums.get(table)}`)
+        .join('; ');
+      collector.add(atUs, () => ({
+        message: say`the replicas of ${table} differ${{ detail: say` (${seen})` }}`,
+        evidence: symptom('one checksum at one timestamp, whichever store leads', seen),
+      }));
+    }
+    return stores.length < 2 ? 0 : stores.reduce((sum, { regions }) => sum + regions, 0);
+  },
+);
 
 export const SERVER_AUDIT_CHECKS: readonly Check<ServerAudit>[] = [
   LOCK_CHECK,

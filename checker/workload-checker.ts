@@ -1,7 +1,7 @@
 import { isRuleId, type RuleId } from '../rules/catalogue/index.ts';
 import { type Message, say } from '../rules/message.ts';
-import type { Finding } from '../rules/violation.ts';
-import { defineCheck, type Findings, runCheck } from './check.ts';
+import type { StatedViolation } from '../rules/violation.ts';
+import { type CheckCollector, defineCheck, runCheck } from './check.ts';
 import type { CheckResult, HistoryChecker } from './checker.ts';
 import { symptom } from './evidence-parts.ts';
 import type { Op } from './history.ts';
@@ -112,13 +112,13 @@ export class WorkloadChecker implements HistoryChecker {
 
   /** @param isComplete false while operations are in flight, which the history still lacks */
   private result(isComplete: boolean): CheckResult {
-    const run = (findings: Findings): number => this.checkHistory(findings, isComplete);
+    const run = (collector: CheckCollector): number => this.checkHistory(collector, isComplete);
     return runCheck(defineCheck(this.rule, run, this.name), undefined);
   }
 
-  private checkHistory(findings: Findings, isComplete: boolean): number {
+  private checkHistory(collector: CheckCollector, isComplete: boolean): number {
     if (this.unreadable !== undefined) {
-      findings.inconclusive(this.unreadable);
+      collector.inconclusive(this.unreadable);
       return 0;
     }
     const { anomalies, problem, succeeded } = this.checker.conclude(isComplete);
@@ -128,10 +128,10 @@ export class WorkloadChecker implements HistoryChecker {
       const names = forbidden.map((anomaly) => `${anomaly.name} × ${anomaly.count}`);
       const traced =
         isComplete && worst.name === 'wrong-total' ? this.losses?.explain() : undefined;
-      const finding = traced ?? findingOf(worst, this.model);
-      const message = say`${finding.message}${{ detail: say` (${names.join(', ')})` }}`;
-      findings.add(this.seenAtUs(worst), () => ({ ...finding, message, variant: worst.name }));
-    } else if (problem !== undefined) findings.inconclusive(this.withLatestError(problem));
+      const stated = traced ?? violationOf(worst, this.model);
+      const message = say`${stated.message}${{ detail: say` (${names.join(', ')})` }}`;
+      collector.add(this.seenAtUs(worst), () => ({ ...stated, message, variant: worst.name }));
+    } else if (problem !== undefined) collector.inconclusive(this.withLatestError(problem));
     return succeeded;
   }
 
@@ -168,7 +168,7 @@ const CHECKED: Readonly<Partial<Record<WorkloadName, string>>> = {
   kv: 'linearizable',
 };
 
-function findingOf(anomaly: HistoryAnomaly, model: ModelName): Finding {
+function violationOf(anomaly: HistoryAnomaly, model: ModelName): StatedViolation {
   const { name, witnesses, reasons, keys, values } = anomaly;
   const [expected, observed] = values ?? [
     `no anomaly that ${model} forbids`,

@@ -1,5 +1,5 @@
 import { idsOf, RULES, type RuleId, type SkippingRuleId } from './catalogue/index.ts';
-import { type Finding, NO_TIME, type Violation, violationOf } from './violation.ts';
+import { NO_TIME, type StatedViolation, type Violation, violationOf } from './violation.ts';
 
 /** Copies of this object share its shape, so `examined['raft.lease']++` is a field access. */
 const ZEROS = Object.fromEntries(idsOf(RULES).map((id) => [id, 0])) as Record<RuleId, number>;
@@ -27,7 +27,7 @@ export class Collector {
    * Reports a violation, and returns the earliest of its rule. `describe` is called at once, but
    * only for one that is the earliest so far.
    */
-  report(rule: RuleId, atUs: number, describe: () => Finding): Violation {
+  report(rule: RuleId, atUs: number, describe: () => StatedViolation): Violation {
     const known = this.found.get(rule);
     const isLater = known !== undefined && atUs >= timeOf(known.earliest);
     const earliest = isLater ? known.earliest : violationOf(rule, atUs, describe());

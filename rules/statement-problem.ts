@@ -2,7 +2,7 @@ import type { RuleId } from './catalogue/index.ts';
 import type { InvolvedStatement } from './evidence.ts';
 import { type Message, type Part, say } from './message.ts';
 import { render } from './render.ts';
-import type { Finding } from './violation.ts';
+import type { StatedViolation } from './violation.ts';
 
 /** The violation of a rule by one statement, as the rules of memory control state it. */
 export interface StatementProblem {
@@ -17,7 +17,10 @@ export interface StatementProblem {
 /** A statement. Its text is unknown if it never ended. */
 export type BlamedStatement = Required<Omit<InvolvedStatement, 'sql'>> & { readonly sql?: string };
 
-export function findingAbout(statement: BlamedStatement, problem: StatementProblem): Finding {
+export function violationBy(
+  statement: BlamedStatement,
+  problem: StatementProblem,
+): StatedViolation {
   const { node, connection, beganUs, sql } = statement;
   const { text, expected, observed = text } = problem;
   return {

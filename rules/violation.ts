@@ -21,15 +21,18 @@ export interface Violation {
 }
 
 /** A violation as its site states it, without the parts that follow from its rule. */
-export type Finding = Omit<Violation, 'rule' | 'atUs' | 'evidence'> & {
+export type StatedViolation = Omit<Violation, 'rule' | 'atUs' | 'evidence'> & {
   readonly evidence: Omit<Evidence, 'component'> & Partial<Pick<Evidence, 'component'>>;
 };
+
+/** The former name, which only `cluster/checks/facts.ts` still uses. */
+export type Finding = StatedViolation;
 
 /** Time of a violation that has none, such as a difference found after the run. */
 export const NO_TIME = Number.POSITIVE_INFINITY;
 
-export function violationOf(rule: RuleId, atUs: number, finding: Finding): Violation {
-  const { kind, component = RULES[rule].component, ...facts } = finding.evidence;
+export function violationOf(rule: RuleId, atUs: number, stated: StatedViolation): Violation {
+  const { kind, component = RULES[rule].component, ...facts } = stated.evidence;
   const evidence = { kind, component, ...facts, ...(isSubRule(rule) && { subRule: rule }) };
-  return { ...finding, rule, evidence, ...(atUs !== NO_TIME && { atUs }) };
+  return { ...stated, rule, evidence, ...(atUs !== NO_TIME && { atUs }) };
 }

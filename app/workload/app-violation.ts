@@ -3,7 +3,7 @@ import type { Truth } from '../../cluster/inspect/truth.ts';
 import type { SequenceEvent } from '../../reports/model/sequence.ts';
 import type { Evidence } from '../../rules/evidence.ts';
 import type { Message } from '../../rules/message.ts';
-import type { Finding } from '../../rules/violation.ts';
+import type { StatedViolation } from '../../rules/violation.ts';
 import {
   type Activity,
   type AppStatement,
@@ -32,7 +32,11 @@ const STATEMENTS_MAX = 24;
 const ERRORS_MAX = 3;
 const COMMITTED = 'it had committed';
 
-export function withEvidence(violation: AppViolation, truth: Truth, note?: string): Finding {
+export function withEvidence(
+  violation: AppViolation,
+  truth: Truth,
+  note?: string,
+): StatedViolation {
   const { message, variant, kind, expected, observed, wait, instance, activities, statement } =
     violation;
   const { output = [] } = violation;

@@ -1,6 +1,6 @@
 import { APPLICATION_RULES } from '../../rules/catalogue/application.ts';
 import { idsOf } from '../../rules/catalogue/index.ts';
-import { defineCheck, type Findings, runCheck, runChecks } from '../check.ts';
+import { type CheckCollector, defineCheck, runCheck, runChecks } from '../check.ts';
 import type { CheckResult, HistoryChecker } from '../checker.ts';
 import type { Op } from '../history.ts';
 import { EACH_OPERATION_CHECK } from '../rule-checker.ts';
@@ -19,24 +19,28 @@ interface Observations {
 }
 
 export const APPLICATION_CHECKS = idsOf(APPLICATION_RULES).map((id) =>
-  defineCheck(id, (findings, observations: Observations) =>
-    report(id.slice('app.'.length) as ApplicationCheck, findings, observations),
+  defineCheck(id, (collector, observations: Observations) =>
+    report(id.slice('app.'.length) as ApplicationCheck, collector, observations),
   ),
 );
 
-function report(check: ApplicationCheck, findings: Findings, observations: Observations): number {
+function report(
+  check: ApplicationCheck,
+  collector: CheckCollector,
+  observations: Observations,
+): number {
   const { found, examined } = observations;
   const record = found.get(check);
   const { cases = 0, note } = examined?.[check] ?? {};
-  findings.note = note;
+  collector.note = note;
   if (record === undefined) return cases;
   const distortion = found.get('sql') ?? found.get('repeatable');
-  if ('doubt' in record) findings.inconclusive(record.doubt);
+  if ('doubt' in record) collector.inconclusive(record.doubt);
   else {
     const { cause, message = [cause], ...rest } = record.violation;
     const reason = `${cause}; this may be an effect of app.${distortion?.check}`;
-    if (distortion === undefined) findings.add(record.atUs, () => ({ ...rest, message }));
-    else findings.inconclusive(reason, rest.ops);
+    if (distortion === undefined) collector.add(record.atUs, () => ({ ...rest, message }));
+    else collector.inconclusive(reason, rest.ops);
   }
   return Math.max(1, cases);
 }

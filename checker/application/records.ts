@@ -4,7 +4,7 @@
  */
 
 import type { APPLICATION_RULES } from '../../rules/catalogue/application.ts';
-import type { Finding } from '../../rules/violation.ts';
+import type { StatedViolation } from '../../rules/violation.ts';
 
 type WithoutPrefix<Id> = Id extends `app.${infer Name}` ? Name : never;
 
@@ -22,7 +22,8 @@ export type VerdictRecord =
   | {
       readonly check: ApplicationCheck;
       /** `cause` is the rendered message. Older releases recorded no other. */
-      readonly violation: Partial<Finding> & Pick<Finding, 'evidence'> & { readonly cause: string };
+      readonly violation: Partial<StatedViolation> &
+        Pick<StatedViolation, 'evidence'> & { readonly cause: string };
       readonly atUs: number;
     }
   | { readonly check: ApplicationCheck; readonly doubt: string };

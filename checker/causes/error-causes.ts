@@ -3,8 +3,8 @@ import { counted } from '../../base/counted.ts';
 import { ER } from '../../base/error-codes.ts';
 import type { FailedRequest, OwnCause } from '../../cluster/shared/failed-request.ts';
 import { say } from '../../rules/message.ts';
-import type { Finding } from '../../rules/violation.ts';
-import { defineCheck, type Findings, runCheck } from '../check.ts';
+import type { StatedViolation } from '../../rules/violation.ts';
+import { type CheckCollector, defineCheck, runCheck } from '../check.ts';
 import type { CheckResult } from '../checker.ts';
 import { codeOf, quotaEnding } from '../contract/errors.ts';
 import type { ErrorSummary } from './error-summary.ts';
@@ -93,21 +93,21 @@ export class ErrorCauses {
 
   result(): CheckResult {
     return runCheck(
-      defineCheck('errors.explained', (findings) => this.check(findings)),
+      defineCheck('errors.explained', (collector) => this.check(collector)),
       undefined,
     );
   }
 
   /** On real servers, load can be the cause. So nothing is decided, and the errors are listed. */
-  private check(findings: Findings): number {
+  private check(collector: CheckCollector): number {
     if (!this.knowsCauses) {
       const count = [...this.unexplained.values()].reduce((sum, group) => sum + group.count, 0);
-      findings.note = `load can cause errors on real servers; the run had ${counted(count, 'unexplained error')}`;
+      collector.note = `load can cause errors on real servers; the run had ${counted(count, 'unexplained error')}`;
       return 0;
     }
-    findings.skipped['errors.explained'] += this.ofStatements;
+    collector.skipped['errors.explained'] += this.ofStatements;
     for (const { first } of this.unexplained.values())
-      findings.add(first.untilUs, () => violationOf(first));
+      collector.add(first.untilUs, () => violationOf(first));
     return this.total;
   }
 
@@ -129,7 +129,7 @@ export class ErrorCauses {
   }
 }
 
-function violationOf({ node, sql, connection, error, fromUs }: FailedRequest): Finding {
+function violationOf({ node, sql, connection, error, fromUs }: FailedRequest): StatedViolation {
   const request = /[a-z]+/i.exec(sql)?.[0].toUpperCase() ?? 'connecting';
   const observed = `error ${error.slice(0, QUOTED_CHARACTERS)}`;
   const failed = `${request} failed on ${node} with error ${codeOf(error)}`;

@@ -71,11 +71,11 @@ export class QuorumProgress {
 
 export const QUORUM_CHECK: Check<QuorumProgress> = defineCheck(
   'progress.with-quorum',
-  (findings, { stall, examined }) => {
+  (collector, { stall, examined }) => {
     if (stall === undefined) return examined;
     const { fromUs, untilUs, faults, error } = stall;
     const stalled = `no operation was served for ${span(untilUs - fromUs)}`;
-    findings.add(untilUs, () => ({
+    collector.add(untilUs, () => ({
       message: say`${stalled}, although ${faults.join(' and ')} left a quorum: ${error}`,
       evidence: symptom('the remaining servers take over', `${stalled}: ${error}`),
     }));

@@ -2,8 +2,8 @@ import { cached } from '../../base/cached.ts';
 import { formatSize } from '../../base/size.ts';
 import { checkOf } from '../../rules/catalogue/index.ts';
 import { say } from '../../rules/message.ts';
-import { type Finding, NO_TIME } from '../../rules/violation.ts';
-import { defineCheck, type Findings, runCheck } from '../check.ts';
+import { NO_TIME, type StatedViolation } from '../../rules/violation.ts';
+import { type CheckCollector, defineCheck, runCheck } from '../check.ts';
 import type { CheckResult } from '../checker.ts';
 import { type ExecutionRecord, hasResult, isBreaching } from './execution.ts';
 import type { ContractFinding, ContractProblem } from './finding.ts';
@@ -138,18 +138,19 @@ export class ContractChecker {
   /** @param sources absent if the records have all their evidence in them */
   results(sources?: Sources): CheckResult[] {
     const all = this.groups.findings();
-    const decide = (findings: Findings, check: ContractCheck): number => {
+    const decide = (collector: CheckCollector, check: ContractCheck): number => {
       const own = all.filter(({ rule }) => checkOf(rule) === check);
       for (const finding of own.filter(({ isExpected }) => !isExpected)) {
         // The earliest violation decides a verdict, so only the worst finding has a time.
         const atUs = finding === all[0] ? finding.firstAtUs : NO_TIME;
-        findings.report(finding.rule, atUs, () => this.violationOf(finding));
+        collector.report(finding.rule, atUs, () => this.violationOf(finding));
       }
-      if (canSkip(check)) findings.skipped[check] += this.skipped.get(check) ?? 0;
+      if (canSkip(check)) collector.skipped[check] += this.skipped.get(check) ?? 0;
       const cause = this.undecided.get(check);
-      if (cause !== undefined) findings.inconclusive(cause);
-      const isVisible = sources === undefined || noteSources(findings, check, sources);
-      if (own.length > 0) findings.note = `expected: ${own.map((one) => one.signature).join('; ')}`;
+      if (cause !== undefined) collector.inconclusive(cause);
+      const isVisible = sources === undefined || noteSources(collector, check, sources);
+      if (own.length > 0)
+        collector.note = `expected: ${own.map((one) => one.signature).join('; ')}`;
       return isVisible ? (this.examined.get(check) ?? 0) : 0;
     };
     // Their other sub-rules need the trackers of the simulated cluster.
@@ -159,7 +160,7 @@ export class ContractChecker {
   }
 
   /** A finding shows its simplest execution. In a simulation, its violation shows the first. */
-  private violationOf(finding: ContractFinding): Finding {
+  private violationOf(finding: ContractFinding): StatedViolation {
     const { signature, name, sql, firstAtUs } = finding;
     const first = [...this.firsts.values()].find(
       ({ atUs, problem }) => atUs === firstAtUs && problem.rule === finding.rule,
@@ -175,25 +176,25 @@ export class ContractChecker {
 }
 
 /** For a case that reports a wrong result under its own rule: the variant that a finding has. */
-export function variantOf(record: ExecutionRecord): Pick<Finding, 'variant'> {
+export function variantOf(record: ExecutionRecord): Pick<StatedViolation, 'variant'> {
   const [problem] = judge(record);
   return problem === undefined ? {} : { variant: folderNameOf(signatureOf(problem)) };
 }
 
 /** Returns whether the check had any evidence. */
-function noteSources(findings: Findings, check: ContractCheck, sources: Sources): boolean {
+function noteSources(collector: CheckCollector, check: ContractCheck, sources: Sources): boolean {
   const { log, tmpStorage, statusPort } = sources;
   if (check === 'quota.no-panic') {
-    if (log.state === 'doubtful') findings.inconclusive(log.remark ?? '');
-    findings.note =
+    if (log.state === 'doubtful') collector.inconclusive(log.remark ?? '');
+    collector.note =
       log.state === 'examined'
         ? "checked from client errors and TiDB's log"
         : `checked from client errors only: ${log.remark}`;
   }
   if (check !== 'quota.no-leak') return true;
   for (const { state, remark = '' } of [statusPort, tmpStorage]) {
-    if (state === 'doubtful') findings.inconclusive(remark);
-    if (state !== 'examined') findings.note = remark;
+    if (state === 'doubtful') collector.inconclusive(remark);
+    if (state !== 'examined') collector.note = remark;
   }
   return tmpStorage.state === 'examined' || statusPort.state === 'examined';
 }

@@ -4,7 +4,7 @@
  */
 
 import { say } from '../../rules/message.ts';
-import type { Finding } from '../../rules/violation.ts';
+import type { StatedViolation } from '../../rules/violation.ts';
 import { type Check, defineCheck, runCheck, runChecks } from '../check.ts';
 import type { CheckResult, HistoryChecker } from '../checker.ts';
 import { variantOf } from '../contract/contract-checker.ts';
@@ -92,18 +92,18 @@ const SKIPS = [
 
 function checkOf(check: SqlCheck): Check<Comparisons> {
   const { notes } = WORDING[check];
-  return defineCheck(`generated-sql.${check}`, (findings, { counts, mismatches, script }) => {
+  return defineCheck(`generated-sql.${check}`, (collector, { counts, mismatches, script }) => {
     for (const { op, mismatch } of mismatches) {
       if (mismatch.check !== check) continue;
       const own = script?.check === check ? script : undefined;
-      findings.add(op.completedAtUs, () => findingOf(op, mismatch, own));
+      collector.add(op.completedAtUs, () => violationOf(op, mismatch, own));
     }
     const remarks = notes.flatMap(([counter, text]) =>
       counts.has(counter) ? `${counts.get(counter)} ${text}` : [],
     );
-    if (remarks.length > 0) findings.note = remarks.join('; ');
+    if (remarks.length > 0) collector.note = remarks.join('; ');
     for (const [counter, rule] of SKIPS) {
-      if (rule === `generated-sql.${check}`) findings.skipped[rule] += counts.get(counter) ?? 0;
+      if (rule === `generated-sql.${check}`) collector.skipped[rule] += counts.get(counter) ?? 0;
     }
     return counts.get(check) ?? 0;
   });
@@ -111,7 +111,7 @@ function checkOf(check: SqlCheck): Check<Comparisons> {
 
 export const GENERATED_SQL_CHECKS = (Object.keys(WORDING) as SqlCheck[]).map(checkOf);
 
-function findingOf(op: Op, mismatch: Mismatch, script: ScriptValue | undefined): Finding {
+function violationOf(op: Op, mismatch: Mismatch, script: ScriptValue | undefined): StatedViolation {
   const { check, sql, expected, observed, rows, code } = mismatch;
   const { violation, compared } = WORDING[check];
   const lines = script?.lines;

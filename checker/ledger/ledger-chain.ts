@@ -1,7 +1,7 @@
 import { say } from '../../rules/message.ts';
 import { render } from '../../rules/render.ts';
-import { type Finding, NO_TIME } from '../../rules/violation.ts';
-import type { Findings } from '../check.ts';
+import { NO_TIME, type StatedViolation } from '../../rules/violation.ts';
+import type { CheckCollector } from '../check.ts';
 import { involved } from '../evidence-parts.ts';
 import { OK } from '../recorded/operations.ts';
 import { excerptAround } from './chain-excerpt.ts';
@@ -11,7 +11,7 @@ import type { JoinedLedger } from './joined-ledger.ts';
 /**
  * No account has a duplicate causality id, which would mean that two transfers read the same row.
  */
-export function checkCausalityUnique(findings: Findings, ledger: JoinedLedger): number {
+export function checkCausalityUnique(collector: CheckCollector, ledger: JoinedLedger): number {
   const { table, order } = ledger;
   for (let i = 1; i < order.length; i++) {
     const before = order[i - 1] as number;
@@ -21,13 +21,13 @@ export function checkCausalityUnique(findings: Findings, ledger: JoinedLedger): 
     if (table.cid.at(before) !== cid) continue;
     const rows = [before, row].sort((a, b) => ledger.timeOfRow(a) - ledger.timeOfRow(b));
     const atUs = rows.map((each) => ledger.timeOfRow(each)).findLast(Number.isFinite);
-    findings.add(atUs ?? NO_TIME, () => describeDuplicate(ledger, rows));
+    collector.add(atUs ?? NO_TIME, () => describeDuplicate(ledger, rows));
   }
   return table.length;
 }
 
 /** @param rows the two rows with one causality id, the earlier first */
-function describeDuplicate(ledger: JoinedLedger, rows: readonly number[]): Finding {
+function describeDuplicate(ledger: JoinedLedger, rows: readonly number[]): StatedViolation {
   const [first = 0, second = 0] = rows;
   const cid = ledger.table.cid.at(first);
   const entry = say`entry ${shown(cid)} of account ${{ key: accountOf(ledger, first) }}`;
@@ -56,25 +56,25 @@ function accountOf({ table }: JoinedLedger, row: number): string {
 }
 
 /** Every account's causality ids run from 0 without a gap. */
-export function checkCausalityContiguous(findings: Findings, ledger: JoinedLedger): number {
+export function checkCausalityContiguous(collector: CheckCollector, ledger: JoinedLedger): number {
   const { table, order, starts } = ledger;
   for (let code = 1; code < table.codes; code++) {
     const begin = starts[code] as number;
     const end = starts[code + 1] as number;
     // Only the final read shows that it is missing.
-    if (begin === end) findings.add(ledger.log.endUs, () => describeEmpty(ledger, code));
+    if (begin === end) collector.add(ledger.log.endUs, () => describeEmpty(ledger, code));
     for (let i = begin; i < end; i++) {
       const row = order[i] as number;
       const previous = i === begin ? -1 : table.cid.at(order[i - 1] as number);
       const cid = table.cid.at(row);
       if (cid === previous + 1 || (cid === previous && i > begin)) continue;
-      findings.add(ledger.timeOfRow(row), () => describeGap(ledger, row, previous + 1));
+      collector.add(ledger.timeOfRow(row), () => describeGap(ledger, row, previous + 1));
     }
   }
   return table.length;
 }
 
-function describeEmpty(ledger: JoinedLedger, code: number): Finding {
+function describeEmpty(ledger: JoinedLedger, code: number): StatedViolation {
   const account = ledger.table.accountName(code);
   const evidence = entryEvidence(ledger, {
     expected: `the initial entry of ${account}`,
@@ -95,7 +95,7 @@ function describeEmpty(ledger: JoinedLedger, code: number): Finding {
 }
 
 /** @param row the first entry after the gap */
-function describeGap(ledger: JoinedLedger, row: number, missing: number): Finding {
+function describeGap(ledger: JoinedLedger, row: number, missing: number): StatedViolation {
   const [account, cid] = [accountOf(ledger, row), shown(ledger.table.cid.at(row))];
   const message = [
     ...say`account ${{ key: account }} is missing entry ${shown(missing)}, `,
@@ -115,7 +115,7 @@ function describeGap(ledger: JoinedLedger, row: number, missing: number): Findin
  * id is duplicated, either row is accepted. If it is missing, the row is skipped, because other
  * checks report that.
  */
-export function checkBalanceChain(findings: Findings, ledger: JoinedLedger): number {
+export function checkBalanceChain(collector: CheckCollector, ledger: JoinedLedger): number {
   const { table, order } = ledger;
   let tiesFrom = 0;
   let tiesUntil = 0;
@@ -131,13 +131,17 @@ export function checkBalanceChain(findings: Findings, ledger: JoinedLedger): num
     }
     if (follows(ledger, tiesFrom, tiesUntil, row)) continue;
     const link = tiesFrom === tiesUntil ? undefined : order[tiesFrom];
-    findings.add(ledger.timeOfRow(row), () => describeBalance(ledger, row, link));
+    collector.add(ledger.timeOfRow(row), () => describeBalance(ledger, row, link));
   }
   return table.length;
 }
 
 /** @param link the previous entry of the account */
-function describeBalance(ledger: JoinedLedger, row: number, link: number | undefined): Finding {
+function describeBalance(
+  ledger: JoinedLedger,
+  row: number,
+  link: number | undefined,
+): StatedViolation {
   const { table } = ledger;
   const previous = link === undefined ? 0 : table.balance.at(link);
   const [amount, balance] = [table.amount.at(row), table.balance.at(row)];

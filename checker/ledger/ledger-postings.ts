@@ -1,6 +1,6 @@
 import { say } from '../../rules/message.ts';
-import { type Finding, NO_TIME } from '../../rules/violation.ts';
-import type { Findings } from '../check.ts';
+import { NO_TIME, type StatedViolation } from '../../rules/violation.ts';
+import type { CheckCollector } from '../check.ts';
 import { FAIL, OK } from '../recorded/operations.ts';
 import { excerptAround, excerptWithout } from './chain-excerpt.ts';
 import { entryEvidence, foundCells, pairedByAccount, requestedCells } from './entry-evidence.ts';
@@ -10,7 +10,7 @@ import type { JoinedLedger } from './joined-ledger.ts';
  * Every posting group has exactly two rows, in two accounts, whose amounts cancel out. The
  * exception is an initial row, which is alone and has amount 0 and causality id 0.
  */
-export function checkPostingPairs(findings: Findings, ledger: JoinedLedger): number {
+export function checkPostingPairs(collector: CheckCollector, ledger: JoinedLedger): number {
   const { groups, firstRow, secondRow, rowCount } = ledger;
   let transfers = 0;
   for (let group = 0; group < groups.count; group++) {
@@ -20,7 +20,7 @@ export function checkPostingPairs(findings: Findings, ledger: JoinedLedger): num
     if (count === 1 && isLoaderRow(ledger, first)) continue;
     transfers++;
     if (count === 2 && cancel(ledger, first, second)) continue;
-    findings.add(ledger.timeOfRow(first), () => ({
+    collector.add(ledger.timeOfRow(first), () => ({
       message: say`${unpaired(ledger.authorOf(first), count)}: ${rowTexts(ledger, first, second)}`,
       ...aboutGroup(ledger, group, 'two entries whose amounts cancel out'),
     }));
@@ -35,7 +35,7 @@ function unpaired(author: string, count: number): string {
 }
 
 /** Every acknowledged posting is visible, with exactly the requested rows. */
-export function checkAckedPresent(findings: Findings, ledger: JoinedLedger): number {
+export function checkAckedPresent(collector: CheckCollector, ledger: JoinedLedger): number {
   const { postings } = ledger;
   let acknowledged = 0;
   for (let posting = 0; posting < postings.length; posting++) {
@@ -44,12 +44,12 @@ export function checkAckedPresent(findings: Findings, ledger: JoinedLedger): num
     const group = ledger.groupOfPosting[posting] as number;
     if (group >= 0 && ledger.rowCount[group] === 2 && matchesRequest(ledger, posting, group))
       continue;
-    findings.add(postings.completedAtUs.at(posting), () => describeAcked(ledger, posting, group));
+    collector.add(postings.completedAtUs.at(posting), () => describeAcked(ledger, posting, group));
   }
   return acknowledged;
 }
 
-function describeAcked(ledger: JoinedLedger, posting: number, group: number): Finding {
+function describeAcked(ledger: JoinedLedger, posting: number, group: number): StatedViolation {
   const requested = requestedText(ledger, posting);
   const transfer = `committed transfer ${ledger.nameOf(posting)}`;
   if (group >= 0) {
@@ -74,7 +74,7 @@ function aboutGroup(
   ledger: JoinedLedger,
   group: number,
   expected: string,
-): Omit<Finding, 'message'> {
+): Omit<StatedViolation, 'message'> {
   const posting = ledger.postingOfGroup[group] as number;
   const first = ledger.firstRow[group] as number;
   const isDue = posting >= 0 && ledger.postings.outcome.at(posting) !== FAIL;
@@ -89,7 +89,7 @@ function aboutGroup(
 }
 
 /** Every visible posting matches a request that was not reported as failed. */
-export function checkNoPhantom(findings: Findings, ledger: JoinedLedger): number {
+export function checkNoPhantom(collector: CheckCollector, ledger: JoinedLedger): number {
   const { postings, groups, firstRow, rowCount, postingOfGroup } = ledger;
   let transfers = 0;
   for (let group = 0; group < groups.count; group++) {
@@ -100,12 +100,12 @@ export function checkNoPhantom(findings: Findings, ledger: JoinedLedger): number
     transfers++;
     if (posting >= 0 && !failed && matchesRequest(ledger, posting, group)) continue;
     const atUs = posting < 0 ? NO_TIME : postings.completedAtUs.at(posting);
-    findings.add(atUs, () => describePhantom(ledger, posting, group));
+    collector.add(atUs, () => describePhantom(ledger, posting, group));
   }
   return transfers;
 }
 
-function describePhantom(ledger: JoinedLedger, posting: number, group: number): Finding {
+function describePhantom(ledger: JoinedLedger, posting: number, group: number): StatedViolation {
   const found = foundText(ledger, group);
   if (posting >= 0 && ledger.postings.outcome.at(posting) !== FAIL) {
     const requested = requestedText(ledger, posting);

@@ -2,7 +2,7 @@ import { clockMs } from '../../base/virtual-time.ts';
 import type { Evidence } from '../../rules/evidence.ts';
 import { say } from '../../rules/message.ts';
 import { render } from '../../rules/render.ts';
-import type { Findings } from '../check.ts';
+import type { CheckCollector } from '../check.ts';
 import type { CheckResult } from '../checker.ts';
 import { involved, symptom } from '../evidence-parts.ts';
 import type { Op } from '../history.ts';
@@ -12,13 +12,13 @@ import { INDEX_MISMATCH, type VerifyValue } from './ledger-ops.ts';
 import type { Failures, VerificationLog } from './verification-log.ts';
 
 /** Every successful verification returned 0. */
-export function checkTotalZero(findings: Findings, { verifications }: LedgerLog): number {
-  if (verifications.succeeded === 0) reportNoSuccess(findings, verifications);
+export function checkTotalZero(collector: CheckCollector, { verifications }: LedgerLog): number {
+  if (verifications.succeeded === 0) reportNoSuccess(collector, verifications);
   for (const op of verifications.wrong) {
     const { index, completedAtUs } = op;
     const value = op.value as VerifyValue;
     const text = `the balances of all accounts summed to ${value.total ?? 'NULL'} instead of 0`;
-    findings.add(completedAtUs, () => ({
+    collector.add(completedAtUs, () => ({
       message: say`${text} (verification #${index})${compareWithScan(value)}`,
       ops: [index],
       evidence: evidenceOfTotal(op, value),
@@ -69,12 +69,12 @@ export function withLosingTransfers(results: readonly CheckResult[]): CheckResul
   });
 }
 
-function reportNoSuccess(findings: Findings, { failures }: VerificationLog): void {
-  reportFailures(findings, 'no verification succeeded', failures);
+function reportNoSuccess(collector: CheckCollector, { failures }: VerificationLog): void {
+  reportFailures(collector, 'no verification succeeded', failures);
 }
 
-function reportFailures(findings: Findings, text: string, { ops, error }: Failures): void {
-  findings.inconclusive(error ? `${text}; the latest error was: ${error}` : text, ops);
+function reportFailures(collector: CheckCollector, text: string, { ops, error }: Failures): void {
+  collector.inconclusive(error ? `${text}; the latest error was: ${error}` : text, ops);
 }
 
 function isOk({ outcome }: Op): boolean {
@@ -92,14 +92,14 @@ function compareWithScan({ total, scanTotal }: VerifyValue): string {
 }
 
 /** The latest balances of the final read sum to 0, as computed here and not by the database. */
-export function checkFinalTotal(findings: Findings, ledger: JoinedLedger): number {
+export function checkFinalTotal(collector: CheckCollector, ledger: JoinedLedger): number {
   const total = totalOfLast(ledger);
   if (total === 0) return ledger.table.accounts;
   const last = ledger.log.verifications.latestSuccess;
   const text =
     `the balances of all accounts sum to ${total} instead of 0 at the end; ` +
     `the last verification had returned ${last?.value?.total ?? 'nothing'}`;
-  findings.add(ledger.log.endUs, () => ({
+  collector.add(ledger.log.endUs, () => ({
     message: say`${text}`,
     ops: last === undefined ? [] : [last.index],
     evidence: symptom('total 0', `total ${total}`),
@@ -126,31 +126,31 @@ function totalOfLast({ table, order, starts }: JoinedLedger): number {
  * A verification succeeded at least once in every `boundUs`, from the first attempt to the end. A
  * failed verification shows neither health nor damage, so starvation is `unknown`.
  */
-export function checkVerificationRate(findings: Findings, log: LedgerLog): number {
+export function checkVerificationRate(collector: CheckCollector, log: LedgerLog): number {
   const { verifications, endUs } = log;
   const { attempted, succeeded, inParts, succeededAtUs, failures, boundUs } = verifications;
   const why = 'because the whole query exceeded a memory limit';
-  if (inParts > 0) findings.note = `${inParts} of ${attempted} ran in parts, ${why}`;
-  if (attempted === 0) findings.inconclusive('no verification was attempted');
-  else if (succeeded === 0) reportNoSuccess(findings, verifications);
+  if (inParts > 0) collector.note = `${inParts} of ${attempted} ran in parts, ${why}`;
+  if (attempted === 0) collector.inconclusive('no verification was attempted');
+  else if (succeeded === 0) reportNoSuccess(collector, verifications);
   else if (endUs - succeededAtUs > boundUs) {
     const span = `${boundUs / 1_000_000} s after ${clockMs(succeededAtUs)}`;
-    reportFailures(findings, `no verification succeeded for more than ${span}`, failures);
+    reportFailures(collector, `no verification succeeded for more than ${span}`, failures);
   }
   return attempted;
 }
 
 /** The final ADMIN CHECK TABLE found no difference between indexes and rows. */
-export function checkIndexMatchesRecord(findings: Findings, log: LedgerLog): number {
+export function checkIndexMatchesRecord(collector: CheckCollector, log: LedgerLog): number {
   const last = log.adminChecks.at(-1);
   if (last === undefined) {
-    findings.inconclusive('ADMIN CHECK TABLE was not run');
+    collector.inconclusive('ADMIN CHECK TABLE was not run');
     return 0;
   }
   if (isOk(last)) return 1;
   const { index, error = '', completedAtUs: atUs } = last;
   if (INDEX_MISMATCH.test(error)) {
-    findings.add(atUs, () => ({
+    collector.add(atUs, () => ({
       message: say`ADMIN CHECK TABLE found an index that does not match the rows: ${error}`,
       ops: [index],
       evidence: {
@@ -160,6 +160,6 @@ export function checkIndexMatchesRecord(findings: Findings, log: LedgerLog): num
     }));
     return 1;
   }
-  findings.inconclusive(`ADMIN CHECK TABLE could not run: ${error}`, [index]);
+  collector.inconclusive(`ADMIN CHECK TABLE could not run: ${error}`, [index]);
   return 0;
 }

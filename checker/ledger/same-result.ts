@@ -1,6 +1,6 @@
 import { count } from '../../base/counted.ts';
 import { type Message, say } from '../../rules/message.ts';
-import type { Findings } from '../check.ts';
+import type { CheckCollector } from '../check.ts';
 import { variantOf } from '../contract/contract-checker.ts';
 import { involved } from '../evidence-parts.ts';
 import type { LedgerLog } from './ledger-log.ts';
@@ -11,13 +11,13 @@ import { comparisonOf, withoutHash } from './query-result.ts';
  * A query returns the same rows under a quota as without one, at the same snapshot: throttling and
  * spilling must not change a result.
  */
-export function checkSameResult(findings: Findings, log: LedgerLog): number {
+export function checkSameResult(collector: CheckCollector, log: LedgerLog): number {
   const { compared, comparedByReaders, spilled, different, latestOfReaders: last } = log.queries;
   for (const { index, f, value, completedAtUs } of different) {
     const { kind, quota, answer = '', unlimited = '', mismatch } = value as ReaderQueryValue;
     const under = quota === null ? 'a memory quota' : say`a memory quota of ${{ bytes: quota }}`;
     const text = say`with ${under} the ${kind} query returned ${difference(answer, unlimited)}`;
-    findings.add(completedAtUs, () => ({
+    collector.add(completedAtUs, () => ({
       message: say`${text} (${f} #${index})`,
       ...variantOf(comparisonOf(value as ReaderQueryValue)),
       ops: [index],
@@ -33,10 +33,10 @@ export function checkSameResult(findings: Findings, log: LedgerLog): number {
       },
     }));
   }
-  if (spilled > 0) findings.note = `${spilled} of the quota probe's results were spilled`;
+  if (spilled > 0) collector.note = `${spilled} of the quota probe's results were spilled`;
   // The readers were requested explicitly, so a run in which none succeeds has missed its purpose.
   if (log.contract.memoryMix !== undefined && comparedByReaders === 0) {
-    findings.inconclusive(
+    collector.inconclusive(
       last === undefined
         ? 'the run ended before the first query of a reader'
         : `no query of a reader succeeded; the latest error was: ${last.error ?? ''}`,

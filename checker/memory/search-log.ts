@@ -1,5 +1,5 @@
 import { counted } from '../../base/counted.ts';
-import { defineCheck, type Findings, runCheck } from '../check.ts';
+import { type CheckCollector, defineCheck, runCheck } from '../check.ts';
 import type { CheckResult } from '../checker.ts';
 import { isPartlyDecided } from '../contract/contract-checker.ts';
 import { quotaEnding } from '../contract/errors.ts';
@@ -47,7 +47,7 @@ export class SearchLog {
 
   result(): CheckResult {
     return runCheck(
-      defineCheck('memory.searched', (findings) => this.check(findings)),
+      defineCheck('memory.searched', (collector) => this.check(collector)),
       undefined,
     );
   }
@@ -61,18 +61,19 @@ export class SearchLog {
     }
   }
 
-  private check(findings: Findings): number {
+  private check(collector: CheckCollector): number {
     const { statements, rejected, breaches, latestError } = this;
-    findings.skipped['memory.searched'] += this.skipped;
+    collector.skipped['memory.searched'] += this.skipped;
     const executions = counted(this.underPressure, 'execution');
-    findings.note = `${this.partlyDecided} of ${executions} under pressure left a clause undecided`;
+    const undecided = `${this.partlyDecided} of ${executions}`;
+    collector.note = `${undecided} under pressure left a clause undecided`;
     if (this.exhaustion !== undefined) {
-      findings.inconclusive(`the search ended early, because ${this.exhaustion}: restart it`);
+      collector.inconclusive(`the search ended early, because ${this.exhaustion}: restart it`);
     } else if (breaches === 0 && (this.isWholeCase || statements >= ENOUGH_STATEMENTS)) {
-      findings.inconclusive(`no statement was seen to exceed its quota${latestError}`);
+      collector.inconclusive(`no statement was seen to exceed its quota${latestError}`);
     } else if (rejected >= Math.max(ENOUGH_STATEMENTS, statements)) {
       const share = `${rejected} of ${counted(statements + rejected, 'statement')}`;
-      findings.inconclusive(`${share} of the search failed without pressure${latestError}`);
+      collector.inconclusive(`${share} of the search failed without pressure${latestError}`);
     }
     return breaches;
   }

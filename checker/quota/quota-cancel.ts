@@ -2,7 +2,7 @@ import { ER } from '../../base/error-codes.ts';
 import type { ActionEvent, StatementEvent } from '../../cluster/tidb/index.ts';
 import { type Message, say } from '../../rules/message.ts';
 import { type StatementProblem, sqlDetail } from '../../rules/statement-problem.ts';
-import type { Findings } from '../check.ts';
+import type { CheckCollector } from '../check.ts';
 import { NO_SPACE } from '../contract/errors.ts';
 import {
   atLeast,
@@ -53,10 +53,13 @@ const OTHERS: ReadonlySet<number> = new Set([
  * A cancelled statement fails with the error of its version, which names its connection. Its
  * transaction stays open, for the client to commit or roll back.
  */
-export function checkCleanCancel(findings: Findings, { statements, version }: Episodes): number {
+export function checkCleanCancel(
+  collector: CheckCollector,
+  { statements, version }: Episodes,
+): number {
   const cancelled = statements.filter(({ cancel }) => cancel !== undefined);
   for (const statement of cancelled) {
-    blame(findings, statement, statement.endedUs, cancelProblem(statement, version));
+    blame(collector, statement, statement.endedUs, cancelProblem(statement, version));
   }
   return cancelled.length;
 }
@@ -108,18 +111,18 @@ const MIN_AGGREGATION_DIVISOR = 5;
  * skipped, and a cancelled statement is no longer throttled. HashAgg spills at its own soft limit,
  * at any time. While the quota is exceeded, some action must be in effect.
  */
-export function checkOrder(findings: Findings, { statements, version }: Episodes): number {
+export function checkOrder(collector: CheckCollector, { statements, version }: Episodes): number {
   // Before v7.6 a panic stops only its own worker, and the others go on triggering actions.
   const stopsAllWorkers = cancelsWithoutPanic(version);
   for (const statement of statements) {
     if (statement.quota > 0 && statement.maxConsumed >= statement.quota)
-      findings.examined['quota.order.no-action']++;
+      collector.examined['quota.order.no-action']++;
     if (statement.neglects > 0)
-      blame(findings, statement, statement.endedUs, lateAction(statement));
+      blame(collector, statement, statement.endedUs, lateAction(statement));
     let cancelled = false;
     for (const action of statement.steps) {
-      countAction(findings, action, stopsAllWorkers);
-      blame(findings, statement, action.atUs, orderProblem(action, cancelled));
+      countAction(collector, action, stopsAllWorkers);
+      blame(collector, statement, action.atUs, orderProblem(action, cancelled));
       if (action.action === 'cancel') cancelled = stopsAllWorkers;
     }
   }
@@ -127,7 +130,7 @@ export function checkOrder(findings: Findings, { statements, version }: Episodes
 }
 
 function countAction(
-  { examined }: Findings,
+  { examined }: CheckCollector,
   { action, forServer }: ActionEvent,
   stopsAllWorkers: boolean,
 ): void {
@@ -193,7 +196,7 @@ function rateLimitProblem({
  * spill. With a small quota, one chunk of rows or one map growth is enough for that.
  */
 export function checkNoNeedlessCancel(
-  findings: Findings,
+  collector: CheckCollector,
   { statements, version }: Episodes,
 ): number {
   const hardFirst = atLeast(version, [6, 4]);
@@ -201,7 +204,7 @@ export function checkNoNeedlessCancel(
     const { cancel, sql } = statement;
     const needless = cancel && whyNeedless(cancel, hardFirst);
     if (!needless) continue;
-    blame(findings, statement, cancel.atUs, {
+    blame(collector, statement, cancel.atUs, {
       rule: 'quota.no-needless-cancel',
       text: say`cancelled ${needless}${sqlDetail(sql)}`,
       expected: 'a cancellation only above the quota, when no spill can help',

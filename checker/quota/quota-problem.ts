@@ -1,17 +1,17 @@
 import {
   type BlamedStatement,
-  findingAbout,
   type StatementProblem,
+  violationBy,
 } from '../../rules/statement-problem.ts';
-import type { Findings } from '../check.ts';
+import type { CheckCollector } from '../check.ts';
 
 /** Reports a problem with a statement, if there is one. */
 export function blame(
-  findings: Findings,
+  collector: CheckCollector,
   statement: BlamedStatement,
   atUs: number,
   problem: StatementProblem | undefined,
 ): void {
   if (problem !== undefined)
-    findings.report(problem.rule, atUs, () => findingAbout(statement, problem));
+    collector.report(problem.rule, atUs, () => violationBy(statement, problem));
 }

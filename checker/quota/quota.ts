@@ -7,7 +7,7 @@ import { counted } from '../../base/counted.ts';
 import type { PanicEvent, StatementEvent } from '../../cluster/tidb/index.ts';
 import { say } from '../../rules/message.ts';
 import { type StatementProblem, sqlDetail } from '../../rules/statement-problem.ts';
-import { type Check, defineCheck, type Findings } from '../check.ts';
+import { type Check, type CheckCollector, defineCheck } from '../check.ts';
 import { isPanicError, NO_SPACE } from '../contract/errors.ts';
 import { checkAudit, checkOvershoot } from './quota-audit.ts';
 import { checkCleanCancel, checkNoNeedlessCancel, checkOrder, OLD } from './quota-cancel.ts';
@@ -39,16 +39,16 @@ export const QUOTA_CHECKS: readonly Check<Episodes>[] = [
  * readers could send more. It spilled only when an action required it.
  * Leaked bytes end the run immediately (`memory.baseline`).
  */
-function checkNoLeak(findings: Findings, { statements, measured }: Episodes): number {
+function checkNoLeak(collector: CheckCollector, { statements, measured }: Episodes): number {
   for (const statement of statements) {
     const { left, endedUs, sql } = statement;
     if (Object.values(left).every((amount) => amount === 0)) continue;
     for (const leak of leaksOf(statement)) {
-      blame(findings, statement, endedUs, { ...leak, text: say`${leak.text}${sqlDetail(sql)}` });
+      blame(collector, statement, endedUs, { ...leak, text: say`${leak.text}${sqlDetail(sql)}` });
     }
   }
-  findings.examined['quota.no-leak.resources'] += measured;
-  findings.examined['quota.no-leak.spill'] += statements.filter(
+  collector.examined['quota.no-leak.resources'] += measured;
+  collector.examined['quota.no-leak.spill'] += statements.filter(
     ({ maxDisk }) => maxDisk > 0,
   ).length;
   return measured;
@@ -79,11 +79,11 @@ function leaksOf(statement: StatementEvent): StatementProblem[] {
  * `tmp-storage-quota` limits all temporary files of a node together. The statement whose write
  * reaches it must fail; concurrent writers fail on their own next writes.
  */
-function checkTmpStorage(findings: Findings, { statements }: Episodes): number {
+function checkTmpStorage(collector: CheckCollector, { statements }: Episodes): number {
   for (const statement of statements.filter(({ lateWrites }) => lateWrites !== 0)) {
     const wrote = `made ${counted(statement.lateWrites, 'more write')} to temporary files`;
     const text = say`${wrote} after reaching tmp-storage-quota${sqlDetail(statement.sql)}`;
-    blame(findings, statement, statement.endedUs, {
+    blame(collector, statement, statement.endedUs, {
       rule: 'quota.tmp-storage',
       text,
       expected: 'the write that reaches tmp-storage-quota fails the statement',
@@ -105,7 +105,7 @@ export function isSessionPanic({ errorCode, errorText }: PanicEvent): boolean {
  * which the recovering code treats as a crash; this is TiDB issue 32624. From v7.6 it carries the
  * typed error that the client receives, and is an ordinary cancellation.
  */
-function checkNoPanic(findings: Findings, episodes: Episodes): number {
+function checkNoPanic(collector: CheckCollector, episodes: Episodes): number {
   const { statements, panics, version, expectsKnownPanic = false } = episodes;
   const known = new Set<string>();
   const ended = new Map(statements.map((statement) => [nameOf(statement), statement]));
@@ -118,7 +118,7 @@ function checkNoPanic(findings: Findings, episodes: Episodes): number {
       known.add(nameOf(panic));
       continue;
     }
-    blame(findings, statement ?? panic, atUs, {
+    blame(collector, statement ?? panic, atUs, {
       ...problem,
       expected: 'its workers stop with the typed error 8175 or 8176',
       observed: `a worker panicked with the generic error ${errorCode}, and logged "${message}"`,
@@ -126,16 +126,16 @@ function checkNoPanic(findings: Findings, episodes: Episodes): number {
   }
   for (const statement of statements.filter(({ cancel }) => cancel !== undefined)) {
     blame(
-      findings,
+      collector,
       statement,
       statement.endedUs,
       objectionTo(recordOfStatement(statement), 'quota.no-panic'),
     );
   }
-  findings.skipped['quota.no-panic'] += known.size;
-  const accepted = findings.skipped['quota.no-panic'];
+  collector.skipped['quota.no-panic'] += known.size;
+  const accepted = collector.skipped['quota.no-panic'];
   if (accepted > 0) {
-    findings.note = `${counted(accepted, 'statement')} ended in the known panic of ${version}`;
+    collector.note = `${counted(accepted, 'statement')} ended in the known panic of ${version}`;
   }
   return statements.filter((one) => isBreach(one) && !known.has(nameOf(one))).length;
 }

@@ -1,8 +1,8 @@
 import type { PickEvent, StatementEvent, UnattendedEvent } from '../../cluster/tidb/index.ts';
 import { type Message, say } from '../../rules/message.ts';
 import type { StatementProblem } from '../../rules/statement-problem.ts';
-import type { Finding } from '../../rules/violation.ts';
-import type { Findings } from '../check.ts';
+import type { StatedViolation } from '../../rules/violation.ts';
+import type { CheckCollector } from '../check.ts';
 import { cancelProblem } from './quota-cancel.ts';
 import {
   atLeast,
@@ -22,7 +22,7 @@ const GIVE_UP_US = 60_000_000;
  * A node above `tidb_server_memory_limit` kills sessions one at a time until it is below. Each
  * victim is the largest eligible session, stops growing, and receives the right error.
  */
-export function checkServerLimit(findings: Findings, evidence: Episodes): number {
+export function checkServerLimit(collector: CheckCollector, evidence: Episodes): number {
   const { statements, picks, neglects, version } = evidence;
   const ended = new Map(statements.map((statement) => [nameOf(statement), statement]));
   const previous = new Map<string, PickEvent>();
@@ -38,21 +38,21 @@ export function checkServerLimit(findings: Findings, evidence: Episodes): number
     }
     const victim = ended.get(nameOf(pick));
     if (victim === undefined || wasOnlyLogged(victim, version))
-      findings.skipped['quota.server-limit.kill']++;
-    else findings.examined['quota.server-limit.kill']++;
+      collector.skipped['quota.server-limit.kill']++;
+    else collector.examined['quota.server-limit.kill']++;
     if (victim !== undefined) problems.push(...victimOutcomeProblems(pick, victim, version));
-    for (const problem of problems) blame(findings, victim ?? pick, pick.atUs, problem);
+    for (const problem of problems) blame(collector, victim ?? pick, pick.atUs, problem);
   }
   for (const neglect of neglects) {
     if (neglect.untilUs - neglect.fromUs <= MAX_REACTION_US) continue;
-    findings.report('quota.server-limit.reaction', neglect.fromUs, () => describeNeglect(neglect));
+    collector.report('quota.server-limit.reaction', neglect.fromUs, () => describeNeglect(neglect));
   }
-  findings.examined['quota.server-limit.victim'] += picks.length;
-  findings.examined['quota.server-limit.reaction'] += picks.length + neglects.length;
+  collector.examined['quota.server-limit.victim'] += picks.length;
+  collector.examined['quota.server-limit.reaction'] += picks.length + neglects.length;
   return picks.length + neglects.length;
 }
 
-function describeNeglect({ node, fromUs, untilUs, limit, heap }: UnattendedEvent): Finding {
+function describeNeglect({ node, fromUs, untilUs, limit, heap }: UnattendedEvent): StatedViolation {
   const usage = say`used up to ${{ bytes: heap }} with a limit of ${{ bytes: limit }}`;
   const observed = `killed no session for ${((untilUs - fromUs) / 1_000_000).toFixed(1)} s`;
   return {

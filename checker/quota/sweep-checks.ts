@@ -1,7 +1,7 @@
 /** Passes the executions of a sweep to the judge, with what only the whole sweep shows. */
 
 import { isClusterError } from '../causes/symptoms.ts';
-import { defineCheck, type Findings, runCheck } from '../check.ts';
+import { type CheckCollector, defineCheck, runCheck } from '../check.ts';
 import type { CheckResult } from '../checker.ts';
 import { CONTRACT_CHECKS, ContractChecker, under } from '../contract/contract-checker.ts';
 import {
@@ -126,10 +126,13 @@ function remarksOnResults(executions: readonly ExecutionRecord[]): string {
   return remarks.filter(Boolean).join('; ');
 }
 
-function checkComplete(findings: Findings, { executions, abortReason }: SweepEvidence): number {
+function checkComplete(
+  collector: CheckCollector,
+  { executions, abortReason }: SweepEvidence,
+): number {
   const breaches = executions.filter(isBreaching).length;
-  if (abortReason !== undefined) findings.inconclusive(abortReason);
+  if (abortReason !== undefined) collector.inconclusive(abortReason);
   else if (breaches === 0)
-    findings.inconclusive('the query was not seen to exceed any quota, so nothing was tested');
+    collector.inconclusive('the query was not seen to exceed any quota, so nothing was tested');
   return breaches;
 }

@@ -1,7 +1,7 @@
 import type { Truth } from '../../cluster/inspect/truth.ts';
 import { say } from '../../rules/message.ts';
-import type { Finding } from '../../rules/violation.ts';
-import { type Check, defineCheck, type Findings } from '../check.ts';
+import type { StatedViolation } from '../../rules/violation.ts';
+import { type Check, type CheckCollector, defineCheck } from '../check.ts';
 import { involved } from '../evidence-parts.ts';
 import type { Op } from '../history.ts';
 
@@ -18,13 +18,13 @@ interface Outcomes {
 
 export const OUTCOME_CHECK: Check<Outcomes> = defineCheck(
   'truth.outcomes',
-  (findings, { outcomes, atRest }) => outcomes.report(findings, atRest),
+  (collector, { outcomes, atRest }) => outcomes.report(collector, atRest),
 );
 
 /** The same check while the run goes on. */
 export const OUTCOME_CHECK_SO_FAR: Check<AcknowledgedOutcomes> = {
   ...OUTCOME_CHECK,
-  run: (findings, outcomes) => outcomes.reportSoFar(findings),
+  run: (collector, outcomes) => outcomes.reportSoFar(collector),
 };
 
 /** The outcome that a client recorded for its transaction. */
@@ -68,15 +68,15 @@ export class AcknowledgedOutcomes {
   }
 
   /** Like `report` while the run goes on: it settles no claim. */
-  reportSoFar(findings: Findings): number {
-    if (this.tookEffect > 0) findings.note = `${this.tookEffect} committed without a response`;
+  reportSoFar(collector: CheckCollector): number {
+    if (this.tookEffect > 0) collector.note = `${this.tookEffect} committed without a response`;
     const { wrong } = this;
-    if (wrong !== undefined) findings.add(wrong.claim.atUs, () => this.describe(wrong));
+    if (wrong !== undefined) collector.add(wrong.claim.atUs, () => this.describe(wrong));
     return this.compared;
   }
 
   /** Reports the first wrong outcome, and returns the number of transactions compared. */
-  report(findings: Findings, atRest: boolean): number {
+  report(collector: CheckCollector, atRest: boolean): number {
     this.settle();
     if (atRest) {
       const undecided = this.truth.undecided();
@@ -84,10 +84,10 @@ export class AcknowledgedOutcomes {
         if (claim.outcome === 'ok' && !undecided.has(claim.startTs)) this.blame(claim, 'lost');
       }
     }
-    return this.reportSoFar(findings);
+    return this.reportSoFar(collector);
   }
 
-  private describe({ claim, fate }: Misreport): Finding {
+  private describe({ claim, fate }: Misreport): StatedViolation {
     const { index, f, outcome, error = '', startTs } = claim;
     const why = error.replace(/^\d+ /, '');
     const reported = outcome === 'ok' ? 'committed' : `failed${why && ` (${why})`}`;

@@ -4,5 +4,5 @@ import { defineCheck } from '../check.ts';
 
 /** Report the audits of the simulated cluster's own state (`cluster/checks/`). */
 export const AUDIT_CHECKS = checksIn(AUDIT_RULES).map((id) =>
-  defineCheck(id, (findings, cluster: Collector) => findings.adopt(cluster)),
+  defineCheck(id, (collector, cluster: Collector) => collector.adopt(cluster)),
 );

@@ -6,7 +6,7 @@ import { NO_TIME } from '../../rules/violation.ts';
 import { type Check, defineCheck } from '../check.ts';
 import { evidenceOfReplicas } from './replica-rows.ts';
 
-export const ORDER_CHECK: Check<Truth> = defineCheck('truth.order', (findings, truth) => {
+export const ORDER_CHECK: Check<Truth> = defineCheck('truth.order', (collector, truth) => {
   const found = truth.misorder();
   if (found !== undefined) {
     const { startTs, askedUs, commitTs, issuedTs } = found;
@@ -14,7 +14,7 @@ export const ORDER_CHECK: Check<Truth> = defineCheck('truth.order', (findings, t
       ...say`${txn(startTs)} committed at ${commitTs}, although PD had issued timestamp `,
       ...say`${issuedTs} before its COMMIT began`,
     ];
-    findings.add(askedUs, () => ({
+    collector.add(askedUs, () => ({
       message,
       evidence: {
         kind: 'cause',
@@ -31,7 +31,7 @@ export const ORDER_CHECK: Check<Truth> = defineCheck('truth.order', (findings, t
 });
 
 /** For a cluster at rest. Entries that a replica has not applied yet are left out. */
-export const REPLICA_CHECK: Check<Truth> = defineCheck('truth.replicas', (findings, truth) => {
+export const REPLICA_CHECK: Check<Truth> = defineCheck('truth.replicas', (collector, truth) => {
   let compared = 0;
   for (const { name, columns } of truth.tables()) {
     for (const { id, replicas } of truth.held(name)) {
@@ -43,7 +43,7 @@ export const REPLICA_CHECK: Check<Truth> = defineCheck('truth.replicas', (findin
         if (digestOf(other, columns, completeTs) === expected) continue;
         const message = say`${{ node: store }} and ${{ node: latest.store }} have different rows of ${name} in region ${id}`;
         const replicas = { region: id, latest, other, columns, readTs: completeTs };
-        findings.add(NO_TIME, () => ({ message, evidence: evidenceOfReplicas(replicas) }));
+        collector.add(NO_TIME, () => ({ message, evidence: evidenceOfReplicas(replicas) }));
         return compared;
       }
     }
@@ -59,11 +59,11 @@ interface Statements {
 
 export const AT_REST_CHECK: Check<Statements> = defineCheck(
   'truth.at-rest',
-  (findings, { truth, statements }) => {
+  (collector, { truth, statements }) => {
     const found = truth.stranded();
     if (found !== undefined) {
       const { workers, node } = found;
-      findings.add(NO_TIME, () => ({
+      collector.add(NO_TIME, () => ({
         message: say`${{ count: workers, unit: 'worker' }} of ${{ node }} are still running after all statements ended`,
         evidence: {
           kind: 'symptom',

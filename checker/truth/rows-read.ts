@@ -3,8 +3,8 @@ import type { InspectedRows } from '../../cluster/inspect/held-rows.ts';
 import type { Truth } from '../../cluster/inspect/truth.ts';
 import type { Column } from '../../cluster/shared/columns/column.ts';
 import { say } from '../../rules/message.ts';
-import type { Finding } from '../../rules/violation.ts';
-import { type Check, defineCheck, type Findings } from '../check.ts';
+import type { StatedViolation } from '../../rules/violation.ts';
+import { type Check, type CheckCollector, defineCheck } from '../check.ts';
 import { symptom } from '../evidence-parts.ts';
 import type { Op } from '../history.ts';
 import { halvesOf } from '../int64-halves.ts';
@@ -16,8 +16,8 @@ const COLUMNS = ['account_id', 'posting_group_id', 'causality_id', 'amount', 'ba
 const ACCOUNTS_SHOWN = 8;
 const TWO_32 = 4294967296;
 
-export const ROWS_CHECK: Check<RowsRead> = defineCheck('truth.rows', (findings, rows) =>
-  rows.report(findings),
+export const ROWS_CHECK: Check<RowsRead> = defineCheck('truth.rows', (collector, rows) =>
+  rows.report(collector),
 );
 
 /** An order-independent digest of rows: their count and the sum of their hashes. */
@@ -87,20 +87,20 @@ export class RowsRead {
   }
 
   /** Reports the first difference, and returns the number of rows compared. */
-  report(findings: Findings): number {
+  report(collector: CheckCollector): number {
     if (this.end === undefined) return 0;
     const { index, completedAtUs, readTs } = this.end;
     const held = new Accounts();
     const found = this.difference(held, readTs) ?? this.misread(held, index);
-    if (found !== undefined) findings.add(completedAtUs, () => found);
+    if (found !== undefined) collector.add(completedAtUs, () => found);
     let rows = 0;
     for (const account of held.all.values()) rows += account.rows;
     return rows;
   }
 
   /** Adds up the rows of the stores, and compares the replicas of each region. */
-  private difference(held: Accounts, readTs: number): Finding | undefined {
-    let found: Finding | undefined;
+  private difference(held: Accounts, readTs: number): StatedViolation | undefined {
+    let found: StatedViolation | undefined;
     for (const { id, replicas } of this.truth.held(TABLE)) {
       const [latest, ...others] = replicas;
       const all = digestOf(latest, readTs, held);
@@ -116,7 +116,7 @@ export class RowsRead {
     return found;
   }
 
-  private misread(held: Accounts, op: number): Finding | undefined {
+  private misread(held: Accounts, op: number): StatedViolation | undefined {
     const { all: read } = this.accounts;
     const none = new Digest();
     const names = new Set([...held.all.keys(), ...read.keys()]);
@@ -156,7 +156,7 @@ export class RowsRead {
   }
 }
 
-function describeReplicas(replicas: DivergedReplicas): Finding {
+function describeReplicas(replicas: DivergedReplicas): StatedViolation {
   const { region, latest, other } = replicas;
   const evidence = evidenceOfReplicas(replicas);
   const { rows, total } = evidence.rows;

@@ -1,7 +1,7 @@
 import { counted } from '../../base/counted.ts';
 import type { DifferingRows } from '../../rules/evidence.ts';
 import { say } from '../../rules/message.ts';
-import type { Finding } from '../../rules/violation.ts';
+import type { StatedViolation } from '../../rules/violation.ts';
 import { involved, symptom } from '../evidence-parts.ts';
 import type { Op } from '../history.ts';
 
@@ -56,7 +56,7 @@ export class BankLosses {
   }
 
   /** Undefined unless the transfers that it finds account for the whole difference. */
-  explain(): Finding | undefined {
+  explain(): StatedViolation | undefined {
     const read = this.wrongRead;
     if (read === undefined) return undefined;
     const { transfers } = this;
@@ -104,7 +104,7 @@ function lossesOf(read: Op, all: readonly Update[], last: number): Loss[] {
     .map((update) => ({ update, rival: rivalOf(update, rivals) }));
 }
 
-function explainBy(losses: readonly Loss[], totals: Totals): Finding | undefined {
+function explainBy(losses: readonly Loss[], totals: Totals): StatedViolation | undefined {
   const addsUp = (some: readonly Loss[]): boolean =>
     some.reduce((total, { update }) => total - changeOf(update), totals.total) === totals.sum;
   const overwritten = losses.filter(({ rival }) => rival !== undefined);
@@ -143,7 +143,7 @@ interface Totals {
   readonly total: number;
 }
 
-function describeLostUpdates(losses: readonly Loss[], totals: Totals): Finding | undefined {
+function describeLostUpdates(losses: readonly Loss[], totals: Totals): StatedViolation | undefined {
   const [{ update, rival } = {}] = losses;
   if (update === undefined || rival === undefined) return undefined;
   const shown = losses.slice(0, LOSSES_SHOWN);
@@ -173,7 +173,7 @@ function describeLostUpdates(losses: readonly Loss[], totals: Totals): Finding |
   };
 }
 
-function describeHalf(loss: Loss, totals: Totals): Finding {
+function describeHalf(loss: Loss, totals: Totals): StatedViolation {
   const { read, sum, total } = totals;
   const { op, account } = loss.update;
   const half = `the ${signedOf(loss.update)} on account ${account} is missing`;

@@ -3,7 +3,7 @@ import type { BlindReport } from './blind.ts';
 import { blindMarkdown, renderBlindText } from './blind-text.ts';
 import { keepingSections, withSection } from './page-sections.ts';
 
-const finding = { seed: '3', case: 'bank', check: 'txn.lock' };
+const detected = { seed: '3', case: 'bank', check: 'txn.lock' };
 const REPORT: BlindReport = {
   schema: 'wavetank.blind/1',
   versions: { wavetank: '0', node: '20', trace: 3 },
@@ -11,9 +11,9 @@ const REPORT: BlindReport = {
   cpuSeconds: 60.2,
   falseAlarms: [],
   found: [
-    { ...finding, defect: 'a.first', cpuSeconds: 1 },
-    { ...finding, defect: 'b.second', cpuSeconds: 4 },
-    { ...finding, defect: 'c.third', cpuSeconds: 9 },
+    { ...detected, defect: 'a.first', cpuSeconds: 1 },
+    { ...detected, defect: 'b.second', cpuSeconds: 4 },
+    { ...detected, defect: 'c.third', cpuSeconds: 9 },
   ],
   hidden: ['d.fourth'],
   heldOut: ['a.first', 'd.fourth'],

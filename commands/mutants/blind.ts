@@ -52,7 +52,7 @@ export interface BlindRequest {
 }
 
 /** A defect that the soak found. */
-export interface BlindFinding {
+export interface FoundDefect {
   readonly defect: string;
   readonly seed: string;
   readonly case: string;
@@ -68,7 +68,7 @@ export interface BlindReport {
   readonly versions: Versions;
   readonly seeds: number;
   readonly cpuSeconds: number;
-  readonly found: readonly BlindFinding[];
+  readonly found: readonly FoundDefect[];
   readonly hidden: readonly string[];
   /** Defects, found or not, that the generator was not tuned on. Checks were written for all. */
   readonly heldOut: readonly string[];
@@ -86,7 +86,7 @@ export async function searchBlindly(
 }
 
 class BlindSearch {
-  private readonly found: BlindFinding[] = [];
+  private readonly found: FoundDefect[] = [];
   private readonly falseAlarms: string[] = [];
   private hidden: readonly string[];
   private spent = 0;

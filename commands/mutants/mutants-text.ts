@@ -73,9 +73,9 @@ function unexpectedVerdicts(result: MutantResult): string[] {
   ];
 }
 
-function described(finding: string, { check, cause, command }: MutantRun): string {
+function described(verdict: string, { check, cause, command }: MutantRun): string {
   const short = shortened(oneLine(cause));
   // The cause of an invariant begins with its name.
   const why = check === '' || short.startsWith(check) ? short : `${check}: ${short}`;
-  return `${finding}${why === '' ? '' : `, ${why}`}\n  ${command}`;
+  return `${verdict}${why === '' ? '' : `, ${why}`}\n  ${command}`;
 }

@@ -161,7 +161,7 @@ class MutantRuns {
     const command = replayCommand(options, writtenPlan(place, options.plan) ?? '');
     const limits = { timeoutMs, graceMs: GRACE_MS, stop };
     const end = await runInWorker(this.pool, options, place, limits, { isBrief: !keep });
-    const run = { seed, bugs, command, ...finding(end) };
+    const run = { seed, bugs, command, ...detectionIn(end) };
     const expected = bugs.length === recipe.bugs.length ? 'invalid' : 'valid';
     const isKept = keep && run.verdict === 'invalid' && end.kind === 'verdict';
     if (isKept) return end.summary.report === '' ? run : { ...run, report: end.summary.report };
@@ -182,7 +182,7 @@ function writtenPlan(place: string, plan: Parameters<typeof writePlan>[0] | unde
 
 type Detection = Omit<MutantRun, 'seed' | 'bugs' | 'command'>;
 
-function finding(end: RunEnd): Detection {
+function detectionIn(end: RunEnd): Detection {
   const nothing = { check: '', cause: '', alarms: [], wallSeconds: 0 };
   if (end.kind === 'stopped') return { ...nothing, verdict: 'stopped' };
   if (end.kind !== 'verdict') {

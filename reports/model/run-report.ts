@@ -42,7 +42,7 @@ export interface RunReport {
   /** Memory usage of statements against their quota; absent if none had a quota. */
   readonly memory?: MemoryReport;
   readonly checks: readonly ReportedCheck[];
-  /** The main finding; absent if the run is valid. */
+  /** The main result; absent if the run is valid. */
   readonly headline?: Headline;
   /** The one-line rule of each check, by check name. */
   readonly rules: Readonly<Record<string, string>>;
@@ -57,7 +57,7 @@ export interface RunReport {
   readonly sequence?: Sequence;
   /** Log lines from the whole run, if it has no first violation. */
   readonly logSample?: Pick<ViolationWindow, 'logs' | 'logsOmitted'>;
-  /** The few operations that the findings refer to, in order of completion. */
+  /** The few operations that the checks refer to, in order of completion. */
   readonly keyOperations: readonly KeyOperation[];
   /** Gaps that the checks do not cover, one sentence each. */
   readonly notChecked: readonly string[];
@@ -96,7 +96,7 @@ export interface Outage {
   readonly fault?: string;
 }
 
-/** The main finding of a run. */
+/** The main result of a run. */
 export interface Headline {
   /** The cause in one sentence, or the symptom if only that is known. */
   readonly sentence: string;
@@ -106,9 +106,9 @@ export interface Headline {
   readonly rule: string;
   /** The facts that show it; absent if the verdict is unknown, and in 0.2.0 and earlier. */
   readonly evidence?: Evidence;
-  /** The check's own finding, if the sentence states a cause that was traced from it. */
+  /** The check's own violation, if the sentence states a cause that was traced from it. */
   readonly symptom?: string;
-  /** A faulty step without a proven link to the finding; the evidence is then of that step. */
+  /** A faulty step without a proven link to the violation; the evidence is then of that step. */
   readonly suspect?: string;
 }
 
@@ -141,7 +141,7 @@ export interface RunSummary {
   readonly seed: string;
   /** Seeded defects that were enabled, so that a failure is expected; absent if there are none. */
   readonly seededDefects?: readonly SeededDefect[];
-  /** The main finding with its evidence; absent if the run is valid, and in 0.2.0 and earlier. */
+  /** The main result with its evidence; absent if the run is valid, and in 0.2.0 and earlier. */
   readonly headline?: Headline;
   /** Trace hash at the end of the run: 16 hexadecimal digits; empty on real servers. */
   readonly hash: string;
@@ -221,7 +221,7 @@ export interface SummaryCheck {
   readonly name: string;
   /** Verdict of this check. */
   readonly verdict: VerdictKind;
-  /** The finding, or why the check could not decide; empty if it is valid. */
+  /** The violation, or why the check could not decide; empty if it is valid. */
   readonly cause: string;
   /** Number of cases that it examined. */
   readonly examined?: number;

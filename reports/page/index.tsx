@@ -8,7 +8,7 @@ import { useLayoutEffect, useMemo } from 'preact/hooks';
 import { findingsHeading } from '../findings/findings-text.ts';
 import type { PageData } from '../page-data.ts';
 import { busiest, timesOf } from './charts/operation-charts.tsx';
-import { Finding } from './evidence/finding.tsx';
+import { EvidenceCard } from './evidence/evidence-card.tsx';
 import { Pictures } from './evidence/pictures.tsx';
 import { CoverageMatrix } from './findings/coverage-matrix.tsx';
 import { FindingCards } from './findings/finding-cards.tsx';
@@ -72,7 +72,7 @@ function Page(data: PageData): JSX.Element {
         )}
         {isSearch && coverage}
         <div class="workspace">
-          <Finding {...run} />
+          <EvidenceCard {...run} />
           <div class="views">
             <Pictures {...run} />
             <RunTimeline {...run} />

@@ -8,9 +8,12 @@ type SubRule = 'quota.order.no-action' | 'quota.order.cancel-last';
 
 test('each rule of a check is listed once, when it is first violated', () => {
   const violated: SubRule[] = [];
-  const check = defineCheck('quota.order', (findings, rules: readonly SubRule[]) => {
+  const check = defineCheck('quota.order', (collector, rules: readonly SubRule[]) => {
     for (const [atUs, rule] of rules.entries()) {
-      findings.report(rule, atUs, () => ({ message: [`case ${atUs}`], evidence: symptom('', '') }));
+      collector.report(rule, atUs, () => ({
+        message: [`case ${atUs}`],
+        evidence: symptom('', ''),
+      }));
     }
     return rules.length;
   });

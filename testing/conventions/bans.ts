@@ -30,7 +30,7 @@ const GLOBALS: ReadonlyMap<string, string> = new Map([
   ['crypto', 'a keyed stream (cluster/sim/rng.ts)'],
   ['Intl', 'explicit formatting: locales differ between machines'],
   ['process', 'an option passed in by the runner'],
-  ['console', 'the node’s log (cluster/shared/log.ts) or a finding of a checker'],
+  ['console', 'the node’s log (cluster/shared/log.ts) or a violation of a rule'],
   ['globalThis', 'an import: globals differ between platforms'],
   ['WeakRef', 'a Map that is cleared: garbage collection is not deterministic'],
   ['FinalizationRegistry', 'explicit cleanup: garbage collection is not deterministic'],

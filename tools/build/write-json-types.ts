@@ -14,6 +14,7 @@ const ENTRY = 'commands/json-output.ts';
 const FORMER_NAMES = Object.entries({
   Anomaly: 'FailedCheck',
   Anomaly2: 'HistoryAnomaly',
+  BlindFinding: 'FoundDefect',
   Ending: 'IncidentEnding',
   Ending2: 'ExecutionEnding',
   Limit: 'FailureThreshold',

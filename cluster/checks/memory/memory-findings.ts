@@ -1,10 +1,6 @@
 import { Collector } from '../../../rules/collector.ts';
 import { say } from '../../../rules/message.ts';
-import {
-  findingAbout,
-  type StatementProblem,
-  sqlDetail,
-} from '../../../rules/statement-problem.ts';
+import { type StatementProblem, sqlDetail, violationBy } from '../../../rules/statement-problem.ts';
 import {
   type AuditedStatement,
   EXEMPTIONS,
@@ -37,7 +33,7 @@ export class MemoryFindings {
   failed({ now, sql }: AuditedStatement, problem: StatementProblem): void {
     const text = say`${problem.text}${sqlDetail(sql)}`;
     this.collector.report(problem.rule, now.atUs, () =>
-      findingAbout({ ...now, sql }, { ...problem, text }),
+      violationBy({ ...now, sql }, { ...problem, text }),
     );
   }
 }

@@ -1,7 +1,7 @@
 import type { Evidence } from '../../../rules/evidence.ts';
 import type { NamedTrace } from './recorder.ts';
 
-/** The cause, suspect or blocker that a replay found behind the finding of a check. */
+/** The cause, suspect or blocker that a replay found behind the violation of a check. */
 export interface TracedCause {
   /** It replaces the headline, unless it is only a suspect. */
   readonly sentence: string;

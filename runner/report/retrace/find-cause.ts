@@ -24,7 +24,7 @@ interface Found {
   readonly op: Op;
 }
 
-/** Audits the operations of a replay for the step that caused a check's finding. */
+/** Audits the operations of a replay for the step that caused a check's violation. */
 export class CauseFinder {
   /** The first violation by an operation that the evidence names. */
   private cause: Found | undefined = undefined;

@@ -8,7 +8,7 @@ import type { Run } from '../run/run.ts';
 import { colourOf } from './transaction-tag.tsx';
 
 /** The facts of the violation: expected and observed, where, and which transactions. */
-export function Finding({ report, transactions }: Run): JSX.Element | null {
+export function EvidenceCard({ report, transactions }: Run): JSX.Element | null {
   const evidence = report.headline?.evidence;
   if (evidence === undefined) return null;
   const { kind, expected, observed, note, nodes = [], region, keys = [], subRule } = evidence;
