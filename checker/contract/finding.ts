@@ -124,8 +124,3 @@ export function briefFinding(finding: ContractFinding): BriefFinding {
   const optional = { ...(rate && { rate }), ...(knownDefect && { knownDefect }) };
   return { signature, name, rule, count, firstAtUs, isExpected, ...optional };
 }
-
-/** Whether its steps repeat it on an empty database. */
-export function isRepeatable({ scenario }: ContractFinding): boolean {
-  return scenario !== undefined && scenario.lacksRows !== true;
-}

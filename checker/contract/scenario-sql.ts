@@ -1,4 +1,5 @@
 /** The SQL that a scenario stands for. Executions and bug reports both take it from here. */
+import type { ContractFinding } from './finding.ts';
 import type { Scenario } from './scenario.ts';
 
 const MIB = 2 ** 20;
@@ -14,6 +15,13 @@ export interface QuotaSteps {
   readonly before: readonly string[];
   readonly sql: string;
   readonly after: readonly string[];
+}
+
+/** Whether the SQL of a finding repeats it on an empty database. */
+export function isRepeatable(
+  finding: ContractFinding,
+): finding is ContractFinding & { readonly scenario: Scenario } {
+  return finding.scenario !== undefined && finding.scenario.lacksRows !== true;
 }
 
 export function isAnalyze(sql: string): boolean {

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { basename, dirname, join, normalize } from 'node:path';
 import { UsageError } from '../../base/usage-error.ts';
 import type { ContractFinding } from '../../checker/contract/finding.ts';
-import { isRepeatable } from '../../checker/contract/finding.ts';
+import { isRepeatable } from '../../checker/contract/scenario-sql.ts';
 import type { QuotaReport } from '../../reports/model/quota-sweep.ts';
 import { render, withFindings } from '../../runner/report/render.ts';
 import { readStoredReport } from '../../runner/report/stored-report.ts';

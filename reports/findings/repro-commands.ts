@@ -1,5 +1,6 @@
 /** The commands that repeat a finding, with and without Wavetank. */
 import type { ContractFinding } from '../../checker/contract/finding.ts';
+import { isRepeatable } from '../../checker/contract/scenario-sql.ts';
 import type { FindingOrigin } from '../model/finding-origin.ts';
 import { printsManyRows } from './repro-steps.ts';
 
@@ -14,12 +15,11 @@ export function clientCommand(finding: ContractFinding): string {
   return printsManyRows(finding) ? `${CLIENT_COMMAND} | tail -n 3` : CLIENT_COMMAND;
 }
 
-export function repeatCommand({ scenario, name }: ContractFinding, origin: FindingOrigin): string {
+export function repeatCommand(finding: ContractFinding, origin: FindingOrigin): string {
   if (origin.isSimulated) {
     return origin.isSweep ? origin.command : `npx wavetank replay ${origin.quotedFolder}`;
   }
-  const isRepeatable = scenario !== undefined && scenario.lacksRows !== true;
-  return isRepeatable
-    ? `npx wavetank replay ${origin.quotedFolder}/findings/${name}`
+  return isRepeatable(finding)
+    ? `npx wavetank replay ${origin.quotedFolder}/findings/${finding.name}`
     : origin.command;
 }

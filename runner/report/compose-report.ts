@@ -1,12 +1,9 @@
 import { SECOND_US } from '../../base/time-units.ts';
 import { type Case, capabilitiesOf, kindNamed } from '../../cases/index.ts';
 import { type CheckResult, compose, decidingCheck } from '../../checker/checker.ts';
-import {
-  briefFinding,
-  type ContractFinding,
-  isRepeatable,
-} from '../../checker/contract/finding.ts';
+import { briefFinding, type ContractFinding } from '../../checker/contract/finding.ts';
 import { markKnownDefects } from '../../checker/contract/known-defects.ts';
+import { isRepeatable } from '../../checker/contract/scenario-sql.ts';
 import type { Op } from '../../checker/history.ts';
 import { BUGS, type BugName } from '../../cluster/shared/bugs.ts';
 import { isNotExercised } from '../../reports/check-counts.ts';

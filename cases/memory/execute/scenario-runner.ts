@@ -141,6 +141,36 @@ export class ScenarioRunner {
     return { record: pressure ? record : { ...record, result: 'reference' }, plan };
   }
 
+  /**
+   * Executes a statement in a new session.
+   *
+   * @param orElse takes the record of an execution of which another statement has failed
+   */
+  async inSession<T>(
+    send: (session: PressureSession) => Promise<T>,
+    orElse: (record: ExecutionRecord) => T,
+  ): Promise<{ connection: string; observed: T }> {
+    let connection = '';
+    const fromUs = this.around.nowUs();
+    const observed = await this.tables
+      .withSession((session) => {
+        connection = session.observed.id;
+        return send(session);
+      })
+      .catch((error: unknown) => orElse(this.interrupted(error, fromUs)));
+    return { connection, observed };
+  }
+
+  /** Decides how an execution ended, and keeps what it has left from counting against the next. */
+  conclude({ past }: Scenario, record: ExecutionRecord): ExecutionRecord {
+    if (record.crash !== undefined) this.tables.reset();
+    if (record.ending === 'hung') {
+      if (past.length > 0) this.tables.abandon();
+      else this.tables.keep();
+    }
+    return { ...record, ending: endingByUsage(record) };
+  }
+
   /** The record of a statement whose preparation has failed. */
   interrupted(thrown: unknown, fromUs: number): ExecutionRecord {
     const error = failureText(thrown);
@@ -172,12 +202,10 @@ export class ScenarioRunner {
       ...(observed.result && { rows: observed.result.rows }),
       ...(await around.server.aftermath(connection, seen)),
     };
-    this.recover(scenario, record);
-    return { observed, record: { ...record, ending: endingByUsage(record) } };
+    return { observed, record: this.conclude(scenario, record) };
   }
 
-  /** An execution is `interrupted` if another statement of it failed. */
-  private async observe(
+  private observe(
     scenario: Scenario,
     limits: TrialLimits,
   ): Promise<{ connection: string; observed: Observed }> {
@@ -189,26 +217,10 @@ export class ScenarioRunner {
       past: past.map((each) => tables.named(each)),
       ...(contents && { contents: tables.named(contents) }),
     };
-    let connection = '';
-    const fromUs = around.nowUs();
-    const run = (session: PressureSession): Promise<Observed> => {
-      connection = session.observed.id;
-      return runTrial(around.server, session, named, limits);
-    };
-    const observed = await tables
-      .withSession(run)
-      .catch(
-        (error: unknown): Observed => ({ record: this.interrupted(error, fromUs), tookUs: 0 }),
-      );
-    return { connection, observed };
-  }
-
-  /** Keeps what a failed execution has left from counting against the next. */
-  recover({ past }: Scenario, { ending, crash }: ExecutionRecord): void {
-    if (crash !== undefined) this.tables.reset();
-    if (ending !== 'hung') return;
-    if (past.length > 0) this.tables.abandon();
-    else this.tables.keep();
+    return this.inSession(
+      (session) => runTrial(around.server, session, named, limits),
+      (record) => ({ record, tookUs: 0 }),
+    );
   }
 }
 

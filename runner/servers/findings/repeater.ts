@@ -6,7 +6,7 @@ import type { ContractFinding, ContractProblem, Rate } from '../../../checker/co
 import { exampleOf } from '../../../checker/contract/finding-groups.ts';
 import { judge } from '../../../checker/contract/judge.ts';
 import type { Scenario } from '../../../checker/contract/scenario.ts';
-import { hasGlobalQuota } from '../../../checker/contract/scenario-sql.ts';
+import { hasGlobalQuota, isRepeatable } from '../../../checker/contract/scenario-sql.ts';
 import { hasSymptomOf, signatureOf } from '../../../checker/contract/signature.ts';
 import type { Repro } from '../../../reports/findings/repro-steps.ts';
 import { OwnAccess } from '../contract/own-access.ts';
@@ -213,9 +213,9 @@ export class FindingRepeater {
     return this.access instanceof OwnAccess;
   }
 
-  obstacleTo({ scenario, rule, kind, stack }: ContractFinding): string | undefined {
-    if (scenario === undefined || scenario.lacksRows)
-      return 'the rows of its tables were not saved';
+  obstacleTo(finding: ContractFinding): string | undefined {
+    if (!isRepeatable(finding)) return 'the rows of its tables were not saved';
+    const { scenario, rule, kind, stack } = finding;
     const changesServer =
       Object.keys(scenario.server ?? {}).length > 0 ||
       scenario.event === 'server limit' ||

@@ -21,7 +21,7 @@ import { executeUnderPressure, type PressureOutcome } from '../../../cases/press
 import { areEqual, digestOf, type ResultDigest } from '../../../cases/pressure/result-digest.ts';
 import { ASSUMED_NEED_BYTES, isCancellation } from '../../../cases/pressure/session-quota.ts';
 import { ignoreFailure } from '../../../cases/responses.ts';
-import { type ExecutionRecord, endingByUsage } from '../../../checker/contract/execution.ts';
+import type { ExecutionRecord } from '../../../checker/contract/execution.ts';
 import { withOnlyQuota } from '../../../checker/contract/scenario.ts';
 import { ConnectionLost } from '../../../cluster/shared/errors.ts';
 import {
@@ -70,7 +70,7 @@ export class ScriptRunner {
 
   constructor(
     private readonly server: ServerAccess,
-    private readonly nowUs: () => number,
+    nowUs: () => number,
   ) {
     this.scenarios = new ScenarioRunner({ server, isVirtual: false, nowUs });
     this.tables = this.scenarios.tables;
@@ -146,19 +146,14 @@ export class ScriptRunner {
     if (pass.isWhole) await tables.drop();
     await tables.prepare(pass.isWhole ? { ...scenario, setup: [] } : scenario);
     const responses: Responses = { contents: [] };
-    const fromUs = this.nowUs();
-    let connection = '';
-    const seen = await tables
-      .withSession((session) => {
-        connection = session.observed.id;
-        return this.sendSteps(session, pass, responses);
-      })
-      .catch((error: unknown) => this.scenarios.interrupted(error, fromUs));
+    const { connection, observed } = await this.scenarios.inSession(
+      (session) => this.sendSteps(session, pass, responses),
+      (interrupted) => interrupted,
+    );
     await liftAnalyzeQuota(server, scenario);
-    const named = { ...seen, sql: scenario.sql, quotaBytes: scenario.quotaBytes };
+    const named = { ...observed, sql: scenario.sql, quotaBytes: scenario.quotaBytes };
     const record = { ...named, ...(await server.aftermath(connection, named)) };
-    this.scenarios.recover(scenario, record);
-    return { ...responses, record: { ...record, ending: endingByUsage(record) } };
+    return { ...responses, record: this.scenarios.conclude(scenario, record) };
   }
 
   /** Rejects with the error of a step before the statement under pressure. */
