@@ -3,7 +3,6 @@ import { clockMs } from '../../base/virtual-time.ts';
 import type { CaseContext } from '../../cases/case.ts';
 import { Deadline } from '../../cases/deadline.ts';
 import { LivenessClock } from '../../cases/liveness-clock.ts';
-import type { CheckResult } from '../../checker/checker.ts';
 import { messageOf } from '../../checker/error-message.ts';
 import type { Op, Origin } from '../../checker/history.ts';
 import { violationIn } from '../../cluster/checks/index.ts';
@@ -12,11 +11,18 @@ import { inOrder, PlanTooLarge } from '../../nemesis/plan.ts';
 import type { EarlyEnd, EarlyEndReason, Phase, PhaseName } from '../../reports/model/run-report.ts';
 import type { Violation } from '../../rules/violation.ts';
 import { composeScene } from './compose-scene.ts';
-import { noteOf, shortfallOf } from './early-end.ts';
+import { noteOf } from './early-end.ts';
+import { withFinalAudit, withShortfall } from './final-checks.ts';
 import type { PhasesInput, PhasesResult, RunState } from './input-and-result.ts';
 import { LiveChecks } from './live-checks.ts';
+import {
+  untilHangsAreDecided,
+  untilHealed,
+  untilTsoAdvances,
+  WIND_DOWN_US,
+} from './liveness-waits.ts';
 import { explainOutages, Waits } from './outages.ts';
-import { checkInvariants, RunChecker } from './run-checker.ts';
+import { RunChecker } from './run-checker.ts';
 import { bucketLengthUs, SeriesCollector, Tally } from './series.ts';
 
 /** Virtual time between two progress polls. Polling does not affect the trace. */
@@ -25,13 +31,6 @@ const STEP_US = SECOND_US / 10;
 const PHASE_TIMEOUT_US = 7200 * SECOND_US;
 /** The final reads take longer as the data grows, so this share of the earlier phases is added. */
 const PHASE_TIMEOUT_SHARE = 0.25;
-/** Longer than any RPC timeout. */
-const WIND_DOWN_US = 120 * SECOND_US;
-/** The liveness bound covers a TSO that is this far ahead of the clock. */
-const COVERED_TSO_LEAD_US = 30 * SECOND_US;
-/** Longer than the time limit of a statement and that of its KILL. */
-const MAX_SUPERVISION_US = 240 * SECOND_US;
-const MAX_TSO_WAIT_US = 1800 * SECOND_US;
 
 /**
  * The core of a run. It uses no files, clock or terminal, so it also runs in a browser:
@@ -68,10 +67,6 @@ interface Ending {
 }
 
 const FINISHED: Ending = { why: undefined, crashed: false };
-
-function areValid(checks: readonly CheckResult[]): boolean {
-  return checks.every(({ verdict }) => verdict === 'valid');
-}
 
 class Phases {
   private readonly context: CaseContext;
@@ -131,16 +126,8 @@ class Phases {
       checks: [...checks, ...compared],
     };
 
-    const audited = this.withShortfall(this.withFinalAudit(result));
+    const audited = withShortfall(withFinalAudit(result, this.input, this.checker), this.earlyEnd);
     return { ...audited, scene: inspection && composeScene(audited.checks, inspection) };
-  }
-
-  /** A run that covered less than was planned is not complete, whatever the other checks say. */
-  private withShortfall(result: PhasesResult): PhasesResult {
-    const [complete, ...others] = result.checks;
-    const cause = this.earlyEnd && shortfallOf(this.earlyEnd, others);
-    if (cause === undefined || complete?.verdict !== 'valid') return result;
-    return { ...result, checks: [{ ...complete, verdict: 'unknown', cause }, ...others] };
   }
 
   /** The result so far, without the checks. */
@@ -190,41 +177,14 @@ class Phases {
     };
   };
 
-  /**
-   * Only a run that is valid so far gets the final audit, which changes the cluster's data. Its
-   * time is not part of the run, unless it finds something.
-   */
-  private withFinalAudit(result: PhasesResult): PhasesResult {
-    const { cluster, inspection, auditing } = this.input;
-    const soFar = [...result.checks, ...this.checker.audits()];
-    if (!inspection || !auditing || !areValid(soFar)) return { ...result, checks: soFar };
-    let violation: Violation | undefined;
-    try {
-      auditing.finalAudit();
-    } catch (error) {
-      violation = violationIn(error, cluster.nowUs());
-      if (violation === undefined) throw error;
-    }
-    const invariants = checkInvariants({ ...result, violation }, inspection.collector);
-    const checks = [
-      ...result.checks.map((check) => (check.name === invariants.name ? invariants : check)),
-      ...this.checker.audits(),
-    ];
-    if (areValid(checks)) return { ...result, checks };
-    const untilUs = cluster.nowUs();
-    const phases = result.phases.map((one) =>
-      one.name === 'liveness' ? { ...one, untilUs } : one,
-    );
-    return { ...result, checks, phases, simulatedUs: untilUs };
-  }
-
   private async allPhases(): Promise<Ending> {
     const { cluster, faults, plan, runTimeUs, afterSetup, case: workload } = this.input;
     const set = await this.phase('setup', 0, () => workload.setup(this.context).then(afterSetup));
     // A setup failure is not a crash of the harness.
     if (set.why !== undefined) return { why: set.why, crashed: false };
     const startUs = cluster.nowUs();
-    this.injector = new Injector(faults, plan, startUs);
+    const injector = new Injector(faults, plan, startUs);
+    this.injector = injector;
     const { reports } = this.input;
     this.injector.onInjected = reports && ((fault) => reports.periods.begin(fault));
     this.input.safetyBegins?.(startUs);
@@ -236,36 +196,14 @@ class Phases {
     if (ran.why !== undefined) return ran;
     this.injector.healAll();
     return this.phase('liveness', 0, async () => {
-      await this.untilHealed();
-      await this.untilTsoAdvances();
+      await untilHealed(this.input, injector);
+      await untilTsoAdvances(this.input);
       await workload.finish(this.context);
-      await this.untilHangsAreDecided();
+      await untilHangsAreDecided(this.input);
       await this.input.afterFinalReads?.();
       // A worker of a cancelled statement may still be in an RPC or a backoff.
       if (this.input.inspection?.truth.stranded() !== undefined) await cluster.sleep(WIND_DOWN_US);
     });
-  }
-
-  /** The liveness bound starts once every fault has ended, and some take time to heal. */
-  private async untilHealed(): Promise<void> {
-    while ((this.injector?.running ?? 0) > 0) await this.input.cluster.sleep(SECOND_US);
-  }
-
-  /** The case may have given up on a statement that has not reached its time limits yet. */
-  private async untilHangsAreDecided(): Promise<void> {
-    const { cluster, reports } = this.input;
-    const untilUs = cluster.nowUs() + MAX_SUPERVISION_US;
-    while (reports?.running && cluster.nowUs() < untilUs) await cluster.sleep(SECOND_US);
-  }
-
-  /**
-   * Each new PD leader skips a window of 3 s, so many elections put the TSO ahead of the clock. No
-   * lock expires until the clock has caught up, and that must not count as a failure to recover.
-   */
-  private async untilTsoAdvances(): Promise<void> {
-    const { cluster, inspection } = this.input;
-    const leadUs = (inspection?.truth.timestampUs() ?? 0) - cluster.nowUs();
-    if (leadUs > COVERED_TSO_LEAD_US) await cluster.sleep(Math.min(leadUs, MAX_TSO_WAIT_US));
   }
 
   /** Advances time until the case finishes the phase, or the run must be aborted. */
