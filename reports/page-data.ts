@@ -3,13 +3,9 @@ import type { FaultRecord } from '../nemesis/fault.ts';
 import { withSides, withSidesInDiagram } from './bridges.ts';
 import { rowsToKeep, type TimeWindow } from './drawing/downsample.ts';
 import { type LedgerProgress, ledgerProgress } from './drawing/ledger-progress.ts';
+import type { MemoryReport } from './model/memory-report.ts';
 import type { Reproduction } from './model/reproduction.ts';
-import type {
-  MemoryReport,
-  OperationSeries,
-  RunReport,
-  ViolationWindow,
-} from './model/run-report.ts';
+import type { OperationSeries, RunReport, ViolationWindow } from './model/run-report.ts';
 import type { ShownFault } from './model/shown-fault.ts';
 import type { ContributionRow, ShrinkReport } from './model/shrink-report.ts';
 import type { StoreIndex } from './model/store-index.ts';

@@ -2,7 +2,9 @@
 
 import { counted } from '../base/counted.ts';
 import { ER } from '../base/error-codes.ts';
-import type { RunReport, RunSummary, WorstStatement } from './model/run-report.ts';
+import type { WorstStatement } from './model/memory-report.ts';
+import type { RunReport } from './model/run-report.ts';
+import type { RunSummary } from './model/run-summary.ts';
 
 /** The name that a report gives to a `cancel` action that ended in a session panic. */
 export const PANIC = 'panic';

@@ -3,7 +3,7 @@ import { span } from '../base/virtual-time.ts';
 import type { VerdictKind } from '../checker/checker.ts';
 import { alignByKind } from './drawing/align-by-kind.ts';
 import type { IssueLine, LineRun, Reproduction } from './model/reproduction.ts';
-import type { RunSummary } from './model/run-report.ts';
+import type { RunSummary } from './model/run-summary.ts';
 import { isRecoveredPanic, RECOVERED_PANIC } from './recovered-panic.ts';
 import { bytes } from './wording.ts';
 

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Coverage } from './model/coverage.ts';
-import type { ReportedCheck, RunSummary } from './model/run-report.ts';
+import type { ReportedCheck } from './model/run-report.ts';
+import type { RunSummary } from './model/run-summary.ts';
 import { rowsOfRun } from './result-rows.ts';
 import { rowLines } from './text/row-lines.ts';
 

@@ -1,7 +1,8 @@
 import { count } from '../base/counted.ts';
 import type { CheckResult, VerdictKind } from '../checker/checker.ts';
 import { groupBy } from './group-by.ts';
-import type { ReportedCheck, RunSummary } from './model/run-report.ts';
+import type { ReportedCheck } from './model/run-report.ts';
+import type { RunSummary } from './model/run-summary.ts';
 
 /** Symbols for the verdicts, so that output is readable without colour. */
 export const VERDICT_SIGN: Readonly<Record<VerdictKind, string>> = {

@@ -1,6 +1,6 @@
 import { setMaxListeners } from 'node:events';
 import pLimit, { type LimitFunction } from 'p-limit';
-import type { RunSummary } from '../../reports/model/run-report.ts';
+import type { RunSummary } from '../../reports/model/run-summary.ts';
 import type { FailedCheck } from '../../reports/model/shrink-report.ts';
 import { findFailure } from '../../runner/run/failed-check.ts';
 import type { Branch, TrialAnswer } from '../../runner/run/trial.ts';

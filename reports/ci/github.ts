@@ -1,5 +1,6 @@
 import type { VerdictKind } from '../../checker/checker.ts';
-import type { Headline, RunReport } from '../model/run-report.ts';
+import type { RunReport } from '../model/run-report.ts';
+import type { Headline } from '../model/run-summary.ts';
 import { panicLine } from '../panics.ts';
 import { type ResultRow, rowsOfRun } from '../result-rows.ts';
 import { earlyEndOf } from '../standing.ts';

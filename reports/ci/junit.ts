@@ -1,7 +1,8 @@
 import { clockMs } from '../../base/virtual-time.ts';
 import type { VerdictKind } from '../../checker/checker.ts';
 import { isNotExercised, whyNotExercised } from '../check-counts.ts';
-import type { Headline, ReportedCheck, RunReport } from '../model/run-report.ts';
+import type { ReportedCheck, RunReport } from '../model/run-report.ts';
+import type { Headline } from '../model/run-summary.ts';
 import { panicLine } from '../panics.ts';
 import { escapeHtml } from '../template.ts';
 import { evidenceLines, headlineLines } from '../text/evidence-text.ts';

@@ -1,4 +1,5 @@
-import type { MemoryReport, Phase } from '../model/run-report.ts';
+import type { MemoryReport } from '../model/memory-report.ts';
+import type { Phase } from '../model/run-report.ts';
 
 /**
  * Downsamples a time series without losing its spikes and stalls.

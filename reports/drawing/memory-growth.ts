@@ -1,5 +1,5 @@
 /** How the memory of statements approached the quota over a whole run. */
-import type { MemoryReport } from '../model/run-report.ts';
+import type { MemoryReport } from '../model/memory-report.ts';
 import { PANIC } from '../panics.ts';
 
 /** Points of the curve. Each covers several statements, so the pauses between them do not show. */

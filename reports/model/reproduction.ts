@@ -1,4 +1,4 @@
-import type { RunSummary } from './run-report.ts';
+import type { RunSummary } from './run-summary.ts';
 
 /** Result of a reproduction: the JSON value that every rendering starts from. */
 

@@ -7,7 +7,7 @@ import type {
   InvolvedTransaction,
   WaitLink,
 } from '../../rules/evidence.ts';
-import type { Headline } from '../model/run-report.ts';
+import type { Headline } from '../model/run-summary.ts';
 import { oneLine, shortened } from './terminal.ts';
 
 export const COMPONENT_NAMES: Readonly<Record<Component, string>> = {

@@ -1,6 +1,6 @@
 import { count } from '../../base/counted.ts';
 import type { ColumnResult, Reproduction } from '../model/reproduction.ts';
-import type { RunSummary } from '../model/run-report.ts';
+import type { RunSummary } from '../model/run-summary.ts';
 import { actionCounts, describePanics } from '../panics.ts';
 import { costOf, formatLineRun, logNotes, logTable, outcomeOf } from '../reproduction-outcome.ts';
 import { bytes, describeVerifications, signed } from '../wording.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { SECOND_US } from '../../base/time-units.ts';
 import { compose } from '../../checker/checker.ts';
-import type { EarlyEndReason } from '../../reports/model/run-report.ts';
+import type { EarlyEndReason } from '../../reports/model/run-summary.ts';
 import { drain } from '../run/drain.ts';
 import { decidePlan } from '../settings/decide-plan.ts';
 import { type RunOptions, resolveOptions } from '../settings/options.ts';

@@ -1,7 +1,7 @@
 import { SECOND_US } from '../../base/time-units.ts';
 import { span } from '../../base/virtual-time.ts';
 import type { CheckResult } from '../../checker/checker.ts';
-import type { EarlyEnd, EarlyEndReason } from '../../reports/model/run-report.ts';
+import type { EarlyEnd, EarlyEndReason } from '../../reports/model/run-summary.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { targetOf } from '../settings/target.ts';
 

@@ -1,7 +1,7 @@
 /** The checks that depend on the verdicts of all others. */
 import type { CheckResult } from '../../checker/checker.ts';
 import { violationIn } from '../../cluster/checks/index.ts';
-import type { EarlyEnd } from '../../reports/model/run-report.ts';
+import type { EarlyEnd } from '../../reports/model/run-summary.ts';
 import type { Violation } from '../../rules/violation.ts';
 import { shortfallOf } from './early-end.ts';
 import type { PhasesInput, PhasesResult } from './input-and-result.ts';

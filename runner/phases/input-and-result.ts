@@ -15,8 +15,6 @@ import type { FaultSite } from '../../nemesis/inject/index.ts';
 import type { FaultPlan, FaultSource } from '../../nemesis/plan.ts';
 import type { RealClusterReport, ServersSummary } from '../../reports/model/real-cluster.ts';
 import type {
-  EarlyEnd,
-  EarlyEndReason,
   LogLine,
   Outage,
   Phase,
@@ -25,6 +23,7 @@ import type {
   Scene,
   Series,
 } from '../../reports/model/run-report.ts';
+import type { EarlyEnd, EarlyEndReason } from '../../reports/model/run-summary.ts';
 import type { ClientReports } from './client-reports.ts';
 import type { Embedding } from './embedding.ts';
 import type { Tally } from './series.ts';

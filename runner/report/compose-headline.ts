@@ -1,5 +1,5 @@
 import { type CheckResult, decidingCheck } from '../../checker/checker.ts';
-import type { Headline } from '../../reports/model/run-report.ts';
+import type { Headline } from '../../reports/model/run-summary.ts';
 import { isInvariant, textOf } from '../../rules/catalogue/index.ts';
 import { render } from '../../rules/render.ts';
 

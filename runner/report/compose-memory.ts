@@ -6,7 +6,11 @@ import { withoutHash } from '../../checker/ledger/query-result.ts';
 import { type MemoryUsage, SERVER_KILL } from '../../cluster/inspect/memory-record.ts';
 import type { StatementEvent, TrackerSnapshot } from '../../cluster/tidb/index.ts';
 import { LEVEL_US, TRACKER_NAMES } from '../../cluster/tidb/language.ts';
-import type { MemoryReport, TrackedBytes, WorstStatement } from '../../reports/model/run-report.ts';
+import type {
+  MemoryReport,
+  TrackedBytes,
+  WorstStatement,
+} from '../../reports/model/memory-report.ts';
 import type { LogStore } from '../store/log-files.ts';
 import { fairSample } from './fair-sample.ts';
 import { kindOf } from './memory-line-kinds.ts';

@@ -7,14 +7,9 @@ import { isRepeatable } from '../../checker/contract/scenario-sql.ts';
 import type { Op } from '../../checker/history.ts';
 import { BUGS, type BugName } from '../../cluster/shared/bugs.ts';
 import { isNotExercised } from '../../reports/check-counts.ts';
-import type {
-  KeyOperation,
-  RunReport,
-  RunSummary,
-  SummaryCheck,
-  ViolationWindow,
-  WorstStatement,
-} from '../../reports/model/run-report.ts';
+import type { WorstStatement } from '../../reports/model/memory-report.ts';
+import type { KeyOperation, RunReport, ViolationWindow } from '../../reports/model/run-report.ts';
+import type { RunSummary, SummaryCheck } from '../../reports/model/run-summary.ts';
 import { skippedCases } from '../../reports/rule-counts.ts';
 import { asSentence } from '../../reports/wording.ts';
 import type { PhasesResult } from '../phases/input-and-result.ts';

@@ -1,6 +1,7 @@
 import type { Op } from '../../checker/history.ts';
 import { LEDGER_F } from '../../checker/ledger/ledger-ops.ts';
-import type { RunReport, WorstStatement } from '../../reports/model/run-report.ts';
+import type { WorstStatement } from '../../reports/model/memory-report.ts';
+import type { RunReport } from '../../reports/model/run-report.ts';
 import type {
   Sequence,
   SequenceEvent,

@@ -1,5 +1,5 @@
 import { type CheckResult, compose } from '../../checker/checker.ts';
-import type { RunSummary, SummaryCheck } from '../../reports/model/run-report.ts';
+import type { RunSummary, SummaryCheck } from '../../reports/model/run-summary.ts';
 import type { FailedCheck } from '../../reports/model/shrink-report.ts';
 import { oneLine } from '../../reports/text/terminal.ts';
 import { isRuleId, isSubRule, mainRuleOf } from '../../rules/catalogue/index.ts';

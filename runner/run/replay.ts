@@ -3,7 +3,7 @@ import { SECOND_US } from '../../base/time-units.ts';
 import { UsageError } from '../../base/usage-error.ts';
 import type { VerdictKind } from '../../checker/checker.ts';
 import type { Checkpoint } from '../../cluster/sim/trace.ts';
-import type { RunSummary } from '../../reports/model/run-report.ts';
+import type { RunSummary } from '../../reports/model/run-summary.ts';
 import { type Observer, UNWATCHED } from '../phases/input-and-result.ts';
 import { runPhasesOnNode } from '../phases/run-phases-on-node.ts';
 import { isForeign } from '../settings/case-name.ts';

@@ -1,5 +1,5 @@
 import { type CheckResult, compose, type VerdictKind } from '../../checker/checker.ts';
-import type { EarlyEndReason, RunSummary } from '../../reports/model/run-report.ts';
+import type { EarlyEndReason, RunSummary } from '../../reports/model/run-summary.ts';
 import { oneLine } from '../../reports/text/terminal.ts';
 import { UNWATCHED } from '../phases/input-and-result.ts';
 import { runPhasesOnNode } from '../phases/run-phases-on-node.ts';

@@ -1,5 +1,6 @@
 import type { Op } from '../../checker/history.ts';
-import type { EarlyEnd, EarlyEndReason, LogLine } from '../../reports/model/run-report.ts';
+import type { LogLine } from '../../reports/model/run-report.ts';
+import type { EarlyEnd, EarlyEndReason } from '../../reports/model/run-summary.ts';
 import { describeEnding } from '../phases/early-end.ts';
 import type { Observer, RunState } from '../phases/input-and-result.ts';
 import { HistoryFiles } from '../store/history-files.ts';

@@ -1,5 +1,6 @@
 import { compose, type VerdictKind } from '../../checker/checker.ts';
-import type { RunReport, RunSummary } from '../../reports/model/run-report.ts';
+import type { RunReport } from '../../reports/model/run-report.ts';
+import type { RunSummary } from '../../reports/model/run-summary.ts';
 import { stoppedAt } from '../phases/early-end.ts';
 import type { PhasesResult } from '../phases/input-and-result.ts';
 import { composeReport } from '../report/compose-report.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { briefFinding, type ContractFinding } from '../../checker/contract/finding.ts';
 import { folderNameOf } from '../../checker/contract/signature.ts';
-import type { SummaryCheck } from '../../reports/model/run-report.ts';
+import type { SummaryCheck } from '../../reports/model/run-summary.ts';
 import { sampleResult } from '../../testing/samples/sample-soak.ts';
 import { groupFailures } from './group-failures.ts';
 import { signaturesOf } from './soak-signature.ts';

@@ -2,7 +2,7 @@ import { existsSync, readFileSync, truncateSync } from 'node:fs';
 import { UsageError } from '../../base/usage-error.ts';
 import type { VerdictKind } from '../../checker/checker.ts';
 import type { Coverage } from '../../reports/model/coverage.ts';
-import type { Headline } from '../../reports/model/run-report.ts';
+import type { Headline } from '../../reports/model/run-summary.ts';
 import { AppendFile } from '../store/append-file.ts';
 import { StoreError } from '../store/store-error.ts';
 import { type SoakOutcome, worseOutcome } from './soak-outcome.ts';

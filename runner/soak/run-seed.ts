@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { countsAsFault } from '../../nemesis/fault-kinds.ts';
-import type { RunSummary } from '../../reports/model/run-report.ts';
+import type { RunSummary } from '../../reports/model/run-summary.ts';
 import { stoppedAt } from '../phases/early-end.ts';
 import { warn } from '../run/warn.ts';
 import type { RunOptions } from '../settings/options.ts';

@@ -1,5 +1,5 @@
 import type { Coverage } from '../../reports/model/coverage.ts';
-import type { RunSummary } from '../../reports/model/run-report.ts';
+import type { RunSummary } from '../../reports/model/run-summary.ts';
 import type { SeedResult } from './results-log.ts';
 
 /** Totals of a soak. Seeds that ran with 0.2.0 or earlier recorded none and are not included. */

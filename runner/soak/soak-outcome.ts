@@ -1,5 +1,5 @@
 import type { VerdictKind } from '../../checker/checker.ts';
-import type { RunSummary } from '../../reports/model/run-report.ts';
+import type { RunSummary } from '../../reports/model/run-summary.ts';
 import { EXIT } from '../store/exit-code.ts';
 
 /**

@@ -4,7 +4,7 @@ import { RARE_PATH_NAMES } from '../../cluster/shared/rare-paths.ts';
 import { hashText } from '../../cluster/sim/rng.ts';
 import type { Reached } from '../../cluster/surface.ts';
 import { FAULT_PAIRS } from '../../nemesis/sequences.ts';
-import type { RunSummary } from '../../reports/model/run-report.ts';
+import type { RunSummary } from '../../reports/model/run-summary.ts';
 import { NameList } from './name-list.ts';
 import type { SeedResult } from './results-log.ts';
 

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { count, counted } from '../../base/counted.ts';
 import type { VerdictKind } from '../../checker/checker.ts';
-import type { Headline } from '../../reports/model/run-report.ts';
+import type { Headline } from '../../reports/model/run-summary.ts';
 import type { ShrinkReport } from '../../reports/model/shrink-report.ts';
 import { joined } from '../../reports/text/terminal.ts';
 import { labelOf } from '../settings/case-name.ts';

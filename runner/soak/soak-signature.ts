@@ -3,7 +3,7 @@
 import { namesFinding } from '../../checker/contract/signature.ts';
 import type { Signatures } from '../../reports/causes.ts';
 import { groupBy } from '../../reports/group-by.ts';
-import type { RunSummary, SummaryCheck } from '../../reports/model/run-report.ts';
+import type { RunSummary, SummaryCheck } from '../../reports/model/run-summary.ts';
 import { checkOf, isInvariant, isSubRule } from '../../rules/catalogue/index.ts';
 import { type DecidedRun, decidingCheckOf } from '../store/deciding-check.ts';
 import type { SeedResult } from './results-log.ts';

@@ -1,4 +1,4 @@
-import type { RunSummary, SummaryCheck } from '../../reports/model/run-report.ts';
+import type { RunSummary, SummaryCheck } from '../../reports/model/run-summary.ts';
 
 export type DecidedRun = Pick<RunSummary, 'verdict' | 'cause' | 'check' | 'checks'>;
 

@@ -1,4 +1,4 @@
-import type { RunSummary } from '../../reports/model/run-report.ts';
+import type { RunSummary } from '../../reports/model/run-summary.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { RunFolder, runsIn } from '../store/run-folder.ts';
 import { type RunStatus, readRunStatus } from '../store/run-status.ts';

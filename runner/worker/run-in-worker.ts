@@ -1,6 +1,6 @@
 import { appendFileSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import type { RunSummary } from '../../reports/model/run-report.ts';
+import type { RunSummary } from '../../reports/model/run-summary.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { StoreError } from '../store/store-error.ts';
 import { findingOnDisk } from './finding-on-disk.ts';

@@ -1,4 +1,4 @@
-import type { EarlyEndReason, RunSummary } from '../../reports/model/run-report.ts';
+import type { EarlyEndReason, RunSummary } from '../../reports/model/run-summary.ts';
 import type { RunState } from '../phases/input-and-result.ts';
 import type { ReplayAnswer } from '../run/replay.ts';
 import type { NodeRunRequest } from '../run/run.ts';

@@ -1,6 +1,7 @@
 /** A synthetic lost update with evidence, a sequence and statements, for tests of the viewer. */
 
-import type { RetracedStep, RunReport } from '../../reports/model/run-report.ts';
+import type { RetracedStep } from '../../reports/model/retraced.ts';
+import type { RunReport } from '../../reports/model/run-report.ts';
 import type { SequenceEvent } from '../../reports/model/sequence.ts';
 import type { DifferingRows, Evidence, WaitLink } from '../../rules/evidence.ts';
 import { sampleReport } from './sample-report.ts';

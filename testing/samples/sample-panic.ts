@@ -1,4 +1,5 @@
-import type { RunReport, WorstStatement } from '../../reports/model/run-report.ts';
+import type { WorstStatement } from '../../reports/model/memory-report.ts';
+import type { RunReport } from '../../reports/model/run-report.ts';
 import { sampleReport } from './sample-report.ts';
 
 const MIB = 2 ** 20;

@@ -1,13 +1,12 @@
 import { SECOND_US } from '../../base/time-units.ts';
 import type { VerdictKind } from '../../checker/checker.ts';
 import type { FaultRecord, PlannedFault } from '../../nemesis/fault.ts';
+import type { MemoryReport, TrackedBytes } from '../../reports/model/memory-report.ts';
 import type {
-  MemoryReport,
   OperationSeries,
   Phase,
   ReportedNode,
   RunReport,
-  TrackedBytes,
 } from '../../reports/model/run-report.ts';
 
 /**

@@ -15,7 +15,7 @@ import { pathToFileURL } from 'node:url';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, inject, test } from 'vitest';
 import { buildProgram } from '../../commands/program.ts';
-import type { RunSummary } from '../../reports/model/run-report.ts';
+import type { RunSummary } from '../../reports/model/run-summary.ts';
 import { withPage } from '../../testing/browser.ts';
 import { BREACH_LOG } from '../../testing/samples/sample-breach.ts';
 import { freePorts } from '../../testing/servers/free-ports.ts';

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, inject, onTestFinished, test } from 'vitest';
-import type { RunSummary } from '../../reports/model/run-report.ts';
+import type { RunSummary } from '../../reports/model/run-summary.ts';
 
 test('under pnpm, which wraps the command in a script, a run writes its report', async () => {
   const cwd = mkdtempSync(join(tmpdir(), 'wavetank-pnpm-'));

@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
 import { clockMs } from '../../../base/virtual-time.ts';
-import type { Retraced } from '../../model/run-report.ts';
+import type { Retraced } from '../../model/retraced.ts';
 import { short } from '../../wording.ts';
 
 interface RowStatesProps extends Retraced {

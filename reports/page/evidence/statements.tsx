@@ -1,6 +1,6 @@
 import type { ComponentChildren, JSX } from 'preact';
 import { clockMs, span } from '../../../base/virtual-time.ts';
-import type { RetracedStep } from '../../model/run-report.ts';
+import type { RetracedStep } from '../../model/retraced.ts';
 import type { SequenceNote } from '../../model/sequence.ts';
 import { short } from '../../wording.ts';
 import { Card } from '../parts/card.tsx';

@@ -1,7 +1,8 @@
 /** The look and the wording of quota actions, wherever they are shown. */
 import type { ComponentChildren, JSX } from 'preact';
 import { count } from '../../../base/counted.ts';
-import type { QuotaAction, RunSummary } from '../../model/run-report.ts';
+import type { QuotaAction } from '../../model/memory-report.ts';
+import type { RunSummary } from '../../model/run-summary.ts';
 import { actionCounts, PANIC } from '../../panics.ts';
 import { bytes } from '../../wording.ts';
 

@@ -1,6 +1,7 @@
 import type { JSX } from 'preact';
 import { clockMs, span } from '../../../base/virtual-time.ts';
-import type { Retraced, StatementQuotaAction, WorstStatement } from '../../model/run-report.ts';
+import type { StatementQuotaAction, WorstStatement } from '../../model/memory-report.ts';
+import type { Retraced } from '../../model/retraced.ts';
 import { PANIC } from '../../panics.ts';
 import { bytes } from '../../wording.ts';
 import { Card } from '../parts/card.tsx';

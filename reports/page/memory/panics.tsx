@@ -3,7 +3,7 @@ import { useMemo } from 'preact/hooks';
 import { counted } from '../../../base/counted.ts';
 import { clock } from '../../../base/virtual-time.ts';
 import { stagesOf } from '../../drawing/memory-growth.ts';
-import type { MemoryReport } from '../../model/run-report.ts';
+import type { MemoryReport } from '../../model/memory-report.ts';
 import { describePanics, PANIC } from '../../panics.ts';
 import { Chart } from '../charts/chart.tsx';
 import { Card } from '../parts/card.tsx';

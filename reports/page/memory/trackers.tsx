@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import type { TrackedBytes } from '../../model/run-report.ts';
+import type { TrackedBytes } from '../../model/memory-report.ts';
 import { bytes } from '../../wording.ts';
 import { share } from '../parts/share.ts';
 import { type Columns, Table } from '../parts/table.tsx';

@@ -16,7 +16,7 @@ import type { StoreRequest } from '../../../cluster/inspect/traffic.ts';
 import type { Truth } from '../../../cluster/inspect/truth.ts';
 import type { Key } from '../../../cluster/shared/key.ts';
 import { MAX_TS, virtualUs } from '../../../cluster/shared/timestamp.ts';
-import type { Retraced, RetracedRequest, RetracedRow } from '../../../reports/model/run-report.ts';
+import type { Retraced, RetracedRequest, RetracedRow } from '../../../reports/model/retraced.ts';
 import type { NamedTrace } from './recorder.ts';
 
 /** Maximum number of rows shown, of those that the transactions touched. */

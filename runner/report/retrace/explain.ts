@@ -1,7 +1,8 @@
 import { SECOND_US } from '../../../base/time-units.ts';
 import type { Session } from '../../../cluster/shared/session.ts';
 import type { SimulatedCluster } from '../../../cluster/surface.ts';
-import type { Retraced, WorstStatement } from '../../../reports/model/run-report.ts';
+import type { WorstStatement } from '../../../reports/model/memory-report.ts';
+import type { Retraced } from '../../../reports/model/retraced.ts';
 
 /** Timeout and polling interval; µs. */
 const TIMEOUT_US = SECOND_US;

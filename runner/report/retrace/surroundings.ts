@@ -1,5 +1,5 @@
 import { SECOND_US } from '../../../base/time-units.ts';
-import type { RunSummary } from '../../../reports/model/run-report.ts';
+import type { RunSummary } from '../../../reports/model/run-summary.ts';
 import type { NamedTrace, OperationTrace } from './recorder.ts';
 
 /** A run with at most this many operations shows all of them. */

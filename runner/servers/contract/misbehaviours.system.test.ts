@@ -1,7 +1,7 @@
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import { SqlError } from '../../../cluster/shared/errors.ts';
-import type { RunSummary } from '../../../reports/model/run-report.ts';
+import type { RunSummary } from '../../../reports/model/run-summary.ts';
 import { MISBEHAVIOURS, type Misbehaviour, spoilServed } from '../../../testing/misbehaviours.ts';
 import { PROGRAM } from '../../../testing/program.ts';
 import { quotaCommand } from '../../../testing/quota-command.ts';

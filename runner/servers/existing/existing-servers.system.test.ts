@@ -7,7 +7,7 @@ import { SECOND_US } from '../../../base/time-units.ts';
 import { LEDGER_PRESETS } from '../../../cases/index.ts';
 import { LedgerCase } from '../../../cases/ledger/ledger.ts';
 import type { PlannedFault } from '../../../nemesis/fault.ts';
-import type { RunSummary } from '../../../reports/model/run-report.ts';
+import type { RunSummary } from '../../../reports/model/run-summary.ts';
 import { PROGRAM } from '../../../testing/program.ts';
 import {
   type ExistingMariaDb,

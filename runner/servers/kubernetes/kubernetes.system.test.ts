@@ -9,7 +9,7 @@ import { type CheckResult, compose } from '../../../checker/checker.ts';
 import type { PlannedFault } from '../../../nemesis/fault.ts';
 import type { FaultName } from '../../../nemesis/fault-kinds.ts';
 import type { ArmedFault } from '../../../nemesis/inject/index.ts';
-import type { RunSummary } from '../../../reports/model/run-report.ts';
+import type { RunSummary } from '../../../reports/model/run-summary.ts';
 import { wavetankIn } from '../../../testing/command-line.ts';
 import { KubernetesApi } from '../../../testing/kubernetes/api-server.ts';
 import { Controllers } from '../../../testing/kubernetes/controllers.ts';

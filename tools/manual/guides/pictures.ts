@@ -3,7 +3,7 @@ import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { execa } from 'execa';
 import { packageRoot } from '../../../package-root.ts';
-import type { RunSummary } from '../../../reports/model/run-report.ts';
+import type { RunSummary } from '../../../reports/model/run-summary.ts';
 import { withPage } from '../../../testing/browser.ts';
 import { PROGRAM } from '../../../testing/program.ts';
 import { readPage } from '../pages.ts';
