@@ -12,7 +12,7 @@ export interface Capabilities {
   readonly checksTable?: boolean;
   /** It creates and splits its tables as it goes, so the runner does not split them. */
   readonly ownsRegions?: boolean;
-  /** The known limit of TiDB's embedded store that it avoids there, and how. */
+  /** The known limit of unistore that it avoids there, and how. */
   readonly onEmbeddedStore?: string;
   /**
    * It tries to make one TiDB node fail, which it observes itself. On real servers it is the fault.

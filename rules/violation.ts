@@ -25,9 +25,6 @@ export type StatedViolation = Omit<Violation, 'rule' | 'atUs' | 'evidence'> & {
   readonly evidence: Omit<Evidence, 'component'> & Partial<Pick<Evidence, 'component'>>;
 };
 
-/** The former name, which only `cluster/checks/facts.ts` still uses. */
-export type Finding = StatedViolation;
-
 /** Time of a violation that has none, such as a difference found after the run. */
 export const NO_TIME = Number.POSITIVE_INFINITY;
 

@@ -30,7 +30,7 @@ function failing(start: string, error: Error): (sql: string) => ScriptedResponse
 }
 
 describe('a posting', () => {
-  it('also changes the rows that it has locked, on the embedded store', async () => {
+  it('also changes the rows that it has locked, on unistore', async () => {
     expect((await post(healthy, true)).sent[3]).toMatch(
       /^UPDATE .*"acc17" AND causality_id = 4\) OR .*"acc3" AND causality_id = 9\)$/,
     );

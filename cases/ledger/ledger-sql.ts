@@ -104,7 +104,7 @@ VALUES (
 }
 
 /**
- * Changes an unused column of the two locked rows. TiDB's embedded store records the commit of an
+ * Changes an unused column of the two locked rows. unistore records the commit of an
  * unchanged row only if it is the transaction's primary key (`unistore/tikv/write.go`), so a
  * transaction that waited for another lock would miss the conflict, and reuse the causality id.
  */

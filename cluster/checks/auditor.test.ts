@@ -37,14 +37,14 @@ const RECORD = {
   protectedRollback: false,
 } as const;
 
-/** An idle cluster with one region, which has been audited once without a finding. */
+/** An idle cluster with one region, which has been audited once without a violation. */
 function idleCluster(bugs: readonly BugName[] = []) {
   const shape = { tidb: 1, tikv: 3, pd: 1, profile: 'v8.5.0', scaleDenominator: 1 } as const;
   const cluster = createCluster({ ...shape, seed: '1', bugs, drain });
   const { auditor } = cluster as unknown as { auditor: Auditor };
   cluster.world.scheduler.runUntil(30 * SECOND_US);
   auditor.audit();
-  expect(auditor.log.hasFinding).toBe(false);
+  expect(auditor.log.hasViolation).toBe(false);
   const peers = regionsOf(auditor.cluster).current[0]?.map(({ peer }) => peer) ?? [];
   const leader = peers.find((peer) => peer?.isLeader) as Peer;
   const follower = peers.find((peer) => peer !== leader) as Peer;
@@ -184,7 +184,7 @@ describe('an audit objects to a cluster that is stuck although no fault is activ
   ])('%s: %s', (_, rule, damage) => {
     const idle = idleCluster();
     damage(idle);
-    for (let minutes = 1; minutes <= 10 && !idle.auditor.log.hasFinding; minutes++) {
+    for (let minutes = 1; minutes <= 10 && !idle.auditor.log.hasViolation; minutes++) {
       idle.cluster.world.scheduler.runUntil(minutes * 60 * SECOND_US);
       idle.auditor.audit();
     }
@@ -277,7 +277,7 @@ test('a transient state is overdue only if it outlasts its bound while no fault 
     time.nowUs = nowUs;
     log.beginAudit();
     log.transient(identity, { rule: 'liveness.regions.leader', boundUs: 10, message: [], facts });
-    return log.hasFinding;
+    return log.hasViolation;
   };
   expect([isOverdue('term 6', 0), isOverdue('term 7', 20), isOverdue('term 7', 30)]).not.toContain(
     true,

@@ -1,7 +1,7 @@
 import type { Evidence, InvolvedTransaction } from '../../rules/evidence.ts';
 import type { Message } from '../../rules/message.ts';
 import { render } from '../../rules/render.ts';
-import type { Finding } from '../../rules/violation.ts';
+import type { StatedViolation } from '../../rules/violation.ts';
 import type { Key } from '../shared/key.ts';
 import { nameOfKey } from './message-parts.ts';
 
@@ -9,7 +9,7 @@ import { nameOfKey } from './message-parts.ts';
 export interface Facts
   extends Pick<Evidence, 'nodes' | 'region' | 'statement' | 'wait'>,
     Partial<Pick<Evidence, 'kind' | 'component'>>,
-    Pick<Finding, 'variant'> {
+    Pick<StatedViolation, 'variant'> {
   readonly expected: Message | string;
   readonly observed: Message | string;
   readonly keys?: readonly Key[];
@@ -17,7 +17,7 @@ export interface Facts
   readonly transactions?: readonly Omit<InvolvedTransaction, 'name'>[];
 }
 
-export function findingOf(message: Message, facts: Facts): Finding {
+export function violationFrom(message: Message, facts: Facts): StatedViolation {
   const { expected, observed, keys, transactions, variant, ...places } = facts;
   const named = transactions?.map((one, at) => ({ name: `T${at + 1}`, ...one }));
   const names = named ? { transactions: named } : {};

@@ -1,6 +1,6 @@
 import type { Collector } from '../../rules/collector.ts';
+import type { MemoryAuditLog } from '../checks/memory/memory-audit-log.ts';
 import { MemoryAuditor } from '../checks/memory/memory-auditor.ts';
-import type { MemoryFindings } from '../checks/memory/memory-findings.ts';
 import type {
   ActionEvent,
   MemoryLeak,
@@ -30,7 +30,7 @@ export interface MemoryUsage extends MemoryEvents {
   /** The statement that used the most bytes of its quota, preferring those that failed. */
   readonly worst: StatementEvent | undefined;
   readonly levels: readonly MemoryLevel[];
-  readonly audit: MemoryFindings;
+  readonly audit: MemoryAuditLog;
   /** From now on every event is also appended to these lists, which their owner empties. */
   copyEventsTo(events: MemoryEvents): void;
   /** Keeps the latest statements in the sample, because a violation may be about one of them. */

@@ -44,9 +44,6 @@ test.each([
   [tidb('\nStore: tikv'), false],
   [tidb('', '{\n\t"store": "unistore",\n\t"stores-refresh-interval": 60\n}'), true],
   [tidb(''), false],
-])(
-  'the embedded store is recognised by the version or the configuration (%#)',
-  async (session, is) => {
-    expect((await readServerVersion(session)).hasEmbeddedStore).toBe(is);
-  },
-);
+])('unistore is recognised by the version or the configuration (%#)', async (session, is) => {
+  expect((await readServerVersion(session)).hasEmbeddedStore).toBe(is);
+});

@@ -102,7 +102,7 @@ export class Contender extends PacedClient {
 
   /**
    * Every second client defers the uniqueness checks of pessimistic transactions to the commit.
-   * The embedded store omits those (`prewritePessimistic` in `unistore/tikv/mvcc.go`).
+   * Unistore omits those (`prewritePessimistic` in `unistore/tikv/mvcc.go`).
    */
   private async prepare(transcript: Transcript): Promise<void> {
     const { number, server } = this.options;

@@ -11,7 +11,7 @@ import type { ClientObserver, MemoryLeak } from '../../tidb/index.ts';
 import type { RaftCommand } from '../../tikv/command.ts';
 import type { Decision, Engine, PeerState, StoreObserver } from '../../tikv/index.ts';
 import type { RegionInfo, RegionRange } from '../../tikv/request.ts';
-import { type Facts, findingOf } from '../facts.ts';
+import { type Facts, violationFrom } from '../facts.ts';
 import { borderChange, duration, held } from '../message-parts.ts';
 import { contains, isOlder } from '../region-predicates.ts';
 import { ClientResponses } from '../responses/client-responses.ts';
@@ -148,10 +148,10 @@ export class Invariants extends RegionCounters implements StoreObserver {
     const { collector } = this;
     const fail: Assertions['fail'] = (rule, message, facts) => {
       const nodes = [this.nameOf(this.activeNode())];
-      const finding = findingOf(message, { nodes, ...place(), ...facts });
+      const stated = violationFrom(message, { nodes, ...place(), ...facts });
       const atUs = this.nowUs();
-      collector.report(rule, atUs, () => finding);
-      const error = new InvariantError(violationOf(rule, atUs, finding));
+      collector.report(rule, atUs, () => stated);
+      const error = new InvariantError(violationOf(rule, atUs, stated));
       if (this.violated === undefined) this.onViolation?.();
       this.violated ??= error;
       throw error;

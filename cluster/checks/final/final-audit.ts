@@ -50,7 +50,7 @@ const EXERCISED = [
 /**
  * The audit after a run, when all faults are healed. The clients' workload touches only some
  * regions and leaves few locks, so this one touches all regions and resolves all locks. It
- * ends at the first finding, or as soon as everything has been seen to work.
+ * ends at the first violation, or as soon as everything has been seen to work.
  */
 export class FinalAudit implements Probing {
   readonly cluster: AuditedCluster;
@@ -91,11 +91,11 @@ export class FinalAudit implements Probing {
     this.complete([timestamps, safeTs, operatorProbe(this, REGION_KEYS), lockProbe(this)]);
     this.complete(abandoned.probes(3));
     this.complete([gcProbe(this)]);
-    if (!this.hasFinding) abandoned.auditOutcomes();
+    if (!this.hasViolation) abandoned.auditOutcomes();
   }
 
-  private get hasFinding(): boolean {
-    return this.log.hasFinding;
+  private get hasViolation(): boolean {
+    return this.log.hasViolation;
   }
 
   private writeProbes(): ClusterProbe[] {
@@ -104,11 +104,11 @@ export class FinalAudit implements Probing {
 
   /** Runs probes side by side, until all have succeeded or one is overdue. */
   private complete(probes: readonly ClusterProbe[]): void {
-    if (this.hasFinding) return;
+    if (this.hasViolation) return;
     const { world } = this.cluster;
     const sinceUs = world.nowUs;
     let open = probes.map((probe) => new RunningProbe(probe, this.client));
-    while (open.length > 0 && !this.hasFinding) {
+    while (open.length > 0 && !this.hasViolation) {
       this.advance(STEP_US);
       open = open.filter(({ isDone }) => !isDone);
       const late = open.find(({ probe }) => world.nowUs - sinceUs > probe.boundUs);
@@ -125,7 +125,7 @@ export class FinalAudit implements Probing {
     const { world } = this.cluster;
     let wokenUs = sinceUs;
     this.audit();
-    for (let pauseUs = SECOND_US / 4; !this.hasFinding && this.log.hasTransientFrom(sinceUs); ) {
+    for (let pauseUs = SECOND_US / 4; !this.hasViolation && this.log.hasTransientFrom(sinceUs); ) {
       if (world.nowUs - wokenUs > WAKE_US) {
         this.complete(this.writeProbes());
         wokenUs = world.nowUs;

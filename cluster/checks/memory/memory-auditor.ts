@@ -5,12 +5,12 @@ import type {
   StatementWatch,
   StatementWatcher,
 } from '../../tidb/index.ts';
-import { MemoryFindings } from './memory-findings.ts';
+import { MemoryAuditLog } from './memory-audit-log.ts';
 import { OvershootAudit } from './overshoot-audit.ts';
 import { StatementAudit } from './statement-audit.ts';
 
 /** Audits every statement, because any of them may go on to reach its quota. */
-export class MemoryAuditor extends MemoryFindings implements StatementWatcher {
+export class MemoryAuditor extends MemoryAuditLog implements StatementWatcher {
   begin(statement: AuditedStatement, session: AuditedSession): StatementWatch {
     this.statements++;
     return new StatementAudit(statement, session, this);

@@ -1,6 +1,6 @@
 import { say } from '../../../rules/message.ts';
 import type { AuditedStatement, GrowthWatch } from '../../tidb/index.ts';
-import type { MemoryFindings } from './memory-findings.ts';
+import type { MemoryAuditLog } from './memory-audit-log.ts';
 
 /**
  * A statement that has reached its quota runs the actions before it allocates again. That needs no
@@ -14,7 +14,7 @@ export class OvershootAudit implements GrowthWatch {
 
   constructor(
     private readonly statement: AuditedStatement,
-    private readonly log: MemoryFindings,
+    private readonly log: MemoryAuditLog,
   ) {
     log.collector.examined['quota.overshoot']++;
   }

@@ -27,7 +27,7 @@ import {
   type Tracker,
 } from '../../tidb/index.ts';
 import { ActionAudit } from './action-audit.ts';
-import type { MemoryFindings } from './memory-findings.ts';
+import type { MemoryAuditLog } from './memory-audit-log.ts';
 import { sessionProblem } from './session-audit.ts';
 import { attachmentProblem, isPowerOfTwo, ownBytes, totalProblem } from './tracker-tree.ts';
 
@@ -54,7 +54,7 @@ export class StatementAudit implements StatementWatch {
   constructor(
     private readonly statement: AuditedStatement,
     private readonly session: AuditedSession,
-    private readonly log: MemoryFindings,
+    private readonly log: MemoryAuditLog,
   ) {
     this.actions = new ActionAudit(statement, session, this, log.collector.examined);
   }

@@ -1,7 +1,7 @@
 import type { AuditRuleId } from '../../../rules/catalogue/index.ts';
 import type { Collector } from '../../../rules/collector.ts';
 import { type Message, say } from '../../../rules/message.ts';
-import { type Facts, findingOf } from '../facts.ts';
+import { type Facts, violationFrom } from '../facts.ts';
 import { duration } from '../message-parts.ts';
 
 /** A state that the protocol must leave within a bound, once no fault is active. */
@@ -13,11 +13,11 @@ export interface Transient {
   readonly facts: Omit<Facts, 'observed'>;
 }
 
-/** Reports the findings of audits, and measures how long transient states last. */
+/** Reports the violations that audits find, and measures how long transient states last. */
 export class AuditLog {
   readonly examined: Collector['examined'];
   readonly skipped: Collector['skipped'];
-  hasFinding = false;
+  hasViolation = false;
   /** When each transient state was first seen: those of this audit, and of the previous one. */
   private seen = new Map<unknown, number>();
   private seenBefore = new Map<unknown, number>();
@@ -34,9 +34,9 @@ export class AuditLog {
 
   /** A wrong state stays until the next audit, so a rule is reported only once. */
   report(rule: AuditRuleId, message: Message, facts: Facts): void {
-    this.hasFinding = true;
+    this.hasViolation = true;
     if (this.collector.timesViolated(rule) > 0) return;
-    this.collector.report(rule, this.nowUs(), () => findingOf(message, facts));
+    this.collector.report(rule, this.nowUs(), () => violationFrom(message, facts));
   }
 
   /** Transient states that this audit does not see again have ended. */

@@ -8,9 +8,9 @@ import { MergeChecker } from './merge-checker.ts';
 import { checkReplicas } from './replica-checker.ts';
 
 /**
- * A batch ends early after this many findings, because each may use ids, and PD's pool is limited.
+ * A batch ends early after this many repairs, because each may use ids, and PD's pool is limited.
  */
-const MAX_FINDINGS = 16;
+const MAX_REPAIRS = 16;
 const BATCH = 128;
 
 /**
@@ -36,11 +36,11 @@ export class Patrol {
     const { nowUs, cluster } = context;
     if (this.nextDueUs > nowUs) return;
     const batch = cluster.scanRegions(this.nextKey, BATCH);
-    let findings = 0;
+    let repairs = 0;
     let visited = 0;
     for (const region of batch) {
       visited++;
-      if (this.visit(context, region) && ++findings >= MAX_FINDINGS) break;
+      if (this.visit(context, region) && ++repairs >= MAX_REPAIRS) break;
     }
     this.nextKey = batch[visited - 1]?.region.endKey ?? '';
     const isRoundOver = this.nextKey === '' || (visited === batch.length && visited < BATCH);

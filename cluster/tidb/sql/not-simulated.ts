@@ -13,7 +13,7 @@
  * - Listings: the tables in INFORMATION_SCHEMA.TABLES, the warnings after error 1235. TiDB: include
  *   features that are not simulated. Here: omit them; error 1235 is among the warnings (those
  *   features do not exist here).
- * - `tidb_enable_1pc`, `tidb_enable_async_commit`. TiDB: OFF on a server with the embedded store.
+ * - `tidb_enable_1pc`, `tidb_enable_async_commit`. TiDB: OFF on a server with unistore.
  *   Here: ON (as on a cluster with TiKV).
  * - `MID(string, position)` before v8.5. TiDB: error 1582: the length is required. Here: the rest
  *   of the string, as in v8.5 (it is parsed as SUBSTRING).

@@ -51,7 +51,7 @@ function parse(text: string): Goroutine {
   const frames = text
     .slice(text.indexOf('\n') + 1)
     .replaceAll(/\([^()\n]*\)$| \+0x[\da-f]+$| in goroutine \d+$/gm, '');
-  // A wait in the client library or in the embedded store ends with a response or a timeout.
+  // A wait in the client library or in unistore ends with a response or a timeout.
   const waiter = functionsOf(frames).find((name) => !RUNTIME.test(name)) ?? '';
   const isInTidb = waiter.includes('pingcap/tidb/') && !waiter.includes('unistore');
   const isThrottled = waiter.endsWith('(*RateLimit).GetToken');

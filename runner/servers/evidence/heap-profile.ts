@@ -43,7 +43,7 @@ export function parseHeapProfile(compressed: Uint8Array): HeapProfile {
       .slice(0, FRAMES)
       .map((id) => locations.get(id))
       .join('\n');
-    // The embedded store's caches would be in TiKV's process.
+    // Unistore's caches would be in TiKV's process.
     if (stack.includes('unistore')) continue;
     if (!stack.includes('/executor') && !keepsParameter(stack)) continue;
     const site = cached(sites, stack, () => ({ live: 0, allocated: 0 }));

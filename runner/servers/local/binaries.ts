@@ -8,7 +8,7 @@ import { findProgram } from '../find-program.ts';
 
 const COMPONENTS: readonly NodeKind[] = ['pd', 'tikv', 'tidb'];
 
-/** Without `storage`, TiDB runs on its embedded store. */
+/** Without `storage`, TiDB runs on unistore. */
 export interface Binaries {
   readonly tidb: string;
   readonly storage?: { readonly pd: string; readonly tikv: string };

@@ -10,7 +10,7 @@ import {
 } from '../../tidb/index.ts';
 
 /** The results of the memory audits of all nodes. */
-export class MemoryFindings {
+export class MemoryAuditLog {
   /** Statements that began. */
   statements = 0;
   /** How often the bytes of each holder were compared with its tracker. */
