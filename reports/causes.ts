@@ -86,21 +86,26 @@ function dayOf({ startedAt }: Pick<Occurrence, 'startedAt'>): number {
 /** The signatures of a failed run. */
 export interface Signatures {
   readonly signature: string;
-  /** Signatures of the other checks that failed in the same run. */
+  /** Signatures of the other rules that the same run, or its replay, has violated. */
   readonly also?: readonly string[];
 }
 
 /**
  * Maps each signature to the most frequent signature of the same defect, because several checks can
- * detect one defect. Two signatures are merged if at least half of the runs with the rarer one also
- * have the other.
+ * detect one defect. Two signatures are merged if at least half of the runs that either one decided
+ * also have the other. The evidence is often on one side only: a run goes on after a failed audit,
+ * but ends at an invariant.
  */
 export function defectsOf(failedRuns: readonly Signatures[]): ReadonlyMap<string, string> {
   const runs = groupBy(failedRuns, ({ signature }) => signature);
+  const accompanies = (other: string, signature: string): boolean => {
+    const alike = runs.get(signature) ?? [];
+    return 2 * alike.filter(({ also }) => also?.includes(other)).length >= alike.length;
+  };
   const defects = new Map<string, string>();
-  for (const [signature, alike] of [...runs].sort(([, a], [, b]) => b.length - a.length)) {
+  for (const [signature] of [...runs].sort(([, a], [, b]) => b.length - a.length)) {
     const known = [...defects].find(([other]) => {
-      return 2 * alike.filter(({ also }) => also?.includes(other)).length >= alike.length;
+      return accompanies(other, signature) || accompanies(signature, other);
     });
     defects.set(signature, known?.[1] ?? signature);
   }

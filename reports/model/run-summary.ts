@@ -143,6 +143,8 @@ export interface SummaryCheck {
   readonly rule?: string;
   /** Tells apart violations of that rule: the name of an anomaly, or the words of a server. */
   readonly variant?: string;
+  /** Ids of its other violated rules; absent if there are none. */
+  readonly alsoViolated?: readonly string[];
 }
 
 /** A defect that was deliberately enabled in the simulated cluster. */

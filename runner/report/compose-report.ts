@@ -261,6 +261,7 @@ function summaryOfCheck(check: CheckResult): SummaryCheck {
     ...(rules && { rules }),
     ...(rule && { rule }),
     ...(variant && { variant }),
+    ...(check.alsoViolated && { alsoViolated: check.alsoViolated.map((other) => other.rule) }),
   };
 }
 

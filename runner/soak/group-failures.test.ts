@@ -1,12 +1,12 @@
 import { describe, expect, test } from 'vitest';
 import { briefFinding, type ContractFinding } from '../../checker/contract/finding.ts';
 import { folderNameOf } from '../../checker/contract/signature.ts';
-import type { SummaryCheck } from '../../reports/model/run-summary.ts';
+import type { Headline, SummaryCheck } from '../../reports/model/run-summary.ts';
 import { sampleResult } from '../../testing/samples/sample-soak.ts';
 import { groupFailures } from './group-failures.ts';
 import { signaturesOf } from './soak-signature.ts';
 
-type Violated = Pick<SummaryCheck, 'name' | 'variant'>;
+type Violated = Pick<SummaryCheck, 'name' | 'variant' | 'alsoViolated'>;
 
 const wrongResult = (where: string): string =>
   folderNameOf(`wrong result: missing rows in ${where}`);
@@ -52,6 +52,39 @@ describe('the wrong results of one operator are one failure', () => {
       { name: 'ledger.same-answer', variant: wrongResult('HashAgg') },
     ];
     expect(failuresOf(both, both)).toHaveLength(2);
+  });
+});
+
+describe('rules that one defect violates are one failure', () => {
+  const [AUDIT, INVARIANT] = [{ name: 'state.raft.progress' }, { name: 'raft.quorum' }];
+
+  test('if the runs of the audit go on to break the invariant, which ends the other runs', () => {
+    const both = [AUDIT, INVARIANT];
+    expect(failuresOf(both, both, [INVARIANT])).toEqual(['3 state.raft.progress']);
+  });
+
+  test('but not if they only meet in a few runs', () => {
+    expect(failuresOf([AUDIT, INVARIANT], [AUDIT], [AUDIT], [INVARIANT])).toEqual([
+      '3 state.raft.progress',
+      '1 raft.quorum',
+    ]);
+  });
+
+  test('if one check reports both', () => {
+    const locks = { name: 'state.regions.locks' };
+    const data = { name: 'state.regions.data', alsoViolated: [locks.name] };
+    expect(failuresOf([locks], [locks], [data])).toEqual(['3 state.regions.locks']);
+  });
+
+  test('if the replay has traced one to the other, and not only suspects it', () => {
+    const check = 'ledger.total-zero';
+    const checks = [{ name: check, rule: check, verdict: 'invalid', cause: '' } as const];
+    const alsoWith = (link: Pick<Headline, 'symptom' | 'suspect'>) => {
+      const headline = { evidence: { subRule: 'txn.response.read' }, ...link } as Headline;
+      return signaturesOf({ verdict: 'invalid', cause: '', check, checks, headline }).also;
+    };
+    expect(alsoWith({ symptom: 'the total is 7' })).toEqual(['txn.response.read']);
+    expect(alsoWith({ suspect: 'tikv-0 omitted a row' })).toBeUndefined();
   });
 });
 

@@ -86,6 +86,10 @@ export function signaturesOf(
   const further: FurtherFailure[] = others.filter((one) => isOfFinding(one.signature));
   const symptoms = others.filter((one) => !isOfFinding(one.signature));
   const [first, ...rest] = symptoms;
+  const alsoOf = (alike: readonly Signatures[]): Pick<Signatures, 'also'> => {
+    const also = new Set([...alike.map((one) => one.signature), ...unreportedRules(summary)]);
+    return also.size === 0 ? {} : { also: [...also] };
+  };
   if (first !== undefined && isOfFinding(signature)) further.push({ ...first, ...alsoOf(rest) });
   return {
     signature,
@@ -94,8 +98,10 @@ export function signaturesOf(
   };
 }
 
-function alsoOf(symptoms: readonly Signatures[]): Pick<Signatures, 'also'> {
-  return symptoms.length === 0 ? {} : { also: symptoms.map(({ signature }) => signature) };
+/** A check reports only its first violated rule, and the cause of a symptom shows in the replay. */
+function unreportedRules({ checks, headline }: Pick<RunSummary, 'checks' | 'headline'>): string[] {
+  const traced = headline?.symptom === undefined ? undefined : headline.evidence?.subRule;
+  return [...checks.flatMap(({ alsoViolated = [] }) => alsoViolated), traced ?? []].flat();
 }
 
 function isOfFinding(signature: string): boolean {

@@ -12,6 +12,8 @@ import type { SoakReport } from '../../runner/soak/soak-report.ts';
 import type { Figures } from './figures.ts';
 import { shuffled } from './shuffled.ts';
 
+/** Selects the defects. After a change to the grouping, choose a sample that did not suggest it. */
+const SAMPLE = 'second';
 const NIGHTS = 20;
 const SEEDS_PER_NIGHT = 30;
 
@@ -25,7 +27,7 @@ export async function defectIdentity(program: string): Promise<Figures> {
   rmSync(STORES, { recursive: true, force: true });
   const nights: SoakReport[] = [];
   let lastSoak: string | undefined;
-  for (const [at, defect] of shuffled(Object.keys(BUGS), 'identity').entries()) {
+  for (const [at, defect] of shuffled(Object.keys(BUGS), SAMPLE).entries()) {
     if (nights.length > NIGHTS) break;
     const store = join(STORES, defect);
     if (lastSoak !== undefined) cpSync(lastSoak, join(store, 'soak', '0'), { recursive: true });
