@@ -21,8 +21,34 @@ export function isPassiveWorker(stack: string): boolean {
   return PASSIVE.test(stack);
 }
 
-export function closesOperator(stack: string): boolean {
+const CALLS_OPERATOR = /internal\/exec\.(?:Next|Close)$/m;
+
+export function callsOperator(stack: string): boolean {
+  return CALLS_OPERATOR.test(stack);
+}
+
+/**
+ * The stack of a hung statement that shows the cause: that of an operator that cannot close, or
+ * else of the lowest one that waits. Those above it only wait for their input.
+ *
+ * @param stacks the connection's first
+ */
+export function hungStack(stacks: readonly string[]): string | undefined {
+  const ofOperators = stacks.filter(callsOperator);
+  const isLowest = (stack: string): boolean =>
+    !ofOperators.some((other) => other !== stack && fetchesInputFor(other, stack));
+  return stacks.find(closesOperator) ?? ofOperators.find(isLowest) ?? stacks[0];
+}
+
+function closesOperator(stack: string): boolean {
   return tidbFrames(stack).includes('executor/internal/exec.Close');
+}
+
+/** Whether a worker was started by the kind of operator in which another goroutine waits. */
+function fetchesInputFor(worker: string, waiting: string): boolean {
+  const operator = /\(\*\w+Exec(?:utor)?\)/.exec(waiting)?.[0];
+  const origin = worker.split(CALLS_OPERATOR).at(-1) ?? '';
+  return operator !== undefined && origin.includes(operator);
 }
 
 /** Whether a goroutine waits for the workers of a coprocessor request. */

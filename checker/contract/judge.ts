@@ -20,7 +20,7 @@ import { codeOf, isRuntimeError, quotaEnding } from './errors.ts';
 import { type ExecutionRecord, hasResult, isBreaching } from './execution.ts';
 import { type ContractProblem, worstFirst } from './finding.ts';
 import {
-  closesOperator,
+  hungStack,
   isPassiveWorker,
   keepsParameter,
   tidbFrames,
@@ -148,8 +148,7 @@ function lostSession(record: ExecutionRecord, hasPanicked: boolean): ContractPro
 function hang(record: ExecutionRecord): ContractProblem | undefined {
   const { ending, error, blocked = [] } = record;
   if (ending !== 'hung') return undefined;
-  // The connection may only wait for a worker that cannot close its operator.
-  const frame = topFrame(blocked.find(closesOperator) ?? blocked[0] ?? '');
+  const frame = topFrame(hungStack(blocked) ?? '');
   const ofConnection = topFrame(blocked[0] ?? '');
   return {
     kind: 'hang',

@@ -55,6 +55,16 @@ export const TIDB_DEFECTS: readonly TidbDefect[] = [
     needs: { plan: /CTEFullScan/, hasFullStorage: true },
   },
   {
+    signatures: [
+      'wrong result: missing rows in MergeJoin',
+      'worker panic: chunk.Chunk.AppendPartialRow',
+    ],
+    description:
+      'A merge join ignores that its spill failed when the temporary storage is full, and loses rows or dereferences nil.',
+    triggers: ['full storage'],
+    needs: { plan: /MergeJoin/, hasFullStorage: true },
+  },
+  {
     signatures: ['dead server: session.session.SetMemoryFootprintChangeHook'],
     description: 'KILL QUERY crashes the server if it arrives just after a locking read.',
     script: 'kill-crashes-server.sql',
@@ -104,7 +114,7 @@ export const TIDB_DEFECTS: readonly TidbDefect[] = [
     needs: { hasFullStorage: true },
   },
   {
-    signatures: ['hang: aggregate.HashAggExec.parallelExec'],
+    signatures: ['hang: executor.ShuffleExec.Next'],
     description: 'A parallel window in a correlated subquery hangs, under any quota.',
     script: 'window-in-subquery-hangs.sql',
     isNotSearched: true,

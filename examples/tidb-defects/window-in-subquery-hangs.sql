@@ -1,4 +1,4 @@
--- hang: aggregate.HashAggExec.parallelExec, on SELECT with a window function and ORDER BY
+-- hang: executor.ShuffleExec.Next, on SELECT with a window function and ORDER BY
 -- TiDB v9.0.0-beta.2.pre-g9a5c8821c6: failed in 10 of 10 repetitions
 -- Run it on an empty database: mysql --comments --force -h 127.0.0.1 -P 4000 -u root test < repro.sql
 -- Expected: a result, a cancellation, or an end after KILL

@@ -22,6 +22,9 @@ import type { Pressure, ReferenceExecution, ScenarioRunner } from './scenario-ru
 /** The executions of one experiment. */
 const ATTEMPTS = 4;
 
+/** The range of quotas under which a statement spills and completes can be narrow. */
+const QUOTA_STEP = 1.1;
+
 interface Experiment {
   readonly reference: ReferenceExecution;
   readonly pressure: Pressure;
@@ -67,13 +70,15 @@ export class Attributor {
   }
 
   private locate({ reference, pressure }: Experiment): Promise<Attribution | undefined> {
-    const { quotaBytes, event, eventAt } = pressure;
+    const { event, eventAt } = pressure;
+    let { quotaBytes } = pressure;
     // Any other event would end the statement at a point at which it has only a part of its rows.
     const spill = event === 'forced spill' && eventAt !== undefined && { event, eventAt };
     return locateByRows(async (isPressured) => {
       const limit = isPressured ? { quotaBytes, ...spill } : undefined;
       const { record, plan } = await this.runner.analyze(reference, limit);
       this.report(record);
+      if (isPressured) quotaBytes = nearerToSpill(quotaBytes, record);
       return plan && { plan, spilledBy: record.spilledBy };
     });
   }
@@ -116,6 +121,12 @@ export class Attributor {
     const quotaBytes = Math.ceil((pressure.quotaBytes * plainer.needBytes) / reference.needBytes);
     return { reference: plainer, pressure: { ...pressure, quotaBytes } };
   }
+}
+
+/** EXPLAIN ANALYZE returns no rows to a client or a cursor, so it spills under another quota. */
+function nearerToSpill(quotaBytes: number, { ending }: ExecutionRecord): number {
+  if (ending === 'cancelled') return Math.ceil(quotaBytes * QUOTA_STEP);
+  return ending === 'completed' ? Math.ceil(quotaBytes / QUOTA_STEP) : quotaBytes;
 }
 
 /** Replaces each call of some aggregate functions by `COUNT(*)`. */

@@ -1,6 +1,7 @@
 /** The goroutines of statements in a dump of `/debug/pprof/goroutine?debug=2`. */
 
 import {
+  callsOperator,
   functionsOf,
   isPassiveWorker,
   tidbFrames,
@@ -74,16 +75,16 @@ function isCalledBySession(frames: string): boolean {
 
 const STACKS_SHOWN = 6;
 
-/** These show even beyond that number, because the lowest operator that waits may be the cause. */
-const CALLS_OPERATOR = /internal\/exec\.(?:Next|Close)$/m;
-
-/** Each distinct stack once, with its number: the connection's, then operators', then readers'. */
+/**
+ * Each distinct stack once, with its number: the connection's, then operators', then readers'. No
+ * operator's is left out, because the lowest one that waits may be the cause.
+ */
 export function distinctStacks(goroutines: readonly Goroutine[]): string[] {
   const rankOf = ({ role, stack }: Goroutine): string => {
     return role === 'connection' ? '' : `${Number(isPassiveWorker(stack))} ${topFrame(stack)}`;
   };
   const ordered = goroutines.toSorted((a, b) => (rankOf(a) < rankOf(b) ? -1 : 1));
   return [...groupBy(ordered, ({ stack }) => stack)]
-    .filter(([stack], at) => at < STACKS_SHOWN || CALLS_OPERATOR.test(stack))
+    .filter(([stack], at) => at < STACKS_SHOWN || callsOperator(stack))
     .map(([stack, { length }]) => stack.replace('goroutine ', `goroutine ×${length} `));
 }

@@ -99,6 +99,22 @@ test('a hang is named after the operator that cannot close, also if a worker clo
   expect(signaturesOf({ ending: 'hung', blocked })).toEqual(['hang: aggregate.HashAggExec.Close']);
 });
 
+test('a hang is named after the lowest operator that waits, whichever are above it', () => {
+  const NEXT = 'executor/internal/exec.Next';
+  const below = (operator: string, waiting: string): string =>
+    `${waitIn(waiting, NEXT)}\ncreated by github.com/pingcap/tidb/pkg/${operator}.prepare`;
+  const [projection, aggregation] = ['executor.(*ProjectionExec)', 'executor.(*HashAggExec)'];
+  const shuffle = 'executor.(*ShuffleExec).Next';
+  const connection = waitIn(`${projection}.parallelExecute`, NEXT);
+  const plans = [
+    [connection, below(projection, shuffle)],
+    [connection, below(projection, `${aggregation}.parallelExec`), below(aggregation, shuffle)],
+    [waitIn(shuffle, NEXT), waitIn('executor.(*ShuffleExec).fetchDataAndSplit')],
+  ];
+  for (const blocked of plans)
+    expect(signaturesOf({ ending: 'hung', blocked })).toEqual(['hang: executor.ShuffleExec.Next']);
+});
+
 test('a stall at a reader has one signature, whichever operators wait for it', () => {
   const join = waitIn('executor/join.wait4BuildSide');
   const reader = waitIn('store/copr.(*copIterator).recvFromRespCh');
