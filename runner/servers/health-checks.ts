@@ -5,6 +5,7 @@ import { SqlError } from '../../cluster/shared/errors.ts';
 import type { HostAndPort } from '../settings/address.ts';
 import { type HealthCheck, SlowServer } from './health-probe.ts';
 import { MysqlSession, type SessionOptions } from './mysql-session.ts';
+import { withTimeout } from './timeout.ts';
 
 const TIMEOUT_MS = 1000;
 
@@ -60,7 +61,7 @@ export function portCheck({ host, port }: HostAndPort): HealthCheck {
     async run() {
       const socket = connect({ host, port });
       try {
-        await once(socket, 'connect', { signal: AbortSignal.timeout(TIMEOUT_MS) });
+        await withTimeout(once(socket, 'connect'), TIMEOUT_MS);
       } finally {
         socket.destroy();
       }
@@ -75,13 +76,10 @@ export function portCheck({ host, port }: HostAndPort): HealthCheck {
 export function httpCheck({ host, port }: HostAndPort, path: string): HealthCheck {
   return {
     async run() {
-      const socket = connect({ host, port, timeout: PATIENT_MS });
-      socket.on('timeout', () =>
-        socket.destroy(new Error(`no response within ${PATIENT_MS / 1000} s`)),
-      );
+      const socket = connect({ host, port });
       socket.write(`GET ${path} HTTP/1.0\r\n\r\n`);
       try {
-        await once(socket, 'readable');
+        await withTimeout(once(socket, 'readable'), PATIENT_MS);
       } finally {
         socket.destroy();
       }

@@ -1,6 +1,12 @@
 import { once } from 'node:events';
-import { type IncomingHttpHeaders, type IncomingMessage, request } from 'node:http';
+import {
+  type ClientRequest,
+  type IncomingHttpHeaders,
+  type IncomingMessage,
+  request,
+} from 'node:http';
 import { buffer } from 'node:stream/consumers';
+import { withTimeout } from './timeout.ts';
 
 interface HttpResult {
   readonly status: number;
@@ -19,16 +25,19 @@ export async function httpRequest(
   method = 'GET',
   body?: string,
 ): Promise<HttpResult> {
-  const signal = AbortSignal.timeout(timeoutMs);
   // An error after the headers also ends the response, and is thrown from there.
-  const sent = request(url, { method, signal, agent: false }).on('error', () => {});
+  const sent = request(url, { method, agent: false }).on('error', () => {});
   try {
-    const [response] = (await once(sent.end(body), 'response')) as [IncomingMessage];
-    const { statusCode: status = 0, headers } = response;
-    return { status, isOk: status >= 200 && status < 300, headers, body: await buffer(response) };
+    return await withTimeout(resultOf(sent.end(body)), timeoutMs);
   } catch (error) {
-    if (signal.aborted) throw new Error(`no response within ${timeoutMs / 1000} s`);
+    sent.destroy();
     // A name with several addresses fails with one error for each, and no message of its own.
     throw error instanceof AggregateError ? error.errors[0] : error;
   }
+}
+
+async function resultOf(sent: ClientRequest): Promise<HttpResult> {
+  const [response] = (await once(sent, 'response')) as [IncomingMessage];
+  const { statusCode: status = 0, headers } = response;
+  return { status, isOk: status >= 200 && status < 300, headers, body: await buffer(response) };
 }

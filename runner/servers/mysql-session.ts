@@ -15,6 +15,7 @@ import { ConnectionLost, SqlError } from '../../cluster/shared/errors.ts';
 import type { QueryResult, Session } from '../../cluster/shared/session.ts';
 import { parseDecimal } from '../../cluster/tidb/language.ts';
 import { RawCommands, STATUS } from './raw-commands.ts';
+import { startTimeout } from './timeout.ts';
 
 export interface SessionOptions extends ConnectionOptions {
   /** In milliseconds; 0: no limit, and no timer. */
@@ -55,15 +56,27 @@ export class MysqlSession implements Session {
    */
   static open({ statementTimeout, ...options }: SessionOptions): Promise<MysqlSession> {
     return new Promise((resolve, reject) => {
-      const connection = createConnection({ ...CONNECTION_DEFAULTS, ...options });
-      connection.on('connect', () => resolve(new MysqlSession(connection, statementTimeout)));
-      // Later errors reach the statement in flight; without a listener they would end the process.
-      connection.on('error', (error) => {
+      const connection = createConnection({
+        ...CONNECTION_DEFAULTS,
+        ...options,
+        connectTimeout: 0,
+      });
+      const fail = (error: Error): void => {
+        cancelTimeout?.();
         destroy(connection);
         const failure = failureOf(error as QueryError);
         if (failure instanceof SqlError) reject(failure);
         else reject(new ConnectionLost(`cannot connect: ${error.message}`));
+      };
+      const timeOut = (): void => fail(new Error('connect ETIMEDOUT'));
+      const { connectTimeout } = options;
+      const cancelTimeout = connectTimeout ? startTimeout(connectTimeout, timeOut) : undefined;
+      connection.on('connect', () => {
+        cancelTimeout?.();
+        resolve(new MysqlSession(connection, statementTimeout));
       });
+      // Later errors reach the statement in flight; without a listener they would end the process.
+      connection.on('error', fail);
     });
   }
 
@@ -77,18 +90,16 @@ export class MysqlSession implements Session {
     if (this.isClosed) return Promise.reject(new ConnectionLost('MySQL server has gone away'));
     return new Promise((resolve, reject) => {
       this.abandon = reject;
-      let hasResponse = false;
       const timeOut = (): void => {
-        if (hasResponse) return;
         reject(new ConnectionLost(NO_RESPONSE));
         this.close();
       };
-      // The response may have arrived while this process was busy.
-      const timer = timeoutMs && setTimeout(() => setImmediate(timeOut), timeoutMs).unref();
+      const cancelTimeout = timeoutMs
+        ? startTimeout(timeoutMs, timeOut, { ref: false })
+        : undefined;
       const options = { sql, rowsAsArray: true, typeCast };
       this.connection.query(options, (error: QueryError | null, result, fields) => {
-        hasResponse = true;
-        clearTimeout(timer);
+        cancelTimeout?.();
         const status = (result as Partial<ResultSetHeader> | undefined)?.serverStatus;
         if (error !== null) this.isInTransaction = undefined;
         else if (status !== undefined)

@@ -1,4 +1,4 @@
-import { setTimeout as sleep } from 'node:timers/promises';
+import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
 import {
   isListed,
   type MeasuredStatement,
@@ -52,8 +52,10 @@ export class RealConnection implements ObservedConnection {
     return this.observer.node.reports.cluster.nowUs();
   }
 
-  sleepUs(us: number): Promise<void> {
-    return sleep(us / 1000);
+  /** A response that has arrived while this process was busy is read before the sleep ends. */
+  async sleepUs(us: number): Promise<void> {
+    await sleep(us / 1000);
+    await setImmediate();
   }
 
   excuseFor(symptom: Symptom, fromUs: number): Excuse | undefined {

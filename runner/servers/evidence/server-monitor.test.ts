@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { notExamined } from '../../../checker/contract/contract-checker.ts';
 import type { ExecutionRecord } from '../../../checker/contract/execution.ts';
 import { judge } from '../../../checker/contract/judge.ts';
@@ -175,6 +175,25 @@ test('one dump shows no leak, even if it takes longer than the patience', async 
   const status = { address: 'db:10080', goroutines, heap: async () => undefined };
   const { monitor } = await watched({ status });
   expect((await monitor.leaks('first')).size).toBe(0);
+});
+
+test('the duration of a slow dump makes neither a hang nor an orphan', async () => {
+  let nowMs = 0;
+  const clock = vi.spyOn(performance, 'now').mockImplementation(() => nowMs);
+  onTestFinished(() => clock.mockRestore());
+  const dumps: [stacks: string, tookMs: number][] = [];
+  const goroutines = async () => {
+    const [stacks, tookMs] = dumps.shift() ?? ['', 0];
+    nowMs += tookMs;
+    return statementGoroutines(`${IDLE}\n${stacks}`);
+  };
+  const status = { address: 'db:10080', goroutines, heap: async () => undefined };
+  const { monitor } = await watched({ status });
+  dumps.push([HANG, 1000], [HANG, 1], [HANG, 1000]);
+  expect(await monitor.blockedStacks(true)).toBeUndefined();
+  dumps.push([LEAK, 1], [LEAK, 1000], [LEAK, 1]);
+  const orphans = async () => (await monitor.orphans(Infinity, 'first')).size;
+  expect([await orphans(), await orphans(), await orphans()]).toEqual([0, 0, 1]);
 });
 
 test('the files and goroutines of a hung statement count against no later one', async () => {

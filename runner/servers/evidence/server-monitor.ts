@@ -125,6 +125,8 @@ export class ServerMonitor<Origin> {
    * @param runningSinceMs by the process list, which omits other users and the server's own SQL
    */
   async orphans(runningSinceMs: number, latest: Origin): Promise<Map<Origin, Leak>> {
+    // A dump may show any moment of its duration, so that does not count as patience.
+    const lookedMs = performance.now();
     const { files, goroutines } = await this.look(latest);
     const nowMs = performance.now();
     const seenMs = (key: string): number => this.seenMs.get(key) ?? nowMs;
@@ -138,7 +140,7 @@ export class ServerMonitor<Origin> {
     const orphaned = this.undecided.filter((key) => seenMs(key) < ownedSinceMs);
     this.orphanedMs = new Map(orphaned.map((key) => [key, this.orphanedMs.get(key) ?? nowMs]));
     const isLasting = (key: string): boolean =>
-      nowMs - (this.orphanedMs.get(key) ?? Infinity) >= this.patience.firstMs;
+      lookedMs - (this.orphanedMs.get(key) ?? Infinity) >= this.patience.firstMs;
     const lasting = {
       files: files.filter(isLasting),
       goroutines: goroutines.filter(({ id }) => isLasting(id)),
@@ -180,8 +182,9 @@ export class ServerMonitor<Origin> {
    * @param wasKilled a place that blocks a statement until its KILL need not block it afterwards
    */
   async blockedStacks(wasKilled: boolean): Promise<string[] | undefined> {
-    const fromMs = performance.now();
     let stuck = await this.newGoroutines();
+    const fromMs = performance.now();
+    let lookedMs = fromMs;
     for (let dumps = 1; ; dumps++) {
       const connections = stuck.filter(({ role, isBlocked }) => role === 'connection' && isBlocked);
       const isMoving = stuck.some(({ role, isBlocked }) => role === 'worker' && !isBlocked);
@@ -190,7 +193,7 @@ export class ServerMonitor<Origin> {
         .filter(({ isBlocked }) => isBlocked)
         .map(({ stack }) => `${wasKilled ? 'hang' : 'stall'} ${topFrame(stack)}`);
       const waitMs = this.patienceWith(places);
-      if (dumps >= 3 && performance.now() - fromMs >= waitMs) {
+      if (dumps >= 3 && lookedMs - fromMs >= waitMs) {
         this.confirm(places);
         return distinctStacks(stuck.filter(({ isBlocked }) => isBlocked));
       }
@@ -198,6 +201,7 @@ export class ServerMonitor<Origin> {
       const stacks = new Map(
         stuck.filter(({ isBlocked }) => isBlocked).map(({ id, stack }) => [id, stack]),
       );
+      lookedMs = performance.now();
       stuck = (await this.newGoroutines()).filter(
         ({ id, parent = '' }) => stacks.has(id) || stacks.has(parent),
       );
