@@ -52,6 +52,8 @@ export interface ObservedConnection {
   isOnlySlow?(): boolean;
   /** The stacks of the running statement if none of its goroutines can run; absent: not visible. */
   blockedStacks?(wasKilled: boolean): Promise<readonly string[] | undefined>;
+  /** The stack of the operator that a hung statement keeps running in, if there is one. */
+  spinningStack?(): Promise<string | undefined>;
   /** Passes an execution to the judge once it has ended. The run waits for that. */
   report(execution: Promise<ExecutionRecord>): Promise<void>;
 }

@@ -50,7 +50,10 @@ export interface PressureOutcome<Result> {
   readonly allocations?: number | undefined;
 }
 
-type Ending = Pick<ExecutionRecord, 'ending' | 'error' | 'blocked' | 'event' | 'session'>;
+type Ending = Pick<
+  ExecutionRecord,
+  'ending' | 'error' | 'blocked' | 'spinning' | 'event' | 'session'
+>;
 type Response<Result> = Ending & Pick<PressureOutcome<Result>, 'result' | 'thrown'>;
 
 /** Rejects only if the server fails before the statement is sent. */

@@ -2,7 +2,7 @@ import type { Attribution } from '../../checker/contract/execution.ts';
 import { type AnalyzedPlan, attributeByRows } from '../../checker/contract/row-counts.ts';
 
 /** Many wrong results are races, so one execution may not show them again. */
-const ATTEMPTS = 8;
+const ATTEMPTS = 12;
 
 /** Two executions without pressure show which numbers of rows vary anyway. */
 const REFERENCES = 2;

@@ -29,7 +29,7 @@ export interface TimeLimits {
 }
 
 /** The outcome of a statement that timed out, hung or was interrupted. */
-export interface Overdue extends Pick<ExecutionRecord, 'blocked'> {
+export interface Overdue extends Pick<ExecutionRecord, 'blocked' | 'spinning'> {
   readonly ending: 'timed out' | 'hung' | 'interrupted';
   readonly error: string;
 }
@@ -125,7 +125,8 @@ export class Supervisor {
     if (!wasSent || !isStillListed)
       return { ending: 'timed out', error: `no response within ${limit}, and ${running}` };
     const error = `it reached ${limit}, and ${name} still had no response ${span(killLimitUs)} after KILL`;
-    return { ending: 'hung', error };
+    const spinning = this.connection.spinningStack && (await this.connection.spinningStack());
+    return { ending: 'hung', error, ...(spinning && { spinning }) };
   }
 
   /** A fault postpones the decision until after its heal, so none has to excuse a hang. */

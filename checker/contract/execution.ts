@@ -130,6 +130,8 @@ export interface ExecutionRecord extends Observation, Aftermath {
   readonly contents?: 'unchanged' | 'changed';
   /** Of a hung statement: the stacks of its goroutines, that of the connection first. */
   readonly blocked?: readonly string[];
+  /** Of a hung statement that is not blocked: the stack of the operator that keeps running. */
+  readonly spinning?: string;
   /** Only on the simulation: the time since its last allocation minus the stores' queue time. */
   readonly idleSeconds?: number;
   readonly liveMemory?: LiveMemory;

@@ -92,17 +92,21 @@ test('the list for the next run has the other signatures of a known defect', () 
   expect(summaryOf([NO_ROWS]).expectedNext).toEqual(['wrong result: missing rows in HashAgg']);
 });
 
-test('a breach that a row container lets pass is one finding for all its users', () => {
+test('a breach that passes is one finding for all row containers, and one for all cursors', () => {
   const passed = (...operators: string[]): Seen => ({
     operators,
     spilledBy: ['RowContainer'],
     enforcement: 'cancels',
     memoryBytes: 2 ** 26,
   });
-  expect(newOnes([passed('Cursor'), passed('MergeJoin', 'Cursor')])).toEqual([
+  expect(newOnes([passed('CTE'), passed('HashJoin', 'MergeJoin')])).toEqual([
     'excess memory: not cancelled in RowContainer',
   ]);
-  expect(newOnes([passed('Cursor')], ['excess memory: not cancelled in Cursor'])).toEqual([]);
+  expect(newOnes([passed('CTE')], ['excess memory: not cancelled in CTE'])).toEqual([]);
+  const withoutSpill = { ...passed('HashAgg', 'Cursor'), spilledBy: [] };
+  expect(newOnes([passed('MergeJoin', 'Cursor'), withoutSpill])).toEqual([
+    'excess memory: not cancelled in Cursor',
+  ]);
 });
 
 describe('a signature of 0.4.0', () => {

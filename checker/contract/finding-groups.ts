@@ -1,6 +1,7 @@
 import { cached } from '../../base/cached.ts';
 import { type ExecutionRecord, hasDegraded } from './execution.ts';
 import { type ContractFinding, type ContractProblem, worstFirst } from './finding.ts';
+import { isMarginalExcess } from './judge.ts';
 import { signaturesOfSameDefect } from './known-defects.ts';
 import { suspectsAmong } from './operators.ts';
 import { isPlainSql } from './scenario.ts';
@@ -178,9 +179,11 @@ function isEasier(a: Example, b: Example): boolean {
 }
 
 /** The obstacles to repeating an execution, the most important first. */
-function difficultiesOf({ record: { scenario, sql }, hits }: Example): number[] {
+function difficultiesOf({ problem, record, hits }: Example): number[] {
+  const { scenario, sql } = record;
   return [
     Number(scenario === undefined),
+    Number(problem.kind === 'excess memory' && isMarginalExcess(record)),
     -Math.min(hits, RELIABLE_HITS - 1),
     Number(scenario !== undefined && !isPlainSql(scenario)),
     Number(scenario?.event !== undefined) + Object.keys(scenario?.server ?? {}).length,

@@ -28,6 +28,16 @@ export function callsOperator(stack: string): boolean {
 }
 
 /**
+ * A running goroutine's stack from its innermost operator on, because the functions that a loop
+ * calls differ from dump to dump. Empty if it is in no operator.
+ */
+export function fromOperator(stack: string): string {
+  const [header, ...frames] = stack.split(/\n(?=\S)/);
+  const caller = frames.findIndex(callsOperator);
+  return caller < 1 ? '' : [header, ...frames.slice(caller - 1)].join('\n');
+}
+
+/**
  * The stack of a hung statement that shows the cause: that of an operator that cannot close, or
  * else of the lowest one that waits. Those above it only wait for their input.
  *

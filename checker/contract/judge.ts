@@ -146,18 +146,24 @@ function lostSession(record: ExecutionRecord, hasPanicked: boolean): ContractPro
 }
 
 function hang(record: ExecutionRecord): ContractProblem | undefined {
-  const { ending, error, blocked = [] } = record;
+  const { ending, error, blocked = [], spinning } = record;
   if (ending !== 'hung') return undefined;
+  const facts = {
+    kind: 'hang',
+    rule: 'quota.ends',
+    expected: 'a result, a cancellation, or an end after KILL',
+    observed: `the statement never ended: ${error}`,
+  } as const;
+  const withoutStack = { symptom: 'KILL has no effect', suspects: suspectsOf(record) };
+  const loop = topFrame(spinning ?? '');
+  if (spinning !== undefined && loop !== undefined)
+    return { ...facts, symptom: loop, stack: spinning, former: withoutStack };
   const frame = topFrame(hungStack(blocked) ?? '');
   const ofConnection = topFrame(blocked[0] ?? '');
   return {
-    kind: 'hang',
-    rule: 'quota.ends',
-    symptom: frame ?? 'KILL has no effect',
-    ...(frame === undefined ? { suspects: suspectsOf(record) } : { stack: blocked.join('\n\n') }),
+    ...facts,
+    ...(frame === undefined ? withoutStack : { symptom: frame, stack: blocked.join('\n\n') }),
     ...(ofConnection !== undefined && { former: { symptom: ofConnection } }),
-    expected: 'a result, a cancellation, or an end after KILL',
-    observed: `the statement never ended: ${error}`,
   };
 }
 
@@ -253,6 +259,12 @@ function allowedPeak(quotaBytes: number): number {
 
 export function isFarAboveQuota({ quotaBytes, memoryBytes = 0 }: ExecutionRecord): boolean {
   return quotaBytes > 0 && memoryBytes > allowedPeak(quotaBytes);
+}
+
+/** Whether a peak is so near the bound that a reader would dismiss it as an example. */
+export function isMarginalExcess(record: ExecutionRecord): boolean {
+  const { quotaBytes, memoryBytes = 0 } = record;
+  return isFarAboveQuota(record) && memoryBytes < 1.5 * allowedPeak(quotaBytes);
 }
 
 function unenforcedQuota(record: ExecutionRecord): ContractProblem | undefined {

@@ -30,7 +30,7 @@ export function signaturesOfSameDefect(finding: ContractFinding): string[] {
   return signatures.flatMap((signature) => {
     if (signature.startsWith('wrong result: '))
       return triggers.map((trigger) => `${signature} with ${trigger}`);
-    return signature.includes(' panic: ') ? [signature] : [];
+    return /^(?:\w+ panic|hang): /.test(signature) ? [signature] : [];
   });
 }
 

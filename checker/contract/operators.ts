@@ -55,12 +55,14 @@ export function suspectsAmong(
 
 /**
  * The owners of the spill actions that may have let a breach pass. The users of a row container
- * share its action, so they are one suspect.
+ * share its action, so they are one suspect. Through a cursor, TiDB lets a breach of any operator
+ * pass, even with spills turned off, so such an execution says nothing about the others.
  */
 export function spillActionsAmong(
   operators: readonly string[] = [],
   spilledBy: readonly string[] = [],
 ): readonly string[] {
+  if (operators.includes(CURSOR)) return [CURSOR];
   const owners = suspectsAmong(operators, spilledBy).map((name) =>
     maySpillContainer(name, spilledBy) ? ROW_CONTAINER : name,
   );

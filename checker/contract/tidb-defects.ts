@@ -114,7 +114,7 @@ export const TIDB_DEFECTS: readonly TidbDefect[] = [
     needs: { hasFullStorage: true },
   },
   {
-    signatures: ['hang: executor.ShuffleExec.Next'],
+    signatures: ['hang: executor.ShuffleExec.Next', 'hang: executor.shuffleReceiver.Next'],
     description: 'A parallel window in a correlated subquery hangs, under any quota.',
     script: 'window-in-subquery-hangs.sql',
     isNotSearched: true,

@@ -173,6 +173,7 @@ function storedPartOf(record: SweepRecord): Execution {
     spilledBy,
     leakedGoroutines,
     blocked,
+    spinning,
     liveMemory,
     errorCaveat,
     enforcement,

@@ -17,13 +17,11 @@ import {
 } from '../../../checker/contract/triggers.ts';
 import { locateByRows } from '../../pressure/row-experiment.ts';
 import { ignoreFailure } from '../../responses.ts';
+import { ExperimentQuotas } from './experiment-quotas.ts';
 import type { Pressure, ReferenceExecution, ScenarioRunner } from './scenario-runner.ts';
 
 /** The executions of one experiment. */
 const ATTEMPTS = 4;
-
-/** The range of quotas under which a statement spills and completes can be narrow. */
-const QUOTA_STEP = 1.1;
 
 interface Experiment {
   readonly reference: ReferenceExecution;
@@ -48,7 +46,7 @@ export class Attributor {
     if (record.result !== 'different') return record;
     let attribution = this.known.get(failed.reference) ?? {};
     if (attribution.operators === undefined)
-      attribution = { ...attribution, ...(await this.locate(failed).catch(ignoreFailure)) };
+      attribution = { ...attribution, ...(await this.locate(failed, record).catch(ignoreFailure)) };
     const suspects = attribution.operators ?? suspectsAmong(record.operators, record.spilledBy);
     const ruledOut = [...(attribution.ruledOut ?? [])];
     let simplest = failed;
@@ -69,16 +67,22 @@ export class Attributor {
     return { ...record, attribution };
   }
 
-  private locate({ reference, pressure }: Experiment): Promise<Attribution | undefined> {
+  private locate(
+    { reference, pressure }: Experiment,
+    wrong: ExecutionRecord,
+  ): Promise<Attribution | undefined> {
     const { event, eventAt } = pressure;
-    let { quotaBytes } = pressure;
+    const quotas = new ExperimentQuotas(pressure.quotaBytes, reference.needBytes);
     // Any other event would end the statement at a point at which it has only a part of its rows.
     const spill = event === 'forced spill' && eventAt !== undefined && { event, eventAt };
     return locateByRows(async (isPressured) => {
-      const limit = isPressured ? { quotaBytes, ...spill } : undefined;
+      const limit = isPressured ? { quotaBytes: quotas.next(), ...spill } : undefined;
       const { record, plan } = await this.runner.analyze(reference, limit);
       this.report(record);
-      if (isPressured) quotaBytes = nearerToSpill(quotaBytes, record);
+      if (limit !== undefined) quotas.observe(limit.quotaBytes, record.ending);
+      // Another quota may make another operator spill, whose own defect would then be blamed.
+      const hasOtherSpill = record.spilledBy?.some((name) => !wrong.spilledBy?.includes(name));
+      if (limit && limit.quotaBytes !== pressure.quotaBytes && hasOtherSpill) return undefined;
       return plan && { plan, spilledBy: record.spilledBy };
     });
   }
@@ -121,12 +125,6 @@ export class Attributor {
     const quotaBytes = Math.ceil((pressure.quotaBytes * plainer.needBytes) / reference.needBytes);
     return { reference: plainer, pressure: { ...pressure, quotaBytes } };
   }
-}
-
-/** EXPLAIN ANALYZE returns no rows to a client or a cursor, so it spills under another quota. */
-function nearerToSpill(quotaBytes: number, { ending }: ExecutionRecord): number {
-  if (ending === 'cancelled') return Math.ceil(quotaBytes * QUOTA_STEP);
-  return ending === 'completed' ? Math.ceil(quotaBytes / QUOTA_STEP) : quotaBytes;
 }
 
 /** Replaces each call of some aggregate functions by `COUNT(*)`. */

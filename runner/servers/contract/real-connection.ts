@@ -143,6 +143,10 @@ export class RealConnection implements ObservedConnection {
     return isSerial || wasKilled ? monitor.blockedStacks(wasKilled) : undefined;
   }
 
+  spinningStack(): Promise<string | undefined> {
+    return this.observer.monitor.spinningStack();
+  }
+
   async report(execution: Promise<ExecutionRecord>): Promise<void> {
     const { record, ...times } = await this.observer.node.reports.timed(execution);
     const steps = this.parts.steps.recordOf(record.sql, record.quotaBytes);

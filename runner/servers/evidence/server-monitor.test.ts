@@ -115,6 +115,21 @@ test('a hang is named after the lowest operator that waits, whichever are above 
     expect(signaturesOf({ ending: 'hung', blocked })).toEqual(['hang: executor.ShuffleExec.Next']);
 });
 
+test('an endless loop is named after its operator, whichever function that calls', async () => {
+  const runIn = (operator: string, method: string): string =>
+    waitIn(
+      `executor.(*${operator}).${method}`,
+      `executor.(*${operator}).Next`,
+      'executor/internal/exec.Next',
+    ).replace('goroutine [select]', 'goroutine 9001 [runnable]');
+  const { monitor, dumps } = await watched();
+  dumps.push(runIn('WindowExec', 'enoughToProduce'), runIn('WindowExec', 'produce'));
+  const spinning = (await monitor.spinningStack()) ?? '';
+  expect(signaturesOf({ ending: 'hung', spinning })).toEqual(['hang: executor.WindowExec.Next']);
+  dumps.push(runIn('LimitExec', 'adjust'));
+  expect(await monitor.spinningStack()).toBeUndefined();
+});
+
 test('a stall at a reader has one signature, whichever operators wait for it', () => {
   const join = waitIn('executor/join.wait4BuildSide');
   const reader = waitIn('store/copr.(*copIterator).recvFromRespCh');

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { cached } from '../../../base/cached.ts';
 import type { EvidenceSource, Sources } from '../../../checker/contract/contract-checker.ts';
 import type { Aftermath, LiveMemory } from '../../../checker/contract/execution.ts';
-import { topFrame } from '../../../checker/contract/go-stack.ts';
+import { fromOperator, topFrame } from '../../../checker/contract/go-stack.ts';
 import { distinctStacks, type Goroutine } from './goroutines.ts';
 import { parseHeapProfile, peakHeld } from './heap-profile.ts';
 import type { LogWatch } from './log-watch.ts';
@@ -34,6 +34,7 @@ export interface Patience {
 const PATIENCE: Patience = { firstMs: 4000, againMs: 150, busyMs: 20_000 };
 
 const MAX_PROFILES = 30;
+const SPINNING_DUMPS = 4;
 
 export type Leak = Pick<Aftermath, 'leakedFiles' | 'leakedGoroutines'>;
 
@@ -207,6 +208,22 @@ export class ServerMonitor<Origin> {
       );
       if (stuck.some(({ id, stack }) => stacks.get(id) !== stack)) return undefined;
     }
+  }
+
+  /** The stack of an operator in which one goroutine runs in successive dumps. */
+  async spinningStack(): Promise<string | undefined> {
+    const running = async () =>
+      (await this.newGoroutines())
+        .filter(({ stack }) => /^goroutine \[runn(?:ing|able)]/.test(stack))
+        .map(({ id, stack }) => ({ id, stack: fromOperator(stack) }))
+        .filter(({ stack }) => stack !== '');
+    let spinning = await running();
+    for (let dumps = 1; dumps < SPINNING_DUMPS && spinning.length > 0; dumps++) {
+      await sleep(this.patience.firstMs / SPINNING_DUMPS);
+      const frames = new Map((await running()).map(({ id, stack }) => [id, topFrame(stack)]));
+      spinning = spinning.filter(({ id, stack }) => frames.get(id) === topFrame(stack));
+    }
+    return spinning[0]?.stack;
   }
 
   /**

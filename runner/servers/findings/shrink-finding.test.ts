@@ -74,7 +74,15 @@ function shrink(
       for (; !isEnough(rate); executions++)
         rate.failed += Number(fails(baseline, ++rate.of, isWhole));
       const { scenario, output } = baseline;
-      return { rate, finding: { ...finding, scenario, ...(output && { output }) }, others: [] };
+      const { sql, quotaBytes } = scenario;
+      const memoryBytes = 5000 * rowsOf(scenario);
+      const example = { sql, quotaBytes, memoryBytes, ending: 'completed' } as const;
+      return {
+        rate,
+        example,
+        finding: { ...finding, scenario, ...(output && { output }) },
+        others: [],
+      };
     },
   };
   const finding = { signature: '', kind: 'leak', sql: SCENARIO.sql, scenario: SCENARIO, ...facts };
@@ -165,9 +173,36 @@ test('a script keeps the function that its signature names', async () => {
 });
 
 test('a reduced script that fails only on older tables is not reported', async () => {
-  const shrunk = await shrink(({ scenario }, _, isWhole) => !isWhole || scenario === SCENARIO);
-  expect(shrunk.finding.scenario).toBe(SCENARIO);
+  const shrunk = await shrink(
+    ({ scenario }, _, isWhole) => !isWhole || scenario.setup.join().includes('KEY k'),
+  );
+  expect(shrunk.finding.scenario).toEqual(SCENARIO);
   expect(shrunk.rate.failed).toBe(shrunk.rate.of);
+});
+
+test('a race that never recurs still loses the tables and settings that it cannot read', async () => {
+  const settings = ["SET tidb_hash_join_version = 'legacy'", 'SET tidb_streamagg_concurrency = 3'];
+  const scenario = { ...SCENARIO, past: [], settings };
+  const shrunk = await shrink(() => false, { scenario, plan: 'StreamAgg_4 root' });
+  expect(shrunk.finding.scenario).toMatchObject({
+    setup: SCENARIO.setup.slice(1),
+    settings: settings.slice(1),
+  });
+});
+
+test('a setting that only the longer statement needed is removed in a second pass', async () => {
+  const shrunk = await shrink(
+    ({ scenario: { sql, settings } }) => !sql.includes('MAX') || settings.includes('SET a = 1'),
+    { signature: 'leak: files with variance' },
+  );
+  expect(shrunk.finding.scenario?.settings).toEqual([]);
+});
+
+test('an ignored quota keeps enough rows for a peak well above its bound', async () => {
+  const shrunk = await shrink(({ scenario }) => rowsOf(scenario) >= 2000, {
+    kind: 'excess memory',
+  });
+  expect(rowsOf(shrunk.finding.scenario as Scenario)).toBe(4000);
 });
 
 test('the rarer a finding, the more repetitions must pass before it counts as gone', () => {

@@ -10,7 +10,8 @@
  */
 import { SECOND_US } from '../../../base/time-units.ts';
 import type { ContractFinding, Rate } from '../../../checker/contract/finding.ts';
-import { operatorsIn } from '../../../checker/contract/operators.ts';
+import { isMarginalExcess } from '../../../checker/contract/judge.ts';
+import { CURSOR, operatorsIn } from '../../../checker/contract/operators.ts';
 import { isPlainSql, type Scenario } from '../../../checker/contract/scenario.ts';
 import { FUNCTION_TRIGGERS } from '../../../checker/contract/triggers.ts';
 import { printsManyRows, type Repro } from '../../../reports/findings/repro-steps.ts';
@@ -18,7 +19,7 @@ import { mostReliable, scaledVariants, shareOf, type TriedScript } from './relia
 import { type FindingRepeater, notRepeated, type Repeated } from './repeater.ts';
 import { REPETITIONS } from './repetitions.ts';
 import type { Baseline } from './script-runner.ts';
-import { firstCandidates, REDUCTIONS, withBareTables } from './smaller-scenarios.ts';
+import { firstCandidates, REDUCTIONS, withBareTables, withoutUnread } from './smaller-scenarios.ts';
 
 /** A candidate must fail this often, so that a lucky race does not replace a reliable script. */
 const FAILURES = 3;
@@ -82,7 +83,8 @@ class Shrinker {
     private readonly original: ContractFinding,
     private readonly limits: ShrinkLimits,
   ) {
-    this.saved = { ...original, scenario: original.scenario as Scenario };
+    const scenario = withoutUnread(original.scenario as Scenario, original.plan ?? '');
+    this.saved = { ...original, scenario };
     this.untilUs = repeater.nowUs() + limits.budgetUs;
   }
 
@@ -95,13 +97,21 @@ class Shrinker {
     const mayReduce = original.kind !== 'hang' || repeater.isOwn;
     if (mayReduce) await this.start(scenario);
     const first = this.best?.baseline;
-    await this.reduce();
+    // A shorter statement may no longer need a setting or a protocol that the longer one did.
+    let before: TriedScript | undefined;
+    while (before !== this.best) {
+      before = this.best;
+      await this.reduce();
+    }
     const isComplete = this.best !== undefined && !this.isOver();
     await this.finish();
     // A rare race may have escaped every candidate, and new tables may behave differently.
     const [bare] = withBareTables(scenario, original.plan ?? '');
-    const scripts = [this.best?.baseline ?? { kind: original.kind, scenario: bare }, first];
-    const measured = await this.measure([...new Set(scripts)].filter((one) => one !== undefined));
+    const best = this.best?.baseline;
+    const smallest = best
+      ? { ...best, scenario: withoutUnread(best.scenario, best.plan) }
+      : { kind: original.kind, scenario: bare };
+    const measured = await this.measure(first && first !== best ? [smallest, first] : [smallest]);
     return { ...measured, candidates: this.tried.size, isComplete };
   }
 
@@ -139,7 +149,7 @@ class Shrinker {
       if (await this.attempt({ scenario: bare })) break;
     await this.shortenOutput(this.best.baseline);
     const reliable = await mostReliable(this.best.baseline, this.execute, 2 * FAILURES);
-    if (reliable.rate.failed >= FAILURES) this.adopt(reliable);
+    if (reliable.rate.failed >= FAILURES && isAsClear(reliable, this.best)) this.adopt(reliable);
   }
 
   /** An error or a hang prints no rows, so its statement stays as it is. */
@@ -187,8 +197,7 @@ class Shrinker {
       failed >= FAILURES || failed + tries - of < FAILURES || (failed === 0 && of >= tries / 2);
     for (const variant of scaledVariants(baseline, best.baseline)) {
       const tried = await this.execute(variant, isDecided);
-      const isAsClear = losesRows(tried) || !losesRows(best);
-      if (tried.rate.failed >= FAILURES && isAsClear) return this.adopt(tried);
+      if (tried.rate.failed >= FAILURES && isAsClear(tried, best)) return this.adopt(tried);
     }
     return undefined;
   }
@@ -224,6 +233,15 @@ class Shrinker {
   }
 }
 
+function isAsClear(candidate: Repeated, current: Repeated): boolean {
+  return [losesRows, hasClearPeak].every((shows) => shows(candidate) || !shows(current));
+}
+
+/** Otherwise the rows would be cut until the peak is only just above its bound. */
+function hasClearPeak({ finding, example }: Repeated): boolean {
+  return finding.kind === 'excess memory' && example !== undefined && !isMarginalExcess(example);
+}
+
 /** Lost rows are always wrong, but a cut may leave values that depend on the order of a spill. */
 function losesRows({ example }: Repeated): boolean {
   return (example?.rows ?? 0) < (example?.referenceRows ?? 0);
@@ -239,7 +257,7 @@ function keyOf({ scenario, output }: Repro): string {
  */
 function keepsCause({ signature, plan = '' }: ContractFinding, candidate: Baseline): boolean {
   const words = signature.split(' ');
-  const operators = operatorsIn(plan).filter((name) => words.includes(name));
+  const operators = [...operatorsIn(plan), CURSOR].filter((name) => words.includes(name));
   const families = Object.entries(FUNCTION_TRIGGERS).filter(([name]) => words.includes(name));
   const calls = candidate.scenario.sql.match(/\w+(?=\s*\()/g) ?? [];
   return (

@@ -2,7 +2,13 @@ import { WHOLE_LISTS } from '../../../cases/memory/generate/scenarios.ts';
 import type { Scenario, SecondEvent } from '../../../checker/contract/scenario.ts';
 import { withoutParameters } from '../../../checker/contract/scenario-sql.ts';
 import { smallerStatements } from './smaller-statements.ts';
-import { plainerTables, withoutIndexes, withoutUnusedColumns } from './smaller-tables.ts';
+import {
+  plainerTables,
+  withoutIndexes,
+  withoutUnusedColumns,
+  withoutUnusedTables,
+} from './smaller-tables.ts';
+import { withoutUnusedSettings } from './unused-settings.ts';
 
 /** What the scenario that is being reduced has shown. */
 interface Known {
@@ -21,24 +27,30 @@ export const REDUCTIONS: readonly Reduction[] = [
   ({ quotaSource, ...rest }) => (quotaSource === undefined ? [] : [rest]),
   ({ executions, ...rest }) => (executions === undefined ? [] : [rest]),
   shorterPast,
+  fewerSettings,
   shorterStatement,
   ({ server = {}, ...rest }, { reached }) =>
     Object.keys(server).length === 0 || reached === 'full storage' ? [] : [rest],
-  fewerSettings,
   ({ contents, ...rest }) => (contents === undefined ? [] : [rest]),
   (scenario, { plan }) => withBareTables(scenario, plan),
   plainerTables,
   fewerRows,
 ];
 
-/** Candidates that drop much at once, the smallest first. The last is the scenario itself. */
-export function firstCandidates(scenario: Scenario, plan: string): Scenario[] {
+/** Candidates that drop much at once, the smallest first. */
+export function firstCandidates(given: Scenario, plan: string): Scenario[] {
+  const scenario = withoutUnread(given, plan);
   const [bare, indexed] = withBareTables(scenario, plan);
   const settings = scenario.settings.filter((sql) => !isOptionalSetting(scenario, sql));
   // The other setting of a server takes a restart, so it is tried later.
   const { server: { globals: _, ...server } = {}, ...rest } = bare;
   const plainest = { ...rest, settings, ...(Object.keys(server).length > 0 && { server }) };
   return [plainest, bare, indexed, scenario];
+}
+
+/** Without the tables and settings that its statements never read. */
+export function withoutUnread(scenario: Scenario, plan: string): Scenario {
+  return withoutUnusedSettings(withoutUnusedTables(scenario), plan);
 }
 
 /** Without unused tables and columns; the first also without unused indexes and partitions. */

@@ -28,12 +28,19 @@ export function withoutIndexes(scenario: Scenario, plan: string): Scenario {
 
 /** Without the tables and columns that no statement names, and the indexes on those. */
 export function withoutUnusedColumns(scenario: Scenario): Scenario {
-  const { past, sql, contents = '' } = scenario;
-  // A hint names indexes and tables.
-  const statements = [...past, sql.replaceAll(/\/\*\+|\*\//g, ' '), contents];
+  const statements = statementsOf(scenario);
   let setup = ofUsedTables(scenario.setup, statements);
   for (let at = 0; at < setup.length; at++) setup = withUsedColumns(setup, at, statements);
   return { ...scenario, setup };
+}
+
+export function withoutUnusedTables(scenario: Scenario): Scenario {
+  return { ...scenario, setup: ofUsedTables(scenario.setup, statementsOf(scenario)) };
+}
+
+/** With their hints as plain words, because those name indexes and tables. */
+function statementsOf({ past, sql, contents = '' }: Scenario): string[] {
+  return [...past, sql.replaceAll(/\/\*\+|\*\//g, ' '), contents];
 }
 
 /** Each without one index, its partitions, or the kind of its primary key. */
