@@ -8,6 +8,9 @@ const MIN_VICTIM_SIZE = 'tidb_server_memory_limit_sess_min_size';
  * its configuration.
  */
 export class MemoryControl {
+  /** The time with a queue of the stores that have left the cluster. */
+  private retiredUs = 0;
+
   constructor(
     private readonly shared: TidbShared,
     private readonly world: SimWorld,
@@ -59,9 +62,13 @@ export class MemoryControl {
     };
   }
 
+  storeLeft(store: number): void {
+    this.retiredUs += this.world.cpuOf(store).queuedUs;
+  }
+
   /** Virtual time minus each store's time with a queue. Queues that overlap all count. */
   private unqueuedUs(): number {
-    let us = this.world.nowUs;
+    let us = this.world.nowUs - this.retiredUs;
     for (const store of this.storeIds()) us -= this.world.cpuOf(store).queuedUs;
     return us;
   }

@@ -61,15 +61,16 @@ export class Auditor implements Audit {
   private watchChanges(): void {
     const { cluster, log } = this;
     const { invariants } = cluster;
-    const auditChanged = (region: number): void => {
+    const auditChanged = (region: number, isDisjoint = false): void => {
       const replicas = replicasOf(cluster, region);
       // The source of a merge applies its last entries without its log, and is then destroyed.
       if (replicas === undefined || replicas.some(({ peer }) => peer?.detached)) return;
       this.raft.audit(replicas);
-      auditRegion(log, replicas);
+      auditRegion(log, replicas, isDisjoint);
     };
     invariants.onChanged = auditChanged;
-    invariants.raft.onChanged = auditChanged;
+    // An election changes no key range.
+    invariants.raft.onChanged = (region) => auditChanged(region, true);
     invariants.raft.onRestored = (region) => {
       auditChanged(region);
       const replicas = replicasOf(cluster, region);

@@ -70,9 +70,10 @@ export class StoredRows {
   private mayChange({ engine, space, start, end }: Piece): boolean {
     if (engine.safePoint > this.readTs) return true;
     const bySpace = cached(this.locks, engine, () => new Map<number, readonly Lock[]>());
-    return cached(bySpace, space.id, () => engine.locks.inSpace(space.id))
-      .filter(({ key }) => start <= key.encoded && key.encoded < end)
-      .some(({ type, startTs }) => (type === 'put' || type === 'delete') && startTs <= this.readTs);
+    const mayCommit = ({ type, startTs }: Lock): boolean =>
+      (type === 'put' || type === 'delete') && startTs <= this.readTs;
+    const locks = cached(bySpace, space.id, () => engine.locks.inSpace(space.id).filter(mayCommit));
+    return locks.some(({ key }) => start <= key.encoded && key.encoded < end);
   }
 
   private piecesOf(space: KeySpace, prefixes: RowSelection['prefixes']): Piece[] {

@@ -86,7 +86,7 @@ function firstIgnored(engine: Engine, request: CopRequest, ranges: readonly KeyR
   if (first === undefined || last === undefined || engine.locks.size === 0) return undefined;
   return engine.locks.inSpace(first.space.id).find((lock) => {
     const { encoded } = lock.key;
-    if (encoded < first.start || encoded >= last.end || !mustStopAt(lock, request)) return false;
+    if (!mustStopAt(lock, request) || encoded < first.start || encoded >= last.end) return false;
     return ranges.some(({ start, end }) => start <= encoded && encoded < end);
   });
 }

@@ -15,15 +15,15 @@ export function auditRegions(log: AuditLog, { byId, current }: Regions): void {
   for (const replicas of byId.values()) auditRegion(log, replicas, newest.has(replicas));
 }
 
-/** @param isCurrent whether it is known to be one of the regions that exist now */
-export function auditRegion(log: AuditLog, replicas: Replicas, isCurrent = false): void {
+/** @param isDisjoint whether its newest range is already known to overlap no other region's */
+export function auditRegion(log: AuditLog, replicas: Replicas, isDisjoint = false): void {
   log.examined['state.regions']++;
   const [first] = replicas;
   for (const replica of replicas) {
     if (replica !== first) auditMetadata(log, first, replica);
     auditInMemoryLocks(log, replica);
     // The current ranges are disjoint, so any overlap involves a replica with another range.
-    const hasCurrentRange = isCurrent && sameRange(replica.storage.region, first.storage.region);
+    const hasCurrentRange = isDisjoint && sameRange(replica.storage.region, first.storage.region);
     if (!hasCurrentRange) auditOverlap(log, replica);
   }
 }

@@ -137,7 +137,7 @@ function slicesOf(records: number): number {
 function recordsOf(replica: Replica, turn: number): string {
   const count = countRecords(replica);
   const { disk, storage } = replica;
-  const trees = disk.engine.treesIn(storage.region).sort((a, b) => a.space.id - b.space.id);
+  const trees = disk.engine.treesIn(storage.region).toSorted((a, b) => a.space.id - b.space.id);
   let untilSlice = (turn % slicesOf(count)) * HASHED_RECORDS;
   let sum = 0;
   for (const tree of trees) {
