@@ -37,8 +37,11 @@ export function causesOf(runs: readonly IndexedRun[], soaks: readonly IndexedSoa
   const all = [...saved.map((run) => ({ ...run, runs: 1 })), ...soaks.flatMap(unsavedFailures)];
   all.sort((a, b) => Number(a.startedAt < b.startedAt) - Number(a.startedAt > b.startedAt));
   const defects = defectsOf(all);
-  const keyOf = ({ verdict, signature }: Pick<Occurrence, 'verdict' | 'signature'>): string =>
-    `${verdict} ${defects.get(signature)}`;
+  const leading = leadingSignatures(soaks);
+  const keyOf = ({ verdict, signature }: Pick<Occurrence, 'verdict' | 'signature'>): string => {
+    const lead = leading.get(signature) ?? signature;
+    return `${verdict} ${defects.get(lead) ?? lead}`;
+  };
   const savedByKey = groupBy(saved, keyOf);
   const lastNight = groupBy(latestOf({ runs, soaks })?.failures ?? [], keyOf);
   // A soak in which every seed passed saves no run, but its day still belongs to the history.
@@ -50,6 +53,14 @@ export function causesOf(runs: readonly IndexedRun[], soaks: readonly IndexedSoa
   const rank = ({ latest, novelty }: Cause): number =>
     (novelty === NEW ? 0 : 2) + (latest.verdict === 'invalid' ? 0 : 1);
   return causes.sort((a, b) => rank(a) - rank(b) || b.count - a.count);
+}
+
+/** The signature under which the newest soak that had another one has listed it. */
+function leadingSignatures(soaks: readonly IndexedSoak[]): Map<string, string> {
+  const leading = new Map<string, string>();
+  for (const { signature, also = [] } of soaks.toReversed().flatMap(({ failures }) => failures))
+    for (const each of [signature, ...also]) leading.set(each, signature);
+  return leading;
 }
 
 function unsavedFailures({ failures, startedAt, commit = '' }: IndexedSoak): Occurrence[] {

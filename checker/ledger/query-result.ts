@@ -1,7 +1,7 @@
 import type { ExecutionRecord } from '../contract/execution.ts';
 import type { ReaderQueryValue } from './ledger-ops.ts';
 
-/** The one operator that can spill in each kind of query of the readers and the probe. */
+/** The operator that holds the rows in each kind of query of the readers and the probe. */
 const OPERATOR_OF: Readonly<Record<string, string>> = {
   sort: 'Sort',
   join: 'HashJoin',
@@ -17,7 +17,8 @@ export function withoutHash(digest: string): string {
 /** The two results of a query as the judge takes them, so that they get the search's signature. */
 export function comparisonOf(value: ReaderQueryValue): ExecutionRecord {
   const { kind, quota, answer = '', unlimited = '', mismatch } = value;
-  const operator = OPERATOR_OF[kind];
+  // The aggregation above the join returns its one row whatever the join does.
+  const operator = kind === 'join' && answer === '' ? 'HashAgg' : OPERATOR_OF[kind];
   const losesRows = operatorRows(kind, answer) < operatorRows(kind, unlimited);
   return {
     sql: mismatch?.statement.sql ?? '',

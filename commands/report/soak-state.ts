@@ -24,12 +24,14 @@ export function readSoak(folder: SoakFolder): { state: SoakState; report: SoakRe
   const results = sortBySeed(peekResultsLog(folder.file(SOAK_FILES.results)));
   const ending = state === 'running' ? 'time' : 'stopped';
   const { seeds: range, shard } = folder.record;
+  const history = out ? historyBefore(out, folder) : undefined;
   const report = composeSoakReport({
+    known: history?.firstSeen,
     folder,
     end: { ending, results, wallSeconds: elapsedSeconds(results) },
     seeds: seedsOf(shard, SEED_RANGE.parse(range) ?? []),
     range,
     index,
   });
-  return { state, report: out ? withHistory(report, historyBefore(out, folder)) : report };
+  return { state, report: history ? withHistory(report, history) : report };
 }

@@ -48,6 +48,12 @@ export function keepPageUpdated(
 function writePage(soak: LiveSoak, { running, ...end }: SoakSoFar, history: SoakHistory): void {
   const index = existsSync(join(soak.out, INDEX)) ? join(soak.out, INDEX) : '';
   // The page does not show how many seeds are left, and counting a million takes long.
-  const report = composeSoakReport({ ...soak, seeds: [], end: { ...end, ending: 'time' }, index });
+  const report = composeSoakReport({
+    ...soak,
+    seeds: [],
+    end: { ...end, ending: 'time' },
+    index,
+    known: history.firstSeen,
+  });
   soak.folder.write(SOAK_FILES.page, renderSoakPage(withHistory(report, history), running));
 }

@@ -43,12 +43,17 @@ export function saveSoakReport(
   notShrunk: ReadonlyMap<string, string> = new Map(),
 ): SoakReport {
   const { folder, end, out } = ended;
-  const composed = composeSoakReport({ ...ended, index: join(out, INDEX) });
+  const history = historyBefore(out, folder);
+  const composed = composeSoakReport({
+    ...ended,
+    known: history.firstSeen,
+    index: join(out, INDEX),
+  });
   const failures = composed.failures.map((group) => {
     const reason = notShrunk.get(group.signature);
     return reason === undefined ? group : { ...group, notShrunk: reason };
   });
-  const withoutPage = withHistory({ ...composed, failures }, historyBefore(out, folder));
+  const withoutPage = withHistory({ ...composed, failures }, history);
   const report = { ...withoutPage, page: folder.file(SOAK_FILES.page) };
   try {
     folder.write(SOAK_FILES.summary, `${JSON.stringify(report, null, 2)}\n`);

@@ -56,7 +56,7 @@ describe('the wrong results of one operator are one failure', () => {
 });
 
 describe('rules that one defect violates are one failure', () => {
-  const [AUDIT, INVARIANT] = [{ name: 'state.raft.progress' }, { name: 'raft.quorum' }];
+  const [AUDIT, INVARIANT] = [{ name: 'state.raft.progress' }, { name: 'raft.durable' }];
 
   test('if the runs of the audit go on to break the invariant, which ends the other runs', () => {
     const both = [AUDIT, INVARIANT];
@@ -66,13 +66,25 @@ describe('rules that one defect violates are one failure', () => {
   test('but not if they only meet in a few runs', () => {
     expect(failuresOf([AUDIT, INVARIANT], [AUDIT], [AUDIT], [INVARIANT])).toEqual([
       '3 state.raft.progress',
-      '1 raft.quorum',
+      '1 raft.durable',
     ]);
+  });
+
+  test('if they guard one mechanism, although no run can violate both', () => {
+    const seeds = [[{ name: 'pd.lease' }], [{ name: 'pd.etcd', variant: 'revoke' }], [INVARIANT]];
+    expect(failuresOf(...seeds)).toEqual(['2 pd.lease', '1 raft.durable']);
+  });
+
+  test('but a new rule of a mechanism gets its own example beside a known one', () => {
+    const results = ['pd.lease', 'pd.serving'].map((signature, seed) =>
+      sampleResult(String(seed), { outcome: 'invalid', signature }),
+    );
+    expect(groupFailures(results, new Set(['pd.lease']))).toHaveLength(2);
   });
 
   test('if one check reports both', () => {
     const locks = { name: 'state.regions.locks' };
-    const data = { name: 'state.regions.data', alsoViolated: [locks.name] };
+    const data = { name: 'state.regions.metadata', alsoViolated: [locks.name] };
     expect(failuresOf([locks], [locks], [data])).toEqual(['3 state.regions.locks']);
   });
 

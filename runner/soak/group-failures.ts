@@ -1,14 +1,25 @@
 import { relatedNames } from '../../checker/contract/signature.ts';
 import { defectsOf } from '../../reports/causes.ts';
 import { groupBy } from '../../reports/group-by.ts';
+import { mechanismOf } from '../../rules/mechanisms.ts';
 import { failuresOfSeed, type SeedFailure } from './failures-of-seed.ts';
 import type { SeedResult } from './results-log.ts';
 import { OUTCOMES } from './soak-outcome.ts';
+import { isOfFinding } from './soak-signature.ts';
 
 export type SeedsOfFailure = readonly [SeedFailure, ...SeedFailure[]];
 
-/** Groups seeds by failure: the worst failure first, and within it the best example first. */
-export function groupFailures(results: readonly SeedResult[]): SeedsOfFailure[] {
+export type KnownSignatures = Pick<ReadonlySet<string>, 'has'>;
+
+/**
+ * Groups seeds by failure: the worst failure first, and within it the best example first.
+ *
+ * @param known a new signature does not join a known one of its mechanism, whose run would hide it
+ */
+export function groupFailures(
+  results: readonly SeedResult[],
+  known: KnownSignatures = new Set(),
+): SeedsOfFailure[] {
   const failures = results.flatMap(failuresOfSeed);
   const defects = defectsOf(failures);
   const causeOf = (signature: string): string => {
@@ -17,7 +28,10 @@ export function groupFailures(results: readonly SeedResult[]): SeedsOfFailure[] 
     return related === undefined ? (defects.get(signature) ?? signature) : causeOf(related);
   };
   const groups = groupBy(failures, ({ outcome, signature }) => {
-    return `${outcome === 'no-progress' ? 'invalid' : outcome} ${causeOf(signature)}`;
+    const cause = causeOf(signature);
+    const mechanism = isOfFinding(cause) ? undefined : mechanismOf(cause.replace(/: .*/s, ''));
+    const identity = mechanism === undefined ? cause : `${mechanism} ${known.has(cause)}`;
+    return `${outcome === 'no-progress' ? 'invalid' : outcome} ${identity}`;
   });
   const rank = ({ outcome }: SeedFailure): number => OUTCOMES.indexOf(outcome);
   // The first seed is the one to investigate: its run was saved, and its page shows this failure.

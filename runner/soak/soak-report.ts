@@ -13,7 +13,7 @@ import { quoted } from '../settings/replay-command.ts';
 import { EXIT } from '../store/exit-code.ts';
 import { FILES } from '../store/run-folder.ts';
 import { readShrinkReport, shrunkPaths } from '../store/shrunk-files.ts';
-import { groupFailures, type SeedsOfFailure } from './group-failures.ts';
+import { groupFailures, type KnownSignatures, type SeedsOfFailure } from './group-failures.ts';
 import type { Reach, SeedResult } from './results-log.ts';
 import type { SoakEnd, SoakEnding } from './soak.ts';
 import { coverageOfSoak, type SoakCoverage } from './soak-coverage.ts';
@@ -168,6 +168,8 @@ export interface SoakReportInput {
   readonly maxUnknown?: number | undefined;
   /** The wall time limit of this session, in ms. */
   readonly forMs?: number | undefined;
+  /** The signatures of earlier soaks. */
+  readonly known?: KnownSignatures | undefined;
 }
 
 /** Summarises the results log. */
@@ -182,7 +184,7 @@ export function composeSoakReport(input: SoakReportInput): SoakReport {
   const endedEarly = results.filter((result) => result.endedEarly).length;
   const mismatches = outcomes.mismatch;
   const compared = results.filter((result) => result.compared).length;
-  const failures = groupFailures(results).map((group) => failureGroup(group, folder));
+  const failures = groupFailures(results, input.known).map((group) => failureGroup(group, folder));
   const seededDefects = (plan.swarm.pins.bugs ?? []).filter((name) => name !== NONE);
   return {
     schema: 'wavetank.soak/1',

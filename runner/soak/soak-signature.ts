@@ -104,7 +104,7 @@ function unreportedRules({ checks, headline }: Pick<RunSummary, 'checks' | 'head
   return [...checks.flatMap(({ alsoViolated = [] }) => alsoViolated), traced ?? []].flat();
 }
 
-function isOfFinding(signature: string): boolean {
+export function isOfFinding(signature: string): boolean {
   return signature.startsWith('quota.') && namesFinding(signature.split(': ')[1] ?? '');
 }
 

@@ -13,7 +13,7 @@ import type { Figures } from './figures.ts';
 import { shuffled } from './shuffled.ts';
 
 /** Selects the defects. After a change to the grouping, choose a sample that did not suggest it. */
-const SAMPLE = 'second';
+const SAMPLE = 'third';
 const NIGHTS = 20;
 const SEEDS_PER_NIGHT = 30;
 

@@ -180,7 +180,7 @@ test('a reduced script that fails only on older tables is not reported', async (
   expect(shrunk.rate.failed).toBe(shrunk.rate.of);
 });
 
-test('a race that never recurs still loses the tables and settings that it cannot read', async () => {
+test('a race that never recurs still loses its unread tables and settings', async () => {
   const settings = ["SET tidb_hash_join_version = 'legacy'", 'SET tidb_streamagg_concurrency = 3'];
   const scenario = { ...SCENARIO, past: [], settings };
   const shrunk = await shrink(() => false, { scenario, plan: 'StreamAgg_4 root' });
