@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { causesOf } from './causes.ts';
-import type { IndexedRun } from './model/store-index.ts';
+import type { IndexedRun, IndexedSoak } from './model/store-index.ts';
 
 function run(verdict: IndexedRun['verdict'], signature: string, startedAt: string): IndexedRun {
   return {
@@ -55,4 +55,11 @@ test('the history ends with the latest soak, even if that saved no run', () => {
   const totals = { seeds: '1..9', outcomes: [], unsavedSeeds: 9, shown: '', summary: '' };
   const soak = { ...run('valid', '', '2026-12-20T02:00:00.000Z'), ...totals, failures: [] };
   expect(causesOf([failure], [soak])[0]?.daily.slice(-3)).toEqual([1, 0, 0]);
+});
+
+test('signatures that a soak lists as one failure are one cause', () => {
+  const runs = ['pd.lease', 'pd.serving'].map((rule) => run('invalid', rule, '2026-12-20'));
+  const failure = { signature: 'pd.lease', also: ['pd.serving'], link: 'report.html' };
+  const soak = { ...runs[0], failures: [failure] } as unknown as IndexedSoak;
+  expect(causesOf(runs, [soak]).map(({ count }) => count)).toEqual([2]);
 });

@@ -65,7 +65,7 @@ test('without readers and probe the check is not exercised', () => {
 
 test('a join that returns no row at all is blamed on the aggregation above it', () => {
   const variantOf = (answer: string) =>
-    resultOf([query({ answer, unlimited: '(25, 0, 36)' })])?.evidence?.variant;
+    resultOf([query({ answer, unlimited: '(25, 0, 36)' })])?.variant;
   expect(['', '(20, 0, 30)'].map(variantOf)).toEqual([
     'wrong-result-missing-rows-in-hashagg',
     'wrong-result-missing-rows-in-hashjoin',
