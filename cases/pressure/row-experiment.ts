@@ -26,10 +26,17 @@ export async function locateByRows(
     if (reference === undefined) return undefined;
     references.push(reference.plan);
   }
-  for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
+  let narrowest: Attribution | undefined;
+  for (let attempt = 0; attempt < ATTEMPTS && narrowest?.operators?.length !== 1; attempt++) {
     const pressured = await analyze(true);
     const found = pressured && attributeByRows(references, pressured.plan, pressured.spilledBy);
-    if (found !== undefined) return found;
+    if (found !== undefined) narrowest = narrowed(narrowest ?? found, found.operators ?? []);
   }
-  return undefined;
+  return narrowest;
+}
+
+/** Without the suspects that another wrong execution of the same statement did not need. */
+export function narrowed(attribution: Attribution, suspects: readonly string[]): Attribution {
+  const operators = attribution.operators?.filter((name) => suspects.includes(name)) ?? [];
+  return operators.length === 0 ? attribution : { ...attribution, operators };
 }

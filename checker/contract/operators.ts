@@ -33,7 +33,7 @@ export function operatorsIn(plan: string): string[] {
 }
 
 /** The log does not say which operator a spilled row container belongs to. */
-function maySpillContainer(operator: string, spilledBy: readonly string[]): boolean {
+export function maySpillContainer(operator: string, spilledBy: readonly string[]): boolean {
   return spilledBy.includes(ROW_CONTAINER) && CONTAINER_USERS.includes(operator);
 }
 

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { type AnalyzedPlan, attributeByRows } from './row-counts.ts';
 
 /** Each line has an id, a task, the rows without and with pressure, and perhaps a spill. */
-function attribution(text: string, otherReference = text) {
+function attribution(text: string, otherReference = text, spilledBy: string[] = []) {
   const plan = (lines: string, isPressured: boolean): AnalyzedPlan => ({
     columns: ['id', 'actRows', 'task', 'disk'],
     rows: lines.split('\n').map((line) => {
@@ -10,7 +10,11 @@ function attribution(text: string, otherReference = text) {
       return [id, isPressured ? pressured : right, task, isPressured ? disk : 'N/A'];
     }),
   });
-  return attributeByRows([plan(text, false), plan(otherReference, false)], plan(text, true));
+  return attributeByRows(
+    [plan(text, false), plan(otherReference, false)],
+    plan(text, true),
+    spilledBy,
+  );
 }
 
 const lines = (...all: string[]): string => all.join('\n');
@@ -36,6 +40,15 @@ test('wrong values of a spilled input remain suspect if a join or a filter loses
     'Sort',
     'MergeJoin',
   ]);
+});
+
+test('a parallel join stays suspect although the plan shows no disk usage for it', () => {
+  const plan = lines(
+    'Shuffle_9 | root | 90 | 80',
+    '└─MergeJoin_3 | root | 90 | 80 | 0 Bytes',
+    '  └─HashJoin_7 | root | 20 | 20 | 72 Bytes',
+  );
+  expect(attribution(plan, plan, ['RowContainer'])?.operators).toEqual(['HashJoin', 'MergeJoin']);
 });
 
 test('an aggregation without any group is blamed alone, because no values explain that', () => {

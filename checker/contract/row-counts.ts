@@ -3,7 +3,7 @@
  * returns another number of rows under pressure than without.
  */
 import type { Attribution } from './execution.ts';
-import { MEMORY_OPERATORS } from './operators.ts';
+import { MEMORY_OPERATORS, maySpillContainer } from './operators.ts';
 
 /** A result of EXPLAIN ANALYZE. */
 export interface AnalyzedPlan {
@@ -54,8 +54,12 @@ export function attributeByRows(
   const lowest = differing.filter((node) => !below(node).some((one) => differing.includes(one)));
   if (lowest.length === 0) return undefined;
 
+  // Below a Shuffle, the plan shows the disk usage of only one worker.
+  const mayHideSpill = ({ operator, ancestors }: PlanNode): boolean =>
+    ancestors.at(-1)?.operator === 'Shuffle' && maySpillContainer(operator, spilledBy);
   const hasSpilled = (node: PlanNode): boolean =>
-    !node.isInStore && (node.wroteToDisk || spilledBy.includes(node.operator));
+    !node.isInStore &&
+    (node.wroteToDisk || spilledBy.includes(node.operator) || mayHideSpill(node));
   const suspects = lowest.flatMap((node) => {
     // A filter, a join or a grouping also changes its rows if it receives wrong values.
     const feeding = isIndependentOfValues(node) ? [] : below(node).filter(hasSpilled);

@@ -15,7 +15,7 @@ import {
   triggerOf,
   triggersOf,
 } from '../../../checker/contract/triggers.ts';
-import { locateByRows } from '../../pressure/row-experiment.ts';
+import { locateByRows, narrowed } from '../../pressure/row-experiment.ts';
 import { ignoreFailure } from '../../responses.ts';
 import { ExperimentQuotas } from './experiment-quotas.ts';
 import type { Pressure, ReferenceExecution, ScenarioRunner } from './scenario-runner.ts';
@@ -47,7 +47,9 @@ export class Attributor {
     let attribution = this.known.get(failed.reference) ?? {};
     if (attribution.operators === undefined)
       attribution = { ...attribution, ...(await this.locate(failed, record).catch(ignoreFailure)) };
-    const suspects = attribution.operators ?? suspectsAmong(record.operators, record.spilledBy);
+    const spilled = suspectsAmong(record.operators, record.spilledBy);
+    if (record.spilledBy?.length) attribution = narrowed(attribution, spilled);
+    const suspects = attribution.operators ?? spilled;
     const ruledOut = [...(attribution.ruledOut ?? [])];
     let simplest = failed;
     let needsFunction = false;

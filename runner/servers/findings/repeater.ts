@@ -19,6 +19,7 @@ import { assertHasQuota } from '../server-info.ts';
 import type { ServerOptions } from '../servers.ts';
 import { REPETITIONS, repetitionsFor } from './repetitions.ts';
 import { type Baseline, ScriptRunner } from './script-runner.ts';
+import { NO_STORAGE_BYTES } from './smaller-scenarios.ts';
 
 /** The repetitions of a finding that has recurred end after this time. */
 const FAILING_LIMIT_US = 120 * SECOND_US;
@@ -201,6 +202,7 @@ export class FindingRepeater {
     this.damage.add(record);
     if (record.ending === 'hung') this.hangs++;
     if (this.isOwn && this.damage.excess !== undefined) this.begin();
+    else if (this.isOwn && mayFillStorage(record)) this.runner.tables.reset();
   }
 
   /** Without a log file, a session panic shows only as a lost connection. */
@@ -237,4 +239,10 @@ export class FindingRepeater {
       ? `it would not be seen: ${this.access.sources[needed].remark}`
       : undefined;
   }
+}
+
+/** Whether the next execution would find less storage than its script states, and fail sooner. */
+function mayFillStorage({ scenario, ending, leakedFiles = 0 }: ExecutionRecord): boolean {
+  const bytes = scenario?.server?.tmpStorageQuotaBytes ?? 0;
+  return bytes > NO_STORAGE_BYTES && (ending === 'hung' || leakedFiles > 0);
 }

@@ -205,6 +205,14 @@ test('an ignored quota keeps enough rows for a peak well above its bound', async
   expect(rowsOf(shrunk.finding.scenario as Scenario)).toBe(4000);
 });
 
+test('a defect that met a storage which others had filled gets a script without any', async () => {
+  const scenario = { ...SCENARIO, server: { tmpStorageQuotaBytes: 48_000 } };
+  const shrunk = await shrink((script) => script.scenario.server?.tmpStorageQuotaBytes === 1, {
+    scenario,
+  });
+  expect(shrunk.rate).toEqual({ failed: 20, of: 20 });
+});
+
 test('the rarer a finding, the more repetitions must pass before it counts as gone', () => {
   const rates = [20, 4, 1, 0].map((failed): Rate => ({ failed, of: 20 }));
   expect([...rates, undefined].map(repetitionsFor)).toEqual([20, 29, 185, 20, 20]);

@@ -10,6 +10,9 @@ import {
 } from './smaller-tables.ts';
 import { withoutUnusedSettings } from './unused-settings.ts';
 
+/** The least `tmp-storage-quota` that is a limit. */
+export const NO_STORAGE_BYTES = 1;
+
 /** What the scenario that is being reduced has shown. */
 interface Known {
   readonly plan: string;
@@ -45,7 +48,17 @@ export function firstCandidates(given: Scenario, plan: string): Scenario[] {
   // The other setting of a server takes a restart, so it is tried later.
   const { server: { globals: _, ...server } = {}, ...rest } = bare;
   const plainest = { ...rest, settings, ...(Object.keys(server).length > 0 && { server }) };
-  return [plainest, bare, indexed, scenario];
+  return [...withoutStorage(plainest), plainest, ...withoutStorage(bare), bare, indexed, scenario];
+}
+
+/**
+ * Earlier hangs and leaks may have filled a small temporary storage before the statement began. A
+ * script that fails at its first write also needs the fewest rows.
+ */
+function withoutStorage(scenario: Scenario): Scenario[] {
+  const { server } = scenario;
+  if (server?.tmpStorageQuotaBytes === undefined) return [];
+  return [{ ...scenario, server: { ...server, tmpStorageQuotaBytes: NO_STORAGE_BYTES } }];
 }
 
 /** Without the tables and settings that its statements never read. */
