@@ -14,7 +14,7 @@ const MECHANISMS: Readonly<Record<string, readonly RuleId[]>> = {
     'state.raft.progress',
   ],
   'Raft persistence': ['raft.durable', 'state.raft.disk'],
-  'Raft membership': ['raft.members', 'region.members', 'state.raft.membership'],
+  'Raft membership': ['raft.members', 'state.raft.membership'],
   'leader lease': ['raft.lease', 'raft.fresh-read'],
   'region epoch': ['region.serving', 'region.stale-write', 'region.key-range'],
   'region metadata': [

@@ -16,8 +16,6 @@ export interface ClientAssertions extends Pick<Assertions, 'examined'> {
   fail(rule: InvariantId, key: Key, expected: string, observed: Message | string): never;
 }
 
-const COMMITTER = 'txn.decision.committer';
-
 export function checkTransaction(
   log: TransactionLog,
   txn: EndedTransaction,
@@ -54,18 +52,23 @@ function checkProtocol(known: CommitKnowledge, rules: ClientAssertions): void {
   const { prewrites } = known;
   const primary = prewrites[0]?.body.primary;
   if (primary === undefined) return;
-  rules.examined[COMMITTER]++;
+  rules.examined['txn.decision.committer']++;
   const sent = new KeyMap<true>();
   for (const { body } of prewrites) {
     const { mutations, txnSize, secondaries } = body;
     if (body.primary.encoded !== primary.encoded) {
       const observed = say`also named ${keyPart(primary)} as its primary key`;
-      rules.fail(COMMITTER, body.primary, 'all prewrites name the same primary key', observed);
+      rules.fail(
+        'txn.decision.committer',
+        body.primary,
+        'all prewrites name the same primary key',
+        observed,
+      );
     }
     if (body.tryOnePc === true && mutations.length !== txnSize) {
       const observed = `asked for a commit in one phase with ${mutations.length} of its ${txnSize} keys`;
       rules.fail(
-        COMMITTER,
+        'txn.decision.committer',
         primary,
         'one-phase commit only with all keys in one request',
         observed,
@@ -74,12 +77,22 @@ function checkProtocol(known: CommitKnowledge, rules: ClientAssertions): void {
     for (const { key } of mutations) {
       if (sent.set(key, true) === true && !body.isRetry) {
         const observed = 'resent a prewrite without is_retry_request';
-        rules.fail(COMMITTER, key, 'a resent prewrite asks for the checks of a retry', observed);
+        rules.fail(
+          'txn.decision.committer',
+          key,
+          'a resent prewrite asks for the checks of a retry',
+          observed,
+        );
       }
       const listed = (secondaries?.length ?? txnSize - 1) + 1;
       if (key.encoded !== primary.encoded || listed === txnSize) continue;
       const observed = `has ${txnSize} keys, but the primary lock of its async commit lists ${listed}`;
-      rules.fail(COMMITTER, key, 'recovery can find every key in the primary lock', observed);
+      rules.fail(
+        'txn.decision.committer',
+        key,
+        'recovery can find every key in the primary lock',
+        observed,
+      );
     }
   }
   checkSecondPhase(known, primary, rules);
@@ -98,7 +111,12 @@ function checkSecondPhase(known: CommitKnowledge, primary: Key, rules: ClientAss
   }
   if (prewritten !== txnSize) {
     const observed = `was committed with ${prewritten} of its ${txnSize} keys prewritten`;
-    rules.fail(COMMITTER, primary, 'every key is prewritten before any is committed', observed);
+    rules.fail(
+      'txn.decision.committer',
+      primary,
+      'every key is prewritten before any is committed',
+      observed,
+    );
   }
   for (const { commitTs } of commits.map(({ body }) => body)) {
     if (commitTs === calculatedTs && !isTwoPhase) continue;
@@ -107,10 +125,10 @@ function checkSecondPhase(known: CommitKnowledge, primary: Key, rules: ClientAss
     const committed = say`was committed at ${commitTime(commitTs)}`;
     if (!isTwoPhase) {
       const observed = say`${committed}, which is not the commit_ts that its locks determine`;
-      rules.fail(COMMITTER, primary, `commit_ts ${calculatedTs}`, observed);
+      rules.fail('txn.decision.committer', primary, `commit_ts ${calculatedTs}`, observed);
     }
     const observed = say`${committed}, which PD had issued before its last prewrite`;
-    rules.fail(COMMITTER, primary, `a commit_ts above ${completeTs}`, observed);
+    rules.fail('txn.decision.committer', primary, `a commit_ts above ${completeTs}`, observed);
   }
 }
 
@@ -120,7 +138,7 @@ function checkIssued(log: TransactionLog, known: CommitKnowledge, rules: ClientA
   const { keys: [key] = [], commitTs = 0 } = known.commits.at(-1)?.body ?? {};
   if (key === undefined || commitTs <= reachedTs) return;
   const observed = say`was committed at ${commitTime(commitTs)}, which PD had not issued`;
-  rules.fail(COMMITTER, key, `a commit_ts of at most ${reachedTs}`, observed);
+  rules.fail('txn.decision.committer', key, `a commit_ts of at most ${reachedTs}`, observed);
 }
 
 function isAsync({ prewrites }: CommitKnowledge): boolean {
