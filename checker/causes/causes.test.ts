@@ -82,6 +82,12 @@ test.each<Example>([
   expect(causesOf(...example).result().verdict).toBe('invalid');
 });
 
+test('the scale-in of a store explains an undetermined commit, and no other storage error', () => {
+  const failures = [{ mayCommit: true }, { mayCommit: false }, { error: UNAVAILABLE }];
+  const verdicts = failures.map((one) => causesOf('scale_out tikv', 101, one).result().verdict);
+  expect(verdicts).toEqual(['valid', 'invalid', 'invalid']);
+});
+
 test('on real servers an unexplained error is listed by its code, and is no violation', () => {
   const causes = causesOf('skew pd-0', 50, { error: UNAVAILABLE }, false);
   expect(causes.summary().unexplained).toMatchObject([{ code: 9005, count: 1 }]);

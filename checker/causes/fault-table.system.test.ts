@@ -47,7 +47,7 @@ describe.each(WITNESSES)('on %s, %j', (place, single, expected) => {
   });
 });
 
-test('each symptom of each row has a witness, unless it takes a second fault', () => {
+test('each symptom of each row has a witness, unless it takes a coincidence', () => {
   const unseen = FAULT_TABLE.flatMap(({ faults, place, symptoms }) => {
     const own = WITNESSES.filter(([at, single]) => at === place && faults.includes(single.fault));
     const seen = own.flatMap(([, , caused]) => caused);
@@ -55,6 +55,10 @@ test('each symptom of each row has a witness, unless it takes a second fault', (
       .filter((one) => !seen.includes(one))
       .map((one) => `${faults[0]} on ${place}: ${one}`);
   });
-  // The first needs a new leader, and the second a lock whose transaction has been killed.
-  expect(unseen).toEqual(['kill on PD: storage error', 'skew on PD: long wait']);
+  // These need a new leader, a retried prewrite that fails, and the lock of a killed transaction.
+  expect(unseen).toEqual([
+    'kill on PD: storage error',
+    'scale_out on TiKV: undetermined commit',
+    'skew on PD: long wait',
+  ]);
 });

@@ -56,6 +56,8 @@ export const FAULT_TABLE: readonly TableRow[] = [
     place: 'TiKV',
     symptoms: ['lost lock'],
   },
+  // A scale-in stops a store that has no peer left, but that cached routes may still name.
+  { faults: ['scale_out'], place: 'TiKV', symptoms: ['undetermined commit'] },
   // Timestamps follow PD's clock, and a TTL is measured in timestamps.
   { faults: ['skew', 'strobe'], place: 'PD', symptoms: ['lost lock', 'long wait'] },
 ];
@@ -67,6 +69,7 @@ export const RECOVERY_US = 60 * SECOND_US;
 export const AFTERMATH_US: Readonly<Record<Symptom, number>> = {
   'lost connection': 5 * SECOND_US,
   'storage error': RECOVERY_US,
+  'undetermined commit': RECOVERY_US,
   'PD timeout': RECOVERY_US,
   'lost lock': RECOVERY_US,
   'long wait': RECOVERY_US,

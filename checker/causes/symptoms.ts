@@ -5,6 +5,7 @@ import { codeOf } from '../contract/errors.ts';
 export const SYMPTOMS = {
   'lost connection': 'a connection breaks, or cannot be opened',
   'storage error': 'TiKV times out, a region is unavailable, or a commit is undetermined',
+  'undetermined commit': 'TiDB closes the connection, because a store did not respond to a commit',
   'PD timeout': 'error 9001',
   'lost lock': 'a commit fails because a lock has expired or is gone',
   'long wait': 'a statement or a lock wait reaches its time limit',
@@ -56,7 +57,8 @@ const OF_MESSAGE: readonly (readonly [RegExp, Symptom])[] = [
 export function symptomsOfError(error: string, mayCommit = false): readonly Symptom[] {
   const code = codeOf(error);
   if (error.includes(NO_RESPONSE)) return ['long wait'];
-  if (code === ER.SERVER_LOST && mayCommit) return ['lost connection', 'storage error'];
+  if (code === ER.SERVER_LOST && mayCommit)
+    return ['lost connection', 'storage error', 'undetermined commit'];
   const symptom =
     code === ER.UNKNOWN_ERROR
       ? OF_MESSAGE.find(([pattern]) => pattern.test(error))?.[1]
