@@ -29,12 +29,15 @@ export function callsOperator(stack: string): boolean {
 
 /**
  * A running goroutine's stack from its innermost operator on, because the functions that a loop
- * calls differ from dump to dump. Empty if it is in no operator.
+ * calls differ from dump to dump. A worker that calls no operator has only its own function.
+ * Empty outside the executor.
  */
 export function fromOperator(stack: string): string {
   const [header, ...frames] = stack.split(/\n(?=\S)/);
   const caller = frames.findIndex(callsOperator);
-  return caller < 1 ? '' : [header, ...frames.slice(caller - 1)].join('\n');
+  const isOfExecutor = (frame: string): boolean => /^executor\b/.test(tidbFrames(frame)[0] ?? '');
+  const first = caller > 0 ? caller - 1 : frames.findLastIndex(isOfExecutor);
+  return first < 0 ? '' : [header, ...frames.slice(first)].join('\n');
 }
 
 /**

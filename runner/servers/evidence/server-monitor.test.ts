@@ -130,6 +130,14 @@ test('an endless loop is named after its operator, whichever function that calls
   expect(await monitor.spinningStack()).toBeUndefined();
 });
 
+test("an endless loop in an operator's own worker is named after that worker", async () => {
+  const { monitor, dumps } = await watched();
+  const frames = ['executor/sortexec.(*topNChunkHeap).Less', 'executor/sortexec.(*TopNExec).fetch'];
+  dumps.push(waitIn(...frames).replace('[select]', '9001 [running]'));
+  const spinning = (await monitor.spinningStack()) ?? '';
+  expect(signaturesOf({ ending: 'hung', spinning })).toEqual(['hang: sortexec.TopNExec.fetch']);
+});
+
 test('a stall at a reader has one signature, whichever operators wait for it', () => {
   const join = waitIn('executor/join.wait4BuildSide');
   const reader = waitIn('store/copr.(*copIterator).recvFromRespCh');

@@ -48,7 +48,7 @@ export function firstCandidates(given: Scenario, plan: string): Scenario[] {
   // The other setting of a server takes a restart, so it is tried later.
   const { server: { globals: _, ...server } = {}, ...rest } = bare;
   const plainest = { ...rest, settings, ...(Object.keys(server).length > 0 && { server }) };
-  return [...withoutStorage(plainest), plainest, ...withoutStorage(bare), bare, indexed, scenario];
+  return [...[plainest, bare].flatMap(withoutStorage), plainest, bare, indexed, scenario];
 }
 
 /**
