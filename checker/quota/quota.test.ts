@@ -437,6 +437,14 @@ describe('the server memory limit', () => {
     );
   });
 
+  it('lets a victim end in a deadlock only if it has not allocated since', () => {
+    const refused = { errorCode: 1213, errorText: 'Deadlock found when trying to get lock' };
+    expect(checkLimit({ statements: [victim(refused)] })).toBe('valid');
+    expect(checkLimit({ statements: [victim({ ...refused, grewPicked: true })] })).toContain(
+      'error 1213 instead of 8176',
+    );
+  });
+
   it('may kill a session that has shrunk, before v8', () => {
     const statements = [victim({ errorCode: 1105, errorText: OLD_TEXT })];
     const picks = [pick({ consumed: MIB })];

@@ -1,3 +1,4 @@
+import { ER } from '../../base/error-codes.ts';
 import type { PickEvent, StatementEvent, UnattendedEvent } from '../../cluster/tidb/index.ts';
 import { type Message, say } from '../../rules/message.ts';
 import type { StatementProblem } from '../../rules/statement-problem.ts';
@@ -99,6 +100,20 @@ function wasOnlyLogged({ steps }: Episode, version: string): boolean {
   return !cancelsWithoutPanic(version) && steps.some(({ action }) => action === 'log');
 }
 
+/** The errors with which a store refuses a key. Other rules check that each has its cause. */
+const KEY_ERRORS: ReadonlySet<number | undefined> = new Set([
+  ER.DUP_ENTRY,
+  ER.LOCK_DEADLOCK,
+  ER.LOCK_NOWAIT,
+  ER.LOCK_WAIT_TIMEOUT,
+  ER.WRITE_CONFLICT,
+]);
+
+/** The response to a request in flight may end a victim before it notices the kill. */
+function wasRefusedFirst(victim: Episode, version: string): boolean {
+  return KEY_ERRORS.has(victim.errorCode) && (!victim.grewPicked || wasOnlyLogged(victim, version));
+}
+
 /** Problems with how a victim ended. */
 function victimOutcomeProblems(
   pick: PickEvent,
@@ -116,7 +131,7 @@ function victimOutcomeProblems(
     });
   }
   if (victim.errorCode !== undefined || victim.errorText !== undefined) {
-    const problem = cancelProblem(victim, version);
+    const problem = wasRefusedFirst(victim, version) ? undefined : cancelProblem(victim, version);
     if (problem !== undefined) problems.push(problem);
   } else if (victim.grewPicked && cancelsWithoutPanic(version)) {
     // Only a victim that allocates no more memory may still succeed.

@@ -90,6 +90,19 @@ test('NOWAIT fails at once, and a lock wait times out with 1205', () => {
   expect(() => cluster.run(patient)).toThrow(expect.objectContaining({ code: 1205 }));
 });
 
+test('the kill signal of a memory limit ends a lock wait', () => {
+  const cluster = new KvCluster();
+  cluster.run(lock(cluster, cluster.run(cluster.storage.begin(true)), ['a']));
+  const victim = cluster.run(cluster.storage.begin(true));
+  const memory: { killSignal: SqlError | undefined } = { killSignal: undefined };
+  const waiting = cluster.start(lock(cluster, victim, ['a'], { waitUs: 50 * SECOND, memory }));
+  cluster.pass(2 * SECOND);
+  expect(waiting.done).toBe(false);
+  memory.killSignal = new SqlError(8176, 'cancelled');
+  cluster.pass(2 * SECOND);
+  expect(waiting.error).toBe(memory.killSignal);
+});
+
 test('of two transactions that wait for each other, one fails with 1213', () => {
   const cluster = new KvCluster();
   const first = cluster.run(cluster.storage.begin(true));
