@@ -74,6 +74,17 @@ export function keepsParameter(stack: string): boolean {
   return /\.(?:handleStmtSendLongData|ExecBinaryParam)\b/.test(stack);
 }
 
+/**
+ * The frame that closes its input for the second time, whichever operator below it then panics. A
+ * stream aggregation that fails to open has already closed its input, and there is no record set
+ * yet. Source: TiDB `aggregate.closeBaseExecutor`.
+ */
+export function repeatedCloser(stack: string): string | undefined {
+  const frames = tidbFrames(stack);
+  if (frames.some((frame) => /\(\*recordSet\)\.(?:Finish|Close)$/.test(frame))) return undefined;
+  return frameName(frames.find((frame) => frame.endsWith('(*StreamAggExec).Close')));
+}
+
 /** The functions of a stack, innermost first, without their arguments. */
 export function functionsOf(stack: string): string[] {
   return stack

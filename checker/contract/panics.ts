@@ -2,7 +2,7 @@
 import { isIntendedPanic, logsQuotaPanic } from './errors.ts';
 import type { LoggedPanic } from './execution.ts';
 import type { ContractProblem } from './finding.ts';
-import { frameName, tidbFrames, topFrame } from './go-stack.ts';
+import { frameName, repeatedCloser, tidbFrames, topFrame } from './go-stack.ts';
 import { symptomOfText } from './signature.ts';
 
 export const NO_PANIC = {
@@ -36,7 +36,9 @@ export function panicProblem({ message, value, stack }: LoggedPanic): ContractPr
   const isCancellation =
     value === '' ? CANCELLING_FRAME.test(tidbFrames(stack)[0] ?? '') : isIntendedPanic(value);
   if (isCancellation) return undefined;
-  return { ...facts, kind: 'worker panic', observed: `${message}${quoted}` };
+  const problem = { ...facts, kind: 'worker panic', observed: `${message}${quoted}` } as const;
+  const closer = value.includes('close of closed channel') ? repeatedCloser(stack) : undefined;
+  return closer === undefined ? problem : { ...problem, symptom: closer, former: { symptom } };
 }
 
 /**

@@ -65,6 +65,13 @@ export const TIDB_DEFECTS: readonly TidbDefect[] = [
     needs: { plan: /MergeJoin/, hasFullStorage: true },
   },
   {
+    signatures: ['wrong result: different rows in HashAgg'],
+    description: 'JSON_OBJECTAGG of a binary column returns other values once it spills (master).',
+    triggers: ['JSON'],
+    isNotSearched: true,
+    needs: { sql: /\bJSON_OBJECTAGG\([^()]*\braw\)/i, hasFullStorage: false },
+  },
+  {
     signatures: ['dead server: session.session.SetMemoryFootprintChangeHook'],
     description: 'KILL QUERY crashes the server if it arrives just after a locking read.',
     script: 'kill-crashes-server.sql',
@@ -99,6 +106,14 @@ export const TIDB_DEFECTS: readonly TidbDefect[] = [
     needs: { sql: /\bROLLUP\b/i, observed: /nil pointer/ },
   },
   {
+    signatures: ['worker panic: logicalop.LogicalSelection.windowIsTopN'],
+    description:
+      'With `tidb_opt_derive_topn`, the planner dereferences nil for a filter on ROW_NUMBER.',
+    script: 'derived-topn-nil.sql',
+    isNotSearched: true,
+    needs: { observed: /nil pointer/ },
+  },
+  {
     signatures: ['hang: sortexec.SortExec.Close'],
     description: 'A cancelled parallel sort hangs.',
     script: 'sort-hangs.sql',
@@ -121,17 +136,12 @@ export const TIDB_DEFECTS: readonly TidbDefect[] = [
     needs: { plan: /Apply[\s\S]*Shuffle/ },
   },
   {
-    signatures: ['worker panic: join.HashJoinV2Exec.Close'],
-    description: 'A hash join in a cancelled subquery closes its channel twice.',
-    script: 'hash-join-closed-twice.sql',
+    signatures: ['worker panic: aggregate.StreamAggExec.Close'],
+    description:
+      'A stream aggregation that is cancelled while it opens closes its input twice, so a sort, join, union or projection below it panics.',
+    script: 'input-closed-twice.sql',
     issue: 37932,
     remark: 'for the older hash join',
-    needs: { observed: /close of closed channel/ },
-  },
-  {
-    signatures: ['worker panic: unionexec.UnionExec.Close'],
-    description: 'A union of partitions in a cancelled subquery closes its channel twice.',
-    script: 'union-closed-twice.sql',
     needs: { observed: /close of closed channel/ },
   },
   {
@@ -188,8 +198,13 @@ export const TIDB_DEFECTS: readonly TidbDefect[] = [
   },
   {
     signatures: ['excess memory: untracked in Batch_Point_Get'],
-    description: 'A batch point get keeps its rows outside the quota.',
+    description: 'A batch point get keeps its rows outside the quota (master).',
     issue: 69526,
+  },
+  {
+    signatures: ['excess memory: not cancelled in Cursor'],
+    description:
+      'A statement that is read through a cursor completes far above its quota (master).',
   },
   {
     signatures: ['wrong error: 1105 context canceled'],
