@@ -29,6 +29,7 @@ import {
 } from './ledger/ledger-options.ts';
 import { LONG_FORK } from './long-fork.ts';
 import { MemoryCase } from './memory/index.ts';
+import { BASIC_SEARCH } from './memory/search-profile.ts';
 import { MONOTONIC } from './monotonic.ts';
 import { REGISTER } from './register.ts';
 import { SEQUENTIAL } from './sequential.ts';
@@ -66,6 +67,8 @@ export interface CaseRequest {
   /** N of the scale 1/N. */
   readonly scaleDenominator: number;
   readonly caseOverrides: Partial<LedgerOptions & WorkloadSettings>;
+  /** The case `memory` generates only the statements of 0.4.0. */
+  readonly hasBasicSearch?: true;
 }
 
 export interface CaseKind {
@@ -112,7 +115,11 @@ export const CASES = {
       'generated statements under memory pressure; each must degrade, and leave nothing behind',
     takes: ['transfersPerSecond'],
     defaults: memoryDefaults,
-    make: (request) => new MemoryCase({ ...memoryDefaults(request), ...request.caseOverrides }),
+    make: (request) =>
+      new MemoryCase(
+        { ...memoryDefaults(request), ...request.caseOverrides },
+        request.hasBasicSearch && BASIC_SEARCH,
+      ),
     capabilities: MEMORY_CAPABILITIES,
   },
 } as const satisfies Readonly<Record<string, CaseKind>>;

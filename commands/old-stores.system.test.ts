@@ -168,3 +168,12 @@ test('an older ledger keeps the table and the nemeses that it ran with', () => {
   expect(options).toMatchObject({ preset: 'oom', caseOverrides: { primaryKey: 'default' } });
   expect(options.nemeses).not.toContain('mix');
 });
+
+test('a search for memory defects that version 0.4.0 saved runs its statements again', async () => {
+  const home = fileURLToPath(new URL('../testing/sixth-trace/', import.meta.url));
+  const { stdout } = await wavetankIn(home, 'replay', 'last', '--out=kept', '--json');
+  expect(JSON.parse(stdout).otherVersion).toMatchObject({
+    recorded: 6,
+    outcome: expect.stringMatching(/fails again: .*missing rows in Sort/),
+  });
+});

@@ -77,6 +77,10 @@ export function pageOf(folder: RunFolder, report: RunReport, willHaveJunit = fal
 function shrunkRun({ path }: RunFolder): ShrunkRun | undefined {
   const found = readShrinkReport(path);
   return (
-    found && { ...found, ...shrunkPaths(path), words: found.contributions.map(contributionRow) }
+    found && {
+      ...found,
+      ...shrunkPaths(path, found.replayed),
+      words: found.contributions.map(contributionRow),
+    }
   );
 }

@@ -79,9 +79,9 @@ export interface RunOptions extends NamedEvidence {
   readonly stopAtUs?: number;
   /** Names or files, in the order in which they take turns. */
   readonly nemeses: readonly string[];
-  /** Whether they take turns or overlap. */
   /** Parts of `mix` that are left out. */
   readonly excludedNemeses?: readonly string[];
+  /** Whether they take turns or overlap. */
   readonly nemesisMode: NemesisMode;
   readonly preset: LedgerPreset;
   /** N of the scale 1/N. */
@@ -96,6 +96,8 @@ export interface RunOptions extends NamedEvidence {
   readonly tidbVersion?: string;
   readonly bugs: readonly string[];
   readonly caseOverrides: CaseOverrides;
+  /** See `CaseRequest`. It has no flag: only a saved run of an older trace version gets it. */
+  readonly hasBasicSearch?: true;
   readonly memory: MemoryOverrides;
   /** Absent: the version's defaults. */
   readonly commit?: Pick<Settings, (typeof COMMIT_SETTINGS)[number]>;

@@ -338,7 +338,7 @@ function smallestOf(runDir: string): Pick<FailureGroup, 'smallest'> {
   const shrunk = readShrinkReport(runDir);
   if (shrunk === undefined) return {};
   const { after, contributions, noReturn } = shrunk;
-  const { command } = shrunkPaths(runDir);
+  const { command } = shrunkPaths(runDir, shrunk.replayed);
   return {
     smallest: { after, command, contributions, ...(noReturn === undefined ? {} : { noReturn }) },
   };

@@ -41,11 +41,14 @@ export function isShrunkConfig(file: string): boolean {
 }
 
 /** The paths from here, which differ from the saved ones if the run was moved. */
-export function shrunkPaths(runDir: string): ShrunkPaths {
+export function shrunkPaths(runDir: string, replayed?: ShrinkReport['replayed']): ShrunkPaths {
   const plan = portablePath(join(runDir, SHRUNK, FILES.plan));
   const config = portablePath(join(runDir, SHRUNK, FILES.config));
-  const words = ['npx', 'wavetank', 'run', `--config=${config}`, `--plan=${plan}`];
-  return { plan, config, command: words.map(quoted).join(' ') };
+  const words =
+    replayed === undefined
+      ? ['run', `--config=${config}`, `--plan=${plan}`]
+      : ['replay', portablePath(join(runDir, replayed))];
+  return { plan, config, command: `npx wavetank ${words.map(quoted).join(' ')}` };
 }
 
 /** The shrink report of a run; undefined if the run was never shrunk. */
