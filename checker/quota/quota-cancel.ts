@@ -155,7 +155,8 @@ function lateAction({ maxConsumed, quota, cancel, sql }: Episode): StatementProb
 
 function orderProblem(event: ActionEvent, cancelled: boolean): StatementProblem | undefined {
   const { action, forServer, untried } = event;
-  if (cancelled && DEGRADING.has(action)) {
+  // TiDB checks the kill signal before it waits for the action mutex. Source: `Tracker.Consume`.
+  if (cancelled && !event.wasQueued && DEGRADING.has(action)) {
     const text = `${action} after the statement was cancelled`;
     const expected = 'no action after the cancellation';
     return { text, expected, rule: 'quota.order.after-cancel' };

@@ -227,6 +227,11 @@ describe('order', () => {
     expect(outcomeOf('order', { actions })).toBe(`invalid: tidb-0, connection 103: ${cause}`);
   });
 
+  it('allows the spill of an allocation that was already waiting at the cancellation', () => {
+    const actions = [act('cancel'), { ...act('spill'), wasQueued: true }];
+    expect(outcomeOf('order', { actions, version: 'v8.5.0' })).toBe('valid');
+  });
+
   it('is violated by a spill after the cancellation, once that stops all workers', () => {
     const actions = [act('cancel'), act('spill')];
     expect(outcomeOf('order', { actions, version: 'v8.5.0' })).toContain('spill after the');

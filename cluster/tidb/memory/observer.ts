@@ -21,6 +21,8 @@ export interface ActionEvent extends DuringStatement {
   readonly isIdle: boolean;
   /** Triggered by the server memory limit, not by the quota. */
   readonly forServer: boolean;
+  /** Its allocation was already waiting for the action mutex when the statement was cancelled. */
+  readonly wasQueued?: boolean;
   /** For a cancel: the statement's other actions that could still have freed memory. */
   readonly untried: readonly Untried[];
   /** For a cancel: consumption before the allocation that crossed the quota. */
