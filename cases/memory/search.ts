@@ -1,5 +1,10 @@
 import { SECOND_US } from '../../base/time-units.ts';
-import { EXECUTION, type ExecutionRecord, wroteToDisk } from '../../checker/contract/execution.ts';
+import {
+  EXECUTION,
+  type ExecutionRecord,
+  isBreaching,
+  wroteToDisk,
+} from '../../checker/contract/execution.ts';
 import type { ContractProblem } from '../../checker/contract/finding.ts';
 import { judge } from '../../checker/contract/judge.ts';
 import type { Scenario, ServerSettings } from '../../checker/contract/scenario.ts';
@@ -37,6 +42,9 @@ const RETRY_US = SECOND_US / 2;
 /** Executions of a statement that approaches a full storage. */
 const STORAGE_STEPS = 7;
 
+/** The most statements that a search adds at its end in order to exceed a quota. */
+const EXTRA_STATEMENTS = 5;
+
 interface Round {
   readonly tables: Tables;
   readonly server: ServerSettings;
@@ -52,6 +60,7 @@ export class MemorySearch extends CaseClient {
   private offers: ServerOffers | undefined = undefined;
   private round: Round | undefined = undefined;
   private statements = 0;
+  private hasBreached = false;
 
   /** @param pauseUs between two statements */
   constructor(
@@ -79,6 +88,12 @@ export class MemorySearch extends CaseClient {
   /** After the heal, the server must complete a statement without pressure. */
   attempt(): Promise<boolean> {
     return this.searchStatement(() => !this.ctx.isVirtual);
+  }
+
+  /** The few statements of a short run may all track no memory, like point gets and SHOW. */
+  async continueUntilBreach(): Promise<void> {
+    for (let left = EXTRA_STATEMENTS; left > 0 && !this.hasBreached; left--)
+      await this.searchStatement(() => false);
   }
 
   async cleanUp(): Promise<void> {
@@ -272,6 +287,7 @@ export class MemorySearch extends CaseClient {
     const { scenario, plan, panics, liveMemory, sent, ...brief } = record;
     const { error = '', ending, result } = record;
     this.damage.add(record);
+    this.hasBreached ||= isBreaching(record);
     const isSkipped = ending === 'interrupted' || (result === 'reference' && error !== '');
     this.record({
       f: isSkipped && problems.length === 0 ? SKIPPED : EXECUTION,
