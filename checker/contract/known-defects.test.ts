@@ -23,6 +23,14 @@ test('a finding with the signature and the trigger of a listed defect gets its i
   ]);
 });
 
+test('a full storage that the reduced script does not need is no trigger', () => {
+  const issues = [{}, { tmpStorageQuotaBytes: 1 }].map((server) => {
+    const scenario = { setup: [], settings: [], past: [], sql: VARIANCE, quotaBytes: 1, server };
+    return issueOf(finding(`${MISSING} with variance and full storage`, { scenario }));
+  });
+  expect(issues).toEqual([70596, undefined]);
+});
+
 test.each([
   ['another function', finding(MISSING, { sql: 'SELECT MAX(a) FROM t GROUP BY c' })],
   ['another trigger', finding(`${MISSING} with variance and GROUP_CONCAT`)],

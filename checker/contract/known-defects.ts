@@ -1,7 +1,7 @@
 /** Tells the findings of a real TiDB that are known defects from the rest. In doubt, none is. */
 import { type ContractFinding, worstFirst } from './finding.ts';
 import { TIDB_DEFECTS, type TidbDefect } from './tidb-defects.ts';
-import { triggerOf } from './triggers.ts';
+import { signatureOfScript, triggerOf } from './triggers.ts';
 
 /** The findings with their marks: unknown ones first, then known ones, then expected ones. */
 export function markKnownDefects(findings: readonly ContractFinding[]): ContractFinding[] {
@@ -35,11 +35,12 @@ export function signaturesOfSameDefect(finding: ContractFinding): string[] {
 }
 
 function defectOf(finding: ContractFinding): TidbDefect | undefined {
-  return TIDB_DEFECTS.find((one) => isNamed(finding, one) && hasNeeds(finding, one));
+  const signature = signatureOfScript(finding);
+  return TIDB_DEFECTS.find((one) => isNamed(signature, one) && hasNeeds(finding, one));
 }
 
 /** A signature with triggers is a defect's only if each of them is one of the defect. */
-function isNamed({ signature }: ContractFinding, { signatures, triggers }: TidbDefect): boolean {
+function isNamed(signature: string, { signatures, triggers }: TidbDefect): boolean {
   if (signatures.includes(signature)) return true;
   const start = signatures.map((one) => `${one} with `).find((one) => signature.startsWith(one));
   if (start === undefined) return false;

@@ -3,6 +3,7 @@
  * stack, so only its trigger tells it from another one in the same operator.
  */
 import type { ExecutionRecord } from './execution.ts';
+import type { ContractFinding } from './finding.ts';
 import type { SecondEvent } from './scenario.ts';
 
 /**
@@ -48,4 +49,14 @@ export function triggersOf(record: ExecutionRecord, suspects: readonly string[])
   const storage = scenario?.server?.tmpStorageQuotaBytes === undefined ? [] : ['full storage'];
   const present = [...functions, ...storage, triggerOf(event) ?? []].flat();
   return present.filter((trigger) => !attribution?.ruledOut?.includes(trigger));
+}
+
+/**
+ * The signature of what a finding's script shows. A search cannot rule out a full storage, because
+ * that takes a restart, but a reduction can.
+ */
+export function signatureOfScript({ signature, scenario }: ContractFinding): string {
+  if (scenario === undefined || scenario.server?.tmpStorageQuotaBytes !== undefined)
+    return signature;
+  return signature.replace(/full storage and | (?:with|and) full storage$/, '');
 }

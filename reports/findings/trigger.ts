@@ -1,4 +1,5 @@
 /** What a finding needs, read from its steps. The fewer these are, the more exact it is. */
+
 import { formatSize } from '../../base/size.ts';
 import type { ContractFinding } from '../../checker/contract/finding.ts';
 import type {
@@ -7,6 +8,7 @@ import type {
   Scenario,
   SecondEvent,
 } from '../../checker/contract/scenario.ts';
+import { signatureOfScript } from '../../checker/contract/triggers.ts';
 import { DEFAULT_QUOTA_BYTES } from './repro-steps.ts';
 
 const STRING_OR_COMMENT =
@@ -62,7 +64,8 @@ const EVENTS: Readonly<Partial<Record<SecondEvent, string>>> = {
 /** The signature, and what triggers it. */
 export function titleOf(finding: ContractFinding): string {
   const trigger = triggerOf(finding);
-  return trigger === undefined ? finding.signature : `${finding.signature}, on ${trigger}`;
+  const signature = signatureOfScript(finding);
+  return trigger === undefined ? signature : `${signature}, on ${trigger}`;
 }
 
 /** `SELECT with a join, read through a cursor, under a quota of 1.0 MiB`; undefined if unknown. */
