@@ -43,7 +43,7 @@ export interface ShrinkReport extends Omit<FailedCheck, 'atUs'> {
   readonly report?: string;
   /** Shell command that runs it in any checkout of the project. */
   readonly command: string;
-  /** If no configuration can express the run: the folder that `command` replays, relative to `run`. */
+  /** If no configuration can express the run: the folder to replay, relative to `run`. */
   readonly replayed?: string;
 }
 
