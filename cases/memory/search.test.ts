@@ -5,7 +5,7 @@ import { drain } from '../../runner/run/drain.ts';
 import type { Settings } from '../../runner/settings/settings.ts';
 import { runInMemory } from '../../testing/run-in-memory.ts';
 
-test('a short search whose statements track no memory continues until one exceeds its quota', async () => {
+test('a short search continues until a statement has exceeded its quota', async () => {
   const settings: Settings = {
     seed: '86021737',
     runTimeUs: 4_000_000,
