@@ -1,5 +1,6 @@
 import type { Rule } from '../checker/rule.ts';
-import type { Dialect, Session } from '../cluster/shared/session.ts';
+import type { Datum, Parameter } from '../cluster/shared/datum.ts';
+import type { Dialect, QueryResult, Session } from '../cluster/shared/session.ts';
 
 /** A user-defined case: tables, clients and rules. */
 export interface CaseDefinition {
@@ -15,9 +16,9 @@ export interface CaseDefinition {
    * Called once per client; returns a function that generates that client's next operation. Take
    * all randomness from `random`, so that the same seed gives the same run.
    */
-  client(random: CaseRandom, client: number): () => Operation;
+  client(random: CaseRandom, client: number): () => Operation<NamedSession>;
   /** Run once, after all faults are healed and all clients have finished. */
-  readonly finalReads?: readonly Operation[];
+  readonly finalReads?: readonly Operation<NamedSession>[];
   /** Rules that must hold, by name. A rule returns its violation, or undefined. */
   readonly rules: Readonly<Record<string, Rule>>;
 }
@@ -68,13 +69,25 @@ export function problemOfCase(value: unknown): string | undefined {
 }
 
 /** One operation of a case: a transaction, and its entry in the history. */
-export interface Operation {
+export interface Operation<OfSession extends Session = Session> {
   /** Name of the operation in the history: `transfer`, `read`. */
   readonly f: string;
   /** The request; recorded as the operation's value if it does not succeed. */
   readonly value: unknown;
   /** Runs the statements between BEGIN and COMMIT, and returns the value to record. */
-  perform(session: Session): Promise<unknown>;
+  perform(session: OfSession): Promise<unknown>;
+}
+
+/** The values of a row by position, and by the names of their columns: `row[0]`, `row.qty`. */
+export type NamedRow = readonly Datum[] & Readonly<Record<string, Datum>>;
+
+export interface NamedResult extends QueryResult {
+  readonly rows: readonly NamedRow[];
+}
+
+/** The session that the operations of a user-defined case receive. */
+export interface NamedSession extends Session {
+  execute(sql: string, params?: readonly Parameter[]): Promise<NamedResult>;
 }
 
 export type NextOperation = () => Operation;

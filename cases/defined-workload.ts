@@ -2,8 +2,9 @@ import { describeAssertion, isFailedAssertion } from '../checker/assertion.ts';
 import { LEDGER_F } from '../checker/ledger/ledger-ops.ts';
 import { RuleChecker } from '../checker/rule-checker.ts';
 import { SETUP } from '../checker/workload-checker.ts';
-import type { CaseDefinition, Operation } from './case-definition.ts';
+import type { CaseDefinition, NamedSession, Operation } from './case-definition.ts';
 import { jsonValue } from './json-value.ts';
+import { NamingSession } from './named-rows.ts';
 import { UnexpectedAnswer } from './responses.ts';
 import type { Workload } from './transactions/workload.ts';
 
@@ -28,7 +29,7 @@ export function workloadOf(definition: CaseDefinition): Workload {
 }
 
 /** Wraps an operation so that its values can be stored, and a failed assertion is recorded. */
-function recordable(operation: Operation): Operation {
+function recordable(operation: Operation<NamedSession>): Operation {
   const { f, value, perform } = operation;
   if (typeof f !== 'string' || typeof perform !== 'function') {
     throw new Error('an operation must have a name "f" and a function "perform"');
@@ -41,7 +42,8 @@ function recordable(operation: Operation): Operation {
     value: jsonValue(value, `the value of "${f}"`),
     async perform(session) {
       try {
-        return jsonValue(await operation.perform(session), `the result of "${f}"`);
+        const result = await operation.perform(new NamingSession(session));
+        return jsonValue(result, `the result of "${f}"`);
       } catch (error) {
         if (!isFailedAssertion(error)) throw error;
         throw new UnexpectedAnswer(describeAssertion(error));

@@ -18,7 +18,7 @@ test('a kind of operation that never succeeds is named, with its latest error', 
   ]);
   expect(result).toMatchObject({
     verdict: 'unknown',
-    cause: 'no "take" succeeded in 10 attempts; the latest error was: 1054 no m',
+    cause: 'no "take" succeeded in 10 attempts; the most frequent error was: 1054 no m',
   });
 });
 

@@ -38,7 +38,7 @@ export class RuleChecker implements HistoryChecker {
 
   observe(op: Op): void {
     if (op.f === LEDGER_F.progress) this.progress.push(op);
-    else if (op.f !== SETUP) this.history.push(op);
+    else if (op.f !== SETUP) this.history.push(withJepsenType(op));
   }
 
   conclude(): readonly CheckResult[] {
@@ -61,9 +61,23 @@ export class RuleChecker implements HistoryChecker {
   }
 }
 
+/** A rule that asks for Jepsen's `op.type` would otherwise match nothing, and always pass. */
+function withJepsenType(op: Op): Op {
+  return Object.defineProperty({ ...op }, 'type', { value: op.outcome });
+}
+
+/** The end of a sentence; empty without an error. Errors that have a code are counted by it. */
+function mostFrequentError(ops: History): string {
+  const byCode = new Map<string, string[]>();
+  for (const { error } of ops)
+    if (error) cached(byCode, /^\d+/.exec(error)?.[0] ?? error, () => []).push(error);
+  const [most] = [...byCode.values()].sort((a, b) => b.length - a.length);
+  return most === undefined ? '' : `; the most frequent error was: ${most.at(-1)}`;
+}
+
 function applyRule(collector: CheckCollector, history: History, name: string, rule: Rule): number {
   if (!history.some(({ outcome }) => outcome === 'ok')) {
-    collector.inconclusive('no operation succeeded');
+    collector.inconclusive(`no operation succeeded${mostFrequentError(history)}`);
     return 0;
   }
   const found = evaluate(rule, history);
@@ -154,8 +168,8 @@ export const EACH_OPERATION_CHECK: Check<History> = defineCheck(
     collector.skipped['progress.each-operation'] += kinds.size - frequent.length;
     for (const [f, ops] of frequent) {
       if (ops.some(({ outcome }) => outcome === 'ok')) continue;
-      const { index, error } = ops.at(-1) as Op;
-      const cause = `no "${f}" succeeded in ${ops.length} attempts; the latest error was: ${error}`;
+      const { index } = ops.at(-1) as Op;
+      const cause = `no "${f}" succeeded in ${ops.length} attempts${mostFrequentError(ops)}`;
       collector.inconclusive(cause, [index]);
       break;
     }

@@ -15,6 +15,7 @@ export type {
   Application,
   CaseDefinition,
   CaseRandom,
+  NamedSession,
   Operation,
 } from '../cases/case-definition.ts';
 export { integerOf, UnexpectedAnswer } from '../cases/responses.ts';

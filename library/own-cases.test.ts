@@ -1,8 +1,8 @@
-import { equal } from 'node:assert';
+import { deepStrictEqual, equal } from 'node:assert';
 import { expect, test } from 'vitest';
-import { type CaseDefinition, type Session, simulate, UnexpectedAnswer } from './index.ts';
+import { type CaseDefinition, type NamedSession, simulate, UnexpectedAnswer } from './index.ts';
 
-type Perform = (session: Session, coin: number) => Promise<unknown>;
+type Perform = (session: NamedSession, coin: number) => Promise<unknown>;
 
 function simulated(perform: Perform, more: Partial<CaseDefinition> = {}) {
   const definition: CaseDefinition = {
@@ -64,7 +64,7 @@ test.each([
 });
 
 test('a final read with wrong SQL makes the run unknown', async () => {
-  const perform = (session: Session) => session.execute('SELECT m FROM t');
+  const perform = (session: NamedSession) => session.execute('SELECT m FROM t');
   const finalReads = [{ f: 'add', value: null, perform }];
   expect(await simulated((session) => session.execute(ADD), { finalReads })).toMatchObject({
     verdict: 'unknown',
@@ -77,4 +77,29 @@ test('an assertion that fails in an operation is a violation', async () => {
     verdict: 'invalid',
     cause: expect.stringMatching(/^an assertion failed: tails, at own-cases\.test\.ts:/),
   });
+});
+
+test('a column is read by its name, and its row remains a plain array', async () => {
+  const { cause, history } = await simulated(async (session) => {
+    const { rows } = await session.execute('SELECT 1, id + 6 qty, 9 length FROM t WHERE id = 1');
+    deepStrictEqual(rows, [[1, 7, 9]]);
+    return { rows, named: rows.map(({ qty }) => qty) };
+  });
+  expect(cause).toBe('');
+  expect(history.find(({ f }) => f === 'add')?.value).toEqual({ rows: [[1, 7, 9]], named: [7] });
+});
+
+test("a rule may ask for Jepsen's type instead of the outcome", async () => {
+  const rules: CaseDefinition['rules'] = {
+    none: (ops) => (ops.some((op) => 'type' in op && op.type === 'ok') ? 'one is ok' : undefined),
+  };
+  expect((await simulated((session) => session.execute(ADD), { rules })).cause).toBe('one is ok');
+});
+
+test('if no operation succeeds, the cause has the most frequent error', async () => {
+  let calls = 0;
+  const { cause } = await simulated((session) =>
+    session.execute(calls++ === 0 ? 'SELECT n FROM missing' : 'SELECT qyt FROM t'),
+  );
+  expect(cause).toMatch(/^no operation succeeded; the most frequent error was: 1054 .*'qyt'/);
 });

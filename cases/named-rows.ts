@@ -1,0 +1,23 @@
+import type { Datum, Parameter } from '../cluster/shared/datum.ts';
+import type { NamedResult, NamedRow, NamedSession } from './case-definition.ts';
+import { WrappedSession } from './wrapped-session.ts';
+
+/** The session of a user's case. The built-in cases read by position, and do not pay for names. */
+export class NamingSession extends WrappedSession implements NamedSession {
+  override async execute(sql: string, params?: readonly Parameter[]): Promise<NamedResult> {
+    const result = await super.execute(sql, params);
+    // `SELECT 1` must not replace the second value, nor a column `length` that of the array.
+    const names = [...result.columns.entries()].filter(
+      ([, name]) => !(name in Array.prototype || /^\d+$/.test(name)),
+    );
+    return { ...result, rows: result.rows.map((row) => withNames(row, names)) };
+  }
+}
+
+/** The names are not enumerable, so a row compares and serializes as a plain array. */
+function withNames(values: readonly Datum[], names: readonly [number, string][]): NamedRow {
+  const row: readonly Datum[] = [...values];
+  for (const [position, name] of names)
+    Object.defineProperty(row, name, { value: row[position], configurable: true, writable: true });
+  return row as NamedRow;
+}
