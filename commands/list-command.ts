@@ -97,7 +97,7 @@ async function nemesisRows(flags: OutFlags): Promise<Row[]> {
   const { realTarget, withNodesOf } = await import('../runner/servers/real-target.ts');
   const { nemesisProblem } = await import('../runner/servers/nemesis-support.ts');
   const given = resolveOptions(DEFAULT_CASE, settings, () => '1');
-  const target = realTarget(given);
+  const target = realTarget({ ...given, isOnlyListed: true });
   const options = withNodesOf(target, given);
   const rows = ALL_NEMESES.map(nemesisRow).map(([name = '', summary = '']): Row => {
     const problem = nemesisProblem(name, target, options);

@@ -22,6 +22,11 @@ const NOUNS: Readonly<Record<string, string>> = {
   points: 'fault points',
 };
 
+/** `kill`, `clock skew`. */
+export function nounOfFault(kind: string): string {
+  return NOUNS[kind]?.replace(/ of$/, '') ?? kind;
+}
+
 /** `kill tikv-1`, `clock skew of pd-0`, `split of region 7`, `scale-out that added tikv-3`. */
 export function faultInWords({
   fault,

@@ -3,6 +3,7 @@ import { counted } from '../../base/counted.ts';
 import type { FaultRecord } from '../../nemesis/fault.ts';
 import { findNemesis } from '../../nemesis/index.ts';
 import type { FaultPlan } from '../../nemesis/plan.ts';
+import { nounOfFault } from '../../reports/fault-words.ts';
 import { groupBy } from '../../reports/group-by.ts';
 import type { RunOptions } from '../settings/options.ts';
 import type { Diagnosis } from './diagnosis.ts';
@@ -18,7 +19,8 @@ export function foreseenShortfalls(
   ].map((same) => {
     const [{ fault, detail }] = same;
     const targets = [...new Set(same.map((each) => each.fault?.target))].sort().join(', ');
-    return `${fault?.nemesis} cannot act on ${targets}: ${detail}`;
+    const kinds = [...new Set(same.map((each) => nounOfFault(each.fault?.fault ?? '')))];
+    return `${fault?.nemesis} injects no ${kinds.join(' or ')} on ${targets}: ${detail}`;
   });
   const planned = new Set(faults.map(({ nemesis }) => nemesis));
   const absent = given ? [] : nemeses.filter((name) => findNemesis(name) && !planned.has(name));
@@ -29,16 +31,19 @@ export function foreseenShortfalls(
   ];
 }
 
-/** A nemesis such as `mix` tries many faults, of which some always find nothing to act on. */
+/** Of the many faults of a nemesis such as `mix`, some always find nothing to act on. */
 const MAX_REASONS = 2;
 
-export function observedShortfalls(faults: readonly FaultRecord[]): string[] {
+/** As in every count of faults, fault points are left out. */
+export function observedShortfalls(records: readonly FaultRecord[]): string[] {
+  const faults = records.filter(({ fault }) => fault !== 'point');
   return [...groupBy(faults, ({ nemesis }) => nemesis)].flatMap(([nemesis, all]) => {
     const idle = all.filter(({ tookEffect, healed }) => !tookEffect && healed);
-    const line = (count: number, reason: string): string =>
-      `${count} of ${counted(all.length, 'fault')} of ${nemesis} had no effect: ${reason}`;
     const byReason = groupBy(idle, ({ note }) => note.replaceAll(/\d+/g, ''));
-    if (byReason.size > MAX_REASONS) return line(idle.length, 'the report has each reason');
-    return [...byReason.values()].map((same) => line(same.length, same[0].note));
+    if (byReason.size > MAX_REASONS) return [];
+    return [...byReason.values()].map(
+      (same) =>
+        `${same.length} of ${counted(all.length, 'fault')} of ${nemesis} had no effect: ${same[0].note}`,
+    );
   });
 }

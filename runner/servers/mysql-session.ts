@@ -61,6 +61,7 @@ export class MysqlSession implements Session {
         ...options,
         connectTimeout: 0,
       });
+      acceptAnySequenceId(connection);
       const fail = (error: Error): void => {
         cancelTimeout?.();
         destroy(connection);
@@ -162,6 +163,21 @@ export class MysqlSession implements Session {
     destroy(this.connection);
     this.abandon(new ConnectionLost());
   }
+}
+
+interface PacketReader {
+  sequenceId: number;
+  handlePacket(packet?: { readonly sequenceId: number }): void;
+}
+
+/** mysql2 accepts such a packet too, but prints a warning that no option turns off. */
+function acceptAnySequenceId(connection: Connection): void {
+  const reader = connection as unknown as PacketReader;
+  const handlePacket = reader.handlePacket.bind(reader);
+  reader.handlePacket = (packet) => {
+    if (packet) reader.sequenceId = packet.sequenceId;
+    handlePacket(packet);
+  };
 }
 
 /** mysql2 only half-closes, so the socket of a paused server would keep this process alive. */

@@ -23,6 +23,8 @@ export interface Intent {
 /** The options that say where real servers are, or how to start them. */
 export type ServerOptions = Partial<Omit<RunOptions, 'passwordFile' | 'profile'>> & {
   readonly passwordFile?: string | undefined;
+  /** They will not be started, so their binaries need not be installed. */
+  readonly isOnlyListed?: true;
 };
 
 /** How servers are opened. */

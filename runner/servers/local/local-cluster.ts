@@ -15,6 +15,8 @@ import { type LocalSettings, localFileText } from './local-file.ts';
 const LEAST_GC_LIFETIME_US = 600 * SECOND_US;
 const LEAST_SERVER_LIMIT_BYTES = 512 * 2 ** 20;
 
+const PLACEHOLDERS = { tidb: 'tidb-server', storage: { pd: 'pd-server', tikv: 'tikv-server' } };
+
 export interface LocalCluster {
   readonly fileText: string;
   /** In the order of the simulation, so that a seed aims at the same nodes. */
@@ -27,7 +29,9 @@ export interface LocalCluster {
 export function localCluster(options: ServerOptions): LocalCluster {
   const settings: LocalSettings = { ...DEFAULTS, memory: {}, ...options };
   rejectOutOfRange(settings);
-  const binaries = findBinaries(options.tidbVersion, needsStorage(options, settings));
+  const binaries = options.isOnlyListed
+    ? PLACEHOLDERS
+    : findBinaries(options.tidbVersion, needsStorage(options, settings));
   const { tidb, storage } = binaries;
   const notices = storage
     ? [

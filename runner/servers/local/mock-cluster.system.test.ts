@@ -46,7 +46,7 @@ test('faults count as they were observed, and the result says which did not act'
     /^measured an offset of -\d{4} to -\d{4} ms$/,
   );
   expect(outages).toMatchObject([{ node: 'tikv-1', fault: 'pause tikv-1' }]);
-  const remedy = /cannot act on pd-0: .*operation not permitted.*setcap cap_sys_ptrace/;
+  const remedy = /injects no clock skew on pd-0: .*operation not permitted.*setcap cap_sys_ptrace/;
   expect(run.stderr()).toMatch(remedy);
   expect(summary.servers?.shortfalls.join('\n')).toMatch(remedy);
   expect(summary.servers?.shortfalls.join('\n')).toContain('had no effect: no merge was seen');
