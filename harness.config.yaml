@@ -17,37 +17,31 @@ cluster:
   tikv: 3
   pd: 3
   tidb-version: v8.5.0  # see: wavetank list versions
-# scale: 1/64           # scale of data, memory and quotas: 1/N, N a power of two; default 1/64 for oom, 1 for hot
+  # scale: 1/64         # scale of data, memory and quotas: 1/N, N a power of two; default 1/64 for oom, 1 for hot
 
 # Memory control uses the defaults of the TiDB version. To override them:
-# memory:
-#   quota: 16MB             # tidb_mem_quota_query
-#   oom-action: cancel      # or log
-#   rate-limit-action: off  # on: throttle table readers first
-#   executor-concurrency: 5
-#   tmp-storage: on         # let operators spill to disk
-#   tmp-storage-quota: 64MB # disk limit for all spills of a node
-#   server-limit: 80%       # tidb_server_memory_limit: a percentage, a size, or 0 for no limit
-#   on-panic: continue      # or finish: heal and check as soon as a session has panicked
+memory:
+  # quota: 16MB             # tidb_mem_quota_query
+  # oom-action: cancel      # or log
+  # rate-limit-action: off  # on: throttle table readers first
+  # executor-concurrency: 5
+  # tmp-storage: on         # let operators spill to disk
+  # tmp-storage-quota: 64MB # disk limit for all spills of a node
+  # server-limit: 80%       # tidb_server_memory_limit: a percentage, a size, or 0 for no limit
+  # on-panic: continue      # or finish: heal and check as soon as a session has panicked
 
 # Each run gets a random seed, which is printed. To repeat a run, set its seed:
 # seed: 7
 
-# The other cases run transactions with these options:
-# transactions:
-#   isolation: repeatable-read  # or read-uncommitted, read-committed, serializable
-#   read-lock: for-update       # none: use plain SELECT before a write
-#   key-count: 5                # list-append, rw-register: keys in use at the same time
-#   max-txn-length: 4           # reads and writes per transaction
-#   max-writes-per-key: 32      # writes before a new key replaces the old one
-
 # The ledger case takes its options from the preset. To override them:
-# ledger:
-#   accounts: 20000       # exact number, not scaled
-#   concurrency: 200      # clients that run transfers
-#   interval: 2s          # pause between two verifications
-#   txn-mode: pessimistic # or optimistic, mixed
-#   memory-mix: sort=1,join=2,aggregate=3,distinct=1  # adds three readers; weights of their queries
-#   quota-probe: on       # exceed a session quota on purpose; off by default before TiDB v7.6
-#   primary-key: nonclustered  # or clustered; default lets the TiDB version decide
-#   verify-from: leader   # or follower, leader-and-follower, stale (any replica, 5 s behind)
+ledger:
+  # accounts: 20000       # exact number, not scaled
+  # concurrency: 200      # clients that run transfers
+  # interval: 2s          # pause between two verifications
+  # txn-mode: pessimistic # or optimistic, mixed
+  # memory-mix: sort=1,join=2,aggregate=3,distinct=1  # adds three readers; weights of their queries
+  # quota-probe: on       # exceed a session quota on purpose; off by default before TiDB v7.6
+  # primary-key: nonclustered  # or clustered; default lets the TiDB version decide
+  # verify-from: leader   # or follower, leader-and-follower, stale (any replica, 5 s behind)
+
+# Other cases have other options; see: wavetank run --help-all

@@ -16,8 +16,15 @@ export class NamingSession extends WrappedSession implements NamedSession {
 
 /** The names are not enumerable, so a row compares and serializes as a plain array. */
 function withNames(values: readonly Datum[], names: readonly [number, string][]): NamedRow {
-  const row: readonly Datum[] = [...values];
+  const row: readonly Datum[] = values.map(comparable);
   for (const [position, name] of names)
     Object.defineProperty(row, name, { value: row[position], configurable: true, writable: true });
   return row as NamedRow;
+}
+
+/** A SUM is an object, for which `total < 0` would otherwise be false whatever its value. */
+function comparable(datum: Datum): Datum {
+  if (typeof datum !== 'object' || datum === null) return datum;
+  const number = datum.kind === 'real' ? datum.value : Number(`${datum.unscaled}e${-datum.scale}`);
+  return Object.defineProperty({ ...datum }, 'valueOf', { value: () => number });
 }

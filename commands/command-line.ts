@@ -8,6 +8,7 @@ import { StoreError } from '../runner/store/store-error.ts';
 import { readArguments } from './flags/arguments.ts';
 import { withoutOptionValue } from './flags/passwords.ts';
 import { pasteable } from './flags/pasteable.ts';
+import { intendedBy, withOrigin } from './flags/usage-hints.ts';
 import { HELP_ALL } from './help/help.ts';
 import { buildProgram } from './program.ts';
 import { planCommand, replayCommand, runCommand } from './run-command.ts';
@@ -47,7 +48,9 @@ export async function commandLine(given: readonly string[]): Promise<number> {
   try {
     const program = buildProgram(async (command, ...rest) => {
       const action = (await ACTIONS[command]?.()) as Action;
-      exitCode = await action(...rest);
+      exitCode = await action(...rest).catch(async (error: unknown) => {
+        throw await withOrigin(error, command, rest.at(-2) ?? {});
+      });
     }, given.includes(HELP_ALL));
     if (given.length === 0) {
       program.outputHelp();
@@ -69,7 +72,9 @@ function reportError(error: unknown, given: readonly string[]): number {
   if (error instanceof CommanderError) {
     // Help and version arrive as errors too, with code 0.
     if (error.exitCode === 0) return EXIT.valid;
-    const line = error.message.replace(/^error: /, '').replaceAll('\n', ' ');
+    const [problem = '', ...advice] = error.message.replace(/^error: /, '').split('\n');
+    const intended = intendedBy(error, given);
+    const line = [problem, ...(intended ? [`(Did you mean ${intended}?)`] : advice)].join(' ');
     if (error.code !== 'commander.help') warn(withoutOptionValue(line, given));
     return EXIT.usage;
   }

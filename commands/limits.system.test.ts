@@ -47,7 +47,7 @@ test.each([
   ['a very long key', `? ${'a'.repeat(200_000)}\n: 1`, /unknown key "a{200}…"/],
   ['deep brackets', '['.repeat(100_000), /nested deeper than the limit of 100 levels$/],
   ['deep lists', `${'- '.repeat(100_000)}a`, /nested deeper than the limit of 100 levels$/],
-  ['a duplicate key', 'seed: 1\nseed: 2', /input:2:1 Map keys must be unique$/],
+  ['a duplicate key', 'seed: 1\nseed: 2', /input:2:1 "seed" is already set in line 1/],
   ['two documents', 'seed: 1\n---\nseed: 2', /input:2:1 the file has a second YAML document/],
 ])('a configuration or plan with %s is refused', async (_, text, message) => {
   expect(await refusal('plan', '--config', file(text))).toMatch(message);

@@ -103,3 +103,11 @@ test('if no operation succeeds, the cause has the most frequent error', async ()
   );
   expect(cause).toMatch(/^no operation succeeded; the most frequent error was: 1054 .*'qyt'/);
 });
+
+test('a DECIMAL or a DOUBLE can be used as a number', async () => {
+  const { history } = await simulated(async (session) => {
+    const { rows } = await session.execute('SELECT SUM(id), -1.25, 2e-1 FROM t');
+    return rows[0]?.map(Number);
+  });
+  expect(history.find(({ f }) => f === 'add')?.value).toEqual([1, -1.25, 0.2]);
+});

@@ -52,7 +52,7 @@ test('failures are counted for each of the last 14 days', () => {
 
 test('the history ends with the latest soak, even if that saved no run', () => {
   const failure = run('invalid', 'lost', '2026-12-18T02:00:00.000Z');
-  const totals = { seeds: '1..9', outcomes: [], unsavedSeeds: 9, shown: '', summary: '' };
+  const totals = { seeds: '1..9', outcomes: [], unsavedSeeds: 9, rows: [], summary: '' };
   const soak = { ...run('valid', '', '2026-12-20T02:00:00.000Z'), ...totals, failures: [] };
   expect(causesOf([failure], [soak])[0]?.daily.slice(-3)).toEqual([1, 0, 0]);
 });

@@ -34,7 +34,7 @@ export function describeBreaches(
 ): string {
   const { total, panicked } = breaches;
   if (total === 0) return 'no quota breach';
-  const outcomes = [...degradations(breaches), ...otherOutcomes(breaches)];
+  const outcomes = outcomesWithoutPanic(breaches);
   outcomes.push(panicked === 0 ? 'no panic' : counted(panicked, panic));
   const causes = verificationBreaches ? `; ${describeCauses(total, verificationBreaches)}` : '';
   return `${counted(total, 'quota breach')}: ${outcomes.join(', ')}${causes}`;
@@ -43,35 +43,42 @@ export function describeBreaches(
 function describeCauses(total: number, own: BreachCounts): string {
   if (own.total === 0) return 'all provoked, none from the verification';
   if (own.total === total) return 'all from the verification';
-  const outcomes = degradations(own).join(', ');
+  const outcomes = describeOutcomes(own);
   return `${count(own.total)} from the verification (${outcomes}), ${count(total - own.total)} provoked`;
 }
 
-function otherOutcomes({
-  total,
-  spilled,
-  cancelled,
-  panicked,
-  interrupted,
-}: BreachCounts): string[] {
-  const rest = total - spilled - cancelled - panicked;
-  const some = (n: number, outcome: string): string[] => (n > 0 ? [`${count(n)} ${outcome}`] : []);
-  if (interrupted === undefined) return some(rest, 'throttled, logged or ended by a fault');
-  return [
-    ...some(rest - interrupted, 'completed in memory'),
-    ...some(interrupted, 'ended by a fault or KILL'),
-  ];
+/** `28 spilled, 13 cancelled, 1 panicked`: the parts add up to the total. */
+export function describeOutcomes(breaches: BreachCounts, panicked = 'panicked'): string {
+  return [...outcomesWithoutPanic(breaches), ...some(breaches.panicked, panicked)].join(', ');
 }
 
-/** Beside statements that spilled before their cancellation, "0 spilled" would be misleading. */
-export function degradations({
+function outcomesWithoutPanic(breaches: BreachCounts): string[] {
+  const { total, spilled, cancelled, panicked, interrupted } = breaches;
+  const rest = total - spilled - cancelled - panicked;
+  const others =
+    interrupted === undefined
+      ? some(rest, 'throttled, logged or ended by a fault')
+      : [
+          ...some(rest - interrupted, 'completed in memory'),
+          ...some(interrupted, 'ended by a fault or KILL'),
+        ];
+  return [...degradations(breaches), ...others];
+}
+
+/** If statements spilled only before their cancellation, that must not read like no spill. */
+function degradations({
   spilled,
   cancelled,
   cancelledAfterSpill: both = 0,
 }: BreachCounts): string[] {
-  if (spilled > 0 || both === 0) {
-    return [`${count(spilled)} spilled`, `${count(cancelled)} cancelled`];
-  }
-  const rest = both < cancelled ? [`${count(cancelled - both)} cancelled without a spill`] : [];
-  return [`${count(both)} spilled and ${both === 1 ? 'was' : 'were'} then cancelled`, ...rest];
+  if (spilled > 0 || both === 0)
+    return [...some(spilled, 'spilled'), ...some(cancelled, 'cancelled')];
+  return [
+    `${count(both)} spilled and ${both === 1 ? 'was' : 'were'} then cancelled`,
+    ...some(cancelled - both, 'cancelled without a spill'),
+  ];
+}
+
+function some(n: number, outcome: string): string[] {
+  return n > 0 ? [`${count(n)} ${outcome}`] : [];
 }

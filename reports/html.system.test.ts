@@ -180,7 +180,9 @@ describe('the report page', () => {
       const section = page.locator('#smallest');
       await section.locator('svg').getByText('avoidable until 48.8 ms').waitFor();
       const text = await section.textContent();
-      expect(text).toContain('It still fails with 1 fault, 2 clients, 3 nodes, 12 operations');
+      expect(text).toContain(
+        'It still fails with 1 planned fault, 2 clients, 3 nodes, 12 operations',
+      );
       expect(text).toContain('The failure becomes inevitable at 48.8 ms. Continued from there');
       expect(text).toContain('kill tikv-1 from 20ms to 60ms');
       expect(text).toContain(SHRUNK.command);

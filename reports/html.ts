@@ -52,7 +52,7 @@ export function renderAddedRun(run: IndexedRun): string {
 }
 
 function row(indexed: IndexedRun | IndexedSoak): string {
-  const { verdict, case: name, startedAt, cause, folder } = indexed;
+  const { verdict, case: name, startedAt, cause, folder, tested } = indexed;
   const title = 'seeds' in indexed ? `soak, seeds ${indexed.seeds}` : `seed ${indexed.seed}`;
-  return `${signed(verdict)}  ${startedAt}  ${name}, ${title}: ${cause}  ${folder}`;
+  return `${signed(verdict)}  ${startedAt}  ${name}${tested ? ` on ${tested}` : ''}, ${title}: ${cause}  ${folder}`;
 }

@@ -78,10 +78,11 @@ function shareSignature(a: IndexedFailure, b: IndexedFailure): boolean {
   return ofA.some((signature) => ofB.includes(signature));
 }
 
-/** `soak of ledger`, `bank, seed 7`. */
+/** `soak of ledger on simulated TiDB v8.5.0`, `bank on MariaDB 11.8, seed 7`. */
 export function titleOf(result: Result): string {
-  if (!('seeds' in result)) return `${result.case}, seed ${result.seed}`;
-  return `soak of ${result.case === 'all' ? 'all cases' : result.case}`;
+  const on = result.tested ? ` on ${result.tested}` : '';
+  if (!('seeds' in result)) return `${result.case}${on}, seed ${result.seed}`;
+  return `soak of ${result.case === 'all' ? 'all cases' : result.case}${on}`;
 }
 
 function headlineOf(worst: Result, results: readonly Result[]): string {

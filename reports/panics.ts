@@ -15,6 +15,13 @@ export function describePanics({ coverage }: RunSummary): string {
   return panics === 0 ? '' : counted(panics, 'session panic');
 }
 
+/** Whether the check has accepted the panics of a run, which may have failed for another reason. */
+export function arePanicsExpected({ verdict, checks }: RunSummary): boolean {
+  if (verdict === 'valid') return true;
+  const check = checks.find(({ name }) => name === 'quota.no-panic');
+  return check?.verdict === 'valid' || (check?.verdict === 'unknown' && Boolean(check.skipped));
+}
+
 /**
  * Each quota action, and how often it was taken. TiDB counts a panic as a `cancel` action, once for
  * every worker that it stops. If there are panics, both are therefore counted by statement.
@@ -60,8 +67,9 @@ export function isKnownIssue(report: ReportWithMemory): boolean {
   return hasItsError && quota > 0 && maxConsumed >= quota && isSeeded !== true;
 }
 
-/** How many panics there were, and whether they are known; empty if there was none. */
+/** How many unexpected panics there were, and whether they are known; empty without any. */
 export function panicLine(report: ReportWithMemory): string {
+  if (arePanicsExpected(report.summary)) return '';
   const panics = describePanics(report.summary);
   const issue = isKnownIssue(report) ? `This is ${KNOWN_ISSUE.name}. ${KNOWN_ISSUE.fixed}` : '';
   return `${panics && `${panics} in this run.`} ${issue}`.trim();

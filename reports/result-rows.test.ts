@@ -21,16 +21,23 @@ function check(name: string, verdict = 'valid', examined = 1): ReportedCheck {
 }
 
 function linesOf(checks: ReportedCheck[], changes: object = {}): string[] {
-  const summary = { verdict: 'valid', hash: '1', coverage: COVERAGE, ...changes } as RunSummary;
+  const summary = {
+    verdict: 'valid',
+    hash: '1',
+    checks,
+    coverage: COVERAGE,
+    ...changes,
+  } as unknown as RunSummary;
   return rowLines(rowsOfRun({ summary, checks }), { colour: false });
 }
 
 test('six valid hours have one row each for money, memory, faults and what was not checked', () => {
   expect(linesOf([check('ledger.total-zero'), check('quota.ends', 'valid', 0)])).toEqual([
     'money        conserved: 67,259 transfers, 863 verifications',
-    'memory       no panic in 2,247 quota breaches (770 spilled, 1,099 cancelled)',
-    'faults       1,426 took effect; 15,000 errors excused',
-    'not checked  quota.ends',
+    'memory       no panic in 2,247 quota breaches (770 spilled, 1,099 cancelled,',
+    '             378 throttled, logged or ended by a fault)',
+    'faults       1,426 took effect; 15,000 errors caused by faults',
+    'not checked  quota.ends had nothing to examine',
   ]);
 });
 
@@ -43,17 +50,40 @@ test.each([
 });
 
 test('a panic that only the log shows is not reported as no panic', () => {
-  expect(linesOf([check('quota.no-panic', 'invalid')])[1]).toBe(
-    'memory       quota.no-panic violated: 2,247 quota breaches',
+  expect(linesOf([check('quota.no-panic', 'invalid')])[1]).toContain(
+    'memory       quota.no-panic violated; 2,247 quota breaches',
   );
 });
 
 test('unexplained errors of real servers are listed by code, within 80 columns', () => {
   const unexplained = [9001, 9002, 9003, 9004, 9005, 9007].map((code) => ({ code, count: 1000 }));
   const coverage = { ...COVERAGE, unexplainedErrors: 6000 };
-  expect(linesOf([], { hash: '', coverage, errors: { unexplained } }).slice(3)).toEqual([
+  expect(linesOf([], { hash: '', coverage, errors: { unexplained } }).slice(4)).toEqual([
     'errors       6,000 unexplained: 9001×1,000, 9002×1,000, 9003×1,000, 9004×1,000,',
     '             9005×1,000, 9007×1,000',
-    'not checked  server internals',
+    'not checked  server internals are not visible',
   ]);
+});
+
+test('an undecided check is named, apart from those that had nothing to examine', () => {
+  const idle = ['a', 'b', 'c'].map((name) => check(name, 'valid', 0));
+  expect(linesOf([...idle, check('ledger.admin-check', 'unknown')]).slice(-2)).toEqual([
+    'undecided    ledger.admin-check',
+    'not checked  3 checks had nothing to examine',
+  ]);
+});
+
+test.each([
+  ['valid', '(1 panicked as expected before TiDB v7.6)'],
+  ['invalid', '(1 panicked)'],
+])('a failed run whose quota.no-panic is %s says %s', (verdict, words) => {
+  const one = { ...breaches, total: 1, spilled: 0, cancelled: 0, panicked: 1 };
+  const changes = { verdict: 'invalid', coverage: { ...COVERAGE, breaches: one } };
+  expect(linesOf([check('quota.no-panic', verdict)], changes)[1]).toContain(words);
+});
+
+test('faults without an effect are in the total, and fault points are counted apart', () => {
+  const point = { fault: 'point', target: 'txn.commit.delay', tookEffect: true };
+  const faults = [point, point, { ...point, tookEffect: false }, { fault: 'kill' }];
+  expect(linesOf([], { faults })[3]).toContain('1,426 of 1,427 took effect; 1 fault point fired');
 });

@@ -3,25 +3,34 @@
  */
 import { count, counted } from '../base/counted.ts';
 import { isNotExercised } from './check-counts.ts';
-import { degradations } from './coverage.ts';
+import { describeOutcomes } from './coverage.ts';
 import type { BreachCounts, Coverage } from './model/coverage.ts';
 import type { RunReport } from './model/run-report.ts';
+import type { SummaryFault } from './model/run-summary.ts';
+import { arePanicsExpected } from './panics.ts';
+import { hasVirtualClock } from './run-clock.ts';
 import { isMoneyConserved } from './standing.ts';
 
 export type ResultRow = readonly [name: string, value: string];
 
 /** What a ledger has not checked until its table has grown enough. */
-export const VERIFICATION_BREACH = 'a verification above its quota';
+export const VERIFICATION_BREACH = 'no verification reached its quota';
 
 /** More checks than this are counted instead of named. */
-const CHECKS_NAMED = 2;
+const UNEXERCISED_NAMED = 2;
+const UNDECIDED_NAMED = 8;
 
 /** What the counts do not say. Without it, the rows are those of valid runs. */
 interface Qualifiers {
   /** Replaces `conserved`. */
   readonly money?: string | undefined;
-  /** Replaces the number of panics. */
+  /** The violation of memory control. */
   readonly memory?: string | undefined;
+  readonly hasUnexpectedPanics?: boolean;
+  /** Only the simulation is known to expect no other panic than that of its old versions. */
+  readonly isSimulated?: boolean;
+  /** All that were injected, including fault points. */
+  readonly injected?: readonly SummaryFault[];
   readonly remarks?: RunReport['remarks'];
   /** Of the unexplained errors. */
   readonly codes?: string | undefined;
@@ -29,33 +38,52 @@ interface Qualifiers {
 
 export function countRows(coverage: Coverage, qualifiers: Qualifiers = {}): ResultRow[] {
   const { transfers, operations, verifications, breaches, unexplainedErrors = 0 } = coverage;
-  const { money = 'conserved', memory, remarks, codes } = qualifiers;
+  const { money = 'conserved', injected, remarks, codes } = qualifiers;
   const work = `${counted(transfers, 'transfer')}, ${counted(verifications, 'verification')}`;
   const rows: ResultRow[] = [
     transfers + verifications > 0 || coverage.verificationBreaches
       ? ['money', `${money}: ${work}`]
       : ['workload', counted(operations, 'operation')],
-    ['memory', listed([memoryOf(breaches, memory), remarks?.memory])],
-    ['faults', listed([faultsOf(coverage), ...(remarks?.faults ?? [])])],
+    ['memory', listed([memoryOf(breaches, qualifiers), remarks?.memory])],
+    ['faults', listed([faultsOf(coverage, injected), ...(remarks?.faults ?? [])])],
   ];
   if (unexplainedErrors === 0) return rows;
   return [...rows, ['errors', listed([`${count(unexplainedErrors)} unexplained`, codes], ': ')]];
 }
 
-function memoryOf(breaches: BreachCounts, verdict: string | undefined): string {
+function memoryOf(breaches: BreachCounts, qualifiers: Qualifiers): string {
+  const { memory: violation, hasUnexpectedPanics, isSimulated } = qualifiers;
   const { total, panicked } = breaches;
-  const all = total === 0 ? 'no quota breach' : counted(total, 'quota breach');
-  if (verdict !== undefined || total === 0) return listed([verdict, all], ': ');
-  // Any other panic violates a check.
-  const panics = panicked === 0 ? 'no panic' : counted(panicked, 'expected panic');
-  return `${panics} in ${all} (${degradations(breaches).join(', ')})`;
+  if (total === 0) return listed([violation, 'no quota breach']);
+  const expected = `panicked as expected${isSimulated ? ' before TiDB v7.6' : ''}`;
+  const outcomes = describeOutcomes(breaches, hasUnexpectedPanics ? undefined : expected);
+  const all = `${counted(total, 'quota breach')} (${outcomes})`;
+  return violation === undefined && panicked === 0
+    ? `no panic in ${all}`
+    : listed([violation, all]);
 }
 
-function faultsOf({ faults, excusedErrors = 0 }: Coverage): string {
-  return listed([
-    faults === 0 ? 'none' : `${count(faults)} took effect`,
-    excusedErrors > 0 && `${counted(excusedErrors, 'error')} excused`,
+function faultsOf(
+  { faults, excusedErrors = 0 }: Coverage,
+  injected: readonly SummaryFault[] = [],
+): string {
+  const idle = injected.filter(({ fault, tookEffect }) => fault !== 'point' && !tookEffect).length;
+  const outOf = idle > 0 ? ` of ${count(faults + idle)}` : '';
+  const parts = listed([
+    faults + idle > 0 && `${count(faults)}${outOf} took effect`,
+    describeFiredPoints(injected),
+    excusedErrors > 0 && `${counted(excusedErrors, 'error')} caused by faults`,
   ]);
+  return parts || 'none';
+}
+
+/** `3 fault points fired`, each counted once however often it was on; empty if none did. */
+export function describeFiredPoints(
+  injected: readonly Pick<SummaryFault, 'fault' | 'target' | 'tookEffect'>[],
+): string {
+  const fired = injected.filter(({ fault, tookEffect }) => fault === 'point' && tookEffect);
+  const { size } = new Set(fired.map(({ target }) => target));
+  return size === 0 ? '' : `${counted(size, 'fault point')} fired`;
 }
 
 type Reported = Pick<RunReport, 'summary' | 'checks' | 'running' | 'remarks'>;
@@ -69,32 +97,41 @@ export function rowsOfRun(report: Reported): ResultRow[] {
     const check = checks.find(({ name, verdict }) => verdict === 'invalid' && group.test(name));
     return check && `${check.name} violated`;
   };
-  const { panicked } = coverage.breaches;
-  const hasPanics = panicked > 0 && summary.verdict !== 'valid';
   const rows = countRows(coverage, {
     money: violated(/^ledger\./) ?? (isMoneyConserved(report) ? undefined : 'not decided'),
-    memory: violated(/^(?:quota|memory)\./) ?? (hasPanics ? counted(panicked, 'panic') : undefined),
+    memory: violated(/^(?:quota|memory)\./),
+    hasUnexpectedPanics: !arePanicsExpected(summary),
+    isSimulated: hasVirtualClock(summary),
+    injected: summary.faults,
     remarks,
     codes: errors?.unexplained.map((one) => `${one.code}×${count(one.count)}`).join(', '),
   });
-  return running ? rows : [...rows, notCheckedRow(gapsOf(report))];
+  return running ? rows : [...rows, ...undecidedRows(checks), notCheckedRow(gapsOf(report))];
 }
 
-function gapsOf({ summary: { coverage, cluster, hash }, checks }: Reported): (string | false)[] {
-  const open = checks.filter((check) => isNotExercised(check) || check.verdict === 'unknown');
+function undecidedRows(checks: Reported['checks']): ResultRow[] {
+  const names = checks.filter(({ verdict }) => verdict === 'unknown').map(({ name }) => name);
+  if (names.length === 0) return [];
+  const more = names.length > UNDECIDED_NAMED && `${names.length - UNDECIDED_NAMED} more`;
+  return [['undecided', listed([names.slice(0, UNDECIDED_NAMED).join(', '), more], ' and ')]];
+}
+
+function gapsOf({ summary, checks }: Reported): (string | false)[] {
   return [
-    namedOrCounted(open.map(({ name }) => name)),
-    coverage?.verificationBreaches?.total === 0 && VERIFICATION_BREACH,
-    cluster === undefined && hash === '' && 'server internals',
+    describeUnexercised(checks.filter(isNotExercised).map(({ name }) => name)),
+    summary.coverage?.verificationBreaches?.total === 0 && VERIFICATION_BREACH,
+    !hasVirtualClock(summary) && 'server internals are not visible',
   ];
 }
 
-export function namedOrCounted(checks: readonly string[]): string {
-  return checks.length > CHECKS_NAMED ? counted(checks.length, 'check') : checks.join(', ');
+export function describeUnexercised(checks: readonly string[]): string {
+  const which =
+    checks.length > UNEXERCISED_NAMED ? counted(checks.length, 'check') : checks.join(' and ');
+  return which && `${which} had nothing to examine`;
 }
 
 export function notCheckedRow(gaps: readonly (string | false | undefined)[]): ResultRow {
-  return ['not checked', listed(gaps) || 'none: every check was exercised'];
+  return ['not checked', listed(gaps) || 'none'];
 }
 
 function listed(parts: readonly (string | false | undefined)[], between = '; '): string {

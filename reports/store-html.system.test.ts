@@ -54,7 +54,7 @@ const SOAK: IndexedSoak = {
   unsavedSeeds: 999,
   simulatedSeconds: 90_000,
   wallSeconds: 3000,
-  shown: '12 transfers under 3 faults',
+  rows: [['money', '12 transfers under 3 faults']],
   summary: 'soak/x/report.html',
   folder: 'soak/x',
   outcomes: [

@@ -61,7 +61,18 @@ async function isOnScreen(page: Page, selector: string): Promise<boolean> {
 }
 
 describe('the first screen of a failure', () => {
-  it('has the cause and the picture that the evidence demands, but no command', async () => {
+  it('copies the failure as Markdown', async () => {
+    const report = sampleFailure();
+    await viewing(report, async (page) => {
+      await page.getByRole('button', { name: 'Copy as Markdown' }).click();
+      await page.getByRole('button', { name: 'Copied' }).waitFor();
+      const copied = await page.evaluate<string>('navigator.clipboard.readText()');
+      expect(copied).toMatch(/^### ✗ invalid: ledger on simulated TiDB .*\nobserved /s);
+      expect(copied).toContain(report.replayCommand);
+    });
+  });
+
+  it('has the cause, the picture that the evidence demands, and a command', async () => {
     await viewing(sampleFailure(), async (page) => {
       await textOf(page, '#cause').toMatch(/^Transfer #20 overwrote the balance of bank\(5\)/);
       await textOf(page, '#finding').toMatch(/expectedbalance 106observedbalance 102/);
@@ -70,7 +81,7 @@ describe('the first screen of a failure', () => {
         /violation.*#20UPDATE bank SET balance = 102/,
       );
       expect(await isOnScreen(page, '#sequence .violating')).toBe(true);
-      expect(await isOnScreen(page, '.command')).toBe(false);
+      expect(await isOnScreen(page, '.command')).toBe(true);
 
       await show(page, sampleFailure({ rows: SAMPLE_ROWS }));
       await textOf(page, '#differences mark').toBe('97|0');

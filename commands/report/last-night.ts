@@ -11,7 +11,7 @@ import { FAILURES_SHOWN } from '../soak/soak-text.ts';
 /** The soak that stands for a night. */
 export interface WorstSoak {
   readonly folder: string;
-  /** The night's verdict, failures and soaks, one on each line; absent if it was valid. */
+  /** The night's verdict, failures and soaks, one on each line; absent while one runs. */
   readonly overview?: string;
 }
 
@@ -22,7 +22,7 @@ export function worstOfNight(out: string, newest: SoakFolder): WorstSoak {
   const isRunning = lockState(newest.file(SOAK_FILES.lock)) === 'held';
   const night = isRunning ? undefined : latestOf({ runs: [], soaks: readSoaks(out) });
   const worst = night?.results[0];
-  if (!night || !worst || worst.verdict === 'valid') return { folder: newest.path };
+  if (!night || !worst) return { folder: newest.path };
   return { folder: join(dirname(newest.path), worst.name), overview: overviewOf(night) };
 }
 
@@ -33,10 +33,15 @@ function overviewOf({ verdict, newAndKnown, failures, results }: LatestResults):
       ({ novelty, seed, what }) => `${joined([novelty, `seed ${seed}`], ', ')}: ${shortened(what)}`,
     );
   const hidden = failures.length - named.length;
+  const seen = new Set(failures.flatMap(({ signature, also = [] }) => [signature, ...also]));
+  const notSeen = results
+    .flatMap((soak) => ('notSeen' in soak ? (soak.notSeen ?? []) : []))
+    .filter(({ signature }) => !seen.has(signature));
   const lines = [
     joined([signed(verdict), newAndKnown], ': '),
     ...named,
     ...(hidden > 0 ? [`and ${counted(hidden, 'more cause')}`] : []),
+    ...new Set(notSeen.slice(0, FAILURES_SHOWN).map(({ text }) => text)),
     ...results.map((soak) => `${soak.name}, ${titleOf(soak)}: ${soak.cause}`),
   ];
   return lines.map((line) => oneLine(line)).join('\n');

@@ -71,14 +71,14 @@ function describeKilled(folder: string, status: RunStatus): string {
 function soakPage(path: string, notify: Notify): string {
   const folder = SoakFolder.open(path);
   const page = folder.file(SOAK_FILES.page);
-  const { state, report } = readSoak(folder);
+  const { state, report, results } = readSoak(folder);
   if (state === 'running') {
     notify('this soak is still in progress; its page reloads until it ends');
     // Only the soak itself knows its running seeds.
-    return existsSync(page) ? page : save(page, renderSoakPage(report, []), notify);
+    return existsSync(page) ? page : save(page, renderSoakPage(report, results, []), notify);
   }
   if (state === 'killed') notify(`this soak was killed. To continue it: ${report.resume}`);
-  return save(page, renderSoakPage(report), notify);
+  return save(page, renderSoakPage(report, results), notify);
 }
 
 /** Falls back to a temporary folder, because an archived run may be read-only. */

@@ -92,9 +92,9 @@ describe('the issue is reproduced', () => {
     const brief = renderReproduction(report, { colour: false }, 'a.html').trimEnd().split('\n');
     expect(brief).toEqual([
       expect.stringMatching(/^✓ reproduced/),
-      'v5.5.0-nightly is invalid: cause of invalid',
-      'v8.5.0, the same table is valid: cause of valid',
-      'v8.5.0 as it ships is valid: cause of valid',
+      'simulated TiDB v5.5.0-nightly is invalid: cause of invalid',
+      'simulated TiDB v8.5.0, the same table is valid: cause of valid',
+      'simulated TiDB v8.5.0 as it ships is valid: cause of valid',
       'report: a.html',
       'Open the report: npx wavetank report',
     ]);

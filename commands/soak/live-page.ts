@@ -55,5 +55,8 @@ function writePage(soak: LiveSoak, { running, ...end }: SoakSoFar, history: Soak
     index,
     known: history.firstSeen,
   });
-  soak.folder.write(SOAK_FILES.page, renderSoakPage(withHistory(report, history), running));
+  soak.folder.write(
+    SOAK_FILES.page,
+    renderSoakPage(withHistory(report, history), end.results, running),
+  );
 }

@@ -103,7 +103,7 @@ describe('wavetank report, after a night of two soaks,', () => {
       'all-21',
       '✗ invalid: 1 new, 0 known',
     ],
-    ['the newer if both are valid', VALID, VALID, 'ledger-21', ''],
+    ['the newer if both are valid', VALID, VALID, 'ledger-21', '✓ valid'],
   ])('opens %s', async (_, short, long, soak, headline) => {
     saveNight(out, 21, short, { case: 'all' });
     saveNight(out, 21, long);

@@ -59,7 +59,7 @@ export function saveSoakReport(
     folder.write(SOAK_FILES.summary, `${JSON.stringify(report, null, 2)}\n`);
     folder.write(SOAK_FILES.junit, renderSoakJunit(report, end.results));
     folder.write(SOAK_FILES.text, renderSoakText(report, { colour: false, verbose: true }));
-    const hasPage = writeSoakPage(folder, report);
+    const hasPage = writeSoakPage(ended, report);
     writeIndex(out, [folder.path], warn);
     if (hasPage) return report;
   } catch (error) {
@@ -71,9 +71,9 @@ export function saveSoakReport(
 }
 
 /** Returns false, with a warning, if the page cannot be rendered or written. */
-function writeSoakPage(folder: SoakFolder, report: SoakReport): boolean {
+function writeSoakPage({ folder, end }: EndedSoak, report: SoakReport): boolean {
   try {
-    folder.write(SOAK_FILES.page, renderSoakPage(report));
+    folder.write(SOAK_FILES.page, renderSoakPage(report, end.results));
     return true;
   } catch (error) {
     warn(error instanceof Error ? error.message : String(error));

@@ -54,7 +54,9 @@ test('a soak counts the seeds, also failed ones, whose verification outgrew its 
   ];
   const report = sampleSoakReport(results);
   const brief = renderSoakText(report, { colour: false });
-  expect(brief).toContain('totals of    3 valid seeds\nmoney        conserved: 1,800 transfers');
+  expect(brief).toContain(
+    'counted      only the 3 valid seeds of 4\nmoney        conserved: 1,800 transfers',
+  );
   for (const text of [textOf(...results), githubNoteOfSoak(report).summary]) {
     expect(text).toContain('the verification outgrew its quota in 2 of 3 ledger seeds');
   }

@@ -24,8 +24,8 @@ test('the job summary says what was tested, what failed and where the report is'
 
 test('the job summary of a shard has only its verdict', () => {
   expect(githubNoteOfSoak(sampleSoakReport(), { part: 2, of: 4 }).summary).toBe(
-    '### ✗ invalid: shard 2/4 of the soak of ledger, seeds 1..12\n\n' +
-      '8 valid, 3 invalid, 0 unknown, 1 harness error (3 distinct causes)\n',
+    '### ✗ invalid: shard 2/4 of the soak of ledger on simulated TiDB, seeds 1..12\n\n' +
+      '8 valid, 3 invalid, 0 unknown, 1 harness error (3 distinct causes)\n\n',
   );
 });
 

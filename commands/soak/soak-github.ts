@@ -20,8 +20,9 @@ import {
   rowsOfSoak,
   seedsOf,
   summaryRows,
+  testedBySoak,
 } from '../../runner/soak/soak-totals.ts';
-import { FAILURES_SHOWN, moreFailures, undetectedDefects } from './soak-text.ts';
+import { FAILURES_SHOWN, moreFailures, notSeenLines, undetectedDefects } from './soak-text.ts';
 
 /**
  * A soak for GitHub Actions, in the order of its page: the verdict, each distinct failure, then
@@ -33,10 +34,11 @@ export function githubNoteOfSoak(report: SoakReport, shard?: Shard): GithubNote 
   const details = [
     ...shown.flatMap((group) => failureBlocks(report, group)),
     ...moreFailures(report, FAILURES_SHOWN).map(markdown),
+    ...notSeenLines(report).map((line) => markdown(asSentence(line))),
     ...coverageBlocks(report),
   ];
   const part = shard === undefined ? '' : `shard ${formatShard(shard)} of the `;
-  const soak = `${part}soak of ${caseOf(report)}, ${seedsOf(report)}`;
+  const soak = `${part}soak of ${caseOf(report)} on ${testedBySoak(report)}, ${seedsOf(report)}`;
   const title = joined([newAndKnown(report), soak], ' in the ');
   return {
     summary: jobSummary(verdict, title, [

@@ -1,4 +1,5 @@
 import { renderSuite } from '../../reports/ci/junit.ts';
+import { withDefects } from '../../reports/target-name.ts';
 import { headlineLines } from '../../reports/text/evidence-text.ts';
 import type { SeedResult } from '../../runner/soak/results-log.ts';
 import type { SoakReport } from '../../runner/soak/soak-report.ts';
@@ -16,6 +17,7 @@ export function renderSoakJunit(report: SoakReport, results: readonly SeedResult
       time: result.wallSeconds,
       details: [
         ...headlineLines(result.headline),
+        `target: ${withDefects(result.target ?? report.target, report.seededDefects)}`,
         `run it again: ${command}`,
         runDir && `saved run: ${runDir}`,
       ],
@@ -23,5 +25,9 @@ export function renderSoakJunit(report: SoakReport, results: readonly SeedResult
       ...(tolerated.has(seed) && { verdict: 'valid', skipped: `unknown: ${check}: ${cause}` }),
     })),
     { time: report.wallSeconds, timestamp: report.startedAt },
+    [
+      ['target', report.target],
+      ...(report.seededDefects ?? []).map((name) => ['seeded-defect', name] as const),
+    ],
   );
 }

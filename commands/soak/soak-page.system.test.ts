@@ -30,7 +30,24 @@ test('the page has the verdict, then the failures with their reports, then cover
   await withPage(async (page) => {
     await page.goto(pathToFileURL(report.page ?? '').href);
     expect(await page.locator('#verdict').textContent()).toBe('✗ invalid');
-    expect(await page.locator('main h2').allTextContents()).toEqual(['Failures', 'Coverage']);
+    expect(await page.locator('main h2').allTextContents()).toEqual([
+      'Failures',
+      'Cases',
+      'Seeds',
+      'Coverage',
+    ]);
+    expect(await page.locator('.context').textContent()).toContain('ledger on simulated TiDB');
+    expect(await page.locator('#changes .badge').allTextContents()).toEqual([
+      'new',
+      'new',
+      'known since 2026-11-20',
+    ]);
+    expect(await page.locator('#cases tbody').textContent()).toContain(
+      '3 invalid, 1 hung, 8 valid',
+    );
+    expect(await page.locator('.totals').isVisible()).toBe(false);
+    await page.getByLabel('Filter seeds').fill('acked');
+    await expect.poll(() => page.locator('#finished td.num').allTextContents()).toEqual(['10']);
     expect(await page.locator('h1').textContent()).toBe('Failures: 2 new, 1 known');
     const other = page.getByRole('link', { name: '11', exact: true });
     expect(await other.getAttribute('href')).toMatch(/^runs\/11\/.*report.html$/);
@@ -51,7 +68,7 @@ test('the page of a running soak says so, and is invalid once a running seed is'
       [[], '… running'],
       [['quota.no-panic: a session panicked'], '✗ invalid'],
     ] as const) {
-      writeFileSync(path, renderSoakPage(report, [{ ...seed, violations }]));
+      writeFileSync(path, renderSoakPage(report, [], [{ ...seed, violations }]));
       await page.goto(pathToFileURL(path).href);
       expect(await page.locator('#verdict').textContent()).toBe(verdict);
       expect(await page.locator('#running').textContent()).toContain('This soak is in progress');

@@ -7,6 +7,7 @@ import type { PageFailure, RunningSeed, SoakPageData } from '../../reports/model
 import { fillPage, readTemplate } from '../../reports/template.ts';
 import { headlineLines } from '../../reports/text/evidence-text.ts';
 import { formatRunSize } from '../../reports/text/shrink-text.ts';
+import type { SeedResult } from '../../runner/soak/results-log.ts';
 import { SOAK_FILES } from '../../runner/soak/soak-folder.ts';
 import { newAndKnown, noveltyOf } from '../../runner/soak/soak-history.ts';
 import type { FailureGroup, SoakReport } from '../../runner/soak/soak-report.ts';
@@ -16,10 +17,12 @@ import {
   rowsOfSoak,
   seedsOf,
   summaryRows,
+  testedBySoak,
 } from '../../runner/soak/soak-totals.ts';
 import { FILES, runsIn } from '../../runner/store/run-folder.ts';
 import { readShrinkReport } from '../../runner/store/shrunk-files.ts';
-import { renderSoakText, resumeCommand } from './soak-text.ts';
+import { seedLists } from './seed-lists.ts';
+import { notSeenLines, renderSoakText, resumeCommand } from './soak-text.ts';
 
 /** With a queue, hundreds of seeds wait for a worker. */
 const RUNNING_SHOWN = 128;
@@ -31,10 +34,11 @@ const RUNNING_SHOWN = 128;
  */
 export function renderSoakPage(
   report: SoakReport,
+  results: readonly SeedResult[],
   running?: readonly RunningSeed[],
   template: string = readTemplate('soak'),
 ): string {
-  const ended = pageOf(report);
+  const ended = pageOf(report, results);
   const data = running === undefined ? ended : whileRunning(ended, report, running);
   const state = running === undefined || data.verdict === 'invalid' ? data.verdict : 'running';
   const text = renderSoakText(report, { colour: false, verbose: true });
@@ -45,7 +49,7 @@ export function renderSoakPage(
   });
 }
 
-function pageOf(report: SoakReport): SoakPageData {
+function pageOf(report: SoakReport, results: readonly SeedResult[]): SoakPageData {
   const { verdict, cause, startedAt, folder, index } = report;
   const files = [
     ['all runs and soaks', index],
@@ -58,11 +62,14 @@ function pageOf(report: SoakReport): SoakPageData {
     cause,
     newAndKnown: newAndKnown(report),
     case: caseOf(report),
+    tested: testedBySoak(report),
     seeds: seedsOf(report),
     startedAt,
     extent: extentOf(report),
     rows: rowsOfSoak(report),
     failures: report.failures.map((group) => failureOf(report, group)),
+    notSeen: notSeenLines(report),
+    ...seedLists(report, results),
     totals: report.seeds.done === 0 ? [] : summaryRows(report),
     resume: resumeCommand(report),
     files: files
@@ -88,6 +95,7 @@ function whileRunning(
     newAndKnown: failing > 0 ? '' : page.newAndKnown,
     extent: report.seeds.done === 0 ? `running for ${span(report.wallSeconds * 1e6)}` : page.extent,
     totals: page.totals.filter(([name]) => name !== 'seeds'),
+    notSeen: [],
     resume: '',
     running: { updatedAt: new Date().toISOString(), seeds: seeds.slice(0, RUNNING_SHOWN) },
   };

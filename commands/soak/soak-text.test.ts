@@ -19,6 +19,7 @@ describe('the summary of a soak', () => {
       ✗ invalid ×2  ledger.total-zero: summed to -298, not 0, at 0:00:09
       ✗ invalid ×1  ledger.acked-present: acc17 lost a posting
       ? hung ×1  worker: no result within 900 s of wall time
+      target       simulated TiDB
       12 seeds, 16 min 30 s tested in 12 min 34 s
       report: store/index.html
       run seed 9 again: npx wavetank run ledger --seed=9
@@ -53,6 +54,7 @@ describe('the summary of a soak', () => {
       ? hung ×1  worker: no result within 900 s of wall time
         seed 12: npx wavetank run ledger --seed=12
 
+      target         simulated TiDB
       seeds          12 of 12 (1..12), ledger
       outcomes       8 valid, 1 hung, 3 invalid
       time           16 min 30 s tested in 12 min 34 s, median 30× wall time
@@ -85,7 +87,7 @@ describe('the summary of a soak', () => {
     const results = [sampleResult('1')];
     const report = sampleSoakReport(results, { ending: 'stopped', seeds: ['1', '2', '3'] });
     expect(renderSoakText(report, PLAIN)).toMatch(
-      /\? unknown\n.*the soak was interrupted\n.*\n.*\nresume: npx wavetank soak --resume \S*store\/soak\/\w+\n$/,
+      /\? unknown\n.*the soak was interrupted\ntarget .*\n.*\n.*\nresume: npx wavetank soak --resume \S*store\/soak\/\w+\n$/,
     );
   });
 
@@ -95,7 +97,7 @@ describe('the summary of a soak', () => {
       return sampleResult(String(i + 1), { outcome: 'invalid', check: 'x', cause });
     });
     const lines = renderSoakText(sampleSoakReport(results), PLAIN).split('\n');
-    expect(lines.length).toBeLessThanOrEqual(11);
+    expect(lines.length).toBeLessThanOrEqual(12);
     expect(lines.some((line) => /^and 96 more causes in /.test(line))).toBe(true);
     expect(Math.max(...lines.map((line) => line.length))).toBeLessThan(220);
   });

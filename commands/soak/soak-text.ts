@@ -1,4 +1,5 @@
 import { count, counted } from '../../base/counted.ts';
+import type { ResultRow } from '../../reports/result-rows.ts';
 import { headlineLines } from '../../reports/text/evidence-text.ts';
 import { rowLines } from '../../reports/text/row-lines.ts';
 import { describeNoReturn, formatRunSize } from '../../reports/text/shrink-text.ts';
@@ -11,9 +12,9 @@ import {
   type TextOptions,
 } from '../../reports/text/terminal.ts';
 import { signed } from '../../reports/wording.ts';
-import { newAndKnown, noveltyOf } from '../../runner/soak/soak-history.ts';
+import { describeNotSeen, newAndKnown, noveltyOf } from '../../runner/soak/soak-history.ts';
 import type { FailureGroup, SoakReport } from '../../runner/soak/soak-report.ts';
-import { extentOf, rowsOfSoak, summaryRows } from '../../runner/soak/soak-totals.ts';
+import { extentOf, rowsOfSoak, summaryRows, testedBySoak } from '../../runner/soak/soak-totals.ts';
 
 /** Distinct failures that are shown in full; `summary.json` and the page have all of them. */
 export const FAILURES_SHOWN = 10;
@@ -42,8 +43,14 @@ export function renderSoakText(
     .map((group) =>
       joined([fitted(options, titleOf(report, group, options)), ...detailsOf(group)], '\n  '),
     );
-  const found = joined([...failures, ...moreFailures(report, FAILURES_SHOWN)]);
-  const rows = summaryRows(report).map(([name, value]) => `${name.padEnd(15)}${oneLine(value)}`);
+  const found = joined([
+    ...failures,
+    ...moreFailures(report, FAILURES_SHOWN),
+    prose(notSeenLines(report)),
+  ]);
+  const rows = [targetRow(report), ...summaryRows(report)].map(
+    ([name, value]) => `${name.padEnd(15)}${oneLine(value)}`,
+  );
   return `${joined([head, found, prose(rows), tail], '\n\n')}\n`;
 }
 
@@ -59,11 +66,19 @@ export function moreFailures({ failures, folder }: SoakReport, shown: number): s
   return hidden > 0 ? [`and ${counted(hidden, 'more cause')} in ${folder}/summary.json`] : [];
 }
 
+export function notSeenLines({ notSeen = [] }: SoakReport): string[] {
+  return notSeen.map(describeNotSeen);
+}
+
+function targetRow(report: SoakReport): ResultRow {
+  return ['target', testedBySoak(report)];
+}
+
 function brief(report: SoakReport, options: TextOptions): string[] {
   const { failures, seeds } = report;
-  if (seeds.done === 0) return [];
+  if (seeds.done === 0) return rowLines([targetRow(report)], options);
   const named = failures.slice(0, FAILURES_NAMED).map((group) => titleOf(report, group, options));
-  const rows = rowLines(rowsOfSoak(report), options);
+  const rows = rowLines([targetRow(report), ...rowsOfSoak(report)], options);
   return [...named, ...moreFailures(report, FAILURES_NAMED), ...rows, extentOf(report)];
 }
 

@@ -6,7 +6,7 @@ test('a failed run annotates its job with the headline, on one line', () => {
   const report = sampleReport({ verdict: 'invalid' });
   const headline = { sentence: '100 % wrong,\nand late', violated: 'a.b', rule: 'all is well' };
   const { annotations, summary } = githubNoteOfRun({ ...report, headline });
-  const title = 'ledger on v8.5.0%2C seed 18446744073709551557';
+  const title = 'ledger on simulated TiDB v8.5.0%2C seed 18446744073709551557';
   expect(annotations).toBe(`::error title=${title}::100 %25 wrong,%0Aand late\n`);
   expect(summary).toContain('**100 % wrong, and late**');
   expect(summary).toContain('Violated: a.b, all is well.');

@@ -4,6 +4,7 @@ import type { Headline } from '../model/run-summary.ts';
 import { panicLine } from '../panics.ts';
 import { type ResultRow, rowsOfRun } from '../result-rows.ts';
 import { earlyEndOf } from '../standing.ts';
+import { testedByRun } from '../target-name.ts';
 import { headlineLines } from '../text/evidence-text.ts';
 import { printable } from '../text/printable.ts';
 import { oneLine } from '../text/terminal.ts';
@@ -17,10 +18,10 @@ export interface GithubNote {
   readonly annotations: string;
 }
 
-export function githubNoteOfRun(report: RunReport): GithubNote {
+export function githubNoteOfRun(report: Omit<RunReport, 'series' | 'keyOperations'>): GithubNote {
   const { summary, headline } = report;
   const { verdict } = summary;
-  const title = `${summary.case} on ${summary.profile}, seed ${summary.seed}`;
+  const title = `${summary.case} on ${testedByRun(summary)}, seed ${summary.seed}`;
   const ending = earlyEndOf(report);
   const rows = rowsBlock(rowsOfRun(report));
   if (headline === undefined) {
@@ -45,9 +46,9 @@ export function githubNoteOfRun(report: RunReport): GithubNote {
   };
 }
 
-/** A heading with the verdict, followed by Markdown blocks. */
+/** A heading with the verdict, and Markdown blocks. The empty line ends the last of them. */
 export function jobSummary(verdict: VerdictKind, title: string, blocks: readonly string[]): string {
-  return `${[`### ${signed(verdict)}: ${markdown(title)}`, ...blocks].join('\n\n')}\n`;
+  return `${[`### ${signed(verdict)}: ${markdown(title)}`, ...blocks].join('\n\n')}\n\n`;
 }
 
 /** An error annotation for a failure, a warning for anything else. */

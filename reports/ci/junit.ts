@@ -4,6 +4,7 @@ import { isNotExercised, whyNotExercised } from '../check-counts.ts';
 import type { ReportedCheck, RunReport } from '../model/run-report.ts';
 import type { Headline } from '../model/run-summary.ts';
 import { panicLine } from '../panics.ts';
+import { targetName } from '../target-name.ts';
 import { escapeHtml } from '../template.ts';
 import { evidenceLines, headlineLines } from '../text/evidence-text.ts';
 import { seededDefects } from '../wording.ts';
@@ -32,13 +33,14 @@ export function renderJunit(run: RunReport): string {
         rules[check.name] ? `rule: ${rules[check.name]}` : '',
         ...findingLines(check.name === firstViolation?.check ? headline : undefined, check),
         check.name === 'quota.no-panic' ? panicLine(run) : '',
+        `target: ${targetName(summary)}`,
         seededDefects(summary),
         `run it again: ${replayCommand}`,
       ],
     })),
     { time: summary.wallSeconds },
     [
-      ...Object.entries({ seed, hash, profile, scale, preset }),
+      ...Object.entries({ target: targetName(summary), seed, hash, profile, scale, preset }),
       ...(summary.seededDefects ?? []).map(
         ({ name, effect }) => ['seeded-defect', `${name}: ${effect}`] as const,
       ),

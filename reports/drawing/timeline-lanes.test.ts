@@ -41,6 +41,21 @@ describe('the lanes of the timeline', () => {
     expect(lanes.map((lane) => lane.name)).toEqual(['tikv-0', 'cluster']);
   });
 
+  it('name the fault points that fired in one lane, and omit faults with nothing to act on', () => {
+    const point = { ...KILL, fault: 'point' };
+    const faults: FaultRecord[] = [
+      { ...point, hit: 'a', atUs: 1, untilUs: 5 },
+      { ...point, hit: 'b', atUs: 2, untilUs: 6 },
+      { ...point, hit: 'c' },
+      { ...point, hit: 'd', tookEffect: false },
+      { ...KILL, tookEffect: false, wasIdle: true },
+    ];
+    expect(toLanes({ ...QUIET, faults })).toMatchObject([
+      { name: 'tikv-0', spans: [] },
+      { name: 'fault points', spans: [{ label: 'a +1', untilUs: 6 }, { label: 'c' }] },
+    ]);
+  });
+
   it('include an instance of an application that a fault hit', () => {
     const lanes = toLanes({ ...QUIET, faults: [{ ...KILL, hit: 'app-1' }] });
     expect(lanes.map(({ name, spans }) => [name, spans.length])).toEqual([

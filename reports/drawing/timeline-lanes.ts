@@ -2,11 +2,10 @@ import { clockMs, span } from '../../base/virtual-time.ts';
 import type { FaultRecord } from '../../nemesis/fault.ts';
 import { FAULT_KINDS, isFaultName } from '../../nemesis/fault-kinds.ts';
 import { groupBy } from '../group-by.ts';
-import { groupPoints } from '../group-points.ts';
 import type { Outage, RunReport, Scene } from '../model/run-report.ts';
 import type { ShownFault } from '../model/shown-fault.ts';
 import type { PageOperation, ShrunkRun } from '../page-data.ts';
-import { describeSides } from '../text/plan-outcome.ts';
+import { describeSides, mergedFaults } from '../text/plan-outcome.ts';
 import type { TimeWindow } from './downsample.ts';
 import type { Span } from './lanes.ts';
 
@@ -36,15 +35,19 @@ const INSTANCE = /^app-\d+$/;
 
 /**
  * A lane for each instance that was hit, and for each node in the report's order; then `cluster`
- * for all other faults, so that none goes undrawn; then the operations that matter, and the phases
- * of the run. Lanes of the last three kinds that would be empty are left out.
+ * for all other faults, so that none goes undrawn; then the fault points, the operations that
+ * matter, and the phases of the run. Empty lanes of the last four kinds are left out.
  */
 export function toLanes(source: TimelineSource): Lane[] {
-  const { nodes, faults, outages = [], operations, phases } = source;
+  const { nodes, outages = [], operations, phases } = source;
+  // A fault that failed is drawn, but not one that had nothing to act on.
+  const faults = source.faults.filter((one) => one.tookEffect || !(one.wasIdle || one.crowdedOut));
   const hitsOf = (fault: FaultRecord): string[] => fault.hit.split(',');
   const instances = faults.flatMap(hitsOf).filter((hit) => INSTANCE.test(hit));
   const names = new Set([...instances.sort(), ...nodes.map((node) => node.name)]);
-  const others = faults.filter((fault) => !hitsOf(fault).every((hit) => names.has(hit)));
+  const others = faults.filter(
+    (fault) => fault.fault !== 'point' && !hitsOf(fault).every((hit) => names.has(hit)),
+  );
   const nodeLanes = [...names].map((name) => ({
     name,
     isNode: true,
@@ -55,11 +58,25 @@ export function toLanes(source: TimelineSource): Lane[] {
     ],
   }));
   const rest = [
-    { name: 'cluster', isNode: false, spans: groupPoints(others).map(faultSpan) },
+    { name: 'cluster', isNode: false, spans: others.map(faultSpan) },
+    { name: 'fault points', isNode: false, spans: pointSpans(faults) },
     { name: 'operations', isNode: false, spans: operations.map(operationSpan) },
     { name: 'phase', isNode: false, spans: phases.map((phase) => hinted(phase.name, phase)) },
   ];
   return [...nodeLanes, ...rest.filter((lane) => lane.spans.length > 0)];
+}
+
+/** The fault points that fired. Those that overlap share a span, so the lane has one row. */
+function pointSpans(faults: readonly FaultRecord[]): LaneSpan[] {
+  const fired = faults.filter(({ fault, tookEffect }) => fault === 'point' && tookEffect);
+  fired.sort((a, b) => b.atUs - a.atUs);
+  return mergedFaults(fired).map((time) => {
+    const own = fired.splice(fired.findLastIndex(({ atUs }) => atUs > time.untilUs) + 1).reverse();
+    const [first = '', ...others] = new Set(own.map(({ hit }) => hit));
+    const label = others.length === 0 ? first : `${first} +${others.length}`;
+    const firings = own.map(({ hit, effect }) => `${hit} ${effect}`);
+    return { ...hinted('fault points', time, ...firings), label, look: 'fault' };
+  });
 }
 
 /** A fault as a span of its node's lane. */

@@ -23,6 +23,8 @@ export interface RunSummary {
   readonly case: string;
   /** The simulated TiDB version, such as `v8.5.0`, or the product and version of real servers. */
   readonly profile: string;
+  /** Present if the simulated cluster behaved like MySQL, for an application. */
+  readonly simulatesMysql?: true;
   /** Scale of the run, such as `1/64` or `1`. */
   readonly scale: string;
   /** Name of the preset: `oom` or `hot`. */

@@ -8,6 +8,8 @@ export interface SoakPageData {
   /** `2 new, 1 known`; empty without a failure, or without an earlier soak. */
   readonly newAndKnown: string;
   readonly case: string;
+  /** Its target and seeded defects. */
+  readonly tested: string;
   /** The seeds that were asked for, in words. */
   readonly seeds: string;
   /** ISO 8601, wall time. */
@@ -17,12 +19,41 @@ export interface SoakPageData {
   /** The rows of the result; empty if no seed passed. */
   readonly rows: readonly (readonly [name: string, value: string])[];
   readonly failures: readonly PageFailure[];
+  /** A sentence for each recent failure that has not recurred. */
+  readonly notSeen: readonly string[];
+  readonly cases: readonly PageCase[];
+  /** Those that did not pass first; a large soak omits the last. */
+  readonly finished: readonly PageSeed[];
+  readonly seedsOmitted: number;
   readonly totals: readonly (readonly [name: string, value: string])[];
   /** Shell command that continues the soak; empty if it is complete. */
   readonly resume: string;
   readonly files: readonly (readonly [name: string, link: string])[];
   /** Present until the soak has ended. */
   readonly running?: Running & { readonly seeds: readonly RunningSeed[] };
+}
+
+/** The totals of the seeds of one case. */
+export interface PageCase {
+  readonly name: string;
+  readonly verdict: VerdictKind;
+  /** `12 valid, 1 invalid`. */
+  readonly outcomes: string;
+  readonly operations: number;
+  readonly faults: number;
+  readonly seconds: number;
+}
+
+export interface PageSeed {
+  readonly seed: string;
+  readonly verdict: VerdictKind;
+  readonly outcome: string;
+  readonly case: string;
+  readonly target: string;
+  readonly nemeses: string;
+  /** Empty if it passed. */
+  readonly cause: string;
+  readonly report: string;
 }
 
 /** A distinct failure, represented by its smallest run. */

@@ -12,6 +12,8 @@ export interface Indexed {
   /** ISO 8601, wall time. */
   readonly startedAt: string;
   readonly case: string;
+  /** Its target and seeded defects; absent for a run without a result. */
+  readonly tested?: string;
   readonly verdict: VerdictKind;
   readonly cause: string;
   readonly simulatedSeconds: number;
@@ -45,8 +47,10 @@ export interface IndexedSoak extends Indexed {
   /** Short hash of the commit that CI tested; absent if unknown. */
   readonly commit?: string;
   readonly failures: readonly IndexedFailure[];
-  /** Coverage of the seeds that passed; empty if none recorded it. */
-  readonly shown: string;
+  /** The failures of recent soaks of its case that it did not have, in words. */
+  readonly notSeen?: readonly { readonly signature: string; readonly text: string }[];
+  /** The rows of its result. */
+  readonly rows: readonly (readonly [name: string, value: string])[];
   /** Its page, or the text of an older soak; empty if it has neither. */
   readonly summary: string;
   readonly folder: string;

@@ -8,6 +8,7 @@ import { useMemo } from 'preact/hooks';
 import type { ColumnResult } from '../model/reproduction.ts';
 import type { ReproductionPageData, ReproductionPicture } from '../page-data.ts';
 import { costOf, ISSUE_SUMMARY, outcomeOf } from '../reproduction-outcome.ts';
+import { SIMULATED_TIDB } from '../target-name.ts';
 import { MemoryCloseUp } from './memory/memory-close-up.tsx';
 import { Banner } from './parts/banner.tsx';
 import { CopyableCommand } from './parts/copyable-command.tsx';
@@ -40,7 +41,7 @@ function Page({ report, pictures }: ReproductionPageData): JSX.Element {
       {report.columns.map((column, i) => of(column, pictures[i] ?? undefined))}
     </div>
   );
-  const context = `TiDB issue ${report.issue} · seed ${report.seed}`;
+  const context = `TiDB issue ${report.issue} on ${SIMULATED_TIDB} · seed ${report.seed}`;
   return (
     <>
       <TopBar title="reproduction" sections={SECTIONS} />

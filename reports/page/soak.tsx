@@ -1,4 +1,4 @@
-/** The page of a soak: the verdict, each distinct failure, the seeds that are running, coverage. */
+/** The page of a soak: what has changed, each distinct failure, its cases and seeds, coverage. */
 import type { JSX } from 'preact';
 import { count, counted } from '../../base/counted.ts';
 import type { PageFailure, RunningSeed, SoakPageData } from '../model/soak-page.ts';
@@ -9,11 +9,13 @@ import { CopyableCommand } from './parts/copyable-command.tsx';
 import { mount } from './parts/mount.tsx';
 import { NoveltyBadge } from './parts/novelty-badge.tsx';
 import { RunningNote } from './parts/running-note.tsx';
+import { ScrollBox } from './parts/scroll-box.tsx';
 import { Section } from './parts/section.tsx';
 import type { SectionLink } from './parts/sections.ts';
 import { type Columns, Table } from './parts/table.tsx';
 import { Terms } from './parts/terms.tsx';
 import { TopBar } from './parts/top-bar.tsx';
+import { Cases, FinishedSeeds } from './soak/seed-tables.tsx';
 
 function Page(soak: SoakPageData): JSX.Element {
   const { verdict, cause, failures, running, extent, rows, resume, files } = soak;
@@ -22,6 +24,12 @@ function Page(soak: SoakPageData): JSX.Element {
     ['summary', 'Summary'],
     ...(failures.length > 0 ? [['failures', 'Failures'] as const] : []),
     ...(running === undefined ? [] : [['seeds', 'Running'] as const]),
+    ...(soak.cases.length > 0
+      ? ([
+          ['cases', 'Cases'],
+          ['finished', 'Seeds'],
+        ] as const)
+      : []),
     ['coverage', 'Coverage'],
   ];
   return (
@@ -32,10 +40,11 @@ function Page(soak: SoakPageData): JSX.Element {
         <section id="summary">
           <Banner
             verdict={running === undefined || verdict === 'invalid' ? verdict : 'running'}
-            context={`soak of ${soak.case} · ${soak.seeds} · ${started}`}
+            context={`soak of ${soak.case} on ${soak.tested} · ${soak.seeds} · ${started}`}
             headline={soak.newAndKnown ? `Failures: ${soak.newAndKnown}` : cause}
           >
             {soak.newAndKnown && <p>{asSentence(cause)}.</p>}
+            <Changes {...soak} />
             <Terms class="facts result-rows" terms={rows} />
             <p class="soft">{asSentence(extent)}.</p>
           </Banner>
@@ -50,9 +59,13 @@ function Page(soak: SoakPageData): JSX.Element {
             <Table class="stack" columns={SEED_COLUMNS} rows={running.seeds} />
           </Section>
         )}
+        {soak.cases.length > 0 && [<Cases {...soak} />, <FinishedSeeds {...soak} />]}
         <Section id="coverage" title="Coverage">
           {soak.totals.length === 0 && <p class="soft">A seed counts once it has finished.</p>}
-          <Terms class="facts totals" terms={soak.totals} />
+          <details>
+            <summary>Statistics, and what no seed has reached</summary>
+            <Terms class="facts totals" terms={soak.totals} />
+          </details>
           {resume && labelled('Continue the soak', resume)}
         </Section>
         <footer>
@@ -63,7 +76,22 @@ function Page(soak: SoakPageData): JSX.Element {
   );
 }
 
-function failureCard(failure: PageFailure): JSX.Element {
+/** One line for each failure that is new, that continues, and that has not recurred. */
+function Changes({ failures, notSeen }: SoakPageData): JSX.Element {
+  const current = failures.map(
+    ({ novelty, cause }, at) =>
+      novelty && (
+        <li>
+          <NoveltyBadge novelty={novelty} />{' '}
+          <a href={`#failure-${at}`}>{asSentence(short(cause))}</a>
+        </li>
+      ),
+  );
+  const gone = notSeen.map((text) => <li class="soft">{asSentence(short(text))}</li>);
+  return <ul id="changes">{[...current, ...gone]}</ul>;
+}
+
+function failureCard(failure: PageFailure, at: number): JSX.Element {
   const { verdict, outcome, check, cause, evidence, novelty, seeds, report, shrunk } = failure;
   const { seededDefects, also } = failure;
   const [first, ...others] = seeds;
@@ -73,13 +101,17 @@ function failureCard(failure: PageFailure): JSX.Element {
     return [i > 0 && ', ', link ? <a href={link}>{seed}</a> : seed];
   };
   return (
-    <article class="card failure">
+    <article id={`failure-${at}`} class="card failure">
       <p>
         <Badge verdict={verdict} label={`${outcome} ×${count(failure.count)}`} />{' '}
         <NoveltyBadge novelty={novelty} /> <code>{check}</code>
       </p>
       <h3>{asSentence(short(cause))}</h3>
-      {evidence.length > 0 && <pre>{evidence.join('\n')}</pre>}
+      {evidence.length > 0 && (
+        <ScrollBox label={`Evidence of failure ${at + 1}`}>
+          <pre>{evidence.join('\n')}</pre>
+        </ScrollBox>
+      )}
       <p>
         {report ? <a href={report}>Open the report of seed {first}</a> : `Seed ${first}: no report`}
         {shrunk?.report && [' · ', <a href={shrunk.report}>the report of its shrunk run</a>]}

@@ -22,9 +22,10 @@ import { SearchField } from './parts/search-field.tsx';
 import { Section } from './parts/section.tsx';
 import type { SectionLink } from './parts/sections.ts';
 import { type Columns, Table } from './parts/table.tsx';
+import { Terms } from './parts/terms.tsx';
 import { TopBar } from './parts/top-bar.tsx';
+import { VerdictFilter } from './parts/verdict-filter.tsx';
 
-const VERDICTS: readonly VerdictKind[] = ['invalid', 'unknown', 'valid'];
 /** Results that the top of the page lists, the worst first. */
 const LATEST_LISTED = 6;
 
@@ -93,16 +94,10 @@ function Runs({ runs, runsOmitted, soaks }: StorePageData): JSX.Element {
   const [verdict, setVerdict] = useState<VerdictKind | undefined>(undefined);
   const [words, setWords] = useState('');
   const shown = runs.filter((run) => matches(run, verdict, words));
-  const of = (kind: VerdictKind): number => runs.filter((run) => run.verdict === kind).length;
   const unsaved = soaks.reduce((sum, soak) => sum + soak.unsavedSeeds, 0);
-  const toggle = (kind: VerdictKind): void => setVerdict(verdict === kind ? undefined : kind);
   const tools = (
     <>
-      {VERDICTS.filter((kind) => of(kind) > 0).map((kind) => (
-        <button type="button" aria-pressed={verdict === kind} onClick={() => toggle(kind)}>
-          {signed(kind, `${count(of(kind))} ${kind}`)}
-        </button>
-      ))}
+      <VerdictFilter results={runs} chosen={verdict} onChoose={setVerdict} />
       <SearchField things="runs" examples="seed, nemesis, cause, …" onSearch={setWords} />
       <span class="soft">{count(shown.length)} shown</span>
     </>
@@ -121,7 +116,10 @@ function Runs({ runs, runsOmitted, soaks }: StorePageData): JSX.Element {
 function matches(run: IndexedRun, verdict: VerdictKind | undefined, words: string): boolean {
   if (verdict !== undefined && run.verdict !== verdict) return false;
   const { seed, configuration, cause, name, soak } = run;
-  return hasWords(`${seed} ${run.case} ${configuration} ${cause} ${name} ${soak}`, words);
+  return hasWords(
+    `${seed} ${run.case} ${run.tested ?? ''} ${configuration} ${cause} ${name} ${soak}`,
+    words,
+  );
 }
 
 const verdictOf = ({ verdict }: IndexedRun | Occurrence) => <Badge verdict={verdict} />;
@@ -135,9 +133,10 @@ const RUN_COLUMNS: Columns<IndexedRun> = [
   ['started', 'tight', (run) => linkTo(run, formatTime(run.startedAt))],
   ['seed', 'num', (run) => run.seed],
   ['configuration', 'configuration', (run) => [`${run.case}, ${run.configuration}`, soakOf(run)]],
-  ['simulated', 'num tight', (run) => span(run.simulatedSeconds * 1e6)],
+  ['target', 'configuration', (run) => run.tested],
+  ['length', 'num tight', (run) => span(run.simulatedSeconds * 1e6)],
   ['wall', 'num tight', (run) => span(run.wallSeconds * 1e6)],
-  ['cause', 'wide', (run) => [short(run.cause), seeded(run.defects)]],
+  ['cause', 'wide', (run) => short(run.cause)],
 ];
 
 /** One row per cause, linked to the shortest run that has it. */
@@ -185,17 +184,18 @@ function trend({ daily }: Cause): JSX.Element {
 function soakArticle(soak: IndexedSoak): JSX.Element {
   const { verdict, name, simulatedSeconds, wallSeconds, summary, folder } = soak;
   const outcomes = soak.outcomes.map(([outcome, n]) => `${count(n)} ${outcome}`).join(', ');
-  const times = `${span(simulatedSeconds * 1e6)} simulated in ${span(wallSeconds * 1e6)}`;
+  const times = `${span(simulatedSeconds * 1e6)} tested in ${span(wallSeconds * 1e6)}`;
   return (
     <article class="card soak">
       <h2>
         <Badge verdict={verdict} />{' '}
         <span>
-          <a href={summary === '' ? folder : summary}>{name}</a>: {soak.case}, seeds {soak.seeds}
+          <a href={summary === '' ? folder : summary}>{name}</a>: {titleOf(soak)}, seeds{' '}
+          {soak.seeds}
         </span>
       </h2>
       <p>{soak.cause}</p>
-      {soak.shown && <p>{soak.shown}</p>}
+      <Terms class="facts result-rows" terms={soak.rows} />
       <p class="soft">{outcomes === '' ? 'no result yet' : `${outcomes}; ${times}`}</p>
       {soak.failures.map(failureOfSoak)}
     </article>

@@ -3,6 +3,7 @@ import type { ColumnResult, Reproduction } from '../model/reproduction.ts';
 import type { RunSummary } from '../model/run-summary.ts';
 import { actionCounts, describePanics } from '../panics.ts';
 import { costOf, formatLineRun, logNotes, logTable, outcomeOf } from '../reproduction-outcome.ts';
+import { SIMULATED_TIDB } from '../target-name.ts';
 import { bytes, describeVerifications, signed } from '../wording.ts';
 import { framed } from './framed.ts';
 import { joined, oneLine, painted, type TextOptions } from './terminal.ts';
@@ -45,7 +46,7 @@ function resultOf({ title, summary, trouble }: ColumnResult): string {
   if (summary === undefined) return `${title}: ${trouble}`;
   const { verdict, cause, headline } = summary;
   const shown = joined([headline?.sentence ?? cause, headline && describePanics(summary)], '; ');
-  return `${title} is ${verdict}: ${shown}`;
+  return `${SIMULATED_TIDB} ${title} is ${verdict}: ${shown}`;
 }
 
 function nextCommand({ issue, quick }: Reproduction): string {

@@ -3,10 +3,10 @@ import { withSides } from '../bridges.ts';
 import { findingsLines } from '../findings/findings-text.ts';
 import type { NextCommand, RunReport } from '../model/run-report.ts';
 import { isKnownIssue, KNOWN_ISSUE, panicLine } from '../panics.ts';
-import { clusterFacts } from '../real-cluster.ts';
 import { rowsOfRun } from '../result-rows.ts';
 import { hasVirtualClock } from '../run-clock.ts';
 import { earlyEndOf, NO_VIOLATION, pendingTrace, standingOf } from '../standing.ts';
+import { targetName } from '../target-name.ts';
 import { seededDefects, signed, violatedOrNot } from '../wording.ts';
 import { faultsAround } from './plan-outcome.ts';
 import { rowLines } from './row-lines.ts';
@@ -35,7 +35,6 @@ export function resultLines(report: RunReport, options: TextOptions): string {
     earlyEndOf(report),
     seededDefects(summary),
     extentOf(report),
-    ...clusterFacts(summary.servers).map(([name, text]) => `${name}: ${text}`),
     ...(summary.servers?.shortfalls ?? []).map((text) => `warning: ${text}`),
   ];
   const next = isRunning ? [] : options.verbose === true ? commands : nextCommand(report);
@@ -44,13 +43,14 @@ export function resultLines(report: RunReport, options: TextOptions): string {
   return joined([
     label,
     ...cause.map(prose),
-    ...rowLines(rowsOfRun(report), options),
+    ...rowLines([['target', targetName(summary)], ...rowsOfRun(report)], options),
     ...context.map(prose),
-    ...findingsLines(summary.findings),
+    ...findingsLines(summary.findings).map((line) => fitted(options, line)),
     ...gapsOf(report).map((text) => prose(`not examined: ${text}`)),
     Boolean(summary.findings?.length) &&
       !isRunning &&
       `${report.contract?.origin.isSimulated ? 'scripts' : 'bug reports'}: ${summary.runDir}/findings`,
+    summary.servers?.data && `server data: ${summary.servers.data}`,
     summary.report !== '' && `report: ${summary.report}`,
     ...steps.map(({ purpose, command }) => `${purpose}: ${command}`),
   ]);
@@ -63,13 +63,13 @@ function gapsOf({ summary, contract }: RunReport): readonly string[] {
   return [...notExamined, `operators that were in no plan: ${unreachedOperators.join(', ')}`];
 }
 
-/** `ledger on v8.5.0, seed 2: 0:21:22 of virtual time in 15 s.` */
+/** `ledger, seed 2: 0:21:22 of virtual time in 15 s.` */
 function extentOf({ summary }: RunReport): string {
   const length = clock(summary.simulatedSeconds * 1e6);
   const wall = hasVirtualClock(summary)
     ? ` of virtual time in ${span(summary.wallSeconds * 1e6)}`
     : '';
-  return `${summary.case} on ${summary.profile}, seed ${summary.seed}: ${length}${wall}.`;
+  return `${summary.case}, seed ${summary.seed}: ${length}${wall}.`;
 }
 
 function findingLines(report: RunReport): string[] {

@@ -9,8 +9,13 @@ const NAME_COLUMNS = 'not checked  '.length;
 export function rowLines(rows: readonly ResultRow[], { columns = COLUMNS }: TextOptions): string[] {
   const width = Math.min(columns, COLUMNS) - NAME_COLUMNS;
   return rows.flatMap(([name, value]) =>
-    fill(oneLine(value).split(' '), width, '').map(
+    fill(phrasesOf(oneLine(value), width), width, '').map(
       (line, i) => (i === 0 ? name : '').padEnd(NAME_COLUMNS) + line,
     ),
   );
+}
+
+/** A line ends between phrases where it can, so that a number stays with its words. */
+function phrasesOf(text: string, width: number): string[] {
+  return text.split(/(?<=[,;]) /).flatMap((one) => (one.length > width ? one.split(' ') : one));
 }

@@ -3,10 +3,11 @@ import { span } from '../../base/virtual-time.ts';
 import type { RunSize, ShrinkReport } from '../model/shrink-report.ts';
 import { bytes } from '../wording.ts';
 
-/** `2 faults, 3 clients, 8 nodes, 31 operations in 1.4 s`. */
+/** `2 planned faults, 3 clients, 8 nodes, 31 operations in 1.4 s`. */
 export function formatRunSize({ faults, clients, nodes, operations, seconds }: RunSize): string {
   return [
-    counted(faults, 'fault'),
+    // A result counts only those that took effect.
+    counted(faults, faults === 0 ? 'fault' : 'planned fault'),
     counted(clients, 'client'),
     counted(nodes, 'node'),
     `${counted(operations, 'operation')} in ${span(seconds * 1e6)}`,

@@ -16,7 +16,8 @@ describe('the report on a terminal', () => {
         'but did not debit account 4.',
       'Violated: ledger.sum-is-zero, the balances of all accounts sum to 0.',
       expect.stringMatching(/^First seen at 0:37:12.123\. .*the last, kill tidb-1, had ended/),
-      expect.stringMatching(/^ledger on .*, seed \d+: 1:00:00 of virtual time in 3.2 s\.$/),
+      'target       simulated TiDB v8.5.0',
+      expect.stringMatching(/^ledger, seed \d+: 1:00:00 of virtual time in 3.2 s\.$/),
       'report: store/ledger/20261121T070000-7/report.html',
       "Run it again: npx wavetank replay 'store/ledger/20261121T070000-7'",
       '',
@@ -51,7 +52,7 @@ describe('the report on a terminal', () => {
   it('calls a run that is in progress running, and not unknown', () => {
     const report = { ...sampleReport({ verdict: 'unknown' }), running: { updatedAt: '' } };
     expect(renderText(report, plain)).toMatch(
-      /^… running\nno violation so far.*\n.*\nreport: .*\n$/,
+      /^… running\nno violation so far\ntarget .*\n.*\nreport: .*\n$/,
     );
     expect(renderText(report, verbose)).not.toContain('unknown');
   });
@@ -71,7 +72,7 @@ describe('the report on a terminal', () => {
       return renderText(report, plain);
     };
     expect(textOf('unknown', 'interrupted; all checks passed')).toMatch(
-      /^\? unknown\ninterrupted; all checks passed\nledger on /,
+      /^\? unknown\ninterrupted; all checks passed\ntarget /,
     );
     expect(textOf('invalid', 'interrupted; it covered 30 s')).toContain(
       '\nInterrupted; it covered 30 s.\n',

@@ -7,6 +7,7 @@ import { describeBreaches } from '../coverage.ts';
 import type { RunReport } from '../model/run-report.ts';
 import type { RunSummary } from '../model/run-summary.ts';
 import { actionCounts } from '../panics.ts';
+import { clusterFacts } from '../real-cluster.ts';
 import { describeLeaderWaits, describeTsoOutages } from '../recovery.ts';
 import { hasVirtualClock } from '../run-clock.ts';
 import { describeLastNew } from '../search-progress.ts';
@@ -67,6 +68,7 @@ function counters(report: RunReport): string {
     ['faults', faults(report.faults.filter(countsAsFault))],
     ...pointRows(report),
     ...clusterRows(summary.cluster),
+    ...clusterFacts(summary.servers),
     ['memory', memory(summary)],
     ...breachRows(summary),
     ['checks', checkCounts(report.checks, report.running !== undefined)],

@@ -28,6 +28,7 @@ import { composeHeadline, rulesOf } from './compose-headline.ts';
 import { comparedResults, composeMemory, findCulprit } from './compose-memory.ts';
 import { composeRemarks, evidenceOfValid } from './compose-remarks.ts';
 import { composeSequence, memoryEvents, operationEvents } from './compose-sequence.ts';
+import { withoutLesserFindings } from './lesser-findings.ts';
 import { markPanics } from './mark-panics.ts';
 import { sampleLogs } from './sample-logs.ts';
 
@@ -100,10 +101,10 @@ export interface ReportInput {
 /** Builds the report that every output format is rendered from. */
 export async function composeReport(input: ReportInput): Promise<RunReport> {
   const { options, result, versions, paths } = input;
-  const deciding = decidingCheck(result.checks);
+  const deciding = decidingCheck(contenders(input));
   const operations = await keyOperations(input, deciding);
   const violation = firstViolation(input, operations);
-  const headline = composeHeadline(result.checks);
+  const headline = composeHeadline(contenders(input));
   const suspects = await input.find(deciding?.ops ?? []);
   const culprit = result.memory && deciding && findCulprit(result.memory, deciding);
   const answers = culprit && comparedResults(suspects);
@@ -191,7 +192,7 @@ function canRunInPage({ result, options }: ReportInput): boolean {
 
 function summarize(input: ReportInput, headline: RunReport['headline']): RunSummary {
   const { options, result, paths } = input;
-  const { verdict, cause, check } = compose(result.checks);
+  const { verdict, cause, check } = compose(contenders(input));
   const seededDefects = options.bugs.map((name) => ({
     name,
     effect: BUGS[defectName(name) as BugName],
@@ -208,6 +209,7 @@ function summarize(input: ReportInput, headline: RunReport['headline']): RunSumm
     check,
     case: labelOfRun(options),
     profile: input.version,
+    ...(options.application?.database === 'mysql' && { simulatesMysql: true }),
     scale: formatScale(options.scaleDenominator),
     preset: options.preset,
     seed: options.seed,
@@ -246,6 +248,14 @@ function summarize(input: ReportInput, headline: RunReport['headline']): RunSumm
 function findingsOf({ options, result }: ReportInput): readonly ContractFinding[] {
   const findings = result.contract?.findings ?? [];
   return targetOf(options).evidence === 'internal' ? findings : markKnownDefects(findings);
+}
+
+/** The checks that may give the headline. A replay of the simulation starts at the earliest. */
+function contenders(input: ReportInput): readonly CheckResult[] {
+  const { options, result } = input;
+  return targetOf(options).clock === 'virtual'
+    ? result.checks
+    : withoutLesserFindings(result.checks, findingsOf(input));
 }
 
 function summaryOfCheck(check: CheckResult): SummaryCheck {
@@ -287,8 +297,8 @@ function firstViolation(
   input: ReportInput,
   operations: KeyOperation[],
 ): ViolationWindow | undefined {
-  const { checks, scene } = input.result;
-  const { name: check = '', verdict, atUs } = decidingCheck(checks) ?? {};
+  const { scene } = input.result;
+  const { name: check = '', verdict, atUs } = decidingCheck(contenders(input)) ?? {};
   if (verdict !== 'invalid' || atUs === undefined) return undefined;
   const fromUs = Math.max(0, atUs - LOG_BEFORE_US);
   const untilUs = atUs + LOG_AFTER_US;

@@ -101,9 +101,9 @@ export function operationEvents(
   });
 }
 
-/** A statement and its quota actions. */
+/** A statement and its quota actions. Its text is on the card above the diagram. */
 export function memoryEvents(statement: WorstStatement): SequenceEvent[] {
-  const { node, connection, sql, beganUs, endedUs, errorCode, errorText, actions } = statement;
+  const { node, connection, beganUs, endedUs, errorCode, errorText, actions } = statement;
   const failure = errorCode === undefined ? 'lost' : 'error';
   const response = {
     atUs: endedUs,
@@ -117,7 +117,7 @@ export function memoryEvents(statement: WorstStatement): SequenceEvent[] {
       atUs: beganUs,
       lane: `connection ${connection}`,
       to: node,
-      text: sql,
+      text: 'the statement',
       ...(!statement.isLeft && { response }),
     },
     ...actions.map(({ atUs, action, consumed }): SequenceNote => {

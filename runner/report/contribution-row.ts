@@ -1,22 +1,29 @@
+import { span } from '../../base/virtual-time.ts';
 import type {
   Contribution,
   ContributionRow,
   FailureThreshold,
 } from '../../reports/model/shrink-report.ts';
-import { formatDuration } from '../settings/duration.ts';
 
 /** Formats a fault or seeded defect, the result of the run without it, and its thresholds. */
 export function contributionRow({ part, without, limits }: Contribution): ContributionRow {
   if (typeof part === 'string') return { part: `defect ${part}`, without, breaksAt: [] };
   const { fault, target, atUs, untilUs } = part;
-  const when = `from ${formatDuration(atUs)} to ${formatDuration(untilUs)}`;
+  const when = `from ${readable(atUs, untilUs)} to ${readable(untilUs, atUs)}`;
   return { part: `${fault} ${target} ${when}`, without, breaksAt: limits.map(formatLimit) };
 }
 
-/** `243ms of offset, not at 242ms`. */
+/** `243 ms of offset, not at 242 ms`. */
 function formatLimit({ of, breaksAt, holdsAt }: FailureThreshold): string {
   const isTime = of === 'length' || of.endsWith('Us');
-  const format = (value: number): string =>
-    isTime ? `${value < 0 ? '-' : ''}${formatDuration(Math.abs(value))}` : String(value);
-  return `${format(breaksAt)} of ${of.replace(/Us$/, '')}, not at ${format(holdsAt)}`;
+  const [breaks, holds] = isTime
+    ? [readable(breaksAt, holdsAt), readable(holdsAt, breaksAt)]
+    : [breaksAt, holdsAt];
+  return `${breaks} of ${of.replace(/Us$/, '')}, not at ${holds}`;
+}
+
+/** A time is rounded, unless it would then look like the other one. */
+function readable(us: number, otherUs: number): string {
+  const rounded = (value: number): string => `${value < 0 ? '-' : ''}${span(Math.abs(value))}`;
+  return us !== otherUs && rounded(us) === rounded(otherUs) ? `${us / 1e6} s` : rounded(us);
 }

@@ -76,14 +76,16 @@ test.each(RECIPES.map((recipe) => [recipe.bugs[0], recipe] as const))(
     expect(drawnTwice(sequence)).toEqual([]);
     const starts = transactions.flatMap(({ startTs }) => startTs ?? []);
     expect(starts).toEqual([...new Set(starts)]);
+    const names = transactions.map(({ name }) => name).sort();
+    const drawn = sequence?.events.flatMap(({ transaction }) => transaction ?? []) ?? [];
+    if (retraced !== undefined) expect([...new Set(drawn)].sort()).toEqual(names);
+    for (const { text } of sequence?.events.filter(({ kind }) => kind === 'commit') ?? [])
+      expect(text).toMatch(/\((one-phase|two-phase|async) commit\)$/);
     // The transactions of the final audit have no statements that a replay could show.
     if (retraced === undefined || keys[0]?.startsWith('audit(')) return;
     // The replay is an independent witness: it finds these transactions, and they use these keys.
-    const names = transactions.map(({ name }) => name).sort();
     const traced = new Set(retraced.steps.map(({ who }) => who.split(', ')[0]));
     expect([...traced].sort()).toEqual(names);
-    const drawn = sequence?.events.flatMap(({ transaction }) => transaction ?? []) ?? [];
-    expect([...new Set(drawn)].sort()).toEqual(names);
     // Without a transaction, no statement could show the keys.
     if (transactions.length === 0) return;
     const used = JSON.stringify([

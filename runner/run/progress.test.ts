@@ -52,14 +52,22 @@ describe('progress', () => {
     ]);
   });
 
-  test('has operations, faults and breaches within 80 columns', () => {
+  test('has the position, the money and the wall time within 80 columns', () => {
     const lines: string[] = [];
     let ms = 0;
     const stream = { isTTY: true, columns: 80, write: (text: string) => lines.push(text) };
     const progress = progressOn(stream, () => ms);
-    const breaches = { spilled: 300, cancelled: 120, panicked: 0, interrupted: 0, completed: 0 };
-    for (ms of [0, 1000]) progress.update({ ...state(ms / 100), breaches });
-    expect(lines[0]).toContain('left · 1,234 ops · 3 faults · 300 spilled, 120 cancelled');
+    const { tally } = state(0);
+    tally.transfers = 1;
+    tally.verifications.ok = 1;
+    for (ms of [0, 1000]) progress.update({ ...state(ms / 100), tally });
+    expect(lines[0]).toContain('0:00:10 of 1:06:40 · money conserved · done in 6 min 39 s · 1,234');
+    ms = 2000;
+    const cause = 'a wrong total '.repeat(9);
+    const violations = [{ rule: 'ledger.total-zero', cause, atUs: 1 }] as const;
+    progress.update({ ...state(20), tally, violations });
+    expect(lines[1]).toMatch(/ (a|wrong|total)\n {2}(a|wrong|total) /);
+    expect(lines[2]).toContain('0:00:20 of 1:06:40 · ✗ invalid · done in');
   });
 
   test('of a run for a wall time shows the wall time that is left', () => {

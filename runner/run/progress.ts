@@ -3,6 +3,7 @@ import { clock, clockMs, span } from '../../base/virtual-time.ts';
 import type { BriefViolation } from '../../checker/checker.ts';
 import { printable } from '../../reports/text/printable.ts';
 import { oneLine } from '../../reports/text/terminal.ts';
+import { wrap } from '../../reports/text/wrap.ts';
 import type { RunState } from '../phases/input-and-result.ts';
 import { OPEN_ENDED_US } from '../settings/run-length.ts';
 
@@ -68,7 +69,7 @@ export function progressOn(
   return {
     update(state) {
       for (const violation of state.violations.slice(printed)) {
-        say(`✗ ${describeViolation(violation)}`);
+        say(wrap(`✗ ${describeViolation(violation)}`, stream.columns || Infinity));
         printed++;
       }
       const ms = now();
@@ -121,7 +122,7 @@ function describe(state: RunState, rates: Rates): string[] {
   const { ok, fail, info } = tally.operations;
   return [
     `${state.phase.padEnd(8)} ${position(state)}`,
-    ...timeLeft(state, rates),
+    ...timeLeft(state, rates).map((time) => `${time} left`),
     ...findings(state),
     `${count(ok)} ok, ${count(fail)} fail, ${count(info)} info`,
     `${tally.verifications.ok} verified`,
@@ -136,19 +137,24 @@ function describe(state: RunState, rates: Rates): string[] {
   ];
 }
 
-/** Operations, faults and breaches within 80 columns. */
+/** The position, the verdict so far and the wall time to go come first, to fit 80 columns. */
 function describeBriefly(state: RunState, rates: Rates): string[] {
   const { ok, fail, info } = state.tally.operations;
   const { spilled, cancelled, panicked } = state.breaches;
-  const [left = state.phase] = timeLeft(state, rates);
+  const { phase, nowUs, safety, tally, violations } = state;
+  const hasLength = safety !== undefined && nowUs < safety.untilUs && !hasNoEnd(state);
+  const isVerified = tally.transfers > 0 && tally.verifications.ok > 0;
   const parts = [
-    left,
-    state.violations.length > 0 && '✗ invalid',
+    hasLength
+      ? `${clock(nowUs - safety.fromUs)} of ${clock(safety.untilUs - safety.fromUs)}`
+      : `${phase} ${clock(nowUs)}`,
+    violations.length > 0 && '✗ invalid',
+    isVerified && !violations.some(({ rule }) => rule.startsWith('ledger.')) && 'money conserved',
     panicked > 0 && counted(panicked, 'panic'),
+    ...timeLeft(state, rates).map((time) => `done in ${time}`),
     `${count(ok + fail + info)} ops`,
     counted(state.faults.acted, 'fault'),
     spilled + cancelled > 0 && `${count(spilled)} spilled, ${count(cancelled)} cancelled`,
-    position(state),
   ];
   return parts.filter((part) => part !== false);
 }
@@ -173,7 +179,7 @@ function timeLeft(state: RunState, { meanSpeed, wallLeftMs }: Rates): string[] {
   const isKnown = meanSpeed > 0 && !hasNoEnd(state);
   const byRunTimeUs = isKnown ? (safety.untilUs - nowUs) / meanSpeed : Number.POSITIVE_INFINITY;
   const leftUs = Math.max(0, Math.min(byRunTimeUs, wallLeftMs * 1000));
-  return Number.isFinite(leftUs) && leftUs > 0 ? [`${span(leftUs)} left`] : [];
+  return Number.isFinite(leftUs) && leftUs > 0 ? [span(leftUs)] : [];
 }
 
 function hasNoEnd({ safety }: RunState): boolean {

@@ -27,7 +27,7 @@ export function scalarSchema<T>(scalar: Scalar<T>): z.ZodType<T> {
 /**
  * Parses and validates YAML. Throws a `UsageError` with one line for each problem.
  *
- * @param suggest suggests a known key for an unknown one
+ * @param suggest says what to write instead of an unknown key
  */
 export function readCheckedYaml<T>(
   file: string,
@@ -70,7 +70,7 @@ function explain(
     const known = keysAt(schema, path).join(', ');
     return issue.keys.map((key, index) => {
       const near = index < MAX_PROBLEMS ? suggest(clipped(key)) : undefined;
-      const hint = near === undefined ? `expected one of ${known}` : `did you mean ${near}?`;
+      const hint = near ?? `expected one of ${known}`;
       return { path: [...path, key], message: `unknown key "${clipped(key)}": ${hint}` };
     });
   }

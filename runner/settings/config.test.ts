@@ -133,7 +133,11 @@ describe('a configuration', () => {
         `${FILE}:5:1 preset: expected one of oom, hot, got "hott"; did you mean hot?`,
       ],
     ],
-    ['a key twice', 'seed: 1\nseed: 2\n', [`${FILE}:2:1 Map keys must be unique`]],
+    [
+      'a key twice',
+      'seed: 1\nseed: 2\n',
+      [`${FILE}:2:1 "seed" is already set in line 1: remove one of the two`],
+    ],
     [
       'a list where the keys belong',
       '- ledger\n',

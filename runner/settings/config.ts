@@ -13,11 +13,12 @@ import {
   SETTING_LIST,
   SETTINGS,
   type Setting,
+  type SettingName,
   type Settings,
   settingsFrom,
   splitList,
 } from './settings.ts';
-import { nearMatches, unknownName } from './suggest.ts';
+import { nearMatches, SYNONYMS, unknownName } from './suggest.ts';
 
 export interface FileSettings {
   readonly case?: string;
@@ -38,7 +39,9 @@ function blockOfFile(): Block {
     if (second === undefined) top[first] = valueSchema(setting).optional();
     else sections.set(first, { ...sections.get(first), [second]: valueSchema(setting).optional() });
   }
-  for (const [name, block] of sections) top[name] = z.strictObject(block).optional();
+  // A section whose keys are all commented out is null.
+  for (const [name, block] of sections)
+    top[name] = z.preprocess((given) => given ?? {}, z.strictObject(block)).optional();
   return top;
 }
 
@@ -69,13 +72,49 @@ export function parseConfig(file: string, text: string): FileSettings {
   return { ...(typeof name === 'string' ? { case: name } : {}), settings };
 }
 
+/** A message as `file:line:column key: message`; undefined if the file lacks that setting. */
+export function atSetting(
+  file: string,
+  text: string,
+  name: SettingName,
+  message: string,
+): string | undefined {
+  if (parseConfig(file, text).settings[name] === undefined) return undefined;
+  return readCheckedYaml(file, text, SCHEMA).locate(SETTINGS[name].key, message);
+}
+
+/** The flags of `run` and `soak` that concern one call, and so have no key. */
+const ONLY_FLAGS = [
+  'check-determinism',
+  'config',
+  'folder',
+  'for',
+  'jobs',
+  'json',
+  'keep-passing',
+  'max-unknown',
+  'plan',
+  'queue',
+  'quiet',
+  'resume',
+  'seeds',
+  'shard',
+  'stop-at',
+  'timeout',
+  'until-failure',
+  'verbose',
+  'yes',
+];
+
 /** Suggests a key, such as `cluster.tikv`, for a flag name, a key without its section or a typo. */
 function suggestKey(word: string): string | undefined {
+  if (ONLY_FLAGS.includes(word)) return `remove it, and give --${word} on the command line`;
   const keys = new Map<string, string>();
   for (const [, { flag, key }] of SETTING_LIST) {
     for (const name of [flag, key.at(-1) ?? '']) keys.set(name, key.join('.'));
   }
-  return keys.get(nearMatches(word, [...keys.keys()])[0] ?? '');
+  const key = keys.get(SYNONYMS.get(word) ?? nearMatches(word, [...keys.keys()])[0] ?? '');
+  return key && `did you mean ${key}?`;
 }
 
 /** Checks the names of cases, nemeses and seeded defects, which the schema does not know. */

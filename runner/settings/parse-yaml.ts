@@ -41,7 +41,7 @@ export function parseYaml(file: string, saved: string): ParsedYaml {
   const document = first as Document;
   const problems: YamlProblem[] =
     second === undefined
-      ? problemsOf(document, text)
+      ? problemsOf(document, text, lines)
       : [[second.range[0], 'the file has a second YAML document: remove it']];
   if (problems.length === 0) return { document, at };
   throw listProblems(problems, ([offset, message]) => at(offset, message));
@@ -93,7 +93,7 @@ function* tokensOf(text: string, lines: LineCounter, at: ParsedYaml['at']): Gene
 }
 
 /** Syntax errors; without any, duplicate keys, dangling aliases and undecodable text. */
-function problemsOf(document: Document, text: string): YamlProblem[] {
+function problemsOf(document: Document, text: string, lines: LineCounter): YamlProblem[] {
   if (document.errors.length > 0) {
     const tab = text.search(/^ *\t/m);
     if (tab >= 0) return [[tab, 'this line is indented with a tab: use spaces']];
@@ -110,11 +110,17 @@ function problemsOf(document: Document, text: string): YamlProblem[] {
     Seq: keepAnchor,
     Map(key, node) {
       keepAnchor(key, node);
-      const seen = new Set<unknown>();
+      const seen = new Map<unknown, number>();
       for (const { key: name } of node.items) {
         if (!isScalar(name)) continue;
-        if (seen.has(name.value)) found.push([name.range?.[0] ?? 0, 'Map keys must be unique']);
-        seen.add(name.value);
+        const offset = name.range?.[0] ?? 0;
+        const first = seen.get(name.value);
+        if (first === undefined) seen.set(name.value, offset);
+        else
+          found.push([
+            offset,
+            `"${clipped(String(name.value))}" is already set in line ${lines.linePos(first).line}: remove one of the two`,
+          ]);
       }
     },
     Alias(_, node) {

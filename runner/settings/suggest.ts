@@ -19,6 +19,18 @@ export function nearMatches(word: string, candidates: readonly string[]): string
     .map(({ candidate }) => candidate);
 }
 
+/** What other tools call a setting, which no similarity of spelling would find. */
+export const SYNONYMS: ReadonlyMap<string, string> = new Map([
+  ['duration', 'run-time'],
+  ['time', 'run-time'],
+  ['time-limit', 'run-time'],
+  ['clients', 'concurrency'],
+  ['threads', 'concurrency'],
+  ['fault', 'nemesis'],
+  ['faults', 'nemesis'],
+  ['output', 'out'],
+]);
+
 /** Lists that would fill the terminal: `wavetank list` prints them, with a line about each name. */
 const LONG_LISTS: Readonly<Record<string, string>> = { nemesis: 'nemeses', defect: 'bugs' };
 

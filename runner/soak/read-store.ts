@@ -8,15 +8,16 @@ import type {
   IndexedSoak,
   StoreIndex,
 } from '../../reports/model/store-index.ts';
-import { joined } from '../../reports/text/terminal.ts';
+import { testedByRun } from '../../reports/target-name.ts';
 import { labelOf, labelOfRun } from '../settings/case-name.ts';
 import { FILES, RunFolder, runsIn } from '../store/run-folder.ts';
 import { readRunStatus } from '../store/run-status.ts';
 import { SOAK_FILES, SoakFolder } from './soak-folder.ts';
-import { isTolerated, noveltyOf, readSummary } from './soak-history.ts';
+import { describeNotSeen, isTolerated, noveltyOf, readSummary } from './soak-history.ts';
 import type { FailureGroup, SoakReport } from './soak-report.ts';
 import { signaturesOf } from './soak-signature.ts';
-import { outgrownIn, shownBy } from './soak-totals.ts';
+import { targetOfSoak } from './soak-target.ts';
+import { rowsOfSoak, testedBySoak } from './soak-totals.ts';
 
 const COMMIT_CHARS = 8;
 /** Cause shown for a soak that is still running or was killed. */
@@ -75,6 +76,7 @@ export function indexRun(out: string, path: string, soak: string): IndexedRun[] 
       startedAt,
       soak,
       case: labelOfRun(options),
+      ...(summary && { tested: testedByRun(summary) }),
       seed: options.seed,
       verdict,
       cause: state !== 'finished' && verdict === 'invalid' ? `(${state}) ${cause}` : cause,
@@ -100,6 +102,7 @@ function indexSoak(out: string, soak: SoakFolder): IndexedSoak {
     name: basename(path),
     startedAt: record.startedAt,
     case: labelOf(record.plan.case),
+    tested: report ? testedBySoak(report) : targetOfSoak(record.plan),
     outcomes,
     unsavedSeeds: Math.max(0, (report?.seeds.done ?? 0) - soak.savedRunFolders().length),
     verdict: report?.verdict ?? 'unknown',
@@ -109,7 +112,11 @@ function indexSoak(out: string, soak: SoakFolder): IndexedSoak {
     seeds: record.seeds,
     ...(commit && { commit: commit.slice(0, COMMIT_CHARS) }),
     failures: report?.failures.map((failure) => indexFailure(out, soak, report, failure)) ?? [],
-    shown: report === undefined ? '' : joined([shownBy(report), outgrownIn(report)], '; '),
+    notSeen: (report?.notSeen ?? []).map((one) => ({
+      signature: one.signature,
+      text: describeNotSeen(one),
+    })),
+    rows: report === undefined ? [] : rowsOfSoak(report),
     summary: page === undefined ? '' : linkTo(page, out),
     folder: linkTo(path, out),
   };

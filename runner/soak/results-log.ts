@@ -48,6 +48,8 @@ export interface SeedResult {
   readonly command: string;
   /** Run folder, relative to the soak folder; empty if the run was not saved. */
   readonly runDir: string;
+  /** Such as `simulated TiDB v8.5.0`; absent if the run did not finish, and up to 0.5.0. */
+  readonly target?: string;
   /** Trace hash; empty if the run did not finish. */
   readonly hash: string;
   /** Whether the seed was run twice and the traces were compared. */

@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { countsAsFault } from '../../nemesis/fault-kinds.ts';
 import type { RunSummary } from '../../reports/model/run-summary.ts';
+import { targetName } from '../../reports/target-name.ts';
 import { stoppedAt } from '../phases/early-end.ts';
 import { warn } from '../run/warn.ts';
 import type { RunOptions } from '../settings/options.ts';
@@ -137,6 +138,7 @@ function result(
     verdict: verdictOfOutcome(finding.outcome),
     command: replayCommand(ran, join(runDir, FILES.plan)),
     runDir,
+    ...(summary?.profile && { target: targetName(summary) }),
     hash: summary?.hash ?? '',
     compared,
     simulatedSeconds: summary?.simulatedSeconds ?? 0,

@@ -2,8 +2,10 @@ import { readFileSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
 import { relatedNames } from '../../checker/contract/signature.ts';
 import { countNovelties, NEW } from '../../reports/novelty.ts';
-import { SOAK_FILES, SoakFolder } from './soak-folder.ts';
+import { oneLine, shortened } from '../../reports/text/terminal.ts';
+import { SOAK_FILES, SoakFolder, type SoakRecord } from './soak-folder.ts';
 import type { FailureGroup, SoakReport } from './soak-report.ts';
+import { targetOfSoak } from './soak-target.ts';
 
 /** The soak that first found a failure. */
 export interface KnownSince {
@@ -15,11 +17,23 @@ export interface KnownSince {
   readonly commit?: string;
 }
 
+/** A failure of an earlier soak. */
+export interface EarlierFailure
+  extends Pick<FailureGroup, 'signature' | 'also' | 'check' | 'cause'> {
+  /** The latest soak that had it. */
+  readonly lastSeen: KnownSince;
+}
+
+/** A failure that has not recurred is listed for this long. */
+const RECENT_MS = 14 * 86_400_000;
+
 /** The failures of the earlier soaks of a store. */
 export interface SoakHistory {
   readonly soaks: number;
   /** By signature. */
   readonly firstSeen: ReadonlyMap<string, KnownSince>;
+  /** Those that this soak could meet again, the latest first. */
+  readonly recent: readonly EarlierFailure[];
 }
 
 /**
@@ -43,16 +57,66 @@ export function historyBefore(out: string, { path, record }: SoakFolder): SoakHi
       }
     }
   }
-  return { soaks: earlier.length, firstSeen };
+  const recent = earlier
+    .filter(([other]) => isComparable(other.record, record))
+    .sort(([a], [b]) => Date.parse(b.record.startedAt) - Date.parse(a.record.startedAt))
+    .flatMap(([folder, report]) => earlierFailures(report, sinceOf(folder)));
+  return { soaks: earlier.length, firstSeen, recent };
+}
+
+/** A soak of another case or target says nothing about whether a failure is gone. */
+function isComparable(earlier: SoakRecord, { plan, startedAt }: SoakRecord): boolean {
+  return (
+    earlier.plan.case === plan.case &&
+    earlier.plan.swarm.pins.target === plan.swarm.pins.target &&
+    Date.parse(startedAt) - Date.parse(earlier.startedAt) <= RECENT_MS
+  );
+}
+
+function earlierFailures(report: SoakReport, lastSeen: KnownSince): EarlierFailure[] {
+  return report.failures
+    .filter((failure) => !isTolerated(report, failure))
+    .map(({ signature, also, check, cause }) => ({
+      signature,
+      ...(also && { also }),
+      check,
+      cause,
+      lastSeen,
+    }));
+}
+
+/** Each recent failure that a soak did not have, once. */
+function notSeenIn(
+  { failures, bound }: SoakReport,
+  recent: readonly EarlierFailure[],
+): EarlierFailure[] {
+  if (bound.judged === 0) return [];
+  const listed = new Set(failures.flatMap(signaturesIn).flatMap(namesOf));
+  return recent.filter((failure) => {
+    const isListed = signaturesIn(failure).some((signature) => listed.has(signature));
+    for (const signature of signaturesIn(failure)) listed.add(signature);
+    return !isListed;
+  });
+}
+
+function namesOf(signature: string): string[] {
+  return [signature, ...relatedNames(signature).sufficient];
+}
+
+export function describeNotSeen({ lastSeen, check, cause }: EarlierFailure): string {
+  return `not seen since ${nightOf(lastSeen)}: ${shortened(oneLine(`${check}: ${cause}`))}`;
 }
 
 /**
  * Adds to each failure since when it is known, and puts the new ones first. One is known only if
  * all its signatures are, or else an old defect would hide a new one that fails in the same runs.
  */
-export function withHistory(report: SoakReport, { soaks, firstSeen }: SoakHistory): SoakReport {
+export function withHistory(
+  report: SoakReport,
+  { soaks, firstSeen, recent }: SoakHistory,
+): SoakReport {
   const sinceOfSignature = (signature: string): KnownSince | undefined =>
-    [signature, ...relatedNames(signature).sufficient]
+    namesOf(signature)
       .map((one) => firstSeen.get(one))
       .find(Boolean);
   const failures = report.failures.map((failure) => {
@@ -61,7 +125,13 @@ export function withHistory(report: SoakReport, { soaks, firstSeen }: SoakHistor
     const [knownSince] = dates.sort((a, b) => (a.startedAt < b.startedAt ? -1 : 1));
     return knownSince === undefined ? failure : { ...failure, knownSince };
   });
-  return withNewFirst({ ...report, failures, earlierSoaks: soaks });
+  const notSeen = notSeenIn(report, recent);
+  return withNewFirst({
+    ...report,
+    failures,
+    earlierSoaks: soaks,
+    ...(notSeen.length > 0 && { notSeen }),
+  });
 }
 
 function withNewFirst(report: SoakReport): SoakReport {
@@ -84,16 +154,20 @@ export function newAndKnown(report: SoakReport): string {
 /** `new` or `known since 2026-11-21`; empty if there was no earlier soak to compare with. */
 export function noveltyOf({ earlierSoaks = 0 }: SoakReport, { knownSince }: FailureGroup): string {
   if (knownSince === undefined) return earlierSoaks === 0 ? '' : NEW;
-  const { startedAt, commit } = knownSince;
+  return `known since ${nightOf(knownSince)}`;
+}
+
+function nightOf({ startedAt, commit }: KnownSince): string {
   const where = commit === undefined ? '' : ` (commit ${commit.slice(0, 8)})`;
-  return `known since ${startedAt.slice(0, 10)}${where}`;
+  return `${startedAt.slice(0, 10)}${where}`;
 }
 
 /** The summary of a soak; undefined if it has not ended, or if the file is damaged. */
 export function readSummary(folder: SoakFolder): SoakReport | undefined {
   try {
     const report = JSON.parse(readFileSync(folder.file(SOAK_FILES.summary), 'utf8')) as SoakReport;
-    return Array.isArray(report.failures) ? withNewFirst(report) : undefined;
+    const { target = targetOfSoak(folder.record.plan) } = report;
+    return Array.isArray(report.failures) ? withNewFirst({ ...report, target }) : undefined;
   } catch {
     return undefined;
   }
@@ -109,7 +183,7 @@ function summarised(path: string): (readonly [SoakFolder, SoakReport])[] {
   }
 }
 
-function signaturesIn({ signature, also = [] }: FailureGroup): string[] {
+function signaturesIn({ signature, also = [] }: FailureGroup | EarlierFailure): string[] {
   return [signature, ...also];
 }
 

@@ -18,7 +18,7 @@ import type { Reach, SeedResult } from './results-log.ts';
 import type { SoakEnd, SoakEnding } from './soak.ts';
 import { coverageOfSoak, type SoakCoverage } from './soak-coverage.ts';
 import { SOAK_FILES, type SoakFolder } from './soak-folder.ts';
-import type { KnownSince } from './soak-history.ts';
+import type { EarlierFailure, KnownSince } from './soak-history.ts';
 import {
   exitCodeOfOutcome,
   OUTCOMES,
@@ -27,6 +27,7 @@ import {
   worseOutcome,
 } from './soak-outcome.ts';
 import { type Reachability, reachabilityOfSoak } from './soak-reachability.ts';
+import { targetOfSoak } from './soak-target.ts';
 import { type Tolerance, toleranceOf } from './tolerance.ts';
 
 /** Seeds listed with each failure. */
@@ -48,6 +49,8 @@ export interface SoakReport {
   readonly seededDefects?: readonly string[];
   /** Name of the case. */
   readonly case: string;
+  /** What the seeds ran on, such as `simulated TiDB v6.5.0, v8.5.0`. */
+  readonly target: string;
   /** Start of the soak, in ISO 8601. */
   readonly startedAt: string;
   /** All seeds ran, `--until-failure`, `--for`, an interrupt, or a folder write error. */
@@ -72,6 +75,8 @@ export interface SoakReport {
   readonly failures: readonly FailureGroup[];
   /** Earlier soaks of the store with which the failures were compared. */
   readonly earlierSoaks?: number;
+  /** Failures of the last 14 days, of the same case and target, that it did not have. */
+  readonly notSeen?: readonly EarlierFailure[];
   /** Inconclusive seeds and their limit; present with `--max-unknown`. */
   readonly tolerance?: Tolerance;
   /** Whether `--check-determinism` was given, and how many traces were compared and differed. */
@@ -191,6 +196,7 @@ export function composeSoakReport(input: SoakReportInput): SoakReport {
     ...verdictOfSoak(end, tolerance),
     cause: causeOfSoak(end, failures.length, tolerance),
     case: labelOf(plan.case),
+    target: targetOfSoak(plan, results),
     ...(seededDefects.length > 0 && { seededDefects }),
     startedAt,
     ending,
@@ -224,6 +230,25 @@ function resumeCommand({ folder, maxUnknown, forMs }: SoakReportInput): string {
   const time = forMs === undefined ? '' : ` --for ${formatDuration(forMs * 1000)}`;
   const limit = maxUnknown === undefined ? '' : ` --max-unknown ${maxUnknown}%`;
   return `npx wavetank soak --resume ${quoted(resolve(folder.path))}${time}${limit}`;
+}
+
+/** A saved report whose commands name the folder where it is now, as after a download from CI. */
+export function inFolder(report: SoakReport, folder: string): SoakReport {
+  const saved = /(?<= --resume ).*?(?= --for | --max-unknown |$)/;
+  const failures = report.failures.map((group) => {
+    const run = join(folder, group.runDir);
+    return {
+      ...group,
+      command: withPlanIn(run, group.command),
+      ...(group.smallest && smallestOf(run)),
+    };
+  });
+  return {
+    ...report,
+    folder,
+    failures,
+    resume: report.resume.replace(saved, () => quoted(resolve(folder))),
+  };
 }
 
 /** The worst outcome decides; a soak that did not finish is at best unknown. */

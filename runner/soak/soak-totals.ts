@@ -3,11 +3,12 @@ import { span } from '../../base/virtual-time.ts';
 import { describeCoverage } from '../../reports/coverage.ts';
 import {
   countRows,
-  namedOrCounted,
+  describeUnexercised,
   notCheckedRow,
   type ResultRow,
   VERIFICATION_BREACH,
 } from '../../reports/result-rows.ts';
+import { SIMULATED_TIDB, withDefects } from '../../reports/target-name.ts';
 import { joined } from '../../reports/text/terminal.ts';
 import { factor } from '../../reports/wording.ts';
 import { ALL_CASES } from './all-cases.ts';
@@ -26,6 +27,11 @@ export function caseOf(report: SoakReport): string {
   return report.case === ALL_CASES ? 'all cases' : report.case;
 }
 
+/** The target of a soak, with its seeded defects. */
+export function testedBySoak({ target, seededDefects }: SoakReport): string {
+  return withDefects(target, seededDefects);
+}
+
 /** `seeds 1..1000`. */
 export function seedsOf({ seeds: { range } }: SoakReport): string {
   return range === ENDLESS_SEEDS ? 'seeds from 1' : `seeds ${range}`;
@@ -42,14 +48,14 @@ export function extentOf(report: SoakReport): string {
 }
 
 /** `the verification outgrew its quota in 9 of 10 ledger seeds`; empty if no seed recorded it. */
-export function outgrownIn({ coverage }: SoakReport): string {
+function outgrownIn({ coverage }: SoakReport): string {
   if (coverage?.ledger === undefined) return '';
   const { seeds, outgrewQuota } = coverage.ledger;
   return `the verification outgrew its quota in ${count(outgrewQuota)} of ${counted(seeds, 'ledger seed')}`;
 }
 
 /** Coverage of the seeds that passed; empty if none recorded it. */
-export function shownBy({ coverage, seeds: { done, outcomes } }: SoakReport): string {
+function shownBy({ coverage, seeds: { done, outcomes } }: SoakReport): string {
   if (coverage === undefined || coverage.passedSeeds === 0) return '';
   const { passedSeeds, totals } = coverage;
   let scope = '';
@@ -60,20 +66,19 @@ export function shownBy({ coverage, seeds: { done, outcomes } }: SoakReport): st
 }
 
 /** The rows of the result. They add up the seeds that passed, and say so if those are not all. */
-export function rowsOfSoak({ coverage, reachability, seeds }: SoakReport): ResultRow[] {
+export function rowsOfSoak({ coverage, target, seeds }: SoakReport): ResultRow[] {
   if (coverage === undefined || coverage.passedSeeds === 0) return [];
   const { passedSeeds, totals, notExercised, ledger } = coverage;
-  const scope: ResultRow = ['totals of', counted(passedSeeds, 'valid seed')];
-  const share = (names: readonly string[], all: object, noun: string): string | false =>
-    names.length > 0 && `${count(names.length)} of ${counted(Object.keys(all).length, noun)}`;
+  const scope: ResultRow = [
+    'counted',
+    `only the ${counted(passedSeeds, 'valid seed')} of ${count(seeds.done)}`,
+  ];
   return [
     ...(passedSeeds < seeds.done ? [scope] : []),
-    ...countRows(totals),
+    ...countRows(totals, { isSimulated: target.startsWith(SIMULATED_TIDB) }),
     notCheckedRow([
-      namedOrCounted(notExercised),
+      describeUnexercised(notExercised),
       ledger?.outgrewQuota === 0 && VERIFICATION_BREACH,
-      reachability && share(reachability.neverReached, reachability.rarePaths, 'rare path'),
-      reachability && share(reachability.neverFired, reachability.faultPoints, 'fault point'),
     ]),
   ];
 }

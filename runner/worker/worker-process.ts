@@ -1,4 +1,5 @@
 import { type ChildProcess, spawn } from 'node:child_process';
+import { errorMessageIn } from './error-message-in.ts';
 import { setAwakeTimeout } from './long-timer.ts';
 import type {
   FinishReason,
@@ -175,11 +176,4 @@ export class WorkerProcess {
   private crashed(cause: string): TaskEnd {
     return { kind: 'crashed', cause, stderr: this.stderr };
   }
-}
-
-/** The most informative line of standard error: an error message, or else the last line. */
-function errorMessageIn(stderr: string): string | undefined {
-  const lines = stderr.split('\n').filter((line) => line.trim() !== '');
-  const message = lines.find((line) => /^(wavetank: cannot|Uncaught|\w*Error\b)/.test(line.trim()));
-  return (message ?? lines.at(-1))?.trim();
 }

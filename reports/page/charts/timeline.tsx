@@ -61,7 +61,7 @@ const ROW_HEIGHT = 19;
 const CHAR_WIDTH = 6.2;
 
 /** Characters of a name that fit beside its lane. */
-const NAME_CHARS = 11;
+const NAME_CHARS = 12;
 
 /** One lane: its name, a bar if it is a node's, and its bands. */
 function laneRow({ name, isNode }: Lane, bands: Band<LaneSpan>[], y: number, width: number) {

@@ -12,12 +12,18 @@ export function EvidenceCard({ report, transactions }: Run): JSX.Element | null 
   const evidence = report.headline?.evidence;
   if (evidence === undefined) return null;
   const { kind, expected, observed, note, nodes = [], region, keys = [], subRule } = evidence;
+  const isOnCard = report.contract?.findings.some((finding) => finding.observed === observed);
+  if (isOnCard && transactions.length === 0) return null;
   const places = [...nodes, ...(region === undefined ? [] : [`region ${region}`])];
   const terms: (Term | false)[] = [
     ['expected', <span class="expected">{short(expected)}</span>],
     ['observed', <span class="observed">{short(observed)}</span>],
     note !== undefined && ['note', note],
-    evidence.statement !== undefined && ['statement', <code>{short(evidence.statement.sql)}</code>],
+    evidence.statement !== undefined &&
+      !isPictured(evidence.statement.sql, report) && [
+        'statement',
+        <code>{short(evidence.statement.sql)}</code>,
+      ],
     places.length > 0 && ['where', places.join(', ')],
     keys.length > 0 && ['keys', <code>{short(keys.join(', '))}</code>],
     subRule !== undefined &&
@@ -35,8 +41,25 @@ export function EvidenceCard({ report, transactions }: Run): JSX.Element | null 
       {kind === 'suspect' && <p class="soft">Its link to the failure is not proven.</p>}
       <Terms class="facts" terms={terms.filter((term) => term !== false)} />
       {roles.length > 0 && <ul>{roles}</ul>}
+      {report.sequence?.lanes.some(({ name }) => name === 'auditor') && (
+        <p class="soft">
+          The auditor is Wavetank’s own client. After the workload it tries rare transactions on
+          keys of its own, named audit(…).
+        </p>
+      )}
     </Card>
   );
+}
+
+/** Whether another card has the whole text of a statement. */
+function isPictured(sql: string, { headline, memory, contract, sequence }: Run['report']): boolean {
+  const isTraced = (headline?.symptom ?? headline?.suspect) !== undefined;
+  const texts = [
+    memory?.worst?.isCulprit && memory.worst.sql,
+    sequence?.events.find(({ violating }) => violating)?.text,
+    ...(contract?.findings ?? []).map((finding) => finding.sql),
+  ];
+  return texts.includes(sql) || (headline?.evidence?.rows !== undefined && !isTraced);
 }
 
 function titleOf({ kind, component }: Evidence): string {

@@ -21,7 +21,7 @@ export function Pictures(run: Run): JSX.Element {
   const { chain } = checks.find(({ name }) => name === headline?.violated) ?? {};
   const culprit = memory?.worst?.isCulprit === true ? memory.worst : undefined;
   const hasSteps = (retraced?.steps.length ?? 0) > 0;
-  const diagram = sequence && run.rows.length > 0 && (
+  const diagram = sequence && sequence.events.length > 1 && (
     <SequenceDiagram {...run} sequence={sequence} />
   );
   // If a cause was traced from a symptom, the diagram shows the cause and the rows the symptom.
@@ -37,7 +37,7 @@ export function Pictures(run: Run): JSX.Element {
         />
       )}
       {isTraced && diagram}
-      {rows && <RowDifferences {...rows} sql={isTraced ? undefined : statement?.sql} />}
+      {rows && <RowDifferences {...rows} sql={isTraced || culprit ? undefined : statement?.sql} />}
       {script && <SqlScript lines={script} />}
       {!rows && chain && <AccountEntries {...chain} />}
       {memory && panickedStatement(report) && <Panics {...run} memory={memory} />}

@@ -61,7 +61,7 @@ function runFacts({ summary }: Report): Term[] {
   const outcomes = `${count(fail)} fail (not applied), ${count(info)} info (outcome unknown)`;
   return [
     ...terms,
-    ['operations', `${count(ok)} ok, ${outcomes}`],
+    ['workload', `${count(ok)} ok, ${outcomes}`],
     ...verificationRows(summary),
     ['harness memory', bytes(summary.peakMemoryBytes)],
   ];

@@ -19,12 +19,18 @@ export function Errors({ report, view }: Run): JSX.Element | null {
   const columns: Columns<(typeof rows)[number]> = [
     ['count', 'num', (row) => count(row.count)],
     ['first at', 'num', ({ firstAtUs }) => <TimeLink view={view} atUs={firstAtUs} />],
-    ['excused by', 'tight', ({ fault }) => fault || <span class="unknown">unexplained</span>],
+    ['caused by', 'tight', ({ fault }) => fault || <span class="unknown">unexplained</span>],
     ['error', 'wide', ({ symptom }) => symptom],
   ];
-  const hint =
-    `Of ${counted(total, 'failed request')}, conflicts caused ${count(conflicts)}, ` +
-    `limits ${count(limits)}, and KILL ${count(kills)}.`;
+  const sum = (groups: readonly { count: number }[]) => groups.reduce((n, one) => n + one.count, 0);
+  const parts = Object.entries({
+    'caused by faults': sum(excused),
+    'caused by conflicts': conflicts,
+    'caused by limits': limits,
+    'ended by KILL': kills,
+    unexplained: sum(unexplained),
+  }).flatMap(([cause, n]) => (n > 0 ? `${count(n)} ${cause}` : []));
+  const hint = `${counted(total, 'failed request')}, including those of verifications and probes: ${parts.join(', ')}.`;
   return (
     <Section id="errors" class="screen-only" title="Errors" hint={hint}>
       {rows.length > 0 && (

@@ -1,10 +1,11 @@
 import type { JSX } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
-import { count } from '../../../base/counted.ts';
+import { count, counted } from '../../../base/counted.ts';
 import { clock, span } from '../../../base/virtual-time.ts';
 import type { FaultRecord } from '../../../nemesis/fault.ts';
 import { countsAsFault } from '../../../nemesis/fault-kinds.ts';
 import { describeFault } from '../../fault-words.ts';
+import { describeFiredPoints } from '../../result-rows.ts';
 import {
   describeSides,
   faultOf,
@@ -23,32 +24,65 @@ import type { Run } from './run.ts';
 /** Rows shown initially. A day has hundreds of faults, and few of them matter. */
 const ROWS_SHOWN = 100;
 
-/** The fault plan with the outcome of each fault. Those active at the cursor are marked. */
+/** The faults that took effect. Fault points and the rest of the plan are folded. */
 export function Faults({ report, view }: Run): JSX.Element {
+  const rows = useMemo(() => joinPlan(report.plan, report.faults), [report]);
+  const effective = rows.filter(({ happened }) => happened && countsAsFault(happened));
+  const points = rows.filter(({ happened }) => happened?.tookEffect && !countsAsFault(happened));
+  const idle = rows.filter(
+    ({ happened }) => happened?.tookEffect === false && happened.fault !== 'point',
+  );
+  const listed = new Set([...effective, ...points, ...idle]);
+  const rest = rows.filter((row) => !listed.has(row));
+  const folded = (title: string, some: readonly PlanOutcome[]) =>
+    some.length > 0 && (
+      <details>
+        <summary>{title}</summary>
+        <FaultTable label={title} rows={some} view={view} />
+      </details>
+    );
+  const hint = rows.length === 0 ? 'none planned' : `${count(effective.length)} took effect`;
+  return (
+    <Section id="faults" class="screen-only" title="Faults" hint={hint}>
+      {effective.length > 0 && <FaultTable label="Faults" rows={effective} view={view} />}
+      {folded(`${count(idle.length)} had no effect`, idle)}
+      {folded(
+        `${describeFiredPoints(report.faults)}, in ${counted(points.length, 'period')}`,
+        points,
+      )}
+      {folded(
+        `${count(rest.length)} more in the plan: faults not reached, and fault points that did not fire`,
+        rest,
+      )}
+    </Section>
+  );
+}
+
+interface FaultTableProps {
+  readonly label: string;
+  readonly rows: readonly PlanOutcome[];
+  readonly view: View;
+}
+
+/** Those active at the cursor are marked. */
+function FaultTable({ label, rows, view }: FaultTableProps): JSX.Element {
   const [all, showAll] = useState(false);
   const atUs = useObserved(view.cursor)?.atUs ?? -1;
-  const rows = useMemo(() => joinPlan(report.plan, report.faults), [report]);
-  const limit = all ? rows.length : ROWS_SHOWN;
-  const shown = rowsAround(rows, atUs, limit);
+  const shown = rowsAround(rows, atUs, all ? rows.length : ROWS_SHOWN);
   const rowProps = ({ happened }: PlanOutcome) => ({
     class: happened && happened.atUs <= atUs && atUs <= happened.untilUs ? 'current' : '',
   });
-  const effective = report.faults.filter(countsAsFault).length;
-  const others = rows.length > effective ? '; the table also has the rest of the plan' : '';
-  const hint = rows.length === 0 ? 'none planned' : `${count(effective)} took effect${others}`;
-  const tools = shown.length < rows.length && (
-    <button type="button" onClick={() => showAll(true)}>
-      Show all; {shown.length} shown
-    </button>
-  );
   return (
-    <Section id="faults" class="screen-only" title="Faults" hint={hint} tools={tools}>
-      {rows.length > 0 && (
-        <ScrollBox label="Faults" class="framed" follows={atUs}>
-          <Table columns={columnsOn(view)} rows={shown} rowProps={rowProps} />
-        </ScrollBox>
+    <>
+      <ScrollBox label={label} class="framed" follows={atUs}>
+        <Table columns={columnsOn(view)} rows={shown} rowProps={rowProps} />
+      </ScrollBox>
+      {shown.length < rows.length && (
+        <button type="button" onClick={() => showAll(true)}>
+          Show all; {shown.length} shown
+        </button>
       )}
-    </Section>
+    </>
   );
 }
 

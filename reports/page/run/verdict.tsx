@@ -1,13 +1,17 @@
 import type { JSX } from 'preact';
 import { clock } from '../../../base/virtual-time.ts';
+import { githubNoteOfRun } from '../../ci/github.ts';
 import { isKnownIssue, KNOWN_ISSUE, panickedStatement, panicLine } from '../../panics.ts';
 import { rowsOfRun } from '../../result-rows.ts';
 import { hasVirtualClock } from '../../run-clock.ts';
 import { earlyEndOf, pendingTrace, standingOf } from '../../standing.ts';
+import { targetName } from '../../target-name.ts';
 import { faultsAround } from '../../text/plan-outcome.ts';
 import { formatRunSize } from '../../text/shrink-text.ts';
 import { short, violatedOrNot } from '../../wording.ts';
 import { Banner } from '../parts/banner.tsx';
+import { CopyButton } from '../parts/copy-button.tsx';
+import { CopyableCommand } from '../parts/copyable-command.tsx';
 import { Terms } from '../parts/terms.tsx';
 import { TimeLink } from '../time/time-link.tsx';
 import type { Run } from './run.ts';
@@ -19,7 +23,7 @@ export function Verdict({ report, view, shrunk }: Run): JSX.Element {
   const { verdict, sentence, isFinding } = standingOf(report);
   const length = clock(summary.simulatedSeconds * 1e6);
   const time = hasVirtualClock(summary) ? `${length} of virtual time` : length;
-  const context = `${summary.case} on ${summary.profile} · seed ${summary.seed} · ${time}`;
+  const context = `${summary.case} on ${targetName(summary)} · seed ${summary.seed} · ${time}`;
   const pending = pendingTrace(report);
   // Without this note, a reader would search for a defect that was enabled on purpose.
   const defects = (summary.seededDefects ?? []).map(({ name, effect }) => (
@@ -71,7 +75,19 @@ export function Verdict({ report, view, shrunk }: Run): JSX.Element {
           </p>
         )}
         {defects.length > 0 && <p class="seeded">This run has a seeded defect: {defects}</p>}
+        {isFinding && <Repeat report={report} />}
       </Banner>
     </section>
+  );
+}
+
+/** The first command that repeats a failure, and the failure as text for an issue. */
+function Repeat({ report }: Pick<Run, 'report'>): JSX.Element {
+  const [first] = report.commands;
+  return (
+    <div id="repeat" class="screen-only">
+      {first && <CopyableCommand command={first.command} purpose="the command that repeats it" />}
+      <CopyButton label="Copy as Markdown" text={() => githubNoteOfRun(report).summary} />
+    </div>
   );
 }

@@ -48,6 +48,8 @@ export class Recorder implements TrafficListener {
   readonly messagesFromUs: number;
   /** Requests about the locks of the evidence's transactions, from any sender. */
   readonly related: StoreRequest[] = [];
+  /** The reads at the timestamps of those transactions. */
+  readonly reads: StoreRequest[] = [];
   /** The latest requests to the first node of the evidence, and its latest Raft messages. */
   readonly received: StoreRequest[] = [];
   readonly messages: PeerMessage[] = [];
@@ -96,6 +98,7 @@ export class Recorder implements TrafficListener {
     const ts = startTsOf(request);
     if (ts !== undefined && transactions.some(({ startTs }) => startTs === ts))
       keep(this.related, request);
+    if (readerOf(request, this.evidence) !== undefined) keep(this.reads, request);
     if (request.to === nodes[0] && request.request.region === region) keep(this.received, request);
   }
 
@@ -195,6 +198,16 @@ export class Recorder implements TrafficListener {
         this.named.set(name, { ...trace, name });
     }
   }
+}
+
+/** The name of the transaction of the evidence at whose timestamp a request reads. */
+export function readerOf(
+  request: StoreRequest,
+  { transactions = [] }: Evidence,
+): string | undefined {
+  const ts = readTsOf(request);
+  if (ts === undefined) return undefined;
+  return transactions.find(({ readTs, startTs }) => (readTs ?? startTs) === ts)?.name;
 }
 
 function isTraceOf(

@@ -258,7 +258,7 @@ class Tracer {
       truth: cluster.truth,
       endUs: cluster.nowUs(),
     };
-    const { events: own, omitted, all } = transactionEvents(recording, evidence);
+    const { events: own, omitted, all } = transactionEvents(recording, evidence, recorder.reads);
     const fromUs = Math.min(failure.atUs, ...own.map(({ atUs }) => atUs));
     const leaders = leaderEvents(cluster, evidence, fromUs, failure.atUs);
     const nodes = nodeEvents(recorder, evidence, failure.atUs);

@@ -26,29 +26,37 @@ import type {
 } from '../../../reports/model/sequence.ts';
 import type { Evidence } from '../../../rules/evidence.ts';
 import type { Recording } from './compose-steps.ts';
-import type { NamedTrace } from './recorder.ts';
+import { type NamedTrace, readerOf } from './recorder.ts';
 
 /** Of the requests of one kind that a statement made, only the first and the last few are shown. */
 const LAST_SHOWN = 2;
 const ROUTINE = /^\s*(set|begin|start|rollback)\b/i;
 
 /** The events that concern the evidence, and the number of those that were left out. */
-export function transactionEvents(recording: Recording, evidence: Evidence) {
+export function transactionEvents(
+  recording: Recording,
+  evidence: Evidence,
+  reads: readonly StoreRequest[],
+) {
   const { traces, related, truth } = recording;
   const statements = traces.flatMap((trace) => trace.statements);
   const own = new Set(statements.flatMap(({ requests }) => requests));
-  const foreign = sample(related.filter((one) => !own.has(one)));
-  const foreignArrow = (one: StoreRequest): SequenceArrow => {
-    const name = evidence.transactions?.find(({ startTs }) => startTs === startTsOf(one))?.name;
-    if (!isResolving(one)) return requestArrow(one, name);
-    // Another transaction sent it.
-    return { ...requestArrow(one), text: `${one.request.body.kind} for the locks of ${name}` };
-  };
+  // A transaction without statements, such as one of the final audit, has only its requests.
+  const foreign = (evidence.transactions ?? []).flatMap(({ name, startTs }) => {
+    const isTraced = traces.some((trace) => trace.name === name);
+    const requests = new Set([
+      ...related.filter((one) => startTsOf(one) === startTs),
+      ...reads.filter((one) => !isTraced && readerOf(one, evidence) === name),
+    ]);
+    return sample([...requests].filter((one) => !own.has(one))).map((one) =>
+      foreignArrow(one, name),
+    );
+  });
   const events = traces.flatMap((trace) => eventsOf(trace, evidence, truth));
   const omitted = statements.length + own.size - events.filter((event) => 'to' in event).length;
-  const others = [...events.filter((event) => !('to' in event)), ...foreign.map(foreignArrow)];
+  const others = [...events.filter((event) => !('to' in event)), ...foreign];
   return {
-    events: [...events, ...foreign.map(foreignArrow)],
+    events: [...events, ...foreign],
     omitted,
     /** The same with every statement and request of the transactions. */
     all: (): SequenceEvent[] => [
@@ -56,6 +64,12 @@ export function transactionEvents(recording: Recording, evidence: Evidence) {
       ...others,
     ],
   };
+}
+
+function foreignArrow(one: StoreRequest, name: string): SequenceArrow {
+  if (!isResolving(one)) return requestArrow(one, name);
+  // Another transaction sent it.
+  return { ...requestArrow(one), text: `${one.request.body.kind} for the locks of ${name}` };
 }
 
 function allArrows(trace: NamedTrace, evidence: Evidence): SequenceArrow[] {
@@ -85,7 +99,10 @@ function eventsOf(trace: NamedTrace, evidence: Evidence, truth: Truth): Sequence
       endOf(one)?.outcome !== 'ok' ||
       (!isFocused && !ROUTINE.test(one.sql)),
   );
-  const commit = requests.find((one) => commitTsOf(one, truth) !== undefined);
+  const commit = requests.find((one) => !isResolving(one) && commitTsOf(one, truth) !== undefined);
+  const prewrite = requests.findLast(
+    (one) => one.request.body.kind === 'prewrite' && wasExecuted(one),
+  );
   const lock = requests.find(
     (one) =>
       one.request.body.kind === 'pessimistic-lock' && wasExecuted(one) && isAbout(one, evidence),
@@ -117,7 +134,11 @@ function eventsOf(trace: NamedTrace, evidence: Evidence, truth: Truth): Sequence
       ).map((one) => requestArrow(one, name)),
     ]),
     ...note('lock', lock, (one) => `holds the lock on ${subjectOf(one)}`),
-    ...note('commit', commit, (one) => `commits at ts ${commitTsOf(one, truth)}`),
+    ...note(
+      'commit',
+      commit,
+      (one) => `commits at ts ${commitTsOf(one, truth)}${protocolOf(prewrite)}`,
+    ),
     ...note('rollback', rollback, () => 'is rolled back'),
   ];
 }
@@ -176,11 +197,24 @@ export function requestArrow(one: StoreRequest, transaction?: string): SequenceA
     atUs,
     lane,
     to,
-    text: `${request.body.kind} ${subjectOf(one)}`,
+    text: `${request.body.kind}${protocolOf(one)} ${subjectOf(one)}`,
     detail: detailOf(one),
     ...(transaction !== undefined && { transaction }),
     ...(response && { response }),
   };
+}
+
+/** ` (async commit)`: what a prewrite got, or else what it asked for. Empty for other requests. */
+function protocolOf(one: StoreRequest | undefined): string {
+  if (one?.request.body.kind !== 'prewrite') return '';
+  const { tryOnePc, secondaries } = one.request.body;
+  const reply = one.response?.reply.body;
+  const [isOnePhase, isAsync] =
+    reply?.kind === 'prewrite' && wasExecuted(one)
+      ? [reply.onePcCommitTs > 0, reply.minCommitTs > 0]
+      : [tryOnePc, secondaries !== undefined];
+  if (isOnePhase) return ' (one-phase commit)';
+  return isAsync ? ' (async commit)' : ' (two-phase commit)';
 }
 
 function detailOf(one: StoreRequest): string {

@@ -1,0 +1,76 @@
+import type { JSX } from 'preact';
+import { useState } from 'preact/hooks';
+import { count, counted } from '../../../base/counted.ts';
+import { span } from '../../../base/virtual-time.ts';
+import type { PageCase, PageSeed, SoakPageData } from '../../model/soak-page.ts';
+import { hasWords } from '../../wording.ts';
+import { Badge } from '../parts/badge.tsx';
+import { ScrollBox } from '../parts/scroll-box.tsx';
+import { SearchField } from '../parts/search-field.tsx';
+import { Section } from '../parts/section.tsx';
+import { type Columns, Table } from '../parts/table.tsx';
+import { VerdictFilter } from '../parts/verdict-filter.tsx';
+
+/** More rows would make typing in the filter slow. */
+const ROWS_SHOWN = 200;
+
+export function Cases({ cases }: SoakPageData): JSX.Element {
+  return (
+    <Section id="cases" title="Cases">
+      <Table class="stack" columns={CASE_COLUMNS} rows={cases} />
+    </Section>
+  );
+}
+
+const CASE_COLUMNS: Columns<PageCase> = [
+  ['verdict', 'tight', ({ verdict }) => <Badge verdict={verdict} />],
+  ['case', 'tight', ({ name }) => <b>{name}</b>],
+  ['seeds', 'tight', ({ outcomes }) => outcomes],
+  [
+    'tested',
+    'wide',
+    ({ operations, faults, seconds }) =>
+      `${counted(operations, 'operation')} under ${counted(faults, 'fault')} in ${span(seconds * 1e6)}`,
+  ],
+];
+
+export function FinishedSeeds({ finished, seedsOmitted }: SoakPageData): JSX.Element {
+  const [verdict, setVerdict] = useState<PageSeed['verdict'] | undefined>(undefined);
+  const [words, setWords] = useState('');
+  const matching = finished.filter(
+    ({ report: _, ...seed }) =>
+      seed.verdict === (verdict ?? seed.verdict) && hasWords(Object.values(seed).join(' '), words),
+  );
+  const shown = matching.slice(0, ROWS_SHOWN);
+  const tools = (
+    <>
+      <VerdictFilter results={finished} chosen={verdict} onChoose={setVerdict} />
+      <SearchField things="seeds" examples="seed, case, nemesis, …" onSearch={setWords} />
+    </>
+  );
+  const hint = `${count(shown.length)} of ${count(finished.length + seedsOmitted)} shown`;
+  return (
+    <Section id="finished" title="Seeds" hint={hint} tools={tools}>
+      <ScrollBox label="Finished seeds" class="framed">
+        <Table class="stack" columns={SEED_COLUMNS} rows={shown} />
+      </ScrollBox>
+      {seedsOmitted > 0 && (
+        <p class="soft">
+          The filter leaves out {counted(seedsOmitted, 'more seed')} of ledger.ndjson.
+        </p>
+      )}
+    </Section>
+  );
+}
+
+const SEED_COLUMNS: Columns<PageSeed> = [
+  ['outcome', 'tight', ({ verdict, outcome }) => <Badge verdict={verdict} label={outcome} />],
+  ['seed', 'num', ({ seed, report }) => (report ? <a href={report}>{seed}</a> : seed)],
+  ['case', 'tight', (seed) => seed.case],
+  ['target', 'tight', ({ target }) => target],
+  [
+    'cause and nemeses',
+    'wide',
+    ({ cause, nemeses }) => [cause, <div class="soft">{nemeses || 'no nemesis'}</div>],
+  ],
+];

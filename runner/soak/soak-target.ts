@@ -1,0 +1,13 @@
+import { joinTargets, SIMULATED_TIDB } from '../../reports/target-name.ts';
+import { targetOf } from '../settings/target.ts';
+import type { SeedResult } from './results-log.ts';
+import type { SoakPlan } from './soak-folder.ts';
+
+/** What the seeds of a soak ran on. Until one has recorded that, the plan tells the product. */
+export function targetOfSoak({ swarm }: SoakPlan, results: readonly SeedResult[] = []): string {
+  const recorded = joinTargets(results.flatMap(({ target }) => target ?? []));
+  if (recorded !== '') return recorded;
+  return targetOf(swarm.pins).clock === 'virtual'
+    ? SIMULATED_TIDB
+    : (swarm.product ?? 'real servers');
+}
