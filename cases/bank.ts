@@ -70,6 +70,8 @@ function bankWith(schema: BankSchema): Workload<BankOptions> {
     name,
     summary,
     checkedAs: 'bank',
+    // A sum over another table is not the value of any write.
+    ...(schema.tables === undefined && { rows: { table: name, initial: FIRST_BALANCE } }),
     hints: ({ accounts }) => ({ total: accounts * FIRST_BALANCE }),
     defaults: { accounts: 8 },
     tables: ({ accounts }) => [

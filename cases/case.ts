@@ -2,6 +2,7 @@ import type { Excuse } from '../checker/causes/fault-periods.ts';
 import type { Symptom } from '../checker/causes/symptoms.ts';
 import type { HistoryChecker } from '../checker/checker.ts';
 import type { HistorySink } from '../checker/history.ts';
+import type { CaseKeys } from '../checker/timestamps/of-run.ts';
 import type { SessionSource } from '../cluster/shared/session.ts';
 import type { CaseRandom } from './case-definition.ts';
 import type { Deadline } from './deadline.ts';
@@ -59,6 +60,8 @@ export interface Case {
   readonly usesServer?: boolean;
   /** The time in which a client must be served, if the case has an option for it. */
   readonly livenessBoundUs?: number;
+  /** Present if its reads identify their writes, so that timestamps can be checked. */
+  readonly keys?: CaseKeys | undefined;
   /** Creates the schema and the initial rows, without faults. Rejects if that fails. */
   setup(ctx: CaseContext): Promise<void>;
   /**

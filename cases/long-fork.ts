@@ -12,6 +12,7 @@ export const LONG_FORK: Workload = {
   name: 'long-fork',
   summary: 'single-key writes, read in groups; all readers must see them in the same order',
   checkedAs: 'long-fork',
+  rows: { table: 'long_fork' },
   defaults: {},
   tables: () => newTable('long_fork', 'id BIGINT PRIMARY KEY, val BIGINT NOT NULL'),
   start() {

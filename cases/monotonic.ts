@@ -10,6 +10,7 @@ export const MONOTONIC: Workload = {
   name: 'monotonic',
   summary: 'counters that are incremented and read; no counter may decrease',
   checkedAs: 'monotonic',
+  rows: { table: 'counters', initial: 0 },
   defaults: {},
   tables: () => [
     ...newTable('counters', 'id INT PRIMARY KEY, val BIGINT NOT NULL'),

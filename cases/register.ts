@@ -22,6 +22,7 @@ export const REGISTER: Workload<RegisterOptions> = {
   name: 'register',
   summary: 'reads, writes and compare-and-sets of single rows; each row is linearizable',
   checkedAs: 'cas-register',
+  rows: { table: 'register' },
   defaults: { keyCount: 10, maxWritesPerKey: 100 },
   tables: () => newTable('register', 'id BIGINT PRIMARY KEY, val BIGINT NOT NULL'),
   start(options) {

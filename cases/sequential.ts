@@ -12,6 +12,7 @@ export const SEQUENTIAL: Workload = {
   name: 'sequential',
   summary: 'each client inserts rows one at a time; all clients must see them in that order',
   checkedAs: 'sequential',
+  rows: { table: 'chains' },
   defaults: {},
   tables: () => newTable('chains', 'chain BIGINT, element INT, PRIMARY KEY (chain, element)'),
   start({ concurrency }) {

@@ -4,6 +4,8 @@
  * completes as `ok`, `fail` (definitely not applied) or `info` (unknown outcome).
  */
 
+import type { TxnInfo } from '../cluster/shared/session.ts';
+
 /** One completed operation. */
 export interface Op {
   /** Position in the history, from 0; completions are in order of `completedAtUs`. */
@@ -24,6 +26,16 @@ export interface Op {
   readonly error?: string;
   /** Start timestamp of its transaction, where that is known and it had something to commit. */
   readonly startTs?: number;
+  /** What TiDB reported of its last transaction. */
+  readonly txn?: TxnInfo;
+  /** Every writing operation that was invoked before this time is in the history by now; µs. */
+  readonly completeUntilUs?: number;
+}
+
+/** An operation of a replay in the form of a saved one, which before 0.6.0 had no timestamps. */
+export function comparableTo(saved: Op, op: Op): Op {
+  const { txn: _, completeUntilUs: __, ...untimed } = op;
+  return saved.txn === undefined ? untimed : op;
 }
 
 /** An operation whose value has a known type. A failed one may have no value. */
@@ -41,5 +53,5 @@ export interface Origin {
 export interface HistorySink {
   record(op: Omit<Op, 'index'>, origin?: Origin): void;
   /** An operation of the workload begins (1) or ends (-1). */
-  inFlight?(change: 1 | -1): void;
+  inFlight?(change: 1 | -1, invokedAtUs?: number): void;
 }

@@ -23,6 +23,7 @@ export interface CheckGroup {
 const TITLES: ReadonlyMap<string, string> = new Map([
   ['app', 'Application'],
   ['ledger', 'Ledger'],
+  ['history', 'Timestamps'],
   ['quota', 'Memory quota'],
   ['truth', 'Clients’ results against the cluster’s state'],
   ['state', 'State of the nodes'],

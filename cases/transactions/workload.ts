@@ -60,6 +60,12 @@ export interface Workload<Options extends TransactionOptions = TransactionOption
   readonly summary: string;
   /** The `wavetank check` workload that its histories are checked as, or a custom checker. */
   readonly checkedAs: WorkloadName | (() => HistoryChecker);
+  /** Where its keys are stored, if its reads identify their writes. */
+  readonly rows?: {
+    readonly table: string;
+    /** The value of every key after the setup; default: it has no row. */
+    readonly initial?: number;
+  };
   /** Whether operations may fail for good on a healthy cluster, as when a stock is sold out. */
   readonly mayBeRejected?: true;
   /** Facts about the initial rows that the checker needs. */

@@ -29,7 +29,7 @@ const MODELS = {
   },
   'snapshot-isolation': {
     implies: ['consistent-view', 'read-atomic'],
-    forbids: ['G-nonadjacent', 'long-fork', 'wrong-total'],
+    forbids: ['G-nonadjacent', 'long-fork', 'wrong-total', 'timestamp-read', 'timestamp-outcome'],
   },
   serializable: { implies: ['repeatable-read', 'snapshot-isolation'], forbids: [] },
   'strong-session-read-uncommitted': { implies: ['read-uncommitted'], forbids: ['G0-process'] },
@@ -55,7 +55,7 @@ const MODELS = {
   },
   'strong-snapshot-isolation': {
     implies: ['strong-session-snapshot-isolation', 'strong-read-committed'],
-    forbids: ['G-single-realtime', 'G-nonadjacent-realtime', 'stale-read'],
+    forbids: ['G-single-realtime', 'G-nonadjacent-realtime', 'stale-read', 'timestamp-order'],
   },
   'serializable-linearizable-keys': { implies: ['serializable'], forbids: ['stale-key'] },
   'strict-serializable': {

@@ -59,7 +59,15 @@ export class OpFeed {
     tape.clear();
     const value = tape.pushPlain(op.value);
     const f = tape.scalars.codeOf(op.f);
-    const event: OperationEvent = { tape, f, value, key: NIL, isFinal: false, response: -1 };
+    const event: OperationEvent = {
+      tape,
+      f,
+      value,
+      key: NIL,
+      isFinal: false,
+      response: -1,
+      txnInfo: -1,
+    };
     const operation = operations.begin(op.process, op.invokedAtUs, op.index);
     sink.begin(operation, event);
     operations.end(operation, OUTCOMES[op.outcome], op.completedAtUs, op.index);

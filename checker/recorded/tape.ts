@@ -24,7 +24,8 @@ export class Tape {
   /** For a scalar its code; for a list or map the index after its last node. */
   codes = new Int32Array(FIRST_CAPACITY);
   length = 0;
-  private longs = new Float64Array(16);
+  /** An integer beyond 2^53 is a decimal string. */
+  private readonly longs: (number | string)[] = [];
   private longCount = 0;
 
   constructor(readonly scalars: Scalars) {}
@@ -36,8 +37,7 @@ export class Tape {
     if (capacity > this.kinds.length) this.resize(capacity);
   }
 
-  pushLong(value: number): void {
-    if (this.longCount === this.longs.length) this.longs = resized(this.longs, this.longCount * 2);
+  pushLong(value: number | string): void {
     this.longs[this.longCount] = value;
     this.push(LONG, this.longCount++);
   }
@@ -64,7 +64,7 @@ export class Tape {
   /** The inverse of {@link pushPlain}; null if there is no such node. */
   plainAt(node: number): unknown {
     if (node < 0) return null;
-    if (this.kinds[node] === LONG) return this.numberAt(node);
+    if (this.kinds[node] === LONG) return this.longAt(node);
     if (!this.isCollection(node)) return this.scalars.scalarOf(this.codeAt(node));
     const members: unknown[] = [];
     for (let at = node + 1; at < this.after(node); at = this.after(at))
@@ -78,13 +78,16 @@ export class Tape {
   codeAt(node: number): number {
     const code = this.codes[node] as number;
     if (this.kinds[node] === SCALAR) return code;
-    if (this.kinds[node] === LONG) return this.scalars.codeOf(this.longs[code] as number);
+    if (this.kinds[node] === LONG) return this.scalars.codeOf(this.longAt(node));
     return this.scalars.codeOf(this.textAt(node, Number.POSITIVE_INFINITY));
   }
 
   /** The numeric value of a node; NaN if it is not a number. */
   numberAt(node: number): number {
-    if (this.kinds[node] === LONG) return this.longs[this.codes[node] as number] as number;
+    if (this.kinds[node] === LONG) {
+      const long = this.longAt(node);
+      return typeof long === 'number' ? long : Number.NaN;
+    }
     return this.kinds[node] === SCALAR
       ? this.scalars.numberOf(this.codes[node] as number)
       : Number.NaN;
@@ -149,6 +152,10 @@ export class Tape {
   /** The error for a node that does not have the expected shape. */
   unexpected(node: number, expected: string): HistoryError {
     return new HistoryError(`${expected}, got ${this.textAt(node)}`);
+  }
+
+  private longAt(node: number): number | string {
+    return this.longs[this.codes[node] as number] as number | string;
   }
 
   private resize(capacity: number): void {

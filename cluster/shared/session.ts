@@ -36,6 +36,18 @@ export interface QueryResult {
   readonly earlier?: readonly QueryResult[];
 }
 
+/** What TiDB tells a client of a transaction. A real server's timestamps are decimal strings. */
+export interface TxnInfo {
+  /** Its start timestamp. */
+  readonly startTs: number | string;
+  /** Absent if it wrote nothing, failed, or lost its connection. */
+  readonly commitTs?: number | string;
+  /** `2pc`, `async_commit` or `1pc`. */
+  readonly protocol?: string;
+  /** Whether its BEGIN asked for that mode. */
+  readonly isOptimistic?: true;
+}
+
 /** State that the protocol reports with every response. */
 export interface SessionState {
   readonly inTransaction: boolean;
@@ -44,6 +56,8 @@ export interface SessionState {
   readonly transaction?: number | undefined;
   /** Timestamp that all reads of the open transaction have in common, if they do. */
   readonly snapshot?: number | undefined;
+  /** Of the latest explicit transaction. */
+  readonly txnInfo?: TxnInfo | undefined;
 }
 
 /** The server's description of a prepared statement. */
@@ -69,6 +83,8 @@ export interface Session {
   readonly transaction?: number | undefined;
   /** Timestamp of the snapshot that its open transaction reads, where that is known. */
   readonly snapshot?: number | undefined;
+  /** Of its latest explicit transaction, on TiDB. */
+  readonly txnInfo?: TxnInfo | undefined;
   /** As of the last response, where that is known. */
   readonly state?: SessionState | undefined;
   execute(sql: string, params?: readonly Parameter[]): Promise<QueryResult>;

@@ -6,6 +6,8 @@ import type { HistoryAnomaly } from '../../checker/recorded/anomaly.ts';
 import { HistoryReader } from '../../checker/recorded/history-reader.ts';
 import { Scalars } from '../../checker/recorded/scalars.ts';
 import { HistoryError } from '../../checker/recorded/tape.ts';
+import { KEYED_WORKLOADS } from '../../checker/timestamps/accesses.ts';
+import { WithTimestamps } from '../../checker/timestamps/of-file.ts';
 import {
   type HistoryHints,
   WITH_INITIAL_VALUE,
@@ -56,7 +58,10 @@ export async function checkHistory(
     const workload = request.workload ?? (await detectWorkload(file, source, chunks));
     rejectUnusedInitialValue(workload, request);
     const scalars = new Scalars();
-    const checker = WORKLOADS[workload](scalars, request);
+    const checker = new WithTimestamps(
+      WORKLOADS[workload](scalars, request),
+      KEYED_WORKLOADS[workload],
+    );
     const reader = new HistoryReader(checker, scalars);
     for (const chunk of chunks.splice(0)) reader.push(chunk, false);
     for await (const chunk of source) reader.push(chunk, false);

@@ -1,6 +1,8 @@
 import { UsageError } from '../../base/usage-error.ts';
 import { type CheckResult, compose, type HistoryChecker } from '../../checker/checker.ts';
 import type { Op } from '../../checker/history.ts';
+import { anomaliesOf } from '../../checker/timestamps/of-file.ts';
+import { TimestampChecker } from '../../checker/timestamps/of-run.ts';
 import { WorkloadChecker } from '../../checker/workload-checker.ts';
 import type { OutFlags } from '../../runner/request/resolve.ts';
 import { isConclusive } from '../../runner/run/check-partial-run.ts';
@@ -68,6 +70,28 @@ async function firstOperation(path: string): Promise<Op | undefined> {
 }
 
 async function checkAgain(
+  path: string,
+  options: RunOptions,
+  request: CheckRequest,
+): Promise<CheckedHistory> {
+  const checked = await checkValues(path, options, request);
+  // The rules on timestamps are those of the run's own workload and isolation level.
+  if (isForeign(options.case) || request.workload || request.model) return checked;
+  const { keys } = (await kindOf(options.case)).make(options);
+  if (keys === undefined) return checked;
+  const timestamps = new TimestampChecker(keys);
+  for await (const op of readHistory(path)) timestamps.observe(op);
+  const found = anomaliesOf(timestamps.replay);
+  if (found.length === 0) return checked;
+  return {
+    ...checked,
+    verdict: 'invalid',
+    problem: '',
+    anomalies: [...checked.anomalies, ...found],
+  };
+}
+
+async function checkValues(
   path: string,
   options: RunOptions,
   request: CheckRequest,

@@ -24,6 +24,7 @@ import { REQUEST_RULES } from './requests.ts';
 import { RESPONSE_INVARIANTS } from './responses.ts';
 import { RUN_INVARIANTS, RUN_RULES } from './run.ts';
 import { STATE_RULES } from './state.ts';
+import { TIMESTAMP_RULES } from './timestamps.ts';
 import { TRANSACTION_INVARIANTS } from './transactions.ts';
 import { PROGRESS_RULES, WORKLOAD_RULES } from './workloads.ts';
 
@@ -46,6 +47,7 @@ export const COMMON_RULES = { ...RUN_RULES, ...AUDIT_RULES };
 /** Rules that only some cases have. */
 export const CASE_RULES = {
   ...LEDGER_RULES,
+  ...TIMESTAMP_RULES,
   ...PROGRESS_RULES,
   ...GENERATED_SQL_RULES,
   ...QUOTA_RULES,

@@ -17,6 +17,7 @@ import {
 import { isSessionPanic, QUOTA_CHECKS } from '../../checker/quota/quota.ts';
 import { QuotaChecker } from '../../checker/quota/quota-checker.ts';
 import { COMPLETE_CHECK, FAULT_CHECKS, INVARIANT_CHECK } from '../../checker/run-checks.ts';
+import { TimestampChecker } from '../../checker/timestamps/of-run.ts';
 import {
   AcknowledgedOutcomes,
   OUTCOME_CHECK,
@@ -59,6 +60,7 @@ interface TruthObservers {
 /** Selects the checks that apply to a run, passes them its operations and logs, and runs them. */
 export class RunChecker {
   private readonly history: HistoryChecker;
+  private readonly timestamps: TimestampChecker | undefined;
   /** Only in a simulated run. */
   private readonly truth: TruthObservers | undefined;
   /** On real TiDB servers; in a simulation, for a search or from the first execution on. */
@@ -72,6 +74,7 @@ export class RunChecker {
   ) {
     const { inspection, version, expectsKnownPanic, reports } = input;
     this.history = input.case.checker();
+    this.timestamps = input.case.keys && new TimestampChecker(input.case.keys);
     this.truth = inspection && {
       inspection,
       outcomes: new AcknowledgedOutcomes(inspection.truth),
@@ -99,6 +102,7 @@ export class RunChecker {
       this.contract?.observe(record, op.invokedAtUs, op.completedAtUs);
     else if (record) this.contract?.compare(record, op.completedAtUs);
     this.history.observe(op);
+    this.timestamps?.observe(op);
   }
 
   contractSummary(): ContractSummary | undefined {
@@ -126,7 +130,7 @@ export class RunChecker {
   /** The checks that can fail while the run goes on. A violation among them is final. */
   soFar(): CheckResult[] {
     const { truth } = this;
-    const ofHistory = this.history.soFar?.() ?? [];
+    const ofHistory = [...(this.history.soFar?.() ?? []), ...(this.timestamps?.conclude() ?? [])];
     if (truth === undefined) return [...this.quotaChecks(), ...ofHistory, ...this.causeChecks()];
     return [
       ...this.quotaChecks(),
@@ -178,6 +182,7 @@ export class RunChecker {
       ...this.causeChecks(),
       ...this.quotaChecks(),
       ...this.history.conclude(),
+      ...(this.timestamps?.conclude() ?? []),
     ];
   }
 

@@ -14,6 +14,7 @@ import type { Violation } from '../../rules/violation.ts';
 import { composeScene } from './compose-scene.ts';
 import { noteOf } from './early-end.ts';
 import { withFinalAudit, withShortfall } from './final-checks.ts';
+import { OperationsInFlight } from './in-flight.ts';
 import type { PhasesInput, PhasesResult, RunState } from './input-and-result.ts';
 import { LiveChecks } from './live-checks.ts';
 import {
@@ -76,6 +77,7 @@ class Phases {
   private readonly tally: Tally;
   private readonly series: SeriesCollector;
   private readonly liveness = new LivenessClock();
+  private readonly inFlight = new OperationsInFlight();
   private readonly waits = new Waits();
   private readonly phases: Phase[] = [];
   private injector: Injector | undefined = undefined;
@@ -325,8 +327,9 @@ class Phases {
     return {
       source,
       history: {
-        record: (op, origin) => this.record({ index: this.operations++, ...op }, origin),
-        inFlight: (change) => {
+        record: (op, origin) => this.record(this.numbered(op), origin),
+        inFlight: (change, invokedAtUs) => {
+          if (invokedAtUs !== undefined) this.inFlight.change(invokedAtUs, change);
           this.tally.unfinished += change;
         },
       },
@@ -345,6 +348,12 @@ class Phases {
       stopping: () => this.stopped,
       log: (text) => observer.say(text),
     };
+  }
+
+  private numbered(op: Omit<Op, 'index'>): Op {
+    const index = this.operations++;
+    if (op.txn === undefined || this.input.case.keys === undefined) return { index, ...op };
+    return { index, ...op, completeUntilUs: this.inFlight.oldestUs ?? op.completedAtUs };
   }
 
   /**

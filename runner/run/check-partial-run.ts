@@ -4,6 +4,7 @@ import { comparisonIn, failureIn } from '../../checker/contract/from-history.ts'
 import { RunContract } from '../../checker/contract/run-contract.ts';
 import type { Op } from '../../checker/history.ts';
 import { COMPLETE_CHECK } from '../../checker/run-checks.ts';
+import { TimestampChecker } from '../../checker/timestamps/of-run.ts';
 import type { FaultPlan } from '../../nemesis/plan.ts';
 import type { RunReport } from '../../reports/model/run-report.ts';
 import { caseFor } from '../phases/case-for.ts';
@@ -99,6 +100,7 @@ async function checkHistory(
   { runTimeUs, expectedFindings, memory }: RunOptions,
 ): Promise<Omit<PhasesResult, 'plan'>> {
   const checker = workload.checker();
+  const timestamps = workload.keys && new TimestampChecker(workload.keys);
   const tally = new Tally(workload.name);
   const series = new SeriesCollector(bucketLengthUs(runTimeUs));
   const quota = new RunContract({
@@ -108,6 +110,7 @@ async function checkHistory(
   let simulatedUs = 0;
   for await (const op of readHistory(path)) {
     checker.observe(op);
+    timestamps?.observe(op);
     const record = comparisonIn(workload.name, op) ?? failureIn(op);
     if (record !== undefined) quota.observe(record, op.invokedAtUs, op.completedAtUs);
     tally.add(op);
@@ -132,6 +135,7 @@ async function checkHistory(
       // The faults were not recorded, so only a violation can be trusted.
       ...quota.results().filter(({ verdict }) => verdict === 'invalid'),
       ...checker.conclude(),
+      ...(timestamps?.conclude() ?? []),
     ],
   };
 }

@@ -2,6 +2,7 @@ import { setQuota } from '../../cases/pressure/session-quota.ts';
 import type { SessionSource } from '../../cluster/shared/session.ts';
 import type { RealWorld } from './real-world.ts';
 import { ReportingSession } from './reporting-session.ts';
+import { TimestampedSession } from './timestamps/timestamped-session.ts';
 
 /**
  * The sessions of a case. On TiDB they are observed for the quota contract. Each gets
@@ -24,7 +25,7 @@ export function sessionsOfCase(world: RealWorld, memoryQuota: number | undefined
         session.close();
         throw error;
       }
-      return session;
+      return source.dialect === 'tidb' ? new TimestampedSession(session) : session;
     },
   };
 }

@@ -1,4 +1,4 @@
-import { countBefore } from '../../shared/binary-search.ts';
+import { countBefore } from '../../../base/binary-search.ts';
 import type { RegionRange } from '../../tikv/request.ts';
 
 /** The keys from `startKey` to the start of the next segment. */

@@ -1,4 +1,4 @@
-import { countBefore } from '../../shared/binary-search.ts';
+import { countBefore } from '../../../base/binary-search.ts';
 import { contains } from '../region-predicates.ts';
 import {
   type AuditedCluster,

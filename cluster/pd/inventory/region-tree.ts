@@ -1,4 +1,4 @@
-import { countBefore } from '../../shared/binary-search.ts';
+import { countBefore } from '../../../base/binary-search.ts';
 import type { RegionInfo } from '../../tikv/request.ts';
 import type { RegionRoute } from '../request.ts';
 import { isOlder } from './region-view.ts';

@@ -2,6 +2,7 @@ import { ER } from '../../../base/error-codes.ts';
 import type { Bugs } from '../../shared/bugs.ts';
 import { SqlError, unsupported } from '../../shared/errors.ts';
 import { prefixEnd } from '../../shared/key.ts';
+import type { TxnInfo } from '../../shared/session.ts';
 import { MAX_TS } from '../../shared/timestamp.ts';
 import type { Process, Wait } from '../../sim/index.ts';
 import { MysqlTransaction, type RowLockTable } from '../mysql/index.ts';
@@ -51,6 +52,10 @@ export class SessionTransaction {
   texts: string[] = [];
   /** Start timestamp of the latest transaction, even if that has ended. */
   latestTs = 0;
+  /** What a client can learn of the latest explicit transaction. Responses carry it for free. */
+  info: TxnInfo | undefined = undefined;
+  /** The latest transaction that tried to commit any key. */
+  lastWriter: Transaction | undefined = undefined;
   /** With MySQL's behaviour: the counterpart of the current transaction, until it commits. */
   mysql: MysqlTransaction | undefined = undefined;
 
@@ -98,6 +103,9 @@ export class SessionTransaction {
   *begin(mode?: 'pessimistic' | 'optimistic'): Wait<Transaction> {
     const pessimistic = mode === undefined ? this.isPessimistic : mode === 'pessimistic';
     this.open = this.configured(yield* this.start(pessimistic));
+    const { startTs } = this.open;
+    if (this.mysql === undefined)
+      this.info = mode === 'optimistic' ? { startTs, isOptimistic: true } : { startTs };
     return this.open;
   }
 
@@ -122,6 +130,7 @@ export class SessionTransaction {
     this.texts = [];
     if (isStaleRead) txn.rollback();
     else yield* this.during(txn, this.commitOnce(txn));
+    if (this.info && txn.committed) this.info = { ...this.info, ...txn.committed };
   }
 
   rollback(): void {
@@ -275,6 +284,7 @@ export class SessionTransaction {
   private commitInStores(txn: Transaction): Wait<void> {
     const { storage, schema, bugs, variables, interruption } = this.dependencies;
     checkSchema(txn, schema);
+    if (txn.dirty) this.lastWriter = txn;
     const { asyncCommit, onePc } = variables.settings;
     const protocols = { asyncCommit, onePc, interruption };
     if (bugs.has('txn.blindAutoRetry')) return commitBlindly(storage, txn, protocols);

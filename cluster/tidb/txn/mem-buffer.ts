@@ -1,4 +1,4 @@
-import { countBefore } from '../../shared/binary-search.ts';
+import { countBefore } from '../../../base/binary-search.ts';
 import type { Key, Stored } from '../../shared/key.ts';
 import { KeyMap } from '../../shared/key-map.ts';
 import type { Buffered, MemBuffer } from '../transaction.ts';

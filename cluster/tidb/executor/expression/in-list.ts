@@ -1,7 +1,7 @@
 /** `x IN (a, b, …)`: a linear search, or a binary search over many constants. */
 
+import { countBefore } from '../../../../base/binary-search.ts';
 import { cached } from '../../../../base/cached.ts';
-import { countBefore } from '../../../shared/binary-search.ts';
 import { BIGINT, Coercibility } from '../../schema/catalog-type.ts';
 import { type Compiled, constantValue, type Evaluate, type StatementContext } from '../context.ts';
 import { inOneCollation } from './collation.ts';

@@ -1,0 +1,19 @@
+import { read, write } from '../timestamps/accesses.ts';
+import type { CaseKeys } from '../timestamps/of-run.ts';
+import type { KeyAccess } from '../timestamps/transaction.ts';
+import { LEDGER_F, type TransferValue } from './ledger-ops.ts';
+
+/** The ledger for the check of timestamps: each account holds its latest causality id. */
+export const LEDGER_KEYS: CaseKeys = {
+  holds: 'register',
+  initial: () => 0,
+  nameOf: (account) => `the latest causality_id of acc${account}`,
+  accessesOf({ f, value }) {
+    return f === LEDGER_F.transfer ? ofTransfer(value as TransferValue) : undefined;
+  },
+};
+
+function ofTransfer({ a, b, cidA, cidB }: TransferValue): KeyAccess[] {
+  if (cidA === null || cidB === null) return [];
+  return [read('locked', a, cidA - 1), read('locked', b, cidB - 1), write(a, cidA), write(b, cidB)];
+}

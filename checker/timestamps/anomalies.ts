@@ -1,0 +1,130 @@
+/** States the violations that the replay finds. */
+import type { ReadAt, WrongRead } from './reads.ts';
+import {
+  type Cell,
+  type KeyModel,
+  type KeyRead,
+  NEVER,
+  nameOf,
+  type TimedTransaction,
+} from './transaction.ts';
+import type { CommitBound, UnknownCommit } from './versions.ts';
+
+/** A longer list is shown by its end. */
+const ELEMENTS_SHOWN = 12;
+
+export interface TimestampAnomaly {
+  readonly text: string;
+  readonly expected: string;
+  readonly observed: string;
+  /** The first one broke the rule. */
+  readonly parties: readonly (readonly [transaction: TimedTransaction, role: string])[];
+  readonly key?: Cell;
+  /** The timestamp whose data the first party should have read. */
+  readonly readTs?: bigint;
+}
+
+/** @param source the transaction that wrote the value that should not have been read */
+export function wrongRead(
+  model: KeyModel,
+  { reader, read, ts, own }: ReadAt,
+  { expected, missed }: WrongRead,
+  source: TimedTransaction | undefined,
+): TimestampAnomaly {
+  const key = model.nameOf(read.key);
+  const when =
+    ts === reader.startTs ? `at start_ts ${ts}` : `under a lock until commit_ts ${reader.commitTs}`;
+  const [due, observed] = [textOf(expected), textOf(read.value)];
+  const isPremature = source !== undefined && (source.commitTs ?? NEVER) > ts;
+  let fault = own.length > 0 ? 'missed its own write to' : 'got a wrong result for';
+  let other = '';
+  if (isPremature && (source.outcome !== 'info' || missed === undefined)) {
+    fault = `saw the write of ${nameOf(source)} to`;
+    other = `, which ${endOf(source)}`;
+  } else if (missed !== undefined) {
+    fault = `missed the write of ${nameOf(missed.writer)} to`;
+    other = `, which ${endOf(missed.writer)}`;
+  }
+  const parties: [TimedTransaction, string][] = [[reader, `read ${observed}`]];
+  if (missed) parties.push([missed.writer, `wrote ${textOf(missed.value)}`]);
+  if (source && source !== missed?.writer) parties.push([source, 'wrote what was read']);
+  const text = `${nameOf(reader)}, reading ${when}, ${fault} ${key}${other}`;
+  return { text, expected: due, observed, parties, key: read.key, readTs: ts };
+}
+
+export function missedConflict(
+  model: KeyModel,
+  key: Cell,
+  writer: TimedTransaction,
+  earlier: TimedTransaction,
+): TimestampAnomaly {
+  return {
+    text:
+      `${nameOf(writer)} wrote ${model.nameOf(key)} from start_ts ${writer.startTs} to commit_ts ` +
+      `${writer.commitTs}, although ${nameOf(earlier)} wrote it too, and ${endOf(earlier)}`,
+    expected: 'a write conflict',
+    observed: 'both committed',
+    parties: [
+      [writer, 'committed despite the conflict'],
+      [earlier, 'committed in the meantime'],
+    ],
+    key,
+  };
+}
+
+export function staleStart(late: TimedTransaction, earlier: TimedTransaction): TimestampAnomaly {
+  const ts = earlier.commitTs ?? earlier.startTs;
+  const kind = earlier.commitTs === undefined ? 'start_ts' : 'commit_ts';
+  return {
+    text: `${nameOf(late)} got start_ts ${late.startTs} after ${nameOf(earlier)} had ended with the later ${kind} ${ts}`,
+    expected: `a start_ts of at least ${ts}`,
+    observed: `start_ts ${late.startTs}`,
+    parties: [
+      [late, 'began later'],
+      [earlier, 'had ended'],
+    ],
+  };
+}
+
+export function earlyCommit(writer: TimedTransaction): TimestampAnomaly {
+  return {
+    text: `${nameOf(writer)} ${endOf(writer)}, which is not above its start_ts ${writer.startTs}`,
+    expected: `a commit_ts above ${writer.startTs}`,
+    observed: `commit_ts ${writer.commitTs}`,
+    parties: [[writer, 'committed too early']],
+  };
+}
+
+export function twoOutcomes({ writer, absentAt, presentAt }: UnknownCommit): TimestampAnomaly {
+  const present = presentAt.reader
+    ? `${nameOf(presentAt.reader)} saw its write at ${presentAt.ts}`
+    : `the stores hold its commit at ${presentAt.ts}`;
+  const parties: [TimedTransaction, string][] = [];
+  if (absentAt.reader) parties.push([absentAt.reader, 'missed the write']);
+  if (presentAt.reader && presentAt.reader !== absentAt.reader)
+    parties.push([presentAt.reader, 'saw the write']);
+  return {
+    text: `${nameOf(writer)} has two outcomes: ${present}, but ${absence(absentAt)}`,
+    expected: 'all of its writes from one commit_ts on, or none',
+    observed: 'both a commit and its absence',
+    parties: [...parties, [writer, 'has no known commit_ts']],
+    readTs: absentAt.reader ? absentAt.ts : presentAt.ts,
+  };
+}
+
+function absence({ reader, ts }: CommitBound): string {
+  if (reader) return `${nameOf(reader)} missed its write at ${ts}`;
+  return ts === NEVER ? 'the stores hold its rollback' : `it had not committed by ${ts}`;
+}
+
+function endOf({ outcome, commitTs }: TimedTransaction): string {
+  if (commitTs !== undefined) return `committed at ${commitTs}`;
+  return outcome === 'fail' ? 'failed' : 'has no known commit_ts';
+}
+
+function textOf(value: KeyRead['value'] | undefined): string {
+  if (value === undefined) return 'another value';
+  if (value === null) return 'no row';
+  if (typeof value !== 'object') return String(value);
+  return `[${value.length > ELEMENTS_SHOWN ? '… ' : ''}${value.slice(-ELEMENTS_SHOWN).join(' ')}]`;
+}

@@ -1,0 +1,83 @@
+import type { InvolvedTransaction } from '../../rules/evidence.ts';
+import type { StatedViolation } from '../../rules/violation.ts';
+import { type CheckCollector, defineCheck, runCheck } from '../check.ts';
+import type { CheckResult, HistoryChecker } from '../checker.ts';
+import { symptom } from '../evidence-parts.ts';
+import type { Op } from '../history.ts';
+import type { TimestampAnomaly } from './anomalies.ts';
+import { TimestampReplay } from './replay.ts';
+import { type KeyAccess, type KeyModel, nameOf, type TimedTransaction } from './transaction.ts';
+
+/** The data of a case whose reads identify their writes. */
+export interface CaseKeys extends KeyModel {
+  /** Undefined for an operation that is no transaction of the workload. */
+  accessesOf(op: Op): readonly KeyAccess[] | undefined;
+}
+
+/** Checks the history of a run against its timestamps. Without any, it has no result. */
+export class TimestampChecker implements HistoryChecker {
+  readonly replay: TimestampReplay;
+  private unreadable: string | undefined = undefined;
+
+  constructor(readonly keys: CaseKeys) {
+    this.replay = new TimestampReplay(keys);
+  }
+
+  observe(op: Op): void {
+    const { replay } = this;
+    if (replay.isOff || this.unreadable !== undefined) return;
+    try {
+      const accesses = this.keys.accessesOf(op);
+      if (accesses !== undefined) replay.add(transactionOf(op, accesses));
+      if (op.completeUntilUs !== undefined) replay.completeUntil(op.completeUntilUs);
+    } catch (error) {
+      this.unreadable = `operation ${op.index} (${op.f}) cannot be read: ${String(error)}`;
+    }
+  }
+
+  /** May be called at any time: a violation is final. */
+  conclude(): readonly CheckResult[] {
+    if (!this.replay.hasTimestamps) return [];
+    const check = defineCheck('history.timestamps', (collector) => this.report(collector));
+    return [runCheck(check, undefined)];
+  }
+
+  private report(collector: CheckCollector): number {
+    const { counts, found, unchecked } = this.replay;
+    if (this.unreadable !== undefined) collector.inconclusive(this.unreadable);
+    collector.skipped['history.timestamps'] = unchecked;
+    for (const [rule, { first, at }] of found)
+      collector.report(`history.timestamps.${rule}`, at, () => this.stated(first));
+    return collector.adopt(counts);
+  }
+
+  private stated({ text, expected, observed, parties, key }: TimestampAnomaly): StatedViolation {
+    return {
+      message: [text],
+      ops: parties.map(([{ index }]) => index),
+      evidence: {
+        ...symptom(expected, observed),
+        ...(key !== undefined && { keys: [this.keys.nameOf(key)] }),
+        transactions: parties.map(
+          ([party, role]): InvolvedTransaction => ({ name: nameOf(party), role, op: party.index }),
+        ),
+      },
+    };
+  }
+}
+
+function transactionOf(op: Op, accesses: readonly KeyAccess[]): TimedTransaction {
+  const { index, process, f, outcome, txn } = op;
+  return {
+    index,
+    process,
+    f,
+    outcome,
+    invokedAt: op.invokedAtUs,
+    completedAt: op.completedAtUs,
+    startTs: txn && BigInt(txn.startTs),
+    commitTs: txn?.commitTs === undefined ? undefined : BigInt(txn.commitTs),
+    isOptimistic: txn?.isOptimistic === true,
+    accesses,
+  };
+}

@@ -1,0 +1,231 @@
+/**
+ * # The history in timestamp order
+ *
+ * TiDB tells a client the start_ts and commit_ts of its transaction, so the order that other
+ * checkers search for is given, and each read has one right result. Source: Chronos and Aion
+ * (arXiv 2504.01477).
+ *
+ *     of-run.ts, of-file.ts ─▶ accesses.ts ─▶ this file ─▶ reads.ts ─▶ anomalies.ts
+ *     operations               reads, writes   versions.ts
+ *
+ * Transactions arrive in order of completion, and their writes are sorted in at once. One is judged
+ * when all that overlap it have arrived, so a violation is final, without Aion's timeout. Memory is
+ * bounded by the recent transactions and keys, and by the unknown commits that are not overwritten.
+ */
+
+import { countBefore } from '../../base/binary-search.ts';
+import { Collector } from '../../rules/collector.ts';
+import {
+  earlyCommit,
+  missedConflict,
+  staleStart,
+  type TimestampAnomaly,
+  twoOutcomes,
+  wrongRead,
+} from './anomalies.ts';
+import { compareRead, type ReadAt, type Sighting } from './reads.ts';
+import {
+  type Cell,
+  type KeyModel,
+  type KeyRead,
+  NEVER,
+  type TimedTransaction,
+} from './transaction.ts';
+import { type CommitBound, countUpTo, Versions } from './versions.ts';
+
+const TRANSACTIONS_KEPT = 8192;
+/** A history has no timestamps if this many successes at its start have none. */
+const UNTIMED_MAX = 1000;
+
+export type TimestampRule = 'read' | 'conflict' | 'order' | 'outcome';
+
+interface Found {
+  readonly first: TimestampAnomaly;
+  /** The completion that showed it. */
+  readonly at: number;
+  count: number;
+}
+
+export class TimestampReplay {
+  readonly counts = new Collector();
+  /** In the order in which they were found. */
+  readonly found = new Map<TimestampRule, Found>();
+  hasTimestamps = false;
+  private successes = 0;
+  private readonly versions: Versions;
+  /** In order of completion. */
+  private readonly recent: TimedTransaction[] = [];
+  /** For each of them, the transaction with the highest timestamp until then. */
+  private readonly highest: TimedTransaction[] = [];
+  private judged = 0;
+  private now = 0;
+
+  constructor(
+    private readonly model: KeyModel,
+    private readonly kept = TRANSACTIONS_KEPT,
+  ) {
+    this.versions = new Versions(model.holds === 'register');
+  }
+
+  /** Whether the history has turned out to have no timestamps. Nothing may be added then. */
+  get isOff(): boolean {
+    return !this.hasTimestamps && this.successes >= UNTIMED_MAX;
+  }
+
+  /** Successful transactions that have not been judged. */
+  get unchecked(): number {
+    return this.successes - this.counts.examined['history.timestamps'];
+  }
+
+  add(transaction: TimedTransaction): void {
+    this.hasTimestamps ||= transaction.startTs !== undefined;
+    if (transaction.outcome === 'ok') this.successes++;
+    if (transaction.outcome !== 'fail') this.versions.add(transaction);
+    const highest = this.highest.at(-1) ?? transaction;
+    this.recent.push(transaction);
+    this.highest.push(lastTsOf(highest) > lastTsOf(transaction) ? highest : transaction);
+  }
+
+  /** Every writer that was invoked before this time has been added. */
+  completeUntil(time: number): void {
+    const { recent, kept } = this;
+    for (let next = recent[this.judged]; next && next.completedAt <= time; ) {
+      this.now = next.completedAt;
+      this.judge(next);
+      next = recent[++this.judged];
+    }
+    if (this.judged < 2 * kept) return;
+    const old = recent.splice(0, this.judged - kept);
+    this.highest.splice(0, old.length);
+    this.judged = kept;
+    for (const transaction of old) this.versions.forgetBefore(transaction);
+  }
+
+  private judge(transaction: TimedTransaction): void {
+    const { startTs, outcome, accesses } = transaction;
+    if (startTs === undefined) return;
+    const isOrdered = this.judgeOrder(transaction, startTs);
+    if (outcome !== 'ok' || !isOrdered) return;
+    this.counts.examined['history.timestamps']++;
+    const written = new Map<Cell, ReadAt['own']>();
+    for (const access of accesses) {
+      const own = written.get(access.key) ?? [];
+      if (access.kind !== 'write') this.judgeRead(transaction, startTs, access, own);
+      else {
+        if (own.length === 0) this.judgeWrite(transaction, startTs, access.key);
+        written.set(access.key, [...own, access.value]);
+      }
+    }
+  }
+
+  /** Returns false if the transaction ends before it starts. */
+  private judgeOrder(transaction: TimedTransaction, startTs: bigint): boolean {
+    const { invokedAt, commitTs = NEVER } = transaction;
+    this.counts.examined['history.timestamps.order']++;
+    const ended = countBefore(this.recent, ({ completedAt }) => completedAt < invokedAt);
+    const earlier = this.highest[ended - 1];
+    // They may be equal: an async commit calculates a timestamp that PD has yet to issue.
+    if (earlier !== undefined && startTs < lastTsOf(earlier))
+      this.report('order', () => staleStart(transaction, earlier));
+    if (commitTs <= startTs) this.report('order', () => earlyCommit(transaction));
+    return commitTs > startTs;
+  }
+
+  /** A pessimistic transaction may overwrite a commit above its start_ts: its reads are judged. */
+  private judgeWrite(writer: TimedTransaction, startTs: bigint, key: Cell): void {
+    const { model } = this;
+    const { commitTs, isOptimistic } = writer;
+    // The elements of a set are separate rows.
+    if (!isOptimistic || commitTs === undefined || model.hasIdleWrites || model.holds === 'set')
+      return;
+    this.counts.examined['history.timestamps.conflict']++;
+    const { versions } = this.versions.of(key);
+    const other = versions
+      .slice(countUpTo(versions, startTs), countUpTo(versions, commitTs))
+      .find((version) => version.writer !== writer);
+    if (other) this.report('conflict', () => missedConflict(model, key, writer, other.writer));
+  }
+
+  private judgeRead(
+    reader: TimedTransaction,
+    startTs: bigint,
+    read: KeyRead,
+    own: ReadAt['own'],
+  ): void {
+    const { model, counts } = this;
+    const history = this.versions.of(read.key);
+    // A write locks the key, and builds on its latest version.
+    let kind = own.length > 0 ? 'locked' : read.kind;
+    if (kind !== 'snapshot' && reader.commitTs === undefined) kind = 'statement';
+    const ts = kind === 'locked' ? lockedTsOf(reader) : startTs;
+    const at = { reader, read, history, own, ts };
+    const result = compareRead(model, at);
+    if (result.kind === 'unchecked') counts.skipped['history.timestamps.read']++;
+    else counts.examined['history.timestamps.read']++;
+    const isExact = kind === 'snapshot' || kind === 'locked';
+    if (result.kind !== 'wrong') {
+      if (isExact) for (const sighting of result.sightings) this.narrow(sighting, { ts, reader });
+      return;
+    }
+    const fits = (later: bigint): boolean =>
+      compareRead(model, { ...at, ts: later }).kind !== 'wrong';
+    if (kind === 'either' && fits(lockedTsOf(reader))) return;
+    if (kind === 'statement' && commitsDuring(at).some(fits)) return;
+    this.report('read', () => wrongRead(model, at, result, this.sourceOf(at, result.extra)));
+  }
+
+  private narrow({ commit, isPresent }: Sighting, bound: CommitBound): void {
+    this.counts.examined['history.timestamps.outcome']++;
+    if (isPresent && bound.ts < commit.presentAt.ts) commit.presentAt = bound;
+    else if (!isPresent && bound.ts > commit.absentAt.ts) commit.absentAt = bound;
+    else return;
+    if (commit.presentAt.ts < NEVER && commit.presentAt.ts <= commit.absentAt.ts)
+      this.report('outcome', () => twoOutcomes(commit));
+  }
+
+  /** The likely writer of a value that was read: that of the previous version, or else the latest. */
+  private sourceOf(
+    { reader, read, history: { versions }, ts }: ReadAt,
+    value: Cell | undefined,
+  ): TimedTransaction | undefined {
+    if (value === undefined) return undefined;
+    const previous = versions[countUpTo(versions, ts) - 2];
+    if (previous?.value === value) return previous.writer;
+    const writers = this.recent.filter(
+      (other) =>
+        other !== reader &&
+        other.invokedAt <= reader.completedAt &&
+        other.accesses.some(
+          (access) => access.kind === 'write' && access.key === read.key && access.value === value,
+        ),
+    );
+    if (this.model.repeatsValues) return writers.at(-1);
+    return writers.find(({ outcome }) => outcome === 'ok') ?? writers.at(-1);
+  }
+
+  private report(rule: TimestampRule, describe: () => TimestampAnomaly): void {
+    const found = this.found.get(rule) ?? { first: describe(), at: this.now, count: 0 };
+    found.count++;
+    this.found.set(rule, found);
+  }
+}
+
+function lastTsOf({ startTs = 0n, commitTs = startTs }: TimedTransaction): bigint {
+  return commitTs;
+}
+
+function lockedTsOf({ commitTs = NEVER }: TimedTransaction): bigint {
+  return commitTs - 1n;
+}
+
+/** The commits after `ts` that a statement of the reader can have seen. */
+function commitsDuring({ reader, history: { versions }, ts }: ReadAt): bigint[] {
+  const commits: bigint[] = [];
+  const end = countUpTo(versions, lockedTsOf(reader));
+  for (let at = countUpTo(versions, ts); at < end; at++) {
+    const version = versions[at];
+    if (version === undefined || version.writer.invokedAt > reader.completedAt) break;
+    commits.push(version.commitTs);
+  }
+  return commits;
+}

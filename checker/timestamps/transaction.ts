@@ -1,0 +1,66 @@
+/** Above every timestamp. */
+export const NEVER = 1n << 64n;
+
+export type Cell = string | number | null;
+
+/**
+ * The versions that a read may return.
+ *
+ * - `snapshot`: the one at start_ts.
+ * - `locked`: the one just below commit_ts, because nobody else can write the key until then.
+ * - `either`: one of those two, if the history does not say whether the read took a lock.
+ * - `statement`: any from the first to the second, as under READ COMMITTED.
+ */
+export type Visibility = 'snapshot' | 'locked' | 'either' | 'statement';
+
+export interface KeyRead {
+  readonly kind: Visibility;
+  readonly key: Cell;
+  readonly value: Cell | readonly Cell[];
+}
+
+export interface KeyWrite {
+  readonly kind: 'write';
+  readonly key: Cell;
+  /** The new value or element; undefined for an increment whose result is unknown. */
+  readonly value: Cell | undefined;
+}
+
+export type KeyAccess = KeyRead | KeyWrite;
+
+/** One operation of a history, as the reads and writes of a transaction. */
+export interface TimedTransaction {
+  readonly index: number;
+  readonly process: number;
+  readonly f: string;
+  readonly outcome: 'ok' | 'fail' | 'info';
+  readonly invokedAt: number;
+  readonly completedAt: number;
+  readonly startTs: bigint | undefined;
+  readonly commitTs: bigint | undefined;
+  /** False if the mode is unknown. */
+  readonly isOptimistic: boolean;
+  /** In the order of its statements. Reads count only if it succeeded. */
+  readonly accesses: readonly KeyAccess[];
+}
+
+/** What the keys of a workload hold. No workload deletes a key. */
+export interface KeyModel {
+  /** A write replaces the value of a register, and adds a unique element to the others. */
+  readonly holds: 'register' | 'list' | 'set';
+  /** Whether a register can return to an earlier value. */
+  readonly repeatsValues?: boolean;
+  /** Whether a write can store the present value. TiDB skips it, so it need not conflict. */
+  readonly hasIdleWrites?: boolean;
+  /** The value of a register before its first write; undefined if that is unknown. */
+  initial(key: Cell): Cell | undefined;
+  nameOf(key: Cell): string;
+}
+
+export function nameOf({ f, index }: TimedTransaction): string {
+  return `${f} #${index}`;
+}
+
+export function isWrite(access: KeyAccess): access is KeyWrite {
+  return access.kind === 'write';
+}

@@ -1,0 +1,117 @@
+import { countBefore } from '../../base/binary-search.ts';
+import { cached } from '../../base/cached.ts';
+import { type Cell, NEVER, type TimedTransaction } from './transaction.ts';
+
+/** Beyond this many keys, those without a recent write are forgotten. */
+const KEYS_KEPT = 32_768;
+
+export interface KeyVersion {
+  readonly commitTs: bigint;
+  readonly value: Cell | undefined;
+  readonly writer: TimedTransaction;
+}
+
+/** A bound of a commit_ts, and the reader that shows it; no reader if a server has stated it. */
+export interface CommitBound {
+  readonly ts: bigint;
+  readonly reader?: TimedTransaction;
+}
+
+/** A transaction that may have committed. Each reader narrows the range of its commit_ts. */
+export interface UnknownCommit {
+  readonly writer: TimedTransaction;
+  absentAt: CommitBound;
+  presentAt: CommitBound;
+}
+
+export interface UnknownWrite {
+  readonly commit: UnknownCommit;
+  readonly value: Cell | undefined;
+}
+
+export interface KeyHistory {
+  /** In order of commit_ts. A register has one for each transaction, a list one for each element. */
+  readonly versions: KeyVersion[];
+  unknown: readonly UnknownWrite[];
+  /** Whether there were versions before these. */
+  hasOlder: 'no' | 'maybe' | 'yes';
+}
+
+const NONE: readonly UnknownWrite[] = [];
+
+/** The recent writes of all keys. */
+export class Versions {
+  private readonly keys = new Map<Cell, KeyHistory>();
+  private hasForgottenKeys = false;
+
+  constructor(private readonly holdsRegisters: boolean) {}
+
+  of(key: Cell): KeyHistory {
+    return this.keys.get(key) ?? this.empty();
+  }
+
+  add(writer: TimedTransaction): void {
+    const { commitTs, startTs = 0n } = writer;
+    let commit: UnknownCommit | undefined;
+    for (const access of writer.accesses) {
+      if (access.kind !== 'write') continue;
+      const { key, value } = access;
+      const history = cached(this.keys, key, this.empty);
+      if (commitTs !== undefined) {
+        const at = countUpTo(history.versions, commitTs);
+        const version = { commitTs, value, writer };
+        const isOverwrite = this.holdsRegisters && history.versions[at - 1]?.writer === writer;
+        if (isOverwrite) history.versions[at - 1] = version;
+        else history.versions.splice(at, 0, version);
+        continue;
+      }
+      commit ??= { writer, absentAt: { ts: startTs }, presentAt: { ts: NEVER } };
+      const others = history.unknown.filter((one) => !this.holdsRegisters || one.commit !== commit);
+      history.unknown = [...others, { commit, value }];
+    }
+  }
+
+  /** Drops what an old transaction has overwritten. */
+  forgetBefore(writer: TimedTransaction): void {
+    const { commitTs } = writer;
+    if (commitTs === undefined) return;
+    for (const { kind, key } of writer.accesses) {
+      const history = kind === 'write' ? this.keys.get(key) : undefined;
+      if (history === undefined) continue;
+      const { versions } = history;
+      while ((versions[1]?.commitTs ?? NEVER) <= commitTs) {
+        versions.shift();
+        history.hasOlder = 'yes';
+      }
+      if (history.unknown.length > 0) {
+        history.unknown = history.unknown.filter((write) => !isHiddenBy(writer, write));
+        history.hasOlder = 'yes';
+      }
+      const isIdle = versions.at(-1)?.writer === writer && history.unknown.length === 0;
+      if (!isIdle || this.keys.size <= KEYS_KEPT) continue;
+      this.keys.delete(key);
+      this.hasForgottenKeys = true;
+    }
+  }
+
+  private readonly empty = (): KeyHistory => ({
+    versions: [],
+    unknown: NONE,
+    hasOlder: this.hasForgottenKeys ? 'maybe' : 'no',
+  });
+}
+
+/**
+ * Whether a write has committed before that of `later`, or never will. A COMMIT can be delayed for
+ * any time, but then conflicts with `later`. Without a start_ts, the whole transaction may be.
+ */
+export function isHiddenBy(later: TimedTransaction, { commit: { writer } }: UnknownWrite): boolean {
+  const hasBegun = writer.outcome === 'ok' || writer.startTs !== undefined;
+  return hasBegun && writer.completedAt < later.invokedAt;
+}
+
+/** The number of versions that a read at `ts` sees. */
+export function countUpTo(versions: readonly KeyVersion[], ts: bigint): number {
+  if ((versions.at(-1)?.commitTs ?? 0n) <= ts) return versions.length;
+  return countBefore(versions, ({ commitTs }) => commitTs <= ts);
+}
