@@ -105,6 +105,8 @@ export function decidingCheck<Result extends Ranked>(
 
 function takesPrecedence(a: Ranked, b: Ranked): boolean {
   if (a.verdict !== b.verdict) return worst(a.verdict, b.verdict) === a.verdict;
+  // Real servers have no replay, so only the evidence that was collected can show the cause.
+  if (a.evidence?.servers || b.evidence?.servers) return b.evidence?.servers === undefined;
   if (ranksLast(a.name) !== ranksLast(b.name)) return ranksLast(b.name);
   if (a.atUs === b.atUs) return a.evidence?.kind === 'cause' && b.evidence?.kind === 'symptom';
   return (a.atUs ?? Number.POSITIVE_INFINITY) < (b.atUs ?? Number.POSITIVE_INFINITY);

@@ -3,6 +3,8 @@
  * report renders it. It holds only what was observed: a field that is not known is left out.
  */
 
+import type { ServerEvidence } from './server-evidence.ts';
+
 /** The part of the system in which a violation was observed; `unknown` if nothing locates it. */
 export type Component =
   | 'raft'
@@ -52,6 +54,8 @@ export interface Evidence {
   readonly wait?: readonly WaitLink[];
   /** The last lines that an instance of an application has written. */
   readonly output?: readonly string[];
+  /** The statements, timestamps and stored versions, on a real TiDB. */
+  readonly servers?: ServerEvidence;
 }
 
 /** A transaction of a violation. It has a timestamp, an operation, or both. */

@@ -62,7 +62,7 @@ const DIRECTIONS: Readonly<Record<string, Direction>> = {
       '^cluster/tidb/index\\.ts$',
       '^cluster/inspect/',
       '^cluster/shared/columns/',
-      '^cluster/shared/failed-request\\.ts$',
+      '^cluster/shared/(failed-request|session)\\.ts$',
       '^nemesis/(fault|fault-kinds|targets)\\.ts$',
     ],
   },

@@ -20,6 +20,10 @@ export function keysOf(
     ...keyed,
     initial: () => initial,
     nameOf: (key) => `${table}(${key})`,
+    rowOf: ({ key, value = null }) => ({
+      table,
+      primaryKey: keyed.holds === 'set' ? { chain: key, element: value } : { id: key },
+    }),
     accessesOf({ f, value }) {
       if (f === SETUP || f === LEDGER_F.progress) return undefined;
       // An operation that does not show its writes has ended before it made any.

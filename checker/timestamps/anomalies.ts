@@ -112,6 +112,23 @@ export function twoOutcomes({ writer, absentAt, presentAt }: UnknownCommit): Tim
   };
 }
 
+export function wrongOutcome(
+  model: KeyModel,
+  key: Cell,
+  writer: TimedTransaction,
+  storedTs: bigint,
+): TimestampAnomaly {
+  const observed = storedTs === NEVER ? 'its rollback' : `its commit at ${storedTs}`;
+  const reported = writer.outcome === 'ok' && !writer.commitTs ? 'committed' : endOf(writer);
+  return {
+    text: `TiDB reported that ${nameOf(writer)} ${reported}, but the stores hold ${observed} for ${model.nameOf(key)}`,
+    expected: `the records of a transaction that ${reported}`,
+    observed,
+    parties: [[writer, 'got the wrong outcome']],
+    key,
+  };
+}
+
 function absence({ reader, ts }: CommitBound): string {
   if (reader) return `${nameOf(reader)} missed its write at ${ts}`;
   return ts === NEVER ? 'the stores hold its rollback' : `it had not committed by ${ts}`;

@@ -1,4 +1,5 @@
 import type { InvolvedTransaction } from '../../rules/evidence.ts';
+import type { ServerEvidence } from '../../rules/server-evidence.ts';
 import type { StatedViolation } from '../../rules/violation.ts';
 import { type CheckCollector, defineCheck, runCheck } from '../check.ts';
 import type { CheckResult, HistoryChecker } from '../checker.ts';
@@ -6,17 +7,29 @@ import { symptom } from '../evidence-parts.ts';
 import type { Op } from '../history.ts';
 import type { TimestampAnomaly } from './anomalies.ts';
 import { TimestampReplay } from './replay.ts';
-import { type KeyAccess, type KeyModel, nameOf, type TimedTransaction } from './transaction.ts';
+import {
+  type KeyAccess,
+  type KeyModel,
+  type KeyWrite,
+  nameOf,
+  type RowAddress,
+  type TimedTransaction,
+} from './transaction.ts';
 
 /** The data of a case whose reads identify their writes. */
 export interface CaseKeys extends KeyModel {
   /** Undefined for an operation that is no transaction of the workload. */
   accessesOf(op: Op): readonly KeyAccess[] | undefined;
+  rowOf(write: KeyWrite): RowAddress;
 }
 
 /** Checks the history of a run against its timestamps. Without any, it has no result. */
 export class TimestampChecker implements HistoryChecker {
   readonly replay: TimestampReplay;
+  /** Set on real servers: a listener, what they showed of the first violation, and a remark. */
+  onTransaction: ((transaction: TimedTransaction) => void) | undefined = undefined;
+  servers: ServerEvidence | undefined = undefined;
+  note: (() => string) | undefined = undefined;
   private unreadable: string | undefined = undefined;
 
   constructor(readonly keys: CaseKeys) {
@@ -28,7 +41,11 @@ export class TimestampChecker implements HistoryChecker {
     if (replay.isOff || this.unreadable !== undefined) return;
     try {
       const accesses = this.keys.accessesOf(op);
-      if (accesses !== undefined) replay.add(transactionOf(op, accesses));
+      if (accesses !== undefined) {
+        const transaction = transactionOf(op, accesses);
+        replay.add(transaction);
+        this.onTransaction?.(transaction);
+      }
       if (op.completeUntilUs !== undefined) replay.completeUntil(op.completeUntilUs);
     } catch (error) {
       this.unreadable = `operation ${op.index} (${op.f}) cannot be read: ${String(error)}`;
@@ -45,6 +62,7 @@ export class TimestampChecker implements HistoryChecker {
   private report(collector: CheckCollector): number {
     const { counts, found, unchecked } = this.replay;
     if (this.unreadable !== undefined) collector.inconclusive(this.unreadable);
+    collector.note = this.note?.();
     collector.skipped['history.timestamps'] = unchecked;
     for (const [rule, { first, at }] of found)
       collector.report(`history.timestamps.${rule}`, at, () => this.stated(first));
@@ -57,6 +75,7 @@ export class TimestampChecker implements HistoryChecker {
       ops: parties.map(([{ index }]) => index),
       evidence: {
         ...symptom(expected, observed),
+        ...(this.servers && { servers: this.servers }),
         ...(key !== undefined && { keys: [this.keys.nameOf(key)] }),
         transactions: parties.map(
           ([party, role]): InvolvedTransaction => ({ name: nameOf(party), role, op: party.index }),

@@ -21,6 +21,7 @@ import {
   staleStart,
   type TimestampAnomaly,
   twoOutcomes,
+  wrongOutcome,
   wrongRead,
 } from './anomalies.ts';
 import { compareRead, type ReadAt, type Sighting } from './reads.ts';
@@ -31,7 +32,7 @@ import {
   NEVER,
   type TimedTransaction,
 } from './transaction.ts';
-import { type CommitBound, countUpTo, Versions } from './versions.ts';
+import { type CommitBound, countUpTo, RecentWrites } from './versions.ts';
 
 const TRANSACTIONS_KEPT = 8192;
 /** A history has no timestamps if this many successes at its start have none. */
@@ -52,7 +53,7 @@ export class TimestampReplay {
   readonly found = new Map<TimestampRule, Found>();
   hasTimestamps = false;
   private successes = 0;
-  private readonly versions: Versions;
+  private readonly versions: RecentWrites;
   /** In order of completion. */
   private readonly recent: TimedTransaction[] = [];
   /** For each of them, the transaction with the highest timestamp until then. */
@@ -64,7 +65,7 @@ export class TimestampReplay {
     private readonly model: KeyModel,
     private readonly kept = TRANSACTIONS_KEPT,
   ) {
-    this.versions = new Versions(model.holds === 'register');
+    this.versions = new RecentWrites(model.holds === 'register');
   }
 
   /** Whether the history has turned out to have no timestamps. Nothing may be added then. */
@@ -99,6 +100,22 @@ export class TimestampReplay {
     this.highest.splice(0, old.length);
     this.judged = kept;
     for (const transaction of old) this.versions.forgetBefore(transaction);
+  }
+
+  /** Takes the commit_ts that the stores hold on a key of a transaction; `NEVER` for a rollback. */
+  settle(writer: TimedTransaction, key: Cell, storedTs: bigint): void {
+    const { outcome, commitTs = storedTs } = writer;
+    const isCommitted = storedTs !== NEVER;
+    this.counts.examined['history.timestamps.outcome']++;
+    if (outcome === (isCommitted ? 'fail' : 'ok') || commitTs !== storedTs) {
+      this.report('outcome', () => wrongOutcome(this.model, key, writer, storedTs));
+      return;
+    }
+    const { commit } =
+      this.versions.of(key).unknown.find((one) => one.commit.writer === writer) ?? {};
+    if (commit === undefined) return;
+    this.narrow({ commit, isPresent: true }, { ts: storedTs });
+    this.narrow({ commit, isPresent: false }, { ts: isCommitted ? storedTs - 1n : NEVER });
   }
 
   private judge(transaction: TimedTransaction): void {
@@ -175,7 +192,7 @@ export class TimestampReplay {
   }
 
   private narrow({ commit, isPresent }: Sighting, bound: CommitBound): void {
-    this.counts.examined['history.timestamps.outcome']++;
+    if (bound.reader) this.counts.examined['history.timestamps.outcome']++;
     if (isPresent && bound.ts < commit.presentAt.ts) commit.presentAt = bound;
     else if (!isPresent && bound.ts > commit.absentAt.ts) commit.absentAt = bound;
     else return;
@@ -183,7 +200,7 @@ export class TimestampReplay {
       this.report('outcome', () => twoOutcomes(commit));
   }
 
-  /** The likely writer of a value that was read: that of the previous version, or else the latest. */
+  /** The likely writer of a value: that of the previous version, or else the latest. */
   private sourceOf(
     { reader, read, history: { versions }, ts }: ReadAt,
     value: Cell | undefined,

@@ -19,11 +19,18 @@ export interface KeyRead {
   readonly value: Cell | readonly Cell[];
 }
 
+export interface RowAddress {
+  readonly table: string;
+  readonly primaryKey: Readonly<Record<string, Cell>>;
+}
+
 export interface KeyWrite {
   readonly kind: 'write';
   readonly key: Cell;
   /** The new value or element; undefined for an increment whose result is unknown. */
   readonly value: Cell | undefined;
+  /** The row that stores it, if key and value do not tell. */
+  readonly row?: RowAddress;
 }
 
 export type KeyAccess = KeyRead | KeyWrite;

@@ -30,7 +30,7 @@ export interface UnknownWrite {
 }
 
 export interface KeyHistory {
-  /** In order of commit_ts. A register has one for each transaction, a list one for each element. */
+  /** By commit_ts. A register has one for each transaction, a list one for each element. */
   readonly versions: KeyVersion[];
   unknown: readonly UnknownWrite[];
   /** Whether there were versions before these. */
@@ -40,7 +40,7 @@ export interface KeyHistory {
 const NONE: readonly UnknownWrite[] = [];
 
 /** The recent writes of all keys. */
-export class Versions {
+export class RecentWrites {
   private readonly keys = new Map<Cell, KeyHistory>();
   private hasForgottenKeys = false;
 

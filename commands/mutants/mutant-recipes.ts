@@ -88,6 +88,7 @@ export const NEVER_ALONE: Readonly<Record<string, string>> = {
     'half a transfer also changes the total, and a wrong one differs from its request',
   'ledger.no-phantom':
     '`truth.outcomes` detects the same defects, but is not available on a real database',
+  'history.timestamps': 'the invariants detect the same defects, but not on a real database',
   'truth.order':
     '`cluster/checks/events/commit-order.test.ts` gives it commits that are out of order',
   ...sameReason(

@@ -54,7 +54,7 @@ function stepParts(finding: ContractFinding): string[] {
 }
 
 /** The fence is longer than any run of backticks in the text. */
-function fenced(text: string, language = 'text'): string {
+export function fenced(text: string, language = 'text'): string {
   const longest = (text.match(/`{3,}/g) ?? []).reduce(
     (most, { length }) => Math.max(most, length),
     2,

@@ -6,6 +6,7 @@ import type { BriefViolation, CheckResult } from '../../checker/checker.ts';
 import type { ContractSummary } from '../../checker/contract/run-contract.ts';
 import type { Op, Origin } from '../../checker/history.ts';
 import type { BreachesByOutcome, QuotaBreach } from '../../checker/quota/breaches.ts';
+import type { TimestampChecker } from '../../checker/timestamps/of-run.ts';
 import type { MemoryUsage } from '../../cluster/inspect/memory-record.ts';
 import type { Truth } from '../../cluster/inspect/truth.ts';
 import type { SessionSource } from '../../cluster/shared/session.ts';
@@ -78,6 +79,8 @@ export interface PhasesInput {
   readonly haltUs?: number;
   /** Called when the safety phase begins; virtual µs. */
   readonly safetyBegins?: (atUs: number) => void;
+  /** Lets real servers add what their stores hold to the check of timestamps. */
+  readonly watchTimestamps?: (checker: TimestampChecker) => void;
   /** Prepares the loaded tables, as the last step of the setup phase. */
   readonly afterSetup?: () => Promise<void>;
   /** The last step of the liveness phase on real servers. */

@@ -75,6 +75,7 @@ export class RunChecker {
     const { inspection, version, expectsKnownPanic, reports } = input;
     this.history = input.case.checker();
     this.timestamps = input.case.keys && new TimestampChecker(input.case.keys);
+    if (this.timestamps) input.watchTimestamps?.(this.timestamps);
     this.truth = inspection && {
       inspection,
       outcomes: new AcknowledgedOutcomes(inspection.truth),

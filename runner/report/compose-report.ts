@@ -28,6 +28,7 @@ import { composeHeadline, rulesOf } from './compose-headline.ts';
 import { comparedResults, composeMemory, findCulprit } from './compose-memory.ts';
 import { composeRemarks, evidenceOfValid } from './compose-remarks.ts';
 import { composeSequence, memoryEvents, operationEvents } from './compose-sequence.ts';
+import { statementEvents, withServerLogs } from './compose-server-evidence.ts';
 import { withoutLesserFindings } from './lesser-findings.ts';
 import { markPanics } from './mark-panics.ts';
 import { sampleLogs } from './sample-logs.ts';
@@ -104,7 +105,7 @@ export async function composeReport(input: ReportInput): Promise<RunReport> {
   const deciding = decidingCheck(contenders(input));
   const operations = await keyOperations(input, deciding);
   const violation = firstViolation(input, operations);
-  const headline = composeHeadline(contenders(input));
+  const headline = composeHeadline(contenders(input).map((one) => withServerLogs(one, input.logs)));
   const suspects = await input.find(deciding?.ops ?? []);
   const culprit = result.memory && deciding && findCulprit(result.memory, deciding);
   const answers = culprit && comparedResults(suspects);
@@ -175,8 +176,9 @@ function sequenceOf(
   worst: WorstStatement | undefined,
 ): RunReport['sequence'] {
   if (evidence === undefined) return undefined;
+  const statements = evidence.servers && statementEvents(evidence.servers);
   const events = worst?.isCulprit ? memoryEvents(worst) : operationEvents(ops, evidence, nodes);
-  return composeSequence({ nodes, faults, evidence, atUs, events });
+  return composeSequence({ nodes, faults, evidence, atUs, events: statements ?? events });
 }
 
 /** The page omits faults by their position in the plan, which an open-ended run lacks at first. */

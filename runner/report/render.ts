@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { briefFinding, type ContractFinding } from '../../checker/contract/finding.ts';
 import { renderJunit } from '../../reports/ci/junit.ts';
+import { violationIssue } from '../../reports/findings/violation-issue.ts';
 import { renderHtml } from '../../reports/html.ts';
 import type { RunReport } from '../../reports/model/run-report.ts';
 import type { ShrunkRun } from '../../reports/page-data.ts';
@@ -25,6 +26,8 @@ export function render(folder: RunFolder, given: RunReport): RunReport {
     .map((check) => check.evidence?.script ?? check.knownDefectScript)
     .find(Boolean);
   if (script !== undefined) folder.write(FILES.script, `${script.join('\n')}\n`);
+  const issue = violationIssue(report);
+  if (issue !== undefined) folder.write(FILES.issue, issue);
   if (report.contract) writeFindings(folder.path, report.contract.findings, report.contract.origin);
   if (report.contract && !report.contract.origin.isSimulated)
     writeExpectedFindings(folder.path, report.contract.expectedNext);

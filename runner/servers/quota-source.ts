@@ -3,12 +3,17 @@ import type { SessionSource } from '../../cluster/shared/session.ts';
 import type { RealWorld } from './real-world.ts';
 import { ReportingSession } from './reporting-session.ts';
 import { TimestampedSession } from './timestamps/timestamped-session.ts';
+import type { TransactionJournal } from './timestamps/transaction-journal.ts';
 
 /**
  * The sessions of a case. On TiDB they are observed for the quota contract. Each gets
  * `--mem-quota`, so that the server's global setting stays as it is.
  */
-export function sessionsOfCase(world: RealWorld, memoryQuota: number | undefined): SessionSource {
+export function sessionsOfCase(
+  world: RealWorld,
+  memoryQuota: number | undefined,
+  journal: TransactionJournal,
+): SessionSource {
   const { source, contract, version } = world;
   return {
     nodeCount: source.nodeCount,
@@ -25,7 +30,8 @@ export function sessionsOfCase(world: RealWorld, memoryQuota: number | undefined
         session.close();
         throw error;
       }
-      return source.dialect === 'tidb' ? new TimestampedSession(session) : session;
+      if (source.dialect !== 'tidb') return session;
+      return new TimestampedSession(session, journal, world.sqlNode(node).name);
     },
   };
 }

@@ -8,6 +8,8 @@ import { observedShortfalls } from './fault-shortfalls.ts';
 import { VerificationWatch } from './ledger/verification-watch.ts';
 import { sessionsOfCase } from './quota-source.ts';
 import type { RealWorld } from './real-world.ts';
+import { type TimestampWatch, watchTimestamps } from './timestamps/timestamp-watch.ts';
+import { TransactionJournal } from './timestamps/transaction-journal.ts';
 
 /**
  * Connects the observers that the servers and the case allow to the phases of a run.
@@ -26,6 +28,7 @@ export function observersOf(
   | 'verificationQuotaBytes'
   | 'whyUnbreached'
   | 'afterSetup'
+  | 'watchTimestamps'
   | 'afterFinalReads'
   | 'ofServers'
 > {
@@ -35,18 +38,24 @@ export function observersOf(
   const cluster = isTidb && !hasEmbeddedStore ? new ClusterWatch(world, !ownsRegions) : undefined;
   const verification =
     isTidb && verifiesTransfers ? new VerificationWatch(world, options, isDisposable) : undefined;
+  const journal = new TransactionJournal(() => world.nowUs());
+  let timestamps: TimestampWatch | undefined;
   world.watcher = cluster;
   world.reports.onExecuted = (record) => verification?.add(record);
   return {
-    source: sessionsOfCase(world, options.memory.memQuotaBytes),
+    source: sessionsOfCase(world, options.memory.memQuotaBytes, journal),
     reports: world.reports,
     verificationQuotaBytes: () => verification?.scaled?.bytes,
     whyUnbreached: () => verification?.whyUnbreached(),
+    watchTimestamps(checker) {
+      if (isTidb) timestamps = watchTimestamps(world, checker, journal, cluster?.journal);
+    },
     async afterSetup() {
       await cluster?.start();
       if (verification) verification.startUs = world.nowUs();
     },
     async afterFinalReads() {
+      await timestamps?.finish();
       const { servers, source } = world;
       if (cluster === undefined || servers.pd === undefined || !isDisposable) return;
       cluster.freeze();

@@ -9,6 +9,7 @@ import { Leaders } from './leaders.tsx';
 import { Operations } from './operations.tsx';
 import { RowDifferences } from './row-differences.tsx';
 import { SequenceDiagram } from './sequence-diagram.tsx';
+import { ServerTables } from './server-tables.tsx';
 import { SqlScript } from './sql-script.tsx';
 import { Statements } from './statements.tsx';
 import { WaitChain } from './wait-chain.tsx';
@@ -36,6 +37,7 @@ export function Pictures(run: Run): JSX.Element {
           nowUs={first?.atUs}
         />
       )}
+      {headline?.evidence?.servers && <ServerTables {...headline.evidence.servers} />}
       {isTraced && diagram}
       {rows && <RowDifferences {...rows} sql={isTraced || culprit ? undefined : statement?.sql} />}
       {script && <SqlScript lines={script} />}

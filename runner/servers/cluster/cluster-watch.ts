@@ -6,6 +6,7 @@ import type { ArmedFault } from '../../../nemesis/inject/index.ts';
 import type { ClusterSample, ServersSummary } from '../../../reports/model/real-cluster.ts';
 import type { HexRange } from '../pd/pd-api.ts';
 import type { RealWorld } from '../real-world.ts';
+import { RegionJournal } from '../timestamps/region-journal.ts';
 import { tablesOfCase } from './case-tables.ts';
 import { CommitMetrics } from './commit-metrics.ts';
 import { EvenSample } from './even-sample.ts';
@@ -23,6 +24,7 @@ const PARTS = { least: 4, most: 8 };
 /** Keeps the tables of a case distributed over TiKV, and observes their regions and commits. */
 export class ClusterWatch {
   readonly samples = new EvenSample<ClusterSample>();
+  readonly journal = new RegionJournal();
   /** Why the tables are not split, until they have been once. */
   splitFailure: string | undefined = undefined;
   private readonly regions = new WorkloadRegions();
@@ -89,7 +91,9 @@ export class ClusterWatch {
     const { pd } = this.world.servers;
     const views =
       pd && (await Promise.all(this.ranges.map((range) => pd.regionsIn(range))).catch(() => []));
-    if (views?.length && !this.isFrozen) this.regions.update(views.flat());
+    if (!views?.length || this.isFrozen) return;
+    this.regions.update(views.flat());
+    this.journal.update(views.flat(), this.stores, this.world.nowUs());
   }
 
   private async sample(): Promise<void> {

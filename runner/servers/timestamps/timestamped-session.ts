@@ -1,9 +1,16 @@
-import { ignoreFailure } from '../../../cases/responses.ts';
+import { failureText, ignoreFailure } from '../../../cases/responses.ts';
 import { WrappedSession } from '../../../cases/wrapped-session.ts';
 import type { Parameter } from '../../../cluster/shared/datum.ts';
 import { SqlError } from '../../../cluster/shared/errors.ts';
-import type { QueryResult, TxnInfo } from '../../../cluster/shared/session.ts';
+import type { QueryResult, Session, TxnInfo } from '../../../cluster/shared/session.ts';
+import type { ServerStatement } from '../../../rules/server-evidence.ts';
+import {
+  resultText,
+  type SentTransaction,
+  type TransactionJournal,
+} from './transaction-journal.ts';
 
+const STATEMENTS_KEPT = 32;
 const BEGINS = /^\s*(?:BEGIN|START TRANSACTION)\b[^;]*;?\s*$/i;
 const COMMITS = /^\s*COMMIT\s*;?\s*$/i;
 
@@ -12,19 +19,45 @@ const COMMITS = /^\s*COMMIT\s*;?\s*$/i;
  * statements, so that their failure cannot be mistaken for that of a COMMIT.
  */
 export class TimestampedSession extends WrappedSession {
-  private info: TxnInfo | undefined = undefined;
+  private latest: SentTransaction | undefined = undefined;
+  private isOpen = false;
+
+  constructor(
+    session: Session,
+    private readonly journal: TransactionJournal,
+    private readonly node: string | undefined,
+  ) {
+    super(session);
+  }
 
   override get txnInfo(): TxnInfo | undefined {
-    return this.info;
+    return this.latest?.info;
   }
 
   override async execute(sql: string, params?: readonly Parameter[]): Promise<QueryResult> {
+    const fromUs = this.journal.nowUs();
     const begins = BEGINS.test(sql);
-    if (begins) this.info = undefined;
-    const result = await super.execute(sql, params);
+    if (begins) this.latest = undefined;
+    const result = await super.execute(sql, params).catch((error: unknown) => {
+      this.note(sql, fromUs, error instanceof SqlError ? 'error' : 'lost', failureText(error));
+      throw error;
+    });
     if (begins) await this.readStart(sql);
-    else if (COMMITS.test(sql)) await this.readCommit();
+    if (this.journal.isOn) this.note(sql, fromUs, 'ok', resultText(result));
+    if (COMMITS.test(sql)) await this.readCommit();
     return result;
+  }
+
+  private note(
+    sql: string,
+    fromUs: number,
+    outcome: ServerStatement['outcome'],
+    result: string,
+  ): void {
+    const { statements } = this.latest ?? {};
+    if (!this.isOpen || statements === undefined) return;
+    statements.push({ sql, fromUs, untilUs: this.journal.nowUs(), outcome, result });
+    this.isOpen = statements.length < STATEMENTS_KEPT && !/^(?:COMMIT|ROLLBACK)$/.test(sql);
   }
 
   /** After a lost COMMIT it would be too late to ask. */
@@ -34,7 +67,10 @@ export class TimestampedSession extends WrappedSession {
       throw error;
     });
     if (!/^[1-9]\d*$/.test(startTs)) return;
-    this.info = { startTs, ...(/OPTIMISTIC/i.test(begin) && { isOptimistic: true }) };
+    const info: TxnInfo = { startTs, ...(/OPTIMISTIC/i.test(begin) && { isOptimistic: true }) };
+    this.latest = { node: this.node, info, statements: [] };
+    this.isOpen = true;
+    this.journal.add(this.latest);
   }
 
   /**
@@ -42,14 +78,14 @@ export class TimestampedSession extends WrappedSession {
    * it. `JSON.parse` would round its timestamps.
    */
   private async readCommit(): Promise<void> {
-    const { info } = this;
-    if (info === undefined) return;
+    const { latest } = this;
+    if (latest === undefined) return;
     const json = (await this.variable('tidb_last_txn_info').catch(ignoreFailure)) ?? '';
     const startTs = /"start_ts":(\d+)/.exec(json)?.[1];
     const commitTs = /"commit_ts":([1-9]\d*)/.exec(json)?.[1];
     const protocol = /"txn_commit_mode":"(\w+)"/.exec(json)?.[1];
-    if (startTs !== info.startTs || commitTs === undefined) return;
-    this.info = { ...info, commitTs, ...(protocol && { protocol }) };
+    if (startTs !== latest.info.startTs || commitTs === undefined) return;
+    latest.info = { ...latest.info, commitTs, ...(protocol && { protocol }) };
   }
 
   private async variable(name: string): Promise<string> {
