@@ -9,7 +9,7 @@ import type {
   StoredKey,
 } from '../../../rules/server-evidence.ts';
 import { withTimeout } from '../timeout.ts';
-import type { MvccReader, TidbAccess } from './mvcc-reader.ts';
+import type { MvccPort, TidbAccess } from './mvcc-port.ts';
 import { resultText, type TransactionJournal } from './transaction-journal.ts';
 
 /** All requests are made at once, so this bounds the collection. */
@@ -44,7 +44,7 @@ export function transactionsOf(
 export async function askServers(
   anomaly: TimestampAnomaly,
   [reader]: readonly ServerTransaction[],
-  { keys, mvcc, tidb }: { keys: CaseKeys; mvcc: MvccReader; tidb: TidbAccess },
+  { keys, mvcc, tidb }: { keys: CaseKeys; mvcc: MvccPort; tidb: TidbAccess },
 ): Promise<Pick<ServerEvidence, 'keys' | 'reread' | 'gaps'>> {
   const gaps = new Set<string>();
   const attempt = <T>(what: string, work: Promise<T>): Promise<T | undefined> =>

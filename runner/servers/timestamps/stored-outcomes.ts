@@ -2,7 +2,7 @@ import { SECOND_US } from '../../../base/time-units.ts';
 import type { TimestampChecker } from '../../../checker/timestamps/of-run.ts';
 import { isWrite, NEVER, type TimedTransaction } from '../../../checker/timestamps/transaction.ts';
 import type { StoredKey } from '../../../rules/server-evidence.ts';
-import type { MvccReader } from './mvcc-reader.ts';
+import type { MvccPort } from './mvcc-port.ts';
 
 /** A lock stays until a reader resolves it. All attempts are within TiDB's least GC lifetime. */
 const ATTEMPTS_AFTER_US = [1, 10, 30, 120, 400].map((seconds) => seconds * SECOND_US);
@@ -23,7 +23,7 @@ export class StoredOutcomes {
 
   constructor(
     private readonly checker: TimestampChecker,
-    private readonly mvcc: MvccReader,
+    private readonly mvcc: MvccPort,
   ) {}
 
   get summary(): string {

@@ -11,7 +11,7 @@ import type { SessionSource } from '../../../cluster/shared/session.ts';
 import type { RealWorld } from '../real-world.ts';
 import { withTimeout } from '../timeout.ts';
 import { askServers, transactionsOf } from './collect-evidence.ts';
-import { MvccReader, type TidbAccess } from './mvcc-reader.ts';
+import { MvccPort, type TidbAccess } from './mvcc-port.ts';
 import type { RegionJournal } from './region-journal.ts';
 import { StoredOutcomes } from './stored-outcomes.ts';
 import type { TransactionJournal } from './transaction-journal.ts';
@@ -36,7 +36,7 @@ export function watchTimestamps(
 }
 
 export class TimestampWatch {
-  private readonly mvcc: MvccReader;
+  private readonly mvcc: MvccPort;
   private readonly outcomes: StoredOutcomes | undefined;
   private collections = 0;
   private nextCollectionUs = 0;
@@ -49,7 +49,7 @@ export class TimestampWatch {
     private readonly regions?: RegionJournal,
   ) {
     journal.isOn = true;
-    this.mvcc = new MvccReader(tidb);
+    this.mvcc = new MvccPort(tidb);
     const hasPort = tidb.statusAddresses.length > 0;
     this.outcomes = hasPort ? new StoredOutcomes(checker, this.mvcc) : undefined;
     checker.onTransaction = (transaction) => this.outcomes?.add(transaction);

@@ -30,7 +30,7 @@ export interface TidbAccess {
 }
 
 /** Reads the versions and the lock of a key from a status port. That resolves no lock. */
-export class MvccReader {
+export class MvccPort {
   private readonly isClustered = new Map<string, boolean>();
   private failures = 0;
 
