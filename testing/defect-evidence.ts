@@ -167,7 +167,7 @@ export const QUICK_DEFECTS: Readonly<Partial<Record<BugName, Settings>>> = {
   'txn.blindAutoRetry': { runTimeUs: 50_000 },
   'txn.pointGetSkipsLock': { runTimeUs: 400_000 },
   'sql.ownWritesUnseen': { runTimeUs: 50_000 },
-  'txn.lockedReadIsOld': { runTimeUs: 200_000 },
+  'txn.lockedReadIsOld': { runTimeUs: 200_000, seed: '2' },
   'tso.lowResolution': { runTimeUs: 50_000 },
   'txn.autoIdReuse': { runTimeUs: 50_000 },
   'txn.commitsAtStart': {},

@@ -11,6 +11,18 @@ import type { RealWorld } from './real-world.ts';
 import { type TimestampWatch, watchTimestamps } from './timestamps/timestamp-watch.ts';
 import { TransactionJournal } from './timestamps/transaction-journal.ts';
 
+type RunObservers = Pick<
+  PhasesInput,
+  | 'source'
+  | 'reports'
+  | 'verificationQuotaBytes'
+  | 'whyUnbreached'
+  | 'afterSetup'
+  | 'watchTimestamps'
+  | 'afterFinalReads'
+  | 'ofServers'
+>;
+
 /**
  * Connects the observers that the servers and the case allow to the phases of a run.
  *
@@ -21,17 +33,7 @@ export function observersOf(
   { isDisposable }: RunTarget,
   options: RunOptions,
   foreseen: readonly string[],
-): Pick<
-  PhasesInput,
-  | 'source'
-  | 'reports'
-  | 'verificationQuotaBytes'
-  | 'whyUnbreached'
-  | 'afterSetup'
-  | 'watchTimestamps'
-  | 'afterFinalReads'
-  | 'ofServers'
-> {
+): RunObservers {
   const { product, name, hasEmbeddedStore } = world.version;
   const { ownsRegions, verifiesTransfers } = capabilitiesOf(options.case);
   const isTidb = product === 'TiDB';
