@@ -87,3 +87,8 @@ test('faults without an effect are in the total, and fault points are counted ap
   const faults = [point, point, { ...point, tookEffect: false }, { fault: 'kill' }];
   expect(linesOf([], { faults })[3]).toContain('1,426 of 1,427 took effect; 1 fault point fired');
 });
+
+test('checks that a violated invariant cut short are only counted', () => {
+  const checks = [check('cluster.invariants', 'invalid'), check('ledger.final-total', 'unknown')];
+  expect(linesOf(checks)).toContain('undecided    1 check, because the violation ended the run');
+});

@@ -9,7 +9,7 @@ import type { RunReport } from './model/run-report.ts';
 import type { SummaryFault } from './model/run-summary.ts';
 import { arePanicsExpected } from './panics.ts';
 import { hasVirtualClock } from './run-clock.ts';
-import { isMoneyConserved } from './standing.ts';
+import { hasEndedAtViolation, isMoneyConserved } from './standing.ts';
 
 export type ResultRow = readonly [name: string, value: string];
 
@@ -112,6 +112,10 @@ export function rowsOfRun(report: Reported): ResultRow[] {
 function undecidedRows(checks: Reported['checks']): ResultRow[] {
   const names = checks.filter(({ verdict }) => verdict === 'unknown').map(({ name }) => name);
   if (names.length === 0) return [];
+  if (hasEndedAtViolation(checks))
+    return [
+      ['undecided', `${counted(names.length, 'check')}, because the violation ended the run`],
+    ];
   const more = names.length > UNDECIDED_NAMED && `${names.length - UNDECIDED_NAMED} more`;
   return [['undecided', listed([names.slice(0, UNDECIDED_NAMED).join(', '), more], ' and ')]];
 }

@@ -41,14 +41,15 @@ function hasPassedUntilItsEnd({ summary, checks }: ReportWithChecks): boolean {
   return checks.every(({ name, verdict }) => verdict === 'valid' || name === COMPLETE);
 }
 
+/** A violated invariant always ends its run. */
+export function hasEndedAtViolation(checks: RunReport['checks']): boolean {
+  return checks.some(({ name, verdict }) => name === 'cluster.invariants' && verdict === 'invalid');
+}
+
 /** Why a run ended early, as a sentence; empty if it did not, or if its cause already says so. */
 export function earlyEndOf({ summary, running, checks }: ReportWithChecks): string {
   const complete = checks.find(({ name }) => name === COMPLETE);
-  // A violated invariant always ends its run.
-  const isImplied = checks.some(
-    ({ name, verdict }) => name === 'cluster.invariants' && verdict === 'invalid',
-  );
-  if (complete === undefined || running !== undefined || isImplied) return '';
+  if (complete === undefined || running !== undefined || hasEndedAtViolation(checks)) return '';
   const why = complete.verdict === 'valid' ? summary.endedEarly && complete.note : complete.cause;
   return !why || why === summary.cause ? '' : `${asSentence(why)}.`;
 }

@@ -76,8 +76,9 @@ function aroundViolation(events: readonly SequenceEvent[], most: number): Sequen
   const candidates = events.slice(0, Math.max(most, at + 1 + most * AFTER));
   const context = candidates.filter(({ kind }) => kind === 'fault' || kind === 'leader');
   // No party to the violation may vanish behind the many events of another.
-  const latest = new Map(candidates.map((event) => [event.transaction, event]));
+  const latest = new Map(events.map((event) => [event.transaction, event]));
+  latest.delete(undefined);
   const kept = new Set([...context.slice(-most / 4), ...[...latest.values()].slice(-most / 4)]);
   for (const event of candidates.toReversed()) if (kept.size < most) kept.add(event);
-  return candidates.filter((event) => kept.has(event));
+  return events.filter((event) => kept.has(event));
 }

@@ -67,7 +67,9 @@ test.each(RECIPES.map((recipe) => [recipe.bugs[0], recipe] as const))(
     const { headline, sequence, retraced } = await reportOf(recipe);
     const { component, keys = [], transactions = [] } = headline?.evidence ?? {};
     const says = DEFECT_EVIDENCE[bug]?.[3] ?? '';
-    expect([component, keys.length, transactions.length, says]).toEqual(DEFECT_EVIDENCE[bug]);
+    // A suspect is followed by the operations of the symptom.
+    const blamed = headline?.suspect === undefined ? transactions : transactions.slice(0, 1);
+    expect([component, keys.length, blamed.length, says]).toEqual(DEFECT_EVIDENCE[bug]);
     expect(headline?.suspect ?? headline?.sentence).toContain(says);
     expect(headline?.suspect !== undefined).toBe(headline?.evidence?.kind === 'suspect');
     expect(JSON.stringify(headline)).not.toContain('[object Object]');
@@ -79,6 +81,10 @@ test.each(RECIPES.map((recipe) => [recipe.bugs[0], recipe] as const))(
     const names = transactions.map(({ name }) => name).sort();
     const drawn = sequence?.events.flatMap(({ transaction }) => transaction ?? []) ?? [];
     if (retraced !== undefined) expect([...new Set(drawn)].sort()).toEqual(names);
+    if (headline?.suspect !== undefined)
+      expect(drawn).toEqual(
+        expect.arrayContaining(headline.sentence.match(/operation \d+/g) ?? []),
+      );
     for (const { text } of sequence?.events.filter(({ kind }) => kind === 'commit') ?? [])
       expect(text).toMatch(/\((one-phase|two-phase|async) commit\)$/);
     // The transactions of the final audit have no statements that a replay could show.

@@ -52,14 +52,19 @@ export function EvidenceCard({ report, transactions }: Run): JSX.Element | null 
 }
 
 /** Whether another card has the whole text of a statement. */
-function isPictured(sql: string, { headline, memory, contract, sequence }: Run['report']): boolean {
+function isPictured(sql: string, report: Run['report']): boolean {
+  const { headline, memory, contract, sequence, retraced } = report;
   const isTraced = (headline?.symptom ?? headline?.suspect) !== undefined;
   const texts = [
     memory?.worst?.isCulprit && memory.worst.sql,
     sequence?.events.find(({ violating }) => violating)?.text,
+    ...(retraced?.steps ?? []).map((step) => step.sql),
     ...(contract?.findings ?? []).map((finding) => finding.sql),
   ];
-  return texts.includes(sql) || (headline?.evidence?.rows !== undefined && !isTraced);
+  const words = (text: unknown): string => String(text).replace(/\s+/g, ' ').trim();
+  return (
+    texts.map(words).includes(words(sql)) || (headline?.evidence?.rows !== undefined && !isTraced)
+  );
 }
 
 function titleOf({ kind, component }: Evidence): string {

@@ -12,8 +12,8 @@ export function colourOf(transactions: readonly string[], name: string | undefin
 
 /** The short form of a name: `#12` for `transfer #12`, `T1` for `T1`, else its last characters. */
 export function tagOf(name: string): string {
-  const [number] = /#\d+/.exec(name) ?? [];
-  if (number !== undefined) return number;
+  const [, number] = /(?:#|^operation |^connection )(\d+)/.exec(name) ?? [];
+  if (number !== undefined) return `#${number}`;
   return name.length <= TAG_CHARS ? name : `…${name.slice(1 - TAG_CHARS)}`;
 }
 

@@ -68,7 +68,7 @@ export class CauseFinder {
     return { ...own, evidence, traces: [...own.traces, ...traces.filter(isOther)] };
   }
 
-  /** The operations of the symptom need not be connected with a suspect, so they are left out. */
+  /** The headline stays the symptom, so its operations are drawn beside the suspect. */
   private suspicion(traces: readonly NamedTrace[]): TracedCause | undefined {
     const touched = new Set(traces.flatMap(keysIn));
     const near = this.suspects.findLast(({ violation }) =>
@@ -76,9 +76,13 @@ export class CauseFinder {
     );
     const found = near ?? this.suspects[0];
     if (found === undefined) return undefined;
-    const { evidence, ...rest } = diagnosisOf(found);
-    const transactions = [involved(found.op, found === near ? SAME_KEY : UNLINKED)];
-    return { ...rest, evidence: { ...evidence, kind: 'suspect', transactions } };
+    const own = diagnosisOf(found);
+    const transactions = [
+      involved(found.op, found === near ? SAME_KEY : UNLINKED),
+      ...(this.evidence.transactions ?? []),
+    ];
+    const evidence = { ...own.evidence, kind: 'suspect', transactions } as const;
+    return { ...own, evidence, traces: [...own.traces, ...traces] };
   }
 }
 

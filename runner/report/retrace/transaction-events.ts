@@ -30,6 +30,7 @@ import { type NamedTrace, readerOf } from './recorder.ts';
 
 /** Of the requests of one kind that a statement made, only the first and the last few are shown. */
 const LAST_SHOWN = 2;
+const TWO_PHASE = ' (two-phase commit)';
 const ROUTINE = /^\s*(set|begin|start|rollback)\b/i;
 
 /** The events that concern the evidence, and the number of those that were left out. */
@@ -99,10 +100,7 @@ function eventsOf(trace: NamedTrace, evidence: Evidence, truth: Truth): Sequence
       endOf(one)?.outcome !== 'ok' ||
       (!isFocused && !ROUTINE.test(one.sql)),
   );
-  const commit = requests.find((one) => !isResolving(one) && commitTsOf(one, truth) !== undefined);
-  const prewrite = requests.findLast(
-    (one) => one.request.body.kind === 'prewrite' && wasExecuted(one),
-  );
+  const commit = commitPointOf(requests, truth);
   const lock = requests.find(
     (one) =>
       one.request.body.kind === 'pessimistic-lock' && wasExecuted(one) && isAbout(one, evidence),
@@ -137,10 +135,19 @@ function eventsOf(trace: NamedTrace, evidence: Evidence, truth: Truth): Sequence
     ...note(
       'commit',
       commit,
-      (one) => `commits at ts ${commitTsOf(one, truth)}${protocolOf(prewrite)}`,
+      (one) => `commits at ts ${commitTsOf(one, truth)}${protocolOf(one) || TWO_PHASE}`,
     ),
     ...note('rollback', rollback, () => 'is rolled back'),
   ];
+}
+
+/** The request that committed a transaction. No prewrite does if one fell back to two phases. */
+function commitPointOf(requests: readonly StoreRequest[], truth: Truth): StoreRequest | undefined {
+  const hasTwoPhases = requests.some((one) => wasExecuted(one) && protocolOf(one) === TWO_PHASE);
+  const kinds = hasTwoPhases ? ['commit'] : ['prewrite', 'commit'];
+  return requests.find(
+    (one) => kinds.includes(one.request.body.kind) && commitTsOf(one, truth) !== undefined,
+  );
 }
 
 function statementArrow(
@@ -205,8 +212,8 @@ export function requestArrow(one: StoreRequest, transaction?: string): SequenceA
 }
 
 /** ` (async commit)`: what a prewrite got, or else what it asked for. Empty for other requests. */
-function protocolOf(one: StoreRequest | undefined): string {
-  if (one?.request.body.kind !== 'prewrite') return '';
+function protocolOf(one: StoreRequest): string {
+  if (one.request.body.kind !== 'prewrite') return '';
   const { tryOnePc, secondaries } = one.request.body;
   const reply = one.response?.reply.body;
   const [isOnePhase, isAsync] =
@@ -214,7 +221,7 @@ function protocolOf(one: StoreRequest | undefined): string {
       ? [reply.onePcCommitTs > 0, reply.minCommitTs > 0]
       : [tryOnePc, secondaries !== undefined];
   if (isOnePhase) return ' (one-phase commit)';
-  return isAsync ? ' (async commit)' : ' (two-phase commit)';
+  return isAsync ? ' (async commit)' : TWO_PHASE;
 }
 
 function detailOf(one: StoreRequest): string {
