@@ -12,10 +12,11 @@ import { joined, oneLine, shortened } from '../reports/text/terminal.ts';
 import { checkOf, checksIn, idsOf, RULES, type RuleId } from '../rules/catalogue/index.ts';
 import { DEFAULT_CASE } from '../runner/request/common-flags.ts';
 import { parseSettings } from '../runner/request/parse-flags.ts';
-import { type OutFlags, outOf } from '../runner/request/resolve.ts';
+import { type OutFlags, outOf, readConfig } from '../runner/request/resolve.ts';
 import { warn } from '../runner/run/warn.ts';
 import { DEFAULTS } from '../runner/settings/defaults.ts';
 import { resolveOptions } from '../runner/settings/options.ts';
+import { setAmong } from '../runner/settings/settings.ts';
 import { oneNamed } from '../runner/settings/suggest.ts';
 import { targetOf } from '../runner/settings/target.ts';
 import { soaksOf } from '../runner/soak/find-run.ts';
@@ -92,7 +93,8 @@ function runRows(out: string): Row[] {
 
 /** On real servers, those that run come first. */
 async function nemesisRows(flags: OutFlags): Promise<Row[]> {
-  const settings = parseSettings(flags);
+  const { settings: file } = await readConfig(flags.config);
+  const settings = { ...setAmong(['target'], file), ...parseSettings(flags) };
   if (targetOf(settings).faults === 'internal') return ALL_NEMESES.map(nemesisRow);
   const { realTarget, withNodesOf } = await import('../runner/servers/real-target.ts');
   const { nemesisProblem } = await import('../runner/servers/nemesis-support.ts');

@@ -68,10 +68,15 @@ export function buildProgram(
   withReproduceOptions(add('reproduce <issue>'));
   withQuotaOptions(add('quota <query.sql>'));
   withServeOptions(add('serve'));
-  add('init').description(
-    'write harness.config.yaml and a nightly GitHub Actions workflow, unless they exist',
-  );
-  withOut(add('list [kind]'))
+  add('init')
+    .description(
+      'write harness.config.yaml and a nightly GitHub Actions workflow, unless they exist',
+    )
+    .option(
+      '--target <where>',
+      'sim, or local for a workflow that installs and tests real servers (default: sim)',
+    );
+  withOut(add('list [kind]'), '"out" and "target"')
     .description('list names, with one line about each')
     .option('--target <where>', 'with nemeses: say which of them run on these servers');
   add('explain <tidb.log...>')

@@ -26,6 +26,11 @@ concurrency:
   group: ${{ github.workflow }}
   cancel-in-progress: false
 
+# With this, a pipeline fails if any of its commands does.
+defaults:
+  run:
+    shell: bash
+
 jobs:
   soak:
     runs-on: ubuntu-latest
@@ -79,7 +84,8 @@ jobs:
           GITHUB_STEP_SUMMARY="$RUNNER_TEMP/soaks.md"
           npx --no -- wavetank soak --seeds "$SEEDS" --for "$SHORT_FOR" --max-unknown 0.1%
           --out store --folder "store/soak/short-$NIGHT"
-      # A seed is unknown if outages leave 15 virtual minutes without a verification.
+          2>&1 | tee -a "$RUNNER_TEMP/output.txt"
+      # A seed is unknown if outages leave 15 minutes without a verification.
       - name: long ledger runs
         if: ${{ !cancelled() && steps.history.outcome == 'success' }}
         timeout-minutes: ${{ inputs.for && 193 || 33 }}
@@ -87,6 +93,7 @@ jobs:
           GITHUB_STEP_SUMMARY="$RUNNER_TEMP/soaks.md"
           npx --no -- wavetank soak ledger --run-time 6h --seeds "$LEDGER_SEEDS" --for "$LEDGER_FOR"
           --max-unknown 5% --out store --folder "store/soak/ledger-$NIGHT"
+          2>&1 | tee -a "$RUNNER_TEMP/output.txt"
       - uses: actions/cache/save@v5
         if: ${{ !cancelled() }}
         with:
@@ -97,10 +104,15 @@ jobs:
         if: always()
         run: |
           overview="$RUNNER_TEMP/overview.txt"
-          touch "$overview" "$RUNNER_TEMP/soaks.md"
+          touch "$overview" "$RUNNER_TEMP/soaks.md" "$RUNNER_TEMP/output.txt"
           # Without a soak of its own, this night would report the one before.
           if [ -d "store/soak/short-$NIGHT" ] || [ -d "store/soak/ledger-$NIGHT" ]; then
             npx --no --loglevel=silent -- wavetank report --out store --no-open 2> "$overview" || true
+          fi
+          # A soak that could not start has no folder, and its output says why.
+          if [ ! -d "store/soak/short-$NIGHT" ] || [ ! -d "store/soak/ledger-$NIGHT" ]; then
+            echo 'A soak did not start.' >> "$overview"
+            awk '/^(wavetank|Error|curl): / && !seen[$0]++' "$RUNNER_TEMP/output.txt" | tail -n 30 >> "$overview"
           fi
           { sed 's/^/    /' "$overview"; echo; cat "$RUNNER_TEMP/soaks.md"; } >> "$GITHUB_STEP_SUMMARY"
           { echo 'overview<<END'; cat "$overview"; echo END; } >> "$GITHUB_OUTPUT"
@@ -110,7 +122,7 @@ jobs:
         run: |
           fits() { [ "$(du -sm store | cut -f1)" -le "$ARTIFACT_MB" ]; }
           if [ ! -d store ] || fits; then exit 0; fi
-          runs=$(du -s store/soak/*/runs/* | sort -rn | cut -f2)
+          runs=$(du -s store/soak/*/runs/* | sort -rn | cut -f2 || true)
           for run in $runs; do fits || grep -qF "$run/" store/soak/*/summary.txt || rm -r "$run"; done
           for run in $runs; do fits || rm -rf "$run"; done
           for page in store/soak/*-"$NIGHT" store; do npx --no -- wavetank report "$page" --no-open; done
@@ -141,25 +153,31 @@ jobs:
   # Opens an issue, or comments on the one that is still open. A job that timed out is "cancelled".
   notify:
     needs: soak
-    if: ${{ !cancelled() && needs.soak.result != 'success' }}
+    if: ${{ !cancelled() }}
     runs-on: ubuntu-latest
     timeout-minutes: 2
     permissions:
       issues: write
     steps:
-      - name: report the failure in an issue
+      - name: report the night in an issue
         env:
           GH_TOKEN: ${{ github.token }}
           GH_REPO: ${{ github.repository }}
           TITLE: The nightly Wavetank soak failed
           OVERVIEW: ${{ needs.soak.outputs.overview }}
+          RESULT: ${{ needs.soak.result }}
         run: |
           counts=$(sed -n '1s/.*\(: [0-9,]* new, [0-9,]* known\)$/\1/p' <<< "$OVERVIEW")
           link="Reports: $GITHUB_SERVER_URL/$GITHUB_REPOSITORY/actions/runs/$GITHUB_RUN_ID"
           # Indented, the overview is a code block, in which nothing is markup or a mention.
-          body=$(sed 's/^/    /' <<< "$OVERVIEW"; echo; echo "$link")
+          body=$(awk '{ print "    " $0 }' <<< "$OVERVIEW"; echo; echo "$link")
           issue=$(gh issue list --search "\"$TITLE\" in:title" --json number --jq '.[0].number // empty')
-          if [ -n "$issue" ]; then
+          if [ "$RESULT" = success ]; then
+            # A rare failure is not fixed by one night without it, so the issue stays open.
+            if [ -z "$issue" ]; then exit 0; fi
+            gh issue edit "$issue" --title "$TITLE: passed last night"
+            gh issue comment "$issue" --body "$(printf 'This night passed.\n\n%s' "$body")"
+          elif [ -n "$issue" ]; then
             gh issue edit "$issue" --title "$TITLE$counts"
             gh issue comment "$issue" --body "$body"
           else

@@ -51,6 +51,10 @@ const REST_SECONDS = 60;
 /** Limit on the delay before the first fault. A fault before any commit has nothing to destroy. */
 const MAX_INITIAL_DELAY_US = 10 * SECOND_US;
 
+export function initialDelayUs(lengthUs: number): number {
+  return Math.min(MAX_INITIAL_DELAY_US, Math.ceil(lengthUs / 10));
+}
+
 /** Generates the whole plan. */
 export function makePlan(request: PlanRequest): FaultPlan {
   return { faults: new PlanGenerator(request).until(request.lengthUs) };
@@ -123,7 +127,7 @@ class Team {
     private readonly members: readonly Nemesis[],
     private readonly request: PlanRequest,
   ) {
-    this.startUs = Math.min(MAX_INITIAL_DELAY_US, Math.ceil(request.lengthUs / 10));
+    this.startUs = initialDelayUs(request.lengthUs);
   }
 
   nextRound(): PlannedFault[] {

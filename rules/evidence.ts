@@ -84,6 +84,8 @@ export interface InvolvedStatement {
   readonly connection?: number;
   /** When it began, in µs from the start of the run. */
   readonly beganUs?: number;
+  /** Its memory quota in bytes; only on a real TiDB. */
+  readonly quotaBytes?: number;
 }
 
 /** A sample of the rows in which two results differ. */

@@ -15,7 +15,9 @@ export interface StatementProblem {
 }
 
 /** A statement. Its text is unknown if it never ended. */
-export type BlamedStatement = Required<Omit<InvolvedStatement, 'sql'>> & { readonly sql?: string };
+export type BlamedStatement = Required<Omit<InvolvedStatement, 'sql' | 'quotaBytes'>> & {
+  readonly sql?: string;
+};
 
 export function violationBy(
   statement: BlamedStatement,

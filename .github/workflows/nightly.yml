@@ -1,4 +1,4 @@
-# Wavetank's own nightly tests, about 18 runner-hours. For a project, `wavetank init` writes a
+# Wavetank's own nightly tests, about 25 runner-hours. For a project, `wavetank init` writes a
 # smaller workflow (examples/nightly.yml).
 name: nightly soak
 
@@ -90,6 +90,44 @@ jobs:
         with:
           name: ledger-${{ matrix.run }}
           path: store/ledger
+          retention-days: 7
+          overwrite: true
+
+  # Each release line, as TiUP installs it.
+  releases:
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 60
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [ubuntu-latest, macos-latest]
+        version: [v5.4.3, v6.5.12, v7.1.6, v7.5.7, v8.1.2, v8.5.5, nightly]
+    env:
+      VERSION: ${{ matrix.version }}
+    steps:
+      - uses: actions/checkout@v6
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 26
+          cache: npm
+      - run: npm ci
+      - name: install the servers
+        shell: bash
+        run: |
+          curl --proto '=https' --tlsv1.2 -sSf https://tiup-mirrors.pingcap.com/install.sh | sh
+          ~/.tiup/bin/tiup install "pd:$VERSION" "tikv:$VERSION" "tidb:$VERSION"
+      - run: >-
+          npx wavetank run ledger --target local --tidb-version "$VERSION" --run-time 10m
+          --seed "$NIGHT" --expected-findings known-tidb-defects
+      - if: ${{ !cancelled() }}
+        run: npx wavetank reproduce 32624 --target local --tidb-version "$VERSION"
+      - uses: actions/upload-artifact@v7
+        if: always()
+        with:
+          name: release-${{ matrix.version }}-${{ matrix.os }}
+          path: |
+            store
+            !store/**/server-data
           retention-days: 7
           overwrite: true
 
@@ -257,24 +295,25 @@ jobs:
 
   # Opens an issue, or comments on the one that is still open. A job that timed out is "cancelled".
   notify:
-    needs: [soak, ledger, reproduce, guides, libraries, runners, evidence, result]
-    if: >-
-      !cancelled() &&
-      (contains(needs.*.result, 'failure') || contains(needs.*.result, 'cancelled'))
+    needs: [soak, ledger, releases, reproduce, guides, libraries, runners, evidence, result]
+    if: ${{ !cancelled() }}
     runs-on: ubuntu-latest
     timeout-minutes: 5
     permissions:
       issues: write
     steps:
-      - name: report the failure in an issue
+      - name: report the night in an issue
         env:
           GH_TOKEN: ${{ github.token }}
           GH_REPO: ${{ github.repository }}
           TITLE: The nightly soak failed
+          HAS_FAILED: ${{ contains(needs.*.result, 'failure') || contains(needs.*.result, 'cancelled') }}
         run: |
-          body="Failures and reports: $GITHUB_SERVER_URL/$GITHUB_REPOSITORY/actions/runs/$GITHUB_RUN_ID"
+          body="Reports: $GITHUB_SERVER_URL/$GITHUB_REPOSITORY/actions/runs/$GITHUB_RUN_ID"
           issue=$(gh issue list --search "\"$TITLE\" in:title" --json number --jq '.[0].number // empty')
-          if [ -n "$issue" ]; then
+          if [ "$HAS_FAILED" = false ]; then
+            if [ -n "$issue" ]; then gh issue comment "$issue" --body "This night passed. $body"; fi
+          elif [ -n "$issue" ]; then
             gh issue comment "$issue" --body "$body"
           else
             gh issue create --title "$TITLE" --body "$body"

@@ -84,6 +84,8 @@ export interface Expectations {
   readonly expectedFindings?: readonly string[] | undefined;
   /** Whether the quota panic of TiDB before v7.6 is accepted. */
   readonly expectsKnownPanic?: boolean | undefined;
+  /** As the server reports it. */
+  readonly version?: string | undefined;
 }
 
 /** Judges executions one at a time, and gives each check of the contract its verdict. */
@@ -100,7 +102,7 @@ export class ContractChecker {
   private readonly undecided = new Map<string, string>();
 
   constructor(private readonly expectations: Expectations = {}) {
-    this.groups = new FindingGroups(expectations.expectedFindings ?? []);
+    this.groups = new FindingGroups(expectations.expectedFindings ?? [], expectations.version);
   }
 
   /**
@@ -159,7 +161,7 @@ export class ContractChecker {
     );
   }
 
-  /** A finding shows its simplest execution. In a simulation, its violation shows the first. */
+  /** A finding shows its simplest execution. In a workload, its violation shows the first. */
   private violationOf(finding: ContractFinding): StatedViolation {
     const { signature, name, sql, firstAtUs } = finding;
     const first = [...this.firsts.values()].find(

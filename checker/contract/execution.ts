@@ -136,7 +136,7 @@ export interface ExecutionRecord extends Observation, Aftermath {
   readonly idleSeconds?: number;
   readonly liveMemory?: LiveMemory;
   readonly seconds?: number;
-  /** The statement as it was sent, by which a simulated run finds its memory and its requests. */
+  /** The statement as it was sent, by which a report finds its memory, requests and log lines. */
   readonly sent?: InvolvedStatement;
   /** Its peak memory without pressure, if the quota was chosen from that. */
   readonly needBytes?: number;

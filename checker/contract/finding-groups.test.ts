@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { ExecutionRecord, LoggedPanic } from './execution.ts';
 import { RunContract } from './run-contract.ts';
+import type { Scenario } from './scenario.ts';
 
 type Seen = Partial<ExecutionRecord>;
 
@@ -186,4 +187,41 @@ test('a run that expects the list of an earlier one finds nothing new in its exe
   expect(findings).toHaveLength(2);
   expect(expectedNext).toContain('hang: rare.Close');
   expect(newOnes(all, expectedNext)).toEqual([]);
+});
+
+describe('the entry for the known defects of TiDB', () => {
+  const ALL = ['known-tidb-defects'];
+  const CANCELED = { ending: 'failed', error: '1105 context canceled' } as const;
+  const KILLED: Seen = {
+    ...CANCELED,
+    scenario: { setup: [], settings: [], past: [], event: 'KILL' } as unknown as Scenario,
+  };
+
+  test('accepts them, keeps them visible, and does not add their bare signatures', () => {
+    const { findings, expectedNext } = summaryOf([VARIANCE, KILLED], ALL);
+    expect(findings.map(({ isExpected }) => isExpected)).toEqual([true, true]);
+    expect(expectedNext).toEqual(ALL);
+    expect(newOnes([VARIANCE, KILLED])).toHaveLength(2);
+  });
+
+  test('fails for one execution that has the signature without the conditions, and shows it', () => {
+    const { findings } = summaryOf([KILLED, CANCELED, KILLED, KILLED], ALL);
+    expect(findings).toMatchObject([{ isExpected: false, count: 4 }]);
+    expect(findings[0]?.scenario).toBeUndefined();
+  });
+
+  test('accepts no wrong result that another operator may have caused', () => {
+    expect(newOnes([VARIANCE, { ...VARIANCE, ...NESTED }], ALL)).toEqual([
+      'wrong result: missing rows in HashAgg or Sort with variance',
+    ]);
+  });
+
+  test.each([
+    ['TiDB v5.5.0-nightly', true],
+    ['TiDB v8.5.3', false],
+  ])('takes the panic of issue 32624 on %s for known: %s', (version, isExpected) => {
+    const contract = new RunContract({ expectedFindings: ALL, version });
+    contract.observe({ ...SPILLED, ending: 'panicked', error: '1105 Out Of Memory Quota!' }, 0, 0);
+    expect(contract.groups.findings()).toMatchObject([{ isExpected }]);
+  });
 });

@@ -2,16 +2,19 @@ import { cached } from '../../base/cached.ts';
 import { type ExecutionRecord, hasDegraded } from './execution.ts';
 import { type ContractFinding, type ContractProblem, worstFirst } from './finding.ts';
 import { isMarginalExcess } from './judge.ts';
-import { signaturesOfSameDefect } from './known-defects.ts';
+import { hasNeeds, isNamed, KNOWN_DEFECTS, signaturesOfSameDefect } from './known-defects.ts';
 import { suspectsAmong } from './operators.ts';
 import { isPlainSql } from './scenario.ts';
 import { folderNameOf, signatureOf, sufficientSignatures } from './signature.ts';
+import { TIDB_DEFECTS, type TidbDefect } from './tidb-defects.ts';
 
 interface Example {
   readonly problem: ContractProblem;
   readonly record: ExecutionRecord;
   /** Executions of the same statement that have had this signature. */
   readonly hits: number;
+  /** Whether `KNOWN_DEFECTS` accepts it. */
+  readonly isAccepted: boolean;
 }
 
 interface Group {
@@ -19,6 +22,8 @@ interface Group {
   count: number;
   best: Example;
   latest: Example;
+  /** The accepted defects whose conditions every one of its executions has met. */
+  defects: readonly TidbDefect[];
 }
 
 /** A statement that has failed this often is reliable enough, and a shorter one is preferred. */
@@ -37,21 +42,30 @@ export class FindingGroups {
   private readonly expectedNames: ReadonlySet<string>;
 
   /** @param expected signatures, or the names of their folders */
-  constructor(private readonly expected: readonly string[]) {
+  constructor(
+    private readonly expected: readonly string[],
+    private readonly version?: string,
+  ) {
     this.expectedNames = new Set(expected.map(folderNameOf));
   }
 
   add(problem: ContractProblem, record: ExecutionRecord, atUs: number): void {
-    const first = { problem, record, hits: 0 };
-    const group = cached(this.groups, signatureOf(problem), () => ({
+    const signature = signatureOf(problem);
+    const accepted = this.expected.includes(KNOWN_DEFECTS) ? TIDB_DEFECTS : [];
+    const defects = accepted.filter((defect) => hasNeeds(this.exampleOf(problem, record), defect));
+    const isAccepted = defects.some((defect) => isNamed(signature, defect));
+    const first = { problem, record, hits: 0, isAccepted };
+    const group = cached(this.groups, signature, () => ({
       firstAtUs: atUs,
       count: 0,
       best: first,
       latest: first,
+      defects,
     }));
     const hits = group.latest.record.sql === record.sql ? group.latest.hits + 1 : 1;
     group.count++;
-    group.latest = { problem, record, hits };
+    group.latest = { ...first, hits };
+    group.defects = group.defects.filter((defect) => defects.includes(defect));
     if (isEasier(group.latest, group.best)) group.best = group.latest;
   }
 
@@ -86,12 +100,17 @@ export class FindingGroups {
 
   /** The signatures that a later run must expect in order to fail only for new findings. */
   expectedNext(): string[] {
-    const found = this.findings().flatMap((finding) => [
-      finding.signature,
-      ...(finding.alsoSeenAs ?? []),
-      // Whoever has removed one of those lines from the list wants to hear of that signature.
-      ...(finding.isExpected ? [] : signaturesOfSameDefect(finding)),
-    ]);
+    // Its signature would accept a known defect without its conditions.
+    const isCovered = ({ isExpected, signature }: ContractFinding): boolean =>
+      isExpected && !this.isExpected(signature);
+    const found = this.findings()
+      .filter((finding) => !isCovered(finding))
+      .flatMap((finding) => [
+        finding.signature,
+        ...(finding.alsoSeenAs ?? []),
+        // Whoever has removed one of those lines from the list wants to hear of that signature.
+        ...(finding.isExpected ? [] : signaturesOfSameDefect(finding)),
+      ]);
     return [...this.expected, ...new Set(found.filter((signature) => !this.isExpected(signature)))];
   }
 
@@ -103,7 +122,8 @@ export class FindingGroups {
     const moreGeneral = sufficient.slice(0, sufficient.indexOf(signatureOf(problem)));
     return (
       stored.find((signature) => this.isExpected(signature)) ??
-      moreGeneral.find((signature) => this.groups.has(signature))
+      sufficient.find((signature) => isKnownAs(signature, this.groups.get(signatureOf(problem)))) ??
+      moreGeneral.find((signature) => this.isNew(signature))
     );
   }
 
@@ -117,10 +137,13 @@ export class FindingGroups {
     const alone = suspects.map((operator) => {
       const single = { ...problem, suspects: [operator] };
       const sufficient = sufficientSignatures(single);
-      const expected = sufficient.find((signature) => this.isExpected(signature));
+      const expected = sufficient.find(
+        (signature) =>
+          this.isExpected(signature) || isKnownAs(signature, this.groups.get(signatureOf(problem))),
+      );
       const isCleared =
         kind !== 'wrong result' && (this.cleanAlone.get(operator) ?? 0) >= CLEARING_EXECUTIONS;
-      return { expected, isCleared, seen: sufficient.find((one) => this.groups.has(one)) };
+      return { expected, isCleared, seen: sufficient.find((one) => this.isNew(one)) };
     });
     const unexpected = alone.find(({ expected, seen }) => !expected && seen)?.seen;
     if (unexpected !== undefined) return unexpected;
@@ -130,6 +153,16 @@ export class FindingGroups {
 
   private isExpected(signature: string): boolean {
     return this.expectedNames.has(folderNameOf(signature));
+  }
+
+  /** Whether a signature was seen, and is not accepted as a known defect. */
+  private isNew(signature: string): boolean {
+    return this.groups.has(signature) && !isKnownAs(signature, this.groups.get(signature));
+  }
+
+  private exampleOf(problem: ContractProblem, record: ExecutionRecord): ExampleFields {
+    const { version } = this;
+    return { ...exampleOf(problem, record), ...(version && { version }) };
   }
 
   private findingOf(signature: string, groups: readonly Group[]): ContractFinding {
@@ -144,10 +177,15 @@ export class FindingGroups {
       name: folderNameOf(signature),
       count: groups.reduce((sum, { count }) => sum + count, 0),
       firstAtUs: Math.min(...groups.map(({ firstAtUs }) => firstAtUs)),
-      isExpected: this.isExpected(signature),
-      ...exampleOf(problem, record),
+      isExpected:
+        this.isExpected(signature) || groups.every((group) => isKnownAs(signature, group)),
+      ...this.exampleOf(problem, record),
     };
   }
+}
+
+function isKnownAs(signature: string, group: Group | undefined): boolean {
+  return group?.defects.some((defect) => isNamed(signature, defect)) ?? false;
 }
 
 type ExampleFields = Omit<
@@ -179,9 +217,11 @@ function isEasier(a: Example, b: Example): boolean {
 }
 
 /** The obstacles to repeating an execution, the most important first. */
-function difficultiesOf({ problem, record, hits }: Example): number[] {
+function difficultiesOf({ problem, record, hits, isAccepted }: Example): number[] {
   const { scenario, sql } = record;
   return [
+    // The example of a finding that fails the run must show why it does.
+    Number(isAccepted),
     Number(scenario === undefined),
     Number(problem.kind === 'excess memory' && isMarginalExcess(record)),
     -Math.min(hits, RELIABLE_HITS - 1),

@@ -79,7 +79,9 @@ export interface ContractFinding {
   readonly rate?: Rate;
   /** The result of its statement without pressure; absent if the steps were not repeated. */
   readonly output?: ScriptOutput;
-  /** The listed defect of TiDB that it matches. This does not change a verdict. */
+  /** The TiDB on which it was found; absent if that is not known. */
+  readonly version?: string;
+  /** The listed defect of TiDB that it matches. */
   readonly knownDefect?: KnownDefect;
 }
 

@@ -1,7 +1,12 @@
 /** Tells the findings of a real TiDB that are known defects from the rest. In doubt, none is. */
+
+import { hasFeature } from '../../base/releases.ts';
 import { type ContractFinding, worstFirst } from './finding.ts';
 import { TIDB_DEFECTS, type TidbDefect } from './tidb-defects.ts';
 import { signatureOfScript, triggerOf } from './triggers.ts';
+
+/** The entry of `expected-findings` that stands for all of them. */
+export const KNOWN_DEFECTS = 'known-tidb-defects';
 
 /** The findings with their marks: unknown ones first, then known ones, then expected ones. */
 export function markKnownDefects(findings: readonly ContractFinding[]): ContractFinding[] {
@@ -40,7 +45,7 @@ function defectOf(finding: ContractFinding): TidbDefect | undefined {
 }
 
 /** A signature with triggers is a defect's only if each of them is one of the defect. */
-function isNamed(signature: string, { signatures, triggers }: TidbDefect): boolean {
+export function isNamed(signature: string, { signatures, triggers }: TidbDefect): boolean {
   if (signatures.includes(signature)) return true;
   const start = signatures.map((one) => `${one} with `).find((one) => signature.startsWith(one));
   if (start === undefined) return false;
@@ -48,11 +53,15 @@ function isNamed(signature: string, { signatures, triggers }: TidbDefect): boole
   return named.every((trigger) => triggers?.includes(trigger));
 }
 
-function hasNeeds(finding: ContractFinding, { needs = {} }: TidbDefect): boolean {
-  const { sql, plan = '', observed, scenario } = finding;
+export function hasNeeds(
+  finding: Pick<ContractFinding, 'sql' | 'plan' | 'observed' | 'scenario' | 'version'>,
+  { needs = {} }: TidbDefect,
+): boolean {
+  const { sql, plan = '', observed, scenario, version } = finding;
   const isKilled = triggerOf(scenario?.event) === 'KILL';
   const hasFullStorage = scenario?.server?.tmpStorageQuotaBytes !== undefined;
   return (
+    !(needs.lacks && hasFeature(version, needs.lacks)) &&
     (needs.sql?.test(sql) ?? true) &&
     (needs.plan?.test(plan) ?? true) &&
     (needs.observed?.test(observed) ?? true) &&

@@ -2,6 +2,8 @@
  * The defects of TiDB that Wavetank has found. The table of `docs/3-reference/tidb-defects.md` is
  * generated from this list, and `known-defects.ts` marks the findings that match it.
  */
+
+import type { ReleaseFeature } from '../../base/releases.ts';
 import type { KnownDefect } from './finding.ts';
 
 export interface TidbDefect extends KnownDefect {
@@ -25,6 +27,8 @@ export interface DefectNeeds {
   readonly hasFullStorage?: boolean;
   /** Whether KILL or a time limit stops the statement; absent: either. */
   readonly isKilled?: boolean;
+  /** The change that has fixed it. On a release with that change, it would be a regression. */
+  readonly lacks?: ReleaseFeature;
 }
 
 const LOST_BY_SPILL = /\b(?:STD|STDDEV\w*|VAR_POP|VAR_SAMP|VARIANCE|APPROX_\w+)\b/i;
@@ -77,6 +81,12 @@ export const TIDB_DEFECTS: readonly TidbDefect[] = [
     script: 'kill-crashes-server.sql',
     issue: 63956,
     needs: { observed: /executor:1317/ },
+  },
+  {
+    signatures: ['session panic: untyped cancellation'],
+    description: 'Before v7.6, a statement that exceeds its quota ends in a panic and error 1105.',
+    issue: 32624,
+    needs: { lacks: 'typed cancellation' },
   },
   {
     signatures: ['session panic: session.session.SetMemoryFootprintChangeHook'],

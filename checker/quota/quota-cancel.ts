@@ -1,11 +1,11 @@
 import { ER } from '../../base/error-codes.ts';
+import { atLeast } from '../../base/releases.ts';
 import type { ActionEvent, StatementEvent } from '../../cluster/tidb/index.ts';
 import { type Message, say } from '../../rules/message.ts';
 import { type StatementProblem, sqlDetail } from '../../rules/statement-problem.ts';
 import type { CheckCollector } from '../check.ts';
 import { NO_SPACE } from '../contract/errors.ts';
 import {
-  atLeast,
   cancelsWithoutPanic,
   type Episode,
   type Episodes,

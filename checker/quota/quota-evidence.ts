@@ -1,4 +1,5 @@
 import { cached } from '../../base/cached.ts';
+import { hasFeature } from '../../base/releases.ts';
 import type { MemoryUsage } from '../../cluster/inspect/memory-record.ts';
 import type {
   ActionEvent,
@@ -67,15 +68,9 @@ export function isBreach({ quota, maxConsumed, actions, picked }: StatementEvent
   return actions > 0 || picked || (quota > 0 && maxConsumed >= quota);
 }
 
-/** Whether a version such as `v6.5.0` is at least `major.minor`. */
-export function atLeast(version: string, [major, minor]: readonly [number, number]): boolean {
-  const [own = 0, ownMinor = 0] = (/\d+\.\d+/.exec(version)?.[0] ?? '').split('.').map(Number);
-  return own > major || (own === major && ownMinor >= minor);
-}
-
 /** From v7.6 a quota ends a statement with a typed error instead of a session panic. */
 export function cancelsWithoutPanic(version: string): boolean {
-  return atLeast(version, [7, 6]);
+  return hasFeature(version, 'typed cancellation');
 }
 
 /** `118 %`, rounded down. */

@@ -1,17 +1,12 @@
 import { ER } from '../../base/error-codes.ts';
+import { atLeast } from '../../base/releases.ts';
 import type { PickEvent, StatementEvent, UnattendedEvent } from '../../cluster/tidb/index.ts';
 import { type Message, say } from '../../rules/message.ts';
 import type { StatementProblem } from '../../rules/statement-problem.ts';
 import type { StatedViolation } from '../../rules/violation.ts';
 import type { CheckCollector } from '../check.ts';
 import { cancelProblem } from './quota-cancel.ts';
-import {
-  atLeast,
-  cancelsWithoutPanic,
-  type Episode,
-  type Episodes,
-  nameOf,
-} from './quota-evidence.ts';
+import { cancelsWithoutPanic, type Episode, type Episodes, nameOf } from './quota-evidence.ts';
 import { blame } from './quota-problem.ts';
 
 /** The server limit is checked every 100 ms, against statistics that may be 300 ms old. */

@@ -37,9 +37,9 @@ export function withConfig(command: Command, help = CONFIG_HELP): Command {
 }
 
 /** Gives a command that reads or writes results the flags for their folder. */
-export function withOut(command: Command): Command {
+export function withOut(command: Command, keys = '"out"'): Command {
   command.addOption(settingOption(SETTINGS.out, () => defaultOf('out')));
-  return withConfig(command, 'configuration file; this command reads only its "out"');
+  return withConfig(command, `configuration file; this command reads only its ${keys}`);
 }
 
 export function withYes(command: Command): Command {

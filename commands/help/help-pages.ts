@@ -157,8 +157,8 @@ export const HELP_PAGES: Readonly<Record<string, HelpPage>> = {
   },
   init: {
     summary: 'write a configuration and a nightly workflow',
-    common: [],
-    examples: ['init'],
+    common: ['target'],
+    examples: ['init', 'init --target local'],
   },
   list: {
     summary: 'list runs, cases, nemeses, faults, checks, versions or bugs',

@@ -7,11 +7,11 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { isAbsolute, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { packageRoot } from '../../package-root.ts';
-import { resolve } from '../../runner/request/resolve.ts';
+import { readConfig, resolve } from '../../runner/request/resolve.ts';
 import { wavetankIn } from '../../testing/command-line.ts';
 import { readArguments } from '../flags/arguments.ts';
 import { buildProgram } from '../program.ts';
@@ -35,6 +35,23 @@ describe('wavetank init', () => {
     expect(await wavetankIn(project, 'plan')).toMatchObject({ exitCode: 0, stderr: '' });
     expect(readdirSync(project).sort()).toEqual(['.github', 'harness.config.yaml']);
     expect(Object.keys(parse(readFileSync(at(WORKFLOW), 'utf8')).jobs)).toEqual(['soak', 'notify']);
+  });
+
+  test('for real servers, expects the known defects, and soaks new seeds on them', async () => {
+    expect(await wavetankIn(project, 'init', '--target=local')).toMatchObject({ exitCode: 0 });
+    const { settings } = await readConfig(at('harness.config.yaml'));
+    expect(settings).toMatchObject({ target: 'local', expectedFindings: ['known-tidb-defects'] });
+    expect(settings.profile).toBeUndefined();
+    expect(commandsOf(at(WORKFLOW))).toMatchObject([
+      ['soak', undefined, { target: 'local', seeds: '7000000..7000009' }],
+      ['soak', 'ledger', { target: 'local', seeds: '7900000..7900009', runTime: '3h' }],
+    ]);
+  });
+
+  test('follows the target of an existing configuration, and says what that lacks', async () => {
+    writeFileSync(at('harness.config.yaml'), 'target: local');
+    expect((await wavetankIn(project, 'init')).stdout).toContain('to do: add known-tidb-defects');
+    expect(readFileSync(at(WORKFLOW), 'utf8')).toContain('tiup install');
   });
 
   test('overwrites nothing, and does not write through a broken link', async () => {
@@ -67,6 +84,7 @@ interface Job {
 
 const VARIABLES: Readonly<Record<string, string>> = {
   NIGHT: '7',
+  VERSION: 'v8.5.5',
   SEEDS: '7000000..7000009',
   LEDGER_SEEDS: '7900000..7900009',
   SEED: '70001',
@@ -79,7 +97,9 @@ const VARIABLES: Readonly<Record<string, string>> = {
 };
 
 function jobsOf(file: string): Job[] {
-  return Object.values(parse(readFileSync(join(packageRoot(), file), 'utf8')).jobs);
+  return Object.values(
+    parse(readFileSync(isAbsolute(file) ? file : join(packageRoot(), file), 'utf8')).jobs,
+  );
 }
 
 /** The number that a value has in a scheduled run, which has no inputs. */
@@ -95,7 +115,7 @@ function scriptsOf(file: string): string[] {
 function commandsOf(file: string): [string, never, never][] {
   const called: [string, never, never][] = [];
   for (const script of scriptsOf(file)) {
-    const line = /^(?:\w+=\S+ )?npx (?:--no -- )?wavetank (.*)/.exec(script)?.[1];
+    const line = /^(?:\w+=\S+ )?npx (?:--no -- )?wavetank (.*?)(?: 2>&1 .*)?$/.exec(script)?.[1];
     if (line === undefined) continue;
     const words = line
       .replace(/\$(\w+)/g, (_, name: string) => VARIABLES[name] ?? expect.unreachable(name))
@@ -147,6 +167,8 @@ describe('the nightly workflows', () => {
     const { runTimeUs, nemeses } = ISSUE_RUN;
     expect((await resolve(run[1], run[2])).options).toMatchObject({ runTimeUs, nemeses });
     expect(others).toMatchObject([
+      ['run', 'ledger', { target: 'local', tidbVersion: 'v8.5.5' }],
+      ['reproduce', '32624', { target: 'local' }],
       ['reproduce', '32624', { quick: true }],
       ['merge', ['shards/*'], {}],
     ]);

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { counted } from '../../base/counted.ts';
 import { UsageError } from '../../base/usage-error.ts';
 import { BUGS } from '../../cluster/shared/bugs.ts';
+import { rejectConfiguredTarget } from '../../runner/request/configured-target.ts';
 import { parseFlag, wallMs } from '../../runner/request/parse-flags.ts';
 import { outOf } from '../../runner/request/resolve.ts';
 import { readText } from '../../runner/settings/read-text.ts';
@@ -32,6 +33,7 @@ export async function mutantsCommand(
   names: readonly string[],
   flags: MutantsFlags,
 ): Promise<number> {
+  await rejectConfiguredTarget(flags);
   if (flags.blind === true) return blindCommand(names, flags);
   const recipes = chosen(names);
   // Naming a defect means that the user wants its report.

@@ -11,7 +11,7 @@ export type MutantsFlags = OutputFlags &
 export const MUTANTS_DEFAULTS = { jobs: 2, timeoutMs: 10 * 60 * 1000, cpuSeconds: 60 } as const;
 
 export function withMutantsOptions(command: Command): Command {
-  withOut(command)
+  withOut(command, '"out" and "target"')
     .description('run each seeded defect (default: all); its checks must detect it')
     .addOption(jobsOption(MUTANTS_DEFAULTS.jobs))
     .addOption(timeoutOption(MUTANTS_DEFAULTS.timeoutMs))

@@ -27,7 +27,7 @@ export async function tryCase(
       stopping: () => stopping() || performance.now() > deadlineMs,
     },
     kind,
-    true,
+    { isUnattended: true },
   );
   const { verdict, check, cause } = compose((await runPhases(input)).checks);
   if (verdict === 'valid') return ok(SUBJECT, 'valid without faults');

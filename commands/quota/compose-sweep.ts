@@ -31,6 +31,7 @@ export async function composeSweep(sweep: Sweep, flags: QuotaFlags): Promise<Tar
   const sources = target.isSimulated ? NO_SOURCES : target.observer.monitor.sources(hasSpilled);
   const { checks, findings, expectedNext } = checkSweep({
     executions: records,
+    version: target.version,
     expectedFindings: request.settings.expectedFindings,
     nondeterminism: request.settings.isDeterministic
       ? { constructs: [], affectsRowCount: false }

@@ -4,12 +4,14 @@ import { labelOf, summaryOf } from '../../reports/quota-table.ts';
 import { printable } from '../../reports/text/printable.ts';
 import { renderQuotaText } from '../../reports/text/quota-text.ts';
 import { Interrupted } from '../../runner/phases/interrupted.ts';
+import { configuredTarget } from '../../runner/request/configured-target.ts';
 import { camelCased, parseFlag, parseSettings } from '../../runner/request/parse-flags.ts';
 import { outOf, readConfig } from '../../runner/request/resolve.ts';
 import { shrinkNewFindings } from '../../runner/servers/findings/shrink-new-findings.ts';
 import { readPassword } from '../../runner/servers/password.ts';
 import { realTarget } from '../../runner/servers/real-target.ts';
 import { isServerFailure } from '../../runner/servers/server-queries.ts';
+import { DEFAULTS } from '../../runner/settings/defaults.ts';
 import { SETTINGS } from '../../runner/settings/settings.ts';
 import { LOCAL, serverOptionsOf } from '../../runner/settings/target.ts';
 import { simulatedProfile } from '../../runner/settings/tidb-version.ts';
@@ -28,7 +30,9 @@ import { type SweepSettings, sweepSettingsOf, timeLimitMs } from './sweep-settin
 import { inspectTarget, type SweepTarget, targetRequests } from './target.ts';
 
 /** `wavetank quota`: runs a query under falling memory quotas, and checks how it degrades. */
-export async function quotaCommand(name: string, flags: QuotaFlags): Promise<number> {
+export async function quotaCommand(name: string, given: QuotaFlags): Promise<number> {
+  const { target, profile } = await configuredTarget(given);
+  const flags = { ...(target && { target }), ...(profile && { tidbVersion: profile }), ...given };
   // Here these two are not the settings of a run.
   const { target: _target, tidbVersion: _version, ...others } = flags;
   const out = await outOf(others);
@@ -39,7 +43,7 @@ export async function quotaCommand(name: string, flags: QuotaFlags): Promise<num
   const settings = { ...sweepSettingsOf(flags), expectedFindings };
   const file = await readQueryFile(name);
   const startedAt = new Date().toISOString();
-  const isEstimate = flags.target === undefined;
+  const isEstimate = (flags.target ?? DEFAULTS.target) === DEFAULTS.target;
   const onServers = flags.target === LOCAL.name ? measureLocally : measure;
   const result = await (isEstimate ? estimate : onServers)(file, settings, flags);
   const { ignored, query } = file;

@@ -41,7 +41,7 @@ export function withQuotaOptions(command: Command): Command {
       .description('run your query under falling memory quotas, and check that it degrades cleanly')
       .option(
         '--target <address,…>',
-        'local, or mysql://user@host:port/database; each one gets a column',
+        'sim, local, or mysql://user@host:port/database; each one gets a column',
       ),
   )
     .addOption(settingOption(SETTINGS.expectedFindings))
@@ -60,5 +60,5 @@ export function withQuotaOptions(command: Command): Command {
       '--tidb-version <version>',
       `the simulated version (default: ${defaultOf('profile')}), or one of TiUP for --target=local`,
     );
-  return withOutput(withOut(command));
+  return withOutput(withOut(command, '"out", "target" and "expected-findings"'));
 }

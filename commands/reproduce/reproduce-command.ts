@@ -3,6 +3,7 @@ import type { ColumnResult } from '../../reports/model/reproduction.ts';
 import { ISSUE_SUMMARY } from '../../reports/reproduction-outcome.ts';
 import { renderReproduction } from '../../reports/text/reproduce-text.ts';
 import { wrap } from '../../reports/text/wrap.ts';
+import { configuredTarget } from '../../runner/request/configured-target.ts';
 import { parseFlag, parseSettings, wallMs } from '../../runner/request/parse-flags.ts';
 import { outOf } from '../../runner/request/resolve.ts';
 import { type RealTarget, realTarget } from '../../runner/servers/real-target.ts';
@@ -40,7 +41,9 @@ async function reproduceCommandOnServer(
   const odd = SIMULATION_FLAGS.find((name) => flags[name] !== undefined);
   if (odd !== undefined) {
     const flag = odd.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
-    throw new UsageError(`--${flag}: only for simulated runs, not with --target`);
+    throw new UsageError(
+      `--${flag}: only for simulated runs, not with --target: leave it out, or use --target=sim`,
+    );
   }
   const stop = new AbortController();
   const interrupt = new Interrupt(() => stop.abort(), flags.tied);
@@ -62,7 +65,7 @@ const KNOWN = ['32624'];
 /** `wavetank reproduce 32624`: exit code 0 if the issue appears on the affected version only. */
 export async function reproduceCommand(issue: string, flags: ReproduceFlags): Promise<number> {
   oneNamed('issue', issue, KNOWN);
-  const given = parseSettings(flags);
+  const given = { ...(await configuredTarget(flags)), ...parseSettings(flags) };
   const { target: _target, out: _out, seed = REPRODUCE_DEFAULTS.seed, ...settings } = given;
   if (targetOf(given).clock === 'wall') {
     return reproduceCommandOnServer(issue, realTarget(serverOptionsOf(given)), flags);

@@ -24,7 +24,7 @@ export type ReproduceFlags = OutputFlags & { readonly quick?: true } & OutFlags 
 export const REPRODUCE_DEFAULTS = { seed: '1', jobs: 2, timeoutMs: 12 * 60 * 60 * 1000 } as const;
 
 export function withReproduceOptions(command: Command): Command {
-  withOut(command)
+  withOut(command, '"out" and "target"')
     .description(
       'reproduce a known TiDB bug on the affected version, and compare it with a fixed one',
     )

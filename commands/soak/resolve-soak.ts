@@ -4,20 +4,28 @@ import { capabilitiesOf } from '../../cases/index.ts';
 import { NEMESES } from '../../nemesis/index.ts';
 import { canMix } from '../../nemesis/mix.ts';
 import { DEFAULT_CASE } from '../../runner/request/common-flags.ts';
+import { configuredTarget } from '../../runner/request/configured-target.ts';
 import { camelCased, parseFlag, parseSettings, wallMs } from '../../runner/request/parse-flags.ts';
 import { folderAt, locate, located, outOf, readConfig } from '../../runner/request/resolve.ts';
 import { deploymentOf, loadDefinitions } from '../../runner/run/load-definitions.ts';
+import type { Opening } from '../../runner/servers/servers.ts';
 import { decidePlan } from '../../runner/settings/decide-plan.ts';
 import { DEFAULTS } from '../../runner/settings/defaults.ts';
 import {
   type RunOptions,
   resolveOptions,
+  SIZED_FOR_SIMULATION,
   settingsFor,
   without,
 } from '../../runner/settings/options.ts';
 import { wholeNumber } from '../../runner/settings/scalar.ts';
 import { rejectLateDefects } from '../../runner/settings/seeded-defects.ts';
-import { SETTING_LIST, type SettingName, type Settings } from '../../runner/settings/settings.ts';
+import {
+  SETTING_LIST,
+  type SettingName,
+  type Settings,
+  setAmong,
+} from '../../runner/settings/settings.ts';
 import { oneNamed } from '../../runner/settings/suggest.ts';
 import {
   absoluteName,
@@ -139,7 +147,8 @@ async function fromFlags(
   shard: Shard | undefined,
   say: (text: string) => void,
 ): Promise<Place> {
-  const isEndless = flags.untilFailure || flags.for !== undefined || flags.target !== undefined;
+  const { target = flags.target } = await configuredTarget(flags);
+  const isEndless = flags.untilFailure || flags.for !== undefined || target !== undefined;
   const usual = isEndless ? ENDLESS_SEEDS : SOAK_DEFAULTS.seeds;
   const { folder: path, seeds = usual } = flags;
   if (path !== undefined) folderAt('--folder', path);
@@ -198,10 +207,13 @@ async function planOf(
   // The default configuration file says `ledger` unless the user has changed it.
   const isChosen = flags.config !== undefined || file.case !== DEFAULT_CASE;
   const named = locate(caseName ?? (isChosen ? file.case : undefined) ?? defaultCase(stored));
-  const flagged = parseSettings(rest);
+  const flagged = { ...(await configuredTarget(flags)), ...parseSettings(rest) };
   const target = targetOf(flagged);
   const inFile = configuredFor(target, file.settings);
-  const ofFile = flags.config === undefined ? withoutGenerated(inFile, named) : inFile;
+  const ofFile =
+    flags.config === undefined
+      ? { ...withoutGenerated(inFile, named), ...ofRealServers(target, inFile) }
+      : inFile;
   const isOnWallClock = target.clock === 'wall';
   const settings = located({
     ...settingsFor(target, ofFile),
@@ -230,7 +242,9 @@ async function planOf(
     throw new UsageError('--exclude-nemesis does not work with an application: use --nemesis');
   }
   const all = eligibleNemeses(excludedNemeses, pins);
-  const onServers = isOnWallClock ? await realServers(options, all, flags, say) : { nemeses: all };
+  const onServers = isOnWallClock
+    ? await realServers(options, all, flags, { say, out })
+    : { nemeses: all };
   const generic: Swarm = {
     pins,
     ...onServers,
@@ -247,7 +261,8 @@ async function planOf(
       ? forLongRuns(generic)
       : generic;
   const checkDeterminism = flags.checkDeterminism === true;
-  const generated = flags.config === undefined ? overriddenKeys(file.settings, ofFile) : [];
+  const generated =
+    flags.config === undefined ? overriddenKeys(without(file.settings, ['target']), ofFile) : [];
   return {
     plan: fromProject(
       { case: named, swarm: await withGivenFaults(swarm, flags, options), checkDeterminism },
@@ -258,7 +273,12 @@ async function planOf(
   };
 }
 
-/** Only the flag selects real servers, but the file says which cluster its settings describe. */
+/** Seeds generate these only in the simulation. */
+function ofRealServers({ clock }: RunTarget, file: Settings): Settings {
+  return clock === 'wall' ? setAmong(SIZED_FOR_SIMULATION, file) : {};
+}
+
+/** The file says which cluster its settings describe. */
 function configuredFor(target: RunTarget, file: Settings): Settings {
   return without(target.topology === 'flags' ? settingsFor(target, file) : file, ['target']);
 }
@@ -268,7 +288,7 @@ async function realServers(
   options: RunOptions,
   nemeses: readonly string[],
   flags: SoakFlags,
-  say: (text: string) => void,
+  { say, out }: Opening,
 ): Promise<Pick<Swarm, 'nemeses' | 'product' | 'allowsMix' | 'notInMix'>> {
   const simulated = (['queue', 'checkDeterminism'] as const).find((flag) => flags[flag]);
   if (simulated !== undefined) {
@@ -296,6 +316,7 @@ async function realServers(
       flags.nemesis === undefined ? { ...onServers, seed: '1', nemeses: possible } : onServers,
     ),
     isSample: true,
+    out,
     checksTable,
     evidence: options,
     ...(searchesMemory && { checkServer: (version) => assertHasQuota(version) }),

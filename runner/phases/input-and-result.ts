@@ -83,6 +83,8 @@ export interface PhasesInput {
   readonly watchTimestamps?: (checker: TimestampChecker) => void;
   /** Prepares the loaded tables, as the last step of the setup phase. */
   readonly afterSetup?: () => Promise<void>;
+  /** Called when all faults are healed. */
+  readonly afterHeal?: () => void;
   /** The last step of the liveness phase on real servers. */
   readonly afterFinalReads?: () => Promise<void>;
   /** Only on real servers: what they have shown so far. */

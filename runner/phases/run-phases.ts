@@ -201,6 +201,7 @@ class Phases {
     return this.phase('liveness', 0, async () => {
       await untilHealed(this.input, injector);
       await untilTsoAdvances(this.input);
+      this.input.afterHeal?.();
       await workload.finish(this.context);
       await untilHangsAreDecided(this.input);
       await this.input.afterFinalReads?.();

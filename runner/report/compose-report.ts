@@ -30,6 +30,7 @@ import { composeRemarks, evidenceOfValid } from './compose-remarks.ts';
 import { composeSequence, memoryEvents, operationEvents } from './compose-sequence.ts';
 import { statementEvents, withServerLogs } from './compose-server-evidence.ts';
 import { withoutLesserFindings } from './lesser-findings.ts';
+import { loggedMemoryEvents } from './logged-memory-events.ts';
 import { markPanics } from './mark-panics.ts';
 import { sampleLogs } from './sample-logs.ts';
 
@@ -113,7 +114,7 @@ export async function composeReport(input: ReportInput): Promise<RunReport> {
   const requests = result.embedding?.eventsOf(deciding?.name ?? '') ?? [];
   const sequence =
     composeApplicationSequence(requests, result.faults) ??
-    (deciding && sequenceOf(result, deciding, suspects, memory?.worst));
+    (deciding && sequenceOf(input, deciding, suspects, memory?.worst));
   const reachedUs = result.simulatedUs - result.planStartUs;
   const replay = replayCommand(withEnd(options, reachedUs), paths.plan);
   const origin = {
@@ -170,13 +171,15 @@ function gainsByReplay(options: RunOptions, headline: RunReport['headline']): bo
 
 /** The diagram of what the run itself recorded. A replay replaces it with a detailed one. */
 function sequenceOf(
-  { nodes, faults, simulatedUs }: PhasesResult,
+  { result: { nodes, faults, simulatedUs, memory }, logs }: ReportInput,
   { evidence, atUs = simulatedUs }: CheckResult,
   ops: readonly Op[],
   worst: WorstStatement | undefined,
 ): RunReport['sequence'] {
   if (evidence === undefined) return undefined;
-  const statements = evidence.servers && statementEvents(evidence.servers);
+  const { servers, statement } = evidence;
+  const logged = statement && !memory ? loggedMemoryEvents(statement, atUs, logs) : undefined;
+  const statements = (servers && statementEvents(servers)) ?? logged;
   const events = worst?.isCulprit ? memoryEvents(worst) : operationEvents(ops, evidence, nodes);
   return composeSequence({ nodes, faults, evidence, atUs, events: statements ?? events });
 }

@@ -74,7 +74,8 @@ function hasTouched(
 ): boolean {
   const { fault, hit, effect, atUs, untilUs } = record;
   const { component, region } = evidence;
-  if (lanes.has(DATABASE_LANE)) return fault !== 'point' && untilUs >= fromUs;
+  if (lanes.has(DATABASE_LANE))
+    return component !== 'memory' && fault !== 'point' && untilUs >= fromUs;
   const hasChanged = changes.some((change) => change.atUs >= atUs && change.atUs <= untilUs);
   switch (fault) {
     // A replay shows where a point has fired.

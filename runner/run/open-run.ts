@@ -2,6 +2,7 @@ import { compose } from '../../checker/checker.ts';
 import type { Observer, PhasesInput, PhasesResult } from '../phases/input-and-result.ts';
 import { runPhasesOnNode } from '../phases/run-phases-on-node.ts';
 import type { RealInput } from '../servers/assemble-target.ts';
+import type { RunOptions } from '../settings/options.ts';
 import { targetOf } from '../settings/target.ts';
 import { writePlan } from '../settings/write-yaml.ts';
 import { assemble } from '../simulation/assemble.ts';
@@ -10,6 +11,8 @@ import type { Loaded } from './load-definitions.ts';
 
 interface OpenRun {
   readonly input: PhasesInput;
+  /** With the choices that depend on real servers. */
+  readonly options: RunOptions;
   /** Runs the phases. However they end, the cluster is stopped. */
   execute(): Promise<PhasesResult>;
 }
@@ -20,21 +23,22 @@ export async function openRun(
   folder: RunFolder,
   observer: Observer,
   drain: () => Promise<void>,
-  isUnattended = false,
+  { isUnattended = false, out }: { readonly isUnattended?: boolean; readonly out: string },
 ): Promise<OpenRun> {
   try {
     if (targetOf(options).clock === 'virtual') {
       const input = assemble(options, observer, drain, kind);
-      return { input, execute: () => execute(input, folder) };
+      return { input, options, execute: () => execute(input, folder) };
     }
     const { assembleTarget } = await import('../servers/assemble-target.ts');
-    const input = await assembleTarget(options, observer, kind, isUnattended);
+    const input = await assembleTarget(options, observer, kind, { isUnattended, out });
     const { fileText } = input.target;
     // The failing seeds of one night would fill the disk.
     const keepsData = fileText !== undefined && !isUnattended;
     return {
       input,
-      execute: () => (keepsData ? keepingData(input, folder) : execute(input, folder, fileText)),
+      options: input.options,
+      execute: () => (keepsData ? keepingData(input, folder) : execute(input, folder, input)),
     };
   } catch (error) {
     folder.discard();
@@ -45,11 +49,12 @@ export async function openRun(
 async function execute(
   input: PhasesInput,
   folder: RunFolder,
-  serversFile?: string,
+  real?: RealInput,
 ): Promise<PhasesResult> {
   try {
     folder.write(FILES.plan, writePlan(input.plan));
-    if (serversFile !== undefined) folder.write(FILES.servers, serversFile);
+    if (real) folder.writeRecord({ ...folder.readRecord(), options: real.options });
+    if (real?.target.fileText) folder.write(FILES.servers, real.target.fileText);
     return await runPhasesOnNode(input);
   } catch (error) {
     await input.cluster.stop();
@@ -59,10 +64,10 @@ async function execute(
 
 /** The verdict is known only after the servers have stopped, so their data waits for it. */
 async function keepingData(input: RealInput, folder: RunFolder): Promise<PhasesResult> {
-  const { cluster, target } = input;
+  const { cluster } = input;
   cluster.holdsData = true;
   try {
-    const result = await execute(input, folder, target.fileText);
+    const result = await execute(input, folder, input);
     const { ofServers, checks } = result;
     if (ofServers === undefined || compose(checks).verdict !== 'invalid') return result;
     const data = await cluster.dispose(folder.file(FILES.serverData));

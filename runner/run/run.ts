@@ -93,10 +93,11 @@ interface Started {
 
 async function runInFolder(request: NodeRunRequest, started: Started): Promise<RunReport> {
   const { loaded, folder, marker, startedMs } = started;
-  let { record } = started;
+
   const observer = new RunObserver(folder, request);
   const { history, logs } = observer;
-  const { input, execute } = await openRun(loaded, folder, observer, drain, request.isUnattended);
+  const { input, options, execute } = await openRun(loaded, folder, observer, drain, request);
+  let record = { ...started.record, options };
   const reportOf = (result: PhasesResult): Promise<RunReport> =>
     composeReport({
       options: record.options,

@@ -11,7 +11,7 @@ import { EVIDENCE_SETTINGS } from '../settings/setting-groups.ts';
 import { SETTINGS, type Settings } from '../settings/settings.ts';
 import { type CarriedPlan, carryOver } from './carry-over.ts';
 import { foreseenShortfalls } from './fault-shortfalls.ts';
-import { openWorld } from './open-world.ts';
+import { openWorld, type WorldRequest } from './open-world.ts';
 import { type RealTarget, realTarget, withNodesOf } from './real-target.ts';
 import type { RealWorld } from './real-world.ts';
 import { observersOf } from './run-observers.ts';
@@ -21,6 +21,7 @@ import {
   type ServerVersion,
   TIDB_ONLY,
 } from './server-info.ts';
+import { withFittedLoad, withKnownPanic } from './settled-options.ts';
 
 /** A single client has nobody to conflict with. */
 const MIN_CLIENTS = 2;
@@ -28,6 +29,8 @@ const MIN_CLIENTS = 2;
 export interface RealInput extends PhasesInput {
   readonly target: RealTarget;
   readonly cluster: RealWorld;
+  /** With the choices that depend on the servers. */
+  readonly options: RunOptions;
 }
 
 /**
@@ -35,30 +38,38 @@ export interface RealInput extends PhasesInput {
  * less than it claims, such as too few connections or a fault that cannot be injected.
  */
 export async function assembleTarget(
-  options: RunOptions,
+  requested: RunOptions,
   observer: Observer,
   kind?: CaseKind,
-  isUnattended = false,
+  { isUnattended = false, out }: Pick<WorldRequest, 'isUnattended' | 'out'> = {},
 ): Promise<RealInput> {
   // A mistake in the case's options is reported before any server is started.
-  let workload = caseFor(options, kind);
-  const target = realTarget(options);
-  const { passwordFile, runTimeUs } = options;
-  const { plan, losses } = planOn(target, options);
-  const { checksTable, onEmbeddedStore } = capabilitiesOf(workload.name);
+  const { checksTable, onEmbeddedStore } = capabilitiesOf(caseFor(requested, kind).name);
+  const target = realTarget(requested);
+  const { passwordFile, runTimeUs } = requested;
+  const { plan, losses } = planOn(target, requested);
+  const say = (text: string): void => observer.say(text);
   const world = await openWorld({
     target,
     passwordFile,
     plan,
     checksTable,
     isUnattended,
-    evidence: options,
-    checkServer(version, connections) {
-      workload = caseOnServer(options, kind, version, connections, isUnattended);
-    },
-    say: (text) => observer.say(text),
+    out,
+    evidence: requested,
+    checkServer: (version, connections) =>
+      caseOnServer(requested, kind, version, connections, isUnattended),
+    say,
     stopping: () => observer.stopping() || observer.finishing?.() === 'interrupt',
   });
+  const fitted = await withFittedLoad(requested, world.source, say).catch(
+    async (error: unknown) => {
+      await world.stop();
+      throw error;
+    },
+  );
+  const options = isUnattended ? withKnownPanic(fitted, world.version) : fitted;
+  const workload = caseOnServer(options, kind, world.version, world.source.room, true);
   if (onEmbeddedStore && world.version.hasEmbeddedStore)
     observer.say(`warning: ${onEmbeddedStore}`);
   const foreseen = [...losses, ...foreseenShortfalls(options, plan, world.omitted)];
@@ -66,11 +77,12 @@ export async function assembleTarget(
   const omitted = new Set(world.omitted.map(({ fault }) => fault));
   return {
     target,
+    options,
     cluster: world,
     faults: world,
     version: world.version.name,
     build: world.version.build,
-    ...observersOf(world, target, options, foreseen),
+    ...observersOf(world, target, options, foreseen, say),
     ...panicPolicyOf(options),
     server: accessFor(workload, world, target, options),
     expectedFindings: options.expectedFindings,

@@ -4,6 +4,7 @@ import { ConnectionLost, SqlError } from '../../cluster/shared/errors.ts';
 import type { QueryResult, Session, SessionSource } from '../../cluster/shared/session.ts';
 import type { Address, ServerAddress } from '../settings/address.ts';
 import { readText } from '../settings/read-text.ts';
+import { SCANS_TABLE, type ScanProgress, whileProgressing } from './cluster/patient-scan.ts';
 import { slowOrDown, sqlCheck } from './health-checks.ts';
 import { HealthProbe } from './health-probe.ts';
 import { MysqlSession, type SessionOptions } from './mysql-session.ts';
@@ -34,6 +35,8 @@ export class MysqlSource implements SessionSource {
   room = 0;
   /** The default database of new sessions. */
   database: string | undefined = undefined;
+  /** Set after the heal, if PD can show the progress of a scan. */
+  scanProgress: ScanProgress | undefined = undefined;
   private initialSql: string | undefined = undefined;
   readonly optionsFor: (server: ServerAddress) => SessionOptions;
   private readonly servers: readonly SessionOptions[];
@@ -76,6 +79,8 @@ export class MysqlSource implements SessionSource {
     if (this.isClosed) close();
     const execute = async (sql: string): Promise<QueryResult> => {
       if (database === undefined) return opened.execute(sql);
+      if (this.scanProgress && SCANS_TABLE.test(sql))
+        return whileProgressing(sql, opened.executeWithin(sql, undefined), this.scanProgress);
       return opened.execute(withMarks(sql, database)).catch((error: unknown) => {
         // After a failover, the host name resolves to another server.
         if (error instanceof SqlError && READ_ONLY.has(error.code)) close();

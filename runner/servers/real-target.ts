@@ -86,7 +86,7 @@ function started(target: RunTarget, file: ClusterFile): RealTarget {
 
 function local(target: RunTarget, options: ServerOptions): RealTarget {
   rejectWindows();
-  const { fileText, notices, nodes } = localCluster(options);
+  const { fileText, notices, nodes, startAdvice } = localCluster(options);
   const servers = started(target, readClusterFile(FILES.servers, fileText));
   return {
     ...servers,
@@ -94,7 +94,7 @@ function local(target: RunTarget, options: ServerOptions): RealTarget {
     nodes,
     open(opening) {
       for (const notice of notices) opening.say(notice);
-      return servers.open(opening);
+      return servers.open({ ...opening, startAdvice });
     },
   };
 }

@@ -19,6 +19,7 @@ type RunObservers = Pick<
   | 'whyUnbreached'
   | 'afterSetup'
   | 'watchTimestamps'
+  | 'afterHeal'
   | 'afterFinalReads'
   | 'ofServers'
 >;
@@ -33,6 +34,7 @@ export function observersOf(
   { isDisposable }: RunTarget,
   options: RunOptions,
   foreseen: readonly string[],
+  say: (text: string) => void,
 ): RunObservers {
   const { product, name, hasEmbeddedStore } = world.version;
   const { ownsRegions, verifiesTransfers } = capabilitiesOf(options.case);
@@ -42,6 +44,7 @@ export function observersOf(
     isTidb && verifiesTransfers ? new VerificationWatch(world, options, isDisposable) : undefined;
   const journal = new TransactionJournal(() => world.nowUs());
   let timestamps: TimestampWatch | undefined;
+  const waiting = { nowUs: () => world.nowUs(), sleep: (us: number) => world.sleep(us), say };
   world.watcher = cluster;
   world.reports.onExecuted = (record) => verification?.add(record);
   return {
@@ -56,6 +59,10 @@ export function observersOf(
       await cluster?.start();
       if (verification) verification.startUs = world.nowUs();
     },
+    afterHeal() {
+      if (cluster === undefined || world.servers.pd === undefined) return;
+      world.source.scanProgress = { ...waiting, readFlow: () => cluster.readFlow() };
+    },
     async afterFinalReads() {
       await timestamps?.finish();
       const { servers, source } = world;
@@ -66,8 +73,7 @@ export function observersOf(
         pd: servers.pd,
         connect: () => source.connect(node++),
         nodeAt: (address) => servers.nodeAt?.(address),
-        nowUs: () => world.nowUs(),
-        sleep: (us) => world.sleep(us),
+        ...waiting,
       }).run();
     },
     ofServers(faults) {

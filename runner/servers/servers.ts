@@ -31,6 +31,10 @@ export type ServerOptions = Partial<Omit<RunOptions, 'passwordFile' | 'profile'>
 export interface Opening {
   /** The faults that may come; absent: any. */
   readonly plan?: FaultPlan | undefined;
+  /** Where a failed start leaves the servers' logs; absent: in the temporary folder. */
+  readonly out?: string | undefined;
+  /** Added to the message of a failed start. */
+  readonly startAdvice?: string | undefined;
   say(text: string): void;
   /** Whether the user has interrupted the command. */
   stopping?(): boolean;

@@ -18,11 +18,13 @@ import {
   type PlanRequest,
   PlanTooLarge,
 } from '../../nemesis/plan.ts';
+import { planWithAllTurns } from '../../nemesis/short-turns.ts';
 import { expand, Repeater } from '../../nemesis/templates.ts';
 import { aimsAtWork } from './defaults.ts';
 import { formatDuration } from './duration.ts';
 import { type RunOptions, topologyFor } from './options.ts';
 import { isOpenEnded } from './run-length.ts';
+import { targetOf } from './target.ts';
 
 /**
  * The plan that was given, or else the one generated from the nemeses, the topology and the seed.
@@ -33,7 +35,8 @@ export function decidePlan(options: RunOptions, nemeses = builtInNemeses(options
   if (options.plan !== undefined) return options.plan;
   if (isOpenEnded(options)) return { faults: [] };
   try {
-    return makePlan(requestOf(options, nemeses));
+    const request = requestOf(options, nemeses);
+    return targetOf(options).clock === 'wall' ? planWithAllTurns(request) : makePlan(request);
   } catch (error) {
     if (!(error instanceof PlanTooLarge)) throw error;
     throw new UsageError(

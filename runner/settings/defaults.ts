@@ -67,3 +67,10 @@ export function defaultsFor(run: RunSubject): Defaults {
   const hasNoFaults = faults === 'none' || faults === 'on request' || isBlindSearch;
   return { ...DEFAULTS, preset, ...(hasNoFaults && { nemeses: [] }) };
 }
+
+/** Whether the ledger's load follows from a measurement of its cluster, unless flags give it. */
+export function isFitted(run: RunSubject & Pick<Defaults, 'preset'>): boolean {
+  const { clock, topology } = targetOf(run);
+  const isScaleModel = capabilitiesOf(run.case).verifiesTransfers === true && run.preset === 'oom';
+  return isScaleModel && clock === 'wall' && topology === 'flags';
+}

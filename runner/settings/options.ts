@@ -5,6 +5,7 @@ import {
   CASES,
   capabilitiesOf,
   kindNamed,
+  LEDGER_PRESETS,
   type LedgerPreset,
   OPTIONS_OF_DEFINED,
   PRESET_SCALES,
@@ -18,7 +19,7 @@ import { ALL_NEMESES, findNemesis } from '../../nemesis/index.ts';
 import type { FaultPlan, NemesisMode } from '../../nemesis/plan.ts';
 import { ANY_SIZE, instanceNames, type Topology, topologyOf } from '../../nemesis/targets.ts';
 import { isCodeFile, isForeign } from './case-name.ts';
-import { DEFAULTS, defaultsFor } from './defaults.ts';
+import { DEFAULTS, defaultsFor, isFitted } from './defaults.ts';
 import { parseDefect } from './seeded-defects.ts';
 import {
   BACKGROUND_SETTINGS,
@@ -180,13 +181,25 @@ export function resolveOptions(
     bugs,
     ...setAmong(['maxReplicas'], settings),
     scaleDenominator: settings.scaleDenominator ?? PRESET_SCALES[preset],
-    caseOverrides: setAmong(settingsOfCase(caseName), settings),
+    caseOverrides: setAmong(settingsOfCase(caseName), {
+      ...loadOfScale(caseName, merged),
+      ...settings,
+    }),
     memory: memoryOverridesOf(settings, profile),
     ...(Object.keys(commit).length === 0 ? {} : { commit }),
     ...(Object.keys(background).length === 0 ? {} : { background }),
     ...(target.evidence === 'external' && setAmong(TARGET_SETTINGS, settings)),
     ...(application && { application }),
   };
+}
+
+/** An explicit scale replaces the measurement of the cluster, even if it is the preset's own. */
+function loadOfScale(caseName: string, settings: Settings & { preset: LedgerPreset }): Settings {
+  const { scaleDenominator } = settings;
+  if (scaleDenominator === undefined || !isFitted({ ...settings, case: caseName })) return {};
+  const { accounts, concurrency, transfersPerSecond = 0 } = LEDGER_PRESETS.oom(scaleDenominator);
+  // The flag, which the printed command has, takes only so many decimals.
+  return { accounts, concurrency, transfersPerSecond: Number(transfersPerSecond.toFixed(9)) };
 }
 
 /** `--tidb-version` selects the simulated behaviour, or else the binaries. */
@@ -289,7 +302,11 @@ function settingsOfCase(name: string): (keyof CaseOverrides)[] {
 }
 
 /** The values of a scale model, or of a simulated version, do not suit real servers. */
-const SIZED_FOR_SIMULATION = ['profile', ...MEMORY_SETTINGS, ...BACKGROUND_SETTINGS];
+export const SIZED_FOR_SIMULATION = [
+  'profile',
+  ...MEMORY_SETTINGS,
+  ...BACKGROUND_SETTINGS,
+] as const;
 
 /** The settings of a file that apply to a target: it may have been written for another. */
 export function settingsFor(target: RunTarget, file: Settings): Settings {

@@ -2,6 +2,7 @@ import { SECOND_US } from '../../base/time-units.ts';
 import { ISOLATION_LEVELS, PRIMARY_KEYS, READ_LOCKS, VERIFY_FROM } from '../../cases/index.ts';
 import { TXN_MODES } from '../../cases/txn-mode.ts';
 import { FINDING_KINDS } from '../../checker/contract/finding.ts';
+import { KNOWN_DEFECTS } from '../../checker/contract/known-defects.ts';
 import { namesFinding } from '../../checker/contract/signature.ts';
 import { NEMESIS_MODES } from '../../nemesis/plan.ts';
 import { ownAddress } from './address.ts';
@@ -109,8 +110,8 @@ const NAMES: Scalar<string> = { ...someText('a name'), placeholder: '<a,b,…>' 
 /** The name of a finding's folder is accepted too. */
 const SIGNATURES: Scalar<string> = {
   ...NAMES,
-  expected: `a signature that begins with its kind (${FINDING_KINDS.join(', ')})`,
-  parse: (text) => (namesFinding(text) ? text : undefined),
+  expected: `a signature that begins with its kind (${FINDING_KINDS.join(', ')}), or ${KNOWN_DEFECTS}`,
+  parse: (text) => (namesFinding(text) || text === KNOWN_DEFECTS ? text : undefined),
 };
 
 /** Key in the file, kind of value, help. The order is that of the help text. */
@@ -256,7 +257,7 @@ export const SETTINGS = {
   expectedFindings: {
     ...many(
       'expected-findings',
-      'signatures of findings on real servers that are shown, but do not fail a run',
+      `findings on real servers that are shown, but do not fail a run: signatures, or ${KNOWN_DEFECTS}`,
     ),
     scalar: SIGNATURES,
   },

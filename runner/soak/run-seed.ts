@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { countsAsFault } from '../../nemesis/fault-kinds.ts';
 import type { RunSummary } from '../../reports/model/run-summary.ts';
@@ -7,7 +8,7 @@ import { warn } from '../run/warn.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { replayCommand } from '../settings/replay-command.ts';
 import { decidingCheckOf } from '../store/deciding-check.ts';
-import { FILES, runsIn } from '../store/run-folder.ts';
+import { FILES, RunFolder, runsIn } from '../store/run-folder.ts';
 import { StoreError } from '../store/store-error.ts';
 import { findingOnDisk } from '../worker/finding-on-disk.ts';
 import {
@@ -130,7 +131,10 @@ function result(
   const end = summary?.endedEarly;
   const reason = end?.reason;
   const runDir = summary?.runDir ?? runsIn(out).at(-1) ?? out;
-  const ran = end === undefined ? options : stoppedAt(options, end);
+  // A run on real servers adds the options that depend on them.
+  const isSettled = summary?.servers !== undefined && existsSync(join(runDir, FILES.run));
+  const used = isSettled ? new RunFolder(runDir).readRecord().options : options;
+  const ran = end === undefined ? used : stoppedAt(used, end);
   return {
     ...finding,
     ...((reason === 'wall-time' || reason === 'interrupt') && { endedEarly: true }),

@@ -33,12 +33,16 @@ export class LocalMachine {
     writeFileSync(join(this.bin, program), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
   }
 
-  run(...flags: string[]): LocalRun {
+  get environment(): Readonly<Record<string, string>> {
     const { PATH } = process.env;
+    return { TMPDIR: this.tmp, PATH: `${this.bin}:${PATH}` };
+  }
+
+  run(...flags: string[]): LocalRun {
     const words = [PROGRAM, 'run', ...flags, '--target=local', '--json', '--seed=1'];
     const child = execa(process.execPath, words, {
       cwd: this.folder,
-      env: { TMPDIR: this.tmp, PATH: `${this.bin}:${PATH}` },
+      env: this.environment,
       reject: false,
     });
     onTestFinished(() => void child.kill('SIGKILL'));

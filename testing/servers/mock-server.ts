@@ -1,7 +1,8 @@
-import { appendFileSync, existsSync } from 'node:fs';
+import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { serveFailpoints, serveSql } from './mock-tidb.ts';
 import { recorded, recordedOfPd, recordedRegions } from './recordings.ts';
+import { configProblems } from './release-configs.ts';
 
 const [component, ...flags] = process.argv.slice(2);
 const flag = (name: string): string | undefined =>
@@ -36,7 +37,14 @@ function respond(method: string, path: string, body: string): unknown {
   };
 }
 
-if (!flags.includes('--version')) {
+const RELEASE = 'v8.5.5';
+
+if (flags.includes('--version') || flags.includes('-V')) {
+  process.stdout.write(`Release Version: ${RELEASE}\n`);
+} else {
+  const config = readFileSync(flag('--config') as string, 'utf8');
+  const [problem] = configProblems(String(component), RELEASE, config);
+  if (problem !== undefined) throw new Error(problem);
   if (component === 'tikv' && !existsSync(HAS_LEADER))
     throw new Error('failed to get timestamp from PD');
   const time = new Date()

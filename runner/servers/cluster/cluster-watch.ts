@@ -4,7 +4,7 @@ import type { Session } from '../../../cluster/shared/session.ts';
 import type { PlannedFault } from '../../../nemesis/fault.ts';
 import type { ArmedFault } from '../../../nemesis/inject/index.ts';
 import type { ClusterSample, ServersSummary } from '../../../reports/model/real-cluster.ts';
-import type { HexRange } from '../pd/pd-api.ts';
+import type { HexRange, PdRegion } from '../pd/pd-api.ts';
 import type { RealWorld } from '../real-world.ts';
 import { RegionJournal } from '../timestamps/region-journal.ts';
 import { tablesOfCase } from './case-tables.ts';
@@ -55,6 +55,11 @@ export class ClusterWatch {
     world.every(SPLIT_US, () => this.tendTables().catch(ignoreFailure));
   }
 
+  /** The bytes that each region of the workload has lately served; undefined without a view. */
+  async readFlow(): Promise<string | undefined> {
+    return (await this.view())?.map((region) => region.read_bytes).join();
+  }
+
   /** The final audit moves leaders itself, which is no effect of the run. */
   freeze(): void {
     this.isFrozen = true;
@@ -88,12 +93,17 @@ export class ClusterWatch {
 
   /** A PD without a leader has no view, and the previous one stays. */
   private async readRegions(): Promise<void> {
+    const view = await this.view();
+    if (view === undefined || this.isFrozen) return;
+    this.regions.update(view);
+    this.journal.update(view, this.stores, this.world.nowUs());
+  }
+
+  private async view(): Promise<PdRegion[] | undefined> {
     const { pd } = this.world.servers;
     const views =
       pd && (await Promise.all(this.ranges.map((range) => pd.regionsIn(range))).catch(() => []));
-    if (!views?.length || this.isFrozen) return;
-    this.regions.update(views.flat());
-    this.journal.update(views.flat(), this.stores, this.world.nowUs());
+    return views?.length ? views.flat() : undefined;
   }
 
   private async sample(): Promise<void> {

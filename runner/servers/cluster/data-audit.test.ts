@@ -40,6 +40,7 @@ async function audited(defect: Defect): Promise<string[]> {
     connect: async () => ({ execute, close() {} }) as Session,
     nodeAt: (address) => address,
     nowUs: () => nowUs,
+    say() {},
     async sleep(us) {
       nowUs += us;
     },

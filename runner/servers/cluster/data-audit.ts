@@ -35,6 +35,7 @@ export interface AuditedServers {
   nodeAt(address: string): string | undefined;
   nowUs(): number;
   sleep(us: number): Promise<void>;
+  say(text: string): void;
 }
 
 interface Retries {
@@ -60,6 +61,7 @@ export class DataAudit {
         stores: error,
       };
     }
+    this.cluster.say('final audit: reading all rows and indexes');
     const scans = await this.onEachTable('ADMIN CHECKSUM TABLE');
     // The other steps would wait for the same lock or region.
     if (scans.some(({ error }) => error)) return { atUs, scans, indexChecks: [], stores: [] };
@@ -90,6 +92,7 @@ export class DataAudit {
     const results: StoreChecksums[] = [];
     for (const { id, address } of await pd.stores()) {
       const store = this.cluster.nodeAt(address) ?? address;
+      this.cluster.say(`final audit: reading the replicas of ${store}`);
       const regions = await this.retried(() => this.requireLeaders(id, store), {
         patienceUs: LEADER_PATIENCE_US,
       });

@@ -150,7 +150,15 @@ export class RealConnection implements ObservedConnection {
   async report(execution: Promise<ExecutionRecord>): Promise<void> {
     const { record, ...times } = await this.observer.node.reports.timed(execution);
     const steps = this.parts.steps.recordOf(record.sql, record.quotaBytes);
-    await this.observer.add(this, { ...times, record: { ...steps, ...record } });
+    const { name: node } = this.observer.node;
+    const sent = {
+      sql: record.sql,
+      ...(node && { node }),
+      connection: Number(this.id),
+      beganUs: times.fromUs,
+      quotaBytes: record.quotaBytes,
+    };
+    await this.observer.add(this, { ...times, record: { ...steps, ...record, sent } });
   }
 
   /** Another session, because the statement's own may not survive it. */

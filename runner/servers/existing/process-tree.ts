@@ -1,5 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { signalGroup } from '../processes/signal-group.ts';
 
 /** Time that processes get to exit after each signal. */
 const GRACE_MS = 1000;
@@ -49,17 +50,6 @@ function isAlive(groups: ReadonlySet<number>): boolean {
   const processes = listProcesses();
   if (processes === undefined) return [...groups].some((group) => signalGroup(group, 0));
   return processes.some(({ group }) => groups.has(group));
-}
-
-/** Returns whether the group exists. */
-function signalGroup(group: number, signal: NodeJS.Signals | 0): boolean {
-  // These would address our own group, or every process.
-  if (!(group > 1)) return false;
-  try {
-    return process.kill(-group, signal);
-  } catch (error) {
-    return (error as NodeJS.ErrnoException).code === 'EPERM';
-  }
 }
 
 /** Without zombies, which nobody may reap in a container. Undefined where there is no `ps`. */

@@ -1,21 +1,30 @@
 /** Finds the servers' binaries. Wavetank downloads nothing. */
 import { homedir } from 'node:os';
 import { basename, join } from 'node:path';
+import { isSameReleaseLine } from '../../../base/releases.ts';
 import { UsageError } from '../../../base/usage-error.ts';
 import type { NodeKind } from '../../../cluster/shared/node-kind.ts';
 import { foldersIn } from '../../store/run-folder.ts';
 import { findProgram } from '../find-program.ts';
+import { reportedVersion } from './reported-version.ts';
 
 const COMPONENTS: readonly NodeKind[] = ['pd', 'tikv', 'tidb'];
 
+export interface ServerBinary {
+  readonly path: string;
+  /** As the binary reports it. */
+  readonly version?: string | undefined;
+}
+
 /** Without `storage`, TiDB runs on unistore. */
 export interface Binaries {
-  readonly tidb: string;
-  readonly storage?: { readonly pd: string; readonly tikv: string };
+  readonly tidb: ServerBinary;
+  readonly storage?: { readonly pd: ServerBinary; readonly tikv: ServerBinary };
 }
 
 /**
- * Each binary from the PATH, or else from TiUP. Throws a `UsageError` that names the missing ones.
+ * Each binary from the PATH, or else from TiUP: from the release line of the TiDB on the PATH if
+ * that is installed. Throws a `UsageError` that names the missing ones.
  *
  * @param version takes all three from TiUP, because one on the PATH would override it
  */
@@ -24,15 +33,28 @@ export function findBinaries(version: string | undefined, needsStorage: boolean)
     version === undefined ? findProgram(`${component}-server`) : undefined;
   const fromTiup = COMPONENTS.filter((component) => onPath(component) === undefined);
   const versions = fromTiup.map((component) => installedVersions(component, version));
-  const common = versions[0]?.find((each) => versions.every((list) => list.includes(each)));
+  const complete = versions[0]?.filter((each) => versions.every((list) => list.includes(each)));
+  const own = binaryAt(onPath('tidb'));
+  const common = complete?.find((each) => own && suits(each, own)) ?? complete?.[0];
   const paths = COMPONENTS.map((component) => {
     const chosen = common ?? versions[fromTiup.indexOf(component)]?.[0];
     return onPath(component) ?? (chosen && inTiup(component, chosen));
   });
-  const [pd, tikv, tidb] = paths;
+  const [pd, tikv, tidb] = paths.map(binaryAt);
   if (tidb && pd && tikv) return { tidb, storage: { pd, tikv } };
   if (tidb && !needsStorage) return { tidb };
   throw missing(needsStorage ? COMPONENTS.filter((_, i) => !paths[i]) : ['tidb'], version);
+}
+
+/** A build without a version is taken for master. */
+function suits(installed: string, { version }: ServerBinary): boolean {
+  return version === undefined
+    ? installed.includes('nightly')
+    : isSameReleaseLine(installed, version);
+}
+
+function binaryAt(path: string | undefined): ServerBinary | undefined {
+  return path === undefined ? undefined : { path, version: reportedVersion(path) };
 }
 
 function missing(components: readonly NodeKind[], version: string | undefined): UsageError {

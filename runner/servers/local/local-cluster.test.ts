@@ -2,10 +2,12 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { parse } from 'smol-toml';
 import { afterEach, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { ISSUE_RUN } from '../../../commands/reproduce/issue-32624.ts';
 import type { FaultPlan } from '../../../nemesis/plan.ts';
 import { planProblems } from '../../../nemesis/plan-problems.ts';
 import { TIPOCKET_NEMESES } from '../../../nemesis/tipocket.ts';
 import { wavetankIn } from '../../../testing/command-line.ts';
+import { configProblems, RELEASES } from '../../../testing/servers/release-configs.ts';
 import { temporaryFolder } from '../../../testing/temporary-folder.ts';
 import { decidePlan } from '../../settings/decide-plan.ts';
 import {
@@ -25,20 +27,27 @@ import { carryOver } from '../carry-over.ts';
 import { type ClusterFile, readClusterFile } from '../processes/cluster-file.ts';
 import { processProblem } from '../processes/process-problem.ts';
 import { realTarget, withNodesOf } from '../real-target.ts';
+import { withKnownPanic } from '../settled-options.ts';
 import { localCluster } from './local-cluster.ts';
 
 afterEach(() => {
   vi.unstubAllEnvs();
 });
 
-/** @param programs `tidb` on the PATH, or `tidb:v8.5.0` in TiUP's layout */
+/** @param programs `tidb` or `tidb=v8.5.0` on the PATH, or `tidb:v8.5.0` in TiUP's layout */
 function install(...programs: string[]): string {
   const root = temporaryFolder();
   for (const program of programs) {
-    const [component = '', version] = program.split(':');
-    const folder = version ? join(root, 'components', component, version) : join(root, 'my bin');
+    const [component = '', version = 'None'] = program.split(/[:=]/);
+    const folder = program.includes(':')
+      ? join(root, 'components', component, version)
+      : join(root, 'my bin');
     mkdirSync(folder, { recursive: true });
-    writeFileSync(join(folder, `${component}-server`), '', { mode: 0o755 });
+    writeFileSync(
+      join(folder, `${component}-server`),
+      `#!/bin/sh\necho 'Release Version: ${version}'`,
+      { mode: 0o755 },
+    );
   }
   vi.stubEnv('PATH', join(root, 'my bin'));
   vi.stubEnv('TIUP_HOME', root);
@@ -80,6 +89,46 @@ describe('the binaries', () => {
     expect(sources()).toEqual(['v8.5.10', 'v8.5.10', 'my bin']);
   });
 
+  test.each([
+    ['v7.5.3-12-g1234567', 'v7.5.7'],
+    ['v9.0.0-beta.2.pre-12-g1234567', 'v9.0.0-beta.2.pre-nightly'],
+    ['v8.4.0-this-is-a-placeholder', 'v9.0.0-beta.2.pre-nightly'],
+  ])('a TiDB that reports %s runs with PD and TiKV %s', (own, chosen) => {
+    install(`tidb=${own}`, ...['v7.5.7', 'v8.5.5', 'v9.0.0-beta.2.pre-nightly'].flatMap(release));
+    expect(sources()).toEqual([chosen, chosen, 'my bin']);
+  });
+
+  test.each([
+    ['v8.5.3', undefined],
+    ['v7.5.7', 'pd:v7.5.7 tikv:v7.5.7'],
+    ['v7.5.3-12-g1234567', 'pd:v7.5.x tikv:v7.5.x'],
+    ['v9.0.0-beta.2.pre-12-g1234567', 'pd:nightly tikv:nightly'],
+  ])('if TiDB %s does not start on v8.5.5, the advice is to install %s', (own, wanted) => {
+    install(`tidb=${own}`, ...release('v8.5.5'));
+    expect(localCluster(optionsOf()).startAdvice?.split('tiup install ')[1]).toBe(wanted);
+  });
+
+  test.each([
+    ['local', 'soak bank', 'tiup install pd:v7.5.1'],
+    ['local', 'reproduce 32624', 'tiup install tidb:v7.5.1'],
+    ['local', 'quota query.sql', 'tiup install tidb:v7.5.1'],
+    ['local', 'mutants', 'add --no-config'],
+    ['mysql://root@127.0.0.1:1', 'soak bank', 'add --target=mysql://root@127.0.0.1:1'],
+  ])(
+    'with "target: %s" in the configuration, %s does not simulate',
+    async (target, command, remedy) => {
+      const folder = install();
+      runOn('linux');
+      writeFileSync(
+        join(folder, 'harness.config.yaml'),
+        `target: ${target}\ncluster: { tidb-version: v7.5.1 }`,
+      );
+      writeFileSync(join(folder, 'query.sql'), 'CREATE TABLE t (a INT); SELECT a FROM t;');
+      const { exitCode, stderr } = await wavetankIn(folder, ...command.split(' '));
+      expect([exitCode, stderr]).toEqual([2, expect.stringContaining(remedy)]);
+    },
+  );
+
   test('an explicit version overrides the PATH, and stays in the printed command', () => {
     install('tidb', ...release('v8.5.0'), ...release('v8.5.5'), ...release('v9.0.0-alpha-nightly'));
     expect(sources({ profile: 'v8.5.0' })).toEqual(Array(3).fill('v8.5.0'));
@@ -107,6 +156,40 @@ describe('the binaries', () => {
     install('tidb');
     expect(Object.keys(fileOf({}, 'memory').servers)).toEqual(['tidb']);
     expect(localCluster(optionsOf({}, 'memory')).notices.join()).toContain('embedded storage');
+  });
+});
+
+describe('the releases', () => {
+  test.each(RELEASES)('%s accepts the syntax and every key of its files', (version) => {
+    install(`pd=${version}`, `tikv=${version}`, `tidb=${version}`);
+    const { servers } = fileOf({ tmpStorageQuotaBytes: 1024, maxStoreDownTimeUs: 60e6 });
+    const problems = Object.entries(servers).map(([component, { files }]) =>
+      configProblems(component, version, String(files['config.toml'])),
+    );
+    expect(problems).toEqual([[], [], []]);
+  });
+
+  test('a dotted key, and a key of a later release, would be noticed', () => {
+    expect(configProblems('tidb', 'v5.4.3', 'log.file.max-size = 1\ntemp-dir = "x"')).toEqual([
+      'not TOML 0.4: log.file.max-size = 1',
+      'unknown key: temp-dir',
+    ]);
+  });
+
+  test('a flag for a variable that the release lacks is refused before the start', () => {
+    install(...release('v5.4.3'));
+    expect(() => fileOf({ oomAction: 'log' })).toThrow(
+      '--oom-action: TiDB v5.4.3 has no tidb_mem_oom_action',
+    );
+  });
+
+  test.each<[string, Settings, string | undefined]>([
+    ['TiDB v7.5.7', {}, 'expect'],
+    ['TiDB v7.5.7', { knownPanic: 'fail' }, 'fail'],
+    ['TiDB v8.1.2', {}, undefined],
+  ])('a seed on %s with %j has --known-panic=%s', (name, settings, policy) => {
+    const version = { product: 'TiDB', name, hasEmbeddedStore: false } as const;
+    expect(withKnownPanic(optionsOf(settings), version).memory.knownPanic).toBe(policy);
   });
 });
 
@@ -195,6 +278,15 @@ describe('the faults', () => {
     );
     const aimed = faults.filter(({ after, fault }) => after && fault === 'kill');
     expect(new Set(aimed.map(({ target }) => target))).toEqual(new Set(['there', 'region-leader']));
+  });
+
+  test.each([20, 360, 600])("in %i s, each of the issue's nemeses has a turn", (seconds) => {
+    install('pd', 'tikv', 'tidb');
+    const given = optionsOf({ ...ISSUE_RUN, runTimeUs: seconds * 1e6 });
+    const options = withNodesOf(realTarget(given), given);
+    const plan = decidePlan(options);
+    expect(planProblems(plan, topologyFor(options), options.runTimeUs)).toEqual([]);
+    expect([...new Set(plan.faults.map(({ nemesis }) => nemesis))]).toEqual(ISSUE_RUN.nemeses);
   });
 
   test('without a proxy, the mix has no partition', () => {

@@ -1,21 +1,26 @@
+import { dependsOnRelease, firstReleaseWith, hasFeature } from '../../../base/releases.ts';
 import { SECOND_US } from '../../../base/time-units.ts';
 import { UsageError } from '../../../base/usage-error.ts';
 import { capabilitiesOf } from '../../../cases/index.ts';
 import { type Topology, topologyOf } from '../../../nemesis/targets.ts';
 import { DEFAULTS } from '../../settings/defaults.ts';
+import { VARIABLES } from '../../settings/options.ts';
 import { BYTES } from '../../settings/scalar.ts';
 import { NODE_COUNTS } from '../../settings/setting-groups.ts';
 import { SETTINGS } from '../../settings/settings.ts';
 import { MAX_COUNT } from '../processes/cluster-file.ts';
 import type { ServerOptions } from '../servers.ts';
-import { findBinaries } from './binaries.ts';
-import { type LocalSettings, localFileText } from './local-file.ts';
+import { findBinaries, type ServerBinary } from './binaries.ts';
+import { localFileText } from './local-file.ts';
+import type { LocalSettings } from './server-configs.ts';
+import { versionMismatch } from './version-mismatch.ts';
 
 /** TiDB raises a lower value to these, with only a warning. */
 const LEAST_GC_LIFETIME_US = 600 * SECOND_US;
 const LEAST_SERVER_LIMIT_BYTES = 512 * 2 ** 20;
 
-const PLACEHOLDERS = { tidb: 'tidb-server', storage: { pd: 'pd-server', tikv: 'tikv-server' } };
+const PLACEHOLDER: ServerBinary = { path: 'not-installed' };
+const PLACEHOLDERS = { tidb: PLACEHOLDER, storage: { pd: PLACEHOLDER, tikv: PLACEHOLDER } };
 
 export interface LocalCluster {
   readonly fileText: string;
@@ -23,6 +28,8 @@ export interface LocalCluster {
   readonly nodes: Topology;
   /** The lines that say what is being started. */
   readonly notices: readonly string[];
+  /** A likely reason if they do not start. */
+  readonly startAdvice: string | undefined;
 }
 
 /** Throws a `UsageError` for a missing binary, and for a setting that the servers would ignore. */
@@ -33,16 +40,20 @@ export function localCluster(options: ServerOptions): LocalCluster {
     ? PLACEHOLDERS
     : findBinaries(options.tidbVersion, needsStorage(options, settings));
   const { tidb, storage } = binaries;
+  rejectMissingVariables(settings, tidb);
   const notices = storage
     ? [
-        `starting ${settings.pd} × ${storage.pd}`,
-        `starting ${settings.tikv} × ${storage.tikv}`,
-        `starting ${settings.tidb} × ${tidb}`,
+        `starting ${settings.pd} × ${describe(storage.pd)}`,
+        `starting ${settings.tikv} × ${describe(storage.tikv)}`,
+        `starting ${settings.tidb} × ${describe(tidb)}`,
       ]
-    : [`starting ${tidb} alone, on its embedded storage; for a cluster: tiup install pd tikv`];
+    : [
+        `starting ${describe(tidb)} alone, on its embedded storage; for a cluster: tiup install pd tikv`,
+      ];
   return {
     fileText: localFileText(binaries, settings),
     notices,
+    startAdvice: versionMismatch(binaries),
     nodes: topologyOf(storage ? settings : { tidb: 1, tikv: 0, pd: 0 }),
   };
 }
@@ -72,4 +83,18 @@ function rejectOutOfRange(settings: LocalSettings): void {
   ) {
     throw new UsageError("--server-memory-limit: below TiDB's minimum: use 512MB or more");
   }
+}
+
+function rejectMissingVariables({ memory }: LocalSettings, { version }: ServerBinary): void {
+  for (const [name, variable] of Object.entries(VARIABLES)) {
+    if (!(name in memory) || !dependsOnRelease(variable) || hasFeature(version, variable)) continue;
+    const { flag } = SETTINGS[name as keyof typeof VARIABLES];
+    throw new UsageError(
+      `--${flag}: TiDB ${version} has no ${variable}: leave out this flag, or use ${firstReleaseWith(variable)} or later`,
+    );
+  }
+}
+
+function describe({ path, version }: ServerBinary): string {
+  return version === undefined || path.includes(version) ? path : `${path} (${version})`;
 }

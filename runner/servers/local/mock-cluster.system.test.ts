@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { LocalMachine } from '../../../testing/servers/local-machine.ts';
 import { systemProgram } from '../../../testing/servers/system-package.ts';
+import { RunFolder } from '../../store/run-folder.ts';
 import { readClusterFile, serversIn } from '../processes/cluster-file.ts';
 
 const POLLING = { timeout: 120_000, interval: 50 };
@@ -20,6 +21,8 @@ function planWith(machine: LocalMachine, ...faults: string[]): string {
 test('faults count as they were observed, and the result says which did not act', async () => {
   systemProgram('faketime', 'faketime');
   const machine = new LocalMachine('mock');
+  // As on macOS, which appends a flag for the leader of a session.
+  machine.install('ps', `echo "$('${systemProgram('ps', 'procps')}' "$@")s"`);
   // As the real one where ptrace is restricted.
   machine.install(
     'watchmaker',
@@ -97,6 +100,7 @@ test("the verification's quota falls from twice its need, unless one is given", 
     '--accounts=500',
     '--concurrency=2',
     '--interval=20ms',
+    '--transfers-per-second=4',
     '--run-time=3s',
     '--nemesis=none',
     '--quota-probe=off',
@@ -125,6 +129,25 @@ test("the verification's quota falls from twice its need, unless one is given", 
   expect(machine.leftovers()).toEqual([]);
 });
 
+test("the ledger's load is measured, printed and saved, except for what a flag gives", async () => {
+  const machine = new LocalMachine('mock');
+  const run = machine.run(
+    'ledger',
+    ...NODES,
+    '--accounts=300',
+    '--run-time=2s',
+    '--nemesis=none',
+    '--quota-probe=off',
+  );
+  const { summary, replayCommand } = await run.report();
+  expect(summary.verdict, summary.cause).toBe('valid');
+  const { caseOverrides } = new RunFolder(join(machine.folder, summary.runDir)).readRecord()
+    .options;
+  const flags = `--accounts=300 --concurrency=${caseOverrides.concurrency} --transfers-per-second=${caseOverrides.transfersPerSecond}`;
+  expect(run.stderr()).toContain(`using ${flags}`);
+  expect(replayCommand).toContain(flags);
+});
+
 test('an unplanned kill makes the run invalid, names the server, and keeps the data', async () => {
   const machine = new LocalMachine('mock');
   const run = machine.run(...BANK, '--run-time=5m', '--nemesis=shuffle-leader-scheduler');
@@ -149,7 +172,7 @@ test('an unplanned kill makes the run invalid, names the server, and keeps the d
 
 test.each(['SIGINT', 'SIGKILL'] as const)('%s during the start leaves nothing', async (signal) => {
   const machine = new LocalMachine('mock');
-  machine.install('tidb-server', 'exec sleep 600');
+  machine.install('tidb-server', '[ "$1" = -V ] || exec sleep 600');
   const run = machine.run(...BANK);
   await expect.poll(() => machine.pidsOf('tidb-0'), POLLING).toHaveLength(1);
   run.kill(signal);
@@ -157,7 +180,7 @@ test.each(['SIGINT', 'SIGKILL'] as const)('%s during the start leaves nothing', 
   await expect.poll(() => machine.leftovers(), POLLING).toEqual([]);
 });
 
-test('a failed start quotes the server, exits with 2, and leaves nothing', async () => {
+test('a failed start quotes the server, exits with 2, and leaves only the logs', async () => {
   const machine = new LocalMachine('mock');
   machine.install(
     'tikv-server',
@@ -166,5 +189,10 @@ test('a failed start quotes the server, exits with 2, and leaves nothing', async
   const run = machine.run(...BANK);
   expect((await run.ended).exitCode).toBe(2);
   expect(run.stderr()).toMatch(/tikv-\d did not start: exit code 1.*open file descriptors/s);
+  expect(run.stderr()).toMatch(
+    /TiDB v8.5.5, TiKV without a version and PD v8.5.5 .*tiup install pd:v8.5.5 tikv:v8.5.5/s,
+  );
+  const logs = join(machine.folder, /logs are in (.*)/.exec(run.stderr())?.[1] ?? '');
+  expect(readdirSync(logs)).toEqual(['pd-0.log', 'tikv-0.log', 'tikv-1.log']);
   expect(machine.leftovers()).toEqual([]);
 });

@@ -1,5 +1,6 @@
 /** Linux shows in `/proc` which process has a socket, also to a user without privileges. */
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
+import { unlessGone } from '../processes/unless-gone.ts';
 
 export interface OpenSocket {
   readonly localPort: number;
@@ -40,13 +41,4 @@ function filesOf(pid: number): string[] {
 
 function textOf(path: string): string {
   return unlessGone(() => readFileSync(path, 'latin1')) ?? '';
-}
-
-/** Processes exit and files are closed while they are being listed. */
-function unlessGone<T>(read: () => T): T | undefined {
-  try {
-    return read();
-  } catch {
-    return undefined;
-  }
 }

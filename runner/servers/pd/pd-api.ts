@@ -16,6 +16,8 @@ export interface PdRegion {
   /** Without a store while the region has no leader. */
   readonly leader?: Peer;
   readonly pending_peers?: readonly Peer[];
+  /** Between its last two heartbeats. */
+  readonly read_bytes?: number;
 }
 
 export interface PdStore {

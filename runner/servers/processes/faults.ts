@@ -30,7 +30,7 @@ export const PROCESS_FAULTS: Readonly<
       if (server.isTraced) return `the clock of ${server.name} is being set`;
       return void server.signal('SIGSTOP');
     },
-    isActive: () => processState(server.pid) === 'T',
+    isActive: () => isStopped(server.pid),
   }),
   partition: (server) => ({
     inject: () => void server.changeMembership('cut-off'),
@@ -79,9 +79,11 @@ function recovery(
   };
 }
 
-/** The state of a process as `ps` prints it (`T` is stopped); empty if there is none. */
-function processState(pid: number | undefined): string {
-  if (pid === undefined) return '';
+/** On macOS, flags follow the letter of the state: a detached process that is stopped is `Ts`. */
+function isStopped(pid: number | undefined): boolean {
+  if (pid === undefined) return false;
   const { stdout } = spawnSync('ps', ['-o', 'state=', '-p', String(pid)]);
-  return String(stdout ?? '').trim();
+  return String(stdout ?? '')
+    .trim()
+    .startsWith('T');
 }

@@ -5,11 +5,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { Guard } from './guard.ts';
-import { createWorkFolder, killOrphans } from './orphans.ts';
+import { createWorkFolder, killOrphans, WORK_FOLDER_VARIABLE } from './orphans.ts';
 
 /** A process that runs in a folder until it is killed, in its own process group. */
-function worker(cwd: string): ChildProcess {
-  return spawn('sleep', ['100'], { cwd, detached: true, stdio: 'ignore' });
+function worker(cwd: string, isServer = true): ChildProcess {
+  const env = { ...process.env, ...(isServer && { [WORK_FOLDER_VARIABLE]: cwd }) };
+  return spawn('sleep', ['100'], { cwd, env, detached: true, stdio: 'ignore' });
 }
 
 test('the guard kills the servers and removes their folder when its pipe closes', async () => {
@@ -28,7 +29,8 @@ test('servers whose run is gone are killed at the next start, and no others', as
   await once(owner, 'exit');
   const orphaned = mkdtempSync(join(tmpdir(), `wavetank-servers-${owner.pid}-`));
   const root = createWorkFolder();
-  const [orphan, ours, stranger] = [worker(orphaned), worker(root), worker(tmpdir())];
+  // The last is a user's shell, in which they read the logs.
+  const [orphan, ours, stranger] = [worker(orphaned), worker(root), worker(orphaned, false)];
   const ended = once(orphan, 'exit');
   expect(killOrphans()).toBe(1);
   expect(await ended).toEqual([null, 'SIGKILL']);

@@ -1,9 +1,12 @@
-import { mkdtempSync, readdirSync, readlinkSync, rmSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, readlinkSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { lives } from '../../store/live-process.ts';
+import { unlessGone } from './unless-gone.ts';
 
 const PREFIX = 'wavetank-servers-';
+/** Marks the processes that Wavetank has started. Its value is their work folder. */
+export const WORK_FOLDER_VARIABLE = 'WAVETANK_WORK_FOLDER';
 
 /** Creates a temporary folder whose name contains the ID of this process. */
 export function createWorkFolder(): string {
@@ -12,7 +15,7 @@ export function createWorkFolder(): string {
 
 /**
  * Kills servers that outlived their run and its guard, and removes their folders; returns how many
- * there were. They are recognised by their working directory, so this does nothing without /proc.
+ * there were. They are recognised by their environment, so this does nothing without /proc.
  */
 export function killOrphans(): number {
   const ours = namespaceOf('self');
@@ -20,7 +23,7 @@ export function killOrphans(): number {
   for (const pid of ours === undefined ? [] : readdirSync('/proc')) {
     const root = /^\d+$/.test(pid) && namespaceOf(pid) === ours ? orphanedRoot(pid) : undefined;
     if (root === undefined) continue;
-    process.kill(Number(pid), 'SIGKILL');
+    unlessGone(() => process.kill(Number(pid), 'SIGKILL'));
     roots.push(root);
   }
   for (const root of new Set(roots)) {
@@ -29,28 +32,19 @@ export function killOrphans(): number {
   return roots.length;
 }
 
-/** The work folder that a process runs in, if the Wavetank that created it is gone. */
+/** The work folder that a process was started for, if the Wavetank that created it is gone. */
 function orphanedRoot(pid: string): string | undefined {
-  const folder = linkAt(`/proc/${pid}/cwd`);
-  const base = join(tmpdir(), PREFIX);
-  if (folder?.startsWith(base) !== true) return undefined;
-  const [name, owner] = /^(?:(\d+)-)?\w{6}(?=[/ ]|$)/.exec(folder.slice(base.length)) ?? [];
-  // Older releases did not record the owner: it is gone if its guard has removed the folder.
-  const gone = owner === undefined ? folder.endsWith(' (deleted)') : !lives(Number(owner));
-  return name !== undefined && gone ? base + name : undefined;
+  const start = `${WORK_FOLDER_VARIABLE}=`;
+  const variables = unlessGone(() => readFileSync(`/proc/${pid}/environ`, 'utf8'))?.split('\0');
+  const root = variables?.find((variable) => variable.startsWith(start))?.slice(start.length);
+  if (root === undefined || root !== join(tmpdir(), basename(root))) return undefined;
+  const owner = ownerOf(basename(root));
+  return owner === undefined || lives(owner) ? undefined : root;
 }
 
 /** Processes in a container have their own IDs and folders. */
 function namespaceOf(pid: string): string | undefined {
-  return linkAt(`/proc/${pid}/ns/pid`);
-}
-
-function linkAt(path: string): string | undefined {
-  try {
-    return readlinkSync(path);
-  } catch {
-    return undefined;
-  }
+  return unlessGone(() => readlinkSync(`/proc/${pid}/ns/pid`));
 }
 
 /** The ID of the process that created a work folder. */

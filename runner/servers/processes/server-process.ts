@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { EventEmitter } from 'node:events';
 import { chownSync, closeSync, mkdirSync, openSync, rmSync, writeFileSync } from 'node:fs';
-import { delimiter, join } from 'node:path';
+import { delimiter, dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { execa, execaSync } from 'execa';
 import { UsageError } from '../../../base/usage-error.ts';
@@ -20,8 +20,10 @@ import { ClientLink } from './client-link.ts';
 import { fillIn, type ServerKind } from './cluster-file.ts';
 import type { Guard } from './guard.ts';
 import { LogExcerpt } from './log-excerpt.ts';
+import { WORK_FOLDER_VARIABLE } from './orphans.ts';
 import { LOOPBACK } from './reserve-ports.ts';
 import { RotatingTail } from './rotating-tail.ts';
+import { signalGroup } from './signal-group.ts';
 import { StartProgress } from './start-progress.ts';
 import { overrideConfig } from './tidb-config.ts';
 
@@ -252,7 +254,7 @@ export class ServerProcess {
 
   signal(signal: NodeJS.Signals): void {
     this.isPaused = signal === 'SIGSTOP';
-    if (this.pid !== undefined) process.kill(-this.pid, signal);
+    if (this.pid !== undefined) signalGroup(this.pid, signal);
   }
 
   drainLog(sink: (line: string) => void): void {
@@ -319,6 +321,7 @@ export class ServerProcess {
     const { kind, folder } = this.setup;
     const env: NodeJS.ProcessEnv = { ...process.env, PATH: PATHS, ...this.environment };
     for (const [name, text] of Object.entries(kind.environment)) env[name] = this.fill(text);
+    env[WORK_FOLDER_VARIABLE] = dirname(folder);
     return { env, cwd: folder, detached: true, ...this.account };
   }
 }

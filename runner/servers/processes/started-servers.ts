@@ -22,6 +22,7 @@ import type { Intent, Opening, OwnServer, Servers } from '../servers.ts';
 import type { ServerHistory } from '../unplanned-exits.ts';
 import { type ClusterFile, keepUpLimits, topologyOf } from './cluster-file.ts';
 import { GroupFaults, isOnClock } from './group-faults.ts';
+import { keepLogs } from './keep-logs.ts';
 import { killOrphans } from './orphans.ts';
 import { processProblem } from './process-problem.ts';
 import { LOOPBACK } from './reserve-ports.ts';
@@ -72,8 +73,10 @@ export class StartedServers implements Servers {
     try {
       await Promise.race([all.setUp(opening, over.signal), interruption(stopping, over.signal)]);
     } catch (error) {
+      await all.halt();
+      const explained = error instanceof UsageError ? all.withAdviceAndLogs(error, opening) : error;
       await all.stop();
-      throw error;
+      throw explained;
     } finally {
       over.abort();
     }
@@ -182,6 +185,11 @@ export class StartedServers implements Servers {
   async stop(): Promise<void> {
     await this.halt();
     await this.group.remove();
+  }
+
+  private withAdviceAndLogs({ message }: UsageError, { startAdvice, out }: Opening): UsageError {
+    const lines = [message, startAdvice, keepLogs(this.servers, out)];
+    return new UsageError(lines.filter((line) => line !== undefined).join('\n'));
   }
 
   private async startFirst(server: ServerProcess, { say, plan }: Opening): Promise<void> {

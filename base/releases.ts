@@ -1,0 +1,47 @@
+/**
+ * What depends on the release of a real server. It is decided by the version that the server
+ * reports, never by a flag or the name of a folder. The simulated versions are in
+ * `cluster/shared/profiles.ts`.
+ */
+
+type ReleaseLine = readonly [major: number, minor: number];
+
+/** The first release with each behaviour, system variable and configuration key, by its source. */
+const SINCE = {
+  'typed cancellation': [7, 6],
+  tidb_mem_oom_action: [6, 1],
+  tidb_enable_tmp_storage_on_oom: [6, 3],
+  tidb_server_memory_limit: [6, 4],
+  'temp-dir': [6, 3],
+  'reserve-raft-space': [6, 5],
+} as const satisfies Readonly<Record<string, ReleaseLine>>;
+
+export type ReleaseFeature = keyof typeof SINCE;
+
+export function dependsOnRelease(name: string): name is ReleaseFeature {
+  return name in SINCE;
+}
+
+/** @param version undefined for a build without one, which is taken for master */
+export function hasFeature(version: string | undefined, feature: ReleaseFeature): boolean {
+  return version === undefined || atLeast(version, SINCE[feature]);
+}
+
+export function firstReleaseWith(feature: ReleaseFeature): string {
+  return `v${SINCE[feature].join('.')}`;
+}
+
+/** Whether a version such as `v6.5.0` is at least `major.minor`. */
+export function atLeast(version: string, [major, minor]: ReleaseLine): boolean {
+  const [own, ownMinor] = releaseLineOf(version);
+  return own > major || (own === major && ownMinor >= minor);
+}
+
+export function isSameReleaseLine(a: string, b: string): boolean {
+  return releaseLineOf(a).join() === releaseLineOf(b).join();
+}
+
+export function releaseLineOf(version: string): ReleaseLine {
+  const [major = 0, minor = 0] = (/\d+\.\d+/.exec(version)?.[0] ?? '').split('.').map(Number);
+  return [major, minor];
+}
