@@ -9,6 +9,7 @@ type ReleaseLine = readonly [major: number, minor: number];
 /** The first release with each behaviour, system variable and configuration key, by its source. */
 const SINCE = {
   'typed cancellation': [7, 6],
+  tidb_txn_assertion_level: [6, 0],
   tidb_mem_oom_action: [6, 1],
   tidb_enable_tmp_storage_on_oom: [6, 3],
   tidb_server_memory_limit: [6, 4],

@@ -4,7 +4,7 @@ import { say } from '../rules/message.ts';
 import { type Check, defineCheck } from './check.ts';
 import { codeOf } from './contract/errors.ts';
 import { symptom } from './evidence-parts.ts';
-import { INDEX_MISMATCH } from './ledger/ledger-ops.ts';
+import { isIndexMismatch } from './ledger/ledger-ops.ts';
 
 /** The last attempt of a statement on one table. */
 export interface TableScan {
@@ -71,7 +71,7 @@ const INDEX_CHECK = defineCheck(
   (collector, { indexChecks, atUs }: ServerAudit) => {
     for (const { table, error } of indexChecks) {
       if (error === undefined) continue;
-      if (INDEX_MISMATCH.test(error)) {
+      if (isIndexMismatch(error)) {
         collector.add(atUs, () => ({
           message: say`${table} and one of its indexes differ${{ detail: say`: ${error}` }}`,
           evidence: symptom('ADMIN CHECK TABLE succeeds', error),

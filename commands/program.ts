@@ -13,6 +13,7 @@ import {
   withYes,
 } from './flags/setting-options.ts';
 import { withHelp } from './help/help.ts';
+import { withInitOptions } from './init/init-options.ts';
 import { withMutantsOptions } from './mutants/mutants-options.ts';
 import { withQuotaOptions } from './quota/quota-options.ts';
 import { withReportOptions } from './report/report-options.ts';
@@ -68,14 +69,7 @@ export function buildProgram(
   withReproduceOptions(add('reproduce <issue>'));
   withQuotaOptions(add('quota <query.sql>'));
   withServeOptions(add('serve'));
-  add('init')
-    .description(
-      'write harness.config.yaml and a nightly GitHub Actions workflow, unless they exist',
-    )
-    .option(
-      '--target <where>',
-      'sim, or local for a workflow that installs and tests real servers (default: sim)',
-    );
+  withInitOptions(add('init'));
   withOut(add('list [kind]'), '"out" and "target"')
     .description('list names, with one line about each')
     .option('--target <where>', 'with nemeses: say which of them run on these servers');

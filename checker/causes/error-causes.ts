@@ -6,6 +6,7 @@ import { say } from '../../rules/message.ts';
 import type { StatedViolation } from '../../rules/violation.ts';
 import { type CheckCollector, defineCheck, runCheck } from '../check.ts';
 import type { CheckResult } from '../checker.ts';
+import { alarmOfError } from '../contract/alarms.ts';
 import { codeOf, quotaEnding } from '../contract/errors.ts';
 import type { ErrorSummary } from './error-summary.ts';
 import type { Excuse, FaultPeriods } from './fault-periods.ts';
@@ -113,6 +114,7 @@ export class ErrorCauses {
 
   /** The checks of the case decide whether its SQL and its data deserve such an error. */
   private isAboutStatement({ sql, error }: FailedRequest): boolean {
+    if (alarmOfError(error) && !sql.startsWith('ADMIN CHECK')) return false;
     const code = codeOf(error);
     if (/^(?:COMMIT|BEGIN|ROLLBACK|)$/i.test(sql)) return DEFERRED_CHECKS.includes(code);
     return this.knowsCauses;

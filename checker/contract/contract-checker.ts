@@ -79,6 +79,15 @@ export function isPartlyDecided(record: ExecutionRecord): boolean {
 
 export const CONTRACT_CHECKS = Object.keys(EXAMINES) as readonly ContractCheck[];
 
+/** How well a run could see the exits of its servers. */
+export interface Uptime {
+  /** Servers whose exits are visible. */
+  readonly servers: number;
+  /** Why a crash may have been missed. */
+  readonly blindSpot?: string | undefined;
+  readonly note?: string | undefined;
+}
+
 export interface Expectations {
   /** Signatures that are shown, but do not fail a run. */
   readonly expectedFindings?: readonly string[] | undefined;
@@ -113,7 +122,15 @@ export class ContractChecker {
   add(record: ExecutionRecord, atUs: number, checks = CONTRACT_CHECKS): ContractProblem[] {
     const isAccepted = ({ symptom }: ContractProblem): boolean =>
       this.expectations.expectsKnownPanic === true && symptom === UNTYPED_CANCELLATION;
-    const problems = judge(record).filter((problem) => !isAccepted(problem));
+    const judged = judge(
+      record,
+      (problem) => isAccepted(problem) || this.groups.expects(problem, record),
+    );
+    const problems = judged.filter((problem) => !isAccepted(problem));
+    const listed = judged.map(signatureOf);
+    for (const problem of problems.length === 0 ? [] : judge(record, () => true))
+      if (!listed.includes(signatureOf(problem)) && problem.caveat === undefined)
+        this.groups.addConsequence(problem);
     for (const check of checks) {
       const hasProblem = problems.some(({ rule }) => checkOf(rule) === check);
       const isSkipped = !hasProblem && canSkip(check) && SKIPS[check](record);
@@ -124,7 +141,7 @@ export class ContractChecker {
     if (problems.length === 0) this.groups.addClean(record);
     for (const problem of problems) {
       const { rule, observed, caveat } = problem;
-      if (caveat === undefined && record.sent)
+      if (caveat === undefined && (record.sent ?? nodeOf(record)))
         cached(this.firsts, signatureOf(problem), () => ({ record, problem, atUs }));
       if (caveat === undefined) this.groups.add(problem, record, atUs);
       else this.leaveUndecided(checkOf(rule), `${under(record)}${observed}, but ${caveat}`);
@@ -141,18 +158,11 @@ export class ContractChecker {
   results(sources?: Sources): CheckResult[] {
     const all = this.groups.findings();
     const decide = (collector: CheckCollector, check: ContractCheck): number => {
-      const own = all.filter(({ rule }) => checkOf(rule) === check);
-      for (const finding of own.filter(({ isExpected }) => !isExpected)) {
-        // The earliest violation decides a verdict, so only the worst finding has a time.
-        const atUs = finding === all[0] ? finding.firstAtUs : NO_TIME;
-        collector.report(finding.rule, atUs, () => this.violationOf(finding));
-      }
       if (canSkip(check)) collector.skipped[check] += this.skipped.get(check) ?? 0;
       const cause = this.undecided.get(check);
       if (cause !== undefined) collector.inconclusive(cause);
       const isVisible = sources === undefined || noteSources(collector, check, sources);
-      if (own.length > 0)
-        collector.note = `expected: ${own.map((one) => one.signature).join('; ')}`;
+      this.report(collector, check, all);
       return isVisible ? (this.examined.get(check) ?? 0) : 0;
     };
     // Their other sub-rules need the trackers of the simulated cluster.
@@ -161,20 +171,67 @@ export class ContractChecker {
     );
   }
 
+  /** A crash is a violation even if no data is lost. */
+  uptimeResult({ servers, blindSpot, note }: Uptime): CheckResult {
+    const all = this.groups.findings();
+    const stayedUp = defineCheck('servers.stayed-up', (collector) => {
+      collector.note = note;
+      if (blindSpot !== undefined) collector.inconclusive(blindSpot);
+      return Math.max(servers, this.report(collector, 'servers.stayed-up', all));
+    });
+    return runCheck(stayedUp, undefined);
+  }
+
+  /** @param servers those whose responses or logs were seen */
+  alarmResult(servers: number): CheckResult {
+    const noAlarm = defineCheck('servers.no-alarm', (collector) => {
+      this.report(collector, 'servers.no-alarm', this.groups.findings());
+      return servers;
+    });
+    return runCheck(noAlarm, undefined);
+  }
+
+  /** Reports the findings of one check, and returns how many there are. */
+  private report(
+    collector: CheckCollector,
+    check: string,
+    all: readonly ContractFinding[],
+  ): number {
+    const own = all.filter(({ rule }) => checkOf(rule) === check);
+    for (const finding of own.filter(({ isExpected }) => !isExpected)) {
+      // The earliest violation decides a verdict, so only the worst finding has a time.
+      const atUs = finding === all[0] ? finding.firstAtUs : NO_TIME;
+      collector.report(finding.rule, atUs, () => this.violationOf(finding));
+    }
+    if (own.length > 0) collector.note = `expected: ${own.map((one) => one.signature).join('; ')}`;
+    return own.length;
+  }
+
   /** A finding shows its simplest execution. In a workload, its violation shows the first. */
   private violationOf(finding: ContractFinding): StatedViolation {
     const { signature, name, sql, firstAtUs } = finding;
     const first = [...this.firsts.values()].find(
-      ({ atUs, problem }) => atUs === firstAtUs && problem.rule === finding.rule,
+      ({ atUs, problem }) => atUs === firstAtUs && this.groups.resolve(problem) === signature,
     );
     const { expected, observed } = first?.problem ?? finding;
+    const node = first && nodeOf(first.record);
     const statement = first?.record.sent ?? { sql };
     return {
       message: say`${under(first?.record ?? finding)}${observed}${{ detail: say` (${signature})` }}`,
       variant: name,
-      evidence: { kind: 'symptom', expected, observed, ...(sql !== '' && { statement }) },
+      evidence: {
+        kind: 'symptom',
+        expected,
+        observed,
+        ...(sql !== '' && { statement }),
+        ...(node && { nodes: [node] }),
+      },
     };
   }
+}
+
+function nodeOf({ crash }: ExecutionRecord): string | undefined {
+  return crash && 'node' in crash ? crash.node : undefined;
 }
 
 /** For a case that reports a wrong result under its own rule: the variant that a finding has. */

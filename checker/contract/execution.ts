@@ -63,13 +63,28 @@ export interface LoggedPanic {
   readonly value: string;
   readonly stack: string;
   readonly connection?: string;
+  /** The source line of a panic in Rust, whose backtrace may have no symbols. */
+  readonly location?: string;
+}
+
+/** The end of a real server's process that no fault has caused. */
+export interface Crash extends LoggedPanic {
+  readonly node: string;
+  /** One sentence, with how it ended and what it logged. */
+  readonly description: string;
+}
+
+/** A log entry of the table in `alarms.ts`. */
+export interface LoggedAlarm {
+  readonly name: string;
+  readonly description: string;
 }
 
 /** The evidence from outside the connection. */
 export interface Aftermath {
   readonly panics?: readonly LoggedPanic[];
-  /** The end of the server's process. Its `message` is the exit status, if that is known. */
-  readonly crash?: LoggedPanic;
+  /** Its `message` is the exit status, if that is known. A `Crash` belongs to no statement. */
+  readonly crash?: LoggedPanic | Crash;
   /** The operators that logged a spill, even one of no bytes. */
   readonly spilledBy?: readonly string[];
   readonly leakedFiles?: number;
@@ -115,6 +130,7 @@ export function enforcementOf({
 export interface ExecutionRecord extends Observation, Aftermath {
   /** Empty for evidence that belongs to no known statement. */
   readonly sql: string;
+  readonly alarm?: LoggedAlarm;
   readonly scenario?: Scenario;
   /** The output of EXPLAIN. */
   readonly plan?: string;
@@ -155,6 +171,9 @@ export interface ExecutionRecord extends Observation, Aftermath {
   /** Why a correct server could have let it grow far beyond its quota. */
   readonly peakCaveat?: string;
 }
+
+/** The record of evidence that belongs to no known statement. */
+export const UNATTRIBUTED: ExecutionRecord = { sql: '', quotaBytes: 0, ending: 'interrupted' };
 
 /** The operation of a history whose value is an `ExecutionRecord`. */
 export const EXECUTION = 'execution';

@@ -1,7 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { ExecutionRecord, LoggedPanic } from './execution.ts';
 import { RunContract } from './run-contract.ts';
-import type { Scenario } from './scenario.ts';
 
 type Seen = Partial<ExecutionRecord>;
 
@@ -194,7 +193,7 @@ describe('the entry for the known defects of TiDB', () => {
   const CANCELED = { ending: 'failed', error: '1105 context canceled' } as const;
   const KILLED: Seen = {
     ...CANCELED,
-    scenario: { setup: [], settings: [], past: [], event: 'KILL' } as unknown as Scenario,
+    scenario: { setup: [], settings: [], past: [], sql: '', quotaBytes: 0, event: 'KILL' },
   };
 
   test('accepts them, keeps them visible, and does not add their bare signatures', () => {
@@ -204,7 +203,7 @@ describe('the entry for the known defects of TiDB', () => {
     expect(newOnes([VARIANCE, KILLED])).toHaveLength(2);
   });
 
-  test('fails for one execution that has the signature without the conditions, and shows it', () => {
+  test('fails for one execution without the conditions, and shows it', () => {
     const { findings } = summaryOf([KILLED, CANCELED, KILLED, KILLED], ALL);
     expect(findings).toMatchObject([{ isExpected: false, count: 4 }]);
     expect(findings[0]?.scenario).toBeUndefined();

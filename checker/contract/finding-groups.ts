@@ -39,6 +39,7 @@ const CLEARING_EXECUTIONS = 10;
 export class FindingGroups {
   private readonly groups = new Map<string, Group>();
   private readonly cleanAlone = new Map<string, number>();
+  private readonly consequences = new Set<string>();
   private readonly expectedNames: ReadonlySet<string>;
 
   /** @param expected signatures, or the names of their folders */
@@ -51,8 +52,7 @@ export class FindingGroups {
 
   add(problem: ContractProblem, record: ExecutionRecord, atUs: number): void {
     const signature = signatureOf(problem);
-    const accepted = this.expected.includes(KNOWN_DEFECTS) ? TIDB_DEFECTS : [];
-    const defects = accepted.filter((defect) => hasNeeds(this.exampleOf(problem, record), defect));
+    const defects = this.acceptedDefects(problem, record);
     const isAccepted = defects.some((defect) => isNamed(signature, defect));
     const first = { problem, record, hits: 0, isAccepted };
     const group = cached(this.groups, signature, () => ({
@@ -67,6 +67,19 @@ export class FindingGroups {
     group.latest = { ...first, hits };
     group.defects = group.defects.filter((defect) => defects.includes(defect));
     if (isEasier(group.latest, group.best)) group.best = group.latest;
+  }
+
+  /** Whether the configuration accepts a problem, whatever else the run finds. */
+  expects(problem: ContractProblem, record: ExecutionRecord): boolean {
+    return (
+      this.expectedNameOf(problem) !== undefined ||
+      this.acceptedDefects(problem, record).some((defect) => isNamed(signatureOf(problem), defect))
+    );
+  }
+
+  /** Notes what a panic hides for now, and will not hide once it is expected. */
+  addConsequence(problem: ContractProblem): void {
+    this.consequences.add(signatureOf(problem));
   }
 
   /** Notes an execution without a problem, which speaks for its operator if it has only one. */
@@ -111,17 +124,21 @@ export class FindingGroups {
         // Whoever has removed one of those lines from the list wants to hear of that signature.
         ...(finding.isExpected ? [] : signaturesOfSameDefect(finding)),
       ]);
-    return [...this.expected, ...new Set(found.filter((signature) => !this.isExpected(signature)))];
+    return [
+      ...this.expected,
+      ...new Set(
+        [...found, ...this.consequences].filter((signature) => !this.isExpected(signature)),
+      ),
+    ];
   }
 
   /** Another signature that explains the problem whichever suspect has caused it, or its own. */
   private known(problem: ContractProblem): string | undefined {
-    const { kind, former } = problem;
     const sufficient = sufficientSignatures(problem);
-    const stored = [...sufficient, ...(former ? [signatureOf({ kind, ...former })] : [])];
+
     const moreGeneral = sufficient.slice(0, sufficient.indexOf(signatureOf(problem)));
     return (
-      stored.find((signature) => this.isExpected(signature)) ??
+      this.expectedNameOf(problem) ??
       sufficient.find((signature) => isKnownAs(signature, this.groups.get(signatureOf(problem)))) ??
       moreGeneral.find((signature) => this.isNew(signature))
     );
@@ -153,6 +170,22 @@ export class FindingGroups {
 
   private isExpected(signature: string): boolean {
     return this.expectedNames.has(folderNameOf(signature));
+  }
+
+  private expectedNameOf(problem: ContractProblem): string | undefined {
+    const { kind, former } = problem;
+    const names = [
+      ...sufficientSignatures(problem),
+      ...(former ? [signatureOf({ kind, ...former })] : []),
+    ];
+    return names.find((signature) => this.isExpected(signature));
+  }
+
+  /** Those whose conditions an execution meets, if the configuration accepts the known defects. */
+  private acceptedDefects(problem: ContractProblem, record: ExecutionRecord): TidbDefect[] {
+    if (!this.expected.includes(KNOWN_DEFECTS)) return [];
+    const example = this.exampleOf(problem, record);
+    return TIDB_DEFECTS.filter((defect) => hasNeeds(example, defect));
   }
 
   /** Whether a signature was seen, and is not accepted as a known defect. */

@@ -3,6 +3,7 @@ import type { Scenario } from './scenario.ts';
 /** Worst first. */
 export const FINDING_KINDS = [
   'wrong result',
+  'inconsistency',
   'dead server',
   'session panic',
   'hang',
@@ -21,9 +22,11 @@ export type ContractRule =
   | 'quota.no-leak.files'
   | 'quota.no-leak.goroutines'
   | 'quota.enforced'
-  | 'quota.clean-cancel';
+  | 'quota.clean-cancel'
+  | 'servers.stayed-up'
+  | 'servers.no-alarm';
 
-/** One way in which an execution broke the contract. */
+/** One way in which an execution broke the contract, or a server failed. */
 export interface ContractProblem {
   readonly kind: FindingKind;
   readonly rule: ContractRule;
@@ -33,7 +36,7 @@ export interface ContractProblem {
   readonly suspects?: readonly string[];
   /** For a wrong result, what else those operators may need to return it. */
   readonly triggers?: readonly string[];
-  /** What its signature had up to 0.4.0, where that differs and names the same cause. */
+  /** Another name of the same cause, which users' lists of expected findings may have. */
   readonly former?: Pick<ContractProblem, 'symptom' | 'suspects'>;
   readonly expected: string;
   /** A clause that can stand alone. */
@@ -42,6 +45,9 @@ export interface ContractProblem {
   /** Why it may be no defect. It then makes a verdict unknown, and is no finding. */
   readonly caveat?: string | undefined;
 }
+
+/** Whether the user's configuration accepts a problem. */
+export type IsExpected = (problem: ContractProblem) => boolean;
 
 /** The executions with one signature. */
 export interface ContractFinding {

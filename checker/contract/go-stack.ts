@@ -3,6 +3,8 @@
 /** Packages moved into `pkg/` in v7.4. A signature is the same on both sides. */
 const TIDB_FUNCTION = /^github\.com\/pingcap\/tidb\/(?:pkg\/)?(.+)$/;
 
+const CLUSTER_FUNCTION = /^(?:github\.com\/tikv|go\.etcd\.io)\/(?!.*logutil\.)/;
+
 /** Code that every operator calls to track, wait or allocate, so that it tells no defects apart. */
 const PLUMBING =
   /^util(?:\/(?:memory|sqlkiller|channel|syncutil))?\.|^executor\/internal\/exec\.|^parser\/terror\.|PanicOnExceed/;
@@ -103,12 +105,21 @@ export function isPanicking(stack: string): boolean {
  * `executor/sortexec.(*SortExec).Close`.
  */
 export function tidbFrames(stack: string): string[] {
+  return framesBelowPanic(stack).flatMap((name) => TIDB_FUNCTION.exec(name)?.[1] ?? []);
+}
+
+/** The top frame of PD, of its etcd or of TiKV's client, as a signature has it. */
+export function topClusterFrame(stack: string): string | undefined {
+  return frameName(framesBelowPanic(stack).find((name) => CLUSTER_FUNCTION.test(name)));
+}
+
+function framesBelowPanic(stack: string): string[] {
   const functions = functionsOf(stack);
   // A blocked goroutine matters where it waits, even if that is in the handler of a panic.
   const origin = BLOCKED_HEADER.test(stack)
     ? -1
     : functions.findLastIndex((name) => PANIC_FRAME.test(name));
-  return functions.slice(origin + 1).flatMap((name) => TIDB_FUNCTION.exec(name)?.[1] ?? []);
+  return functions.slice(origin + 1);
 }
 
 /**

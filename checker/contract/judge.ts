@@ -7,6 +7,7 @@
  *     other statements on a real server    ─┼─▶ ExecutionRecord ─▶ judge ─▶ problems ─▶ findings
  *     the simulated nodes' own reports     ─┘   execution.ts      this file            by signature
  *
+ * A crash or an alarm of any real server is a record too, so every failure takes this one path.
  * Those on the left only observe. A record leaves out what its observer could not see, and the
  * judge concludes nothing from an absent field. `contract-checker.ts` counts what was examined and
  * groups the problems. The rules that need a node's memory trackers are in `checker/quota/`.
@@ -16,9 +17,10 @@ import { counted } from '../../base/counted.ts';
 import { ER } from '../../base/error-codes.ts';
 import { formatSize } from '../../base/size.ts';
 import { isClusterError, symptomsOfError } from '../causes/symptoms.ts';
+import { alarmOfError, alarmProblem } from './alarms.ts';
 import { codeOf, isRuntimeError, quotaEnding } from './errors.ts';
 import { type ExecutionRecord, hasResult, isBreaching } from './execution.ts';
-import { type ContractProblem, worstFirst } from './finding.ts';
+import { type ContractProblem, type IsExpected, worstFirst } from './finding.ts';
 import {
   hungStack,
   isPassiveWorker,
@@ -28,7 +30,14 @@ import {
   waitsForReader,
 } from './go-stack.ts';
 import { holdersAmong, spillActionsAmong, suspectsAmong } from './operators.ts';
-import { crashProblem, NO_PANIC, originalPanics, panicProblem } from './panics.ts';
+import {
+  closesConnection,
+  crashProblem,
+  hasValueOf,
+  NO_PANIC,
+  originalPanics,
+  panicProblem,
+} from './panics.ts';
 import type { SecondEvent } from './scenario.ts';
 import { DIFFERENT_ROWS, MISSING_ROWS, symptomOfText } from './signature.ts';
 import { triggersOf } from './triggers.ts';
@@ -36,21 +45,33 @@ import { triggersOf } from './triggers.ts';
 const MIB = 2 ** 20;
 const EXECUTOR = /^executor\b/;
 
-/** The problems of an execution, worst first. The consequences of a panic are not listed again. */
-export function judge(record: ExecutionRecord): ContractProblem[] {
-  if (record.crash !== undefined) return [crashProblem(record.crash)];
-  const panics = panicsOf(record);
-  const hasSessionPanic = panics.some(({ kind }) => kind === 'session panic');
+/**
+ * The problems of an execution, worst first. What may follow from a panic is not listed again,
+ * unless that panic is expected: then nobody would look at it.
+ */
+export function judge(
+  record: ExecutionRecord,
+  isExpected: IsExpected = () => false,
+): ContractProblem[] {
+  const crash = record.crash && crashProblem(record.crash);
+  const panics = crash && !isExpected(crash) ? [] : panicsOf(record, isExpected);
+  const causes = panics.filter((panic) => !isExpected(panic));
+  const isLossExplained =
+    panics.some(closesConnection) || causes.some(({ kind }) => kind === 'session panic');
+  const ofLiveServer = (): (ContractProblem | undefined)[] => [
+    lostSession(record, isLossExplained),
+    hang(record) ?? stall(record),
+    ...(causes.length === 0 ? leaks(record) : []),
+    unenforcedQuota(record),
+    untrackedMemory(record),
+    causes.length === 0 ? (wrongError(record) ?? earlyCancellation(record)) : undefined,
+  ];
   const problems = [
     wrongResult(record),
     partialWrite(record),
+    alarmProblem(record),
     ...panics,
-    lostSession(record, hasSessionPanic),
-    hang(record) ?? stall(record),
-    ...(panics.length === 0 ? leaks(record) : []),
-    unenforcedQuota(record),
-    untrackedMemory(record),
-    panics.length === 0 ? (wrongError(record) ?? earlyCancellation(record)) : undefined,
+    ...(crash ? [crash] : ofLiveServer()),
   ];
   return problems.filter((problem) => problem !== undefined).sort(worstFirst);
 }
@@ -93,17 +114,19 @@ function partialWrite({ contents, error, session }: ExecutionRecord): ContractPr
   };
 }
 
-/** The log has the stack, so a response counts only if the log shows nothing. */
-function panicsOf({ panics = [], error = '' }: ExecutionRecord): ContractProblem[] {
-  const value = error.replace(/^\d+ /, '');
-  const logged = originalPanics(panics);
-  if (logged.length > 0 || quotaEnding(error, true) !== 'panicked') return logged;
-  const problem = panicProblem({
+/** The log has the stack, so a response counts only if the log does not explain it. */
+function panicsOf(
+  { panics = [], error = '' }: ExecutionRecord,
+  isExpected: IsExpected,
+): ContractProblem[] {
+  const logged = originalPanics(panics, isExpected);
+  if (!logged.every(isExpected) || quotaEnding(error, true) !== 'panicked') return logged;
+  const response = {
     message: 'the response was a Go runtime error',
-    value,
+    value: error.replace(/^\d+ /, ''),
     stack: '',
-  });
-  return problem === undefined ? [] : [problem];
+  };
+  return originalPanics([...panics, response], isExpected);
 }
 
 function lostSession(record: ExecutionRecord, hasPanicked: boolean): ContractProblem | undefined {
@@ -319,6 +342,8 @@ function wrongError(record: ExecutionRecord): ContractProblem | undefined {
   const { ending, error, event, excuse, errorCaveat } = record;
   if (error === undefined || (ending !== 'failed' && ending !== 'cancelled')) return undefined;
   if (isClusterError(error) || (excuse && symptomsOfError(error).length > 0)) return undefined;
+  const isOfPanic = record.panics?.some((panic) => panicProblem(panic) && hasValueOf(panic, error));
+  if (isOfPanic || alarmOfError(error)) return undefined;
   // Without pressure, it may just be SQL that this version lacks.
   if (record.result === 'reference') return undefined;
   if (quotaEnding(error, false) || isRuntimeError(error) || isCausedBy(event, error))

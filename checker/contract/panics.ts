@@ -1,8 +1,8 @@
 /** The clause "no panic other than a known cancellation", which `explain` applies to logs too. */
 import { isIntendedPanic, logsQuotaPanic } from './errors.ts';
-import type { LoggedPanic } from './execution.ts';
-import type { ContractProblem } from './finding.ts';
-import { frameName, repeatedCloser, tidbFrames, topFrame } from './go-stack.ts';
+import type { Crash, LoggedPanic } from './execution.ts';
+import type { ContractProblem, IsExpected } from './finding.ts';
+import { frameName, repeatedCloser, tidbFrames, topClusterFrame, topFrame } from './go-stack.ts';
 import { symptomOfText } from './signature.ts';
 
 export const NO_PANIC = {
@@ -44,26 +44,67 @@ export function panicProblem({ message, value, stack }: LoggedPanic): ContractPr
 /**
  * The causes among the panics of one execution. After the first, its workers meet the state that it
  * has left, and outer recover sites log it again without a stack. The loss of the session is a
- * defect of its own, because a recovered panic must not end it.
+ * defect of its own, because a recovered panic must not end it. An expected panic causes no other.
  */
-export function originalPanics(panics: readonly LoggedPanic[]): ContractProblem[] {
-  const problems = panics.flatMap((panic) => panicProblem(panic) ?? []);
-  return [...new Set(problems.map(({ kind }) => kind))].map((kind) => {
-    const alike = problems.filter((problem) => problem.kind === kind);
-    return alike.find(({ stack }) => stack !== undefined) ?? (alike[0] as ContractProblem);
-  });
+export function originalPanics(
+  panics: readonly LoggedPanic[],
+  isExpected: IsExpected,
+): ContractProblem[] {
+  const originals: (readonly [LoggedPanic, ContractProblem])[] = [];
+  for (const panic of panics.toSorted((a, b) => Number(a.stack === '') - Number(b.stack === ''))) {
+    const problem = panicProblem(panic);
+    if (problem === undefined) continue;
+    const follows = ([earlier, cause]: (typeof originals)[number]): boolean => {
+      const isRepeated =
+        cause.symptom === problem.symptom ||
+        (panic.stack === '' && hasValueOf(earlier, panic.value));
+      return cause.kind === problem.kind && (isRepeated || !isExpected(cause));
+    };
+    if (!originals.some(follows)) originals.push([panic, problem]);
+  }
+  return originals.map(([, problem]) => problem);
 }
 
-export function crashProblem({ message, value, stack }: LoggedPanic): ContractProblem {
+/** Whether an error or a later log entry passes a panic on. Some recover sites log no value. */
+export function hasValueOf({ value }: LoggedPanic, text: string): boolean {
+  return text.includes(value.replace(/^runtime error: /, ''));
+}
+
+export function closesConnection({ kind, symptom }: ContractProblem): boolean {
+  return kind === 'session panic' && symptom !== UNTYPED_CANCELLATION;
+}
+
+export function crashProblem(crash: LoggedPanic | Crash): ContractProblem {
+  const { message, value, stack } = crash;
+  const facts = {
+    kind: 'dead server',
+    ...crashSymptom(crash),
+    ...(stack !== '' && { stack }),
+  } as const;
+  if ('node' in crash) {
+    const expected = `${crash.node} runs until a fault stops it`;
+    return { ...facts, rule: 'servers.stayed-up', expected, observed: crash.description };
+  }
+  const observed = `the server died: ${[withoutAdvice(value), message].filter(Boolean).join('; ')}`;
+  return { ...NO_PANIC, ...facts, observed };
+}
+
+/** Outside TiDB's own code, one place reports many failures, so the message counts too. */
+function crashSymptom({
+  message,
+  value,
+  stack,
+  location,
+}: LoggedPanic): Pick<ContractProblem, 'symptom' | 'former'> {
   // A recursion in shared code, such as the memory tracker, fills the stack and hides its caller.
   const recursion = value.includes('stack overflow') ? frameName(tidbFrames(stack)[0]) : undefined;
-  return {
-    ...NO_PANIC,
-    kind: 'dead server',
-    symptom: topFrame(stack) ?? recursion ?? symptomOfText(value || message),
-    observed: `the server died: ${[withoutAdvice(value), message].filter(Boolean).join('; ')}`,
-    ...(stack !== '' && { stack }),
-  };
+  const frame = topFrame(stack) ?? recursion;
+  if (frame !== undefined) return { symptom: frame };
+  const place = location?.split('/').slice(-2).join('/') ?? topClusterFrame(stack);
+  const text = symptomOfText(value || message);
+  if (place === undefined) return { symptom: text };
+  const withoutKeys = symptomOfText(value.replaceAll(/\b[\dA-F]{8,}\b/gi, 'N'));
+  return { symptom: `${place} ${withoutKeys}`, former: { symptom: text } };
 }
 
 /** A quota error without the advice and the connection id that follow its first sentence. */

@@ -15,6 +15,7 @@
  */
 
 import type { DifferingRows, InvolvedStatement } from '../../rules/evidence.ts';
+import { alarmOfError } from '../contract/alarms.ts';
 
 /** Names of the ledger's operations. */
 export const LEDGER_F = {
@@ -129,4 +130,6 @@ export interface ReadValue {
 export const CHECK_TABLE_FOUND = 'CHECK TABLE found:';
 
 /** Matches the errors by which a server reports that an index does not match its rows. */
-export const INDEX_MISMATCH = /^((8003|8133|8134|8138|8139|8140|8141|8223) |CHECK TABLE found:)/;
+export function isIndexMismatch(error: string): boolean {
+  return alarmOfError(error) !== undefined || error.startsWith(CHECK_TABLE_FOUND);
+}

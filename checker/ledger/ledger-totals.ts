@@ -8,7 +8,7 @@ import { involved, symptom } from '../evidence-parts.ts';
 import type { Op } from '../history.ts';
 import type { JoinedLedger } from './joined-ledger.ts';
 import type { LedgerLog } from './ledger-log.ts';
-import { INDEX_MISMATCH, type VerifyValue } from './ledger-ops.ts';
+import { isIndexMismatch, type VerifyValue } from './ledger-ops.ts';
 import type { Failures, VerificationLog } from './verification-log.ts';
 
 /** Every successful verification returned 0. */
@@ -149,7 +149,7 @@ export function checkIndexMatchesRecord(collector: CheckCollector, log: LedgerLo
   }
   if (isOk(last)) return 1;
   const { index, error = '', completedAtUs: atUs } = last;
-  if (INDEX_MISMATCH.test(error)) {
+  if (isIndexMismatch(error)) {
     collector.add(atUs, () => ({
       message: say`ADMIN CHECK TABLE found an index that does not match the rows: ${error}`,
       ops: [index],

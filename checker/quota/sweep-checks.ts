@@ -49,9 +49,10 @@ export function checkSweep(sweep: SweepEvidence): CheckedSweep {
     return note ? { note, ...check } : check;
   });
   const complete = runCheck(defineCheck('quota.sweep-complete', checkComplete), sweep);
+  const alarm = contract.alarmResult(1);
   const { groups } = contract;
   return {
-    checks: [...checks, complete],
+    checks: [...checks, ...(alarm.verdict === 'valid' ? [] : [alarm]), complete],
     findings: groups.findings(),
     expectedNext: groups.expectedNext(),
   };

@@ -7,7 +7,7 @@ import type { LoggedBreach } from './breach.ts';
 import type { EntryKind } from './entry-kind.ts';
 import type { Incident } from './incident.ts';
 import type { ReachedLimit } from './limit-error.ts';
-import { closesConnection, runtimeErrorOf } from './logged-problems.ts';
+import { losesSession, runtimeErrorOf } from './logged-problems.ts';
 
 /** Describes a breach, without any figure or ending that the log does not have. */
 
@@ -47,7 +47,7 @@ export function breachIncident(breach: LoggedBreach, node: string): Incident {
 
 /** The value of a panic that was no cancellation. */
 function bugOf({ panics, failure }: LoggedBreach): string | undefined {
-  const panic = panics.find((each) => !closesConnection(each));
+  const panic = panics.find((each) => !losesSession(each));
   return panic ? shortened(panic.value || panic.message, ERROR_CHARS) : runtimeErrorOf(failure);
 }
 
@@ -110,7 +110,7 @@ function resultOf(breach: LoggedBreach, ending: Ending): string {
     case 'killed':
       return error?.isPanic === true ? ' and was killed with a panic' : ' and was killed';
     case 'panicked':
-      if (breach.panics.some(closesConnection)) return ' and ended in a session panic';
+      if (breach.panics.some(losesSession)) return ' and ended in a session panic';
       return bugOf(breach) === undefined ? ' and panicked' : ' and hit a runtime error';
     case 'crashed':
       return ' and crashed the server';
@@ -206,8 +206,7 @@ function end(breach: LoggedBreach, ending: Ending): string {
   const logged = failure?.text('err')?.split('\n')[0]?.trim() ?? error?.text ?? '';
   const text = shortened(logged, ERROR_CHARS);
   if (ending === 'crashed') return text;
-  if (breach.panics.some(closesConnection))
-    return `the server closed the connection after: ${text}`;
+  if (breach.panics.some(losesSession)) return `the server closed the connection after: ${text}`;
   if (failure !== undefined) return `the client received: ${text || 'an error'}`;
   if (steps.has('client error')) return `a client reported: ${text}`;
   const signal = text === '' ? '' : `; the logged error was: ${text}`;

@@ -4,9 +4,10 @@ import { isRuntimeError } from '../../checker/contract/errors.ts';
 import type { LoggedPanic } from '../../checker/contract/execution.ts';
 import type { ContractProblem } from '../../checker/contract/finding.ts';
 import { judge } from '../../checker/contract/judge.ts';
-import { panicProblem, UNTYPED_CANCELLATION } from '../../checker/contract/panics.ts';
+import { closesConnection, panicProblem } from '../../checker/contract/panics.ts';
+import { crashOf, fatalCrashOf } from '../../runner/servers/evidence/crash-reports.ts';
 import type { LogEntry } from '../../runner/servers/evidence/log-entry.ts';
-import { crashOf, panicIn } from '../../runner/servers/evidence/panic-reader.ts';
+import { panicIn } from '../../runner/servers/evidence/panic-reader.ts';
 import type { LoggedBreach } from './breach.ts';
 import { isFatal } from './fatal-entry.ts';
 import { parseLimitError } from './limit-error.ts';
@@ -19,12 +20,12 @@ export function defectIn(entry: LogEntry): LoggedPanic | undefined {
   const panic = entry.has(MAY_HAVE_PANIC) ? panicIn(entry) : undefined;
   if (panic === undefined || panicProblem(panic) === undefined) return undefined;
   const isLimit = (parseLimitError(panic.value)?.limit ?? 'spill') !== 'spill';
-  return isLimit && !closesConnection(panic) ? undefined : panic;
+  return isLimit && !losesSession(panic) ? undefined : panic;
 }
 
-export function closesConnection(panic: LoggedPanic): boolean {
+export function losesSession(panic: LoggedPanic): boolean {
   const problem = panicProblem(panic);
-  return problem?.kind === 'session panic' && problem.symptom !== UNTYPED_CANCELLATION;
+  return problem !== undefined && closesConnection(problem);
 }
 
 /** The error of a failed statement, if it is a Go runtime error. */
@@ -35,8 +36,7 @@ export function runtimeErrorOf(failure: LogEntry | undefined): string | undefine
 }
 
 export function crashIn(entry: LogEntry): LoggedPanic {
-  if (isFatal(entry))
-    return { message: '', value: entry.message, stack: entry.whole('stack') ?? '' };
+  if (isFatal(entry)) return fatalCrashOf(entry);
   return crashOf((entry.text('text') ?? '').trim().split('\n'));
 }
 

@@ -1,8 +1,10 @@
-import type { LoggedPanic } from '../../checker/contract/execution.ts';
+import { type LoggedPanic, UNATTRIBUTED } from '../../checker/contract/execution.ts';
 import type { ContractProblem } from '../../checker/contract/finding.ts';
+import { judge } from '../../checker/contract/judge.ts';
 import { crashProblem } from '../../checker/contract/panics.ts';
 import type { LogEntry } from '../../runner/servers/evidence/log-entry.ts';
 import { CONNECTION_FIELDS } from '../../runner/servers/evidence/log-entry.ts';
+import { alarmIn, alarmIncident } from './alarm-incident.ts';
 import {
   LARGE_STATEMENT_BYTES,
   LoggedBreach,
@@ -14,7 +16,7 @@ import type { EntryKind } from './entry-kind.ts';
 import { isFatal } from './fatal-entry.ts';
 import type { Incident } from './incident.ts';
 import { fileErrorIn, type LimitError, limitErrorIn } from './limit-error.ts';
-import { closesConnection, crashIn, defectIn, runtimeErrorOf } from './logged-problems.ts';
+import { crashIn, defectIn, losesSession, runtimeErrorOf } from './logged-problems.ts';
 import { isAboutMemory, mentionsMemory } from './memory-mention.ts';
 import { killsTidb, OomKills, parseKillLine } from './oom-kills.ts';
 import { eventIncident, type ServerEvent } from './server-incident.ts';
@@ -79,10 +81,11 @@ export class ServerLogReader {
     const ms = entry.ms || this.nowMs || 0;
     if (Number.isNaN(this.firstMs)) this.firstMs = ms;
     this.releasePanics(ms);
+    this.readAlarm(entry, ms);
     const mayPanic = kind === undefined || kind === 'spill failed' || kind === 'failed';
     const panic = mayPanic ? defectIn(entry) : undefined;
     if (isFatal(entry)) this.readFatal(entry, ms);
-    else if (kind === 'failed' || (panic && closesConnection(panic)))
+    else if (kind === 'failed' || (panic && losesSession(panic)))
       this.readFailure(entry, ms, panic);
     else if (panic) this.panics.add({ panic, entry, ms, connection: connectionOf(entry) ?? '' });
     else if (kind === undefined) this.readOther(entry, ms);
@@ -140,6 +143,13 @@ export class ServerLogReader {
       default:
         this.readOther(entry, ms, kind);
     }
+  }
+
+  private readAlarm(entry: LogEntry, ms: number): void {
+    const name = alarmIn(entry);
+    if (name === undefined || isFatal(entry)) return;
+    const problems = judge({ ...UNATTRIBUTED, alarm: { name, description: entry.excerpt } });
+    this.findings.event(ms, () => alarmIncident(name, entry), problems);
   }
 
   /** An entry that matters only if it has a limit error, or mentions memory. */

@@ -60,7 +60,7 @@ test('all workflows pass actionlint, with ShellCheck', async () => {
   expect([stdout, exitCode]).toEqual(['', 0]);
 });
 
-test("the reason of a failed start is in the night's issue, and its logs in the artifact", async () => {
+test("the reason of a failed start is in the night's issue", async () => {
   const machine = await initialized('local');
   machine.install('pd-server', 'echo "no space left on device"; exit 1');
   expect((await step(machine, 'short runs', { SEEDS: '1', SHORT_FOR: '1m' })).exitCode).toBe(2);

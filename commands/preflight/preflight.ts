@@ -99,9 +99,9 @@ class Preflight {
     } finally {
       await this.cleanUp();
     }
-    for (const { verdict, cause } of servers.findings?.() ?? []) {
-      if (verdict !== 'valid') rows.push(failed('crashes', cause));
-    }
+    const { crashes = [], blindSpot } = servers.uptime?.() ?? {};
+    rows.push(...crashes.map(({ description }) => failed('crashes', description)));
+    if (blindSpot !== undefined) rows.push(failed('crashes', blindSpot));
     return rows;
   }
 

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { kindOf } from '../../runner/report/memory-line-kinds.ts';
 import { BREACH_LOG as LOG } from '../../testing/samples/sample-breach.ts';
+import { missingKinds } from './issue-log.ts';
 import { fieldOf, runsOf } from './memory-lines.ts';
-import { missingKinds } from './reproduce.ts';
 
 describe('the lines of a breach', () => {
   test('are classified by TiDB’s messages', () => {

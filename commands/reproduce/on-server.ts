@@ -1,36 +1,31 @@
-import { SECOND_US } from '../../base/time-units.ts';
 import { UsageError } from '../../base/usage-error.ts';
-import { createLedger, DROP_TABLE, insertAccounts, VERIFY } from '../../cases/ledger/ledger-sql.ts';
-import { failureText } from '../../cases/responses.ts';
-import { quotaEnding } from '../../checker/contract/errors.ts';
+import { createLedger, DROP_TABLE, insertAccounts } from '../../cases/ledger/ledger-sql.ts';
 import { cancelsWithoutPanic } from '../../checker/quota/quota-evidence.ts';
-import { SqlError } from '../../cluster/shared/errors.ts';
 import type { Session } from '../../cluster/shared/session.ts';
+import type { LineRun, Reproduction } from '../../reports/model/reproduction.ts';
 import { openWorld } from '../../runner/servers/open-world.ts';
 import type { RealTarget } from '../../runner/servers/real-target.ts';
 import type { RealWorld } from '../../runner/servers/real-world.ts';
 import type { Incident, IncidentEnding } from '../explain/incident.ts';
-import { incidentsIn } from '../explain/incidents.ts';
+import { type QuotaTrial, verifyUnderFallingQuotas } from './falling-quotas.ts';
+import { comparedWithIssue, missingKinds } from './issue-log.ts';
 
 /**
  * Issue 32624 on a real TiDB: its table, its statement, and a quota below the statement's need. The
  * server's own log shows how it reacts.
  */
 
-const ACCOUNTS = 100_000;
+const ACCOUNTS = 25_000;
 const ROWS_EACH = 4;
 const BATCH = 1000;
 const LOADERS = 4;
-const QUOTA = 40 * 2 ** 20;
-const MIN_QUOTA = 2 ** 20;
-/** The log lags behind the response. */
-const LOG_DELAY_US = SECOND_US;
 
 export interface ServerRequest {
   readonly issue: string;
   readonly target: RealTarget;
   readonly passwordFile: string | undefined;
   readonly stop: AbortSignal;
+  readonly out: string;
   say(text: string): void;
 }
 
@@ -39,7 +34,7 @@ export interface ServerReproduction {
   readonly schema: 'wavetank.reproduce-server/1';
   readonly issue: string;
   readonly version: string;
-  /** The first quota under which the statement failed, in bytes. */
+  /** The quota of the failed execution that the other fields describe, in bytes. */
   readonly quota: number;
   readonly ending: IncidentEnding;
   /** The client's error; empty if there was none. */
@@ -47,6 +42,12 @@ export interface ServerReproduction {
   readonly sessionUsable: boolean;
   /** From the server's log; empty if that is not available. */
   readonly incidents: readonly Incident[];
+  /** The lines of the issue's log, compared with `lines`; empty if the log is not available. */
+  readonly issueLog: Reproduction['issueLog'];
+  /** The lines about memory that the server logged. */
+  readonly lines: readonly LineRun[];
+  /** The `quota`, `ending` and `hasSpilled` of every execution, in order. */
+  readonly executions: readonly Pick<QuotaTrial, 'quota' | 'ending' | 'hasSpilled'>[];
   /** Whether the server behaved as expected of its version. */
   readonly asKnown: boolean;
 }
@@ -69,18 +70,37 @@ export async function reproduceOnServer(
     await fill(world, stop).catch((error: Error) => {
       throw new UsageError(`--target: the table could not be filled: ${error.message}`);
     });
-    for (let quota = QUOTA; !stop.aborted; quota /= 2) {
-      say(`running the verification under a quota of ${quota / 2 ** 20} MiB`);
-      const found = await verifyUnder(world, quota);
-      if (found.ending === 'answered' && quota > MIN_QUOTA) continue;
-      const version = world.version.name;
-      const asKnown = found.sessionUsable && isKnown(version, found.ending);
-      return { schema: 'wavetank.reproduce-server/1', issue, version, quota, ...found, asKnown };
-    }
-    return undefined;
+    const all = await verifyUnderFallingQuotas(world, request);
+    return stop.aborted ? undefined : summaryOf(issue, world.version.name, all);
   } finally {
     await world.stop();
   }
+}
+
+/** Shows an unexpected failure if there is one, or else the one that is most like the issue's. */
+function summaryOf(issue: string, version: string, all: readonly QuotaTrial[]): ServerReproduction {
+  const expected = cancelsWithoutPanic(version) ? 'cancelled' : 'panicked';
+  const isKnown = ({ ending, sessionUsable }: QuotaTrial): boolean =>
+    sessionUsable && ending === expected;
+  const [failure] = all
+    .filter(({ ending }) => ending !== 'answered')
+    .sort(
+      (a, b) =>
+        Number(isKnown(a)) - Number(isKnown(b)) ||
+        missingKinds(a.lines).length - missingKinds(b.lines).length ||
+        Number(b.hasSpilled) - Number(a.hasSpilled),
+    );
+  const shown = failure ?? (all.at(-1) as QuotaTrial);
+  const { hasSpilled: _, ...facts } = shown;
+  return {
+    schema: 'wavetank.reproduce-server/1',
+    issue,
+    version,
+    ...facts,
+    issueLog: shown.lines.length === 0 ? [] : comparedWithIssue(shown.lines),
+    executions: all.map(({ quota, ending, hasSpilled }) => ({ quota, ending, hasSpilled })),
+    asKnown: isKnown(shown),
+  };
 }
 
 /** The table of the issue: rows in insertion order, in several regions. */
@@ -107,43 +127,4 @@ async function fill({ source }: RealWorld, stop: AbortSignal): Promise<void> {
   });
   if (!stop.aborted) await first.execute('ANALYZE TABLE ledger_accounts');
   for (const session of [first, ...others]) session.close();
-}
-
-async function verifyUnder(world: RealWorld, quota: number) {
-  world.drainLogs(() => undefined);
-  const session = await world.source.connect();
-  await session.execute(`SET tidb_mem_quota_query = ${quota}`);
-  await session.execute('BEGIN');
-  const failure = await session.execute(VERIFY).then(
-    () => undefined,
-    (error: Error) => error,
-  );
-  const sessionUsable = await session.execute('SELECT COUNT(*) FROM ledger_accounts').then(
-    () => true,
-    () => false,
-  );
-  session.close();
-  await world.sleep(LOG_DELAY_US);
-  const lines: string[] = [];
-  world.drainLogs((_node, line) => lines.push(line));
-  return {
-    ending: endingOf(failure),
-    error: failure?.message ?? '',
-    sessionUsable,
-    incidents: incidentsIn(lines),
-  };
-}
-
-function endingOf(failure: Error | undefined): IncidentEnding {
-  if (failure === undefined) return 'answered';
-  if (!(failure instanceof SqlError)) return 'crashed';
-  const ending = quotaEnding(failureText(failure), true);
-  if (ending !== undefined) return ending;
-  throw new UsageError(
-    `--target: the verification failed, but not at its quota: ${failureText(failure)}`,
-  );
-}
-
-function isKnown(version: string, ending: IncidentEnding): boolean {
-  return ending === (cancelsWithoutPanic(version) ? 'cancelled' : 'panicked');
 }

@@ -53,6 +53,7 @@ async function reproduceCommandOnServer(
     target,
     passwordFile,
     stop: stop.signal,
+    out: await outOf(flags),
     say: (text) => sayFor(flags)(wrap(text)),
   }).finally(() => interrupt.dispose());
   if (report === undefined) return EXIT.unknown;

@@ -11,7 +11,8 @@ import { replayCommand } from '../../runner/settings/replay-command.ts';
 import { keepStderr, runInWorker } from '../../runner/worker/run-in-worker.ts';
 import { WorkerPool } from '../../runner/worker/worker-pool.ts';
 import type { WorkerProgram } from '../../runner/worker/worker-process.ts';
-import { ISSUE_LOG, type ScenarioColumn } from './issue-32624.ts';
+import type { ScenarioColumn } from './issue-32624.ts';
+import { comparedWithIssue, missingKinds } from './issue-log.ts';
 import { runsOf } from './memory-lines.ts';
 import type { ReproductionScenario } from './scenario.ts';
 import { reportOf } from './write-reproduction.ts';
@@ -68,10 +69,7 @@ export async function reproduce(request: ReproduceRequest): Promise<Reproduction
       `${first.title}: its log lacks the line "${labelOfKind(missing[0] as MemoryLineKind)}"`,
     );
   const reproduced = differences.length === 0;
-  const issueLog = ISSUE_LOG.map(([kind, detail]) => {
-    const found = !missing.includes(kind) && first.lines.some((line) => line.kind === kind);
-    return { kind, words: labelOfKind(kind), count: 1, detail, found };
-  });
+  const issueLog = comparedWithIssue(first.lines);
   const { seed, issue } = request;
   const schema = 'wavetank.reproduce/1';
   return {
@@ -133,19 +131,4 @@ function missingActions({ title, summary }: ColumnResult): string[] {
   return ['spill', 'cancel']
     .filter((wanted) => !actions.some((action) => action.endsWith(wanted)))
     .map((wanted) => `${title}: no statement had to ${wanted}`);
-}
-
-/**
- * The kinds of lines in the issue's log that a log lacks, from the first one that is missing or out
- * of order. The line about a slow coprocessor response is optional.
- */
-export function missingKinds(
-  lines: readonly { readonly kind: MemoryLineKind }[],
-): MemoryLineKind[] {
-  let at = 0;
-  for (const { kind } of lines) {
-    if (ISSUE_LOG[at]?.[0] === 'cop-process' && kind === ISSUE_LOG[at + 1]?.[0]) at++;
-    if (kind === ISSUE_LOG[at]?.[0]) at++;
-  }
-  return ISSUE_LOG.slice(at).map(([kind]) => kind);
 }

@@ -1,7 +1,10 @@
+import { counted } from '../../base/counted.ts';
+import { groupBy } from '../../reports/group-by.ts';
 import { painted, type TextOptions } from '../../reports/text/terminal.ts';
 import { wrap } from '../../reports/text/wrap.ts';
 import { bytes } from '../../reports/wording.ts';
 import { renderIncident } from '../explain/incident-text.ts';
+import { outcomeWords } from './falling-quotas.ts';
 import type { ServerReproduction } from './on-server.ts';
 
 const ENDINGS: Readonly<Record<ServerReproduction['ending'], string>> = {
@@ -13,10 +16,8 @@ const ENDINGS: Readonly<Record<ServerReproduction['ending'], string>> = {
 };
 
 /** How a server reacted: the incidents in its log, the client's error, and a summary line. */
-export function renderServerReproduction(
-  { version, quota, ending, error, sessionUsable, incidents, asKnown }: ServerReproduction,
-  options: TextOptions,
-): string {
+export function renderServerReproduction(report: ServerReproduction, options: TextOptions): string {
+  const { version, quota, ending, error, sessionUsable, incidents, asKnown } = report;
   const log =
     incidents.length > 0
       ? incidents.map(renderIncident).join('\n')
@@ -27,5 +28,21 @@ export function renderServerReproduction(
   const last = asKnown
     ? painted(options, 'valid', wrap(`✓ ${sum}, as expected of this version`))
     : painted(options, 'invalid', wrap(`✗ ${sum}, which is not expected of this version`));
-  return `${wrap(`${log}\n${client}`)}${last}\n`;
+  return `${wrap(`${log}\n${client}${comparisonOf(report)}${countsOf(report)}`)}${last}\n`;
+}
+
+function comparisonOf({ ending, issueLog }: ServerReproduction): string {
+  if (ending !== 'panicked' || issueLog.length === 0) return '';
+  const required = issueLog.filter(({ kind }) => kind !== 'cop-process');
+  const missing = required.find(({ found }) => !found);
+  if (missing !== undefined)
+    return `its log differs from the issue's: it lacks "${missing.words}" in its place\n`;
+  return `its log has the issue's lines, in order: ${required.map(({ words }) => words).join('; ')}\n`;
+}
+
+function countsOf({ executions }: ServerReproduction): string {
+  const parts = [...groupBy(executions, outcomeWords)].map(
+    ([words, alike]) => `${alike.length} ${words}`,
+  );
+  return `${counted(executions.length, 'verification')} under falling quotas: ${parts.join(', ')}\n`;
 }

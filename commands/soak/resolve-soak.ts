@@ -210,10 +210,7 @@ async function planOf(
   const flagged = { ...(await configuredTarget(flags)), ...parseSettings(rest) };
   const target = targetOf(flagged);
   const inFile = configuredFor(target, file.settings);
-  const ofFile =
-    flags.config === undefined
-      ? { ...withoutGenerated(inFile, named), ...ofRealServers(target, inFile) }
-      : inFile;
+  const ofFile = flags.config === undefined ? withoutGenerated(inFile, named, target) : inFile;
   const isOnWallClock = target.clock === 'wall';
   const settings = located({
     ...settingsFor(target, ofFile),
@@ -232,11 +229,9 @@ async function planOf(
   const pins = isPaced ? { ...SOAK_DEFAULTS.pacing, ...given } : given;
   const isFixed = runTimeUs !== undefined || application !== undefined;
   const fixed = isFixed ? { fromUs: options.runTimeUs, toUs: options.runTimeUs } : undefined;
-  const simulated = generatesLoad(named) ? ANY_RUNS : SOAK_DEFAULTS.runTime;
-  const workloads = target.topology === 'flags' ? LOCAL_RUNS : REAL_RUNS;
-  const real = capabilitiesOf(named).searchesMemory ? REAL_SEARCHES : workloads;
-  const usual = isOnWallClock ? real : simulated;
-  const range = parseFlag('run-time', RUN_TIME_RANGE, runTime) ?? fixed ?? usual;
+
+  const range =
+    parseFlag('run-time', RUN_TIME_RANGE, runTime) ?? fixed ?? usualRunTime(named, target);
   rejectLateDefects(options.bugs, range.toUs);
   if (application !== undefined && excludedNemeses.length > 0) {
     throw new UsageError('--exclude-nemesis does not work with an application: use --nemesis');
@@ -261,8 +256,7 @@ async function planOf(
       ? forLongRuns(generic)
       : generic;
   const checkDeterminism = flags.checkDeterminism === true;
-  const generated =
-    flags.config === undefined ? overriddenKeys(without(file.settings, ['target']), ofFile) : [];
+  const generated = flags.config === undefined ? overriddenKeys(file.settings, ofFile) : [];
   return {
     plan: fromProject(
       { case: named, swarm: await withGivenFaults(swarm, flags, options), checkDeterminism },
@@ -273,9 +267,10 @@ async function planOf(
   };
 }
 
-/** Seeds generate these only in the simulation. */
-function ofRealServers({ clock }: RunTarget, file: Settings): Settings {
-  return clock === 'wall' ? setAmong(SIZED_FOR_SIMULATION, file) : {};
+function usualRunTime(name: string, { clock, topology }: RunTarget): Swarm['runTime'] {
+  if (clock === 'virtual') return generatesLoad(name) ? ANY_RUNS : SOAK_DEFAULTS.runTime;
+  if (capabilitiesOf(name).searchesMemory) return REAL_SEARCHES;
+  return topology === 'flags' ? LOCAL_RUNS : REAL_RUNS;
 }
 
 /** The file says which cluster its settings describe. */
@@ -332,19 +327,26 @@ async function realServers(
   };
 }
 
-function withoutGenerated(settings: Settings, caseName: string): Settings {
+function withoutGenerated(settings: Settings, caseName: string, { clock }: RunTarget): Settings {
   const generated = generatesLoad(caseName)
     ? SETTING_LIST.map(([name]) => name).filter(isGenerated)
     : SWARM_DIMENSIONS;
   const kept = Object.entries(settings).filter(([name]) => !generated.some((one) => one === name));
-  return Object.fromEntries(kept);
+  // On real servers, no seed generates the version or these limits.
+  return {
+    ...Object.fromEntries(kept),
+    ...(clock === 'wall' && setAmong(SIZED_FOR_SIMULATION, settings)),
+  };
 }
 
 /** Keys of the configuration file with non-default values that the soak ignores. */
 function overriddenKeys(all: Settings, kept: Settings): string[] {
   const defaults: Readonly<Record<string, unknown>> = DEFAULTS;
   const isGenerated = (name: SettingName): boolean =>
-    name in all && !(name in kept) && JSON.stringify(all[name]) !== JSON.stringify(defaults[name]);
+    name !== 'target' &&
+    name in all &&
+    !(name in kept) &&
+    JSON.stringify(all[name]) !== JSON.stringify(defaults[name]);
   return SETTING_LIST.filter(([name]) => isGenerated(name)).map(([, { key }]) => key.join('.'));
 }
 

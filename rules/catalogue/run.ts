@@ -61,6 +61,11 @@ export const RUN_RULES = declareRules(
       unit: 'server',
       component: 'server',
     },
+    'servers.no-alarm': {
+      text: 'no real TiDB, TiKV or PD reports inconsistent data or a failed assertion, in an error or in its log',
+      unit: 'server',
+      component: 'server',
+    },
     'servers.no-stuck-lock': {
       text: 'after the heal, no lock keeps a reader from any row or index entry of a started cluster',
       unit: 'table',

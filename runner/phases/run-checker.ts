@@ -5,6 +5,7 @@ import { QUORUM_CHECK, QuorumProgress } from '../../checker/causes/quorum-progre
 import { notExercised, runCheck, runChecks } from '../../checker/check.ts';
 import type { CheckResult, HistoryChecker } from '../../checker/checker.ts';
 import { worst } from '../../checker/checker.ts';
+import type { Uptime } from '../../checker/contract/contract-checker.ts';
 import { EXECUTION } from '../../checker/contract/execution.ts';
 import { comparisonIn } from '../../checker/contract/from-history.ts';
 import { type ContractSummary, RunContract } from '../../checker/contract/run-contract.ts';
@@ -63,7 +64,7 @@ export class RunChecker {
   private readonly timestamps: TimestampChecker | undefined;
   /** Only in a simulated run. */
   private readonly truth: TruthObservers | undefined;
-  /** On real TiDB servers; in a simulation, for a search or from the first execution on. */
+  /** On real servers; in a simulation, for a search or from the first execution on. */
   private contract: RunContract | undefined;
   /** Only if the number of replicas is known. */
   readonly quorum: QuorumProgress | undefined;
@@ -83,7 +84,7 @@ export class RunChecker {
       quota: new QuotaChecker({ version, expectsKnownPanic }),
     };
     this.truth?.inspection.memory().copyEventsTo(this.truth.quota.pending);
-    this.contract = (input.cluster.contract ?? input.server) && new RunContract(input);
+    this.contract = (input.cluster.uptime ?? input.server) && new RunContract(input);
     this.quorum = reports?.cluster.replicas
       ? new QuorumProgress(
           reports.periods,
@@ -97,7 +98,8 @@ export class RunChecker {
     this.truth?.outcomes.add(op);
     this.truth?.rows.add(op);
     // In a simulation the case's own check judges its comparisons, and shows the rows that differ.
-    const isJudged = this.truth === undefined ? this.contract !== undefined : op.f === EXECUTION;
+    const isJudged =
+      this.truth === undefined ? this.input.cluster.contract !== undefined : op.f === EXECUTION;
     const record = isJudged && comparisonIn(this.input.case.name, op);
     if (record && op.f === EXECUTION)
       this.contract?.observe(record, op.invokedAtUs, op.completedAtUs);
@@ -108,8 +110,11 @@ export class RunChecker {
 
   contractSummary(): ContractSummary | undefined {
     const { cluster, server } = this.input;
-    const summary =
-      (cluster.contract ?? server) && this.contract?.summary(cluster.contract?.sources());
+    const summary = this.contract?.summary(cluster.contract?.sources());
+    // Another database has no quota contract, but its crashes are findings too.
+    const hasCrashed =
+      this.truth === undefined && summary !== undefined && summary.findings.length > 0;
+    if (!(cluster.contract ?? server ?? hasCrashed)) return undefined;
     if (summary === undefined || this.truth === undefined) return summary;
     // For other statements than the search's, the seed repeats more than a script could.
     return { ...summary, findings: summary.findings.filter(({ scenario }) => scenario) };
@@ -132,7 +137,13 @@ export class RunChecker {
   soFar(): CheckResult[] {
     const { truth } = this;
     const ofHistory = [...(this.history.soFar?.() ?? []), ...(this.timestamps?.conclude() ?? [])];
-    if (truth === undefined) return [...this.quotaChecks(), ...ofHistory, ...this.causeChecks()];
+    if (truth === undefined)
+      return [
+        ...this.serverChecks({ servers: 0 }),
+        ...this.quotaChecks(),
+        ...ofHistory,
+        ...this.causeChecks(),
+      ];
     return [
       ...this.quotaChecks(),
       ...ofHistory,
@@ -171,6 +182,7 @@ export class RunChecker {
   /** The checks of the run itself, of the quota, and of the case. */
   conclude(end: PhasesEnd): CheckResult[] {
     const { truth } = this;
+    const uptime = this.input.cluster.uptime?.(end.faults);
     this.judgeRecords(true);
     this.contract?.conclude();
     const unbreached = this.input.whyUnbreached?.();
@@ -179,7 +191,8 @@ export class RunChecker {
       runCheck(COMPLETE_CHECK, end),
       ...(truth === undefined ? [] : [checkInvariants(end, truth.inspection.collector)]),
       ...runChecks(FAULT_CHECKS, end.faults),
-      ...(this.input.cluster.findings?.(end.faults) ?? []),
+      ...this.serverChecks(uptime),
+      ...(this.input.cluster.auditResults?.() ?? []),
       ...this.causeChecks(),
       ...this.quotaChecks(),
       ...this.history.conclude(),
@@ -202,6 +215,18 @@ export class RunChecker {
     }
   }
 
+  private serverChecks(uptime: Uptime | undefined): CheckResult[] {
+    const {
+      contract,
+      input: { cluster },
+    } = this;
+    const results = [
+      uptime && contract?.uptimeResult(uptime),
+      cluster.contract && contract?.alarmResult(cluster.nodes().length),
+    ];
+    return results.filter((result) => result !== undefined);
+  }
+
   private causeChecks(): CheckResult[] {
     const results = [
       this.input.reports?.errors.result(),
@@ -214,7 +239,7 @@ export class RunChecker {
   private quotaChecks(): CheckResult[] {
     const { truth, contract } = this;
     const ofNodes = truth && this.simulatedQuotaChecks(truth);
-    if (contract === undefined) return ofNodes ?? [];
+    if (contract === undefined || !(truth ?? this.input.cluster.contract)) return ofNodes ?? [];
     const hidden = QUOTA_CHECKS.map((check) => notExercised(check, NEEDS_TRACKERS));
     const results = new Map((ofNodes ?? hidden).map((result) => [result.name, result]));
     for (const result of contract.results(this.input.cluster.contract?.sources())) {

@@ -1,5 +1,5 @@
 import type { CheckResult } from '../../checker/checker.ts';
-import type { Sources } from '../../checker/contract/contract-checker.ts';
+import type { Sources, Uptime } from '../../checker/contract/contract-checker.ts';
 import type { SessionSource } from '../../cluster/shared/session.ts';
 import type { FaultRecord } from '../../nemesis/fault.ts';
 import type { FaultHost } from '../../nemesis/inject/index.ts';
@@ -32,8 +32,10 @@ export interface World extends Pick<FaultHost, 'nowUs'> {
   outagesSeen?(): readonly SeenOutage[];
   /** Only of real TiDB servers. */
   readonly contract?: ContractEvidence | undefined;
-  /** Results of the target's own checks, once the run is over. */
-  findings?(faults: readonly FaultRecord[]): readonly CheckResult[];
+  /** Once the run is over: reports the remaining crashes, and says how well they could be seen. */
+  uptime?(faults: readonly FaultRecord[]): Uptime | undefined;
+  /** Results of the final audit of real servers. */
+  auditResults?(): readonly CheckResult[];
   /** Cleans up after the run: pending sessions reject, servers started for it are stopped. */
   stop(): void | Promise<void>;
 }

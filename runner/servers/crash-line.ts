@@ -1,5 +1,3 @@
-import type { Crash } from '../../checker/run-checks.ts';
-
 /** The prefix that a log collector adds: `db-1  | `, `host tidb[7]: `, a timestamp. */
 const PREFIX = String.raw`(?:^|\| |\[\d+\]: |^\S+Z )`;
 
@@ -35,15 +33,4 @@ const QUOTED_CHARACTERS = 300;
 /** A FATAL entry has its whole stack in one line. */
 export function clipped(line: string): string {
   return line.length > QUOTED_CHARACTERS ? `${line.slice(0, QUOTED_CHARACTERS)}…` : line;
-}
-
-/**
- * Describes a crash from what is known of it.
- *
- * @param exit how the process ended: `exit code 1`
- */
-export function describeCrash(node: string, line: string | undefined, exit?: string): Crash {
-  const crashed = exit === undefined ? `${node} crashed` : `${node} crashed: ${exit}`;
-  if (line === undefined) return { node, description: crashed };
-  return { node, description: `${crashed}; its log says: ${clipped(line)}` };
 }

@@ -2,6 +2,7 @@ import { setImmediate } from 'node:timers/promises';
 import { UsageError } from '../../base/usage-error.ts';
 import { runChecks } from '../../checker/check.ts';
 import type { CheckResult } from '../../checker/checker.ts';
+import type { Uptime } from '../../checker/contract/contract-checker.ts';
 import {
   type RefusedResolution,
   refusedResolutionIn,
@@ -24,6 +25,7 @@ import type { HealthProbe } from './health-probe.ts';
 import type { MysqlSource } from './mysql-source.ts';
 import { keepData } from './processes/keep-data.ts';
 import type { SqlNode } from './reporting-session.ts';
+import { ServerFailures } from './server-failures.ts';
 import type { ServerVersion } from './server-info.ts';
 import type { Servers } from './servers.ts';
 import type { Cleanup, TestDatabase } from './test-database.ts';
@@ -50,6 +52,7 @@ export class RealWorld extends WallClock implements World, FaultSite {
   audit: ServerAudit | undefined = undefined;
   private refusal: RefusedResolution | undefined = undefined;
   readonly reports: ClientReports = new ClientReports(this);
+  private readonly failures = new ServerFailures(this.reports);
   readonly watch: FaultSite['watch'];
   private finalOutages: readonly FinalOutage[] = [];
   private readonly probes: readonly HealthProbe[];
@@ -107,8 +110,13 @@ export class RealWorld extends WallClock implements World, FaultSite {
       if (kind !== 'tikv' && kind !== 'pd') this.contract?.addCollectedLine(line);
       const atUs = this.usAt(nowMs - (ageOf(node, line) ?? 0));
       if (kind === 'tidb') this.refusal = refusedResolutionIn(line, atUs) ?? this.refusal;
+      this.failures.addLine(node, line, atUs);
       sink(node, line, atUs);
     });
+    // A search takes the exits of its server itself, so that they get their statements.
+    const isSearched = this.contract?.observers.some(({ isSerial }) => isSerial);
+    if (this.servers.own && !isSearched)
+      this.failures.addCrashes(this.servers.uptime?.().crashes ?? []);
   }
 
   outagesSeen(nowMs = performance.now()): readonly SeenOutage[] {
@@ -129,14 +137,17 @@ export class RealWorld extends WallClock implements World, FaultSite {
     if (down) throw new UsageError(`--target: ${down.name} does not respond: ${down.lastError}`);
   }
 
-  findings(faults: readonly FaultRecord[] = []): readonly CheckResult[] {
+  uptime(faults: readonly FaultRecord[]): Uptime | undefined {
     const exits = unplannedExits(this.finalOutages, faults);
-    return [
-      ...(this.servers.findings?.({ faults, exits }) ?? []),
-      ...(this.audit
-        ? runChecks(SERVER_AUDIT_CHECKS, { ...this.audit, refusal: this.refusal })
-        : []),
-    ];
+    const uptime = this.servers.uptime?.({ faults, exits });
+    this.failures.addCrashes(uptime?.crashes ?? [], exits);
+    return uptime;
+  }
+
+  auditResults(): readonly CheckResult[] {
+    return this.audit
+      ? runChecks(SERVER_AUDIT_CHECKS, { ...this.audit, refusal: this.refusal })
+      : [];
   }
 
   isGone(): boolean {

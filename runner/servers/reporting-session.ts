@@ -1,5 +1,7 @@
 import type { ResultDigest } from '../../cases/pressure/result-digest.ts';
 import { failureText, isRejection } from '../../cases/responses.ts';
+import { alarmOfError } from '../../checker/contract/alarms.ts';
+import { UNATTRIBUTED } from '../../checker/contract/execution.ts';
 import { ConnectionLost } from '../../cluster/shared/errors.ts';
 import { type FailedRequest, mayCommit } from '../../cluster/shared/failed-request.ts';
 import type { QueryResult } from '../../cluster/shared/session.ts';
@@ -100,10 +102,10 @@ function report(
   request: Omit<FailedRequest, 'node' | 'error' | 'untilUs'>,
 ): void {
   if (reports.isEnding) return;
-  reports.errors.add({
-    ...request,
-    node: name,
-    error: failureText(thrown),
-    untilUs: reports.cluster.nowUs(),
-  });
+  const [error, untilUs] = [failureText(thrown), reports.cluster.nowUs()];
+  reports.errors.add({ ...request, node: name, error, untilUs });
+  if (alarmOfError(error) === undefined) return;
+  const { sql, connection, fromUs } = request;
+  const sent = { sql, connection, beganUs: fromUs, ...(name && { node: name }) };
+  reports.records.push({ record: { ...UNATTRIBUTED, sql, error, sent }, fromUs, untilUs });
 }

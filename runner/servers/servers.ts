@@ -1,4 +1,5 @@
-import type { CheckResult } from '../../checker/checker.ts';
+import type { Uptime } from '../../checker/contract/contract-checker.ts';
+import type { Crash } from '../../checker/contract/execution.ts';
 import type { PlannedFault } from '../../nemesis/fault.ts';
 import type { FaultSite } from '../../nemesis/inject/index.ts';
 import type { FaultPlan } from '../../nemesis/plan.ts';
@@ -38,6 +39,10 @@ export interface Opening {
   say(text: string): void;
   /** Whether the user has interrupted the command. */
   stopping?(): boolean;
+}
+
+export interface ServersUptime extends Uptime {
+  readonly crashes: readonly Crash[];
 }
 
 /** A SQL server that Wavetank has started. */
@@ -90,5 +95,6 @@ export interface Servers {
   /** Ends the processes, and resolves to the folder with their data, which `stop` removes. */
   halt?(): Promise<string>;
   stop(): Promise<void>;
-  findings?(history?: ServerHistory): readonly CheckResult[];
+  /** Their crashes so far. Only those of started servers are complete before `stop`. */
+  uptime?(history?: ServerHistory): ServersUptime;
 }

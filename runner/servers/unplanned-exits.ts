@@ -2,20 +2,26 @@
 import { SECOND_US } from '../../base/time-units.ts';
 import { clockMs } from '../../base/virtual-time.ts';
 import { stopsServer } from '../../checker/causes/fault-table.ts';
-import type { Crash } from '../../checker/run-checks.ts';
+import type { Crash } from '../../checker/contract/execution.ts';
 import type { FaultRecord } from '../../nemesis/fault.ts';
 import type { SeenOutage } from '../phases/outages.ts';
+import { silentCrash } from './evidence/crash-reports.ts';
 
 export interface FinalOutage extends SeenOutage {
   /** Whether the server was still down when the run ended. */
   readonly lasts: boolean;
 }
 
+export interface UnplannedExit extends Crash {
+  /** When it stopped responding. */
+  readonly atUs: number;
+}
+
 /** What a run has seen of its servers from outside. */
 export interface ServerHistory {
   readonly faults: readonly FaultRecord[];
   /** The earliest first. */
-  readonly exits: readonly Crash[];
+  readonly exits: readonly UnplannedExit[];
 }
 
 /** A health check may have begun this long before its server went down. */
@@ -33,7 +39,7 @@ export function mayStop({ fault, hit, crowdedOut }: FaultRecord, node: string): 
 export function unplannedExits(
   outages: readonly FinalOutage[],
   faults: readonly FaultRecord[],
-): Crash[] {
+): UnplannedExit[] {
   const isPlanned = ({ node, fromUs }: FinalOutage): boolean =>
     faults.some(
       (fault) =>
@@ -49,9 +55,11 @@ export function unplannedExits(
     .filter((outage) => hasExited(outage) && !isPlanned(outage))
     .sort((a, b) => a.fromUs - b.fromUs)
     .map(({ node, fromUs: atUs, lasts, why }) => ({
-      node,
       atUs,
-      variant: `${node} went down`,
-      description: `${node} went down at ${clockMs(atUs)} without a fault on it${lasts ? ', and stayed down' : ''}: ${why}`,
+      ...silentCrash(
+        node,
+        'went down',
+        `${node} went down at ${clockMs(atUs)} without a fault on it${lasts ? ', and stayed down' : ''}: ${why}`,
+      ),
     }));
 }

@@ -52,7 +52,7 @@ export interface FurtherFailure extends Signatures {
 }
 
 /**
- * The signatures of a run. Each finding of the quota contract names its own cause, so it is a
+ * The signatures of a run. Each finding names its own cause, so it is a
  * failure of its own. The other violations are taken for the symptoms of one.
  */
 export function signaturesOf(
@@ -105,7 +105,7 @@ function unreportedRules({ checks, headline }: Pick<RunSummary, 'checks' | 'head
 }
 
 export function isOfFinding(signature: string): boolean {
-  return signature.startsWith('quota.') && namesFinding(signature.split(': ')[1] ?? '');
+  return /^(?:quota|servers)\./.test(signature) && namesFinding(signature.split(': ')[1] ?? '');
 }
 
 /** Older releases stored no signature. Their headline, if they had one, names the violated rule. */

@@ -1,5 +1,5 @@
 /**
- * ADMIN CHECK and ADMIN CHECKSUM take as long as the table and the machine require, and respond only
+ * ADMIN CHECK and ADMIN CHECKSUM take as long as the machine requires, and respond only
  * at their end. So after the heal they have no time limit, as long as the stores report reads.
  */
 

@@ -14,6 +14,7 @@ import {
   hasResult,
   type LoggedPanic,
   symptomsOf,
+  UNATTRIBUTED,
 } from '../../../checker/contract/execution.ts';
 import type { Session } from '../../../cluster/shared/session.ts';
 import type { TimedRecord } from '../../phases/client-reports.ts';
@@ -30,9 +31,6 @@ const UNCLAIMED_US = 2 * SECOND_US;
 /** Each examination needs connections of its own. */
 const MAX_EXAMINATIONS = 8;
 const MAX_WAITING = 10_000;
-
-/** The record of evidence that belongs to no known statement. */
-const UNATTRIBUTED: ExecutionRecord = { sql: '', quotaBytes: 0, ending: 'interrupted' };
 
 export interface ObservedNode extends Omit<SqlNode, 'connect'> {
   connect(): Promise<Session>;
@@ -217,7 +215,11 @@ export class NodeObserver {
       if (hasLateLog || isOwn || connection === undefined || this.connections.has(connection))
         this.claims.add(panic, reports.cluster.nowUs());
     }
-    this.crash ??= crash;
+    // `ServerFailures` reads the logs that the run collects itself.
+    const isCollected = this.node.isExitChecked && (isOwn || hasLateLog);
+    for (const alarm of this.monitor.reader.takeAlarms())
+      if (!isCollected) this.report({ ...UNATTRIBUTED, alarm });
+    if (this.isSerial || !isCollected) this.crash ??= crash;
   }
 
   private report(record: ExecutionRecord): void {

@@ -53,7 +53,7 @@ export class RealContract implements ContractEvidence {
       const status = evidence.status && new StatusPort(evidence.status.address);
       await monitor.ignorePresent();
       const hasLateLog = !monitor.has('log') && servers.drainLogs !== undefined;
-      const traits = { hasLateLog, isOwn: !!request.own, isExitChecked: !!servers.findings };
+      const traits = { hasLateLog, isOwn: !!request.own, isExitChecked: !!servers.uptime };
       return { request, node, status, observer: new NodeObserver({ ...node, ...traits }, monitor) };
     };
     const watched: [WatchedServer, ...WatchedServer[]] = [await watch(0)];

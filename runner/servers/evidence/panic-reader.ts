@@ -1,15 +1,15 @@
 import { ER } from '../../../base/error-codes.ts';
 import { isRuntimeError, logsQuotaPanic, RUNTIME_ERROR } from '../../../checker/contract/errors.ts';
-import type { Aftermath, LoggedPanic } from '../../../checker/contract/execution.ts';
+import type { Aftermath, LoggedAlarm, LoggedPanic } from '../../../checker/contract/execution.ts';
 import { isPanicking } from '../../../checker/contract/go-stack.ts';
 import { ROW_CONTAINER } from '../../../checker/contract/operators.ts';
-import { isCrashLine } from '../crash-line.ts';
-import { CONNECTION_FIELDS, ERROR_FIELDS, LogEntry } from './log-entry.ts';
+import { CrashReports, crashOf } from './crash-reports.ts';
+import { CONNECTION_FIELDS, ERROR_FIELDS } from './log-entry.ts';
+import { alarmInLine } from './logged-alarms.ts';
+import { entryOf, type LoggedFields } from './logged-fields.ts';
 
 /** A cheap filter: most lines are of no interest. */
 const MAY_MATTER = /panic|Memory Quota!|memory exceeds quota, /i;
-
-const ENTRY_START = /\[\d{4}\/\d\d\/\d\d /;
 
 /** The operator of a spill, by the source file that logs it. */
 const SPILLERS: readonly (readonly [file: RegExp, operator: string])[] = [
@@ -26,12 +26,8 @@ const RELAYING = /^(?:command dispatched failed|kill initiated)$/;
 /** A FATAL entry from the main goroutine is of no statement. `servers.stayed-up` checks it. */
 const FAILED_START = /\\nmain\.main\\n/;
 
-const CRASH_LINES = 80;
-
-type Entry = Pick<LogEntry, 'message' | 'text' | 'whole'>;
-
 /** The recovered panic that an entry reports, whatever its value; undefined for any other entry. */
-export function panicIn(entry: Entry): LoggedPanic | undefined {
+export function panicIn(entry: LoggedFields): LoggedPanic | undefined {
   const { message } = entry;
   const value = (entry.text(...ERROR_FIELDS) ?? '').split('\n')[0]?.replace(/^"|"$/g, '') ?? '';
   const stacks = ['stack', 'stack trace', 'backtrace', 'errorVerbose', 'err'].map(
@@ -55,15 +51,13 @@ export function panicIn(entry: Entry): LoggedPanic | undefined {
 export class PanicReader {
   private panics: LoggedPanic[] = [];
   private readonly spilledBy = new Set<string>();
-  private crash: string[] = [];
+  private readonly crashes = new CrashReports();
+  private readonly alarms: LoggedAlarm[] = [];
 
   push(line: string): void {
-    if (
-      this.crash.length > 0
-        ? this.crash.length < CRASH_LINES
-        : isCrashLine(line) && !FAILED_START.test(line)
-    )
-      this.crash.push(line);
+    if (!FAILED_START.test(line)) this.crashes.add(line);
+    const alarm = alarmInLine('the server', line);
+    if (alarm !== undefined) this.alarms.push(alarm);
     const entry = MAY_MATTER.test(line) || RUNTIME_ERROR.test(line) ? entryOf(line) : undefined;
     if (entry === undefined) return;
     const panic = panicIn(entry);
@@ -73,52 +67,22 @@ export class PanicReader {
     if (operator !== undefined) this.spilledBy.add(operator);
   }
 
+  takeAlarms(): LoggedAlarm[] {
+    return this.alarms.splice(0);
+  }
+
   /** The evidence since the last call. */
   take(): Aftermath {
-    const { panics, crash } = this;
+    const { panics } = this;
+    const [crash] = this.crashes.reports.splice(0);
     const spilledBy = [...this.spilledBy];
     this.panics = [];
-    this.crash = [];
+
     this.spilledBy.clear();
     return {
       ...(panics.length > 0 && { panics }),
       ...(spilledBy.length > 0 && { spilledBy }),
-      ...(crash.length > 0 && { crash: crashOf(crash) }),
+      ...(crash && { crash: crashOf(crash) }),
     };
   }
-}
-
-/** Go prints the goroutine that crashed first. */
-export function crashOf([first = '', ...rest]: readonly string[]): LoggedPanic {
-  const entry = entryOf(first);
-  if (entry !== undefined)
-    return { message: '', value: entry.message, stack: entry.whole('stack') ?? '' };
-  const [stack = ''] = /^goroutine \d+.*(?:\n.+)*/m.exec(rest.join('\n')) ?? [];
-  return { message: '', value: first, stack };
-}
-
-function entryOf(line: string): Entry | undefined {
-  if (line.startsWith('{')) return jsonEntryOf(line);
-  const at = line.search(ENTRY_START);
-  return at < 0 ? undefined : new LogEntry(line.slice(at), '', '');
-}
-
-function jsonEntryOf(line: string): Entry | undefined {
-  let fields: Readonly<Record<string, unknown>>;
-  try {
-    // A connection id has up to 64 bits.
-    fields = JSON.parse(line.replaceAll(/(?<!\\)":(\d{16,})/g, '":"$1"'));
-  } catch {
-    return undefined;
-  }
-  const whole = (name: string): string | undefined =>
-    typeof fields[name] === 'object' ? JSON.stringify(fields[name]) : fields[name]?.toString();
-  // Docker wraps each line of a container.
-  const wrapped = whole('log');
-  if (wrapped !== undefined) return entryOf(wrapped.trimEnd());
-  return {
-    message: whole('message') ?? '',
-    whole,
-    text: (...names) => names.map(whole).find(Boolean),
-  };
 }

@@ -1,5 +1,4 @@
 import { tmpdir } from 'node:os';
-import type { CheckResult } from '../../../checker/checker.ts';
 import type { PlannedFault } from '../../../nemesis/fault.ts';
 import { parametersOf } from '../../../nemesis/fault-kinds.ts';
 import type { ArmedFault, NotNow } from '../../../nemesis/inject/index.ts';
@@ -15,7 +14,7 @@ import type { MysqlSource } from '../mysql-source.ts';
 import { PD_ROOT, PdApi, type SchedulerJournal } from '../pd/pd-api.ts';
 import { armPdFault, inspectPd, samplePdFaults } from '../pd/pd-faults.ts';
 import { addressOfMember, PdRoles } from '../pd/pd-roles.ts';
-import type { Intent, Servers } from '../servers.ts';
+import type { Intent, Servers, ServersUptime } from '../servers.ts';
 import type { ServerHistory } from '../unplanned-exits.ts';
 import { CommandFault } from './command-fault.ts';
 import { LogCollector } from './log-collector.ts';
@@ -162,8 +161,8 @@ export class ExistingServers implements Servers {
     return this.stopping;
   }
 
-  findings(history?: ServerHistory): readonly CheckResult[] {
-    return this.logs.findings(history);
+  uptime(history?: ServerHistory): ServersUptime {
+    return this.logs.uptime(history);
   }
 
   private async cleanUp(): Promise<void> {

@@ -1,8 +1,7 @@
-import { runCheck } from '../../../checker/check.ts';
-import type { CheckResult } from '../../../checker/checker.ts';
-import { type Crash, UPTIME_CHECK } from '../../../checker/run-checks.ts';
-import { describeCrash, isCrashLine } from '../crash-line.ts';
+import type { Crash } from '../../../checker/contract/execution.ts';
 import { type Diagnosis, failed, ok, skipped } from '../diagnosis.ts';
+import { CrashReports, describeCrash, silentCrash } from '../evidence/crash-reports.ts';
+import type { ServersUptime } from '../servers.ts';
 import { mayStop, type ServerHistory } from '../unplanned-exits.ts';
 import { ServerLog } from './server-log.ts';
 import { commandFor, type ExistingServer } from './servers-file.ts';
@@ -19,7 +18,7 @@ export class LogCollector {
   private readonly logs = new Map<string, ServerLog>();
   private readonly notes: string[] = [];
   private readonly restarted = new Set<string>();
-  private crash: Crash | undefined = undefined;
+  private readonly crashes: Crash[] = [];
   private blindSpot: string | undefined = undefined;
 
   constructor(
@@ -58,8 +57,9 @@ export class LogCollector {
         if (lines.length === 0) this.notes.push(`${name} logged nothing`);
         for (const line of lines) sink(name, line);
         if (!hasGap && lines.some((line) => BANNER.test(line))) this.restarted.add(name);
-        const crash = lines.find(isCrashLine);
-        if (crash !== undefined) this.crash ??= describeCrash(name, crash);
+        const found = new CrashReports();
+        for (const line of lines) found.add(line);
+        this.crashes.push(...found.reports.map((report) => describeCrash(name, report)));
       } catch (error) {
         this.blindSpot ??= `cannot read the log of ${name}: ${(error as Error).message}`;
       }
@@ -69,15 +69,18 @@ export class LogCollector {
   }
 
   /** Without a log, a crash shows only if a health probe has met it. */
-  findings({ faults, exits }: ServerHistory = { faults: [], exits: [] }): CheckResult[] {
-    const { blindSpot } = this;
-    const node = [...this.restarted].find((name) => !faults.some((fault) => mayStop(fault, name)));
-    const restart =
-      node === undefined
-        ? undefined
-        : { node, description: `${node} restarted without a fault on it` };
-    const crash = this.crash ?? exits[0] ?? restart;
-    const servers = Math.max(this.logs.size, Number(crash !== undefined));
-    return [runCheck(UPTIME_CHECK, { servers, crash, blindSpot, note: this.notes.join('; ') })];
+  uptime({ faults, exits }: ServerHistory = { faults: [], exits: [] }): ServersUptime {
+    const restarts = [...this.restarted]
+      .filter((name) => !faults.some((fault) => mayStop(fault, name)))
+      .map((node) => silentCrash(node, 'went down', `${node} restarted without a fault on it`));
+    const crashes = [...this.crashes];
+    for (const silent of [...exits, ...restarts])
+      if (!crashes.some(({ node }) => node === silent.node)) crashes.push(silent);
+    return {
+      servers: this.logs.size,
+      crashes,
+      blindSpot: this.blindSpot,
+      note: this.notes.join('; '),
+    };
   }
 }

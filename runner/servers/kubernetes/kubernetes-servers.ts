@@ -1,23 +1,22 @@
 import { connect } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { cached } from '../../../base/cached.ts';
 import { UsageError } from '../../../base/usage-error.ts';
-import { runCheck } from '../../../checker/check.ts';
-import type { CheckResult } from '../../../checker/checker.ts';
-import { type Crash, UPTIME_CHECK } from '../../../checker/run-checks.ts';
+import type { Crash } from '../../../checker/contract/execution.ts';
 import type { PlannedFault } from '../../../nemesis/fault.ts';
 import type { ArmedFault, NotNow } from '../../../nemesis/inject/index.ts';
 import type { FaultPlan } from '../../../nemesis/plan.ts';
 import { Interrupted } from '../../phases/interrupted.ts';
 import type { Address, ClusterAddress } from '../../settings/address.ts';
-import { describeCrash, isCrashLine } from '../crash-line.ts';
 import { type Diagnosis, failed, ok } from '../diagnosis.ts';
+import { CrashReports, describeCrash } from '../evidence/crash-reports.ts';
 import { faultsSupportedBy, sampleFault } from '../fault-support.ts';
 import { HealthProbe } from '../health-probe.ts';
 import type { MysqlSource } from '../mysql-source.ts';
 import { PdApi } from '../pd/pd-api.ts';
 import { armPdFault, inspectPd, samplePdFaults } from '../pd/pd-faults.ts';
 import { PdRoles } from '../pd/pd-roles.ts';
-import type { Intent, Servers } from '../servers.ts';
+import type { Intent, Servers, ServersUptime } from '../servers.ts';
 import { ApiServer, asUsageError, reasonOf } from './api-server.ts';
 import { chaosFor, listChaos } from './chaos-object.ts';
 import { experimentFor } from './experiment.ts';
@@ -43,8 +42,7 @@ export class KubernetesServers implements Servers {
   readonly pd: PdApi;
   private readonly logs: readonly PodLog[];
   private readonly lines: [node: string, line: string][] = [];
-  /** The first line in each log that reports a crash. */
-  private readonly crashLines = new Map<string, string>();
+  private readonly crashReports = new Map<string, CrashReports>();
   private readonly faults = new Set<PodFault>();
   private lease: ClusterLease | undefined = undefined;
   private hasChaosMesh = false;
@@ -206,14 +204,13 @@ export class KubernetesServers implements Servers {
     return this.stopping;
   }
 
-  findings(): readonly CheckResult[] {
+  uptime(): ServersUptime {
     const unread = this.logs.find(({ error }) => error !== undefined);
     const blindSpot =
       this.pollError === undefined
         ? unread && `cannot read the log of ${unread.member.name}: ${unread.error}`
         : `cannot read the status of the pods: ${this.pollError}`;
-    const servers = this.nodes.length;
-    return [runCheck(UPTIME_CHECK, { servers, crash: this.firstCrash(), blindSpot })];
+    return { servers: this.nodes.length, crashes: this.crashes(), blindSpot };
   }
 
   private async start(): Promise<void> {
@@ -291,17 +288,17 @@ export class KubernetesServers implements Servers {
   private addLine({ name }: Member, line: string): void {
     this.lines.push([name, line]);
     this.states.observeLog(name, line);
-    if (!this.crashLines.has(name) && isCrashLine(line)) this.crashLines.set(name, line);
+    cached(this.crashReports, name, () => new CrashReports()).add(line);
   }
 
   /** The log also shows a crash whose pod was replaced between two polls. */
-  private firstCrash(): Crash | undefined {
-    const [exit] = this.states.crashes;
-    const [firstLogged] = this.crashLines.keys();
-    const node = exit?.node ?? firstLogged;
-    if (node === undefined) return undefined;
-    const line = this.crashLines.get(node);
-    return describeCrash(node, line, exit?.how);
+  private crashes(): Crash[] {
+    return this.nodes.flatMap(({ name }) => {
+      const exits = this.states.crashes.filter(({ node }) => node === name);
+      const reports = this.crashReports.get(name)?.reports ?? [];
+      const length = Math.max(exits.length, reports.length);
+      return Array.from({ length }, (_, i) => describeCrash(name, reports[i] ?? [], exits[i]?.how));
+    });
   }
 
   private faultOn(planned: PlannedFault, [member]: readonly Member[]): PodFault {

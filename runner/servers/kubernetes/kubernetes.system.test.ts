@@ -6,6 +6,8 @@ import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { parse } from 'yaml';
 import { type CheckResult, compose } from '../../../checker/checker.ts';
+import { ContractChecker } from '../../../checker/contract/contract-checker.ts';
+import { UNATTRIBUTED } from '../../../checker/contract/execution.ts';
 import type { PlannedFault } from '../../../nemesis/fault.ts';
 import type { FaultName } from '../../../nemesis/fault-kinds.ts';
 import type { ArmedFault } from '../../../nemesis/inject/index.ts';
@@ -119,7 +121,10 @@ async function killUntil(cluster: string, isLongEnough: () => boolean | Promise<
   kill.heal();
   await expect.poll(() => kill.isOver(), POLLING).toBe(true);
   await servers.stop();
-  return servers.findings();
+  const { crashes, ...uptime } = servers.uptime();
+  const judged = new ContractChecker();
+  for (const crash of crashes) judged.add({ ...UNATTRIBUTED, crash }, 0);
+  return [judged.uptimeResult(uptime)];
 }
 
 function injectionsInto(cluster: string) {
@@ -232,7 +237,10 @@ describe.concurrent('with Chaos Mesh', () => {
     });
     expect([verdict, causes]).toEqual([
       'invalid',
-      { 'servers.stayed-up': 'tikv-1 crashed: Error, exit code 1' },
+      {
+        'servers.stayed-up':
+          'tikv-1 crashed: Error, exit code 1 (dead server: tikv Error exit code N)',
+      },
     ]);
   });
 
@@ -245,9 +253,9 @@ describe.concurrent('with Chaos Mesh', () => {
     const line = '[2026/01/01 00:00:00.000 +00:00] [FATAL] [lib.rs:480] ["index out of bounds"]';
     const cause = (): string | undefined => {
       controllers.kubelet.log('plain-tikv-0', line);
-      return servers.findings()[0]?.cause;
+      return servers.uptime().crashes[0]?.description;
     };
-    await expect.poll(cause, POLLING).toBe(`tikv-0 crashed; its log says: ${line}`);
+    await expect.poll(cause, POLLING).toBe('tikv-0 crashed; its log says: index out of bounds');
     await servers.stop();
   });
 

@@ -11,7 +11,7 @@ function optionsOf(settings: Settings = {}): RunOptions {
   return resolveOptions('ledger', { target: 'local', runTimeUs: 600e6, ...settings }, () => '1');
 }
 
-test('a faster cluster gets more of everything, up to the rate and the clients of the issue', () => {
+test('a faster cluster gets more of everything, up to the load of the issue', () => {
   const [small, large] = [fittedLoad(SMALL, optionsOf()), fittedLoad(LARGE, optionsOf())];
   expect(small.transfersPerSecond).toBeLessThan(SMALL.transfers / 2);
   expect(small.concurrency).toBeLessThan(50);

@@ -1,5 +1,6 @@
 /** The servers file of `--target=local`. A run parses the same text that it saves. */
 import { stringify } from 'yaml';
+import { hasFeature } from '../../../base/releases.ts';
 import { systemVariables } from '../../settings/options.ts';
 import { FAILPOINT_ENVIRONMENT, FAILPOINT_PORT } from '../failpoints/client-points.ts';
 import type { Binaries, ServerBinary } from './binaries.ts';
@@ -22,11 +23,14 @@ const ENVIRONMENT = { TMPDIR: '{data}', no_proxy: '{host}', no_grpc_proxy: '{hos
 const FREQUENT_GC =
   "REPLACE INTO mysql.tidb (variable_name, variable_value) VALUES ('tikv_gc_run_interval', '1m')";
 
+/** One in so many seeds keeps TiDB's own level of assertions. */
+const DEFAULT_ASSERTIONS_IN = 7n;
+
 export function localFileText({ tidb, storage }: Binaries, settings: LocalSettings): string {
   const file = {
     ...(storage && { 'pd-api': '{pd.client}', proxy: process.platform === 'linux' }),
     'set-up': [
-      ...(storage ? [FREQUENT_GC] : []),
+      ...(storage ? [FREQUENT_GC, ...strictAssertions(tidb, settings)] : []),
       ...globalVariables(settings).map(([name, value]) => `SET GLOBAL ${name} = ${value}`),
     ],
     servers: {
@@ -35,6 +39,13 @@ export function localFileText({ tidb, storage }: Binaries, settings: LocalSettin
     },
   };
   return HEADER + stringify(file, { aliasDuplicateObjects: false, lineWidth: 0 });
+}
+
+/** TiKV then reads each key that a prewrite asserts, so some seeds keep production's code path. */
+function strictAssertions({ version }: ServerBinary, { seed = '1' }: LocalSettings): string[] {
+  const isStrict =
+    hasFeature(version, 'tidb_txn_assertion_level') && BigInt(seed) % DEFAULT_ASSERTIONS_IN !== 0n;
+  return isStrict ? ["SET GLOBAL tidb_txn_assertion_level = 'STRICT'"] : [];
 }
 
 /** The quota is set in each session of the case instead, so that it spares the observers. */

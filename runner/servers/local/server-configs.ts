@@ -10,7 +10,8 @@ import type { ServerBinary } from './binaries.ts';
 export type LocalSettings = Pick<
   RunOptions,
   'tidb' | 'tikv' | 'pd' | 'maxReplicas' | 'memory' | 'commit' | 'background'
->;
+> &
+  Partial<Pick<RunOptions, 'seed'>>;
 
 /** The run folder has the whole log, compressed. */
 const LOG_LIMITS = { file: { 'max-size': 32, 'max-backups': 1 } };

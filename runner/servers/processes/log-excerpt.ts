@@ -1,27 +1,27 @@
-import { isCrashLine } from '../crash-line.ts';
+import { CrashReports, crashOf } from '../evidence/crash-reports.ts';
 
 const LAST_LINES = 5;
-const CRASH_LINES = 2;
-const STACK_TRACE = /^goroutine \d+|^stack backtrace:/;
 
-/** The log lines that explain an exit: the start of a crash report, or else the last lines. */
+/** The log lines that explain an exit: a crash report, or else the last lines. */
 export class LogExcerpt {
-  readonly lines: string[] = [];
-  private crash: 'none' | 'started' | 'complete' = 'none';
+  private readonly crashes = new CrashReports();
+  private readonly last: string[] = [];
+
+  get lines(): readonly string[] {
+    return this.crashes.reports[0] ?? this.last;
+  }
+
+  /** Without a stack. */
+  get summary(): readonly string[] {
+    const [report] = this.crashes.reports;
+    return report === undefined ? this.last : [crashOf(report).value];
+  }
 
   add(line: string): void {
-    if (line.trim() === '' || this.crash === 'complete') return;
-    if (this.crash === 'none' && isCrashLine(line)) {
-      this.crash = 'started';
-      this.lines.length = 0;
-    }
-    if (this.crash === 'started' && (this.lines.length === CRASH_LINES || STACK_TRACE.test(line))) {
-      this.crash = 'complete';
-      return;
-    }
-    if (this.lines.some((kept) => shapeOf(kept) === shapeOf(line.trim()))) return;
-    this.lines.push(line.trim());
-    if (this.lines.length > LAST_LINES) this.lines.shift();
+    this.crashes.add(line);
+    const text = line.trim();
+    if (text === '' || this.last.some((kept) => shapeOf(kept) === shapeOf(text))) return;
+    if (this.last.push(text) > LAST_LINES) this.last.shift();
   }
 }
 

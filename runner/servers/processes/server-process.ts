@@ -5,8 +5,10 @@ import { delimiter, dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { execa, execaSync } from 'execa';
 import { UsageError } from '../../../base/usage-error.ts';
+import type { Crash } from '../../../checker/contract/execution.ts';
 import type { TargetKind } from '../../../nemesis/targets.ts';
 import { HTTP_ENDPOINTS, HTTP_PROBE_MS } from '../components.ts';
+import { describeCrash } from '../evidence/crash-reports.ts';
 import {
   httpCheck,
   localOptions,
@@ -18,6 +20,7 @@ import {
 import { type HealthCheck, HealthProbe } from '../health-probe.ts';
 import { ClientLink } from './client-link.ts';
 import { fillIn, type ServerKind } from './cluster-file.ts';
+import { namesOutage } from './failed-start.ts';
 import type { Guard } from './guard.ts';
 import { LogExcerpt } from './log-excerpt.ts';
 import { WORK_FOLDER_VARIABLE } from './orphans.ts';
@@ -29,8 +32,7 @@ import { overrideConfig } from './tidb-config.ts';
 
 const NOTICE_MS = 10_000;
 const PREPARE_LIMIT_MS = 600_000;
-/** After a FATAL entry. A Go panic has the code 2. */
-const FATAL_EXIT = 'exit code 1';
+
 const POLL_MS = 50;
 const LINES_QUOTED = 5;
 /** Server programs are often only on root's PATH. */
@@ -67,8 +69,8 @@ export class ServerProcess {
   /** Whether its clock is being set. A tracer would undo a pause, or wait for its end. */
   isTraced = false;
   excerpt = new LogExcerpt();
-  /** The excerpt at the time of `exit`. */
-  exitLines: readonly string[] = [];
+  /** Every exit without a kill, except the postponed starts. */
+  readonly crashes: Crash[] = [];
   /** Starts that failed during an outage of the servers that it needs. */
   postponedStarts = 0;
   /** How it first exited without being killed, if it did. */
@@ -277,15 +279,14 @@ export class ServerProcess {
     const { component, hadOutageSince } = this.setup;
     const wasStarting = this.probe.healthyAtMs < this.launchedMs;
     this.readLogs();
-    // TiKV has that code after any panic, so only its message tells.
-    const mayLackOthers =
-      component === 'tikv' ? /pd_client/.test(this.excerpt.lines.join()) : component !== 'server';
-    const hasGivenUp = wasStarting && how === FATAL_EXIT && mayLackOthers;
+    // A process cannot log its SIGKILL.
+    const crash = describeCrash(this.name, how === 'SIGKILL' ? [] : this.excerpt.lines, how);
+    const hasGivenUp = wasStarting && component !== 'server' && namesOutage(how, crash);
     if (hasGivenUp && hadOutageSince(this.launchedMs)) {
       this.postponedStarts++;
       return;
     }
-    if (this.exit === undefined) this.exitLines = [...this.excerpt.lines];
+    this.crashes.push(crash);
     this.exit ??= how;
     this.failedStarts = wasStarting ? this.failedStarts + 1 : 0;
   }

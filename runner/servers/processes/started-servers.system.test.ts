@@ -41,7 +41,7 @@ test('a server that cannot restart after a kill is given up, and is a finding', 
       await sleep(10);
     }
     servers.drainLogs(() => {});
-    expect(servers.findings()[0]?.cause).toMatch(
+    expect(servers.uptime().crashes[0]?.description).toMatch(
       /^db-0 crashed: exit code 3; its log says: .*the log is torn$/,
     );
   } finally {
@@ -49,20 +49,32 @@ test('a server that cannot restart after a kill is given up, and is a finding', 
   }
 });
 
+const fatal = (entry: string): string =>
+  `[2026/01/01 00:00:00.000 +00:00] [FATAL] [main.go:1] ${entry}`;
+const TIMEOUT = fatal('["unexpected error"] [error="[tikv:9001]PD server timeout"]');
+
 test.each([
   [
-    'is retried and noted while a store is down',
+    'is retried and noted if an outage explains its message',
     ['tikv-0'],
-    { verdict: 'valid', note: expect.stringContaining('tidb-0 had 1 failed start') },
+    TIMEOUT,
+    { crashes: [], note: expect.stringContaining('tidb-0 had 1 failed start') },
   ],
   [
-    'is a finding otherwise, with its own log',
+    'is a crash without an outage, with its own log',
     [],
-    { verdict: 'invalid', cause: expect.stringMatching(/exit code 1.*no quorum$/) },
+    TIMEOUT,
+    { crashes: [{ description: expect.stringMatching(/exit code 1.*PD server timeout$/) }] },
   ],
-])('a failed start of TiDB %s', async (_, down, expected) => {
+  [
+    'is a crash during an outage if it has panicked',
+    ['tikv-0'],
+    fatal('[panic] [recover="invalid memory address or nil pointer dereference"]'),
+    { crashes: [{ value: expect.stringContaining('nil pointer') }] },
+  ],
+])('a failed start of TiDB %s', async (_, down, line, expected) => {
   const listen = `exec node -e 'require("net").createServer().listen({port}, "127.0.0.1")'`;
-  const second = 'echo >> starts; [ $(wc -l < starts) = 2 ] && echo "no quorum" && exit 1';
+  const second = `echo >> starts; [ $(wc -l < starts) = 2 ] && echo '${line}' && exit 1`;
   const kind = (script: string) => ({ ports: ['port'], command: ['sh', '-c', script] });
   const text = JSON.stringify({
     servers: { tikv: kind(listen), tidb: kind(`${second}; echo welcome; ${listen}`) },
@@ -75,5 +87,5 @@ test.each([
   for (const kill of kills) kill.inject();
   for (const [ofTidb] = kills; !ofTidb?.isOver(); await sleep(10)) ofTidb?.heal();
   servers.drainLogs(() => {});
-  expect(servers.findings()).toMatchObject([expected]);
+  expect(servers.uptime()).toMatchObject(expected);
 });

@@ -1,15 +1,12 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { counted } from '../../../base/counted.ts';
 import { UsageError } from '../../../base/usage-error.ts';
-import { runCheck } from '../../../checker/check.ts';
-import type { CheckResult } from '../../../checker/checker.ts';
-import { UPTIME_CHECK } from '../../../checker/run-checks.ts';
 import { ConnectionLost } from '../../../cluster/shared/errors.ts';
 import type { PlannedFault } from '../../../nemesis/fault.ts';
 import type { ArmedFault, NotNow } from '../../../nemesis/inject/index.ts';
 import { Interrupted } from '../../phases/interrupted.ts';
 import type { Address } from '../../settings/address.ts';
-import { clipped, describeCrash } from '../crash-line.ts';
+import { clipped } from '../crash-line.ts';
 import type { Diagnosis } from '../diagnosis.ts';
 import { cannotInject, omitted } from '../diagnosis.ts';
 import { sampleFault } from '../fault-support.ts';
@@ -18,8 +15,7 @@ import type { HealthProbe } from '../health-probe.ts';
 import { inspectKeepUp } from '../keep-up.ts';
 import type { PdApi } from '../pd/pd-api.ts';
 import { inspectPd, samplePdFaults } from '../pd/pd-faults.ts';
-import type { Intent, Opening, OwnServer, Servers } from '../servers.ts';
-import type { ServerHistory } from '../unplanned-exits.ts';
+import type { Intent, Opening, OwnServer, Servers, ServersUptime } from '../servers.ts';
 import { type ClusterFile, keepUpLimits, topologyOf } from './cluster-file.ts';
 import { GroupFaults, isOnClock } from './group-faults.ts';
 import { keepLogs } from './keep-logs.ts';
@@ -128,6 +124,7 @@ export class StartedServers implements Servers {
       takeExit() {
         const { exit } = server;
         server.exit = undefined;
+        server.crashes.length = 0;
         return exit;
       },
     };
@@ -145,13 +142,8 @@ export class StartedServers implements Servers {
     for (const server of this.group.servers) server.drainLog((line) => sink(server.name, line));
   }
 
-  findings(history?: ServerHistory): readonly CheckResult[] {
-    const crashed = this.group.servers.find(({ exit }) => exit !== undefined);
-    // A process cannot log its SIGKILL.
-    const lines = crashed?.exit === 'SIGKILL' ? [] : crashed?.exitLines;
-    const excerpt = lines?.join(' / ') || undefined;
-    const atUs = history?.exits.find(({ node }) => node === crashed?.name)?.atUs;
-    const crash = crashed && { ...describeCrash(crashed.name, excerpt, crashed.exit), atUs };
+  uptime(): ServersUptime {
+    const crashes = this.group.servers.flatMap((server) => server.crashes);
     const note = this.servers
       .filter(({ postponedStarts }) => postponedStarts > 0)
       .map(
@@ -159,7 +151,7 @@ export class StartedServers implements Servers {
           `${name} had ${counted(postponedStarts, 'failed start')} during an outage of PD or TiKV`,
       )
       .join('; ');
-    return [runCheck(UPTIME_CHECK, { servers: this.servers.length, crash, ...(note && { note }) })];
+    return { servers: this.servers.length, crashes, note };
   }
 
   /** Whether all SQL servers have crashed: nothing restarts them. */
@@ -201,7 +193,7 @@ export class StartedServers implements Servers {
     // It may have been waiting for an earlier server that crashed.
     const culprit = this.servers.find(({ exit }) => exit !== undefined) ?? server;
     culprit.drainLog(() => undefined);
-    const lines = culprit.excerpt.lines.map((line) => `\n  ${clipped(line)}`).join('');
+    const lines = culprit.excerpt.summary.map((line) => `\n  ${clipped(line)}`).join('');
     const cause = culprit === server ? '' : `; ${culprit.name} had crashed: ${culprit.exit}`;
     throw new UsageError(`--target: ${server.name} did not start: ${failure}${cause}${lines}`);
   }

@@ -1,0 +1,12 @@
+import type { Command } from 'commander';
+
+export function withInitOptions(command: Command): Command {
+  return command
+    .description(
+      'write harness.config.yaml and a nightly GitHub Actions workflow, unless they exist',
+    )
+    .option(
+      '--target <where>',
+      'sim, or local for a workflow that installs and tests real servers (default: sim)',
+    );
+}
