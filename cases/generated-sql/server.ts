@@ -6,6 +6,7 @@ import { SqlError } from '../../cluster/shared/errors.ts';
 import type { Dialect, Session } from '../../cluster/shared/session.ts';
 import type { SqlSupport } from '../case.ts';
 import { INVALID_STATEMENT, numberOf } from '../responses.ts';
+import { alarmOfError } from '../../checker/contract/alarms.ts';
 
 export interface Features {
   readonly dialect: Dialect;
@@ -105,16 +106,7 @@ export function isRejection(error: unknown): error is SqlError {
   return REJECTING_STATES.test(error.sqlState) || REJECTING_CODES.has(error.code);
 }
 
-/** TiDB's errors for an index that disagrees with its table. */
-const INCONSISTENT: ReadonlySet<number> = new Set([
-  ER.DATA_INCONSISTENT_MISMATCH_COUNT,
-  ER.DATA_INCONSISTENT_MISMATCH_INDEX,
-  ER.INCONSISTENT_ROW_VALUE,
-  ER.INCONSISTENT_HANDLE,
-  ER.INCONSISTENT_INDEXED_VALUE,
-  ER.ASSERTION_FAILED,
-  ER.DATA_INCONSISTENT,
-]);
+
 const INTERNAL_MESSAGE = /Can't find column|inconsistent/;
 
 /**
@@ -123,8 +115,8 @@ const INTERNAL_MESSAGE = /Can't find column|inconsistent/;
  */
 export function isInternalError(error: unknown): error is SqlError {
   if (!(error instanceof SqlError)) return false;
-  const code = codeOf(unwrapped(`${error.code} ${error.message}`));
+  const text = `${error.code} ${error.message}`;
   return (
-    INCONSISTENT.has(code) || (code === ER.UNKNOWN_ERROR && INTERNAL_MESSAGE.test(error.message))
+    alarmOfError(text) !== undefined || (codeOf(unwrapped(text)) === ER.UNKNOWN_ERROR && INTERNAL_MESSAGE.test(error.message))
   );
 }
