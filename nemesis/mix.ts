@@ -6,6 +6,7 @@ import { SECOND_US } from '../base/time-units.ts';
 import { type EntryName, nemesisOf } from './entries.ts';
 import { FAULT_POINT_NEMESIS } from './fault-points.ts';
 import { timedRound } from './in-flight.ts';
+import { quietRound } from './long-outage.ts';
 import type { FaultOfRound, Nemesis, Occasion } from './nemesis.ts';
 import { isOffered } from './offers.ts';
 import { repeatedTooEarly } from './plan-problems.ts';
@@ -144,7 +145,7 @@ export function mixWithout(excluded: readonly string[]): Nemesis {
     origin: 'wavetank',
     summary:
       'overlap kills, partitions, skews, disk faults, leader shuffles, region changes and fault ' +
-      'points that suit the topology for 80 s of every 5 min; on real servers, 105 s of every 2 min',
+      'points that suit the topology for 80 s of every 5 min; on real servers, 105 s of every 2 min, with long rests',
     generate: (occasion) => roundWithout(excluded, occasion),
   };
 }
@@ -155,6 +156,9 @@ function roundWithout(
 ): ReturnType<Source['generate']> {
   const { random, topology, startUs, endUs = Number.POSITIVE_INFINITY } = occasion;
   const isReal = topology.offers !== undefined;
+  const mayKill = !excluded.includes('random_kill');
+  const quiet = isReal && quietRound(occasion, mayKill);
+  if (quiet) return quiet;
   const activeUs = isReal ? REAL_ACTIVE_US : ACTIVE_US;
   const active = { ...occasion, endUs: Math.min(endUs, startUs + activeUs) };
   const isUsed = ({ name }: Source): boolean => !excluded.includes(name);

@@ -2,6 +2,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { parse } from 'smol-toml';
 import { afterEach, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { AFTERMATH_US } from '../../../checker/causes/fault-table.ts';
 import { ISSUE_RUN } from '../../../commands/reproduce/issue-32624.ts';
 import type { FaultPlan } from '../../../nemesis/plan.ts';
 import { planProblems } from '../../../nemesis/plan-problems.ts';
@@ -288,6 +289,27 @@ describe('the faults', () => {
     const plan = decidePlan(options);
     expect(planProblems(plan, topologyFor(options), options.runTimeUs)).toEqual([]);
     expect([...new Set(plan.faults.map(({ nemesis }) => nemesis))]).toEqual(ISSUE_RUN.nemeses);
+  });
+
+  test('a fifth of the hour excuses no storage error, and some outages are long', () => {
+    const faults = defaultPlanOn('linux').faults.map(({ atUs, untilUs, after, fault }) => ({
+      fault,
+      fromUs: after?.fromUs ?? atUs,
+      // A restart takes some seconds too.
+      untilUs: (after?.untilUs ?? 0) + untilUs + 15e6,
+    }));
+    const activeAt = (us: number, aftermathUs: number) =>
+      faults.filter(({ fromUs, untilUs }) => fromUs <= us && us <= untilUs + aftermathUs);
+    const times = Array.from({ length: 3600 }, (_, second) => second * 1e6);
+    const unexcused = times.filter(
+      (us) => activeAt(us, AFTERMATH_US['storage error']).length === 0,
+    );
+    expect(unexcused.length).toBeGreaterThan(3600 / 5);
+    const alone = faults.filter(
+      ({ fault, fromUs, untilUs }) =>
+        fault === 'kill' && untilUs - fromUs > 150e6 && activeAt(fromUs + 15e6, 0).length === 1,
+    );
+    expect(alone).toHaveLength(3);
   });
 
   test('without a proxy, the mix has no partition', () => {
