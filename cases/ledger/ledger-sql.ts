@@ -37,6 +37,12 @@ TRUNCATE TABLE ledger_accounts;
 `;
 }
 
+/** The CREATE TABLE alone and on one line, for a bug report. */
+export function ledgerDefinition(primaryKey: PrimaryKey): string {
+  const [create = ''] = createLedger(primaryKey).split(';');
+  return create.replace('IF NOT EXISTS ', '').replaceAll(/\s+/g, ' ').trim();
+}
+
 /** Sets the transaction mode for all new sessions, or only for this one. */
 export function setTxnMode(mode: string, scope: 'global' | 'session' = 'global'): string {
   return `set @@${scope}.tidb_txn_mode = '${mode}';`;

@@ -28,7 +28,8 @@ const NUMBER = 'CAST(SUBSTRING(account_id, 4) AS SIGNED)';
 /** Consecutive accounts whose numbers have as many digits, so that their names sort alike. */
 type Accounts = readonly [first: number, last: number];
 
-export function overLedger(accounts: number): SearchProfile {
+/** @param definition of the table, if its rows are to be saved; a seed repeats them anyway */
+export function overLedger(accounts: number, definition?: string): SearchProfile {
   return {
     ...BASIC_SEARCH,
     statementsPerRound: 8,
@@ -42,7 +43,9 @@ export function overLedger(accounts: number): SearchProfile {
       const width = range[1] - range[0] + 1;
       const depth = Math.min(await shortestChain(execute, range), Math.ceil(wanted / width));
       const rows = width * depth;
-      return tablesOver(choices, slice(choices, range, depth), rows, formulas(rows));
+      const tables = tablesOver(choices, slice(choices, range, depth), rows, formulas(rows));
+      if (definition === undefined) return tables;
+      return { ...tables, savedRows: [definition, await insertOf(execute, range, depth)] };
     },
   };
 }
@@ -64,6 +67,19 @@ async function shortestChain(execute: Session['execute'], accounts: Accounts): P
   const chains = `SELECT COUNT(*) entries ${entriesOf(accounts)} GROUP BY account_id`;
   const { rows } = await execute(`SELECT MIN(entries) FROM (${chains}) chains`);
   return numberOf(rows[0]?.[0]);
+}
+
+async function insertOf(
+  execute: Session['execute'],
+  range: Accounts,
+  depth: number,
+): Promise<string> {
+  const columns = 'account_id, posting_group_id, causality_id, balance';
+  const { rows } = await execute(
+    `SELECT ${columns} ${entriesOf(range)} AND causality_id < ${depth}`,
+  );
+  const values = rows.map(([account, ...numbers]) => `('${account}', ${numbers.join(', ')})`);
+  return `INSERT INTO ledger_accounts (${columns}) VALUES ${values.join(', ')}`;
 }
 
 /** The first entries of each account, numbered from 0 in the column `i`. */

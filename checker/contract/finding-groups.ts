@@ -4,7 +4,7 @@ import { type ContractFinding, type ContractProblem, worstFirst } from './findin
 import { isMarginalExcess } from './judge.ts';
 import { hasNeeds, isNamed, KNOWN_DEFECTS, signaturesOfSameDefect } from './known-defects.ts';
 import { suspectsAmong } from './operators.ts';
-import { isPlainSql } from './scenario.ts';
+import { isPlainSql, withSavedRows } from './scenario.ts';
 import { folderNameOf, signatureOf, sufficientSignatures } from './signature.ts';
 import { TIDB_DEFECTS, type TidbDefect } from './tidb-defects.ts';
 
@@ -239,7 +239,7 @@ export function exampleOf(problem: ContractProblem, record: ExecutionRecord): Ex
     quotaBytes,
     ...(plan && { plan }),
     ...(stack && { stack }),
-    ...(scenario && { scenario }),
+    ...(scenario && { scenario: withSavedRows(scenario) }),
   };
 }
 

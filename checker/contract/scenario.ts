@@ -32,6 +32,8 @@ export interface Scenario {
   readonly setup: readonly string[];
   /** Present if `setup` lacks rows of its tables, because they are a user's or the ledger's. */
   readonly lacksRows?: true;
+  /** Statements that create those rows, if they were saved. A finding has them in its `setup`. */
+  readonly savedRows?: readonly string[];
   /** SET statements of its session. */
   readonly settings: readonly string[];
   /** The earlier statements of its transaction, from BEGIN on; none under autocommit. */
@@ -68,4 +70,10 @@ export function withOnlyQuota(scenario: Scenario): Scenario {
 export function isPlainSql({ event, protocol }: Scenario): boolean {
   const isSetting = event === undefined || event === 'full storage' || event === 'time limit';
   return isSetting && protocol !== 'cursor';
+}
+
+/** The scenario for an empty database, if the rows that it has borrowed were saved. */
+export function withSavedRows(scenario: Scenario): Scenario {
+  const { savedRows, lacksRows: _, ...rest } = scenario;
+  return savedRows === undefined ? scenario : { ...rest, setup: [...savedRows, ...rest.setup] };
 }

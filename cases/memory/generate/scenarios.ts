@@ -108,6 +108,7 @@ export function generateScenario(
   const scenario: Scenario = {
     setup: tables.setup,
     ...(tables.isBorrowed && { lacksRows: true }),
+    ...(tables.savedRows && { savedRows: tables.savedRows }),
     settings: statement.sql.includes('GROUP_CONCAT') ? [WHOLE_LISTS, ...settings] : settings,
     ...(choices.oneIn(isBasic ? 8 : 4) && { protocol: 'prepared' }),
     ...statement,

@@ -33,6 +33,8 @@ export interface Tables {
   readonly rows: number;
   /** They belong to another case, which has neither point locks nor follower reads of its own. */
   readonly isBorrowed?: true;
+  /** See `Scenario`. */
+  readonly savedRows?: readonly string[];
   /** See `foreign-keys.ts`. */
   readonly hasForeignKey?: true;
 }
