@@ -1,12 +1,12 @@
 /** The differences between servers that the generated statements depend on. */
 
 import { ER } from '../../base/error-codes.ts';
+import { alarmOfError } from '../../checker/contract/alarms.ts';
 import { codeOf, unwrapped } from '../../checker/contract/errors.ts';
 import { SqlError } from '../../cluster/shared/errors.ts';
 import type { Dialect, Session } from '../../cluster/shared/session.ts';
 import type { SqlSupport } from '../case.ts';
 import { INVALID_STATEMENT, numberOf } from '../responses.ts';
-import { alarmOfError } from '../../checker/contract/alarms.ts';
 
 export interface Features {
   readonly dialect: Dialect;
@@ -106,7 +106,6 @@ export function isRejection(error: unknown): error is SqlError {
   return REJECTING_STATES.test(error.sqlState) || REJECTING_CODES.has(error.code);
 }
 
-
 const INTERNAL_MESSAGE = /Can't find column|inconsistent/;
 
 /**
@@ -117,6 +116,7 @@ export function isInternalError(error: unknown): error is SqlError {
   if (!(error instanceof SqlError)) return false;
   const text = `${error.code} ${error.message}`;
   return (
-    alarmOfError(text) !== undefined || (codeOf(unwrapped(text)) === ER.UNKNOWN_ERROR && INTERNAL_MESSAGE.test(error.message))
+    alarmOfError(text) !== undefined ||
+    (codeOf(unwrapped(text)) === ER.UNKNOWN_ERROR && INTERNAL_MESSAGE.test(error.message))
   );
 }
