@@ -122,7 +122,7 @@ describe.each(['failure', 'valid', 'findings', 'reproduction'])('the page %s.htm
 it('findings begin with a table of their triggers, and their matrix fits one screen', async () => {
   await on('findings', { viewport: { width: 1280, height: 900 } }, async (page) => {
     expect(await page.locator('.findings-table tbody tr').allTextContents()).toEqual([
-      expect.stringMatching(/SortExec.*with ORDER BY, read through a cursor.*unknown$/),
+      expect.stringMatching(/SortExec.*with ORDER BY, read through a cursor.*new$/),
       expect.stringMatching(/other\.Frame.*known: issue 7$/),
     ]);
     expect((await page.locator('#coverage').boundingBox())?.height).toBeLessThan(900);

@@ -47,6 +47,7 @@ export function panickedStatement({
 }
 
 export const KNOWN_ISSUE = {
+  number: 32624,
   name: 'TiDB issue 32624',
   url: 'https://github.com/pingcap/tidb/issues/32624',
   fixed: 'From v7.6 such a statement spills or is cancelled with error 8175, without a panic.',
@@ -58,6 +59,9 @@ export const KNOWN_ISSUE = {
  * quota, and ended with the error of the issue. A seeded defect of memory control can imitate that.
  */
 export function isKnownIssue(report: ReportWithMemory): boolean {
+  const [worst] = report.summary.findings ?? [];
+  const isLeading = worst?.isExpected === false && report.headline?.violated === worst.rule;
+  if (isLeading && worst.knownDefect?.issue === KNOWN_ISSUE.number) return true;
   const statement = panickedStatement(report);
   if (statement === undefined) return false;
   const { errorCode, errorText, connection, quota, maxConsumed } = statement;

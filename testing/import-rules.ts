@@ -82,7 +82,7 @@ const DIRECTIONS: Readonly<Record<string, Direction>> = {
       '^(?!\\w+/)',
       'node_modules/',
       '^nemesis/fault-kinds\\.ts$',
-      '^checker/contract/(?:scenario-sql|triggers)\\.ts$',
+      '^checker/contract/(?:finding|scenario-sql|triggers)\\.ts$',
     ],
     mayKnow: [CHECKER, NEMESIS, CLUSTER],
   },

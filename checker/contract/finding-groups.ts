@@ -1,8 +1,13 @@
 import { cached } from '../../base/cached.ts';
 import { type ExecutionRecord, hasDegraded } from './execution.ts';
-import { type ContractFinding, type ContractProblem, worstFirst } from './finding.ts';
+import {
+  type ContractFinding,
+  type ContractProblem,
+  KNOWN_DEFECTS,
+  worstFirst,
+} from './finding.ts';
 import { isMarginalExcess } from './judge.ts';
-import { hasNeeds, isNamed, KNOWN_DEFECTS, signaturesOfSameDefect } from './known-defects.ts';
+import { hasNeeds, isNamed, signaturesOfSameDefect } from './known-defects.ts';
 import { suspectsAmong } from './operators.ts';
 import { isPlainSql, withSavedRows } from './scenario.ts';
 import { folderNameOf, signatureOf, sufficientSignatures } from './signature.ts';

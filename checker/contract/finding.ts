@@ -99,6 +99,9 @@ export interface ScriptOutput {
   readonly checksumOf?: readonly string[];
 }
 
+/** The entry of `expected-findings` that stands for every `KnownDefect`. */
+export const KNOWN_DEFECTS = 'known-tidb-defects';
+
 /** A defect of TiDB that Wavetank has found before. */
 export interface KnownDefect {
   /** What goes wrong, in a sentence or two. */

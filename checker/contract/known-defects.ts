@@ -5,9 +5,6 @@ import { type ContractFinding, worstFirst } from './finding.ts';
 import { TIDB_DEFECTS, type TidbDefect } from './tidb-defects.ts';
 import { signatureOfScript, triggerOf } from './triggers.ts';
 
-/** The entry of `expected-findings` that stands for all of them. */
-export const KNOWN_DEFECTS = 'known-tidb-defects';
-
 /** The findings with their marks: unknown ones first, then known ones, then expected ones. */
 export function markKnownDefects(findings: readonly ContractFinding[]): ContractFinding[] {
   const rankOf = ({ isExpected, knownDefect }: ContractFinding): number =>

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { UsageError } from '../../base/usage-error.ts';
-import { KNOWN_DEFECTS } from '../../checker/contract/known-defects.ts';
+import { KNOWN_DEFECTS } from '../../checker/contract/finding.ts';
 import { packageRoot } from '../../package-root.ts';
 import { parseSettings, type Texts } from '../../runner/request/parse-flags.ts';
 import { DEFAULT_CONFIG, readConfig } from '../../runner/request/resolve.ts';

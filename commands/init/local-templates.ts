@@ -1,6 +1,6 @@
 /** Turns the templates for the simulation into those for `--target local`. */
 
-import { KNOWN_DEFECTS } from '../../checker/contract/known-defects.ts';
+import { KNOWN_DEFECTS } from '../../checker/contract/finding.ts';
 
 const TIDB_VERSION = 'v8.5.5';
 

@@ -1,5 +1,11 @@
 import { count, counted } from '../../base/counted.ts';
-import type { BriefFinding, KnownDefect } from '../../checker/contract/finding.ts';
+import {
+  type BriefFinding,
+  KNOWN_DEFECTS,
+  type KnownDefect,
+} from '../../checker/contract/finding.ts';
+import { checkOf } from '../../rules/catalogue/index.ts';
+import type { RunSummary } from '../model/run-summary.ts';
 import { oneLine } from '../text/terminal.ts';
 
 /** `3 findings: 2 new, 1 expected, worst first`. */
@@ -10,7 +16,7 @@ export function findingsHeading(findings: readonly BriefFinding[]): string {
   const counts =
     expected === 0 ? all : `${all}: ${findings.length - expected} new, ${expected} expected`;
   if (known === 0) return `${counts}, worst first`;
-  return `${counts}, ${known} known in TiDB${known < findings.length ? ', unknown ones first' : ''}`;
+  return `${counts}, ${known} known in TiDB${known < findings.length ? ', the others first' : ''}`;
 }
 
 /** A line for each finding, for the terminal; none without findings. */
@@ -29,4 +35,20 @@ export function findingsLines(findings: readonly BriefFinding[] = []): string[] 
 
 export function describeKnown({ issue }: KnownDefect): string {
   return issue === undefined ? 'known, without an issue' : `known: issue ${issue}`;
+}
+
+export const EXPECT_KNOWN_DEFECTS = `Only known defects of TiDB were found. To accept them, configure expected-findings: [${KNOWN_DEFECTS}]`;
+
+/** Whether nothing but the known defects of TiDB keeps a run from being valid. */
+export function failsOnlyForKnownDefects({
+  findings = [],
+  checks,
+}: Pick<RunSummary, 'findings' | 'checks'>): boolean {
+  const failing = findings.filter(({ isExpected }) => !isExpected);
+  const theirChecks = failing.map(({ rule }) => checkOf(rule));
+  return (
+    failing.length > 0 &&
+    failing.every(({ knownDefect }) => knownDefect) &&
+    checks.every(({ name, verdict }) => verdict === 'valid' || theirChecks.includes(name))
+  );
 }

@@ -1,6 +1,10 @@
 import { clock, clockMs, span } from '../../base/virtual-time.ts';
 import { withSides } from '../bridges.ts';
-import { findingsLines } from '../findings/findings-text.ts';
+import {
+  EXPECT_KNOWN_DEFECTS,
+  failsOnlyForKnownDefects,
+  findingsLines,
+} from '../findings/findings-text.ts';
 import type { NextCommand, RunReport } from '../model/run-report.ts';
 import { isKnownIssue, KNOWN_ISSUE, panicLine } from '../panics.ts';
 import { rowsOfRun } from '../result-rows.ts';
@@ -46,6 +50,7 @@ export function resultLines(report: RunReport, options: TextOptions): string {
     ...rowLines([['target', targetName(summary)], ...rowsOfRun(report)], options),
     ...context.map(prose),
     ...findingsLines(summary.findings).map((line) => fitted(options, line)),
+    failsOnlyForKnownDefects(summary) && prose(EXPECT_KNOWN_DEFECTS),
     ...gapsOf(report).map((text) => prose(`not examined: ${text}`)),
     Boolean(summary.findings?.length) &&
       !isRunning &&

@@ -1,8 +1,7 @@
 import { SECOND_US } from '../../base/time-units.ts';
 import { ISOLATION_LEVELS, PRIMARY_KEYS, READ_LOCKS, VERIFY_FROM } from '../../cases/index.ts';
 import { TXN_MODES } from '../../cases/txn-mode.ts';
-import { FINDING_KINDS } from '../../checker/contract/finding.ts';
-import { KNOWN_DEFECTS } from '../../checker/contract/known-defects.ts';
+import { FINDING_KINDS, KNOWN_DEFECTS } from '../../checker/contract/finding.ts';
 import { namesFinding } from '../../checker/contract/signature.ts';
 import { NEMESIS_MODES } from '../../nemesis/plan.ts';
 import { ownAddress } from './address.ts';

@@ -40,6 +40,10 @@ export interface SeedResult {
   readonly also?: readonly string[];
   /** Its failures that are independent of that one; absent if none, and up to 0.4.0. */
   readonly further?: readonly FurtherFailure[];
+  /** Signatures of its findings that the configuration expects; absent if there are none. */
+  readonly expected?: readonly string[];
+  /** Present if it failed only for known defects of TiDB. */
+  readonly hasOnlyKnownDefects?: true;
   /** Present if the soak cut the run short. A resumed soak runs such a seed again if it passed. */
   readonly endedEarly?: true;
   /** Present if a soak of an earlier release ran this seed with a newer generator. */

@@ -19,6 +19,7 @@ import {
 } from '../worker/run-in-worker.ts';
 import { WorkerPool } from '../worker/worker-pool.ts';
 import type { TaskLimits, WorkerProgram } from '../worker/worker-process.ts';
+import { expectedOfRun } from './expected-findings.ts';
 import { optionsOfSeed } from './generate-run.ts';
 import type { Reach, SeedResult } from './results-log.ts';
 import { coverageOfRun } from './soak-coverage.ts';
@@ -143,6 +144,7 @@ function result(
     command: replayCommand(ran, join(runDir, FILES.plan)),
     runDir,
     ...(summary?.profile && { target: targetName(summary) }),
+    ...(summary && expectedOfRun(summary)),
     hash: summary?.hash ?? '',
     compared,
     simulatedSeconds: summary?.simulatedSeconds ?? 0,

@@ -107,7 +107,10 @@ function unexpectedIn({ findings }: Pick<ContractSummary, 'findings'>): string[]
 
 function soakOf(summary: ReturnType<typeof summaryOf>): SoakReport {
   const seed = sampleResult('1', { outcome: summary.verdict, ...signaturesOf(summary) });
-  return { failures: groupFailures([seed]).map(([first]) => first) } as unknown as SoakReport;
+  return {
+    failures: groupFailures([seed]).map(([first]) => first),
+    bound: { judged: 1 },
+  } as unknown as SoakReport;
 }
 
 test('each unexpected failure fails the run, is in its result, and is new the next night', () => {
@@ -145,6 +148,7 @@ test('each unexpected failure fails the run, is in its result, and is new the ne
     const earlier = soakOf(summaryOf(others));
     const history = {
       soaks: 1,
+      recent: [],
       firstSeen: new Map(earlier.failures.map(({ signature }) => [signature, since])),
     };
     const newIn = (soak: SoakReport): number =>

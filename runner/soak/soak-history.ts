@@ -100,6 +100,9 @@ function notSeenIn(
 }
 
 function namesOf(signature: string): string[] {
+  // Which check reports a crash of TiDB depends on the case.
+  const crash = /: dead-server-.*/.exec(signature)?.[0];
+  if (crash !== undefined) return [`servers.stayed-up${crash}`, `quota.no-panic${crash}`];
   return [signature, ...relatedNames(signature).sufficient];
 }
 

@@ -13,6 +13,7 @@ import { quoted } from '../settings/replay-command.ts';
 import { EXIT } from '../store/exit-code.ts';
 import { FILES } from '../store/run-folder.ts';
 import { readShrinkReport, shrunkPaths } from '../store/shrunk-files.ts';
+import { expectedOfSoak } from './expected-findings.ts';
 import { groupFailures, type KnownSignatures, type SeedsOfFailure } from './group-failures.ts';
 import type { Reach, SeedResult } from './results-log.ts';
 import type { SoakEnd, SoakEnding } from './soak.ts';
@@ -73,6 +74,10 @@ export interface SoakReport {
   readonly speedMedian: number;
   /** Distinct failures: new ones first, then the worst, then the most frequent. */
   readonly failures: readonly FailureGroup[];
+  /** Number of seeds with each finding that the configuration expects; absent if none had one. */
+  readonly expected?: Readonly<Record<string, number>>;
+  /** Present if it failed only for known defects of TiDB. */
+  readonly hasOnlyKnownDefects?: true;
   /** Earlier soaks of the store with which the failures were compared. */
   readonly earlierSoaks?: number;
   /** Failures of the last 14 days, of the same case and target, that it did not have. */
@@ -211,6 +216,7 @@ export function composeSoakReport(input: SoakReportInput): SoakReport {
     wallSeconds: end.wallSeconds,
     speedMedian: median(results.flatMap(speedOf)),
     failures,
+    ...expectedOfSoak(results),
     ...(tolerance === undefined ? {} : { tolerance }),
     determinism: { asked: plan.checkDeterminism, compared, mismatches },
     bound: boundOf(results),

@@ -12,6 +12,7 @@ import { SIMULATED_TIDB, withDefects } from '../../reports/target-name.ts';
 import { joined } from '../../reports/text/terminal.ts';
 import { factor } from '../../reports/wording.ts';
 import { ALL_CASES } from './all-cases.ts';
+import { expectedRows } from './expected-findings.ts';
 import type { SoakReport } from './soak-report.ts';
 import { ENDLESS_SEEDS } from './soak-seeds.ts';
 
@@ -66,7 +67,11 @@ function shownBy({ coverage, seeds: { done, outcomes } }: SoakReport): string {
 }
 
 /** The rows of the result. They add up the seeds that passed, and say so if those are not all. */
-export function rowsOfSoak({ coverage, target, seeds }: SoakReport): ResultRow[] {
+export function rowsOfSoak(report: SoakReport): ResultRow[] {
+  return [...totalRows(report), ...expectedRows(report)];
+}
+
+function totalRows({ coverage, target, seeds }: SoakReport): ResultRow[] {
   if (coverage === undefined || coverage.passedSeeds === 0) return [];
   const { passedSeeds, totals, notExercised, ledger } = coverage;
   const scope: ResultRow = [

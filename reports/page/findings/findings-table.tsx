@@ -45,7 +45,7 @@ function CardLink({ name, signature }: ContractFinding): JSX.Element {
 
 function Status({ isExpected, knownDefect }: ContractFinding): JSX.Element {
   if (knownDefect === undefined)
-    return isExpected ? <span>expected</span> : <b class="invalid">unknown</b>;
+    return isExpected ? <span>expected</span> : <b class="invalid">new</b>;
   const { issue, description } = knownDefect;
   const words = describeKnown(knownDefect);
   return (
