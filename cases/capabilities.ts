@@ -32,11 +32,11 @@ export const LEDGER_CAPABILITIES: Capabilities = {
   onEmbeddedStore:
     "TiDB's embedded storage (unistore) forgets the lock on an unchanged row at commit, so " +
     'transfers also update the rows that they lock; use TiKV to test such locks',
-  housekeeping: ['load', 'admin-check', 'read', 'probe', 'execution', 'skipped'],
+  housekeeping: ['load', 'admin-check', 'read', 'read-recent', 'probe', 'execution', 'skipped'],
   notChecked: [
     'Memory: only the queries of the quota probe and of --memory-mix are repeated without a ' +
       'quota and compared.',
-    "Isolation: only anomalies that break the ledger's rules are detected.",
+    "Isolation: only anomalies that break the ledger's rules or contradict its timestamps are detected.",
   ],
 };
 

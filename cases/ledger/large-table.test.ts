@@ -12,11 +12,11 @@ const OVER_QUOTA = {
   runTimeUs: 2 * SECOND_US,
 } as const;
 
-test('a table far above the quota is verified in parts, and read in smaller slices', async () => {
+test('a table far above the quota is verified by a scan, and read in smaller slices', async () => {
   const { checks } = (await runInMemory(OVER_QUOTA, drain)).result;
   const named = (name: string) => checks.find((check) => check.name === name);
   expect(checks.filter(({ verdict }) => verdict !== 'valid')).toEqual([]);
-  expect(named('ledger.verification-rate')?.note).toContain('ran in parts');
+  expect(named('ledger.verification-rate')?.note).toContain('were summed by the client');
   expect(named('ledger.final-total')?.examined).toBe(3000);
 });
 

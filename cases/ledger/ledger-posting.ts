@@ -13,6 +13,7 @@ import {
 } from '../responses.ts';
 import type { LedgerOptions } from './ledger-options.ts';
 import { insertPosting, type PostingSide, selectLast, updateLocked } from './ledger-sql.ts';
+import type { RecentReader } from './recent-reader.ts';
 
 /** Amounts are below this, as in tipocket. */
 const AMOUNTS = 100;
@@ -35,7 +36,11 @@ export class LedgerWorker extends PacedClient {
   /** The account that it shares with others at this time; absent if it shares none. */
   private readonly sharedAccount: (() => number) | undefined;
 
-  constructor(client: Client, options: LedgerOptions) {
+  constructor(
+    client: Client,
+    options: LedgerOptions,
+    private readonly reader?: RecentReader,
+  ) {
     const { accounts, concurrency, transfersPerSecond, together = 1 } = options;
     const { ctx, process } = client;
     const random = ctx.rng(`ledger-worker-${process}`);
@@ -77,7 +82,11 @@ export class LedgerWorker extends PacedClient {
     const { hasEmbeddedStore } = this.ctx.source;
     const isOptimistic = this.mixesModes && random.nextInt(2) === 1;
     const begin = isOptimistic ? 'BEGIN OPTIMISTIC' : 'BEGIN';
-    return this.complete(begun, await performPosting(session, posting, hasEmbeddedStore, begin));
+    const transfer = { group, a, b };
+    this.reader?.note(transfer);
+    const end = await performPosting(session, posting, hasEmbeddedStore, begin);
+    this.reader?.note(transfer, end.outcome === 'info');
+    return this.complete(begun, end);
   }
 }
 
@@ -95,6 +104,7 @@ export async function performPosting(
     posting.cidA = a.cid;
     const b = await readLast(session, posting.b);
     posting.cidB = b.cid;
+    posting.balances = [Number(a.balance), Number(b.balance)];
     if (updatesLocked) await session.execute(updateLocked(posting.group, a, b));
     await session.execute(insertPosting(posting.group, posting.amount, a, b));
     commitSent = true;

@@ -4,6 +4,7 @@
  * paths. These texts are part of the trace hash.
  */
 
+import type { RecentValue } from '../../checker/ledger/ledger-ops.ts';
 import type { Dialect } from '../../cluster/shared/session.ts';
 import type { PrimaryKey, VerifyFrom } from './ledger-options.ts';
 
@@ -154,27 +155,28 @@ export const CHECK_TABLE = 'CHECK TABLE ledger_accounts EXTENDED';
 const SLICE = 'account_id, posting_group_id, causality_id, amount, balance';
 
 /** Accounts from `from` to `until` (exclusive) by string order; undefined: no bound. */
-export type AccountRange = readonly [from: string | undefined, until: string | undefined];
+type AccountRange = readonly [from: string | undefined, until: string | undefined];
 
 /** All rows of some accounts. */
 export function selectSlice(...accounts: AccountRange): string {
-  return `SELECT ${SLICE} FROM ledger_accounts${within('account_id', accounts)}`;
+  return `SELECT ${SLICE} FROM ledger_accounts${within(accounts)}`;
 }
 
-/** {@link VERIFY} for a range of accounts, which has too many rows for index lookups. */
-export function verifyPart(accounts: AccountRange): string {
-  return `
-select sum(balance) total from
-  (select account_id, max(causality_id) max_causality_id from ledger_accounts use index ()
-  ${within('account_id', accounts)} group by account_id) last
-  join ledger_accounts l use index ()
-    on last.account_id = l.account_id and last.max_causality_id = l.causality_id
-${within('l.account_id', accounts)}`;
+/** The rows of some transfers, by point gets on the primary key. */
+export function selectByKey(transfers: RecentValue['transfers']): string {
+  const keys = transfers.map(({ group, a, b }) => `("acc${a}", ${group}), ("acc${b}", ${group})`);
+  return `SELECT ${SLICE} FROM ledger_accounts WHERE (account_id, posting_group_id) IN (${keys.join(', ')})`;
 }
 
-function within(column: string, [from, until]: AccountRange): string {
+/** The same rows, through the coprocessor and a secondary index. */
+export function selectByGroup(transfers: RecentValue['transfers']): string {
+  const groups = transfers.map(({ group }) => group).join(', ');
+  return `SELECT ${SLICE} FROM ledger_accounts FORCE INDEX (posting_group_id) WHERE posting_group_id IN (${groups})`;
+}
+
+function within([from, until]: AccountRange): string {
   const bounds: string[] = [];
-  if (from !== undefined) bounds.push(`${column} >= "${from}"`);
-  if (until !== undefined) bounds.push(`${column} < "${until}"`);
+  if (from !== undefined) bounds.push(`account_id >= "${from}"`);
+  if (until !== undefined) bounds.push(`account_id < "${until}"`);
   return bounds.length === 0 ? '' : ` WHERE ${bounds.join(' AND ')}`;
 }

@@ -10,12 +10,14 @@ import { integerOrNull } from '../responses.ts';
 import type { LedgerOptions } from './ledger-options.ts';
 import { READ_FROM_TIKV, readFrom, STALENESS_SECONDS, VERIFY } from './ledger-sql.ts';
 import { beginSnapshot, scanTotal, type TableSlices } from './ledger-table-scan.ts';
-import { totalInParts } from './total-in-parts.ts';
+import { totalByScan } from './total-by-scan.ts';
 
 /** Wait after loading before the first stale read; one extra second, because PD's clock lags. */
 const LOOK_BACK_US = (STALENESS_SECONDS + 1) * SECOND_US;
-/** The rest of the bound is for verifications in parts, which take longer and meet more faults. */
+/** The rest of the bound is for scans, which take longer and meet more faults. */
 const OVERDUE_SHARE = 1 / 10;
+/** Scans of a table up to this size are cheap, however much it has grown. */
+const SMALL_TABLE_ROWS = 10_000;
 
 /**
  * Repeatedly queries the sum of all latest balances, which must be 0 in every snapshot. The first
@@ -25,19 +27,22 @@ const OVERDUE_SHARE = 1 / 10;
  *
  * The table can outgrow the memory quota. The verifier keeps running the whole query, because
  * exceeding the quota is what is being tested. But before the total goes unchecked for too long, it
- * narrows the scope as the error message advises, and sums ranges of accounts in one snapshot.
+ * scans one snapshot and sums it itself. The pause between two scans grows with the table, so that
+ * they cost the same in every hour.
  */
 export class LedgerVerifier extends CaseClient {
   /** The longest duration of a verification before or after the faults. */
   faultFreeUs = 0;
-  /** Duration per part of the latest verification with a result; it grows with the table. */
+  /** Duration of the latest verification with a result; it grows with the table. */
   private latestUs = 0;
   private scanned = false;
   private succeededAtUs = 0;
   /** Whether a verification has exceeded a memory limit since the latest success. */
   private wasCancelled = false;
-  /** The most parts that a verification has needed, or will need after a cancellation. */
-  private parts = 1;
+  /** The size of the table at the latest scan. */
+  private tableRows = 0;
+  /** How far any scan has come since then. */
+  private scannedRows = 0;
 
   constructor(
     client: Client,
@@ -49,7 +54,13 @@ export class LedgerVerifier extends CaseClient {
 
   /** The expected duration of the next verification. */
   get expectedUs(): number {
-    return Math.max(this.faultFreeUs, this.latestUs) * this.parts;
+    return Math.max(this.faultFreeUs, this.latestUs);
+  }
+
+  private get scanPauseUs(): number {
+    const { verificationBoundUs, accounts } = this.options;
+    const growth = Math.max(1, this.tableRows / Math.max(accounts, SMALL_TABLE_ROWS));
+    return Math.round(verificationBoundUs * OVERDUE_SHARE * growth);
   }
 
   /**
@@ -70,13 +81,11 @@ export class LedgerVerifier extends CaseClient {
   }
 
   /** Runs one verification, and returns whether the query succeeded. */
-  private async verify(untilUs: number, isInParts: boolean): Promise<boolean> {
+  private async verify(untilUs: number, isScan: boolean): Promise<boolean> {
     const session = await this.client.open(untilUs);
     if (session === undefined) return false;
     const operation = { f: LEDGER_F.verify, valueOnFailure: null };
-    const failed = await this.readOnly(session, operation, () =>
-      this.queryTotal(session, isInParts),
-    );
+    const failed = await this.readOnly(session, operation, () => this.queryTotal(session, isScan));
     if (failed === undefined) {
       this.succeededAtUs = this.ctx.nowUs();
       this.wasCancelled = false;
@@ -84,29 +93,32 @@ export class LedgerVerifier extends CaseClient {
     // Stale reads do not share a snapshot, so they cannot be split.
     if (this.options.verifyFrom !== 'stale' && isCancellation(failed?.thrown)) {
       this.wasCancelled = true;
-      this.parts = Math.max(this.parts, 2);
     }
     return failed === undefined;
   }
 
   protected async loop(deadline: Deadline): Promise<void> {
-    const { intervalUs, verificationBoundUs } = this.options;
+    const { intervalUs } = this.options;
     while (await this.pause(intervalUs, deadline)) {
-      const isOverdue = this.ctx.nowUs() - this.succeededAtUs > verificationBoundUs * OVERDUE_SHARE;
+      const isOverdue = this.ctx.nowUs() - this.succeededAtUs > this.scanPauseUs;
       await this.verify(deadline.atUs, this.wasCancelled && isOverdue);
     }
   }
 
-  /** More parts than expected are slow, not stuck, so each of them restarts the liveness bound. */
-  private summed(parts: number, fromUs: number): void {
-    const nowUs = this.ctx.nowUs();
-    this.latestUs = (nowUs - fromUs) / parts;
-    if (parts <= this.parts) return;
-    this.parts = parts;
-    this.ctx.liveness.restartAt(nowUs);
+  /** After the heal, a scan that advances is not stuck, so it restarts the liveness bound. */
+  private async scan(session: Session): Promise<VerifyValue> {
+    const { client, ctx } = this;
+    const { total, parts, rows } = await totalByScan(client, session, this.slices, (soFar) => {
+      if (soFar <= this.scannedRows || !client.thinksUntil?.hasPassed) return;
+      this.scannedRows = soFar;
+      ctx.liveness.restartAt(ctx.nowUs());
+    });
+    this.tableRows = rows;
+    this.scannedRows = 0;
+    return { total, parts, scanPauseUs: this.scanPauseUs };
   }
 
-  /** Only this statement gets a scaled quota, so the total can still be checked in parts. */
+  /** Only this statement gets a scaled quota, so the total can still be checked by a scan. */
   private async queryWhole(session: Session): Promise<QueryResult> {
     const quotaBytes = this.ctx.verificationQuotaBytes?.();
     if (quotaBytes === undefined) return queryUnderPressure(session, VERIFY);
@@ -116,22 +128,21 @@ export class LedgerVerifier extends CaseClient {
     });
   }
 
-  private async queryTotal(session: Session, isInParts: boolean): Promise<VerifyValue> {
+  private async queryTotal(session: Session, isScan: boolean): Promise<VerifyValue> {
     const { verifyFrom } = this.options;
     const fromUs = this.ctx.nowUs();
     if (verifyFrom !== 'leader') await session.execute(readFrom(verifyFrom));
     if (verifyFrom !== 'stale') await beginSnapshot(this.ctx, session);
     if (this.ctx.source.dialect !== 'mysql') await session.execute(READ_FROM_TIKV);
     const statement = { sql: VERIFY, connection: session.id, beganUs: this.ctx.nowUs() };
-    const value = isInParts
-      ? await totalInParts(this.client, session, this.slices, (parts) => this.summed(parts, fromUs))
+    const value = isScan
+      ? await this.scan(session)
       : { total: integerOrNull((await this.queryWhole(session)).rows[0]?.[0])?.toString() ?? null };
-    if (!isInParts) this.summed(1, fromUs);
+    this.latestUs = this.ctx.nowUs() - fromUs;
     const { total } = value;
-    if (total === '0' || this.scanned || verifyFrom === 'stale') return value;
+    if (total === '0' || isScan || this.scanned || verifyFrom === 'stale') return value;
     this.ctx.log(`verification: total ${total ?? 'NULL'}, scanning the same snapshot`);
     this.scanned = true;
-    const scanned = { ...value, scanTotal: await scanTotal(session, this.slices) };
-    return isInParts ? scanned : { ...scanned, statement };
+    return { ...value, scanTotal: await scanTotal(session, this.slices), statement };
   }
 }

@@ -176,32 +176,38 @@ describe('the ledger verification', () => {
 
   const cancelled = new SqlError(8175, 'Your query has been cancelled');
   const impatient = { ...SMALL, concurrency: 1, verificationBoundUs: 30 * SECOND_US };
-  /** Cancels the sum over all accounts and over their first half. Each part is off by 5. */
-  const tight = (sql: string): ScriptedResponse => {
-    if (!sql.includes('sum(balance)')) return healthyServer(sql);
-    return />=|< "acc1/.test(sql) ? [['5']] : cancelled;
-  };
+  const tight = (sql: string): ScriptedResponse =>
+    sql === VERIFY ? cancelled : healthyServer(sql);
 
-  it('adds up parts of one snapshot before cancellations leave the sum unchecked', async () => {
-    const { ops, seen } = await runLedger(impatient, tight, 20);
+  it('sums a scan before cancellations leave the total unchecked', async () => {
+    const { ops } = await runLedger(impatient, tight, 20);
     const verifications = ops.filter(({ f }) => f === 'verify');
     const first = verifications.findIndex(({ outcome }) => outcome === 'ok');
-    expect(verifications[first]?.value).toEqual({ total: '15', parts: 3, scanTotal: '0' });
+    expect(verifications[first]?.value).toEqual({
+      total: '0',
+      parts: 1,
+      scanPauseUs: 3 * SECOND_US,
+    });
     expect(verifications[first]?.invokedAtUs).toBeGreaterThan(3 * SECOND_US);
     expect(verifications[first + 1]?.error).toMatch(/^8175/);
-    const { session } = seen.findLast(({ sql }) => sql.includes('sum(balance)')) as Seen;
-    const sent = seen.filter((each) => each.session === session).slice(-9);
-    expect(sent.map(({ sql }) => sql.split('\n').at(-1)?.trim())).toEqual([
-      'BEGIN',
-      "set @@session.tidb_isolation_read_engines='tikv'",
-      'SELECT @@tidb_current_ts',
-      'WHERE l.account_id < "acc211"',
-      'SELECT @@tidb_current_ts',
-      'WHERE l.account_id < "acc156"',
-      'WHERE l.account_id >= "acc156" AND l.account_id < "acc211"',
-      'WHERE l.account_id >= "acc211"',
-      'ROLLBACK',
+  });
+
+  it('scans a grown table less often, and its checker allows for that', async () => {
+    const rows = new Array(120_000).fill(['acc1', '77', 0, 0, 0]);
+    const options = { ...impatient, transfersPerSecond: 0.001 };
+    const { ops } = await runLedger(
+      options,
+      (sql) => (sql.endsWith('FROM ledger_accounts') ? rows : tight(sql)),
+      50,
+    );
+    const verifications = ops.filter(({ f }) => f === 'verify');
+    const scans = verifications.filter(({ outcome }) => outcome === 'ok');
+    expect(scans.map(({ invokedAtUs }) => Math.round(invokedAtUs / SECOND_US))).toEqual([
+      7, 43, 55,
     ]);
+    const checker = new LedgerCase(options).checker();
+    for (const op of verifications) checker.observe(op);
+    expect(checker.conclude().find(({ name }) => name.endsWith('rate'))?.verdict).toBe('valid');
   });
 
   it('sets REPEATABLE READ on a real server, whatever its default isolation level', async () => {
@@ -264,7 +270,7 @@ describe('the end of a ledger run', () => {
     const { ops } = await runLedger(SMALL, (sql) =>
       healthy-- > 0 ? healthyServer(sql) : 'silence',
     );
-    expect(ops.filter(({ f }) => f === 'progress')).toHaveLength(4);
+    expect(ops.filter(({ f }) => f === 'progress')).toHaveLength(5);
     expect(ops.filter(({ f }) => f === 'read')).toHaveLength(0);
   });
 

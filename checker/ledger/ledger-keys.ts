@@ -1,31 +1,54 @@
 import { read } from '../timestamps/accesses.ts';
 import type { CaseKeys } from '../timestamps/of-run.ts';
 import type { KeyAccess, RowAddress } from '../timestamps/transaction.ts';
-import { LEDGER_F, type TransferValue } from './ledger-ops.ts';
+import { LEDGER_F, type RecentValue, type TransferValue } from './ledger-ops.ts';
 
-/** The ledger for the check of timestamps: each account holds its latest causality id. */
+/**
+ * The ledger for the check of timestamps. The number of an account holds its latest causality id,
+ * which transfers read. The primary key of a row, a string, holds its other columns.
+ */
 export const LEDGER_KEYS: CaseKeys = {
   holds: 'register',
-  initial: () => 0,
-  nameOf: (account) => `the latest causality_id of acc${account}`,
+  initial: (key) => (typeof key === 'number' ? 0 : null),
+  nameOf: (key) => (typeof key === 'number' ? `acc${key}` : `ledger_accounts(${key})`),
+  valueName: (key) => (typeof key === 'number' ? 'causality_id' : 'causality_id, amount, balance:'),
   rowOf: ({ row }) => row as RowAddress,
-  accessesOf({ f, value }) {
-    return f === LEDGER_F.transfer ? ofTransfer(value as TransferValue) : undefined;
+  accessesOf({ f, outcome, value }) {
+    if (f === LEDGER_F.transfer) return ofTransfer(value as TransferValue);
+    if (f !== LEDGER_F.recent || outcome !== 'ok') return undefined;
+    const { transfers, byKey, byIndex } = value as RecentValue;
+    return [...readsOf(transfers, byKey), ...readsOf(transfers, byIndex)];
   },
 };
 
-function ofTransfer({ group, a, b, cidA, cidB }: TransferValue): KeyAccess[] {
-  if (cidA === null || cidB === null) return [];
-  return [
-    read('locked', a, cidA - 1),
-    read('locked', b, cidB - 1),
-    ...writesOf(a, cidA, group),
-    ...writesOf(b, cidB, group),
-  ];
+function ofTransfer({ group, a, b, amount, cidA, cidB, balances }: TransferValue): KeyAccess[] {
+  if (cidA === null || cidB === null || balances === undefined) return [];
+  const side = (account: number, cid: number, change: number, balance: number): KeyAccess[] => {
+    const primaryKey = { account_id: `acc${account}`, posting_group_id: group };
+    const row = { table: 'ledger_accounts', primaryKey };
+    const columns = listOf([cid, change, balance + change]);
+    return [
+      read('locked', account, cid - 1),
+      { kind: 'write', key: account, value: cid, row },
+      { kind: 'write', key: listOf([primaryKey.account_id, group]), value: columns, row },
+    ];
+  };
+  return side(a, cidA, amount, balances[0]).concat(side(b, cidB, -amount, balances[1]));
 }
 
-function writesOf(account: number, cid: number, group: string): KeyAccess[] {
-  const primaryKey = { account_id: `acc${account}`, posting_group_id: group };
-  const row = { table: 'ledger_accounts', primaryKey };
-  return [{ kind: 'write', key: account, value: cid, row }];
+/** A row that is returned twice has both values, which no transfer has written. */
+function readsOf(transfers: RecentValue['transfers'], rows: RecentValue['byKey']): KeyAccess[] {
+  const found = new Map<string, string | null>();
+  for (const { group, a, b } of transfers)
+    for (const account of [a, b]) found.set(listOf([`acc${account}`, group]), null);
+  for (const row of rows) {
+    const [key, columns] = [listOf(row.slice(0, 2)), listOf(row.slice(2))];
+    const earlier = found.get(key);
+    found.set(key, earlier ? `${earlier} and ${columns}` : columns);
+  }
+  return [...found].map(([key, columns]) => read('snapshot', key, columns));
+}
+
+function listOf(columns: readonly (string | number)[]): string {
+  return columns.join(', ');
 }

@@ -7,6 +7,7 @@
  * | `load` | ok, fail | {@link LoadValue}: a batch of accounts with their initial rows |
  * | `transfer` | ok, fail, info | {@link TransferValue}: one posting |
  * | `verify` | ok, fail | {@link VerifyValue}: the sum of all latest balances |
+ * | `read-recent` | ok, fail | {@link RecentValue}: the rows of a few recent transfers |
  * | `progress` | ok, fail | {@link ProgressValue}: whether a client recovered after the heal |
  * | `admin-check` | ok, fail | none: ADMIN CHECK TABLE |
  * | `read` | ok, fail | {@link ReadValue}: a slice of the whole table, all slices of one snapshot |
@@ -22,6 +23,7 @@ export const LEDGER_F = {
   load: 'load',
   transfer: 'transfer',
   verify: 'verify',
+  recent: 'read-recent',
   progress: 'progress',
   adminCheck: 'admin-check',
   read: 'read',
@@ -47,8 +49,17 @@ export interface TransferValue {
    */
   readonly cidA: number | null;
   readonly cidB: number | null;
+  /** The balances of `a` and `b` that it read, if it got that far; absent in older histories. */
+  readonly balances?: readonly [number, number];
   /** Index of the TiDB node that it was sent to; absent in older histories. */
   readonly server?: number;
+}
+
+/** Two queries in one snapshot. A row has account, group, causality id, amount and balance. */
+export interface RecentValue {
+  readonly transfers: readonly Pick<TransferValue, 'group' | 'a' | 'b'>[];
+  readonly byKey: readonly (readonly string[])[];
+  readonly byIndex: readonly (readonly string[])[];
 }
 
 /** The result of a verification. Failed operations have the value null. */
@@ -57,10 +68,12 @@ export interface VerifyValue {
   readonly total: string | null;
   /** The same sum from a plain scan of the same snapshot; made only when `total` is not 0. */
   readonly scanTotal?: string;
-  /** The query that returned the wrong total; present with `scanTotal`, unless it was split. */
+  /** The query that returned the wrong total; present with `scanTotal`. */
   readonly statement?: InvolvedStatement;
-  /** Number of statements that it was split into, after the whole query was cancelled. */
+  /** Number of slices that the client summed, after the whole query was cancelled. */
   readonly parts?: number;
+  /** The pause until the client sums them again, in µs. */
+  readonly scanPauseUs?: number;
 }
 
 /** Whether a client succeeded again after all faults were healed. */
@@ -99,7 +112,7 @@ export interface ProbeValue extends ReaderQueryValue {
   readonly transaction?: 'open' | 'ended';
 }
 
-/** Whether a statement is the query of a verification, or of a part of one. */
+/** Whether a statement is the query of a verification. */
 export function isVerification(sql: string): boolean {
   return sql.includes('max(causality_id) max_causality_id');
 }

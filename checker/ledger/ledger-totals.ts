@@ -130,7 +130,7 @@ export function checkVerificationRate(collector: CheckCollector, log: LedgerLog)
   const { verifications, endUs } = log;
   const { attempted, succeeded, inParts, succeededAtUs, failures, boundUs } = verifications;
   const why = 'because the whole query exceeded a memory limit';
-  if (inParts > 0) collector.note = `${inParts} of ${attempted} ran in parts, ${why}`;
+  if (inParts > 0) collector.note = `${inParts} of ${attempted} were summed by the client, ${why}`;
   if (attempted === 0) collector.inconclusive('no verification was attempted');
   else if (succeeded === 0) reportNoSuccess(collector, verifications);
   else if (endUs - succeededAtUs > boundUs) {

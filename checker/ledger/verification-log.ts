@@ -1,3 +1,4 @@
+import { SECOND_US } from '../../base/time-units.ts';
 import type { Op, OpWith } from '../history.ts';
 import type { VerifyValue } from './ledger-ops.ts';
 
@@ -8,6 +9,8 @@ const OPS_SHOWN = 5;
 const SHARE_OF_BOUND = 1 / 20;
 /** The fastest of this many successes shows what the table costs; the others may have waited. */
 const RECENT = 8;
+/** A scan begins again if a fault ends its connection. */
+const SCAN_ATTEMPTS = 4;
 
 /** A series of failed verifications: the first few, and the latest error. */
 export class Failures {
@@ -24,7 +27,7 @@ export class Failures {
 export class VerificationLog {
   attempted = 0;
   succeeded = 0;
-  /** Those that summed ranges of accounts, because the whole query had been cancelled. */
+  /** Those that the client summed from slices, because the whole query had been cancelled. */
   inParts = 0;
   readonly wrong: OpWith<VerifyValue>[] = [];
   latestSuccess: OpWith<VerifyValue> | undefined = undefined;
@@ -32,6 +35,8 @@ export class VerificationLog {
   succeededAtUs = 0;
   failures = new Failures();
   private hasGap = false;
+  /** Added to the bound after a scan: the pause until the next, and time for it to fail. */
+  private scanUs = 0;
   private recentUs: number[] = [];
 
   /** @param leastBoundUs the bound while the table is small */
@@ -43,9 +48,9 @@ export class VerificationLog {
    */
   get boundUs(): number {
     const { leastBoundUs, recentUs } = this;
-    if (recentUs.length < RECENT) return leastBoundUs;
+    if (recentUs.length < RECENT) return leastBoundUs + this.scanUs;
     const ratio = Math.min(...recentUs) / (SHARE_OF_BOUND * leastBoundUs);
-    return leastBoundUs * Math.ceil(Math.max(1, ratio * ratio));
+    return leastBoundUs * Math.ceil(Math.max(1, ratio * ratio)) + this.scanUs;
   }
 
   add(op: OpWith<VerifyValue>): void {
@@ -58,10 +63,16 @@ export class VerificationLog {
       if (op.value.total !== '0') this.wrong.push(op);
     }
     if (!isOk && (!this.hasGap || this.succeeded === 0)) this.failures.add(op);
+    const { scanPauseUs } = op.value ?? {};
+    if (scanPauseUs !== undefined && !this.hasGap) {
+      const scanUs = scanPauseUs + SCAN_ATTEMPTS * (op.completedAtUs - op.invokedAtUs);
+      this.scanUs = Math.max(this.scanUs, Math.ceil(scanUs / SECOND_US) * SECOND_US);
+    }
     this.hasGap ||= op.completedAtUs - this.succeededAtUs > this.boundUs;
     if (!isOk || this.hasGap) return;
     this.succeededAtUs = op.completedAtUs;
     this.failures = new Failures();
+    if (scanPauseUs !== undefined) return;
     this.recentUs = [...this.recentUs.slice(1 - RECENT), op.completedAtUs - op.invokedAtUs];
   }
 }

@@ -34,7 +34,8 @@ export function wrongRead(
   const key = model.nameOf(read.key);
   const when =
     ts === reader.startTs ? `at start_ts ${ts}` : `under a lock until commit_ts ${reader.commitTs}`;
-  const [due, observed] = [textOf(expected), textOf(read.value)];
+  const name = model.valueName?.(read.key);
+  const [due, observed] = [textOf(expected, name), textOf(read.value, name)];
   const isPremature = source !== undefined && (source.commitTs ?? NEVER) > ts;
   let fault = own.length > 0 ? 'missed its own write to' : 'got a wrong result for';
   let other = '';
@@ -46,7 +47,7 @@ export function wrongRead(
     other = `, which ${endOf(missed.writer)}`;
   }
   const parties: [TimedTransaction, string][] = [[reader, `read ${observed}`]];
-  if (missed) parties.push([missed.writer, `wrote ${textOf(missed.value)}`]);
+  if (missed) parties.push([missed.writer, `wrote ${textOf(missed.value, name)}`]);
   if (source && source !== missed?.writer) parties.push([source, 'wrote what was read']);
   const text = `${nameOf(reader)}, reading ${when}, ${fault} ${key}${other}`;
   return { text, expected: due, observed, parties, key: read.key, readTs: ts };
@@ -139,9 +140,9 @@ function endOf({ outcome, commitTs }: TimedTransaction): string {
   return outcome === 'fail' ? 'failed' : 'has no known commit_ts';
 }
 
-function textOf(value: KeyRead['value'] | undefined): string {
+function textOf(value: KeyRead['value'] | undefined, name?: string): string {
   if (value === undefined) return 'another value';
   if (value === null) return 'no row';
-  if (typeof value !== 'object') return String(value);
+  if (typeof value !== 'object') return name ? `${name} ${value}` : String(value);
   return `[${value.length > ELEMENTS_SHOWN ? '… ' : ''}${value.slice(-ELEMENTS_SHOWN).join(' ')}]`;
 }

@@ -46,3 +46,19 @@ test.each<[string, CaseName]>([
 ])('the timestamps show %s in %s', async (bug, name) => {
   expect((await check(name, { bugs: [bug] }))?.rule).toBe('history.timestamps.read');
 });
+
+test('the ledger notices a lost transfer within seconds, although the total stays 0', async () => {
+  const load = {
+    preset: 'oom',
+    accounts: 2000,
+    concurrency: 4,
+    transfersPerSecond: 1,
+    runTimeUs: 60e6,
+    intervalUs: 30e6,
+    tidb: 1,
+  } as const;
+  const result = await check('ledger', { ...load, bugs: ['sql.insertLost'] });
+  expect(result?.cause).toMatch(/^read-recent #\d+, .* missed the write of transfer/);
+  const [reader = 0, writer = 0] = result?.ops ?? [];
+  expect(reader - writer).toBeLessThan(10);
+});

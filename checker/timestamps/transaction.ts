@@ -62,6 +62,8 @@ export interface KeyModel {
   /** The value of a register before its first write; undefined if that is unknown. */
   initial(key: Cell): Cell | undefined;
   nameOf(key: Cell): string;
+  /** The words before a value in a message, if it does not explain itself. */
+  valueName?(key: Cell): string;
 }
 
 export function nameOf({ f, index }: TimedTransaction): string {

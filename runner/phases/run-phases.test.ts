@@ -198,12 +198,12 @@ test('log lines have the time at which they were written', async () => {
   expect(written).toEqual(logs.map(({ atUs }) => Math.floor(atUs / 1000) % 1000));
 });
 
-test('a ledger that exceeds its quota is verified in parts, and the check says so', async () => {
+test('a ledger that exceeds its quota is verified by a scan, and the check says so', async () => {
   const tight = { concurrency: 2, memQuotaBytes: 2 ** 21, runTimeUs: SECOND_US, nemeses: [] };
   const { verdict, result } = await runInMemory(tight, drain);
   expect(verdict.verdict).toBe('valid');
   const rate = result.checks.find(({ name }) => name === 'ledger.verification-rate');
-  expect(JSON.stringify(rate)).toMatch(/1 of \d+ ran in parts/);
+  expect(JSON.stringify(rate)).toMatch(/1 of \d+ were summed by the client/);
 });
 
 test('a reader that needs minutes for a large table is not considered stuck', async () => {

@@ -38,7 +38,7 @@ export function generateLongLedger(stream: Streams, short: Generated, swarm: Swa
       : generateNemeses(stream, short.nemeses ?? [], swarm.nemeses),
     ...(getsMix(seed, swarm) && swarm.notInMix && { excludedNemeses: swarm.notInMix }),
     intervalUs: pick(stream('interval'), [2, 2, 5, 10]) * SECOND_US,
-    // A stale read that is cancelled cannot be repeated in parts.
+    // A stale read that is cancelled cannot be replaced by a scan.
     verifyFrom: pick(stream('verify-from'), [
       'leader',
       'leader',

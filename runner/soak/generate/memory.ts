@@ -79,7 +79,7 @@ const SERVER_LIMITS = { serial: ['1280KB', '8%'], parallel: ['2304KB', '14%'] } 
 /**
  * The smallest quota under which a verification completes; one that is always cancelled tests
  * nothing. It needs a little over 0.5 KiB per account, and must fit entirely if it cannot spill,
- * or if it is a stale read, which cannot be repeated in parts.
+ * or if it is a stale read, which cannot be replaced by a scan.
  */
 export function minQuotaBytes(settings: Generated): number {
   const { accounts = 0, tmpStorage, tmpStorageQuotaBytes, verifyFrom } = settings;
