@@ -22,7 +22,7 @@ export interface ServerTransaction {
   readonly process: number;
   /** The outcome that the client recorded. */
   readonly outcome: 'ok' | 'fail' | 'info';
-  /** The TiDB node, unless a load balancer hides it. */
+  /** The TiDB node, or the address that the client connected to. */
   readonly node?: string | undefined;
   /** Its start timestamp. */
   readonly startTs?: string | undefined;

@@ -13,11 +13,18 @@ export const LEDGER_KEYS: CaseKeys = {
   nameOf: (key) => (typeof key === 'number' ? `acc${key}` : `ledger_accounts(${key})`),
   valueName: (key) => (typeof key === 'number' ? 'causality_id' : 'causality_id, amount, balance:'),
   rowOf: ({ row }) => row as RowAddress,
+  lockedRowOf: ({ key, value }) => ({
+    table: 'ledger_accounts',
+    sql: `SELECT account_id, posting_group_id FROM ledger_accounts WHERE account_id = 'acc${key}' AND causality_id = ${value}`,
+  }),
   accessesOf({ f, outcome, value }) {
     if (f === LEDGER_F.transfer) return ofTransfer(value as TransferValue);
     if (f !== LEDGER_F.recent || outcome !== 'ok') return undefined;
     const { transfers, byKey, byIndex } = value as RecentValue;
-    return [...readsOf(transfers, byKey), ...readsOf(transfers, byIndex)];
+    return [
+      ...readsOf(transfers, byKey, 'by primary key'),
+      ...readsOf(transfers, byIndex, 'by index'),
+    ];
   },
 };
 
@@ -37,7 +44,11 @@ function ofTransfer({ group, a, b, amount, cidA, cidB, balances }: TransferValue
 }
 
 /** A row that is returned twice has both values, which no transfer has written. */
-function readsOf(transfers: RecentValue['transfers'], rows: RecentValue['byKey']): KeyAccess[] {
+function readsOf(
+  transfers: RecentValue['transfers'],
+  rows: RecentValue['byKey'],
+  path: string,
+): KeyAccess[] {
   const found = new Map<string, string | null>();
   for (const { group, a, b } of transfers)
     for (const account of [a, b]) found.set(listOf([`acc${account}`, group]), null);
@@ -46,7 +57,7 @@ function readsOf(transfers: RecentValue['transfers'], rows: RecentValue['byKey']
     const earlier = found.get(key);
     found.set(key, earlier ? `${earlier} and ${columns}` : columns);
   }
-  return [...found].map(([key, columns]) => read('snapshot', key, columns));
+  return [...found].map(([key, value]) => ({ kind: 'snapshot', key, value, path }));
 }
 
 function listOf(columns: readonly (string | number)[]): string {

@@ -49,7 +49,7 @@ export function wrongRead(
   const parties: [TimedTransaction, string][] = [[reader, `read ${observed}`]];
   if (missed) parties.push([missed.writer, `wrote ${textOf(missed.value, name)}`]);
   if (source && source !== missed?.writer) parties.push([source, 'wrote what was read']);
-  const text = `${nameOf(reader)}, reading ${when}, ${fault} ${key}${other}`;
+  const text = `${nameOf(reader)}, reading ${read.path ? `${read.path} ` : ''}${when}, ${fault} ${key}${other}`;
   return { text, expected: due, observed, parties, key: read.key, readTs: ts };
 }
 
@@ -110,6 +110,23 @@ export function twoOutcomes({ writer, absentAt, presentAt }: UnknownCommit): Tim
     observed: 'both a commit and its absence',
     parties: [...parties, [writer, 'has no known commit_ts']],
     readTs: absentAt.reader ? absentAt.ts : presentAt.ts,
+  };
+}
+
+export function lostCommit(
+  writer: TimedTransaction,
+  reader: TimedTransaction,
+  readTs: bigint,
+): TimestampAnomaly {
+  return {
+    text: `${nameOf(reader)}, reading at ${readTs}, missed the write of ${nameOf(writer)}, which had been acknowledged without a commit_ts`,
+    expected: 'the acknowledged write',
+    observed: 'the data from before it',
+    parties: [
+      [reader, 'missed the write'],
+      [writer, 'was acknowledged'],
+    ],
+    readTs,
   };
 }
 

@@ -1,5 +1,7 @@
 import { expect, test } from 'vitest';
 import type { CaseName } from '../../cases/index.ts';
+import { WrappedSession } from '../../cases/wrapped-session.ts';
+import type { QueryResult } from '../../cluster/shared/session.ts';
 import { drain } from '../../runner/run/drain.ts';
 import type { Settings } from '../../runner/settings/settings.ts';
 import { runInMemory } from '../../testing/run-in-memory.ts';
@@ -47,18 +49,20 @@ test.each<[string, CaseName]>([
   expect((await check(name, { bugs: [bug] }))?.rule).toBe('history.timestamps.read');
 });
 
+/** Acknowledges the rows of a transfer without inserting them. */
+class LosingSession extends WrappedSession {
+  override execute(sql: string): Promise<QueryResult> {
+    return super.execute(sql.startsWith('\nINSERT') ? 'SELECT 1' : sql);
+  }
+}
+
 test('the ledger notices a lost transfer within seconds, although the total stays 0', async () => {
-  const load = {
-    preset: 'oom',
-    accounts: 2000,
-    concurrency: 4,
-    transfersPerSecond: 1,
-    runTimeUs: 60e6,
-    intervalUs: 30e6,
-    tidb: 1,
-  } as const;
-  const result = await check('ledger', { ...load, bugs: ['sql.insertLost'] });
-  expect(result?.cause).toMatch(/^read-recent #\d+, .* missed the write of transfer/);
-  const [reader = 0, writer = 0] = result?.ops ?? [];
-  expect(reader - writer).toBeLessThan(10);
+  const settings = { ...SHORT, accounts: 500, transfersPerSecond: 1, runTimeUs: 6e6 };
+  const { result } = await runInMemory(settings, drain, undefined, (source) => ({
+    nodeCount: source.nodeCount,
+    connect: async (node) => new LosingSession(await source.connect(node)),
+  }));
+  const { cause, atUs } = result.checks.find(({ name }) => name === 'history.timestamps') ?? {};
+  expect(cause).toMatch(/^read-recent #\d+, .* missed the write of transfer/);
+  expect(atUs).toBeLessThan(result.planStartUs + 6e6);
 });

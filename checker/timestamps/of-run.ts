@@ -21,6 +21,8 @@ export interface CaseKeys extends KeyModel {
   /** Undefined for an operation that is no transaction of the workload. */
   accessesOf(op: Op): readonly KeyAccess[] | undefined;
   rowOf(write: KeyWrite): RowAddress;
+  /** A query for the primary key of the row that a read has locked, if `rowOf` is another row. */
+  lockedRowOf?(read: KeyAccess): { readonly table: string; readonly sql: string };
 }
 
 /** Checks the history of a run against its timestamps. Without any, it has no result. */

@@ -102,6 +102,12 @@ test('an unknown commit takes effect for all keys and readers at once, or never'
   expect(textOf(lists)).toContain('two outcomes');
 });
 
+test('a success without a commit_ts is visible to the reads that begin after it', () => {
+  const [writer, missing] = [txn(1, 'ok', write('x', 1)), reader(3, 'x', null)];
+  expect(check(writer, missing)).toBe('');
+  expect(check(writer, { ...missing, invokedAt: 2, completedAt: 3 })).toContain('acknowledged');
+});
+
 test('a read is not judged while a writer that overlaps it is missing', () => {
   const replay = new TimestampReplay(REGISTERS);
   replay.add(reader(4, 'x', 1));

@@ -17,6 +17,7 @@ import { countBefore } from '../../base/binary-search.ts';
 import { Collector } from '../../rules/collector.ts';
 import {
   earlyCommit,
+  lostCommit,
   missedConflict,
   staleStart,
   type TimestampAnomaly,
@@ -192,9 +193,14 @@ export class TimestampReplay {
   }
 
   private narrow({ commit, isPresent }: Sighting, bound: CommitBound): void {
-    if (bound.reader) this.counts.examined['history.timestamps.outcome']++;
-    if (isPresent && bound.ts < commit.presentAt.ts) commit.presentAt = bound;
-    else if (!isPresent && bound.ts > commit.absentAt.ts) commit.absentAt = bound;
+    const { writer } = commit;
+    const { reader, ts } = bound;
+    if (reader) this.counts.examined['history.timestamps.outcome']++;
+    const isDue = reader && writer.outcome === 'ok' && writer.completedAt < reader.invokedAt;
+    if (isDue && !isPresent && !this.model.hasIdleWrites)
+      this.report('outcome', () => lostCommit(writer, reader, ts));
+    if (isPresent && ts < commit.presentAt.ts) commit.presentAt = bound;
+    else if (!isPresent && ts > commit.absentAt.ts) commit.absentAt = bound;
     else return;
     if (commit.presentAt.ts < NEVER && commit.presentAt.ts <= commit.absentAt.ts)
       this.report('outcome', () => twoOutcomes(commit));

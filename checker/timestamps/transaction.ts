@@ -17,6 +17,8 @@ export interface KeyRead {
   readonly kind: Visibility;
   readonly key: Cell;
   readonly value: Cell | readonly Cell[];
+  /** `by index`, if its transaction reads the key in several ways. */
+  readonly path?: string;
 }
 
 export interface RowAddress {

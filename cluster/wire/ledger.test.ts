@@ -43,10 +43,12 @@ describe('the ledger, through mysql2 and the MySQL protocol', () => {
     expect(lost).not.toHaveLength(0);
     expect(first.seen.packets).toBeGreaterThan(500);
     // The protocol does not report a transaction's start and read timestamps.
-    const expected = direct.ops.map(({ startTs: _, value, ...op }) => {
-      const hasTs = typeof value === 'object' && value !== null && 'readTs' in value;
-      return { ...op, value: hasTs ? { ...value, readTs: undefined } : value };
-    });
+    const expected = direct.ops.map(
+      ({ startTs: _, txn: __, completeUntilUs: ___, value, ...op }) => {
+        const hasTs = typeof value === 'object' && value !== null && 'readTs' in value;
+        return { ...op, value: hasTs ? { ...value, readTs: undefined } : value };
+      },
+    );
     expect(first.ops).toEqual(expected);
     expect(first.result.events).toBe(direct.result.events);
     expect([first.result.hash, second.result.hash]).toEqual([

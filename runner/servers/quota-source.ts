@@ -1,5 +1,6 @@
 import { setQuota } from '../../cases/pressure/session-quota.ts';
 import type { SessionSource } from '../../cluster/shared/session.ts';
+import { nameOf } from './addressed-servers.ts';
 import type { RealWorld } from './real-world.ts';
 import { ReportingSession } from './reporting-session.ts';
 import { TimestampedSession } from './timestamps/timestamped-session.ts';
@@ -31,7 +32,9 @@ export function sessionsOfCase(
         throw error;
       }
       if (source.dialect !== 'tidb') return session;
-      return new TimestampedSession(session, journal, world.sqlNode(node).name);
+      const address = world.servers.address.servers[node % source.nodeCount];
+      const name = world.sqlNode(node).name ?? (address && nameOf(address));
+      return new TimestampedSession(session, journal, name);
     },
   };
 }

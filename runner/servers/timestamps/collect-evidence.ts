@@ -1,7 +1,7 @@
 import { messageOf } from '../../../checker/error-message.ts';
 import type { TimestampAnomaly } from '../../../checker/timestamps/anomalies.ts';
 import type { CaseKeys } from '../../../checker/timestamps/of-run.ts';
-import { isWrite, nameOf } from '../../../checker/timestamps/transaction.ts';
+import { isWrite, nameOf, type RowAddress } from '../../../checker/timestamps/transaction.ts';
 import type {
   Reread,
   ServerEvidence,
@@ -12,7 +12,7 @@ import { withTimeout } from '../timeout.ts';
 import type { MvccPort, TidbAccess } from './mvcc-port.ts';
 import { resultText, type TransactionJournal } from './transaction-journal.ts';
 
-/** All requests are made at once, so this bounds the collection. */
+/** For each of the two rounds of requests. */
 const LIMIT_MS = 15_000;
 const ROWS_MAX = 6;
 const QUERIES_MAX = 6;
@@ -53,6 +53,8 @@ export async function askServers(
     .flatMap(([{ accesses }]) => accesses.filter(isWrite))
     .filter(({ key }) => key === (anomaly.key ?? key))
     .map((write) => keys.rowOf(write));
+  const locked = await attempt('the locked row', lockedRow(anomaly, keys, tidb));
+  if (locked) rows.unshift(locked);
   const distinct = [...new Map(rows.map((row) => [JSON.stringify(row), row])).values()];
   const lookups = distinct
     .slice(0, ROWS_MAX)
@@ -66,6 +68,19 @@ export async function askServers(
     reread,
     gaps: [...gaps],
   };
+}
+
+async function lockedRow(
+  { parties, key }: TimestampAnomaly,
+  keys: CaseKeys,
+  tidb: TidbAccess,
+): Promise<RowAddress | undefined> {
+  const read = parties[0]?.[0].accesses.find((one) => one.kind === 'locked' && one.key === key);
+  const query = read && keys.lockedRowOf?.(read);
+  if (query === undefined) return undefined;
+  const { columns, rows } = await tidb.query(query.sql);
+  const values = rows[0]?.map((value, at) => [columns[at], String(value)]);
+  return values && { table: query.table, primaryKey: Object.fromEntries(values) };
 }
 
 /** Only the queries before its first write, because the others have seen uncommitted rows. */

@@ -28,7 +28,7 @@ export class StoredOutcomes {
 
   get summary(): string {
     const { unknown, settled, compared } = this.counts;
-    return `the stores settled ${settled} of ${unknown} unknown commits, and confirmed ${compared} other outcomes`;
+    return `the stores settled ${settled} of ${unknown} unknown commits, and were compared with ${compared} other outcomes`;
   }
 
   add(transaction: TimedTransaction): void {

@@ -74,8 +74,8 @@ test.each<[Op['outcome'], string, number, string]>([
   ['info', PUT, 1, 'settled 1 of 1'],
   ['info', ROLLBACK, 0, 'settled 1 of 1'],
   ['info', LOCK, 1, 'settled 0 of 1'],
-  ['ok', PUT, 1, 'confirmed 1'],
-  ['ok', '', 1, 'confirmed 0'],
+  ['ok', PUT, 1, 'compared with 1'],
+  ['ok', '', 1, 'compared with 0'],
 ])('the outcome %s with %s and a read of %i is valid', async (outcome, stored, read, note) => {
   expect((await check(outcome, stored, read)).note).toContain(note);
 });
