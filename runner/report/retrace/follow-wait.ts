@@ -63,12 +63,9 @@ export function followWait(
 }
 
 function blockerOf(statement: SentStatement, scene: WaitContext, depth: number): Blocker {
-  const recorded = scene.recorder.pdCalls.get(statement.to) ?? [];
-  const calls = failingCalls(recorded);
+  const calls = failingCalls(scene.recorder.pdCalls.get(statement.to) ?? []);
   const [first] = calls;
-  // Only the latest calls are kept, and those of a new backoff follow each other quickly.
-  const haveAllFailed = calls.length > 1 && calls.length === recorded.length;
-  if (first && (haveAllFailed || scene.cluster.nowUs() - first.atUs > STUCK_US))
+  if (first && scene.cluster.nowUs() - first.atUs > STUCK_US)
     return blockedByPd(first, calls, scene);
   const requests = failingRequests(statement);
   const [oldest] = requests;
