@@ -41,10 +41,10 @@ export function wrongRead(
   let other = '';
   if (isPremature && (source.outcome !== 'info' || missed === undefined)) {
     fault = `saw the write of ${nameOf(source)} to`;
-    other = `, which ${endOf(source)}`;
+    other = `, which ${endOf(source, 'later, at')}`;
   } else if (missed !== undefined) {
     fault = `missed the write of ${nameOf(missed.writer)} to`;
-    other = `, which ${endOf(missed.writer)}`;
+    other = `, which ${endOf(missed.writer, 'before, at')}`;
   }
   const parties: [TimedTransaction, string][] = [[reader, `read ${observed}`]];
   if (missed) parties.push([missed.writer, `wrote ${textOf(missed.value, name)}`]);
@@ -152,8 +152,9 @@ function absence({ reader, ts }: CommitBound): string {
   return ts === NEVER ? 'the stores hold its rollback' : `it had not committed by ${ts}`;
 }
 
-function endOf({ outcome, commitTs }: TimedTransaction): string {
-  if (commitTs !== undefined) return `committed at ${commitTs}`;
+/** @param at states the order, because a page shows only the last digits of a timestamp */
+function endOf({ outcome, commitTs }: TimedTransaction, at = 'at'): string {
+  if (commitTs !== undefined) return `committed ${at} ${commitTs}`;
   return outcome === 'fail' ? 'failed' : 'has no known commit_ts';
 }
 

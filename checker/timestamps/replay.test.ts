@@ -50,7 +50,7 @@ test('a snapshot has the commits up to and including its start_ts, and no others
   const writer = txn(1, 5, write('x', 1));
   expect(check(reader(5, 'x', 1), reader(4, 'x', null), writer)).toBe('');
   expect(check(reader(5, 'x', null), writer)).toBe(
-    'txn #5, reading at start_ts 5, missed the write of txn #1 to x, which committed at 5',
+    'txn #5, reading at start_ts 5, missed the write of txn #1 to x, which committed before, at 5',
   );
   expect(check(reader(4, 'x', 1), writer)).toContain('saw the write of txn #1');
 });
