@@ -6,6 +6,9 @@ import { httpRequest } from '../http-request.ts';
 const RESPONSE_MS = 5000;
 /** Source: kvproto `kvrpcpb.Op`. Go omits a field that is 0. */
 const KINDS = ['Put', 'Delete', 'Lock', 'Rollback', 'Insert', 'Pessimistic'];
+/** unistore lists the commit of an unchanged row as a rollback. Source: `getExtraMvccInfo`. */
+export const AMBIGUOUS = 'Rollback or Lock';
+const EMBEDDED_KINDS = KINDS.map((kind) => (kind === 'Rollback' ? AMBIGUOUS : kind));
 
 interface MvccRecord {
   readonly type?: number;
@@ -24,6 +27,7 @@ interface MvccKey {
 /** The TiDB nodes of a run. */
 export interface TidbAccess {
   readonly database: string;
+  readonly hasEmbeddedStore: boolean;
   readonly statusAddresses: readonly string[];
   /** Runs statements in a new session, and resolves to the result of the last. */
   query(...statements: readonly string[]): Promise<QueryResult>;
@@ -69,14 +73,14 @@ export class MvccPort {
   }
 
   private async get(name: string, kind: 'key' | 'index', path: string): Promise<StoredKey> {
-    const { statusAddresses, database } = this.tidb;
+    const { statusAddresses, database, hasEmbeddedStore } = this.tidb;
     const address = statusAddresses[this.failures % statusAddresses.length];
     if (address === undefined) throw new Error('no status port is known; pass --status-address');
     try {
       const url = `http://${address}/mvcc/${kind}/${encodeURIComponent(database)}/${path}`;
       const { isOk, status, body } = await httpRequest(url, RESPONSE_MS);
       if (!isOk) throw new Error(`the status port responded with ${status}`);
-      return parseKey(name, body.toString());
+      return parseKey(name, body.toString(), hasEmbeddedStore ? EMBEDDED_KINDS : KINDS);
     } catch (error) {
       this.failures++;
       throw error;
@@ -88,14 +92,14 @@ function nameOf({ table, primaryKey }: RowAddress): string {
   return `${table}(${Object.values(primaryKey).join(', ')})`;
 }
 
-function parseKey(name: string, json: string): StoredKey {
+function parseKey(name: string, json: string, kinds: readonly string[]): StoredKey {
   // Timestamps exceed 2^53. Later versions follow an index entry with that of a temporary index.
   const [key] = [JSON.parse(json.replaceAll(/(_ts":\s*)(\d+)/g, '$1"$2"')) as MvccKey].flat();
   if (key?.value?.info === undefined) throw new Error('the store returned no MVCC information');
   const { lock = [], writes = [] } = key.value.info;
   const records = [lock, writes].flat().map(
     ({ type = 0, start_ts: startTs, commit_ts: commitTs }): StoredRecord => ({
-      kind: KINDS[type] ?? `type ${type}`,
+      kind: kinds[type] ?? `type ${type}`,
       startTs,
       ...(commitTs !== undefined && { commitTs }),
     }),

@@ -2,7 +2,7 @@ import { SECOND_US } from '../../../base/time-units.ts';
 import type { TimestampChecker } from '../../../checker/timestamps/of-run.ts';
 import { isWrite, NEVER, type TimedTransaction } from '../../../checker/timestamps/transaction.ts';
 import type { StoredKey } from '../../../rules/server-evidence.ts';
-import type { MvccPort } from './mvcc-port.ts';
+import { AMBIGUOUS, type MvccPort } from './mvcc-port.ts';
 
 /** A lock stays until a reader resolves it. All attempts are within TiDB's least GC lifetime. */
 const ATTEMPTS_AFTER_US = [1, 10, 30, 120, 400].map((seconds) => seconds * SECOND_US);
@@ -69,6 +69,6 @@ export class StoredOutcomes {
 /** No record proves nothing: a prewrite may still arrive, and rollback records are collapsed. */
 function commitTsIn({ records }: StoredKey, { startTs }: TimedTransaction): bigint | undefined {
   const own = records.filter((one) => one.startTs === `${startTs}` && one.commitTs !== undefined);
-  if (own.length === 0) return undefined;
+  if (own.length === 0 || own.some(({ kind }) => kind === AMBIGUOUS)) return undefined;
   return BigInt(own.findLast(({ kind }) => kind !== 'Rollback')?.commitTs ?? NEVER);
 }

@@ -34,12 +34,18 @@ async function statusPort(info: string): Promise<string> {
 }
 
 /** An increment from 0 to 1, and a later read. */
-async function check(outcome: Op['outcome'], stored: string, read: number): Promise<CheckResult> {
+async function check(
+  outcome: Op['outcome'],
+  stored: string,
+  read: number,
+  hasEmbeddedStore = false,
+): Promise<CheckResult> {
   const checker = new TimestampChecker(keysOf(MONOTONIC, TRANSACTION_DEFAULTS) as CaseKeys);
   const [journal, regions] = [new TransactionJournal(() => 0), new RegionJournal()];
   const rows = { columns: ['val'], rows: [[1]], affectedRows: 0, lastInsertId: 0, warnings: 0 };
   const tidb = {
     database: 'test',
+    hasEmbeddedStore,
     statusAddresses: [await statusPort(stored)],
     query: async () => rows,
   };
@@ -78,6 +84,10 @@ test.each<[Op['outcome'], string, number, string]>([
   ['ok', '', 1, 'compared with 0'],
 ])('the outcome %s with %s and a read of %i is valid', async (outcome, stored, read, note) => {
   expect((await check(outcome, stored, read)).note).toContain(note);
+});
+
+test('a rollback record of unistore proves nothing, because it may be a commit', async () => {
+  expect((await check('ok', ROLLBACK, 1, true)).verdict).toBe('valid');
 });
 
 test('a wrong read has its versions, regions, log lines and a second read, and leads', async () => {

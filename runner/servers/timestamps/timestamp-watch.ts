@@ -29,7 +29,12 @@ export function watchTimestamps(
 ): TimestampWatch {
   const { source, contract } = world;
   const statusAddresses = contract?.statusPorts.map(({ address }) => address) ?? [];
-  const tidb = { database: source.database ?? '', statusAddresses, query: queriesOn(source) };
+  const tidb = {
+    database: source.database ?? '',
+    hasEmbeddedStore: world.version.hasEmbeddedStore,
+    statusAddresses,
+    query: queriesOn(source),
+  };
   const watch = new TimestampWatch(checker, tidb, journal, regions);
   world.every(SECOND_US, () => watch.poll());
   return watch;
