@@ -25,6 +25,13 @@ export class TxnInfoReader {
     const commitTs = timestampIn(tape, txnInfo, 'commit_ts');
     if (this.latest.get(process) === startTs) return undefined;
     if (commitTs !== undefined) this.latest.set(process, startTs);
+    // A 1PC whose response was lost may have committed below the commit_ts of its retry.
+    const field = (name: string): unknown => tape.plainAt(tape.memberOf(txnInfo, name));
+    if (
+      field('txn_commit_mode') === '2pc' &&
+      (field('one_pc_fallback') || field('async_commit_fallback'))
+    )
+      return undefined;
     const lastTs = commitTs ?? timestampIn(tape, txnInfo, 'for_update_ts') ?? startTs;
     return { startTs, commitTs, mayLock: lastTs > startTs };
   }

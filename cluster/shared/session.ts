@@ -40,7 +40,7 @@ export interface QueryResult {
 export interface TxnInfo {
   /** Its start timestamp. */
   readonly startTs: number | string;
-  /** Absent if it wrote nothing, failed, or lost its connection. */
+  /** Absent if it wrote nothing, failed, lost its connection, or fell back to two-phase commit. */
   readonly commitTs?: number | string;
   /** `2pc`, `async_commit` or `1pc`. */
   readonly protocol?: string;

@@ -130,7 +130,8 @@ export class SessionTransaction {
     this.texts = [];
     if (isStaleRead) txn.rollback();
     else yield* this.during(txn, this.commitOnce(txn));
-    if (this.info && txn.committed) this.info = { ...this.info, ...txn.committed };
+    if (this.info && txn.committed && !txn.committed.isUpperBound)
+      this.info = { ...this.info, ...txn.committed };
   }
 
   rollback(): void {

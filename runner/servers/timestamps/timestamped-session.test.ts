@@ -32,6 +32,14 @@ test('a commit has its exact timestamps and its protocol', async () => {
 
 test.each([
   ['describes another transaction', lastTxn('460000000000000000', COMMIT)],
+  [
+    'shows a fallback',
+    [
+      [
+        `{"start_ts":${START},"commit_ts":${COMMIT},"txn_commit_mode":"2pc","one_pc_fallback":true}`,
+      ],
+    ],
+  ],
   ['has no commit', lastTxn(START, '0')],
   ['cannot be read', new ConnectionLost()],
 ])('COMMIT succeeds without a commit_ts if the variable %s', async (_, variable) => {

@@ -85,6 +85,8 @@ export class TimestampedSession extends WrappedSession {
     const commitTs = /"commit_ts":([1-9]\d*)/.exec(json)?.[1];
     const protocol = /"txn_commit_mode":"(\w+)"/.exec(json)?.[1];
     if (startTs !== latest.info.startTs || commitTs === undefined) return;
+    // A 1PC whose response was lost may have committed below the commit_ts of its retry.
+    if (protocol === '2pc' && json.includes('_fallback":true')) return;
     latest.info = { ...latest.info, commitTs, ...(protocol && { protocol }) };
   }
 
