@@ -6,6 +6,7 @@ import { warn } from '../runner/run/warn.ts';
 import { EXIT } from '../runner/store/exit-code.ts';
 import { StoreError } from '../runner/store/store-error.ts';
 import { readArguments } from './flags/arguments.ts';
+import { equivalentsOf } from './flags/equivalents.ts';
 import { withoutOptionValue } from './flags/passwords.ts';
 import { pasteable } from './flags/pasteable.ts';
 import { intendedBy, withOrigin } from './flags/usage-hints.ts';
@@ -58,6 +59,7 @@ export async function commandLine(given: readonly string[]): Promise<number> {
     }
     const { args, ignored } = readArguments(given);
     if (ignored.length > 0) warn(`ignored, because they have no effect here: ${ignored.join(' ')}`);
+    for (const line of equivalentsOf(given, ignored)) warn(line);
     // An unknown command is parsed alone: with `--help`, the error would be missed.
     const known = program.commands.some((command) => command.name() === args[0]);
     await program.parseAsync(known ? args : args.slice(0, 1), { from: 'user' });

@@ -1,3 +1,4 @@
+import { rejectUnfollowed } from './equivalents.ts';
 import { assertNoPasswords } from './passwords.ts';
 import {
   type Translated,
@@ -21,6 +22,7 @@ export function readArguments(given: readonly string[]): Translated {
   if (command !== 'serve') assertNoPasswords(given);
   if (command === 'help') return readArguments([...rest, '--help']);
   if (!TIPOCKET_COMMANDS.includes(command)) return { args: normalized(given), ignored: [] };
+  rejectUnfollowed(given);
   const values = translateTipocketValues(given);
   const { args, ignored } = withoutTipocketFlags(normalized(values.args));
   return { args, ignored: [...values.ignored, ...ignored] };

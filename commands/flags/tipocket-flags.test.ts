@@ -43,7 +43,11 @@ describe('a command line of tipocket', () => {
     ['bank -pessimistic=false', 'bank --txn-mode=optimistic', ''],
     ['-long-txn bank2 -contention high -interval 2s', 'bank2', '-interval -long-txn -contention'],
     ['ledger -interval=2s', 'ledger --interval=2s', ''],
-    ['rw-register -read-lock= -txn-mode=mixed', 'rw-register --read-lock=none', '-txn-mode=mixed'],
+    [
+      'rw-register -read-lock= -txn-mode=mixed',
+      'rw-register --read-lock=none --txn-mode=mixed',
+      '',
+    ],
     ['rw-register --read-lock=', 'rw-register --read-lock=', ''],
     ['-partition bank -range=false -pk_type string', 'bank', '-partition -range -pk_type'],
     [

@@ -158,10 +158,9 @@ export function translateTipocketValues(given: readonly string[]): Translated {
   for (let i = 0; i < given.length; i++) {
     const arg = given[i] ?? '';
     if (arg === '--') return { args: [...args, ...given.slice(i)], ignored };
-    const [, name, inline] = /^-(read-lock|txn-mode|interval)(?:=(.*))?$/s.exec(arg) ?? [];
+    const [, name, inline] = /^-(read-lock|interval)(?:=(.*))?$/s.exec(arg) ?? [];
     const value = inline ?? given[i + 1];
     if (name === 'read-lock' && value === '') args.push('--read-lock=none');
-    else if (name === 'txn-mode' && value === 'mixed') ignored.push('-txn-mode=mixed');
     else if (name === 'interval' && isBank) ignored.push('-interval');
     else {
       args.push(arg);
