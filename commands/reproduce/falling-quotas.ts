@@ -18,8 +18,8 @@ import { missingKinds } from './issue-log.ts';
 import { runsOf } from './memory-lines.ts';
 import type { ServerRequest } from './on-server.ts';
 
-const FIRST_QUOTA = 40 * 2 ** 20;
-const MIN_QUOTA = 2 ** 19;
+const FIRST_QUOTA = 16 * 2 ** 20;
+const MIN_QUOTA = 2 ** 18;
 const STEP = 0.9;
 /** The log lags behind the response. */
 const LOG_DELAY_US = SECOND_US;

@@ -15,7 +15,7 @@ import { comparedWithIssue, missingKinds } from './issue-log.ts';
  * server's own log shows how it reacts.
  */
 
-const ACCOUNTS = 25_000;
+const ACCOUNTS = 10_000;
 const ROWS_EACH = 4;
 const BATCH = 1000;
 const LOADERS = 4;
@@ -109,7 +109,7 @@ async function fill({ source }: RealWorld, stop: AbortSignal): Promise<void> {
   await first.execute(DROP_TABLE);
   await first.execute(createLedger('nonclustered'));
   const rows = ACCOUNTS * ROWS_EACH;
-  await first.execute(`SPLIT TABLE ledger_accounts BETWEEN (0) AND (${rows}) REGIONS 16`);
+
   let at = 0;
   let group = 0n;
   const load = async (session: Session): Promise<void> => {
@@ -126,5 +126,7 @@ async function fill({ source }: RealWorld, stop: AbortSignal): Promise<void> {
     at = rows;
   });
   if (!stop.aborted) await first.execute('ANALYZE TABLE ledger_accounts');
+  // Last, because PD merges small regions again.
+  await first.execute(`SPLIT TABLE ledger_accounts BETWEEN (0) AND (${rows}) REGIONS 16`);
   for (const session of [first, ...others]) session.close();
 }
