@@ -116,11 +116,13 @@ function faults(records: readonly FaultRecord[]): string {
   return `${count(records.length)} took effect${inside}, ${count(healed)} healed`;
 }
 
-/** The fault points that were on, each with the number of times that it fired. */
+/** The fault points that were on, each with the number of times that it fired if known. */
 function pointRows({ faults, summary }: RunReport): [string, string][] {
   const on = new Set(faults.filter(({ fault }) => fault === 'point').map(({ target }) => target));
-  const fired = summary.cluster?.faultPoints ?? {};
-  const names = [...on].sort().map((name) => `${name} ×${count(fired[name] ?? 0)}`);
+  const fired = summary.cluster?.faultPoints;
+  const names = [...on]
+    .sort()
+    .map((name) => (fired ? `${name} ×${count(fired[name] ?? 0)}` : name));
   return inRows('fault points', names);
 }
 

@@ -50,7 +50,7 @@ export function observersOf(
   return {
     source: sessionsOfCase(world, options.memory.memQuotaBytes, journal),
     reports: world.reports,
-    verificationQuotaBytes: () => verification?.scaled?.bytes,
+    verificationQuotaBytes: () => verification?.nextQuotaBytes,
     whyUnbreached: () => verification?.whyUnbreached(),
     watchTimestamps(checker) {
       if (isTidb) timestamps = watchTimestamps(world, checker, journal, cluster?.journal);

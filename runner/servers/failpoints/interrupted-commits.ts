@@ -26,7 +26,10 @@ export class InterruptionCounter {
       this.held.push({ node, startTs, untilMs: nowMs + delayMs - LOG_LAG_MS });
     }
     const isLost = point === 'txn.prewrite.lose-response' || point === 'txn.commit.lose-response';
-    if (isLost && /request_source:\\?"\w*external/.test(line)) this.lostResponse.add(startTs);
+    // Old releases name no source.
+    const isOfClient =
+      !line.includes('request_source:') || /request_source:\\?"\w*external/.test(line);
+    if (isLost && isOfClient) this.lostResponse.add(startTs);
   }
 
   nodeKilled(name: string, nowMs: number): void {

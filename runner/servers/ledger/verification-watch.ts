@@ -24,7 +24,8 @@ export class VerificationWatch {
   startUs = Number.POSITIVE_INFINITY;
   private readonly isScaled: boolean;
   /** Once a verification has been measured. */
-  scaled: ScaledQuota | undefined = undefined;
+  private scaled: ScaledQuota | undefined = undefined;
+  private wasCancelled = false;
   private peakBytes = 0;
   private quotaBytes = 0;
   private hasBreached = false;
@@ -38,6 +39,11 @@ export class VerificationWatch {
   ) {
     this.isScaled =
       isDisposable && options.preset === 'oom' && options.memory.memQuotaBytes === undefined;
+  }
+
+  /** A cancelled verification has checked no money, so the next keeps the server's own quota. */
+  get nextQuotaBytes(): number | undefined {
+    return this.wasCancelled ? undefined : this.scaled?.bytes;
   }
 
   /** A scaled quota ends below the need, unless there were too few verifications for its steps. */
@@ -71,6 +77,9 @@ export class VerificationWatch {
   add({ sql, ending: seen, quotaBytes, memoryBytes = 0, enforcement }: ExecutionRecord): void {
     const ending = USAGE_ENDINGS[seen];
     if (sql !== VERIFY || ending === undefined) return;
+    const wasExempt = this.wasCancelled;
+    this.wasCancelled = !wasExempt && this.scaled !== undefined && ending === 'cancelled';
+    if (wasExempt) return;
     this.usages.add({
       atUs: this.world.nowUs(),
       ending,
