@@ -49,10 +49,10 @@ export async function runCommand(
   if (options.plan === undefined) rejectLateDefects(options.bugs, options.runTimeUs);
   if (capabilitiesOf(options.case).searchesMemory) await confirmPressure(options, flags);
   const { accounts = 0 } = options.caseOverrides;
-  const isLarge = accounts >= MANY_ACCOUNTS && targetOf(options).clock === 'virtual';
+  const isLarge = accounts >= MANY_ACCOUNTS && targetOf(options).isSimulated;
   if (isLarge && !isSupervised()) return supervise();
   // On real servers the run time is that limit.
-  const limitMs = targetOf(options).clock === 'virtual' ? wallLimitMs(flags) : undefined;
+  const limitMs = targetOf(options).isSimulated ? wallLimitMs(flags) : undefined;
   const shown = flags.quiet === true ? SILENT : progressOn(process.stderr, undefined, limitMs);
   const progress = isLarge ? reportingToSupervisor(shown) : shown;
   progress.say(`${portable(options).case}, seed ${options.seed}`);
@@ -125,8 +125,8 @@ export async function replayCommand(
   run: string | undefined,
   flags: OutputFlags & OutFlags & { readonly expectFixed?: boolean },
 ): Promise<number> {
-  const saved = await (await import('./findings/saved-findings.ts')).savedFindings(run, flags);
-  if (saved) return (await import('./findings/replay-findings.ts')).replayFindings(saved, flags);
+  const saved = await (await import('./repeat/saved-findings.ts')).savedFindings(run, flags);
+  if (saved) return (await import('./repeat/replay-findings.ts')).replayFindings(saved, flags);
   if (flags.expectFixed) {
     throw new UsageError(
       '--expect-fixed: this run was simulated, and has no findings of a real server: leave out the flag',

@@ -1,4 +1,4 @@
-import { groupBy } from './group-by.ts';
+import { groupBy } from '../base/group-by.ts';
 import { latestOf } from './latest.ts';
 import type { IndexedRun, IndexedSoak } from './model/store-index.ts';
 import { NEW } from './novelty.ts';

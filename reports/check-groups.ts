@@ -1,6 +1,7 @@
 /** Arranges the checks of a run for a table: by subject, with the worst results first. */
+
+import { groupBy } from '../base/group-by.ts';
 import { isNotExercised } from './check-counts.ts';
-import { groupBy } from './group-by.ts';
 import type { ReportedCheck } from './model/run-report.ts';
 
 const RESULTS = ['invalid', 'unknown', 'pending', 'valid', 'not exercised'] as const;

@@ -1,5 +1,5 @@
+import { groupBy } from '../base/group-by.ts';
 import type { FaultRecord } from '../nemesis/fault.ts';
-import { groupBy } from './group-by.ts';
 
 /** Up to this many simultaneous fault points are shown one by one, as in a shrunk run. */
 const SHOWN_APART = 3;

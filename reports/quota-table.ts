@@ -1,9 +1,9 @@
 /** The table and the conclusions of `wavetank quota`, for the terminal and the page. */
 
 import { counted } from '../base/counted.ts';
+import { groupBy } from '../base/group-by.ts';
 import { span } from '../base/virtual-time.ts';
 import type { Comparison, Execution } from '../checker/contract/execution.ts';
-import { groupBy } from './group-by.ts';
 import type { QuotaReport, TargetSweep } from './model/quota-sweep.ts';
 import { bytes } from './wording.ts';
 

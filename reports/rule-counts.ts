@@ -1,8 +1,8 @@
 /** The cases that each rule of a run examined and skipped. */
 import { count, counted } from '../base/counted.ts';
+import { groupBy } from '../base/group-by.ts';
 import { isRuleId, RULES } from '../rules/catalogue/index.ts';
 import type { RuleCounts } from '../rules/collector.ts';
-import { groupBy } from './group-by.ts';
 import type { ReportedCheck } from './model/run-report.ts';
 
 type Counted = Pick<ReportedCheck, 'name' | 'examined' | 'skipped' | 'rules'>;

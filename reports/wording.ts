@@ -1,6 +1,6 @@
 import { count } from '../base/counted.ts';
+import { groupBy } from '../base/group-by.ts';
 import type { CheckResult, VerdictKind } from '../checker/checker.ts';
-import { groupBy } from './group-by.ts';
 import type { ReportedCheck } from './model/run-report.ts';
 import type { RunSummary } from './model/run-summary.ts';
 

@@ -11,7 +11,7 @@ import { planProblems } from '../nemesis/plan-problems.ts';
 import { topologyOf } from '../nemesis/targets.ts';
 import { groupPoints } from '../reports/group-points.ts';
 import { drain } from '../runner/run/drain.ts';
-import { simulatedOnly } from '../runner/servers/fault-support.ts';
+import { simulatedOnly } from '../runner/servers/fault/fault-support.ts';
 import { decidePlan } from '../runner/settings/decide-plan.ts';
 import { resolveOptions } from '../runner/settings/options.ts';
 import { readPlan } from '../runner/settings/plan-file.ts';

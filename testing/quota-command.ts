@@ -7,7 +7,7 @@ import { DataFolder } from '../commands/serve/data-folder.ts';
 import { HURRY_US } from '../commands/serve/hurry.ts';
 import { liveWorld, serve } from '../commands/serve/serve.ts';
 import type { QuotaReport } from '../reports/model/quota-sweep.ts';
-import { MysqlSession } from '../runner/servers/mysql-session.ts';
+import { MysqlSession } from '../runner/servers/connect/mysql-session.ts';
 import { wavetankIn } from './command-line.ts';
 
 export const SETUP = `

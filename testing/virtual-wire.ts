@@ -15,7 +15,7 @@ import { EventEmitter } from 'node:events';
 import { setImmediate } from 'node:timers/promises';
 import type { ProtocolSource, SessionSource } from '../cluster/shared/session.ts';
 import { NONCE_LENGTH, SessionBackend, WireConnection } from '../cluster/wire/index.ts';
-import { MysqlSession } from '../runner/servers/mysql-session.ts';
+import { MysqlSession } from '../runner/servers/connect/mysql-session.ts';
 
 /** All virtual sockets of one simulation. */
 export class VirtualWire {

@@ -1,7 +1,7 @@
 import { ER } from '../../base/error-codes.ts';
 import { alarmOfError, alarmOfMessage } from '../../checker/contract/alarms.ts';
 import { shortened } from '../../reports/text/terminal.ts';
-import type { LogEntry } from '../../runner/servers/evidence/log-entry.ts';
+import type { LogEntry } from '../../runner/servers/observe/logs/log-entry.ts';
 import type { Incident } from './incident.ts';
 
 const TEXT_CHARS = 400;

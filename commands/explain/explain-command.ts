@@ -1,5 +1,5 @@
 import { UsageError } from '../../base/usage-error.ts';
-import { withoutRotationTime } from '../../runner/servers/evidence/log-time.ts';
+import { withoutRotationTime } from '../../runner/servers/observe/logs/log-time.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
 import { linesIn } from '../../runner/store/lines-in.ts';
 import { fileChunks } from '../check/history-files.ts';

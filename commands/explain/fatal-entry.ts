@@ -1,4 +1,4 @@
-import type { LogEntry } from '../../runner/servers/evidence/log-entry.ts';
+import type { LogEntry } from '../../runner/servers/observe/logs/log-entry.ts';
 
 const OWN_LEVEL = /^\[[^\]]*\]\s*\[FATAL\]/i;
 /** A log viewer shows the time and the level in columns before such an entry. */

@@ -1,6 +1,6 @@
 import { count, counted } from '../../base/counted.ts';
+import { groupBy } from '../../base/group-by.ts';
 import { tidbFrames } from '../../checker/contract/go-stack.ts';
-import { groupBy } from '../../reports/group-by.ts';
 import { framed } from '../../reports/text/framed.ts';
 import { oneLine, shortened } from '../../reports/text/terminal.ts';
 import { bytes } from '../../reports/wording.ts';

@@ -2,7 +2,7 @@ import { type ContractProblem, worstFirst } from '../../checker/contract/finding
 import { signatureOf } from '../../checker/contract/signature.ts';
 import { sqlDigest } from '../../cluster/tidb/language.ts';
 import { shortened } from '../../reports/text/terminal.ts';
-import type { LogEntry } from '../../runner/servers/evidence/log-entry.ts';
+import type { LogEntry } from '../../runner/servers/observe/logs/log-entry.ts';
 import type { LoggedBreach } from './breach.ts';
 import { breachIncident, endingOf } from './breach-incident.ts';
 import { type EntryKind, kindOfMessage } from './entry-kind.ts';

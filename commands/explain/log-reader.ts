@@ -1,6 +1,6 @@
 import { stripVTControlCharacters } from 'node:util';
 import { UsageError } from '../../base/usage-error.ts';
-import type { LogEntry } from '../../runner/servers/evidence/log-entry.ts';
+import type { LogEntry } from '../../runner/servers/observe/logs/log-entry.ts';
 import { alarmRecordIncident, hasStatement, isAlarmRecord } from './alarm-record.ts';
 import type { Incident } from './incident.ts';
 import { jsonOf, recordsOf } from './json-records.ts';

@@ -1,5 +1,5 @@
-import { LogEntry } from '../../runner/servers/evidence/log-entry.ts';
-import { timeAt, withoutRotationTime } from '../../runner/servers/evidence/log-time.ts';
+import { LogEntry } from '../../runner/servers/observe/logs/log-entry.ts';
+import { timeAt, withoutRotationTime } from '../../runner/servers/observe/logs/log-time.ts';
 import { isFatal } from './fatal-entry.ts';
 import { CRASH_START, GoCrash } from './go-crash.ts';
 import type { LogExtent } from './incident.ts';

@@ -2,8 +2,8 @@ import { type LoggedPanic, UNATTRIBUTED } from '../../checker/contract/execution
 import type { ContractProblem } from '../../checker/contract/finding.ts';
 import { judge } from '../../checker/contract/judge.ts';
 import { crashProblem } from '../../checker/contract/panics.ts';
-import type { LogEntry } from '../../runner/servers/evidence/log-entry.ts';
-import { CONNECTION_FIELDS } from '../../runner/servers/evidence/log-entry.ts';
+import type { LogEntry } from '../../runner/servers/observe/logs/log-entry.ts';
+import { CONNECTION_FIELDS } from '../../runner/servers/observe/logs/log-entry.ts';
 import { alarmIn, alarmIncident } from './alarm-incident.ts';
 import {
   LARGE_STATEMENT_BYTES,

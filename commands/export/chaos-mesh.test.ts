@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import type { PlannedFault } from '../../nemesis/fault.ts';
-import { ofVersion1 } from '../../runner/servers/kubernetes/operators.ts';
+import { ofVersion1 } from '../../runner/servers/start/kubernetes/operators.ts';
 import { toChaosMesh } from './chaos-mesh.ts';
 import { reasonsFor } from './omitted-faults.ts';
 

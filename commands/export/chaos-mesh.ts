@@ -8,8 +8,8 @@ import {
   experimentFor,
   goDuration,
   podFailure,
-} from '../../runner/servers/kubernetes/experiment.ts';
-import type { OperatedCluster } from '../../runner/servers/kubernetes/operators.ts';
+} from '../../runner/servers/start/kubernetes/experiment.ts';
+import type { OperatedCluster } from '../../runner/servers/start/kubernetes/operators.ts';
 import type { OmittedFault } from './omitted-faults.ts';
 
 /** The field of a template that holds an experiment of that kind. */

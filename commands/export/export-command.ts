@@ -4,7 +4,10 @@ import { MIX_NEMESIS } from '../../nemesis/mix.ts';
 import { ANY_SIZE } from '../../nemesis/targets.ts';
 import { parseFlag } from '../../runner/request/parse-flags.ts';
 import { warn } from '../../runner/run/warn.ts';
-import { type OperatedCluster, ofVersion1 } from '../../runner/servers/kubernetes/operators.ts';
+import {
+  type OperatedCluster,
+  ofVersion1,
+} from '../../runner/servers/start/kubernetes/operators.ts';
 import { parseClusterAddress } from '../../runner/settings/address.ts';
 import { readPlan } from '../../runner/settings/plan-file.ts';
 import { FILE_LIMITS, readText } from '../../runner/settings/read-text.ts';
@@ -53,6 +56,6 @@ export async function exportCommand(flags: ExportFlags): Promise<number> {
 /** TiDB Operator v2 gives pods random names, which only the API server knows. */
 async function clusterOf({ target, namespace, cluster }: ExportFlags): Promise<OperatedCluster> {
   if (target === undefined) return ofVersion1(namespace, cluster);
-  const { clusterAt } = await import('../../runner/servers/kubernetes/pods.ts');
+  const { clusterAt } = await import('../../runner/servers/start/kubernetes/pods.ts');
   return clusterAt(parseClusterAddress(target));
 }

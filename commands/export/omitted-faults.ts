@@ -1,8 +1,8 @@
 /** Describes the faults that a Workflow lacks, in a few lines however long the plan is. */
 import { count, counted } from '../../base/counted.ts';
+import { groupBy } from '../../base/group-by.ts';
 import type { PlannedFault } from '../../nemesis/fault.ts';
-import { groupBy } from '../../reports/group-by.ts';
-import { isSupportedBy } from '../../runner/servers/fault-support.ts';
+import { isSupportedBy } from '../../runner/servers/fault/fault-support.ts';
 
 export interface OmittedFault extends PlannedFault {
   /** Why Chaos Mesh cannot inject it, and the remedy. */

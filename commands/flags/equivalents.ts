@@ -4,7 +4,7 @@
  */
 
 import { UsageError } from '../../base/usage-error.ts';
-import { CLIENT_POINTS, termsOf } from '../../runner/servers/failpoints/client-points.ts';
+import { CLIENT_POINTS, termsOf } from '../../runner/servers/fault/failpoints/client-points.ts';
 
 const NEAREST: ReadonlyMap<string, readonly [command: string, lacks: string]> = new Map([
   [

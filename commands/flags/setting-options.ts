@@ -1,11 +1,11 @@
 import { type Command, Option } from 'commander';
+import { groupBy } from '../../base/group-by.ts';
 import { CASES, PRESET_SCALES } from '../../cases/index.ts';
 import { PD_DELAYS } from '../../cluster/shared/background-work.ts';
 import { costsAtScale } from '../../cluster/shared/costs.ts';
 import { PROFILES } from '../../cluster/shared/profiles.ts';
 import { MAX_REPLICAS } from '../../cluster/shared/replicas.ts';
 import { GlobalVariables } from '../../cluster/tidb/language.ts';
-import { groupBy } from '../../reports/group-by.ts';
 import { DEFAULTS, OWN_LEDGER_DEFAULTS, PANIC_DEFAULTS } from '../../runner/settings/defaults.ts';
 import { formatDuration } from '../../runner/settings/duration.ts';
 import { VARIABLES } from '../../runner/settings/options.ts';

@@ -58,7 +58,7 @@ export async function initCommand(flags: Texts<'target'>): Promise<number> {
 
 async function isForLocalCluster(flags: Texts<'target'>): Promise<boolean> {
   const target = targetOf({ ...(await existingSettings()), ...parseSettings(flags) });
-  if (target.topology === 'flags') return target.clock === 'wall';
+  if (target.topology === 'flags') return !target.isSimulated;
   throw new UsageError(
     'init writes no workflow for existing servers: use --target=sim or --target=local',
   );

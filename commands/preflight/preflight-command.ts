@@ -5,8 +5,8 @@ import { printable } from '../../reports/text/printable.ts';
 import type { RunCommandFlags } from '../../runner/request/common-flags.ts';
 import { resolve } from '../../runner/request/resolve.ts';
 import { loadDefinitions } from '../../runner/run/load-definitions.ts';
-import type { Diagnosis } from '../../runner/servers/diagnosis.ts';
 import { realTarget, withNodesOf } from '../../runner/servers/real-target.ts';
+import type { Diagnosis } from '../../runner/servers/start/diagnosis.ts';
 import { decidePlan } from '../../runner/settings/decide-plan.ts';
 import { targetOf } from '../../runner/settings/target.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
@@ -32,7 +32,7 @@ export async function preflightCommand(
   flags: PreflightFlags,
 ): Promise<number> {
   const resolved = await resolve(caseName, flags);
-  if (targetOf(resolved.options).clock === 'virtual') {
+  if (targetOf(resolved.options).isSimulated) {
     throw new UsageError('preflight checks real servers: add --target, as you would to run');
   }
   const loaded = await loadDefinitions(resolved.options);

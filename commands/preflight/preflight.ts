@@ -5,8 +5,25 @@ import type { Session } from '../../cluster/shared/session.ts';
 import type { PlannedFault } from '../../nemesis/fault.ts';
 import type { FaultPlan } from '../../nemesis/plan.ts';
 import type { Loaded } from '../../runner/run/load-definitions.ts';
-import { connectToAll } from '../../runner/servers/addressed-servers.ts';
 import { caseOnServer } from '../../runner/servers/assemble-target.ts';
+import { MysqlSource } from '../../runner/servers/connect/mysql-source.ts';
+import { passwordFor } from '../../runner/servers/connect/password.ts';
+import {
+  assertAdminCheck,
+  PRIVILEGES,
+  PrivilegeError,
+} from '../../runner/servers/connect/privileges.ts';
+import {
+  freeConnections,
+  readServerVersion,
+  type ServerVersion,
+} from '../../runner/servers/connect/server-info.ts';
+import type { TestDatabase } from '../../runner/servers/connect/test-database.ts';
+import type { HealthProbe } from '../../runner/servers/observe/health-probe.ts';
+import { acquireDatabase } from '../../runner/servers/open-world.ts';
+import type { RealTarget } from '../../runner/servers/real-target.ts';
+import type { Servers } from '../../runner/servers/servers.ts';
+import { connectToAll } from '../../runner/servers/start/addressed-servers.ts';
 import {
   type Diagnosis,
   failed,
@@ -14,21 +31,8 @@ import {
   skipped,
   subjectOf,
   warning,
-} from '../../runner/servers/diagnosis.ts';
-import { undoLeftovers } from '../../runner/servers/existing/undo-journal.ts';
-import type { HealthProbe } from '../../runner/servers/health-probe.ts';
-import { MysqlSource } from '../../runner/servers/mysql-source.ts';
-import { acquireDatabase } from '../../runner/servers/open-world.ts';
-import { passwordFor } from '../../runner/servers/password.ts';
-import { assertAdminCheck, PRIVILEGES, PrivilegeError } from '../../runner/servers/privileges.ts';
-import type { RealTarget } from '../../runner/servers/real-target.ts';
-import {
-  freeConnections,
-  readServerVersion,
-  type ServerVersion,
-} from '../../runner/servers/server-info.ts';
-import type { Servers } from '../../runner/servers/servers.ts';
-import type { TestDatabase } from '../../runner/servers/test-database.ts';
+} from '../../runner/servers/start/diagnosis.ts';
+import { undoLeftovers } from '../../runner/servers/start/existing/undo-journal.ts';
 import { tryFault } from './try-fault.ts';
 
 /** Time for a server's first response, and for all of them to be healthy again after a fault. */

@@ -3,15 +3,15 @@ import type { SupervisedSession } from '../../cases/pressure/connection.ts';
 import type { Overdue, TimeLimits } from '../../cases/pressure/supervisor.ts';
 import { KILLED_AT_LIMIT } from '../../cases/pressure/supervisor.ts';
 import type { Session } from '../../cluster/shared/session.ts';
-import type { NodeObserver } from '../../runner/servers/contract/node-observer.ts';
-import { RealConnection } from '../../runner/servers/contract/real-connection.ts';
-import { SessionSteps } from '../../runner/servers/contract/session-steps.ts';
 import {
   MysqlSession,
   type RowSink,
   type SessionOptions,
-} from '../../runner/servers/mysql-session.ts';
-import { rowsOrNone } from '../../runner/servers/server-queries.ts';
+} from '../../runner/servers/connect/mysql-session.ts';
+import { rowsOrNone } from '../../runner/servers/connect/server-queries.ts';
+import type { NodeObserver } from '../../runner/servers/observe/contract/node-observer.ts';
+import { RealConnection } from '../../runner/servers/observe/contract/real-connection.ts';
+import { SessionSteps } from '../../runner/servers/observe/contract/session-steps.ts';
 
 export interface Limits {
   readonly timeoutMs: number;

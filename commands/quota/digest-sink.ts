@@ -4,7 +4,7 @@ import {
   NULL_WORD,
   ResultDigest,
 } from '../../cases/pressure/result-digest.ts';
-import type { RowSink } from '../../runner/servers/mysql-session.ts';
+import type { RowSink } from '../../runner/servers/connect/mysql-session.ts';
 
 /** FLOAT and DOUBLE in the MySQL protocol. */
 const FLOATING_POINT: ReadonlySet<unknown> = new Set([4, 5]);

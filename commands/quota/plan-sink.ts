@@ -1,5 +1,5 @@
 import type { AnalyzedPlan } from '../../checker/contract/row-counts.ts';
-import type { RowSink } from '../../runner/servers/mysql-session.ts';
+import type { RowSink } from '../../runner/servers/connect/mysql-session.ts';
 
 /** Collects the output of EXPLAIN ANALYZE. */
 export class PlanSink implements RowSink {

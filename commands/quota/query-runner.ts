@@ -15,8 +15,8 @@ import {
 import type { AnalyzedPlan } from '../../checker/contract/row-counts.ts';
 import { SqlError } from '../../cluster/shared/errors.ts';
 import { shortened } from '../../reports/text/terminal.ts';
-import type { RowSink } from '../../runner/servers/mysql-session.ts';
-import { rowsOrNone, variableOf } from '../../runner/servers/server-queries.ts';
+import type { RowSink } from '../../runner/servers/connect/mysql-session.ts';
+import { rowsOrNone, variableOf } from '../../runner/servers/connect/server-queries.ts';
 import { Connection, timeLimitsOf, withAdvice } from './connection.ts';
 import { DigestSink } from './digest-sink.ts';
 import { isOrdered } from './guard/nondeterminism.ts';

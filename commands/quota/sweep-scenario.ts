@@ -2,7 +2,7 @@ import { AMPLE_QUOTA_BYTES } from '../../cases/memory/execute/ample-quota.ts';
 import type { ExecutionRecord } from '../../checker/contract/execution.ts';
 import type { Scenario } from '../../checker/contract/scenario.ts';
 import type { Session } from '../../cluster/shared/session.ts';
-import { rowsOrNone } from '../../runner/servers/server-queries.ts';
+import { rowsOrNone } from '../../runner/servers/connect/server-queries.ts';
 import type { QueryFile } from './guard/query-file.ts';
 
 /**

@@ -16,7 +16,7 @@ import {
 import { judge } from '../../checker/contract/judge.ts';
 import { panicProblem } from '../../checker/contract/panics.ts';
 import type { TargetSweep } from '../../reports/model/quota-sweep.ts';
-import { isServerFailure } from '../../runner/servers/server-queries.ts';
+import { isServerFailure } from '../../runner/servers/connect/server-queries.ts';
 import type { QueryFile } from './guard/query-file.ts';
 import { QueryRunner, type Remedy, type SweepRecord } from './query-runner.ts';
 import {

@@ -3,17 +3,20 @@ import type { ExecutionRecord } from '../../checker/contract/execution.ts';
 import type { Session } from '../../cluster/shared/session.ts';
 import { ClientReports } from '../../runner/phases/client-reports.ts';
 import { warn } from '../../runner/run/warn.ts';
-import { nameOf } from '../../runner/servers/addressed-servers.ts';
-import { NodeObserver } from '../../runner/servers/contract/node-observer.ts';
-import { readEnforcement } from '../../runner/servers/contract/server-enforcement.ts';
-import { assertOneForEach, openEvidence } from '../../runner/servers/evidence/open-evidence.ts';
-import { ServerMonitor } from '../../runner/servers/evidence/server-monitor.ts';
-import { MysqlSession, type SessionOptions } from '../../runner/servers/mysql-session.ts';
-import { MysqlSource } from '../../runner/servers/mysql-source.ts';
-import { assertHasQuota, readServerVersion } from '../../runner/servers/server-info.ts';
-import { isServerFailure, variableOf } from '../../runner/servers/server-queries.ts';
+import { MysqlSession, type SessionOptions } from '../../runner/servers/connect/mysql-session.ts';
+import { MysqlSource } from '../../runner/servers/connect/mysql-source.ts';
+import { assertHasQuota, readServerVersion } from '../../runner/servers/connect/server-info.ts';
+import { isServerFailure, variableOf } from '../../runner/servers/connect/server-queries.ts';
+import { DEFAULT_DATABASE, hungConnectionIn } from '../../runner/servers/connect/test-database.ts';
+import { NodeObserver } from '../../runner/servers/observe/contract/node-observer.ts';
+import { readEnforcement } from '../../runner/servers/observe/contract/server-enforcement.ts';
+import {
+  assertOneForEach,
+  openEvidence,
+} from '../../runner/servers/observe/evidence/open-evidence.ts';
+import { ServerMonitor } from '../../runner/servers/observe/evidence/server-monitor.ts';
 import type { OwnServer, ServerOptions } from '../../runner/servers/servers.ts';
-import { DEFAULT_DATABASE, hungConnectionIn } from '../../runner/servers/test-database.ts';
+import { nameOf } from '../../runner/servers/start/addressed-servers.ts';
 import { type Address, parseAddress } from '../../runner/settings/address.ts';
 import type { NamedEvidence } from '../../runner/settings/options.ts';
 import { EVIDENCE_SETTINGS } from '../../runner/settings/setting-groups.ts';

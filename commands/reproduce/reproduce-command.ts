@@ -68,7 +68,7 @@ export async function reproduceCommand(issue: string, flags: ReproduceFlags): Pr
   oneNamed('issue', issue, KNOWN);
   const given = { ...(await configuredTarget(flags)), ...parseSettings(flags) };
   const { target: _target, out: _out, seed = REPRODUCE_DEFAULTS.seed, ...settings } = given;
-  if (targetOf(given).clock === 'wall') {
+  if (!targetOf(given).isSimulated) {
     return reproduceCommandOnServer(issue, realTarget(serverOptionsOf(given)), flags);
   }
   if (given.profile !== undefined)

@@ -1,5 +1,5 @@
 import { counted } from '../../base/counted.ts';
-import { groupBy } from '../../reports/group-by.ts';
+import { groupBy } from '../../base/group-by.ts';
 import { painted, type TextOptions } from '../../reports/text/terminal.ts';
 import { wrap } from '../../reports/text/wrap.ts';
 import { bytes } from '../../reports/wording.ts';

@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { REGION_OPERATIONS } from '../../nemesis/fault-kinds.ts';
 import type { ArmedFault } from '../../nemesis/inject/index.ts';
-import { sampleFault } from '../../runner/servers/fault-support.ts';
-import { PdApi } from '../../runner/servers/pd/pd-api.ts';
-import { armPdFault } from '../../runner/servers/pd/pd-faults.ts';
+import { PdApi } from '../../runner/servers/connect/pd-api.ts';
+import { sampleFault } from '../../runner/servers/fault/fault-support.ts';
+import { armPdFault } from '../../runner/servers/fault/pd/pd-faults.ts';
 import { HURRY_US } from './hurry.ts';
 import { type PdServer, servePd } from './pd-server.ts';
 import { liveWorld, type Serving, serve } from './serve.ts';

@@ -14,7 +14,7 @@ import { formatDuration } from '../../runner/settings/duration.ts';
 import { wholeNumber } from '../../runner/settings/scalar.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
 import { ownProgram } from '../../runner/worker/worker-process.ts';
-import { savedFindings } from '../findings/saved-findings.ts';
+import { savedFindings } from '../repeat/saved-findings.ts';
 import { LongWork } from '../shared/long-work.ts';
 import { printResult } from '../shared/output.ts';
 import { runNamed } from '../shared/saved-run.ts';
@@ -30,7 +30,7 @@ export async function shrinkCommand(run: string | undefined, flags: ShrinkFlags)
   const jobs = parseFlag('jobs', wholeNumber(1, 1024), flags.jobs) ?? availableParallelism();
   const saved = await savedFindings(run, flags);
   if (saved)
-    return (await import('../findings/shrink-findings.ts')).shrinkFindings(saved, flags, budgetMs);
+    return (await import('../repeat/shrink-findings.ts')).shrinkFindings(saved, flags, budgetMs);
   const folder = await runNamed(run, flags);
   const { shrink } = await import('./shrink.ts');
   const { ShrinkProgress } = await import('./shrink-progress.ts');

@@ -221,7 +221,7 @@ interface SavedFailure {
 async function failureIn(folder: RunFolder): Promise<SavedFailure> {
   const stored = await readStoredRun(folder);
   const { options, summary, traceChange } = stored;
-  if (!targetOf(options).isDeterministic) {
+  if (!targetOf(options).isSimulated) {
     throw new UsageError(
       `${folder.path}: the run used real servers (${options.target}): ` +
         'only runs of the simulated cluster can be shrunk',

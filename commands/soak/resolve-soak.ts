@@ -114,9 +114,9 @@ export async function resolveSoak(
   // A simulation is far faster than wall time, and real servers need all of it.
   const runMs = runTime.toUs / 1000;
   const { timeoutMs: leastMs } = SOAK_DEFAULTS;
-  const timeoutMs = limitMs ?? Math.max(leastMs, target.clock === 'virtual' ? runMs : 2 * runMs);
+  const timeoutMs = limitMs ?? Math.max(leastMs, target.isSimulated ? runMs : 2 * runMs);
   // Seeds on real servers would interfere with each other.
-  const jobs = workers ?? (target.clock === 'virtual' ? SOAK_DEFAULTS.jobs : 1);
+  const jobs = workers ?? (target.isSimulated ? SOAK_DEFAULTS.jobs : 1);
   return {
     folder,
     seeds,
@@ -211,7 +211,7 @@ async function planOf(
   const target = targetOf(flagged);
   const inFile = configuredFor(target, file.settings);
   const ofFile = flags.config === undefined ? withoutGenerated(inFile, named, target) : inFile;
-  const isOnWallClock = target.clock === 'wall';
+  const isOnWallClock = !target.isSimulated;
   const settings = located({
     ...settingsFor(target, ofFile),
     ...flagged,
@@ -267,8 +267,8 @@ async function planOf(
   };
 }
 
-function usualRunTime(name: string, { clock, topology }: RunTarget): Swarm['runTime'] {
-  if (clock === 'virtual') return generatesLoad(name) ? ANY_RUNS : SOAK_DEFAULTS.runTime;
+function usualRunTime(name: string, { isSimulated, topology }: RunTarget): Swarm['runTime'] {
+  if (isSimulated) return generatesLoad(name) ? ANY_RUNS : SOAK_DEFAULTS.runTime;
   if (capabilitiesOf(name).searchesMemory) return REAL_SEARCHES;
   return topology === 'flags' ? LOCAL_RUNS : REAL_RUNS;
 }
@@ -297,7 +297,7 @@ async function realServers(
   const { passwordFile } = options;
   const { checksTable, searchesMemory } = capabilitiesOf(options.case);
   if (searchesMemory) await confirmPressure(options, flags);
-  const { assertHasQuota } = await import('../../runner/servers/server-info.ts');
+  const { assertHasQuota } = await import('../../runner/servers/connect/server-info.ts');
   // Starting the servers can take a minute.
   say(`checking which faults ${target.name} supports`);
   const onServers = withNodesOf(target, options);
@@ -327,7 +327,11 @@ async function realServers(
   };
 }
 
-function withoutGenerated(settings: Settings, caseName: string, { clock }: RunTarget): Settings {
+function withoutGenerated(
+  settings: Settings,
+  caseName: string,
+  { isSimulated }: RunTarget,
+): Settings {
   const generated = generatesLoad(caseName)
     ? SETTING_LIST.map(([name]) => name).filter(isGenerated)
     : SWARM_DIMENSIONS;
@@ -335,7 +339,7 @@ function withoutGenerated(settings: Settings, caseName: string, { clock }: RunTa
   // On real servers, no seed generates the version or these limits.
   return {
     ...Object.fromEntries(kept),
-    ...(clock === 'wall' && setAmong(SIZED_FOR_SIMULATION, settings)),
+    ...(!isSimulated && setAmong(SIZED_FOR_SIMULATION, settings)),
   };
 }
 

@@ -2,8 +2,8 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { count } from '../../base/counted.ts';
+import { groupBy } from '../../base/group-by.ts';
 import { worst } from '../../checker/checker.ts';
-import { groupBy } from '../../reports/group-by.ts';
 import { linkTo } from '../../reports/link.ts';
 import type { PageCase, PageSeed, SoakPageData } from '../../reports/model/soak-page.ts';
 import { shortened } from '../../reports/text/terminal.ts';

@@ -54,15 +54,15 @@ export async function soakCommand(caseName: string | undefined, flags: SoakFlags
     stop: stop.signal,
     kill: kill.signal,
     untilFailure: flags.untilFailure === true,
-    ...(target.clock === 'wall' && { graceMs: HEAL_MS, leastSeedMs: LEAST_REAL_SEED_MS }),
+    ...(!target.isSimulated && { graceMs: HEAL_MS, leastSeedMs: LEAST_REAL_SEED_MS }),
   });
   if (!target.isDisposable) {
-    const { undoLeftovers } = await import('../../runner/servers/existing/undo-journal.ts');
+    const { undoLeftovers } = await import('../../runner/servers/start/existing/undo-journal.ts');
     await undoLeftovers((text) => progress.say(text));
   }
   // Save the results before shrinking, which can fail or be interrupted.
   let report = saveSoakReport({ ...resolved, end });
-  if (report.failures.length > 0 && target.isDeterministic) {
+  if (report.failures.length > 0 && target.isSimulated) {
     const { failures } = report;
     const endedMs = performance.now();
     const { traceRuns } = await import('../shared/trace-runs.ts');

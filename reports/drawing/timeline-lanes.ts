@@ -1,7 +1,7 @@
+import { groupBy } from '../../base/group-by.ts';
 import { clockMs, span } from '../../base/virtual-time.ts';
 import type { FaultRecord } from '../../nemesis/fault.ts';
 import { FAULT_KINDS, isFaultName } from '../../nemesis/fault-kinds.ts';
-import { groupBy } from '../group-by.ts';
 import type { Outage, RunReport, Scene } from '../model/run-report.ts';
 import type { ShownFault } from '../model/shown-fault.ts';
 import type { PageOperation, ShrunkRun } from '../page-data.ts';

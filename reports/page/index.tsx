@@ -5,7 +5,7 @@
  */
 import type { JSX } from 'preact';
 import { useLayoutEffect, useMemo } from 'preact/hooks';
-import { findingsHeading } from '../findings/findings-text.ts';
+import { findingsHeading } from '../bug-report/findings-text.ts';
 import type { PageData } from '../page-data.ts';
 import { busiest, timesOf } from './charts/operation-charts.tsx';
 import { EvidenceCard } from './evidence/evidence-card.tsx';

@@ -1,8 +1,8 @@
+import { groupBy } from '../../base/group-by.ts';
 import { clock, span } from '../../base/virtual-time.ts';
 import type { FaultRecord, PlannedFault } from '../../nemesis/fault.ts';
 import { MAX_WAIT_US } from '../../nemesis/fault-kinds.ts';
 import { faultInWords } from '../fault-words.ts';
-import { groupBy } from '../group-by.ts';
 import type { ShownFault } from '../model/shown-fault.ts';
 
 /**

@@ -1,6 +1,6 @@
 import { counted } from '../../base/counted.ts';
+import { findingsLines } from '../bug-report/findings-text.ts';
 import { checkCounts, isNotExercised, whyNotExercised } from '../check-counts.ts';
-import { findingsLines } from '../findings/findings-text.ts';
 import type { QuotaReport, TargetSweep } from '../model/quota-sweep.ts';
 import {
   conclusionsOf,

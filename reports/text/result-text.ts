@@ -4,7 +4,7 @@ import {
   EXPECT_KNOWN_DEFECTS,
   failsOnlyForKnownDefects,
   findingsLines,
-} from '../findings/findings-text.ts';
+} from '../bug-report/findings-text.ts';
 import type { NextCommand, RunReport } from '../model/run-report.ts';
 import { isKnownIssue, KNOWN_ISSUE, panicLine } from '../panics.ts';
 import { rowsOfRun } from '../result-rows.ts';

@@ -55,7 +55,7 @@ export function shortfallOf(end: EarlyEnd, checks: readonly CheckResult[]): stri
 
 /** The options that repeat a run which ended early. A panic ends it again without help. */
 export function stoppedAt(options: RunOptions, { reason, atSeconds }: EarlyEnd): RunOptions {
-  if (reason === 'panic' || !targetOf(options).isDeterministic) return options;
+  if (reason === 'panic' || !targetOf(options).isSimulated) return options;
   return { ...options, stopAtUs: Math.round(atSeconds * SECOND_US) };
 }
 

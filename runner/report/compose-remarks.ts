@@ -38,7 +38,7 @@ function probeHint({ case: workload, options, version }: FinishedRun): string | 
   const isOff = workload.settings.some(
     ([name, value]) => name === 'quota-probe' && value === 'off',
   );
-  const isTidb = targetOf(options).evidence === 'internal' || version.startsWith('TiDB');
+  const isTidb = targetOf(options).isSimulated || version.startsWith('TiDB');
   if (!isOff || !isTidb) return undefined;
   return cancelsWithoutPanic(version)
     ? '--quota-probe=on causes some'

@@ -55,7 +55,7 @@ function nextCommands(
   const again = { purpose: `Run it ${scopeOf(replay)}`, command: replay };
   const step = (purpose: string, words: string) => ({ purpose, command: `npx wavetank ${words}` });
   const folder = quoted(paths.folder);
-  if (!targetOf(options).isDeterministic) {
+  if (!targetOf(options).isSimulated) {
     if (!result.contract?.findings.some(isRepeatable)) return [again];
     return [
       step('Repeat the findings', `replay ${folder}`),
@@ -120,7 +120,7 @@ export async function composeReport(input: ReportInput): Promise<RunReport> {
   const origin = {
     version: input.version,
     build: input.build ?? '',
-    ...(targetOf(options).evidence === 'internal' && { isSimulated: true as const }),
+    ...(targetOf(options).isSimulated && { isSimulated: true as const }),
     quotedFolder: quoted(paths.folder),
     command: replay,
   };
@@ -164,7 +164,7 @@ function gainsByReplay(options: RunOptions, headline: RunReport['headline']): bo
   if (headline?.evidence === undefined || options.application !== undefined) return false;
   const isOwnCheck = headline.violated.startsWith(`${options.case}.`);
   return (
-    targetOf(options).isDeterministic &&
+    targetOf(options).isSimulated &&
     !(isOwnCheck && capabilitiesOf(options.case).explainsMismatches)
   );
 }
@@ -191,7 +191,7 @@ function withWholePlan({ options, result }: ReportInput): RunOptions {
 
 /** The page can repeat a failed run without some faults, but it bundles only the built-in cases. */
 function canRunInPage({ result, options }: ReportInput): boolean {
-  const isBundled = targetOf(options).isDeterministic && kindNamed(options.case) !== undefined;
+  const isBundled = targetOf(options).isSimulated && kindNamed(options.case) !== undefined;
   return isBundled && result.plan.faults.length > 0 && compose(result.checks).verdict !== 'valid';
 }
 
@@ -252,13 +252,13 @@ function summarize(input: ReportInput, headline: RunReport['headline']): RunSumm
 /** Those of the simulation are no defects of TiDB. */
 function findingsOf({ options, result }: ReportInput): readonly ContractFinding[] {
   const findings = result.contract?.findings ?? [];
-  return targetOf(options).evidence === 'internal' ? findings : markKnownDefects(findings);
+  return targetOf(options).isSimulated ? findings : markKnownDefects(findings);
 }
 
 /** The checks that may give the headline. A replay of the simulation starts at the earliest. */
 function contenders(input: ReportInput): readonly CheckResult[] {
   const { options, result } = input;
-  return targetOf(options).clock === 'virtual'
+  return targetOf(options).isSimulated
     ? result.checks
     : withoutLesserFindings(result.checks, findingsOf(input));
 }

@@ -1,4 +1,4 @@
-import { groupBy } from '../../reports/group-by.ts';
+import { groupBy } from '../../base/group-by.ts';
 
 /**
  * At most `limit` items, in their order. Every kind gets an equal share, so rare kinds are kept in

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { briefFinding, type ContractFinding } from '../../checker/contract/finding.ts';
+import { violationIssue } from '../../reports/bug-report/violation-issue.ts';
 import { renderJunit } from '../../reports/ci/junit.ts';
-import { violationIssue } from '../../reports/findings/violation-issue.ts';
 import { renderHtml } from '../../reports/html.ts';
 import type { RunReport } from '../../reports/model/run-report.ts';
 import type { ShrunkRun } from '../../reports/page-data.ts';

@@ -102,6 +102,6 @@ function fromHere(path: string, command: string): string {
   if (!existsSync(folder.file(FILES.run))) return command;
   const { options, state } = readRunStatus(folder);
   const namesFiles = isCodeFile(options.case) || options.plan !== undefined;
-  const isMovable = namesFiles && targetOf(options).isDeterministic && state !== 'running';
+  const isMovable = namesFiles && targetOf(options).isSimulated && state !== 'running';
   return isMovable ? replayCommand(options, folder.file(FILES.plan)) : command;
 }

@@ -31,7 +31,7 @@ export async function rejectConfiguredTarget(flags: OutFlags): Promise<void> {
 
 async function realTargetIn({ config }: OutFlags): Promise<Settings | undefined> {
   const { settings } = await readConfig(config);
-  return targetOf(settings).clock === 'wall' ? settings : undefined;
+  return !targetOf(settings).isSimulated ? settings : undefined;
 }
 
 function refusal({ config }: OutFlags, message: string): UsageError {

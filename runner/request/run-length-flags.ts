@@ -37,7 +37,7 @@ export function withLength(
   const stopAtUs = parseFlag('stop-at', durationOf(SHORTEST_RUN_US), flags.stopAt);
   const limitMs = wallLimitMs(flags);
   if (stopAtUs === undefined && limitMs === undefined) return options;
-  if (targetOf(options).clock === 'virtual') {
+  if (targetOf(options).isSimulated) {
     return { ...options, runTimeUs: givenUs, ...(stopAtUs !== undefined && { stopAtUs }) };
   }
   // Real servers run on the wall clock, and their faults are validated before the run.

@@ -1,7 +1,7 @@
 import { compose } from '../../checker/checker.ts';
 import type { Observer, PhasesInput, PhasesResult } from '../phases/input-and-result.ts';
 import { runPhasesOnNode } from '../phases/run-phases-on-node.ts';
-import type { RealInput } from '../servers/assemble-target.ts';
+import type { RealInput } from '../servers/index.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { targetOf } from '../settings/target.ts';
 import { writePlan } from '../settings/write-yaml.ts';
@@ -26,11 +26,11 @@ export async function openRun(
   { isUnattended = false, out }: { readonly isUnattended?: boolean; readonly out: string },
 ): Promise<OpenRun> {
   try {
-    if (targetOf(options).clock === 'virtual') {
+    if (targetOf(options).isSimulated) {
       const input = assemble(options, observer, drain, kind);
       return { input, options, execute: () => execute(input, folder) };
     }
-    const { assembleTarget } = await import('../servers/assemble-target.ts');
+    const { assembleTarget } = await import('../servers/index.ts');
     const input = await assembleTarget(options, observer, kind, { isUnattended, out });
     const { fileText } = input.target;
     // The failing seeds of one night would fill the disk.

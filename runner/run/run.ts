@@ -152,7 +152,7 @@ async function explain(
   loaded: Loaded,
   request: NodeRunRequest,
 ): Promise<RunReport | undefined> {
-  if (targetOf(loaded.options).isDeterministic) {
+  if (targetOf(loaded.options).isSimulated) {
     if (request.isBrief || !report.awaitsReplay || isInterrupted(request)) return undefined;
     // A soak replays one late failure of each cause at its end, outside the time limits of seeds.
     const isSlow = replayMsOf(report) > QUICK_REPLAY_MS;
@@ -163,7 +163,7 @@ async function explain(
   }
   // The seeds of a soak find the same defects again and again, and have a time limit.
   if (!report.contract?.findings.length || request.isUnattended) return undefined;
-  const { shrinkNewFindings } = await import('../servers/findings/shrink-new-findings.ts');
+  const { shrinkNewFindings } = await import('../servers/repeat/shrink-new-findings.ts');
   const control = { say: request.progress.say, stopping: () => isInterrupted(request) };
   const findings = await shrinkNewFindings(report.contract.findings, loaded.options, control);
   return withFindings(report, findings);

@@ -9,19 +9,19 @@ import { decidePlan } from '../settings/decide-plan.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { EVIDENCE_SETTINGS } from '../settings/setting-groups.ts';
 import { SETTINGS, type Settings } from '../settings/settings.ts';
-import { type CarriedPlan, carryOver } from './carry-over.ts';
-import { foreseenShortfalls } from './fault-shortfalls.ts';
-import { openWorld, type WorldRequest } from './open-world.ts';
-import { type RealTarget, realTarget, withNodesOf } from './real-target.ts';
-import type { RealWorld } from './real-world.ts';
-import { observersOf } from './run-observers.ts';
 import {
   assertHasQuota,
   RESERVED_CONNECTIONS,
   type ServerVersion,
   TIDB_ONLY,
-} from './server-info.ts';
-import { withFittedLoad, withKnownPanic } from './settled-options.ts';
+} from './connect/server-info.ts';
+import { type CarriedPlan, carryOver } from './fault/carry-over.ts';
+import { foreseenShortfalls } from './fault/fault-shortfalls.ts';
+import { observersOf } from './observe/run-observers.ts';
+import { openWorld, type WorldRequest } from './open-world.ts';
+import { type RealTarget, realTarget, withNodesOf } from './real-target.ts';
+import type { RealWorld } from './real-world.ts';
+import { withFittedLoad, withKnownPanic } from './start/settled-options.ts';
 
 /** A single client has nobody to conflict with. */
 const MIN_CLIENTS = 2;

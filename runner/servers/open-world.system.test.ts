@@ -16,12 +16,16 @@ import { runPhases } from '../phases/run-phases.ts';
 import { parseAddress } from '../settings/address.ts';
 import { resolveOptions } from '../settings/options.ts';
 import { assembleTarget } from './assemble-target.ts';
-import { openSession } from './health-checks.ts';
-import { MysqlSource } from './mysql-source.ts';
+import { MysqlSource } from './connect/mysql-source.ts';
+import { openSession } from './observe/health-checks.ts';
 import { openWorld } from './open-world.ts';
-import { type ClusterFile, readClusterFile, type ServerKind } from './processes/cluster-file.ts';
-import { StartedServers } from './processes/started-servers.ts';
 import { realTarget } from './real-target.ts';
+import {
+  type ClusterFile,
+  readClusterFile,
+  type ServerKind,
+} from './start/processes/cluster-file.ts';
+import { StartedServers } from './start/processes/started-servers.ts';
 
 const EXAMPLE = fileURLToPath(new URL('../../examples/mariadb.yaml', import.meta.url));
 

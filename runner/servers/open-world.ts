@@ -4,17 +4,17 @@ import type { Session } from '../../cluster/shared/session.ts';
 import type { FaultPlan } from '../../nemesis/plan.ts';
 import type { Address, ServerAddress } from '../settings/address.ts';
 import type { NamedEvidence } from '../settings/options.ts';
-import { connectToAll, nameOf } from './addressed-servers.ts';
-import { cannotInject, enforce } from './diagnosis.ts';
-import { undoLeftovers } from './existing/undo-journal.ts';
-import { MysqlSource } from './mysql-source.ts';
-import { passwordFor } from './password.ts';
-import { assertAdminCheck } from './privileges.ts';
+import { MysqlSource } from './connect/mysql-source.ts';
+import { passwordFor } from './connect/password.ts';
+import { assertAdminCheck } from './connect/privileges.ts';
+import { freeConnections, readServerVersion, type ServerVersion } from './connect/server-info.ts';
+import { DEFAULT_DATABASE, TestDatabase } from './connect/test-database.ts';
 import type { RealTarget } from './real-target.ts';
 import { RealWorld } from './real-world.ts';
-import { freeConnections, readServerVersion, type ServerVersion } from './server-info.ts';
 import type { Opening, Servers } from './servers.ts';
-import { DEFAULT_DATABASE, TestDatabase } from './test-database.ts';
+import { connectToAll, nameOf } from './start/addressed-servers.ts';
+import { cannotInject, enforce } from './start/diagnosis.ts';
+import { undoLeftovers } from './start/existing/undo-journal.ts';
 
 /** Time for the first response of a server that is up, and of one that may be restarting. */
 const RESPONSE_MS = 6_000;

@@ -5,20 +5,20 @@ import type { ClusterAddress } from '../settings/address.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { type RunTarget, targetOf } from '../settings/target.ts';
 import { FILES } from '../store/run-folder.ts';
-import { NO_COMMANDS, serversAt } from './addressed-servers.ts';
-import { ExistingServers } from './existing/existing-servers.ts';
+import { withOffers } from './fault/offered-faults.ts';
+import { processProblem } from './fault/processes/process-problem.ts';
+import type { Opening, ServerOptions, Servers } from './servers.ts';
+import { NO_COMMANDS, serversAt } from './start/addressed-servers.ts';
+import { ExistingServers } from './start/existing/existing-servers.ts';
 import {
   commandProblem,
   existingNodes,
   readServersFile,
   type ServersFile,
-} from './existing/servers-file.ts';
-import { localCluster } from './local/local-cluster.ts';
-import { withOffers } from './offered-faults.ts';
-import { type ClusterFile, readClusterFile, topologyOf } from './processes/cluster-file.ts';
-import { processProblem } from './processes/process-problem.ts';
-import { StartedServers } from './processes/started-servers.ts';
-import type { Opening, ServerOptions, Servers } from './servers.ts';
+} from './start/existing/servers-file.ts';
+import { localCluster } from './start/local/local-cluster.ts';
+import { type ClusterFile, readClusterFile, topologyOf } from './start/processes/cluster-file.ts';
+import { StartedServers } from './start/processes/started-servers.ts';
 
 /** A target with real servers, including the capabilities that only its file shows. */
 export interface RealTarget extends RunTarget {
@@ -112,12 +112,12 @@ function onKubernetes(target: RunTarget, address: ClusterAddress): RealTarget {
   return {
     ...target,
     async discoverNodes() {
-      const { clusterAt } = await import('./kubernetes/pods.ts');
+      const { clusterAt } = await import('./start/kubernetes/pods.ts');
       const { members } = await clusterAt(address);
       return { nodes: members.map(({ name, kind }) => ({ name, kind })) };
     },
     async open({ say, stopping }) {
-      const { KubernetesServers } = await import('./kubernetes/kubernetes-servers.ts');
+      const { KubernetesServers } = await import('./start/kubernetes/kubernetes-servers.ts');
       return KubernetesServers.open(address, say, stopping);
     },
   };

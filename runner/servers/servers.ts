@@ -7,12 +7,12 @@ import type { Target } from '../../nemesis/targets.ts';
 import type { World } from '../phases/world.ts';
 import type { Address } from '../settings/address.ts';
 import type { RunOptions } from '../settings/options.ts';
-import type { Diagnosis } from './diagnosis.ts';
-import type { ServerPoints } from './failpoints/server-points.ts';
-import type { HealthProbe } from './health-probe.ts';
-import type { MysqlSource } from './mysql-source.ts';
-import type { PdApi } from './pd/pd-api.ts';
-import type { ServerHistory } from './unplanned-exits.ts';
+import type { MysqlSource } from './connect/mysql-source.ts';
+import type { PdApi } from './connect/pd-api.ts';
+import type { ServerPoints } from './fault/failpoints/server-points.ts';
+import type { HealthProbe } from './observe/health-probe.ts';
+import type { ServerHistory } from './observe/unplanned-exits.ts';
+import type { Diagnosis } from './start/diagnosis.ts';
 
 /** The faults that the servers have to be ready for. */
 export interface Intent {

@@ -36,7 +36,7 @@ export function decidePlan(options: RunOptions, nemeses = builtInNemeses(options
   if (isOpenEnded(options)) return { faults: [] };
   try {
     const request = requestOf(options, nemeses);
-    return targetOf(options).clock === 'wall' ? planWithAllTurns(request) : makePlan(request);
+    return !targetOf(options).isSimulated ? planWithAllTurns(request) : makePlan(request);
   } catch (error) {
     if (!(error instanceof PlanTooLarge)) throw error;
     throw new UsageError(

@@ -56,21 +56,20 @@ type Defaults = Omit<typeof DEFAULTS, 'nemeses' | 'preset'> &
 
 export function defaultsFor(run: RunSubject): Defaults {
   if (run.application !== undefined) return APPLICATION_DEFAULTS;
-  const { faults, evidence, clock, ledgerPreset, topology } = targetOf(run);
+  const { faults, isSimulated, ledgerPreset, topology } = targetOf(run);
   if (topology === 'flags' && capabilitiesOf(run.case).verifiesTransfers)
     return OWN_LEDGER_DEFAULTS;
   // The other cases are paced only to save simulated events.
-  const preset =
-    clock === 'virtual' || capabilitiesOf(run.case).verifiesTransfers ? ledgerPreset : 'hot';
+  const preset = isSimulated || capabilitiesOf(run.case).verifiesTransfers ? ledgerPreset : 'hot';
   // Seen from outside, a fault would hide the defects that a search looks for.
-  const isBlindSearch = evidence === 'external' && capabilitiesOf(run.case).searchesMemory;
+  const isBlindSearch = !isSimulated && capabilitiesOf(run.case).searchesMemory;
   const hasNoFaults = faults === 'none' || faults === 'on request' || isBlindSearch;
   return { ...DEFAULTS, preset, ...(hasNoFaults && { nemeses: [] }) };
 }
 
 /** Whether the ledger's load follows from a measurement of its cluster, unless flags give it. */
 export function isFitted(run: RunSubject & Pick<Defaults, 'preset'>): boolean {
-  const { clock, topology } = targetOf(run);
+  const { isSimulated, topology } = targetOf(run);
   const isScaleModel = capabilitiesOf(run.case).verifiesTransfers === true && run.preset === 'oom';
-  return isScaleModel && clock === 'wall' && topology === 'flags';
+  return isScaleModel && !isSimulated && topology === 'flags';
 }

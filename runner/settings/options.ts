@@ -144,7 +144,7 @@ export function resolveOptions(
   if (application !== undefined) rejectForApplication(settings, application);
   rejectUnsupported(target, settings);
   if (target.topology === 'flags') rejectImpossible(caseName, merged);
-  if (target.evidence === 'internal') rejectTinyScale(caseName, settings);
+  if (target.isSimulated) rejectTinyScale(caseName, settings);
   const { excludedNemeses = [] } = settings;
   for (const name of excludedNemeses) oneNamed('nemesis', name, NEMESIS_NAMES);
   const nemeses = listed('nemeses', merged.nemeses).filter(
@@ -188,7 +188,7 @@ export function resolveOptions(
     memory: memoryOverridesOf(settings, profile),
     ...(Object.keys(commit).length === 0 ? {} : { commit }),
     ...(Object.keys(background).length === 0 ? {} : { background }),
-    ...(target.evidence === 'external' && setAmong(TARGET_SETTINGS, settings)),
+    ...(!target.isSimulated && setAmong(TARGET_SETTINGS, settings)),
     ...(application && { application }),
   };
 }
@@ -204,10 +204,10 @@ function loadOfScale(caseName: string, settings: Settings & { preset: LedgerPres
 
 /** `--tidb-version` selects the simulated behaviour, or else the binaries. */
 export function versionOn(
-  { evidence }: RunTarget,
+  { isSimulated }: RunTarget,
   { profile }: Settings,
 ): Pick<RunOptions, 'profile' | 'tidbVersion'> {
-  if (evidence === 'internal') return { profile: simulatedProfile(profile) };
+  if (isSimulated) return { profile: simulatedProfile(profile) };
   return { profile: DEFAULTS.profile, ...(profile && { tidbVersion: profile }) };
 }
 
@@ -269,7 +269,7 @@ function rejectForApplication(settings: Settings, { database }: Deployment): voi
   if (database === 'mysql' && (settings.profile ?? DEFAULTS.profile) !== DEFAULTS.profile) {
     throw new UsageError(`database: 'mysql' has one version: leave out --${SETTINGS.profile.flag}`);
   }
-  if (targetOf(settings).clock !== 'virtual') {
+  if (!targetOf(settings).isSimulated) {
     throw new UsageError('an application runs only on the simulated cluster: leave out --target');
   }
   const name = CASE_SETTINGS.find((each) => each !== 'concurrency' && settings[each] !== undefined);
@@ -310,10 +310,9 @@ export const SIZED_FOR_SIMULATION = [
 
 /** The settings of a file that apply to a target: it may have been written for another. */
 export function settingsFor(target: RunTarget, file: Settings): Settings {
-  const { name, faults, refusedSettings, evidence, topology } = target;
+  const { name, faults, refusedSettings, isSimulated, topology } = target;
   const isForIt = file.target === name;
-  const hasOwnSizes =
-    isForIt || evidence === 'internal' || (file.target === undefined && topology === 'flags');
+  const hasOwnSizes = isForIt || isSimulated || (file.target === undefined && topology === 'flags');
   // An existing cluster gets only the faults that were configured for it.
   const withoutFaults = faults === 'none' || (faults === 'on request' && !isForIt);
   return without(file, [

@@ -53,7 +53,7 @@ export function changedSettings(options: RunOptions) {
 /** Every setting that decides a run, as flag values, in the order of the help text. */
 export function shownSettings(options: RunOptions) {
   const { caseOverrides, memory, commit, background, tidbVersion } = options;
-  const { refusedSettings, topology, evidence } = targetOf(options);
+  const { refusedSettings, topology, isSimulated } = targetOf(options);
   const values: Settings = {
     ...options,
     ...caseOverrides,
@@ -65,7 +65,7 @@ export function shownSettings(options: RunOptions) {
   const hidden: readonly string[] = [
     ...refusedSettings,
     ...(topology === 'flags' ? [] : NODE_COUNTS),
-    ...(evidence === 'internal' || tidbVersion ? [] : ['profile']),
+    ...(isSimulated || tidbVersion ? [] : ['profile']),
     ...(isOpenEnded(options) ? ['runTimeUs'] : []),
   ];
   const set = SETTING_LIST.filter(([name]) => values[name] !== undefined && !hidden.includes(name));

@@ -11,9 +11,11 @@ import { CLUSTER_SETTINGS, EVIDENCE_SETTINGS, NODE_COUNTS } from './setting-grou
 import { SETTINGS, type SettingName, type Settings } from './settings.ts';
 
 interface TargetCapabilities {
-  readonly clock: 'virtual' | 'wall';
-  /** Whether a seed gives one trace, so that a run can be replayed, retraced and shrunk. */
-  readonly isDeterministic: boolean;
+  /**
+   * A simulation runs on virtual time, and shows the state of every node. A seed gives one trace,
+   * so a run can be replayed, retraced and shrunk. Real servers show logs, files and status ports.
+   */
+  readonly isSimulated: boolean;
   /** Where its nodes are defined. An address has none that a fault could be aimed at. */
   readonly topology: 'flags' | 'file' | 'api' | 'none';
   /**
@@ -22,8 +24,6 @@ interface TargetCapabilities {
    */
   readonly faults: 'internal' | 'external' | 'on request' | 'none';
   readonly refusedSettings: readonly SettingName[];
-  /** `internal`: the state of every node. `external`: logs, files and status ports. */
-  readonly evidence: 'internal' | 'external';
   /** Whether it exists only for the run. A servers file is not, until `realTarget` has read it. */
   readonly isDisposable: boolean;
   /** The default. A scale model tests nothing unless the memory quota is scaled with it. */
@@ -46,21 +46,17 @@ export interface RunTarget extends TargetCapabilities {
 const SIMULATION: RunTarget = {
   name: 'sim',
   place: { kind: 'simulation' },
-  clock: 'virtual',
-  isDeterministic: true,
+  isSimulated: true,
   topology: 'flags',
   faults: 'internal',
   refusedSettings: [...EVIDENCE_SETTINGS, 'expectedFindings'],
-  evidence: 'internal',
   isDisposable: true,
   ledgerPreset: 'oom',
 };
 
 const REAL = {
-  clock: 'wall',
-  isDeterministic: false,
+  isSimulated: false,
   refusedSettings: CLUSTER_SETTINGS,
-  evidence: 'external',
   isDisposable: false,
   ledgerPreset: 'hot',
 } as const;

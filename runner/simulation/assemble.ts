@@ -32,7 +32,7 @@ export function assemble(
   drain: () => Promise<void>,
   kind?: CaseKind,
 ): PhasesInput & { readonly cluster: LoadableCluster } {
-  if (!targetOf(options).isDeterministic) {
+  if (!targetOf(options).isSimulated) {
     throw new UsageError(
       `the run used real servers (${options.target}): ` +
         'only a run of the simulated cluster can be repeated',

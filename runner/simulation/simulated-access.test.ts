@@ -6,7 +6,7 @@ import { SECOND_EVENTS } from '../../checker/contract/scenario.ts';
 import { SKIPPED } from '../../checker/memory/search-log.ts';
 import { Rng } from '../../cluster/sim/rng.ts';
 import type { LoadableCluster } from '../../cluster/surface.ts';
-import { reproScript } from '../../reports/findings/repro-script.ts';
+import { reproScript } from '../../reports/bug-report/repro-script.ts';
 import { reportInMemory } from '../../testing/failure-in-memory.ts';
 import { runInMemory } from '../../testing/run-in-memory.ts';
 import { UNWATCHED } from '../phases/input-and-result.ts';

@@ -1,11 +1,11 @@
 /** A valid seed leaves no run, so its soak shows the findings that the configuration expected. */
 
 import { counted } from '../../base/counted.ts';
+import { groupBy } from '../../base/group-by.ts';
 import {
   EXPECT_KNOWN_DEFECTS,
   failsOnlyForKnownDefects,
-} from '../../reports/findings/findings-text.ts';
-import { groupBy } from '../../reports/group-by.ts';
+} from '../../reports/bug-report/findings-text.ts';
 import type { RunSummary } from '../../reports/model/run-summary.ts';
 import type { ResultRow } from '../../reports/result-rows.ts';
 import type { SeedResult } from './results-log.ts';

@@ -54,9 +54,9 @@ function generatedOptions(seed: string, { case: name, swarm }: SoakPlan): RunOpt
     const { runTimeUs = 0 } = generateSettings(seed, swarm);
     return resolveOptions(name, { ...pins, runTimeUs }, () => seed, application);
   }
-  const { evidence, clock } = targetOf(pins);
+  const { isSimulated } = targetOf(pins);
   const chosen = name === ALL_CASES && targetOf(pins) === LOCAL ? localCaseOfSeed(seed) : name;
-  if (evidence === 'external' && capabilitiesOf(chosen).searchesMemory) {
+  if (!isSimulated && capabilitiesOf(chosen).searchesMemory) {
     // The case varies its settings itself, and a fault would hide what it looks for.
     const { runTimeUs = 0 } = generateSettings(seed, swarm);
     return onTarget(seed, { case: chosen, settings: { ...pins, runTimeUs } }, swarm);
@@ -64,7 +64,7 @@ function generatedOptions(seed: string, { case: name, swarm }: SoakPlan): RunOpt
   const generated = generatesLoad(name)
     ? generateAnyCase(seed, swarm, chosen === ALL_CASES ? undefined : (chosen as CaseName))
     : { case: name, settings: generateForCase(seed, swarm, name) };
-  if (clock === 'wall') return onTarget(seed, generated, swarm);
+  if (!isSimulated) return onTarget(seed, generated, swarm);
   return resolveOptions(generated.case, generated.settings, () => seed);
 }
 

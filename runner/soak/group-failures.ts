@@ -1,6 +1,6 @@
+import { groupBy } from '../../base/group-by.ts';
 import { relatedNames } from '../../checker/contract/signature.ts';
 import { defectsOf } from '../../reports/causes.ts';
-import { groupBy } from '../../reports/group-by.ts';
 import { mechanismOf } from '../../rules/mechanisms.ts';
 import { failuresOfSeed, type SeedFailure } from './failures-of-seed.ts';
 import type { SeedResult } from './results-log.ts';

@@ -1,8 +1,8 @@
 /** Seeds with equal signatures have probably found the same defect. */
 
+import { groupBy } from '../../base/group-by.ts';
 import { namesFinding } from '../../checker/contract/signature.ts';
 import type { Signatures } from '../../reports/causes.ts';
-import { groupBy } from '../../reports/group-by.ts';
 import type { RunSummary, SummaryCheck } from '../../reports/model/run-summary.ts';
 import { checkOf, isInvariant, isSubRule } from '../../rules/catalogue/index.ts';
 import { type DecidedRun, decidingCheckOf } from '../store/deciding-check.ts';

@@ -7,7 +7,5 @@ import type { SoakPlan } from './soak-folder.ts';
 export function targetOfSoak({ swarm }: SoakPlan, results: readonly SeedResult[] = []): string {
   const recorded = joinTargets(results.flatMap(({ target }) => target ?? []));
   if (recorded !== '') return recorded;
-  return targetOf(swarm.pins).clock === 'virtual'
-    ? SIMULATED_TIDB
-    : (swarm.product ?? 'real servers');
+  return targetOf(swarm.pins).isSimulated ? SIMULATED_TIDB : (swarm.product ?? 'real servers');
 }

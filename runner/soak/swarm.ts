@@ -4,7 +4,7 @@ import { LEDGER_PRESETS, type MemoryMix, PRESET_SCALES } from '../../cases/index
 import { Rng } from '../../cluster/sim/rng.ts';
 import type { Template } from '../../nemesis/fault.ts';
 import { findNemesis } from '../../nemesis/index.ts';
-import type { ServerVersion } from '../servers/server-info.ts';
+import type { ServerVersion } from '../servers/connect/server-info.ts';
 import type { SettingName, Settings } from '../settings/settings.ts';
 import type { RunTimeRange } from './swarm-run-time.ts';
 

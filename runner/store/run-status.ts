@@ -107,7 +107,7 @@ function reachOf(
   options: RunOptions,
   { summary, phases, plan }: RunReport,
 ): Pick<RunStatus, 'options' | 'planSoFar'> {
-  if (!targetOf(options).isDeterministic) return { options };
+  if (!targetOf(options).isSimulated) return { options };
   const { fromUs = 0, untilUs = 0 } = phases.find(({ name }) => name === 'safety') ?? {};
   const { endedEarly } = summary;
   const lengthUs = endedEarly ? Math.round(endedEarly.atSeconds * SECOND_US) : untilUs - fromUs;

@@ -31,7 +31,7 @@ export async function readStoredRun(folder: RunFolder): Promise<StoredRun> {
   const record = readRunStatus(folder);
   const { options } = record;
   const { trace: recorded = 1 } = record.versions;
-  if (recorded === TRACE_VERSION || !targetOf(options).isDeterministic) return record;
+  if (recorded === TRACE_VERSION || !targetOf(options).isSimulated) return record;
   const traceChange = { recorded, current: TRACE_VERSION };
   const hasBasicSearch = options.case === 'memory' && recorded <= LAST_WITH_BASIC_SEARCH;
   return {

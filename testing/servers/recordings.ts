@@ -5,7 +5,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { PdRegion } from '../../runner/servers/pd/pd-api.ts';
+import type { PdRegion } from '../../runner/servers/connect/pd-api.ts';
 
 export function recorded(file: string): string {
   return readFileSync(join(import.meta.dirname, 'recorded', file), 'utf8');

@@ -10,7 +10,7 @@ const STANDALONE = {
   'app-supervisor': 'app/link/supervisor.ts',
   'app-hooks': 'app/typescript/import-hooks.ts',
   'app-compiler': 'app/typescript/compiler.ts',
-  'proxy-thread': 'runner/servers/network/proxy-thread.ts',
+  'proxy-thread': 'runner/servers/fault/network/proxy-thread.ts',
 };
 
 const EXPORTS = 'DATABASE_URL, ExploreError, defineApp, explore';

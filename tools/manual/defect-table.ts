@@ -1,5 +1,5 @@
 import { TIDB_DEFECTS, type TidbDefect } from '../../checker/contract/tidb-defects.ts';
-import { issueUrl } from '../../reports/findings/finding-words.ts';
+import { issueUrl } from '../../reports/bug-report/finding-words.ts';
 import { code, table } from './markdown.ts';
 
 /** The defects of TiDB, each with its script and its public report. */

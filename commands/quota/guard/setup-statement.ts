@@ -2,7 +2,7 @@
  * Decides whether a statement may prepare the data of a query. It runs in Wavetank's own database,
  * so it is confined if it is of a kind that acts only on tables, and names no other database.
  */
-import { OWNER_TABLE } from '../../../runner/servers/test-database.ts';
+import { OWNER_TABLE } from '../../../runner/servers/connect/test-database.ts';
 import { assertConfined, assignmentsOf } from './assignments.ts';
 import { assertNoSideEffects, assertReadOnly } from './read-only.ts';
 import {

@@ -1,8 +1,8 @@
 import type { JSX } from 'preact';
 import { count } from '../../../base/counted.ts';
+import { groupBy } from '../../../base/group-by.ts';
 import type { MatrixCell } from '../../../checker/contract/coverage-matrix.ts';
 import type { ContractSummary } from '../../../checker/contract/run-contract.ts';
-import { groupBy } from '../../group-by.ts';
 import { describeGrowth, describeLastNew } from '../../search-progress.ts';
 import { ScrollBox } from '../parts/scroll-box.tsx';
 import { Section } from '../parts/section.tsx';

@@ -1,12 +1,12 @@
 import type { JSX } from 'preact';
 import { counted } from '../../../base/counted.ts';
 import type { ContractFinding } from '../../../checker/contract/finding.ts';
-import { describeRate } from '../../findings/finding-words.ts';
-import { issueText } from '../../findings/issue-text.ts';
-import { repeatCommand } from '../../findings/repro-commands.ts';
-import { reproProgram } from '../../findings/repro-program.ts';
-import { reproScript } from '../../findings/repro-script.ts';
-import { triggerOf } from '../../findings/trigger.ts';
+import { describeRate } from '../../bug-report/finding-words.ts';
+import { issueText } from '../../bug-report/issue-text.ts';
+import { repeatCommand } from '../../bug-report/repro-commands.ts';
+import { reproProgram } from '../../bug-report/repro-program.ts';
+import { reproScript } from '../../bug-report/repro-script.ts';
+import { triggerOf } from '../../bug-report/trigger.ts';
 import type { FindingOrigin } from '../../model/finding-origin.ts';
 import { Card } from '../parts/card.tsx';
 import { CopyButton } from '../parts/copy-button.tsx';

@@ -1,9 +1,9 @@
 import type { JSX } from 'preact';
 import { count } from '../../../base/counted.ts';
 import type { ContractFinding } from '../../../checker/contract/finding.ts';
-import { issueUrl } from '../../findings/finding-words.ts';
-import { describeKnown } from '../../findings/findings-text.ts';
-import { triggerOf } from '../../findings/trigger.ts';
+import { issueUrl } from '../../bug-report/finding-words.ts';
+import { describeKnown } from '../../bug-report/findings-text.ts';
+import { triggerOf } from '../../bug-report/trigger.ts';
 import { ScrollBox } from '../parts/scroll-box.tsx';
 import { goToSection } from '../parts/sections.ts';
 import { type Columns, Table } from '../parts/table.tsx';

@@ -1,7 +1,7 @@
+import { groupBy } from '../../../base/group-by.ts';
 import { span } from '../../../base/virtual-time.ts';
 import { levelRows } from '../../drawing/downsample.ts';
 import { memoryGrowth } from '../../drawing/memory-growth.ts';
-import { groupBy } from '../../group-by.ts';
 import type { MemoryReport, QuotaAction } from '../../model/memory-report.ts';
 import type { VerificationUsage } from '../../model/real-cluster.ts';
 import { PANIC } from '../../panics.ts';

@@ -1,6 +1,6 @@
+import { groupBy } from '../../../base/group-by.ts';
 import type { PointFiring } from '../../../cluster/inspect/traffic.ts';
 import { FAULT_POINTS, isFaultPoint } from '../../../cluster/shared/fault-points.ts';
-import { groupBy } from '../../../reports/group-by.ts';
 import type { SequenceEvent, SequenceNote } from '../../../reports/model/sequence.ts';
 import type { Evidence } from '../../../rules/evidence.ts';
 import type { OperationTrace } from './recorder.ts';

@@ -43,8 +43,7 @@ export function generateFeatures(
   const mayBreachOn = (version: ProfileName): boolean =>
     cancelsWithoutPanic(version) || !pinsBreaches(pins);
   // The case `memory` always exceeds quotas. On real servers it needs TiDB and the user's consent.
-  const maySearch =
-    targetOf(pins).evidence === 'internal' && mayBreachOn(simulatedProfile(pins.profile));
+  const maySearch = targetOf(pins).isSimulated && mayBreachOn(simulatedProfile(pins.profile));
   const name = named ?? caseOfSeed(seed, maySearch);
   const { requiresQuota = false, searchesMemory = false } = capabilitiesOf(name);
   const profiles = searchesMemory ? WEIGHTED_PROFILES.filter(mayBreachOn) : WEIGHTED_PROFILES;

@@ -94,7 +94,7 @@ export function generateLoad(
   }
   if (name === 'generated-sql') Object.assign(generated, generateSqlLoad(stream, runTimeUs));
   if (searchesMemory) Object.assign(generated, generateMemorySearch(stream, generated));
-  if (targetOf(pins).clock !== 'wall')
+  if (targetOf(pins).isSimulated)
     Object.assign(generated, generateRareSettings(stream, generated, features, pins));
   const least = minQuotaBytes({ ...generated, ...pins });
   const quota = generated.memQuotaBytes ?? 2 ** 30 / (generated.scaleDenominator ?? 1);

@@ -1,0 +1,155 @@
+/**
+ * Looks inside a disposable cluster after the final reads. Clients see only leaders, and no read
+ * can be sent to a chosen follower. So each store in turn is made the leader of all its regions,
+ * and serves `ADMIN CHECKSUM TABLE` at one timestamp. That reads every row and index entry, so it
+ * also meets every stuck lock.
+ */
+import { SECOND_US } from '../../../base/time-units.ts';
+import { failureText } from '../../../cases/responses.ts';
+import { symptomsOfError } from '../../../checker/causes/symptoms.ts';
+import { messageOf } from '../../../checker/error-message.ts';
+import type { ServerAudit, StoreChecksums, TableScan } from '../../../checker/server-audit.ts';
+import type { Session } from '../../../cluster/shared/session.ts';
+import { type CaseTable, quoted, tablesOfCase } from '../connect/case-tables.ts';
+import { type PdApi, type PdRegion, votersOf } from '../connect/pd-api.ts';
+
+/** For each step. Several times the TTL of a lock, and the time of an election. */
+const PATIENCE_US = 120 * SECOND_US;
+/**
+ * After a restart, a store may report that it is busy for up to 5 min, and PD then gives it no
+ * leader. Source: `check_store_is_busy_on_apply` in TiKV's `raftstore/src/store/fsm/store.rs`.
+ */
+const LEADER_PATIENCE_US = 300 * SECOND_US + PATIENCE_US;
+const RETRY_US = SECOND_US / 2;
+
+const NO_SCHEDULING = {
+  'leader-schedule-limit': 0,
+  'region-schedule-limit': 0,
+  'merge-schedule-limit': 0,
+  'hot-region-schedule-limit': 0,
+};
+
+export interface AuditedServers {
+  readonly pd: Pick<PdApi, 'configure' | 'stores' | 'regionsIn' | 'addOperator'>;
+  connect(): Promise<Session>;
+  nodeAt(address: string): string | undefined;
+  nowUs(): number;
+  sleep(us: number): Promise<void>;
+  say(text: string): void;
+}
+
+interface Retries {
+  readonly isTransient?: (thrown: unknown) => boolean;
+  readonly patienceUs?: number;
+}
+
+export class DataAudit {
+  private tables: readonly CaseTable[] = [];
+
+  constructor(private readonly cluster: AuditedServers) {}
+
+  async run(): Promise<ServerAudit> {
+    const atUs = this.cluster.nowUs();
+    try {
+      this.tables = await this.retried(() => this.inSession(tablesOfCase));
+    } catch (thrown) {
+      const error = failureText(thrown);
+      return {
+        atUs,
+        scans: [{ table: 'the list of tables', error }],
+        indexChecks: [],
+        stores: error,
+      };
+    }
+    this.cluster.say('final audit: reading all rows and indexes');
+    const scans = await this.onEachTable('ADMIN CHECKSUM TABLE');
+    // The other steps would wait for the same lock or region.
+    if (scans.some(({ error }) => error)) return { atUs, scans, indexChecks: [], stores: [] };
+    const indexChecks = await this.onEachTable('ADMIN CHECK TABLE');
+    const comparison = this.retried(() => this.inSession((session) => this.readStores(session)));
+    return { atUs, scans, indexChecks, stores: await comparison.catch(messageOf) };
+  }
+
+  private async onEachTable(statement: string): Promise<TableScan[]> {
+    const results: TableScan[] = [];
+    const isTransient = (thrown: unknown): boolean =>
+      symptomsOfError(failureText(thrown)).length > 0;
+    for (const { name } of this.tables) {
+      const attempt = (): Promise<unknown> =>
+        this.inSession((session) => session.execute(`${statement} ${quoted(name)}`));
+      const error = await this.retried(attempt, { isTransient }).then(() => undefined, failureText);
+      results.push({ table: name, error });
+      if (error !== undefined) break;
+    }
+    return results;
+  }
+
+  private async readStores(session: Session): Promise<StoreChecksums[]> {
+    const { pd } = this.cluster;
+    if (this.tables.length === 0) return [];
+    await pd.configure(NO_SCHEDULING);
+    await session.execute('BEGIN');
+    const results: StoreChecksums[] = [];
+    for (const { id, address } of await pd.stores()) {
+      const store = this.cluster.nodeAt(address) ?? address;
+      this.cluster.say(`final audit: reading the replicas of ${store}`);
+      const regions = await this.retried(() => this.requireLeaders(id, store), {
+        patienceUs: LEADER_PATIENCE_US,
+      });
+      if (regions === 0) continue;
+      const names = this.tables.map(({ name }) => quoted(name));
+      const { rows } = await session.execute(`ADMIN CHECKSUM TABLE ${names.join()}`);
+      await this.requireLeaders(id, store);
+      const checksums = new Map(
+        rows.map(([, table, crc, keys]) => [String(table), `${keys} keys, checksum ${crc}`]),
+      );
+      results.push({ store, regions, checksums });
+    }
+    return results;
+  }
+
+  /**
+   * Resolves to the number of its regions if it leads all. Otherwise asks for that, and rejects.
+   */
+  private async requireLeaders(id: number, store: string): Promise<number> {
+    const own = (await this.regions()).filter((region) => votersOf(region).includes(id));
+    const others = own.filter(({ leader }) => leader?.store_id !== id);
+    if (others.length === 0) return own.length;
+    const [first] = await Promise.allSettled(
+      others.map((region) =>
+        this.cluster.pd.addOperator({
+          name: 'transfer-leader',
+          region_id: region.id,
+          to_store_id: id,
+        }),
+      ),
+    );
+    const why = first?.status === 'rejected' ? `: ${messageOf(first.reason)}` : '';
+    throw new Error(`${store} did not become the leader of region ${others[0]?.id}${why}`);
+  }
+
+  /** Up to the last key, because a partition has an id of its own, which follows its table's. */
+  private regions(): Promise<readonly PdRegion[]> {
+    const [first = ''] = this.tables.map(({ range: [start] }) => start).sort();
+    return this.cluster.pd.regionsIn([first, '']);
+  }
+
+  private async inSession<T>(work: (session: Session) => Promise<T>): Promise<T> {
+    const session = await this.cluster.connect();
+    return work(session).finally(() => session.close());
+  }
+
+  private async retried<T>(
+    attempt: () => Promise<T>,
+    { isTransient = () => true, patienceUs = PATIENCE_US }: Retries = {},
+  ): Promise<T> {
+    const { cluster } = this;
+    for (const untilUs = cluster.nowUs() + patienceUs; ; await cluster.sleep(RETRY_US)) {
+      try {
+        return await attempt();
+      } catch (thrown) {
+        if (cluster.nowUs() >= untilUs || !isTransient(thrown)) throw thrown;
+      }
+    }
+  }
+}

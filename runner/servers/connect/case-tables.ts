@@ -1,0 +1,24 @@
+import type { Session } from '../../../cluster/shared/session.ts';
+import { rangeOfTable } from '../observe/cluster/workload-regions.ts';
+import type { HexRange } from './pd-api.ts';
+import { OWNER_TABLE } from './test-database.ts';
+
+export interface CaseTable {
+  readonly name: string;
+  readonly range: HexRange;
+}
+
+export async function tablesOfCase(session: Session): Promise<CaseTable[]> {
+  const { rows } = await session.execute(
+    'SELECT table_name, tidb_table_id FROM information_schema.tables ' +
+      `WHERE table_schema = DATABASE() AND table_type = 'BASE TABLE' AND table_name <> '${OWNER_TABLE}'`,
+  );
+  return rows.map(([name, id]) => ({
+    name: String(name),
+    range: rangeOfTable(BigInt(String(id))),
+  }));
+}
+
+export function quoted(name: string): string {
+  return `\`${name.replaceAll('`', '``')}\``;
+}

@@ -1,0 +1,253 @@
+import { httpRequest } from './http-request.ts';
+
+interface Peer {
+  readonly store_id?: number;
+  readonly role_name?: string;
+}
+
+export interface PdRegion {
+  /** 0 in the empty region that PD returns in place of a missing one. */
+  readonly id: number;
+  /** Hexadecimal; empty: no bound. */
+  readonly start_key?: string;
+  readonly end_key?: string;
+  readonly epoch?: { readonly conf_ver?: number; readonly version?: number };
+  readonly peers?: readonly Peer[];
+  /** Without a store while the region has no leader. */
+  readonly leader?: Peer;
+  readonly pending_peers?: readonly Peer[];
+  /** Between its last two heartbeats. */
+  readonly read_bytes?: number;
+}
+
+export interface PdStore {
+  readonly id: number;
+  readonly state_name: string;
+  readonly address: string;
+  readonly status_address?: string;
+  readonly version?: string;
+  readonly last_heartbeat_ts?: string;
+  readonly region_count?: number;
+  readonly labels?: readonly { readonly key: string; readonly value: string }[];
+}
+
+export interface ListedMember {
+  readonly name: string;
+  readonly client_urls?: readonly string[];
+}
+
+export type HexRange = readonly [start: string, end: string];
+
+/** The stores of a region's voters. A peer that is being added is still a learner. */
+export function votersOf({ peers = [] }: PdRegion): number[] {
+  return peers.flatMap((peer) => (peer.role_name === 'Learner' ? [] : (peer.store_id ?? [])));
+}
+
+/** PD's own limit for one response. */
+const MAX_REGIONS = 10_240;
+const TIMEOUT_MS = 5_000;
+const NOT_FOUND = 404;
+export const PD_ROOT = '/pd/api/v1';
+
+/** Records the schedulers that Wavetank has to remove, so that the next start can after a kill. */
+export interface SchedulerJournal {
+  /** Called before PD is asked to add it. */
+  adding(name: string): void | Promise<void>;
+  removed(name: string): void | Promise<void>;
+}
+
+export class PdError extends Error {
+  constructor(
+    readonly status: number,
+    body: string,
+  ) {
+    super(`PD responded with ${status}: ${body.trim()}`);
+  }
+}
+
+/** A client of PD's HTTP API. Any member will do: followers forward requests to the leader. */
+export class PdApi {
+  /** By id, of the stores that PD has listed so far. */
+  readonly storeAddresses = new Map<number, string>();
+  /** Only these schedulers are ever removed. */
+  private readonly added = new Set<string>();
+  private readonly preexisting = new Set<string>();
+  private readonly additions = new Set<Promise<void>>();
+  /** Asked first, because a member that is paused or cut off costs a timeout. */
+  private responsive: readonly string[] = [];
+
+  /** @param addresses `host:port` of each member, separated by commas */
+  constructor(
+    private readonly addresses: string,
+    private readonly journal?: SchedulerJournal,
+  ) {}
+
+  async leader(): Promise<ListedMember> {
+    const { leader } = await this.request<{ leader?: ListedMember }>('GET', '/members');
+    if (leader === undefined) throw new Error('PD has no leader');
+    return leader;
+  }
+
+  async schedulers(): Promise<readonly string[]> {
+    const names = (await this.request<string[] | null>('GET', '/schedulers')) ?? [];
+    if (!Array.isArray(names)) throw new Error(`${this.addresses} is not the HTTP API of PD`);
+    return names;
+  }
+
+  /**
+   * The schedulers that PD has run without Wavetank. They are remembered, because a new leader
+   * lists them only after it has loaded them.
+   */
+  async preexistingSchedulers(): Promise<ReadonlySet<string>> {
+    const ours = new Set(this.added);
+    for (const name of await this.schedulers()) {
+      if (!ours.has(name) && !this.added.has(name)) this.preexisting.add(name);
+    }
+    return this.preexisting;
+  }
+
+  /** Rejects for a scheduler that PD ran before: it is the user's, and must not be removed. */
+  async addScheduler(name: string): Promise<void> {
+    const addition = this.addUnlessPreexisting(name);
+    this.additions.add(addition);
+    await addition.finally(() => this.additions.delete(addition));
+  }
+
+  /** Takes responsibility for a scheduler that a killed run added. */
+  adoptScheduler(name: string): void {
+    this.added.add(name);
+    this.preexisting.delete(name);
+  }
+
+  /** Does nothing unless Wavetank added the scheduler. */
+  async removeScheduler(name: string): Promise<void> {
+    if (!this.added.has(name)) return;
+    try {
+      await this.request('DELETE', `/schedulers/${encodeURIComponent(name)}`);
+    } catch (error) {
+      if (!(error instanceof PdError && error.status === NOT_FOUND)) throw error;
+    }
+    if ((await this.schedulers()).includes(name)) throw new Error(`PD still runs ${name}`);
+    this.added.delete(name);
+    await this.journal?.removed(name);
+  }
+
+  /** Removes all schedulers that Wavetank added; resolves to those that are still there. */
+  async restore(): Promise<readonly string[]> {
+    await Promise.allSettled(this.additions);
+    for (const name of this.added) await this.removeScheduler(name).catch(() => undefined);
+    return [...this.added];
+  }
+
+  async regionOf(key: string): Promise<PdRegion> {
+    const path = `/region/key/${encodeURIComponent(key)}`;
+    const region = await this.request<PdRegion | null>('GET', path);
+    if (!region?.id) throw new Error(`PD knows no region for key "${key}"`);
+    return region;
+  }
+
+  async siblings({ id }: PdRegion): Promise<readonly PdRegion[]> {
+    const path = `/regions/sibling/${id}`;
+    const { regions } = await this.request<{ regions: (PdRegion | null)[] | null }>('GET', path);
+    return (regions ?? []).filter((region): region is PdRegion => Boolean(region?.id));
+  }
+
+  /** Undefined once it has been merged into another. */
+  async regionById(id: number): Promise<PdRegion | undefined> {
+    try {
+      const region = await this.request<PdRegion | null>('GET', `/region/id/${id}`);
+      return region?.id ? region : undefined;
+    } catch (error) {
+      if (error instanceof PdError && error.status === NOT_FOUND) return undefined;
+      throw error;
+    }
+  }
+
+  /** The regions that overlap a range of hexadecimal keys. */
+  async regionsIn([start, end]: HexRange): Promise<readonly PdRegion[]> {
+    // Older versions accept only raw keys.
+    const raw = (key: string): string => key.replaceAll(/../g, '%$&');
+    const path = `/regions/key?key=${raw(start)}&end_key=${raw(end)}&limit=${MAX_REGIONS}`;
+    return (await this.request<{ regions: PdRegion[] | null }>('GET', path)).regions ?? [];
+  }
+
+  async version(): Promise<string> {
+    return (await this.request<{ version: string }>('GET', '/version')).version;
+  }
+
+  async maxReplicas(): Promise<number> {
+    return (await this.request<{ 'max-replicas': number }>('GET', '/config/replicate'))[
+      'max-replicas'
+    ];
+  }
+
+  /** The TiKV stores. TiFlash stores cannot hold voters. */
+  async stores(): Promise<readonly PdStore[]> {
+    const { stores } = await this.request<{ stores: { store: PdStore; status?: object }[] }>(
+      'GET',
+      '/stores',
+    );
+    for (const { store } of stores) this.storeAddresses.set(store.id, store.address);
+    const isTiFlash = ({ labels = [] }: PdStore): boolean =>
+      labels.some(({ key, value }) => key === 'engine' && value.startsWith('tiflash'));
+    return stores
+      .map(({ store, status }) => ({ ...status, ...store }))
+      .filter((store) => !isTiFlash(store));
+  }
+
+  async storesUp(): Promise<readonly number[]> {
+    return (await this.stores()).filter((store) => store.state_name === 'Up').map(({ id }) => id);
+  }
+
+  /** PD moves its peers away, and then no longer lists it. */
+  async removeStore(id: number): Promise<void> {
+    await this.request('DELETE', `/store/${id}`);
+  }
+
+  /** As `pd-ctl config set` does. */
+  async configure(values: Readonly<Record<string, number>>): Promise<void> {
+    await this.request('POST', '/config', values);
+  }
+
+  /** As `pd-ctl operator add` does. */
+  async addOperator(operator: object): Promise<void> {
+    await this.request('POST', '/operators', operator);
+  }
+
+  private async addUnlessPreexisting(name: string): Promise<void> {
+    if ((await this.preexistingSchedulers()).has(name)) throw new Error(`PD already ran ${name}`);
+    await this.journal?.adding(name);
+    this.added.add(name);
+    const error = await this.request('POST', '/schedulers', { name }).then(
+      () => new Error(`PD accepted ${name}, but does not list it`),
+      (refusal: unknown) => refusal,
+    );
+    // The list decides: a request that failed may have been applied, or an earlier one.
+    if (!(await this.schedulers()).includes(name)) throw error;
+  }
+
+  private async request<Result>(method: string, path: string, json?: object): Promise<Result> {
+    const body = json && JSON.stringify(json);
+    let failure: Error | undefined;
+    for (const member of new Set([...this.responsive, ...this.addresses.split(',')])) {
+      try {
+        const response = await httpRequest(
+          `http://${member}${PD_ROOT}${path}`,
+          TIMEOUT_MS,
+          method,
+          body,
+        );
+        const text = response.body.toString();
+        if (response.isOk) {
+          this.responsive = [member];
+          return JSON.parse(text || 'null');
+        }
+        failure = new PdError(response.status, text);
+      } catch (error) {
+        // The response of another member says more than the silence of this one.
+        failure ??= new Error(`cannot reach PD at ${member}: ${(error as Error).message}`);
+      }
+    }
+    throw failure;
+  }
+}

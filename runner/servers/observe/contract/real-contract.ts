@@ -1,0 +1,127 @@
+import type { Sources } from '../../../../checker/contract/contract-checker.ts';
+import type { ExecutionRecord } from '../../../../checker/contract/execution.ts';
+import type { Session } from '../../../../cluster/shared/session.ts';
+import { pinnedSettings } from '../../../phases/pinned-settings.ts';
+import type { ContractEvidence } from '../../../phases/world.ts';
+import type { NamedEvidence, RunOptions } from '../../../settings/options.ts';
+import type { MysqlSource } from '../../connect/mysql-source.ts';
+import type { SqlNode } from '../../connect/reporting-session.ts';
+import type { Servers } from '../../servers.ts';
+import { assertOneForEach, type EvidenceRequest, openEvidence } from '../evidence/open-evidence.ts';
+import { ServerMonitor } from '../evidence/server-monitor.ts';
+import { StatusPort } from '../evidence/status-port.ts';
+import { NodeObserver } from './node-observer.ts';
+import { ContractSession } from './observed-session.ts';
+import { OwnAccess } from './own-access.ts';
+import { RealAccess } from './real-access.ts';
+import { TableJournal } from './table-journal.ts';
+
+/** A line in the unified log format that Go code wrote. TiKV's lines name a Rust file. */
+const GO_LOG_LINE = /\] \[[\w-]+\.go:\d+\]|"caller":"[\w-]+\.go:/;
+
+interface WatchedServer {
+  readonly request: EvidenceRequest;
+  readonly node: SqlNode;
+  readonly observer: NodeObserver;
+  readonly status: StatusPort | undefined;
+}
+
+/** Observes the TiDB servers of a run, for the quota contract. */
+export class RealContract implements ContractEvidence {
+  private readonly journal = new TableJournal();
+  private access: RealAccess | undefined = undefined;
+  private hasCollectedLog = false;
+
+  private constructor(
+    private readonly source: MysqlSource,
+    private readonly watched: readonly [WatchedServer, ...WatchedServer[]],
+  ) {}
+
+  /** Throws a `UsageError` if the named evidence does not fit the servers. */
+  static async open(
+    source: MysqlSource,
+    servers: Servers,
+    named: NamedEvidence,
+    nodeAt: (index: number) => SqlNode,
+  ): Promise<RealContract> {
+    assertOneForEach(named, source.nodeCount);
+    const watch = async (index: number): Promise<WatchedServer> => {
+      const node = nodeAt(index);
+      const request = { connect: node.connect, own: servers.own?.(index), named, index };
+      const evidence = await openEvidence(request);
+      const monitor = new ServerMonitor<ExecutionRecord>(evidence);
+      const status = evidence.status && new StatusPort(evidence.status.address);
+      await monitor.ignorePresent();
+      const hasLateLog = !monitor.has('log') && servers.drainLogs !== undefined;
+      const traits = { hasLateLog, isOwn: !!request.own, isExitChecked: !!servers.uptime };
+      return { request, node, status, observer: new NodeObserver({ ...node, ...traits }, monitor) };
+    };
+    const watched: [WatchedServer, ...WatchedServer[]] = [await watch(0)];
+    while (watched.length < source.nodeCount) watched.push(await watch(watched.length));
+    return new RealContract(source, watched);
+  }
+
+  /** A session whose statements are observed. */
+  connect(index = 0): Promise<Session> {
+    const { node, observer } = this.watched[index % this.watched.length] as WatchedServer;
+    return ContractSession.open(node, observer, this.journal);
+  }
+
+  get observers(): NodeObserver[] {
+    return this.watched.map(({ observer }) => observer);
+  }
+
+  get statusPorts(): StatusPort[] {
+    return this.watched.flatMap(({ status }) => status ?? []);
+  }
+
+  /** The last server, for a search beside other clients. Its settings stay as they are. */
+  sharedAccess(memory: RunOptions['memory']): RealAccess {
+    const { node, observer } = this.watched.at(-1) as WatchedServer;
+    return new RealAccess(node, observer, pinnedSettings(memory));
+  }
+
+  /** The first server, for a caller that runs one statement at a time. */
+  exclusiveAccess(memory: RunOptions['memory']): RealAccess {
+    const [{ request, node, observer }] = this.watched;
+    const reopen = async (): Promise<void> =>
+      observer.monitor.switchTo(await openEvidence(request));
+    observer.isSerial = true;
+    this.access = request.own
+      ? new OwnAccess(node, observer, this.source.database, request.own, reopen, memory)
+      : new RealAccess(node, observer, pinnedSettings(memory));
+    return this.access;
+  }
+
+  /** A line that a log command or Kubernetes has collected. It may be of any of the servers. */
+  addCollectedLine(line: string): void {
+    const { monitor } = this.watched[0].observer;
+    if (monitor.has('log')) return;
+    this.hasCollectedLog ||= GO_LOG_LINE.test(line);
+    monitor.reader.push(line);
+  }
+
+  collect(isLast: boolean): void {
+    for (const observer of this.observers) observer.collect(isLast);
+  }
+
+  async finish(): Promise<void> {
+    await Promise.all(this.observers.map((observer) => observer.finish()));
+  }
+
+  /** Of each kind of evidence, the state of the server that shows the least. */
+  sources(): Sources {
+    const all = this.access
+      ? [this.access.sources]
+      : this.watched.map(({ observer }) => observer.monitor.sources(false));
+    const least = (name: keyof Sources): Sources['log'] =>
+      all.map((sources) => sources[name]).find(({ state }) => state !== 'examined') ?? {
+        state: 'examined',
+      };
+    return {
+      log: this.hasCollectedLog ? { state: 'examined' } : least('log'),
+      tmpStorage: least('tmpStorage'),
+      statusPort: least('statusPort'),
+    };
+  }
+}

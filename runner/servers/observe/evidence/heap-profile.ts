@@ -1,0 +1,80 @@
+/** The memory of statements in the profiles of `/debug/pprof/heap`. */
+import { gunzipSync } from 'node:zlib';
+import { Profile } from 'pprof-format';
+import { cached } from '../../../../base/cached.ts';
+import type { LiveMemory } from '../../../../checker/contract/execution.ts';
+import { keepsParameter } from '../../../../checker/contract/go-stack.ts';
+
+interface Site {
+  /** Bytes that the latest collection found in use. */
+  live: number;
+  /** Bytes since the start of the process. */
+  allocated: number;
+}
+
+/** The allocations of executors, by their stacks. */
+export type HeapProfile = ReadonlyMap<string, Site>;
+
+/** The positions of a sample's values. Source: Go `runtime/pprof/protomem.go`. */
+const ALLOC_SPACE = 1;
+const INUSE_SPACE = 3;
+
+/** Enough frames to reach the operator, and few enough to be the same under any parent. */
+const FRAMES = 12;
+
+export function parseHeapProfile(compressed: Uint8Array): HeapProfile {
+  const profile = Profile.decode(gunzipSync(compressed));
+  const { strings } = profile.stringTable;
+  const functions = new Map(
+    profile.function.map(({ id, name, filename }) => [
+      id,
+      `${strings[Number(name)]}\n\t${strings[Number(filename)]}`,
+    ]),
+  );
+  const locations = new Map(
+    profile.location.map(({ id, line }) => [
+      id,
+      line.map((one) => `${functions.get(one.functionId)}:${one.line}`).join('\n'),
+    ]),
+  );
+  const sites = new Map<string, Site>();
+  for (const { locationId, value } of profile.sample) {
+    const stack = locationId
+      .slice(0, FRAMES)
+      .map((id) => locations.get(id))
+      .join('\n');
+    // Unistore's caches would be in TiKV's process.
+    if (stack.includes('unistore')) continue;
+    if (!stack.includes('/executor') && !keepsParameter(stack)) continue;
+    const site = cached(sites, stack, () => ({ live: 0, allocated: 0 }));
+    site.live += Number(value[INUSE_SPACE]);
+    site.allocated += Number(value[ALLOC_SPACE]);
+  }
+  return sites;
+}
+
+/**
+ * A lower bound of the most memory that a statement held between two collections. Go counts all
+ * that is allocated during a collection as live, so only what is older than the previous is
+ * certain.
+ *
+ * @param profiles in order, the first from before the statement
+ */
+export function peakHeld(profiles: readonly HeapProfile[]): LiveMemory | undefined {
+  const [before] = profiles;
+  const held = profiles.slice(2).map((profile, at): LiveMemory => {
+    const sites = [...profile].map(([stack, { live, allocated }]) => {
+      const recent = allocated - (profiles[at + 1]?.get(stack)?.allocated ?? 0);
+      return { stack, bytes: Math.max(0, live - recent - (before?.get(stack)?.live ?? 0)) };
+    });
+    return {
+      bytes: sites.reduce((sum, { bytes }) => sum + bytes, 0),
+      stack: largest(sites)?.stack ?? '',
+    };
+  });
+  return largest(held);
+}
+
+function largest(all: readonly LiveMemory[]): LiveMemory | undefined {
+  return all.toSorted((a, b) => b.bytes - a.bytes)[0];
+}

@@ -1,0 +1,108 @@
+/**
+ * Finds the evidence of a TiDB server: by itself if Wavetank has started it, or as the user says.
+ */
+import { existsSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { UsageError } from '../../../../base/usage-error.ts';
+import type { Session } from '../../../../cluster/shared/session.ts';
+import { hostAndPort } from '../../../settings/address.ts';
+import type { NamedEvidence } from '../../../settings/options.ts';
+import { EVIDENCE_SETTINGS } from '../../../settings/setting-groups.ts';
+import { SETTINGS } from '../../../settings/settings.ts';
+import { isServerFailure, rowsOrNone, variableOf } from '../../connect/server-queries.ts';
+import type { OwnServer } from '../../servers.ts';
+import { LogWatch } from './log-watch.ts';
+import type { EvidenceSources } from './server-monitor.ts';
+import { SpillWatch } from './spill-watch.ts';
+import { StatusPort } from './status-port.ts';
+
+/** Throws a `UsageError` unless each list has one entry for each server. */
+export function assertOneForEach(named: NamedEvidence, servers: number): void {
+  const wrong = EVIDENCE_SETTINGS.find((name) => (named[name]?.length ?? servers) !== servers);
+  if (wrong === undefined) return;
+  throw new UsageError(
+    `--${SETTINGS[wrong].flag}: give one for each of the targets, in their order`,
+  );
+}
+
+/** A value of the server's configuration; undefined if it hides that. */
+export function configured(config: string, key: string): string | undefined {
+  return new RegExp(`"${key}": ?"?([^",\\n]+)`).exec(config)?.[1];
+}
+
+export interface EvidenceRequest {
+  connect(): Promise<Session>;
+  readonly own?: OwnServer | undefined;
+  readonly named: NamedEvidence;
+  /** The server's position in each list of `named`. */
+  readonly index: number;
+}
+
+/** Throws a `UsageError` for a file, folder or address that is not the server's. */
+export async function openEvidence({
+  connect,
+  own,
+  named,
+  index,
+}: EvidenceRequest): Promise<EvidenceSources> {
+  const session = await connect();
+  const config = await variableOf(session, 'tidb_config').finally(() => session.close());
+  const tmpStoragePath = configured(config, 'tmp-storage-path');
+  if (own !== undefined) return evidenceOfOwn(own, config, tmpStoragePath);
+  const [log, folder, address] = EVIDENCE_SETTINGS.map((name) => named[name]?.[index]);
+  const status = address === undefined ? undefined : statusPortAt(address);
+  await status?.assertBelongsTo(tmpStoragePath);
+  return {
+    logs: log === undefined ? [] : [new LogWatch(log)],
+    spills: folder === undefined ? undefined : new SpillWatch(folder),
+    status,
+    tmpStoragePath,
+    othersMayBeSpilling: () => othersMayBeSpilling(connect),
+  };
+}
+
+function statusPortAt(text: string): StatusPort {
+  const address = text.replace(/^http:\/\/|\/$/g, '');
+  if (hostAndPort(address) !== undefined && !/[/@?#]/.test(address)) return new StatusPort(address);
+  throw new UsageError('--status-address: expected a host and its port, such as 127.0.0.1:10080');
+}
+
+function evidenceOfOwn(
+  { folder, logFiles, statusPort }: OwnServer,
+  config: string,
+  tmpStoragePath: string | undefined,
+): EvidenceSources {
+  const named = [...logFiles, configured(config, 'filename') ?? []].flat();
+  const logs = [...new Set(named.map((path) => resolve(folder, path)))].filter(existsSync);
+  const storage = tmpStoragePath && resolve(folder, tmpStoragePath);
+  const port = configured(config, 'report-status') === 'true' ? statusPort : undefined;
+  return {
+    logs: logs.map((path) => new LogWatch(path, true)),
+    spills: storage && existsSync(storage) ? new SpillWatch(storage) : undefined,
+    status: port === undefined ? undefined : new StatusPort(`127.0.0.1:${port}`),
+    tmpStoragePath: storage,
+    othersMayBeSpilling: async () => false,
+  };
+}
+
+/**
+ * The process list has the sessions of other users only with the PROCESS privilege. A statement
+ * that hangs in one of Wavetank's databases creates no more files.
+ */
+async function othersMayBeSpilling(connect: () => Promise<Session>): Promise<boolean> {
+  let session: Session | undefined;
+  try {
+    session = await connect();
+    const rows = await rowsOrNone(
+      session,
+      `SELECT 1 FROM information_schema.processlist WHERE disk > 0 AND info NOT LIKE '/* wavetank quota %'
+       AND NOT IFNULL(db = DATABASE() OR (db LIKE 'wavetank%' AND time > 10), FALSE)`,
+    );
+    return rows.length > 0;
+  } catch (error) {
+    if (isServerFailure(error)) return true;
+    throw error;
+  } finally {
+    session?.close();
+  }
+}

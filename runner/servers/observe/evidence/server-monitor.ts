@@ -1,0 +1,384 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { cached } from '../../../../base/cached.ts';
+import type { EvidenceSource, Sources } from '../../../../checker/contract/contract-checker.ts';
+import type { Aftermath, LiveMemory } from '../../../../checker/contract/execution.ts';
+import { fromOperator, topFrame } from '../../../../checker/contract/go-stack.ts';
+import { distinctStacks, type Goroutine } from './goroutines.ts';
+import { parseHeapProfile, peakHeld } from './heap-profile.ts';
+import type { LogWatch } from './log-watch.ts';
+import { PanicReader } from './panic-reader.ts';
+import type { SpillWatch } from './spill-watch.ts';
+import type { StatusPort } from './status-port.ts';
+
+/** The places where a server shows what its statements did. */
+export interface EvidenceSources {
+  readonly logs: readonly LogWatch[];
+  readonly spills: SpillWatch | undefined;
+  readonly status: Pick<StatusPort, 'goroutines' | 'heap' | 'address'> | undefined;
+  /** The server's own name for its temporary storage. */
+  readonly tmpStoragePath: string | undefined;
+  /** Whether a statement of somebody else may have files there. */
+  othersMayBeSpilling(): Promise<boolean>;
+}
+
+/** How long things must stay as they are, in ms. */
+export interface Patience {
+  /** Longer than the 3 s after which a waiting reader looks for a kill signal. */
+  readonly firstMs: number;
+  /** For a place at which that time has shown a defect before. */
+  readonly againMs: number;
+  /** For statements that are still running. */
+  readonly busyMs: number;
+}
+
+const PATIENCE: Patience = { firstMs: 4000, againMs: 150, busyMs: 20_000 };
+
+const MAX_PROFILES = 30;
+const SPINNING_DUMPS = 4;
+
+export type Leak = Pick<Aftermath, 'leakedFiles' | 'leakedGoroutines'>;
+
+interface Remains {
+  readonly files: readonly string[];
+  readonly goroutines: readonly Goroutine[];
+}
+
+/** The origin of what was there before, or was reported already. */
+const OLD = Symbol('old');
+
+/**
+ * Watches one TiDB server from outside, and attributes what it sees to executions of type `Origin`.
+ */
+export class ServerMonitor<Origin> {
+  /** Receives the lines of a log that is not read from a file. */
+  readonly reader = new PanicReader();
+  /** By file name or goroutine id. */
+  private origins = new Map<string, Origin | typeof OLD>();
+  /** By the same keys: when each was first seen, and when first without a statement to own it. */
+  private seenMs = new Map<string, number>();
+  private orphanedMs = new Map<string, number>();
+  /** The files and workers of the latest look that are neither old nor reported. */
+  private undecided: readonly string[] = [];
+  private readonly confirmed = new Set<string>();
+  private readonly caveats: { tmpStorage?: string; statusPort?: string } = {};
+  private hasDump = false;
+
+  constructor(
+    private evidence: EvidenceSources,
+    private readonly patience: Patience = PATIENCE,
+  ) {}
+
+  has(source: keyof Sources): boolean {
+    const { logs, spills, status } = this.evidence;
+    return { log: logs[0], tmpStorage: spills, statusPort: status }[source] !== undefined;
+  }
+
+  /** The server has restarted. */
+  async switchTo(evidence: EvidenceSources): Promise<void> {
+    this.evidence = evidence;
+    await this.ignorePresent();
+  }
+
+  /** The files and goroutines that exist now count against no execution. */
+  async ignorePresent(): Promise<void> {
+    await this.look(OLD);
+    this.ignoreSeen();
+  }
+
+  /** Those that have appeared since the last look belong to a hung statement, and are no leak. */
+  async ignoreNew(): Promise<void> {
+    await this.look(OLD);
+  }
+
+  /** The files and goroutines that have appeared since the last look belong to this execution. */
+  async attribute(origin: Origin): Promise<void> {
+    await this.look(origin);
+  }
+
+  /**
+   * The panics, spills and crash that were logged since the last call.
+   *
+   * @param failed a connection whose statement has failed, which the right log must show
+   */
+  logged(failed?: string): Aftermath {
+    for (const log of this.evidence.logs) {
+      if (failed !== undefined) log.expectEntryOf(failed);
+      log.read((line) => this.reader.push(line));
+    }
+    return this.reader.take();
+  }
+
+  /** The leaks of each execution. Their connections must have been closed. */
+  async leaks(latest: Origin): Promise<Map<Origin, Leak>> {
+    const leaks = this.byOrigin(await this.lastingRemains(latest));
+    this.ignoreSeen();
+    return leaks;
+  }
+
+  get hasUndecided(): boolean {
+    return this.undecided.length > 0;
+  }
+
+  /**
+   * The leaks that show while other statements run: what is older than all of those, and has stayed
+   * so since an earlier call.
+   *
+   * @param runningSinceMs by the process list, which omits other users and the server's own SQL
+   */
+  async orphans(runningSinceMs: number, latest: Origin): Promise<Map<Origin, Leak>> {
+    // A dump may show any moment of its duration, so that does not count as patience.
+    const lookedMs = performance.now();
+    const { files, goroutines } = await this.look(latest);
+    const nowMs = performance.now();
+    const seenMs = (key: string): number => this.seenMs.get(key) ?? nowMs;
+    const parents = new Set(goroutines.map(({ parent }) => parent));
+    const mayOwn = ({ id, role, isBlocked }: Goroutine): boolean =>
+      role === 'worker' ? !isBlocked : role === 'internal' || isBlocked || parents.has(id);
+    const ownedSinceMs = Math.min(
+      runningSinceMs,
+      ...goroutines.filter(mayOwn).map(({ id }) => seenMs(id)),
+    );
+    const orphaned = this.undecided.filter((key) => seenMs(key) < ownedSinceMs);
+    this.orphanedMs = new Map(orphaned.map((key) => [key, this.orphanedMs.get(key) ?? nowMs]));
+    const isLasting = (key: string): boolean =>
+      lookedMs - (this.orphanedMs.get(key) ?? Infinity) >= this.patience.firstMs;
+    const lasting = {
+      files: files.filter(isLasting),
+      goroutines: goroutines.filter(({ id }) => isLasting(id)),
+    };
+    const leaks = this.byOrigin(lasting);
+    if (lasting.files.length > 0 && (await this.evidence.othersMayBeSpilling())) return new Map();
+    for (const key of orphaned.filter(isLasting)) this.origins.set(key, OLD);
+    return leaks;
+  }
+
+  /**
+   * The process ends, and leaves its files. Returns the executions that still had some, or workers.
+   */
+  forgetUndecided(): Set<Origin> {
+    const origins = this.undecided.map((key) => this.origins.get(key) ?? OLD);
+    this.origins = new Map(this.evidence.spills?.files().map((name) => [name, OLD]));
+    this.seenMs.clear();
+    this.undecided = [];
+    return new Set(origins.filter((origin) => origin !== OLD) as Origin[]);
+  }
+
+  private byOrigin({ files, goroutines }: Remains): Map<Origin, Leak> {
+    const byOrigin = new Map<Origin, { files: number; goroutines: Goroutine[] }>();
+    const of = (key: string) =>
+      cached(byOrigin, this.origins.get(key) as Origin, () => ({ files: 0, goroutines: [] }));
+    for (const name of files) of(name).files++;
+    for (const goroutine of goroutines) of(goroutine.id).goroutines.push(goroutine);
+    const leakOf = (left: { files: number; goroutines: Goroutine[] }): Leak => ({
+      ...(left.files > 0 && { leakedFiles: left.files }),
+      ...(left.goroutines.length > 0 && { leakedGoroutines: distinctStacks(left.goroutines) }),
+    });
+    return new Map([...byOrigin].map(([origin, left]) => [origin, leakOf(left)]));
+  }
+
+  /**
+   * The stacks of the running statement, if successive dumps show all its goroutines blocked in the
+   * same places. Undefined as soon as one can run.
+   *
+   * @param wasKilled a place that blocks a statement until its KILL need not block it afterwards
+   */
+  async blockedStacks(wasKilled: boolean): Promise<string[] | undefined> {
+    let stuck = await this.newGoroutines();
+    const fromMs = performance.now();
+    let lookedMs = fromMs;
+    for (let dumps = 1; ; dumps++) {
+      const connections = stuck.filter(({ role, isBlocked }) => role === 'connection' && isBlocked);
+      const isMoving = stuck.some(({ role, isBlocked }) => role === 'worker' && !isBlocked);
+      if (connections.length === 0 || isMoving) return undefined;
+      const places = stuck
+        .filter(({ isBlocked }) => isBlocked)
+        .map(({ stack }) => `${wasKilled ? 'hang' : 'stall'} ${topFrame(stack)}`);
+      const waitMs = this.patienceWith(places);
+      if (dumps >= 3 && lookedMs - fromMs >= waitMs) {
+        this.confirm(places);
+        return distinctStacks(stuck.filter(({ isBlocked }) => isBlocked));
+      }
+      await sleep(Math.min(waitMs, dumps * this.patience.againMs) / 3);
+      const stacks = new Map(
+        stuck.filter(({ isBlocked }) => isBlocked).map(({ id, stack }) => [id, stack]),
+      );
+      lookedMs = performance.now();
+      stuck = (await this.newGoroutines()).filter(
+        ({ id, parent = '' }) => stacks.has(id) || stacks.has(parent),
+      );
+      if (stuck.some(({ id, stack }) => stacks.get(id) !== stack)) return undefined;
+    }
+  }
+
+  /** The stack of an operator in which one goroutine runs in successive dumps. */
+  async spinningStack(): Promise<string | undefined> {
+    const running = async () =>
+      (await this.newGoroutines())
+        .filter(({ stack }) => /^goroutine \[runn(?:ing|able)]/.test(stack))
+        .map(({ id, stack }) => ({ id, stack: fromOperator(stack) }))
+        .filter(({ stack }) => stack !== '');
+    let spinning = await running();
+    for (let dumps = 1; dumps < SPINNING_DUMPS && spinning.length > 0; dumps++) {
+      await sleep(this.patience.firstMs / SPINNING_DUMPS);
+      const frames = new Map((await running()).map(({ id, stack }) => [id, topFrame(stack)]));
+      spinning = spinning.filter(({ id, stack }) => frames.get(id) === topFrame(stack));
+    }
+    return spinning[0]?.stack;
+  }
+
+  /**
+   * Profiles the heap from now on. The function that it resolves to ends that, and gives the peak.
+   */
+  async profileHeap(): Promise<() => Promise<LiveMemory | undefined>> {
+    const { status } = this.evidence;
+    const profiles = [await status?.heap()];
+    let isOver = status === undefined;
+    const sample = async (): Promise<LiveMemory | undefined> => {
+      // Each profile costs the server a collection, so they become rarer.
+      for (let pauseMs = 5; !isOver && profiles.length < MAX_PROFILES; pauseMs *= 1.5) {
+        await sleep(Math.min(pauseMs, this.patience.firstMs));
+        const [profile, goroutines] = await Promise.all([status?.heap(), this.newGoroutines()]);
+        // A profile does not tell whose memory it is.
+        if (goroutines.filter(({ role }) => role === 'connection').length <= 1)
+          profiles.push(profile);
+      }
+      const isComplete = profiles.length > 2 && profiles.every((profile) => profile !== undefined);
+      return isComplete
+        ? peakHeld(profiles.map((profile) => parseHeapProfile(profile as Buffer)))
+        : undefined;
+    };
+    const sampled = sample();
+    return () => {
+      isOver = true;
+      return sampled;
+    };
+  }
+
+  /** @param hasSpilled whether a statement is known to have written a temporary file */
+  sources(hasSpilled: boolean): Sources {
+    const { logs, status } = this.evidence;
+    const log =
+      logs.map(({ source }) => source).find(({ state }) => state !== 'examined') ?? logs[0]?.source;
+    const silence = this.hasDump ? undefined : `${status?.address} gave no goroutine dump`;
+    return {
+      log: log ?? { state: 'not given', remark: "add --log with the server's tidb.log" },
+      tmpStorage: this.tmpStorageSource(hasSpilled),
+      statusPort: status
+        ? sourceOf(silence ?? this.caveats.statusPort)
+        : {
+            state: 'not given',
+            remark: "add --status-address with the host and port of the server's status port",
+          },
+    };
+  }
+
+  private tmpStorageSource(hasSpilled: boolean): EvidenceSource {
+    const { spills, tmpStoragePath } = this.evidence;
+    if (spills === undefined) {
+      const flag = `--tmp-storage-path${tmpStoragePath ? `=${tmpStoragePath}` : ''}`;
+      return { state: 'not given', remark: `run this on the server's machine, with ${flag}` };
+    }
+    if (spills.belongsTo(tmpStoragePath)) return sourceOf(this.caveats.tmpStorage);
+    if (!hasSpilled)
+      return { state: 'not given', remark: 'no execution was seen to write a temporary file' };
+    return sourceOf(
+      `no spill changed ${spills.folder}: is it the tmp-storage-path of this server?`,
+    );
+  }
+
+  /** The files and workers that stay, once nothing is running that could remove them. */
+  private async lastingRemains(latest: Origin): Promise<Remains> {
+    const fromMs = performance.now();
+    const first = await this.look(latest);
+    // Goroutines that begin later are of other statements, unless one of these has started them.
+    const ids = new Set(first.goroutines.map(({ id }) => id));
+    // However long a dump takes, the patience must lie between two of them.
+    let idleSinceMs = performance.now();
+    let lookedMs = fromMs;
+    for (let left = first, pauseMs = 10; ; pauseMs = Math.min(2 * pauseMs, 500)) {
+      const { files } = left;
+      const known = left.goroutines.filter(({ id, parent = '' }) => ids.has(id) || ids.has(parent));
+      const goroutines = known.filter(({ role }) => role === 'worker');
+      if (files.length + goroutines.length === 0) return { files, goroutines };
+      const nowMs = performance.now();
+      const isBusy = known.some(({ role, isBlocked }) => role !== 'worker' || !isBlocked);
+      if (isBusy) idleSinceMs = nowMs;
+      const places = [
+        ...goroutines.map(({ stack }) => `leak ${topFrame(stack)}`),
+        ...files.map(kindOfFile),
+      ];
+      if (lookedMs - idleSinceMs >= this.patienceWith(places)) {
+        this.confirm(places);
+        return { goroutines, files: await this.unlessOfOthers(files) };
+      }
+      if (isBusy && nowMs - fromMs > this.patience.busyMs) {
+        this.caveats.statusPort =
+          'files or goroutines remained, but a statement was still running, which may own them';
+        return { files: [], goroutines: [] };
+      }
+      await sleep(pauseMs);
+      lookedMs = performance.now();
+      left = await this.look(latest);
+    }
+  }
+
+  private async unlessOfOthers(files: readonly string[]): Promise<readonly string[]> {
+    if (files.length === 0 || !(await this.evidence.othersMayBeSpilling())) return files;
+    this.caveats.tmpStorage = `new files remain in ${this.evidence.spills?.folder}, but they may belong to another session`;
+    return [];
+  }
+
+  /** Without dumps, only time shows that no worker is still removing its files. */
+  private patienceWith(places: readonly string[]): number {
+    const isKnown = this.hasDump && places.every((place) => this.confirmed.has(place));
+    return isKnown ? this.patience.againMs : this.patience.firstMs;
+  }
+
+  private confirm(places: readonly string[]): void {
+    for (const place of places) this.confirmed.add(place);
+  }
+
+  private ignoreSeen(): void {
+    for (const key of this.origins.keys()) this.origins.set(key, OLD);
+  }
+
+  private async dump(): Promise<Goroutine[] | undefined> {
+    const goroutines = await this.evidence.status?.goroutines();
+    this.hasDump ||= goroutines !== undefined;
+    return goroutines;
+  }
+
+  private async newGoroutines(): Promise<Goroutine[]> {
+    return ((await this.dump()) ?? []).filter(
+      ({ id, role }) => role !== 'internal' && this.origins.get(id) !== OLD,
+    );
+  }
+
+  /** Gives an origin to what is new, forgets what is gone, and returns all that is not old. */
+  private async look(origin: Origin | typeof OLD): Promise<Remains> {
+    const goroutines = await this.dump();
+    const files = this.evidence.spills?.files() ?? [];
+    // A failed dump must not make old goroutines look new in the next.
+    const ids =
+      goroutines?.map(({ id }) => id) ??
+      [...this.origins.keys()].filter((key) => /^\d+$/.test(key));
+    this.origins = new Map([...files, ...ids].map((key) => [key, this.origins.get(key) ?? origin]));
+    const isNew = (key: string): boolean => this.origins.get(key) !== OLD;
+    const nowMs = performance.now();
+    this.seenMs = new Map([...files, ...ids].map((key) => [key, this.seenMs.get(key) ?? nowMs]));
+    const workers = (goroutines ?? []).flatMap(({ id, role }) => (role === 'worker' ? id : []));
+    this.undecided = [...files, ...workers].filter(isNew);
+    return {
+      files: files.filter(isNew),
+      goroutines: (goroutines ?? []).filter(({ id }) => isNew(id)),
+    };
+  }
+}
+
+function kindOfFile(name: string): string {
+  return name.replace(/[-\d]+$/, '');
+}
+
+function sourceOf(caveat: string | undefined): EvidenceSource {
+  return caveat === undefined ? { state: 'examined' } : { state: 'doubtful', remark: caveat };
+}

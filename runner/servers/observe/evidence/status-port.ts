@@ -1,0 +1,58 @@
+import { UsageError } from '../../../../base/usage-error.ts';
+import { httpRequest } from '../../connect/http-request.ts';
+import { type Goroutine, statementGoroutines } from './goroutines.ts';
+
+const RESPONSE_MS = 10_000;
+
+/** The HTTP status port of a TiDB server. A request that fails gives undefined. */
+export class StatusPort {
+  private lastOutcome = '';
+
+  /** @param address host and port */
+  constructor(readonly address: string) {}
+
+  /**
+   * Throws a `UsageError` unless it belongs to the server with this `tmp-storage-path`, in which
+   * TiDB encodes its addresses. Another server's goroutines would confirm nothing.
+   */
+  async assertBelongsTo(tmpStoragePath: string | undefined): Promise<void> {
+    const settings = (await this.get('/settings'))?.toString();
+    const remedy = 'name the host and status-port of the server in --target';
+    if (settings?.includes('"tmp-storage-path"') !== true) {
+      throw new UsageError(
+        `--status-address: no TiDB responds to HTTP at ${this.address} (${this.lastOutcome}): ${remedy}`,
+      );
+    }
+    if (tmpStoragePath === undefined || settings.includes(tmpStoragePath)) return;
+    throw new UsageError(`--status-address: ${this.address} belongs to another TiDB: ${remedy}`);
+  }
+
+  async goroutines(): Promise<Goroutine[] | undefined> {
+    const dump = await this.get('/debug/pprof/goroutine?debug=2');
+    return dump === undefined ? undefined : statementGoroutines(dump.toString());
+  }
+
+  /** A compressed profile, for which the server collects its garbage first. */
+  heap(): Promise<Buffer | undefined> {
+    return this.get('/debug/pprof/heap?gc=1');
+  }
+
+  /** In the text format of Prometheus. */
+  async metrics(): Promise<string | undefined> {
+    return (await this.get('/metrics'))?.toString();
+  }
+
+  private async get(path: string): Promise<Buffer | undefined> {
+    try {
+      const { isOk, status, body } = await httpRequest(
+        `http://${this.address}${path}`,
+        RESPONSE_MS,
+      );
+      this.lastOutcome = `status ${status}`;
+      return isOk ? body : undefined;
+    } catch (error) {
+      this.lastOutcome = (error as Error).message;
+      return undefined;
+    }
+  }
+}

@@ -1,0 +1,97 @@
+import { capabilitiesOf } from '../../../cases/index.ts';
+import type { PhasesInput } from '../../phases/input-and-result.ts';
+import type { RunOptions } from '../../settings/options.ts';
+import type { RunTarget } from '../../settings/target.ts';
+import { DataAudit } from '../audit/data-audit.ts';
+import { sessionsOfCase } from '../connect/case-sessions.ts';
+import { observedShortfalls } from '../fault/fault-shortfalls.ts';
+import type { RealWorld } from '../real-world.ts';
+import { ClusterWatch } from './cluster/cluster-watch.ts';
+import { VerificationWatch } from './ledger/verification-watch.ts';
+import { type TimestampWatch, watchTimestamps } from './timestamps/timestamp-watch.ts';
+import { TransactionJournal } from './timestamps/transaction-journal.ts';
+
+type RunObservers = Pick<
+  PhasesInput,
+  | 'source'
+  | 'reports'
+  | 'verificationQuotaBytes'
+  | 'whyUnbreached'
+  | 'afterSetup'
+  | 'watchTimestamps'
+  | 'afterHeal'
+  | 'afterFinalReads'
+  | 'ofServers'
+>;
+
+/**
+ * Connects the observers that the servers and the case allow to the phases of a run.
+ *
+ * @param foreseen the shortfalls that were known before the run
+ */
+export function observersOf(
+  world: RealWorld,
+  { isDisposable }: RunTarget,
+  options: RunOptions,
+  foreseen: readonly string[],
+  say: (text: string) => void,
+): RunObservers {
+  const { product, name, hasEmbeddedStore } = world.version;
+  const { ownsRegions, verifiesTransfers } = capabilitiesOf(options.case);
+  const isTidb = product === 'TiDB';
+  const cluster = isTidb && !hasEmbeddedStore ? new ClusterWatch(world, !ownsRegions) : undefined;
+  const verification =
+    isTidb && verifiesTransfers ? new VerificationWatch(world, options, isDisposable) : undefined;
+  const journal = new TransactionJournal(() => world.nowUs());
+  let timestamps: TimestampWatch | undefined;
+  const waiting = { nowUs: () => world.nowUs(), sleep: (us: number) => world.sleep(us), say };
+  world.watcher = cluster;
+  world.reports.onExecuted = (record) => verification?.add(record);
+  return {
+    source: sessionsOfCase(world, options.memory.memQuotaBytes, journal),
+    reports: world.reports,
+    verificationQuotaBytes: () => verification?.nextQuotaBytes,
+    whyUnbreached: () => verification?.whyUnbreached(),
+    watchTimestamps(checker) {
+      if (isTidb) timestamps = watchTimestamps(world, checker, journal, cluster?.journal);
+    },
+    async afterSetup() {
+      await cluster?.start();
+      if (verification) verification.startUs = world.nowUs();
+    },
+    afterHeal() {
+      if (cluster === undefined || world.servers.pd === undefined) return;
+      world.source.scanProgress = { ...waiting, readFlow: () => cluster.readFlow() };
+    },
+    async afterFinalReads() {
+      await timestamps?.finish();
+      const { servers, source } = world;
+      if (cluster === undefined || servers.pd === undefined || !isDisposable) return;
+      cluster.freeze();
+      let node = 0;
+      world.audit = await new DataAudit({
+        pd: servers.pd,
+        connect: () => source.connect(node++),
+        nodeAt: (address) => servers.nodeAt?.(address),
+        ...waiting,
+      }).run();
+    },
+    ofServers(faults) {
+      const shortfalls = [
+        ...foreseen,
+        ...observedShortfalls(faults),
+        cluster?.splitFailure && `the tables were not split into regions: ${cluster.splitFailure}`,
+        verification?.shortfall(),
+      ].filter((line) => line !== undefined);
+      const versions = hasEmbeddedStore ? [name, 'its embedded storage (unistore)'] : [name];
+      const series = {
+        samples: cluster?.samples.items ?? [],
+        verifications: verification?.usages.items ?? [],
+      };
+      return {
+        summary: { versions, ...cluster?.summary(), shortfalls },
+        cluster: isTidb ? series : undefined,
+      };
+    },
+  };
+}

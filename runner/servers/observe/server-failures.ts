@@ -1,0 +1,39 @@
+import {
+  type Crash,
+  type ExecutionRecord,
+  UNATTRIBUTED,
+} from '../../../checker/contract/execution.ts';
+import type { ClientReports } from '../../phases/client-reports.ts';
+import { alarmInLine } from './logs/logged-alarms.ts';
+import type { UnplannedExit } from './unplanned-exits.ts';
+
+/** Passes the crashes and the logged alarms of all servers to the judge, each once. */
+export class ServerFailures {
+  private readonly reported = new WeakSet<Crash>();
+
+  constructor(private readonly reports: ClientReports) {}
+
+  addLine(node: string, line: string, atUs: number): void {
+    const alarm = alarmInLine(node, line);
+    if (alarm !== undefined) this.report({ alarm }, atUs);
+  }
+
+  /** @param exits tell the time of a crash that is found only at the end of the run */
+  addCrashes(crashes: readonly Crash[], exits: readonly UnplannedExit[] = []): void {
+    for (const crash of crashes.filter((each) => !this.reported.has(each))) {
+      this.reported.add(crash);
+      this.report({ crash }, exits.find(({ node }) => node === crash.node)?.atUs);
+    }
+  }
+
+  private report(
+    failure: Pick<ExecutionRecord, 'alarm' | 'crash'>,
+    atUs: number = this.reports.cluster.nowUs(),
+  ): void {
+    this.reports.records.push({
+      record: { ...UNATTRIBUTED, ...failure },
+      fromUs: atUs,
+      untilUs: atUs,
+    });
+  }
+}

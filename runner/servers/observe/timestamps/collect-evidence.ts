@@ -1,0 +1,113 @@
+import { messageOf } from '../../../../checker/error-message.ts';
+import type { TimestampAnomaly } from '../../../../checker/timestamps/anomalies.ts';
+import type { CaseKeys } from '../../../../checker/timestamps/of-run.ts';
+import { isWrite, nameOf, type RowAddress } from '../../../../checker/timestamps/transaction.ts';
+import type {
+  Reread,
+  ServerEvidence,
+  ServerTransaction,
+  StoredKey,
+} from '../../../../rules/server-evidence.ts';
+import { withTimeout } from '../../connect/timeout.ts';
+import type { MvccPort, TidbAccess } from './mvcc-port.ts';
+import { resultText, type TransactionJournal } from './transaction-journal.ts';
+
+/** For each of the two rounds of requests. */
+const LIMIT_MS = 15_000;
+const ROWS_MAX = 6;
+const QUERIES_MAX = 6;
+/** Records that are shown on each side of a timestamp of the violation. */
+const NEIGHBOURS = 2;
+
+export function transactionsOf(
+  { parties }: TimestampAnomaly,
+  journal: TransactionJournal,
+): ServerTransaction[] {
+  return parties.map(([party]) => {
+    const [startTs, commitTs] = [party.startTs?.toString(), party.commitTs?.toString()];
+    const { node, info, statements = [] } = journal.find(startTs) ?? {};
+    const { process, outcome } = party;
+    return {
+      name: nameOf(party),
+      process,
+      outcome,
+      node,
+      startTs,
+      commitTs,
+      protocol: info?.protocol,
+      statements,
+    };
+  });
+}
+
+/** Never rejects: what fails becomes a gap. */
+export async function askServers(
+  anomaly: TimestampAnomaly,
+  [reader]: readonly ServerTransaction[],
+  { keys, mvcc, tidb }: { keys: CaseKeys; mvcc: MvccPort; tidb: TidbAccess },
+): Promise<Pick<ServerEvidence, 'keys' | 'reread' | 'gaps'>> {
+  const gaps = new Set<string>();
+  const attempt = <T>(what: string, work: Promise<T>): Promise<T | undefined> =>
+    withTimeout(work, LIMIT_MS).catch((error) => void gaps.add(`${what}: ${messageOf(error)}`));
+  const rows = anomaly.parties
+    .flatMap(([{ accesses }]) => accesses.filter(isWrite))
+    .filter(({ key }) => key === (anomaly.key ?? key))
+    .map((write) => keys.rowOf(write));
+  const locked = await attempt('the locked row', lockedRow(anomaly, keys, tidb));
+  if (locked) rows.unshift(locked);
+  const distinct = [...new Map(rows.map((row) => [JSON.stringify(row), row])).values()];
+  const lookups = distinct
+    .slice(0, ROWS_MAX)
+    .flatMap((row) => [mvcc.byPrimaryKey(row), mvcc.byRowId(row)]);
+  const [reread, ...stored] = await Promise.all([
+    attempt('the second read', readAgain(tidb, reader, anomaly.readTs)),
+    ...lookups.map((lookup) => attempt('versions and locks', lookup)),
+  ]);
+  return {
+    keys: stored.flatMap((key) => (key ? excerptOf(key, anomaly) : [])),
+    reread,
+    gaps: [...gaps],
+  };
+}
+
+async function lockedRow(
+  { parties, key }: TimestampAnomaly,
+  keys: CaseKeys,
+  tidb: TidbAccess,
+): Promise<RowAddress | undefined> {
+  const read = parties[0]?.[0].accesses.find((one) => one.kind === 'locked' && one.key === key);
+  const query = read && keys.lockedRowOf?.(read);
+  if (query === undefined) return undefined;
+  const { columns, rows } = await tidb.query(query.sql);
+  const values = rows[0]?.map((value, at) => [columns[at], String(value)]);
+  return values && { table: query.table, primaryKey: Object.fromEntries(values) };
+}
+
+/** Only the queries before its first write, because the others have seen uncommitted rows. */
+async function readAgain(
+  tidb: TidbAccess,
+  reader: ServerTransaction | undefined,
+  ts: bigint | undefined,
+): Promise<Reread | undefined> {
+  if (reader === undefined || ts === undefined) return undefined;
+  const queries: [string, string, string][] = [];
+  for (const { sql, result } of reader.statements.slice(1, 1 + QUERIES_MAX)) {
+    if (!/^\s*SELECT/i.test(sql)) break;
+    const again = await tidb.query(`SET tidb_snapshot = '${ts}'`, sql.replace(/ FOR UPDATE$/, ''));
+    queries.push([sql, result, resultText(again)]);
+  }
+  return queries.length === 0 ? undefined : { ts: `${ts}`, queries };
+}
+
+function excerptOf(key: StoredKey, { parties }: TimestampAnomaly): StoredKey {
+  const all = key.records;
+  const places = parties.map(([{ startTs = 0n }]) => {
+    const own = all.findIndex((record) => record.startTs === `${startTs}`);
+    return own >= 0 ? own : all.filter(({ commitTs }) => BigInt(commitTs ?? 0) > startTs).length;
+  });
+  const records = all.filter(
+    ({ commitTs }, at) =>
+      commitTs === undefined || places.some((place) => Math.abs(place - at) <= NEIGHBOURS),
+  );
+  return { ...key, records, omitted: all.length - records.length };
+}

@@ -1,0 +1,118 @@
+/**
+ * # Timestamps on real servers
+ *
+ * `timestamped-session.ts` asks TiDB for the timestamps of each transaction, and keeps its
+ * statements. This file connects the checker to the stores: `stored-outcomes.ts` settles commits,
+ * and `collect-evidence.ts` documents the first violation at once, before GC removes its versions.
+ */
+import { SECOND_US } from '../../../../base/time-units.ts';
+import type { TimestampChecker } from '../../../../checker/timestamps/of-run.ts';
+import type { SessionSource } from '../../../../cluster/shared/session.ts';
+import { withTimeout } from '../../connect/timeout.ts';
+import type { RealWorld } from '../../real-world.ts';
+import { askServers, transactionsOf } from './collect-evidence.ts';
+import { MvccPort, type TidbAccess } from './mvcc-port.ts';
+import type { RegionJournal } from './region-journal.ts';
+import { StoredOutcomes } from './stored-outcomes.ts';
+import type { TransactionJournal } from './transaction-journal.ts';
+
+/** The fault behind a violation often prevents the first attempts to collect its evidence. */
+const COLLECTIONS = { most: 8, pauseUs: 20 * SECOND_US };
+const LAST_LOOKUPS = 64;
+const QUERY_MS = 10_000;
+
+export function watchTimestamps(
+  world: RealWorld,
+  checker: TimestampChecker,
+  journal: TransactionJournal,
+  regions: RegionJournal | undefined,
+): TimestampWatch {
+  const { source, contract } = world;
+  const statusAddresses = contract?.statusPorts.map(({ address }) => address) ?? [];
+  const tidb = {
+    database: source.database ?? '',
+    hasEmbeddedStore: world.version.hasEmbeddedStore,
+    statusAddresses,
+    query: queriesOn(source),
+  };
+  const watch = new TimestampWatch(checker, tidb, journal, regions);
+  world.every(SECOND_US, () => watch.poll());
+  return watch;
+}
+
+export class TimestampWatch {
+  private readonly mvcc: MvccPort;
+  private readonly outcomes: StoredOutcomes | undefined;
+  private collections = 0;
+  private nextCollectionUs = 0;
+  private fewestGaps = Number.POSITIVE_INFINITY;
+
+  constructor(
+    private readonly checker: TimestampChecker,
+    private readonly tidb: TidbAccess,
+    private readonly journal: TransactionJournal,
+    private readonly regions?: RegionJournal,
+  ) {
+    journal.isOn = true;
+    this.mvcc = new MvccPort(tidb);
+    const hasPort = tidb.statusAddresses.length > 0;
+    this.outcomes = hasPort ? new StoredOutcomes(checker, this.mvcc) : undefined;
+    checker.onTransaction = (transaction) => this.outcomes?.add(transaction);
+    checker.note = () =>
+      this.outcomes?.summary ?? 'no outcome was compared with the stores: pass --status-address';
+  }
+
+  async poll(): Promise<void> {
+    const nowUs = this.journal.nowUs();
+    if (nowUs >= this.nextCollectionUs && this.collections < COLLECTIONS.most) await this.collect();
+    await this.outcomes?.lookUp(nowUs);
+  }
+
+  /** After the final reads, which have resolved the remaining locks. */
+  async finish(): Promise<void> {
+    await this.outcomes?.lookUp(Number.POSITIVE_INFINITY, LAST_LOOKUPS);
+    await this.collect();
+  }
+
+  private async collect(): Promise<void> {
+    const { checker, journal, mvcc, tidb } = this;
+    const [found] = checker.replay.found.values();
+    if (found === undefined || this.fewestGaps === 0) return;
+    this.collections++;
+    this.nextCollectionUs = journal.nowUs() + COLLECTIONS.pauseUs;
+    checker.servers ??= {
+      transactions: transactionsOf(found.first, journal),
+      keys: [],
+      regionChanges: [],
+      gaps: ['versions and locks: the servers had not responded yet'],
+    };
+    const { transactions } = checker.servers;
+    const stored = await askServers(found.first, transactions, { keys: checker.keys, mvcc, tidb });
+    if (stored.gaps.length >= this.fewestGaps) return;
+    this.fewestGaps = stored.gaps.length;
+    const regions = [...new Set(stored.keys.map(({ region }) => region))];
+    const regionChanges = regions.flatMap((id) => this.regions?.around(id, found.at) ?? []);
+    checker.servers = { transactions, regionChanges, ...stored };
+  }
+}
+
+/** It moves on to the next node after an error, because one may be down for minutes. */
+function queriesOn(source: SessionSource): TidbAccess['query'] {
+  let node = 0;
+  return async (...statements) => {
+    const used = node;
+    try {
+      const session = await source.connect(used);
+      const execute = (sql = '') => withTimeout(session.execute(sql), QUERY_MS);
+      try {
+        for (const sql of statements.slice(0, -1)) await execute(sql);
+        return await execute(statements.at(-1));
+      } finally {
+        session.close();
+      }
+    } catch (error) {
+      node = (used + 1) % source.nodeCount;
+      throw error;
+    }
+  };
+}

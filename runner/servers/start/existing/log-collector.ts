@@ -1,0 +1,86 @@
+import type { Crash } from '../../../../checker/contract/execution.ts';
+import { CrashReports, describeCrash, silentCrash } from '../../observe/logs/crash-reports.ts';
+import { mayStop, type ServerHistory } from '../../observe/unplanned-exits.ts';
+import type { ServersUptime } from '../../servers.ts';
+import { type Diagnosis, failed, ok, skipped } from '../diagnosis.ts';
+import { ServerLog } from './server-log.ts';
+import { commandFor, type ExistingServer } from './servers-file.ts';
+
+const LOG_LIMIT_MS = 30_000;
+
+/** The first entry of a new process. */
+const BANNER = /(?:\] \[|"message": ?)"Welcome to (?:TiKV|TiDB|Placement Driver)/;
+
+/**
+ * Fetches the logs of the existing servers that have a `log` command, and finds crashes in them.
+ */
+export class LogCollector {
+  private readonly logs = new Map<string, ServerLog>();
+  private readonly notes: string[] = [];
+  private readonly restarted = new Set<string>();
+  private readonly crashes: Crash[] = [];
+  private blindSpot: string | undefined = undefined;
+
+  constructor(
+    private readonly servers: readonly ExistingServer[],
+    private readonly folder: string,
+  ) {}
+
+  /** Notes where each log ends before the run. */
+  async start(): Promise<Diagnosis[]> {
+    const started = this.servers.map(async (server) => {
+      const { name } = server;
+      const subject = `log of ${name}`;
+      if (server.log === undefined) {
+        this.notes.push(`${name} has no log command`);
+        return skipped(subject, 'crashes go unnoticed: add a log command to its kind');
+      }
+      const log = new ServerLog(commandFor(server, server.log, LOG_LIMIT_MS), this.folder);
+      try {
+        await log.markStart();
+      } catch (error) {
+        log.dispose();
+        return failed(subject, (error as Error).message);
+      }
+      this.logs.set(name, log);
+      return ok(subject, 'its command succeeds');
+    });
+    return Promise.all(started);
+  }
+
+  /** Passes on the lines that were logged since `start`. */
+  async collect(sink: (node: string, line: string) => void): Promise<void> {
+    const collected = [...this.logs].map(async ([name, log]) => {
+      try {
+        const { lines, hasGap } = await log.newLines();
+        if (hasGap) this.notes.push(`the log of ${name} was rotated, so lines may be missing`);
+        if (lines.length === 0) this.notes.push(`${name} logged nothing`);
+        for (const line of lines) sink(name, line);
+        if (!hasGap && lines.some((line) => BANNER.test(line))) this.restarted.add(name);
+        const found = new CrashReports();
+        for (const line of lines) found.add(line);
+        this.crashes.push(...found.reports.map((report) => describeCrash(name, report)));
+      } catch (error) {
+        this.blindSpot ??= `cannot read the log of ${name}: ${(error as Error).message}`;
+      }
+      log.dispose();
+    });
+    await Promise.all(collected);
+  }
+
+  /** Without a log, a crash shows only if a health probe has met it. */
+  uptime({ faults, exits }: ServerHistory = { faults: [], exits: [] }): ServersUptime {
+    const restarts = [...this.restarted]
+      .filter((name) => !faults.some((fault) => mayStop(fault, name)))
+      .map((node) => silentCrash(node, 'went down', `${node} restarted without a fault on it`));
+    const crashes = [...this.crashes];
+    for (const silent of [...exits, ...restarts])
+      if (!crashes.some(({ node }) => node === silent.node)) crashes.push(silent);
+    return {
+      servers: this.logs.size,
+      crashes,
+      blindSpot: this.blindSpot,
+      note: this.notes.join('; '),
+    };
+  }
+}

@@ -1,0 +1,34 @@
+/** The options that only the open servers can decide. A run saves them like explicit ones. */
+
+import { UsageError } from '../../../base/usage-error.ts';
+import { failureText } from '../../../cases/responses.ts';
+import { cancelsWithoutPanic } from '../../../checker/quota/quota-evidence.ts';
+import type { SessionSource } from '../../../cluster/shared/session.ts';
+import type { RunOptions } from '../../settings/options.ts';
+import type { ServerVersion } from '../connect/server-info.ts';
+import { describeLoad, fittedLoad, needsFitting } from './fitted-load.ts';
+import { measureCapacity } from './measure-capacity.ts';
+
+/** Throws a `UsageError` if the cluster fails while it is measured. */
+export async function withFittedLoad(
+  options: RunOptions,
+  source: SessionSource,
+  say: (text: string) => void,
+): Promise<RunOptions> {
+  if (!needsFitting(options)) return options;
+  say('measuring the cluster');
+  const capacity = await measureCapacity(source).catch((error: unknown) => {
+    throw new UsageError(
+      `--target: the cluster failed while it was measured: ${failureText(error)}\nto run without the measurement, add --scale=1/256`,
+    );
+  });
+  const load = fittedLoad(capacity, options);
+  for (const line of describeLoad(capacity, load)) say(line);
+  return { ...options, caseOverrides: { ...options.caseOverrides, ...load } };
+}
+
+/** Before v7.6 every cancellation is a panic, so every seed of a soak would fail for it. */
+export function withKnownPanic(options: RunOptions, { product, name }: ServerVersion): RunOptions {
+  if (product !== 'TiDB' || cancelsWithoutPanic(name)) return options;
+  return { ...options, memory: { knownPanic: 'expect', ...options.memory } };
+}
