@@ -117,6 +117,17 @@ describe('the default mix', () => {
     expect(kindsIn({})).toEqual(expect.arrayContaining(kinds));
   });
 
+  test('takes one store down alone for over a minute, three times an hour', () => {
+    const faults = faultsOf({});
+    const alone = faults.filter(
+      ({ fault, atUs, untilUs }) =>
+        fault === 'kill' &&
+        untilUs - atUs > 60 * SECOND_US &&
+        !faults.some((other) => other.atUs > atUs && other.atUs < untilUs),
+    );
+    expect(alone.length).toBeGreaterThanOrEqual(3);
+  });
+
   test('moves only what the topology lets move', () => {
     expect(kindsIn({ tikv: 1 })).not.toContain('shuffle-leader-scheduler');
     expect(kindsIn({ tikv: 3 })).not.toContain('shuffle-region-scheduler');

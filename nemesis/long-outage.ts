@@ -19,6 +19,19 @@ const REAL = {
   downUs: [15 * SECOND_US, 165 * SECOND_US],
 } as const;
 
+/** In the rest of every fourth round, which leaves the cluster over a minute before the next. */
+const SIMULATED = {
+  afterUs: 15 * MINUTE_US,
+  periodUs: 20 * MINUTE_US,
+  downUs: [135 * SECOND_US, 225 * SECOND_US],
+} as const;
+
+/** The outage that follows an ordinary round of the simulation, if it is due. */
+export function outageInRest(occasion: Occasion): FaultOfRound[] {
+  const isDue = occasion.startUs % SIMULATED.periodUs >= SIMULATED.afterUs;
+  return isDue ? storeDown(occasion, SIMULATED.downUs) : [];
+}
+
 /** The round that replaces an ordinary one on real servers, if it is due. */
 export function quietRound(occasion: Occasion, mayKill: boolean): Round | undefined {
   const { startUs } = occasion;

@@ -6,7 +6,7 @@ import { SECOND_US } from '../base/time-units.ts';
 import { type EntryName, nemesisOf } from './entries.ts';
 import { FAULT_POINT_NEMESIS } from './fault-points.ts';
 import { timedRound } from './in-flight.ts';
-import { quietRound } from './long-outage.ts';
+import { outageInRest, quietRound } from './long-outage.ts';
 import type { FaultOfRound, Nemesis, Occasion } from './nemesis.ts';
 import { isOffered } from './offers.ts';
 import { repeatedTooEarly } from './plan-problems.ts';
@@ -188,6 +188,7 @@ function roundWithout(
     ...(isReal || excluded.includes(MERGES.parameters.scheduler) ? [] : [merges]),
     ...throughout(FAULT_POINT_NEMESIS),
     ...throughout(SEQUENCE_NEMESIS).map((fault) => awaitingWithin(fault, startUs, active.endUs)),
+    ...(mayKill && !isReal ? outageInRest(occasion) : []),
   ];
   const early = repeatedTooEarly(faults);
   const slowdown = Math.max(1, startUs / FULL_RATE_US);
