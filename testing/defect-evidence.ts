@@ -155,7 +155,7 @@ export const QUICK_DEFECTS: Readonly<Partial<Record<BugName, Settings>>> = {
   'raft.followerSkipsLock': {},
   'split.keepsItsKeys': {},
   'split.losesConfVer': {},
-  'tso.unavailableAfterLeaderChange': { transfersPerSecond: 10, seed: '2' },
+  'tso.unavailableAfterLeaderChange': { transfersPerSecond: 10 },
   'clock.ttlFromLocalClock': {},
   'pd.leaseTooLong': {},
   'client.unknownAsFail': {},

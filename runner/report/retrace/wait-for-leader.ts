@@ -22,8 +22,14 @@ export interface Blocker extends Omit<Evidence, 'wait'> {
   readonly traces?: readonly NamedTrace[];
 }
 
-/** The calls of a node since PD last served one. */
+/** The calls of a node since PD last served one. PD may serve regions, and yet no timestamps. */
 export function failingCalls(calls: readonly PdCall[]): readonly PdCall[] {
+  const ofAll = sinceLastSuccess(calls);
+  const ofTimestamps = sinceLastSuccess(calls.filter(({ request }) => request.kind === 'tso'));
+  return ofTimestamps.length > ofAll.length ? ofTimestamps : ofAll;
+}
+
+function sinceLastSuccess(calls: readonly PdCall[]): readonly PdCall[] {
   const failed = (call: PdCall): boolean =>
     call.end === undefined || errorOfCall(call) !== undefined;
   return calls.slice(calls.findLastIndex((call) => !failed(call)) + 1);
