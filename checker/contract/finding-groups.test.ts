@@ -209,6 +209,11 @@ describe('the entry for the known defects of TiDB', () => {
     expect(findings[0]?.scenario).toBeUndefined();
   });
 
+  test('is not needed to show that execution', () => {
+    const { findings } = summaryOf([KILLED, CANCELED, KILLED, KILLED]);
+    expect(findings.map(({ scenario }) => scenario)).toEqual([undefined]);
+  });
+
   test('accepts no wrong result that another operator may have caused', () => {
     expect(newOnes([VARIANCE, { ...VARIANCE, ...NESTED }], ALL)).toEqual([
       'wrong result: missing rows in HashAgg or Sort with variance',

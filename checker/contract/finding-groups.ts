@@ -18,8 +18,8 @@ interface Example {
   readonly record: ExecutionRecord;
   /** Executions of the same statement that have had this signature. */
   readonly hits: number;
-  /** Whether `KNOWN_DEFECTS` accepts it. */
-  readonly isAccepted: boolean;
+  /** Whether it meets the conditions of a known defect. */
+  readonly isKnown: boolean;
 }
 
 interface Group {
@@ -58,8 +58,10 @@ export class FindingGroups {
   add(problem: ContractProblem, record: ExecutionRecord, atUs: number): void {
     const signature = signatureOf(problem);
     const defects = this.acceptedDefects(problem, record);
-    const isAccepted = defects.some((defect) => isNamed(signature, defect));
-    const first = { problem, record, hits: 0, isAccepted };
+    const isKnown = TIDB_DEFECTS.some(
+      (defect) => isNamed(signature, defect) && hasNeeds(this.exampleOf(problem, record), defect),
+    );
+    const first = { problem, record, hits: 0, isKnown };
     const group = cached(this.groups, signature, () => ({
       firstAtUs: atUs,
       count: 0,
@@ -255,11 +257,11 @@ function isEasier(a: Example, b: Example): boolean {
 }
 
 /** The obstacles to repeating an execution, the most important first. */
-function difficultiesOf({ problem, record, hits, isAccepted }: Example): number[] {
+function difficultiesOf({ problem, record, hits, isKnown }: Example): number[] {
   const { scenario, sql } = record;
   return [
-    // The example of a finding that fails the run must show why it does.
-    Number(isAccepted),
+    // A known defect must not hide another one with its signature.
+    Number(isKnown),
     Number(scenario === undefined),
     Number(problem.kind === 'excess memory' && isMarginalExcess(record)),
     -Math.min(hits, RELIABLE_HITS - 1),

@@ -224,6 +224,13 @@ export const TIDB_DEFECTS: readonly TidbDefect[] = [
     needs: { isKilled: true },
   },
   {
+    signatures: ['wrong error: 1105 context canceled'],
+    description:
+      'An index hash join that exceeds its quota can give error 1105 instead of 8175 (v8.5.3 on TiKV).',
+    isNotSearched: true,
+    needs: { plan: /IndexHashJoin/, isKilled: false },
+  },
+  {
     signatures: ['wrong error: killing the query closed its connection'],
     description: 'KILL QUERY closes the connection if the statement has just ended.',
     script: 'kill-closes-connection.sql',
