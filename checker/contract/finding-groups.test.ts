@@ -214,6 +214,12 @@ describe('the entry for the known defects of TiDB', () => {
     expect(findings.map(({ scenario }) => scenario)).toEqual([undefined]);
   });
 
+  test('accepts two defects with one signature, but no third', () => {
+    const joined = { ...CANCELED, plan: 'IndexHashJoin_9' };
+    expect(newOnes([KILLED, joined], ALL)).toEqual([]);
+    expect(newOnes([KILLED, CANCELED, joined], ALL)).toHaveLength(1);
+  });
+
   test('accepts no wrong result that another operator may have caused', () => {
     expect(newOnes([VARIANCE, { ...VARIANCE, ...NESTED }], ALL)).toEqual([
       'wrong result: missing rows in HashAgg or Sort with variance',

@@ -27,7 +27,7 @@ interface Group {
   count: number;
   best: Example;
   latest: Example;
-  /** The accepted defects whose conditions every one of its executions has met. */
+  /** The accepted defects that none of its executions has ruled out. */
   defects: readonly TidbDefect[];
 }
 
@@ -72,7 +72,10 @@ export class FindingGroups {
     const hits = group.latest.record.sql === record.sql ? group.latest.hits + 1 : 1;
     group.count++;
     group.latest = { ...first, hits };
-    group.defects = group.defects.filter((defect) => defects.includes(defect));
+    // Two known defects may share a signature, and each execution needs only one of them.
+    group.defects = group.defects.filter(
+      (defect) => defects.includes(defect) || (isKnown && isNamed(signature, defect)),
+    );
     if (isEasier(group.latest, group.best)) group.best = group.latest;
   }
 
