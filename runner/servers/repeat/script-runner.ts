@@ -1,6 +1,6 @@
 /**
- * Executes the steps of a bug report (`reports/bug-report/repro-steps.ts`) as they are printed, each
- * time in a new session. Only the tables differ: they are marked as Wavetank's.
+ * Executes the steps of a bug report (`reports/bug-report/repro-steps.ts`) as they are printed,
+ * each time in a new session. Only the tables differ: they are marked as Wavetank's.
  */
 import { SECOND_US } from '../../../base/time-units.ts';
 import { AMPLE_QUOTA_BYTES, quotaSql } from '../../../cases/memory/execute/ample-quota.ts';
