@@ -1,11 +1,13 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { WORK_FOLDER_VARIABLE } from './orphans.ts';
 
 /**
  * Kills the servers when Wavetank exits, even by SIGKILL: a separate shell reads their process
  * groups from a pipe, and acts when the pipe closes. dash accepts a group only after `kill -s`. The
  * wait is bounded, because in a container nobody may reap the zombies. libfaketime keeps two
- * files for each process, which it cannot remove when that is killed.
+ * files for each process, which it cannot remove when that is killed. Wavetank may die between
+ * starting a server and announcing it, so on Linux the shell also looks for their mark.
  */
 const SCRIPT = `
 tidy() { rm -f "/dev/shm/faketime_shm_$1" "/dev/shm/sem.faketime_sem_$1"; }
@@ -17,6 +19,7 @@ while read -r sign group; do
   for each in $groups; do [ "$each" = "$group" ] || rest="$rest $each"; done
   groups=$rest
 done
+groups="$groups $(grep -lzxF "${WORK_FOLDER_VARIABLE}=$1" /proc/[0-9]*/environ | cut -d/ -f3)"
 for each in $groups; do kill -s KILL -- "-$each"; done
 tries=100
 for each in $groups; do

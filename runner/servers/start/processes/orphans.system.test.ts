@@ -15,13 +15,21 @@ function worker(cwd: string, isServer = true): ChildProcess {
 
 test('the guard kills the servers and removes their folder when its pipe closes', async () => {
   const root = createWorkFolder();
-  const server = worker(root);
+  const server = worker(root, false);
   const ended = once(server, 'exit');
   const guard = new Guard(root);
   guard.add(server.pid as number);
   await guard.end();
   expect(await ended).toEqual([null, 'SIGKILL']);
   expect(existsSync(root)).toBe(false);
+});
+
+test('the guard also kills a server that was not announced, but no other process', async () => {
+  const root = createWorkFolder();
+  const [server, other] = [worker(root), worker(root, false)];
+  await Promise.all([once(server, 'exit'), new Guard(root).end()]);
+  expect([server.signalCode, other.signalCode]).toEqual(['SIGKILL', null]);
+  other.kill();
 });
 
 test('servers whose run is gone are killed at the next start, and no others', async () => {
