@@ -164,14 +164,18 @@ export function selectSlice(...accounts: AccountRange): string {
 
 /** The rows of some transfers, by point gets on the primary key. */
 export function selectByKey(transfers: RecentValue['transfers']): string {
-  const keys = transfers.map(({ group, a, b }) => `("acc${a}", ${group}), ("acc${b}", ${group})`);
-  return `SELECT ${SLICE} FROM ledger_accounts WHERE (account_id, posting_group_id) IN (${keys.join(', ')})`;
+  const accounts = transfers.map(({ a, b }) => `"acc${a}", "acc${b}"`).join(', ');
+  // The simulated planner would scan the table for a list of pairs.
+  return `SELECT ${SLICE} FROM ledger_accounts FORCE INDEX (PRIMARY) WHERE account_id IN (${accounts}) AND ${ofGroups(transfers)}`;
 }
 
 /** The same rows, through the coprocessor and a secondary index. */
 export function selectByGroup(transfers: RecentValue['transfers']): string {
-  const groups = transfers.map(({ group }) => group).join(', ');
-  return `SELECT ${SLICE} FROM ledger_accounts FORCE INDEX (posting_group_id) WHERE posting_group_id IN (${groups})`;
+  return `SELECT ${SLICE} FROM ledger_accounts FORCE INDEX (posting_group_id) WHERE ${ofGroups(transfers)}`;
+}
+
+function ofGroups(transfers: RecentValue['transfers']): string {
+  return `posting_group_id IN (${transfers.map(({ group }) => group).join(', ')})`;
 }
 
 function within([from, until]: AccountRange): string {
