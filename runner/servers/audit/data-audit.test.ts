@@ -11,6 +11,7 @@ interface Defect {
   /** The store whose replica lacks a key. */
   readonly lacksKey?: number;
   readonly cannotLead?: number;
+  readonly crashed?: string;
   readonly busyUntilUs?: number;
   readonly fails?: readonly [statement: string, code: number, times: number];
 }
@@ -39,6 +40,7 @@ async function audited(defect: Defect): Promise<string[]> {
     },
     connect: async () => ({ execute, close() {} }) as Session,
     nodeAt: (address) => address,
+    hasCrashed: (node) => node === defect.crashed,
     nowUs: () => nowUs,
     say() {},
     async sleep(us) {
@@ -61,6 +63,11 @@ test('a store that is busy for five minutes after its restart is still compared'
 test.each<[string, Defect, RegExp]>([
   ['a follower that lacks a key', { lacksKey: 3 }, /^servers.replicas invalid: .*tikv-3: 9 keys/],
   ['a store that cannot lead', { cannotLead: 2 }, /^servers.replicas unknown: .*not allowed/],
+  [
+    'a missing key beside a crashed store',
+    { lacksKey: 3, cannotLead: 2, crashed: 'tikv-2' },
+    /^servers.replicas invalid/,
+  ],
   ['a wrong index', { fails: ['ADMIN CHECK ', 8223, 1] }, /^servers.indexes invalid/],
   ['a lock that stays', { fails: ['ADMIN', 9004, Infinity] }, /^servers.no-stuck-lock invalid/],
   [

@@ -33,6 +33,7 @@ export interface AuditedServers {
   readonly pd: Pick<PdApi, 'configure' | 'stores' | 'regionsIn' | 'addOperator'>;
   connect(): Promise<Session>;
   nodeAt(address: string): string | undefined;
+  hasCrashed(node: string): boolean;
   nowUs(): number;
   sleep(us: number): Promise<void>;
   say(text: string): void;
@@ -92,6 +93,13 @@ export class DataAudit {
     const results: StoreChecksums[] = [];
     for (const { id, address } of await pd.stores()) {
       const store = this.cluster.nodeAt(address) ?? address;
+      // Nothing restarts it, and its crash is a finding already.
+      if (this.cluster.hasCrashed(store)) {
+        this.cluster.say(
+          `final audit: the replicas of ${store} cannot be read, because it crashed`,
+        );
+        continue;
+      }
       this.cluster.say(`final audit: reading the replicas of ${store}`);
       const regions = await this.retried(() => this.requireLeaders(id, store), {
         patienceUs: LEADER_PATIENCE_US,

@@ -73,6 +73,7 @@ export function observersOf(
         pd: servers.pd,
         connect: () => source.connect(node++),
         nodeAt: (address) => servers.nodeAt?.(address),
+        hasCrashed: (name) => servers.uptime?.().crashes.some((one) => one.node === name) ?? false,
         ...waiting,
       }).run();
     },
