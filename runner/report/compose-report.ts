@@ -309,7 +309,7 @@ function firstViolation(
   const untilUs = atUs + LOG_AFTER_US;
   const about = operations.find(({ why, op }) => why === check && op.completedAtUs === atUs);
   const began = about && { beganUs: about.op.invokedAtUs };
-  const logs = input.logs.window(fromUs, untilUs, LOG_LINES);
+  const logs = input.logs.window(fromUs, untilUs, LOG_LINES, atUs);
   return { ...began, check, atUs, fromUs, untilUs, ...logs, ...(scene && { scene }) };
 }
 

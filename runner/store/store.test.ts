@@ -100,6 +100,7 @@ describe('logs on disk', () => {
     ]);
     expect(logsOmitted).toBe(0);
     expect(logs.window(0, 9, 6)).toMatchObject({ logs: { length: 6 }, logsOmitted: 14 });
+    expect(logs.window(0, 9, 4, 7).logs.map(({ atUs }) => atUs)).toEqual([7, 7, 8, 8]);
     expect(readFileSync(join(folder, 'tikv-0.log'), 'utf8').split('\n')).toHaveLength(11);
   });
 
