@@ -15,6 +15,7 @@ import { analytic } from './analytic.ts';
 import { applicationMemory, applicationSeeds } from './application.ts';
 import { defectIdentity } from './defect-identity.ts';
 import type { Figures } from './figures.ts';
+import { fittedRun } from './fitted-run.ts';
 import { localRun } from './local-run.ts';
 import { longRun } from './long-run.ts';
 import { defectsInDefaultLedger } from './seeded-defects.ts';
@@ -60,6 +61,7 @@ export const SCENARIOS = {
   'long-3h': () => longRun(3),
   'long-30h': () => longRun(30),
   'long-100h': () => longRun(100),
+  'long-fitted': () => fittedRun(builtFile('cli.js'), '7401'),
   'long-local': () => localRun(builtFile('cli.js')),
   'long-defects': defectsInDefaultLedger,
   'long-identity': () => defectIdentity(builtFile('cli.js')),

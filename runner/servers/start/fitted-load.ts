@@ -12,12 +12,12 @@ import { SETTINGS } from '../../settings/settings.ts';
 import type { ClusterCapacity } from './measure-capacity.ts';
 
 /** The rest is for verifications, faults, and commits that span regions. */
-const TRANSFER_SHARE = 1 / 8;
+const TRANSFER_SHARE = 1 / 6;
 const LOAD_SECONDS = 20;
 /** The time of a verification on the idle cluster, at the start and at the end of the run. */
 const VERIFICATION_SECONDS = { first: 0.1, last: 10 };
 /** Each client starts a transfer this often, so that one delayed commit does not lower the rate. */
-const PERIOD_SECONDS = 3;
+const PERIOD_SECONDS = 2;
 const ROWS_PER_TRANSFER = 2;
 
 export type LedgerLoad = Readonly<
