@@ -32,7 +32,7 @@ export interface Application {
 
 /** The processes of an application, as far as a plan depends on them. */
 export interface Deployment {
-  /** The application's own name; absent in the runs of 0.3.0. */
+  /** The application's own name. */
   readonly name?: string;
   /** Number of instances, named `app-0`, `app-1`, … */
   readonly instances: number;

@@ -29,7 +29,6 @@ import {
 } from './ledger/ledger-options.ts';
 import { LONG_FORK } from './long-fork.ts';
 import { MemoryCase } from './memory/index.ts';
-import { BASIC_SEARCH } from './memory/search-profile.ts';
 import { MONOTONIC } from './monotonic.ts';
 import { REGISTER } from './register.ts';
 import { SEQUENTIAL } from './sequential.ts';
@@ -67,8 +66,6 @@ export interface CaseRequest {
   /** N of the scale 1/N. */
   readonly scaleDenominator: number;
   readonly caseOverrides: Partial<LedgerOptions & WorkloadSettings>;
-  /** The case `memory` generates only the statements of 0.4.0. */
-  readonly hasBasicSearch?: true;
 }
 
 export interface CaseKind {
@@ -113,13 +110,9 @@ export const CASES = {
   memory: {
     summary:
       'generated statements under memory pressure; each must degrade, and leave nothing behind',
-    takes: ['transfersPerSecond'],
+    takes: ['transfersPerSecond', 'search'],
     defaults: memoryDefaults,
-    make: (request) =>
-      new MemoryCase(
-        { ...memoryDefaults(request), ...request.caseOverrides },
-        request.hasBasicSearch && BASIC_SEARCH,
-      ),
+    make: (request) => new MemoryCase({ ...memoryDefaults(request), ...request.caseOverrides }),
     capabilities: MEMORY_CAPABILITIES,
   },
 } as const satisfies Readonly<Record<string, CaseKind>>;
@@ -169,7 +162,8 @@ function generatedSqlDefaults({ preset }: Pick<CaseRequest, 'preset'>) {
 
 /** A statement of this case is executed many times. */
 function memoryDefaults({ preset }: Pick<CaseRequest, 'preset'>) {
-  return { concurrency: 1, transfersPerSecond: preset === 'hot' ? undefined : 0.025 };
+  const transfersPerSecond = preset === 'hot' ? undefined : 0.025;
+  return { concurrency: 1, transfersPerSecond, search: 'full' as const };
 }
 
 function kindOf<Options extends TransactionOptions>(workload: Workload<Options>): CaseKind {

@@ -32,12 +32,6 @@ export interface Op {
   readonly completeUntilUs?: number;
 }
 
-/** An operation of a replay in the form of a saved one, which before 0.6.0 had no timestamps. */
-export function comparableTo(saved: Op, op: Op): Op {
-  const { txn: _, completeUntilUs: __, ...untimed } = op;
-  return saved.txn === undefined ? untimed : op;
-}
-
 /** An operation whose value has a known type. A failed one may have no value. */
 export type OpWith<Value> = Op & { readonly value: Value | null | undefined };
 

@@ -70,6 +70,7 @@ function withFindings(report: RunReport): RunReport {
   const statement = { sql: 'SELECT a FROM t ORDER BY a', quotaBytes: 4096 };
   const unknown: ContractFinding = {
     signature: 'hang: sortexec.SortExec.Close',
+    parts: { kind: 'hang', symptom: 'sortexec.SortExec.Close' },
     name: 'hang',
     kind: 'hang',
     rule: 'quota.ends',

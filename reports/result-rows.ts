@@ -88,7 +88,7 @@ export function describeFiredPoints(
 
 type Reported = Pick<RunReport, 'summary' | 'checks' | 'running' | 'remarks'>;
 
-/** Empty for a run of release 0.2.0 or earlier, which has no counts. */
+/** Empty for a run without counts. */
 export function rowsOfRun(report: Reported): ResultRow[] {
   const { summary, checks, remarks, running } = report;
   const { coverage, errors } = summary;

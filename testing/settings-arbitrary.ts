@@ -60,6 +60,7 @@ const VALUES: Readonly<Record<SettingName, readonly string[] | 'words'>> = {
   verifyFrom: 'words',
   memoryMix: ['sort=1', 'sort=1,join=1,aggregate=1,distinct=1'],
   quotaProbe: SWITCH,
+  search: 'words',
   isolation: 'words',
   readLock: 'words',
   followerRead: SWITCH,

@@ -40,6 +40,13 @@ describe('code', () => {
   });
 });
 
+test('only runner/store/ names a release of Wavetank', () => {
+  const product = files.filter((path) => /^(?!testing|tools).*(?<!\.test)\.tsx?$/.test(path));
+  const naming = product.filter((path) => /\s0\.[1-9]\.0\b/.test(repositoryText(path)));
+  expect(naming).not.toEqual([]);
+  expect(naming.filter((path) => !path.startsWith('runner/store/'))).toEqual([]);
+});
+
 describe('documents', () => {
   test.each(['ARCHITECTURE.md', 'README.md'])('every path named in %s exists', (path) => {
     const document = readSource(path, repositoryText(path));

@@ -1,4 +1,5 @@
 import { SECOND_US } from '../../base/time-units.ts';
+import type { SearchKind } from '../memory/search-profile.ts';
 import type { TxnMode } from '../txn-mode.ts';
 import { formatMemoryMix, type MemoryMix } from './memory-mix.ts';
 
@@ -39,6 +40,8 @@ export interface LedgerOptions {
   readonly memoryMix: MemoryMix | undefined;
   /** Whether the quota probe runs. The runner chooses the default by the TiDB version. */
   readonly quotaProbe: 'on' | 'off';
+  /** The statements with which the probe searches. */
+  readonly search: SearchKind;
   /**
    * `first`: all connect to TiDB node 0, as in tipocket, where one server carries the whole load.
    * `spread`: client i starts at node i, and goes to the next one when it loses its connection.
@@ -65,6 +68,7 @@ export const LEDGER_DEFAULTS: LedgerOptions = {
   thinkUs: 0,
   memoryMix: undefined,
   quotaProbe: 'off',
+  search: 'full',
   connect: 'spread',
   livenessBoundUs: 120 * SECOND_US,
   verificationBoundUs: 900 * SECOND_US,

@@ -11,8 +11,9 @@ import { SECOND_US } from '../../base/time-units.ts';
 import type { Session } from '../../cluster/shared/session.ts';
 import type { Choices } from '../choices.ts';
 import { type ColumnFormula, tablesOver } from '../memory/generate/tables.ts';
-import { BASIC_SEARCH, type SearchProfile } from '../memory/search-profile.ts';
+import { type SearchProfile, smallSearch } from '../memory/search-profile.ts';
 import { numberOf } from '../responses.ts';
+import type { LedgerOptions } from './ledger-options.ts';
 
 /** Rows of a slice, however large the table has grown. */
 const ROWS = [120, 200, 200, 400];
@@ -29,9 +30,13 @@ const NUMBER = 'CAST(SUBSTRING(account_id, 4) AS SIGNED)';
 type Accounts = readonly [first: number, last: number];
 
 /** @param definition of the table, if its rows are to be saved; a seed repeats them anyway */
-export function overLedger(accounts: number, definition?: string): SearchProfile {
+export function overLedger(
+  { accounts, search }: Pick<LedgerOptions, 'accounts' | 'search'>,
+  definition?: string,
+): SearchProfile {
   return {
-    ...BASIC_SEARCH,
+    ...smallSearch(search),
+    analyzes: false,
     statementsPerRound: 8,
     delayUs: 60 * SECOND_US,
     retryUs: 20 * SECOND_US,

@@ -41,11 +41,12 @@ import { proveProgress } from '../case-client.ts';
 import { Client, executeWithRetry } from '../client.ts';
 import type { Deadline } from '../deadline.ts';
 import { MemorySearch } from './search.ts';
-import { IN_SIMULATION, ON_REAL_SERVER } from './search-profile.ts';
+import { largeSearch, type SearchKind, smallSearch } from './search-profile.ts';
 
 export interface MemoryOptions {
   /** Statements that are generated per second; undefined: one right after the other. */
   readonly transfersPerSecond: number | undefined;
+  readonly search: SearchKind;
 }
 
 /** Covers a statement that hangs at the heal, a restart, and new tables. */
@@ -57,22 +58,18 @@ export class MemoryCase implements Case {
   readonly settings: readonly (readonly [string, string])[];
   private search: MemorySearch | undefined = undefined;
 
-  /** @param simulated the profile on the simulation */
-  constructor(
-    private readonly options: MemoryOptions,
-    private readonly simulated = IN_SIMULATION,
-  ) {
+  constructor(private readonly options: MemoryOptions) {
     this.settings = [['transfers-per-second', String(options.transfersPerSecond ?? 'unpaced')]];
   }
 
   async setup(ctx: CaseContext): Promise<void> {
     if (ctx.server === undefined) throw new Error('the case memory needs access to a TiDB node');
-    const { transfersPerSecond: rate } = this.options;
+    const { transfersPerSecond: rate, search } = this.options;
     const client = new Client(ctx, { process: 0, processes: 1, node: 0, spread: false });
     // Waits until the cluster serves requests.
     await executeWithRetry(client, 'BEGIN');
     client.close();
-    const profile = ctx.isVirtual ? this.simulated : ON_REAL_SERVER;
+    const profile = ctx.isVirtual ? smallSearch(search) : largeSearch(search);
     this.search = new MemorySearch(
       client,
       ctx.server,

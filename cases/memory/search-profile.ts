@@ -3,6 +3,10 @@ import type { Choices } from '../choices.ts';
 import { withForeignKey } from './generate/foreign-keys.ts';
 import { generateTables, generateWideTables, type Tables } from './generate/tables.ts';
 
+/** Values of `--search`. */
+export const SEARCHES = ['full', 'basic'] as const;
+export type SearchKind = (typeof SEARCHES)[number];
+
 /** How hard a search works on one statement. */
 export interface Effort {
   /** Statements whose plans are compared before one is chosen. */
@@ -19,13 +23,13 @@ export interface SearchProfile {
   /** See `Generator`. */
   readonly isSmall: boolean;
   /**
-   * A basic search runs beside another workload, and keeps to plain queries and writes under a
-   * session quota. It has no extreme data, rare clauses, parameters or repeated executions, and
-   * does not aim at the first or the last allocation.
+   * A basic search keeps to plain queries and writes under a session quota. It has no extreme data,
+   * rare clauses, parameters or repeated executions, and does not aim at the first or the last
+   * allocation.
    */
   readonly isBasic: boolean;
   /** Some statements also run under EXPLAIN ANALYZE. */
-  readonly analyzes?: true;
+  readonly analyzes?: boolean;
   /** A round has its own tables and server settings. */
   readonly statementsPerRound: number;
   /** The wait before the first statement, and after one that a fault has prevented. */
@@ -45,7 +49,7 @@ function hasWideRows(round: number): boolean {
 }
 
 /** The first round goes for breadth: a defect that needs no race shows in the first spill. */
-export const ON_REAL_SERVER: SearchProfile = {
+const ON_REAL_SERVER: SearchProfile = {
   isSmall: false,
   isBasic: false,
   statementsPerRound: 30,
@@ -70,7 +74,7 @@ function smallTables(choices: Choices): Tables {
 }
 
 /** The simulation audits every step, so it need not repeat a statement until a symptom shows. */
-export const BASIC_SEARCH: SearchProfile = {
+const BASIC_SEARCH: SearchProfile = {
   isSmall: true,
   isBasic: true,
   statementsPerRound: 30,
@@ -78,7 +82,7 @@ export const BASIC_SEARCH: SearchProfile = {
   effortIn: () => ({ candidates: 2, executions: 4, afterSpill: 3, withoutEvent: 1 }),
 };
 
-export const IN_SIMULATION: SearchProfile = {
+const IN_SIMULATION: SearchProfile = {
   ...BASIC_SEARCH,
   isBasic: false,
   analyzes: true,
@@ -87,3 +91,11 @@ export const IN_SIMULATION: SearchProfile = {
     return choices.oneIn(3) ? withForeignKey(choices, tables) : tables;
   },
 };
+
+export function smallSearch(kind: SearchKind): SearchProfile {
+  return kind === 'basic' ? BASIC_SEARCH : IN_SIMULATION;
+}
+
+export function largeSearch(kind: SearchKind): SearchProfile {
+  return { ...ON_REAL_SERVER, isBasic: kind === 'basic' };
+}

@@ -15,7 +15,6 @@ import { assemble } from '../../runner/simulation/assemble.ts';
 import { MISBEHAVIOURS, type Misbehaviour, spoil } from '../../testing/misbehaviours.ts';
 import type { CaseName } from '../index.ts';
 import { MemoryCase } from '../memory/index.ts';
-import { BASIC_SEARCH } from '../memory/search-profile.ts';
 
 interface Caller {
   readonly name: string;
@@ -205,7 +204,7 @@ test.each([PROBE, SEARCH])(
       { selects, reportPeak() {} },
     );
     // Only a basic search sets every quota by that statement.
-    const search = new MemoryCase({ transfersPerSecond: 20 }, BASIC_SEARCH);
+    const search = new MemoryCase({ transfersPerSecond: 20, search: 'basic' });
     const { checks } = await runPhases({ ...input, ...(caller === SEARCH && { case: search }) });
     expect(checks.find(({ name }) => name === 'quota.enforced')).toMatchObject({
       verdict: 'unknown',

@@ -37,9 +37,9 @@ function report(
   const distortion = found.get('sql') ?? found.get('repeatable');
   if ('doubt' in record) collector.inconclusive(record.doubt);
   else {
-    const { cause, message = [cause], ...rest } = record.violation;
+    const { cause, ...rest } = record.violation;
     const reason = `${cause}; this may be an effect of app.${distortion?.check}`;
-    if (distortion === undefined) collector.add(record.atUs, () => ({ ...rest, message }));
+    if (distortion === undefined) collector.add(record.atUs, () => rest);
     else collector.inconclusive(reason, rest.ops);
   }
   return Math.max(1, cases);

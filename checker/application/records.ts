@@ -21,9 +21,8 @@ export const VERDICT = 'app-finding';
 export type VerdictRecord =
   | {
       readonly check: ApplicationCheck;
-      /** `cause` is the rendered message. Older releases recorded no other. */
-      readonly violation: Partial<StatedViolation> &
-        Pick<StatedViolation, 'evidence'> & { readonly cause: string };
+      /** `cause` is the rendered message. */
+      readonly violation: StatedViolation & { readonly cause: string };
       readonly atUs: number;
     }
   | { readonly check: ApplicationCheck; readonly doubt: string };

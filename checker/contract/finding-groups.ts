@@ -4,13 +4,14 @@ import {
   type ContractFinding,
   type ContractProblem,
   KNOWN_DEFECTS,
+  type SignatureParts,
   worstFirst,
 } from './finding.ts';
 import { isMarginalExcess } from './judge.ts';
 import { hasNeeds, isNamed, signaturesOfSameDefect } from './known-defects.ts';
 import { suspectsAmong } from './operators.ts';
 import { isPlainSql, withSavedRows } from './scenario.ts';
-import { folderNameOf, signatureOf, sufficientSignatures } from './signature.ts';
+import { folderNameOf, signatureOf, sufficientParts, sufficientSignatures } from './signature.ts';
 import { TIDB_DEFECTS, type TidbDefect } from './tidb-defects.ts';
 
 interface Example {
@@ -57,10 +58,9 @@ export class FindingGroups {
 
   add(problem: ContractProblem, record: ExecutionRecord, atUs: number): void {
     const signature = signatureOf(problem);
-    const defects = this.acceptedDefects(problem, record);
-    const isKnown = TIDB_DEFECTS.some(
-      (defect) => isNamed(signature, defect) && hasNeeds(this.exampleOf(problem, record), defect),
-    );
+    const possible = this.possibleDefects(problem, record);
+    const isKnown = possible.some((defect) => isNamed(signature, defect));
+    const defects = this.expected.includes(KNOWN_DEFECTS) ? possible : [];
     const first = { problem, record, hits: 0, isKnown };
     const group = cached(this.groups, signature, () => ({
       firstAtUs: atUs,
@@ -83,7 +83,10 @@ export class FindingGroups {
   expects(problem: ContractProblem, record: ExecutionRecord): boolean {
     return (
       this.expectedNameOf(problem) !== undefined ||
-      this.acceptedDefects(problem, record).some((defect) => isNamed(signatureOf(problem), defect))
+      (this.expected.includes(KNOWN_DEFECTS) &&
+        this.possibleDefects(problem, record).some((defect) =>
+          isNamed(signatureOf(problem), defect),
+        ))
     );
   }
 
@@ -191,9 +194,8 @@ export class FindingGroups {
     return names.find((signature) => this.isExpected(signature));
   }
 
-  /** Those whose conditions an execution meets, if the configuration accepts the known defects. */
-  private acceptedDefects(problem: ContractProblem, record: ExecutionRecord): TidbDefect[] {
-    if (!this.expected.includes(KNOWN_DEFECTS)) return [];
+  /** The known defects whose conditions an execution meets. */
+  private possibleDefects(problem: ContractProblem, record: ExecutionRecord): TidbDefect[] {
     const example = this.exampleOf(problem, record);
     return TIDB_DEFECTS.filter((defect) => hasNeeds(example, defect));
   }
@@ -216,6 +218,7 @@ export class FindingGroups {
       .map(({ best }) => signatureOf(best.problem));
     return {
       signature,
+      parts: partsNamed(signature, problem),
       ...(alsoSeenAs.length > 0 && { alsoSeenAs }),
       name: folderNameOf(signature),
       count: groups.reduce((sum, { count }) => sum + count, 0),
@@ -227,13 +230,22 @@ export class FindingGroups {
   }
 }
 
+/** The parts of a signature that `resolve` has chosen for a problem. */
+function partsNamed(signature: string, problem: ContractProblem): SignatureParts {
+  const { kind, former, suspects = [] } = problem;
+  const alone = suspects.map((operator) => ({ ...problem, suspects: [operator] }));
+  return [problem, ...alone, ...(former ? [{ kind, ...former }] : [])]
+    .flatMap(sufficientParts)
+    .find((parts) => signatureOf(parts) === signature) as SignatureParts;
+}
+
 function isKnownAs(signature: string, group: Group | undefined): boolean {
   return group?.defects.some((defect) => isNamed(signature, defect)) ?? false;
 }
 
 type ExampleFields = Omit<
   ContractFinding,
-  'signature' | 'name' | 'count' | 'firstAtUs' | 'isExpected'
+  'signature' | 'parts' | 'name' | 'count' | 'firstAtUs' | 'isExpected'
 >;
 
 /** The parts of a finding that describe one execution. */

@@ -27,15 +27,8 @@ export type ContractRule =
   | 'servers.no-alarm';
 
 /** One way in which an execution broke the contract, or a server failed. */
-export interface ContractProblem {
-  readonly kind: FindingKind;
+export interface ContractProblem extends SignatureParts {
   readonly rule: ContractRule;
-  /** The top TiDB frame, or the symptom. */
-  readonly symptom: string;
-  /** For a symptom without a frame, the operators that may have caused it. */
-  readonly suspects?: readonly string[];
-  /** For a wrong result, what else those operators may need to return it. */
-  readonly triggers?: readonly string[];
   /** Another name of the same cause, which users' lists of expected findings may have. */
   readonly former?: Pick<ContractProblem, 'symptom' | 'suspects'>;
   readonly expected: string;
@@ -49,10 +42,24 @@ export interface ContractProblem {
 /** Whether the user's configuration accepts a problem. */
 export type IsExpected = (problem: ContractProblem) => boolean;
 
+/** A signature as data. */
+export interface SignatureParts {
+  /** How bad it is, from `wrong result` to `wrong error`. */
+  readonly kind: FindingKind;
+  /** The top TiDB frame, or the symptom. */
+  readonly symptom: string;
+  /** For a symptom without a frame, the operators that may have caused it. */
+  readonly suspects?: readonly string[];
+  /** For a wrong result, what else those operators may need to return it. */
+  readonly triggers?: readonly string[];
+}
+
 /** The executions with one signature. */
 export interface ContractFinding {
   /** Its kind, then the top TiDB frame, or the symptom with its operator and trigger. */
   readonly signature: string;
+  /** The parts of that signature. */
+  readonly parts: SignatureParts;
   /** Signatures with several suspects that count for it; absent if there are none. */
   readonly alsoSeenAs?: readonly string[];
   /** The name of its folder in `findings/`. */

@@ -8,22 +8,11 @@ import { EXECUTION, type ExecutionRecord } from './execution.ts';
 /** The record of an operation that has compared a result under a quota with one without. */
 export function comparisonIn(caseName: string, { f, value }: Op): ExecutionRecord | undefined {
   const searches = caseName === 'memory' || caseName === 'ledger';
-  if (searches && f === EXECUTION) return upgraded(value as StoredRecord);
+  if (searches && f === EXECUTION) return value as ExecutionRecord;
   if (caseName === 'ledger') return ofLedger((value ?? {}) as ProbeValue);
   return caseName === 'generated-sql'
     ? ofGeneratedSql((value ?? {}) as Partial<SqlValue>)
     : undefined;
-}
-
-/** Up to 0.4.0, a record says only that some fault was active. */
-type StoredRecord = ExecutionRecord & { readonly isNearFault?: boolean };
-
-/** Those releases did not wait for the heal, so such a hang or leak was never decided. */
-export function upgraded({ isNearFault, ...record }: StoredRecord): ExecutionRecord {
-  if (!isNearFault) return record;
-  const isUndecided = record.ending === 'hung' || record.ending === 'failed';
-  const excuse = { symptom: 'lost connection', fault: 'a fault' } as const;
-  return { ...record, excuse, ...(isUndecided && { ending: 'interrupted' }) };
 }
 
 function ofLedger(value: ProbeValue): ExecutionRecord | undefined {

@@ -2,6 +2,7 @@
 
 import { hasFeature } from '../../base/releases.ts';
 import { type ContractFinding, worstFirst } from './finding.ts';
+import { withAnyTriggers } from './signature.ts';
 import { TIDB_DEFECTS, type TidbDefect } from './tidb-defects.ts';
 import { signatureOfScript, triggerOf } from './triggers.ts';
 
@@ -42,12 +43,8 @@ function defectOf(finding: ContractFinding): TidbDefect | undefined {
 }
 
 /** A signature with triggers is a defect's only if each of them is one of the defect. */
-export function isNamed(signature: string, { signatures, triggers }: TidbDefect): boolean {
-  if (signatures.includes(signature)) return true;
-  const start = signatures.map((one) => `${one} with `).find((one) => signature.startsWith(one));
-  if (start === undefined) return false;
-  const named = signature.slice(start.length).split(' and ');
-  return named.every((trigger) => triggers?.includes(trigger));
+export function isNamed(signature: string, { signatures, triggers = [] }: TidbDefect): boolean {
+  return signatures.some((one) => withAnyTriggers(one, triggers).includes(signature));
 }
 
 export function hasNeeds(

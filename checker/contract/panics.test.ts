@@ -28,7 +28,9 @@ test.each([SORT, '/join.(*HashJoinV2Exec).Close'])(
 
 test('the stored signature of an operator that was closed twice still matches', () => {
   const problem = problemOf(TWICE, SORT, AGGREGATION, OPENING);
-  expect(hasSymptomOf(problem, 'worker panic: sortexec.SortExec.Close')).toBe(true);
+  expect(hasSymptomOf(problem, { kind: 'worker panic', symptom: 'sortexec.SortExec.Close' })).toBe(
+    true,
+  );
 });
 
 test.each([

@@ -11,7 +11,7 @@ import { MEMORY_OPERATORS } from './operators.ts';
 /** The findings of a run, and how much it has searched and seen. */
 export interface ContractSummary {
   readonly findings: readonly ContractFinding[];
-  /** Their signatures, after those that the run expected; absent up to 0.4.0. */
+  /** Their signatures, after those that the run expected. */
   readonly expectedNext?: readonly string[];
   readonly matrix: readonly MatrixCell[];
   readonly unreachedOperators: readonly string[];

@@ -9,7 +9,7 @@ import type { KnownDefect } from './finding.ts';
 export interface TidbDefect extends KnownDefect {
   /** Without the trigger that a signature may end in. */
   readonly signatures: readonly [string, ...string[]];
-  /** The triggers that may follow. */
+  /** The triggers that may follow, in the order of a signature. */
   readonly triggers?: readonly string[];
   /** Its script in `examples/tidb-defects/`. */
   readonly script?: string;
@@ -90,11 +90,12 @@ export const TIDB_DEFECTS: readonly TidbDefect[] = [
   },
   {
     signatures: ['session panic: session.session.SetMemoryFootprintChangeHook'],
-    description: 'A cancelled locking read panics again in its rollback, and loses its connection.',
+    description:
+      'A cancelled or killed locking read panics in its rollback, and loses its connection.',
     script: 'lock-then-breach.sql',
     issue: 63052,
     remark: 'it has the same frames',
-    needs: { observed: /executor:8175/ },
+    needs: { observed: /executor:(?:8175|1317)/ },
   },
   {
     signatures: ['session panic: chunk.DataInDiskByRows.Add'],

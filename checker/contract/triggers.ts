@@ -5,6 +5,7 @@
 import type { ExecutionRecord } from './execution.ts';
 import type { ContractFinding } from './finding.ts';
 import type { SecondEvent } from './scenario.ts';
+import { signatureOf } from './signature.ts';
 
 /**
  * Families of aggregate functions that share the code for their state. COUNT, SUM, AVG, MIN and MAX
@@ -17,6 +18,8 @@ export const FUNCTION_TRIGGERS: Readonly<Record<string, RegExp>> = {
   JSON: /^JSON_(?:ARRAY|OBJECT)AGG$/i,
   BIT: /^BIT_(?:AND|OR|XOR)$/i,
 };
+
+const FULL_STORAGE = 'full storage';
 
 const AGGREGATING: readonly string[] = ['HashAgg', 'StreamAgg', 'Window'];
 
@@ -46,7 +49,7 @@ export function triggersOf(record: ExecutionRecord, suspects: readonly string[])
     .filter(([, family]) => calls.some((name) => family.test(name)))
     .map(([trigger]) => trigger);
   // A wrong result hides the error of the storage, so only the setting is known.
-  const storage = scenario?.server?.tmpStorageQuotaBytes === undefined ? [] : ['full storage'];
+  const storage = scenario?.server?.tmpStorageQuotaBytes === undefined ? [] : [FULL_STORAGE];
   const present = [...functions, ...storage, triggerOf(event) ?? []].flat();
   return present.filter((trigger) => !attribution?.ruledOut?.includes(trigger));
 }
@@ -55,8 +58,9 @@ export function triggersOf(record: ExecutionRecord, suspects: readonly string[])
  * The signature of what a finding's script shows. A search cannot rule out a full storage, because
  * that takes a restart, but a reduction can.
  */
-export function signatureOfScript({ signature, scenario }: ContractFinding): string {
+export function signatureOfScript({ signature, parts, scenario }: ContractFinding): string {
   if (scenario === undefined || scenario.server?.tmpStorageQuotaBytes !== undefined)
     return signature;
-  return signature.replace(/full storage and | (?:with|and) full storage$/, '');
+  const { triggers = [] } = parts;
+  return signatureOf({ ...parts, triggers: triggers.filter((one) => one !== FULL_STORAGE) });
 }

@@ -4,7 +4,6 @@ import type { CheckResult } from '../checker.ts';
 import { isPartlyDecided } from '../contract/contract-checker.ts';
 import { quotaEnding } from '../contract/errors.ts';
 import { EXECUTION, type ExecutionRecord, isBreaching } from '../contract/execution.ts';
-import { upgraded } from '../contract/from-history.ts';
 import type { Op } from '../history.ts';
 
 /** The operation of a statement that failed without pressure, or whose preparation failed. */
@@ -41,7 +40,7 @@ export class SearchLog {
     if (f !== SKIPPED) return;
     this.skipped++;
     this.latestError = `; the latest error was: ${error}`;
-    const { excuse } = upgraded(value as ExecutionRecord);
+    const { excuse } = value as ExecutionRecord;
     if (excuse === undefined && quotaEnding(error, false) === undefined) this.rejected++;
   }
 
@@ -57,7 +56,7 @@ export class SearchLog {
     if (record.result === 'reference') this.statements++;
     else {
       this.underPressure++;
-      if (isPartlyDecided(upgraded(record))) this.partlyDecided++;
+      if (isPartlyDecided(record)) this.partlyDecided++;
     }
   }
 

@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test, vi } from 'vitest';
+import { versions } from '../../runner/store/version.ts';
 import { checkCommand, renderHistory } from './check-command.ts';
 import { checkRun } from './check-run.ts';
 
@@ -43,8 +44,9 @@ function save(
   const folder = mkdtempSync(join(store, 'run-'));
   const record = {
     schema: 'wavetank.record/1',
+    versions: versions(),
     options: { case: name, nemeses: [], caseOverrides },
-    summary,
+    summary: { checks: [], ...summary },
   };
   writeFileSync(join(folder, 'run.json'), JSON.stringify(record));
   const lines = operations.map((operation, index) => {

@@ -48,7 +48,7 @@ export async function composeSweep(sweep: Sweep, flags: QuotaFlags): Promise<Tar
     lacksUsage && `memory and disk usage of some executions: ${NO_USAGE}`,
     target.onlyLogs && 'cancellation: the OOM action of the server is LOG, so it cancels nothing',
   ].filter((text) => text !== false);
-  const isServed = target.isServed && target.isSimulated !== true;
+  const isServed = target.isServed && !target.isSimulated;
   const version = isServed ? `simulated ${target.version}` : target.version;
   const sufficientQuotaBytes = sufficientQuota(sweep.steps);
   const inMemoryQuotaBytes = quotaWithoutSpill(sweep.steps);
@@ -80,13 +80,13 @@ function originOf(
   const settings = target.isSimulated
     ? undefined
     : {
-        target: formatAddress({
-          ...target.address,
-          ...(target.database && { database: target.database }),
-        }),
-        ...target.evidence,
-        passwordFile: flags.passwordFile,
-        ...target.started,
+        ...target.opened,
+        target: target.isDisposable
+          ? target.name
+          : formatAddress({
+              ...target.address,
+              ...(target.database && { database: target.database }),
+            }),
       };
   const words = [
     'npx',

@@ -1,8 +1,8 @@
 import { bytes } from '../../reports/wording.ts';
 import { confirm, RISKS_OF_BREACHES } from '../shared/confirm.ts';
 import type { QueryFile } from './guard/query-file.ts';
+import type { SweepTarget } from './inspect-server.ts';
 import type { QuotaFlags } from './quota-options.ts';
-import type { SweepTarget } from './target.ts';
 
 const RISKS =
   'Use a staging server. The query will run many times and exceed its memory quota on purpose. ' +

@@ -21,11 +21,11 @@ import { Connection, timeLimitsOf, withAdvice } from './connection.ts';
 import { DigestSink } from './digest-sink.ts';
 import { isOrdered } from './guard/nondeterminism.ts';
 import type { QueryFile } from './guard/query-file.ts';
+import type { SweepTarget } from './inspect-server.ts';
 import { PlanSink } from './plan-sink.ts';
 import { runAll } from './setup.ts';
 import { definitionsFor } from './sweep-scenario.ts';
 import { type SweepSettings, timeLimitMs } from './sweep-settings.ts';
-import type { SweepTarget } from './target.ts';
 
 const ERROR_CHARACTERS = 300;
 const SPILL_SWITCHES = [

@@ -5,15 +5,14 @@ import { printable } from '../../reports/text/printable.ts';
 import { renderQuotaText } from '../../reports/text/quota-text.ts';
 import { Interrupted } from '../../runner/phases/interrupted.ts';
 import { configuredTarget } from '../../runner/request/configured-target.ts';
-import { camelCased, parseFlag, parseSettings } from '../../runner/request/parse-flags.ts';
+import { parseSettings } from '../../runner/request/parse-flags.ts';
 import { outOf, readConfig } from '../../runner/request/resolve.ts';
 import { readPassword } from '../../runner/servers/connect/password.ts';
 import { isServerFailure } from '../../runner/servers/connect/server-queries.ts';
 import { realTarget } from '../../runner/servers/real-target.ts';
 import { shrinkNewFindings } from '../../runner/servers/repeat/shrink-new-findings.ts';
-import { DEFAULTS } from '../../runner/settings/defaults.ts';
-import { SETTINGS } from '../../runner/settings/settings.ts';
-import { LOCAL, serverOptionsOf } from '../../runner/settings/target.ts';
+import type { ServerOptions, Servers } from '../../runner/servers/servers.ts';
+import { targetOf } from '../../runner/settings/target.ts';
 import { simulatedProfile } from '../../runner/settings/tidb-version.ts';
 import { Interrupt } from '../shared/interrupt.ts';
 import { LongWork } from '../shared/long-work.ts';
@@ -21,13 +20,14 @@ import { printResult, sayFor } from '../shared/output.ts';
 import { composeSweep } from './compose-sweep.ts';
 import { confirmSweep } from './confirm.ts';
 import type { QueryFile } from './guard/query-file.ts';
+import { inspectTarget, type SweepTarget } from './inspect-server.ts';
+import { listedTargets } from './listed-targets.ts';
 import type { QuotaFlags } from './quota-options.ts';
 import { composeQuotaReport, saveQuotaReport } from './quota-report.ts';
 import { readQueryFile } from './read-query-file.ts';
 import { withSetup } from './setup.ts';
 import { Sweep, type SweepRequest } from './sweep.ts';
 import { type SweepSettings, sweepSettingsOf, timeLimitMs } from './sweep-settings.ts';
-import { inspectTarget, type SweepTarget, targetRequests } from './target.ts';
 
 /** `wavetank quota`: runs a query under falling memory quotas, and checks how it degrades. */
 export async function quotaCommand(name: string, given: QuotaFlags): Promise<number> {
@@ -43,9 +43,9 @@ export async function quotaCommand(name: string, given: QuotaFlags): Promise<num
   const settings = { ...sweepSettingsOf(flags), expectedFindings };
   const file = await readQueryFile(name);
   const startedAt = new Date().toISOString();
-  const isEstimate = (flags.target ?? DEFAULTS.target) === DEFAULTS.target;
-  const onServers = flags.target === LOCAL.name ? measureLocally : measure;
-  const result = await (isEstimate ? estimate : onServers)(file, settings, flags);
+  const listed = listedTargets(flags);
+  const isEstimate = listed.some((options) => targetOf(options).isSimulated);
+  const result = await (isEstimate ? estimate : measure)(listed, file, settings, flags);
   const { ignored, query } = file;
   const facts = { isEstimate, file: file.name, sql: query.sql, ignored, startedAt, ...result };
   const report = saveQuotaReport(out, composeQuotaReport(facts));
@@ -53,36 +53,31 @@ export async function quotaCommand(name: string, given: QuotaFlags): Promise<num
   return report.exitCode;
 }
 
-async function measure(file: QueryFile, settings: SweepSettings, flags: QuotaFlags) {
-  if (flags.tidbVersion !== undefined) {
-    throw new UsageError('--tidb-version: only for the simulation and --target=local');
-  }
-  const targets: SweepTarget[] = [];
-  for (const request of targetRequests(
-    flags,
-    parseSettings({ ...flags, target: undefined }),
-    readPassword(flags.passwordFile),
-  )) {
-    targets.push(await inspectTarget(request, file));
-  }
-  await confirmSweep(targets, file, flags);
-  return sweepAll(targets, file, settings, flags);
-}
-
-async function measureLocally(file: QueryFile, settings: SweepSettings, flags: QuotaFlags) {
-  const started = serverOptionsOf(parseSettings(flags));
-  assertHasSetup(file, 'a new cluster');
+async function measure(
+  listed: readonly ServerOptions[],
+  file: QueryFile,
+  settings: SweepSettings,
+  flags: QuotaFlags,
+) {
+  const isDisposable = listed.every((options) => targetOf(options).isDisposable);
+  if (isDisposable) assertHasSetup(file, 'a new cluster');
+  const password = isDisposable ? '' : readPassword(flags.passwordFile);
   const say = sayFor(flags);
-  const interrupt = new Interrupt(say);
-  const servers = await realTarget(started)
-    .open({ plan: { faults: [] }, say, stopping: () => interrupt.asked })
-    .finally(() => interrupt.dispose());
+  const opened: Servers[] = [];
+  const targets: SweepTarget[] = [];
   try {
-    const address = { ...servers.address, servers: servers.address.servers.slice(0, 1) };
-    const request = { name: LOCAL.name, address, password: '', own: servers.own?.(0), started };
-    return await sweepAll([await inspectTarget(request, file)], file, settings, flags);
+    for (const options of listed) {
+      const interrupt = new Interrupt(say);
+      const servers = await realTarget(options)
+        .open({ plan: { faults: [] }, say, stopping: () => interrupt.asked })
+        .finally(() => interrupt.dispose());
+      opened.push(servers);
+      targets.push(await inspectTarget(options, servers, password, file));
+    }
+    if (!isDisposable) await confirmSweep(targets, file, flags);
+    return await sweepAll(targets, file, settings, flags);
   } finally {
-    await servers.stop();
+    for (const servers of opened) await servers.stop();
   }
 }
 
@@ -94,19 +89,19 @@ function assertHasSetup({ name, setup }: QueryFile, where: string): void {
   );
 }
 
-async function estimate(file: QueryFile, settings: SweepSettings, flags: QuotaFlags) {
-  const given: Readonly<Record<string, unknown>> = { ...flags };
-  const misplaced = ['log', 'tmp-storage-path', 'status-address', 'password-file'].find(
-    (flag) => given[camelCased(flag)] !== undefined,
-  );
-  if (misplaced !== undefined) throw new UsageError(`--${misplaced} works only with --target`);
+async function estimate(
+  [options = {}]: readonly ServerOptions[],
+  file: QueryFile,
+  settings: SweepSettings,
+  flags: QuotaFlags,
+) {
+  if (options.passwordFile) throw new UsageError('--password-file works only with --target');
   assertHasSetup(file, 'the simulation');
-  const profile = parseFlag('tidb-version', SETTINGS.profile.scalar, flags.tidbVersion);
-  const { withSimulatedTarget } = await import('./simulated-target.ts');
+  const { withServedSimulation } = await import('./served-simulation.ts');
   // The simulation agrees with real servers on remedies no more often than chance.
   const withoutRemedies = { ...settings, triesRemedies: false };
-  return withSimulatedTarget(simulatedProfile(profile), async (request) =>
-    sweepAll([await inspectTarget(request, file)], file, withoutRemedies, flags),
+  return withServedSimulation(simulatedProfile(options.tidbVersion), async (servers, password) =>
+    sweepAll([await inspectTarget(options, servers, password, file)], file, withoutRemedies, flags),
   );
 }
 

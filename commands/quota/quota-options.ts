@@ -23,7 +23,6 @@ export type QuotaFlags = OutputFlags &
 
 export const QUOTA_DEFAULTS = {
   rounds: 2,
-  /** The last quota, in percent of the memory that the query needs. */
   timeoutMs: 600_000,
   /** Once the query has completed, its time limit is this multiple of its time, or the minimum. */
   slowdown: 30,

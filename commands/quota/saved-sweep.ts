@@ -8,6 +8,7 @@ import { writeExpectedFindings } from '../../runner/store/expected-findings-file
 import { writeFindings } from '../../runner/store/finding-files.ts';
 import { replaceFile } from '../../runner/store/replace-file.ts';
 import { FILES, foldersIn } from '../../runner/store/run-folder.ts';
+import { upgradedSweep } from '../../runner/store/upgrade/run.ts';
 
 /** The folder of a store that holds its sweeps. */
 export const SWEEPS = 'quota';
@@ -24,7 +25,9 @@ export function readSweep(folder: string): QuotaReport | undefined {
   if (!existsSync(join(folder, FILES.report)) || existsSync(join(folder, FILES.run)))
     return undefined;
   const report = readReportFile(folder) as QuotaReport | null;
-  return report?.schema === 'wavetank.quota/1' ? locatedIn(folder, report) : undefined;
+  return report?.schema === 'wavetank.quota/1'
+    ? locatedIn(folder, upgradedSweep(report))
+    : undefined;
 }
 
 /** Writes the report, its page and its findings. Throws a `StoreError`. */

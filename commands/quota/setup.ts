@@ -7,7 +7,7 @@ import { withMarks } from '../../runner/servers/connect/table-marks.ts';
 import { TestDatabase } from '../../runner/servers/connect/test-database.ts';
 import { Connection, type Limits, timeLimitsOf, withAdvice } from './connection.ts';
 import type { LocatedStatement } from './guard/query-file.ts';
-import type { SweepTarget } from './target.ts';
+import type { SweepTarget } from './inspect-server.ts';
 
 /** The error of the simulation for SQL that it lacks. */
 const NOT_SIMULATED = /^1235 /;
@@ -70,7 +70,7 @@ export function failureOf(
   { place }: LocatedStatement,
   error: string,
 ): UsageError {
-  const isLacking = target.isSimulated === true && NOT_SIMULATED.test(error);
+  const isLacking = target.isSimulated && NOT_SIMULATED.test(error);
   const remedy = isLacking ? ': add --target=mysql://… to use a real TiDB' : '';
   return new UsageError(`${place}: failed on ${target.name}: ${error}${remedy}`);
 }

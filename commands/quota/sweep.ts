@@ -18,6 +18,7 @@ import { panicProblem } from '../../checker/contract/panics.ts';
 import type { TargetSweep } from '../../reports/model/quota-sweep.ts';
 import { isServerFailure } from '../../runner/servers/connect/server-queries.ts';
 import type { QueryFile } from './guard/query-file.ts';
+import type { SweepTarget } from './inspect-server.ts';
 import { QueryRunner, type Remedy, type SweepRecord } from './query-runner.ts';
 import {
   isRight,
@@ -30,7 +31,6 @@ import {
 } from './quota-steps.ts';
 import { failureOf } from './setup.ts';
 import type { SweepSettings } from './sweep-settings.ts';
-import type { SweepTarget } from './target.ts';
 
 /** Session variables that reduce the rows in flight, which cannot be spilled. */
 const REMEDIES: readonly Remedy[] = [

@@ -1,5 +1,5 @@
 import { existsSync, readFileSync } from 'node:fs';
-import { dirname, relative } from 'node:path';
+import { relative } from 'node:path';
 import { SECOND_US } from '../../base/time-units.ts';
 import { UsageError } from '../../base/usage-error.ts';
 import type { RunReport } from '../../reports/model/run-report.ts';
@@ -21,7 +21,6 @@ import { FILES, type RunFolder } from '../../runner/store/run-folder.ts';
 import { whyUnfinished } from '../../runner/store/run-status.ts';
 import {
   shrunkFolder,
-  shrunkPaths,
   writeShrinkReport,
   writeShrunkRun,
 } from '../../runner/store/shrunk-files.ts';
@@ -140,8 +139,6 @@ export async function shrink(request: ShrinkRequest): Promise<ShrinkReport | Not
         ? undefined
         : await trials.save(best.options, shrunkFolder(folder.path), explaining);
     const page = saved?.verdict === 'invalid' && saved.report !== '' ? saved.report : undefined;
-    const replayed =
-      best.options.hasBasicSearch && (page ? dirname(relative(folder.path, page)) : '.');
     const quota = quotaChange(start, best);
     const noReturn = await pointOfNoReturn(best, failedCheck, (branch) =>
       trials.run(best.options, branching, branch),
@@ -163,7 +160,6 @@ export async function shrink(request: ShrinkRequest): Promise<ShrinkReport | Not
       ...(trials.timedOut === 0 ? {} : { timedOut: trials.timedOut }),
       wallSeconds: (performance.now() - startedMs) / 1000,
       ...paths,
-      ...(replayed && { replayed, ...shrunkPaths(folder.path, replayed) }),
       ...(page && { report: relative(folder.path, page) }),
     };
     writeShrinkReport(report);

@@ -34,7 +34,6 @@ import {
   targetOf,
 } from '../../runner/settings/target.ts';
 import { ALL_CASES } from '../../runner/soak/all-cases.ts';
-import { asOfRelease, defaultCase } from '../../runner/soak/earlier-soaks.ts';
 import { generatesLoad } from '../../runner/soak/generate-run.ts';
 import { forLongRuns } from '../../runner/soak/long-runs.ts';
 import { differenceOf, fromProject } from '../../runner/soak/plan-files.ts';
@@ -60,6 +59,7 @@ import {
   RUN_TIME_RANGE,
 } from '../../runner/soak/swarm-run-time.ts';
 import { MAX_UNKNOWN } from '../../runner/soak/tolerance.ts';
+import { asStored, storedDefaultCase } from '../../runner/store/upgrade/soak.ts';
 import { confirmPressure } from '../shared/confirm.ts';
 import { withGivenFaults } from './given-faults.ts';
 import { REDIS_ADDRESS } from './queue/redis-address.ts';
@@ -158,7 +158,7 @@ async function fromFlags(
   }
   const folder = SoakFolder.open(path);
   const { plan, out } = await planOf(caseName, flags, folder.record.plan, say);
-  assertSamePlan(folder, asOfRelease(plan, folder.record.plan));
+  assertSamePlan(folder, asStored(plan, folder.record.plan));
   return { folder, out };
 }
 
@@ -206,7 +206,8 @@ async function planOf(
   const file = await readConfig(flags.config);
   // The default configuration file says `ledger` unless the user has changed it.
   const isChosen = flags.config !== undefined || file.case !== DEFAULT_CASE;
-  const named = locate(caseName ?? (isChosen ? file.case : undefined) ?? defaultCase(stored));
+  const usual = storedDefaultCase(stored?.swarm) ?? ALL_CASES;
+  const named = locate(caseName ?? (isChosen ? file.case : undefined) ?? usual);
   const flagged = { ...(await configuredTarget(flags)), ...parseSettings(rest) };
   const target = targetOf(flagged);
   const inFile = configuredFor(target, file.settings);
@@ -247,24 +248,22 @@ async function planOf(
     ...(application && { application }),
     draws: GENERATOR_VERSION,
   };
-  // In `--folder`, a soak that an earlier release began without the restriction resumes without it.
+  // In `--folder`, a soak that began without the restriction resumes without it.
   const wasUnrestricted =
     stored !== undefined &&
-    differenceOf(stored, asOfRelease({ ...stored, swarm: generic }, stored)) === undefined;
+    differenceOf(stored, asStored({ ...stored, swarm: generic }, stored)) === undefined;
   const swarm =
     capabilitiesOf(named).verifiesTransfers && !isOnWallClock && !wasUnrestricted
       ? forLongRuns(generic)
       : generic;
   const checkDeterminism = flags.checkDeterminism === true;
   const generated = flags.config === undefined ? overriddenKeys(file.settings, ofFile) : [];
-  return {
-    plan: fromProject(
-      { case: named, swarm: await withGivenFaults(swarm, flags, options), checkDeterminism },
-      process.cwd(),
-    ),
-    out,
-    generated,
+  const plan = {
+    case: named,
+    swarm: await withGivenFaults(swarm, flags, options),
+    checkDeterminism,
   };
+  return { plan: fromProject(plan, process.cwd()), out, generated };
 }
 
 function usualRunTime(name: string, { isSimulated, topology }: RunTarget): Swarm['runTime'] {

@@ -3,11 +3,11 @@ import { DEFAULT_CONFIG } from '../../runner/request/resolve.ts';
 import { warn } from '../../runner/run/warn.ts';
 import { quoted } from '../../runner/settings/replay-command.ts';
 import { ALL_CASES } from '../../runner/soak/all-cases.ts';
-import { isEarlier } from '../../runner/soak/earlier-soaks.ts';
 import { localSeeds, type SeedRunner } from '../../runner/soak/run-seed.ts';
 import { soak } from '../../runner/soak/soak.ts';
 import { SILENT_SOAK, type SoakProgress, soakProgressOn } from '../../runner/soak/soak-progress.ts';
 import { ENDLESS_SEEDS } from '../../runner/soak/soak-seeds.ts';
+import { hasOtherGenerator } from '../../runner/soak/swarm.ts';
 import { versions } from '../../runner/store/version.ts';
 import { ownProgram } from '../../runner/worker/worker-process.ts';
 import { withPasteable } from '../flags/pasteable.ts';
@@ -104,7 +104,7 @@ function introduce(resolved: ResolvedSoak, progress: SoakProgress): void {
   progress.say(
     `${name}, seeds ${seeds}, ${place}; to watch: npx wavetank report ${quoted(folder.path)}`,
   );
-  if (isEarlier(plan))
+  if (hasOtherGenerator(plan.swarm))
     progress.say("the remaining seeds use today's generator, not the soak's own");
   if (generated.length > 0) {
     progress.say(

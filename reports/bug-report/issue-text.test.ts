@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import type { ContractFinding } from '../../checker/contract/finding.ts';
 import type { Scenario } from '../../checker/contract/scenario.ts';
+import { upgradedFinding } from '../../runner/store/upgrade/finding.ts';
 import { issueText } from './issue-text.ts';
 import { reproProgram } from './repro-program.ts';
 import { reproScript } from './repro-script.ts';
@@ -18,7 +19,7 @@ function finding(
   more: Partial<ContractFinding> = {},
 ): ContractFinding {
   const statement = { sql: "SELECT 'a' FROM t", quotaBytes: 4096 };
-  return {
+  return upgradedFinding({
     signature: 'hang: sortexec.SortExec.Close',
     name: 'hang',
     kind: 'hang',
@@ -34,7 +35,7 @@ function finding(
     ...statement,
     scenario: { setup: ['CREATE TABLE t (a INT)'], settings: [], past: [], ...statement, ...steps },
     ...more,
-  };
+  });
 }
 
 const statementsIn = (script: string): string[] => script.match(/^(?!--).+/gm) ?? [];

@@ -8,9 +8,9 @@ export interface Coverage {
   readonly operations: number;
   /** Faults that took effect. */
   readonly faults: number;
-  /** Errors that a fault explains; absent up to release 0.4.0. */
+  /** Errors that a fault explains. */
   readonly excusedErrors?: number;
-  /** Errors without a known cause; absent up to release 0.4.0. */
+  /** Errors without a known cause. */
   readonly unexplainedErrors?: number;
   /** Verifications of the ledger that returned a total. */
   readonly verifications: number;
@@ -30,7 +30,7 @@ export interface BreachCounts {
   readonly cancelled: number;
   /** Of the cancelled, those that had spilled before; absent if there were none. */
   readonly cancelledAfterSpill?: number;
-  /** Ended by a fault, a KILL or another error; absent before 0.4.0. */
+  /** Ended by a fault, a KILL or another error. */
   readonly interrupted?: number;
   /** Ended in a session panic. */
   readonly panicked: number;

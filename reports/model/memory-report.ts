@@ -24,7 +24,7 @@ export interface QuotaAction {
   readonly node: string;
   readonly action: string;
   readonly consumed: number;
-  /** The limit that triggered it; absent in release 0.2.0 and earlier, and for a server kill. */
+  /** The limit that triggered it; absent for a server kill. */
   readonly quota?: number;
 }
 

@@ -32,7 +32,7 @@ export interface RunReport {
   readonly faults: readonly FaultRecord[];
   /** Periods in which real servers did not respond; absent in a simulated run. */
   readonly outages?: readonly Outage[];
-  /** Only on real TiDB servers, and not before 0.5.0. */
+  /** Only on real TiDB servers. */
   readonly realCluster?: RealClusterReport;
   readonly series: Series;
   /** Memory usage of statements against their quota; absent if none had a quota. */
@@ -47,9 +47,8 @@ export interface RunReport {
   readonly retraced?: Retraced;
   /** Present until the failure has been replayed, which adds its statements and requests. */
   readonly awaitsReplay?: true;
-  /** Absent up to release 0.4.0, where only the cause of a valid run has them. */
   readonly remarks?: Remarks;
-  /** The events that led to the headline's violation; absent in release 0.2.0 and earlier. */
+  /** The events that led to the headline's violation. */
   readonly sequence?: Sequence;
   /** Log lines from the whole run, if it has no first violation. */
   readonly logSample?: Pick<ViolationWindow, 'logs' | 'logsOmitted'>;
@@ -74,7 +73,7 @@ export interface Running {
   readonly updatedAt: string;
 }
 
-/** The result of a check. Reports of release 0.2.0 and earlier do not count the cases. */
+/** The result of a check. Its counts are absent if they were not recorded. */
 export type ReportedCheck = Omit<CheckResult, 'examined' | 'unit'> &
   Partial<Pick<CheckResult, 'examined' | 'unit'>>;
 

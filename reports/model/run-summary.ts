@@ -17,7 +17,7 @@ export interface RunSummary {
   readonly exitCode: number;
   /** Reason for the verdict, in one sentence. Never empty. */
   readonly cause: string;
-  /** The check that decided the verdict; empty if the run is valid, absent before 0.4.0. */
+  /** The check that decided the verdict; empty if the run is valid. */
   readonly check?: string;
   /** Name of the case. */
   readonly case: string;
@@ -33,7 +33,7 @@ export interface RunSummary {
   readonly seed: string;
   /** Seeded defects that were enabled, so that a failure is expected; absent if there are none. */
   readonly seededDefects?: readonly SeededDefect[];
-  /** The main result with its evidence; absent if the run is valid, and in 0.2.0 and earlier. */
+  /** The main result with its evidence; absent if the run is valid. */
   readonly headline?: Headline;
   /** Trace hash at the end of the run: 16 hexadecimal digits; empty on real servers. */
   readonly hash: string;
@@ -41,7 +41,7 @@ export interface RunSummary {
   readonly simulatedSeconds: number;
   /** Present if the workload ended before the run time was over. */
   readonly endedEarly?: EarlyEnd;
-  /** Present if an interrupt kept the run from completing; absent before 0.4.0. */
+  /** Present if an interrupt kept the run from completing. */
   readonly interrupted?: true;
   /** Present if that interrupt stopped it at once, without the final reads. */
   readonly aborted?: true;
@@ -61,13 +61,13 @@ export interface RunSummary {
   readonly faults: readonly SummaryFault[];
   /** Counters of events in the simulated cluster; absent on real servers. */
   readonly cluster?: ClusterCounters;
-  /** Versions, commits and shortfalls of a run on real servers; absent before 0.5.0. */
+  /** Versions, commits and shortfalls of a run on real servers. */
   readonly servers?: ServersSummary;
   /** Tracked memory and quota actions; absent on real servers. */
   readonly memory?: MemorySummary;
-  /** How much the run exercised; absent in runs of release 0.2.0 and earlier. */
+  /** How much the run exercised. */
   readonly coverage?: Coverage;
-  /** The causes of its errors; absent for an application, and up to release 0.4.0. */
+  /** The causes of its errors; absent for an application. */
   readonly errors?: ErrorSummary;
   /** Of generated SQL: the operators and edge cases that met, as in `UNION: NULL on the left`. */
   readonly sqlCombinations?: readonly string[];
@@ -94,7 +94,7 @@ export interface Headline {
   readonly violated: string;
   /** Its rule in one line; empty if it has none. */
   readonly rule: string;
-  /** The facts that show it; absent if the verdict is unknown, and in 0.2.0 and earlier. */
+  /** The facts that show it; absent if the verdict is unknown. */
   readonly evidence?: Evidence;
   /** The check's own violation, if the sentence states a cause that was traced from it. */
   readonly symptom?: string;
@@ -123,7 +123,7 @@ export interface EarlyEnd {
   readonly atSeconds: number;
 }
 
-/** A check in the summary. Runs of release 0.2.0 and earlier have only the first three fields. */
+/** A check in the summary. */
 export interface SummaryCheck {
   /** Name of the check, such as `ledger.total-zero`. */
   readonly name: string;

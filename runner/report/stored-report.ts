@@ -1,26 +1,20 @@
-/** Reads the saved report of a run of any release, in the form that today's viewer expects. */
+/** Reads the saved report of a run for the viewer. */
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { UsageError } from '../../base/usage-error.ts';
-import { compose } from '../../checker/checker.ts';
 import type { NextCommand, RunReport } from '../../reports/model/run-report.ts';
-import type { Headline } from '../../reports/model/run-summary.ts';
-import { textOf } from '../../rules/catalogue/index.ts';
 import { isCodeFile } from '../settings/case-name.ts';
 import { FILE_LIMITS, readExactly } from '../settings/read-text.ts';
 import { quoted, replayCommand } from '../settings/replay-command.ts';
 import { targetOf } from '../settings/target.ts';
 import { FILES, RunFolder } from '../store/run-folder.ts';
 import { finalReport, readRunStatus } from '../store/run-status.ts';
+import { type SavedReport, upgradedReport } from '../store/upgrade/run.ts';
 import { TRACE_VERSION } from '../store/version.ts';
 import { markPanics } from './mark-panics.ts';
 
-/** Fields that release 0.1.0 did not write. */
-type Later = 'rules' | 'commands';
-type SavedReport = Omit<RunReport, Later> & Partial<Pick<RunReport, Later>>;
-
-/** Lists that the report of every release has. */
+/** Lists that every report has. */
 const LISTS = ['checks', 'faults', 'plan', 'nodes', 'phases', 'keyOperations'] as const;
 
 /** Parses the `report.json` of a run or of a reproduction. Throws a `UsageError`. */
@@ -45,14 +39,10 @@ export function isRepeatable({ versions }: Pick<RunReport, 'versions'>): boolean
  */
 export function readStoredReport(folder: string): RunReport {
   const { options, ...saved } = checked(readReportFile(folder), join(folder, FILES.report));
-  const headline = saved.headline ?? headlineOf(saved);
-  const todays = saved.checks.map(({ name }) => [name, textOf(name)]);
   const report = markPanics({
     ...saved,
-    ...(headline && { headline }),
     ...(options && isRepeatable(saved) && { options }),
     summary: { ...saved.summary, runDir: folder, report: join(folder, FILES.html) },
-    rules: { ...Object.fromEntries(todays), ...saved.rules },
     commands: commandsIn(folder, saved),
     ...(saved.contract && {
       contract: {
@@ -65,7 +55,7 @@ export function readStoredReport(folder: string): RunReport {
   return isOpen ? finalReport(report, readRunStatus(new RunFolder(folder))) : report;
 }
 
-function checked(value: unknown, path: string): SavedReport {
+function checked(value: unknown, path: string): RunReport {
   const report = (value ?? {}) as Partial<SavedReport>;
   const schema: unknown = report.summary?.schema;
   if (schema !== 'wavetank.run/1') {
@@ -74,20 +64,12 @@ function checked(value: unknown, path: string): SavedReport {
   }
   const missing = LISTS.find((name) => !Array.isArray(report[name]));
   if (missing !== undefined) throw new UsageError(`${path}: damaged, "${missing}" is not a list`);
-  return report as SavedReport;
+  return upgradedReport(report as SavedReport);
 }
 
-/** Release 0.1.0 had only the cause of the deciding check. */
-function headlineOf({ checks }: SavedReport): Headline | undefined {
-  const { verdict, check, cause } = compose(checks);
-  if (verdict === 'valid') return undefined;
-  return { sentence: cause, violated: check, rule: textOf(check) };
-}
-
-function commandsIn(folder: string, saved: SavedReport): NextCommand[] {
+function commandsIn(folder: string, saved: RunReport): NextCommand[] {
   const { runDir } = saved.summary;
-  const { commands = [{ purpose: 'Run it again', command: saved.replayCommand }] } = saved;
-  return commands.map(({ purpose, command }) => {
+  return saved.commands.map(({ purpose, command }) => {
     if (command === saved.replayCommand) return { purpose, command: fromHere(folder, command) };
     const suffix = ['@failure', ''].find((end) => command.endsWith(` ${quoted(runDir + end)}`));
     if (suffix === undefined) return { purpose, command };

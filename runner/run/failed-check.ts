@@ -9,14 +9,8 @@ import { decidingCheckOf } from '../store/deciding-check.ts';
 
 /** The check that decided the verdict of an invalid run; undefined for any other run. */
 export function decidingFailure(summary: RunSummary): FailedCheck | undefined {
-  const { verdict, cause, headline } = summary;
-  if (verdict !== 'invalid') return undefined;
-  const culprit = decidingCheckOf(summary);
-  if (culprit === undefined || culprit.rule !== undefined)
-    return culprit && failureOfCheck(culprit);
-  // Older releases saved no rule. Their format is fixed: an invariant's name begins the cause.
-  const [invariant = ''] = cause.split(':');
-  return failureOfCheck({ name: culprit.name, rule: headline?.evidence?.subRule ?? invariant });
+  const culprit = summary.verdict === 'invalid' ? decidingCheckOf(summary) : undefined;
+  return culprit && failureOfCheck(culprit);
 }
 
 /** The rules that an invalid check has violated. */
@@ -47,7 +41,7 @@ export function failuresIn(checks: readonly CheckResult[], startUs: number): Fai
     }));
 }
 
-/** The same failure in another run, if any. That of an older release may lack its sub-rule. */
+/** The same failure in another run, if any. Without a sub-rule, any of its rule matches. */
 export function findFailure(
   { check, rule, subRule }: FailedCheck,
   { failures }: { readonly failures: readonly FailedCheck[] },

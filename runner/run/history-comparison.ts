@@ -1,4 +1,4 @@
-import { comparableTo, type Op } from '../../checker/history.ts';
+import type { Op } from '../../checker/history.ts';
 import { oneLine, shortened } from '../../reports/text/terminal.ts';
 import { readHistory } from '../store/history-files.ts';
 
@@ -42,13 +42,7 @@ export class HistoryComparison {
       const next = await this.saved.next();
       if (next.done) this.isExhausted = true;
       else if (JSON.stringify(next.value) === line) this.compared++;
-      else {
-        this.difference = describeChange(
-          next.value,
-          comparableTo(next.value, JSON.parse(line) as Op),
-        );
-        if (this.difference === '') this.compared++;
-      }
+      else this.difference = describeChange(next.value, JSON.parse(line) as Op);
       if (this.isOver) return;
     }
   }

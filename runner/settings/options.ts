@@ -44,6 +44,7 @@ export const CASE_SETTINGS = [
   'verifyFrom',
   'memoryMix',
   'quotaProbe',
+  'search',
   'isolation',
   'readLock',
   'followerRead',
@@ -97,8 +98,6 @@ export interface RunOptions extends NamedEvidence {
   readonly tidbVersion?: string;
   readonly bugs: readonly string[];
   readonly caseOverrides: CaseOverrides;
-  /** See `CaseRequest`. It has no flag: only a saved run of an older trace version gets it. */
-  readonly hasBasicSearch?: true;
   readonly memory: MemoryOverrides;
   /** Absent: the version's defaults. */
   readonly commit?: Pick<Settings, (typeof COMMIT_SETTINGS)[number]>;

@@ -27,8 +27,8 @@ export function withSources(options: RunOptions, rename: (file: string) => strin
 }
 
 /**
- * The absolute path of a saved file name, preferably in the current project. Earlier releases saved
- * absolute paths: if one is gone, the longest end of it that exists here is taken.
+ * The absolute path of a saved file name, preferably in the current project. If a saved
+ * absolute path is gone, the longest end of it that exists here is taken.
  *
  * @param folder where the name was saved
  * @param origin the working directory at that time

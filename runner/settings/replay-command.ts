@@ -1,4 +1,4 @@
-import { dirname, resolve } from 'node:path';
+import { resolve } from 'node:path';
 import { formatMemoryMix, type MemoryMix, PRESET_SCALES } from '../../cases/index.ts';
 import { formatByteSize } from '../../cluster/shared/byte-size.ts';
 import { defaultsFor } from './defaults.ts';
@@ -18,7 +18,6 @@ import { absoluteName, targetOf } from './target.ts';
  * @param planFile path of the plan, for a run whose plan was given by hand
  */
 export function replayCommand(given: RunOptions, planFile: string): string {
-  if (given.hasBasicSearch) return `npx wavetank replay ${quoted(portablePath(dirname(planFile)))}`;
   const options = portable(given);
   const flags = changedSettings(options).map(
     ({ name, flag, value }) => `--${flag}=${inAnyFolder(name, value)}`,

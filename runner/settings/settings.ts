@@ -1,5 +1,6 @@
 import { SECOND_US } from '../../base/time-units.ts';
 import { ISOLATION_LEVELS, PRIMARY_KEYS, READ_LOCKS, VERIFY_FROM } from '../../cases/index.ts';
+import { SEARCHES } from '../../cases/memory/search-profile.ts';
 import { TXN_MODES } from '../../cases/txn-mode.ts';
 import { FINDING_KINDS, KNOWN_DEFECTS } from '../../checker/contract/finding.ts';
 import { namesFinding } from '../../checker/contract/signature.ts';
@@ -299,6 +300,12 @@ export const SETTINGS = {
     'ledger: add memory-intensive readers; weights of sort, join, aggregate, distinct',
   ),
   quotaProbe: one('ledger.quota-probe', SWITCH, 'exceed a memory quota on purpose'),
+  search: one(
+    'memory.search',
+    oneOf(SEARCHES),
+    'ledger and memory: full, or basic to search with plain statements only',
+    { value: '<full|basic>' },
+  ),
   isolation: one(
     'transactions.isolation',
     oneOf(ISOLATION_LEVELS),

@@ -130,8 +130,9 @@ function eventsOf({ profile, memory }: RunOptions): SecondEvent[] {
 
 function fixedSettingsOf({ case: name, profile, memory }: RunOptions): Set<string> {
   const names = pinnedSettings(memory);
-  // Beside other clients, a whole round without spills would change what they test.
-  if (!hasSetting(profile, 'tmpStorage') || !capabilitiesOf(name).searchesMemory)
-    names.add(VARIABLES.tmpStorage);
+  if (!hasSetting(profile, 'tmpStorage')) names.add(VARIABLES.tmpStorage);
+  // Beside other clients, these global variables would change what they test.
+  if (!capabilitiesOf(name).searchesMemory)
+    names.add(VARIABLES.tmpStorage).add(VARIABLES.memQuotaBytes);
   return names;
 }

@@ -1,5 +1,5 @@
 import type { SeedResult } from './results-log.ts';
-import { signatureOfSeed } from './soak-signature.ts';
+import { signatureOfText } from './soak-signature.ts';
 
 /** A seed, as one of its independent failures describes it. */
 export interface SeedFailure extends SeedResult {
@@ -13,7 +13,7 @@ export function failuresOfSeed(result: SeedResult): SeedFailure[] {
   if (result.outcome === 'valid') return [];
   const { further = [], headline: _headline, also: _also, ...run } = result;
   return [
-    { ...result, signature: signatureOfSeed(result) },
+    { ...result, signature: result.signature ?? signatureOfText(result.check, result.cause) },
     ...further.map((failure): SeedFailure => ({ ...run, ...failure, isFurther: true })),
   ];
 }

@@ -5,6 +5,7 @@ import type { Coverage } from '../../reports/model/coverage.ts';
 import type { Headline } from '../../reports/model/run-summary.ts';
 import { AppendFile } from '../store/append-file.ts';
 import { StoreError } from '../store/store-error.ts';
+import { upgradedSeed } from '../store/upgrade/soak.ts';
 import { type SoakOutcome, worseOutcome } from './soak-outcome.ts';
 import type { FurtherFailure } from './soak-signature.ts';
 
@@ -32,13 +33,13 @@ export interface SeedResult {
   readonly check: string;
   /** Reason for the outcome, in one sentence. */
   readonly cause: string;
-  /** The violation with its evidence; absent without one, and in soaks of 0.2.0 and earlier. */
+  /** The violation with its evidence; absent without one. */
   readonly headline?: Headline;
-  /** Identifies the failure; absent if the run has no verdict, and in soaks of older releases. */
+  /** Identifies the failure; absent if the run has no verdict. */
   readonly signature?: string;
-  /** Signatures of its other symptoms; absent if there are none, and in soaks of 0.1.0. */
+  /** Signatures of its other symptoms; absent if there are none. */
   readonly also?: readonly string[];
-  /** Its failures that are independent of that one; absent if none, and up to 0.4.0. */
+  /** Its failures that are independent of that one; absent if none. */
   readonly further?: readonly FurtherFailure[];
   /** Signatures of its findings that the configuration expects; absent if there are none. */
   readonly expected?: readonly string[];
@@ -46,13 +47,13 @@ export interface SeedResult {
   readonly hasOnlyKnownDefects?: true;
   /** Present if the soak cut the run short. A resumed soak runs such a seed again if it passed. */
   readonly endedEarly?: true;
-  /** Present if a soak of an earlier release ran this seed with a newer generator. */
+  /** Present if this seed had a newer generator than the one that began the soak. */
   readonly newerGenerator?: true;
   /** Shell command that runs this seed again. */
   readonly command: string;
   /** Run folder, relative to the soak folder; empty if the run was not saved. */
   readonly runDir: string;
-  /** Such as `simulated TiDB v8.5.0`; absent if the run did not finish, and up to 0.5.0. */
+  /** Such as `simulated TiDB v8.5.0`; absent if the run did not finish. */
   readonly target?: string;
   /** Trace hash; empty if the run did not finish. */
   readonly hash: string;
@@ -66,9 +67,9 @@ export interface SeedResult {
   readonly peakMemoryBytes: number;
   /** Nemeses of the run. */
   readonly nemeses: readonly string[];
-  /** Counts of the run; absent if it did not finish, and in soaks of 0.1.0. */
+  /** Counts of the run; absent if it did not finish. */
   readonly reach?: Reach;
-  /** Coverage of the run; absent if it did not finish, and in soaks of 0.2.0 and earlier. */
+  /** Coverage of the run; absent if it did not finish. */
   readonly coverage?: Coverage;
   /** Checks that examined a case, separated by commas to keep a million results small. */
   readonly exercised?: string;
@@ -179,7 +180,7 @@ export function sortBySeed(results: readonly SeedResult[]): SeedResult[] {
 
 function parseLine(place: string, line: string): SeedResult {
   try {
-    return JSON.parse(line) as SeedResult;
+    return upgradedSeed(JSON.parse(line) as SeedResult);
   } catch {
     throw new UsageError(`${place}: expected a line of JSON; is this the results log of a soak?`);
   }

@@ -2,7 +2,7 @@ import type { Coverage } from '../../reports/model/coverage.ts';
 import type { RunSummary } from '../../reports/model/run-summary.ts';
 import type { SeedResult } from './results-log.ts';
 
-/** Totals of a soak. Seeds that ran with 0.2.0 or earlier recorded none and are not included. */
+/** Totals of the seeds that recorded their coverage. */
 export interface SoakCoverage {
   /** Seeds that recorded their coverage; `notExercised` is based on these. */
   readonly seeds: number;
@@ -23,7 +23,7 @@ const NOTHING: Coverage = {
   breaches: { total: 0, spilled: 0, cancelled: 0, panicked: 0, duringFaults: 0 },
 };
 
-/** The coverage fields of a seed's result; none if its run is from an older version. */
+/** The coverage fields of a seed's result; none if its run recorded none. */
 export function coverageOfRun({
   coverage,
   checks,

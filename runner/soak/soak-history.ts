@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
-import { relatedNames } from '../../checker/contract/signature.ts';
 import { countNovelties, NEW } from '../../reports/novelty.ts';
 import { oneLine, shortened } from '../../reports/text/terminal.ts';
+import { relatedNames } from '../store/stored-signature.ts';
 import { SOAK_FILES, SoakFolder, type SoakRecord } from './soak-folder.ts';
 import type { FailureGroup, SoakReport } from './soak-report.ts';
 import { targetOfSoak } from './soak-target.ts';

@@ -96,7 +96,7 @@ export interface SoakReport {
   readonly searched: Searched;
   /** Totals of the seeds that passed, and unexercised checks; absent if no seed recorded them. */
   readonly coverage?: SoakCoverage;
-  /** Rare paths and fault points; absent on real servers, and in soaks of older releases. */
+  /** Rare paths and fault points; absent on real servers. */
   readonly reachability?: Reachability;
   /** Number of seeds per nemesis; `none` counts the seeds without one. */
   readonly nemeses: Readonly<Record<string, number>>;

@@ -6,7 +6,6 @@ import type { Signatures } from '../../reports/causes.ts';
 import type { RunSummary, SummaryCheck } from '../../reports/model/run-summary.ts';
 import { checkOf, isInvariant, isSubRule } from '../../rules/catalogue/index.ts';
 import { type DecidedRun, decidingCheckOf } from '../store/deciding-check.ts';
-import type { SeedResult } from './results-log.ts';
 
 /** Longer texts are truncated. */
 const TEXT_CHARS = 160;
@@ -56,14 +55,14 @@ export interface FurtherFailure extends Signatures {
  * failure of its own. The other violations are taken for the symptoms of one.
  */
 export function signaturesOf(
-  summary: DecidedRun & Pick<RunSummary, 'findings' | 'headline'>,
+  summary: DecidedRun & Pick<RunSummary, 'findings'>,
 ): Signatures & { readonly further?: readonly FurtherFailure[] } {
-  const { verdict, cause, checks, headline } = summary;
+  const { verdict, cause, checks } = summary;
   if (verdict === 'valid') return { signature: '' };
   const deciding = decidingCheckOf(summary);
   const signature =
     deciding?.rule === undefined
-      ? signatureOfSeed({ check: deciding?.name ?? 'run', cause, ...(headline && { headline }) })
+      ? signatureOfText(deciding?.name ?? 'run', cause)
       : signatureOfCheck(deciding);
   const violations = checks
     .filter((check) => check.verdict === 'invalid')
@@ -106,12 +105,4 @@ function unreportedRules({ checks, headline }: Pick<RunSummary, 'checks' | 'head
 
 export function isOfFinding(signature: string): boolean {
   return /^(?:quota|servers)\./.test(signature) && namesFinding(signature.split(': ')[1] ?? '');
-}
-
-/** Older releases stored no signature. Their headline, if they had one, names the violated rule. */
-export function signatureOfSeed(
-  seed: Pick<SeedResult, 'signature' | 'check' | 'cause' | 'headline'>,
-): string {
-  const { signature, check, cause, headline } = seed;
-  return signature ?? (headline?.evidence ? headline.violated : signatureOfText(check, cause));
 }

@@ -181,7 +181,7 @@ function tolerated({ tolerance }: SoakReport): ResultRow[] {
   return [['unknown', `${counted(seeds.length, 'seed')}, ${limit}: ${listed}`]];
 }
 
-/** Empty if no seed recorded these totals, as in soaks of 0.1.0. */
+/** Empty if no seed recorded these totals. */
 function searched({ searched, coverage, seeds }: SoakReport): ResultRow[] {
   if (searched === undefined) return [];
   const { cases, operations, faults, events } = searched;

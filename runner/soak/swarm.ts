@@ -39,6 +39,7 @@ export const NOT_GENERATED: Readonly<Partial<Record<SettingName, string>>> = {
   statusAddresses: 'it only applies to real servers',
   expectedFindings: 'it only applies to real servers',
   onPanic: 'it only shortens a run that has already failed',
+  search: 'the full search includes the basic one',
   out: 'it is a folder on this machine',
   isolation: 'below repeatable read a healthy TiDB fails the checks of these cases',
 };
@@ -68,7 +69,7 @@ export interface Swarm {
   readonly application?: Deployment;
   /** The faults of `--plan`, which replace the nemeses. */
   readonly faults?: readonly Template[];
-  /** Version of the generator that began the soak; absent in soaks of 0.1.0. */
+  /** Version of the generator that began the soak; absent: the first. */
   readonly draws?: number;
 }
 
@@ -188,4 +189,9 @@ function generateRunTime(rng: Rng, { fromUs, toUs }: RunTimeRange): number {
 /** A uniformly random element. */
 export function pick<const T>(rng: Rng, from: readonly T[]): T {
   return from[rng.nextInt(from.length)] as T;
+}
+
+/** Whether another version of the generator ran the first seeds. */
+export function hasOtherGenerator({ draws }: Swarm): boolean {
+  return draws !== GENERATOR_VERSION;
 }

@@ -1,4 +1,4 @@
-import { closeSync, existsSync, fstatSync, openSync, readSync, statSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { renderAddedRun, renderStoreHtml } from '../../reports/html.ts';
 import { AppendFile } from '../store/append-file.ts';
@@ -6,6 +6,7 @@ import { makeFolder } from '../store/make-folder.ts';
 import { replaceFile } from '../store/replace-file.ts';
 import { FILES, runsIn } from '../store/run-folder.ts';
 import { StoreError } from '../store/store-error.ts';
+import { isClosedPage } from '../store/upgrade/index-page.ts';
 import { indexRun, readStore } from './read-store.ts';
 import { SOAK_FILES, SoakFolder } from './soak-folder.ts';
 
@@ -68,28 +69,16 @@ function append(out: string, run: string): void {
 }
 
 /**
- * Appends a finished run to the index page, in constant time. If there is no page, or it is from
- * 0.1.0, the whole page is written. A write error is only a warning: the run has its verdict.
+ * Appends a finished run to the index page, in constant time. If no page can take it, the whole
+ * page is written. A write error is only a warning: the run has its verdict.
  */
 export function addToIndex(out: string, run: string, notify: (text: string) => void): void {
   const path = join(out, INDEX);
   try {
-    if (existsSync(path) && !isClosed(path)) append(out, run);
+    if (existsSync(path) && !isClosedPage(path)) append(out, run);
     else writeIndex(out, [], notify);
   } catch (error) {
     if (!(error instanceof StoreError)) throw error;
     notify(error.message);
-  }
-}
-
-/** Pages of 0.1.0 end with a closing tag and ignore anything appended to them. */
-function isClosed(path: string): boolean {
-  const file = StoreError.guard(path, () => openSync(path, 'r'));
-  try {
-    const end = new Uint8Array(16);
-    readSync(file, end, 0, end.length, Math.max(0, fstatSync(file).size - end.length));
-    return Buffer.from(end).includes('</html>');
-  } finally {
-    closeSync(file);
   }
 }

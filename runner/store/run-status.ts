@@ -17,6 +17,7 @@ import { SHORTEST_RUN_US } from '../settings/settings.ts';
 import { targetOf } from '../settings/target.ts';
 import { FILES, type RunFolder, type RunRecord } from './run-folder.ts';
 import { processOf } from './run-marker.ts';
+import { upgradedReport } from './upgrade/run.ts';
 
 /** A run rewrites its report far more often than this; wall ms. */
 const SILENCE_MS = 120_000;
@@ -95,7 +96,7 @@ function inState<T>(saved: T, state: keyof typeof UNDECIDED): T {
 function latestReport(folder: RunFolder): RunReport | undefined {
   try {
     const report = JSON.parse(readFileSync(folder.file(FILES.report), 'utf8')) as RunReport;
-    return report.summary.schema === 'wavetank.run/1' ? report : undefined;
+    return report.summary.schema === 'wavetank.run/1' ? upgradedReport(report) : undefined;
   } catch {
     // A run that is killed early has none.
     return undefined;

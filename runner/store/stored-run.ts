@@ -8,9 +8,6 @@ import { FILES, type RunFolder } from './run-folder.ts';
 import { type RunStatus, readRunStatus } from './run-status.ts';
 import { TRACE_VERSION } from './version.ts';
 
-/** In later trace versions, the case `memory` generates other statements from the same seed. */
-const LAST_WITH_BASIC_SEARCH = 6;
-
 /** A saved run, ready to be run again. */
 export interface StoredRun extends RunStatus {
   /** Present if the run has another trace version, so that its events cannot be repeated. */
@@ -33,16 +30,7 @@ export async function readStoredRun(folder: RunFolder): Promise<StoredRun> {
   const { trace: recorded = 1 } = record.versions;
   if (recorded === TRACE_VERSION || !targetOf(options).isSimulated) return record;
   const traceChange = { recorded, current: TRACE_VERSION };
-  const hasBasicSearch = options.case === 'memory' && recorded <= LAST_WITH_BASIC_SEARCH;
-  return {
-    ...record,
-    options: {
-      ...options,
-      ...(hasBasicSearch && { hasBasicSearch }),
-      plan: await savedPlan(folder, record),
-    },
-    traceChange,
-  };
+  return { ...record, options: { ...options, plan: await savedPlan(folder, record) }, traceChange };
 }
 
 /** The faults of a saved run. Throws a `UsageError` if its plan is missing or malformed. */

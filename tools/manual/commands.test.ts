@@ -4,8 +4,8 @@ import { delimiter, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { readArguments } from '../../commands/flags/arguments.ts';
 import { buildProgram } from '../../commands/program.ts';
+import { listedTargets } from '../../commands/quota/listed-targets.ts';
 import type { QuotaFlags } from '../../commands/quota/quota-options.ts';
-import { targetRequests } from '../../commands/quota/target.ts';
 import { packageRoot } from '../../package-root.ts';
 import { parseFlag, parseSettings } from '../../runner/request/parse-flags.ts';
 import { resolve } from '../../runner/request/resolve.ts';
@@ -63,7 +63,7 @@ describe('commands in the manual', () => {
     const settings = command === 'soak' || runTime === undefined ? rest : { ...rest, runTime };
     // The targets of a sweep are a list, and no setting of a run.
     if (command === 'quota' && 'target' in rest) {
-      expect(targetRequests(flags as QuotaFlags, {}, '')).not.toEqual([]);
+      expect(listedTargets(flags as QuotaFlags)).not.toEqual([]);
     } else expect(parseSettings(settings)).toBeDefined();
     // Files of these names are written by the reader.
     if (text.includes('./my-')) return;

@@ -70,7 +70,7 @@ function quotaResult({ coverage, memory }: RunSummary): [title: JSX.Element, tex
       );
     return [title, `${describeBreaches({ ...coverage, breaches })}. ${during}.`];
   }
-  // Release 0.2.0 and earlier counted the actions, but not the breaches.
+  // Without counts of breaches, the actions show that there were some.
   const actions = Object.values(memory?.actions ?? {}).reduce((sum, times) => sum + times, 0);
   if (breaches === undefined && actions > 0) {
     return [

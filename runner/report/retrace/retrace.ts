@@ -23,7 +23,7 @@
  */
 
 import type { CaseKind } from '../../../cases/index.ts';
-import { comparableTo, type Op, type Origin } from '../../../checker/history.ts';
+import type { Op, Origin } from '../../../checker/history.ts';
 import { RequestAudit } from '../../../cluster/checks/index.ts';
 import type { SentStatement } from '../../../cluster/inspect/traffic.ts';
 import { virtualUs } from '../../../cluster/shared/timestamp.ts';
@@ -167,9 +167,7 @@ function earlierFailure(failure: Failure, violations: readonly Violation[]): Fai
 /** The replay of a case that is not deterministic would show the statements of another run. */
 function differsFromSaved(op: Op, { keyOperations }: Failure): boolean {
   const saved = keyOperations.find((one) => one.op.index === op.index);
-  return (
-    saved !== undefined && JSON.stringify(saved.op) !== JSON.stringify(comparableTo(saved.op, op))
-  );
+  return saved !== undefined && JSON.stringify(saved.op) !== JSON.stringify(op);
 }
 
 function isNamed({ index }: Op, { headline }: Failure): boolean {

@@ -15,6 +15,7 @@ export const TIDB_ONLY = [
   'followerRead',
   'memoryMix',
   'quotaProbe',
+  'search',
   'memQuotaBytes',
 ] as const;
 

@@ -11,6 +11,7 @@ import { Rng } from '../../../cluster/sim/rng.ts';
 import type { RunReport } from '../../../reports/model/run-report.ts';
 import { wavetankIn } from '../../../testing/command-line.ts';
 import { MissingProgram, optionalProgram } from '../../../testing/servers/system-package.ts';
+import { upgradedFinding } from '../../store/upgrade/finding.ts';
 import { FindingRepeater } from './repeater.ts';
 import type { Baseline } from './script-runner.ts';
 
@@ -74,7 +75,7 @@ test('the defects of v8.5.0 are seen without any flag', () =>
         quotaBytes: Math.ceil(share * baseline.needBytes),
       };
       const { rate, others } = await repeater.execute(
-        { signature } as ContractFinding,
+        upgradedFinding({ signature } as ContractFinding),
         { ...baseline, scenario },
         ({ failed }) => failed > 0,
       );

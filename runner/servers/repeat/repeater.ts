@@ -172,7 +172,7 @@ export class FindingRepeater {
       if (record === undefined) break;
       this.addDamage(record);
       const problems = judge(record);
-      const exact = problems.find((problem) => hasSymptomOf(problem, original.signature));
+      const exact = problems.find((problem) => hasSymptomOf(problem, original.parts));
       const same = exact ?? problems.find((problem) => this.lacksOnlyStack(problem, original));
       for (const problem of problems) if (problem !== same) others.add(signatureOf(problem));
       if (same !== undefined && rate.failed++ === 0) {

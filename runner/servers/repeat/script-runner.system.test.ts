@@ -11,6 +11,7 @@ import { statementsOf } from '../../../reports/bug-report/repro-script.ts';
 import { type Misbehaviour, spoilServed } from '../../../testing/misbehaviours.ts';
 import { quotaCommand } from '../../../testing/quota-command.ts';
 import { connectorJFlags } from '../../../testing/servers/connector-j.ts';
+import { upgradedFinding } from '../../store/upgrade/finding.ts';
 import { FindingRepeater } from './repeater.ts';
 
 const { folder, server } = quotaCommand();
@@ -27,7 +28,7 @@ function findingWith(steps: Partial<Scenario>, more: Partial<ContractFinding>): 
     ...steps,
   };
   const facts = { signature: '', count: 1, expected: '', observed: '', ...scenario, scenario };
-  return { ...facts, ...more } as ContractFinding;
+  return upgradedFinding({ ...facts, ...more } as ContractFinding);
 }
 
 test('a repetition is the whole script in one session, and a checksum counts rows', async () => {

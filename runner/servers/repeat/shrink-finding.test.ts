@@ -4,6 +4,7 @@ import { generateTables } from '../../../cases/memory/generate/tables.ts';
 import type { ContractFinding, Rate } from '../../../checker/contract/finding.ts';
 import type { Scenario } from '../../../checker/contract/scenario.ts';
 import { Rng } from '../../../cluster/sim/rng.ts';
+import { upgradedFinding } from '../../store/upgrade/finding.ts';
 import { repetitionsFor } from './repetitions.ts';
 import type { Baseline } from './script-runner.ts';
 import { shrinkFinding } from './shrink-finding.ts';
@@ -86,7 +87,10 @@ function shrink(
     },
   };
   const finding = { signature: '', kind: 'leak', sql: SCENARIO.sql, scenario: SCENARIO, ...facts };
-  return shrinkFinding(server, finding as ContractFinding, { budgetUs, stopping: () => false });
+  return shrinkFinding(server, upgradedFinding(finding as ContractFinding), {
+    budgetUs,
+    stopping: () => false,
+  });
 }
 
 test('the first candidate has no unused table, column, index, partition or setting', () => {
@@ -168,7 +172,9 @@ test('a wrong result is printed as a checksum, even after the budget has run out
 });
 
 test('a script keeps the function that its signature names', async () => {
-  const shrunk = await shrink(() => true, { signature: 'leak: files with variance' });
+  const shrunk = await shrink(() => true, {
+    signature: 'wrong result: missing rows with variance',
+  });
   expect(shrunk.finding.scenario?.sql).toMatch(/^SELECT STDDEV\(n\) FROM/);
 });
 
@@ -193,7 +199,7 @@ test('a race that never recurs still loses its unread tables and settings', asyn
 test('a setting that only the longer statement needed is removed in a second pass', async () => {
   const shrunk = await shrink(
     ({ scenario: { sql, settings } }) => !sql.includes('MAX') || settings.includes('SET a = 1'),
-    { signature: 'leak: files with variance' },
+    { signature: 'wrong result: missing rows with variance' },
   );
   expect(shrunk.finding.scenario?.settings).toEqual([]);
 });

@@ -255,10 +255,10 @@ function keyOf({ scenario, output }: Repro): string {
  * Another defect may have the same symptom. So a candidate keeps one of the operators that the
  * signature names, and one of its functions.
  */
-function keepsCause({ signature, plan = '' }: ContractFinding, candidate: Baseline): boolean {
-  const words = signature.split(' ');
-  const operators = [...operatorsIn(plan), CURSOR].filter((name) => words.includes(name));
-  const families = Object.entries(FUNCTION_TRIGGERS).filter(([name]) => words.includes(name));
+function keepsCause({ parts, plan = '' }: ContractFinding, candidate: Baseline): boolean {
+  const { suspects = [], triggers = [] } = parts;
+  const operators = [...operatorsIn(plan), CURSOR].filter((name) => suspects.includes(name));
+  const families = Object.entries(FUNCTION_TRIGGERS).filter(([name]) => triggers.includes(name));
   const calls = candidate.scenario.sql.match(/\w+(?=\s*\()/g) ?? [];
   return (
     (operators.length === 0 || operators.some((name) => candidate.operators.includes(name))) &&

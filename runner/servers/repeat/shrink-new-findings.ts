@@ -2,6 +2,7 @@ import { counted } from '../../../base/counted.ts';
 import { SECOND_US } from '../../../base/time-units.ts';
 import { UsageError } from '../../../base/usage-error.ts';
 import { span } from '../../../base/virtual-time.ts';
+import { capabilitiesOf } from '../../../cases/index.ts';
 import type { ContractFinding } from '../../../checker/contract/finding.ts';
 import { markKnownDefects } from '../../../checker/contract/known-defects.ts';
 import { isRepeatable } from '../../../checker/contract/scenario-sql.ts';
@@ -23,11 +24,12 @@ export async function shrinkNewFindings(
   control: RepeatControl,
 ): Promise<ContractFinding[]> {
   const findings = markKnownDefects(given);
-  // Without goroutine dumps, every repetition of a hang would take a minute.
-  const due = findings.filter(
-    (finding) =>
-      !finding.isExpected && isRepeatable(finding) && (finding.kind !== 'hang' || finding.stack),
-  );
+  // Whoever runs a workload would wait minutes for a script of a defect that is listed already.
+  const skipsKnown = where.case !== undefined && !capabilitiesOf(where.case).searchesMemory;
+  const due = findings
+    .filter(({ isExpected, knownDefect }) => !isExpected && !(skipsKnown && knownDefect))
+    // Without goroutine dumps, every repetition of a hang would take a minute.
+    .filter((finding) => isRepeatable(finding) && (finding.kind !== 'hang' || finding.stack));
   const shrunk = new Map<ContractFinding, ContractFinding>();
   if (due.length === 0 || control.stopping()) return findings;
   control.say(

@@ -13,7 +13,7 @@ export interface UndoCommand extends UserCommand {
 
 const FILE = 'undo.json';
 
-/** The contents of the file. Earlier releases wrote the same keys. */
+/** The contents of the file. Its keys are a stored format. */
 interface JournalFile {
   /** The machine and PID namespace in which the owner's process ID is valid. */
   readonly place: string;

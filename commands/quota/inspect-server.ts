@@ -10,20 +10,14 @@ import { isServerFailure, variableOf } from '../../runner/servers/connect/server
 import { DEFAULT_DATABASE, hungConnectionIn } from '../../runner/servers/connect/test-database.ts';
 import { NodeObserver } from '../../runner/servers/observe/contract/node-observer.ts';
 import { readEnforcement } from '../../runner/servers/observe/contract/server-enforcement.ts';
-import {
-  assertOneForEach,
-  openEvidence,
-} from '../../runner/servers/observe/evidence/open-evidence.ts';
+import { openEvidence } from '../../runner/servers/observe/evidence/open-evidence.ts';
 import { ServerMonitor } from '../../runner/servers/observe/evidence/server-monitor.ts';
-import type { OwnServer, ServerOptions } from '../../runner/servers/servers.ts';
+import type { ServerOptions, Servers } from '../../runner/servers/servers.ts';
 import { nameOf } from '../../runner/servers/start/addressed-servers.ts';
-import { type Address, parseAddress } from '../../runner/settings/address.ts';
-import type { NamedEvidence } from '../../runner/settings/options.ts';
-import { EVIDENCE_SETTINGS } from '../../runner/settings/setting-groups.ts';
+import { targetOf } from '../../runner/settings/target.ts';
 import { nondeterminismOf } from './guard/nondeterminism.ts';
 import type { QueryFile } from './guard/query-file.ts';
 import { guardedViews } from './guard/views.ts';
-import type { QuotaFlags } from './quota-options.ts';
 
 /** The database of setup statements, unless the address names another of Wavetank's. */
 const SETUP_DATABASE = `${DEFAULT_DATABASE}_quota`;
@@ -31,50 +25,19 @@ const SETUP_DATABASE = `${DEFAULT_DATABASE}_quota`;
 /** Time limit of the statements that find and kill another one. */
 const CONTROL_LIMIT_MS = 5_000;
 
-/** A comma also separates the hosts of one address. */
-const NEXT_ADDRESS = /,(?=[\w+]+:\D|[^,/]*tcp\()/;
-
-/** A server to sweep, as the command line describes it. */
-export interface TargetRequest {
-  readonly name: string;
-  /** With exactly one server. */
-  readonly address: Address;
-  readonly password: string;
-  readonly isSimulated?: true;
-  /** Of a server that Wavetank has started: its files, and the options that start another. */
-  readonly own?: OwnServer | undefined;
-  readonly started?: ServerOptions;
-  /** Its own entry of each list. */
-  readonly evidence?: NamedEvidence;
-}
-
 /** A server that has passed the guards. Nothing has been changed on it yet. */
 export type SweepTarget = Awaited<ReturnType<typeof inspectTarget>>;
 
-/** The servers of `--target`, each with its log and folder. Throws a `UsageError`. */
-export function targetRequests(
-  flags: QuotaFlags,
-  named: NamedEvidence,
-  password: string,
-): TargetRequest[] {
-  const addresses = (flags.target ?? '')
-    .split(NEXT_ADDRESS)
-    .map(parseAddress)
-    .flatMap((address) => address.servers.map((server) => ({ ...address, servers: [server] })));
-  assertOneForEach(named, addresses.length);
-  return addresses.map((address, i) => {
-    const name = address.servers.map(nameOf).join();
-    const own = EVIDENCE_SETTINGS.filter((setting) => named[setting]).map((setting) => [
-      setting,
-      named[setting]?.slice(i, i + 1),
-    ]);
-    return { name, address, password, evidence: Object.fromEntries(own) };
-  });
-}
-
 /** Connects once, only to read. Throws a `UsageError` if the sweep cannot run there. */
-export async function inspectTarget(request: TargetRequest, file: QueryFile) {
-  const { address, password, name } = request;
+export async function inspectTarget(
+  opened: ServerOptions,
+  servers: Servers,
+  password: string,
+  file: QueryFile,
+) {
+  const { isSimulated, isDisposable, place } = targetOf(opened);
+  const address = { ...servers.address, servers: servers.address.servers.slice(0, 1) };
+  const name = isDisposable ? place.kind : address.servers.map(nameOf).join();
   const source = new MysqlSource(address, password);
   const [server] = address.servers.map(source.optionsFor) as [SessionOptions];
   const hasSetup = file.setup.length > 0;
@@ -93,7 +56,7 @@ export async function inspectTarget(request: TargetRequest, file: QueryFile) {
     const connect = (): Promise<Session> =>
       MysqlSession.open({ ...server, statementTimeout: CONTROL_LIMIT_MS });
     const monitor = new ServerMonitor<ExecutionRecord>(
-      await openEvidence({ connect, own: request.own, named: request.evidence ?? {}, index: 0 }),
+      await openEvidence({ connect, own: servers.own?.(0), named: opened, index: 0 }),
     );
     const reports = new ClientReports({ nowUs: () => performance.now() * 1000, nodes: () => [] });
     const observer = new NodeObserver({ name: undefined, reports, connect }, monitor);
@@ -101,7 +64,11 @@ export async function inspectTarget(request: TargetRequest, file: QueryFile) {
     const nondeterminism = await applyGuards(session, file, database);
     const settings = await readSettings(session);
     return {
-      ...request,
+      name,
+      address,
+      opened,
+      isSimulated,
+      isDisposable,
       source,
       options,
       database,

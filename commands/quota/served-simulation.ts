@@ -1,17 +1,18 @@
 import { randomUUID } from 'node:crypto';
 import { SECOND_US } from '../../base/time-units.ts';
 import type { ProfileName } from '../../cluster/shared/profiles.ts';
+import type { Servers } from '../../runner/servers/servers.ts';
+import { serversAt } from '../../runner/servers/start/addressed-servers.ts';
 import { liveWorld, serve } from '../serve/serve.ts';
 import { SERVE_DEFAULTS } from '../serve/serve-options.ts';
-import type { TargetRequest } from './target.ts';
 
 /** Only one session works, so no statement has to wait for wall time to pass. */
 const FAST_FORWARD_US = 3600 * SECOND_US;
 
 /** Serves a simulated cluster on a private port during `work`, so that one code sweeps both. */
-export async function withSimulatedTarget<T>(
+export async function withServedSimulation<T>(
   profile: ProfileName,
-  work: (target: TargetRequest) => Promise<T>,
+  work: (servers: Servers, password: string) => Promise<T>,
 ): Promise<T> {
   const { host, user, plugin, scaleDenominator } = SERVE_DEFAULTS;
   const password = randomUUID();
@@ -30,10 +31,7 @@ export async function withSimulatedTarget<T>(
   const address = { user, servers: [{ host, port: serving.port }], tls: 'off' } as const;
   const failed = serving.ended.then(() => new Promise<never>(() => {}));
   try {
-    return await Promise.race([
-      work({ name: 'simulation', address, password, isSimulated: true }),
-      failed,
-    ]);
+    return await Promise.race([work(serversAt(address), password), failed]);
   } finally {
     await serving.stop();
   }

@@ -1,0 +1,82 @@
+/**
+ * This folder turns the files of older releases into today's data, when they are loaded. No code
+ * outside `runner/store/` knows a release.
+ *
+ * What a release did not record stays absent, because zero would be a false count:
+ *
+ * - up to 0.2.0: coverage, the counts of checks, evidence, sequences and leader waits;
+ * - up to 0.3.0: interrupts, and the name of an application;
+ * - up to 0.4.0: the causes of errors, remarks, a seed's further failures and `servers`;
+ * - up to 0.5.0: timestamps, and the target of a seed.
+ */
+
+import { capabilitiesOf } from '../../../cases/index.ts';
+import { compose } from '../../../checker/checker.ts';
+import type { QuotaReport } from '../../../reports/model/quota-sweep.ts';
+import type { RunReport, Versions } from '../../../reports/model/run-report.ts';
+import { textOf } from '../../../rules/catalogue/index.ts';
+import type { CaseOverrides, RunOptions } from '../../settings/options.ts';
+import { targetOf } from '../../settings/target.ts';
+import type { DecidedRun } from '../deciding-check.ts';
+import { upgradedFinding } from './finding.ts';
+
+/** A run is repeated with the defaults of its trace version. */
+export function upgradedOptions(options: RunOptions, { trace = 1 }: Versions): RunOptions {
+  const { verifiesTransfers: isLedger, searchesMemory } = capabilitiesOf(options.case);
+  const { isSimulated } = targetOf(options);
+  const hadOtherTable = isLedger && trace < 6 && options.preset === 'oom' && isSimulated;
+  const hadBasicSearch = isLedger ? trace >= 4 && trace < 8 : searchesMemory && trace < 7;
+  // 0.5.0 saved this in the runs that it shrank from older ones.
+  const { hasBasicSearch = hadBasicSearch, ...known }: RunOptions & { hasBasicSearch?: boolean } =
+    options;
+  const defaults: CaseOverrides = {
+    ...(isLedger && trace < 4 && { quotaProbe: 'off' }),
+    ...(hadOtherTable && { primaryKey: 'default' }),
+    ...(hasBasicSearch && isSimulated && { search: 'basic' }),
+  };
+  return { ...known, caseOverrides: { ...defaults, ...options.caseOverrides } };
+}
+
+/** Before 0.4.0, a summary had only a copy of the deciding check's cause, and no rule. */
+export function upgradedSummary<Summary extends DecidedRun>(summary: Summary): Summary {
+  const { check, verdict, cause, checks, headline } = summary;
+  if (check !== undefined) return summary;
+  const deciding = checks.find((one) => one.verdict === verdict && one.cause === cause);
+  const [invariant] = deciding?.name === 'cluster.invariants' ? cause.split(':') : [];
+  const rule = headline?.evidence ? (headline.evidence.subRule ?? headline.violated) : invariant;
+  return {
+    ...summary,
+    check: deciding?.name ?? '',
+    checks: checks.map((one) =>
+      one === deciding && verdict === 'invalid' && rule ? { rule, ...one } : one,
+    ),
+  };
+}
+
+type AddedField = 'rules' | 'commands';
+export type SavedReport = Omit<RunReport, AddedField> & Partial<Pick<RunReport, AddedField>>;
+
+/** 0.1.0 wrote no rules and commands, and in place of a headline only the deciding cause. */
+export function upgradedReport(saved: SavedReport): RunReport {
+  const { verdict, check, cause } = compose(saved.checks);
+  const rules = Object.fromEntries(saved.checks.map(({ name }) => [name, textOf(name)]));
+  return {
+    ...(verdict !== 'valid' && {
+      headline: { sentence: cause, violated: check, rule: textOf(check) },
+    }),
+    commands: [{ purpose: 'Run it again', command: saved.replayCommand }],
+    ...saved,
+    summary: upgradedSummary(saved.summary),
+    rules: { ...rules, ...saved.rules },
+    ...(saved.contract && {
+      contract: { ...saved.contract, findings: saved.contract.findings.map(upgradedFinding) },
+    }),
+  };
+}
+
+export function upgradedSweep(report: QuotaReport): QuotaReport {
+  const targets = report.targets.map((target) =>
+    target.findings ? { ...target, findings: target.findings.map(upgradedFinding) } : target,
+  );
+  return { ...report, targets };
+}

@@ -1,0 +1,62 @@
+/**
+ * A soak of an earlier release keeps its plan, and its remaining seeds use today's generator.
+ * Only the meaning of its flags is kept here, so that `--folder` still recognises it.
+ */
+
+import type { Headline } from '../../../reports/model/run-summary.ts';
+
+/** The fields of a soak's generator that differ between releases. */
+interface StoredSwarm {
+  readonly nemeses: readonly string[];
+  readonly allowsMix?: true;
+  readonly notInMix?: readonly string[];
+  readonly product?: string;
+  readonly draws?: number;
+}
+
+/** The generator version that introduced a nemesis, unless it was the first. */
+const NEMESIS_VERSIONS: Readonly<Record<string, number>> = {
+  far_node: 2,
+  reset: 2,
+  storm: 2,
+  'region-shuffle': 2,
+  fault_points: 3,
+  fault_sequences: 4,
+  long_waits: 6,
+};
+
+/** The plan that the release of `stored` would have made of the flags that gave `plan`. */
+export function asStored<Plan extends { readonly swarm: StoredSwarm }>(
+  plan: Plan,
+  { swarm: stored }: Plan,
+): Plan {
+  const current = withStoredSupport(plan.swarm, stored);
+  const { draws } = stored;
+  // Release 0.4.0 used no `mix` if a nemesis was excluded.
+  const lacksMix = current.notInMix !== undefined && stored.allowsMix === undefined;
+  if (draws === current.draws && !lacksMix) return { ...plan, swarm: current };
+  const { draws: _, allowsMix: __, notInMix: ___, ...swarm } = current;
+  const nemeses = swarm.nemeses.filter((name) => (NEMESIS_VERSIONS[name] ?? 1) <= (draws ?? 1));
+  return { ...plan, swarm: { ...swarm, nemeses, ...(draws === undefined ? {} : { draws }) } };
+}
+
+/** Real servers supported fewer nemeses in earlier releases. */
+function withStoredSupport(swarm: StoredSwarm, stored: StoredSwarm): StoredSwarm {
+  if (stored.product === undefined || stored.allowsMix) return swarm;
+  return { ...swarm, nemeses: swarm.nemeses.filter((name) => stored.nemeses.includes(name)) };
+}
+
+/** Undefined if it is today's. Release 0.1.0 had no soak of all cases. */
+export function storedDefaultCase(stored: StoredSwarm | undefined): string | undefined {
+  return stored !== undefined && stored.draws === undefined ? 'ledger' : undefined;
+}
+
+/** Older releases stored no signature. Their headline, if they had one, names the violated rule. */
+export function upgradedSeed<Seed extends { signature?: string; headline?: Headline }>(
+  seed: Seed,
+): Seed {
+  const { signature, headline } = seed;
+  return signature === undefined && headline?.evidence
+    ? { ...seed, signature: headline.violated }
+    : seed;
+}
