@@ -94,9 +94,9 @@ function violatedLine({ summary, headline }: RunReport): string {
   return name && `${violatedOrNot(summary.verdict)}: ${name}.`;
 }
 
-function alsoViolated({ checks, firstViolation: first }: RunReport): string {
+function alsoViolated({ checks, summary, firstViolation: first }: RunReport): string {
   const invalid = checks.filter(({ verdict }) => verdict === 'invalid').map(({ name }) => name);
-  const others = invalid.filter((name) => name !== (first?.check ?? invalid[0]));
+  const others = invalid.filter((name) => name !== (first?.check ?? summary.check ?? invalid[0]));
   if (others.length === 0) return '';
   const more = others.length > NAMES_SHOWN ? ` and ${others.length - NAMES_SHOWN} more` : '';
   return `Also violated: ${others.slice(0, NAMES_SHOWN).join(', ')}${more}.`;
