@@ -14,6 +14,7 @@ import { expediteOperators, operatorProbe } from './operator-probe.ts';
 import { type ClusterProbe, type Probing, RunningProbe } from './probe.ts';
 import {
   followerProbe,
+  idProbes,
   safeTsProbe,
   splitProbe,
   timestampProbe,
@@ -92,6 +93,7 @@ export class FinalAudit implements Probing {
     this.complete(abandoned.probes(3));
     this.complete([gcProbe(this)]);
     if (!this.hasViolation) abandoned.auditOutcomes();
+    this.complete(idProbes(this));
   }
 
   private get hasViolation(): boolean {

@@ -118,6 +118,23 @@ function* split({ client }: Probing): ProbeAttempt {
   return undefined;
 }
 
+/** A workload seldom asks for ids twice at once. An invariant checks that they differ. */
+export function idProbes({ client }: Probing): ClusterProbe[] {
+  const probe: ClusterProbe = {
+    rule: 'liveness.pd.split',
+    boundUs: RECOVERY_BOUND_US,
+    message: say`a request for ids has not completed`,
+    facts: { expected: 'PD allocates the ids' },
+    attempt: () => allocateId(client),
+  };
+  return [probe, probe];
+}
+
+function* allocateId(client: Probing['client']): ProbeAttempt {
+  yield* new TxnStorage(client).allocateIds(1);
+  return undefined;
+}
+
 /** A follower must come to serve a stale read by itself. The key's region has no locks yet. */
 export function safeTsProbe(probing: Probing, key: Key): ClusterProbe {
   const readTs = probing.cluster.invariants.newestTs;
