@@ -9,6 +9,15 @@ type ReleaseLine = readonly [major: number, minor: number];
 /** The first release with each behaviour, system variable and configuration key, by its source. */
 const SINCE = {
   'typed cancellation': [7, 6],
+  savepoints: [6, 2],
+  tidb_constraint_check_in_place: [3, 0],
+  tidb_enable_mutation_checker: [6, 0],
+  tidb_rc_write_check_ts: [6, 3],
+  tidb_enable_metadata_lock: [6, 3],
+  tidb_ddl_enable_fast_reorg: [6, 3],
+  tidb_pessimistic_txn_fair_locking: [7, 0],
+  tidb_enable_non_prepared_plan_cache: [7, 0],
+  tidb_enable_dist_task: [7, 1],
   tidb_txn_assertion_level: [6, 0],
   tidb_mem_oom_action: [6, 1],
   tidb_enable_tmp_storage_on_oom: [6, 3],

@@ -1,7 +1,16 @@
 import type { BankTransfer } from '../checker/workload/bank-losses.ts';
-import type { CaseRandom, Operation } from './case-definition.ts';
+import type { CaseRandom } from './case-definition.ts';
 import { numberOf, UnexpectedAnswer } from './responses.ts';
-import { newTable, type TransactionOptions, type Workload } from './transactions/workload.ts';
+import { SINGLE_READ } from './styles/index.ts';
+import { writeRows } from './styles/styled-transaction.ts';
+import type { RowWrite } from './styles/write-forms.ts';
+import {
+  BEYOND_ALL_KEYS,
+  integersIn,
+  type KeyedTable,
+  newTable,
+} from './transactions/keyed-table.ts';
+import type { TransactionOptions, Workload, WorkloadOperation } from './transactions/workload.ts';
 
 const FIRST_BALANCE = 100;
 /** Amounts range from 1 to this. */
@@ -66,24 +75,33 @@ export const PBANK = bankWith({
 function bankWith(schema: BankSchema): Workload<BankOptions> {
   const { name, summary, extraDefinitions = '', readQueries } = schema;
   const reads = readQueries.map(readOperation);
+  const balances = integersIn(name, {
+    id: 'INT',
+    value: 'balance',
+    strayDistance: BEYOND_ALL_KEYS,
+  });
+  const table: KeyedTable = {
+    ...balances,
+    columns: (key) => balances.columns(key) + extraDefinitions,
+  };
   return {
     name,
     summary,
     checkedAs: 'bank',
+    table,
     // A sum over another table is not the value of any write.
-    ...(schema.tables === undefined && { rows: { table: name, initial: FIRST_BALANCE } }),
+    ...(schema.tables === undefined && { rows: { initial: FIRST_BALANCE } }),
     hints: ({ accounts }) => ({ total: accounts * FIRST_BALANCE }),
     defaults: { accounts: 8 },
     tables: ({ accounts }) => [
-      ...newTable(name, `id INT PRIMARY KEY, balance BIGINT NOT NULL${extraDefinitions}`),
       `INSERT INTO ${name} VALUES ${firstRows(accounts)}`,
       ...(schema.tables?.(accounts) ?? []),
     ],
     start: (options) => ({
       client: (random) => () =>
         random.nextInt(2) === 0
-          ? (reads[random.nextInt(reads.length)] as Operation)
-          : transfer(schema, options, random),
+          ? (reads[random.nextInt(reads.length)] as WorkloadOperation)
+          : transfer(schema, table, options, random),
       finalReads: reads.map((read) => () => read),
     }),
   };
@@ -93,10 +111,11 @@ function firstRows(accounts: number): string {
   return Array.from({ length: accounts }, (_, id) => `(${id}, ${FIRST_BALANCE})`).join(', ');
 }
 
-function readOperation(sql: string): Operation {
+function readOperation(sql: string): WorkloadOperation {
   return {
     f: 'read',
     value: null,
+    ...SINGLE_READ,
     async perform(session) {
       const { rows } = await session.execute(sql);
       return Object.fromEntries(rows.map(([id, balance]) => [String(id), numberOf(balance)]));
@@ -104,7 +123,12 @@ function readOperation(sql: string): Operation {
   };
 }
 
-function transfer(schema: BankSchema, options: BankOptions, random: CaseRandom): Operation {
+function transfer(
+  schema: BankSchema,
+  table: KeyedTable,
+  options: BankOptions,
+  random: CaseRandom,
+): WorkloadOperation {
   const { name } = schema;
   const { accounts, readLock } = options;
   const from = random.nextInt(accounts);
@@ -115,6 +139,7 @@ function transfer(schema: BankSchema, options: BankOptions, random: CaseRandom):
   return {
     f: 'transfer',
     value,
+    locksItsReads: lock !== '',
     async perform(session) {
       const balanceOf = async (account: number): Promise<number> => {
         const sql = `SELECT balance FROM ${name} WHERE id = ${account}${lock}`;
@@ -124,11 +149,16 @@ function transfer(schema: BankSchema, options: BankOptions, random: CaseRandom):
       const right = (await balanceOf(to)) + amount;
       value.balances = [left + amount, right - amount];
       if (left < 0) throw new UnexpectedAnswer(`account ${from} has insufficient funds`);
-      await session.execute(`UPDATE ${name} SET balance = ${left} WHERE id = ${from}`);
-      await session.execute(`UPDATE ${name} SET balance = ${right} WHERE id = ${to}`);
+      await writeRows(session, setBalance(table, from, left));
+      await writeRows(session, setBalance(table, to, right));
       if (schema.logTransfer !== undefined)
         await session.execute(schema.logTransfer(from, to, amount));
       return value;
     },
   };
+}
+
+function setBalance(table: KeyedTable, id: number, balance: number): RowWrite {
+  const sql = `UPDATE ${table.name} SET balance = ${balance} WHERE id = ${id}`;
+  return { sql, table, rows: [{ id, balance }] };
 }

@@ -90,8 +90,6 @@ export interface NamedSession extends Session {
   execute(sql: string, params?: readonly Parameter[]): Promise<NamedResult>;
 }
 
-export type NextOperation = () => Operation;
-
 /**
  * A seeded random stream. Each client has its own, so clients do not affect each other's values.
  */

@@ -8,6 +8,7 @@ import type { CaseRandom } from './case-definition.ts';
 import type { Deadline } from './deadline.ts';
 import type { LivenessClock } from './liveness-clock.ts';
 import type { ServerAccess } from './memory/server-access.ts';
+import type { WorkloadTable } from './workload-table.ts';
 
 /** Everything that a case may use: sessions, time, randomness and the history. */
 export interface CaseContext {
@@ -30,6 +31,8 @@ export interface CaseContext {
   excuseFor?(symptom: Symptom, fromUs: number): Excuse | undefined;
   /** The quota of the ledger's next verification, where the runner scales it. */
   readonly verificationQuotaBytes?: (() => number | undefined) | undefined;
+  /** The indexes that schema changes have added to a table; absent in a run without any. */
+  readonly newIndexesOf?: ((table: string) => readonly string[]) | undefined;
   /** The random stream with this label. Request each label only once. */
   rng(label: string): CaseRandom;
   /** Whether the run is being aborted; clients must then start no new operation. */
@@ -62,6 +65,8 @@ export interface Case {
   readonly livenessBoundUs?: number;
   /** Present if its reads identify their writes, so that timestamps can be checked. */
   readonly keys?: CaseKeys | undefined;
+  /** Present if its statements keep their meaning under schema changes of this table. */
+  readonly table?: WorkloadTable | undefined;
   /** Creates the schema and the initial rows, without faults. Rejects if that fails. */
   setup(ctx: CaseContext): Promise<void>;
   /**

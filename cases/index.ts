@@ -48,7 +48,6 @@ export {
   type LedgerOptions,
   type LedgerPreset,
   PRESET_SCALES,
-  PRIMARY_KEYS,
   VERIFY_FROM,
 } from './ledger/ledger-options.ts';
 export { formatMemoryMix, type MemoryMix, parseMemoryMix } from './ledger/memory-mix.ts';
@@ -56,6 +55,8 @@ export {
   ISOLATION_LEVELS,
   READ_LOCKS,
 } from './transactions/workload.ts';
+
+export { PRIMARY_KEYS } from './workload-table.ts';
 
 /** Options of all cases that `wavetank check` has a checker for. */
 export interface WorkloadSettings extends BankOptions, AccessOptions {}

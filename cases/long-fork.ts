@@ -1,8 +1,10 @@
-import type { Operation } from './case-definition.ts';
-import { newTable, type Workload, writeOperation } from './transactions/workload.ts';
+import { SINGLE_READ } from './styles/index.ts';
+import { integersIn } from './transactions/keyed-table.ts';
+import { type Workload, type WorkloadOperation, writeOperation } from './transactions/workload.ts';
 
 /** Keys that are read together. */
 const GROUP = 3;
+const TABLE = integersIn('long_fork');
 
 /**
  * Jepsen's long fork: each key is written once, and groups of keys are read in one statement. Two
@@ -12,9 +14,9 @@ export const LONG_FORK: Workload = {
   name: 'long-fork',
   summary: 'single-key writes, read in groups; all readers must see them in the same order',
   checkedAs: 'long-fork',
-  rows: { table: 'long_fork' },
+  table: TABLE,
+  rows: {},
   defaults: {},
-  tables: () => newTable('long_fork', 'id BIGINT PRIMARY KEY, val BIGINT NOT NULL'),
   start() {
     let written = 0;
     return {
@@ -24,7 +26,7 @@ export const LONG_FORK: Workload = {
           return readGroup(Math.floor(written / GROUP) - random.nextInt(2));
         const key = written++;
         const sql = `INSERT INTO long_fork (id, val) VALUES (${key}, 1)`;
-        return writeOperation([['w', key, 1]], sql);
+        return writeOperation([['w', key, 1]], { sql, table: TABLE, rows: [{ id: key, val: 1 }] });
       },
       // Under heavy faults no other read may have succeeded.
       finalReads: [() => readGroup(Math.floor(written / GROUP))],
@@ -32,11 +34,12 @@ export const LONG_FORK: Workload = {
   },
 };
 
-function readGroup(group: number): Operation {
+function readGroup(group: number): WorkloadOperation {
   const first = Math.max(0, group) * GROUP;
   const keys = Array.from({ length: GROUP }, (_, i) => first + i);
   return {
     f: 'read',
+    ...SINGLE_READ,
     value: keys.map((key) => ['r', key, null]),
     async perform(session) {
       const sql = `SELECT id FROM long_fork WHERE id IN (${keys.join(', ')})`;

@@ -1,19 +1,22 @@
 import type { Session } from '../cluster/shared/session.ts';
-import type { Operation } from './case-definition.ts';
 import { numberOf } from './responses.ts';
-import { newTable, type Workload } from './transactions/workload.ts';
+import { SINGLE_READ } from './styles/index.ts';
+import { writeRows } from './styles/styled-transaction.ts';
+import { BEYOND_ALL_KEYS, integersIn } from './transactions/keyed-table.ts';
+import type { Workload, WorkloadOperation } from './transactions/workload.ts';
 
 const COUNTERS = 8;
+const TABLE = integersIn('counters', { id: 'INT', strayDistance: BEYOND_ALL_KEYS });
 
 /** Jepsen's monotonic: no client may ever see a counter decrease. */
 export const MONOTONIC: Workload = {
   name: 'monotonic',
   summary: 'counters that are incremented and read; no counter may decrease',
   checkedAs: 'monotonic',
-  rows: { table: 'counters', initial: 0 },
+  table: TABLE,
+  rows: { initial: 0 },
   defaults: {},
   tables: () => [
-    ...newTable('counters', 'id INT PRIMARY KEY, val BIGINT NOT NULL'),
     `INSERT INTO counters VALUES ${Array.from({ length: COUNTERS }, (_, id) => `(${id}, 0)`)}`,
   ],
   start: () => ({
@@ -23,14 +26,22 @@ export const MONOTONIC: Workload = {
   }),
 };
 
-const READ: Operation = { f: 'read', value: null, perform: (session) => counters(session, '') };
+const READ: WorkloadOperation = {
+  f: 'read',
+  ...SINGLE_READ,
+  value: null,
+  perform: (session) => counters(session, ''),
+};
 
-function increment(id: number): Operation {
+function increment(id: number): WorkloadOperation {
   return {
     f: 'inc',
+    locksItsReads: true,
     value: { [id]: null },
     async perform(session) {
-      await session.execute(`UPDATE counters SET val = val + 1 WHERE id = ${id}`);
+      const change = 'val = val + 1';
+      const sql = `UPDATE counters SET ${change} WHERE id = ${id}`;
+      await writeRows(session, { sql, table: TABLE, rows: [{ id, val: 1 }], change });
       return counters(session, ` WHERE id = ${id}`);
     },
   };

@@ -1,10 +1,12 @@
-import type { CaseRandom, Operation } from './case-definition.ts';
+import type { CaseRandom } from './case-definition.ts';
 import { UnexpectedAnswer } from './responses.ts';
+import { SINGLE_READ } from './styles/index.ts';
+import { writeRows } from './styles/styled-transaction.ts';
 import { type KeyOptions, KeyPool, registersIn } from './transactions/transactions.ts';
 import {
-  newTable,
   type TransactionOptions,
   type Workload,
+  type WorkloadOperation,
   writeOperation,
 } from './transactions/workload.ts';
 
@@ -12,7 +14,7 @@ export type RegisterOptions = TransactionOptions & KeyOptions;
 
 /** Values are below this, so that a compare-and-set sometimes finds the expected value. */
 const VALUES = 5;
-const { read, writeSql } = registersIn('register');
+const { table, read, writeOf } = registersIn('register');
 
 /**
  * Jepsen's register: reads, writes and compare-and-sets of single keys. Each must appear to take
@@ -22,34 +24,40 @@ export const REGISTER: Workload<RegisterOptions> = {
   name: 'register',
   summary: 'reads, writes and compare-and-sets of single rows; each row is linearizable',
   checkedAs: 'cas-register',
-  rows: { table: 'register' },
+  table,
+  rows: {},
   defaults: { keyCount: 10, maxWritesPerKey: 100 },
-  tables: () => newTable('register', 'id BIGINT PRIMARY KEY, val BIGINT NOT NULL'),
   start(options) {
     const pool = new KeyPool(options);
     return { client: (random) => () => nextOperation(pool, random) };
   },
 };
 
-function nextOperation(pool: KeyPool, random: CaseRandom): Operation {
+function nextOperation(pool: KeyPool, random: CaseRandom): WorkloadOperation {
   const key = pool.randomKey(random);
   const kind = random.nextInt(3);
   if (kind === 0) {
     const value = [key, null];
-    return { f: 'read', value, perform: async (session) => [key, await read(session, key, '')] };
+    return {
+      f: 'read',
+      ...SINGLE_READ,
+      value,
+      perform: async (session) => [key, await read(session, key, '')],
+    };
   }
   pool.valueFor(key);
   const written = random.nextInt(VALUES);
-  if (kind === 1) return writeOperation([key, written], writeSql(key, written));
+  if (kind === 1) return writeOperation([key, written], writeOf(key, written));
   const expected = random.nextInt(VALUES);
   const value = [key, [expected, written]];
   return {
     f: 'cas',
+    locksItsReads: true,
     value,
     async perform(session) {
       const found = await read(session, key, ' FOR UPDATE');
       if (found !== expected) throw new UnexpectedAnswer(`expected ${expected}, found ${found}`);
-      await session.execute(writeSql(key, written));
+      await writeRows(session, writeOf(key, written));
       return value;
     },
   };

@@ -1,8 +1,17 @@
-import type { Operation } from './case-definition.ts';
-import { newTable, type Workload, writeOperation } from './transactions/workload.ts';
+import { SINGLE_READ } from './styles/index.ts';
+import type { KeyedTable } from './transactions/keyed-table.ts';
+import { type Workload, type WorkloadOperation, writeOperation } from './transactions/workload.ts';
 
 /** Length of a chain, after which its client starts a new one. */
 const LENGTH = 20;
+
+const TABLE: KeyedTable = {
+  name: 'chains',
+  columns: (clustering) => `chain BIGINT, element INT, PRIMARY KEY (chain, element)${clustering}`,
+  key: ['chain', 'element'],
+  indexed: ['chain'],
+  strayOf: (row) => ({ ...row, element: LENGTH }),
+};
 
 /**
  * Jepsen's sequential: each client writes one row after the other, and no client sees a later row
@@ -12,9 +21,9 @@ export const SEQUENTIAL: Workload = {
   name: 'sequential',
   summary: 'each client inserts rows one at a time; all clients must see them in that order',
   checkedAs: 'sequential',
-  rows: { table: 'chains' },
+  table: TABLE,
+  rows: {},
   defaults: {},
-  tables: () => newTable('chains', 'chain BIGINT, element INT, PRIMARY KEY (chain, element)'),
   start({ concurrency }) {
     const written = new Array<number>(concurrency).fill(0);
     const chainOf = (client: number): number =>
@@ -22,9 +31,10 @@ export const SEQUENTIAL: Workload = {
     return {
       client: (random, client) => () => {
         if (random.nextInt(2) === 0) return read(chainOf(random.nextInt(concurrency)));
-        const row = [chainOf(client), (written[client] as number) % LENGTH];
+        const [chain, element] = [chainOf(client), (written[client] as number) % LENGTH];
         written[client] = (written[client] as number) + 1;
-        return writeOperation(row, `INSERT INTO chains VALUES (${row.join(', ')})`);
+        const sql = `INSERT INTO chains (chain, element) VALUES (${chain}, ${element})`;
+        return writeOperation([chain, element], { sql, table: TABLE, rows: [{ chain, element }] });
       },
       // Under heavy faults no other read may have succeeded.
       finalReads: [() => read(chainOf(0))],
@@ -32,9 +42,10 @@ export const SEQUENTIAL: Workload = {
   },
 };
 
-function read(chain: number): Operation {
+function read(chain: number): WorkloadOperation {
   return {
     f: 'read',
+    ...SINGLE_READ,
     value: [chain, []],
     async perform(session) {
       const { rows } = await session.execute(`SELECT element FROM chains WHERE chain = ${chain}`);

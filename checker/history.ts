@@ -28,6 +28,8 @@ export interface Op {
   readonly startTs?: number;
   /** What TiDB reported of its last transaction. */
   readonly txn?: TxnInfo;
+  /** The values of `--txn-styles` that its transaction used; absent if none. */
+  readonly styles?: readonly string[];
   /** Every writing operation that was invoked before this time is in the history by now; µs. */
   readonly completeUntilUs?: number;
 }

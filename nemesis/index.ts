@@ -5,6 +5,7 @@ import { JEPSEN_NEMESES } from './jepsen.ts';
 import { LONG_WAIT_NEMESIS } from './long-waits.ts';
 import { MIX_NEMESIS } from './mix.ts';
 import type { Nemesis } from './nemesis.ts';
+import { SCHEMA_NEMESIS } from './schema-changes.ts';
 import { SEQUENCE_NEMESIS } from './sequences.ts';
 import { stormOf } from './storm.ts';
 
@@ -58,13 +59,14 @@ const STORM_PARTS: readonly EntryName[][] = [
 /** Background conditions that a cluster can tolerate for a long time. */
 const STORM_BACKGROUND: readonly EntryName[] = ['huge_skews', 'duplicate', 'reorder', 'reset'];
 
-/** The nemeses that work with every case: tipocket's, then this project's. */
+/** The nemeses that a soak draws from: tipocket's, then this project's. */
 export const NEMESES: readonly Nemesis[] = [
   ...(Object.keys(ENTRIES) as EntryName[]).map(nemesisOf),
   stormOf(STORM_PARTS.flat().map(nemesisOf), STORM_BACKGROUND.map(nemesisOf)),
   FAULT_POINT_NEMESIS,
   SEQUENCE_NEMESIS,
   LONG_WAIT_NEMESIS,
+  SCHEMA_NEMESIS,
 ];
 
 /** Every nemesis, in the order in which `list nemeses` shows them. */

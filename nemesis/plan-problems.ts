@@ -55,7 +55,8 @@ export function repeatedTooEarly<Fault extends FaultOfRound & { readonly nemesis
     const { scheduler = '' } = fault.parameters ?? {};
     const name = `${fault.nemesis} ${fault.fault} ${fault.target} ${scheduler}`;
     const endUs = endsUs.get(name) ?? 0;
-    if (fault.atUs < endUs) early.add(fault);
+    // Schema changes queue at the DDL owner.
+    if (fault.atUs < endUs && fault.fault !== 'schema_change') early.add(fault);
     endsUs.set(name, Math.max(endUs, fault.untilUs));
   }
   return early;

@@ -32,6 +32,9 @@ export function isRole(target: string): target is Role {
   return ROLES.some((role) => role === target);
 }
 
+/** The TiDB node that runs schema changes. Only a client can tell which it is. */
+export const DDL_OWNER = 'ddl-owner';
+
 /** The topology of a cluster with the given number of nodes of each kind. */
 export function topologyOf(size: Readonly<Record<NodeKind, number>>): Topology {
   const kinds: readonly NodeKind[] = ['tidb', 'tikv', 'pd'];

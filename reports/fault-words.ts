@@ -18,6 +18,7 @@ const NOUNS: Readonly<Record<string, string>> = {
   strobe: 'clock strobe of',
   slow_disk: 'slow disk of',
   stall_disk: 'disk stall of',
+  schema_change: 'schema change of',
   point: 'fault point',
   points: 'fault points',
 };
@@ -34,6 +35,7 @@ export function faultInWords({
   effect,
 }: Pick<FaultRecord, 'fault' | 'hit' | 'effect'>): string {
   if (fault === 'scheduler') return hit;
+  if (fault === 'schema_change' && effect) return effect;
   if (fault === 'region_operation') return effect.split(':')[0] || 'an operation on a region';
   if (fault === 'scale_out') return effect ? `scale-out that ${effect}` : `scale-out of ${hit}`;
   return `${NOUNS[fault] ?? fault} ${hit}`;

@@ -28,8 +28,15 @@ export function evidenceTables(evidence: ServerEvidence): EvidenceTable[] {
     {
       title: 'Transactions',
       columns: ['name', 'node', 'outcome', 'start_ts', 'commit_ts', 'protocol'],
-      rows: transactions.map(({ name, node, outcome, startTs, commitTs, protocol }) =>
-        [name, node, OUTCOMES[outcome], startTs, commitTs, protocol].map((cell) => cell ?? '–'),
+      rows: transactions.map(({ name, node, outcome, startTs, commitTs, protocol, styles }) =>
+        [
+          styles ? `${name} (${styles.join(', ')})` : name,
+          node,
+          OUTCOMES[outcome],
+          startTs,
+          commitTs,
+          protocol,
+        ].map((cell) => cell ?? '–'),
       ),
     },
     ...(reread ? [rereadTable(reread)] : []),

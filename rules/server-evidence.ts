@@ -30,6 +30,8 @@ export interface ServerTransaction {
   readonly commitTs?: string | undefined;
   /** `2pc`, `async_commit` or `1pc`. */
   readonly protocol?: string | undefined;
+  /** The values of `--txn-styles` that it used. */
+  readonly styles?: readonly string[] | undefined;
   /** Empty if they are no longer remembered. */
   readonly statements: readonly ServerStatement[];
 }

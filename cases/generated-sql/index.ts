@@ -33,7 +33,10 @@ import { featuresOf, type ServerTraits, sessionSettings } from './server.ts';
 import { type FailedScript, SqlClient } from './sql-client.ts';
 
 export interface GeneratedSqlOptions
-  extends Omit<TransactionOptions, 'isolation' | 'readLock' | 'followerRead'> {
+  extends Omit<
+    TransactionOptions,
+    'txnStyles' | 'primaryKey' | 'tableFeatures' | 'isolation' | 'readLock' | 'followerRead'
+  > {
   /** Maximum number of reads and writes in a transaction. A savepoint's writes count as one. */
   readonly maxTxnLength: number;
 }

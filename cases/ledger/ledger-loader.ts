@@ -14,9 +14,9 @@ export type LoadAccounts = typeof loadAccounts;
 
 /** Sets the transaction mode and creates the empty table. */
 export async function createTable(client: Client, options: LedgerOptions): Promise<void> {
-  const { primaryKey } = options;
+  const { primaryKey, tableFeatures } = options;
   const txnMode = modeOf(options.txnMode, 0);
-  const { source } = client.ctx;
+  const { source, isVirtual } = client.ctx;
   const { dialect } = source;
   if (dialect !== 'mysql' && source.beginWith !== undefined) {
     source.beginWith(setTxnMode(txnMode, 'session'));
@@ -26,7 +26,7 @@ export async function createTable(client: Client, options: LedgerOptions): Promi
     await client.ctx.sleepUs(SETTLE_US);
   }
   await executeWithRetry(client, DROP_TABLE);
-  await executeWithRetry(client, createLedger(primaryKey, dialect));
+  await executeWithRetry(client, createLedger(primaryKey, { dialect, isVirtual }, tableFeatures));
   client.close();
 }
 

@@ -1,12 +1,9 @@
 import { SECOND_US } from '../../base/time-units.ts';
 import type { SearchKind } from '../memory/search-profile.ts';
+import type { TxnStyle } from '../styles/index.ts';
 import type { TxnMode } from '../txn-mode.ts';
+import type { TableOptions } from '../workload-table.ts';
 import { formatMemoryMix, type MemoryMix } from './memory-mix.ts';
-
-/** Values of `--primary-key`. */
-export const PRIMARY_KEYS = ['default', 'clustered', 'nonclustered'] as const;
-
-export type PrimaryKey = (typeof PRIMARY_KEYS)[number];
 
 /** Replicas that may serve a verification: `tidb_replica_read`, or any replica for a stale read. */
 export const VERIFY_FROM = ['leader', 'follower', 'leader-and-follower', 'stale'] as const;
@@ -14,7 +11,7 @@ export const VERIFY_FROM = ['leader', 'follower', 'leader-and-follower', 'stale'
 export type VerifyFrom = (typeof VERIFY_FROM)[number];
 
 /** Options that tipocket also has keep its meaning and default. */
-export interface LedgerOptions {
+export interface LedgerOptions extends TableOptions {
   /** Accounts `acc1` to `accN`; at least 2. */
   readonly accounts: number;
   /** Number of clients that run transfers. */
@@ -23,11 +20,7 @@ export interface LedgerOptions {
   readonly intervalUs: number;
   /** Value of the global `tidb_txn_mode`. */
   readonly txnMode: TxnMode;
-  /**
-   * The row key: the primary key (`clustered`) or a hidden row id (`nonclustered`). `default`
-   * leaves it to the TiDB version.
-   */
-  readonly primaryKey: PrimaryKey;
+  readonly txnStyles: readonly TxnStyle[];
   /** Which replicas verifications read; `stale` reads a snapshot from a few seconds ago. */
   readonly verifyFrom: VerifyFrom;
   /** Arrival rate over all workers; undefined: unpaced. */
@@ -62,7 +55,9 @@ export const LEDGER_DEFAULTS: LedgerOptions = {
   concurrency: 200,
   intervalUs: 2 * SECOND_US,
   txnMode: 'pessimistic',
+  txnStyles: [],
   primaryKey: 'default',
+  tableFeatures: [],
   verifyFrom: 'leader',
   transfersPerSecond: undefined,
   thinkUs: 0,
@@ -82,7 +77,9 @@ export function ledgerSettings(options: LedgerOptions): readonly (readonly [stri
     ['concurrency', String(options.concurrency)],
     ['interval', `${options.intervalUs / SECOND_US}s`],
     ['txn-mode', options.txnMode],
+    ['txn-styles', options.txnStyles.join() || 'none'],
     ['primary-key', options.primaryKey],
+    ['table-features', options.tableFeatures.join() || 'none'],
     ['verify-from', options.verifyFrom],
     ['transfers-per-second', rate === undefined ? 'unpaced' : String(rate)],
     ['think-time', `${options.thinkUs / SECOND_US}s`],

@@ -11,8 +11,9 @@ import {
   type TransactionEnd,
   UnexpectedAnswer,
 } from '../responses.ts';
+import { writeRows } from '../styles/styled-transaction.ts';
 import type { LedgerOptions } from './ledger-options.ts';
-import { insertPosting, type PostingSide, selectLast, updateLocked } from './ledger-sql.ts';
+import { type PostingSide, postingWrite, selectLast, updateLocked } from './ledger-sql.ts';
 import type { RecentReader } from './recent-reader.ts';
 
 /** Amounts are below this, as in tipocket. */
@@ -84,7 +85,8 @@ export class LedgerWorker extends PacedClient {
     const begin = isOptimistic ? 'BEGIN OPTIMISTIC' : 'BEGIN';
     const transfer = { group, a, b };
     this.reader?.note(transfer);
-    const end = await performPosting(session, posting, hasEmbeddedStore, begin);
+    const styled = client.inStyle({ locksItsReads: true }) ?? session;
+    const end = await performPosting(styled, posting, hasEmbeddedStore, begin);
     this.reader?.note(transfer, end.outcome === 'info');
     return this.complete(begun, end);
   }
@@ -106,7 +108,7 @@ export async function performPosting(
     posting.cidB = b.cid;
     posting.balances = [Number(a.balance), Number(b.balance)];
     if (updatesLocked) await session.execute(updateLocked(posting.group, a, b));
-    await session.execute(insertPosting(posting.group, posting.amount, a, b));
+    await writeRows(session, postingWrite(posting.group, posting.amount, a, b));
     commitSent = true;
     await session.execute('COMMIT');
     return COMMITTED;

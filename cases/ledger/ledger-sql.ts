@@ -5,8 +5,29 @@
  */
 
 import type { RecentValue } from '../../checker/ledger/ledger-ops.ts';
-import type { Dialect } from '../../cluster/shared/session.ts';
-import type { PrimaryKey, VerifyFrom } from './ledger-options.ts';
+import type { RowWrite } from '../styles/write-forms.ts';
+import {
+  clausesOf,
+  type PrimaryKey,
+  type SqlRow,
+  type TableFeature,
+  type TableOptions,
+  type TableTarget,
+  type WorkloadTable,
+} from '../workload-table.ts';
+import type { VerifyFrom } from './ledger-options.ts';
+
+/** The probe compares the results of queries on the other columns, so their types must stay. */
+export const LEDGER_TABLE: WorkloadTable = {
+  name: 'ledger_accounts',
+  key: ['account_id', 'posting_group_id'],
+  indexed: ['posting_group_id', 'balance'],
+  widened: ['transaction_id VARCHAR(32)', 'transaction_id CHAR(64)'],
+  strayOf: ({ posting_group_id: group = 0, ...row }) => ({
+    ...row,
+    posting_group_id: String(BigInt(group) ^ 1n),
+  }),
+};
 
 export const DROP_TABLE = 'DROP TABLE IF EXISTS ledger_accounts';
 
@@ -14,10 +35,17 @@ export const DROP_TABLE = 'DROP TABLE IF EXISTS ledger_accounts';
  * CREATE TABLE and TRUNCATE in one query. `posting_group_id` makes a repeated transfer a duplicate
  * key. MySQL auto-initializes a TIMESTAMP column unless it is declared NULL.
  */
-export function createLedger(primaryKey: PrimaryKey, dialect: Dialect = 'tidb'): string {
-  const clustering =
-    primaryKey === 'default' || dialect !== 'tidb' ? '' : ` ${primaryKey.toUpperCase()}`;
-  const time = dialect === 'tidb' ? 'TIMESTAMP' : 'TIMESTAMP NULL';
+export function createLedger(
+  primaryKey: PrimaryKey,
+  target: TableTarget = {},
+  tableFeatures: readonly TableFeature[] = [],
+): string {
+  const { clustering, indexes, partitions } = clausesOf(
+    LEDGER_TABLE,
+    { primaryKey, tableFeatures },
+    target,
+  );
+  const time = target.dialect === 'mysql' ? 'TIMESTAMP NULL' : 'TIMESTAMP';
   return `
 CREATE TABLE IF NOT EXISTS ledger_accounts (
   causality_id BIGINT NOT NULL,
@@ -32,15 +60,15 @@ CREATE TABLE IF NOT EXISTS ledger_accounts (
   scheme VARCHAR(32),
   PRIMARY KEY (account_id, posting_group_id)${clustering},
   INDEX (transaction_id),
-  INDEX (posting_group_id)
-);
+  INDEX (posting_group_id)${indexes}
+)${partitions};
 TRUNCATE TABLE ledger_accounts;
 `;
 }
 
 /** The CREATE TABLE alone and on one line, for a bug report. */
-export function ledgerDefinition(primaryKey: PrimaryKey): string {
-  const [create = ''] = createLedger(primaryKey).split(';');
+export function ledgerDefinition({ primaryKey, tableFeatures }: TableOptions): string {
+  const [create = ''] = createLedger(primaryKey, {}, tableFeatures).split(';');
   return create.replace('IF NOT EXISTS ', '').replaceAll(/\s+/g, ' ').trim();
 }
 
@@ -108,6 +136,24 @@ VALUES (
   ${b.cid},   -- next in B's chain
   ${b.balance}-${amount} -- B's balance from here on
 )`;
+}
+
+/** That statement, and its rows for the other forms of a write. */
+export function postingWrite(
+  group: string,
+  amount: number,
+  a: PostingSide,
+  b: PostingSide,
+): RowWrite {
+  const rowOf = ({ account, cid, balance }: PostingSide, change: number): SqlRow => ({
+    posting_group_id: group,
+    amount: change,
+    account_id: `"acc${account}"`,
+    causality_id: cid,
+    balance: `${balance}+${change}`,
+  });
+  const sql = insertPosting(group, amount, a, b);
+  return { sql, table: LEDGER_TABLE, rows: [rowOf(a, amount), rowOf(b, -amount)] };
 }
 
 /**

@@ -5,6 +5,7 @@ import { CaseClient } from '../case-client.ts';
 import type { Client } from '../client.ts';
 import type { Deadline } from '../deadline.ts';
 import { isCancellation } from '../pressure/session-quota.ts';
+import { SINGLE_READ } from '../styles/index.ts';
 import type { VerifyFrom } from './ledger-options.ts';
 import { readFrom, selectByGroup, selectByKey } from './ledger-sql.ts';
 import { beginSnapshot } from './ledger-table-scan.ts';
@@ -45,7 +46,8 @@ export class RecentReader extends CaseClient {
     const session = await this.client.open(untilUs);
     if (session === undefined) return false;
     const operation = { f: LEDGER_F.recent, valueOnFailure: null };
-    const failed = await this.readOnly(session, operation, () => this.read(session));
+    const styled = this.client.inStyle(SINGLE_READ) ?? session;
+    const failed = await this.readOnly(session, operation, () => this.read(styled));
     return failed === undefined || isCancellation(failed.thrown);
   }
 

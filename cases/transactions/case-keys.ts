@@ -1,18 +1,19 @@
 import { LEDGER_F } from '../../checker/ledger/ledger-ops.ts';
 import { KEYED_WORKLOADS, type ReadModes } from '../../checker/timestamps/accesses.ts';
 import type { CaseKeys } from '../../checker/timestamps/of-run.ts';
-import type { KeyAccess } from '../../checker/timestamps/transaction.ts';
+import { underReadCommitted } from '../../checker/timestamps/transaction.ts';
 import { SETUP } from '../../checker/workload-checker.ts';
 import type { TransactionOptions, Workload } from './workload.ts';
 
 /** Undefined if the reads of the workload do not identify their writes. */
 export function keysOf(
-  { checkedAs, rows }: Pick<Workload, 'checkedAs' | 'rows'>,
+  { checkedAs, rows, table: stored }: Pick<Workload, 'checkedAs' | 'rows' | 'table'>,
   { isolation, readLock }: TransactionOptions,
 ): CaseKeys | undefined {
   const keyed = typeof checkedAs === 'string' ? KEYED_WORKLOADS[checkedAs] : undefined;
-  if (keyed === undefined || rows === undefined) return undefined;
-  const { table, initial = null } = rows;
+  if (keyed === undefined || rows === undefined || stored === undefined) return undefined;
+  const table = stored.name;
+  const { initial = null } = rows;
   const readOnly = isolation === 'read-committed' ? 'statement' : 'snapshot';
   const beforeWrite = readLock === 'none' ? readOnly : 'locked';
   const modes: ReadModes = { readOnly, beforeWrite, inUpdate: 'locked' };
@@ -31,12 +32,4 @@ export function keysOf(
       return readOnly === 'statement' ? accesses.map(underReadCommitted) : accesses;
     },
   };
-}
-
-/** READ COMMITTED locks only the rows that exist. */
-function underReadCommitted(access: KeyAccess): KeyAccess {
-  if (access.kind !== 'locked') return access;
-  const { value } = access;
-  const isAbsent = value === null || (Array.isArray(value) && value.length === 0);
-  return isAbsent ? { ...access, kind: 'statement' } : access;
 }

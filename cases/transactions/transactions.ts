@@ -1,12 +1,15 @@
 import type { Session } from '../../cluster/shared/session.ts';
-import type { CaseRandom, Operation } from '../case-definition.ts';
+import type { CaseRandom } from '../case-definition.ts';
 import { numberOf } from '../responses.ts';
-import {
-  type Load,
-  newTable,
-  type ReadLock,
-  type TransactionOptions,
-  type Workload,
+import { writeRows } from '../styles/styled-transaction.ts';
+import { into, type RowWrite } from '../styles/write-forms.ts';
+import { integersIn, type KeyedTable } from './keyed-table.ts';
+import type {
+  Load,
+  ReadLock,
+  TransactionOptions,
+  Workload,
+  WorkloadOperation,
 } from './workload.ts';
 
 export interface AccessOptions extends TransactionOptions, KeyOptions {
@@ -21,14 +24,23 @@ const ACCESS_DEFAULTS = { keyCount: 5, maxTxnLength: 4, maxWritesPerKey: 32 } as
 type Access = readonly [f: string, key: number, value: unknown];
 
 interface Store {
+  readonly table: KeyedTable;
   /** Name of its write operation in a history. */
   readonly writes: string;
   read(session: Session, key: number, lock: string): Promise<unknown>;
-  writeSql(key: number, value: number): string;
+  writeOf(id: number, value: number): RowWrite;
 }
+
+const LIST_TABLE: KeyedTable = {
+  ...integersIn('lists'),
+  columns: (clustering) => `id BIGINT PRIMARY KEY${clustering}, val TEXT NOT NULL`,
+  indexed: ['val(255)'],
+  widened: ['val TEXT NOT NULL', 'val MEDIUMTEXT NOT NULL'],
+};
 
 /** A list is stored as a comma-separated string, as in Jepsen's tests of SQL databases. */
 const LISTS: Store = {
+  table: LIST_TABLE,
   writes: 'append',
 
   async read(session, key, lock) {
@@ -37,9 +49,12 @@ const LISTS: Store = {
     return typeof text === 'string' ? text.split(',').map(Number) : [];
   },
 
-  writeSql: (key, value) =>
-    `INSERT INTO lists (id, val) VALUES (${key}, '${value}') ` +
-    `ON DUPLICATE KEY UPDATE val = CONCAT(val, ',${value}')`,
+  writeOf(id, value) {
+    const rows = [{ id, val: `'${value}'` }] as const;
+    const change = `val = CONCAT(val, ',${value}')`;
+    const sql = `INSERT ${into(LIST_TABLE, rows)} ON DUPLICATE KEY UPDATE ${change}`;
+    return { sql, table: LIST_TABLE, rows, change };
+  },
 };
 
 /**
@@ -50,34 +65,43 @@ export const LIST_APPEND: Workload<AccessOptions> = {
   name: 'list-append',
   summary: 'transactions that read lists and append to them; no cycle that isolation forbids',
   checkedAs: 'list-append',
-  rows: { table: 'lists' },
+  table: LIST_TABLE,
+  rows: {},
   defaults: ACCESS_DEFAULTS,
-  tables: () => newTable('lists', 'id BIGINT PRIMARY KEY, val TEXT NOT NULL'),
   start: (options) => accessLoad(options, LISTS),
 };
 
-export function registersIn(table: string): Store {
+export function registersIn(name: string): Store {
+  const table = integersIn(name);
   return {
+    table,
     writes: 'w',
     async read(session, key, lock) {
-      const { rows } = await session.execute(`SELECT val FROM ${table} WHERE id = ${key}${lock}`);
+      const { rows } = await session.execute(`SELECT val FROM ${name} WHERE id = ${key}${lock}`);
       return rows.length === 0 ? null : numberOf(rows[0]?.[0]);
     },
-    writeSql: (key, value) =>
-      `INSERT INTO ${table} (id, val) VALUES (${key}, ${value}) ` +
-      `ON DUPLICATE KEY UPDATE val = ${value}`,
+    writeOf(id, val) {
+      const rows = [{ id, val }] as const;
+      return {
+        sql: `INSERT ${into(table, rows)} ON DUPLICATE KEY UPDATE val = ${val}`,
+        table,
+        rows,
+      };
+    },
   };
 }
+
+const REGISTERS = registersIn('registers');
 
 /** Elle's rw-register: like list-append, but overwrites reveal less of the version order. */
 export const RW_REGISTER: Workload<AccessOptions> = {
   name: 'rw-register',
   summary: 'transactions that read and write registers; no cycle that isolation forbids',
   checkedAs: 'rw-register',
-  rows: { table: 'registers' },
+  table: REGISTERS.table,
+  rows: {},
   defaults: ACCESS_DEFAULTS,
-  tables: () => newTable('registers', 'id BIGINT PRIMARY KEY, val BIGINT NOT NULL'),
-  start: (options) => accessLoad(options, registersIn('registers')),
+  start: (options) => accessLoad(options, REGISTERS),
 };
 
 /** Generates transactions of a few random reads and writes. */
@@ -107,17 +131,23 @@ function randomAccesses(
   });
 }
 
-function transaction(store: Store, accesses: readonly Access[], readLock: ReadLock): Operation {
+function transaction(
+  store: Store,
+  accesses: readonly Access[],
+  readLock: ReadLock,
+): WorkloadOperation {
   // A read-only transaction reads from its snapshot and needs no locks.
   const isReadOnly = accesses.every(([f]) => f !== store.writes);
   const lock = readLock === 'none' || isReadOnly ? '' : ' FOR UPDATE';
   return {
     f: 'txn',
     value: accesses,
+    isReadOnly,
+    allowsAutocommit: accesses.length === 1,
     async perform(session) {
       const done: Access[] = [];
       for (const [f, key, value] of accesses) {
-        if (f === store.writes) await session.execute(store.writeSql(key, Number(value)));
+        if (f === store.writes) await writeRows(session, store.writeOf(key, Number(value)));
         done.push([f, key, f === store.writes ? value : await store.read(session, key, lock)]);
       }
       return done;

@@ -1,7 +1,13 @@
 import type { HistoryChecker } from '../../checker/checker.ts';
 import type { HistoryHints, WorkloadName } from '../../checker/workloads.ts';
-import type { CaseRandom, NextOperation, Operation } from '../case-definition.ts';
+import type { Session } from '../../cluster/shared/session.ts';
+import type { CaseRandom, Operation } from '../case-definition.ts';
+import type { TxnStyle, TxnTraits } from '../styles/index.ts';
+import { writeRows } from '../styles/styled-transaction.ts';
+import type { RowWrite } from '../styles/write-forms.ts';
 import type { TxnMode } from '../txn-mode.ts';
+import type { TableOptions } from '../workload-table.ts';
+import type { KeyedTable } from './keyed-table.ts';
 
 /** Isolation levels that a session can set with SET TRANSACTION ISOLATION LEVEL. */
 export const ISOLATION_LEVELS = [
@@ -17,7 +23,7 @@ export const READ_LOCKS = ['none', 'for-update'] as const;
 export type ReadLock = (typeof READ_LOCKS)[number];
 
 /** Options that all cases but the ledger share. */
-export interface TransactionOptions {
+export interface TransactionOptions extends TableOptions {
   /** Number of concurrent clients. */
   readonly concurrency: number;
   readonly isolation: (typeof ISOLATION_LEVELS)[number];
@@ -26,6 +32,7 @@ export interface TransactionOptions {
   readonly followerRead: 'on' | 'off';
   /** TiDB's transaction mode: whether conflicts block on locks, or are detected at commit. */
   readonly txnMode: TxnMode;
+  readonly txnStyles: readonly TxnStyle[];
   /** Transactions started per second over all clients; undefined: unpaced. */
   readonly transfersPerSecond: number | undefined;
   /** Maximum think time before a statement, in µs. */
@@ -41,10 +48,17 @@ export const TRANSACTION_DEFAULTS: TransactionOptions = {
   readLock: 'for-update',
   followerRead: 'off',
   txnMode: 'pessimistic',
+  txnStyles: [],
+  primaryKey: 'default',
+  tableFeatures: [],
   transfersPerSecond: undefined,
   thinkUs: 0,
   quotaProbe: 'off',
 };
+
+export type WorkloadOperation = Operation & TxnTraits;
+
+export type NextOperation = () => WorkloadOperation;
 
 /** Operations that the clients of one run perform. */
 export interface Load {
@@ -60,9 +74,10 @@ export interface Workload<Options extends TransactionOptions = TransactionOption
   readonly summary: string;
   /** The `wavetank check` workload that its histories are checked as, or a custom checker. */
   readonly checkedAs: WorkloadName | (() => HistoryChecker);
-  /** Where its keys are stored, if its reads identify their writes. */
+  /** The case creates it before the statements of `tables`. A user's case has none. */
+  readonly table?: KeyedTable;
+  /** Present if the reads of that table identify their writes. */
   readonly rows?: {
-    readonly table: string;
     /** The value of every key after the setup; default: it has no row. */
     readonly initial?: number;
   };
@@ -73,16 +88,13 @@ export interface Workload<Options extends TransactionOptions = TransactionOption
   /** Defaults of its own options, and overrides of the shared defaults. */
   readonly defaults: Omit<Options, keyof TransactionOptions> & Partial<TransactionOptions>;
   /** Statements that drop old tables, create new ones and insert their initial rows. */
-  tables(options: Options): readonly string[];
+  tables?(options: Options): readonly string[];
   /** Called once per run. Its clients share the state inside the returned load. */
   start(options: Options): Load;
 }
 
-export function newTable(name: string, columns: string): string[] {
-  return [`DROP TABLE IF EXISTS ${name}`, `CREATE TABLE ${name} (${columns})`];
-}
-
 /** An operation of one statement whose result is ignored. */
-export function writeOperation(value: unknown, sql: string): Operation {
-  return { f: 'write', value, perform: (session) => session.execute(sql).then(() => value) };
+export function writeOperation(value: unknown, write: RowWrite): WorkloadOperation {
+  const perform = (session: Session) => writeRows(session, write).then(() => value);
+  return { f: 'write', value, allowsAutocommit: true, perform };
 }

@@ -23,6 +23,7 @@ const STATED: ReadonlyMap<number, OwnCause> = new Map([
   [ER.GC_TOO_EARLY, 'limit'],
   [ER.LOCK_EXPIRE, 'limit'],
   [ER.QUERY_INTERRUPTED, 'KILL'],
+  [ER.CANCELLED_DDL_JOB, 'KILL'],
 ]);
 
 /** The errors with which a COMMIT reports on the transaction's data. */

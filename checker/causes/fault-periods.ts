@@ -49,6 +49,11 @@ export class FaultPeriods {
     return () => this.end(period);
   }
 
+  /** Whether a fault on a server, or on its links, is active. */
+  get hasOutage(): boolean {
+    return [...this.active].some(({ fault }) => stopsServer(fault));
+  }
+
   /** The faults that are active, and can explain something. */
   get activeFaults(): string[] {
     return [...this.active].map(nameOf);

@@ -125,6 +125,13 @@ export const TIDB_DEFECTS: readonly TidbDefect[] = [
     needs: { observed: /nil pointer/ },
   },
   {
+    signatures: ['worker panic: ddl.worker.runReorgJob'],
+    description:
+      'A change of partitions dereferences nil if it cannot read the state of its backfill, as after a change of the DDL owner (v8.5.3 on TiKV, with `schema_changes`).',
+    isNotSearched: true,
+    needs: { observed: /nil pointer/ },
+  },
+  {
     signatures: ['hang: sortexec.SortExec.Close'],
     description: 'A cancelled parallel sort hangs.',
     script: 'sort-hangs.sql',

@@ -2,6 +2,7 @@
 import type { ReadAt, WrongRead } from './reads.ts';
 import {
   type Cell,
+  isAutocommit,
   type KeyModel,
   type KeyRead,
   NEVER,
@@ -32,8 +33,7 @@ export function wrongRead(
   source: TimedTransaction | undefined,
 ): TimestampAnomaly {
   const key = model.nameOf(read.key);
-  const when =
-    ts === reader.startTs ? `at start_ts ${ts}` : `under a lock until commit_ts ${reader.commitTs}`;
+  const when = timeOfRead(reader, ts);
   const name = model.valueName?.(read.key);
   const [due, observed] = [textOf(expected, name), textOf(read.value, name)];
   const isPremature = source !== undefined && (source.commitTs ?? NEVER) > ts;
@@ -50,7 +50,20 @@ export function wrongRead(
   if (missed) parties.push([missed.writer, `wrote ${textOf(missed.value, name)}`]);
   if (source && source !== missed?.writer) parties.push([source, 'wrote what was read']);
   const text = `${nameOf(reader)}, reading ${read.path ? `${read.path} ` : ''}${when}, ${fault} ${key}${other}`;
-  return { text, expected: due, observed, parties, key: read.key, readTs: ts };
+  return {
+    text,
+    expected: due,
+    observed,
+    parties,
+    key: read.key,
+    ...(!isAutocommit(reader) && { readTs: ts }),
+  };
+}
+
+function timeOfRead(reader: TimedTransaction, ts: bigint): string {
+  const { startTs, commitTs } = reader;
+  if (isAutocommit(reader)) return 'under autocommit';
+  return ts === startTs ? `at start_ts ${ts}` : `under a lock until commit_ts ${commitTs}`;
 }
 
 export function missedConflict(

@@ -14,6 +14,7 @@ import {
   nameOf,
   type RowAddress,
   type TimedTransaction,
+  underReadCommitted,
 } from './transaction.ts';
 
 /** The data of a case whose reads identify their writes. */
@@ -88,7 +89,7 @@ export class TimestampChecker implements HistoryChecker {
 }
 
 function transactionOf(op: Op, accesses: readonly KeyAccess[]): TimedTransaction {
-  const { index, process, f, outcome, txn } = op;
+  const { index, process, f, outcome, txn, styles } = op;
   return {
     index,
     process,
@@ -99,6 +100,7 @@ function transactionOf(op: Op, accesses: readonly KeyAccess[]): TimedTransaction
     startTs: txn && BigInt(txn.startTs),
     commitTs: txn?.commitTs === undefined ? undefined : BigInt(txn.commitTs),
     isOptimistic: txn?.isOptimistic === true,
-    accesses,
+    styles,
+    accesses: styles?.includes('read-committed') ? accesses.map(underReadCommitted) : accesses,
   };
 }

@@ -28,6 +28,7 @@ import {
 import { compareRead, type ReadAt, type Sighting } from './reads.ts';
 import {
   type Cell,
+  isAutocommit,
   type KeyModel,
   type KeyRead,
   NEVER,
@@ -121,6 +122,7 @@ export class TimestampReplay {
 
   private judge(transaction: TimedTransaction): void {
     const { startTs, outcome, accesses } = transaction;
+    if (isAutocommit(transaction) && outcome === 'ok') this.judgeAutocommit(transaction);
     if (startTs === undefined) return;
     const isOrdered = this.judgeOrder(transaction, startTs);
     if (outcome !== 'ok' || !isOrdered) return;
@@ -133,6 +135,17 @@ export class TimestampReplay {
         if (own.length === 0) this.judgeWrite(transaction, startTs, access.key);
         written.set(access.key, [...own, access.value]);
       }
+    }
+  }
+
+  /** Such a read returns the latest write that was acknowledged before it, or a later one. */
+  private judgeAutocommit(reader: TimedTransaction): void {
+    this.counts.examined['history.timestamps']++;
+    for (const access of reader.accesses) {
+      if (access.kind === 'write') continue;
+      const { versions } = this.versions.of(access.key);
+      const due = versions.findLast(({ writer }) => writer.completedAt < reader.invokedAt);
+      this.judgeRead(reader, due?.commitTs ?? 0n, { ...access, kind: 'statement' }, []);
     }
   }
 

@@ -49,6 +49,8 @@ export interface TimedTransaction {
   readonly commitTs: bigint | undefined;
   /** False if the mode is unknown. */
   readonly isOptimistic: boolean;
+  /** As in the history. Under `autocommit` it has no start_ts that a client could rely on. */
+  readonly styles?: readonly string[] | undefined;
   /** In the order of its statements. Reads count only if it succeeded. */
   readonly accesses: readonly KeyAccess[];
 }
@@ -74,4 +76,16 @@ export function nameOf({ f, index }: TimedTransaction): string {
 
 export function isWrite(access: KeyAccess): access is KeyWrite {
   return access.kind === 'write';
+}
+
+/** READ COMMITTED gives each statement a snapshot, and locks only the rows that exist. */
+export function underReadCommitted(access: KeyAccess): KeyAccess {
+  if (access.kind === 'write') return access;
+  const { kind, value } = access;
+  const isAbsent = value === null || (Array.isArray(value) && value.length === 0);
+  return kind === 'locked' && !isAbsent ? access : { ...access, kind: 'statement' };
+}
+
+export function isAutocommit({ styles }: TimedTransaction): boolean {
+  return styles?.includes('autocommit') === true;
 }

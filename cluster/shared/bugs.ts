@@ -153,6 +153,7 @@ const OWN_BUGS = {
   'sql.uniqueKeyNotLocked': 'a statement locks the rows that it writes, but not their unique keys',
   'sql.unchangedRowNotLocked': 'an UPDATE does not lock a row that already has its new values',
   'sql.absentKeyNotLocked': 'a point get with FOR UPDATE locks only the keys that exist',
+  'sql.backfillMissesWrites': 'a write commits without its entry in an index that is being added',
   'sql.indexEntryLeft': 'an UPDATE does not delete the old index entry',
   'sql.ownWritesUnseen': 'a point get does not see the writes of its own transaction',
   'sql.insertLost': 'one in twenty two-row INSERTs succeeds without writing anything',

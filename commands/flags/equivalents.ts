@@ -10,23 +10,29 @@ const NEAREST: ReadonlyMap<string, readonly [command: string, lacks: string]> = 
   [
     'vbank',
     [
-      'bank2 --txn-mode=mixed',
-      'accounts that are created and deleted, partitions and other key types',
+      'bank2 --txn-mode=mixed --txn-styles=read-committed,delete-insert --table-features=partitions',
+      'new accounts and other key types',
     ],
   ],
-  ['ondup', ['generated-sql', "ondup's rule that racing upserts never fail"]],
+  [
+    'ondup',
+    [
+      'register --txn-styles=autocommit,replace,delete-insert',
+      "ondup's rule that racing upserts never fail",
+    ],
+  ],
   [
     'txn-rand-pessimistic',
-    ['generated-sql --txn-mode=pessimistic', 'contention on more than one table'],
+    [
+      'rw-register --txn-styles=prepared,update,replace,delete-insert --table-features=index,unique-index',
+      'contention on more than one table',
+    ],
   ],
   [
     'stale-read',
     ['ledger --verify-from=stale', 'the comparison of AS OF TIMESTAMP with tidb_snapshot'],
   ],
-  [
-    'follower-read',
-    ['register --follower-read=on', 'sequences, and sessions that switch between replicas'],
-  ],
+  ['follower-read', ['register --txn-styles=follower-read,autocommit', 'sequences']],
   ['bank-multitable', ['bank', 'a table for each account']],
   ['set', ['list-append', 'a row for each element']],
 ]);
@@ -61,7 +67,8 @@ const REFUSED: AdviceTable = [
     'auto-retry auto-retry-limit',
     "set TiDB's variables under set-up in the file of --target=processes:<file>",
   ],
-  ['update-in-place i use-index', NONE],
+  ['update-in-place', NONE],
+  ['i use-index', 'use --table-features=index, or the case pbank'],
 ];
 
 /** `tipocket-flags.ts` removes these. */
@@ -79,6 +86,7 @@ const IGNORED: AdviceTable = [
     'wavetank soak varies the settings',
   ],
   ['replica-read tidb-replica-read', 'use --follower-read, or for the ledger --verify-from'],
+  ['partition', 'use --table-features=partitions'],
   ['long-txn', 'use --think-time'],
   ['contention', 'use --accounts'],
   ['dbname', 'name the database in --target'],

@@ -44,6 +44,7 @@ export const WITHOUT_RECIPE: Readonly<Partial<Record<BugName, string>>> = {
   'txn.secondaryCheckLeavesNoRollback': OF_MVCC,
   'txn.staleForceLockCommitted': OF_MVCC,
   'gc.leavesLocks': OF_GC,
+  'sql.backfillMissesWrites': '`cases/schema-changes/schema-changes.test.ts`',
   'sql.unchangedRowNotLocked': '`cluster/checks/locks/lock-audit.test.ts`',
   'mem.cancelHangs': '`commands/quota/quota-command.test.ts`',
   'mem.goroutineStuckInSend': OF_COPR,

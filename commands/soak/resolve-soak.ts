@@ -283,7 +283,7 @@ async function realServers(
   nemeses: readonly string[],
   flags: SoakFlags,
   { say, out }: Opening,
-): Promise<Pick<Swarm, 'nemeses' | 'product' | 'allowsMix' | 'notInMix'>> {
+): Promise<Pick<Swarm, 'nemeses' | 'product' | 'version' | 'allowsMix' | 'notInMix'>> {
   const simulated = (['queue', 'checkDeterminism'] as const).find((flag) => flags[flag]);
   if (simulated !== undefined) {
     const flag = simulated === 'queue' ? simulated : 'check-determinism';
@@ -296,7 +296,7 @@ async function realServers(
   const { passwordFile } = options;
   const { checksTable, searchesMemory } = capabilitiesOf(options.case);
   if (searchesMemory) await confirmPressure(options, flags);
-  const { assertHasQuota } = await import('../../runner/servers/connect/server-info.ts');
+  const { assertHasQuota, releaseOf } = await import('../../runner/servers/connect/server-info.ts');
   // Starting the servers can take a minute.
   say(`checking which faults ${target.name} supports`);
   const onServers = withNodesOf(target, options);
@@ -317,10 +317,12 @@ async function realServers(
     say,
   });
   await world.stop();
+  const version = releaseOf(world.version);
   const { excludedNemeses: notInMix } = options;
   return {
     nemeses: possible,
     product: world.version.product,
+    ...(version && { version }),
     ...(target.topology === 'flags' &&
       canMix(possible) && { allowsMix: true, ...(notInMix && { notInMix }) }),
   };

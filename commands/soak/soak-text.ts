@@ -1,5 +1,6 @@
 import { count, counted } from '../../base/counted.ts';
 import type { ResultRow } from '../../reports/result-rows.ts';
+import { describeEarlierSeeds } from '../../reports/run-warnings.ts';
 import { headlineLines } from '../../reports/text/evidence-text.ts';
 import { rowLines } from '../../reports/text/row-lines.ts';
 import { describeNoReturn, formatRunSize } from '../../reports/text/shrink-text.ts';
@@ -96,8 +97,9 @@ function nextCommands(report: SoakReport): string[] {
   const resume = resumeCommand(report);
   const next = resume === '' ? [] : [`resume: ${resume}`];
   if (first === undefined || verdict === 'valid') return next;
-  const { smallest, command, seeds } = first;
-  if (smallest === undefined) return [`run seed ${seeds[0]} again: ${command}`, ...next];
+  const { smallest, command, seeds, earlierSeeds } = first;
+  const history = earlierSeeds ? ` (${describeEarlierSeeds(earlierSeeds)})` : '';
+  if (smallest === undefined) return [`run seed ${seeds[0]} again${history}: ${command}`, ...next];
   return [`run seed ${seeds[0]}, shrunk: ${smallest.command}`, ...next];
 }
 
@@ -120,6 +122,7 @@ function detailsOf(group: FailureGroup): (string | undefined)[] {
     group.notShrunk && `not shrunk: ${oneLine(group.notShrunk)}`,
     ...(smallest ? describeNoReturn(smallest) : []),
     `seed ${first}${seeds}: ${command}`,
+    group.earlierSeeds && describeEarlierSeeds(group.earlierSeeds),
     report && `report: ${report}`,
     also && `also reported as ${shortened(oneLine(also.join('; ')))}`,
   ];

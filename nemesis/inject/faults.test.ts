@@ -154,7 +154,8 @@ describe('every nemesis', () => {
   const HOUR_US = 3600 * SECOND_US;
   const topology = topologyOf({ tidb: 2, tikv: 3, pd: 3 });
 
-  test.each(NEMESES.map(({ name }) => name))(
+  // `cases/schema-changes/` tests the one that needs a case.
+  test.each(NEMESES.map(({ name }) => name).filter((name) => name !== 'schema_changes'))(
     '%s takes effect and leaves nothing behind',
     (name) => {
       const host = new BareHost(topology.nodes.map((node) => node.name));

@@ -19,6 +19,8 @@ export interface ArmedFault {
   readonly state?: string;
   /** The servers carry it out on request, so the outage of another fault can prevent it. */
   readonly needsCluster?: true;
+  /** Its heal takes as long as the data requires, and gives up by itself. */
+  readonly hasOwnTimeout?: true;
   /** Injects the fault, or returns why that is not possible now. */
   inject(): NotNow | undefined;
   /** Heals the fault. Retried for a while until `isOver` returns true. */

@@ -58,6 +58,8 @@ const HANDLERS: Readonly<Record<FaultName, FaultHandler>> = {
   scheduler,
   region_operation: regionOperation,
   scale_out: scaleOut,
+  // A run carries it out itself, as a client: see `runner/phases/schema-faults.ts`.
+  schema_change: () => 'no case is running whose table could be changed',
   point,
   cut: notAnInstance,
   black_hole: notAnInstance,

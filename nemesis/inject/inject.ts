@@ -271,7 +271,7 @@ export class Injector {
     }
     // A running fault can block the heal (a scale-in needs PD), so it restarts the timeout.
     const isBlocked = [...this.active].some(({ stage }) => stage === 'running');
-    const deadlineUs = isBlocked ? nowUs + HEAL_TIMEOUT_US : timeoutAtUs;
+    const deadlineUs = isBlocked || armed.hasOwnTimeout ? nowUs + HEAL_TIMEOUT_US : timeoutAtUs;
     if (nowUs >= deadlineUs || armed.isHopeless?.()) this.close(fault, false);
     else this.site.at(nowUs + RETRY_US, () => this.heal(fault, deadlineUs));
   }

@@ -19,6 +19,8 @@ export interface ServersSummary {
   readonly shortfalls: readonly string[];
   /** Where the servers' data is after an invalid run on `--target=local`, or why it is not kept. */
   readonly data?: string;
+  /** The seeds of the soak that this cluster had run before; absent for a new cluster. */
+  readonly earlierSeeds?: readonly string[];
 }
 
 /** Regions are polled once a second, so these are lower bounds. */

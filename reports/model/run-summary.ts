@@ -67,6 +67,8 @@ export interface RunSummary {
   readonly memory?: MemorySummary;
   /** How much the run exercised. */
   readonly coverage?: Coverage;
+  /** How often each requested style, schema change, table feature and switch was in effect. */
+  readonly dimensions?: Readonly<Record<string, number>>;
   /** The causes of its errors; absent for an application. */
   readonly errors?: ErrorSummary;
   /** Of generated SQL: the operators and edge cases that met, as in `UNION: NULL on the left`. */

@@ -9,6 +9,7 @@ import type { NextCommand, RunReport } from '../model/run-report.ts';
 import { isKnownIssue, KNOWN_ISSUE, panicLine } from '../panics.ts';
 import { rowsOfRun } from '../result-rows.ts';
 import { hasVirtualClock } from '../run-clock.ts';
+import { warningsOf } from '../run-warnings.ts';
 import { earlyEndOf, NO_VIOLATION, pendingTrace, standingOf } from '../standing.ts';
 import { targetName } from '../target-name.ts';
 import { seededDefects, signed, violatedOrNot } from '../wording.ts';
@@ -39,7 +40,7 @@ export function resultLines(report: RunReport, options: TextOptions): string {
     earlyEndOf(report),
     seededDefects(summary),
     extentOf(report),
-    ...(summary.servers?.shortfalls ?? []).map((text) => `warning: ${text}`),
+    ...warningsOf(summary).map((text) => `warning: ${text}`),
   ];
   const next = isRunning ? [] : options.verbose === true ? commands : nextCommand(report);
   const prose = (line: string): string => fitted(options, oneLine(line));

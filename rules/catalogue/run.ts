@@ -66,6 +66,15 @@ export const RUN_RULES = declareRules(
       unit: 'server',
       component: 'server',
     },
+    'schema.indexes': {
+      text: 'after a schema change beside writers, the table agrees with its indexes (ADMIN CHECK TABLE)',
+      unit: 'comparison',
+      skips: 'comparisons that ended in another error',
+    },
+    'schema.jobs-end': {
+      text: 'after the heal, every schema change makes progress until it ends',
+      unit: 'statement',
+    },
     'servers.no-stuck-lock': {
       text: 'after the heal, no lock keeps a reader from any row or index entry of a started cluster',
       unit: 'table',

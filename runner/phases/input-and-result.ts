@@ -60,6 +60,8 @@ export interface PhasesInput {
   /** Only of an application. */
   readonly embedding?: Embedding;
   readonly plan: FaultPlan;
+  /** Present if a fault of the run needs the client that changes the schema. */
+  readonly schemaChanges?: SchemaAccess | undefined;
   /** Adds faults to the plan as an open-ended run goes on. */
   readonly generator?: FaultSource | undefined;
   /** Length of the safety phase in µs. */
@@ -94,6 +96,12 @@ export interface PhasesInput {
   readonly observer: Observer;
   /** Returns the first unhandled rejection, if there was one. */
   readonly stray?: () => { readonly error: unknown } | undefined;
+}
+
+export interface SchemaAccess {
+  readonly isDisposable: boolean;
+  /** The name of the TiDB node with an index of the source. */
+  nodeAt(index: number): string | undefined;
 }
 
 export interface ServersOutcome {
@@ -164,6 +172,8 @@ export interface PhasesResult {
   readonly series: Series;
   /** The run's own checks, then those of the case. */
   readonly checks: readonly CheckResult[];
+  /** How often each kind of schema change has occurred. */
+  readonly schemaChanges?: Readonly<Record<string, number>> | undefined;
   readonly tally: Tally;
   readonly breaches: readonly QuotaBreach[];
   /** Only on real TiDB servers, and of the case `memory`. */

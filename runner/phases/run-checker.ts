@@ -18,6 +18,7 @@ import {
 import { isSessionPanic, QUOTA_CHECKS } from '../../checker/quota/quota.ts';
 import { QuotaChecker } from '../../checker/quota/quota-checker.ts';
 import { COMPLETE_CHECK, FAULT_CHECKS, INVARIANT_CHECK } from '../../checker/run-checks.ts';
+import { SCHEMA_CHECKS, type SchemaLog } from '../../checker/schema-changes.ts';
 import { TimestampChecker } from '../../checker/timestamps/of-run.ts';
 import {
   AcknowledgedOutcomes,
@@ -72,6 +73,7 @@ export class RunChecker {
   constructor(
     private readonly input: PhasesInput,
     liveness: LivenessClock,
+    private readonly schemaLog?: SchemaLog,
   ) {
     const { inspection, version, expectsKnownPanic, reports } = input;
     this.history = input.case.checker();
@@ -142,6 +144,7 @@ export class RunChecker {
         ...this.serverChecks({ servers: 0 }),
         ...this.quotaChecks(),
         ...ofHistory,
+        ...this.schemaChecks(),
         ...this.causeChecks(),
       ];
     return [
@@ -150,6 +153,7 @@ export class RunChecker {
       runCheck(OUTCOME_CHECK_SO_FAR, truth.outcomes),
       runCheck(ORDER_CHECK, truth.inspection.truth),
       ...this.audits(),
+      ...this.schemaChecks(),
       ...this.causeChecks(),
     ];
   }
@@ -193,6 +197,7 @@ export class RunChecker {
       ...runChecks(FAULT_CHECKS, end.faults),
       ...this.serverChecks(uptime),
       ...(this.input.cluster.auditResults?.() ?? []),
+      ...this.schemaChecks(),
       ...this.causeChecks(),
       ...this.quotaChecks(),
       ...this.history.conclude(),
@@ -233,6 +238,10 @@ export class RunChecker {
       this.quorum && runCheck(QUORUM_CHECK, this.quorum),
     ];
     return results.filter((result) => result !== undefined);
+  }
+
+  private schemaChecks(): CheckResult[] {
+    return this.schemaLog ? runChecks(SCHEMA_CHECKS, this.schemaLog) : [];
   }
 
   /** A check that both the nodes and the client have evidence for gets the worse result. */

@@ -3,6 +3,7 @@ import { clockMs } from '../../base/virtual-time.ts';
 import type { CaseContext } from '../../cases/case.ts';
 import { Deadline } from '../../cases/deadline.ts';
 import { LivenessClock } from '../../cases/liveness-clock.ts';
+import type { SchemaChanger } from '../../cases/schema-changes/index.ts';
 import { messageOf } from '../../checker/error-message.ts';
 import type { Op, Origin } from '../../checker/history.ts';
 import { violationIn } from '../../cluster/checks/index.ts';
@@ -25,6 +26,7 @@ import {
 } from './liveness-waits.ts';
 import { explainOutages, Waits } from './outages.ts';
 import { RunChecker } from './run-checker.ts';
+import { changerOf, withSchemaFaults } from './schema-faults.ts';
 import { bucketLengthUs, SeriesCollector, Tally } from './series.ts';
 
 /** Virtual time between two progress polls. Polling does not affect the trace. */
@@ -74,6 +76,7 @@ class Phases {
   private readonly context: CaseContext;
   private readonly checker: RunChecker;
   private readonly live: LiveChecks;
+  private readonly changer: SchemaChanger | undefined;
   private readonly tally: Tally;
   private readonly series: SeriesCollector;
   private readonly liveness = new LivenessClock();
@@ -89,11 +92,12 @@ class Phases {
   private observerError: { readonly error: unknown } | undefined = undefined;
 
   constructor(private readonly input: PhasesInput) {
-    this.checker = new RunChecker(input, this.liveness);
+    this.context = this.makeContext();
+    this.changer = changerOf(input, this.context, () => this.deadline?.hasPassed === true);
+    this.checker = new RunChecker(input, this.liveness, this.changer?.log);
     this.live = new LiveChecks(this.checker, input.inspection);
     this.tally = new Tally(input.case.name);
     this.series = new SeriesCollector(bucketLengthUs(input.runTimeUs));
-    this.context = this.makeContext();
   }
 
   async run(): Promise<PhasesResult> {
@@ -151,6 +155,7 @@ class Phases {
       planStartUs: this.safety()?.fromUs ?? simulatedUs,
       series: this.series.until(simulatedUs),
       tally: this.tally,
+      schemaChanges: this.changer?.counts,
       errors: this.input.reports?.errors.summary(),
       ...(inspection && {
         counters: { ...inspection.counters(), faultPairs: this.injector?.pairs ?? [] },
@@ -181,12 +186,13 @@ class Phases {
   };
 
   private async allPhases(): Promise<Ending> {
-    const { cluster, faults, plan, runTimeUs, afterSetup, case: workload } = this.input;
+    const { cluster, plan, runTimeUs, afterSetup, case: workload } = this.input;
     const set = await this.phase('setup', 0, () => workload.setup(this.context).then(afterSetup));
     // A setup failure is not a crash of the harness.
     if (set.why !== undefined) return { why: set.why, crashed: false };
     const startUs = cluster.nowUs();
-    const injector = new Injector(faults, plan, startUs);
+    this.changer?.start();
+    const injector = new Injector(withSchemaFaults(this.input, this.changer), plan, startUs);
     this.injector = injector;
     const { reports } = this.input;
     this.injector.onInjected = reports && ((fault) => reports.periods.begin(fault));
@@ -343,6 +349,8 @@ class Phases {
       excuseFor: (symptom, fromUs) =>
         this.input.reports?.periods.excuseFor(symptom, undefined, fromUs),
       verificationQuotaBytes: this.input.verificationQuotaBytes,
+      newIndexesOf:
+        this.input.schemaChanges && ((table) => this.changer?.newIndexesOf(table) ?? []),
       rng: random,
       // Does not call `observer.stopping()`: that can change in the middle of a step, which a
       // replay could not reproduce.

@@ -133,6 +133,8 @@ export class Tally {
   unfinished = 0;
   /** Committed transfers of the ledger. */
   transfers = 0;
+  /** Successful transactions by the styles that they used. */
+  readonly styles: Record<string, number> = {};
   private readonly others: ReadonlySet<string>;
   private readonly countsTransfers: boolean;
 
@@ -147,7 +149,9 @@ export class Tally {
     return f !== VERIFICATION && !this.others.has(f);
   }
 
-  add(op: Pick<Op, 'f' | 'outcome'>): void {
+  add(op: Pick<Op, 'f' | 'outcome' | 'styles'>): void {
+    if (op.styles !== undefined && op.outcome === 'ok')
+      for (const style of op.styles) this.styles[style] = (this.styles[style] ?? 0) + 1;
     if (op.f === VERIFICATION) this.verifications[op.outcome === 'ok' ? 'ok' : 'failed']++;
     else if (this.isLoad(op)) this.operations[op.outcome]++;
     if (this.countsTransfers && op.f === 'transfer' && op.outcome === 'ok') this.transfers++;

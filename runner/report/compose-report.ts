@@ -24,6 +24,7 @@ import { EXIT, exitCodeOf } from '../store/exit-code.ts';
 import type { LogStore } from '../store/log-files.ts';
 import { composeApplicationSequence } from './compose-application-sequence.ts';
 import { composeCoverage } from './compose-coverage.ts';
+import { composeDimensions } from './compose-dimensions.ts';
 import { composeHeadline, rulesOf } from './compose-headline.ts';
 import { comparedResults, composeMemory, findCulprit } from './compose-memory.ts';
 import { composeRemarks, evidenceOfValid } from './compose-remarks.ts';
@@ -204,6 +205,7 @@ function summarize(input: ReportInput, headline: RunReport['headline']): RunSumm
   }));
   const coverage = composeCoverage(result, options.case);
   const sqlCombinations = result.checks.find((check) => check.combinations)?.combinations;
+  const dimensions = composeDimensions(options, result);
   const used = result.memory;
   const memory = used && { quota: used.quota, peakTracked: used.peakTracked, actions: used.counts };
   return {
@@ -241,6 +243,7 @@ function summarize(input: ReportInput, headline: RunReport['headline']): RunSumm
     ...(result.ofServers && { servers: result.ofServers.summary }),
     coverage,
     ...(result.errors && { errors: result.errors }),
+    ...(dimensions && { dimensions }),
     ...(sqlCombinations && { sqlCombinations }),
     ...(result.contract && { findings: findingsOf(input).map(briefFinding) }),
     checks: result.checks.map(summaryOfCheck),

@@ -1,7 +1,9 @@
 import { compose } from '../../checker/checker.ts';
+import type { ServersSummary } from '../../reports/model/real-cluster.ts';
 import type { Observer, PhasesInput, PhasesResult } from '../phases/input-and-result.ts';
 import { runPhasesOnNode } from '../phases/run-phases-on-node.ts';
 import type { RealInput } from '../servers/index.ts';
+import type { ClusterKeeper } from '../servers/start/processes/cluster-keeper.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { targetOf } from '../settings/target.ts';
 import { writePlan } from '../settings/write-yaml.ts';
@@ -17,13 +19,21 @@ interface OpenRun {
   execute(): Promise<PhasesResult>;
 }
 
+export interface RunPlacement {
+  readonly out: string;
+  /** Waits for real servers to become available, and restores them afterwards. */
+  readonly isUnattended?: boolean;
+  /** Lets the run use the local cluster of the one before it. */
+  readonly keeper?: ClusterKeeper;
+}
+
 /** Builds or starts the cluster of a run. If that fails, the run's folder is removed. */
 export async function openRun(
   { options, kind }: Loaded,
   folder: RunFolder,
   observer: Observer,
   drain: () => Promise<void>,
-  { isUnattended = false, out }: { readonly isUnattended?: boolean; readonly out: string },
+  { isUnattended = false, out, keeper }: RunPlacement,
 ): Promise<OpenRun> {
   try {
     if (targetOf(options).isSimulated) {
@@ -31,8 +41,14 @@ export async function openRun(
       return { input, options, execute: () => execute(input, folder) };
     }
     const { assembleTarget } = await import('../servers/index.ts');
-    const input = await assembleTarget(options, observer, kind, { isUnattended, out });
+    const input = await assembleTarget(options, observer, kind, { isUnattended, out, keeper });
     const { fileText } = input.target;
+    if (fileText !== undefined && keeper !== undefined)
+      return {
+        input,
+        options: input.options,
+        execute: () => keepingCluster(input, folder, keeper),
+      };
     // The failing seeds of one night would fill the disk.
     const keepsData = fileText !== undefined && !isUnattended;
     return {
@@ -68,14 +84,37 @@ async function keepingData(input: RealInput, folder: RunFolder): Promise<PhasesR
   cluster.holdsData = true;
   try {
     const result = await execute(input, folder, input);
-    const { ofServers, checks } = result;
-    if (ofServers === undefined || compose(checks).verdict !== 'invalid') return result;
+    if (compose(result.checks).verdict !== 'invalid') return result;
     const data = await cluster.dispose(folder.file(FILES.serverData));
-    return {
-      ...result,
-      ofServers: { ...ofServers, summary: { ...ofServers.summary, ...(data && { data }) } },
-    };
+    return data ? withServers(result, { data }) : result;
   } finally {
     await cluster.dispose();
   }
+}
+
+async function keepingCluster(
+  input: RealInput,
+  folder: RunFolder,
+  keeper: ClusterKeeper,
+): Promise<PhasesResult> {
+  const { seeds: earlierSeeds } = keeper;
+  let hasPassed = false;
+  input.cluster.isKept = true;
+  try {
+    const result = await execute(input, folder, input);
+    // An expected hang would still hold its locks and its memory.
+    const hasHung = result.contract?.findings.some(({ kind }) => kind === 'hang');
+    hasPassed = compose(result.checks).verdict === 'valid' && !hasHung;
+    return earlierSeeds.length > 0 ? withServers(result, { earlierSeeds }) : result;
+  } finally {
+    await keeper.release(input.options.seed, hasPassed);
+  }
+}
+
+function withServers(result: PhasesResult, added: Partial<ServersSummary>): PhasesResult {
+  const { ofServers } = result;
+  return {
+    ...result,
+    ofServers: ofServers && { ...ofServers, summary: { ...ofServers.summary, ...added } },
+  };
 }

@@ -15,7 +15,7 @@ import { versions } from '../store/version.ts';
 import { drain } from './drain.ts';
 import { LiveReport } from './live-report.ts';
 import { type Given, type Loaded, loadDefinitions } from './load-definitions.ts';
-import { openRun } from './open-run.ts';
+import { openRun, type RunPlacement } from './open-run.ts';
 import { type RunControl, RunObserver } from './run-observer.ts';
 import { replayMsOf, withTrace } from './trace-failure.ts';
 
@@ -42,19 +42,16 @@ import { replayMsOf, withTrace } from './trace-failure.ts';
 const QUICK_REPLAY_MS = 20_000;
 
 /** A run on Node: its options, its folder and its listeners. */
-export interface NodeRunRequest extends RunControl {
+export interface NodeRunRequest extends RunControl, RunPlacement {
   readonly options: RunOptions;
   /** A case and nemeses that a program defines, instead of names or files in the options. */
   readonly given?: Given;
-  readonly out: string;
   /** Rewrites the report every few seconds while the run goes on, not only after a violation. */
   readonly isLive?: boolean;
   /** Skips the step-by-step trace of a failure, for a report that nobody will read. */
   readonly isBrief?: boolean;
   /** Writes no report if the run is valid, for a caller that then deletes the folder. */
   readonly discardsValid?: boolean;
-  /** Waits for real servers to become available, and restores them afterwards. */
-  readonly isUnattended?: boolean;
   /** Called once the verdict is on disk, before the report is rendered. */
   onVerdict?(summary: RunSummary): void;
   /** Called with the saved report of a failure whose replay will take a while. */

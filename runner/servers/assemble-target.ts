@@ -6,12 +6,14 @@ import { caseFor } from '../phases/case-for.ts';
 import type { Observer, PhasesInput } from '../phases/input-and-result.ts';
 import { panicPolicyOf } from '../phases/panic-policy.ts';
 import { decidePlan } from '../settings/decide-plan.ts';
+import { changesSchema, rejectMissingStyles } from '../settings/dimensions.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { EVIDENCE_SETTINGS } from '../settings/setting-groups.ts';
 import { SETTINGS, type Settings } from '../settings/settings.ts';
 import {
   assertHasQuota,
   RESERVED_CONNECTIONS,
+  releaseOf,
   type ServerVersion,
   TIDB_ONLY,
 } from './connect/server-info.ts';
@@ -41,21 +43,24 @@ export async function assembleTarget(
   requested: RunOptions,
   observer: Observer,
   kind?: CaseKind,
-  { isUnattended = false, out }: Pick<WorldRequest, 'isUnattended' | 'out'> = {},
+  { isUnattended = false, ...opening }: Pick<WorldRequest, 'isUnattended' | 'out' | 'keeper'> = {},
 ): Promise<RealInput> {
   // A mistake in the case's options is reported before any server is started.
   const { checksTable, onEmbeddedStore } = capabilitiesOf(caseFor(requested, kind).name);
   const target = realTarget(requested);
   const { passwordFile, runTimeUs } = requested;
+  const schemaChanges = changesSchema(requested, false)
+    ? { isDisposable: target.isDisposable, nodeAt: (index: number) => world.sqlNode(index).name }
+    : undefined;
   const { plan, losses } = planOn(target, requested);
   const say = (text: string): void => observer.say(text);
   const world = await openWorld({
     target,
     passwordFile,
     plan,
-    checksTable,
+    checksTable: checksTable || schemaChanges !== undefined,
     isUnattended,
-    out,
+    ...opening,
     evidence: requested,
     checkServer: (version, connections) =>
       caseOnServer(requested, kind, version, connections, isUnattended),
@@ -87,6 +92,7 @@ export async function assembleTarget(
     server: accessFor(workload, world, target, options),
     expectedFindings: options.expectedFindings,
     case: workload,
+    schemaChanges,
     plan: { faults: plan.faults.filter((fault) => !omitted.has(fault)) },
     runTimeUs,
     random: (label) => new Rng(options.seed, label),
@@ -129,6 +135,7 @@ export function caseOnServer(
 ): Case {
   if (capabilitiesOf(options.case).searchesMemory) assertHasQuota(version);
   assertSupported({ ...options, ...options.caseOverrides, ...options.memory }, version);
+  rejectMissingStyles(options.caseOverrides.txnStyles, releaseOf(version));
   const wanted = Number(new Map(caseFor(options, kind).settings).get('concurrency'));
   const isFixed = options.caseOverrides.concurrency !== undefined && !isUnattended;
   if (wanted > connections && (connections < MIN_CLIENTS || isFixed)) {

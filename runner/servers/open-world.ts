@@ -2,6 +2,7 @@ import { UsageError } from '../../base/usage-error.ts';
 import { ConnectionLost } from '../../cluster/shared/errors.ts';
 import type { Session } from '../../cluster/shared/session.ts';
 import type { FaultPlan } from '../../nemesis/plan.ts';
+import { onServers } from '../../nemesis/schema-changes.ts';
 import type { Address, ServerAddress } from '../settings/address.ts';
 import type { NamedEvidence } from '../settings/options.ts';
 import { MysqlSource } from './connect/mysql-source.ts';
@@ -46,11 +47,14 @@ export interface WorldRequest extends Opening {
  * that change nothing, and acquires a database. Throws a `UsageError` for any obstacle.
  */
 export async function openWorld(request: WorldRequest): Promise<RealWorld> {
-  const { target, plan = { faults: [] }, isSample = false, isUnattended = false, say } = request;
-  for (const fault of plan.faults) {
+  const { target, isSample = false, isUnattended = false, say } = request;
+  const { faults = [] } = request.plan ?? {};
+  for (const fault of faults) {
     const problem = target.problemWith?.(fault);
     if (problem !== undefined) enforce([cannotInject(fault, problem)], say);
   }
+  const owner = target.nodes?.nodes.find(({ kind }) => kind === 'tidb')?.name ?? 'tidb-0';
+  const plan = { faults: faults.flatMap((fault) => onServers(fault, owner)) };
   const undone = await undoLeftovers(say);
   const servers = await target.open({ ...request, plan });
   try {

@@ -1,5 +1,6 @@
 import { UsageError } from '../../base/usage-error.ts';
 import type { PlannedFault } from '../../nemesis/fault.ts';
+import { needsSchemaClient, onServers } from '../../nemesis/schema-changes.ts';
 import type { Topology } from '../../nemesis/targets.ts';
 import type { ClusterAddress } from '../settings/address.ts';
 import type { RunOptions } from '../settings/options.ts';
@@ -62,11 +63,22 @@ export function withNodesOf({ nodes, problemWith }: RealTarget, options: RunOpti
   return nodes && problemWith ? { ...options, topology: withOffers(nodes, problemWith) } : options;
 }
 
+type ProblemWith = NonNullable<RealTarget['problemWith']>;
+
+/** Any TiDB takes schema changes, and its first node stands for the DDL owner. */
+export function besidesSchema(nodes: Topology['nodes'], problemWith: ProblemWith): ProblemWith {
+  const owner = nodes.find(({ kind }) => kind === 'tidb')?.name;
+  return (fault) => {
+    if (owner !== undefined) return onServers(fault, owner).map(problemWith)[0];
+    return needsSchemaClient(fault) ? 'it needs a server of the kind tidb' : problemWith(fault);
+  };
+}
+
 function existing(target: RunTarget, file: ServersFile): RealTarget {
   return {
     ...target,
     nodes: { nodes: existingNodes(file) },
-    problemWith: (fault) => commandProblem(fault, file),
+    problemWith: besidesSchema(existingNodes(file), (fault) => commandProblem(fault, file)),
     open: async ({ say }) => new ExistingServers(file, say),
   };
 }
@@ -76,7 +88,7 @@ function started(target: RunTarget, file: ClusterFile): RealTarget {
     ...target,
     isDisposable: true,
     nodes: { nodes: topologyOf(file) },
-    problemWith: (fault) => processProblem(fault, file),
+    problemWith: besidesSchema(topologyOf(file), (fault) => processProblem(fault, file)),
     open(opening) {
       rejectWindows();
       return StartedServers.start(file, opening);
@@ -87,14 +99,16 @@ function started(target: RunTarget, file: ClusterFile): RealTarget {
 function local(target: RunTarget, options: ServerOptions): RealTarget {
   rejectWindows();
   const { fileText, notices, nodes, startAdvice } = localCluster(options);
-  const servers = started(target, readClusterFile(FILES.servers, fileText));
+  const file = readClusterFile(FILES.servers, fileText);
+  const servers = started(target, file);
   return {
     ...servers,
     fileText,
     nodes,
     open(opening) {
       for (const notice of notices) opening.say(notice);
-      return servers.open({ ...opening, startAdvice });
+      const advised = { ...opening, startAdvice };
+      return opening.keeper?.open(file, advised, StartedServers.start) ?? servers.open(advised);
     },
   };
 }

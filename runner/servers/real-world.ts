@@ -46,6 +46,8 @@ export class RealWorld extends WallClock implements World, FaultSite {
   watcher: { observe(planned: PlannedFault, armed: ArmedFault): void } | undefined = undefined;
   /** Whether `stop` leaves the data of started servers for `dispose`, which the caller owes. */
   holdsData = false;
+  /** Whether `stop` leaves them running, for their `ClusterKeeper`. */
+  isKept = false;
   /** Replicas of each region, if PD tells. */
   replicas: number | undefined = undefined;
   /** Only of a disposable cluster, once its final reads are over. */
@@ -183,10 +185,11 @@ export class RealWorld extends WallClock implements World, FaultSite {
     await setImmediate();
     await this.servers.restore?.();
     await this.contract?.finish();
-    for (const probe of this.probes) probe.stop();
+    if (!this.isKept) for (const probe of this.probes) probe.stop();
     await this.database.release(this.cleanup);
     this.source.close();
-    await (this.holdsData ? this.servers.halt?.() : this.servers.stop());
+    if (this.isKept) await this.servers.reset?.();
+    else await (this.holdsData ? this.servers.halt?.() : this.servers.stop());
   }
 
   /** Removes the data that `stop` has left, or moves it. Resolves to a line about the move. */

@@ -14,6 +14,8 @@ import type { HealthProbe } from './observe/health-probe.ts';
 import type { ServerHistory } from './observe/unplanned-exits.ts';
 import type { Diagnosis } from './start/diagnosis.ts';
 
+import type { ClusterKeeper } from './start/processes/cluster-keeper.ts';
+
 /** The faults that the servers have to be ready for. */
 export interface Intent {
   readonly plan: FaultPlan;
@@ -34,6 +36,8 @@ export interface Opening {
   readonly plan?: FaultPlan | undefined;
   /** Where a failed start leaves the servers' logs; absent: in the temporary folder. */
   readonly out?: string | undefined;
+  /** Only in a soak. */
+  readonly keeper?: ClusterKeeper | undefined;
   /** Added to the message of a failed start. */
   readonly startAdvice?: string | undefined;
   say(text: string): void;
@@ -92,6 +96,8 @@ export interface Servers {
   lostControl?(): string | undefined;
   /** Undoes the faults that are still active, so that the database can be cleaned up. */
   restore?(): Promise<void>;
+  /** Instead of the next two: undoes what the run has set, so that another one may follow. */
+  reset?(): Promise<void>;
   /** Ends the processes, and resolves to the folder with their data, which `stop` removes. */
   halt?(): Promise<string>;
   stop(): Promise<void>;

@@ -20,6 +20,7 @@ import type { FaultPlan, NemesisMode } from '../../nemesis/plan.ts';
 import { ANY_SIZE, instanceNames, type Topology, topologyOf } from '../../nemesis/targets.ts';
 import { isCodeFile, isForeign } from './case-name.ts';
 import { DEFAULTS, defaultsFor, isFitted } from './defaults.ts';
+import { changesSchema, rejectMissingStyles } from './dimensions.ts';
 import { parseDefect } from './seeded-defects.ts';
 import {
   BACKGROUND_SETTINGS,
@@ -40,6 +41,8 @@ export const CASE_SETTINGS = [
   'concurrency',
   'intervalUs',
   'txnMode',
+  'txnStyles',
+  'tableFeatures',
   'primaryKey',
   'verifyFrom',
   'memoryMix',
@@ -106,6 +109,8 @@ export interface RunOptions extends NamedEvidence {
   /** The real servers of the run, without a password; absent: the simulated cluster. */
   readonly target?: string;
   readonly passwordFile?: string;
+  /** Global variables of a local cluster, each as `name=on` or `name=off`. */
+  readonly tidbSwitches?: readonly string[];
   /** Signatures of findings on real servers that do not fail the run. */
   readonly expectedFindings?: readonly string[];
   /** The nodes of a target; absent: those of the simulated cluster. */
@@ -162,6 +167,8 @@ export function resolveOptions(
   for (const defect of bugs) parseDefect(defect);
   const { runTimeUs, nemesisMode, preset, tidb, tikv, pd } = merged;
   const { profile, ...installed } = versionOn(target, settings);
+  if (target.isSimulated) rejectMissingStyles(settings.txnStyles, profile, true);
+  changesSchema({ case: caseName, nemeses }, target.isSimulated);
   const commit = setAmong(COMMIT_SETTINGS, settings);
   const background = setAmong(BACKGROUND_SETTINGS, settings);
   return {

@@ -81,7 +81,8 @@ export function printed(name: SettingName, value: unknown): string {
   if (name === 'memoryMix') return formatMemoryMix(value as MemoryMix);
   if (name.endsWith('Us')) return formatDuration(Number(value));
   if (name.endsWith('Bytes')) return formatByteSize(Number(value));
-  if (Array.isArray(value)) return value.length === 0 ? 'none' : value.join(',');
+  const takesNone = !['txnStyles', 'tableFeatures', 'tidbSwitches'].includes(name);
+  if (Array.isArray(value)) return value.length === 0 && takesNone ? 'none' : value.join(',');
   return String(value);
 }
 

@@ -20,6 +20,7 @@ export const TARGET_SETTINGS = [
   'target',
   'passwordFile',
   'expectedFindings',
+  'tidbSwitches',
   ...EVIDENCE_SETTINGS,
 ] as const;
 
@@ -37,6 +38,7 @@ export const CLUSTER_SETTINGS = [
   'maxReplicas',
   'profile',
   'bugs',
+  'tidbSwitches',
   // The quota is a session variable, and the other two are Wavetank's own.
   ...MEMORY_SETTINGS.filter((name) => !['memQuotaBytes', 'onPanic', 'knownPanic'].includes(name)),
   ...COMMIT_SETTINGS,

@@ -1,11 +1,14 @@
 import { SECOND_US } from '../../base/time-units.ts';
 import { ISOLATION_LEVELS, PRIMARY_KEYS, READ_LOCKS, VERIFY_FROM } from '../../cases/index.ts';
 import { SEARCHES } from '../../cases/memory/search-profile.ts';
+import { TXN_STYLES } from '../../cases/styles/index.ts';
 import { TXN_MODES } from '../../cases/txn-mode.ts';
+import { TABLE_FEATURES } from '../../cases/workload-table.ts';
 import { FINDING_KINDS, KNOWN_DEFECTS } from '../../checker/contract/finding.ts';
 import { namesFinding } from '../../checker/contract/signature.ts';
 import { NEMESIS_MODES } from '../../nemesis/plan.ts';
 import { ownAddress } from './address.ts';
+import { SWITCH_SETTING } from './dimensions.ts';
 import {
   BYTES,
   durationOf,
@@ -163,6 +166,14 @@ export const SETTINGS = {
     SWITCH,
     'tidb_enable_1pc: commit a single-region transaction in one phase',
   ),
+  tidbSwitches: {
+    ...many(
+      'cluster.tidb-switches',
+      'with --target=local: global switches for transactions and DDL, such as tidb_enable_metadata_lock=off',
+      { value: '<name=on,…>' },
+    ),
+    scalar: SWITCH_SETTING,
+  },
   gcLifeTimeUs: one(
     'cluster.gc-life-time',
     BACKGROUND_DELAY,
@@ -285,7 +296,7 @@ export const SETTINGS = {
   primaryKey: one(
     'ledger.primary-key',
     oneOf(PRIMARY_KEYS),
-    'ledger: clustered, nonclustered, or default (the TiDB version decides)',
+    'clustered, nonclustered, or default (the TiDB version decides)',
     { value: '<kind>' },
   ),
   verifyFrom: one(
@@ -306,6 +317,20 @@ export const SETTINGS = {
     'ledger and memory: full, or basic to search with plain statements only',
     { value: '<full|basic>' },
   ),
+  txnStyles: {
+    ...many(
+      'transactions.txn-styles',
+      `ways to run a transaction, mixed at random: ${TXN_STYLES.join(', ')}`,
+    ),
+    scalar: oneOf(TXN_STYLES),
+  },
+  tableFeatures: {
+    ...many(
+      'transactions.table-features',
+      `additions to the case's table: ${TABLE_FEATURES.join(', ')}`,
+    ),
+    scalar: oneOf(TABLE_FEATURES),
+  },
   isolation: one(
     'transactions.isolation',
     oneOf(ISOLATION_LEVELS),
@@ -340,11 +365,11 @@ export const SETTINGS = {
 } as const;
 
 type Table = typeof SETTINGS;
-type ValueOf<S> = S extends { many: true }
-  ? readonly string[]
-  : S extends { scalar: Scalar<infer T> }
-    ? T
-    : never;
+type ValueOf<S> = S extends { scalar: Scalar<infer T> }
+  ? S extends { many: true }
+    ? readonly T[]
+    : T
+  : never;
 
 export type SettingName = keyof Table;
 

@@ -49,7 +49,7 @@ const SIMULATION: RunTarget = {
   isSimulated: true,
   topology: 'flags',
   faults: 'internal',
-  refusedSettings: [...EVIDENCE_SETTINGS, 'expectedFindings'],
+  refusedSettings: [...EVIDENCE_SETTINGS, 'expectedFindings', 'tidbSwitches'],
   isDisposable: true,
   ledgerPreset: 'oom',
 };
@@ -111,6 +111,7 @@ export function rejectUnsupported(target: RunTarget, settings: Settings): void {
 }
 
 function whereAccepted(name: SettingName, target: RunTarget): string {
+  if (name === 'tidbSwitches') return '--target=local';
   if (target === SIMULATION) return '--target';
   if (name === 'bugs') return 'the simulated cluster: leave out this flag or --target';
   if (target === LOCAL) return 'existing servers: leave it out';

@@ -10,9 +10,9 @@ const MINIMUMS = { concurrency: 1, accounts: 2, keyCount: 1, maxTxnLength: 1 } a
 /** An option that determines the size of a workload. */
 type Size = keyof typeof MINIMUMS | 'transfersPerSecond';
 
-/** Fewer clients, accounts and keys, shorter transactions, no quota probe and no readers. */
+/** Fewer clients, accounts and keys, shorter transactions, and no probe, readers or styles. */
 export const fewerClientsAndRows: Reduction = simplest(({ options }) => {
-  const candidates = [...withoutProbe(options), ...withoutReaders(options)];
+  const candidates = [...withoutProbe(options), ...withoutReaders(options), ...plainer(options)];
   for (const [name, least] of Object.entries(MINIMUMS)) {
     const now = sizeOf(options, name as Size);
     for (let n: number = least; n < now; n *= 2) candidates.push(withLoad(options, { [name]: n }));
@@ -56,6 +56,18 @@ function withoutProbe(options: PlannedOptions): PlannedOptions[] {
   const { caseOverrides } = options;
   if (!capabilitiesOf(options.case).requiresQuota || caseOverrides.quotaProbe === 'off') return [];
   return [{ ...options, caseOverrides: { ...caseOverrides, quotaProbe: 'off' } }];
+}
+
+/** Without all styles or table features, and without each one. */
+function plainer(options: PlannedOptions): PlannedOptions[] {
+  return (['txnStyles', 'tableFeatures'] as const).flatMap((name) => {
+    const { [name]: all = [], ...others } = options.caseOverrides;
+    const fewer =
+      all.length > 1 ? all.map((_, at) => ({ ...others, [name]: all.toSpliced(at, 1) })) : [];
+    return all.length === 0
+      ? []
+      : [others, ...fewer].map((caseOverrides) => ({ ...options, caseOverrides }));
+  });
 }
 
 function withoutReaders(options: PlannedOptions): PlannedOptions[] {

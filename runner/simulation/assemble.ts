@@ -11,13 +11,14 @@ import { type Embedding, isEmbedded } from '../phases/embedding.ts';
 import type { Observer, PhasesInput } from '../phases/input-and-result.ts';
 import { panicPolicyOf } from '../phases/panic-policy.ts';
 import { decidePlan, generatorOf } from '../settings/decide-plan.ts';
+import { changesSchema } from '../settings/dimensions.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { systemVariables } from '../settings/options.ts';
 import { parseDefect } from '../settings/seeded-defects.ts';
 import { targetOf } from '../settings/target.ts';
 import { IMPORTED_ACCOUNTS, importAccounts } from './import-accounts.ts';
 import { SimulatedAccess } from './simulated-access.ts';
-import { observedSource } from './simulated-connection.ts';
+import { observedSource, tidbNames } from './simulated-connection.ts';
 import { simulated } from './simulated-world.ts';
 
 /**
@@ -77,6 +78,9 @@ export function assemble(
     server: workload.usesServer ? new SimulatedAccess(cluster, reports, options) : undefined,
     plan: decidePlan(options),
     generator: generatorOf(options),
+    schemaChanges: changesSchema(options, true)
+      ? { isDisposable: true, nodeAt: (index) => tidbNames(cluster)[index] }
+      : undefined,
     runTimeUs,
     stopAtUs: options.stopAtUs,
     ...panicPolicyOf(options),

@@ -6,6 +6,7 @@ import { type RunOptions, resolveOptions, settingsFor } from '../settings/option
 import { CLUSTER_SETTINGS, COMMIT_SETTINGS, MEMORY_SETTINGS } from '../settings/setting-groups.ts';
 import type { SettingName, Settings } from '../settings/settings.ts';
 import { targetOf } from '../settings/target.ts';
+import { withDimensions } from './generate/dimensions.ts';
 import { withPins } from './generate/draws.ts';
 import { generateLocal } from './generate/local-cluster.ts';
 import type { Swarm } from './swarm.ts';
@@ -38,7 +39,11 @@ export function onTarget(
   const supported: Settings = Object.fromEntries(settings);
   const isDense = swarm.allowsMix && !capabilitiesOf(generated.case).searchesMemory;
   const chosen = isDense ? withPins(generateLocal(seed, supported, swarm), pins) : supported;
-  const options = resolveOptions(generated.case, chosen, () => seed);
+  const options = resolveOptions(
+    generated.case,
+    withDimensions(seed, generated.case, chosen, swarm),
+    () => seed,
+  );
   return withNodesOf(realTarget(options), options);
 }
 

@@ -128,9 +128,9 @@ test('in most runs of one case faults start and end while clients are active', (
 });
 
 test.each([
-  [ALL_CASES, '0589e411d3e8e50b'],
-  ['ledger', 'd53b55d13c7d6b44'],
-  ['bank', '554c496ed7318c98'],
+  [ALL_CASES, 'dccdccf5c025ac15'],
+  ['ledger', 'b22557b700b755e9'],
+  ['bank', '55239fd41d7760d4'],
 ])(
   'the seeds of %s have the runs of this generator version, also in an older soak',
   (name, digest) => {

@@ -5,8 +5,10 @@
 
 import { type CaseName, capabilitiesOf, kindNamed } from '../../cases/index.ts';
 import { cancelsWithoutPanic } from '../../checker/quota/quota-evidence.ts';
+import { needsSchemaClient } from '../../nemesis/schema-changes.ts';
 import { planFrom } from '../settings/decide-plan.ts';
 import { aimsAtWork, DEFAULTS } from '../settings/defaults.ts';
+import { hasDimensions } from '../settings/dimensions.ts';
 import {
   collectsStaleReads,
   type RunOptions,
@@ -17,6 +19,7 @@ import type { Settings } from '../settings/settings.ts';
 import { LOCAL, targetOf } from '../settings/target.ts';
 import { ALL_CASES } from './all-cases.ts';
 import { generateBackground } from './generate/background.ts';
+import { withDimensions } from './generate/dimensions.ts';
 import { type Generated, type Streams, streamsOf, withPins } from './generate/draws.ts';
 import { generateFaults } from './generate/faults.ts';
 import { generateFeatures } from './generate/features.ts';
@@ -44,7 +47,9 @@ export function generatesLoad(name: string): boolean {
 
 export function optionsOfSeed(seed: string, plan: SoakPlan): RunOptions {
   const options = generatedOptions(seed, plan);
-  const { faults } = plan.swarm;
+  // In a soak of all cases, those without a common table get the other faults of the plan.
+  const keepsAll = plan.case !== ALL_CASES || hasDimensions(options.case);
+  const faults = plan.swarm.faults?.filter((fault) => keepsAll || !needsSchemaClient(fault));
   return faults === undefined ? options : { ...options, plan: planFrom(faults, options) };
 }
 
@@ -65,7 +70,11 @@ function generatedOptions(seed: string, { case: name, swarm }: SoakPlan): RunOpt
     ? generateAnyCase(seed, swarm, chosen === ALL_CASES ? undefined : (chosen as CaseName))
     : { case: name, settings: generateForCase(seed, swarm, name) };
   if (!isSimulated) return onTarget(seed, generated, swarm);
-  return resolveOptions(generated.case, generated.settings, () => seed);
+  return resolveOptions(
+    generated.case,
+    withDimensions(seed, generated.case, generated.settings, swarm),
+    () => seed,
+  );
 }
 
 function generateAnyCase(seed: string, swarm: Swarm, named?: CaseName): GeneratedRun {

@@ -81,6 +81,10 @@ export interface SeedResult {
   readonly pairs?: string;
   /** The edge cases that operators of generated SQL met, in the same encoding. */
   readonly combinations?: string;
+  /** The styles, schema changes, table features and switches that ran, separated by commas. */
+  readonly dimensions?: string;
+  /** The seeds that its local cluster had run before; absent for a new cluster. */
+  readonly earlierSeeds?: readonly string[];
   /** Elapsed wall time of the soak, over all its sessions, when the seed finished. */
   readonly soakSeconds: number;
 }

@@ -23,6 +23,7 @@ import { expectedOfRun } from './expected-findings.ts';
 import { optionsOfSeed } from './generate-run.ts';
 import type { Reach, SeedResult } from './results-log.ts';
 import { coverageOfRun } from './soak-coverage.ts';
+import { dimensionsOfRun } from './soak-dimensions.ts';
 import type { SoakPlan } from './soak-folder.ts';
 import { outcomeOfRun, type SoakOutcome, verdictOfOutcome, worseOutcome } from './soak-outcome.ts';
 import { combinedInRun, reachedByRun } from './soak-reachability.ts';
@@ -145,6 +146,8 @@ function result(
     runDir,
     ...(summary?.profile && { target: targetName(summary) }),
     ...(summary && expectedOfRun(summary)),
+    ...(summary && dimensionsOfRun(summary)),
+    ...(summary?.servers?.earlierSeeds && { earlierSeeds: summary.servers.earlierSeeds }),
     hash: summary?.hash ?? '',
     compared,
     simulatedSeconds: summary?.simulatedSeconds ?? 0,

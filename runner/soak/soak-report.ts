@@ -18,6 +18,7 @@ import { groupFailures, type KnownSignatures, type SeedsOfFailure } from './grou
 import type { Reach, SeedResult } from './results-log.ts';
 import type { SoakEnd, SoakEnding } from './soak.ts';
 import { coverageOfSoak, type SoakCoverage } from './soak-coverage.ts';
+import { dimensionsOfSoak } from './soak-dimensions.ts';
 import { SOAK_FILES, type SoakFolder } from './soak-folder.ts';
 import type { EarlierFailure, KnownSince } from './soak-history.ts';
 import {
@@ -98,6 +99,8 @@ export interface SoakReport {
   readonly coverage?: SoakCoverage;
   /** Rare paths and fault points; absent on real servers. */
   readonly reachability?: Reachability;
+  /** Number of seeds with each style, schema change, table feature and switch; 0: it never ran. */
+  readonly dimensions?: Readonly<Record<string, number>>;
   /** Number of seeds per nemesis; `none` counts the seeds without one. */
   readonly nemeses: Readonly<Record<string, number>>;
   /** Folder of the soak. */
@@ -144,6 +147,8 @@ export interface FailureGroup {
   readonly also?: readonly string[];
   /** Shell command that reproduces the first seed. */
   readonly command: string;
+  /** The seeds that the local cluster of the first seed had run before; absent for a new one. */
+  readonly earlierSeeds?: readonly string[];
   /** Run folder of the first seed, relative to the soak folder. */
   readonly runDir: string;
   /** HTML report of the first seed, if one was written. */
@@ -191,6 +196,7 @@ export function composeSoakReport(input: SoakReportInput): SoakReport {
   const tolerance = maxUnknown === undefined ? undefined : toleranceOf(results, maxUnknown);
   const coverage = coverageOfSoak(results);
   const reachability = reachabilityOfSoak(results);
+  const dimensions = dimensionsOfSoak(plan, results);
   const endedEarly = results.filter((result) => result.endedEarly).length;
   const mismatches = outcomes.mismatch;
   const compared = results.filter((result) => result.compared).length;
@@ -223,6 +229,7 @@ export function composeSoakReport(input: SoakReportInput): SoakReport {
     searched: searchedIn(results),
     ...(coverage === undefined ? {} : { coverage }),
     ...(reachability === undefined ? {} : { reachability }),
+    ...(dimensions && { dimensions }),
     nemeses: countNemeses(results),
     folder: folder.path,
     junit: join(folder.path, SOAK_FILES.junit),
@@ -335,6 +342,7 @@ function failureGroup(
 ): FailureGroup {
   const [{ signature, check, cause, outcome, verdict, command, runDir, headline, isFurther }] =
     group;
+  const [{ earlierSeeds }] = group;
   const { swarm } = record.plan;
   const ways = new Set(group.map((failure) => failure.signature));
   const seeds = [...new Set(group.map(({ seed }) => seed))];
@@ -353,6 +361,7 @@ function failureGroup(
     ...(headline && { headline }),
     command: withPlanIn(join(path, runDir), command),
     runDir,
+    ...(earlierSeeds && { earlierSeeds }),
     ...(ways.size === 0 ? {} : { also: [...ways] }),
     ...(runDir !== '' && existsSync(report) ? { report } : {}),
     ...(isFurther ? { notShrunk: FAILS_EARLIER } : smallestOf(join(path, runDir))),

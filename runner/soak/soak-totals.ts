@@ -8,6 +8,7 @@ import {
   type ResultRow,
   VERIFICATION_BREACH,
 } from '../../reports/result-rows.ts';
+import { neverRan } from '../../reports/run-warnings.ts';
 import { SIMULATED_TIDB, withDefects } from '../../reports/target-name.ts';
 import { joined } from '../../reports/text/terminal.ts';
 import { factor } from '../../reports/wording.ts';
@@ -68,7 +69,14 @@ function shownBy({ coverage, seeds: { done, outcomes } }: SoakReport): string {
 
 /** The rows of the result. They add up the seeds that passed, and say so if those are not all. */
 export function rowsOfSoak(report: SoakReport): ResultRow[] {
-  return [...totalRows(report), ...expectedRows(report)];
+  return [...totalRows(report), ...neverRanRows(report), ...expectedRows(report)];
+}
+
+function neverRanRows({ dimensions }: SoakReport): ResultRow[] {
+  const names = neverRan(dimensions);
+  return dimensions && names.length > 0
+    ? [['never ran', missing(names, dimensions, 'dimension')]]
+    : [];
 }
 
 function totalRows({ coverage, target, seeds }: SoakReport): ResultRow[] {
@@ -111,6 +119,7 @@ export function summaryRows(report: SoakReport): ResultRow[] {
     ...tolerated(report),
     ['time', `${span(simulatedSeconds * 1e6)} tested in ${span(wallSeconds * 1e6)}, ${speed}`],
     ...coverageRows(report),
+    ...neverRanRows(report),
     ...reachabilityRows(report),
     ...searched(report),
     ['nemeses', nemeses(report)],

@@ -20,8 +20,8 @@ export const ANY_RUNS: RunTimeRange = { fromUs: 4 * SECOND_US, toUs: 780 * SECON
 /** Real servers run on wall time, and most faults last one to three minutes. */
 export const REAL_RUNS: RunTimeRange = { fromUs: 60 * SECOND_US, toUs: 300 * SECOND_US };
 
-/** Each seed starts a cluster, and has at least one whole round of `mix`. */
-export const LOCAL_RUNS: RunTimeRange = { ...REAL_RUNS, fromUs: 120 * SECOND_US };
+/** Two rounds of `mix`. Setting up, healing and auditing add up to a minute to each seed. */
+export const LOCAL_RUNS: RunTimeRange = { ...REAL_RUNS, fromUs: 240 * SECOND_US };
 
 /** The case `memory` takes minutes to reach the rounds in which it reconfigures a real server. */
 export const REAL_SEARCHES: RunTimeRange = { fromUs: 300 * SECOND_US, toUs: 600 * SECOND_US };

@@ -4,6 +4,7 @@ import { LEDGER_PRESETS, type MemoryMix, PRESET_SCALES } from '../../cases/index
 import { Rng } from '../../cluster/sim/rng.ts';
 import type { Template } from '../../nemesis/fault.ts';
 import { findNemesis } from '../../nemesis/index.ts';
+import { SCHEMA_NEMESIS } from '../../nemesis/schema-changes.ts';
 import type { ServerVersion } from '../servers/connect/server-info.ts';
 import type { SettingName, Settings } from '../settings/settings.ts';
 import type { RunTimeRange } from './swarm-run-time.ts';
@@ -38,6 +39,7 @@ export const NOT_GENERATED: Readonly<Partial<Record<SettingName, string>>> = {
   tmpStoragePaths: 'it only applies to real servers',
   statusAddresses: 'it only applies to real servers',
   expectedFindings: 'it only applies to real servers',
+  tidbSwitches: 'it only applies to a local cluster, where it is drawn unless it is set',
   onPanic: 'it only shortens a run that has already failed',
   search: 'the full search includes the basic one',
   out: 'it is a folder on this machine',
@@ -65,6 +67,8 @@ export interface Swarm {
   readonly runTime: RunTimeRange;
   /** Product of the servers in `pins.target`. */
   readonly product?: ServerVersion['product'];
+  /** Their TiDB version, if they report one. */
+  readonly version?: string;
   /** Only of an application, whose seeds are those of `explore`: nothing else is generated. */
   readonly application?: Deployment;
   /** The faults of `--plan`, which replace the nemeses. */
@@ -74,7 +78,7 @@ export interface Swarm {
 }
 
 /** The generator version of new soaks. */
-export const GENERATOR_VERSION = 6;
+export const GENERATOR_VERSION = 7;
 
 /** Half of the seeds verify on the leaders only, as tipocket does. */
 const VERIFY_FROM_WEIGHTED = [
@@ -104,7 +108,8 @@ export function generateSettings(seed: string, swarm: Swarm, mayBreach = true): 
   const members = swarm.pins.pd ?? generated.pd;
   generated.nemeses = generateNemeses(
     stream,
-    swarm.nemeses.filter((name) => minPdMembers(name) <= members),
+    // Schema changes are drawn with the other dimensions of a case's table.
+    swarm.nemeses.filter((name) => minPdMembers(name) <= members && name !== SCHEMA_NEMESIS.name),
   );
   generated.nemesisMode = pick(stream('nemesis-mode'), ['round-robin', 'round-robin', 'overlap']);
   generated.preset = pick(stream('preset'), ['oom', 'hot']);

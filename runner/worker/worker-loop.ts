@@ -2,9 +2,9 @@ import { performance } from 'node:perf_hooks';
 import { optimiseLate } from '../run/compiler.ts';
 import { type Progress, SILENT } from '../run/progress.ts';
 import { replay, replayAnswer } from '../run/replay.ts';
-import { run } from '../run/run.ts';
-import type { RunControl } from '../run/run-observer.ts';
+import { type NodeRunRequest, run } from '../run/run.ts';
 import { trial } from '../run/trial.ts';
+import { ClusterKeeper } from '../servers/start/processes/cluster-keeper.ts';
 import { RunFolder } from '../store/run-folder.ts';
 import { StoreError } from '../store/store-error.ts';
 import { endWithParent } from './end-with-parent.ts';
@@ -31,17 +31,24 @@ export function workForParent(): void {
   let stopping = false;
   let finishing: FinishReason | undefined;
   let tasks = 0;
+  let isIdle = true;
+  const keeper = new ClusterKeeper();
   const work = async (task: WorkerTask): Promise<void> => {
     stopping = false;
     finishing = undefined;
+    isIdle = false;
     if (++tasks === 2) optimiseLate();
     const message = await perform(task, {
       stopping: () => stopping || !process.connected,
       finishing: () => finishing,
+      keeper,
     });
+    isIdle = true;
     if (process.connected) process.send?.(message);
+    else await keeper.close();
   };
   endWithParent(GRACE_MS);
+  process.on('disconnect', () => isIdle && keeper.close());
   for (const signal of GROUP_SIGNALS) process.on(signal, () => {});
   process.on('message', (message: ToWorker) => {
     if (message === 'stop') stopping = true;
@@ -51,8 +58,8 @@ export function workForParent(): void {
   });
 }
 
-/** The parent's requests to end the current task. */
-type Requests = Required<Pick<RunControl, 'stopping' | 'finishing'>>;
+/** The parent's requests to end the current task, and the cluster of the previous one. */
+type Requests = Required<Pick<NodeRunRequest, 'stopping' | 'finishing' | 'keeper'>>;
 
 async function perform(task: WorkerTask, requests: Requests): Promise<FromWorker> {
   try {

@@ -67,6 +67,8 @@ export class MockPd {
         return [200, { ...region(2, this.firstRegion), epoch: { version: this.epoch } }];
       case 'GET /config/replicate':
         return [200, { 'max-replicas': this.maxReplicas }];
+      case 'GET /config/schedule':
+        return [200, { 'leader-schedule-limit': 4, 'max-snapshot-count': 64 }];
       case 'GET /regions/sibling/2':
         return [200, { count: 2, regions: [NO_REGION, region(8, [2, 3, 4])] }];
       case 'GET /stores':

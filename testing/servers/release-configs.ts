@@ -42,6 +42,7 @@ const KEYS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
       'pd-heartbeat-tick-interval pd-store-heartbeat-tick-interval',
     coprocessor: 'region-split-size region-split-keys region-max-size region-max-keys',
     gc: 'enable-compaction-filter',
+    'resolved-ts': 'advance-ts-interval',
   },
   tidb: {
     '': 'socket temp-dir tmp-storage-path tmp-storage-quota enable-telemetry split-table',

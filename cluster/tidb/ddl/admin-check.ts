@@ -20,13 +20,16 @@ import { eachChunk, eachRow } from './table-rows.ts';
 export function* checkTables(session: StatementSession, names: readonly TableName[]): Wait<void> {
   const { storage, shared } = session.node.parts;
   for (const { schema, name } of names) {
-    const table = shared.schema.table(schema ?? session.database, name);
-    yield* inOwnTransaction(storage, (txn) => checkTable(txn, table));
+    const find = (): TableInfo => shared.schema.table(schema ?? session.database, name);
+    const table = find();
+    yield* inOwnTransaction(storage, (txn) => checkTable(txn, table, find()));
   }
 }
 
-function* checkTable(txn: Transaction, table: TableInfo): Wait<void> {
-  const sums = table.indexes.map((index) => ({
+/** @param now the table once the timestamp has arrived; an index may have been dropped by then */
+function* checkTable(txn: Transaction, table: TableInfo, now: TableInfo): Wait<void> {
+  const kept = table.indexes.filter(({ id }) => now.indexes.some((index) => index.id === id));
+  const sums = kept.map((index) => ({
     index,
     expected: new Checksum(),
     found: new Checksum(),

@@ -58,7 +58,18 @@ export function* addIndex(
   const table = indexed(session, name, definition);
   const index = table.indexes.at(-1) as IndexInfo;
   const { storage, shared, process } = session.node.parts;
+  // A backfill that fails may still commit its entries, so their id is used up now.
+  shared.schema.put({ ...existing(session, name), nextIndexId: table.nextIndexId });
   yield* storage.splitRegions([index.space.prefix]);
+  yield* shared.schema.fence.build(process, table.id, fillAndPublish(session, table, index));
+}
+
+function* fillAndPublish(
+  { node }: StatementSession,
+  table: TableInfo,
+  index: IndexInfo,
+): Wait<void> {
+  const { storage, shared, process } = node.parts;
   yield* inOwnTransaction(storage, (txn) => backfill(txn, table, index, process));
   const filled = { ...index, filledTs: yield* storage.currentTs() };
   shared.schema.put({ ...table, indexes: table.indexes.with(-1, filled) });

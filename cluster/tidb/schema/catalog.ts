@@ -30,6 +30,7 @@ import type {
   TableName,
 } from '../sql/ast/ast.ts';
 import { IdCounters } from './auto-ids.ts';
+import { BackfillFence } from './backfill-fence.ts';
 import type { SqlType } from './catalog-type.ts';
 import { checkName } from './check-name.ts';
 import type { Partitioning } from './partitions.ts';
@@ -218,6 +219,9 @@ export class SchemaStore {
   readonly views = new Views();
   /** Ids of tables that were rewritten or truncated. */
   readonly retired = new Set<number>();
+  readonly fence = new BackfillFence();
+  /** The latest version with an index that has been dropped since. */
+  droppedIndexVersion = 0;
 
   /** @param collation of the databases that exist from the start */
   constructor(private readonly collation = DEFAULT_COLLATION) {
@@ -309,6 +313,8 @@ export class SchemaStore {
 
   /** Adds or replaces a table. Throws 1049. */
   put(table: TableInfo): void {
+    const before = this.find(table.database, table.name)?.indexes.length ?? 0;
+    if (table.indexes.length < before) this.droppedIndexVersion = this.currentVersion;
     this.tables(table.database).set(table.name.toLowerCase(), table);
     this.unsupported.forget(table.database, table.name);
     this.currentVersion++;

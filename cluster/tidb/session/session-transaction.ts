@@ -6,6 +6,7 @@ import type { TxnInfo } from '../../shared/session.ts';
 import { MAX_TS } from '../../shared/timestamp.ts';
 import type { Process, Wait } from '../../sim/index.ts';
 import { MysqlTransaction, type RowLockTable } from '../mysql/index.ts';
+import { schemaChanged } from '../schema/backfill-fence.ts';
 import type { SchemaStore } from '../schema/catalog.ts';
 import type { SessionVariables } from '../settings/session-variables.ts';
 import type { Savepoint } from '../sql/index.ts';
@@ -46,6 +47,8 @@ export class SessionTransaction {
   private transient: Transaction | undefined = undefined;
   /** The open transaction is a read-only stale read. */
   private isStaleRead = false;
+  /** See `BackfillFence`. Undefined before the current transaction's first write. */
+  private firstWriteEpoch: number | undefined = undefined;
   /** Savepoints of the open transaction, oldest first. */
   private savepoints: { readonly name: string; readonly checkpoint: number }[] = [];
   /** The transaction's statements so far, oldest first. */
@@ -156,6 +159,8 @@ export class SessionTransaction {
    * read transaction.
    */
   run<T>(reads: boolean, statement: (txn: Transaction) => Wait<T>): Wait<T> {
+    if (this.open?.dirty !== true) this.firstWriteEpoch = undefined;
+    if (!reads) this.firstWriteEpoch ??= this.dependencies.schema.fence.epoch;
     if (this.open === undefined) {
       const { autocommits } = this.dependencies.variables.settings;
       return autocommits ? this.runAutocommit(reads, statement) : this.beginAndRun(statement);
@@ -283,13 +288,21 @@ export class SessionTransaction {
   }
 
   private commitInStores(txn: Transaction): Wait<void> {
-    const { storage, schema, bugs, variables, interruption } = this.dependencies;
-    checkSchema(txn, schema);
+    const { storage, schema, bugs, variables, interruption, process } = this.dependencies;
+    const tables = new Set<number>();
+    for (const { key } of txn.buffer.all()) tables.add(key.space.tableId);
+    checkSchema(
+      txn,
+      tables,
+      schema,
+      bugs.has('sql.backfillMissesWrites') ? undefined : this.firstWriteEpoch,
+    );
     if (txn.dirty) this.lastWriter = txn;
     const { asyncCommit, onePc } = variables.settings;
     const protocols = { asyncCommit, onePc, interruption };
     if (bugs.has('txn.blindAutoRetry')) return commitBlindly(storage, txn, protocols);
-    return txn.commit(protocols);
+    const commit = txn.commit(protocols);
+    return tables.size === 0 ? commit : schema.fence.commit({ process, tables }, commit);
   }
 }
 
@@ -322,15 +335,18 @@ function readOnlyError(): SqlError {
 }
 
 /** Throws 8028 if the transaction wrote to a table that has since been altered. */
-function checkSchema(txn: Transaction, { retired }: SchemaStore): void {
-  let isChanged = false;
-  for (const { key } of txn.buffer.all()) isChanged ||= retired.has(key.space.tableId);
+function checkSchema(
+  txn: Transaction,
+  tables: ReadonlySet<number>,
+  { retired, fence }: SchemaStore,
+  firstWriteEpoch: number | undefined,
+): void {
+  const isChanged = [...tables].some(
+    (table) =>
+      retired.has(table) ||
+      (firstWriteEpoch !== undefined && fence.refuses(table, firstWriteEpoch)),
+  );
   if (!isChanged) return;
   txn.rollback();
-  throw new SqlError(
-    ER.INFO_SCHEMA_CHANGED,
-    'Information schema is changed during the execution of the statement(for example, table ' +
-      'definition may be updated by other DDL ran in parallel). If you see this error often, try ' +
-      'increasing `tidb_max_delta_schema_count`. [try again later]',
-  );
+  throw schemaChanged();
 }

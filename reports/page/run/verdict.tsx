@@ -4,6 +4,7 @@ import { githubNoteOfRun } from '../../ci/github.ts';
 import { isKnownIssue, KNOWN_ISSUE, panickedStatement, panicLine } from '../../panics.ts';
 import { rowsOfRun } from '../../result-rows.ts';
 import { hasVirtualClock } from '../../run-clock.ts';
+import { warningsOf } from '../../run-warnings.ts';
 import { earlyEndOf, pendingTrace, standingOf } from '../../standing.ts';
 import { targetName } from '../../target-name.ts';
 import { faultsAround } from '../../text/plan-outcome.ts';
@@ -64,7 +65,7 @@ export function Verdict({ report, view, shrunk }: Run): JSX.Element {
           </p>
         )}
         <p id="early-end">{earlyEndOf(report)}</p>
-        {summary.servers?.shortfalls.map((text) => (
+        {warningsOf(summary).map((text) => (
           <p key={text} class="shortfall">
             <b>Warning:</b> {text}.
           </p>

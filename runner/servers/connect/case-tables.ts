@@ -1,6 +1,7 @@
 import type { Session } from '../../../cluster/shared/session.ts';
 import { rangeOfTable } from '../observe/cluster/workload-regions.ts';
 import type { HexRange } from './pd-api.ts';
+import { rowsOrNone } from './server-queries.ts';
 import { OWNER_TABLE } from './test-database.ts';
 
 export interface CaseTable {
@@ -17,6 +18,15 @@ export async function tablesOfCase(session: Session): Promise<CaseTable[]> {
     name: String(name),
     range: rangeOfTable(BigInt(String(id))),
   }));
+}
+
+/** Each partition has an id and a range of its own. */
+export async function partitionRanges(session: Session): Promise<HexRange[]> {
+  const rows = await rowsOrNone(
+    session,
+    'SELECT tidb_partition_id FROM information_schema.partitions WHERE table_schema = DATABASE()',
+  );
+  return rows.flatMap(([id]) => (id ? [rangeOfTable(BigInt(String(id)))] : []));
 }
 
 export function quoted(name: string): string {

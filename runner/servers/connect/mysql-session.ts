@@ -14,6 +14,7 @@ import { type Datum, type Parameter, toInt } from '../../../cluster/shared/datum
 import { ConnectionLost, SqlError } from '../../../cluster/shared/errors.ts';
 import type { QueryResult, Session } from '../../../cluster/shared/session.ts';
 import { parseDecimal } from '../../../cluster/tidb/language.ts';
+import { bound } from './parameters.ts';
 import { RawCommands, STATUS } from './raw-commands.ts';
 import { startTimeout } from './timeout.ts';
 
@@ -30,8 +31,8 @@ export interface RowSink {
   row(values: readonly (Buffer | null)[]): void;
 }
 
-/** mysql2 allocates its cache of prepared statements in advance: 0.5 MB for each connection. */
-const CONNECTION_DEFAULTS = { multipleStatements: true, maxPreparedStatements: 1 };
+/** mysql2 allocates its cache of prepared statements in advance, by default 0.5 MB of it. */
+const CONNECTION_DEFAULTS = { multipleStatements: true, maxPreparedStatements: 128 };
 
 /** A mysql2 connection as a session of a case. */
 export class MysqlSession implements Session {
@@ -81,13 +82,17 @@ export class MysqlSession implements Session {
     });
   }
 
-  execute(sql: string, params: readonly Parameter[] = []): Promise<QueryResult> {
-    if (params.length > 0) throw new Error('this session does not support parameters');
-    return this.executeWithin(sql, this.timeout);
+  /** With parameters, even none, it is a prepared statement that the connection keeps. */
+  execute(sql: string, params?: readonly Parameter[]): Promise<QueryResult> {
+    return this.executeWithin(sql, this.timeout, params);
   }
 
   /** @param timeoutMs undefined: no limit */
-  executeWithin(sql: string, timeoutMs: number | undefined): Promise<QueryResult> {
+  executeWithin(
+    sql: string,
+    timeoutMs: number | undefined,
+    params?: readonly Parameter[],
+  ): Promise<QueryResult> {
     if (this.isClosed) return Promise.reject(new ConnectionLost('MySQL server has gone away'));
     return new Promise((resolve, reject) => {
       this.abandon = reject;
@@ -99,17 +104,26 @@ export class MysqlSession implements Session {
         ? startTimeout(timeoutMs, timeOut, { ref: false })
         : undefined;
       const options = { sql, rowsAsArray: true, typeCast };
-      this.connection.query(options, (error: QueryError | null, result, fields) => {
+      const onResponse = (
+        error: QueryError | null,
+        result: unknown,
+        fields: FieldPacket[],
+      ): void => {
         cancelTimeout?.();
         const status = (result as Partial<ResultSetHeader> | undefined)?.serverStatus;
         if (error !== null) this.isInTransaction = undefined;
         else if (status !== undefined)
           this.isInTransaction = (status & STATUS.IN_TRANSACTION) !== 0;
-        if (error === null) return resolve(resultOf(result, fields));
+        if (error === null) {
+          resolve(resultOf(result, fields));
+          return;
+        }
         const failure = failureOf(error);
         if (failure instanceof ConnectionLost) this.close();
         reject(failure);
-      });
+      };
+      if (params === undefined) this.connection.query(options, onResponse);
+      else this.connection.execute({ ...options, ...EXACT_BINARY }, params.map(bound), onResponse);
     });
   }
 
@@ -195,6 +209,8 @@ function failureOf(error: QueryError & { readonly sqlMessage?: string }): Error 
 
 const INTEGERS = ['TINY', 'SHORT', 'INT24', 'LONG', 'LONGLONG', 'YEAR'];
 
+const BINARY_TYPES = [...INTEGERS, 'FLOAT', 'DOUBLE', 'DATE', 'TIME', 'DATETIME', 'TIMESTAMP'];
+
 interface Field {
   readonly type: string;
   string(): string | null;
@@ -210,6 +226,17 @@ function typeCast(field: Field): Datum {
   if (field.type === 'NEWDECIMAL') return parseDecimal(text);
   return field.type === 'DOUBLE' ? { kind: 'real', value: Number(text) } : text;
 }
+
+/** The same for the binary protocol, whose numbers are no text. */
+const EXACT_BINARY = {
+  supportBigNumbers: true,
+  dateStrings: true,
+  typeCast(field: Field, decode: () => unknown): Datum {
+    if (!BINARY_TYPES.includes(field.type)) return typeCast(field);
+    const value = decode();
+    return typeCast({ ...field, string: () => (value === null ? null : String(value)) });
+  },
+};
 
 /** The result of the last statement of a multi-statement query. */
 function resultOf(result: unknown, fields: FieldPacket[]): QueryResult {

@@ -1,5 +1,6 @@
 import { connect, isIP, type Socket } from 'node:net';
 import { STATEMENT_LIMIT_US } from '../../../cases/pressure/case-query.ts';
+import type { Parameter } from '../../../cluster/shared/datum.ts';
 import { ConnectionLost, SqlError } from '../../../cluster/shared/errors.ts';
 import type { QueryResult, Session, SessionSource } from '../../../cluster/shared/session.ts';
 import type { Address, ServerAddress } from '../../settings/address.ts';
@@ -77,11 +78,11 @@ export class MysqlSource implements SessionSource {
     };
     // A connection that was being opened when the run ended would keep the process alive.
     if (this.isClosed) close();
-    const execute = async (sql: string): Promise<QueryResult> => {
-      if (database === undefined) return opened.execute(sql);
+    const execute = async (sql: string, params?: readonly Parameter[]): Promise<QueryResult> => {
+      if (database === undefined) return opened.execute(sql, params);
       if (this.scanProgress && SCANS_TABLE.test(sql))
         return whileProgressing(sql, opened.executeWithin(sql, undefined), this.scanProgress);
-      return opened.execute(withMarks(sql, database)).catch((error: unknown) => {
+      return opened.execute(withMarks(sql, database), params).catch((error: unknown) => {
         // After a failover, the host name resolves to another server.
         if (error instanceof SqlError && READ_ONLY.has(error.code)) close();
         throw error;

@@ -204,6 +204,14 @@ export class PdApi {
     await this.request('DELETE', `/store/${id}`);
   }
 
+  /** Such as `leader-schedule-limit`. */
+  async scheduleLimits(): Promise<Record<string, number>> {
+    const config = await this.request<Record<string, number>>('GET', '/config/schedule');
+    return Object.fromEntries(
+      Object.entries(config).filter(([name]) => name.endsWith('-schedule-limit')),
+    );
+  }
+
   /** As `pd-ctl config set` does. */
   async configure(values: Readonly<Record<string, number>>): Promise<void> {
     await this.request('POST', '/config', values);

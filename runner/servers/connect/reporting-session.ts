@@ -2,11 +2,13 @@ import type { ResultDigest } from '../../../cases/pressure/result-digest.ts';
 import { failureText, isRejection } from '../../../cases/responses.ts';
 import { alarmOfError } from '../../../checker/contract/alarms.ts';
 import { UNATTRIBUTED } from '../../../checker/contract/execution.ts';
+import type { Parameter } from '../../../cluster/shared/datum.ts';
 import { ConnectionLost } from '../../../cluster/shared/errors.ts';
 import { type FailedRequest, mayCommit } from '../../../cluster/shared/failed-request.ts';
 import type { QueryResult } from '../../../cluster/shared/session.ts';
 import type { ClientReports } from '../../phases/client-reports.ts';
 import type { RealSession } from './mysql-source.ts';
+import { withValues } from './parameters.ts';
 
 /** One SQL server of a run. */
 export interface SqlNode {
@@ -48,8 +50,8 @@ export class ReportingSession implements RealSession {
     }
   }
 
-  execute(sql: string): Promise<QueryResult> {
-    return this.request(sql, () => this.session.execute(sql));
+  execute(sql: string, params?: readonly Parameter[]): Promise<QueryResult> {
+    return this.request(withValues(sql, params), () => this.session.execute(sql, params));
   }
 
   executeUntimed(sql: string): Promise<QueryResult> {

@@ -10,6 +10,8 @@ const MYSQL_MAX_CONNECTIONS = 151;
 /** Settings of the ledger that only TiDB supports. */
 export const TIDB_ONLY = [
   'txnMode',
+  'txnStyles',
+  'tableFeatures',
   'primaryKey',
   'verifyFrom',
   'followerRead',
@@ -78,6 +80,11 @@ async function textOf(session: Session, sql: string): Promise<string> {
     if (error instanceof SqlError) return '';
     throw error;
   }
+}
+
+/** Such as `v8.5.0`; undefined for a build without a version, and for another database. */
+export function releaseOf({ name }: ServerVersion): string | undefined {
+  return /^TiDB (v?\d.*)/.exec(name)?.[1];
 }
 
 /** Throws a `UsageError` for MySQL and MariaDB. */

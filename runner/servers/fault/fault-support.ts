@@ -27,6 +27,8 @@ const NO_PACKETS =
 const NO_DISK = 'Wavetank does not control their disks';
 const VIA_PD = 'only PD can do this: use pd-ctl';
 const BY_PD = { process: VIA_PD, command: VIA_PD, chaosMesh: VIA_PD, pd: true } as const;
+/** The run carries it out through SQL, on any TiDB. */
+const BY_CLIENT = 'it needs TiDB, and a case that is running';
 const FIXED_SERVERS = 'the file has a fixed list of servers';
 const IN_SIMULATION = 'only a simulated application has instances';
 const ON_INSTANCE = {
@@ -108,6 +110,12 @@ export const FAULT_SUPPORT = {
     command: FIXED_SERVERS,
     chaosMesh: 'only TiDB Operator can do this: change the replicas of the cluster',
     sample: { count: 1 },
+  },
+  schema_change: {
+    process: BY_CLIENT,
+    command: BY_CLIENT,
+    chaosMesh: BY_CLIENT,
+    sample: { change: 'add-index' },
   },
   point: { process: true, command: NO_POINTS, chaosMesh: NO_POINTS, sample: { percent: 10 } },
   cut: ON_INSTANCE,

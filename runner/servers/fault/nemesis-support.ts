@@ -1,11 +1,11 @@
 import type { PlannedFault } from '../../../nemesis/fault.ts';
 import { findNemesis } from '../../../nemesis/index.ts';
 import type { FaultPlan } from '../../../nemesis/plan.ts';
-import { nodesOfKind } from '../../../nemesis/targets.ts';
+import { ANY_SIZE, nodesOfKind } from '../../../nemesis/targets.ts';
 import { decidePlan } from '../../settings/decide-plan.ts';
 import { DEFAULTS } from '../../settings/defaults.ts';
 import { type RunOptions, topologyFor } from '../../settings/options.ts';
-import type { RealTarget } from '../real-target.ts';
+import { besidesSchema, type RealTarget } from '../real-target.ts';
 import { FAULT_SUPPORT, isSupportedBy, simulatedOnly } from './fault-support.ts';
 
 const NO_TARGET = 'it has no target among these servers';
@@ -17,7 +17,7 @@ const NO_TARGET = 'it has no target among these servers';
  */
 export function nemesisProblem(
   name: string,
-  { problemWith = onKubernetes }: RealTarget,
+  { problemWith = besidesSchema(ANY_SIZE.nodes, onKubernetes) }: RealTarget,
   options: RunOptions,
 ): string | undefined {
   const { leastPd = 0 } = findNemesis(name) ?? {};

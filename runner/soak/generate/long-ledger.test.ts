@@ -66,9 +66,14 @@ describe('1,000 six-hour ledger seeds', () => {
     }
   });
 
-  test('use all nemeses but those with long outages', () => {
+  test('use all nemeses but those with long outages, and keep their table', () => {
     const used = new Set(runs.flatMap(({ nemeses }) => nemeses));
-    expect(NAMES.filter((name) => !used.has(name))).toEqual(['bridge', 'storm', 'long_waits']);
+    expect(NAMES.filter((name) => !used.has(name))).toEqual([
+      'bridge',
+      'storm',
+      'long_waits',
+      'schema_changes',
+    ]);
   });
 
   test('never verify by a stale read, which cannot be split once it is cancelled', () => {

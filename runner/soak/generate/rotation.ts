@@ -15,12 +15,12 @@ const TURNS: readonly CaseName[] = [
 ];
 
 /**
- * A local cluster completes about 15 seeds an hour, so the first few must differ most: inserts,
- * contended updates, memory control, isolation and constraints.
+ * A local cluster completes about 12 seeds an hour, so the first few must differ most: inserts,
+ * contended updates, single statements, isolation, memory control and constraints.
  */
 // biome-ignore format: a word list is easier to scan in rows
 const LOCAL_TURNS: readonly CaseName[] = [
-  'register', 'ledger', 'bank', 'memory', 'list-append', 'ledger', 'generated-sql',
+  'pbank', 'ledger', 'bank', 'register', 'list-append', 'memory', 'ledger', 'generated-sql',
 ];
 
 const NAMES = Object.keys(CASES) as CaseName[];

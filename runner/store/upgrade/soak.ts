@@ -3,6 +3,7 @@
  * Only the meaning of its flags is kept here, so that `--folder` still recognises it.
  */
 
+import { SECOND_US } from '../../../base/time-units.ts';
 import type { Headline } from '../../../reports/model/run-summary.ts';
 
 /** The fields of a soak's generator that differ between releases. */
@@ -11,6 +12,8 @@ interface StoredSwarm {
   readonly allowsMix?: true;
   readonly notInMix?: readonly string[];
   readonly product?: string;
+  readonly version?: string;
+  readonly runTime: { readonly fromUs: number; readonly toUs: number };
   readonly draws?: number;
 }
 
@@ -23,6 +26,7 @@ const NEMESIS_VERSIONS: Readonly<Record<string, number>> = {
   fault_points: 3,
   fault_sequences: 4,
   long_waits: 6,
+  schema_changes: 7,
 };
 
 /** The plan that the release of `stored` would have made of the flags that gave `plan`. */
@@ -30,12 +34,13 @@ export function asStored<Plan extends { readonly swarm: StoredSwarm }>(
   plan: Plan,
   { swarm: stored }: Plan,
 ): Plan {
-  const current = withStoredSupport(plan.swarm, stored);
+  const current = withStoredServers(withStoredSupport(plan.swarm, stored), stored);
   const { draws } = stored;
   // Release 0.4.0 used no `mix` if a nemesis was excluded.
   const lacksMix = current.notInMix !== undefined && stored.allowsMix === undefined;
   if (draws === current.draws && !lacksMix) return { ...plan, swarm: current };
-  const { draws: _, allowsMix: __, notInMix: ___, ...swarm } = current;
+  const { draws: _, allowsMix: __, notInMix: ___, ...unmixed } = current;
+  const swarm = draws === 6 && !lacksMix ? current : unmixed;
   const nemeses = swarm.nemeses.filter((name) => (NEMESIS_VERSIONS[name] ?? 1) <= (draws ?? 1));
   return { ...plan, swarm: { ...swarm, nemeses, ...(draws === undefined ? {} : { draws }) } };
 }
@@ -44,6 +49,17 @@ export function asStored<Plan extends { readonly swarm: StoredSwarm }>(
 function withStoredSupport(swarm: StoredSwarm, stored: StoredSwarm): StoredSwarm {
   if (stored.product === undefined || stored.allowsMix) return swarm;
   return { ...swarm, nemeses: swarm.nemeses.filter((name) => stored.nemeses.includes(name)) };
+}
+
+/** Release 0.5.0 stored no version, and its shortest local seed was of two minutes, not four. */
+function withStoredServers(current: StoredSwarm, stored: StoredSwarm): StoredSwarm {
+  if (stored.product === undefined || stored.draws === current.draws) return current;
+  const { version: _, ...swarm } = current;
+  const hasOldDefault =
+    stored.runTime.fromUs === 120 * SECOND_US && swarm.runTime.fromUs === 240 * SECOND_US;
+  return hasOldDefault
+    ? { ...swarm, runTime: { ...swarm.runTime, fromUs: stored.runTime.fromUs } }
+    : swarm;
 }
 
 /** Undefined if it is today's. Release 0.1.0 had no soak of all cases. */

@@ -20,7 +20,7 @@ type Terms = ReturnType<typeof termsOf>;
 
 /** The fault points of all started TiDB nodes. Their firings are the events of a real cluster. */
 export class ServerPoints {
-  readonly interruptions = new InterruptionCounter();
+  interruptions = new InterruptionCounter();
   listener: EventListener | undefined = undefined;
   private readonly active = new Set<Terms>();
   private readonly firings = new Map<string, number>();

@@ -4,7 +4,7 @@ import type { Session } from '../../../../cluster/shared/session.ts';
 import type { PlannedFault } from '../../../../nemesis/fault.ts';
 import type { ArmedFault } from '../../../../nemesis/inject/index.ts';
 import type { ClusterSample, ServersSummary } from '../../../../reports/model/real-cluster.ts';
-import { tablesOfCase } from '../../connect/case-tables.ts';
+import { partitionRanges, tablesOfCase } from '../../connect/case-tables.ts';
 import type { HexRange, PdRegion } from '../../connect/pd-api.ts';
 import type { RealWorld } from '../../real-world.ts';
 import { RegionJournal } from '../timestamps/region-journal.ts';
@@ -125,7 +125,7 @@ export class ClusterWatch {
     if (this.isFrozen) return;
     const session = await this.world.source.connect(this.node++);
     try {
-      if (this.splitters === undefined) await this.findTables(session);
+      await this.findTables(session);
       await session.execute(`SET tidb_wait_split_region_timeout = ${(2 * SPLIT_US) / SECOND_US}`);
       for (const splitter of this.splitters ?? []) await splitter.ensureSplit(session);
       this.splitFailure = undefined;
@@ -136,8 +136,9 @@ export class ClusterWatch {
 
   private async findTables(session: Session): Promise<void> {
     const tables = await tablesOfCase(session);
-    this.ranges = tables.map(({ range }) => range);
+    // A change of partitions gives a table other ids.
+    this.ranges = [...tables.map(({ range }) => range), ...(await partitionRanges(session))];
     const parts = Math.min(PARTS.most, Math.max(PARTS.least, this.stores.size));
-    if (this.splits) this.splitters = tables.map(({ name }) => new TableSplitter(name, parts));
+    if (this.splits) this.splitters ??= tables.map(({ name }) => new TableSplitter(name, parts));
   }
 }

@@ -4,6 +4,7 @@
  */
 
 import { groupBy } from '../../../../base/group-by.ts';
+import { ADDED_PREFIX } from '../../../../cases/schema-changes/changes.ts';
 import type { Session } from '../../../../cluster/shared/session.ts';
 import { quoted } from '../../connect/case-tables.ts';
 
@@ -42,6 +43,8 @@ export class TableSplitter {
     );
     const keys = new Map([['', ['_tidb_rowid']]]);
     for (const [name, columns] of groupBy(rows, ([key]) => String(key))) {
+      // It is dropped again soon.
+      if (name.startsWith(ADDED_PREFIX)) continue;
       const clause = columns[0][2] === 'YES' ? '' : `INDEX ${quoted(name)} `;
       keys.set(
         clause,

@@ -4,8 +4,10 @@ import { endingOf, examineSession, withExcuse } from '../../../../cases/pressure
 import type { ResultDigest } from '../../../../cases/pressure/result-digest.ts';
 import { NO_RESPONSE } from '../../../../checker/causes/symptoms.ts';
 import type { ExecutionRecord } from '../../../../checker/contract/execution.ts';
+import type { Parameter } from '../../../../cluster/shared/datum.ts';
 import { mayCommit } from '../../../../cluster/shared/failed-request.ts';
 import type { QueryResult } from '../../../../cluster/shared/session.ts';
+import { withValues } from '../../connect/parameters.ts';
 import { ReportingSession, type SqlNode } from '../../connect/reporting-session.ts';
 import type { NodeObserver } from './node-observer.ts';
 import { RealConnection } from './real-connection.ts';
@@ -51,12 +53,13 @@ export class ContractSession implements PressureSession {
     }
   }
 
-  async execute(sql: string): Promise<QueryResult> {
+  async execute(text: string, params?: readonly Parameter[]): Promise<QueryResult> {
+    const sql = withValues(text, params);
     const { session, steps } = this;
     try {
       const result = await (this.observed.isMeasuring
         ? session.executeUntimed(sql)
-        : this.watch(sql));
+        : this.watch(sql, () => session.execute(text, params)));
       steps.succeeded(sql);
       return result;
     } catch (error) {
@@ -77,14 +80,14 @@ export class ContractSession implements PressureSession {
     session.close();
   }
 
-  private async watch(sql: string): Promise<QueryResult> {
+  private async watch(sql: string, send: () => Promise<QueryResult>): Promise<QueryResult> {
     const { session, steps } = this;
-    if (!this.makesRecords || session.isClosed) return session.execute(sql);
+    if (!this.makesRecords || session.isClosed) return send();
     const fromUs = this.observed.nowUs();
     const wasInTransaction = session.isInTransaction() === true;
     this.running = sql;
     try {
-      const result = await session.execute(sql);
+      const result = await send();
       this.running = undefined;
       if (steps.isUnderPressure && KEEPS_TRANSACTION.test(sql))
         await this.observer.attributeSpill(() => ({ ...steps.recordOf(sql), ending: 'completed' }));

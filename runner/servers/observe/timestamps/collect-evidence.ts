@@ -35,6 +35,7 @@ export function transactionsOf(
       startTs,
       commitTs,
       protocol: info?.protocol,
+      styles: party.styles,
       statements,
     };
   });

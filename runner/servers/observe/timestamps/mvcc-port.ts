@@ -35,7 +35,8 @@ export interface TidbAccess {
 
 /** Reads the versions and the lock of a key from a status port. That resolves no lock. */
 export class MvccPort {
-  private readonly isClustered = new Map<string, boolean>();
+  /** By table. A failure clears them, because it may come from a change of partitions. */
+  private readonly definitions = new Map<string, string>();
   private failures = 0;
 
   constructor(private readonly tidb: TidbAccess) {}
@@ -48,9 +49,9 @@ export class MvccPort {
       .join('&');
     // The key of a unique index does not contain the handle, so any will do.
     if (!(await this.hasClusteredKey(row)))
-      return this.get(`PRIMARY of ${nameOf(row)}`, 'index', `${row.table}/PRIMARY/0?${query}`);
+      return this.get(`PRIMARY of ${nameOf(row)}`, 'index', row, `/PRIMARY/0?${query}`);
     const handle = columns.length === 1 ? `/${columns[0]?.[1]}` : `?${query}`;
-    return this.get(nameOf(row), 'key', row.table + handle);
+    return this.get(nameOf(row), 'key', row, handle);
   }
 
   /** The row of a nonclustered table, if it exists. */
@@ -61,18 +62,37 @@ export class MvccPort {
     );
     const sql = `SELECT _tidb_rowid FROM ${row.table} WHERE ${conditions.join(' AND ')}`;
     const id = (await this.tidb.query(sql)).rows[0]?.[0];
-    return id === undefined ? undefined : this.get(nameOf(row), 'key', `${row.table}/${id}`);
+    return id === undefined ? undefined : this.get(nameOf(row), 'key', row, `/${id}`);
   }
 
-  private async hasClusteredKey({ table }: RowAddress): Promise<boolean> {
-    if (!this.isClustered.has(table)) {
-      const { rows } = await this.tidb.query(`SHOW CREATE TABLE ${table}`);
-      this.isClustered.set(table, !String(rows[0]?.[1]).includes('NONCLUSTERED'));
-    }
-    return this.isClustered.get(table) === true;
+  private async hasClusteredKey(row: RowAddress): Promise<boolean> {
+    return !(await this.definitionOf(row)).includes('NONCLUSTERED');
   }
 
-  private async get(name: string, kind: 'key' | 'index', path: string): Promise<StoredKey> {
+  private async definitionOf({ table }: RowAddress): Promise<string> {
+    const definition =
+      this.definitions.get(table) ??
+      String((await this.tidb.query(`SHOW CREATE TABLE ${table}`)).rows[0]?.[1]);
+    this.definitions.set(table, definition);
+    return definition;
+  }
+
+  /** `bank`, or `bank(p1)`. A case's table is hashed on the last column of its primary key. */
+  private async partitionOf(row: RowAddress): Promise<string> {
+    const count = /PARTITIONS (\d+)/.exec(await this.definitionOf(row))?.[1];
+    if (count === undefined) return row.table;
+    // Another number of partitions gives no error, only the wrong one.
+    this.definitions.delete(row.table);
+    return `${row.table}(p${BigInt(Object.values(row.primaryKey).at(-1) ?? 0) % BigInt(count)})`;
+  }
+
+  private async get(
+    name: string,
+    kind: 'key' | 'index',
+    row: RowAddress,
+    key: string,
+  ): Promise<StoredKey> {
+    const path = (await this.partitionOf(row)) + key;
     const { statusAddresses, database, hasEmbeddedStore } = this.tidb;
     const address = statusAddresses[this.failures % statusAddresses.length];
     if (address === undefined) throw new Error('no status port is known; pass --status-address');
@@ -83,6 +103,7 @@ export class MvccPort {
       return parseKey(name, body.toString(), hasEmbeddedStore ? EMBEDDED_KINDS : KINDS);
     } catch (error) {
       this.failures++;
+      this.definitions.clear();
       throw error;
     }
   }

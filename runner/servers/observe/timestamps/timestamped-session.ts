@@ -4,6 +4,7 @@ import type { Parameter } from '../../../../cluster/shared/datum.ts';
 import { SqlError } from '../../../../cluster/shared/errors.ts';
 import type { QueryResult, Session, TxnInfo } from '../../../../cluster/shared/session.ts';
 import type { ServerStatement } from '../../../../rules/server-evidence.ts';
+import { withValues } from '../../connect/parameters.ts';
 import {
   resultText,
   type SentTransaction,
@@ -34,11 +35,12 @@ export class TimestampedSession extends WrappedSession {
     return this.latest?.info;
   }
 
-  override async execute(sql: string, params?: readonly Parameter[]): Promise<QueryResult> {
+  override async execute(text: string, params?: readonly Parameter[]): Promise<QueryResult> {
+    const sql = withValues(text, params);
     const fromUs = this.journal.nowUs();
     const begins = BEGINS.test(sql);
     if (begins) this.latest = undefined;
-    const result = await super.execute(sql, params).catch((error: unknown) => {
+    const result = await super.execute(text, params).catch((error: unknown) => {
       this.note(sql, fromUs, error instanceof SqlError ? 'error' : 'lost', failureText(error));
       throw error;
     });

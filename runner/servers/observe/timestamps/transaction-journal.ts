@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { counted } from '../../../../base/counted.ts';
 import type { QueryResult, TxnInfo } from '../../../../cluster/shared/session.ts';
+import { datumText } from '../../../../cluster/wire/rows.ts';
 import type { ServerStatement } from '../../../../rules/server-evidence.ts';
 
 const TRANSACTIONS_KEPT = 32_768;
@@ -36,7 +37,9 @@ export function resultText({ columns, rows, affectedRows }: QueryResult): string
   if (columns.length === 0) return affectedRows === 0 ? 'ok' : counted(affectedRows, 'row');
   if (rows.length === 0 || rows.length > ROWS_COMPARED) return counted(rows.length, 'row');
   const text = rows
-    .map((row) => `(${row.map(String).join(', ')})`)
+    .map(
+      (row) => `(${row.map((value) => (value === null ? 'null' : datumText(value))).join(', ')})`,
+    )
     .sort()
     .join(' ');
   if (text.length <= RESULT_CHARS) return text;

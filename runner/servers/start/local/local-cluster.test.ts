@@ -354,13 +354,14 @@ test('the first seeds of a soak test transactions under the mix, and memory with
     product: 'TiDB',
     allowsMix: true,
   };
-  const runs = ['1', '2', '3', '4'].map((seed) =>
+  const runs = ['1', '2', '3', '4', '5'].map((seed) =>
     optionsOfSeed(seed, { case: ALL_CASES, swarm, checkDeterminism: false }),
   );
   expect(runs.map((run) => [run.case, ...run.nemeses])).toEqual([
     ['ledger', 'mix'],
     ['bank', 'mix'],
-    ['memory'],
+    ['register', 'mix'],
     ['list-append', 'mix'],
+    ['memory'],
   ]);
 });

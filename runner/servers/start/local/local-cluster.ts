@@ -4,6 +4,7 @@ import { UsageError } from '../../../../base/usage-error.ts';
 import { capabilitiesOf } from '../../../../cases/index.ts';
 import { type Topology, topologyOf } from '../../../../nemesis/targets.ts';
 import { DEFAULTS } from '../../../settings/defaults.ts';
+import { parseSwitches } from '../../../settings/dimensions.ts';
 import { VARIABLES } from '../../../settings/options.ts';
 import { BYTES } from '../../../settings/scalar.ts';
 import { NODE_COUNTS } from '../../../settings/setting-groups.ts';
@@ -85,7 +86,16 @@ function rejectOutOfRange(settings: LocalSettings): void {
   }
 }
 
-function rejectMissingVariables({ memory }: LocalSettings, { version }: ServerBinary): void {
+function rejectMissingVariables(
+  { memory, tidbSwitches }: LocalSettings,
+  { version }: ServerBinary,
+): void {
+  for (const [name] of parseSwitches(tidbSwitches)) {
+    if (hasFeature(version, name)) continue;
+    throw new UsageError(
+      `--tidb-switches: TiDB ${version} has no ${name}: leave it out, or use ${firstReleaseWith(name)} or later`,
+    );
+  }
   for (const [name, variable] of Object.entries(VARIABLES)) {
     if (!(name in memory) || !dependsOnRelease(variable) || hasFeature(version, variable)) continue;
     const { flag } = SETTINGS[name as keyof typeof VARIABLES];

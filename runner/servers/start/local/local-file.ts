@@ -1,6 +1,7 @@
 /** The servers file of `--target=local`. A run parses the same text that it saves. */
 import { stringify } from 'yaml';
 import { hasFeature } from '../../../../base/releases.ts';
+import { parseSwitches } from '../../../settings/dimensions.ts';
 import { systemVariables } from '../../../settings/options.ts';
 import { FAILPOINT_ENVIRONMENT, FAILPOINT_PORT } from '../../fault/failpoints/client-points.ts';
 import type { Binaries, ServerBinary } from './binaries.ts';
@@ -18,6 +19,9 @@ const HEADER = `# The servers of --target=local. To change them, edit a copy, an
 
 /** TiKV leaves lock files in the temporary folder, and gRPC would use a proxy even on loopback. */
 const ENVIRONMENT = { TMPDIR: '{data}', no_proxy: '{host}', no_grpc_proxy: '{host}' };
+
+/** In seconds. With the default of 60, DDL would seldom have an owner between two kills. */
+const OWNER_LEASE = { tidb_manager_ttl: '15' };
 
 /** The system variable allows no less than 10m, but the GC worker reads this row. */
 const FREQUENT_GC =
@@ -49,9 +53,14 @@ function strictAssertions({ version }: ServerBinary, { seed = '1' }: LocalSettin
 }
 
 /** The quota is set in each session of the case instead, so that it spares the observers. */
-function globalVariables({ memory, commit, background }: LocalSettings): [string, string][] {
+function globalVariables({
+  memory,
+  commit,
+  background,
+  tidbSwitches,
+}: LocalSettings): [string, string][] {
   const { memQuotaBytes: _, ...global } = memory;
-  const variables = systemVariables({ ...global, ...commit });
+  const variables = [...systemVariables({ ...global, ...commit }), ...parseSwitches(tidbSwitches)];
   const lifetimeUs = background?.gcLifeTimeUs;
   if (lifetimeUs !== undefined) variables.push(['tidb_gc_life_time', goDuration(lifetimeUs)]);
   return variables.map(([name, value]) => [name, /^\d+$/.test(value) ? value : `'${value}'`]);
@@ -116,7 +125,7 @@ function tidbKind(binary: ServerBinary, settings: LocalSettings, hasStores: bool
       ],
       tidbConfig(binary, settings),
     ),
-    ...(hasStores && { environment: { ...ENVIRONMENT, ...FAILPOINT_ENVIRONMENT } }),
+    ...(hasStores && { environment: { ...ENVIRONMENT, ...FAILPOINT_ENVIRONMENT, ...OWNER_LEASE } }),
   };
 }
 

@@ -1,8 +1,12 @@
 import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { execa } from 'execa';
 import { expect, test } from 'vitest';
+import { PROGRAM } from '../../../../testing/program.ts';
 import { LocalMachine } from '../../../../testing/servers/local-machine.ts';
 import { systemProgram } from '../../../../testing/servers/system-package.ts';
+import { readResultsLog } from '../../../soak/results-log.ts';
+import { SOAK_FILES } from '../../../soak/soak-folder.ts';
 import { RunFolder } from '../../../store/run-folder.ts';
 import { readClusterFile, serversIn } from '../processes/cluster-file.ts';
 
@@ -194,5 +198,30 @@ test('a failed start quotes the server, exits with 2, and leaves only the logs',
   );
   const logs = join(machine.folder, /logs are in (.*)/.exec(run.stderr())?.[1] ?? '');
   expect(readdirSync(logs)).toEqual(['pd-0.log', 'tikv-0.log', 'tikv-1.log']);
+  expect(machine.leftovers()).toEqual([]);
+});
+
+test('a soak keeps its cluster after a valid seed, and leaves nothing at its end', async () => {
+  const machine = new LocalMachine('mock');
+  const plain = [
+    '--txn-styles=prepared',
+    '--table-features=index',
+    '--tidb-switches=',
+    '--nemesis=none',
+  ];
+  const flags = [
+    ...BANK,
+    ...plain,
+    '--target=local',
+    '--run-time=1s',
+    '--seeds=1..3',
+    '--folder=night',
+  ];
+  await execa(process.execPath, [PROGRAM, 'soak', ...flags], {
+    cwd: machine.folder,
+    env: machine.environment,
+  });
+  const results = readResultsLog(join(machine.folder, 'night', SOAK_FILES.results));
+  expect(results.map(({ earlierSeeds }) => earlierSeeds)).toEqual([undefined, ['1'], ['1', '2']]);
   expect(machine.leftovers()).toEqual([]);
 });

@@ -9,7 +9,7 @@ import type { ServerBinary } from './binaries.ts';
 
 export type LocalSettings = Pick<
   RunOptions,
-  'tidb' | 'tikv' | 'pd' | 'maxReplicas' | 'memory' | 'commit' | 'background'
+  'tidb' | 'tikv' | 'pd' | 'maxReplicas' | 'memory' | 'commit' | 'background' | 'tidbSwitches'
 > &
   Partial<Pick<RunOptions, 'seed'>>;
 
@@ -83,6 +83,8 @@ export function tikvConfig({ version }: ServerBinary): string {
       'region-max-size': '12MB',
       'region-max-keys': 75_000,
     },
+    // With the default of 20 s, a follower would seldom serve a stale read of the last seconds.
+    'resolved-ts': { 'advance-ts-interval': '5s' },
     // So little data is seldom compacted, and GC would remove nothing.
     gc: { 'enable-compaction-filter': false },
   });

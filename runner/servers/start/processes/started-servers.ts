@@ -2,11 +2,13 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { counted } from '../../../../base/counted.ts';
 import { UsageError } from '../../../../base/usage-error.ts';
 import { ConnectionLost } from '../../../../cluster/shared/errors.ts';
+import type { Session } from '../../../../cluster/shared/session.ts';
 import type { PlannedFault } from '../../../../nemesis/fault.ts';
 import type { ArmedFault, NotNow } from '../../../../nemesis/inject/index.ts';
 import { Interrupted } from '../../../phases/interrupted.ts';
 import type { Address } from '../../../settings/address.ts';
 import type { PdApi } from '../../connect/pd-api.ts';
+import { InterruptionCounter } from '../../fault/failpoints/interrupted-commits.ts';
 import { sampleFault } from '../../fault/fault-support.ts';
 import { inspectKeepUp } from '../../fault/keep-up.ts';
 import { inspectPd, samplePdFaults } from '../../fault/pd/pd-faults.ts';
@@ -19,6 +21,7 @@ import type { Intent, Opening, OwnServer, Servers, ServersUptime } from '../../s
 import type { Diagnosis } from '../diagnosis.ts';
 import { cannotInject, omitted } from '../diagnosis.ts';
 import { type ClusterFile, keepUpLimits, topologyOf } from './cluster-file.ts';
+import { InitialState } from './initial-state.ts';
 import { keepLogs } from './keep-logs.ts';
 import { killOrphans } from './orphans.ts';
 import { LOOPBACK } from './reserve-ports.ts';
@@ -44,6 +47,9 @@ export class StartedServers implements Servers {
   private readonly faults: GroupFaults;
   /** Whether the case restarts a server that has crashed. */
   private isSupervised = false;
+  /** Only of a cluster that may serve several runs. */
+  private initial: InitialState | undefined = undefined;
+  private isReset = false;
 
   private constructor(private readonly group: ServerGroup) {
     const { file } = group;
@@ -118,7 +124,7 @@ export class StartedServers implements Servers {
           throw new ConnectionLost(`${server.name} did not restart: ${failure}`);
         // With other servers beside it, the data is in TiKV.
         const isEmptied = this.servers.length === 1;
-        await this.executeAll(port, [...(isEmptied ? this.file['set-up'] : []), sql]);
+        await this.executeAll([...(isEmptied ? this.file['set-up'] : []), sql], port);
         return isEmptied;
       },
       takeExit() {
@@ -168,6 +174,24 @@ export class StartedServers implements Servers {
     return this.faults.arm(planned, regionId);
   }
 
+  async reset(): Promise<void> {
+    const { initial, pd, servers } = this;
+    if (!initial || !pd || this.isSupervised || servers.some(({ isServing }) => !isServing)) return;
+    this.isReset = await succeeds(this.inSession((session) => initial.restore(session, pd)));
+  }
+
+  /** Prepares servers that were reset for the run of another file; resolves to whether it could. */
+  async reopen({ 'set-up': setUp }: ClusterFile): Promise<boolean> {
+    if (!this.isReset || this.uptime().crashes.length > 0) return false;
+    this.isReset = false;
+    if (this.points) this.points.interruptions = new InterruptionCounter();
+    for (const server of this.servers) {
+      server.postponedStarts = 0;
+      server.probe.downtimes.length = 0;
+    }
+    return succeeds(this.executeAll(setUp));
+  }
+
   async halt(): Promise<string> {
     this.points?.stop();
     await this.group.halt();
@@ -205,22 +229,38 @@ export class StartedServers implements Servers {
     }
     const stores = this.nodes.filter(({ kind }) => kind === 'tikv').length;
     if (this.pd !== undefined && stores > 1) await untilReplicated(this.pd, stores, over);
-    const [first] = this.address.servers;
-    if (first === undefined) return;
-    await this.executeAll(first.port, this.file['set-up']).catch((error: Error) => {
+    const { pd, address } = this;
+    if (address.servers.length === 0) return;
+    if (opening.keeper && pd)
+      this.initial = await this.inSession((session) => InitialState.read(session, pd)).catch(
+        () => undefined,
+      );
+    await this.executeAll(this.file['set-up']).catch((error: Error) => {
       throw new UsageError(`--target: set-up: ${error.message}`);
     });
   }
 
-  private async executeAll(port: number, statements: readonly string[]): Promise<void> {
+  private executeAll(statements: readonly string[], port?: number): Promise<void> {
+    return this.inSession(async (session) => {
+      for (const sql of statements) await session.execute(sql);
+    }, port);
+  }
+
+  private async inSession<T>(
+    work: (session: Session) => Promise<T>,
+    port = this.address.servers[0]?.port ?? 0,
+  ): Promise<T> {
     const limits = { connectTimeout: SET_UP_LIMIT_MS, statementTimeout: SET_UP_LIMIT_MS };
     const session = await openSession(port, this.file.user, limits);
-    try {
-      for (const sql of statements) await session.execute(sql);
-    } finally {
-      session.close();
-    }
+    return work(session).finally(() => session.close());
   }
+}
+
+function succeeds(work: Promise<unknown>): Promise<boolean> {
+  return work.then(
+    () => true,
+    () => false,
+  );
 }
 
 /** Rejects when the user interrupts the start; resolves when the start is over. */

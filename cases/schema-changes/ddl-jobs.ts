@@ -1,0 +1,46 @@
+import type { Session } from '../../cluster/shared/session.ts';
+
+/** A job in the queue of TiDB's DDL owner. */
+export interface DdlJob {
+  readonly id: string;
+  /** Such as `add index`. */
+  readonly type: string;
+  /** Such as `write reorganization`. */
+  readonly schemaState: string;
+  /** Such as `running`. */
+  readonly state: string;
+  readonly rows: string;
+}
+
+/** Source: TiDB `model.JobState`. A job that is `done` still waits for all nodes. */
+const ENDED = ['synced', 'cancelled', 'rollback done'];
+
+export function isBackfilling({ schemaState, state }: DdlJob): boolean {
+  return schemaState === 'write reorganization' && state === 'running';
+}
+
+export function describeJob({ id, type, state, schemaState, rows }: DdlJob): string {
+  return `job ${id} (${type}) is ${state} in the schema state ${schemaState}, after ${rows} rows`;
+}
+
+/** Of a table in the session's database. */
+export async function unfinishedJobs(session: Session, table: string): Promise<DdlJob[]> {
+  const { columns, rows } = await session.execute(
+    `ADMIN SHOW DDL JOBS 1 WHERE db_name = DATABASE() AND table_name = '${table}'`,
+  );
+  const jobs = rows.map((row): DdlJob => {
+    const field = (name: string): string => String(row[columns.indexOf(name)]);
+    return {
+      id: field('JOB_ID'),
+      type: field('JOB_TYPE'),
+      schemaState: field('SCHEMA_STATE'),
+      state: field('STATE'),
+      rows: field('ROW_COUNT'),
+    };
+  });
+  return jobs.filter(({ state }) => !ENDED.includes(state));
+}
+
+export async function isDdlOwner(session: Session): Promise<boolean> {
+  return (await session.execute('SELECT tidb_is_ddl_owner()')).rows[0]?.[0] === 1;
+}

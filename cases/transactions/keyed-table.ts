@@ -1,0 +1,53 @@
+import {
+  clausesOf,
+  type TableOptions,
+  type TableTarget,
+  type WorkloadTable,
+} from '../workload-table.ts';
+
+/** The table of a transaction case. */
+export interface KeyedTable extends WorkloadTable {
+  /** Its definitions, with the clause that follows PRIMARY KEY. */
+  columns(clustering: string): string;
+}
+
+/** Beyond the keys that clients are writing, and among those that they read soon. */
+const NEXT_KEYS = 16;
+/** For a table with fixed keys, which clients read as a whole. */
+export const BEYOND_ALL_KEYS = 1_000_000_000;
+
+interface IntegerColumns {
+  readonly id?: 'INT' | 'BIGINT';
+  readonly value?: string;
+  /** From the id of a row to that of its stray row. */
+  readonly strayDistance?: number;
+}
+
+/** A table with an integer for each `id`. */
+export function integersIn(
+  name: string,
+  { id: idType = 'BIGINT', value = 'val', strayDistance = NEXT_KEYS }: IntegerColumns = {},
+): KeyedTable {
+  const column = `${value} BIGINT NOT NULL`;
+  return {
+    name,
+    columns: (clustering) => `id ${idType} PRIMARY KEY${clustering}, ${column}`,
+    key: ['id'],
+    indexed: [value],
+    widened: [column, `${value} DECIMAL(30) NOT NULL`],
+    strayOf: ({ id }) => ({ id: Number(id) + strayDistance, [value]: -1 }),
+  };
+}
+
+export function createKeyed(
+  table: KeyedTable,
+  options: TableOptions,
+  target: TableTarget,
+): string[] {
+  const { clustering, indexes, partitions } = clausesOf(table, options, target);
+  return newTable(table.name, table.columns(clustering) + indexes, partitions);
+}
+
+export function newTable(name: string, columns: string, partitions = ''): string[] {
+  return [`DROP TABLE IF EXISTS ${name}`, `CREATE TABLE ${name} (${columns})${partitions}`];
+}

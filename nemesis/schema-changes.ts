@@ -1,0 +1,70 @@
+import { SECOND_US } from '../base/time-units.ts';
+import type { PlannedFault } from './fault.ts';
+import { SCHEMA_CHANGES, SIMULATED_CHANGES } from './fault-kinds.ts';
+import type { FaultOfRound, Nemesis } from './nemesis.ts';
+import { isOffered } from './offers.ts';
+import { type FaultSpec, faultBetween, logUniform, MS_US } from './round.ts';
+import { ANY_SIZE, DDL_OWNER, oneOf, someOf } from './targets.ts';
+
+/** A job of a real TiDB passes through its states in seconds, and so does its reversal. */
+const REAL_TURN_US = 40 * SECOND_US;
+/** A simulated backfill costs as much as the table is large, so turns grow with the run. */
+const SIMULATED_TURN = { leastUs: 4 * SECOND_US, shareOfTime: 1 / 4 };
+
+const ON_OWNER: readonly FaultSpec[] = [
+  { fault: 'kill', target: DDL_OWNER },
+  { fault: 'pause', target: DDL_OWNER },
+  { fault: 'partition', target: DDL_OWNER, parameters: { direction: 'both' } },
+];
+
+export const SCHEMA_NEMESIS: Nemesis = {
+  name: 'schema_changes',
+  origin: 'wavetank',
+  summary:
+    "beside the other nemeses, change indexes, columns and partitions of the case's table, and kill, pause or partition the DDL owner",
+  isBackground: true,
+  generate({ random, topology, startUs }) {
+    const isReal = topology.offers !== undefined || topology === ANY_SIZE;
+    const changes = isReal ? SCHEMA_CHANGES : SIMULATED_CHANGES;
+    const { leastUs, shareOfTime } = SIMULATED_TURN;
+    const turnUs = isReal ? REAL_TURN_US : Math.max(leastUs, Math.round(startUs * shareOfTime));
+    // Chaos Mesh cannot pause a process.
+    const onOwner = ON_OWNER.filter(
+      (spec) => isOffered(topology, spec) && !(topology === ANY_SIZE && spec.fault === 'pause'),
+    );
+    const hitChange = oneOf(random, SIMULATED_CHANGES);
+    const faults = someOf(random, changes, changes.length).flatMap((change, turn) => {
+      const atUs = startUs + turn * turnUs;
+      const timed = (name: string, laterUs = 0): FaultOfRound =>
+        faultBetween(
+          { fault: 'schema_change', target: 'table', parameters: { change: name } },
+          atUs + laterUs,
+          atUs + Math.round(turnUs * 0.8),
+        );
+      if (change === hitChange && onOwner.length > 0) {
+        const fromUs = atUs + (isReal ? 8 * SECOND_US : logUniform(random, MS_US, 100 * MS_US));
+        const lengthUs = Math.min(turnUs, REAL_TURN_US) / 2;
+        return [
+          timed(change),
+          faultBetween(oneOf(random, onOwner), fromUs, fromUs + Math.round(lengthUs)),
+        ];
+      }
+      // Two changes of one column are the hardest pair.
+      const second = change === 'widen-column' ? change : oneOf(random, SIMULATED_CHANGES);
+      return random.nextInt(3) === 0 ? [timed(change), timed(second, MS_US)] : timed(change);
+    });
+    return { faults, untilUs: startUs + changes.length * turnUs };
+  },
+};
+
+/** Whether a fault needs the client that changes the schema. */
+export function needsSchemaClient({ fault, target }: Pick<FaultSpec, 'fault' | 'target'>): boolean {
+  return fault === 'schema_change' || target.split(',').includes(DDL_OWNER);
+}
+
+/** A fault as the servers get it: none for a schema change, and with a node as the DDL owner. */
+export function onServers(planned: PlannedFault, owner: string): PlannedFault[] {
+  if (!needsSchemaClient(planned)) return [planned];
+  if (planned.fault === 'schema_change') return [];
+  return [{ ...planned, target: planned.target.replace(DDL_OWNER, owner) }];
+}

@@ -1,0 +1,20 @@
+import type { RunSummary } from './model/run-summary.ts';
+
+/** What a reader must know of a run beyond its result. */
+export function warningsOf({ servers, dimensions, verdict }: RunSummary): string[] {
+  const idle = neverRan(dimensions);
+  const earlier = verdict !== 'valid' && servers?.earlierSeeds;
+  return [
+    ...(servers?.shortfalls ?? []),
+    ...(idle.length > 0 && verdict !== 'invalid' ? [`never ran: ${idle.join(', ')}`] : []),
+    ...(earlier ? [describeEarlierSeeds(earlier)] : []),
+  ];
+}
+
+export function neverRan(dimensions: RunSummary['dimensions'] = {}): string[] {
+  return Object.keys(dimensions).filter((name) => dimensions[name] === 0);
+}
+
+export function describeEarlierSeeds(seeds: readonly string[]): string {
+  return `its cluster had run ${seeds.length === 1 ? 'seed' : 'seeds'} ${seeds.join(', ')} before`;
+}

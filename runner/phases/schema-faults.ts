@@ -1,0 +1,70 @@
+import type { CaseContext } from '../../cases/case.ts';
+import { type RunningChange, SchemaChanger } from '../../cases/schema-changes/index.ts';
+import type { PlannedFault } from '../../nemesis/fault.ts';
+import type { SCHEMA_CHANGES } from '../../nemesis/fault-kinds.ts';
+import { type ArmedFault, type NotNow, stringParameter } from '../../nemesis/inject/handler.ts';
+import type { FaultSite } from '../../nemesis/inject/index.ts';
+import { needsSchemaClient, onServers } from '../../nemesis/schema-changes.ts';
+import type { PhasesInput } from './input-and-result.ts';
+
+/** More would only queue at the DDL owner, and delay the end of the run. */
+const MAX_CHANGES = 3;
+
+/** Undefined for a run without schema changes. */
+export function changerOf(
+  { schemaChanges, case: { table }, reports }: PhasesInput,
+  ctx: CaseContext,
+  isHealing: () => boolean,
+): SchemaChanger | undefined {
+  if (schemaChanges === undefined || table === undefined) return undefined;
+  const hasOutage = (): boolean => reports?.periods.hasOutage === true;
+  return new SchemaChanger(ctx, table, { ...schemaChanges, hasOutage, isHealing });
+}
+
+/** Adds the faults that need a SQL client to those of the cluster. */
+export function withSchemaFaults(
+  { faults: site, schemaChanges }: PhasesInput,
+  changer: SchemaChanger | undefined,
+): FaultSite {
+  if (changer === undefined) return site;
+  return {
+    nowUs: () => site.nowUs(),
+    at: (timeUs, action) => site.at(timeUs, action),
+    settleUs: site.settleUs,
+    watch: site.watch,
+    hold: (work) => site.hold?.(work),
+    disturbed: (isNow) => site.disturbed?.(isNow),
+    arm(planned, label, key) {
+      if (planned.fault === 'schema_change') return armChange(changer, planned);
+      if (!needsSchemaClient(planned)) return site.arm(planned, label, key);
+      const ownerToHit = changer.ownerToHit();
+      const owner = ownerToHit === undefined ? undefined : schemaChanges?.nodeAt(ownerToHit);
+      const [resolved] = owner === undefined ? [] : onServers(planned, owner);
+      if (resolved === undefined)
+        return 'the DDL owner was not known, or had not begun its backfill';
+      return site.arm(resolved, label, key);
+    },
+  };
+}
+
+function armChange(changer: SchemaChanger, planned: PlannedFault): ArmedFault | NotNow {
+  const name = stringParameter(planned, 'change') as (typeof SCHEMA_CHANGES)[number];
+  const running = [...changer.running.values()];
+  // The reversal of a change of partitions assumes that they are as it has left them.
+  if (running.length >= MAX_CHANGES || (name === 'change-partitions' && running.includes(name)))
+    return 'earlier schema changes had not ended';
+  const change: RunningChange = { effect: '', whyIdle: undefined, isOver: false, isEnding: false };
+  return {
+    hit: changer.table.name,
+    needsCluster: true,
+    hasOwnTimeout: true,
+    inject: () => void changer.begin(name, change),
+    heal() {
+      change.isEnding = true;
+    },
+    isActive: () => changer.running.has(change),
+    isOver: () => change.isOver,
+    effect: () => change.effect,
+    whyIdle: () => change.whyIdle,
+  };
+}

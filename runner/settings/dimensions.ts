@@ -1,0 +1,92 @@
+/** The ways in which clients, tables and servers vary, and where each is possible. */
+
+import { firstReleaseWith, hasFeature, type ReleaseFeature } from '../../base/releases.ts';
+import { UsageError } from '../../base/usage-error.ts';
+import { CASES, kindNamed } from '../../cases/index.ts';
+import type { TxnStyle } from '../../cases/styles/index.ts';
+import { SIMULATED_CHANGES } from '../../nemesis/fault-kinds.ts';
+import type { FaultPlan } from '../../nemesis/plan.ts';
+import { needsSchemaClient, SCHEMA_NEMESIS } from '../../nemesis/schema-changes.ts';
+import { type Scalar, SWITCH } from './scalar.ts';
+
+/** TiDB's switches for transactions and DDL that change no result.  */
+export const TIDB_SWITCHES = [
+  'tidb_constraint_check_in_place',
+  'tidb_enable_mutation_checker',
+  'tidb_rc_write_check_ts',
+  'tidb_pessimistic_txn_fair_locking',
+  'tidb_enable_non_prepared_plan_cache',
+  'tidb_enable_metadata_lock',
+  'tidb_ddl_enable_fast_reorg',
+  'tidb_enable_dist_task',
+] as const satisfies readonly ReleaseFeature[];
+
+export type TidbSwitch = (typeof TIDB_SWITCHES)[number];
+
+export const SWITCH_SETTING: Scalar<string> = {
+  expected: `name=on or name=off, with one of ${TIDB_SWITCHES.join(', ')}`,
+  parse(text) {
+    const [, name, state = ''] = /^(\w+)\s*=\s*(\w+)$/.exec(text.toLowerCase()) ?? [];
+    const value = SWITCH.parse(state);
+    return value && TIDB_SWITCHES.some((known) => known === name) ? `${name}=${value}` : undefined;
+  },
+};
+
+export function parseSwitches(
+  switches: readonly string[] = [],
+): [name: TidbSwitch, value: string][] {
+  return switches.map((each) => each.split('=') as [TidbSwitch, string]);
+}
+
+/** Whether a case has one table for all its clients, which styles and schema changes can vary. */
+export function hasDimensions(caseName: string): boolean {
+  return kindNamed(caseName)?.takes.includes('txnStyles') === true;
+}
+
+/** Why a TiDB lacks a style, with the remedy; undefined if it has it. */
+export function styleProblem(
+  style: TxnStyle,
+  version: string | undefined,
+  isSimulated: boolean,
+): string | undefined {
+  if (style === 'stale-read' && isSimulated)
+    return 'stale-read needs real servers: add --target, or for the ledger use --verify-from=stale';
+  if (style === 'savepoint' && !hasFeature(version, 'savepoints'))
+    return `savepoint needs TiDB ${firstReleaseWith('savepoints')} or later: leave it out`;
+  return undefined;
+}
+
+export function rejectMissingStyles(
+  styles: readonly TxnStyle[] = [],
+  version?: string,
+  isSimulated = false,
+): void {
+  const problem = styles.map((style) => styleProblem(style, version, isSimulated)).find(Boolean);
+  if (problem !== undefined) throw new UsageError(`--txn-styles: ${problem}`);
+}
+
+interface PlannedRun {
+  readonly case: string;
+  readonly nemeses: readonly string[];
+  readonly plan?: FaultPlan;
+}
+
+/** Whether a run needs the client that changes the schema. May throw a `UsageError`. */
+export function changesSchema(
+  { case: name, nemeses, plan }: PlannedRun,
+  isSimulated: boolean,
+): boolean {
+  const planned = plan && [...plan.faults, ...(plan.repeated ?? [])].filter(needsSchemaClient);
+  if (planned ? planned.length === 0 : !nemeses.includes(SCHEMA_NEMESIS.name)) return false;
+  if (!hasDimensions(name)) {
+    throw new UsageError(
+      `schema changes would alter the meaning of this case: leave them out, or run one of ${Object.keys(CASES).filter(hasDimensions).join(', ')}`,
+    );
+  }
+  const changes = planned?.flatMap(({ parameters: { change = [] } }) => change) ?? [];
+  const missing = changes.find((change) => isSimulated && !SIMULATED_CHANGES.includes(`${change}`));
+  if (missing === undefined) return true;
+  throw new UsageError(
+    `--plan: ${missing} needs real servers: add --target=local, or use ${SIMULATED_CHANGES.join(' or ')}`,
+  );
+}

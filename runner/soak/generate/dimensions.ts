@@ -1,0 +1,136 @@
+/** Draws the transaction styles, the table, TiDB's switches and the schema changes of a seed. */
+
+import { hasFeature } from '../../../base/releases.ts';
+import { capabilitiesOf } from '../../../cases/index.ts';
+import { TXN_STYLES, type TxnStyle } from '../../../cases/styles/index.ts';
+import { TABLE_FEATURES } from '../../../cases/workload-table.ts';
+import { MIX_NEMESIS } from '../../../nemesis/mix.ts';
+import { SCHEMA_NEMESIS } from '../../../nemesis/schema-changes.ts';
+import {
+  hasDimensions,
+  styleProblem,
+  TIDB_SWITCHES,
+  type TidbSwitch,
+} from '../../settings/dimensions.ts';
+import type { Settings } from '../../settings/settings.ts';
+import { LOCAL, targetOf } from '../../settings/target.ts';
+import { simulatedProfile } from '../../settings/tidb-version.ts';
+import { LONG_RUN_US } from '../long-runs.ts';
+import { hasOtherGenerator, type Swarm } from '../swarm.ts';
+import { type Generated, streamsOf, withPins } from './draws.ts';
+import { FAULT_POINTS, SEQUENCES } from './faults.ts';
+import { pinsBreaches } from './memory.ts';
+
+/** On real servers, each dimension is in two of any block of so many seeds. */
+const BLOCK = 3n;
+
+/** Adds them to the other settings of a seed. */
+export function withDimensions(
+  seed: string,
+  name: string,
+  settings: Settings,
+  swarm: Swarm,
+): Settings {
+  const { pins, product = 'TiDB' } = swarm;
+  const { isSimulated } = targetOf(pins);
+  const { runTimeUs = 0, profile, nemeses = [], readLock } = settings;
+  // A long ledger is the model of issue 32624, which needs tipocket's table and transfers.
+  const isModel = capabilitiesOf(name).verifiesTransfers && runTimeUs > LONG_RUN_US;
+  if (!hasDimensions(name)) {
+    // A soak of all cases may have it pinned.
+    const others = nemeses.filter((each) => each !== SCHEMA_NEMESIS.name);
+    return others.length < nemeses.length ? { ...settings, nemeses: others } : settings;
+  }
+  // Such a soak has not recorded the version of its servers.
+  const isUndated = !isSimulated && hasOtherGenerator(swarm);
+  if (product !== 'TiDB' || isModel || isUndated) return settings;
+  const has = isSimulated ? byChance(seed) : byTurns(seed);
+  const some = <T extends string>(all: readonly T[]): T[] | undefined => {
+    const drawn = all.filter(has);
+    return drawn.length > 0 ? drawn : undefined;
+  };
+
+  // A simulated ledger has drawn its key with the size of its table.
+  const keepsKey = isSimulated && settings.primaryKey !== undefined;
+  const generated: Generated = {
+    ...settings,
+    txnStyles: some(possibleStyles(swarm, profile)),
+    tableFeatures: some(TABLE_FEATURES),
+    tidbSwitches: drawSwitches(swarm, has),
+    ...(!keepsKey && { primaryKey: has('clustered') ? 'clustered' : 'nonclustered' }),
+    // Without locking reads, a pessimistic transaction may lose an update.
+    ...(has('mixed') && readLock !== 'none' && { txnMode: 'mixed' }),
+    ...(mayChangeSchema(swarm) && has(SCHEMA_NEMESIS.name) && withSchemaChanges(seed, settings)),
+  };
+  return withPins(generated, pins);
+}
+
+/**
+ * A real job waits out every outage. So it never gets the faults inside commits, which kill a TiDB
+ * node several times a minute, and in every other seed only those on its owner.
+ */
+function withSchemaChanges(
+  seed: string,
+  { nemeses = [], excludedNemeses = [] }: Settings,
+): Settings {
+  const beside = [...nemeses, SCHEMA_NEMESIS.name];
+  if (nemeses.join() !== MIX_NEMESIS.name) return { nemeses: beside };
+  if (BigInt(seed) % 2n === 0n) return { nemeses: [SCHEMA_NEMESIS.name] };
+  return {
+    nemeses: beside,
+    excludedNemeses: [...new Set([...excludedNemeses, FAULT_POINTS, SEQUENCES])],
+  };
+}
+
+/** On other servers it needs privileges that the account may lack, so it must be named. */
+export function mayChangeSchema({ pins, nemeses, faults }: Swarm): boolean {
+  const possible = pins.nemeses ?? (targetOf(pins).isDisposable ? nemeses : []);
+  return faults === undefined && possible.includes(SCHEMA_NEMESIS.name);
+}
+
+/** @param profile the version of a simulated seed */
+export function possibleStyles({ pins, version }: Swarm, profile: string | undefined): TxnStyle[] {
+  const { isSimulated } = targetOf(pins);
+  const release = isSimulated ? simulatedProfile(profile) : version;
+  const mayCancel = hasFeature(release, 'typed cancellation') || !pinsBreaches(pins);
+  return TXN_STYLES.filter(
+    (style) =>
+      !styleProblem(style, release, isSimulated) && (mayCancel || style !== 'quota-cancel'),
+  );
+}
+
+export function possibleSwitches({ pins, version }: Swarm): TidbSwitch[] {
+  return targetOf(pins) === LOCAL ? TIDB_SWITCHES.filter((name) => hasFeature(version, name)) : [];
+}
+
+type Draw = (dimension: string) => boolean;
+
+function drawSwitches(swarm: Swarm, has: Draw): string[] | undefined {
+  // TiDB refuses a distributed backfill without fast reorganization.
+  const isOn = (name: TidbSwitch): boolean =>
+    has(name) && (name !== 'tidb_enable_dist_task' || has('tidb_ddl_enable_fast_reorg'));
+  const switches = possibleSwitches(swarm).map((name) => `${name}=${isOn(name) ? 'on' : 'off'}`);
+  return switches.length > 0 ? switches : undefined;
+}
+
+/** Half of the simulated seeds keep the plain statements, which cost less. */
+function byChance(seed: string): Draw {
+  const stream = streamsOf(seed);
+  const isVaried = stream('dimensions').chance(1, 2);
+  return (dimension) => isVaried && stream(`dimension/${dimension}`).chance(1, 3);
+}
+
+/** Real seeds are few, so chance must not leave a dimension, or its absence, out for long. */
+function byTurns(seed: string): Draw {
+  // Blocks begin at seed 1.
+  const position = BigInt(seed) + BLOCK - 1n;
+  const stream = streamsOf(String(position / BLOCK));
+  return (dimension) => {
+    // The other half has the faults inside commits.
+    if (dimension === SCHEMA_NEMESIS.name) return BigInt(seed) % 4n >= 2n;
+    const isItsTurn =
+      stream(`dimension/${dimension}`).nextInt(Number(BLOCK)) === Number(position % BLOCK);
+    // TiDB cannot widen a column of a partitioned table, so most tables have no partitions.
+    return dimension === 'partitions' ? isItsTurn : !isItsTurn;
+  };
+}

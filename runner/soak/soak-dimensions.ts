@@ -1,0 +1,39 @@
+import { TABLE_FEATURES } from '../../cases/workload-table.ts';
+import type { RunSummary } from '../../reports/model/run-summary.ts';
+import { schemaDimensions } from '../report/compose-dimensions.ts';
+import { splitList } from '../settings/settings.ts';
+import { targetOf } from '../settings/target.ts';
+import { mayChangeSchema, possibleStyles, possibleSwitches } from './generate/dimensions.ts';
+import type { SeedResult } from './results-log.ts';
+import type { SoakPlan } from './soak-folder.ts';
+
+export function dimensionsOfRun({ dimensions }: RunSummary): Pick<SeedResult, 'dimensions'> {
+  if (dimensions === undefined) return {};
+  return {
+    dimensions: Object.keys(dimensions)
+      .filter((name) => dimensions[name] !== 0)
+      .join(),
+  };
+}
+
+/** The number of seeds with each dimension that the soak may draw; undefined if none had any. */
+export function dimensionsOfSoak(
+  { swarm }: SoakPlan,
+  results: readonly Pick<SeedResult, 'dimensions'>[],
+): Record<string, number> | undefined {
+  if (!results.some(({ dimensions }) => dimensions !== undefined)) return undefined;
+  const { pins } = swarm;
+  const possible = [
+    ...(pins.txnStyles ?? possibleStyles(swarm, pins.profile)),
+    ...(pins.txnMode ? [] : ['mixed']),
+    ...(pins.primaryKey ? [] : ['clustered', 'nonclustered']),
+    ...(pins.tableFeatures ?? TABLE_FEATURES),
+    ...(pins.tidbSwitches ??
+      possibleSwitches(swarm).flatMap((name) => [`${name}=on`, `${name}=off`])),
+    ...(mayChangeSchema(swarm) ? schemaDimensions(targetOf(pins).isSimulated) : []),
+  ];
+  const counts: Record<string, number> = Object.fromEntries(possible.map((name) => [name, 0]));
+  for (const { dimensions = '' } of results)
+    for (const name of splitList(dimensions)) counts[name] = (counts[name] ?? 0) + 1;
+  return counts;
+}
