@@ -21,9 +21,19 @@ export function violatedOrNot(verdict: VerdictKind): string {
   return verdict === 'invalid' ? 'Violated' : 'Not confirmed';
 }
 
-/** Abbreviates very long numbers, such as 63-bit ids, to their last digits: `…7808`. */
+const LONG_NUMBERS = /\d{16,}/g;
+const LEAST_COMMON_DIGITS = 5;
+
+/**
+ * Abbreviates very long numbers, such as 63-bit ids, to their last digits: `…7808`. Timestamps
+ * share their first digits, and keep all others, so that their order still shows.
+ */
 export function short(text: string): string {
-  return text.replace(/\d{12,}(\d{4})/g, '…$1');
+  const numbers = text.match(LONG_NUMBERS) ?? [];
+  const [first = ''] = numbers;
+  const common = [...first].findIndex((digit, at) => numbers.some((each) => each[at] !== digit));
+  const kept = common < LEAST_COMMON_DIGITS ? 4 : Math.max(4, first.length - common);
+  return text.replace(LONG_NUMBERS, (number) => `…${number.slice(-kept)}`);
 }
 
 /** Capitalizes the first word, unless it is a name such as `tikv-0` or `bank(1)`. */

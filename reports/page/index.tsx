@@ -49,6 +49,11 @@ function Page(data: PageData): JSX.Element {
   const coverage = contract !== undefined && contract.matrix.length > 0 && (
     <CoverageMatrix {...contract} lengthUs={report.summary.simulatedSeconds * 1e6} />
   );
+  const findings = contract !== undefined && contract.findings.length > 0 && (
+    <Section id="findings" title="Findings" hint={findingsHeading(contract.findings)}>
+      <FindingCards {...contract} />
+    </Section>
+  );
   const isSearch = leadsWithCoverage(report);
   return (
     <>
@@ -65,11 +70,7 @@ function Page(data: PageData): JSX.Element {
         {report.running !== undefined && <RunningNote what="run" {...report.running} />}
         <Verdict {...run} />
         {ledger !== undefined && <LedgerResults {...run} ledger={ledger} />}
-        {contract !== undefined && contract.findings.length > 0 && (
-          <Section id="findings" title="Findings" hint={findingsHeading(contract.findings)}>
-            <FindingCards {...contract} />
-          </Section>
-        )}
+        {leadsWithFindings(report) && findings}
         {isSearch && coverage}
         <div class="workspace">
           <EvidenceCard {...run} />
@@ -82,6 +83,7 @@ function Page(data: PageData): JSX.Element {
           </div>
           <AtCursor {...run} />
         </div>
+        {!leadsWithFindings(report) && findings}
         {!isSearch && coverage}
         <Reproduce {...run} />
         <Checks {...run} />
@@ -98,20 +100,27 @@ function leadsWithCoverage({ summary }: Run['report']): boolean {
   return summary.coverage?.verificationBreaches === undefined;
 }
 
+/** The evidence of a wrong read comes before the findings that the run has besides. */
+function leadsWithFindings({ headline }: Run['report']): boolean {
+  return headline?.evidence?.servers === undefined;
+}
+
 function sectionsOf({ report, log }: Run): SectionLink[] {
+  const hasFindings = (report.contract?.findings.length ?? 0) > 0;
   const coverage: SectionLink | false = (report.contract?.matrix.length ?? 0) > 0 && [
     'coverage',
     'Coverage',
   ];
   const sections: (SectionLink | false)[] = [
     ['summary', 'Summary'],
-    (report.contract?.findings.length ?? 0) > 0 && ['findings', 'Findings'],
+    hasFindings && leadsWithFindings(report) && ['findings', 'Findings'],
     leadsWithCoverage(report) && coverage,
     (report.retraced?.steps.length ?? 0) > 0 && ['statements', 'Statements'],
     ['timeline', 'Timeline'],
     hasClusterSection(report) && ['cluster', 'Cluster'],
     hasMemorySection(report) && ['memory', 'Memory'],
     log.logs.length > 0 && ['logs', 'Logs'],
+    hasFindings && !leadsWithFindings(report) && ['findings', 'Findings'],
     !leadsWithCoverage(report) && coverage,
     ['reproduce', 'Reproduce'],
     ['checks', 'Checks'],
