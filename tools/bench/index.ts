@@ -21,14 +21,17 @@ import type { Figures } from './figures.ts';
 import { describeGrowth } from './long-run.ts';
 import { inOwnProcess } from './own-process.ts';
 import { SCENARIOS, type ScenarioName } from './scenarios.ts';
+import { isValidHistory } from './timestamp-history.ts';
 
 /** Measurements of each scenario. */
 const REPEATS = 3;
 
-/** These take a quarter of an hour or more. */
+/** These take a quarter of an hour or more, or need real servers. */
 const ON_REQUEST: readonly string[] = [
   'long-100h',
   'long-local',
+  'long-fitted',
+  'long-recording',
   'long-defects',
   'long-identity',
 ] satisfies ScenarioName[];
@@ -91,4 +94,7 @@ if (flag === '--measure') {
 } else if (flag === '--engine') {
   const result = await runEngine(name as EngineName, Number(rows));
   if (result !== undefined) process.stdout.write(JSON.stringify(result));
+} else if (flag === '--history') {
+  const isValid = await isValidHistory(String(name));
+  process.stdout.write(JSON.stringify([isValid, process.resourceUsage().maxRSS / 1024]));
 } else await main(process.argv.slice(2));

@@ -13,12 +13,14 @@ import type { Settings } from '../../runner/settings/settings.ts';
 import { assemble } from '../../runner/simulation/assemble.ts';
 import { analytic } from './analytic.ts';
 import { applicationMemory, applicationSeeds } from './application.ts';
+import { defectsSeenByClients } from './client-defects.ts';
 import { defectIdentity } from './defect-identity.ts';
 import type { Figures } from './figures.ts';
 import { fittedRun } from './fitted-run.ts';
 import { localRun } from './local-run.ts';
 import { longRun } from './long-run.ts';
 import { defectsInDefaultLedger } from './seeded-defects.ts';
+import { checkingCost, recordingCost } from './timestamp-cost.ts';
 
 /** Unpaced transfers without faults. */
 const POSTINGS: Settings = { runTimeUs: 3 * SECOND_US, preset: 'hot', nemeses: [] };
@@ -63,6 +65,9 @@ export const SCENARIOS = {
   'long-100h': () => longRun(100),
   'long-fitted': () => fittedRun(builtFile('cli.js'), '7401'),
   'long-local': () => localRun(builtFile('cli.js')),
+  'long-timestamps': checkingCost,
+  'long-recording': recordingCost,
+  'long-client-defects': defectsSeenByClients,
   'long-defects': defectsInDefaultLedger,
   'long-identity': () => defectIdentity(builtFile('cli.js')),
 } as const;

@@ -56,7 +56,7 @@ export async function measureCapacity(source: SessionSource): Promise<ClusterCap
 }
 
 /** The successes per second of sessions that repeat an operation without a pause. */
-async function throughput(
+export async function throughput(
   sessions: readonly Session[],
   operation: (session: Session) => Promise<boolean>,
 ): Promise<number> {
