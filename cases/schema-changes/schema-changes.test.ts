@@ -95,9 +95,12 @@ test('a case without a common table, and a change that is not simulated, are ref
   );
 });
 
-test('an index that is dropped before ADMIN CHECK has its timestamp is not compared', async () => {
+test.each([
+  ['an index that is dropped before ADMIN CHECK has its timestamp is not compared', '96613'],
+  ['a DDL owner that a scale-in is about to remove is not killed', '97685'],
+])('%s', async (_, seed) => {
   const swarm = { pins: {}, nemeses: NEMESES.map(({ name }) => name), runTime: ANY_RUNS };
-  const options = optionsOfSeed('96613', { case: 'all', swarm, checkDeterminism: false });
+  const options = optionsOfSeed(seed, { case: 'all', swarm, checkDeterminism: false });
   expect(options.nemeses).toContain('schema_changes');
   expect((await trial(options, () => false)).failures).toEqual([]);
 });

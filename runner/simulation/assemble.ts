@@ -68,6 +68,9 @@ export function assemble(
     ? workload.embed(cluster, profile, random)
     : undefined;
   const reports = new ClientReports(cluster);
+  // A node that a scale-out adds is no target: it may be removed before the heal.
+  const initialTidbs = tidbNames(cluster);
+
   if (embedding === undefined) cluster.watchFailures((failure) => reports.errors.add(failure));
   return {
     ...simulated(cluster, embedding?.instances),
@@ -79,7 +82,7 @@ export function assemble(
     plan: decidePlan(options),
     generator: generatorOf(options),
     schemaChanges: changesSchema(options, true)
-      ? { isDisposable: true, nodeAt: (index) => tidbNames(cluster)[index] }
+      ? { isDisposable: true, nodeAt: (index) => initialTidbs[index] }
       : undefined,
     runTimeUs,
     stopAtUs: options.stopAtUs,
