@@ -101,6 +101,8 @@ const OWN_BUGS = {
   'txn.minCommitTsPushedAhead': 'a reader pushes min_commit_ts 100 ms beyond its own timestamp',
   'tso.windowTooLong': 'PD saves a window that ends a minute later than the one it uses',
   'gc.resolveNotRetried': 'GC leaves a lock whose region has changed since it was scanned',
+  'gc.skipsMergedRange':
+    'GC continues at the present end of a region, not at the one that it scanned (tidb#22245)',
   'gc.leavesLocks': 'GC runs before old locks are resolved',
   'read.followerTellsNobody': 'a follower read does not advance the max_ts of the leader',
   'read.resolvedTsIgnoresLocks': 'a leader advances resolved_ts past an existing lock',
@@ -143,6 +145,9 @@ const OWN_BUGS = {
   'mem.tmpQuotaIgnored': 'spilled bytes are not checked against tmp-storage-quota',
   'mem.sortReleasesEarly': 'a sort releases its memory before it has returned its rows',
   'mem.trackerDetached': 'the tracker of a row container is not attached to that of its operator',
+  'mem.emptiedNeverSpills':
+    'a row container that was spilled and emptied does not spill again (tidb#18523)',
+  'mem.hintIgnoredByWrites': 'the hint MEMORY_QUOTA has no effect on a write (tidb#16929)',
   'mem.spillActionLost': 'a row container does not register its spill action',
   'mem.spillRequestIgnored': 'a sort does not spill before it has read all its input',
   'mem.killSignalKept': "the kill signal of a cancelled statement stays set for the session's next",
@@ -154,6 +159,8 @@ const OWN_BUGS = {
   'sql.unchangedRowNotLocked': 'an UPDATE does not lock a row that already has its new values',
   'sql.absentKeyNotLocked': 'a point get with FOR UPDATE locks only the keys that exist',
   'sql.backfillMissesWrites': 'a write commits without its entry in an index that is being added',
+  'txn.primaryNeverWritten':
+    'the primary key is one that the transaction inserted and deleted again (tidb#18244)',
   'sql.indexEntryLeft': 'an UPDATE does not delete the old index entry',
   'sql.ownWritesUnseen': 'a point get does not see the writes of its own transaction',
   'sql.insertLost': 'one in twenty two-row INSERTs succeeds without writing anything',

@@ -28,6 +28,7 @@ const OF_PD = 'the golden tests of `cluster/pd`';
 const OF_COPR = '`cluster/tidb/copr/defects.test.ts`';
 const OF_RESPONSES = '`cluster/checks/responses/defects.test.ts`';
 const OF_CAUSES = '`checker/causes/causes.test.ts`';
+const OF_SOAK = '`runner/soak/defects.test.ts`';
 const OF_GC = '`cluster/tidb/txn/gc-worker.test.ts`';
 
 /** Defects without a recipe, and the tests that detect each. A soak finds some of them. */
@@ -44,6 +45,10 @@ export const WITHOUT_RECIPE: Readonly<Partial<Record<BugName, string>>> = {
   'txn.secondaryCheckLeavesNoRollback': OF_MVCC,
   'txn.staleForceLockCommitted': OF_MVCC,
   'gc.leavesLocks': OF_GC,
+  'gc.skipsMergedRange': OF_SOAK,
+  'txn.primaryNeverWritten': OF_SOAK,
+  'mem.emptiedNeverSpills': OF_SOAK,
+  'mem.hintIgnoredByWrites': OF_SOAK,
   'sql.backfillMissesWrites': '`cases/schema-changes/schema-changes.test.ts`',
   'sql.unchangedRowNotLocked': '`cluster/checks/locks/lock-audit.test.ts`',
   'mem.cancelHangs': '`commands/quota/quota-command.test.ts`',

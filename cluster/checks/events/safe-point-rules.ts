@@ -43,6 +43,10 @@ export class SafePointRules {
     this.locks.scanned(range, safePoint);
   }
 
+  scannedTsAt(key: string): number {
+    return this.locks.scannedTsAt(key);
+  }
+
   /** A region has run GC. */
   collected(region: RegionInfo, safePoint: number): void {
     this.checkScanned(region, safePoint);

@@ -10,7 +10,7 @@ import { commandProbe } from './command-walk.ts';
 import { gcProbe, lockProbe, sessionProbe } from './lock-probes.ts';
 import { lockWaitProbe } from './lock-wait-probe.ts';
 import { longTransactionProbe } from './long-transaction.ts';
-import { expediteOperators, operatorProbe } from './operator-probe.ts';
+import { expediteOperators, operatorDuringGc, operatorProbe } from './operator-probe.ts';
 import { type ClusterProbe, type Probing, RunningProbe } from './probe.ts';
 import {
   followerProbe,
@@ -90,8 +90,10 @@ export class FinalAudit implements Probing {
     if (isLong) this.complete([longTransactionProbe(this)]);
     this.complete([lockWaitProbe(this), commandProbe(this), ...abandoned.probes(isLong ? 40 : 4)]);
     this.complete([timestamps, safeTs, operatorProbe(this, REGION_KEYS), lockProbe(this)]);
+    // The operator may have merged the regions.
+    this.complete([splitProbe(this)]);
     this.complete(abandoned.probes(3));
-    this.complete([gcProbe(this)]);
+    this.complete([gcProbe(this), operatorDuringGc(this, REGION_KEYS)]);
     if (!this.hasViolation) abandoned.auditOutcomes();
     this.complete(idProbes(this));
   }

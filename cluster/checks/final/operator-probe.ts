@@ -18,6 +18,8 @@ import type { ClusterProbe, ProbeAttempt, Probing } from './probe.ts';
 /** An undisturbed operator on an empty region takes a few round trips. */
 const OPERATOR_US = SECOND_US / 50;
 
+const SCAN_POLL_US = 1000;
+
 const OPERATIONS = ['transfer-leader', 'merge-region'] as const;
 
 /**
@@ -35,6 +37,24 @@ export function operatorProbe(probing: Probing, keys: readonly [Key, Key]): Clus
     facts: { component: 'region', expected: 'the leader executes the steps that PD sends' },
     attempt: () => operate(probing, kind, keys, from),
   };
+}
+
+/** The same, once a round of GC is resolving the locks of the first region. */
+export function operatorDuringGc(probing: Probing, keys: readonly [Key, Key]): ClusterProbe {
+  const probe = operatorProbe(probing, keys);
+  const { newestTs } = probing.cluster.invariants;
+  return { ...probe, attempt: () => afterScan(probing, keys[0], newestTs, probe) };
+}
+
+function* afterScan(
+  { client, cluster }: Probing,
+  key: Key,
+  sinceTs: number,
+  probe: ClusterProbe,
+): ProbeAttempt {
+  while (cluster.invariants.garbage.scannedTsAt(key.encoded) <= sinceTs)
+    yield* sleep(client.process, SCAN_POLL_US);
+  return yield* probe.attempt();
 }
 
 /** @param from the leader before the first attempt */

@@ -19,6 +19,10 @@ interface Problem {
 
 /** The soft limit as a fraction of the quota. Stated again, so that the tracker's is checked. */
 const SOFT_LIMIT_RATIO = 0.8;
+/** A single statement with that hint after its first word, and nowhere else. */
+const ONLY_HINT =
+  /^(?:SELECT|INSERT|REPLACE|UPDATE|DELETE) \/\*\+ MEMORY_QUOTA\((\d+) MB\) \*\/(?!.*(?:;|QUOTA))/is;
+
 /** Well above the number of operators that can spill in one statement. */
 const MAX_FUTILE_REQUESTS = 64;
 
@@ -53,6 +57,7 @@ export class ActionAudit {
   /** A statement starts with one action, which `tidb_mem_oom_action` selects. */
   started(limited: Tracker): void {
     const { oomAction, spillAllowed } = this.session.settings;
+    this.checkHint();
     this.limited = limited;
     this.couldSpill = spillAllowed;
     this.last = limited.chainHead('hard');
@@ -163,6 +168,17 @@ export class ActionAudit {
       });
     }
     this.registered = undefined;
+  }
+
+  /** From the text, so that a hint which the planner or the executor drops is noticed. */
+  private checkHint(): void {
+    const { sql, quota } = this.statement;
+    const mebibytes = sql.includes('MEMORY_QUOTA') ? ONLY_HINT.exec(sql)?.[1] : undefined;
+    if (mebibytes === undefined || quota === Number(mebibytes) * 2 ** 20) return;
+    this.fail('quota.audit.chain', {
+      expected: `the quota of its hint, ${mebibytes} MiB`,
+      observed: `a statement with MEMORY_QUOTA(${mebibytes} MB) began with a quota of ${quota} bytes`,
+    });
   }
 
   private checkTriggered(): void {

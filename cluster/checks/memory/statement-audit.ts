@@ -136,6 +136,16 @@ export class StatementAudit implements StatementWatch {
     if (rowsLeft > 0) this.failedToSpill(tracker, `kept ${rowsLeft} rows in memory after a spill`);
   }
 
+  emptied(tracker: Tracker, isArmed: boolean): void {
+    this.log.collector.examined['quota.audit.spill']++;
+    if (isArmed) return;
+    this.report({
+      rule: 'quota.audit.spill',
+      text: `${this.nameOf(tracker)} was emptied for new rows, but could not spill again`,
+      expected: 'the spill action of an emptied container is reset',
+    });
+  }
+
   beganPass(tracker: Tracker, action: MemoryAction): void {
     this.log.collector.examined['quota.audit.spill']++;
     if (!action.isActive) return;

@@ -53,6 +53,7 @@ function checkProtocol(known: CommitKnowledge, rules: ClientAssertions): void {
   const primary = prewrites[0]?.body.primary;
   if (primary === undefined) return;
   rules.examined['txn.decision.committer']++;
+  checkPrimaryLocked(known, primary, rules);
   const sent = new KeyMap<true>();
   for (const { body } of prewrites) {
     const { mutations, txnSize, secondaries } = body;
@@ -96,6 +97,22 @@ function checkProtocol(known: CommitKnowledge, rules: ClientAssertions): void {
     }
   }
   checkSecondPhase(known, primary, rules);
+}
+
+/** An existence check leaves no lock, so the other keys would have nothing to follow. */
+function checkPrimaryLocked(
+  { prewrites }: CommitKnowledge,
+  primary: Key,
+  rules: ClientAssertions,
+): void {
+  const has = (matches: (isCheck: boolean, key: Key) => boolean): boolean =>
+    prewrites.some(({ body }) =>
+      body.mutations.some(({ op, key }) => matches(op === 'check-not-exists', key)),
+    );
+  if (!has((isCheck, key) => isCheck && key.encoded === primary.encoded)) return;
+  if (!has((isCheck) => !isCheck)) return;
+  const observed = say`took ${keyPart(primary)} as its primary key, which it only checks`;
+  rules.fail('txn.decision.committer', primary, 'the primary key gets a lock', observed);
 }
 
 function checkSecondPhase(known: CommitKnowledge, primary: Key, rules: ClientAssertions): void {

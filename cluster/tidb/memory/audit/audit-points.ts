@@ -45,6 +45,8 @@ export interface MemoryAudit {
   requested(action: MemoryAction, isPending: boolean): void;
   /** An operator has spilled, which must have left none of its rows in memory. */
   spilled(tracker: Tracker, rowsLeft: number): void;
+  /** An operator has dropped its rows to take new ones, and must be able to spill those. */
+  emptied(tracker: Tracker, isArmed: boolean): void;
   /** An operator starts a pass over its input or its spilled rows, and must be able to spill. */
   beganPass(tracker: Tracker, action: MemoryAction): void;
 }

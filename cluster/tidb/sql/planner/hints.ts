@@ -33,6 +33,8 @@ export class Hints {
   leading: readonly string[] = [];
 }
 
+const HINT = /^(\w+)\s*(?:\(([\s\S]*)\))?$/;
+
 /** Older names of the same hints. */
 const SYNONYMS: Readonly<Record<string, string>> = {
   TIDB_HJ: 'HASH_JOIN',
@@ -66,7 +68,7 @@ export function readHints(select: Select, env: PlanEnvironment): Hints {
   const known = aliasesIn(select.from);
   const misplaced: string[] = [];
   for (const text of select.hints) {
-    const [, word = '', inside = ''] = /^(\w+)\s*(?:\(([\s\S]*)\))?$/.exec(text.trim()) ?? [];
+    const [, word = '', inside = ''] = HINT.exec(text.trim()) ?? [];
     const name = SYNONYMS[word.toUpperCase()] ?? word.toUpperCase();
     const names = namesIn(inside);
     const join = JOINS.find((each) => each === name);
@@ -101,6 +103,14 @@ export function readHints(select: Select, env: PlanEnvironment): Hints {
     state.warn(ER.INTERNAL_ERROR, message);
   }
   return hints;
+}
+
+/** Of the hints of an INSERT, UPDATE or DELETE, only MEMORY_QUOTA is simulated. */
+export function applyWriteHints(hints: readonly string[], state: PlanState): void {
+  for (const text of hints) {
+    const [, word = '', inside = ''] = HINT.exec(text.trim()) ?? [];
+    if (word.toUpperCase() === 'MEMORY_QUOTA') applyStatementHint('MEMORY_QUOTA', inside, state);
+  }
 }
 
 /** Applies a statement-level hint; returns false if this is not one. */

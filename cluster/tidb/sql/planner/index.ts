@@ -76,7 +76,7 @@ import type { Change } from '../../executor/write/change.ts';
 import type { Delete, Insert, QueryExpression, Update } from '../ast/ast.ts';
 import { withCtes } from './cte.ts';
 import { planDelete, planInsert, planUpdate } from './dml.ts';
-import { Hints } from './hints.ts';
+import { applyWriteHints, Hints } from './hints.ts';
 import { locksRows, withImpliedLock } from './locking.ts';
 import {
   type PlanEnvironment,
@@ -120,6 +120,7 @@ export function planStatement(statement: Plannable, request: PlannerRequest): Pl
     planQuery,
   };
   const body = planBody(statement, env);
+  if (!isQuery(statement)) applyWriteHints(statement.hints, state);
   assignPlanIds(state, body);
   const all =
     body.kind === 'change' || locksRows(withImpliedLock(statement as QueryExpression, env), env);
