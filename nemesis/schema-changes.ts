@@ -33,7 +33,11 @@ export const SCHEMA_NEMESIS: Nemesis = {
       (spec) => isOffered(topology, spec) && !(topology === ANY_SIZE && spec.fault === 'pause'),
     );
     const hitChange = oneOf(random, SIMULATED_CHANGES);
-    const faults = someOf(random, changes, changes.length).flatMap((change, turn) => {
+    // New partitions come last: they give the table a new id, which fails the queued jobs.
+    const order = someOf(random, changes, changes.length).toSorted(
+      (a, b) => Number(a === 'change-partitions') - Number(b === 'change-partitions'),
+    );
+    const faults = order.flatMap((change, turn) => {
       const atUs = startUs + turn * turnUs;
       const timed = (name: string, laterUs = 0): FaultOfRound =>
         faultBetween(

@@ -1,6 +1,7 @@
 /** Draws the transaction styles, the table, TiDB's switches and the schema changes of a seed. */
 
 import { hasFeature } from '../../../base/releases.ts';
+import { SECOND_US } from '../../../base/time-units.ts';
 import { capabilitiesOf } from '../../../cases/index.ts';
 import { TXN_STYLES, type TxnStyle } from '../../../cases/styles/index.ts';
 import { TABLE_FEATURES } from '../../../cases/workload-table.ts';
@@ -23,6 +24,9 @@ import { pinsBreaches } from './memory.ts';
 
 /** On real servers, each dimension is in two of any block of so many seeds. */
 const BLOCK = 3n;
+
+/** On a saturated local cluster, a backfill keeps conflicting with the writers for minutes. */
+const BESIDE_BACKFILLS: Settings = { concurrency: 4, thinkUs: SECOND_US / 5 };
 
 /** Adds them to the other settings of a seed. */
 export function withDimensions(
@@ -75,8 +79,9 @@ function withSchemaChanges(
 ): Settings {
   const beside = [...nemeses, SCHEMA_NEMESIS.name];
   if (nemeses.join() !== MIX_NEMESIS.name) return { nemeses: beside };
-  if (BigInt(seed) % 2n === 0n) return { nemeses: [SCHEMA_NEMESIS.name] };
+  if (BigInt(seed) % 2n === 0n) return { ...BESIDE_BACKFILLS, nemeses: [SCHEMA_NEMESIS.name] };
   return {
+    ...BESIDE_BACKFILLS,
     nemeses: beside,
     excludedNemeses: [...new Set([...excludedNemeses, FAULT_POINTS, SEQUENCES])],
   };
