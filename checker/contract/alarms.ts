@@ -55,6 +55,11 @@ const ALARMS: readonly AlarmKind[] = [
   },
   // TiKV `storage/mvcc/mod.rs`: a commit record without its value.
   { name: 'missing value', messages: ['default value not found'] },
+  {
+    // TiKV `table_scan_executor.rs`; the message begins with that place.
+    name: 'missing column',
+    messages: [String.raw`\[[\w/]+\.rs:\d+\]: Data is corrupted`],
+  },
   // TiKV `concurrency_manager`: a timestamp that PD has not issued.
   { name: 'invalid max_ts', messages: ['invalid max_ts update'] },
   // PD's etcd, `etcdserver/corrupt.go`.

@@ -132,6 +132,13 @@ export const TIDB_DEFECTS: readonly TidbDefect[] = [
     needs: { observed: /nil pointer/ },
   },
   {
+    signatures: ['inconsistency: missing column'],
+    description:
+      'While MODIFY COLUMN rewrites a NOT NULL column, UPDATE and DELETE fail with "Data is corrupted" (v8.5.3 on TiKV, with `schema_changes`).',
+    issue: 62531,
+    needs: { sql: /^(?:UPDATE|DELETE)\b/ },
+  },
+  {
     signatures: ['hang: sortexec.SortExec.Close'],
     description: 'A cancelled parallel sort hangs.',
     script: 'sort-hangs.sql',

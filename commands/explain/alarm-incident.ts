@@ -9,7 +9,7 @@ const TEXT_CHARS = 400;
 /** The name of the alarm that an entry is, or that it passes on as an error. */
 export function alarmIn(entry: LogEntry): string | undefined {
   const own = alarmOfMessage(entry.message);
-  if (own !== undefined || !entry.has(/\[\w+:8\d{3}\]|inconsistent/)) return own;
+  if (own !== undefined || !entry.has(/\[\w+:8\d{3}\]|inconsistent|corrupted/)) return own;
   const [, code = ER.UNKNOWN_ERROR, text] =
     /^(?:\[\w+:(\d+)\])?(.*)/.exec(entry.text('err', 'error') ?? '') ?? [];
   return alarmOfError(`${code} ${text}`);
