@@ -206,7 +206,7 @@ test('a soak keeps its cluster after a valid seed, and leaves nothing at its end
   const plain = [
     '--txn-styles=prepared',
     '--table-features=index',
-    '--tidb-switches=',
+    '--tidb-switches=tidb_constraint_check_in_place=off',
     '--nemesis=none',
   ];
   const flags = [
