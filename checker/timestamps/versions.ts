@@ -37,7 +37,6 @@ export interface KeyHistory {
   hasOlder: 'no' | 'maybe' | 'yes';
 }
 
-const NEWEST_VERSIONS = 4;
 const NONE: readonly UnknownWrite[] = [];
 
 /** The recent writes of all keys. */
@@ -63,7 +62,6 @@ export class RecentWrites {
         const version = { commitTs, value, writer };
         const isOverwrite = this.holdsRegisters && history.versions[at - 1]?.writer === writer;
         if (isOverwrite) history.versions[at - 1] = version;
-        else if (at === history.versions.length) history.versions.push(version);
         else history.versions.splice(at, 0, version);
         continue;
       }
@@ -114,9 +112,6 @@ export function isHiddenBy(later: TimedTransaction, { commit: { writer } }: Unkn
 
 /** The number of versions that a read at `ts` sees. */
 export function countUpTo(versions: readonly KeyVersion[], ts: bigint): number {
-  // Nearly all reads see one of the newest versions, which are still in the CPU's cache.
-  for (let count = versions.length; count > versions.length - NEWEST_VERSIONS; count--)
-    if (count === 0 || (versions[count - 1] as KeyVersion).commitTs <= ts) return count;
-
+  if ((versions.at(-1)?.commitTs ?? 0n) <= ts) return versions.length;
   return countBefore(versions, ({ commitTs }) => commitTs <= ts);
 }
