@@ -1,10 +1,10 @@
 import { SECOND_US } from '../base/time-units.ts';
 import type { PlannedFault } from './fault.ts';
 import { SCHEMA_CHANGES, SIMULATED_CHANGES } from './fault-kinds.ts';
-import type { FaultOfRound, Nemesis } from './nemesis.ts';
+import type { FaultOfRound, Nemesis, Occasion } from './nemesis.ts';
 import { isOffered } from './offers.ts';
 import { type FaultSpec, faultBetween, logUniform, MS_US } from './round.ts';
-import { ANY_SIZE, DDL_OWNER, oneOf, someOf } from './targets.ts';
+import { ANY_SIZE, DDL_OWNER, nodesOfKind, oneOf, someOf } from './targets.ts';
 
 /** A job of a real TiDB passes through its states in seconds, and so does its reversal. */
 const REAL_TURN_US = 40 * SECOND_US;
@@ -17,11 +17,16 @@ const ON_OWNER: readonly FaultSpec[] = [
   { fault: 'partition', target: DDL_OWNER, parameters: { direction: 'both' } },
 ];
 
+const ON_PD_LEADER: FaultSpec = { fault: 'kill', target: 'pd-leader' };
+
+/** Seconds of a real turn. Each outage is long enough for an election, and no longer. */
+const REAL_OUTAGES = { owner: [8, 28], store: [4, 16], pdLeader: [8, 14] } as const;
+
 export const SCHEMA_NEMESIS: Nemesis = {
   name: 'schema_changes',
   origin: 'wavetank',
   summary:
-    "beside the other nemeses, change indexes, columns and partitions of the case's table, and kill, pause or partition the DDL owner",
+    "beside the other nemeses, change indexes, columns and partitions of the case's table, and kill, pause or partition the DDL owner; on real servers a backfill also loses a store and PD's leader",
   isBackground: true,
   generate({ random, topology, startUs }) {
     const isReal = topology.offers !== undefined || topology === ANY_SIZE;
@@ -46,20 +51,43 @@ export const SCHEMA_NEMESIS: Nemesis = {
           atUs + Math.round(turnUs * 0.8),
         );
       if (change === hitChange && onOwner.length > 0) {
-        const fromUs = atUs + (isReal ? 8 * SECOND_US : logUniform(random, MS_US, 100 * MS_US));
+        if (isReal) return [timed(change), inTurn(oneOf(random, onOwner), atUs, 'owner')];
+        const fromUs = atUs + logUniform(random, MS_US, 100 * MS_US);
         const lengthUs = Math.min(turnUs, REAL_TURN_US) / 2;
         return [
           timed(change),
           faultBetween(oneOf(random, onOwner), fromUs, fromUs + Math.round(lengthUs)),
         ];
       }
+      if (isReal && SIMULATED_CHANGES.includes(change))
+        return [timed(change), ...storageOutages({ random, topology, startUs: atUs })];
       // Two changes of one column are the hardest pair.
-      const second = change === 'widen-column' ? change : oneOf(random, SIMULATED_CHANGES);
+      if (change === 'widen-column') return [timed(change), timed(change, MS_US)];
+      const second = oneOf(random, SIMULATED_CHANGES);
       return random.nextInt(3) === 0 ? [timed(change), timed(second, MS_US)] : timed(change);
     });
     return { faults, untilUs: startUs + changes.length * turnUs };
   },
 };
+
+/** A real backfill has few turns, and the faults of other nemeses would seldom meet one. */
+function storageOutages({ random, topology, startUs }: Occasion): FaultOfRound[] {
+  const onStores = nodesOfKind(topology, 'tikv')
+    .flatMap(({ name: target }): FaultSpec[] => [
+      { fault: 'kill', target },
+      { fault: 'partition', target, parameters: { direction: 'both' } },
+    ])
+    .filter((spec) => isOffered(topology, spec));
+  return [
+    ...someOf(random, onStores, 1).map((spec) => inTurn(spec, startUs, 'store')),
+    ...(isOffered(topology, ON_PD_LEADER) ? [inTurn(ON_PD_LEADER, startUs, 'pdLeader')] : []),
+  ];
+}
+
+function inTurn(spec: FaultSpec, turnUs: number, outage: keyof typeof REAL_OUTAGES): FaultOfRound {
+  const [from, until] = REAL_OUTAGES[outage];
+  return faultBetween(spec, turnUs + from * SECOND_US, turnUs + until * SECOND_US);
+}
 
 /** Whether a fault needs the client that changes the schema. */
 export function needsSchemaClient({ fault, target }: Pick<FaultSpec, 'fault' | 'target'>): boolean {

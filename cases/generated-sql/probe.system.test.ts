@@ -4,7 +4,7 @@ import { UNWATCHED } from '../../runner/phases/input-and-result.ts';
 import { runPhasesOnNode } from '../../runner/phases/run-phases-on-node.ts';
 import { drain } from '../../runner/run/drain.ts';
 import { assemble } from '../../runner/simulation/assemble.ts';
-import { optionsOfPlainSeed } from '../../tools/mutation/plain-seed.ts';
+import { optionsOfPlainSeed } from '../../runner/soak/plain-soak.ts';
 
 test("the opening probes of a soak's first 100 seeds alone meet every combination", async () => {
   const seeds = Array.from({ length: 100 }, (_, at) => optionsOfPlainSeed(at + 1));

@@ -67,6 +67,8 @@ export class SchemaChanger {
   /** How often each change, and each hard situation, has occurred. */
   readonly counts: Record<string, number> = {};
   readonly running = new Map<RunningChange, AlterationName>();
+  /** When each kind of change was last in progress. */
+  private readonly endedUs = new Map<AlterationName, number>();
   private readonly newIndexes = new Set<string>();
   /** A simulated node executes a change itself, so it has no jobs. */
   private readonly watch: JobWatch | undefined;
@@ -110,6 +112,12 @@ export class SchemaChanger {
     return table === this.table.name ? [...this.newIndexes] : [];
   }
 
+  /** The kinds of change that have been in progress between that time and now. */
+  changesSince(fromUs: number): AlterationName[] {
+    const ended = [...this.endedUs].filter(([, us]) => us >= fromUs).map(([name]) => name);
+    return [...new Set([...ended, ...this.running.values()])];
+  }
+
   begin(name: AlterationName, change: RunningChange): void {
     const added = `${ADDED_PREFIX}${this.begun++}`;
     this.running.set(change, name);
@@ -117,6 +125,7 @@ export class SchemaChanger {
     void this.ctx.sleepUs(0).then(async () => {
       await this.carryOut(name, added, change);
       this.running.delete(change);
+      this.endedUs.set(name, this.ctx.nowUs());
       change.isOver = true;
     });
   }

@@ -2,14 +2,12 @@ import { expect, test } from 'vitest';
 import { NO_RESPONSE } from '../../checker/causes/symptoms.ts';
 import { ConnectionLost } from '../../cluster/shared/errors.ts';
 import type { QueryResult, SessionSource } from '../../cluster/shared/session.ts';
-import { NEMESES } from '../../nemesis/index.ts';
 import { neverRan } from '../../reports/run-warnings.ts';
 import { composeDimensions } from '../../runner/report/compose-dimensions.ts';
 import { drain } from '../../runner/run/drain.ts';
 import { trial } from '../../runner/run/trial.ts';
 import type { Settings } from '../../runner/settings/settings.ts';
-import { optionsOfSeed } from '../../runner/soak/generate-run.ts';
-import { ANY_RUNS } from '../../runner/soak/swarm-run-time.ts';
+import { optionsOfPlainSeed } from '../../runner/soak/plain-soak.ts';
 import { runInMemory } from '../../testing/run-in-memory.ts';
 import { WrappedSession } from '../wrapped-session.ts';
 
@@ -96,11 +94,10 @@ test('a case without a common table, and a change that is not simulated, are ref
 });
 
 test.each([
-  ['an index that is dropped before ADMIN CHECK has its timestamp is not compared', '96613'],
-  ['a DDL owner that a scale-in is about to remove is not killed', '97685'],
+  ['an index that is dropped before ADMIN CHECK has its timestamp is not compared', 96_613],
+  ['a DDL owner that a scale-in is about to remove is not killed', 97_685],
 ])('%s', async (_, seed) => {
-  const swarm = { pins: {}, nemeses: NEMESES.map(({ name }) => name), runTime: ANY_RUNS };
-  const options = optionsOfSeed(seed, { case: 'all', swarm, checkDeterminism: false });
+  const options = optionsOfPlainSeed(seed);
   expect(options.nemeses).toContain('schema_changes');
   expect((await trial(options, () => false)).failures).toEqual([]);
 });

@@ -77,6 +77,14 @@ const PATTERNS = ALARMS.map(({ name, messages }) => ({
 /** A cheap filter for log lines. */
 export const MAY_BE_ALARM = new RegExp(ALARMS.flatMap(({ messages }) => messages).join('|'));
 
+/** The same for lines that may pass on an alarm as their error, such as `[kv:8141]`. */
+export const MAY_HAVE_ALARM = new RegExp(
+  [
+    MAY_BE_ALARM.source,
+    ...ALARMS.flatMap(({ codes = [] }) => codes.map((code) => `:${code}]`)),
+  ].join('|'),
+);
+
 /** The name of the alarm that the message of a log entry is, if any. */
 export function alarmOfMessage(message: string): string | undefined {
   return PATTERNS.find(({ pattern }) => pattern.test(message))?.name;
@@ -95,14 +103,17 @@ export function alarmOfError(error: string): string | undefined {
 export function alarmProblem({
   alarm,
   error = '',
-}: Pick<ExecutionRecord, 'alarm' | 'error'>): ContractProblem | undefined {
+  schemaChanges = [],
+}: Pick<ExecutionRecord, 'alarm' | 'error' | 'schemaChanges'>): ContractProblem | undefined {
   const symptom = alarm?.name ?? alarmOfError(error);
   if (symptom === undefined) return undefined;
+  const during = schemaChanges.length > 0 ? ` during ${schemaChanges.join(' and ')}` : '';
   return {
     kind: 'inconsistency',
     rule: 'servers.no-alarm',
     symptom,
     expected: 'no server reports inconsistent data',
-    observed: alarm?.description ?? `the server reported inconsistent data: error ${error}`,
+    observed:
+      alarm?.description ?? `the server reported inconsistent data${during}: error ${error}`,
   };
 }

@@ -136,7 +136,7 @@ export const TIDB_DEFECTS: readonly TidbDefect[] = [
     description:
       'While MODIFY COLUMN rewrites a NOT NULL column, UPDATE and DELETE fail with "Data is corrupted" (v8.5.3 on TiKV, with `schema_changes`).',
     issue: 62531,
-    needs: { sql: /^(?:UPDATE|DELETE)\b/ },
+    needs: { sql: /^(?:UPDATE|DELETE)\b/, observed: /\bwiden-column\b/ },
   },
   {
     signatures: ['hang: sortexec.SortExec.Close'],

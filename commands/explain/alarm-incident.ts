@@ -1,5 +1,5 @@
 import { ER } from '../../base/error-codes.ts';
-import { alarmOfError, alarmOfMessage } from '../../checker/contract/alarms.ts';
+import { alarmOfError, alarmOfMessage, MAY_HAVE_ALARM } from '../../checker/contract/alarms.ts';
 import { shortened } from '../../reports/text/terminal.ts';
 import type { LogEntry } from '../../runner/servers/observe/logs/log-entry.ts';
 import type { Incident } from './incident.ts';
@@ -9,7 +9,7 @@ const TEXT_CHARS = 400;
 /** The name of the alarm that an entry is, or that it passes on as an error. */
 export function alarmIn(entry: LogEntry): string | undefined {
   const own = alarmOfMessage(entry.message);
-  if (own !== undefined || !entry.has(/\[\w+:8\d{3}\]|inconsistent|corrupted/)) return own;
+  if (own !== undefined || !entry.has(MAY_HAVE_ALARM)) return own;
   const [, code = ER.UNKNOWN_ERROR, text] =
     /^(?:\[\w+:(\d+)\])?(.*)/.exec(entry.text('err', 'error') ?? '') ?? [];
   return alarmOfError(`${code} ${text}`);

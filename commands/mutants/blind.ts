@@ -1,13 +1,9 @@
 import pLimit from 'p-limit';
 import { hashText } from '../../cluster/sim/index.ts';
-import { NEMESES } from '../../nemesis/index.ts';
 import type { Versions } from '../../reports/model/run-report.ts';
 import type { TrialAnswer } from '../../runner/run/trial.ts';
-import { ALL_CASES } from '../../runner/soak/all-cases.ts';
 import { optionsOfSeed } from '../../runner/soak/generate-run.ts';
-import type { SoakPlan } from '../../runner/soak/soak-folder.ts';
-import { GENERATOR_VERSION } from '../../runner/soak/swarm.ts';
-import { ANY_RUNS } from '../../runner/soak/swarm-run-time.ts';
+import { plainSoak } from '../../runner/soak/plain-soak.ts';
 import { WorkerPool } from '../../runner/worker/worker-pool.ts';
 import type { WorkerProgram } from '../../runner/worker/worker-process.ts';
 
@@ -27,17 +23,7 @@ const GRACE_MS = 1000;
 /** The search gives up after this many seeds in a row whose worker failed without any defect. */
 const UNANSWERED_MAX = 3;
 
-/** The plan of an ordinary soak. */
-const PLAN: SoakPlan = {
-  case: ALL_CASES,
-  swarm: {
-    pins: {},
-    nemeses: NEMESES.map(({ name }) => name),
-    runTime: ANY_RUNS,
-    draws: GENERATOR_VERSION,
-  },
-  checkDeterminism: false,
-};
+const PLAN = plainSoak();
 
 export interface BlindRequest {
   readonly defects: readonly string[];

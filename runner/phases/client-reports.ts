@@ -20,6 +20,8 @@ export class ClientReports {
   isEnding = false;
   /** Learns of each execution before its client does. */
   onExecuted: ((record: ExecutionRecord) => void) | undefined = undefined;
+  /** Only of a run with schema changes. */
+  schemaChangesSince: ((fromUs: number) => readonly string[]) | undefined = undefined;
 
   constructor(readonly cluster: FaultedCluster) {
     this.periods = new FaultPeriods(cluster);

@@ -18,7 +18,9 @@ export function changerOf(
 ): SchemaChanger | undefined {
   if (schemaChanges === undefined || table === undefined) return undefined;
   const hasOutage = (): boolean => reports?.periods.hasOutage === true;
-  return new SchemaChanger(ctx, table, { ...schemaChanges, hasOutage, isHealing });
+  const changer = new SchemaChanger(ctx, table, { ...schemaChanges, hasOutage, isHealing });
+  if (reports) reports.schemaChangesSince = (fromUs) => changer.changesSince(fromUs);
+  return changer;
 }
 
 /** Adds the faults that need a SQL client to those of the cluster. */

@@ -8,7 +8,7 @@ import { portable, portablePath } from './project-path.ts';
 import { isOpenEnded, OPEN_ENDED_US } from './run-length.ts';
 import { formatScale } from './scalar.ts';
 import { NODE_COUNTS } from './setting-groups.ts';
-import { SETTING_LIST, type SettingName, type Settings } from './settings.ts';
+import { SETTING_LIST, SETTINGS, type SettingName, type Settings } from './settings.ts';
 import { absoluteName, targetOf } from './target.ts';
 
 /**
@@ -81,7 +81,7 @@ export function printed(name: SettingName, value: unknown): string {
   if (name === 'memoryMix') return formatMemoryMix(value as MemoryMix);
   if (name.endsWith('Us')) return formatDuration(Number(value));
   if (name.endsWith('Bytes')) return formatByteSize(Number(value));
-  const takesNone = !['txnStyles', 'tableFeatures', 'tidbSwitches'].includes(name);
+  const takesNone = SETTINGS[name].scalar.parse('none') !== undefined;
   if (Array.isArray(value)) return value.length === 0 && takesNone ? 'none' : value.join(',');
   return String(value);
 }

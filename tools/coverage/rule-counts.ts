@@ -17,7 +17,7 @@ import { runPhases } from '../../runner/phases/run-phases.ts';
 import { Recorder } from '../../runner/report/retrace/recorder.ts';
 import { drain } from '../../runner/run/drain.ts';
 import { assemble } from '../../runner/simulation/assemble.ts';
-import { optionsOfPlainSeed } from '../mutation/plain-seed.ts';
+import { optionsOfPlainSeed } from '../../runner/soak/plain-soak.ts';
 
 /** Recording the traffic slows a run down. */
 const AUDITED_EVERY = 10;

@@ -1,6 +1,6 @@
 /** Runs one shard of the first seeds of a soak, in a process whose coverage `index.ts` measures. */
 import { trial } from '../../runner/run/trial.ts';
-import { optionsOfPlainSeed } from '../mutation/plain-seed.ts';
+import { optionsOfPlainSeed } from '../../runner/soak/plain-soak.ts';
 
 const [name = '', seeds, shard, shards] = process.argv.slice(2);
 

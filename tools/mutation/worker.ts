@@ -8,7 +8,7 @@ import { drain } from '../../runner/run/drain.ts';
 import { failuresIn } from '../../runner/run/failed-check.ts';
 import { loadDefinitions } from '../../runner/run/load-definitions.ts';
 import { assemble } from '../../runner/simulation/assemble.ts';
-import { optionsOfPlainSeed } from './plain-seed.ts';
+import { optionsOfPlainSeed } from '../../runner/soak/plain-soak.ts';
 import { SWITCHES } from './switches.ts';
 
 export interface SeedTask {

@@ -107,7 +107,9 @@ function report(
   const [error, untilUs] = [failureText(thrown), reports.cluster.nowUs()];
   reports.errors.add({ ...request, node: name, error, untilUs });
   if (alarmOfError(error) === undefined) return;
-  const { sql, connection, fromUs } = request;
+  const { sql, connection, fromUs, exposedSinceUs } = request;
   const sent = { sql, connection, beganUs: fromUs, ...(name && { node: name }) };
-  reports.records.push({ record: { ...UNATTRIBUTED, sql, error, sent }, fromUs, untilUs });
+  const schemaChanges = reports.schemaChangesSince?.(exposedSinceUs);
+  const record = { ...UNATTRIBUTED, sql, error, sent, ...(schemaChanges && { schemaChanges }) };
+  reports.records.push({ record, fromUs, untilUs });
 }

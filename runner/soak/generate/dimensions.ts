@@ -5,7 +5,6 @@ import { SECOND_US } from '../../../base/time-units.ts';
 import { capabilitiesOf } from '../../../cases/index.ts';
 import { TXN_STYLES, type TxnStyle } from '../../../cases/styles/index.ts';
 import { TABLE_FEATURES } from '../../../cases/workload-table.ts';
-import { MIX_NEMESIS } from '../../../nemesis/mix.ts';
 import { SCHEMA_NEMESIS } from '../../../nemesis/schema-changes.ts';
 import {
   hasDimensions,
@@ -19,7 +18,7 @@ import { simulatedProfile } from '../../settings/tidb-version.ts';
 import { LONG_RUN_US } from '../long-runs.ts';
 import { hasOtherGenerator, type Swarm } from '../swarm.ts';
 import { type Generated, streamsOf, withPins } from './draws.ts';
-import { FAULT_POINTS, SEQUENCES } from './faults.ts';
+import { REGION_SHUFFLE } from './faults.ts';
 import { pinsBreaches } from './memory.ts';
 
 /** On real servers, each dimension is in two of any block of so many seeds. */
@@ -64,26 +63,21 @@ export function withDimensions(
     ...(!keepsKey && { primaryKey: has('clustered') ? 'clustered' : 'nonclustered' }),
     // Without locking reads, a pessimistic transaction may lose an update.
     ...(has('mixed') && readLock !== 'none' && { txnMode: 'mixed' }),
-    ...(mayChangeSchema(swarm) && has(SCHEMA_NEMESIS.name) && withSchemaChanges(seed, settings)),
+    ...(mayChangeSchema(swarm) && has(SCHEMA_NEMESIS.name) && withSchemaChanges(settings, swarm)),
   };
   return withPins(generated, pins);
 }
 
 /**
- * A real job waits out every outage. So it never gets the faults inside commits, which kill a TiDB
- * node several times a minute, and in every other seed only those on its owner.
+ * A real job waits out every outage, and would never end beside those of the other nemeses. So a
+ * local seed has only the outages of this one.
  */
-function withSchemaChanges(
-  seed: string,
-  { nemeses = [], excludedNemeses = [] }: Settings,
-): Settings {
-  const beside = [...nemeses, SCHEMA_NEMESIS.name];
-  if (nemeses.join() !== MIX_NEMESIS.name) return { nemeses: beside };
-  if (BigInt(seed) % 2n === 0n) return { ...BESIDE_BACKFILLS, nemeses: [SCHEMA_NEMESIS.name] };
+function withSchemaChanges({ nemeses = [] }: Settings, swarm: Swarm): Generated {
+  if (targetOf(swarm.pins) !== LOCAL) return { nemeses: [...nemeses, SCHEMA_NEMESIS.name] };
   return {
     ...BESIDE_BACKFILLS,
-    nemeses: beside,
-    excludedNemeses: [...new Set([...excludedNemeses, FAULT_POINTS, SEQUENCES])],
+    nemeses: [...swarm.nemeses.filter((name) => name === REGION_SHUFFLE), SCHEMA_NEMESIS.name],
+    excludedNemeses: undefined,
   };
 }
 

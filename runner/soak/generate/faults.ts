@@ -6,6 +6,7 @@ import type { Streams } from './draws.ts';
 /** PD's shuffle schedulers run every 10 ms, which is too costly in runs longer than this. */
 const SCHEDULER_RUN_MAX_US = 120 * SECOND_US;
 
+export const REGION_SHUFFLE = 'region-shuffle';
 export const FAULT_POINTS = 'fault_points';
 export const SEQUENCES = 'fault_sequences';
 export const LONG_WAITS = 'long_waits';
@@ -28,7 +29,7 @@ export function generateFaults(
   if (pins.nemeses !== undefined || !all.includes('storm')) return {};
   const isLeftOut = (name: string): boolean =>
     name === 'storm' ||
-    name === 'region-shuffle' ||
+    name === REGION_SHUFFLE ||
     name === FAULT_POINTS ||
     name === SEQUENCES ||
     name === LONG_WAITS ||
@@ -37,7 +38,7 @@ export function generateFaults(
   const rng = stream('faults');
   const mix = pick(rng, ['none', 'others', 'storm', 'storm', 'storm', 'storm', 'both', 'both']);
   // Without it, regions never change in a short run.
-  const shuffle = rng.chance(1, 2) && all.includes('region-shuffle') ? ['region-shuffle'] : [];
+  const shuffle = rng.chance(1, 2) && all.includes(REGION_SHUFFLE) ? [REGION_SHUFFLE] : [];
   const points = stream('points').chance(5, 6) && all.includes(FAULT_POINTS) ? [FAULT_POINTS] : [];
   const second = stream('sequences').chance(1, 2) && all.includes(SEQUENCES) ? [SEQUENCES] : [];
   const waits = getsLongWaits(stream, swarm) ? [LONG_WAITS] : [];

@@ -47,6 +47,10 @@ export function armLinkFault(planned: PlannedFault, site: LinkSite): ArmedFault 
     const abandoned = rule.count('abandoned');
     return sign || (abandoned > 0 ? `the servers gave up ${counted(abandoned, 'connection')}` : '');
   };
+  const lateArrivals = (): string => {
+    const late = rule.count('late');
+    return late > 0 ? `delivered ${counted(late, 'segment')} late` : '';
+  };
   let wasImposed = false;
   const isImposed = (): boolean => {
     wasImposed ||= rule.count('imposed') > 0;
@@ -72,7 +76,9 @@ export function armLinkFault(planned: PlannedFault, site: LinkSite): ArmedFault 
     isOver: () => !isImposed() && wasImposed,
     trouble: () => (rule.count('bypasses') > 0 ? BYPASSED : ''),
     effect: () =>
-      [`${verb} ${counted(rule.count('segments'), noun)}`, reaction()].filter(Boolean).join('; '),
+      [`${verb} ${counted(rule.count('segments'), noun)}`, lateArrivals(), reaction()]
+        .filter(Boolean)
+        .join('; '),
     whyIdle() {
       if (rule.count('segments') === 0) return 'it met no traffic';
       return isPartition && !reaction()

@@ -29,6 +29,8 @@ export const COUNTERS = {
   abandoned: 2,
   /** Connections on its links that do not pass through the proxy. */
   bypasses: 3,
+  /** Segments that arrived after the reset of their connection. */
+  late: 4,
 } as const;
 
 export interface LinkRule {
@@ -52,10 +54,14 @@ interface Connection {
   caller: string | undefined;
   /** The rules that have held some of its data. */
   readonly heldBy: Set<LinkRule>;
+  /** The rule that has reset the caller's end, while its last segment is still in flight. */
+  resetBy?: LinkRule;
 }
 
 /** Beyond this a sender is blocked, as by a full TCP window. */
 const WINDOW_BYTES = 4 * 2 ** 20;
+/** Up to 2 s: long enough for a retry to commit, and less than gRPC's keepalive timeout. */
+const LATE: Delay = { latencyMs: 1100, jitterMs: 900, correlation: 0 };
 const SOCKET_OPTIONS = { noDelay: true, allowHalfOpen: true } as const;
 
 export class ServerProxy {
@@ -119,7 +125,9 @@ export class ServerProxy {
       if (pendingBytes <= WINDOW_BYTES) from.resume();
     };
     from.on('data', (bytes: Buffer) => {
-      const delay = applyRules(rules(), connection);
+      const delay = applyRules(rules(), connection, from);
+      if (from === connection.incoming && connection.resetBy)
+        return deliverLate(bytes, connection.resetBy, to, delivery);
       pendingBytes += bytes.length;
       if (pendingBytes > WINDOW_BYTES) from.pause();
       delivery.send(() => to.write(bytes, () => written(bytes)), delay);
@@ -157,7 +165,11 @@ export class ServerProxy {
 }
 
 /** Acts on one segment, and returns its delay. */
-function applyRules(rules: readonly LinkRule[], connection: Connection): Delay | undefined {
+function applyRules(
+  rules: readonly LinkRule[],
+  connection: Connection,
+  sender: Socket,
+): Delay | undefined {
   let longest: Delay | undefined;
   for (const rule of rules) {
     const { action } = rule;
@@ -166,11 +178,28 @@ function applyRules(rules: readonly LinkRule[], connection: Connection): Delay |
     count(rule, 'segments');
     if (action.kind === 'reset') {
       reset(connection.incoming);
-      reset(connection.outgoing);
-    } else if (action.kind === 'hold') connection.heldBy.add(rule);
+      if (sender === connection.incoming && Math.random() < 0.5) connection.resetBy = rule;
+      else reset(connection.outgoing);
+      return undefined;
+    }
+    if (action.kind === 'hold') connection.heldBy.add(rule);
     else if (action.latencyMs >= (longest?.latencyMs ?? 0)) longest = action;
   }
   return longest;
+}
+
+/**
+ * A reset does not recall a request that is already in a queue of the network. Its sender retries on
+ * a new connection, so the first attempt can arrive after the second, or after the commit.
+ */
+function deliverLate(bytes: Buffer, rule: LinkRule, to: Socket, delivery: OrderedDelivery): void {
+  delivery.send(() => {
+    if (!to.writable) return;
+    count(rule, 'late');
+    to.write(bytes);
+    // The server would discard what it has not read yet.
+    delivery.send(() => reset(to), LATE);
+  }, LATE);
 }
 
 /** libuv cannot reset a socket that is not connected, or that has begun to shut down. */

@@ -26,6 +26,8 @@ require('readline').createInterface(process.stdin).on('close', process.exit).on(
 });`;
 
 const NAMES = ['a', 'b', 'c'];
+/** The proxy tosses a coin for each. */
+const REQUESTS = 40;
 const POLLING = { timeout: 20_000, interval: 5 };
 
 let network: ServerNetwork;
@@ -117,6 +119,18 @@ describe('between three processes', () => {
     send('b', 'a');
     await untilSeen('a got ba', 'b ECONNRESET');
     expect(fault.effect?.()).toBe('reset 1 connection');
+  });
+
+  test('some requests arrive after the reset of their connection, and others never', async () => {
+    const fault = await injectIntoA('reset', { percent: 100 });
+    for (let i = 0; i < REQUESTS; i++) send('a', 'b');
+    const countOf = (line: string): number => seen.filter((each) => each === line).length;
+    await expect.poll(() => countOf('a ECONNRESET'), POLLING).toBe(REQUESTS);
+    await untilSeen('b got ab');
+    expect(seen.indexOf('a ECONNRESET')).toBeLessThan(seen.indexOf('b got ab'));
+    expect(fault.effect?.()).toMatch(/^reset 40 connections; delivered \d+ segments? late$/);
+    expect(countOf('b got ab')).toBeLessThan(REQUESTS);
+    expect(seen).not.toContain('a echo ab');
   });
 
   test('a delay postpones what its target sends', async () => {

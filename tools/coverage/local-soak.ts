@@ -1,0 +1,54 @@
+/**
+ * `npm run local-coverage -- <folder of a soak> [minutes]`: how a soak with `--target local
+ * --keep-passing` has spent its time, and which past bugs had their ingredients in one of its seeds.
+ * With `minutes`, only the seeds that had ended by then count.
+ */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { SECOND_US } from '../../base/time-units.ts';
+import type { PhaseName, RunReport } from '../../reports/model/run-report.ts';
+import { elapsedSeconds, peekResultsLog } from '../../runner/soak/results-log.ts';
+import { SOAK_FILES } from '../../runner/soak/soak-folder.ts';
+import { FILES } from '../../runner/store/run-folder.ts';
+import { PAST_BUGS } from './past-bugs.ts';
+import { SeedIngredients } from './seed-ingredients.ts';
+
+function print(line = ''): void {
+  process.stdout.write(`${line}\n`);
+}
+
+function secondsIn(phase: PhaseName, { phases }: RunReport): number {
+  const { fromUs = 0, untilUs = 0 } = phases.find(({ name }) => name === phase) ?? {};
+  return Math.round((untilUs - fromUs) / SECOND_US);
+}
+
+const [folder = '.', minutes = 'Infinity'] = process.argv.slice(2);
+const results = peekResultsLog(join(folder, SOAK_FILES.results)).filter(
+  ({ soakSeconds }) => soakSeconds <= 60 * Number(minutes),
+);
+if (results.length === 0 || results.some(({ runDir }) => runDir === ''))
+  throw new Error(`${folder} lacks the runs of a soak: run one with --keep-passing`);
+const seeds = results.map((result) => {
+  const text = readFileSync(join(folder, result.runDir, FILES.report), 'utf8');
+  const report = JSON.parse(text) as RunReport;
+  return { ...result, report, ingredients: new SeedIngredients(report) };
+});
+
+print('| seed | case | outcome | earlier seeds | setup | workload | heal and audit | ended at |');
+print('| --- | --- | --- | --: | --: | --: | --: | --: |');
+for (const { seed, outcome, report, earlierSeeds = [], soakSeconds } of seeds) {
+  const phases = (['setup', 'safety', 'liveness'] as const).map((name) => secondsIn(name, report));
+  const times = [...phases, Math.round(soakSeconds)].map((seconds) => `${seconds} s`);
+  print(`| ${[seed, report.summary.case, outcome, earlierSeeds.length, ...times].join(' | ')} |`);
+}
+const workload = seeds.reduce((sum, { report }) => sum + secondsIn('safety', report), 0);
+print(`\n${Math.floor((100 * workload) / elapsedSeconds(results))} % of the time was workload.\n`);
+
+print('| bug | needs | seeds |\n| --- | --- | --- |');
+let reached = 0;
+for (const { id, needs, isIn } of PAST_BUGS) {
+  const matching = seeds.filter(({ ingredients }) => isIn?.(ingredients));
+  if (matching.length > 0) reached++;
+  print(`| ${id} | ${needs} | ${matching.map(({ seed }) => seed).join(', ')} |`);
+}
+print(`\n${reached} of ${PAST_BUGS.length} past bugs had their ingredients in one seed.`);
