@@ -10,6 +10,7 @@
 
 import { SECOND_US } from '../../base/time-units.ts';
 import type { TxnClient } from '../tidb/index.ts';
+import type { StateChange } from './events/state-change.ts';
 import { FinalAudit } from './final/final-audit.ts';
 import { auditLocks } from './locks/lock-audit.ts';
 import { ReplicaLocator } from './locks/replica-locator.ts';
@@ -36,6 +37,8 @@ const EVENTS_PER_SLOWDOWN = 50_000;
 const MAX_SLOWDOWN = 8;
 /** The interval starts afresh this often, so that the age of a run makes no difference. */
 const PERIOD_US = 600 * SECOND_US;
+/** The regions that an audit of PD's inventory may visit for each change of it. */
+const REGIONS_PER_CHANGE = 32;
 
 export class Auditor implements Audit {
   readonly log: AuditLog;
@@ -43,6 +46,8 @@ export class Auditor implements Audit {
   private readonly raft: RaftState;
   private dueEvents = 0;
   private audits = 0;
+  /** Since the last audit of PD's inventory. */
+  private inventoryChanges = 0;
   private period = { endUs: PERIOD_US, firstEvent: 0 };
 
   constructor(readonly cluster: AuditedCluster) {
@@ -55,34 +60,47 @@ export class Auditor implements Audit {
     this.replicas = new ReplicaLocator(cluster);
     this.raft = new RaftState(this.log);
     cluster.tidb.onFinished = (statement) => auditLocks(this, statement);
-    this.watchChanges();
+    invariants.onChange = (change) => this.auditChange(change);
   }
 
-  private watchChanges(): void {
-    const { cluster, log } = this;
-    const { invariants } = cluster;
-    const auditChanged = (region: number, isDisjoint = false): void => {
-      const replicas = replicasOf(cluster, region);
-      // The source of a merge applies its last entries without its log, and is then destroyed.
-      if (replicas === undefined || replicas.some(({ peer }) => peer?.detached)) return;
+  private auditChange(change: StateChange): void {
+    switch (change.kind) {
+      case 'write':
+        auditWrittenLocks(this, change.region, change.store, change.modifies);
+        break;
+      case 'lock-heartbeat':
+        auditClients(this);
+        break;
+      case 'inventory':
+        this.auditInventoryIfDue();
+        break;
+      default:
+        this.auditChangedRegion(change.region, change.kind);
+    }
+  }
+
+  private auditChangedRegion(region: number, kind: 'region' | 'role' | 'snapshot'): void {
+    const replicas = replicasOf(this.cluster, region);
+    if (replicas === undefined) return;
+    // The source of a merge applies its last entries without its log, and is then destroyed.
+    if (!replicas.some(({ peer }) => peer?.detached)) {
       this.raft.audit(replicas);
-      auditRegion(log, replicas, isDisjoint);
-    };
-    invariants.onChanged = auditChanged;
-    // An election changes no key range.
-    invariants.raft.onChanged = (region) => auditChanged(region, true);
-    invariants.raft.onRestored = (region) => {
-      auditChanged(region);
-      const replicas = replicasOf(cluster, region);
-      if (replicas !== undefined) auditData(log, replicas);
-    };
-    invariants.onWritten = (region, store, modifies) =>
-      auditWrittenLocks(this, region, store, modifies);
-    invariants.onHeartbeat = () => auditClients(this);
-    invariants.pd.onChanged = () => {
-      const leader = pdLeaderOf(cluster);
-      if (leader !== undefined) auditInventory(this, leader);
-    };
+      // An election changes no key range.
+      auditRegion(this.log, replicas, kind === 'role');
+    }
+    if (kind === 'snapshot') auditData(this.log, replicas);
+  }
+
+  /** It visits every region, so in a large cluster one audit serves several changes. */
+  private auditInventoryIfDue(): void {
+    const leader = pdLeaderOf(this.cluster);
+    if (leader === undefined) return;
+    if (++this.inventoryChanges * REGIONS_PER_CHANGE < leader.coordinator.cluster.regionCount) {
+      this.log.skipped['state.pd.accounting']++;
+      return;
+    }
+    this.inventoryChanges = 0;
+    auditInventory(this, leader);
   }
 
   auditIfDue(): void {

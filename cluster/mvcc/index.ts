@@ -110,7 +110,7 @@
  * `docs` and TiDB's "async commit" proposal (2020).
  */
 export { batchRollback, commit, resolveLock } from './commit.ts';
-export { MAX_TS, type Modify, type MvccReader, type WriteCursor } from './engine.ts';
+export { MAX_TS, type Modify, type MvccReader } from './engine.ts';
 export { acquirePessimisticLock, pessimisticRollback } from './pessimistic-lock.ts';
 export { type PrewriteResult, prewrite } from './prewrite.ts';
 export { blockingLock, blocksRead, visibleValue } from './reader.ts';

@@ -22,6 +22,6 @@ export { Coordinator } from './coordinator.ts';
 export { EtcdStorage } from './etcd.ts';
 export type { RegionHeartbeat } from './heartbeat.ts';
 export { RegionStorage } from './inventory/region-tree.ts';
-export { type MemberContext, PdMember } from './member.ts';
+export { PdMember } from './member.ts';
 export type { PdReply, PdRequest, RegionRoute } from './request.ts';
 export { type ScheduleConfig, scheduleConfig } from './schedule-config.ts';

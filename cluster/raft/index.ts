@@ -84,25 +84,10 @@
  * raft-rs, whose names are used.
  */
 export { RAFT_BUGS, type RaftBug } from './bugs.ts';
-export {
-  DEFAULT_RAFT_CONFIG,
-  EMPTY_RESTORED,
-  founded,
-  type RaftConfig,
-  type Restored,
-} from './config.ts';
+export { DEFAULT_RAFT_CONFIG, EMPTY_RESTORED, founded, type RaftConfig, type Restored } from './config.ts';
 export { type Entry, type HardState, withinLog } from './entry.ts';
 export { RaftInvariantError, RaftLog } from './log.ts';
-export {
-  type ConfChange,
-  type ConfState,
-  confOf,
-  isJoint,
-  type PeerChange,
-} from './membership.ts';
-export type { MessageKind, RaftMessage, Snapshot, SnapshotMeta } from './message.ts';
-export type { RaftRole } from './node.ts';
-export type { FollowerProgress } from './progress.ts';
+export { type ConfChange, type ConfState, confOf, isJoint, type PeerChange } from './membership.ts';
+export type { MessageKind, RaftMessage, Snapshot } from './message.ts';
 export { Raft } from './raft.ts';
-export type { ReadState } from './read-queue.ts';
-export type { Ready, SoftState } from './ready.ts';
+export type { Ready } from './ready.ts';

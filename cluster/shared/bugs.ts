@@ -61,6 +61,8 @@ const OWN_BUGS = {
   'pd.deposedLeaderSchedules': 'a PD member keeps scheduling after it has lost the leadership',
   'gc.dropsNewerVersions': 'GC also drops versions that are hidden only above the safe point',
   'split.keepsItsKeys': 'a region keeps its old key range after a split',
+  'merge.stalePeerStays':
+    'a peer that learns that its region was merged without it is not destroyed (tikv#15919)',
   'merge.commitWithoutCatchUp': 'a merge is committed before a lagging source peer has caught up',
   'txn.staleRouteRetried':
     'a request to a store that has lost its region is sent there again at once',
@@ -148,6 +150,7 @@ const OWN_BUGS = {
   'mem.emptiedNeverSpills':
     'a row container that was spilled and emptied does not spill again (tidb#18523)',
   'mem.hintIgnoredByWrites': 'the hint MEMORY_QUOTA has no effect on a write (tidb#16929)',
+  'mem.sessionUnwatched': "a session does not notice its tracker's growth, and so no kill signal",
   'mem.spillActionLost': 'a row container does not register its spill action',
   'mem.spillRequestIgnored': 'a sort does not spill before it has read all its input',
   'mem.killSignalKept': "the kill signal of a cancelled statement stays set for the session's next",

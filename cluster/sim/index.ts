@@ -47,18 +47,18 @@
  */
 export { Channel } from './channel.ts';
 export type { Cpu } from './cpu.ts';
-export { Disk, type DiskFault, type DiskProfile } from './disk.ts';
-export type { ActiveFault, Faulty } from './faulty.ts';
+export { Disk, type DiskFault } from './disk.ts';
+export type { Faulty } from './faulty.ts';
 export type { LinkFault } from './link-fault.ts';
 export { Mutex } from './mutex.ts';
-export { Delivery, type LinkProfile } from './network.ts';
+export { Delivery } from './network.ts';
 export type { ActivePoint } from './points.ts';
 export { type Handler, Process } from './process.ts';
 export { hashText, Rng } from './rng.ts';
 export { Call, isRpcError, type RpcError } from './rpc.ts';
 export { EVENT_HARNESS, type EventTarget, type FiredEvent, type Watchdog } from './scheduler.ts';
 export type { Tap } from './tap.ts';
-export { Gate, type Settled, settleAll, sleep, type Task, type Wait } from './task.ts';
-export { CHECKPOINT_EVENTS, type Checkpoint } from './trace.ts';
+export { Gate, settleAll, sleep, type Task, type Wait } from './task.ts';
+export { CHECKPOINT_EVENTS } from './trace.ts';
 export { withItem } from './with-item.ts';
 export { SimWorld } from './world.ts';

@@ -38,17 +38,6 @@
  * flow control, compaction.
  */
 export { Engine } from './columns/engine.ts';
-export type {
-  Decision,
-  LockWaitObserver,
-  ObservedPeer,
-  PeerState,
-  RaftObserver,
-  RaftStatus,
-  ResponseObserver,
-  ServedRead,
-  StoreObserver,
-} from './observer.ts';
+export type { Decision, LockWaitObserver, ObservedPeer, PeerState, RaftObserver, RaftStatus, ResponseObserver, ServedRead, StoreObserver } from './observer.ts';
 export { PeerStorage, StoreStorage } from './peer-storage.ts';
 export { Store } from './store.ts';
-export type { StoreContext } from './store-context.ts';

@@ -27,7 +27,7 @@
  * other than utf8mb4 on the connection; names of tables in column definitions. A text column's
  * characters are UTF-8; a binary column's are bytes.
  */
-export type { Account, AuthPlugin, Digests } from './auth.ts';
+export type { Account } from './auth.ts';
 export { NONCE_LENGTH } from './auth.ts';
 export { SessionBackend } from './backend.ts';
-export { WireConnection, type WirePeer } from './connection.ts';
+export { WireConnection } from './connection.ts';

@@ -47,6 +47,8 @@ export const WITHOUT_RECIPE: Readonly<Partial<Record<BugName, string>>> = {
   'gc.leavesLocks': OF_GC,
   'gc.skipsMergedRange': OF_SOAK,
   'txn.primaryNeverWritten': OF_SOAK,
+  'merge.stalePeerStays': OF_SOAK,
+  'mem.sessionUnwatched': OF_SOAK,
   'mem.emptiedNeverSpills': OF_SOAK,
   'mem.hintIgnoredByWrites': OF_SOAK,
   'sql.backfillMissesWrites': '`cases/schema-changes/schema-changes.test.ts`',

@@ -39,6 +39,11 @@ export const STATE_RULES = declareRules(
       unit: 'replica pair',
       component: 'region',
     },
+    'state.regions.merged': {
+      text: 'a replica that learns of the merge of its region stays only on a store of the target',
+      unit: 'replica',
+      component: 'region',
+    },
     'state.regions.data': {
       text: 'replicas at the same applied index have the same locks and write records',
       unit: 'replica pair',
@@ -72,6 +77,7 @@ export const STATE_RULES = declareRules(
       text: "PD's counts of peers, leaders and operators match what they count",
       unit: 'count',
       component: 'pd',
+      skips: 'PD had more than 32 regions, and a later audit covered this change',
     },
     'state.pd.etcd': {
       text: 'members at the same applied index have the same state, and every id in use is persisted',

@@ -2,7 +2,6 @@ import { Collector } from '../../../rules/collector.ts';
 import { say } from '../../../rules/message.ts';
 import { violationOf } from '../../../rules/violation.ts';
 import { RegionCounters } from '../../inspect/region-counters.ts';
-import type { Modify } from '../../mvcc/engine.ts';
 import type { Lock } from '../../mvcc/records.ts';
 import type { Key } from '../../shared/key.ts';
 import { Latest } from '../../shared/latest.ts';
@@ -40,6 +39,7 @@ import {
 } from './region-rules.ts';
 import { RowRules } from './row-rules.ts';
 import { SafePointRules } from './safe-point-rules.ts';
+import type { ChangeListener } from './state-change.ts';
 import { TransactionRules } from './transaction-rules.ts';
 import { needsWriteLocks } from './write-locks.ts';
 
@@ -75,12 +75,7 @@ class RegionState {
 export class Invariants extends RegionCounters implements StoreObserver {
   /** Called within the step that ends the run. */
   onViolation: (() => void) | undefined = undefined;
-  /** Called when a peer has applied an entry, with the regions that it has created or changed. */
-  onChanged: (region: number) => void = () => {};
-  /** Called when a peer has applied a write. */
-  onWritten: (region: number, store: number, modifies: readonly Modify[]) => void = () => {};
-  /** Called when a TiDB node is about to renew the TTL of a lock. */
-  onHeartbeat: () => void = () => {};
+  onChange: ChangeListener = () => {};
   /** Shared with the other checks of the cluster. */
   readonly collector = new Collector();
   readonly raft: RaftRules;
@@ -120,7 +115,9 @@ export class Invariants extends RegionCounters implements StoreObserver {
   ) {
     super(nowUs);
     const { rules, inRegion } = this;
-    this.raft = new RaftRules(nameOf, nowUs, rules, (region) => this.stateOf(region).appliedTerm);
+    const onChange: ChangeListener = (change) => this.onChange(change);
+    const appliedTermOf = (region: RegionInfo): number => this.stateOf(region).appliedTerm;
+    this.raft = new RaftRules(nameOf, nowUs, rules, appliedTermOf, onChange);
     const leads = (node: number): void => this.onTrigger('pd-leader', node);
     this.sampler = new Sampler(nowUs);
     this.context = {
@@ -132,7 +129,7 @@ export class Invariants extends RegionCounters implements StoreObserver {
       activeNode,
       activeName: () => say`${{ node: nameOf(activeNode()) }}`,
     };
-    this.pd = new PdRules(nameOf, this.context, leads);
+    this.pd = new PdRules(nameOf, this.context, leads, onChange);
     this.responses = new StoreResponses(this.context);
     this.transactions = new TransactionRules(inRegion);
     this.garbage = new SafePointRules(this, inRegion, (lock) => this.rows.stillHas(lock));
@@ -228,10 +225,12 @@ export class Invariants extends RegionCounters implements StoreObserver {
       } else if (command?.kind === 'gc') this.garbage.collected(region, command.safePoint);
     }
     if (leads) state.log.led(index, this.nowUs());
-    if (command?.kind === 'write') this.onWritten(region.id, store, command.modifies);
+    if (command?.kind === 'write')
+      this.onChange({ kind: 'write', region: region.id, store, modifies: command.modifies });
     else if (command?.kind === 'prepare-merge' || command?.kind === 'rollback-merge')
-      this.onChanged(region.id);
-    else for (const id of this.changedRegions.splice(0)) this.onChanged(id);
+      this.onChange({ kind: 'region', region: region.id });
+    else
+      for (const id of this.changedRegions.splice(0)) this.onChange({ kind: 'region', region: id });
   }
 
   collecting({ region, applied }: PeerState, engine: Engine): void {
@@ -365,7 +364,9 @@ export class Invariants extends RegionCounters implements StoreObserver {
 
   /** An observer for the transaction client of a TiDB process. */
   clientObserver(): ClientObserver {
-    return new ClientResponses(this.context, this.ownCauses.refused, () => this.onHeartbeat());
+    return new ClientResponses(this.context, this.ownCauses.refused, () =>
+      this.onChange({ kind: 'lock-heartbeat' }),
+    );
   }
 
   /** A node may take a violation for one of its own errors, and continue. This ends the run. */

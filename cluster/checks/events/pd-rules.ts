@@ -9,6 +9,7 @@ import { PdResponses } from '../responses/pd-responses.ts';
 import type { ResponseContext } from '../responses/response-context.ts';
 import type { Assertions } from './assertions.ts';
 import { HeartbeatRules } from './heartbeat-rules.ts';
+import type { ChangeListener } from './state-change.ts';
 
 /** PD's `lease`. Not imported, so that a member's longer lease is found. */
 const LEASE_US = 3_000_000;
@@ -18,8 +19,6 @@ const JUMP_MS = 100;
 
 /** Invariants of PD's timestamps, leadership and operators. */
 export class PdRules implements PdObserver {
-  /** Called when the leader has handled a heartbeat with another range, peer or leader. */
-  onChanged: () => void = () => {};
   readonly responses: PdResponses;
   /** The newest timestamp that was issued, and when. */
   newestTs = 0;
@@ -50,6 +49,7 @@ export class PdRules implements PdObserver {
     private readonly nameOf: (node: number) => string,
     context: ResponseContext,
     private readonly onLeader: (node: number) => void,
+    private readonly onChange: ChangeListener = () => {},
   ) {
     this.nowUs = context.nowUs;
     this.rules = context.rules;
@@ -180,7 +180,7 @@ export class PdRules implements PdObserver {
 
   scheduled(operators: Iterable<RegionOperator>, cluster: BasicCluster, node: number): void {
     this.heartbeats.handled(cluster);
-    if (this.isChanging) this.onChanged();
+    if (this.isChanging) this.onChange({ kind: 'inventory' });
     this.isChanging = false;
     this.inventories.set(node, cluster);
     if (this.hasDeposed) this.rules.examined['pd.deposed']++;

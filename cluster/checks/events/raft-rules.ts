@@ -8,6 +8,7 @@ import type { Facts } from '../facts.ts';
 import { duration } from '../message-parts.ts';
 import type { Assertions } from './assertions.ts';
 import { ElectionRules } from './election-rules.ts';
+import type { ChangeListener } from './state-change.ts';
 
 /** Logs begin at this index, as in TiKV. */
 const INITIAL_INDEX = 5;
@@ -38,10 +39,6 @@ class PeerRecord {
  * few runs have.
  */
 export class RaftRules implements RaftObserver {
-  /** Called when a peer of a region has written a snapshot to its disk. */
-  onRestored: (region: number) => void = () => {};
-  /** Called when a peer has saved another term or vote, or follows with locks in its memory. */
-  onChanged: (region: number) => void = () => {};
   private isRestoring = false;
   private readonly peers = new Map<number, PeerRecord>();
   private readonly elections: ElectionRules;
@@ -56,6 +53,7 @@ export class RaftRules implements RaftObserver {
     private readonly rules: Assertions,
     /** Term of the last entry that any peer of a region has applied. */
     private readonly appliedTermOf: (region: RegionInfo) => number,
+    private readonly onChange: ChangeListener = () => {},
   ) {
     this.elections = new ElectionRules(rules, (...violation) => this.blame(...violation));
   }
@@ -66,11 +64,11 @@ export class RaftRules implements RaftObserver {
     if (term !== record.term || vote !== record.vote) {
       record.term = term;
       record.vote = vote;
-      this.onChanged(region.id);
+      this.onChange({ kind: 'role', region: region.id });
     }
     if (!this.isRestoring) return;
     this.isRestoring = false;
-    this.onRestored(region.id);
+    this.onChange({ kind: 'snapshot', region: region.id });
   }
 
   sent(peer: ObservedPeer, message: RaftMessage<unknown>): void {
@@ -101,7 +99,8 @@ export class RaftRules implements RaftObserver {
 
   applies(peer: ObservedPeer, index: number): void {
     // The entries may replace the locks that it should have dropped.
-    if (peer.locks.size > 0 && !peer.isLeader) this.onChanged(peer.region.id);
+    if (peer.locks.size > 0 && !peer.isLeader)
+      this.onChange({ kind: 'role', region: peer.region.id });
     this.rules.examined['raft.durable']++;
     const { lastIndex } = peer.storage.log;
     if (index <= lastIndex) return;

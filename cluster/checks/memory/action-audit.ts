@@ -46,6 +46,8 @@ export class ActionAudit {
   private unspillable = 0;
   /** Consumption after an allocation that has yet to trigger the actions. */
   private untriggeredAt: number | undefined = undefined;
+  /** The most bytes that `grew` has reported. */
+  private seenPeak = 0;
 
   constructor(
     private readonly statement: AuditedStatement,
@@ -59,6 +61,7 @@ export class ActionAudit {
     const { oomAction, spillAllowed } = this.session.settings;
     this.checkHint();
     this.limited = limited;
+    this.seenPeak = limited.maxConsumed;
     this.couldSpill = spillAllowed;
     this.last = limited.chainHead('hard');
     if (this.last instanceof (oomAction === 'cancel' ? PanicOnExceed : LogOnExceed)) return;
@@ -106,6 +109,7 @@ export class ActionAudit {
   /** The tracker with the quota has grown. */
   grew(consumed: number): void {
     this.checkTriggered();
+    if (consumed > this.seenPeak) this.seenPeak = consumed;
     const { quota } = this.statement;
     // `overshoot-audit.ts` covers the quota itself.
     if (quota > 0 && consumed >= quota) return;
@@ -160,6 +164,7 @@ export class ActionAudit {
   /** A failure can leave an operator that was never started, and so is never closed. */
   ended(hasFailed: boolean): void {
     this.checkTriggered();
+    this.checkPeakWasSeen();
     for (const action of hasFailed ? [] : (this.registered ?? [])) {
       if (action.finished) continue;
       this.fail('quota.audit.chain', {
@@ -178,6 +183,16 @@ export class ActionAudit {
     this.fail('quota.audit.chain', {
       expected: `the quota of its hint, ${mebibytes} MiB`,
       observed: `a statement with MEMORY_QUOTA(${mebibytes} MB) began with a quota of ${quota} bytes`,
+    });
+  }
+
+  /** The kill signal, the server limit and `grew` itself all depend on the tracker's watch. */
+  private checkPeakWasSeen(): void {
+    const peak = this.limited?.maxConsumed ?? 0;
+    if (peak <= this.seenPeak) return;
+    this.fail('quota.audit.trigger', {
+      expected: 'every allocation is checked for a kill signal, and against the server limit',
+      observed: `a statement grew to ${peak} bytes, but was last checked at ${this.seenPeak}`,
     });
   }
 

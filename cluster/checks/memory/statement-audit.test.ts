@@ -75,6 +75,7 @@ test.each<readonly [BugName, string, number, RegExp]>([
   ['mem.cancelTooEarly', SORT, 0, /^chain: .* began with no action on its quota, not "cancel"/],
   ['mem.writeOvershoots', "INSERT INTO t VALUES (-1, 0, '')", 100, /^overshoot: .* ran no action/],
   ['mem.spillRequestIgnored', SORT, 20_000, /^spill: Sort_\d+ kept taking input/],
+  ['mem.sessionUnwatched', SORT, 0, /^trigger: .* but was last checked at 0/],
   ['mem.killSignalKept', SORT, 100, /^session: .* the kill signal was still set/],
 ])('the audit names the cause of %s', async (bug, sql, quota, message) => {
   const { run, failures } = await open('v8.5.0', [bug]);

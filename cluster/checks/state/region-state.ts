@@ -22,6 +22,7 @@ export function auditRegion(log: AuditLog, replicas: Replicas, isDisjoint = fals
   for (const replica of replicas) {
     if (replica !== first) auditMetadata(log, first, replica);
     auditInMemoryLocks(log, replica);
+    auditMerged(log, replica);
     // The current ranges are disjoint, so any overlap involves a replica with another range.
     const hasCurrentRange = isDisjoint && sameRange(replica.storage.region, first.storage.region);
     if (!hasCurrentRange) auditOverlap(log, replica);
@@ -85,6 +86,26 @@ function describe({ applied, region: { epoch, peers }, merging }: PeerStorage): 
   const state = `version ${epoch.version}, conf_ver ${epoch.confVer}`;
   const members = `peers ${peers.map(({ id }) => id).join(' ')}`;
   return `(applied ${applied}, ${state}, ${members}${merging === undefined ? '' : ', merging'})`;
+}
+
+/** Only a replica of the target needs its data. Otherwise its range keeps other regions out. */
+function auditMerged(log: AuditLog, { peer, store, name }: Replica): void {
+  const target = peer?.mergedInto;
+  if (peer === undefined || target === undefined) return;
+  log.examined['state.regions.merged']++;
+  if (target.peers.some((each) => each.store === store)) return;
+  const { id } = peer.region;
+  const merged = `it was merged into region ${target.id}, which has no replica there`;
+  log.report(
+    'state.regions.merged',
+    say`${{ node: name }} keeps region ${id}, although ${merged}`,
+    {
+      expected: 'the peer is destroyed, and its data deleted',
+      observed: `the peer stayed although ${merged}`,
+      nodes: [name],
+      region: id,
+    },
+  );
 }
 
 /** A lock that survives in a follower comes back when it leads again, however stale it is. */

@@ -1,4 +1,3 @@
-import type { SqlError } from '../../shared/errors.ts';
 import type { Process, Wait } from '../../sim/index.ts';
 import type { ActionName, LimitKind, MemoryAction } from './actions/action.ts';
 import type { MemoryAudit } from './audit/audit-points.ts';
@@ -29,8 +28,6 @@ export interface StatementMemory extends RecoverContext {
   readonly disk: Tracker;
   /** Bytes that its operators track now. */
   readonly consumed: number;
-  /** The error with which a memory limit has killed it, from v7.6. */
-  readonly killSignal: SqlError | undefined;
   /** Undefined if the statement is not audited. */
   readonly audit: MemoryAudit | undefined;
   /** Creates an operator's tracker, directly under the statement's. */

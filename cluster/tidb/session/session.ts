@@ -121,6 +121,7 @@ export class SqlSession implements StatementSession {
     });
     this.userLocks = new UserLocks(storage, () => process.world.nowUs);
     this.memory = new SessionMemory(node.memory, connectionId, new SessionMemorySettings(this));
+    this.interruption.memory = this.memory;
     this.prepared = new PreparedStatements(node, this);
     this.runner = new StatementRunner(node, this);
     node.sessions.set(connectionId, this);

@@ -1,12 +1,15 @@
 import { expect, test } from 'vitest';
+import { SqlError } from '../../shared/errors.ts';
 import { Rng, SimWorld, type Wait } from '../../sim/index.ts';
+import type { Interruption } from '../transaction.ts';
 import { Backoffer, type BackoffKind } from './backoff.ts';
 
 /** Backs off once per kind, in order; returns the backoffer and its error, if any. */
-function waitFor(kinds: readonly BackoffKind[], budgetMs: number) {
+function waitFor(kinds: readonly BackoffKind[], budgetMs: number, interruption?: Interruption) {
   const world = new SimWorld('1', { minUs: 1, tailUs: 1 });
   const process = world.start(1, 'tidb-0');
   const backoff = new Backoffer(process, new Rng('1', 'test'), budgetMs);
+  backoff.interruption = interruption;
   function* body(): Wait<void> {
     for (const kind of kinds) yield* backoff.wait(kind);
   }
@@ -25,6 +28,12 @@ function times(count: number, kind: BackoffKind): BackoffKind[] {
 test('a kind without jitter doubles up to its cap', () => {
   const { backoff } = waitFor(times(10, 'regionMiss'), 20_000);
   expect(backoff.totalMs).toBe(2 + 4 + 8 + 16 + 32 + 64 + 128 + 256 + 500 + 500);
+});
+
+test('the kill signal of a memory limit ends a backoff, as KILL does', () => {
+  const signal = new SqlError(8176, 'cancelled');
+  for (const killed of [{ error: signal }, { error: undefined, memory: { signal } }])
+    expect(waitFor(['regionMiss'], 20_000, killed).error).toBe(signal);
 });
 
 test('jitter keeps a wait between half and all of its length', () => {

@@ -94,13 +94,18 @@ test('the kill signal of a memory limit ends a lock wait', () => {
   const cluster = new KvCluster();
   cluster.run(lock(cluster, cluster.run(cluster.storage.begin(true)), ['a']));
   const victim = cluster.run(cluster.storage.begin(true));
-  const memory: { killSignal: SqlError | undefined } = { killSignal: undefined };
-  const waiting = cluster.start(lock(cluster, victim, ['a'], { waitUs: 50 * SECOND, memory }));
+  const memory: { signal: SqlError | undefined } = { signal: undefined };
+  const waiting = cluster.start(
+    lock(cluster, victim, ['a'], {
+      waitUs: 50 * SECOND,
+      interruption: { error: undefined, memory },
+    }),
+  );
   cluster.pass(2 * SECOND);
   expect(waiting.done).toBe(false);
-  memory.killSignal = new SqlError(8176, 'cancelled');
+  memory.signal = new SqlError(8176, 'cancelled');
   cluster.pass(2 * SECOND);
-  expect(waiting.error).toBe(memory.killSignal);
+  expect(waiting.error).toBe(memory.signal);
 });
 
 test('of two transactions that wait for each other, one fails with 1213', () => {
