@@ -16,6 +16,20 @@
  *   node/        clocks, timers, randomness and sockets, for `inline/` and `child/` alike
  * ```
  *
+ * The simulator blocks until the child's event loop is empty, so real work such as a file read
+ * takes no virtual time. The functions of a definition are closures, so they stay in the test's
+ * process, where an `AsyncLocalStorage` selects the same replacements of clocks and sockets. Faults
+ * on connections are applied in front of the session, where the true effect of a lost response is
+ * known. A status does not show whether a request has worked, so `workload/recovery/` also compares
+ * its SQL with that of earlier requests of its kind.
+ *
+ * One `node:vm` context for each instance would start faster, but it is no boundary. Node's errors
+ * and buffers fail `instanceof`, a patch of `fs` reaches every instance, `require` of an ES module
+ * cannot be isolated, ES modules need a flag, and the heap of an ended instance is not freed. Such
+ * shared state makes runs differ. A worker thread has no working directory or time zone of its own.
+ * Timers are taken over as Node creates them, because `@sinonjs/fake-timers` replaces only the
+ * global functions, and so misses `socket.setTimeout` and `AbortSignal.timeout`.
+ *
  * Only the exports of this file are public.
  */
 import type { Application } from '../cases/case-definition.ts';

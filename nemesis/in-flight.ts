@@ -1,3 +1,7 @@
+/**
+ * In a scale model, commits and spills are too rare for a fault at a fixed time to hit one. So the
+ * faults of the ledger can wait for work in flight.
+ */
 import { MAX_WAIT_US } from './fault-kinds.ts';
 import type { FaultOfRound, Nemesis, Occasion, Round } from './nemesis.ts';
 import { nodesOfKind } from './targets.ts';

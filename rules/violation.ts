@@ -1,3 +1,7 @@
+/**
+ * A violation is data: a rule, a time, the evidence, and a message with typed parts. Only
+ * `render.ts` turns it into English. Soaks, `shrink` and diagrams read the rule and the evidence.
+ */
 import { isSubRule, RULES, type RuleId } from './catalogue/index.ts';
 import type { ChainExcerpt, Evidence } from './evidence.ts';
 import type { Message } from './message.ts';

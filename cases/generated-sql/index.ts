@@ -10,6 +10,10 @@
  * as many clients compete for the unique keys of one shared table (`contention/`). The first
  * mismatch ends the safety phase. Probes (`generate/probes/`) give each operator its edge cases,
  * and `probe.ts` measures which of them it has met.
+ *
+ * Unlike other cases it checks each response at once, because the next statement depends on the
+ * model's state. The history records those comparisons. The model shares no code with the simulated
+ * executor.
  */
 
 import { SECOND_US } from '../../base/time-units.ts';

@@ -11,6 +11,11 @@
  * Those on the left only observe. A record leaves out what its observer could not see, and the
  * judge concludes nothing from an absent field. `contract-checker.ts` counts what was examined and
  * groups the problems. The rules that need a node's memory trackers are in `checker/quota/`.
+ *
+ * A record carries its *scenario*, the steps that repeat it on an empty database. A bug report
+ * prints those steps (`reports/bug-report/repro-steps.ts`), and `runner/servers/repeat/` executes
+ * the same list. A wrong result has no stack, so experiments find its operator and trigger
+ * (`cases/memory/execute/attributor.ts`).
  */
 
 import { counted } from '../../base/counted.ts';

@@ -17,6 +17,10 @@
  *
  * **Regions** are known from heartbeats (`heartbeat.ts`). The leader stores them on disk and syncs
  * them to the other members (`region-tree.ts`), so that a successor can route requests at once.
+ *
+ * **Scheduling.** A scheduler creates an operator, which is a list of steps. Each heartbeat of the
+ * region's leader is answered with the next step, until the operator finishes or the region changes
+ * in another way.
  */
 export { Coordinator } from './coordinator.ts';
 export { EtcdStorage } from './etcd.ts';

@@ -43,6 +43,10 @@
  *     duplicated, reordered ── one-way messages only: a call gets one response
  * ```
  *
+ * A message takes its link's minimum latency plus an exponential tail. A write is durable when a
+ * sync that began after it has finished, and a kill keeps a random prefix of the unsynced writes.
+ * Wall clocks can be skewed, monotonic clocks cannot.
+ *
  * Not modelled: bandwidth and memory. Calls on one connection may overtake each other.
  */
 export { Channel } from './channel.ts';

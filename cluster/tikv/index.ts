@@ -31,6 +31,16 @@
  * (`reading/gathered-rows.ts`). `reading/bulk-scan.ts` explains the fast path for repeated scans of
  * a growing table.
  *
+ * No row has an object or a key string. Strings are dictionary-coded, so grouping and joining
+ * compare integers. Every peer applies every entry itself, so a replication defect really makes
+ * replicas differ. A large ledger is imported in bulk, as TiDB Lightning would (`../admin/bulk-
+ * import.ts`).
+ *
+ * The GC lifetime may be seconds, which a delayed request can outlive. So a transaction holds back
+ * the safe point from its start, and a store refuses to lock below the safe point that it has
+ * collected. That refusal is Wavetank's own rule. As in TiKV, a large region is collected only once
+ * a tenth of its records may be garbage.
+ *
  * As in TiKV: all of the above, hibernation, log truncation, tombstones, votes for regions that a
  * split has yet to create, and the deadlock detector on the leader of the first region. Simplified:
  * an applied entry is in the engine at once and survives any crash, since the synced log would

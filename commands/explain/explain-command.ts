@@ -1,3 +1,7 @@
+/**
+ * Log lines are unwrapped from their collectors, classified, and assigned to statements by
+ * connection and time. Only figures and outcomes that the log contains are reported.
+ */
 import { UsageError } from '../../base/usage-error.ts';
 import { withoutRotationTime } from '../../runner/servers/observe/logs/log-time.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';

@@ -1,3 +1,10 @@
+/**
+ * A user's query runs on one connection, in one optimistic transaction that is never committed.
+ * `script/` reduces a dump or a pasted session to plain statements, and only edits text. `guard/`
+ * then admits exactly what will be sent by its tokens, without a grammar, so a mistake in the first
+ * step cannot weaken it. Results are streamed into checksums, and `checker/quota/sweep-checks.ts`
+ * passes the executions to the judge. Without a target, the same code sweeps a served cluster.
+ */
 import { UsageError } from '../../base/usage-error.ts';
 import type { TargetSweep } from '../../reports/model/quota-sweep.ts';
 import { labelOf, summaryOf } from '../../reports/quota-table.ts';

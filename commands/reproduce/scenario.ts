@@ -1,3 +1,8 @@
+/**
+ * Nothing in a reproduction is staged: the table grows, and its regions split at TiKV's sizes (144
+ * MiB into pieces of 96 MiB). Only these full regions make the aggregation's groups and the pending
+ * responses exceed the quota together.
+ */
 import { count } from '../../base/counted.ts';
 import { LEDGER_PRESETS } from '../../cases/index.ts';
 import { formatDuration } from '../../runner/settings/duration.ts';

@@ -1,3 +1,7 @@
+/**
+ * Connects `cluster/wire/` to TCP, and distributes the connections over the live TiDB nodes as a
+ * load balancer would. With `--at` it first repeats a run up to that time, and pauses its clients.
+ */
 import { createHash, randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';

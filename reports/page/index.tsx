@@ -2,6 +2,9 @@
  * The browser side of a run's report. The first screen has the verdict, its cause and the picture
  * that proves it. All views of time follow one cursor (`time/view.ts`), and the panel beside them
  * shows the state at that moment. Commands, checks and settings come last.
+ *
+ * The page is one file with its data, script and styles. The layout of its views is computed in
+ * `../drawing/`, which is tested without a browser.
  */
 import type { JSX } from 'preact';
 import { useLayoutEffect, useMemo } from 'preact/hooks';

@@ -11,7 +11,11 @@ const POLL_EVENTS = 16_384;
 /** On real servers, after this much time. */
 const POLL_US = SECOND_US;
 
-/** The checks of a run that is still going. Reading them changes no result and no trace. */
+/**
+ * The checks of a run that is still going. Reading them changes no result and no trace. They keep
+ * summaries and take their input in batches, so neither their memory nor the cost of a poll grows
+ * with the run.
+ */
 export class LiveChecks {
   violations: readonly Required<BriefViolation>[] = [];
   breaches: BreachesByOutcome = countByOutcome([]);

@@ -18,6 +18,8 @@
  *
  * Read `real-target.ts` (what `--target` names), `open-world.ts` (start and connect), and then
  * `assemble-target.ts` (the case, plan and observers of a run).
+ *
+ * A fault that cannot be healed ends the run as *unknown*.
  */
 
 export { assembleTarget, type RealInput } from './assemble-target.ts';

@@ -1,6 +1,7 @@
 /**
- * The value of `--target`, and what it offers. Only this file parses the text, and only
- * `runner/servers/real-target.ts` acts on its kind. All other code asks for a capability.
+ * The value of `--target`, and what it offers. Only this file parses the text, and
+ * `runner/servers/real-target.ts` opens its kind. Other code asks for a capability, except where a
+ * soak sizes its seeds for `LOCAL`.
  */
 
 import { UsageError } from '../../base/usage-error.ts';

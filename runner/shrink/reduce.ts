@@ -1,3 +1,8 @@
+/**
+ * Proposes smaller variants of a failed run, cheapest first, and keeps each one that fails in the
+ * same way. `timeline.ts` then re-randomizes the run from different points in time, to find when
+ * the failure became inevitable.
+ */
 import { planProblems } from '../../nemesis/plan-problems.ts';
 import { hasStoresForReplicas, topologyFor } from '../settings/options.ts';
 import { SHORTEST_RUN_US } from '../settings/settings.ts';

@@ -1,3 +1,7 @@
+/**
+ * The program is bundled into a few files, and each command is loaded when it is used. Node 22 and
+ * later cache the compiled code in `dist/bundle/.cache`, or in `NODE_COMPILE_CACHE`.
+ */
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { build, type Plugin } from 'esbuild';
