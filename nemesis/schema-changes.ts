@@ -6,10 +6,14 @@ import { isOffered } from './offers.ts';
 import { type FaultSpec, faultBetween, logUniform, MS_US } from './round.ts';
 import { ANY_SIZE, DDL_OWNER, nodesOfKind, oneOf, someOf } from './targets.ts';
 
-/** A job of a real TiDB passes through its states in seconds, and so does its reversal. */
-const REAL_TURN_US = 40 * SECOND_US;
+/** A real job and its reversal take seconds. The last turn must leave a seed time for its job. */
+const REAL_TURN_US = 32 * SECOND_US;
 /** A simulated backfill costs as much as the table is large, so turns grow with the run. */
-const SIMULATED_TURN = { leastUs: 4 * SECOND_US, shareOfTime: 1 / 4 };
+const SIMULATED_TURN = {
+  leastUs: 4 * SECOND_US,
+  shareOfTime: 1 / 4,
+  longestOutageUs: 20 * SECOND_US,
+};
 
 const ON_OWNER: readonly FaultSpec[] = [
   { fault: 'kill', target: DDL_OWNER },
@@ -20,7 +24,7 @@ const ON_OWNER: readonly FaultSpec[] = [
 const ON_PD_LEADER: FaultSpec = { fault: 'kill', target: 'pd-leader' };
 
 /** Seconds of a real turn. Each outage is long enough for an election, and no longer. */
-const REAL_OUTAGES = { owner: [8, 28], store: [4, 16], pdLeader: [8, 14] } as const;
+const REAL_OUTAGES = { owner: [5, 25], store: [4, 16], pdLeader: [8, 14] } as const;
 
 export const SCHEMA_NEMESIS: Nemesis = {
   name: 'schema_changes',
@@ -31,7 +35,7 @@ export const SCHEMA_NEMESIS: Nemesis = {
   generate({ random, topology, startUs }) {
     const isReal = topology.offers !== undefined || topology === ANY_SIZE;
     const changes = isReal ? SCHEMA_CHANGES : SIMULATED_CHANGES;
-    const { leastUs, shareOfTime } = SIMULATED_TURN;
+    const { leastUs, shareOfTime, longestOutageUs } = SIMULATED_TURN;
     const turnUs = isReal ? REAL_TURN_US : Math.max(leastUs, Math.round(startUs * shareOfTime));
     // Chaos Mesh cannot pause a process.
     const onOwner = ON_OWNER.filter(
@@ -53,7 +57,7 @@ export const SCHEMA_NEMESIS: Nemesis = {
       if (change === hitChange && onOwner.length > 0) {
         if (isReal) return [timed(change), inTurn(oneOf(random, onOwner), atUs, 'owner')];
         const fromUs = atUs + logUniform(random, MS_US, 100 * MS_US);
-        const lengthUs = Math.min(turnUs, REAL_TURN_US) / 2;
+        const lengthUs = Math.min(turnUs / 2, longestOutageUs);
         return [
           timed(change),
           faultBetween(oneOf(random, onOwner), fromUs, fromUs + Math.round(lengthUs)),
@@ -63,6 +67,8 @@ export const SCHEMA_NEMESIS: Nemesis = {
         return [timed(change), ...storageOutages({ random, topology, startUs: atUs })];
       // Two changes of one column are the hardest pair.
       if (change === 'widen-column') return [timed(change), timed(change, MS_US)];
+      // A real owner runs the jobs of a table in turn, so more pairs would crowd out later changes.
+      if (isReal && change !== 'add-column') return timed(change);
       const second = oneOf(random, SIMULATED_CHANGES);
       return random.nextInt(3) === 0 ? [timed(change), timed(second, MS_US)] : timed(change);
     });

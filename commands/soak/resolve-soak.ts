@@ -30,10 +30,12 @@ import { oneNamed } from '../../runner/settings/suggest.ts';
 import {
   absoluteName,
   assertCounts,
+  LOCAL,
   type RunTarget,
   targetOf,
 } from '../../runner/settings/target.ts';
 import { ALL_CASES } from '../../runner/soak/all-cases.ts';
+import { LOCAL_STORES } from '../../runner/soak/generate/local-cluster.ts';
 import { generatesLoad } from '../../runner/soak/generate-run.ts';
 import { forLongRuns } from '../../runner/soak/long-runs.ts';
 import { differenceOf, fromProject } from '../../runner/soak/plan-files.ts';
@@ -239,7 +241,7 @@ async function planOf(
   }
   const all = eligibleNemeses(excludedNemeses, pins);
   const onServers = isOnWallClock
-    ? await realServers(options, all, flags, { say, out })
+    ? await realServers(withStoresOfSeeds(options, pins), all, flags, { say, out })
     : { nemeses: all };
   const generic: Swarm = {
     pins,
@@ -275,6 +277,12 @@ function usualRunTime(name: string, { isSimulated, topology }: RunTarget): Swarm
 /** The file says which cluster its settings describe. */
 function configuredFor(target: RunTarget, file: Settings): Settings {
   return without(target.topology === 'flags' ? settingsFor(target, file) : file, ['target']);
+}
+
+/** The sample of a soak's servers has as many stores as its seeds. A search needs none. */
+function withStoresOfSeeds(options: RunOptions, { tikv = LOCAL_STORES }: Settings): RunOptions {
+  const needsStores = targetOf(options) === LOCAL && !capabilitiesOf(options.case).searchesMemory;
+  return needsStores ? { ...options, tikv } : options;
 }
 
 /** Finds out what the servers support, so that a night is not spent on seeds that they reject. */

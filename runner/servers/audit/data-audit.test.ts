@@ -13,6 +13,7 @@ interface Defect {
   readonly cannotLead?: number;
   readonly crashed?: string;
   readonly busyUntilUs?: number;
+  readonly hasOperator?: true;
   readonly fails?: readonly [statement: string, code: number, times: number];
 }
 
@@ -20,6 +21,7 @@ interface Defect {
 async function audited(defect: Defect): Promise<string[]> {
   const { lacksKey, cannotLead, busyUntilUs = Infinity, fails = ['', 0, 0] } = defect;
   let [leader, nowUs, failures] = [1, 0, 0];
+  let { hasOperator = false }: { hasOperator?: boolean } = defect;
   const execute = async (sql: string): Promise<object> => {
     if (sql.startsWith(fails[0]) && failures++ < fails[2]) throw new SqlError(fails[1], 'failed');
     return {
@@ -33,7 +35,12 @@ async function audited(defect: Defect): Promise<string[]> {
       regionsIn: async () => [
         { id: 2, leader: { store_id: leader }, peers: STORES.map((id) => ({ store_id: id })) },
       ],
+      async removeOperator() {
+        if (!hasOperator) throw new Error('operator not found');
+        hasOperator = false;
+      },
       async addOperator({ to_store_id: to = 0 }: { to_store_id?: number }) {
+        if (hasOperator) throw new Error('failed to add operator, maybe already have one');
         if (to === cannotLead && nowUs < busyUntilUs) throw new Error('leader is not allowed');
         leader = to;
       },
@@ -58,6 +65,10 @@ test('a healthy cluster passes, also if a lock takes a while to expire', async (
 
 test('a store that is busy for five minutes after its restart is still compared', async () => {
   expect(await audited({ cannotLead: 2, busyUntilUs: 300_000_000 })).toEqual([]);
+});
+
+test('an operator that a fault has left does not keep the leaders in place', async () => {
+  expect(await audited({ hasOperator: true })).toEqual([]);
 });
 
 test.each<[string, Defect, RegExp]>([

@@ -30,7 +30,7 @@ const NO_SCHEDULING = {
 };
 
 export interface AuditedServers {
-  readonly pd: Pick<PdApi, 'configure' | 'stores' | 'regionsIn' | 'addOperator'>;
+  readonly pd: Pick<PdApi, 'configure' | 'stores' | 'regionsIn' | 'addOperator' | 'removeOperator'>;
   connect(): Promise<Session>;
   nodeAt(address: string): string | undefined;
   hasCrashed(node: string): boolean;
@@ -89,6 +89,8 @@ export class DataAudit {
     const { pd } = this.cluster;
     if (this.tables.length === 0) return [];
     await pd.configure(NO_SCHEDULING);
+    // The split of a region with one row never ends, and would block its transfers for a minute.
+    await Promise.allSettled((await this.regions()).map(({ id }) => pd.removeOperator(id)));
     await session.execute('BEGIN');
     const results: StoreChecksums[] = [];
     for (const { id, address } of await pd.stores()) {

@@ -222,6 +222,11 @@ export class PdApi {
     await this.request('POST', '/operators', operator);
   }
 
+  /** As `pd-ctl operator remove` does. Rejects if the region has none. */
+  async removeOperator(region: number): Promise<void> {
+    await this.request('DELETE', `/operators/${region}`);
+  }
+
   private async addUnlessPreexisting(name: string): Promise<void> {
     if ((await this.preexistingSchedulers()).has(name)) throw new Error(`PD already ran ${name}`);
     await this.journal?.adding(name);

@@ -49,6 +49,12 @@ test('a seed gets nothing that its release lacks, and existing servers no schema
   expect([existing.has('prepared'), existing.has('schema_changes')]).toEqual([true, false]);
 });
 
+test('a local seed with schema changes has no outages of other nemeses', () => {
+  const swarm = { ...SWARM, nemeses: ['random_kill', 'region-shuffle', 'schema_changes'] };
+  const { nemeses } = withDimensions('2', 'bank', { nemeses: ['random_kill'] }, swarm);
+  expect(nemeses).toEqual(['region-shuffle', 'schema_changes']);
+});
+
 test('the result of a soak names the dimensions that never ran', () => {
   const plan = { case: 'all', swarm: SWARM, checkDeterminism: false };
   const idle = neverRan(dimensionsOfSoak(plan, [{ dimensions: 'prepared,add-index' }]));

@@ -5,6 +5,8 @@ import type { Settings } from '../../settings/settings.ts';
 import type { Swarm } from '../swarm.ts';
 import type { Generated } from './draws.ts';
 
+/** With a spare store, peers move by snapshots. */
+export const LOCAL_STORES = 4;
 /** Fewer seldom conflict, and more only queue, because all servers share one machine. */
 const CLIENTS = { least: 8, most: 16 };
 /** A longer pause is there to outlast a TTL, which the point `txn.short-ttl` does sooner. */
@@ -19,8 +21,7 @@ export function generateLocal(seed: string, base: Settings, { pins, notInMix }: 
   return {
     ...base,
     preset: 'hot',
-    // With a spare store, peers move by snapshots.
-    tikv: 4,
+    tikv: LOCAL_STORES,
     concurrency: Math.min(CLIENTS.most, Math.max(CLIENTS.least, concurrency)),
     thinkUs: Math.min(MAX_THINK_US, thinkUs),
     ...(!keepsNemeses && {
