@@ -126,7 +126,7 @@ export const PAST_BUGS: readonly PastBug[] = [
   {
     id: '31048',
     needs: 'two MODIFY COLUMN at once',
-    isIn: (seed) => seed.changedTwice(/MODIFY COLUMN/),
+    isIn: (seed) => seed.hasModifiedTwice,
   },
   {
     id: '63870',

@@ -48,10 +48,13 @@ export class SeedIngredients {
     );
   }
 
-  /** Whether two schema changes with that clause overlapped. */
-  changedTwice(clause: RegExp): boolean {
-    const changes = this.changes(clause);
-    return changes.some((one) => changes.some((other) => one !== other && overlap(one, other)));
+  /** Of two such jobs at once, a TiDB with the fix refuses the second with error 8245. */
+  get hasModifiedTwice(): boolean {
+    const refused = this.report.faults.filter(({ note }) => note.startsWith('8245 '));
+    const done = this.changes(/MODIFY COLUMN/);
+    return done.some((one) =>
+      [...done, ...refused].some((other) => one !== other && overlap(one, other)),
+    );
   }
 
   private changes(clause: RegExp): FaultRecord[] {
