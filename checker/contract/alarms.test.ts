@@ -1,5 +1,8 @@
 import { expect, test } from 'vitest';
 import { alarmOfError, alarmProblem } from './alarms.ts';
+import { UNATTRIBUTED } from './execution.ts';
+import type { ContractProblem } from './finding.ts';
+import { exampleOf } from './finding-groups.ts';
 import { hasNeeds } from './known-defects.ts';
 import { TIDB_DEFECTS } from './tidb-defects.ts';
 
@@ -16,10 +19,20 @@ test.each([
   [['add-column'], false],
   [[], false],
 ])('beside the schema changes %j, that error is issue 62531: %s', (schemaChanges, isKnown) => {
-  const { observed = '' } = alarmProblem({ error: `1105 ${CORRUPTED}`, schemaChanges }) ?? {};
-  const finding = { sql: 'UPDATE bank SET balance = 1', observed };
+  const record = { ...UNATTRIBUTED, sql: 'UPDATE bank SET balance = 1', error: `1105 ${CORRUPTED}`, schemaChanges };
+  const finding = exampleOf(alarmProblem(record) as ContractProblem, record);
   const matching = TIDB_DEFECTS.filter(
     (defect) => defect.issue === 62531 && hasNeeds(finding, defect),
   );
   expect(matching).toHaveLength(Number(isKnown));
+});
+
+test('a finding beside a schema change names it, and has no script that would lack it', () => {
+  const scenario = { setup: [], settings: [], past: [], sql: 'DELETE FROM t', quotaBytes: 1 };
+  const record = { ...UNATTRIBUTED, error: `1105 ${CORRUPTED}`, scenario };
+  const problem = alarmProblem(record) as ContractProblem;
+  expect(exampleOf(problem, record).scenario).toEqual(scenario);
+  const beside = exampleOf(problem, { ...record, schemaChanges: ['add-column'] });
+  expect(beside.observed).toMatch(/^during add-column, the server reported/);
+  expect(beside.scenario).toBeUndefined();
 });

@@ -103,17 +103,15 @@ export function alarmOfError(error: string): string | undefined {
 export function alarmProblem({
   alarm,
   error = '',
-  schemaChanges = [],
-}: Pick<ExecutionRecord, 'alarm' | 'error' | 'schemaChanges'>): ContractProblem | undefined {
+}: Pick<ExecutionRecord, 'alarm' | 'error'>): ContractProblem | undefined {
   const symptom = alarm?.name ?? alarmOfError(error);
   if (symptom === undefined) return undefined;
-  const during = schemaChanges.length > 0 ? ` during ${schemaChanges.join(' and ')}` : '';
   return {
     kind: 'inconsistency',
     rule: 'servers.no-alarm',
     symptom,
     expected: 'no server reports inconsistent data',
     observed:
-      alarm?.description ?? `the server reported inconsistent data${during}: error ${error}`,
+      alarm?.description ?? `the server reported inconsistent data: error ${error}`,
   };
 }

@@ -131,7 +131,7 @@ export interface ExecutionRecord extends Observation, Aftermath {
   /** Empty for evidence that belongs to no known statement. */
   readonly sql: string;
   readonly alarm?: LoggedAlarm;
-  /** Of an error that is an alarm: the schema changes that its transaction has met. */
+  /** Of a statement of the workload: the schema changes that its transaction has met. */
   readonly schemaChanges?: readonly string[];
   readonly scenario?: Scenario;
   /** The output of EXPLAIN. */

@@ -251,17 +251,19 @@ type ExampleFields = Omit<
 /** The parts of a finding that describe one execution. */
 export function exampleOf(problem: ContractProblem, record: ExecutionRecord): ExampleFields {
   const { kind, rule, expected, observed, stack } = problem;
-  const { sql, quotaBytes, plan, scenario } = record;
+  const { sql, quotaBytes, plan, scenario, schemaChanges = [] } = record;
+  const isBesideJob = schemaChanges.length > 0;
   return {
     kind,
     rule,
     expected,
-    observed,
+    observed: isBesideJob ? `during ${schemaChanges.join(' and ')}, ${observed}` : observed,
     sql,
     quotaBytes,
     ...(plan && { plan }),
     ...(stack && { stack }),
-    ...(scenario && { scenario: withSavedRows(scenario) }),
+    // A script cannot hold a job in its schema state, and would show nothing without it.
+    ...(scenario && !isBesideJob && { scenario: withSavedRows(scenario) }),
   };
 }
 

@@ -139,6 +139,15 @@ export const TIDB_DEFECTS: readonly TidbDefect[] = [
     needs: { sql: /^(?:UPDATE|DELETE)\b/, observed: /\bwiden-column\b/ },
   },
   {
+    signatures: ['worker panic: types.MyDecimal.Round'],
+    description:
+      'While a column is added or rewritten, INSERT … SELECT … ON DUPLICATE KEY UPDATE assigns the wrong columns of the query. It writes wrong values, or panics on a DECIMAL (v8.5.3, with `schema_changes`).',
+    needs: {
+      sql: /^INSERT\b.*\bSELECT\b.*\bON DUPLICATE KEY UPDATE\b/,
+      observed: /\bwiden-column\b/,
+    },
+  },
+  {
     signatures: ['hang: sortexec.SortExec.Close'],
     description: 'A cancelled parallel sort hangs.',
     script: 'sort-hangs.sql',

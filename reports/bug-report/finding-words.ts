@@ -29,7 +29,7 @@ export function serverNeedOf({ scenario }: ContractFinding): string | undefined 
 /** Why its steps do not repeat it on an empty database, as a sentence; undefined if they do. */
 export function missingPartOf({ scenario }: ContractFinding): string | undefined {
   if (scenario === undefined)
-    return 'No script is known: its statement is unknown, or its tables are too large.';
+    return 'No script is known: its statement is unknown, it met a schema change, or its tables are too large.';
   return scenario.lacksRows && 'The rows were not saved: fill the tables first.';
 }
 

@@ -23,7 +23,7 @@ import { pages } from './pages.ts';
 const QUICK = /^npx wavetank (plan|list|export)\b/;
 const HELP = /^npx wavetank .*--help/;
 /** Programs of others, with which a reader copies a file, reaches a server or starts one. */
-const OTHERS = ['cp', 'mysql', 'redis-server', 'kubectl'];
+const OTHERS = ['cp', 'mysql', 'redis-server', 'kubectl', 'tiup'];
 
 /** Blocks of code without a language hold commands. `guides/` runs those of `console` blocks. */
 const BLOCK = /^ *```(\w*)\n(.*?)^ *```$/gms;

@@ -74,6 +74,11 @@ export class ReportingSession implements RealSession {
     return this.session.isInTransaction();
   }
 
+  /** Those that its transaction has met; undefined in a run without any. */
+  schemaChanges(): readonly string[] | undefined {
+    return this.node.reports.schemaChangesSince?.(this.exposedSinceUs);
+  }
+
   close(): void {
     this.isClosed = true;
     this.session.close();

@@ -108,7 +108,13 @@ export class ContractSession implements PressureSession {
     wasInTransaction: boolean,
   ): Promise<ExecutionRecord | undefined> {
     const { steps } = this;
-    const record = { sql, quotaBytes: steps.quotaBytes, ...endingOf(thrown) };
+    const schemaChanges = this.session.schemaChanges();
+    const record = {
+      sql,
+      quotaBytes: steps.quotaBytes,
+      ...endingOf(thrown),
+      ...(schemaChanges && { schemaChanges }),
+    };
     if (record.ending === 'failed') return undefined;
     if (record.ending !== 'disconnected') {
       const keepsTransaction = wasInTransaction && KEEPS_TRANSACTION.test(sql);
