@@ -19,7 +19,12 @@ test.each([
   [['add-column'], false],
   [[], false],
 ])('beside the schema changes %j, that error is issue 62531: %s', (schemaChanges, isKnown) => {
-  const record = { ...UNATTRIBUTED, sql: 'UPDATE bank SET balance = 1', error: `1105 ${CORRUPTED}`, schemaChanges };
+  const record = {
+    ...UNATTRIBUTED,
+    sql: 'UPDATE bank SET balance = 1',
+    error: `1105 ${CORRUPTED}`,
+    schemaChanges,
+  };
   const finding = exampleOf(alarmProblem(record) as ContractProblem, record);
   const matching = TIDB_DEFECTS.filter(
     (defect) => defect.issue === 62531 && hasNeeds(finding, defect),

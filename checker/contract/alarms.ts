@@ -111,7 +111,6 @@ export function alarmProblem({
     rule: 'servers.no-alarm',
     symptom,
     expected: 'no server reports inconsistent data',
-    observed:
-      alarm?.description ?? `the server reported inconsistent data: error ${error}`,
+    observed: alarm?.description ?? `the server reported inconsistent data: error ${error}`,
   };
 }

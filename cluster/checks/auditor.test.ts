@@ -94,7 +94,8 @@ describe('an audit objects to a wrong state before it has harmed anyone', () => 
     [
       'a merged replica on a store without the target',
       'state.regions.merged',
-      ({ follower }) => Object.assign(follower, { mergedInto: { ...follower.region, id: 99, peers: [] } }),
+      ({ follower }) =>
+        Object.assign(follower, { mergedInto: { ...follower.region, id: 99, peers: [] } }),
     ],
     [
       'a write record on one replica',

@@ -84,7 +84,13 @@
  * raft-rs, whose names are used.
  */
 export { RAFT_BUGS, type RaftBug } from './bugs.ts';
-export { DEFAULT_RAFT_CONFIG, EMPTY_RESTORED, founded, type RaftConfig, type Restored } from './config.ts';
+export {
+  DEFAULT_RAFT_CONFIG,
+  EMPTY_RESTORED,
+  founded,
+  type RaftConfig,
+  type Restored,
+} from './config.ts';
 export { type Entry, type HardState, withinLog } from './entry.ts';
 export { RaftInvariantError, RaftLog } from './log.ts';
 export { type ConfChange, type ConfState, confOf, isJoint, type PeerChange } from './membership.ts';

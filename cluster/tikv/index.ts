@@ -48,6 +48,16 @@
  * flow control, compaction.
  */
 export { Engine } from './columns/engine.ts';
-export type { Decision, LockWaitObserver, ObservedPeer, PeerState, RaftObserver, RaftStatus, ResponseObserver, ServedRead, StoreObserver } from './observer.ts';
+export type {
+  Decision,
+  LockWaitObserver,
+  ObservedPeer,
+  PeerState,
+  RaftObserver,
+  RaftStatus,
+  ResponseObserver,
+  ServedRead,
+  StoreObserver,
+} from './observer.ts';
 export { PeerStorage, StoreStorage } from './peer-storage.ts';
 export { Store } from './store.ts';
