@@ -43,7 +43,7 @@ test('on real servers a round has every change, and each outage meets a new inde
   }
 });
 
-test('servers that offer no outage get only the changes, and the simulation only that of the owner', () => {
+test('only the outages on offer are planned, and in the simulation only that of the owner', () => {
   for (const seed of SEEDS) {
     expect(outagesIn(roundOf(seed, { ...NODES, offers: {} }))).toEqual([]);
     expect(outagesIn(roundOf(seed, NODES))).toEqual([expect.stringMatching(/^ddl-owner /)]);

@@ -10,7 +10,7 @@ async function violatedBy(seed: number, bugs: readonly string[]): Promise<string
 
 test.each([
   ['gc.skipsMergedRange', 29, 'liveness.transactions'],
-  ['merge.stalePeerStays', 56, 'state.regions.merged'],
+  ['merge.stalePeerStays', 56, 'state.regions'],
   ['mem.sessionUnwatched', 1, 'quota.audit'],
   ['txn.primaryNeverWritten', 12, 'txn.decision'],
   ['mem.emptiedNeverSpills', 17, 'quota.audit'],

@@ -1,6 +1,6 @@
 /**
  * `npm run local-coverage -- <folder of a soak> [minutes]`: how a soak with `--target local
- * --keep-passing` has spent its time, and which past bugs had their ingredients in one of its seeds.
+ * --keep-passing` has spent its time, and which past bugs had their ingredients in one seed.
  * With `minutes`, only the seeds that had ended by then count.
  */
 import { readFileSync } from 'node:fs';

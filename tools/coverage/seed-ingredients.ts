@@ -1,7 +1,7 @@
 import type { FaultRecord } from '../../nemesis/fault.ts';
 import type { RunReport } from '../../reports/model/run-report.ts';
 
-/** What happened in one seed on a local cluster, by its report. A plan or a flag alone is not enough. */
+/** What happened in one seed on a local cluster, by its report rather than its plan. */
 export class SeedIngredients {
   private readonly faults: readonly FaultRecord[];
 

@@ -189,8 +189,8 @@ function applyRules(
 }
 
 /**
- * A reset does not recall a request that is already in a queue of the network. Its sender retries on
- * a new connection, so the first attempt can arrive after the second, or after the commit.
+ * A reset does not recall a request that is already in a queue of the network. Its sender retries
+ * on a new connection, so the first attempt can arrive after the second, or after the commit.
  */
 function deliverLate(bytes: Buffer, rule: LinkRule, to: Socket, delivery: OrderedDelivery): void {
   delivery.send(() => {
