@@ -33,8 +33,8 @@
  *
  * No row has an object or a key string. Strings are dictionary-coded, so grouping and joining
  * compare integers. Every peer applies every entry itself, so a replication defect really makes
- * replicas differ. A large ledger is imported in bulk, as TiDB Lightning would (`../admin/bulk-
- * import.ts`).
+ * replicas differ. A large ledger is imported in bulk, as TiDB Lightning would
+ * (`../admin/bulk-import.ts`).
  *
  * The GC lifetime may be seconds, which a delayed request can outlive. So a transaction holds back
  * the safe point from its start, and a store refuses to lock below the safe point that it has

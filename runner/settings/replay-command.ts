@@ -81,9 +81,9 @@ export function printed(name: SettingName, value: unknown): string {
   if (name === 'memoryMix') return formatMemoryMix(value as MemoryMix);
   if (name.endsWith('Us')) return formatDuration(Number(value));
   if (name.endsWith('Bytes')) return formatByteSize(Number(value));
-  const takesNone = SETTINGS[name].scalar.parse('none') !== undefined;
-  if (Array.isArray(value)) return value.length === 0 && takesNone ? 'none' : value.join(',');
-  return String(value);
+  if (!Array.isArray(value)) return String(value);
+  const isNone = value.length === 0 && SETTINGS[name].scalar.parse('none') !== undefined;
+  return isNone ? 'none' : value.join(',');
 }
 
 /** Quotes a word for a shell if it needs it. */

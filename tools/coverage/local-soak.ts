@@ -1,15 +1,13 @@
 /**
- * `npm run local-coverage -- <folder of a soak> [minutes]`: how a soak with `--target local
- * --keep-passing` has spent its time, and which past bugs had their ingredients in one seed.
- * With `minutes`, only the seeds that had ended by then count.
+ * `npm run local-coverage -- <folder of a soak>`: how a soak with `--target local --keep-passing`
+ * has spent its time, and which past bugs had their ingredients in one seed.
  */
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { SECOND_US } from '../../base/time-units.ts';
 import type { PhaseName, RunReport } from '../../reports/model/run-report.ts';
+import { readStoredReport } from '../../runner/report/stored-report.ts';
 import { elapsedSeconds, peekResultsLog } from '../../runner/soak/results-log.ts';
 import { SOAK_FILES } from '../../runner/soak/soak-folder.ts';
-import { FILES } from '../../runner/store/run-folder.ts';
 import { PAST_BUGS } from './past-bugs.ts';
 import { SeedIngredients } from './seed-ingredients.ts';
 
@@ -22,15 +20,12 @@ function secondsIn(phase: PhaseName, { phases }: RunReport): number {
   return Math.round((untilUs - fromUs) / SECOND_US);
 }
 
-const [folder = '.', minutes = 'Infinity'] = process.argv.slice(2);
-const results = peekResultsLog(join(folder, SOAK_FILES.results)).filter(
-  ({ soakSeconds }) => soakSeconds <= 60 * Number(minutes),
-);
+const [folder = '.'] = process.argv.slice(2);
+const results = peekResultsLog(join(folder, SOAK_FILES.results));
 if (results.length === 0 || results.some(({ runDir }) => runDir === ''))
   throw new Error(`${folder} lacks the runs of a soak: run one with --keep-passing`);
 const seeds = results.map((result) => {
-  const text = readFileSync(join(folder, result.runDir, FILES.report), 'utf8');
-  const report = JSON.parse(text) as RunReport;
+  const report = readStoredReport(join(folder, result.runDir));
   return { ...result, report, ingredients: new SeedIngredients(report) };
 });
 
