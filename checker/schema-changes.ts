@@ -1,7 +1,8 @@
 /** Judges the schema changes of a run. */
 
 import { say } from '../rules/message.ts';
-import { type Check, defineCheck } from './check.ts';
+import { type Check, defineCheck, runCheck } from './check.ts';
+import type { CheckResult } from './checker.ts';
 import { symptom } from './evidence-parts.ts';
 
 interface SchemaProblem {
@@ -11,28 +12,52 @@ interface SchemaProblem {
   readonly observed: string;
 }
 
+/** Comparisons of a changed table with what it must hold. */
+export interface SchemaComparisons {
+  examined: number;
+  /** Those that had no result. */
+  skipped: number;
+  mismatch?: SchemaProblem;
+}
+
 export interface SchemaLog {
   /** Statements that change the schema. */
   statements: number;
-  /** Comparisons of a changed table with its indexes, and those that had no result. */
-  comparisons: number;
-  skippedComparisons: number;
-  mismatch?: SchemaProblem;
+  readonly indexes: SchemaComparisons;
+  /** Absent until a column has been added, which the simulation never does. */
+  columns?: SchemaComparisons;
   /** A job that made no progress after the heal. */
   stuck?: SchemaProblem;
 }
 
-const INDEX_CHECK = defineCheck('schema.indexes', (collector, log: SchemaLog) => {
-  const { mismatch, comparisons, skippedComparisons } = log;
-  collector.skipped['schema.indexes'] += skippedComparisons;
-  if (mismatch === undefined) return comparisons;
-  const { atUs, sql, observed } = mismatch;
-  collector.add(atUs, () => ({
-    message: say`a table and its index differ after ${sql}${{ detail: say`: ${observed}` }}`,
-    evidence: symptom('one entry in each index for each row', observed),
-  }));
-  return comparisons;
-});
+function comparisonCheck(
+  rule: 'schema.indexes' | 'schema.columns',
+  problem: string,
+  expected: string,
+): Check<SchemaComparisons> {
+  return defineCheck(rule, (collector, { examined, skipped, mismatch }: SchemaComparisons) => {
+    collector.skipped[rule] += skipped;
+    if (mismatch === undefined) return examined;
+    const { atUs, sql, observed } = mismatch;
+    collector.add(atUs, () => ({
+      message: say`${problem} after ${sql}${{ detail: say`: ${observed}` }}`,
+      evidence: symptom(expected, observed),
+    }));
+    return examined;
+  });
+}
+
+const INDEX_CHECK = comparisonCheck(
+  'schema.indexes',
+  'a table and its index differ',
+  'one entry in each index for each row',
+);
+
+const COLUMN_CHECK = comparisonCheck(
+  'schema.columns',
+  'a column has a value that no client wrote',
+  'its default value in every row',
+);
 
 const END_CHECK = defineCheck('schema.jobs-end', (collector, { stuck, statements }: SchemaLog) => {
   if (stuck === undefined) return statements;
@@ -43,4 +68,10 @@ const END_CHECK = defineCheck('schema.jobs-end', (collector, { stuck, statements
   return statements;
 });
 
-export const SCHEMA_CHECKS: readonly Check<SchemaLog>[] = [INDEX_CHECK, END_CHECK];
+export function checkSchemaChanges(log: SchemaLog): CheckResult[] {
+  return [
+    runCheck(INDEX_CHECK, log.indexes),
+    ...(log.columns ? [runCheck(COLUMN_CHECK, log.columns)] : []),
+    runCheck(END_CHECK, log),
+  ];
+}

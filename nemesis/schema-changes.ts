@@ -1,7 +1,7 @@
 import { SECOND_US } from '../base/time-units.ts';
 import type { PlannedFault } from './fault.ts';
 import { SCHEMA_CHANGES, SIMULATED_CHANGES } from './fault-kinds.ts';
-import type { FaultOfRound, Nemesis, Occasion } from './nemesis.ts';
+import type { FaultOfRound, Nemesis, Occasion, Round } from './nemesis.ts';
 import { isOffered } from './offers.ts';
 import { type FaultSpec, faultBetween, logUniform, MS_US } from './round.ts';
 import { ANY_SIZE, DDL_OWNER, nodesOfKind, oneOf, someOf } from './targets.ts';
@@ -32,49 +32,84 @@ export const SCHEMA_NEMESIS: Nemesis = {
   summary:
     "beside the other nemeses, change indexes, columns and partitions of the case's table, and kill, pause or partition the DDL owner; on real servers a backfill also loses a store and PD's leader",
   isBackground: true,
-  generate({ random, topology, startUs }) {
+  generate(occasion) {
+    const { topology } = occasion;
     const isReal = topology.offers !== undefined || topology === ANY_SIZE;
-    const changes = isReal ? SCHEMA_CHANGES : SIMULATED_CHANGES;
-    const { leastUs, shareOfTime, longestOutageUs } = SIMULATED_TURN;
-    const turnUs = isReal ? REAL_TURN_US : Math.max(leastUs, Math.round(startUs * shareOfTime));
-    // Chaos Mesh cannot pause a process.
-    const onOwner = ON_OWNER.filter(
-      (spec) => isOffered(topology, spec) && !(topology === ANY_SIZE && spec.fault === 'pause'),
-    );
-    const hitChange = oneOf(random, SIMULATED_CHANGES);
-    // New partitions come last: they give the table a new id, which fails the queued jobs.
-    const order = someOf(random, changes, changes.length).toSorted(
-      (a, b) => Number(a === 'change-partitions') - Number(b === 'change-partitions'),
-    );
-    const faults = order.flatMap((change, turn) => {
-      const atUs = startUs + turn * turnUs;
-      const timed = (name: string, laterUs = 0): FaultOfRound =>
-        faultBetween(
-          { fault: 'schema_change', target: 'table', parameters: { change: name } },
-          atUs + laterUs,
-          atUs + Math.round(turnUs * 0.8),
-        );
-      if (change === hitChange && onOwner.length > 0) {
-        if (isReal) return [timed(change), inTurn(oneOf(random, onOwner), atUs, 'owner')];
-        const fromUs = atUs + logUniform(random, MS_US, 100 * MS_US);
-        const lengthUs = Math.min(turnUs / 2, longestOutageUs);
-        return [
-          timed(change),
-          faultBetween(oneOf(random, onOwner), fromUs, fromUs + Math.round(lengthUs)),
-        ];
-      }
-      if (isReal && SIMULATED_CHANGES.includes(change))
-        return [timed(change), ...storageOutages({ random, topology, startUs: atUs })];
-      // Two changes of one column are the hardest pair.
-      if (change === 'widen-column') return [timed(change), timed(change, MS_US)];
-      // A real owner runs the jobs of a table in turn, so more pairs would crowd out later changes.
-      if (isReal && change !== 'add-column') return timed(change);
-      const second = oneOf(random, SIMULATED_CHANGES);
-      return random.nextInt(3) === 0 ? [timed(change), timed(second, MS_US)] : timed(change);
-    });
-    return { faults, untilUs: startUs + changes.length * turnUs };
+    return isReal ? realRound(occasion) : simulatedRound(occasion);
   },
 };
+
+/** The part of a round that belongs to one change. */
+interface ChangeTurn extends Occasion {
+  readonly change: string;
+  readonly lengthUs: number;
+  /** The faults of which one is to hit the DDL owner. Only one turn of a round has any. */
+  readonly onOwner: readonly FaultSpec[];
+}
+
+function realRound(occasion: Occasion): Round {
+  return roundOf(occasion, SCHEMA_CHANGES, REAL_TURN_US, (turn) => {
+    const { random, startUs, change, onOwner } = turn;
+    if (onOwner.length > 0) return [inTurn(oneOf(random, onOwner), startUs, 'owner')];
+    if (SIMULATED_CHANGES.includes(change)) return storageOutages(turn);
+    // Two changes of one column are the hardest pair.
+    if (change === 'widen-column') return [changeIn(turn, change, MS_US)];
+    // A real owner runs the jobs of a table in turn, so more pairs would crowd out later changes.
+    return change === 'add-column' ? occasionalIndex(turn) : [];
+  });
+}
+
+function simulatedRound(occasion: Occasion): Round {
+  const { leastUs, shareOfTime, longestOutageUs } = SIMULATED_TURN;
+  const turnUs = Math.max(leastUs, Math.round(occasion.startUs * shareOfTime));
+  const outageUs = Math.round(Math.min(turnUs / 2, longestOutageUs));
+  return roundOf(occasion, SIMULATED_CHANGES, turnUs, (turn) => {
+    const { random, startUs, onOwner } = turn;
+    if (onOwner.length === 0) return occasionalIndex(turn);
+    const fromUs = startUs + logUniform(random, MS_US, 100 * MS_US);
+    return [faultBetween(oneOf(random, onOwner), fromUs, fromUs + outageUs)];
+  });
+}
+
+/** Gives each change a turn, in a random order. */
+function roundOf(
+  { random, topology, startUs }: Occasion,
+  changes: readonly string[],
+  lengthUs: number,
+  faultsBeside: (turn: ChangeTurn) => FaultOfRound[],
+): Round {
+  // Chaos Mesh cannot pause a process.
+  const onOwner = ON_OWNER.filter(
+    (spec) => isOffered(topology, spec) && !(topology === ANY_SIZE && spec.fault === 'pause'),
+  );
+  const hitChange = oneOf(random, SIMULATED_CHANGES);
+  // New partitions come last: they give the table a new id, which fails the queued jobs.
+  const order = someOf(random, changes, changes.length).toSorted(
+    (a, b) => Number(a === 'change-partitions') - Number(b === 'change-partitions'),
+  );
+  const faults = order.flatMap((change, position) => {
+    const turn: ChangeTurn = {
+      random,
+      topology,
+      startUs: startUs + position * lengthUs,
+      change,
+      lengthUs,
+      onOwner: change === hitChange ? onOwner : [],
+    };
+    return [changeIn(turn, change), ...faultsBeside(turn)];
+  });
+  return { faults, untilUs: startUs + changes.length * lengthUs };
+}
+
+function changeIn({ startUs, lengthUs }: ChangeTurn, change: string, laterUs = 0): FaultOfRound {
+  const spec: FaultSpec = { fault: 'schema_change', target: 'table', parameters: { change } };
+  return faultBetween(spec, startUs + laterUs, startUs + Math.round(lengthUs * 0.8));
+}
+
+function occasionalIndex(turn: ChangeTurn): FaultOfRound[] {
+  const change = oneOf(turn.random, SIMULATED_CHANGES);
+  return turn.random.nextInt(3) === 0 ? [changeIn(turn, change, MS_US)] : [];
+}
 
 /** A real backfill has few turns, and the faults of other nemeses would seldom meet one. */
 function storageOutages({ random, topology, startUs }: Occasion): FaultOfRound[] {

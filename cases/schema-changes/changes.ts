@@ -3,12 +3,17 @@ import { indexOn, partitioningOf, type WorkloadTable } from '../workload-table.t
 /** Begins the name of every index and column that a schema change adds. */
 export const ADDED_PREFIX = 'added_';
 
+/** No client writes an added column, so this is its only right value. */
+export const ADDED_DEFAULT = '7';
+
 /** A schema change that keeps the meaning of a case, as clauses of ALTER TABLE. */
 export interface Alteration {
   readonly apply: string;
   readonly revert: string;
   /** The index that it adds. */
   readonly index?: string;
+  /** The column that it adds. */
+  readonly column?: string;
   /** Whether its job is cancelled once it runs. */
   readonly isCancelled?: true;
 }
@@ -34,8 +39,9 @@ export const ALTERATIONS = {
   'add-unique-index': (subject) => addedIndex(subject, true),
   // In front, so that the position of every other column changes.
   'add-column': ({ name }) => ({
-    apply: `ADD COLUMN ${name} INT NOT NULL DEFAULT 7 FIRST`,
+    apply: `ADD COLUMN ${name} INT NOT NULL DEFAULT ${ADDED_DEFAULT} FIRST`,
     revert: `DROP COLUMN ${name}`,
+    column: name,
   }),
   'widen-column': ({ table: { widened } }) =>
     widened === undefined

@@ -9,18 +9,25 @@
  * until the table has no job (`job-watch.ts`), and repeats its statement.
  */
 
+import { counted } from '../../base/counted.ts';
 import { ER } from '../../base/error-codes.ts';
 import { SECOND_US } from '../../base/time-units.ts';
 import { symptomsOfError } from '../../checker/causes/symptoms.ts';
 import { codeOf } from '../../checker/contract/errors.ts';
 import { isIndexMismatch } from '../../checker/ledger/ledger-ops.ts';
-import type { SchemaLog } from '../../checker/schema-changes.ts';
+import type { SchemaComparisons, SchemaLog } from '../../checker/schema-changes.ts';
 import type { QueryResult, Session } from '../../cluster/shared/session.ts';
 import type { CaseContext } from '../case.ts';
 import { failureText, ignoreFailure } from '../responses.ts';
 import type { WorkloadTable } from '../workload-table.ts';
 import { BackfillThrottle } from './backfill-throttle.ts';
-import { ADDED_PREFIX, ALTERATIONS, type Alteration, type AlterationName } from './changes.ts';
+import {
+  ADDED_DEFAULT,
+  ADDED_PREFIX,
+  ALTERATIONS,
+  type Alteration,
+  type AlterationName,
+} from './changes.ts';
 import { type DdlJob, describeJob, isBackfilling } from './ddl-jobs.ts';
 import { JobWatch } from './job-watch.ts';
 
@@ -63,7 +70,7 @@ export interface ChangerOptions {
 }
 
 export class SchemaChanger {
-  readonly log: SchemaLog = { statements: 0, comparisons: 0, skippedComparisons: 0 };
+  readonly log: SchemaLog = { statements: 0, indexes: { examined: 0, skipped: 0 } };
   /** How often each change, and each hard situation, has occurred. */
   readonly counts: Record<string, number> = {};
   readonly running = new Map<RunningChange, AlterationName>();
@@ -139,7 +146,7 @@ export class SchemaChanger {
       change.whyIdle = alteration;
       return;
     }
-    const { apply, revert, index, isCancelled } = alteration;
+    const { apply, revert, index, column, isCancelled } = alteration;
     await this.adjustThrottle();
     if (isCancelled) this.cancelling.add(change);
     const error = await this.alter(apply);
@@ -154,10 +161,12 @@ export class SchemaChanger {
     if (index !== undefined && !wasCancelled) this.newIndexes.add(index);
     do await ctx.sleepUs(this.options.isHealing() ? 0 : IN_USE_US);
     while (!(change.isEnding || this.options.isHealing() || ctx.stopping()));
-    await this.compare(apply);
+    await this.compareIndexes(apply);
+    if (column !== undefined) await this.compareColumn(apply, column);
     this.newIndexes.delete(name);
-    // A wrong index is evidence. After the workload, a reversal would meet no writer.
-    const stays = this.log.mismatch !== undefined || this.options.isHealing();
+    // A mismatch is evidence. After the workload, a reversal would meet no writer.
+    const mismatch = this.log.indexes.mismatch ?? this.log.columns?.mismatch;
+    const stays = mismatch !== undefined || this.options.isHealing();
     if (!wasCancelled && !stays) await this.alter(revert);
   }
 
@@ -174,21 +183,39 @@ export class SchemaChanger {
     const { error } = await this.persist(sql);
     if (error === undefined || ALREADY_DONE.includes(codeOf(error))) return undefined;
     // Every unique index includes the primary key, so it has no duplicates.
-    if (codeOf(error) === ER.DUP_ENTRY || isIndexMismatch(error)) this.noteMismatch(clause, error);
+    if (codeOf(error) === ER.DUP_ENTRY || isIndexMismatch(error))
+      this.noteMismatch(this.log.indexes, clause, error);
     return error;
   }
 
-  private async compare(clause: string): Promise<void> {
+  private async compareIndexes(clause: string): Promise<void> {
+    const { indexes } = this.log;
     const { error } = await this.persist(`ADMIN CHECK TABLE ${this.table.name}`);
-    if (error === undefined) this.log.comparisons++;
-    else if (isIndexMismatch(error)) this.noteMismatch(clause, error);
-    else this.log.skippedComparisons++;
+    if (error === undefined) indexes.examined++;
+    else if (isIndexMismatch(error)) this.noteMismatch(indexes, clause, error);
+    else indexes.skipped++;
   }
 
-  private noteMismatch(clause: string, observed: string): void {
+  /** The client compares, because the optimizer may assume that the column holds no NULL. */
+  private async compareColumn(clause: string, column: string): Promise<void> {
+    this.log.columns ??= { examined: 0, skipped: 0 };
+    const { columns } = this.log;
+    const { result } = await this.persist(
+      `SELECT ${column}, COUNT(*) FROM ${this.table.name} GROUP BY ${column}`,
+    );
+    const wrong = result?.rows.find(([value]) => String(value) !== ADDED_DEFAULT);
+    if (result === undefined) columns.skipped++;
+    else if (wrong === undefined) columns.examined++;
+    else {
+      const [value, rows] = wrong;
+      this.noteMismatch(columns, clause, `${value ?? 'NULL'} in ${counted(Number(rows), 'row')}`);
+    }
+  }
+
+  private noteMismatch(comparisons: SchemaComparisons, clause: string, observed: string): void {
     const sql = `ALTER TABLE ${this.table.name} ${clause}`;
-    this.log.comparisons++;
-    this.log.mismatch ??= { atUs: this.ctx.nowUs(), sql, observed };
+    comparisons.examined++;
+    comparisons.mismatch ??= { atUs: this.ctx.nowUs(), sql, observed };
   }
 
   /** Repeats a statement until it has a result, or an error that no fault can cause. */

@@ -71,6 +71,11 @@ export const RUN_RULES = declareRules(
       unit: 'comparison',
       skips: 'comparisons that ended in another error',
     },
+    'schema.columns': {
+      text: 'a column that was added beside writers has its default value in every row',
+      unit: 'column',
+      skips: 'columns whose query ended in an error',
+    },
     'schema.jobs-end': {
       text: 'after the heal, every schema change makes progress until it ends',
       unit: 'statement',

@@ -18,7 +18,7 @@ import {
 import { isSessionPanic, QUOTA_CHECKS } from '../../checker/quota/quota.ts';
 import { QuotaChecker } from '../../checker/quota/quota-checker.ts';
 import { COMPLETE_CHECK, FAULT_CHECKS, INVARIANT_CHECK } from '../../checker/run-checks.ts';
-import { SCHEMA_CHECKS, type SchemaLog } from '../../checker/schema-changes.ts';
+import { checkSchemaChanges, type SchemaLog } from '../../checker/schema-changes.ts';
 import { TimestampChecker } from '../../checker/timestamps/of-run.ts';
 import {
   AcknowledgedOutcomes,
@@ -241,7 +241,7 @@ export class RunChecker {
   }
 
   private schemaChecks(): CheckResult[] {
-    return this.schemaLog ? runChecks(SCHEMA_CHECKS, this.schemaLog) : [];
+    return this.schemaLog ? checkSchemaChanges(this.schemaLog) : [];
   }
 
   /** A check that both the nodes and the client have evidence for gets the worse result. */
