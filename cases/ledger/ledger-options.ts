@@ -33,6 +33,8 @@ export interface LedgerOptions extends TableOptions {
   readonly memoryMix: MemoryMix | undefined;
   /** Whether the quota probe runs. The runner chooses the default by the TiDB version. */
   readonly quotaProbe: 'on' | 'off';
+  /** No setting has this: a benchmark uses it to run tipocket's statements alone. */
+  readonly omitsRecentReads?: true;
   /** The statements with which the probe searches. */
   readonly search: SearchKind;
   /**

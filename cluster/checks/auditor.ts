@@ -10,6 +10,9 @@
 
 import { SECOND_US } from '../../base/time-units.ts';
 import type { TxnClient } from '../tidb/index.ts';
+import type { PeerStorage } from '../tikv/index.ts';
+import type { RegionInfo } from '../tikv/request.ts';
+import { sameRange } from './events/region-rules.ts';
 import type { StateChange } from './events/state-change.ts';
 import { FinalAudit } from './final/final-audit.ts';
 import { auditLocks } from './locks/lock-audit.ts';
@@ -44,6 +47,7 @@ export class Auditor implements Audit {
   readonly log: AuditLog;
   readonly replicas: ReplicaLocator;
   private readonly raft: RaftState;
+  private readonly auditedRanges = new WeakMap<PeerStorage, RegionInfo>();
   private dueEvents = 0;
   private audits = 0;
   /** Since the last audit of PD's inventory. */
@@ -85,10 +89,16 @@ export class Auditor implements Audit {
     // The source of a merge applies its last entries without its log, and is then destroyed.
     if (!replicas.some(({ peer }) => peer?.detached)) {
       this.raft.audit(replicas);
-      // An election changes no key range.
-      auditRegion(this.log, replicas, kind === 'role');
+      auditRegion(this.log, replicas, (storage) => this.noteRange(storage));
     }
     if (kind === 'snapshot') auditData(this.log, replicas);
+  }
+
+  /** Returns whether the range is new. Elections and membership changes cause no overlap. */
+  private noteRange(storage: PeerStorage): boolean {
+    const audited = this.auditedRanges.get(storage);
+    this.auditedRanges.set(storage, storage.region);
+    return audited === undefined || !sameRange(audited, storage.region);
   }
 
   /** It visits every region, so in a large cluster one audit serves several changes. */

@@ -41,7 +41,6 @@ export function optimiseLate(): void {
 }
 
 const SMALL_BYTES = 400 * 2 ** 20;
-const LARGE_BYTES = 3 * 2 ** 30;
 
 /**
  * Sets how much garbage may accumulate before a full collection. Each one also discards the
@@ -49,10 +48,9 @@ const LARGE_BYTES = 3 * 2 ** 30;
  * retain their typed arrays, which a large process cannot afford.
  */
 export function limitGarbage(residentBytes: number): void {
-  setFlagsFromString(`--heap-growing-percent=${garbagePercent(residentBytes)}`);
-}
-
-function garbagePercent(residentBytes: number): number {
-  if (residentBytes > LARGE_BYTES) return 30;
-  return residentBytes > SMALL_BYTES ? 40 : 300;
+  const isSmall = residentBytes <= SMALL_BYTES;
+  setFlagsFromString(`--heap-growing-percent=${isSmall ? 300 : 30}`);
+  // By default V8 compacts only pages that are nearly empty. The few lasting objects of a long run
+  // are spread over all pages, so its heap would grow to twice their size.
+  setFlagsFromString(isSmall ? '--no-optimize-for-size' : '--optimize-for-size');
 }

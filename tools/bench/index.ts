@@ -28,6 +28,7 @@ const REPEATS = 3;
 
 /** These take a quarter of an hour or more, or need real servers. */
 const ON_REQUEST: readonly string[] = [
+  'long-30h-tipocket',
   'long-100h',
   'long-local',
   'long-fitted',
@@ -75,8 +76,11 @@ async function main(wanted: readonly string[]): Promise<void> {
       `an event of the unpaced ledger costs ${show(bare / ledger)} events of the bare loop`,
     );
   }
-  const { 'long-3h': short, 'long-30h': long } = all;
-  if (short && long) console.log(`30 h against 3 h: ${describeGrowth(short, long)}`);
+  for (const variant of ['', '-tipocket']) {
+    const [short, long] = [all[`long-3h${variant}`], all[`long-30h${variant}`]];
+    if (short && long)
+      console.log(`long-30h${variant} against 3 h: ${describeGrowth(short, long)}`);
+  }
   writeFileSync('bench.json', `${JSON.stringify(all, null, 2)}\n`);
   console.log('written to bench.json');
 }

@@ -2,21 +2,32 @@ import { mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { SECOND_US } from '../../base/time-units.ts';
+import type { LedgerOptions } from '../../cases/ledger/ledger-options.ts';
 import { progressOn } from '../../runner/run/progress.ts';
 import { run } from '../../runner/run/run.ts';
-import { resolveOptions } from '../../runner/settings/options.ts';
+import { type CaseOverrides, resolveOptions } from '../../runner/settings/options.ts';
 import type { Figures } from './figures.ts';
 
 const MIB = 2 ** 20;
+const HOUR_US = 3600 * SECOND_US;
 const SEED = '770004';
 const CPU = 'CPU seconds';
 const MEMORY = 'peak memory, MiB';
 
+/** Transfers and verifications under the same faults and checks, without Wavetank's own reads. */
+export const TIPOCKET_ONLY = {
+  quotaProbe: 'off',
+  omitsRecentReads: true,
+  // No scan is due before the heal.
+  verificationBoundUs: 1000 * HOUR_US,
+} satisfies Partial<LedgerOptions>;
+
 /** The default ledger as `wavetank run` runs it: with its files, live report and final checks. */
-export async function longRun(hours: number): Promise<Figures> {
+export async function longRun(hours: number, overrides: CaseOverrides = {}): Promise<Figures> {
   const out = mkdtempSync(join(tmpdir(), 'wavetank-bench-'));
   try {
-    const options = resolveOptions('ledger', { runTimeUs: hours * 3600 * SECOND_US }, () => SEED);
+    const usual = resolveOptions('ledger', { runTimeUs: hours * HOUR_US }, () => SEED);
+    const options = { ...usual, caseOverrides: { ...usual.caseOverrides, ...overrides } };
     const progress = progressOn(process.stderr);
     const { summary } = await run({ options, out, progress, isLive: true, stopping: () => false });
     progress.done();

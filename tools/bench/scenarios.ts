@@ -18,7 +18,7 @@ import { defectIdentity } from './defect-identity.ts';
 import type { Figures } from './figures.ts';
 import { fittedRun } from './fitted-run.ts';
 import { localRun } from './local-run.ts';
-import { longRun } from './long-run.ts';
+import { longRun, TIPOCKET_ONLY } from './long-run.ts';
 import { defectsInDefaultLedger } from './seeded-defects.ts';
 import { checkingCost, recordingCost } from './timestamp-cost.ts';
 
@@ -62,6 +62,8 @@ export const SCENARIOS = {
   // Whole runs, to show that their cost grows no faster than their length.
   'long-3h': () => longRun(3),
   'long-30h': () => longRun(30),
+  'long-3h-tipocket': () => longRun(3, TIPOCKET_ONLY),
+  'long-30h-tipocket': () => longRun(30, TIPOCKET_ONLY),
   'long-100h': () => longRun(100),
   'long-fitted': () => fittedRun(builtFile('cli.js'), '7401'),
   'long-local': () => localRun(builtFile('cli.js')),

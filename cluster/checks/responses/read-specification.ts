@@ -2,6 +2,7 @@
  * The result that a read must have, computed record by record from the data of the replica that
  * served it. It shares no code with `tikv/reading/`, and uses none of its caches.
  */
+import { countBefore } from '../../../base/binary-search.ts';
 import { type Lock, WRITE_DELETE, WRITE_PUT } from '../../mvcc/records.ts';
 import { type Key, makeKey, type Stored } from '../../shared/key.ts';
 import { MAX_TS } from '../../shared/timestamp.ts';
@@ -82,12 +83,13 @@ export function recordsOf(engine: Engine, request: CopRequest, result: ScanResul
 }
 
 function firstIgnored(engine: Engine, request: CopRequest, ranges: readonly KeyRange[]) {
-  const [first, last] = [ranges[0], ranges.at(-1)];
-  if (first === undefined || last === undefined || engine.locks.size === 0) return undefined;
+  const [first] = ranges;
+  if (first === undefined || engine.locks.size === 0) return undefined;
   return engine.locks.inSpace(first.space.id).find((lock) => {
+    if (!mustStopAt(lock, request)) return false;
     const { encoded } = lock.key;
-    if (!mustStopAt(lock, request) || encoded < first.start || encoded >= last.end) return false;
-    return ranges.some(({ start, end }) => start <= encoded && encoded < end);
+    const range = ranges[countBefore(ranges, ({ end }) => end <= encoded)];
+    return range !== undefined && range.start <= encoded;
   });
 }
 

@@ -12,20 +12,27 @@ import type { Regions, Replica, Replicas } from './audited-cluster.ts';
 export function auditRegions(log: AuditLog, { byId, current }: Regions): void {
   auditCover(log, current);
   const newest = new Set(current);
-  for (const replicas of byId.values()) auditRegion(log, replicas, newest.has(replicas));
+  for (const replicas of byId.values()) {
+    // The current ranges are disjoint, so any overlap involves a replica with another range.
+    const hasOtherRange = ({ region }: PeerStorage): boolean =>
+      !newest.has(replicas) || !sameRange(region, replicas[0].storage.region);
+    auditRegion(log, replicas, hasOtherRange);
+  }
 }
 
-/** @param isDisjoint whether its newest range is already known to overlap no other region's */
-export function auditRegion(log: AuditLog, replicas: Replicas, isDisjoint = false): void {
+/** @param mayOverlap selects the replicas that are compared with every other one of their store */
+export function auditRegion(
+  log: AuditLog,
+  replicas: Replicas,
+  mayOverlap: (storage: PeerStorage) => boolean,
+): void {
   log.examined['state.regions']++;
   const [first] = replicas;
   for (const replica of replicas) {
     if (replica !== first) auditMetadata(log, first, replica);
     auditInMemoryLocks(log, replica);
     auditMerged(log, replica);
-    // The current ranges are disjoint, so any overlap involves a replica with another range.
-    const hasCurrentRange = isDisjoint && sameRange(replica.storage.region, first.storage.region);
-    if (!hasCurrentRange) auditOverlap(log, replica);
+    if (mayOverlap(replica.storage)) auditOverlap(log, replica);
   }
 }
 
