@@ -31,7 +31,7 @@ export interface UnknownWrite {
 
 export interface KeyHistory {
   /** By commit_ts. A register has one for each transaction, a list one for each element. */
-  readonly versions: KeyVersion[];
+  versions: KeyVersion[];
   unknown: readonly UnknownWrite[];
   /** Whether there were versions before these. */
   hasOlder: 'no' | 'maybe' | 'yes';
@@ -62,6 +62,8 @@ export class RecentWrites {
         const version = { commitTs, value, writer };
         const isOverwrite = this.holdsRegisters && history.versions[at - 1]?.writer === writer;
         if (isOverwrite) history.versions[at - 1] = version;
+        // Most keys get one version, and an array that grows reserves room for seventeen.
+        else if (history.versions.length === 0) history.versions = [version];
         else history.versions.splice(at, 0, version);
         continue;
       }
