@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { SECOND_US } from '../../base/time-units.ts';
 import type { LedgerOptions } from '../../cases/ledger/ledger-options.ts';
-import { progressOn } from '../../runner/run/progress.ts';
+import { type Progress, progressOn } from '../../runner/run/progress.ts';
 import { run } from '../../runner/run/run.ts';
 import { type CaseOverrides, resolveOptions } from '../../runner/settings/options.ts';
 import type { Figures } from './figures.ts';
@@ -28,22 +28,38 @@ export async function longRun(hours: number, overrides: CaseOverrides = {}): Pro
   try {
     const usual = resolveOptions('ledger', { runTimeUs: hours * HOUR_US }, () => SEED);
     const options = { ...usual, caseOverrides: { ...usual.caseOverrides, ...overrides } };
-    const progress = progressOn(process.stderr);
+    const { progress, cpuAtHours } = withHourlyCpu(progressOn(process.stderr));
     const { summary } = await run({ options, out, progress, isLive: true, stopping: () => false });
     progress.done();
     if (summary.verdict !== 'valid') throw new Error(`the run is not valid: ${summary.cause}`);
-    const { userCPUTime, systemCPUTime, maxRSS } = process.resourceUsage();
+    const [before = 0, after = 0] = cpuAtHours.slice(hours - 1);
     const transfers = summary.coverage?.transfers ?? 0;
     return {
       transfers,
       'events per transfer': summary.events / transfers,
-      [CPU]: (userCPUTime + systemCPUTime) / 1e6,
-      [MEMORY]: maxRSS / 1024,
+      [CPU]: cpuSeconds(),
+      'of those in the last hour': after - before,
+      [MEMORY]: process.resourceUsage().maxRSS / 1024,
       'disk, MiB': bytesIn(summary.runDir) / MIB,
     };
   } finally {
     rmSync(out, { recursive: true, force: true });
   }
+}
+
+/** Also notes the CPU time at the start of each virtual hour. */
+function withHourlyCpu(shown: Progress): { progress: Progress; cpuAtHours: readonly number[] } {
+  const cpuAtHours: number[] = [];
+  const update: Progress['update'] = (state) => {
+    if (state.nowUs >= cpuAtHours.length * HOUR_US) cpuAtHours.push(cpuSeconds());
+    shown.update(state);
+  };
+  return { progress: { ...shown, update }, cpuAtHours };
+}
+
+function cpuSeconds(): number {
+  const { user, system } = process.cpuUsage();
+  return (user + system) / SECOND_US;
 }
 
 /** How the cost of a long run compares with that of a short one. */
