@@ -41,7 +41,7 @@ export function optimiseLate(): void {
 }
 
 const SMALL_BYTES = 400 * 2 ** 20;
-const LARGE_BYTES = 600 * 2 ** 20;
+const LARGE_BYTES = 550 * 2 ** 20;
 
 /**
  * Sets how much garbage may accumulate before a full collection. Each one also discards the
@@ -49,14 +49,13 @@ const LARGE_BYTES = 600 * 2 ** 20;
  * retain their typed arrays, which a large process cannot afford.
  */
 export function limitGarbage(residentBytes: number): void {
-  const isSmall = residentBytes <= SMALL_BYTES;
   setFlagsFromString(`--heap-growing-percent=${garbagePercent(residentBytes)}`);
   // By default V8 compacts only pages that are nearly empty. The few lasting objects of a long run
   // are spread over all pages, so its heap would grow to twice their size.
-  setFlagsFromString(isSmall ? '--no-optimize-for-size' : '--optimize-for-size');
+  setFlagsFromString(`--${residentBytes > LARGE_BYTES ? '' : 'no-'}optimize-for-size`);
 }
 
 function garbagePercent(residentBytes: number): number {
-  if (residentBytes > LARGE_BYTES) return 15;
-  return residentBytes > SMALL_BYTES ? 30 : 300;
+  if (residentBytes > LARGE_BYTES) return 30;
+  return residentBytes > SMALL_BYTES ? 40 : 300;
 }
