@@ -1,4 +1,5 @@
 import { performance } from 'node:perf_hooks';
+import { Interrupted } from '../phases/interrupted.ts';
 import { optimiseLate } from '../run/compiler.ts';
 import { type Progress, SILENT } from '../run/progress.ts';
 import { replay, replayAnswer } from '../run/replay.ts';
@@ -66,6 +67,7 @@ async function perform(task: WorkerTask, requests: Requests): Promise<FromWorker
     const answer = await runTask(task, requests);
     return { answer, residentBytes: process.memoryUsage.rss() };
   } catch (error) {
+    if (error instanceof Interrupted) return { kind: 'stopped' };
     if (!(error instanceof StoreError)) throw error;
     return { kind: 'unwritable', path: error.path, why: error.why };
   }

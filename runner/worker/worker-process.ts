@@ -5,6 +5,7 @@ import type {
   FinishReason,
   FromWorker,
   RunSoFar,
+  Stopped,
   ToWorker,
   Unwritable,
   WorkerAnswer,
@@ -54,8 +55,7 @@ export type TaskEnd =
       readonly cause: string;
       readonly stderr: string;
     }
-  /** The process was killed because of an interrupt. */
-  | { readonly kind: 'stopped' };
+  | Stopped;
 
 /** Wall time that a run may take to heal and check once it was asked to finish, in ms. */
 const FINISH_MS = 15 * 60 * 1000;

@@ -1,4 +1,4 @@
-import { readdirSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
@@ -223,5 +223,23 @@ test('a soak keeps its cluster after a valid seed, and leaves nothing at its end
   });
   const results = readResultsLog(join(machine.folder, 'night', SOAK_FILES.results));
   expect(results.map(({ earlierSeeds }) => earlierSeeds)).toEqual([undefined, ['1'], ['1', '2']]);
+  expect(machine.leftovers()).toEqual([]);
+});
+
+test('a seed that is interrupted while its servers start has no result, and can be resumed', async () => {
+  const machine = new LocalMachine('mock');
+  const flags = [...BANK, '--target=local', '--nemesis=none', '--seeds=1..1', '--folder=night'];
+  const soak = execa(process.execPath, [PROGRAM, 'soak', ...flags], {
+    cwd: machine.folder,
+    env: machine.environment,
+    reject: false,
+  });
+  const night = join(machine.folder, 'night');
+  const isStarting = (): boolean =>
+    existsSync(join(night, 'runs', '1')) && machine.pidsOf('pd-0').length > 0;
+  await expect.poll(isStarting, POLLING).toBe(true);
+  soak.kill('SIGTERM');
+  expect(await soak).toMatchObject({ exitCode: 3, stdout: expect.stringContaining('--resume') });
+  expect(readResultsLog(join(night, SOAK_FILES.results))).toEqual([]);
   expect(machine.leftovers()).toEqual([]);
 });
