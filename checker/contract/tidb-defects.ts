@@ -132,6 +132,12 @@ export const TIDB_DEFECTS: readonly TidbDefect[] = [
     needs: { observed: /nil pointer/ },
   },
   {
+    signatures: ['worker panic: meta.splitRangeInt64Max'],
+    description: 'With a single CPU, the queue of automatic ANALYZE divides by zero (v8.5.3).',
+    isNotSearched: true,
+    needs: { observed: /integer divide by zero/ },
+  },
+  {
     signatures: ['inconsistency: missing column'],
     description:
       'While MODIFY COLUMN rewrites a NOT NULL column, UPDATE and DELETE fail with "Data is corrupted" (v8.5.3 on TiKV, with `schema_changes`).',
