@@ -10,12 +10,13 @@ import { outOf, resolve } from '../runner/request/resolve.ts';
 import { decidePlan } from '../runner/settings/decide-plan.ts';
 import { findRun } from '../runner/soak/find-run.ts';
 import { readStore } from '../runner/soak/read-store.ts';
-import { ResultsLog } from '../runner/soak/results-log.ts';
+import { ResultsLog, readResultsLog } from '../runner/soak/results-log.ts';
 import { RunFolder } from '../runner/store/run-folder.ts';
 import { readStoredRun } from '../runner/store/stored-run.ts';
 import { TRACE_VERSION } from '../runner/store/version.ts';
 import { wavetankIn } from '../testing/command-line.ts';
 import { PROGRAM } from '../testing/program.ts';
+import { temporaryFolder } from '../testing/temporary-folder.ts';
 import { resolveSoak } from './soak/resolve-soak.ts';
 
 /** A store that version 0.1.0 wrote before runs had a trace version, unchanged since. */
@@ -175,5 +176,30 @@ test('a search for memory defects that version 0.4.0 saved runs its statements a
   expect(JSON.parse(stdout).otherVersion).toMatchObject({
     recorded: 6,
     outcome: expect.stringMatching(/fails again: .*missing rows in Sort/),
+  });
+});
+
+describe('a store written by version 0.5.0', () => {
+  const STORE = fileURLToPath(new URL('../testing/seventh-trace/', import.meta.url));
+
+  test('replays the session panic of its ledger', async () => {
+    const run = 'kept/ledger/20270101T055948Z-1';
+    const { stdout } = await wavetankIn(STORE, 'replay', run, '--json');
+    expect(JSON.parse(stdout).otherVersion).toMatchObject({
+      recorded: 7,
+      outcome: expect.stringContaining('quota.no-panic fails again'),
+    });
+  });
+
+  test('resumes its soak, and keeps the results of the first two seeds', async () => {
+    const home = temporaryFolder();
+    cpSync(STORE, home, { recursive: true });
+    const soak = 'kept/soak/20270101T060023Z';
+    await execa(process.execPath, [PROGRAM, 'soak', '--resume', soak, '--jobs=1'], { cwd: home });
+    const results = readResultsLog(join(home, soak, 'ledger.ndjson'));
+    expect(results).toHaveLength(12);
+    expect(results.slice(0, 2).map(({ hash }) => hash)).toEqual(
+      readResultsLog(join(STORE, soak, 'ledger.ndjson')).map(({ hash }) => hash),
+    );
   });
 });
