@@ -28,7 +28,7 @@ const OF_PD = 'the golden tests of `cluster/pd`';
 const OF_COPR = '`cluster/tidb/copr/defects.test.ts`';
 const OF_RESPONSES = '`cluster/checks/responses/defects.test.ts`';
 const OF_CAUSES = '`checker/causes/causes.test.ts`';
-const OF_SOAK = '`runner/soak/defects.test.ts`';
+const OF_SOAK = '`runner/soak/defects.system.test.ts`';
 const OF_GC = '`cluster/tidb/txn/gc-worker.test.ts`';
 
 /** Defects without a recipe, and the tests that detect each. A soak finds some of them. */
@@ -51,9 +51,9 @@ export const WITHOUT_RECIPE: Readonly<Partial<Record<BugName, string>>> = {
   'mem.sessionUnwatched': OF_SOAK,
   'mem.emptiedNeverSpills': OF_SOAK,
   'mem.hintIgnoredByWrites': OF_SOAK,
-  'sql.backfillMissesWrites': '`cases/schema-changes/schema-changes.test.ts`',
+  'sql.backfillMissesWrites': '`cases/schema-changes/schema-changes.system.test.ts`',
   'sql.unchangedRowNotLocked': '`cluster/checks/locks/lock-audit.test.ts`',
-  'mem.cancelHangs': '`commands/quota/quota-command.test.ts`',
+  'mem.cancelHangs': '`commands/quota/simulated-sweep.system.test.ts`',
   'mem.goroutineStuckInSend': OF_COPR,
   'mem.rateLimit.suspendAll': OF_COPR,
   'mem.rateLimit.tokenNotReturned': OF_COPR,
@@ -102,7 +102,7 @@ export const NEVER_ALONE: Readonly<Record<string, string>> = {
   ...sameReason(
     'generated-sql',
     ['contents', 'results', 'plans', 'partitions', 'quota', 'conflicts'],
-    '`cases/generated-sql/generated-sql.test.ts` seeds a defect for it',
+    '`cases/generated-sql/generated-sql.system.test.ts` seeds a defect for it',
   ),
   ...sameReason(
     'app',

@@ -36,7 +36,7 @@ export function summaryMarkdown(
   return `Nobody chose these defects. Each moves the boundary of one comparison, or drops one condition or statement, at a random place
 in the simulated cluster. Of ${tried} mutants drawn, ${rows.length} change behaviour: the trace, history, logs or memory record of at least one seed.
 Many of those are still correct, for example slower, so no soak should find them all. A mutant is *found* if a plain soak fails within
-${cpuSeconds} CPU seconds. [Contributing](contributing.md#mechanical-mutants) describes the tool.
+${cpuSeconds} CPU seconds. \`tools/mutation/index.ts\` has the method.
 
 \`${command}\`
 

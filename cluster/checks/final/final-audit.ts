@@ -1,3 +1,10 @@
+/**
+ * The probes after a valid run. Some seeds also get exercises: a split, a deadlock, abandoned
+ * transactions, requests that are resent out of order, a leader transfer or merge, a stale read,
+ * and GC. After a long run a transaction also holds a lock for twice its TTL, because a soak nearly
+ * always skips `txn.decision.heartbeat`.
+ */
+
 import { SECOND_US } from '../../../base/time-units.ts';
 import { say } from '../../../rules/message.ts';
 import { SAVE_INTERVAL_MS } from '../../pd/tso.ts';
