@@ -6,6 +6,7 @@ import type { Lock } from '../../mvcc/records.ts';
 import { virtualUs } from '../../shared/timestamp.ts';
 import { sleep } from '../../sim/index.ts';
 import { GcWorker } from '../../tidb/index.ts';
+import { ReplicaLocator } from '../locks/replica-locator.ts';
 import { lockPart } from '../message-parts.ts';
 import { type AuditedCluster, leaderOf, regionsOf } from '../state/audited-cluster.ts';
 import { RECOVERY_BOUND_US } from '../state/bounds.ts';
@@ -58,7 +59,8 @@ function* resolveAll(probing: Probing, resolutions: Map<string, number>): ProbeA
   const expiryOf = ({ startTs, ttlMs }: Lock): number => virtualUs(startTs) + ttlMs * 1000;
   const all = locksOf(cluster);
   const lasting = all.filter((lock) => expiryOf(lock) > cluster.world.nowUs + MAX_WAIT_US);
-  const locks = all.filter((lock) => !lasting.some(({ startTs }) => startTs === lock.startTs));
+  const lastingTs = new Set(lasting.map(({ startTs }) => startTs));
+  const locks = all.filter(({ startTs }) => !lastingTs.has(startTs));
   const [first] = locks;
   if (first === undefined) {
     probing.log.skipped['liveness.transactions.locks'] += all.length;
@@ -68,6 +70,7 @@ function* resolveAll(probing: Probing, resolutions: Map<string, number>): ProbeA
   yield* sleep(client.process, Math.max(0, expiryUs + TSO_LAG_US - cluster.world.nowUs));
   const readTs = yield* client.pd.timestamp();
   if (virtualUs(readTs) <= expiryUs) return say`${lockPart(first)} has not expired`;
+  const replicas = new ReplicaLocator(cluster);
   // Secondaries first: once the primary is resolved, they only follow it.
   for (const lock of locks.reverse()) {
     const identity = `${lock.startTs} ${lock.ttlMs} ${lock.key.encoded}`;
@@ -77,10 +80,17 @@ function* resolveAll(probing: Probing, resolutions: Map<string, number>): ProbeA
       probing.log.examined['liveness.transactions']++;
       probing.log.examined['liveness.transactions.locks']++;
     }
-    yield* client.resolver.resolve([lock], readTs);
+    // One request resolves all locks of a large transaction in a region, and visits each of them.
+    if (!isResolved(replicas, lock)) yield* client.resolver.resolve([lock], readTs);
     resolutions.set(identity, done + 1);
   }
   return lockPart(first);
+}
+
+/** A pessimistic lock may be only in memory, so the disk does not tell. */
+function isResolved(replicas: ReplicaLocator, { key, type }: Lock): boolean {
+  const replica = type === 'pessimistic' ? undefined : replicas.locate(key.encoded);
+  return replica !== undefined && replica.disk.engine.lock(key) === undefined;
 }
 
 function reportUnresolved({ log }: Probing, lock: Lock): void {
