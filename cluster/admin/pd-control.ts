@@ -41,7 +41,7 @@ export class PdAdmin implements PdControl {
     const member = this.leader();
     const running = member?.placement?.coordinator.scheduling.names();
     if (member === undefined || running === undefined) return undefined;
-    return [...new Set([...running, ...member.savedSchedulers])];
+    return [...new Set([...running, ...member.savedSchedulers, ...member.pendingSchedulers])];
   }
 
   operate(

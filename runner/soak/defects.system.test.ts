@@ -19,3 +19,7 @@ test.each([
   expect(await violatedBy(seed, [bug])).toEqual([rule]);
   expect(await violatedBy(seed, [])).toEqual([]);
 });
+
+test('a scheduler that is removed before etcd has stored it does not return after the heal', async () => {
+  expect(await violatedBy(98_063_605, [])).toEqual([]);
+});
