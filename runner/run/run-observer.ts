@@ -123,13 +123,14 @@ export class RunObserver implements Observer {
     const { wallLimitMs = Number.POSITIVE_INFINITY } = this.control;
     const ms = performance.now();
     if (state.safety !== undefined) this.loadBeganMs ??= ms;
-    this.isOutOfTime = ms - (this.loadBeganMs ?? ms) >= wallLimitMs;
+    const loadMs = ms - (this.loadBeganMs ?? ms);
+    this.isOutOfTime = loadMs >= wallLimitMs;
     if (ms - this.flushedMs < FLUSH_MS && !this.liveReport?.lacksViolationOf(state))
       return undefined;
     this.flushedMs = ms;
     this.write(() => this.history.flush());
     this.write(() => this.logs.flush());
-    limitGarbage(this.peakMemoryBytes());
+    limitGarbage(this.peakMemoryBytes(), loadMs);
     if (state.phase === 'safety' && ms - this.measuredMs >= MEASURE_MS) {
       this.measuredMs = ms;
       const resources = measureResources(this.folder.path, process.memoryUsage.rss());
