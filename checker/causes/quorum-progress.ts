@@ -20,6 +20,9 @@ interface Stall {
 /**
  * Requires progress during faults that leave a quorum, as TigerBeetle's simulator does. Any
  * response is progress, except an error that only a fault could explain.
+ *
+ * The rule is about the takeover, not about capacity. The scans of a large table can fill the cores
+ * of the remaining stores, so time in which requests queue for them does not count.
  */
 export class QuorumProgress {
   /** Periods with a quorum that were longer than the bound. */
@@ -30,12 +33,18 @@ export class QuorumProgress {
   private waitingSinceUs: number | undefined = undefined;
   private latestError = 'no response';
   private failedAtUs = 0;
+  /** The start of the current wait, and the time that all queues had lasted by then. */
+  private wait = { fromUs: -1, queuedUs: 0 };
 
-  /** @param deadlineUs leaves out the time in which clients wait for each other */
+  /**
+   * @param deadlineUs leaves out the time in which clients wait for each other
+   * @param unqueuedUs the time without the stores' CPU queues, which only a simulation knows
+   */
   constructor(
     private readonly periods: FaultPeriods,
     private readonly deadlineUs: (fromUs: number, boundUs: number) => number,
     private readonly boundUs: number,
+    private readonly unqueuedUs?: () => number,
   ) {}
 
   /** Takes an operation of the workload. */
@@ -55,11 +64,15 @@ export class QuorumProgress {
     const { quorumSinceUs } = this.periods;
     if (isInFlight) this.waitingSinceUs ??= nowUs;
     else if (nowUs - this.failedAtUs > RETRY_US) this.waitingSinceUs = undefined;
-    if (quorumSinceUs === undefined || nowUs <= quorumSinceUs + this.boundUs) return;
+    if (quorumSinceUs === undefined) return;
+    const fromUs = Math.max(quorumSinceUs, this.waitingSinceUs ?? nowUs);
+    const queuedUs = nowUs - (this.unqueuedUs?.() ?? nowUs);
+    if (fromUs !== this.wait.fromUs) this.wait = { fromUs, queuedUs };
+    const boundUs = this.boundUs + queuedUs - this.wait.queuedUs;
+    if (nowUs <= quorumSinceUs + boundUs) return;
     if (this.examinedSinceUs !== quorumSinceUs) this.examined++;
     this.examinedSinceUs = quorumSinceUs;
-    const fromUs = Math.max(quorumSinceUs, this.waitingSinceUs ?? nowUs);
-    if (nowUs > this.deadlineUs(fromUs, this.boundUs))
+    if (nowUs > this.deadlineUs(fromUs, boundUs))
       this.stall ??= {
         fromUs,
         untilUs: nowUs,

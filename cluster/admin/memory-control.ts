@@ -67,7 +67,7 @@ export class MemoryControl {
   }
 
   /** Virtual time minus each store's time with a queue. Queues that overlap all count. */
-  private unqueuedUs(): number {
+  unqueuedUs(): number {
     let us = this.world.nowUs - this.retiredUs;
     for (const store of this.storeIds()) us -= this.world.cpuOf(store).queuedUs;
     return us;

@@ -20,6 +20,6 @@ test.each([
   expect(await violatedBy(seed, [])).toEqual([]);
 });
 
-test('a scheduler that is removed before etcd has stored it does not return after the heal', async () => {
+test('a scheduler that is removed before etcd has stored it stays removed', async () => {
   expect(await violatedBy(98_063_605, [])).toEqual([]);
 });

@@ -226,7 +226,7 @@ test('a soak keeps its cluster after a valid seed, and leaves nothing at its end
   expect(machine.leftovers()).toEqual([]);
 });
 
-test('a seed that is interrupted while its servers start has no result, and can be resumed', async () => {
+test('a seed that is interrupted while its servers start has no result', async () => {
   const machine = new LocalMachine('mock');
   const flags = [...BANK, '--target=local', '--nemesis=none', '--seeds=1..1', '--folder=night'];
   const soak = execa(process.execPath, [PROGRAM, 'soak', ...flags], {
