@@ -239,7 +239,10 @@ test('a seed that is interrupted while its servers start has no result', async (
     existsSync(join(night, 'runs', '1')) && machine.pidsOf('pd-0').length > 0;
   await expect.poll(isStarting, POLLING).toBe(true);
   soak.kill('SIGTERM');
-  expect(await soak).toMatchObject({ exitCode: 3, stdout: expect.stringContaining('--resume') });
+  expect(await soak).toMatchObject({
+    exitCode: 3,
+    stdout: expect.stringContaining('no seed finished'),
+  });
   expect(readResultsLog(join(night, SOAK_FILES.results))).toEqual([]);
   expect(machine.leftovers()).toEqual([]);
 });
