@@ -47,3 +47,7 @@ test('a column whose query is cancelled counts as skipped', async () => {
   const cancelled = new SqlError(8175, 'Your query has been cancelled');
   expect(await addColumn(cancelled)).toMatchObject({ examined: 0, skipped: 1 });
 });
+
+test('a column of an empty table counts as skipped', async () => {
+  expect(await addColumn([])).toMatchObject({ examined: 0, skipped: 1 });
+});

@@ -204,7 +204,7 @@ export class SchemaChanger {
       `SELECT ${column}, COUNT(*) FROM ${this.table.name} GROUP BY ${column}`,
     );
     const wrong = result?.rows.find(([value]) => String(value) !== ADDED_DEFAULT);
-    if (result === undefined) columns.skipped++;
+    if (result === undefined || result.rows.length === 0) columns.skipped++;
     else if (wrong === undefined) columns.examined++;
     else {
       const [value, rows] = wrong;

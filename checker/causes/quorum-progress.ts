@@ -25,27 +25,37 @@ interface Stall {
  * of the remaining stores, so time in which requests queue for them does not count.
  */
 export class QuorumProgress {
-  /** Periods with a quorum that were longer than the bound. */
-  examined = 0;
   stall: Stall | undefined = undefined;
-  private examinedSinceUs: number | undefined = undefined;
+  /** The starts of the periods with a quorum that were longer than the bound. */
+  private readonly longPeriods = new Set<number>();
+  /** Those among them in which only the queues have excused a wait. */
+  private readonly overloadedPeriods = new Set<number>();
   /** Since when the workload has had operations, and none was served. */
   private waitingSinceUs: number | undefined = undefined;
   private latestError = 'no response';
   private failedAtUs = 0;
-  /** The start of the current wait, and the time that all queues had lasted by then. */
+  /** The start of the current wait, and how much of it had a queue. */
   private wait = { fromUs: -1, queuedUs: 0 };
+  private previousStep = { nowUs: 0, queuedUs: 0 };
 
   /**
    * @param deadlineUs leaves out the time in which clients wait for each other
-   * @param unqueuedUs the time without the stores' CPU queues, which only a simulation knows
+   * @param queuedUs the sum of each store's time with a CPU queue, which only a simulation knows
    */
   constructor(
     private readonly periods: FaultPeriods,
     private readonly deadlineUs: (fromUs: number, boundUs: number) => number,
     private readonly boundUs: number,
-    private readonly unqueuedUs?: () => number,
+    private readonly queuedUs: () => number = () => 0,
   ) {}
+
+  get examined(): number {
+    return this.longPeriods.size - this.skipped;
+  }
+
+  get skipped(): number {
+    return this.overloadedPeriods.size;
+  }
 
   /** Takes an operation of the workload. */
   observe({ error = '', completedAtUs }: Op): void {
@@ -62,29 +72,36 @@ export class QuorumProgress {
   /** Called at every step of the safety phase. */
   update(nowUs: number, isInFlight: boolean): void {
     const { quorumSinceUs } = this.periods;
+    const queuedUs = this.queuedInStep(nowUs);
     if (isInFlight) this.waitingSinceUs ??= nowUs;
     else if (nowUs - this.failedAtUs > RETRY_US) this.waitingSinceUs = undefined;
     if (quorumSinceUs === undefined) return;
     const fromUs = Math.max(quorumSinceUs, this.waitingSinceUs ?? nowUs);
-    const queuedUs = nowUs - (this.unqueuedUs?.() ?? nowUs);
-    if (fromUs !== this.wait.fromUs) this.wait = { fromUs, queuedUs };
-    const boundUs = this.boundUs + queuedUs - this.wait.queuedUs;
-    if (nowUs <= quorumSinceUs + boundUs) return;
-    if (this.examinedSinceUs !== quorumSinceUs) this.examined++;
-    this.examinedSinceUs = quorumSinceUs;
-    if (nowUs > this.deadlineUs(fromUs, boundUs))
-      this.stall ??= {
-        fromUs,
-        untilUs: nowUs,
-        faults: this.periods.activeFaults,
-        error: this.latestError,
-      };
+    if (fromUs === this.wait.fromUs) this.wait.queuedUs += queuedUs;
+    else this.wait = { fromUs, queuedUs: 0 };
+    if (nowUs <= quorumSinceUs + this.boundUs) return;
+    this.longPeriods.add(quorumSinceUs);
+    if (nowUs > this.deadlineUs(fromUs, this.boundUs + this.wait.queuedUs)) {
+      this.overloadedPeriods.delete(quorumSinceUs);
+      const faults = this.periods.activeFaults;
+      this.stall ??= { fromUs, untilUs: nowUs, faults, error: this.latestError };
+    } else if (nowUs > this.deadlineUs(fromUs, this.boundUs))
+      this.overloadedPeriods.add(quorumSinceUs);
+  }
+
+  /** The queues of several stores can overlap, and excuse no more than the step itself. */
+  private queuedInStep(nowUs: number): number {
+    const previous = this.previousStep;
+    const queuedUs = this.queuedUs();
+    this.previousStep = { nowUs, queuedUs };
+    return Math.min(queuedUs - previous.queuedUs, nowUs - previous.nowUs);
   }
 }
 
 export const QUORUM_CHECK: Check<QuorumProgress> = defineCheck(
   'progress.with-quorum',
-  (collector, { stall, examined }) => {
+  (collector, { stall, examined, skipped }) => {
+    collector.skipped['progress.with-quorum'] += skipped;
     if (stall === undefined) return examined;
     const { fromUs, untilUs, faults, error } = stall;
     const stalled = `no operation was served for ${span(untilUs - fromUs)}`;

@@ -1,4 +1,3 @@
-import type { SimWorld } from '../sim/index.ts';
 import { AllocationProbe, type ForcedEvent, type TidbShared } from '../tidb/index.ts';
 
 const MIN_VICTIM_SIZE = 'tidb_server_memory_limit_sess_min_size';
@@ -8,18 +7,15 @@ const MIN_VICTIM_SIZE = 'tidb_server_memory_limit_sess_min_size';
  * its configuration.
  */
 export class MemoryControl {
-  /** The time with a queue of the stores that have left the cluster. */
-  private retiredUs = 0;
-
+  /** @param unqueuedUs the clock by which a probed statement is idle */
   constructor(
     private readonly shared: TidbShared,
-    private readonly world: SimWorld,
-    private readonly storeIds: () => Iterable<number>,
+    private readonly unqueuedUs: () => number,
   ) {}
 
   /** Probes the next statement of a connection. If that is gone, the probe sees nothing. */
   probe(connection: number, forced: ForcedEvent | undefined): AllocationProbe {
-    const probe = new AllocationProbe(forced, () => this.unqueuedUs());
+    const probe = new AllocationProbe(forced, this.unqueuedUs);
     for (const { sessions } of this.nodes) {
       const session = sessions.get(connection);
       if (session === undefined) continue;
@@ -60,17 +56,6 @@ export class MemoryControl {
       for (const { memory, parts } of nodes) memory.setUntracked(parts.costs.idleHeapBytes);
       restore();
     };
-  }
-
-  storeLeft(store: number): void {
-    this.retiredUs += this.world.cpuOf(store).queuedUs;
-  }
-
-  /** Virtual time minus each store's time with a queue. Queues that overlap all count. */
-  unqueuedUs(): number {
-    let us = this.world.nowUs - this.retiredUs;
-    for (const store of this.storeIds()) us -= this.world.cpuOf(store).queuedUs;
-    return us;
   }
 
   private get nodes() {

@@ -55,6 +55,7 @@ export const RUN_RULES = declareRules(
     'progress.with-quorum': {
       text: 'clients are served within 60 s while the faults leave a quorum; on real servers, within the liveness bound',
       unit: 'long outage',
+      skips: 'outages with overloaded stores',
     },
     'servers.stayed-up': {
       text: 'no real server crashed or exited unless a fault stopped it',
@@ -74,7 +75,7 @@ export const RUN_RULES = declareRules(
     'schema.columns': {
       text: 'a column that was added beside writers has its default value in every row',
       unit: 'column',
-      skips: 'columns whose query ended in an error',
+      skips: 'columns whose query failed or was empty',
     },
     'schema.jobs-end': {
       text: 'after the heal, every schema change makes progress until it ends',

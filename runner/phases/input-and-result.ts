@@ -62,8 +62,8 @@ export interface PhasesInput {
   readonly plan: FaultPlan;
   /** Present if a fault of the run needs the client that changes the schema. */
   readonly schemaChanges?: SchemaAccess | undefined;
-  /** Virtual time, without that in which requests have queued for the CPU of a store. */
-  readonly unqueuedUs?: () => number;
+  /** The sum of each simulated store's time with a CPU queue. */
+  readonly queuedUs?: () => number;
   /** Adds faults to the plan as an open-ended run goes on. */
   readonly generator?: FaultSource | undefined;
   /** Length of the safety phase in µs. */

@@ -92,7 +92,7 @@ export class RunChecker {
           reports.periods,
           (...wait) => liveness.deadlineUs(...wait),
           inspection ? RECOVERY_US : Math.max(2 * RECOVERY_US, input.case.livenessBoundUs ?? 0),
-          input.unqueuedUs,
+          input.queuedUs,
         )
       : undefined;
   }

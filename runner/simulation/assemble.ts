@@ -75,7 +75,7 @@ export function assemble(
   return {
     ...simulated(cluster, embedding?.instances),
     ...(embedding ? { embedding } : { reports, source: observedSource(cluster, reports) }),
-    unqueuedUs: () => cluster.memoryControl.unqueuedUs(),
+    queuedUs: () => cluster.storeQueues.totalUs,
     version: profile,
     simulatedSql: PROFILES[profile].sql,
     case: workload,
