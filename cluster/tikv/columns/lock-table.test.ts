@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import { blocksRead, type Lock } from '../../mvcc/index.ts';
-import { keySpace, makeKey } from '../../shared/key.ts';
+import { keySpace, makeKey, prefixEnd } from '../../shared/key.ts';
 import { Rng } from '../../sim/index.ts';
 import { LockTable } from './lock-table.ts';
 
-test('a scan finds the first blocking lock, among few locks and among many', () => {
+test('the first blocking lock and the locks of a space are found among few and many', () => {
   const rng = new Rng('1', 'locks');
   const anySpace = () =>
     keySpace({
@@ -31,5 +31,8 @@ test('a scan finds the first blocking lock, among few locks and among many', () 
       .filter((one) => blocksRead(one, 7, [3]))
       .sort((a, b) => (a.key.encoded < b.key.encoded ? -1 : 1));
     expect(table.firstBlocking(start.space.id, start, end, 7, [3])).toBe(first);
+    if (step % 20 > 0) continue;
+    const { id, prefix } = start.space;
+    expect(table.inSpace(id)).toEqual(table.inRange(prefix, prefixEnd(prefix)));
   }
 });

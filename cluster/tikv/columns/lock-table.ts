@@ -15,6 +15,8 @@ export class LockTable {
   private readonly byKey = new KeyMap<Lock>();
   /** By the id of a space that has been scanned. */
   private blocking: Map<number, Map<Lead, Lock[]>> | undefined = undefined;
+  /** By the id of a space that a check has listed. Checks must not rely on `blocking`. */
+  private listed: Map<number, KeyMap<Lock>> | undefined = undefined;
 
   /** How many locks there are. */
   get size(): number {
@@ -28,6 +30,7 @@ export class LockTable {
   /** Sets or replaces a key's lock. */
   put(lock: Lock): void {
     const old = this.byKey.set(lock.key, lock);
+    this.listed?.get(lock.key.space.id)?.set(lock.key, lock);
     const byLead = this.blocking?.get(lock.key.space.id);
     if (byLead === undefined) return;
     if (old !== undefined && blocks(old)) unblock(byLead, old);
@@ -37,6 +40,7 @@ export class LockTable {
   /** Removes a key's lock and returns it. */
   delete(key: Key): Lock | undefined {
     const lock = this.byKey.delete(key);
+    this.listed?.get(key.space.id)?.delete(key);
     if (lock === undefined || !blocks(lock)) return lock;
     const byLead = this.blocking?.get(key.space.id);
     if (byLead !== undefined) unblock(byLead, lock);
@@ -78,7 +82,13 @@ export class LockTable {
 
   /** Locks of one space. Most leftover locks are on indexes that nobody reads. */
   inSpace(space: number): Lock[] {
-    return this.byKey.values((lock) => lock.key.space.id === space);
+    if (this.byKey.size <= FEW) this.listed = undefined;
+    else this.listed ??= new Map();
+    const known = this.listed?.get(space);
+    if (known !== undefined) return known.values();
+    const locks = this.byKey.values((lock) => lock.key.space.id === space);
+    this.listed?.set(space, keyMapOf(locks));
+    return locks;
   }
 
   /** A superset of the locks that may block a scan. */
@@ -102,6 +112,12 @@ export class LockTable {
     }
     return byLead;
   }
+}
+
+function keyMapOf(locks: readonly Lock[]): KeyMap<Lock> {
+  const byKey = new KeyMap<Lock>();
+  for (const lock of locks) byKey.set(lock.key, lock);
+  return byKey;
 }
 
 function block(byLead: Map<Lead, Lock[]>, lock: Lock): void {
