@@ -25,26 +25,37 @@ export const TIPOCKET_ONLY = {
 /** The default ledger as `wavetank run` runs it: with its files, live report and final checks. */
 export async function longRun(hours: number, overrides: CaseOverrides = {}): Promise<Figures> {
   const out = mkdtempSync(join(tmpdir(), 'wavetank-bench-'));
-  try {
-    const usual = resolveOptions('ledger', { runTimeUs: hours * HOUR_US }, () => SEED);
-    const options = { ...usual, caseOverrides: { ...usual.caseOverrides, ...overrides } };
-    const { progress, cpuAtHours } = withHourlyCpu(progressOn(process.stderr));
-    const { summary } = await run({ options, out, progress, isLive: true, stopping: () => false });
-    progress.done();
-    if (summary.verdict !== 'valid') throw new Error(`the run is not valid: ${summary.cause}`);
-    const [before = 0, after = 0] = cpuAtHours.slice(hours - 1);
-    const transfers = summary.coverage?.transfers ?? 0;
-    return {
-      transfers,
-      'events per transfer': summary.events / transfers,
-      [CPU]: cpuSeconds(),
-      'of those in the last hour': after - before,
-      [MEMORY]: process.resourceUsage().maxRSS / 1024,
-      'disk, MiB': bytesIn(summary.runDir) / MIB,
-    };
-  } finally {
-    rmSync(out, { recursive: true, force: true });
-  }
+  const usual = resolveOptions('ledger', { runTimeUs: hours * HOUR_US }, () => SEED);
+  const options = { ...usual, caseOverrides: { ...usual.caseOverrides, ...overrides } };
+  const { progress, cpuAtHours } = withHourlyCpu(progressOn(process.stderr));
+  let hasVerdict = false;
+  const { summary } = await run({
+    options,
+    out,
+    progress,
+    isLive: true,
+    // The replay of a failure would take as long as the run.
+    stopping: () => hasVerdict,
+    onVerdict: () => {
+      hasVerdict = true;
+    },
+  });
+  progress.done();
+  const [before = 0, after = 0] = cpuAtHours.slice(hours - 1);
+  const transfers = summary.coverage?.transfers ?? 0;
+  const figures = {
+    transfers,
+    'events per transfer': summary.events / transfers,
+    [CPU]: cpuSeconds(),
+    'of those in the last hour': after - before,
+    [MEMORY]: process.resourceUsage().maxRSS / 1024,
+    'disk, MiB': bytesIn(summary.runDir) / MIB,
+  };
+  const { verdict, cause, runDir } = summary;
+  if (verdict !== 'valid')
+    throw new Error(`the run in ${runDir} is ${verdict}: ${cause}\n${JSON.stringify(figures)}`);
+  rmSync(out, { recursive: true, force: true });
+  return figures;
 }
 
 /** Also notes the CPU time at the start of each virtual hour. */
