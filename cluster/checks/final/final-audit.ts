@@ -9,9 +9,8 @@ import { SECOND_US } from '../../../base/time-units.ts';
 import { say } from '../../../rules/message.ts';
 import { SAVE_INTERVAL_MS } from '../../pd/tso.ts';
 import type { TxnClient } from '../../tidb/index.ts';
-import type { ReplicaLocator } from '../locks/replica-locator.ts';
 import type { AuditLog } from '../state/audit-log.ts';
-import { type AuditedCluster, regionsOf } from '../state/audited-cluster.ts';
+import { type Audit, type AuditedCluster, regionsOf } from '../state/audited-cluster.ts';
 import { AbandonedTransactions } from './abandoned-transactions.ts';
 import { REGION_KEYS } from './audit-keys.ts';
 import { commandProbe } from './command-walk.ts';
@@ -64,16 +63,14 @@ const EXERCISED = [
 export class FinalAudit implements Probing {
   readonly cluster: AuditedCluster;
   readonly log: AuditLog;
-  readonly replicas: ReplicaLocator;
 
   constructor(
-    { cluster, log, replicas }: Omit<Probing, 'client'>,
+    { cluster, log }: Audit,
     readonly client: TxnClient,
     private readonly audit: () => void,
   ) {
     this.cluster = cluster;
     this.log = log;
-    this.replicas = replicas;
   }
 
   run(): void {

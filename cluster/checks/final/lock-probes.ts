@@ -6,7 +6,7 @@ import type { Lock } from '../../mvcc/records.ts';
 import { virtualUs } from '../../shared/timestamp.ts';
 import { sleep } from '../../sim/index.ts';
 import { GcWorker } from '../../tidb/index.ts';
-import type { ReplicaLocator } from '../locks/replica-locator.ts';
+import { ReplicaLocator } from '../locks/replica-locator.ts';
 import { lockPart } from '../message-parts.ts';
 import { type AuditedCluster, leaderOf, regionsOf } from '../state/audited-cluster.ts';
 import { RECOVERY_BOUND_US } from '../state/bounds.ts';
@@ -55,7 +55,7 @@ export function lockProbe(probing: Probing): ClusterProbe {
 }
 
 function* resolveAll(probing: Probing, resolutions: Map<string, number>): ProbeAttempt {
-  const { client, cluster, replicas } = probing;
+  const { client, cluster } = probing;
   const expiryOf = ({ startTs, ttlMs }: Lock): number => virtualUs(startTs) + ttlMs * 1000;
   const all = locksOf(cluster);
   const lasting = all.filter((lock) => expiryOf(lock) > cluster.world.nowUs + MAX_WAIT_US);
@@ -70,6 +70,7 @@ function* resolveAll(probing: Probing, resolutions: Map<string, number>): ProbeA
   yield* sleep(client.process, Math.max(0, expiryUs + TSO_LAG_US - cluster.world.nowUs));
   const readTs = yield* client.pd.timestamp();
   if (virtualUs(readTs) <= expiryUs) return say`${lockPart(first)} has not expired`;
+  const replicas = new ReplicaLocator(cluster);
   // Secondaries first: once the primary is resolved, they only follow it.
   for (const lock of locks.reverse()) {
     const identity = `${lock.startTs} ${lock.ttlMs} ${lock.key.encoded}`;

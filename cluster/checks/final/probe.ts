@@ -3,14 +3,12 @@ import type { Message } from '../../../rules/message.ts';
 import { SqlError } from '../../shared/errors.ts';
 import { sleep, type Wait } from '../../sim/index.ts';
 import type { TxnClient } from '../../tidb/index.ts';
-import type { ReplicaLocator } from '../locks/replica-locator.ts';
 import type { Transient } from '../state/audit-log.ts';
 import type { Audit } from '../state/audited-cluster.ts';
 
 /** The input of every probe: an audit that may send requests. */
 export interface Probing extends Audit {
   readonly client: TxnClient;
-  readonly replicas: ReplicaLocator;
 }
 
 /** Returns why it failed, or undefined. */
