@@ -7,6 +7,7 @@
 import { type Entry, newEntry } from './entry.ts';
 import { type ConfChange, type ConfState, changed, isJoint, isVoter } from './membership.ts';
 import { becomeFollower, broken, type RaftNode } from './node.ts';
+import { confirmReads } from './reads.ts';
 import { appendEntry, commitByQuorum, trackMembers } from './replication.ts';
 
 /** A membership change names a handful of peers. */
@@ -50,6 +51,8 @@ function adjustLeader<P>(node: RaftNode<P>): void {
   if (!conf.voters.includes(node.transferee)) node.transferee = 0;
   node.appendsDue = true;
   commitByQuorum(node);
+  // The responses so far may be a quorum now, and a sole voter gets no further one.
+  confirmReads(node);
 }
 
 /** Leaves the joint state, if the change asked for that to be automatic. */
