@@ -20,6 +20,10 @@ test.each([
   expect(await violatedBy(seed, [])).toEqual([]);
 });
 
-test('a scheduler that is removed before etcd has stored it stays removed', async () => {
-  expect(await violatedBy(98_063_605, [])).toEqual([]);
+test.each([
+  ['a scheduler that is removed before etcd has stored it stays removed', 98_063_605],
+  ['a write proceeds if its leader becomes the only voter while it waits', 98_101_179],
+  ['the only replica that has applied a split may be removed', 98_102_119],
+])('%s', async (_title, seed) => {
+  expect(await violatedBy(seed, [])).toEqual([]);
 });

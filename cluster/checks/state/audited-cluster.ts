@@ -54,7 +54,7 @@ export function regionsOf(cluster: AuditedCluster): Regions {
       if (replicas !== undefined) byId.set(id, replicas);
     }
   }
-  return { byId, current: currentOf(byId.values()) };
+  return { byId, current: currentOf([...byId.values()]) };
 }
 
 /** Undefined if no store has an initialized replica. */
@@ -76,8 +76,32 @@ export function replicasOf(
   return replicas;
 }
 
+/**
+ * The only replica that has applied a split may then apply its own removal, which leaves the new
+ * regions without their parent's half. Until another replica applies the split, the parent has all
+ * of their keys.
+ */
+export function currentOf(regions: readonly Replicas[]): Replicas[] {
+  const current = adjacentRegions(regions);
+  if (current.at(-1)?.[0].storage.region.endKey === '') return current;
+  const pending = new Set(regions.flatMap(idsOfUnappliedSplits));
+  return adjacentRegions(regions.filter(([{ storage }]) => !pending.has(storage.region.id)));
+}
+
+/** The new regions of the splits that are in a replica's log, and that no replica has applied. */
+function idsOfUnappliedSplits(replicas: Replicas): number[] {
+  const ids: number[] = [];
+  for (const { storage } of replicas) {
+    for (let index = replicas[0].storage.applied + 1; index <= storage.log.lastIndex; index++) {
+      const command = storage.log.at(index)?.payload;
+      if (command?.kind === 'batch-split') ids.push(...command.ids.map(({ region }) => region));
+    }
+  }
+  return ids;
+}
+
 /** Of the regions that start at one key, the one with the highest version owns it. */
-function currentOf(regions: Iterable<Replicas>): Replicas[] {
+function adjacentRegions(regions: readonly Replicas[]): Replicas[] {
   const byStart = new Map<string, Replicas>();
   for (const replicas of regions) {
     const { startKey, epoch } = replicas[0].storage.region;
