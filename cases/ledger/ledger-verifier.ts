@@ -19,6 +19,8 @@ const OVERDUE_SHARE = 1 / 10;
 /** Scans of a table up to this size are cheap, however much it has grown. */
 const SMALL_TABLE_ROWS = 10_000;
 
+type IdleTime = { readonly idleUs: number } | null;
+
 /**
  * Repeatedly queries the sum of all latest balances, which must be 0 in every snapshot. The first
  * time it is not, the verifier also scans the same snapshot and computes the sum itself, to
@@ -43,6 +45,8 @@ export class LedgerVerifier extends CaseClient {
   private tableRows = 0;
   /** How far any scan has come since then. */
   private scannedRows = 0;
+  /** From the end of the safety phase's loop until the next attempt. */
+  private idleSinceUs: number | undefined = undefined;
 
   constructor(
     client: Client,
@@ -82,10 +86,13 @@ export class LedgerVerifier extends CaseClient {
 
   /** Runs one verification, and returns whether the query succeeded. */
   private async verify(untilUs: number, isScan: boolean): Promise<boolean> {
+    const idle = this.takeIdleTime();
     const session = await this.client.open(untilUs);
     if (session === undefined) return false;
-    const operation = { f: LEDGER_F.verify, valueOnFailure: null };
-    const failed = await this.readOnly(session, operation, () => this.queryTotal(session, isScan));
+    const operation = { f: LEDGER_F.verify, valueOnFailure: idle && { total: null, ...idle } };
+    const failed = await this.readOnly<VerifyValue>(session, operation, () =>
+      this.queryTotal(session, isScan, idle),
+    );
     if (failed === undefined) {
       this.succeededAtUs = this.ctx.nowUs();
       this.wasCancelled = false;
@@ -103,6 +110,18 @@ export class LedgerVerifier extends CaseClient {
       const isOverdue = this.ctx.nowUs() - this.succeededAtUs > this.scanPauseUs;
       await this.verify(deadline.atUs, this.wasCancelled && isOverdue);
     }
+    this.idleSinceUs = this.ctx.nowUs();
+  }
+
+  /**
+   * After the safety phase the runner may wait for the TSO for longer than the bound, which is no
+   * starvation. The bound covers a short wait.
+   */
+  private takeIdleTime(): IdleTime {
+    if (this.idleSinceUs === undefined) return null;
+    const idleUs = this.ctx.nowUs() - this.idleSinceUs;
+    this.idleSinceUs = undefined;
+    return idleUs > this.options.verificationBoundUs * OVERDUE_SHARE ? { idleUs } : null;
   }
 
   /** After the heal, a scan that advances is not stuck, so it restarts the liveness bound. */
@@ -128,17 +147,22 @@ export class LedgerVerifier extends CaseClient {
     });
   }
 
-  private async queryTotal(session: Session, isScan: boolean): Promise<VerifyValue> {
+  private async queryTotal(
+    session: Session,
+    isScan: boolean,
+    idle: IdleTime,
+  ): Promise<VerifyValue> {
     const { verifyFrom } = this.options;
     const fromUs = this.ctx.nowUs();
     if (verifyFrom !== 'leader') await session.execute(readFrom(verifyFrom));
     if (verifyFrom !== 'stale') await beginSnapshot(this.ctx, session);
     if (this.ctx.source.dialect !== 'mysql') await session.execute(READ_FROM_TIKV);
     const statement = { sql: VERIFY, connection: session.id, beganUs: this.ctx.nowUs() };
-    const value = isScan
+    const sum = isScan
       ? await this.scan(session)
       : { total: integerOrNull((await this.queryWhole(session)).rows[0]?.[0])?.toString() ?? null };
     this.latestUs = this.ctx.nowUs() - fromUs;
+    const value = { ...sum, ...idle };
     const { total } = value;
     if (total === '0' || isScan || this.scanned || verifyFrom === 'stale') return value;
     this.ctx.log(`verification: total ${total ?? 'NULL'}, scanning the same snapshot`);

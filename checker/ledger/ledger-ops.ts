@@ -74,6 +74,8 @@ export interface VerifyValue {
   readonly parts?: number;
   /** The pause until the client sums them again, in µs. */
   readonly scanPauseUs?: number;
+  /** How long the verifier waited for its turn after the safety phase, if that was long, in µs. */
+  readonly idleUs?: number;
 }
 
 /** Whether a client succeeded again after all faults were healed. */

@@ -37,6 +37,8 @@ export class VerificationLog {
   private hasGap = false;
   /** Added to the bound after a scan: the pause until the next, and time for it to fail. */
   private scanUs = 0;
+  /** Added to the bound until the next success: a time in which no attempt was allowed. */
+  private idleUs = 0;
   private recentUs: number[] = [];
 
   /** @param leastBoundUs the bound while the table is small */
@@ -48,9 +50,10 @@ export class VerificationLog {
    */
   get boundUs(): number {
     const { leastBoundUs, recentUs } = this;
-    if (recentUs.length < RECENT) return leastBoundUs + this.scanUs;
+    const addedUs = this.scanUs + this.idleUs;
+    if (recentUs.length < RECENT) return leastBoundUs + addedUs;
     const ratio = Math.min(...recentUs) / (SHARE_OF_BOUND * leastBoundUs);
-    return leastBoundUs * Math.ceil(Math.max(1, ratio * ratio)) + this.scanUs;
+    return leastBoundUs * Math.ceil(Math.max(1, ratio * ratio)) + addedUs;
   }
 
   add(op: OpWith<VerifyValue>): void {
@@ -63,7 +66,8 @@ export class VerificationLog {
       if (op.value.total !== '0') this.wrong.push(op);
     }
     if (!isOk && (!this.hasGap || this.succeeded === 0)) this.failures.add(op);
-    const { scanPauseUs } = op.value ?? {};
+    const { scanPauseUs, idleUs = 0 } = op.value ?? {};
+    if (!this.hasGap) this.idleUs += idleUs;
     if (scanPauseUs !== undefined && !this.hasGap) {
       const scanUs = scanPauseUs + SCAN_ATTEMPTS * (op.completedAtUs - op.invokedAtUs);
       this.scanUs = Math.max(this.scanUs, Math.ceil(scanUs / SECOND_US) * SECOND_US);
@@ -71,6 +75,7 @@ export class VerificationLog {
     this.hasGap ||= op.completedAtUs - this.succeededAtUs > this.boundUs;
     if (!isOk || this.hasGap) return;
     this.succeededAtUs = op.completedAtUs;
+    this.idleUs = 0;
     this.failures = new Failures();
     if (scanPauseUs !== undefined) return;
     this.recentUs = [...this.recentUs.slice(1 - RECENT), op.completedAtUs - op.invokedAtUs];

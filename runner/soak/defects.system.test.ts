@@ -24,6 +24,8 @@ test.each([
   ['a scheduler that is removed before etcd has stored it stays removed', 98_063_605],
   ['a write proceeds if its leader becomes the only voter while it waits', 98_101_179],
   ['the only replica that has applied a split may be removed', 98_102_119],
+  ['a long wait for the TSO after the heal does not starve the verifier', 98_103_360],
 ])('%s', async (_title, seed) => {
-  expect(await violatedBy(seed, [])).toEqual([]);
+  const { verdict } = await trial(optionsOfPlainSeed(seed), () => false);
+  expect(verdict).toBe('valid');
 });
