@@ -25,6 +25,7 @@ test.each([
   ['a write proceeds if its leader becomes the only voter while it waits', 98_101_179],
   ['the only replica that has applied a split may be removed', 98_102_119],
   ['a long wait for the TSO after the heal does not starve the verifier', 98_103_360],
+  ['GC may remove a protected rollback exactly at the safe point', 98_111_234],
 ])('%s', async (_title, seed) => {
   const { verdict } = await trial(optionsOfPlainSeed(seed), () => false);
   expect(verdict).toBe('valid');

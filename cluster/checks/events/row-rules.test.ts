@@ -89,10 +89,10 @@ describe('it is detected at once', () => {
   });
 });
 
-test('a rollback record may be deleted once GC has passed its transaction', () => {
+test('a rollback record may be deleted once GC has reached its transaction', () => {
   const rules = new RowRules(throwingAssertions());
   const deletion: Modify = { kind: 'delete-write', key: KEY, commitTs: 4 };
   rules.applied([record(WRITE_ROLLBACK, 4, 4, true)]);
-  expect(() => rules.applied([deletion], 5)).not.toThrow();
-  expect(() => rules.applied([deletion], 4)).toThrow(/was deleted$/);
+  expect(() => rules.applied([deletion], 4)).not.toThrow();
+  expect(() => rules.applied([deletion], 3)).toThrow(/was deleted$/);
 });

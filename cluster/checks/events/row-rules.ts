@@ -25,7 +25,7 @@ export class RowRules {
 
   constructor(private readonly rules: Assertions) {}
 
-  /** @param safePoint below it, GC removes protected rollbacks too */
+  /** @param safePoint at or below it, GC removes protected rollbacks too */
   applied(modifies: readonly Modify[], safePoint = 0): void {
     for (let at = 0; at < modifies.length; at++) {
       const modify = modifies[at] as Modify;
@@ -40,7 +40,7 @@ export class RowRules {
           this.released(modify.key, at, modifies);
           break;
         case 'delete-write':
-          if (modify.commitTs >= safePoint && this.isRolledBack(modify.key, modify.commitTs))
+          if (modify.commitTs > safePoint && this.isRolledBack(modify.key, modify.commitTs))
             this.lostRollback(modify.key, modify.commitTs, 'was deleted');
       }
     }
