@@ -9,20 +9,24 @@ import { httpRequest } from '../../connect/http-request.ts';
 /** The offset is between these; ms. */
 export type OffsetBounds = readonly [least: number, most: number];
 
-/** TiKV's HTTP library reuses a date for one second, so no other request may come in between. */
-const PAUSE_MS = 1100;
+/** TiKV's HTTP library computes a date at any event of any connection, and reuses it this long. */
+export const TIKV_DATE_CACHE_MS = 1000;
+const PAUSE_MS = TIKV_DATE_CACHE_MS + 100;
 const MAX_REQUESTS = 10;
 const RESPONSE_MS = 2000;
 
 export interface DateSource {
+  /** How long the server reuses a date. */
+  readonly cacheMs: number;
   nowMs(): number;
   sleep(ms: number): Promise<void>;
   /** The server's time, rounded down to a second; NaN if it does not respond. */
   read(): Promise<number>;
 }
 
-export function datesAt(url: string): DateSource {
+export function datesAt(url: string, cacheMs: number): DateSource {
   return {
+    cacheMs,
     nowMs: Date.now,
     sleep: (ms) => sleep(ms, undefined, { ref: false }),
     read: () =>
@@ -61,7 +65,10 @@ export async function measureOffset(
     }
     // Our own clock is rounded down to a millisecond.
     least = Math.max(least, dateMs - source.nowMs() - 1);
-    if (!mayBeStale) most = Math.min(most, dateMs + 1000 - sentMs);
+    // Any date may come from the cache, so it refutes an offset only if its age cannot explain it.
+    const ifFresh = dateMs + 1000 - sentMs;
+    const bound = ifFresh < expectedMs ? ifFresh + source.cacheMs : ifFresh;
+    if (!mayBeStale) most = Math.min(most, bound);
     mayBeStale = false;
   }
   return [least, most];

@@ -3,7 +3,7 @@ import { counted } from '../../../../base/counted.ts';
 import type { ArmedFault } from '../../../../nemesis/inject/index.ts';
 import { LOOPBACK } from '../../start/processes/reserve-ports.ts';
 import type { ServerProcess } from '../../start/processes/server-process.ts';
-import { datesAt, measureOffset, type OffsetBounds } from './clock-offset.ts';
+import { datesAt, measureOffset, type OffsetBounds, TIKV_DATE_CACHE_MS } from './clock-offset.ts';
 import type { ClockSetter } from './clock-tools.ts';
 
 /** The latency of a request allows no better measurement. */
@@ -110,14 +110,15 @@ export class ServerClock {
     const { server } = this;
     const { pid, http } = server;
     const isGone = (): boolean => server.isKilled || pid === undefined || server.pid !== pid;
-    const catchUpMs = server.setup.component === 'tikv' ? (this.offsetUs - offsetUs) / 1000 : 0;
+    const cacheMs = server.setup.component === 'tikv' ? TIKV_DATE_CACHE_MS : 0;
+    const catchUpMs = cacheMs > 0 ? (this.offsetUs - offsetUs) / 1000 : 0;
     await this.set(offsetUs).catch((error: unknown) => {
       if (!isGone()) throw error;
     });
     if (catchUpMs > MAX_CATCH_UP_MS) return UNKNOWN;
     if (catchUpMs > 0) await sleep(catchUpMs, undefined, { ref: false });
     server.isMeasured = true;
-    const dates = datesAt(`http://${LOOPBACK}:${http?.port}${http?.path}`);
+    const dates = datesAt(`http://${LOOPBACK}:${http?.port}${http?.path}`, cacheMs);
     const bounds = await measureOffset(dates, offsetUs / 1000, toleranceMs, isGone);
     server.isMeasured = false;
     if (isGone()) return UNKNOWN;
