@@ -83,6 +83,8 @@ export interface LoggedAlarm {
 /** The evidence from outside the connection. */
 export interface Aftermath {
   readonly panics?: readonly LoggedPanic[];
+  /** Its connection, if an entry of the log that has not been read yet may explain its ending. */
+  readonly awaitsLogOf?: string;
   /** Its `message` is the exit status, if that is known. A `Crash` belongs to no statement. */
   readonly crash?: LoggedPanic | Crash;
   /** The operators that logged a spill, even one of no bytes. */

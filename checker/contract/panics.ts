@@ -70,6 +70,10 @@ export function hasValueOf({ value }: LoggedPanic, text: string): boolean {
   return text.includes(value.replace(/^runtime error: /, ''));
 }
 
+export function endsConnection({ message }: LoggedPanic): boolean {
+  return message === CONNECTION_LOOP;
+}
+
 export function closesConnection({ kind, symptom }: ContractProblem): boolean {
   return kind === 'session panic' && symptom !== UNTYPED_CANCELLATION;
 }

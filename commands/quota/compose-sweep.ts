@@ -170,6 +170,7 @@ function storedPartOf(record: SweepRecord): Execution {
     referenceRows,
     attribution,
     panics = [],
+    awaitsLogOf,
     crash,
     spilledBy,
     leakedGoroutines,

@@ -104,9 +104,11 @@ export class RunChecker {
     const isJudged =
       this.truth === undefined ? this.input.cluster.contract !== undefined : op.f === EXECUTION;
     const record = isJudged && comparisonIn(this.input.case.name, op);
-    if (record && op.f === EXECUTION)
-      this.contract?.observe(record, op.invokedAtUs, op.completedAtUs);
-    else if (record) this.contract?.compare(record, op.completedAtUs);
+    if (record && op.f === EXECUTION) {
+      const { invokedAtUs: fromUs, completedAtUs: untilUs } = op;
+      if (!this.input.cluster.contract?.defer({ record, fromUs, untilUs }))
+        this.contract?.observe(record, fromUs, untilUs);
+    } else if (record) this.contract?.compare(record, op.completedAtUs);
     this.history.observe(op);
     this.timestamps?.observe(op);
   }

@@ -4,6 +4,7 @@ import type { SessionSource } from '../../cluster/shared/session.ts';
 import type { FaultRecord } from '../../nemesis/fault.ts';
 import type { FaultHost } from '../../nemesis/inject/index.ts';
 import type { Target } from '../../nemesis/targets.ts';
+import type { TimedRecord } from './client-reports.ts';
 import type { SeenOutage } from './outages.ts';
 
 /**
@@ -42,6 +43,8 @@ export interface World extends Pick<FaultHost, 'nowUs'> {
 
 /** The evidence of real servers, which joins the records of `ClientReports`. */
 export interface ContractEvidence {
+  /** Returns whether a record of the search must wait for the log. `collect` then reports it. */
+  defer(ofSearch: TimedRecord): boolean;
   /** @param isLast whether the servers have stopped, so that no more evidence will come */
   collect(isLast: boolean): void;
   sources(): Sources;

@@ -25,12 +25,8 @@ import { LogClaims } from './log-claims.ts';
 /** Workers may still log or spill when the client already has their error. */
 const WORKERS_MS = 20;
 
-/** A logged panic waits this long for the response of its statement. */
-const UNCLAIMED_US = 2 * SECOND_US;
-
 /** Each examination needs connections of its own. */
 const MAX_EXAMINATIONS = 8;
-const MAX_WAITING = 10_000;
 
 export interface ObservedNode extends Omit<SqlNode, 'connect'> {
   connect(): Promise<Session>;
@@ -48,26 +44,31 @@ export class NodeObserver {
   /** Whether a statement is known to have written a temporary file. */
   hasSpilled = false;
   /** The ids of Wavetank's connections. */
-  readonly connections = new Set<string>();
-  private readonly claims: LogClaims;
+  private readonly connections = new Set<string>();
   private crash: LoggedPanic | undefined = undefined;
   /** The operators that have logged a spill since the last statement under pressure. */
   private readonly spilledBy = new Set<string>();
-  /** Panics and lost sessions, whose stacks a late log has not shown yet. */
-  private waiting: (TimedRecord & { readonly connection: string })[] = [];
   private readonly examinations = new Set<Promise<unknown>>();
   private readonly hung = new Set<string>();
 
+  /** @param claims shared by the servers whose lines are in one log */
   constructor(
     readonly node: ObservedNode,
     readonly monitor: ServerMonitor<ExecutionRecord>,
-  ) {
-    this.claims = new LogClaims(node.hasLateLog === true);
+    readonly claims: LogClaims = new LogClaims(node.hasLateLog === true),
+  ) {}
+
+  opened(connection: string): void {
+    if (this.connections.has(connection)) {
+      this.collect(false);
+      this.claims.supersede(connection);
+    }
+    this.connections.add(connection);
   }
 
   /** What the log and the node itself show of a statement that has just ended. */
-  async evidenceOf(connection: string, seen: ExecutionRecord): Promise<Aftermath> {
-    const { monitor, node, isSerial } = this;
+  async evidenceOf(connection: string, seen: ExecutionRecord, fromUs = 0): Promise<Aftermath> {
+    const { monitor, node, claims, isSerial } = this;
     if (!hasResult(seen) && (monitor.has('log') || monitor.has('tmpStorage')))
       await sleep(WORKERS_MS);
     const isLost = seen.excuse === undefined && symptomsOf(seen).includes('lost connection');
@@ -78,10 +79,19 @@ export class NodeObserver {
     }
     this.readLog(seen.ending === 'cancelled' ? connection : undefined);
     const crash = isSerial ? this.takeCrash() : undefined;
-    const panics = this.claims.claim(connection, seen);
+    node.reports.records.push(...claims.takeJoined(false));
+    const panics = claims.claim(connection, seen, fromUs);
+    if (isSerial) {
+      const others = node.hasLateLog ? claims.takeAbandoned(Infinity) : claims.take();
+      panics.push(...others.map(({ panic }) => panic));
+    }
+    const hasLog = node.hasLateLog || monitor.has('log');
     return {
       spilledBy: this.takeSpills(),
-      panics: isSerial ? [...panics, ...this.claims.takeBefore(Infinity)] : panics,
+      panics,
+      ...(hasLog &&
+        !crash &&
+        claims.lacksEntry({ ...seen, panics }) && { awaitsLogOf: connection }),
       ...(crash && { crash }),
       ...(isDown && { sessionCaveat: 'the whole server stopped responding' }),
     };
@@ -92,7 +102,7 @@ export class NodeObserver {
     connection: ObservedConnection,
     { record: seen, ...times }: TimedRecord,
   ): Promise<void> {
-    const { reports, hasLateLog } = this.node;
+    const { reports } = this.node;
     if (reports.isEnding && seen.ending === 'disconnected')
       return this.examineAbandoned(connection, seen);
     const { session: _, ...withoutSession } = seen;
@@ -100,13 +110,9 @@ export class NodeObserver {
     // The log's spills and panics cannot be those of a statement that completed in memory.
     const isPlain =
       known.ending === 'completed' && known.diskBytes === 0 && known.session !== 'closed';
-    const record = { ...known, ...(!isPlain && (await this.evidenceOf(connection.id, known))) };
-    const hasPanicked =
-      record.ending === 'panicked' || symptomsOf(record).includes('lost connection');
-    const waits =
-      hasLateLog && hasPanicked && !record.panics?.length && this.waiting.length < MAX_WAITING;
-    if (waits) this.waiting.push({ record, connection: connection.id, ...times });
-    else reports.records.push({ record, ...times });
+    const evidence = !isPlain && (await this.evidenceOf(connection.id, known, times.fromUs));
+    const record = { ...known, ...evidence };
+    if (!this.claims.defer({ record, ...times })) reports.records.push({ record, ...times });
     if (hasDegraded(record) || !hasResult(record)) await this.monitor.attribute(record);
   }
 
@@ -151,14 +157,10 @@ export class NodeObserver {
     if (this.isSerial && !isLast) return;
     const { records, cluster } = this.node.reports;
     this.readLog();
-    this.waiting = this.waiting.filter(({ record, connection, ...times }) => {
-      const panics = this.claims.claim(connection, record);
-      if (panics.length === 0 && !isLast) return true;
-      records.push({ ...times, record: { ...record, panics } });
-      return false;
-    });
-    for (const panic of this.claims.takeBefore(isLast ? Infinity : cluster.nowUs() - UNCLAIMED_US))
-      this.report({ ...UNATTRIBUTED, panics: [panic] });
+    records.push(...this.claims.takeJoined(isLast));
+    const abandoned = isLast ? this.claims.take() : this.claims.takeAbandoned(cluster.nowUs());
+    for (const { panic, atUs } of abandoned)
+      this.report({ ...UNATTRIBUTED, panics: [panic] }, atUs);
     const crash = this.takeCrash();
     if (crash !== undefined) this.report({ ...UNATTRIBUTED, crash });
   }
@@ -222,8 +224,7 @@ export class NodeObserver {
     if (this.isSerial || !isCollected) this.crash ??= crash;
   }
 
-  private report(record: ExecutionRecord): void {
-    const { records, cluster } = this.node.reports;
-    records.push({ record, fromUs: cluster.nowUs(), untilUs: cluster.nowUs() });
+  private report(record: ExecutionRecord, atUs = this.node.reports.cluster.nowUs()): void {
+    this.node.reports.records.push({ record, fromUs: atUs, untilUs: atUs });
   }
 }

@@ -55,11 +55,12 @@ export class ContractSession implements PressureSession {
 
   async execute(text: string, params?: readonly Parameter[]): Promise<QueryResult> {
     const sql = withValues(text, params);
-    const { session, steps } = this;
+    const { session, steps, observer, observed } = this;
+    const send = (): Promise<QueryResult> => session.execute(text, params);
     try {
-      const result = await (this.observed.isMeasuring
+      const result = await (observed.isMeasuring
         ? session.executeUntimed(sql)
-        : this.watch(sql, () => session.execute(text, params)));
+        : this.watch(sql, send).finally(observer.claims.keepFrom(observed.nowUs()).end));
       steps.succeeded(sql);
       return result;
     } catch (error) {
@@ -97,7 +98,10 @@ export class ContractSession implements PressureSession {
       this.running = undefined;
       const record = await this.recordOf(sql, thrown, wasInTransaction);
       if (record !== undefined)
-        await this.observed.report(Promise.resolve(withExcuse(record, this.observed, fromUs)));
+        await this.observed.report(
+          Promise.resolve(withExcuse(record, this.observed, fromUs)),
+          fromUs,
+        );
       throw thrown;
     }
   }

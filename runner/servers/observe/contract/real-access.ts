@@ -3,6 +3,7 @@ import type { Sources } from '../../../../checker/contract/contract-checker.ts';
 import type { Aftermath, ExecutionRecord } from '../../../../checker/contract/execution.ts';
 import type { SecondEvent } from '../../../../checker/contract/scenario.ts';
 import type { SqlNode } from '../../connect/reporting-session.ts';
+import type { Claimant } from './log-claims.ts';
 import type { NodeObserver } from './node-observer.ts';
 import { ContractSession } from './observed-session.ts';
 
@@ -17,6 +18,8 @@ export const SESSION_EVENTS: readonly SecondEvent[] = [
 /** A TiDB node for a search that changes only sessions. */
 export class RealAccess implements ServerAccess {
   readonly events: readonly SecondEvent[] = SESSION_EVENTS;
+  /** Beside other clients: the search's execution, from its first session to its aftermath. */
+  private running: Claimant | undefined = undefined;
 
   constructor(
     protected readonly node: SqlNode,
@@ -25,7 +28,9 @@ export class RealAccess implements ServerAccess {
   ) {}
 
   connect(): Promise<PressureSession> {
-    return ContractSession.open(this.node, this.observer);
+    const { node, observer } = this;
+    if (!observer.isSerial) this.running ??= observer.claims.keepFrom(node.reports.cluster.nowUs());
+    return ContractSession.open(node, observer);
   }
 
   /**
@@ -34,7 +39,9 @@ export class RealAccess implements ServerAccess {
   async aftermath(connection: string, seen: ExecutionRecord): Promise<Aftermath> {
     const { observer } = this;
     if (!observer.isSerial) {
-      const evidence = await observer.evidenceOf(connection, seen);
+      const evidence = await observer.evidenceOf(connection, seen, this.running?.fromUs);
+      this.running?.end();
+      this.running = undefined;
       await observer.monitor.attribute({ ...seen, ...evidence });
       return evidence;
     }

@@ -45,7 +45,7 @@ export class RealConnection implements ObservedConnection {
     private readonly parts: ConnectionParts,
   ) {
     this.id = parts.id;
-    observer.connections.add(parts.id);
+    observer.opened(parts.id);
   }
 
   nowUs(): number {
@@ -147,18 +147,23 @@ export class RealConnection implements ObservedConnection {
     return this.observer.monitor.spinningStack();
   }
 
-  async report(execution: Promise<ExecutionRecord>): Promise<void> {
-    const { record, ...times } = await this.observer.node.reports.timed(execution);
+  /** @param fromUs when the statement began */
+  report(execution: Promise<ExecutionRecord>, fromUs = this.nowUs()): Promise<void> {
+    return this.complete(execution, fromUs).finally(this.observer.claims.keepFrom(fromUs).end);
+  }
+
+  private async complete(execution: Promise<ExecutionRecord>, fromUs: number): Promise<void> {
+    const { record, untilUs } = await this.observer.node.reports.timed(execution);
     const steps = this.parts.steps.recordOf(record.sql, record.quotaBytes);
     const { name: node } = this.observer.node;
     const sent = {
       sql: record.sql,
       ...(node && { node }),
       connection: Number(this.id),
-      beganUs: times.fromUs,
+      beganUs: fromUs,
       quotaBytes: record.quotaBytes,
     };
-    await this.observer.add(this, { ...times, record: { ...steps, ...record, sent } });
+    await this.observer.add(this, { fromUs, untilUs, record: { ...steps, ...record, sent } });
   }
 
   /** Another session, because the statement's own may not survive it. */

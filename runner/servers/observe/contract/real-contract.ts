@@ -1,6 +1,7 @@
 import type { Sources } from '../../../../checker/contract/contract-checker.ts';
 import type { ExecutionRecord } from '../../../../checker/contract/execution.ts';
 import type { Session } from '../../../../cluster/shared/session.ts';
+import type { TimedRecord } from '../../../phases/client-reports.ts';
 import { pinnedSettings } from '../../../phases/pinned-settings.ts';
 import type { ContractEvidence } from '../../../phases/world.ts';
 import type { NamedEvidence, RunOptions } from '../../../settings/options.ts';
@@ -10,6 +11,7 @@ import type { Servers } from '../../servers.ts';
 import { assertOneForEach, type EvidenceRequest, openEvidence } from '../evidence/open-evidence.ts';
 import { ServerMonitor } from '../evidence/server-monitor.ts';
 import { StatusPort } from '../evidence/status-port.ts';
+import { LogClaims } from './log-claims.ts';
 import { NodeObserver } from './node-observer.ts';
 import { ContractSession } from './observed-session.ts';
 import { OwnAccess } from './own-access.ts';
@@ -45,6 +47,7 @@ export class RealContract implements ContractEvidence {
     nodeAt: (index: number) => SqlNode,
   ): Promise<RealContract> {
     assertOneForEach(named, source.nodeCount);
+    const ofLateLog = new LogClaims(true);
     const watch = async (index: number): Promise<WatchedServer> => {
       const node = nodeAt(index);
       const request = { connect: node.connect, own: servers.own?.(index), named, index };
@@ -54,7 +57,9 @@ export class RealContract implements ContractEvidence {
       await monitor.ignorePresent();
       const hasLateLog = !monitor.has('log') && servers.drainLogs !== undefined;
       const traits = { hasLateLog, isOwn: !!request.own, isExitChecked: !!servers.uptime };
-      return { request, node, status, observer: new NodeObserver({ ...node, ...traits }, monitor) };
+      const claims = hasLateLog ? ofLateLog : undefined;
+      const observer = new NodeObserver({ ...node, ...traits }, monitor, claims);
+      return { request, node, status, observer };
     };
     const watched: [WatchedServer, ...WatchedServer[]] = [await watch(0)];
     while (watched.length < source.nodeCount) watched.push(await watch(watched.length));
@@ -99,6 +104,11 @@ export class RealContract implements ContractEvidence {
     if (monitor.has('log')) return;
     this.hasCollectedLog ||= GO_LOG_LINE.test(line);
     monitor.reader.push(line);
+  }
+
+  defer(ofSearch: TimedRecord): boolean {
+    const { observer } = this.watched.at(this.access ? 0 : -1) as WatchedServer;
+    return observer.claims.defer(ofSearch);
   }
 
   collect(isLast: boolean): void {
