@@ -55,3 +55,40 @@ export function releaseLineOf(version: string): ReleaseLine {
   const [major = 0, minor = 0] = (/\d+\.\d+/.exec(version)?.[0] ?? '').split('.').map(Number);
   return [major, minor];
 }
+
+/** The releases that have a defect. */
+export interface AffectedReleases {
+  /** The first that has its code; absent if no release is known to lack that. */
+  readonly since?: string;
+  /** The first with the fix in each release line, oldest first. All later lines have it too. */
+  readonly fixedIn?: readonly string[];
+}
+
+/** A build without a version is taken for master, which has every fix. */
+export function isAffected(version: string | undefined, releases: AffectedReleases): boolean {
+  const { since, fixedIn } = releases;
+  if (!namesRelease(version)) return fixedIn === undefined;
+  return (since === undefined || isFrom(version, since)) && fixOf(version, releases) === undefined;
+}
+
+/** The release that brought the fix to a version; undefined unless it is known to have it. */
+export function fixOf(
+  version: string | undefined,
+  { fixedIn = [] }: AffectedReleases,
+): string | undefined {
+  if (!namesRelease(version)) return undefined;
+  const fix = fixedIn.find((each) => isSameReleaseLine(each, version)) ?? fixedIn.at(-1);
+  return fix !== undefined && isFrom(version, fix) ? fix : undefined;
+}
+
+const PATCH = /\d+\.\d+\.(\d+)/;
+
+/** A plain `go build` of v8.5 or master reports `v8.4.0-this-is-a-placeholder`. */
+function namesRelease(version: string | undefined): version is string {
+  return version !== undefined && PATCH.test(version) && !version.includes('placeholder');
+}
+
+function isFrom(version: string, first: string): boolean {
+  if (!isSameReleaseLine(version, first)) return atLeast(version, releaseLineOf(first));
+  return Number(PATCH.exec(version)?.[1]) >= Number(PATCH.exec(first)?.[1]);
+}

@@ -9,6 +9,7 @@ import { type ExecutionRecord, hasResult, isBreaching } from './execution.ts';
 import type { ContractFinding, ContractProblem } from './finding.ts';
 import { FindingGroups } from './finding-groups.ts';
 import { isFarAboveQuota, judge } from './judge.ts';
+import { withKnownDefect } from './known-defects.ts';
 import { UNTYPED_CANCELLATION } from './panics.ts';
 import { folderNameOf, signatureOf } from './signature.ts';
 
@@ -216,8 +217,10 @@ export class ContractChecker {
     const { expected, observed } = first?.problem ?? finding;
     const node = first && nodeOf(first.record);
     const statement = first?.record.sent ?? { sql };
+    const { regression } = withKnownDefect(finding);
+    const prefix = regression === undefined ? '' : `${regression}: `;
     return {
-      message: say`${under(first?.record ?? finding)}${observed}${{ detail: say` (${signature})` }}`,
+      message: say`${prefix}${under(first?.record ?? finding)}${observed}${{ detail: say` (${signature})` }}`,
       variant: name,
       evidence: {
         kind: 'symptom',

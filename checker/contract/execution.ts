@@ -90,6 +90,8 @@ export interface Aftermath {
   /** The operators that logged a spill, even one of no bytes. */
   readonly spilledBy?: readonly string[];
   readonly leakedFiles?: number;
+  /** The names of those files show that no row container has written them. */
+  readonly leaksOnlyChunks?: true;
   /** The stacks of the goroutines that remain after its connection has closed. */
   readonly leakedGoroutines?: readonly string[];
   /** The same on the simulation, which has no stacks: a number of coprocessor workers. */
@@ -128,11 +130,16 @@ export function enforcementOf({
   return throttles ? 'throttles' : 'cancels';
 }
 
+/** What has happened to an execution, besides its problem. */
+export type Circumstance = 'memory limit' | 'possible spill' | 'cancellation';
+
 /** An execution under pressure, with all that is known about it. */
 export interface ExecutionRecord extends Observation, Aftermath {
   /** Empty for evidence that belongs to no known statement. */
   readonly sql: string;
   readonly alarm?: LoggedAlarm;
+  /** Of a leak that was decided later: those of the execution that left it. */
+  readonly circumstances?: readonly Circumstance[];
   /** Of a statement of the workload: the schema changes that its transaction has met. */
   readonly schemaChanges?: readonly string[];
   readonly scenario?: Scenario;

@@ -215,7 +215,7 @@ describe('the entry for the known defects of TiDB', () => {
   });
 
   test('accepts two defects with one signature, but no third', () => {
-    const joined = { ...CANCELED, plan: 'IndexHashJoin_9' };
+    const joined = { ...CANCELED, plan: 'IndexHashJoin_9', memoryBytes: 2 ** 21 };
     expect(newOnes([KILLED, joined], ALL)).toEqual([]);
     expect(newOnes([KILLED, CANCELED, joined], ALL)).toHaveLength(1);
   });

@@ -1,4 +1,5 @@
 import { cached } from '../../base/cached.ts';
+import { circumstancesOf } from './circumstances.ts';
 import { type ExecutionRecord, hasDegraded } from './execution.ts';
 import {
   type ContractFinding,
@@ -8,11 +9,11 @@ import {
   worstFirst,
 } from './finding.ts';
 import { isMarginalExcess } from './judge.ts';
-import { hasNeeds, isNamed, signaturesOfSameDefect } from './known-defects.ts';
+import { acceptableDefects, isNamed, signaturesOfSameDefect } from './known-defects.ts';
 import { suspectsAmong } from './operators.ts';
 import { isPlainSql, withSavedRows } from './scenario.ts';
 import { folderNameOf, signatureOf, sufficientParts, sufficientSignatures } from './signature.ts';
-import { TIDB_DEFECTS, type TidbDefect } from './tidb-defects.ts';
+import type { TidbDefect } from './tidb-defects.ts';
 
 interface Example {
   readonly problem: ContractProblem;
@@ -58,7 +59,7 @@ export class FindingGroups {
 
   add(problem: ContractProblem, record: ExecutionRecord, atUs: number): void {
     const signature = signatureOf(problem);
-    const possible = this.possibleDefects(problem, record);
+    const possible = acceptableDefects(this.exampleOf(problem, record));
     const isKnown = possible.some((defect) => isNamed(signature, defect));
     const defects = this.expected.includes(KNOWN_DEFECTS) ? possible : [];
     const first = { problem, record, hits: 0, isKnown };
@@ -84,7 +85,7 @@ export class FindingGroups {
     return (
       this.expectedNameOf(problem) !== undefined ||
       (this.expected.includes(KNOWN_DEFECTS) &&
-        this.possibleDefects(problem, record).some((defect) =>
+        acceptableDefects(this.exampleOf(problem, record)).some((defect) =>
           isNamed(signatureOf(problem), defect),
         ))
     );
@@ -194,12 +195,6 @@ export class FindingGroups {
     return names.find((signature) => this.isExpected(signature));
   }
 
-  /** The known defects whose conditions an execution meets. */
-  private possibleDefects(problem: ContractProblem, record: ExecutionRecord): TidbDefect[] {
-    const example = this.exampleOf(problem, record);
-    return TIDB_DEFECTS.filter((defect) => hasNeeds(example, defect));
-  }
-
   /** Whether a signature was seen, and is not accepted as a known defect. */
   private isNew(signature: string): boolean {
     return this.groups.has(signature) && !isKnownAs(signature, this.groups.get(signature));
@@ -260,6 +255,7 @@ export function exampleOf(problem: ContractProblem, record: ExecutionRecord): Ex
     observed: isBesideJob ? `during ${schemaChanges.join(' and ')}, ${observed}` : observed,
     sql,
     quotaBytes,
+    circumstances: circumstancesOf(record),
     ...(plan && { plan }),
     ...(stack && { stack }),
     // A script cannot hold a job in its schema state, and would show nothing without it.

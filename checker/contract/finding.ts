@@ -1,3 +1,4 @@
+import type { Circumstance } from './execution.ts';
 import type { Scenario } from './scenario.ts';
 
 /** Worst first. */
@@ -82,6 +83,8 @@ export interface ContractFinding {
   readonly sql: string;
   /** Its quota in bytes; 0 if it had none, or if that is not known. */
   readonly quotaBytes: number;
+  /** What has happened to it, as far as known defects depend on that. */
+  readonly circumstances?: readonly Circumstance[];
   /** Its plan, as EXPLAIN prints it. */
   readonly plan?: string;
   /** The stacks of the panic, the goroutines or the allocation. */
@@ -96,6 +99,8 @@ export interface ContractFinding {
   readonly version?: string;
   /** The listed defect of TiDB that it matches. */
   readonly knownDefect?: KnownDefect;
+  /** Names the listed defect that it matches, if its version has the fix. */
+  readonly regression?: string;
 }
 
 /** The result of a script's statement. */
@@ -117,6 +122,8 @@ export interface KnownDefect {
   readonly issue?: number;
   /** How that issue differs from the defect, if it does. */
   readonly remark?: string;
+  /** Present if it stores wrong data. `known-tidb-defects` does not accept it. */
+  readonly corruptsData?: true;
 }
 
 /** The outcome of repeating a finding. */
@@ -134,11 +141,24 @@ export function worstFirst(a: { kind: FindingKind }, b: { kind: FindingKind }): 
 /** A finding without its example. */
 export type BriefFinding = Pick<
   ContractFinding,
-  'signature' | 'name' | 'rule' | 'count' | 'firstAtUs' | 'isExpected' | 'rate' | 'knownDefect'
+  | 'signature'
+  | 'name'
+  | 'rule'
+  | 'count'
+  | 'firstAtUs'
+  | 'isExpected'
+  | 'rate'
+  | 'knownDefect'
+  | 'regression'
 >;
 
 export function briefFinding(finding: ContractFinding): BriefFinding {
-  const { signature, name, rule, count, firstAtUs, isExpected, rate, knownDefect } = finding;
-  const optional = { ...(rate && { rate }), ...(knownDefect && { knownDefect }) };
+  const { signature, name, rule, count, firstAtUs, isExpected, rate, knownDefect, regression } =
+    finding;
+  const optional = {
+    ...(rate && { rate }),
+    ...(knownDefect && { knownDefect }),
+    ...(regression && { regression }),
+  };
   return { signature, name, rule, count, firstAtUs, isExpected, ...optional };
 }

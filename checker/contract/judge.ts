@@ -34,7 +34,7 @@ import {
   topFrame,
   waitsForReader,
 } from './go-stack.ts';
-import { holdersAmong, spillActionsAmong, suspectsAmong } from './operators.ts';
+import { chunkWritersAmong, holdersAmong, spillActionsAmong, suspectsAmong } from './operators.ts';
 import {
   closesConnection,
   crashProblem,
@@ -241,11 +241,12 @@ function leaks(record: ExecutionRecord): ContractProblem[] {
   if (ending === 'hung' || excuse?.symptom === 'lost connection') return [];
   const problems: ContractProblem[] = [];
   if (leakedFiles > 0) {
+    const all = { symptom: 'temporary files', suspects: suspectsOf(record) };
     problems.push({
       kind: 'leak',
       rule: 'quota.no-leak.files',
-      symptom: 'temporary files',
-      suspects: suspectsOf(record),
+      ...all,
+      ...(record.leaksOnlyChunks && { suspects: chunkWritersAmong(all.suspects), former: all }),
       expected: 'no temporary file remains after the statement',
       observed: `the statement leaked ${counted(leakedFiles, 'temporary file')}`,
     });

@@ -1,10 +1,15 @@
 /** Tells the findings of a real TiDB that are known defects from the rest. In doubt, none is. */
 
-import { hasFeature } from '../../base/releases.ts';
+import { fixOf, isAffected } from '../../base/releases.ts';
 import { type ContractFinding, worstFirst } from './finding.ts';
 import { withAnyTriggers } from './signature.ts';
 import { TIDB_DEFECTS, type TidbDefect } from './tidb-defects.ts';
 import { signatureOfScript, triggerOf } from './triggers.ts';
+
+type DefectExample = Pick<
+  ContractFinding,
+  'sql' | 'plan' | 'observed' | 'stack' | 'scenario' | 'circumstances' | 'version'
+>;
 
 /** The findings with their marks: unknown ones first, then known ones, then expected ones. */
 export function markKnownDefects(findings: readonly ContractFinding[]): ContractFinding[] {
@@ -14,14 +19,39 @@ export function markKnownDefects(findings: readonly ContractFinding[]): Contract
 }
 
 /** A smaller script may match another defect than the saved one did, or none. */
-export function withKnownDefect({ knownDefect: _, ...finding }: ContractFinding): ContractFinding {
+export function withKnownDefect({
+  knownDefect: _,
+  regression: __,
+  ...finding
+}: ContractFinding): ContractFinding {
   const defect = defectOf(finding);
-  if (defect === undefined) return finding;
-  const { description, issue, remark } = defect;
-  return {
-    ...finding,
-    knownDefect: { description, ...(issue && { issue }), ...(remark && { remark }) },
+  if (defect === undefined) {
+    const regression = regressionOf(finding);
+    return { ...finding, ...(regression && { regression }) };
+  }
+  const { description, issue, remark, corruptsData } = defect;
+  const optional = {
+    ...(issue && { issue }),
+    ...(remark && { remark }),
+    ...(corruptsData && { corruptsData }),
   };
+  return { ...finding, knownDefect: { description, ...optional } };
+}
+
+function regressionOf(finding: ContractFinding): string | undefined {
+  for (const defect of defectsLike(finding)) {
+    const fix = fixOf(finding.version, defect);
+    if (fix !== undefined) return `regression of issue ${defect.issue}, fixed in ${fix}`;
+  }
+  return undefined;
+}
+
+/** The defects that `known-tidb-defects` would accept in an execution, given their signature. */
+export function acceptableDefects(example: DefectExample): TidbDefect[] {
+  return TIDB_DEFECTS.filter(
+    (defect) =>
+      !defect.corruptsData && isAffected(example.version, defect) && hasNeeds(example, defect),
+  );
 }
 
 /**
@@ -38,8 +68,13 @@ export function signaturesOfSameDefect(finding: ContractFinding): string[] {
 }
 
 function defectOf(finding: ContractFinding): TidbDefect | undefined {
+  return defectsLike(finding).find((defect) => isAffected(finding.version, defect));
+}
+
+/** Whatever its version. */
+function defectsLike(finding: ContractFinding): TidbDefect[] {
   const signature = signatureOfScript(finding);
-  return TIDB_DEFECTS.find((one) => isNamed(signature, one) && hasNeeds(finding, one));
+  return TIDB_DEFECTS.filter((one) => isNamed(signature, one) && hasNeeds(finding, one));
 }
 
 /** A signature with triggers is a defect's only if each of them is one of the defect. */
@@ -47,15 +82,15 @@ export function isNamed(signature: string, { signatures, triggers = [] }: TidbDe
   return signatures.some((one) => withAnyTriggers(one, triggers).includes(signature));
 }
 
-export function hasNeeds(
-  finding: Pick<ContractFinding, 'sql' | 'plan' | 'observed' | 'scenario' | 'version'>,
-  { needs = {} }: TidbDefect,
-): boolean {
-  const { sql, plan = '', observed, scenario, version } = finding;
+export function hasNeeds(finding: DefectExample, { needs = {} }: TidbDefect): boolean {
+  const { sql, plan = '', observed, stack = '', scenario, circumstances } = finding;
   const isKilled = triggerOf(scenario?.event) === 'KILL';
   const hasFullStorage = scenario?.server?.tmpStorageQuotaBytes !== undefined;
   return (
-    !(needs.lacks && hasFeature(version, needs.lacks)) &&
+    // A saved finding may have no circumstances, and keeps its mark.
+    (needs.circumstance === undefined || (circumstances?.includes(needs.circumstance) ?? true)) &&
+    (needs.protocol === undefined || needs.protocol === scenario?.protocol) &&
+    (needs.stack?.test(stack) ?? true) &&
     (needs.sql?.test(sql) ?? true) &&
     (needs.plan?.test(plan) ?? true) &&
     (needs.observed?.test(observed) ?? true) &&

@@ -69,6 +69,15 @@ export function spillActionsAmong(
   return [...new Set(owners)];
 }
 
+/** The others spill only through a row container. The hash join has both implementations. */
+const CHUNK_WRITERS: readonly string[] = ['HashAgg', 'Sort', 'TopN', 'HashJoin'];
+
+/** The suspects that may have left a file of whole chunks. */
+export function chunkWritersAmong(suspects: readonly string[]): readonly string[] {
+  const writers = suspects.filter((name) => CHUNK_WRITERS.includes(name));
+  return writers.length > 0 ? writers : suspects;
+}
+
 const WITHOUT_TRACKER: readonly string[] = ['Window', 'Shuffle', 'Batch_Point_Get'];
 
 /** The operators that may hold untracked memory. */

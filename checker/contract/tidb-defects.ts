@@ -1,12 +1,15 @@
 /**
  * The defects of TiDB that Wavetank has found. The table of `docs/3-reference/tidb-defects.md` is
  * generated from this list, and `known-defects.ts` marks the findings that match it.
+ * That page also says how the versions were established.
  */
 
-import type { ReleaseFeature } from '../../base/releases.ts';
+import { type AffectedReleases, firstReleaseWith } from '../../base/releases.ts';
+import type { Circumstance } from './execution.ts';
 import type { KnownDefect } from './finding.ts';
+import type { Protocol } from './scenario.ts';
 
-export interface TidbDefect extends KnownDefect {
+export interface TidbDefect extends KnownDefect, AffectedReleases {
   /** Without the trigger that a signature may end in. */
   readonly signatures: readonly [string, ...string[]];
   /** The triggers that may follow, in the order of a signature. */
@@ -23,15 +26,27 @@ export interface DefectNeeds {
   readonly sql?: RegExp;
   readonly plan?: RegExp;
   readonly observed?: RegExp;
+  readonly stack?: RegExp;
+  readonly protocol?: Protocol;
+  readonly circumstance?: Circumstance;
   /** Absent: the storage may be full or not. */
   readonly hasFullStorage?: boolean;
   /** Whether KILL or a time limit stops the statement; absent: either. */
   readonly isKilled?: boolean;
-  /** The change that has fixed it. On a release with that change, it would be a regression. */
-  readonly lacks?: ReleaseFeature;
 }
 
 const LOST_BY_SPILL = /\b(?:STD|STDDEV\w*|VAR_POP|VAR_SAMP|VARIANCE|APPROX_\w+)\b/i;
+
+export const CORRUPTING_UPSERT: TidbDefect = {
+  signatures: ['worker panic: types.MyDecimal.Round'],
+  description:
+    'While a column is added or rewritten, INSERT … SELECT … ON DUPLICATE KEY UPDATE assigns the wrong columns of the query. It writes wrong values, or panics on a DECIMAL (v8.5.3, with `schema_changes`).',
+  corruptsData: true,
+  needs: {
+    sql: /^INSERT\b.*\bSELECT\b.*\bON DUPLICATE KEY UPDATE\b/,
+    observed: /\bwiden-column\b/,
+  },
+};
 
 export const TIDB_DEFECTS: readonly TidbDefect[] = [
   {
@@ -45,7 +60,8 @@ export const TIDB_DEFECTS: readonly TidbDefect[] = [
     script: 'stddev-no-rows.sql',
     issue: 70596,
     remark: 'for APPROX_PERCENTILE',
-    needs: { sql: LOST_BY_SPILL },
+    since: 'v8.0.0',
+    needs: { sql: LOST_BY_SPILL, circumstance: 'possible spill' },
   },
   {
     signatures: [
@@ -56,7 +72,8 @@ export const TIDB_DEFECTS: readonly TidbDefect[] = [
       'A join of a shared CTE loses rows, without an error, when the temporary storage is full.',
     triggers: ['full storage'],
     script: 'cte-loses-rows.sql',
-    needs: { plan: /CTEFullScan/, hasFullStorage: true },
+    since: 'v5.1.0',
+    needs: { plan: /CTEFullScan/, hasFullStorage: true, circumstance: 'possible spill' },
   },
   {
     signatures: [
@@ -66,45 +83,59 @@ export const TIDB_DEFECTS: readonly TidbDefect[] = [
     description:
       'A merge join ignores that its spill failed when the temporary storage is full, and loses rows or dereferences nil.',
     triggers: ['full storage'],
-    needs: { plan: /MergeJoin/, hasFullStorage: true },
+    needs: { plan: /MergeJoin/, hasFullStorage: true, circumstance: 'possible spill' },
   },
   {
     signatures: ['wrong result: different rows in HashAgg'],
     description: 'JSON_OBJECTAGG of a binary column returns other values once it spills (master).',
     triggers: ['JSON'],
     isNotSearched: true,
-    needs: { sql: /\bJSON_OBJECTAGG\([^()]*\braw\)/i, hasFullStorage: false },
+    since: 'v8.0.0',
+    needs: {
+      sql: /\bJSON_OBJECTAGG\([^()]*\braw\)/i,
+      hasFullStorage: false,
+      circumstance: 'possible spill',
+    },
   },
   {
     signatures: ['dead server: session.session.SetMemoryFootprintChangeHook'],
-    description: 'KILL QUERY crashes the server if it arrives just after a locking read.',
+    description:
+      'KILL QUERY crashes the server if the transaction of its session, such as a locking read, is then rolled back.',
     script: 'kill-crashes-server.sql',
     issue: 63956,
+    since: 'v7.6.0',
+    fixedIn: ['v8.5.5'],
     needs: { observed: /executor:1317/ },
   },
   {
     signatures: ['session panic: untyped cancellation'],
-    description: 'Before v7.6, a statement that exceeds its quota ends in a panic and error 1105.',
+    description: 'A statement that exceeds its quota ends in a panic and error 1105.',
     issue: 32624,
-    needs: { lacks: 'typed cancellation' },
+    fixedIn: [`${firstReleaseWith('typed cancellation')}.0`],
   },
   {
     signatures: ['session panic: session.session.SetMemoryFootprintChangeHook'],
     description:
-      'A cancelled or killed locking read panics in its rollback, and loses its connection.',
+      'A cancelled or killed locking read or write panics when its write buffer reports its size, as in its rollback, and loses its connection.',
     script: 'lock-then-breach.sql',
     issue: 63052,
     remark: 'it has the same frames',
+    since: 'v7.6.0',
     needs: { observed: /executor:(?:8175|1317)/ },
   },
   {
     signatures: ['session panic: chunk.DataInDiskByRows.Add'],
     description:
-      'A cursor that fills the temporary storage loses its connection, and leaves its files.',
+      'A cursor that fills the temporary storage loses its connection. Before v8.5.2 it also leaves its files.',
     script: 'cursor-full-storage.sql',
     issue: 59963,
     remark: 'for the files',
-    needs: { observed: /Out Of Quota For Local Temporary Space/, hasFullStorage: true },
+    since: 'v7.6.0',
+    needs: {
+      observed: /Out Of Quota For Local Temporary Space/,
+      hasFullStorage: true,
+      protocol: 'cursor',
+    },
   },
   {
     signatures: [
@@ -114,7 +145,8 @@ export const TIDB_DEFECTS: readonly TidbDefect[] = [
     description:
       'The planner dereferences nil for NOT EXISTS over a derived table with ROLLUP, under any quota.',
     isNotSearched: true,
-    needs: { sql: /\bROLLUP\b/i, observed: /nil pointer/ },
+    since: 'v7.2.0',
+    needs: { sql: /^(?=.*\bNOT EXISTS\b).*\bROLLUP\b/is, observed: /nil pointer/ },
   },
   {
     signatures: ['worker panic: logicalop.LogicalSelection.windowIsTopN'],
@@ -122,19 +154,23 @@ export const TIDB_DEFECTS: readonly TidbDefect[] = [
       'With `tidb_opt_derive_topn`, the planner dereferences nil for a filter on ROW_NUMBER.',
     script: 'derived-topn-nil.sql',
     isNotSearched: true,
-    needs: { observed: /nil pointer/ },
+    since: 'v7.0.0',
+    needs: { observed: /nil pointer/, sql: /\bROW_NUMBER\b/i },
   },
   {
     signatures: ['worker panic: ddl.worker.runReorgJob'],
     description:
       'A change of partitions dereferences nil if it cannot read the state of its backfill, as after a change of the DDL owner (v8.5.3 on TiKV, with `schema_changes`).',
     isNotSearched: true,
-    needs: { observed: /nil pointer/ },
+    since: 'v7.0.0',
+    needs: { observed: /nil pointer/, stack: /doPartitionReorgWork/ },
   },
   {
     signatures: ['worker panic: meta.splitRangeInt64Max'],
     description: 'With a single CPU, the queue of automatic ANALYZE divides by zero (v8.5.3).',
-    isNotSearched: true,
+    issue: 64450,
+    since: 'v8.5.2',
+    fixedIn: ['v9.0.0'],
     needs: { observed: /integer divide by zero/ },
   },
   {
@@ -142,23 +178,28 @@ export const TIDB_DEFECTS: readonly TidbDefect[] = [
     description:
       'While MODIFY COLUMN rewrites a NOT NULL column, UPDATE and DELETE fail with "Data is corrupted" (v8.5.3 on TiKV, with `schema_changes`).',
     issue: 62531,
+    // The release notes list the fix under issue 60264.
+    fixedIn: ['v8.5.4'],
     needs: { sql: /^(?:UPDATE|DELETE)\b/, observed: /\bwiden-column\b/ },
   },
-  {
-    signatures: ['worker panic: types.MyDecimal.Round'],
-    description:
-      'While a column is added or rewritten, INSERT … SELECT … ON DUPLICATE KEY UPDATE assigns the wrong columns of the query. It writes wrong values, or panics on a DECIMAL (v8.5.3, with `schema_changes`).',
-    needs: {
-      sql: /^INSERT\b.*\bSELECT\b.*\bON DUPLICATE KEY UPDATE\b/,
-      observed: /\bwiden-column\b/,
-    },
-  },
+  CORRUPTING_UPSERT,
   {
     signatures: ['hang: sortexec.SortExec.Close'],
     description: 'A cancelled parallel sort hangs.',
     script: 'sort-hangs.sql',
     issue: 59655,
-    needs: { hasFullStorage: false },
+    since: 'v8.1.0',
+    fixedIn: ['v8.5.2'],
+    needs: { hasFullStorage: false, circumstance: 'cancellation' },
+  },
+  {
+    signatures: ['hang: sortexec.SortExec.Close'],
+    description:
+      'A parallel sort that is closed during its spill waits for a worker whose rows nobody reads (from the source; not observed).',
+    issue: 65672,
+    since: 'v8.5.2',
+    fixedIn: ['v9.0.0'],
+    needs: { stack: /\[chan send\]:\n.*\(\*parallelSortSpillHelper\)\.spillImpl\.func/ },
   },
   {
     signatures: ['hang: aggregate.HashAggExec.Close'],
@@ -166,7 +207,8 @@ export const TIDB_DEFECTS: readonly TidbDefect[] = [
     script: 'aggregation-hangs.sql',
     issue: 57546,
     remark: 'it is similar',
-    needs: { hasFullStorage: true },
+    since: 'v8.0.0',
+    needs: { hasFullStorage: true, circumstance: 'possible spill' },
   },
   {
     signatures: ['hang: executor.ShuffleExec.Next', 'hang: executor.shuffleReceiver.Next'],
@@ -182,12 +224,13 @@ export const TIDB_DEFECTS: readonly TidbDefect[] = [
     script: 'input-closed-twice.sql',
     issue: 37932,
     remark: 'for the older hash join',
-    needs: { observed: /close of closed channel/ },
+    needs: { observed: /close of closed channel/, circumstance: 'cancellation' },
   },
   {
     signatures: ['worker panic: serialization.SerializeInterface'],
     description: 'JSON aggregates panic when they spill a NULL.',
     script: 'json-aggregate-null.sql',
+    since: 'v8.0.0',
     needs: { sql: /\bJSON_\w+AGG\b/i, observed: /unexpected interface type/ },
   },
   {
@@ -195,6 +238,8 @@ export const TIDB_DEFECTS: readonly TidbDefect[] = [
     description: 'GROUP_CONCAT dereferences nil when it spills a group without a value.',
     script: 'group-concat-null.sql',
     issue: 61749,
+    since: 'v8.0.0',
+    fixedIn: ['v8.5.3'],
     needs: { sql: /\bGROUP_CONCAT\b/i, observed: /nil pointer/ },
   },
   {
@@ -202,32 +247,37 @@ export const TIDB_DEFECTS: readonly TidbDefect[] = [
     description: 'TopN reads an empty spill file when the temporary storage is full.',
     script: 'topn-empty-file.sql',
     isNotSearched: true,
+    since: 'v8.2.0',
     needs: { plan: /TopN/, observed: /with length 0/, hasFullStorage: true },
   },
   {
     signatures: ['worker panic: chunk.Column.GetBytes'],
     description: 'JSON_OBJECTAGG reads back an incomplete spill.',
     isNotSearched: true,
-    needs: { sql: /\bJSON_OBJECTAGG\b/i },
+    since: 'v8.0.0',
+    needs: { sql: /\bJSON_OBJECTAGG\b/i, circumstance: 'possible spill' },
   },
   {
     signatures: ['leak: goroutines in HashAgg'],
     description: 'A cancelled aggregation leaves the goroutines and files of its input.',
     script: 'aggregation-leaks.sql',
     issue: 58004,
-    needs: { hasFullStorage: false },
+    fixedIn: ['v7.5.7', 'v8.5.1'],
+    needs: { circumstance: 'cancellation' },
   },
   {
     signatures: ['leak: goroutines in TopN'],
     description: 'A cancelled TopN leaves the goroutines of its input.',
     script: 'topn-leaks.sql',
-    needs: { hasFullStorage: false },
+    needs: { circumstance: 'cancellation' },
   },
   {
     signatures: ['leak: temporary files in Sort', 'leak: temporary files in TopN'],
     description: 'Sort and TopN leave files when the temporary storage is full.',
     script: 'sort-leaks-files.sql',
     issue: 63216,
+    since: 'v8.0.0',
+    fixedIn: ['v8.5.4'],
     needs: { hasFullStorage: true },
   },
   {
@@ -258,19 +308,21 @@ export const TIDB_DEFECTS: readonly TidbDefect[] = [
     description:
       'An index hash join that exceeds its quota can give error 1105 instead of 8175 (v8.5.3 on TiKV).',
     isNotSearched: true,
-    needs: { plan: /IndexHashJoin/, isKilled: false },
+    needs: { plan: /IndexHashJoin/, isKilled: false, circumstance: 'memory limit' },
   },
   {
     signatures: ['wrong error: killing the query closed its connection'],
     description: 'KILL QUERY closes the connection if the statement has just ended.',
     script: 'kill-closes-connection.sql',
     issue: 57840,
+    // The release notes list the fix under issue 65447.
+    fixedIn: ['v8.5.6'],
     needs: { observed: /after the KILL/ },
   },
   {
     signatures: ['wrong error: 1317 Query execution was interrupted'],
     description: 'A memory limit is reported as KILL.',
     isNotSearched: true,
-    needs: { isKilled: false },
+    needs: { isKilled: false, circumstance: 'memory limit' },
   },
 ];

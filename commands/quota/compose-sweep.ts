@@ -171,6 +171,7 @@ function storedPartOf(record: SweepRecord): Execution {
     attribution,
     panics = [],
     awaitsLogOf,
+    leaksOnlyChunks,
     crash,
     spilledBy,
     leakedGoroutines,

@@ -22,14 +22,17 @@ export function findingsHeading(findings: readonly BriefFinding[]): string {
 /** A line for each finding, for the terminal; none without findings. */
 export function findingsLines(findings: readonly BriefFinding[] = []): string[] {
   if (findings.length === 0) return [];
-  const lines = findings.map(({ signature, count: times, rate, isExpected, knownDefect }) => {
-    const remarks = [
-      isExpected ? 'expected' : rate && `repeats ${rate.failed} of ${rate.of}`,
-      knownDefect && describeKnown(knownDefect),
-    ].filter(Boolean);
-    const remark = remarks.length === 0 ? '' : ` (${remarks.join('; ')})`;
-    return `${count(times).padStart(6)}× ${oneLine(signature)}${remark}`;
-  });
+  const lines = findings.map(
+    ({ signature, count: times, rate, isExpected, knownDefect, regression }) => {
+      const remarks = [
+        isExpected ? 'expected' : rate && `repeats ${rate.failed} of ${rate.of}`,
+        knownDefect && describeKnown(knownDefect),
+        regression,
+      ].filter(Boolean);
+      const remark = remarks.length === 0 ? '' : ` (${remarks.join('; ')})`;
+      return `${count(times).padStart(6)}× ${oneLine(signature)}${remark}`;
+    },
+  );
   return [`${findingsHeading(findings)}:`, ...lines];
 }
 
@@ -48,7 +51,7 @@ export function failsOnlyForKnownDefects({
   const theirChecks = failing.map(({ rule }) => checkOf(rule));
   return (
     failing.length > 0 &&
-    failing.every(({ knownDefect }) => knownDefect) &&
+    failing.every(({ knownDefect }) => knownDefect && !knownDefect.corruptsData) &&
     checks.every(({ name, verdict }) => verdict === 'valid' || theirChecks.includes(name))
   );
 }

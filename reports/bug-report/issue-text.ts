@@ -22,6 +22,7 @@ export function issueText(finding: ContractFinding, origin: FindingOrigin): stri
   const parts = [
     `## ${oneLine(titleOf(finding)).replaceAll(/[<[`*@]/g, '\\$&')}`,
     describeIssue(finding.knownDefect),
+    finding.regression && `${asSentence(finding.regression)}.`,
     '### 1. Minimal reproduce step (Required)',
     serverNeedOf(finding),
     ...stepParts(finding),

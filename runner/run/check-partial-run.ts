@@ -21,6 +21,7 @@ import { readHistory } from '../store/history-files.ts';
 import { type LogStore, windowOf } from '../store/log-files.ts';
 import { LogSample } from '../store/log-sample.ts';
 import { FILES, type RunFolder } from '../store/run-folder.ts';
+import { latestReport } from '../store/run-status.ts';
 import { StoreError } from '../store/store-error.ts';
 import { loadDefinitions } from './load-definitions.ts';
 
@@ -95,7 +96,7 @@ function save(
 }
 
 async function checkHistory(
-  { path }: RunFolder,
+  folder: RunFolder,
   workload: ReturnType<typeof caseFor>,
   { runTimeUs, expectedFindings, memory }: RunOptions,
 ): Promise<Omit<PhasesResult, 'plan'>> {
@@ -104,11 +105,12 @@ async function checkHistory(
   const tally = new Tally(workload.name);
   const series = new SeriesCollector(bucketLengthUs(runTimeUs));
   const quota = new RunContract({
+    version: latestReport(folder)?.summary.profile,
     expectedFindings,
     expectsKnownPanic: memory.knownPanic === 'expect',
   });
   let simulatedUs = 0;
-  for await (const op of readHistory(path)) {
+  for await (const op of readHistory(folder.path)) {
     checker.observe(op);
     timestamps?.observe(op);
     const record = comparisonIn(workload.name, op) ?? failureIn(op);

@@ -3,6 +3,7 @@ import type { RunSummary } from '../../reports/model/run-summary.ts';
 import { schemaDimensions } from '../report/compose-dimensions.ts';
 import { splitList } from '../settings/settings.ts';
 import { targetOf } from '../settings/target.ts';
+import { avoidsCorruption, changesSchema, UPSERT_LEFT_OUT } from './generate/corrupting-upsert.ts';
 import { mayChangeSchema, possibleStyles, possibleSwitches } from './generate/dimensions.ts';
 import type { SeedResult } from './results-log.ts';
 import type { SoakPlan } from './soak-folder.ts';
@@ -36,4 +37,17 @@ export function dimensionsOfSoak(
   for (const { dimensions = '' } of results)
     for (const name of splitList(dimensions)) counts[name] = (counts[name] ?? 0) + 1;
   return counts;
+}
+
+/** The combination that a soak has avoided on purpose; undefined if there is none. */
+export function leftOutOfSoak(
+  { swarm }: SoakPlan,
+  results: readonly Pick<SeedResult, 'dimensions'>[],
+): string | undefined {
+  const drawn = results.flatMap(({ dimensions }) => dimensions ?? []);
+  // A resumed soak may have had it in its first seeds.
+  const hasRun = drawn.some((names) => names.includes('upsert') && names.includes('-column'));
+  const isPossible =
+    drawn.length > 0 && (mayChangeSchema(swarm) || changesSchema(swarm.pins, swarm));
+  return isPossible && avoidsCorruption(swarm) && !hasRun ? UPSERT_LEFT_OUT : undefined;
 }

@@ -18,7 +18,7 @@ import { groupFailures, type KnownSignatures, type SeedsOfFailure } from './grou
 import type { Reach, SeedResult } from './results-log.ts';
 import type { SoakEnd, SoakEnding } from './soak.ts';
 import { coverageOfSoak, type SoakCoverage } from './soak-coverage.ts';
-import { dimensionsOfSoak } from './soak-dimensions.ts';
+import { dimensionsOfSoak, leftOutOfSoak } from './soak-dimensions.ts';
 import { SOAK_FILES, type SoakFolder } from './soak-folder.ts';
 import type { EarlierFailure, KnownSince } from './soak-history.ts';
 import {
@@ -101,6 +101,8 @@ export interface SoakReport {
   readonly reachability?: Reachability;
   /** Number of seeds with each style, schema change, table feature and switch; 0: it never ran. */
   readonly dimensions?: Readonly<Record<string, number>>;
+  /** The combination that its seeds avoided because of `known-tidb-defects`. */
+  readonly leftOut?: string;
   /** Number of seeds per nemesis; `none` counts the seeds without one. */
   readonly nemeses: Readonly<Record<string, number>>;
   /** Folder of the soak. */
@@ -197,6 +199,7 @@ export function composeSoakReport(input: SoakReportInput): SoakReport {
   const coverage = coverageOfSoak(results);
   const reachability = reachabilityOfSoak(results);
   const dimensions = dimensionsOfSoak(plan, results);
+  const leftOut = leftOutOfSoak(plan, results);
   const endedEarly = results.filter((result) => result.endedEarly).length;
   const mismatches = outcomes.mismatch;
   const compared = results.filter((result) => result.compared).length;
@@ -227,6 +230,7 @@ export function composeSoakReport(input: SoakReportInput): SoakReport {
     determinism: { asked: plan.checkDeterminism, compared, mismatches },
     bound: boundOf(results),
     searched: searchedIn(results),
+    ...(leftOut && { leftOut }),
     ...(coverage === undefined ? {} : { coverage }),
     ...(reachability === undefined ? {} : { reachability }),
     ...(dimensions && { dimensions }),

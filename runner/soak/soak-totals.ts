@@ -72,11 +72,12 @@ export function rowsOfSoak(report: SoakReport): ResultRow[] {
   return [...totalRows(report), ...neverRanRows(report), ...expectedRows(report)];
 }
 
-function neverRanRows({ dimensions }: SoakReport): ResultRow[] {
+function neverRanRows({ dimensions = {}, leftOut }: SoakReport): ResultRow[] {
   const names = neverRan(dimensions);
-  return dimensions && names.length > 0
-    ? [['never ran', missing(names, dimensions, 'dimension')]]
-    : [];
+  const rows: ResultRow[] = [];
+  if (names.length > 0) rows.push(['never ran', missing(names, dimensions, 'dimension')]);
+  if (leftOut !== undefined) rows.push(['left out', leftOut]);
+  return rows;
 }
 
 function totalRows({ coverage, target, seeds }: SoakReport): ResultRow[] {

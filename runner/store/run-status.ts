@@ -93,7 +93,7 @@ function inState<T>(saved: T, state: keyof typeof UNDECIDED): T {
   return JSON.parse(JSON.stringify(saved), reword) as T;
 }
 
-function latestReport(folder: RunFolder): RunReport | undefined {
+export function latestReport(folder: RunFolder): RunReport | undefined {
   try {
     const report = JSON.parse(readFileSync(folder.file(FILES.report), 'utf8')) as RunReport;
     return report.summary.schema === 'wavetank.run/1' ? upgradedReport(report) : undefined;

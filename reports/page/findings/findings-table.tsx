@@ -43,9 +43,9 @@ function CardLink({ name, signature }: ContractFinding): JSX.Element {
   );
 }
 
-function Status({ isExpected, knownDefect }: ContractFinding): JSX.Element {
+function Status({ isExpected, knownDefect, regression = 'new' }: ContractFinding): JSX.Element {
   if (knownDefect === undefined)
-    return isExpected ? <span>expected</span> : <b class="invalid">new</b>;
+    return isExpected ? <span>expected</span> : <b class="invalid">{regression}</b>;
   const { issue, description } = knownDefect;
   const words = describeKnown(knownDefect);
   return (

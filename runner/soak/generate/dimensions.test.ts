@@ -1,9 +1,13 @@
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { TXN_STYLES } from '../../../cases/styles/index.ts';
 import { TABLE_FEATURES } from '../../../cases/workload-table.ts';
+import type { Template } from '../../../nemesis/fault.ts';
 import { neverRan } from '../../../reports/run-warnings.ts';
 import { TIDB_SWITCHES } from '../../settings/dimensions.ts';
-import { dimensionsOfSoak } from '../soak-dimensions.ts';
+import type { Settings } from '../../settings/settings.ts';
+import { dimensionsOfSoak, leftOutOfSoak } from '../soak-dimensions.ts';
+import type { SoakReport } from '../soak-report.ts';
+import { rowsOfSoak } from '../soak-totals.ts';
 import { GENERATOR_VERSION, type Swarm } from '../swarm.ts';
 import { LOCAL_RUNS } from '../swarm-run-time.ts';
 import { withDimensions } from './dimensions.ts';
@@ -60,4 +64,56 @@ test('the result of a soak names the dimensions that never ran', () => {
   const idle = neverRan(dimensionsOfSoak(plan, [{ dimensions: 'prepared,add-index' }]));
   expect(idle).toEqual(expect.arrayContaining(['savepoint', 'cancel-job', 'partitions']));
   expect(idle).not.toContain('prepared');
+});
+
+describe('a soak that expects the known defects', () => {
+  const KNOWN: Settings = { expectedFindings: ['known-tidb-defects'] };
+  const UPSERTS: Settings = { txnStyles: ['upsert'] };
+  const CHANGES: Settings = { nemeses: ['schema_changes'] };
+  const withPins = (pins: Settings): Swarm => ({ ...SWARM, pins: { ...SWARM.pins, ...pins } });
+  const seedsOf = (swarm: Swarm): Settings[] =>
+    Array.from({ length: 60 }, (_, seed) => withDimensions(String(seed), 'bank', {}, swarm));
+  const combinationsOf = (swarm: Swarm): Set<string> => {
+    const all = seedsOf(swarm).map(({ txnStyles = [], nemeses = [] }) =>
+      [...txnStyles.filter((style) => style === 'upsert'), ...nemeses].join(),
+    );
+    return new Set(all.filter(Boolean));
+  };
+  const resultOf = (swarm: Swarm, dimensions = 'prepared'): string => {
+    const leftOut = leftOutOfSoak({ case: 'all', swarm, checkDeterminism: false }, [
+      { dimensions },
+    ]);
+    return rowsOfSoak({ leftOut } as SoakReport).join();
+  };
+
+  test.each([
+    [{}, ['upsert', 'schema_changes']],
+    [UPSERTS, ['upsert']],
+    [CHANGES, ['schema_changes']],
+  ])('keeps upserts and schema changes apart with the pins %j, and says so', (pins, drawn) => {
+    const swarm = withPins({ ...KNOWN, ...pins });
+    expect(combinationsOf(swarm)).toEqual(new Set(drawn));
+    expect(resultOf(swarm)).toContain('left out,upsert beside schema changes');
+  });
+
+  test('draws no upsert beside the schema changes of a plan', () => {
+    const faults = [{ fault: 'schema_change', target: 'table' } as Template];
+    expect(combinationsOf({ ...withPins(KNOWN), faults })).toEqual(new Set());
+  });
+
+  test('combines them if both are pinned, as any other soak does', () => {
+    for (const swarm of [withPins({ ...KNOWN, ...UPSERTS, ...CHANGES }), SWARM]) {
+      expect(combinationsOf(swarm)).toContain('upsert,schema_changes');
+      expect(resultOf(swarm)).toBe('');
+    }
+  });
+
+  test('does not claim to have left out what ran before it was resumed', () => {
+    expect(resultOf(withPins(KNOWN), 'upsert,add-column')).toBe('');
+  });
+
+  test('leaves out nothing on the simulated cluster', () => {
+    const plain = seedsOf({ ...SWARM, pins: {} }).map((settings) => ({ ...settings, ...KNOWN }));
+    expect(seedsOf({ ...SWARM, pins: KNOWN })).toEqual(plain);
+  });
 });

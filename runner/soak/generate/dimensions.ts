@@ -17,6 +17,7 @@ import { LOCAL, targetOf } from '../../settings/target.ts';
 import { simulatedProfile } from '../../settings/tidb-version.ts';
 import { LONG_RUN_US } from '../long-runs.ts';
 import { hasOtherGenerator, type Swarm } from '../swarm.ts';
+import { avoidsCorruption, changesSchema } from './corrupting-upsert.ts';
 import { type Generated, streamsOf, withPins } from './draws.ts';
 import { REGION_SHUFFLE } from './faults.ts';
 import { pinsBreaches } from './memory.ts';
@@ -53,17 +54,23 @@ export function withDimensions(
     return drawn.length > 0 ? drawn : undefined;
   };
 
+  const isCautious = avoidsCorruption(swarm);
+  // Pinned styles stay, so then the schema changes give way.
+  const drawsChanges =
+    mayChangeSchema(swarm) && has(SCHEMA_NEMESIS.name) && !(isCautious && pins.txnStyles);
+  const allowsUpsert = !(isCautious && (drawsChanges || changesSchema(pins, swarm)));
+  const styles = possibleStyles(swarm, profile).filter((each) => allowsUpsert || each !== 'upsert');
   // A simulated ledger has drawn its key with the size of its table.
   const keepsKey = isSimulated && settings.primaryKey !== undefined;
   const generated: Generated = {
     ...settings,
-    txnStyles: some(possibleStyles(swarm, profile)),
+    txnStyles: some(styles),
     tableFeatures: some(TABLE_FEATURES),
     tidbSwitches: drawSwitches(swarm, has),
     ...(!keepsKey && { primaryKey: has('clustered') ? 'clustered' : 'nonclustered' }),
     // Without locking reads, a pessimistic transaction may lose an update.
     ...(has('mixed') && readLock !== 'none' && { txnMode: 'mixed' }),
-    ...(mayChangeSchema(swarm) && has(SCHEMA_NEMESIS.name) && withSchemaChanges(settings, swarm)),
+    ...(drawsChanges && withSchemaChanges(settings, swarm)),
   };
   return withPins(generated, pins);
 }

@@ -34,6 +34,7 @@ interface Behaviour {
 const BEHAVIOURS: Readonly<Record<string, Behaviour>> = {
   'SELECT cancelled': { error: new SqlError(8175, 'cancelled') },
   'SELECT rolled_back': { error: new SqlError(8175, 'cancelled'), ends: 'transaction' },
+  'SELECT cancelled_leak': { error: new SqlError(8175, 'cancelled'), leaks: 'chunk2' },
   'SELECT lost': { error: new ConnectionLost() },
   'SELECT * FROM t FOR UPDATE': {
     error: new SqlError(1105, CANCELLED),
@@ -148,6 +149,11 @@ test('a leak belongs to the statement that spilled, not to the next that fails',
   expect(await findingsOf('file', [QUOTA, 'SELECT leaking', 'SELECT cancelled'])).toMatchObject([
     { signature: 'leak: temporary files in TopN', sql: 'SELECT leaking' },
   ]);
+});
+
+test('a leak that is decided later shows that its statement was cancelled', async () => {
+  const [leak] = await findingsOf('file', [QUOTA, 'SELECT cancelled_leak']);
+  expect(leak?.circumstances).toContain('cancellation');
 });
 
 test('a script has the committed writes of its tables, and no global setting', async () => {

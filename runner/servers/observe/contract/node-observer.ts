@@ -7,6 +7,7 @@ import { SECOND_US } from '../../../../base/time-units.ts';
 import type { ObservedConnection } from '../../../../cases/pressure/connection.ts';
 import { Supervisor } from '../../../../cases/pressure/supervisor.ts';
 import { ignoreFailure } from '../../../../cases/responses.ts';
+import { circumstancesOf } from '../../../../checker/contract/circumstances.ts';
 import {
   type Aftermath,
   type ExecutionRecord,
@@ -189,8 +190,13 @@ export class NodeObserver {
   }
 
   private reportLeaks(leaks: ReadonlyMap<ExecutionRecord, Leak>): void {
-    for (const [{ sql, quotaBytes, scenario, spilledBy = [], excuse }, leak] of leaks) {
-      const known = { ...(scenario && { scenario }), ...(excuse && { excuse }) };
+    for (const [origin, leak] of leaks) {
+      const { sql, quotaBytes, scenario, spilledBy = [], excuse } = origin;
+      const known = {
+        circumstances: circumstancesOf(origin),
+        ...(scenario && { scenario }),
+        ...(excuse && { excuse }),
+      };
       this.report({ ...UNATTRIBUTED, sql, quotaBytes, spilledBy, ...known, ...leak });
     }
   }

@@ -286,3 +286,15 @@ test('a file that may still be in use at a kill is undecided, and no leak afterw
   expect([...monitor.forgetUndecided()]).toEqual(['first']);
   expect((await monitor.leaks('second')).size).toBe(0);
 });
+
+test.each([
+  [[], 'Sort or TopN'],
+  [['chunk.DataInDiskByRows-132'], 'Sort or TopN or MergeJoin'],
+])('a file of chunks that leaks with %j is of %s', async (others, suspects) => {
+  const { monitor, spill } = await watched();
+  for (const name of ['defaultChunkDataInDiskByChunksPath-301', ...others]) spill(name);
+  const leak = (await monitor.leaks('first')).get('first');
+  expect(signaturesOf({ ...leak, operators: ['Sort', 'TopN', 'MergeJoin'] })).toEqual([
+    `leak: temporary files in ${suspects}`,
+  ]);
+});

@@ -36,7 +36,10 @@ const PATIENCE: Patience = { firstMs: 4000, againMs: 150, busyMs: 20_000 };
 const MAX_PROFILES = 30;
 const SPINNING_DUMPS = 4;
 
-export type Leak = Pick<Aftermath, 'leakedFiles' | 'leakedGoroutines'>;
+/** A row container names its files otherwise. Source: TiDB `util/chunk/chunk_in_disk.go`. */
+const CHUNK_FILE = /^defaultChunkDataInDiskByChunksPath/;
+
+export type Leak = Pick<Aftermath, 'leakedFiles' | 'leaksOnlyChunks' | 'leakedGoroutines'>;
 
 interface Remains {
   readonly files: readonly string[];
@@ -164,13 +167,16 @@ export class ServerMonitor<Origin> {
   }
 
   private byOrigin({ files, goroutines }: Remains): Map<Origin, Leak> {
-    const byOrigin = new Map<Origin, { files: number; goroutines: Goroutine[] }>();
+    const byOrigin = new Map<Origin, { files: string[]; goroutines: Goroutine[] }>();
     const of = (key: string) =>
-      cached(byOrigin, this.origins.get(key) as Origin, () => ({ files: 0, goroutines: [] }));
-    for (const name of files) of(name).files++;
+      cached(byOrigin, this.origins.get(key) as Origin, () => ({ files: [], goroutines: [] }));
+    for (const name of files) of(name).files.push(name);
     for (const goroutine of goroutines) of(goroutine.id).goroutines.push(goroutine);
-    const leakOf = (left: { files: number; goroutines: Goroutine[] }): Leak => ({
-      ...(left.files > 0 && { leakedFiles: left.files }),
+    const leakOf = (left: Remains): Leak => ({
+      ...(left.files.length > 0 && {
+        leakedFiles: left.files.length,
+        ...(left.files.every((name) => CHUNK_FILE.test(name)) && { leaksOnlyChunks: true }),
+      }),
       ...(left.goroutines.length > 0 && { leakedGoroutines: distinctStacks(left.goroutines) }),
     });
     return new Map([...byOrigin].map(([origin, left]) => [origin, leakOf(left)]));

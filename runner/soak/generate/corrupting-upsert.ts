@@ -1,0 +1,32 @@
+/**
+ * Corrupt rows fail whichever check meets them next, so no list can excuse them afterwards. A soak
+ * that expects the known defects of TiDB avoids the one that corrupts rows instead.
+ */
+import { isAffected } from '../../../base/releases.ts';
+import { KNOWN_DEFECTS } from '../../../checker/contract/finding.ts';
+import { CORRUPTING_UPSERT } from '../../../checker/contract/tidb-defects.ts';
+import { SCHEMA_NEMESIS } from '../../../nemesis/schema-changes.ts';
+import type { Settings } from '../../settings/settings.ts';
+import { targetOf } from '../../settings/target.ts';
+import type { Swarm } from '../swarm.ts';
+
+export const UPSERT_LEFT_OUT =
+  'upsert beside schema changes, which corrupts rows by a known defect of this TiDB';
+
+/** Whoever has asked for both upserts and schema changes gets them. */
+export function avoidsCorruption(swarm: Swarm): boolean {
+  const { pins, version } = swarm;
+  return (
+    !targetOf(pins).isSimulated &&
+    pins.expectedFindings?.includes(KNOWN_DEFECTS) === true &&
+    isAffected(version, CORRUPTING_UPSERT) &&
+    (pins.txnStyles === undefined ||
+      (pins.txnStyles.includes('upsert') && !changesSchema(pins, swarm)))
+  );
+}
+
+export function changesSchema({ nemeses = [] }: Settings, { faults = [] }: Swarm): boolean {
+  return (
+    nemeses.includes(SCHEMA_NEMESIS.name) || faults.some(({ fault }) => fault === 'schema_change')
+  );
+}
