@@ -1,8 +1,8 @@
 import { checkOf, hasSubRules, partsOf, RULES, type RuleId } from '../rules/catalogue/index.ts';
 import { Collector } from '../rules/collector.ts';
 import { renderCause } from '../rules/render.ts';
-import type { StatedViolation, Violation } from '../rules/violation.ts';
-import type { BriefViolation, CheckResult } from './checker.ts';
+import { type StatedViolation, type Violation, violationOf } from '../rules/violation.ts';
+import type { CheckResult, RenderedViolation } from './checker.ts';
 
 /** The one form of every check: a rule of the catalogue and its parts, tested against an input. */
 export interface Check<Input> {
@@ -21,6 +21,8 @@ export function defineCheck<Input>(
   return { rule, name, run };
 }
 
+export const CHECKER_FAILED = 'the checker itself failed';
+
 type Outcome = Omit<CheckResult, 'name' | 'examined' | 'unit'>;
 
 /** The collector of one check, which may also find that it cannot decide. */
@@ -28,14 +30,21 @@ export class CheckCollector extends Collector {
   /** Remark that is reported if the check is valid. */
   note: string | undefined = undefined;
   private unknownOutcome: Outcome | undefined = undefined;
+  private readonly lesser: Violation[] = [];
 
   constructor(private readonly rule: RuleId) {
     super();
   }
 
   /** Reports a violation of the check's own rule. `atUs` is `NO_TIME` if it is not known. */
-  add(atUs: number, describe: () => StatedViolation): void {
-    this.report(this.rule, atUs, describe);
+  add(atUs: number, stated: StatedViolation | (() => StatedViolation)): void {
+    this.report(this.rule, atUs, stated);
+  }
+
+  /** Reports a violation that leads the result only if those before it are expected. */
+  addInOrder(atUs: number, stated: StatedViolation, rule = this.rule): void {
+    if (this.timesViolated(rule) === 0) this.report(rule, atUs, stated);
+    else this.lesser.push(violationOf(rule, atUs, stated));
   }
 
   /** Takes over the check's rules from the collector of the cluster; returns its own count. */
@@ -48,6 +57,7 @@ export class CheckCollector extends Collector {
     const { rule, note, unknownOutcome } = this;
     const copy: CheckCollector = Object.assign(new CheckCollector(rule), { note, unknownOutcome });
     copy.adopt(this);
+    copy.lesser.push(...this.lesser);
     return copy;
   }
 
@@ -63,21 +73,22 @@ export class CheckCollector extends Collector {
       .filter((part) => !hasSubRules(part) || this.examined[part] > 0)
       .map((part) => this.countsOf(part));
     const counts = { ...(skipped && { skipped }), ...(rules.length > 0 && { rules }) };
-    const [first, ...others] = violations;
+    const [first, ...others] = [...violations, ...this.lesser];
     if (first === undefined) {
       const valid = { verdict: 'valid', cause: '', ops: [], ...(note && { note }) } as const;
       return { ...(this.unknownOutcome ?? valid), ...counts };
     }
-    const total = violations.reduce((sum, one) => sum + this.timesViolated(one.rule), 0);
+    const violated = new Set(violations.map((one) => one.rule));
+    const total = [...violated].reduce((sum, one) => sum + this.timesViolated(one), 0);
     const cause = renderCause(first, total);
-    const also = others.length > 0 && { alsoViolated: others.map(briefly) };
-    return { verdict: 'invalid', cause, ops: [], ...first, ...counts, ...also };
+    const also = others.length > 0 && { alsoViolated: others.map(withCause) };
+    const undecided = this.unknownOutcome && { undecided: this.unknownOutcome.cause };
+    return { verdict: 'invalid', cause, ops: [], ...first, ...counts, ...also, ...undecided };
   }
 }
 
-function briefly(violation: Violation): BriefViolation {
-  const { rule, atUs } = violation;
-  return { rule, cause: renderCause(violation), ...(atUs !== undefined && { atUs }) };
+function withCause(violation: Violation): RenderedViolation {
+  return { ...violation, cause: renderCause(violation) };
 }
 
 /** Runs a check. One that throws is `unknown`, unless it had already found a violation. */
@@ -110,7 +121,7 @@ export class BatchedCheck<Input> {
     try {
       return this.check.run(collector, batch);
     } catch (error) {
-      collector.inconclusive(`the checker itself failed: ${String(error)}`);
+      collector.inconclusive(`${CHECKER_FAILED}: ${String(error)}`);
       return 0;
     }
   }

@@ -44,8 +44,24 @@ export interface CheckResult extends Partial<Violation> {
   readonly combinations?: readonly string[];
   /** Of generated SQL: the script of a known defect that the run met, which is no violation. */
   readonly knownDefectScript?: readonly string[];
-  /** The first violation of each of its other sub-rules; absent if there is none. */
-  readonly alsoViolated?: readonly BriefViolation[];
+  /** The first violation of each of its other sub-rules and variants; absent if there is none. */
+  readonly alsoViolated?: readonly RenderedViolation[];
+  /** Why an invalid check would be unknown without its violations. */
+  readonly undecided?: string;
+  /** Present if it could not decide because of an expected violation. It is then not exercised. */
+  readonly isCutShort?: true;
+  /** Its violations that the configuration expects, which do not count for its verdict. */
+  readonly expected?: readonly ExpectedViolation[];
+}
+
+export type RenderedViolation = Partial<Violation> & BriefViolation;
+
+/** A violation that `expected-findings` accepts. */
+export interface ExpectedViolation {
+  /** Its signature, as in that list. */
+  readonly signature: string;
+  /** The violation in one sentence. */
+  readonly cause: string;
 }
 
 /** A violation without its evidence. */

@@ -1,4 +1,5 @@
 import { cached } from '../base/cached.ts';
+import { groupBy } from '../base/group-by.ts';
 import { describeAssertion, hasFailedAssertion, isFailedAssertion } from './assertion.ts';
 import { type Check, type CheckCollector, defineCheck, runCheck, runChecks } from './check.ts';
 import type { CheckResult, HistoryChecker } from './checker.ts';
@@ -8,12 +9,15 @@ import type { Op } from './history.ts';
 import { LEDGER_F } from './ledger/ledger-ops.ts';
 import { PROGRESS_CHECK } from './progress.ts';
 import type { Breach, Rule } from './rule.ts';
+import { signatureOfText } from './violation-signature.ts';
 import { SETUP } from './workload-checker.ts';
 
 type History = readonly Op[];
 
 /** Operations of a violation that its evidence shows. */
 const OPS_SHOWN = 6;
+/** A message that quotes its data may differ in every operation. */
+const ASSERTIONS_KEPT = 20;
 
 /** Checks a user-defined case: its own rules, and whether its clients recover. */
 export class RuleChecker implements HistoryChecker {
@@ -50,11 +54,17 @@ export class RuleChecker implements HistoryChecker {
 
   /** Assertions inside operations are visible only when they fail. */
   private assertionChecks(): Check<History>[] {
-    const failed = this.history.find(hasFailedAssertion);
-    if (failed === undefined) return [];
+    const failed = groupBy(this.history.filter(hasFailedAssertion), ({ error = '' }) =>
+      signatureOfText(this.name, error),
+    );
+    if (failed.size === 0) return [];
     const run = (collector: CheckCollector, history: History): number => {
-      const breach = { cause: failed.error ?? '', ops: [failed.index] };
-      report(collector, history, breach, 'every assertion holds', 'made the assertion');
+      for (const [{ error = '', index }] of [...failed.values()].slice(0, ASSERTIONS_KEPT)) {
+        const breach = { cause: error, ops: [index] };
+        report(collector, history, breach, 'every assertion holds', 'made the assertion');
+      }
+      if (failed.size > ASSERTIONS_KEPT)
+        collector.inconclusive(`more than ${ASSERTIONS_KEPT} different assertions failed`);
       return history.length;
     };
     return [defineCheck('case.own-rule', run, `${this.name}.assertions`)];
@@ -147,12 +157,12 @@ function report(
     .flatMap((at) => history.find(({ index }) => index === at) ?? []);
   const transactions = named.map((op) => involved(op, role));
   const ends = (named.length > 0 ? named : history.slice(-1)).map((op) => op.completedAtUs);
-  collector.add(Math.max(...ends), () => ({
+  collector.addInOrder(Math.max(...ends), {
     message: [cause],
     variant: cause,
     ops,
     evidence: { ...symptom(expected, cause), transactions },
-  }));
+  });
 }
 
 /** Consecutive failures that faults alone may cause. */

@@ -123,15 +123,15 @@ export class WorkloadChecker implements HistoryChecker {
     }
     const { anomalies, problem, succeeded } = this.checker.conclude(isComplete);
     const forbidden = anomalies.filter((anomaly) => isForbiddenBy(this.model, anomaly.name));
-    const [worst] = forbidden;
-    if (worst !== undefined) {
-      const names = forbidden.map((anomaly) => `${anomaly.name} × ${anomaly.count}`);
+    const names = forbidden.map((anomaly) => `${anomaly.name} × ${anomaly.count}`);
+    for (const anomaly of forbidden) {
       const traced =
-        isComplete && worst.name === 'wrong-total' ? this.losses?.explain() : undefined;
-      const stated = traced ?? violationOf(worst, this.model);
+        isComplete && anomaly.name === 'wrong-total' ? this.losses?.explain() : undefined;
+      const stated = traced ?? violationOf(anomaly, this.model);
       const message = say`${stated.message}${{ detail: say` (${names.join(', ')})` }}`;
-      collector.add(this.seenAtUs(worst), () => ({ ...stated, message, variant: worst.name }));
-    } else if (problem !== undefined) collector.inconclusive(this.withLatestError(problem));
+      collector.addInOrder(this.seenAtUs(anomaly), { ...stated, message, variant: anomaly.name });
+    }
+    if (problem !== undefined) collector.inconclusive(this.withLatestError(problem));
     return succeeded;
   }
 

@@ -1,4 +1,5 @@
 import { groupBy } from '../base/group-by.ts';
+import { isOfTimestamps } from '../rules/catalogue/timestamps.ts';
 import { latestOf } from './latest.ts';
 import type { IndexedRun, IndexedSoak } from './model/store-index.ts';
 import { NEW } from './novelty.ts';
@@ -38,12 +39,16 @@ export function causesOf(runs: readonly IndexedRun[], soaks: readonly IndexedSoa
   all.sort((a, b) => Number(a.startedAt < b.startedAt) - Number(a.startedAt > b.startedAt));
   const defects = defectsOf(all);
   const leading = leadingSignatures(soaks);
-  const keyOf = ({ verdict, signature }: Pick<Occurrence, 'verdict' | 'signature'>): string => {
+  const keyOf = (failure: Pick<Occurrence, 'verdict' | 'signature' | 'defects'>): string => {
+    const { verdict, signature } = failure;
+    const isSeeded = verdict === 'invalid' && Boolean(failure.defects);
     const lead = leading.get(signature) ?? signature;
-    return `${verdict} ${defects.get(lead) ?? lead}`;
+    return `${verdict} ${isSeeded} ${defects.get(lead) ?? lead}`;
   };
   const savedByKey = groupBy(saved, keyOf);
-  const lastNight = groupBy(latestOf({ runs, soaks })?.failures ?? [], keyOf);
+  const lastNight = groupBy(latestOf({ runs, soaks })?.failures ?? [], (failure) =>
+    keyOf({ ...failure, defects: failure.seededDefects?.join() ?? '' }),
+  );
   // A soak in which every seed passed saves no run, but its day still belongs to the history.
   const lastDay = Math.max(...[...runs.slice(0, 1), ...soaks.slice(0, 1)].map(dayOf));
   const causes = [...groupBy(all, keyOf)].map(([key, alike]) => ({
@@ -114,8 +119,13 @@ export function defectsOf(failedRuns: readonly Signatures[]): ReadonlyMap<string
     return 2 * alike.filter(({ also }) => also?.includes(other)).length >= alike.length;
   };
   const defects = new Map<string, string>();
+  // Different evidence tells two defects apart, although they have their symptoms in common.
+  const contradicts = (signature: string, defect: string): boolean =>
+    isOfTimestamps(signature) &&
+    [...defects].some(([other, its]) => its === defect && isOfTimestamps(other));
   for (const [signature] of [...runs].sort(([, a], [, b]) => b.length - a.length)) {
-    const known = [...defects].find(([other]) => {
+    const known = [...defects].find(([other, defect]) => {
+      if (contradicts(signature, defect)) return false;
       return accompanies(other, signature) || accompanies(signature, other);
     });
     defects.set(signature, known?.[1] ?? signature);

@@ -4,7 +4,7 @@ import { groupBy } from '../base/group-by.ts';
 import { isNotExercised } from './check-counts.ts';
 import type { ReportedCheck } from './model/run-report.ts';
 
-const RESULTS = ['invalid', 'unknown', 'pending', 'valid', 'not exercised'] as const;
+const RESULTS = ['invalid', 'unknown', 'expected', 'pending', 'valid', 'not exercised'] as const;
 
 export interface CheckRow {
   readonly check: ReportedCheck;
@@ -63,9 +63,10 @@ function titleOf({ name }: ReportedCheck): string {
 
 function resultOf(check: ReportedCheck): CheckRow['result'] {
   if (check.verdict !== 'valid') return check.verdict;
+  if (check.expected !== undefined) return 'expected';
   return isNotExercised(check) ? 'not exercised' : 'valid';
 }
 
-function remarkOf({ verdict, cause, note = '' }: ReportedCheck): string {
-  return verdict === 'valid' ? note : cause;
+function remarkOf({ verdict, cause, note = '', expected }: ReportedCheck): string {
+  return verdict === 'valid' && expected === undefined ? note : cause;
 }

@@ -5,8 +5,10 @@ import type { BreachCounts, Coverage } from './model/coverage.ts';
  * The evidence behind a valid verdict: `12,832 transfers under 31 faults; money conserved in 203
  * verifications; 41 quota breaches: 28 spilled, 13 cancelled, no panic`. Only for valid runs, or a
  * sum of them, because it claims that the verifications found the right total.
+ *
+ * @param expected the signatures of their expected violations
  */
-export function describeCoverage(coverage: Coverage): string {
+export function describeCoverage(coverage: Coverage, expected: readonly string[] = []): string {
   const { transfers, operations, faults, verifications, breaches, unknownCommits } = coverage;
   const work = [];
   if (transfers > 0) work.push(counted(transfers, 'transfer'));
@@ -19,12 +21,18 @@ export function describeCoverage(coverage: Coverage): string {
     const commits = unknownCommits === 0 ? 'no commit' : counted(unknownCommits, 'commit');
     parts.push(`${commits} with an unknown outcome`);
   }
-  if (verifications > 0) parts.push(`money conserved in ${counted(verifications, 'verification')}`);
+  if (verifications > 0 && !expected.some(isOfMoney))
+    parts.push(`money conserved in ${counted(verifications, 'verification')}`);
   if (verifications > 0 || breaches.total > 0) {
     // In a valid run, every panic is one that `--known-panic=expect` accepts.
     parts.push(describeBreaches(coverage, 'expected panic'));
   }
   return parts.join('; ');
+}
+
+/** Whether a rule, a check or a signature is one of the ledger. */
+export function isOfMoney(name: string): boolean {
+  return name.startsWith('ledger.');
 }
 
 /** `41 quota breaches: 28 spilled, 13 cancelled, no panic`, and for the ledger what caused them. */

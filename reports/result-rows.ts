@@ -4,6 +4,7 @@
 import { count, counted } from '../base/counted.ts';
 import { isNotExercised } from './check-counts.ts';
 import { describeOutcomes } from './coverage.ts';
+import { expectedIn } from './expected.ts';
 import type { BreachCounts, Coverage } from './model/coverage.ts';
 import type { RunReport } from './model/run-report.ts';
 import type { SummaryFault } from './model/run-summary.ts';
@@ -27,7 +28,7 @@ interface Qualifiers {
   /** The violation of memory control. */
   readonly memory?: string | undefined;
   readonly hasUnexpectedPanics?: boolean;
-  /** Only the simulation is known to expect no other panic than that of its old versions. */
+  /** Without expected findings, a simulation accepts no other panic than that of old versions. */
   readonly isSimulated?: boolean;
   /** All that were injected, including fault points. */
   readonly injected?: readonly SummaryFault[];
@@ -95,17 +96,24 @@ export function rowsOfRun(report: Reported): ResultRow[] {
   if (coverage === undefined) return [];
   const violated = (group: RegExp): string | undefined => {
     const check = checks.find(({ name, verdict }) => verdict === 'invalid' && group.test(name));
-    return check && `${check.name} violated`;
+    if (check !== undefined) return `${check.name} violated`;
+    const accepted = checks.find(({ name, expected }) => expected && group.test(name));
+    return accepted && `${accepted.name} violated as expected`;
   };
   const rows = countRows(coverage, {
     money: violated(/^ledger\./) ?? (isMoneyConserved(report) ? undefined : 'not decided'),
     memory: violated(/^(?:quota|memory)\./),
     hasUnexpectedPanics: !arePanicsExpected(summary),
-    isSimulated: hasVirtualClock(summary),
+    isSimulated: hasVirtualClock(summary) && expectedIn(checks).length === 0,
     injected: summary.faults,
     remarks,
     codes: errors?.unexplained.map((one) => `${one.code}×${count(one.count)}`).join(', '),
   });
+  // The findings have a list of their own.
+  const expected = expectedIn(checks).filter(
+    (one) => !summary.findings?.some(({ signature }) => signature === one),
+  );
+  if (expected.length > 0) rows.push(['expected', listed(expected)]);
   return running ? rows : [...rows, ...undecidedRows(checks), notCheckedRow(gapsOf(report))];
 }
 
@@ -121,8 +129,11 @@ function undecidedRows(checks: Reported['checks']): ResultRow[] {
 }
 
 function gapsOf({ summary, checks }: Reported): (string | false)[] {
+  const unexercised = checks.filter((check) => isNotExercised(check) && !check.isCutShort);
+  const { length: cutShort } = checks.filter(({ isCutShort }) => isCutShort);
   return [
-    describeUnexercised(checks.filter(isNotExercised).map(({ name }) => name)),
+    cutShort > 0 && `an expected violation left ${counted(cutShort, 'check')} undecided`,
+    describeUnexercised(unexercised.map(({ name }) => name)),
     summary.coverage?.verificationBreaches?.total === 0 && VERIFICATION_BREACH,
     !hasVirtualClock(summary) && 'server internals are not visible',
   ];

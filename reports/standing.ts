@@ -1,6 +1,7 @@
 /** The result of a run, also of one in progress. The page and the terminal open with it. */
 import type { VerdictKind } from '../checker/checker.ts';
 import { hasPassed } from './check-counts.ts';
+import { isOfMoney } from './coverage.ts';
 import type { NextCommand, RunReport } from './model/run-report.ts';
 import { asSentence } from './wording.ts';
 
@@ -27,7 +28,9 @@ export function standingOf(report: ReportWithChecks): Standing {
     return { verdict: summary.verdict, sentence: summary.cause, isFinding: false };
   }
   if (summary.verdict === 'valid' && summary.coverage !== undefined) {
-    return { verdict: 'valid', sentence: NO_VIOLATION, isFinding: false };
+    const hasExpected = report.checks.some(({ expected }) => expected);
+    const sentence = hasExpected ? 'every violation was expected' : NO_VIOLATION;
+    return { verdict: 'valid', sentence, isFinding: false };
   }
   const sentence = headline?.sentence ?? summary.cause;
   return { verdict: summary.verdict, sentence, isFinding: headline !== undefined };
@@ -50,6 +53,10 @@ export function hasEndedAtViolation(checks: RunReport['checks']): boolean {
 export function earlyEndOf({ summary, running, checks }: ReportWithChecks): string {
   const complete = checks.find(({ name }) => name === COMPLETE);
   if (complete === undefined || running !== undefined || hasEndedAtViolation(checks)) return '';
+  if (checks.some(({ name, expected }) => name === 'cluster.invariants' && expected)) {
+    const ended = complete.isCutShort ? 'run' : 'final audit';
+    return `An expected violation of an invariant ended the ${ended} early.`;
+  }
   const why = complete.verdict === 'valid' ? summary.endedEarly && complete.note : complete.cause;
   return !why || why === summary.cause ? '' : `${asSentence(why)}.`;
 }
@@ -59,6 +66,8 @@ export function isMoneyConserved({
   checks,
   running,
 }: Pick<RunReport, 'checks' | 'running'>): boolean {
+  if (checks.some(({ name, expected, isCutShort }) => isOfMoney(name) && (expected ?? isCutShort)))
+    return false;
   // A user's case can have the name "ledger" too, so the check decides.
   const check = checks.find(({ name }) => name === 'ledger.total-zero');
   if (check === undefined || running === undefined) return check !== undefined && hasPassed(check);

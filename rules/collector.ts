@@ -15,27 +15,28 @@ export interface RuleCounts {
 }
 
 /**
- * The counts and violations of each rule. Only the earliest violation of a rule is kept, because
- * later ones are usually its consequences. So its size is bounded, and it can be read at any time.
+ * The counts and violations of each rule. Only the earliest violation of each variant of a rule is
+ * kept, because later ones are usually its consequences. So its size is bounded, and it can be read
+ * at any time.
  */
 export class Collector {
   readonly examined: Record<RuleId, number> = { ...ZEROS };
   readonly skipped: Record<SkippingRuleId, number> = { ...ZEROS };
-  private readonly found = new Map<RuleId, { earliest: Violation; count: number }>();
+  /** By rule and variant. */
+  private readonly found = new Map<string, { earliest: Violation; count: number }>();
 
   /**
-   * Reports a violation, and returns the earliest of its rule. `describe` is called at once, but
-   * only for one that is the earliest so far.
+   * Reports a violation. A function is not called if the rule has an earlier violation without a
+   * variant, so a site that gives only some of them a variant must pass the violation itself.
    */
-  report(rule: RuleId, atUs: number, describe: () => StatedViolation): Violation {
-    const known = this.found.get(rule);
-    const isLater = known !== undefined && atUs >= timeOf(known.earliest);
-    const earliest = isLater ? known.earliest : violationOf(rule, atUs, describe());
-    this.found.set(rule, { earliest, count: (known?.count ?? 0) + 1 });
-    return earliest;
+  report(rule: RuleId, atUs: number, stated: StatedViolation | (() => StatedViolation)): void {
+    const plain = this.found.get(rule);
+    if (typeof stated !== 'function') this.keep(violationOf(rule, atUs, stated), 1);
+    else if (plain !== undefined && atUs >= timeOf(plain.earliest)) plain.count++;
+    else this.report(rule, atUs, stated());
   }
 
-  /** The earliest violation of each violated rule, in order of time. */
+  /** The earliest violation of each rule and variant, in order of time. */
   get violations(): Violation[] {
     const all = [...this.found.values()].map(({ earliest }) => earliest);
     return all.sort((a, b) => (timeOf(a) === timeOf(b) ? 0 : timeOf(a) - timeOf(b)));
@@ -43,7 +44,8 @@ export class Collector {
 
   /** How often a rule was violated. */
   timesViolated(rule: RuleId): number {
-    return this.found.get(rule)?.count ?? 0;
+    const own = [...this.found.values()].filter(({ earliest }) => earliest.rule === rule);
+    return own.reduce((sum, { count }) => sum + count, 0);
   }
 
   countsOf(rule: RuleId): RuleCounts {
@@ -62,12 +64,16 @@ export class Collector {
   /** Adds their violations too. */
   include(other: Collector, rules: readonly RuleId[]): void {
     this.addCounts(other, rules);
-    for (const [rule, { earliest, count }] of other.found) {
-      if (!rules.includes(rule)) continue;
-      const total = this.timesViolated(rule) + count;
-      const first = this.report(rule, timeOf(earliest), () => earliest);
-      this.found.set(rule, { earliest: first, count: total });
-    }
+    for (const { earliest, count } of other.found.values())
+      if (rules.includes(earliest.rule)) this.keep(earliest, count);
+  }
+
+  private keep(violation: Violation, times: number): void {
+    const { rule, variant } = violation;
+    const key = variant === undefined ? rule : `${rule}: ${variant}`;
+    const { earliest = violation, count = 0 } = this.found.get(key) ?? {};
+    const isEarlier = timeOf(violation) < timeOf(earliest);
+    this.found.set(key, { earliest: isEarlier ? violation : earliest, count: count + times });
   }
 }
 

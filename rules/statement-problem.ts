@@ -5,7 +5,7 @@ import { render } from './render.ts';
 import type { StatedViolation } from './violation.ts';
 
 /** The violation of a rule by one statement, as the rules of memory control state it. */
-export interface StatementProblem {
+export interface StatementProblem extends Pick<StatedViolation, 'variant'> {
   readonly rule: RuleId;
   /** A clause about the statement. */
   readonly text: Message | string;
@@ -24,9 +24,10 @@ export function violationBy(
   problem: StatementProblem,
 ): StatedViolation {
   const { node, connection, beganUs, sql } = statement;
-  const { text, expected, observed = text } = problem;
+  const { text, expected, observed = text, variant } = problem;
   return {
     message: say`${{ node }}, connection ${connection}: ${text}`,
+    ...(variant && { variant }),
     evidence: {
       kind: 'cause',
       expected: render([expected].flat()),

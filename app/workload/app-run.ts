@@ -86,8 +86,8 @@ export class AppRun<App> implements Embedding {
     return this.machine.takeLogs();
   }
 
-  eventsOf(check: string): readonly SequenceEvent[] {
-    return this.observations.eventsOf(check);
+  eventsOf(check: string, variant?: string): readonly SequenceEvent[] {
+    return this.observations.eventsOf(check, variant);
   }
 
   release(): void {

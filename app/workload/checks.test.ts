@@ -97,6 +97,17 @@ describe('a seeded bug is found by', () => {
     expect(cause).toMatch(/^app-0 died of an unhandled rejection: .*, at checks\.test\.ts:\d+/);
   });
 
+  test('app.no-crash: each different crash, in case the first is expected', async () => {
+    const reasons = ['first', 'second'];
+    const start: AppDefinition<Pool>['start'] = async (host) => {
+      const reason = reasons.shift();
+      if (reason) setTimeout(() => void Promise.reject(new Error(reason)), 100);
+      return poolOf(host);
+    };
+    const { result } = await run(insert, [], { start });
+    expect(result.unexpected?.join()).toMatch(/app.no-crash: .*first.*app.no-crash: .*second/);
+  });
+
   test('app.answers: an exhausted pool, with the last statement of a connection', async () => {
     const leaky = transaction((db) => db.rollback());
     const { check, cause } = await run(leaky, [faultOnApp('deadlock', 100)], { pauseMs: 50 });

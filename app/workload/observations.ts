@@ -7,6 +7,7 @@ import {
   type VerdictRecord,
 } from '../../checker/application/records.ts';
 import type { Op } from '../../checker/history.ts';
+import { signatureOfText } from '../../checker/violation-signature.ts';
 import type { SimulatedCluster } from '../../cluster/surface.ts';
 import type { SequenceEvent } from '../../reports/model/sequence.ts';
 import { render } from '../../rules/render.ts';
@@ -45,7 +46,7 @@ export class Observations implements MachineObserver {
   isProbing = false;
   /** Set by `setup`. */
   ctx: CaseContext | undefined = undefined;
-  private readonly violations = new Map<ApplicationCheck, AppViolation | undefined>();
+  private readonly violations = new Map<ApplicationCheck, AppViolation[]>();
   private recorded = 0;
 
   constructor(
@@ -107,10 +108,13 @@ export class Observations implements MachineObserver {
     this.activities.set(index, Object.assign(activity, { name: `${op.f} #${index}`, op: index }));
   }
 
-  /** Only the first violation of a check is kept, because later ones tend to follow from it. */
+  /** Only the first violation of a variant is kept, because later ones tend to follow from it. */
   violated(check: ApplicationCheck, violation: AppViolation): void {
-    if (this.violations.has(check) || this.skipped.includes(check)) return;
-    this.violations.set(check, violation);
+    if (this.inconclusiveReasons.has(check) || this.skipped.includes(check)) return;
+    const earlier = this.violations.get(check) ?? [];
+    const signatureOf = ({ variant = '' }: AppViolation): string => signatureOfText(check, variant);
+    if (earlier.map(signatureOf).includes(signatureOf(violation))) return;
+    this.violations.set(check, [...earlier, violation]);
     const { atUs, activities } = violation;
     const involved = activities.map(({ statements }) => statements);
     const note = differenceNote(this.cluster.database, { all: this.statements, involved });
@@ -121,7 +125,7 @@ export class Observations implements MachineObserver {
 
   inconclusive(check: ApplicationCheck, reason: string): void {
     if (this.violations.has(check) || this.skipped.includes(check)) return;
-    this.violations.set(check, undefined);
+    this.violations.set(check, []);
     this.inconclusiveReasons.set(check, reason);
     this.recordVerdict({ check, doubt: reason });
   }
@@ -131,8 +135,9 @@ export class Observations implements MachineObserver {
     this.recordOwn(EXAMINED, { ...examined, ...Object.fromEntries(skipped) });
   }
 
-  eventsOf(check: string): SequenceEvent[] {
-    const [, violation] = [...this.violations].find(([name]) => `app.${name}` === check) ?? [];
+  eventsOf(check: string, variant?: string): SequenceEvent[] {
+    const [, all] = [...this.violations].find(([name]) => `app.${name}` === check) ?? [];
+    const violation = all?.find((one) => one.variant === variant) ?? all?.[0];
     return violation === undefined ? [] : eventsOf(violation, this.cluster.truth);
   }
 

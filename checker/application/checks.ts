@@ -1,3 +1,4 @@
+import { cached } from '../../base/cached.ts';
 import { APPLICATION_RULES } from '../../rules/catalogue/application.ts';
 import { idsOf } from '../../rules/catalogue/index.ts';
 import { type CheckCollector, defineCheck, runCheck, runChecks } from '../check.ts';
@@ -13,7 +14,7 @@ import {
 } from './records.ts';
 
 interface Observations {
-  readonly found: ReadonlyMap<ApplicationCheck, VerdictRecord>;
+  readonly found: ReadonlyMap<ApplicationCheck, readonly VerdictRecord[]>;
   /** Undefined if the run ended early. */
   readonly examined: ExaminedRecord | undefined;
 }
@@ -30,24 +31,26 @@ function report(
   observations: Observations,
 ): number {
   const { found, examined } = observations;
-  const record = found.get(check);
+  const records = found.get(check);
   const { cases = 0, note } = examined?.[check] ?? {};
   collector.note = note;
-  if (record === undefined) return cases;
-  const distortion = found.get('sql') ?? found.get('repeatable');
-  if ('doubt' in record) collector.inconclusive(record.doubt);
-  else {
-    const { cause, ...rest } = record.violation;
-    const reason = `${cause}; this may be an effect of app.${distortion?.check}`;
-    if (distortion === undefined) collector.add(record.atUs, () => rest);
-    else collector.inconclusive(reason, rest.ops);
+  if (records === undefined) return cases;
+  const [distortion] = found.get('sql') ?? found.get('repeatable') ?? [];
+  for (const record of records) {
+    if ('doubt' in record) collector.inconclusive(record.doubt);
+    else {
+      const { cause, ...rest } = record.violation;
+      const reason = `${cause}; this may be an effect of app.${distortion?.check}`;
+      if (distortion === undefined) collector.addInOrder(record.atUs, rest);
+      else collector.inconclusive(reason, rest.ops);
+    }
   }
   return Math.max(1, cases);
 }
 
 /** Reports the observations that a run of an application has recorded in its history. */
 export class ApplicationChecker implements HistoryChecker {
-  private readonly found = new Map<ApplicationCheck, VerdictRecord>();
+  private readonly found = new Map<ApplicationCheck, VerdictRecord[]>();
   private examined: ExaminedRecord | undefined = undefined;
   private readonly requests: Op[] = [];
 
@@ -56,7 +59,7 @@ export class ApplicationChecker implements HistoryChecker {
     else if (op.f !== VERDICT) this.requests.push(op);
     else {
       const record = op.value as VerdictRecord;
-      this.found.set(record.check, record);
+      cached(this.found, record.check, () => []).push(record);
     }
   }
 

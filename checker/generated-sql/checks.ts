@@ -96,7 +96,7 @@ function checkOf(check: SqlCheck): Check<Comparisons> {
     for (const { op, mismatch } of mismatches) {
       if (mismatch.check !== check) continue;
       const own = script?.check === check ? script : undefined;
-      collector.add(op.completedAtUs, () => violationOf(op, mismatch, own));
+      collector.add(op.completedAtUs, violationOf(op, mismatch, own));
     }
     const remarks = notes.flatMap(([counter, text]) =>
       counts.has(counter) ? `${counts.get(counter)} ${text}` : [],

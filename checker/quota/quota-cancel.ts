@@ -90,7 +90,14 @@ export function cancelProblem(
   const prefix = `cancelled with error ${errorCode}`;
   const observed = `error ${errorCode}: ${errorText}`;
   const message = errors.find(({ code }) => code === errorCode)?.text;
-  if (!message) return { rule, text: `${prefix} instead of ${codes}`, expected, observed };
+  if (!message)
+    return {
+      rule,
+      text: `${prefix} instead of ${codes}`,
+      expected,
+      observed,
+      variant: `${errorCode}`,
+    };
   const ending = `=${statement.connection}]`;
   if (errorText.startsWith(message) && errorText.endsWith(ending)) return undefined;
   const text = `${prefix}, but with the message of another error or connection: ${errorText}`;

@@ -12,6 +12,5 @@ export function blame(
   atUs: number,
   problem: StatementProblem | undefined,
 ): void {
-  if (problem !== undefined)
-    collector.report(problem.rule, atUs, () => violationBy(statement, problem));
+  if (problem !== undefined) collector.report(problem.rule, atUs, violationBy(statement, problem));
 }

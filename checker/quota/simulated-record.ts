@@ -4,6 +4,7 @@ import { isPanicError } from '../contract/errors.ts';
 import type { ExecutionRecord } from '../contract/execution.ts';
 import type { ContractRule } from '../contract/finding.ts';
 import { judge } from '../contract/judge.ts';
+import { folderNameOf, signatureOf } from '../contract/signature.ts';
 
 /**
  * The report of a simulated node on a statement, as a record for the judge. It leaves out the
@@ -38,5 +39,8 @@ export function objectionTo(
   rule: ContractRule,
 ): StatementProblem | undefined {
   const problem = judge(record).find((each) => each.rule === rule);
-  return problem && { rule, text: problem.observed, expected: problem.expected };
+  if (problem === undefined) return undefined;
+  // A panic has one signature, whether its node or its client reports it.
+  const named = rule === 'quota.no-panic' && { variant: folderNameOf(signatureOf(problem)) };
+  return { rule, text: problem.observed, expected: problem.expected, ...named };
 }

@@ -1,4 +1,5 @@
 import { counted } from '../../base/counted.ts';
+import { groupBy } from '../../base/group-by.ts';
 import type { Analysis, HistoryAnomaly } from '../recorded/anomaly.ts';
 import type { RecordedChecker } from '../recorded/checker.ts';
 import type { OperationEvent } from '../recorded/event-reader.ts';
@@ -130,7 +131,11 @@ function isScalar(value: unknown): boolean {
 }
 
 export function anomaliesOf({ found }: TimestampReplay): HistoryAnomaly[] {
-  return [...found].map(([rule, { first, count }]) => ({
+  const byRule = [...groupBy([...found.values()], ({ rule }) => rule).values()].map((kinds) => ({
+    ...kinds[0],
+    count: kinds.reduce((sum, { count }) => sum + count, 0),
+  }));
+  return byRule.map(({ rule, first, count }) => ({
     name: `timestamp-${rule}`,
     count,
     text: first.text,

@@ -5,8 +5,7 @@ import { type CheckCollector, defineCheck, runCheck } from '../check.ts';
 import type { CheckResult, HistoryChecker } from '../checker.ts';
 import { symptom } from '../evidence-parts.ts';
 import type { Op } from '../history.ts';
-import type { TimestampAnomaly } from './anomalies.ts';
-import { TimestampReplay } from './replay.ts';
+import { type FoundAnomaly, TimestampReplay } from './replay.ts';
 import {
   type KeyAccess,
   type KeyModel,
@@ -16,6 +15,7 @@ import {
   type TimedTransaction,
   underReadCommitted,
 } from './transaction.ts';
+import { originOf } from './variant.ts';
 
 /** The data of a case whose reads identify their writes. */
 export interface CaseKeys extends KeyModel {
@@ -29,9 +29,9 @@ export interface CaseKeys extends KeyModel {
 /** Checks the history of a run against its timestamps. Without any, it has no result. */
 export class TimestampChecker implements HistoryChecker {
   readonly replay: TimestampReplay;
-  /** Set on real servers: a listener, what they showed of the first violation, and a remark. */
+  /** Set on real servers: a listener, what they showed of each kind of violation, and a remark. */
   onTransaction: ((transaction: TimedTransaction) => void) | undefined = undefined;
-  servers: ServerEvidence | undefined = undefined;
+  readonly servers = new Map<FoundAnomaly, ServerEvidence>();
   note: (() => string) | undefined = undefined;
   private unreadable: string | undefined = undefined;
 
@@ -67,18 +67,24 @@ export class TimestampChecker implements HistoryChecker {
     if (this.unreadable !== undefined) collector.inconclusive(this.unreadable);
     collector.note = this.note?.();
     collector.skipped['history.timestamps'] = unchecked;
-    for (const [rule, { first, at }] of found)
-      collector.report(`history.timestamps.${rule}`, at, () => this.stated(first));
+    for (const [kind, one] of found)
+      collector.addInOrder(one.at, this.stated(kind, one), `history.timestamps.${one.rule}`);
     return collector.adopt(counts);
   }
 
-  private stated({ text, expected, observed, parties, key }: TimestampAnomaly): StatedViolation {
+  private stated(kind: string, found: FoundAnomaly): StatedViolation {
+    const { text, expected, observed, parties, key, readTs } = found.first;
+    const servers = this.servers.get(found);
+    const isOfRead = found.rule === 'read' || readTs !== undefined;
+    const origin = servers && isOfRead ? originOf(servers) : undefined;
     return {
-      message: [text],
+      // A soak shows only the start of a long cause.
+      message: origin ? [{ detail: [`${origin}: `] }, text] : [text],
+      variant: origin ? `${origin}: ${kind}` : kind,
       ops: parties.map(([{ index }]) => index),
       evidence: {
         ...symptom(expected, observed),
-        ...(this.servers && { servers: this.servers }),
+        ...(servers && { servers }),
         ...(key !== undefined && { keys: [this.keys.nameOf(key)] }),
         transactions: parties.map(
           ([party, role]): InvolvedTransaction => ({ name: nameOf(party), role, op: party.index }),

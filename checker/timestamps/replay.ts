@@ -34,6 +34,7 @@ import {
   NEVER,
   type TimedTransaction,
 } from './transaction.ts';
+import { kindOfRead } from './variant.ts';
 import { type CommitBound, countUpTo, RecentWrites } from './versions.ts';
 
 const TRANSACTIONS_KEPT = 8192;
@@ -42,7 +43,8 @@ const UNTIMED_MAX = 1000;
 
 export type TimestampRule = 'read' | 'conflict' | 'order' | 'outcome';
 
-interface Found {
+export interface FoundAnomaly {
+  readonly rule: TimestampRule;
   readonly first: TimestampAnomaly;
   /** The completion that showed it. */
   readonly at: number;
@@ -51,8 +53,8 @@ interface Found {
 
 export class TimestampReplay {
   readonly counts = new Collector();
-  /** In the order in which they were found. */
-  readonly found = new Map<TimestampRule, Found>();
+  /** By kind, in the order in which they were found. */
+  readonly found = new Map<string, FoundAnomaly>();
   hasTimestamps = false;
   private successes = 0;
   private readonly versions: RecentWrites;
@@ -110,7 +112,9 @@ export class TimestampReplay {
     const isCommitted = storedTs !== NEVER;
     this.counts.examined['history.timestamps.outcome']++;
     if (outcome === (isCommitted ? 'fail' : 'ok') || commitTs !== storedTs) {
-      this.report('outcome', () => wrongOutcome(this.model, key, writer, storedTs));
+      this.report('outcome', 'wrong outcome', () =>
+        wrongOutcome(this.model, key, writer, storedTs),
+      );
       return;
     }
     const { commit } =
@@ -157,8 +161,9 @@ export class TimestampReplay {
     const earlier = this.highest[ended - 1];
     // They may be equal: an async commit calculates a timestamp that PD has yet to issue.
     if (earlier !== undefined && startTs < lastTsOf(earlier))
-      this.report('order', () => staleStart(transaction, earlier));
-    if (commitTs <= startTs) this.report('order', () => earlyCommit(transaction));
+      this.report('order', 'stale start_ts', () => staleStart(transaction, earlier));
+    if (commitTs <= startTs)
+      this.report('order', 'early commit_ts', () => earlyCommit(transaction));
     return commitTs > startTs;
   }
 
@@ -174,7 +179,10 @@ export class TimestampReplay {
     const other = versions
       .slice(countUpTo(versions, startTs), countUpTo(versions, commitTs))
       .find((version) => version.writer !== writer);
-    if (other) this.report('conflict', () => missedConflict(model, key, writer, other.writer));
+    if (other)
+      this.report('conflict', 'both committed', () =>
+        missedConflict(model, key, writer, other.writer),
+      );
   }
 
   private judgeRead(
@@ -202,7 +210,9 @@ export class TimestampReplay {
       compareRead(model, { ...at, ts: later }).kind !== 'wrong';
     if (kind === 'either' && fits(lockedTsOf(reader))) return;
     if (kind === 'statement' && commitsDuring(at).some(fits)) return;
-    this.report('read', () => wrongRead(model, at, result, this.sourceOf(at, result.extra)));
+    this.report('read', kindOfRead(at, result), () =>
+      wrongRead(model, at, result, this.sourceOf(at, result.extra)),
+    );
   }
 
   private narrow({ commit, isPresent }: Sighting, bound: CommitBound): void {
@@ -211,12 +221,12 @@ export class TimestampReplay {
     if (reader) this.counts.examined['history.timestamps.outcome']++;
     const isDue = reader && writer.outcome === 'ok' && writer.completedAt < reader.invokedAt;
     if (isDue && !isPresent && !this.model.hasIdleWrites)
-      this.report('outcome', () => lostCommit(writer, reader, ts));
+      this.report('outcome', 'lost commit', () => lostCommit(writer, reader, ts));
     if (isPresent && ts < commit.presentAt.ts) commit.presentAt = bound;
     else if (!isPresent && ts > commit.absentAt.ts) commit.absentAt = bound;
     else return;
     if (commit.presentAt.ts < NEVER && commit.presentAt.ts <= commit.absentAt.ts)
-      this.report('outcome', () => twoOutcomes(commit));
+      this.report('outcome', 'two outcomes', () => twoOutcomes(commit));
   }
 
   /** The likely writer of a value: that of the previous version, or else the latest. */
@@ -239,10 +249,10 @@ export class TimestampReplay {
     return writers.find(({ outcome }) => outcome === 'ok') ?? writers.at(-1);
   }
 
-  private report(rule: TimestampRule, describe: () => TimestampAnomaly): void {
-    const found = this.found.get(rule) ?? { first: describe(), at: this.now, count: 0 };
+  private report(rule: TimestampRule, kind: string, describe: () => TimestampAnomaly): void {
+    const found = this.found.get(kind) ?? { rule, first: describe(), at: this.now, count: 0 };
     found.count++;
-    this.found.set(rule, found);
+    this.found.set(kind, found);
   }
 }
 

@@ -16,7 +16,7 @@ import { FILES, type RunFolder } from '../../runner/store/run-folder.ts';
 import { readSweep, writeSweep } from '../quota/saved-sweep.ts';
 import { runNamed } from '../shared/saved-run.ts';
 
-const WHERE = [...TARGET_SETTINGS, 'profile'] as const;
+const WHERE = [...TARGET_SETTINGS, 'expectedFindings', 'profile'] as const;
 
 /** The findings of a run or a sweep on real servers. */
 export interface SavedFindings {

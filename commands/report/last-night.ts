@@ -36,12 +36,16 @@ function overviewOf({ verdict, newAndKnown, failures, results }: LatestResults):
   const seen = new Set(failures.flatMap(({ signature, also = [] }) => [signature, ...also]));
   const notSeen = results
     .flatMap((soak) => ('notSeen' in soak ? (soak.notSeen ?? []) : []))
-    .filter(({ signature }) => !seen.has(signature));
+    .filter(({ signature, also = [] }) => {
+      const isListed = [signature, ...also].some((one) => seen.has(one));
+      for (const one of [signature, ...also]) seen.add(one);
+      return !isListed;
+    });
   const lines = [
     joined([signed(verdict), newAndKnown], ': '),
     ...named,
     ...(hidden > 0 ? [`and ${counted(hidden, 'more cause')}`] : []),
-    ...new Set(notSeen.slice(0, FAILURES_SHOWN).map(({ text }) => text)),
+    ...notSeen.slice(0, FAILURES_SHOWN).map(({ text }) => text),
     ...results.map((soak) => `${soak.name}, ${titleOf(soak)}: ${soak.cause}`),
   ];
   return lines.map((line) => oneLine(line)).join('\n');

@@ -45,6 +45,28 @@ test('a known failure does not hide a new one that fails in the same runs', () =
   expect(novelties(report)).toEqual(['new']);
 });
 
+test('a soak with a seeded defect makes nothing known to one without it', () => {
+  const rehearsal = { bugs: ['mem.cancelUntyped'] };
+  saveNight(out, 20, WRONG_TOTAL, rehearsal);
+  expect(novelties(saveNight(out, 21, WRONG_TOTAL, rehearsal))).toEqual(['known since 2026-11-20']);
+  expect(saveNight(out, 22, VALID).notSeen).toBeUndefined();
+  expect(novelties(saveNight(out, 23, WRONG_TOTAL))).toEqual(['new']);
+});
+
+test('timestamp violations are one cause, and known, only if their evidence matches', () => {
+  const failed = (origin: string) =>
+    sampleResult(origin, {
+      outcome: 'invalid',
+      signature: `history.timestamps.read: ${origin}: missed write in snapshot read`,
+      also: ['bank.balances'],
+    });
+  saveNight(out, 20, ['wrong data', 'not read again'].map(failed));
+  const all = ['wrong read', 'not read again', 'wrong data'].map(failed);
+  const symptom = sampleResult('1', { outcome: 'invalid', signature: 'bank.balances' });
+  const report = saveNight(out, 21, [symptom, ...all]);
+  expect(novelties(report)).toEqual(['new', 'new', 'known since 2026-11-20']);
+});
+
 test('a failure is not known from a shard of the same soak', () => {
   saveNight(out, 20, VALID);
   saveNight(out, 21, WRONG_TOTAL, { shard: { part: 1, of: 2 } });

@@ -27,6 +27,26 @@ test('a green night names its target, and the last night of each recent failure'
   ]);
 });
 
+test('a cause that both soaks of a night had has one line, whatever their examples', async () => {
+  const out = temporaryFolder();
+  const failed = (cause: string) => RED.map((seed) => ({ ...seed, signature: 'pd.ids', cause }));
+  saveNight(out, 10, failed('id 7'), { case: 'all' });
+  saveNight(out, 10, failed('id 9'));
+  saveNight(out, 11, GREEN, { case: 'all' });
+  saveNight(out, 11, GREEN);
+  const { stderr } = await wavetankIn(out, 'report', '--out=.', '--no-open');
+  expect(stderr.match(/not seen/g)).toHaveLength(1);
+});
+
+test('a failure that recurs as an expected one, or with a variant, was seen', () => {
+  const out = temporaryFolder();
+  const failed = (signature: string) => [sampleResult('1', { outcome: 'invalid', signature })];
+  saveNight(out, 10, failed('quota.clean-cancel'));
+  const accepted = sampleResult('1', { expected: ['quota.clean-cancel'] });
+  expect(saveNight(out, 11, [accepted]).notSeen).toBeUndefined();
+  expect(saveNight(out, 12, failed('quota.clean-cancel: 1105')).notSeen).toBeUndefined();
+});
+
 test('a soak of another case, without a result, or weeks later says nothing of a failure', () => {
   const out = temporaryFolder();
   saveNight(out, 10, RED);

@@ -1,5 +1,6 @@
 import { count } from '../../base/counted.ts';
 import {
+  adviceBlocks,
   annotation,
   evidenceBlocks,
   type GithubNote,
@@ -65,6 +66,7 @@ function failureBlocks(soak: SoakReport, group: FailureGroup): string[] {
     `**${head}** ${markdown(`${check}: ${shortened(cause)}`)}`,
     ...evidenceBlocks(group.headline),
     markdown(`Seed ${seeds[0]}, ${where}`),
+    ...adviceBlocks(group),
     ...shrunk,
     folded('Run the seed again', shellBlock(command)),
   ];

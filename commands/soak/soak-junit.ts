@@ -17,10 +17,12 @@ export function renderSoakJunit(report: SoakReport, results: readonly SeedResult
       time: result.wallSeconds,
       details: [
         ...headlineLines(result.headline),
+        describeExpected(result),
         `target: ${withDefects(result.target ?? report.target, report.seededDefects)}`,
         `run it again: ${command}`,
         runDir && `saved run: ${runDir}`,
       ],
+      ...(verdict === 'valid' && result.expected && { skipped: describeExpected(result) }),
       // An error would turn the build red in CI systems that read this file.
       ...(tolerated.has(seed) && { verdict: 'valid', skipped: `unknown: ${check}: ${cause}` }),
     })),
@@ -30,4 +32,8 @@ export function renderSoakJunit(report: SoakReport, results: readonly SeedResult
       ...(report.seededDefects ?? []).map((name) => ['seeded-defect', name] as const),
     ],
   );
+}
+
+function describeExpected({ expected }: Pick<SeedResult, 'expected'>): string {
+  return expected === undefined ? '' : `expected: ${expected.join('; ')}`;
 }

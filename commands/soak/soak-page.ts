@@ -7,6 +7,7 @@ import type { PageFailure, RunningSeed, SoakPageData } from '../../reports/model
 import { fillPage, readTemplate } from '../../reports/template.ts';
 import { headlineLines } from '../../reports/text/evidence-text.ts';
 import { formatRunSize } from '../../reports/text/shrink-text.ts';
+import { adviceOf } from '../../runner/soak/expected-findings.ts';
 import type { SeedResult } from '../../runner/soak/results-log.ts';
 import { SOAK_FILES } from '../../runner/soak/soak-folder.ts';
 import { newAndKnown, noveltyOf } from '../../runner/soak/soak-history.ts';
@@ -67,7 +68,10 @@ function pageOf(report: SoakReport, results: readonly SeedResult[]): SoakPageDat
     startedAt,
     extent: extentOf(report),
     rows: rowsOfSoak(report),
-    failures: report.failures.map((group) => failureOf(report, group)),
+    failures: report.failures.map((group) => ({
+      ...failureOf(report, group),
+      ...adviceOf([group]),
+    })),
     notSeen: notSeenLines(report),
     ...seedLists(report, results),
     totals: report.seeds.done === 0 ? [] : summaryRows(report),

@@ -1,4 +1,5 @@
 import { count, counted } from '../../base/counted.ts';
+import { acceptLines, WAVETANK_DEFECT } from '../../reports/expected.ts';
 import type { ResultRow } from '../../reports/result-rows.ts';
 import { describeEarlierSeeds } from '../../reports/run-warnings.ts';
 import { headlineLines } from '../../reports/text/evidence-text.ts';
@@ -13,6 +14,7 @@ import {
   type TextOptions,
 } from '../../reports/text/terminal.ts';
 import { signed } from '../../reports/wording.ts';
+import { adviceOf, expectedRows } from '../../runner/soak/expected-findings.ts';
 import { describeNotSeen, newAndKnown, noveltyOf } from '../../runner/soak/soak-history.ts';
 import type { FailureGroup, SoakReport } from '../../runner/soak/soak-report.ts';
 import { extentOf, rowsOfSoak, summaryRows, testedBySoak } from '../../runner/soak/soak-totals.ts';
@@ -37,7 +39,11 @@ export function renderSoakText(
     cause,
     undetectedDefects(report),
   ]);
-  const tail = joined([page && `report: ${page}`, ...nextCommands(report)]);
+  const tail = joined([
+    ...adviceLines(report, options),
+    page && `report: ${page}`,
+    ...nextCommands(report),
+  ]);
   if (options.verbose !== true) return `${joined([head, prose(brief(report, options)), tail])}\n`;
   const failures = report.failures
     .slice(0, FAILURES_SHOWN)
@@ -49,16 +55,17 @@ export function renderSoakText(
     ...moreFailures(report, FAILURES_SHOWN),
     prose(notSeenLines(report)),
   ]);
-  const rows = [targetRow(report), ...summaryRows(report)].map(
+  const rows = [targetRow(report), ...summaryRows(report), ...expectedRows(report)].map(
     ([name, value]) => `${name.padEnd(15)}${oneLine(value)}`,
   );
   return `${joined([head, found, prose(rows), tail], '\n\n')}\n`;
 }
 
 /** A soak that passes with `--bug` must not read like one of a healthy cluster. */
-export function undetectedDefects({ seededDefects, verdict }: SoakReport): string {
+export function undetectedDefects({ seededDefects, verdict, expected }: SoakReport): string {
   if (seededDefects === undefined || verdict === 'invalid') return '';
-  return `seeded defect, not detected: ${seededDefects.join(', ')}`;
+  const outcome = expected === undefined ? 'not detected' : 'with only expected violations';
+  return `seeded defect, ${outcome}: ${seededDefects.join(', ')}`;
 }
 
 /** A line that counts the failures that are not shown, if there are any. */
@@ -69,6 +76,17 @@ export function moreFailures({ failures, folder }: SoakReport, shown: number): s
 
 export function notSeenLines({ notSeen = [] }: SoakReport): string[] {
   return notSeen.map(describeNotSeen);
+}
+
+function adviceLines(report: SoakReport, options: TextOptions): string[] {
+  const shown = report.failures.slice(0, options.verbose ? FAILURES_SHOWN : FAILURES_NAMED);
+  const own = shown.filter(({ isWavetankDefect }) => isWavetankDefect);
+  const seeds = [...new Set(own.map((group) => `seed ${group.seeds[0]}`))].join(', ');
+  const scope = adviceOf(report.failures).isWavetankDefect ? '' : `${seeds}: `;
+  return [
+    own.length > 0 ? fitted(options, scope + WAVETANK_DEFECT) : '',
+    ...(report.hasOnlyKnownDefects ? [] : acceptLines(adviceOf(shown).unexpected)),
+  ];
 }
 
 function targetRow(report: SoakReport): ResultRow {

@@ -1,6 +1,7 @@
 import type { VerdictKind } from '../../checker/checker.ts';
+import { entryLines, TO_ACCEPT, WAVETANK_DEFECT } from '../expected.ts';
 import type { RunReport } from '../model/run-report.ts';
-import type { Headline } from '../model/run-summary.ts';
+import type { FailureAdvice, Headline } from '../model/run-summary.ts';
 import { panicLine } from '../panics.ts';
 import { type ResultRow, rowsOfRun } from '../result-rows.ts';
 import { earlyEndOf } from '../standing.ts';
@@ -38,6 +39,7 @@ export function githubNoteOfRun(report: Omit<RunReport, 'series' | 'keyOperation
     ...details.map(markdown),
     ...(rows === '' ? [] : [rows]),
     ...evidenceBlocks(headline),
+    ...adviceBlocks(summary),
     shellBlock(report.replayCommand),
   ];
   return {
@@ -71,6 +73,13 @@ export function rowsBlock(rows: readonly ResultRow[]): string {
 export function evidenceBlocks(headline: Headline | undefined): string[] {
   const lines = headlineLines(headline);
   return lines.length === 0 ? [] : [codeBlock('text', lines.join('\n'))];
+}
+
+export function adviceBlocks({ isWavetankDefect, unexpected }: FailureAdvice): string[] {
+  return [
+    ...(isWavetankDefect ? [WAVETANK_DEFECT] : []),
+    ...(unexpected ? [`${TO_ACCEPT}:`, codeBlock('yaml', entryLines(unexpected).join('\n'))] : []),
+  ];
 }
 
 export function shellBlock(command: string): string {

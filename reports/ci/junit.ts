@@ -1,6 +1,7 @@
 import { clockMs } from '../../base/virtual-time.ts';
 import type { VerdictKind } from '../../checker/checker.ts';
 import { isNotExercised, whyNotExercised } from '../check-counts.ts';
+import { describeExpected } from '../expected.ts';
 import type { ReportedCheck, RunReport } from '../model/run-report.ts';
 import type { Headline } from '../model/run-summary.ts';
 import { panicLine } from '../panics.ts';
@@ -28,7 +29,9 @@ export function renderJunit(run: RunReport): string {
       type: check.verdict,
       message: check.cause,
       ...(isNotExercised(check) && { skipped: `not exercised: ${whyNotExercised(check)}` }),
+      ...(check.verdict === 'valid' && check.expected && { skipped: describeExpected(check) }),
       details: [
+        describeExpected(check),
         check.atUs === undefined ? '' : `first at ${clockMs(check.atUs)}`,
         rules[check.name] ? `rule: ${rules[check.name]}` : '',
         ...findingLines(check.name === firstViolation?.check ? headline : undefined, check),

@@ -1,5 +1,5 @@
 import type { ErrorSummary } from '../../checker/causes/error-summary.ts';
-import type { VerdictKind } from '../../checker/checker.ts';
+import type { ExpectedViolation, VerdictKind } from '../../checker/checker.ts';
 import type { BriefFinding } from '../../checker/contract/finding.ts';
 import type { ClusterCounters } from '../../cluster/surface.ts';
 import type { RuleCounts } from '../../rules/collector.ts';
@@ -8,7 +8,7 @@ import type { Coverage } from './coverage.ts';
 import type { ServersSummary } from './real-cluster.ts';
 
 /** Output of `--json`. Seconds are virtual unless the name says otherwise. */
-export interface RunSummary {
+export interface RunSummary extends FailureAdvice {
   /** Name and version of this format. */
   readonly schema: 'wavetank.run/1';
   /** The worst verdict of all checks. */
@@ -88,6 +88,14 @@ export interface RunSummary {
   readonly warnings?: readonly string[];
 }
 
+/** What a user can do about a failure. */
+export interface FailureAdvice {
+  /** The entries to add to `expected-findings` to accept its violations; absent without any. */
+  readonly unexpected?: readonly string[];
+  /** Present if a built-in case failed in a simulation, without a seeded or modelled defect. */
+  readonly isWavetankDefect?: true;
+}
+
 /** The main result of a run. */
 export interface Headline {
   /** The cause in one sentence, or the symptom if only that is known. */
@@ -149,6 +157,10 @@ export interface SummaryCheck {
   readonly variant?: string;
   /** Ids of its other violated rules; absent if there are none. */
   readonly alsoViolated?: readonly string[];
+  /** Present if it could not decide because of an expected violation. */
+  readonly isCutShort?: true;
+  /** Its violations that the configuration expects, which do not count for its verdict. */
+  readonly expected?: readonly ExpectedViolation[];
 }
 
 /** A defect that was deliberately enabled in the simulated cluster. */

@@ -1,5 +1,6 @@
 import type { VerdictKind } from '../../checker/checker.ts';
 import type { Running } from './run-report.ts';
+import type { FailureAdvice } from './run-summary.ts';
 
 /** The data of a soak's page. Links are relative to the page, and empty if there is no file. */
 export interface SoakPageData {
@@ -57,7 +58,7 @@ export interface PageSeed {
 }
 
 /** A distinct failure, represented by its smallest run. */
-export interface PageFailure {
+export interface PageFailure extends FailureAdvice {
   readonly verdict: VerdictKind;
   readonly outcome: string;
   readonly check: string;

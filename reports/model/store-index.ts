@@ -48,7 +48,11 @@ export interface IndexedSoak extends Indexed {
   readonly commit?: string;
   readonly failures: readonly IndexedFailure[];
   /** The failures of recent soaks of its case that it did not have, in words. */
-  readonly notSeen?: readonly { readonly signature: string; readonly text: string }[];
+  readonly notSeen?: readonly {
+    readonly signature: string;
+    readonly also?: readonly string[];
+    readonly text: string;
+  }[];
   /** The rows of its result. */
   readonly rows: readonly (readonly [name: string, value: string])[];
   /** Its page, or the text of an older soak; empty if it has neither. */

@@ -3,6 +3,7 @@ import type { JSX } from 'preact';
 import { count, counted } from '../../base/counted.ts';
 import type { PageFailure, RunningSeed, SoakPageData } from '../model/soak-page.ts';
 import { asSentence, short } from '../wording.ts';
+import { Advice } from './parts/advice.tsx';
 import { Badge } from './parts/badge.tsx';
 import { Banner } from './parts/banner.tsx';
 import { CopyableCommand } from './parts/copyable-command.tsx';
@@ -123,6 +124,7 @@ function failureCard(failure: PageFailure, at: number): JSX.Element {
           </span>
         )}
       </p>
+      <Advice {...failure} subject={`failure ${at + 1}`} />
       {seededDefects.length > 0 && <p class="soft">Seeded defect: {seededDefects.join(', ')}</p>}
       {also.length > 0 && <p class="soft">Also reported as {also.join('; ')}</p>}
       {failure.notShrunk && <p class="soft">Not shrunk: {failure.notShrunk}</p>}

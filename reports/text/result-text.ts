@@ -5,6 +5,7 @@ import {
   failsOnlyForKnownDefects,
   findingsLines,
 } from '../bug-report/findings-text.ts';
+import { acceptLines, WAVETANK_DEFECT } from '../expected.ts';
 import type { NextCommand, RunReport } from '../model/run-report.ts';
 import { isKnownIssue, KNOWN_ISSUE, panicLine } from '../panics.ts';
 import { rowsOfRun } from '../result-rows.ts';
@@ -51,7 +52,9 @@ export function resultLines(report: RunReport, options: TextOptions): string {
     ...rowLines([['target', targetName(summary)], ...rowsOfRun(report)], options),
     ...context.map(prose),
     ...findingsLines(summary.findings).map((line) => fitted(options, line)),
-    failsOnlyForKnownDefects(summary) && prose(EXPECT_KNOWN_DEFECTS),
+    ...(failsOnlyForKnownDefects(summary)
+      ? [prose(EXPECT_KNOWN_DEFECTS)]
+      : acceptLines(summary.unexpected)),
     ...gapsOf(report).map((text) => prose(`not examined: ${text}`)),
     Boolean(summary.findings?.length) &&
       !isRunning &&
@@ -86,6 +89,7 @@ function findingLines(report: RunReport): string[] {
     alsoViolated(report),
     first ? `First seen at ${clockMs(first.atUs)}. ${around}` : '',
     panicLine(report),
+    report.summary.isWavetankDefect ? WAVETANK_DEFECT : '',
   ];
 }
 

@@ -29,3 +29,7 @@ export const TIMESTAMP_RULES = declareRules(
     },
   },
 );
+
+export function isOfTimestamps(signature: string): boolean {
+  return signature.startsWith('history.timestamps.');
+}

@@ -22,7 +22,7 @@ export interface Embedding {
   /** Its console output since the last call. */
   takeLogs(): readonly LogLine[];
   /** The statements that show the finding of a check; empty if it has none. */
-  eventsOf(check: string): readonly SequenceEvent[];
+  eventsOf(check: string, variant?: string): readonly SequenceEvent[];
   /** Stops the application and restores Node's globals. Its sessions stay as they are. */
   release(): void;
 }

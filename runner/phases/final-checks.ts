@@ -8,8 +8,8 @@ import type { PhasesInput, PhasesResult } from './input-and-result.ts';
 import { checkInvariants, type RunChecker } from './run-checker.ts';
 
 /**
- * Only a run that is valid so far gets the final audit, which changes the cluster's data. Its
- * time is not part of the run, unless it finds something.
+ * Only a run that is complete and valid so far gets the final audit, which changes the cluster's
+ * data. Its time is not part of the run, unless it finds something.
  */
 export function withFinalAudit(
   result: PhasesResult,
@@ -17,8 +17,10 @@ export function withFinalAudit(
   checker: RunChecker,
 ): PhasesResult {
   const { cluster, inspection, auditing } = input;
-  const soFar = [...result.checks, ...checker.audits()];
-  if (!inspection || !auditing || !areValid(soFar)) return { ...result, checks: soFar };
+  const soFar = checker.accept([...result.checks, ...checker.audits()]);
+  const hasStopped = soFar.some(({ isCutShort }) => isCutShort);
+  if (!inspection || !auditing || hasStopped || !areValid(soFar))
+    return { ...result, checks: soFar };
   let violation: Violation | undefined;
   try {
     auditing.finalAudit();
@@ -27,10 +29,10 @@ export function withFinalAudit(
     if (violation === undefined) throw error;
   }
   const invariants = checkInvariants({ ...result, violation }, inspection.collector);
-  const checks = [
+  const checks = checker.accept([
     ...result.checks.map((check) => (check.name === invariants.name ? invariants : check)),
     ...checker.audits(),
-  ];
+  ]);
   if (areValid(checks)) return { ...result, checks };
   const untilUs = cluster.nowUs();
   const phases = result.phases.map((one) => (one.name === 'liveness' ? { ...one, untilUs } : one));

@@ -155,6 +155,8 @@ export interface RunState {
   readonly findings?: number;
   /** The first violation of each rule so far, in the order in which they were found. */
   readonly violations: readonly Required<BriefViolation>[];
+  /** The checks that have had an expected violation. */
+  readonly expectedChecks?: readonly string[];
   /** The result of the run so far, in which every check without a violation is `unknown`. */
   resultSoFar(): PhasesResult;
 }
@@ -174,6 +176,8 @@ export interface PhasesResult {
   readonly series: Series;
   /** The run's own checks, then those of the case. */
   readonly checks: readonly CheckResult[];
+  /** The entries of `expected-findings` that would accept their violations. */
+  readonly unexpected?: readonly string[];
   /** How often each kind of schema change has occurred. */
   readonly schemaChanges?: Readonly<Record<string, number>> | undefined;
   readonly tally: Tally;

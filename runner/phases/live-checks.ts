@@ -20,6 +20,7 @@ export class LiveChecks {
   violations: readonly Required<BriefViolation>[] = [];
   breaches: BreachesByOutcome = countByOutcome([]);
   findings = 0;
+  expectedChecks: readonly string[] = [];
   private polledEvents = 0;
   private polledUs = 0;
 
@@ -51,7 +52,9 @@ export class LiveChecks {
       this.violations = [...this.violations, { rule, cause: signature, atUs: firstAtUs }];
       inspection?.memory().pinLatest();
     }
-    for (const check of checker.soFar()) {
+    const checks = checker.soFar();
+    this.expectedChecks = checks.filter(({ expected }) => expected).map(({ name }) => name);
+    for (const check of checks) {
       if (check.verdict !== 'invalid') continue;
       for (const { rule, cause, atUs = nowUs } of [check, ...(check.alsoViolated ?? [])]) {
         if (rule !== undefined) this.add({ rule, cause, atUs });

@@ -9,7 +9,16 @@ import type { Uptime } from '../../checker/contract/contract-checker.ts';
 import { EXECUTION } from '../../checker/contract/execution.ts';
 import { comparisonIn } from '../../checker/contract/from-history.ts';
 import { type ContractSummary, RunContract } from '../../checker/contract/run-contract.ts';
+import {
+  acceptExpected,
+  entryOf,
+  excuseUndecided,
+  isListed,
+  violationsOf,
+  withExpected,
+} from '../../checker/expected-violations.ts';
 import type { Op } from '../../checker/history.ts';
+import { PROGRESS_CHECK } from '../../checker/progress.ts';
 import {
   type BreachesByOutcome,
   countByOutcome,
@@ -30,6 +39,8 @@ import { AT_REST_CHECK, ORDER_CHECK, REPLICA_CHECK } from '../../checker/truth/c
 import { ROWS_CHECK, RowsRead } from '../../checker/truth/rows-read.ts';
 import type { Inspection } from '../../cluster/surface.ts';
 import type { FaultRecord } from '../../nemesis/fault.ts';
+import { checkOf } from '../../rules/catalogue/index.ts';
+import { isOfTimestamps } from '../../rules/catalogue/timestamps.ts';
 import type { Collector } from '../../rules/collector.ts';
 import type { Violation } from '../../rules/violation.ts';
 import { withCircumstance } from './circumstance.ts';
@@ -140,8 +151,40 @@ export class RunChecker {
 
   /** The checks that can fail while the run goes on. A violation among them is final. */
   soFar(): CheckResult[] {
+    return this.accept(this.resultsSoFar());
+  }
+
+  /** The results without the violations that the configuration expects. */
+  accept(results: readonly CheckResult[]): CheckResult[] {
+    const { expectedFindings = [] } = this.input;
+    if (expectedFindings.length === 0) return [...results];
+    const findings = this.contract?.groups.findings() ?? [];
+    const accepted = results.map((result) => {
+      const own = findings
+        .filter(({ rule, isExpected }) => isExpected && checkOf(rule) === result.name)
+        .map(({ signature, observed }) => ({ signature, cause: observed }));
+      return withExpected(acceptExpected(result, expectedFindings), own);
+    });
+    return excuseUndecided(accepted, INVARIANT_CHECK.name);
+  }
+
+  /** The entries that `expected-findings` lacks to accept every violation of these results. */
+  unexpectedIn(results: readonly CheckResult[]): string[] {
+    const { expectedFindings = [] } = this.input;
+    const ofFindings = this.contract?.groups.expectedNext().slice(expectedFindings.length) ?? [];
+    const entries = results.flatMap((result) =>
+      violationsOf(result).map((violation) => entryOf({ name: result.name, ...violation })),
+    );
+    if (entries.length === 0) return [];
+    return [...ofFindings, ...new Set(entries.filter((entry) => !isListed(entry, ofFindings)))];
+  }
+
+  private resultsSoFar(): CheckResult[] {
     const { truth } = this;
-    const ofHistory = [...(this.history.soFar?.() ?? []), ...(this.timestamps?.conclude() ?? [])];
+    // The evidence of real servers completes such a signature, and may take minutes to collect.
+    const mayBeExpected = truth === undefined && this.input.expectedFindings?.some(isOfTimestamps);
+    const ofTimestamps = mayBeExpected ? [] : (this.timestamps?.conclude() ?? []);
+    const ofHistory = [...(this.history.soFar?.() ?? []), ...ofTimestamps];
     if (truth === undefined)
       return [
         ...this.serverChecks({ servers: 0 }),
@@ -203,7 +246,7 @@ export class RunChecker {
       ...this.schemaChecks(),
       ...this.causeChecks(),
       ...this.quotaChecks(),
-      ...this.history.conclude(),
+      ...excuseUndecided(this.accept(this.history.conclude()), PROGRESS_CHECK.name),
       ...(this.timestamps?.conclude() ?? []),
     ];
   }
@@ -255,9 +298,8 @@ export class RunChecker {
     const hidden = QUOTA_CHECKS.map((check) => notExercised(check, NEEDS_TRACKERS));
     const results = new Map((ofNodes ?? hidden).map((result) => [result.name, result]));
     for (const result of contract.results(this.input.cluster.contract?.sources())) {
-      const known = truth && results.get(result.name)?.verdict;
-      if (known === undefined || worst(known, result.verdict) !== known)
-        results.set(result.name, result);
+      const known = truth && results.get(result.name);
+      results.set(result.name, known ? worseOf(known, result) : result);
     }
     return [...results.values()];
   }
@@ -268,6 +310,14 @@ export class RunChecker {
     const { requiresQuota } = capabilitiesOf(this.input.case.name);
     return requiresQuota || memory.measured > 0 ? quota.results(memory) : [];
   }
+}
+
+/** The worse result keeps what the other has found, in case its own violations are expected. */
+function worseOf(a: CheckResult, b: CheckResult): CheckResult {
+  const [worse, other] = worst(a.verdict, b.verdict) === a.verdict ? [a, b] : [b, a];
+  if (worse.verdict !== 'invalid' || other.verdict === 'valid') return worse;
+  if (other.verdict === 'unknown') return { undecided: other.cause, ...worse };
+  return { ...worse, alsoViolated: [...(worse.alsoViolated ?? []), ...violationsOf(other)] };
 }
 
 export function checkInvariants(

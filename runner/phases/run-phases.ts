@@ -134,7 +134,12 @@ class Phases {
     };
 
     const audited = withShortfall(withFinalAudit(result, this.input, this.checker), this.earlyEnd);
-    return { ...audited, scene: inspection && composeScene(audited.checks, inspection) };
+    const unexpected = this.checker.unexpectedIn(audited.checks);
+    return {
+      ...audited,
+      unexpected,
+      scene: inspection && composeScene(audited.checks, inspection),
+    };
   }
 
   /** The result so far, without the checks. */
@@ -409,6 +414,7 @@ class Phases {
       breaches: this.live.breaches,
       findings: this.live.findings,
       violations: this.live.violations,
+      expectedChecks: this.live.expectedChecks,
       resultSoFar: this.resultSoFar,
     };
   }

@@ -1,6 +1,7 @@
 import type { Case } from '../../cases/index.ts';
 import { cancelsWithoutPanic } from '../../checker/quota/quota-evidence.ts';
 import { describeCoverage } from '../../reports/coverage.ts';
+import { expectedIn } from '../../reports/expected.ts';
 import type { Coverage } from '../../reports/model/coverage.ts';
 import type { Remarks } from '../../reports/model/run-report.ts';
 import type { PhasesResult } from '../phases/input-and-result.ts';
@@ -29,8 +30,15 @@ export function composeRemarks(run: FinishedRun): Remarks {
 }
 
 /** The cause of a valid run: the evidence that it produced. */
-export function evidenceOfValid(coverage: Coverage, { memory, faults }: Remarks): string {
-  return [describeCoverage(coverage) + (memory ? ` (${memory})` : ''), ...faults].join('; ');
+export function evidenceOfValid(
+  coverage: Coverage,
+  { memory, faults }: Remarks,
+  checks: PhasesResult['checks'],
+): string {
+  return [
+    describeCoverage(coverage, expectedIn(checks)) + (memory ? ` (${memory})` : ''),
+    ...faults,
+  ].join('; ');
 }
 
 /** How to exercise the quota, if the ledger ran on TiDB without the quota probe. */

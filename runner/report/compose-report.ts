@@ -20,6 +20,7 @@ import { isOpenEnded, withEnd } from '../settings/run-length.ts';
 import { formatScale } from '../settings/scalar.ts';
 import { defectName } from '../settings/seeded-defects.ts';
 import { targetOf } from '../settings/target.ts';
+import { isWavetankDefect } from '../simulation/own-defects.ts';
 import { EXIT, exitCodeOf } from '../store/exit-code.ts';
 import type { LogStore } from '../store/log-files.ts';
 import { composeApplicationSequence } from './compose-application-sequence.ts';
@@ -112,7 +113,7 @@ export async function composeReport(input: ReportInput): Promise<RunReport> {
   const culprit = result.memory && deciding && findCulprit(result.memory, deciding);
   const answers = culprit && comparedResults(suspects);
   const memory = result.memory && composeMemory(result.memory, input.logs, culprit, answers);
-  const requests = result.embedding?.eventsOf(deciding?.name ?? '') ?? [];
+  const requests = result.embedding?.eventsOf(deciding?.name ?? '', deciding?.variant) ?? [];
   const sequence =
     composeApplicationSequence(requests, result.faults) ??
     (deciding && sequenceOf(input, deciding, suspects, memory?.worst));
@@ -212,7 +213,7 @@ function summarize(input: ReportInput, headline: RunReport['headline']): RunSumm
     schema: 'wavetank.run/1',
     verdict,
     exitCode: result.crashed ? EXIT.crashed : exitCodeOf(verdict, result.checks),
-    cause: cause === '' ? evidenceOfValid(coverage, composeRemarks(input)) : cause,
+    cause: cause === '' ? evidenceOfValid(coverage, composeRemarks(input), result.checks) : cause,
     check,
     case: labelOfRun(options),
     profile: input.version,
@@ -222,6 +223,8 @@ function summarize(input: ReportInput, headline: RunReport['headline']): RunSumm
     seed: options.seed,
     ...(options.bugs.length === 0 ? {} : { seededDefects }),
     ...(headline && { headline }),
+    ...(isWavetankDefect(options, result.checks) && { isWavetankDefect: true }),
+    ...(result.unexpected?.length && { unexpected: result.unexpected }),
     hash: result.hash,
     simulatedSeconds: result.simulatedUs / SECOND_US,
     ...(result.endedEarly && { endedEarly: result.endedEarly }),
@@ -267,7 +270,8 @@ function contenders(input: ReportInput): readonly CheckResult[] {
 }
 
 function summaryOfCheck(check: CheckResult): SummaryCheck {
-  const { name, verdict, cause, examined, unit, skipped, rules, rule, variant } = check;
+  const { name, verdict, cause, examined, unit, skipped, rules, rule, variant, expected } = check;
+  const others = new Set(check.alsoViolated?.map((one) => one.rule).filter((id) => id !== rule));
   return {
     name,
     verdict,
@@ -279,7 +283,9 @@ function summaryOfCheck(check: CheckResult): SummaryCheck {
     ...(rules && { rules }),
     ...(rule && { rule }),
     ...(variant && { variant }),
-    ...(check.alsoViolated && { alsoViolated: check.alsoViolated.map((other) => other.rule) }),
+    ...(others.size > 0 && { alsoViolated: [...others] }),
+    ...(expected && { expected }),
+    ...(check.isCutShort && { isCutShort: true }),
   };
 }
 

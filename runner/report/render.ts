@@ -30,7 +30,9 @@ export function render(folder: RunFolder, given: RunReport): RunReport {
   if (issue !== undefined) folder.write(FILES.issue, issue);
   if (report.contract) writeFindings(folder.path, report.contract.findings, report.contract.origin);
   if (report.contract && !report.contract.origin.isSimulated)
-    writeExpectedFindings(folder.path, report.contract.expectedNext);
+    writeExpectedFindings(folder.path, [
+      ...new Set([...(report.contract.expectedNext ?? []), ...(summary.unexpected ?? [])]),
+    ]);
   const warnings = [
     ...tryWrite(folder, FILES.html, () => pageOf(folder, report, true)),
     ...tryWrite(folder, FILES.junit, () => renderJunit(withExistingPage(folder, report))),

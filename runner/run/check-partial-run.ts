@@ -2,6 +2,7 @@ import { runCheck } from '../../checker/check.ts';
 import { compose, type HistoryChecker } from '../../checker/checker.ts';
 import { comparisonIn, failureIn } from '../../checker/contract/from-history.ts';
 import { RunContract } from '../../checker/contract/run-contract.ts';
+import { acceptExpected } from '../../checker/expected-violations.ts';
 import type { Op } from '../../checker/history.ts';
 import { COMPLETE_CHECK } from '../../checker/run-checks.ts';
 import { TimestampChecker } from '../../checker/timestamps/of-run.ts';
@@ -138,7 +139,7 @@ async function checkHistory(
       ...quota.results().filter(({ verdict }) => verdict === 'invalid'),
       ...checker.conclude(),
       ...(timestamps?.conclude() ?? []),
-    ],
+    ].map((check) => acceptExpected(check, expectedFindings)),
   };
 }
 

@@ -104,7 +104,11 @@ async function keepingCluster(
     const result = await execute(input, folder, input);
     // An expected hang would still hold its locks and its memory.
     const hasHung = result.contract?.findings.some(({ kind }) => kind === 'hang');
-    hasPassed = compose(result.checks).verdict === 'valid' && !hasHung;
+    // Unlike the failure of one statement, another expected violation may have damaged the cluster.
+    const mayBeDamaged = result.checks.some(
+      ({ name, expected }) => expected && !name.startsWith('quota.'),
+    );
+    hasPassed = compose(result.checks).verdict === 'valid' && !hasHung && !mayBeDamaged;
     return earlierSeeds.length > 0 ? withServers(result, { earlierSeeds }) : result;
   } finally {
     await keeper.release(input.options.seed, hasPassed);

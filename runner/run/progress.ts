@@ -1,6 +1,7 @@
 import { count, counted } from '../../base/counted.ts';
 import { clock, clockMs, span } from '../../base/virtual-time.ts';
 import type { BriefViolation } from '../../checker/checker.ts';
+import { isOfMoney } from '../../reports/coverage.ts';
 import { printable } from '../../reports/text/printable.ts';
 import { oneLine } from '../../reports/text/terminal.ts';
 import { wrap } from '../../reports/text/wrap.ts';
@@ -143,13 +144,14 @@ function describeBriefly(state: RunState, rates: Rates): string[] {
   const { spilled, cancelled, panicked } = state.breaches;
   const { phase, nowUs, safety, tally, violations } = state;
   const hasLength = safety !== undefined && nowUs < safety.untilUs && !hasNoEnd(state);
+  const violated = [...violations.map(({ rule }) => rule), ...(state.expectedChecks ?? [])];
   const isVerified = tally.transfers > 0 && tally.verifications.ok > 0;
   const parts = [
     hasLength
       ? `${clock(nowUs - safety.fromUs)} of ${clock(safety.untilUs - safety.fromUs)}`
       : `${phase} ${clock(nowUs)}`,
     violations.length > 0 && '✗ invalid',
-    isVerified && !violations.some(({ rule }) => rule.startsWith('ledger.')) && 'money conserved',
+    isVerified && !violated.some(isOfMoney) && 'money conserved',
     panicked > 0 && counted(panicked, 'panic'),
     ...timeLeft(state, rates).map((time) => `done in ${time}`),
     `${count(ok + fail + info)} ops`,

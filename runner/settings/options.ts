@@ -111,7 +111,7 @@ export interface RunOptions extends NamedEvidence {
   readonly passwordFile?: string;
   /** Global variables of a local cluster, each as `name=on` or `name=off`. */
   readonly tidbSwitches?: readonly string[];
-  /** Signatures of findings on real servers that do not fail the run. */
+  /** Signatures of violations that do not fail the run. */
   readonly expectedFindings?: readonly string[];
   /** The nodes of a target; absent: those of the simulated cluster. */
   readonly topology?: Topology;
@@ -185,7 +185,7 @@ export function resolveOptions(
     profile,
     ...installed,
     bugs,
-    ...setAmong(['maxReplicas'], settings),
+    ...setAmong(['maxReplicas', 'expectedFindings'], settings),
     scaleDenominator: settings.scaleDenominator ?? PRESET_SCALES[preset],
     caseOverrides: setAmong(settingsOfCase(caseName), {
       ...loadOfScale(caseName, merged),

@@ -19,7 +19,6 @@ export const EVIDENCE_SETTINGS = ['logFiles', 'tmpStoragePaths', 'statusAddresse
 export const TARGET_SETTINGS = [
   'target',
   'passwordFile',
-  'expectedFindings',
   'tidbSwitches',
   ...EVIDENCE_SETTINGS,
 ] as const;

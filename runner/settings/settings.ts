@@ -5,7 +5,7 @@ import { TXN_STYLES } from '../../cases/styles/index.ts';
 import { TXN_MODES } from '../../cases/txn-mode.ts';
 import { TABLE_FEATURES } from '../../cases/workload-table.ts';
 import { FINDING_KINDS, KNOWN_DEFECTS } from '../../checker/contract/finding.ts';
-import { namesFinding } from '../../checker/contract/signature.ts';
+import { isSignature } from '../../checker/expected-violations.ts';
 import { NEMESIS_MODES } from '../../nemesis/plan.ts';
 import { ownAddress } from './address.ts';
 import { SWITCH_SETTING } from './dimensions.ts';
@@ -113,8 +113,8 @@ const NAMES: Scalar<string> = { ...someText('a name'), placeholder: '<a,b,…>' 
 /** The name of a finding's folder is accepted too. */
 const SIGNATURES: Scalar<string> = {
   ...NAMES,
-  expected: `a signature that begins with its kind (${FINDING_KINDS.join(', ')}), or ${KNOWN_DEFECTS}`,
-  parse: (text) => (namesFinding(text) || text === KNOWN_DEFECTS ? text : undefined),
+  expected: `a signature as a failed run prints it, which begins with its kind (${FINDING_KINDS.join(', ')}) or its rule, or ${KNOWN_DEFECTS}`,
+  parse: (text) => (isSignature(text) || text === KNOWN_DEFECTS ? text : undefined),
 };
 
 /** Key in the file, kind of value, help. The order is that of the help text. */
@@ -268,7 +268,7 @@ export const SETTINGS = {
   expectedFindings: {
     ...many(
       'expected-findings',
-      `findings on real servers that are shown, but do not fail a run: signatures, or ${KNOWN_DEFECTS}`,
+      `failures that are shown, but do not fail a run: the signatures that a result prints, or ${KNOWN_DEFECTS}`,
     ),
     scalar: SIGNATURES,
   },

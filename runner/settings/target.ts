@@ -50,7 +50,7 @@ const SIMULATION: RunTarget = {
   isSimulated: true,
   topology: 'flags',
   faults: 'internal',
-  refusedSettings: [...EVIDENCE_SETTINGS, 'expectedFindings', 'tidbSwitches'],
+  refusedSettings: [...EVIDENCE_SETTINGS, 'tidbSwitches'],
   isDisposable: true,
   ledgerPreset: 'oom',
 };

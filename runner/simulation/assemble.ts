@@ -17,6 +17,7 @@ import { systemVariables } from '../settings/options.ts';
 import { parseDefect } from '../settings/seeded-defects.ts';
 import { targetOf } from '../settings/target.ts';
 import { IMPORTED_ACCOUNTS, importAccounts } from './import-accounts.ts';
+import { expectedInSimulation } from './own-defects.ts';
 import { SimulatedAccess } from './simulated-access.ts';
 import { observedSource, tidbNames } from './simulated-connection.ts';
 import { simulated } from './simulated-world.ts';
@@ -88,6 +89,7 @@ export function assemble(
     runTimeUs,
     stopAtUs: options.stopAtUs,
     ...panicPolicyOf(options),
+    expectedFindings: expectedInSimulation(options),
     random,
     observer,
   };

@@ -15,9 +15,13 @@ const KNOWN = { ...HANG, knownDefect: { description: 'It hangs.' } };
 
 function rowsOf(findings: readonly BriefFinding[], ...violated: string[]): string {
   const checks = violated.map((name) => ({ name, verdict: 'invalid', cause: '' }) as const);
+  const expected = findings
+    .filter(({ isExpected }) => isExpected)
+    .map(({ signature }) => ({ signature, cause: '' }));
+  const passed = { name: 'quota.ends', verdict: 'valid', cause: '', expected } as const;
   const seed = sampleResult('1', {
     outcome: checks.length > 0 ? 'invalid' : 'valid',
-    ...expectedOfRun({ findings, checks }),
+    ...expectedOfRun({ findings, checks: [...checks, passed] }),
   });
   return expectedRows(expectedOfSoak([seed])).join();
 }

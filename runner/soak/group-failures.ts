@@ -1,11 +1,11 @@
 import { groupBy } from '../../base/group-by.ts';
+import { isOfFinding } from '../../checker/violation-signature.ts';
 import { defectsOf } from '../../reports/causes.ts';
 import { mechanismOf } from '../../rules/mechanisms.ts';
 import { relatedNames } from '../store/stored-signature.ts';
 import { failuresOfSeed, type SeedFailure } from './failures-of-seed.ts';
 import type { SeedResult } from './results-log.ts';
 import { OUTCOMES } from './soak-outcome.ts';
-import { isOfFinding } from './soak-signature.ts';
 
 export type SeedsOfFailure = readonly [SeedFailure, ...SeedFailure[]];
 

@@ -114,6 +114,7 @@ function indexSoak(out: string, soak: SoakFolder): IndexedSoak {
     failures: report?.failures.map((failure) => indexFailure(out, soak, report, failure)) ?? [],
     notSeen: (report?.notSeen ?? []).map((one) => ({
       signature: one.signature,
+      ...(one.also && { also: one.also }),
       text: describeNotSeen(one),
     })),
     rows: report === undefined ? [] : rowsOfSoak(report),

@@ -2,7 +2,7 @@ import { existsSync, readFileSync, truncateSync } from 'node:fs';
 import { UsageError } from '../../base/usage-error.ts';
 import type { VerdictKind } from '../../checker/checker.ts';
 import type { Coverage } from '../../reports/model/coverage.ts';
-import type { Headline } from '../../reports/model/run-summary.ts';
+import type { FailureAdvice, Headline } from '../../reports/model/run-summary.ts';
 import { AppendFile } from '../store/append-file.ts';
 import { StoreError } from '../store/store-error.ts';
 import { upgradedSeed } from '../store/upgrade/soak.ts';
@@ -22,7 +22,7 @@ export interface Reach {
 /**
  * The result of one seed: a line of the results log. Times are wall time unless named otherwise.
  */
-export interface SeedResult {
+export interface SeedResult extends FailureAdvice {
   /** The seed as a decimal string. */
   readonly seed: string;
   /** How the run ended, such as `valid`, `invalid` or `hung`. */
@@ -41,8 +41,10 @@ export interface SeedResult {
   readonly also?: readonly string[];
   /** Its failures that are independent of that one; absent if none. */
   readonly further?: readonly FurtherFailure[];
-  /** Signatures of its findings that the configuration expects; absent if there are none. */
+  /** Signatures of its violations that the configuration expects; absent if there are none. */
   readonly expected?: readonly string[];
+  /** Present if one of those left checks undecided. */
+  readonly isCutShort?: true;
   /** Present if it failed only for known defects of TiDB. */
   readonly hasOnlyKnownDefects?: true;
   /** Present if the soak cut the run short. A resumed soak runs such a seed again if it passed. */

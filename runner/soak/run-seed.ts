@@ -19,7 +19,7 @@ import {
 } from '../worker/run-in-worker.ts';
 import { WorkerPool } from '../worker/worker-pool.ts';
 import type { TaskLimits, WorkerProgram } from '../worker/worker-process.ts';
-import { expectedOfRun } from './expected-findings.ts';
+import { adviceOf, expectedOfRun } from './expected-findings.ts';
 import { optionsOfSeed } from './generate-run.ts';
 import type { Reach, SeedResult } from './results-log.ts';
 import { coverageOfRun } from './soak-coverage.ts';
@@ -146,6 +146,7 @@ function result(
     runDir,
     ...(summary?.profile && { target: targetName(summary) }),
     ...(summary && expectedOfRun(summary)),
+    ...(summary && adviceOf([summary])),
     ...(summary && dimensionsOfRun(summary)),
     ...(summary?.servers?.earlierSeeds && { earlierSeeds: summary.servers.earlierSeeds }),
     hash: summary?.hash ?? '',

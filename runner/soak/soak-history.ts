@@ -1,7 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
+import { entryOfSignature, isListed } from '../../checker/expected-violations.ts';
+import { lacksEvidence } from '../../checker/timestamps/variant.ts';
 import { countNovelties, NEW } from '../../reports/novelty.ts';
 import { oneLine, shortened } from '../../reports/text/terminal.ts';
+import { NONE } from '../settings/options.ts';
 import { relatedNames } from '../store/stored-signature.ts';
 import { SOAK_FILES, SoakFolder, type SoakRecord } from './soak-folder.ts';
 import type { FailureGroup, SoakReport } from './soak-report.ts';
@@ -46,8 +49,13 @@ export function historyBefore(out: string, { path, record }: SoakFolder): SoakHi
     .flatMap(summarised)
     .filter(([{ record: other }]) => other.startedAt < record.startedAt)
     .filter(([{ record: other }]) => other.shard === undefined || other.seeds !== record.seeds);
+  const { bugs = [] } = record.plan.swarm.pins;
+  // A seeded defect explains no failure of a soak that lacks it.
+  const relevant = earlier.filter(([{ record: other }]) =>
+    (other.plan.swarm.pins.bugs ?? []).every((bug) => bug === NONE || bugs.includes(bug)),
+  );
   const firstSeen = new Map<string, KnownSince>();
-  for (const [folder, { failures }] of earlier) {
+  for (const [folder, { failures }] of relevant) {
     for (const failure of failures) {
       const since = failure.knownSince ?? sinceOf(folder);
       for (const signature of signaturesIn(failure)) {
@@ -57,7 +65,7 @@ export function historyBefore(out: string, { path, record }: SoakFolder): SoakHi
       }
     }
   }
-  const recent = earlier
+  const recent = relevant
     .filter(([other]) => isComparable(other.record, record))
     .sort(([a], [b]) => Date.parse(b.record.startedAt) - Date.parse(a.record.startedAt))
     .flatMap(([folder, report]) => earlierFailures(report, sinceOf(folder)));
@@ -87,15 +95,20 @@ function earlierFailures(report: SoakReport, lastSeen: KnownSince): EarlierFailu
 
 /** Each recent failure that a soak did not have, once. */
 function notSeenIn(
-  { failures, bound }: SoakReport,
+  { failures, bound, expected = {} }: SoakReport,
   recent: readonly EarlierFailure[],
 ): EarlierFailure[] {
   if (bound.judged === 0) return [];
-  const listed = new Set(failures.flatMap(signaturesIn).flatMap(namesOf));
+  const seen = failures.flatMap(signaturesIn).flatMap(namesOf);
+  // An earlier release may have stored the same failure without its variant.
+  const listed = new Set([...seen, ...seen.map((signature) => signature.replace(/: .*/s, ''))]);
   return recent.filter((failure) => {
-    const isListed = signaturesIn(failure).some((signature) => listed.has(signature));
+    const isSeen = signaturesIn(failure).some(
+      (signature) =>
+        listed.has(signature) || isListed(entryOfSignature(signature), Object.keys(expected)),
+    );
     for (const signature of signaturesIn(failure)) listed.add(signature);
-    return !isListed;
+    return !isSeen;
   });
 }
 
@@ -120,6 +133,7 @@ export function withHistory(
 ): SoakReport {
   const sinceOfSignature = (signature: string): KnownSince | undefined =>
     namesOf(signature)
+      .filter((one) => !lacksEvidence(one))
       .map((one) => firstSeen.get(one))
       .find(Boolean);
   const failures = report.failures.map((failure) => {

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { count, counted } from '../../base/counted.ts';
 import type { VerdictKind } from '../../checker/checker.ts';
-import type { Headline } from '../../reports/model/run-summary.ts';
+import type { FailureAdvice, Headline } from '../../reports/model/run-summary.ts';
 import type { ShrinkReport } from '../../reports/model/shrink-report.ts';
 import { joined } from '../../reports/text/terminal.ts';
 import { labelOf } from '../settings/case-name.ts';
@@ -13,7 +13,7 @@ import { quoted } from '../settings/replay-command.ts';
 import { EXIT } from '../store/exit-code.ts';
 import { FILES } from '../store/run-folder.ts';
 import { readShrinkReport, shrunkPaths } from '../store/shrunk-files.ts';
-import { expectedOfSoak } from './expected-findings.ts';
+import { adviceOf, expectedOfSoak } from './expected-findings.ts';
 import { groupFailures, type KnownSignatures, type SeedsOfFailure } from './group-failures.ts';
 import type { Reach, SeedResult } from './results-log.ts';
 import type { SoakEnd, SoakEnding } from './soak.ts';
@@ -75,8 +75,10 @@ export interface SoakReport {
   readonly speedMedian: number;
   /** Distinct failures: new ones first, then the worst, then the most frequent. */
   readonly failures: readonly FailureGroup[];
-  /** Number of seeds with each finding that the configuration expects; absent if none had one. */
+  /** Number of seeds with each signature that the configuration expects; absent if none had one. */
   readonly expected?: Readonly<Record<string, number>>;
+  /** Number of seeds in which one of those left checks undecided; absent if none. */
+  readonly cutShort?: number;
   /** Present if it failed only for known defects of TiDB. */
   readonly hasOnlyKnownDefects?: true;
   /** Earlier soaks of the store with which the failures were compared. */
@@ -124,7 +126,7 @@ export interface Searched extends Omit<Reach, 'case'> {
 }
 
 /** Seeds that appear to have failed for the same reason. */
-export interface FailureGroup {
+export interface FailureGroup extends FailureAdvice {
   /** The violated rule and its variant; without one, the check and its cause without numbers. */
   readonly signature: string;
   /** Seeded defects enabled with `--bug`; absent if there are none. */
@@ -363,6 +365,7 @@ function failureGroup(
     check,
     cause,
     ...(headline && { headline }),
+    ...adviceOf(group),
     command: withPlanIn(join(path, runDir), command),
     runDir,
     ...(earlierSeeds && { earlierSeeds }),

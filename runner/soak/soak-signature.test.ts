@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { signatureOfText } from './soak-signature.ts';
+import { signatureOfText } from '../../checker/violation-signature.ts';
 
 /** Pairs of causes that two seeds might give for the same defect. */
 const SAME: readonly (readonly [string, string])[] = [

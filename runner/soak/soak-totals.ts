@@ -1,6 +1,6 @@
 import { count, counted } from '../../base/counted.ts';
 import { span } from '../../base/virtual-time.ts';
-import { describeCoverage } from '../../reports/coverage.ts';
+import { describeCoverage, isOfMoney } from '../../reports/coverage.ts';
 import {
   countRows,
   describeUnexercised,
@@ -57,14 +57,14 @@ function outgrownIn({ coverage }: SoakReport): string {
 }
 
 /** Coverage of the seeds that passed; empty if none recorded it. */
-function shownBy({ coverage, seeds: { done, outcomes } }: SoakReport): string {
+function shownBy({ coverage, expected = {}, seeds: { done, outcomes } }: SoakReport): string {
   if (coverage === undefined || coverage.passedSeeds === 0) return '';
   const { passedSeeds, totals } = coverage;
   let scope = '';
   if (passedSeeds < outcomes.valid) {
     scope = `partial, ${count(passedSeeds)} of ${count(outcomes.valid)} valid seeds recorded it: `;
   } else if (passedSeeds < done) scope = `in the ${counted(passedSeeds, 'valid seed')}: `;
-  return scope + describeCoverage(totals);
+  return scope + describeCoverage(totals, Object.keys(expected));
 }
 
 /** The rows of the result. They add up the seeds that passed, and say so if those are not all. */
@@ -80,16 +80,20 @@ function neverRanRows({ dimensions = {}, leftOut }: SoakReport): ResultRow[] {
   return rows;
 }
 
-function totalRows({ coverage, target, seeds }: SoakReport): ResultRow[] {
+function totalRows({ coverage, target, seeds, expected = {} }: SoakReport): ResultRow[] {
   if (coverage === undefined || coverage.passedSeeds === 0) return [];
   const { passedSeeds, totals, notExercised, ledger } = coverage;
+  const money = Object.keys(expected).some(isOfMoney) ? 'violated as expected' : undefined;
   const scope: ResultRow = [
     'counted',
     `only the ${counted(passedSeeds, 'valid seed')} of ${count(seeds.done)}`,
   ];
   return [
     ...(passedSeeds < seeds.done ? [scope] : []),
-    ...countRows(totals, { isSimulated: target.startsWith(SIMULATED_TIDB) }),
+    ...countRows(totals, {
+      money,
+      isSimulated: target.startsWith(SIMULATED_TIDB) && Object.keys(expected).length === 0,
+    }),
     notCheckedRow([
       describeUnexercised(notExercised),
       ledger?.outgrewQuota === 0 && VERIFICATION_BREACH,

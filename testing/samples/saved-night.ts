@@ -15,10 +15,15 @@ export function saveNight(
   out: string,
   day: number,
   results: readonly SeedResult[],
-  differs: { readonly case?: 'all'; readonly shard?: Shard; readonly maxUnknown?: number } = {},
+  differs: {
+    readonly case?: 'all';
+    readonly shard?: Shard;
+    readonly maxUnknown?: number;
+    readonly bugs?: readonly string[];
+  } = {},
 ): SoakReport {
-  const { case: name = 'ledger', shard, maxUnknown = 0 } = differs;
-  const swarm = { pins: {}, nemeses: [], runTime: SHORT_RUNS };
+  const { case: name = 'ledger', shard, maxUnknown = 0, bugs } = differs;
+  const swarm = { pins: { ...(bugs && { bugs }) }, nemeses: [], runTime: SHORT_RUNS };
   const plan = { case: name, swarm, checkDeterminism: false };
   const path = join(out, 'soak', `${name}-${day}`);
   const { record } = SoakFolder.create(out, path, plan, '1..12', shard);

@@ -2,6 +2,7 @@ import type { JSX } from 'preact';
 import type { RuleCounts } from '../../../rules/collector.ts';
 import { checkCounts, examinedBy } from '../../check-counts.ts';
 import { type CheckRow, checkGroups } from '../../check-groups.ts';
+import { describeExpected } from '../../expected.ts';
 import { describeCounts } from '../../rule-counts.ts';
 import { asSentence, short } from '../../wording.ts';
 import { Badge } from '../parts/badge.tsx';
@@ -56,7 +57,7 @@ export function Checks(run: Run): JSX.Element {
 function checkRow({ check, result, remark, sameAs }: CheckRow, { report, view }: Run): JSX.Element {
   const { name, verdict, atUs } = check;
   const badge =
-    result === 'not exercised' ? (
+    result === 'not exercised' || result === 'expected' ? (
       <span class="badge soft">– {result}</span>
     ) : (
       <Badge verdict={result === 'pending' ? 'running' : verdict} label={result} />
@@ -74,6 +75,7 @@ function checkRow({ check, result, remark, sameAs }: CheckRow, { report, view }:
           {short(remark)}
           {sameAs !== undefined && <span class="soft">same remark as {sameAs}</span>}
         </div>
+        {check.expected && <div>{describeExpected(check)}</div>}
         {check.rules && <Parts rules={check.rules} />}
       </td>
       <td class="num tight">{examinedBy(check) || <span class="soft">not recorded</span>}</td>

@@ -10,6 +10,7 @@ import { targetName } from '../../target-name.ts';
 import { faultsAround } from '../../text/plan-outcome.ts';
 import { formatRunSize } from '../../text/shrink-text.ts';
 import { short, violatedOrNot } from '../../wording.ts';
+import { Advice } from '../parts/advice.tsx';
 import { Banner } from '../parts/banner.tsx';
 import { CopyButton } from '../parts/copy-button.tsx';
 import { CopyableCommand } from '../parts/copyable-command.tsx';
@@ -76,6 +77,7 @@ export function Verdict({ report, view, shrunk }: Run): JSX.Element {
           </p>
         )}
         {defects.length > 0 && <p class="seeded">This run has a seeded defect: {defects}</p>}
+        <Advice {...summary} subject="the run" />
         {isFinding && <Repeat report={report} />}
       </Banner>
     </section>

@@ -39,10 +39,17 @@ async function check(
   stored: string,
   read: number,
   hasEmbeddedStore = false,
+  reread = 1,
 ): Promise<CheckResult> {
   const checker = new TimestampChecker(keysOf(MONOTONIC, TRANSACTION_DEFAULTS) as CaseKeys);
   const [journal, regions] = [new TransactionJournal(() => 0), new RegionJournal()];
-  const rows = { columns: ['val'], rows: [[1]], affectedRows: 0, lastInsertId: 0, warnings: 0 };
+  const rows = {
+    columns: ['val'],
+    rows: [[reread]],
+    affectedRows: 0,
+    lastInsertId: 0,
+    warnings: 0,
+  };
   const tidb = {
     database: 'test',
     hasEmbeddedStore,
@@ -110,4 +117,13 @@ test('a broken status port leaves a gap in the evidence, and the verdict as it i
   const { verdict, evidence } = await check('ok', 'no JSON', 0);
   expect(verdict).toBe('invalid');
   expect(evidence?.servers?.gaps).toEqual([expect.stringMatching(/^versions and locks: /)]);
+});
+
+test.each([
+  ['wrong read', 1],
+  ['wrong data', 0],
+])('the signature says "%s" if a stale read of 0 is repeated as %i', async (origin, reread) => {
+  const { variant, cause } = await check('ok', PUT, 0, false, reread);
+  expect(variant).toBe(`${origin}: missed write in snapshot read`);
+  expect(cause).toContain(origin);
 });

@@ -3,10 +3,13 @@
  *
  * `timestamped-session.ts` asks TiDB for the timestamps of each transaction, and keeps its
  * statements. This file connects the checker to the stores: `stored-outcomes.ts` settles commits,
- * and `collect-evidence.ts` documents the first violation at once, before GC removes its versions.
+ * and `collect-evidence.ts` documents each kind of violation before GC removes its versions.
  */
+
+import { cached } from '../../../../base/cached.ts';
 import { SECOND_US } from '../../../../base/time-units.ts';
 import type { TimestampChecker } from '../../../../checker/timestamps/of-run.ts';
+import type { FoundAnomaly } from '../../../../checker/timestamps/replay.ts';
 import type { SessionSource } from '../../../../cluster/shared/session.ts';
 import { withTimeout } from '../../connect/timeout.ts';
 import type { RealWorld } from '../../real-world.ts';
@@ -20,6 +23,13 @@ import type { TransactionJournal } from './transaction-journal.ts';
 const COLLECTIONS = { most: 8, pauseUs: 20 * SECOND_US };
 const LAST_LOOKUPS = 64;
 const QUERY_MS = 10_000;
+
+/** The attempts to collect the evidence of one violation. */
+interface Attempts {
+  count: number;
+  nextUs: number;
+  fewestGaps: number;
+}
 
 export function watchTimestamps(
   world: RealWorld,
@@ -43,9 +53,7 @@ export function watchTimestamps(
 export class TimestampWatch {
   private readonly mvcc: MvccPort;
   private readonly outcomes: StoredOutcomes | undefined;
-  private collections = 0;
-  private nextCollectionUs = 0;
-  private fewestGaps = Number.POSITIVE_INFINITY;
+  private readonly attempts = new Map<FoundAnomaly, Attempts>();
 
   constructor(
     private readonly checker: TimestampChecker,
@@ -64,35 +72,44 @@ export class TimestampWatch {
 
   async poll(): Promise<void> {
     const nowUs = this.journal.nowUs();
-    if (nowUs >= this.nextCollectionUs && this.collections < COLLECTIONS.most) await this.collect();
+    await this.collectIf(({ count, nextUs }) => nowUs >= nextUs && count < COLLECTIONS.most);
     await this.outcomes?.lookUp(nowUs);
   }
 
   /** After the final reads, which have resolved the remaining locks. */
   async finish(): Promise<void> {
     await this.outcomes?.lookUp(Number.POSITIVE_INFINITY, LAST_LOOKUPS);
-    await this.collect();
+    await this.collectIf(() => true);
   }
 
-  private async collect(): Promise<void> {
+  private async collectIf(isDue: (attempts: Attempts) => boolean): Promise<void> {
+    const collections = [...this.checker.replay.found.values()].map(async (found) => {
+      const attempts = cached(this.attempts, found, () => ({
+        count: 0,
+        nextUs: 0,
+        fewestGaps: Number.POSITIVE_INFINITY,
+      }));
+      if (attempts.fewestGaps > 0 && isDue(attempts)) await this.collect(found, attempts);
+    });
+    await Promise.all(collections);
+  }
+
+  private async collect(found: FoundAnomaly, attempts: Attempts): Promise<void> {
     const { checker, journal, mvcc, tidb } = this;
-    const [found] = checker.replay.found.values();
-    if (found === undefined || this.fewestGaps === 0) return;
-    this.collections++;
-    this.nextCollectionUs = journal.nowUs() + COLLECTIONS.pauseUs;
-    checker.servers ??= {
+    attempts.count++;
+    attempts.nextUs = journal.nowUs() + COLLECTIONS.pauseUs;
+    const { transactions } = cached(checker.servers, found, () => ({
       transactions: transactionsOf(found.first, journal),
       keys: [],
       regionChanges: [],
       gaps: ['versions and locks: the servers had not responded yet'],
-    };
-    const { transactions } = checker.servers;
+    }));
     const stored = await askServers(found.first, transactions, { keys: checker.keys, mvcc, tidb });
-    if (stored.gaps.length >= this.fewestGaps) return;
-    this.fewestGaps = stored.gaps.length;
+    if (stored.gaps.length >= attempts.fewestGaps) return;
+    attempts.fewestGaps = stored.gaps.length;
     const regions = [...new Set(stored.keys.map(({ region }) => region))];
     const regionChanges = regions.flatMap((id) => this.regions?.around(id, found.at) ?? []);
-    checker.servers = { transactions, regionChanges, ...stored };
+    checker.servers.set(found, { transactions, regionChanges, ...stored });
   }
 }
 

@@ -1,0 +1,127 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { execa } from 'execa';
+import { beforeEach, expect, test } from 'vitest';
+import { WAVETANK_DEFECT } from '../reports/expected.ts';
+import { renderHtml } from '../reports/html.ts';
+import { renderText } from '../reports/text/text.ts';
+import { resolveOptions } from '../runner/settings/options.ts';
+import { adviceOf } from '../runner/soak/expected-findings.ts';
+import { reportInMemory } from '../testing/failure-in-memory.ts';
+import { PROGRAM } from '../testing/program.ts';
+import { SAMPLE_RESULTS } from '../testing/samples/sample-soak.ts';
+import { saveNight } from '../testing/samples/saved-night.ts';
+import { shareBrowser } from '../testing/shared-browser.ts';
+import { temporaryFolder } from '../testing/temporary-folder.ts';
+import { renderSoakText } from './soak/soak-text.ts';
+
+const withPage = shareBrowser();
+
+let cwd = '';
+beforeEach(() => {
+  cwd = temporaryFolder();
+});
+
+async function wavetank(command: string, ...flags: string[]) {
+  const words = [PROGRAM, ...command.split(' '), '--nemesis=none', ...flags];
+  const { exitCode, all } = await execa(process.execPath, words, { cwd, all: true, reject: false });
+  const page = resolve(cwd, [...all.matchAll(/^report: (.*)/gm)].at(-1)?.[1] ?? '');
+  const read = (name: string): string => readFileSync(join(page, '..', name), 'utf8');
+  return { exitCode, text: all, lines: all.match(/^ {2}- ".*/gm) ?? [], page, read };
+}
+
+function configure(lines: readonly string[], file = 'harness.config.yaml'): void {
+  writeFileSync(join(cwd, file), ['expected-findings:', ...lines].join('\n'));
+}
+
+async function expectOnPage(path: string, text: string): Promise<void> {
+  await withPage(async (page) => {
+    await page.goto(pathToFileURL(path).href);
+    expect(await page.locator('main').textContent()).toContain(text);
+  });
+}
+
+const UNLOCKED = 'bank --run-time=3s --read-lock=none --txn-mode=pessimistic --concurrency=8';
+const WRONG_TOTAL = 'bank.balances: wrong-total';
+
+test.each([
+  [`run ${UNLOCKED} --seed=1`, 'run.json'],
+  [`soak ${UNLOCKED} --accounts=4 --seeds=1 --no-shrink`, 'summary.json'],
+])('the printed line accepts the failure of %s, which stays visible', async (command, json) => {
+  const failed = await wavetank(command);
+  expect(failed).toMatchObject({ exitCode: 1, lines: [`  - "${WRONG_TOTAL}"`] });
+  await expectOnPage(failed.page, `- "${WRONG_TOTAL}"`);
+  expect((await wavetank(command, `--expected-findings=${WRONG_TOTAL}`)).exitCode).toBe(0);
+  configure(failed.lines, 'other.yaml');
+  expect((await wavetank(command, '--config=other.yaml')).exitCode).toBe(0);
+
+  configure(failed.lines);
+  const { exitCode, text, read, page } = await wavetank(command);
+  expect(exitCode).toBe(0);
+  expect(text).toContain(`expected     ${WRONG_TOTAL}`);
+  expect(text).not.toMatch(/✗|--config/);
+  expect(read(json)).toMatch(/"expected":[^}]*wrong-total/);
+  expect(read('junit.xml')).toMatch(/<skipped message="expected.*wrong-total/);
+  await expectOnPage(page, `expected${WRONG_TOTAL}`);
+});
+
+test('an expected invariant leaves a valid run that says what is undecided', async () => {
+  const command = 'run ledger --preset=hot --run-time=4s --seed=1 --bug=txn.staleForUpdateTs';
+  configure((await wavetank(command)).lines);
+  const { exitCode, text } = await wavetank(command);
+  expect(exitCode).toBe(0);
+  expect(text).toContain('An expected violation of an invariant ended the run early.');
+  expect(text).toMatch(/left \d+ checks undecided/);
+  expect(text).toMatch(/^money +not decided/m);
+});
+
+test('one defect of memory control is one cause, and each signature needs its line', async () => {
+  const command =
+    'soak memory --run-time=3s --seeds=1 --no-shrink --tidb-version=v8.5.0 --bug=mem.cancelUntyped';
+  const failed = await wavetank(command);
+  expect(failed.text).toContain('(1 distinct cause)');
+  expect(failed.text).not.toContain(WAVETANK_DEFECT);
+  const panic = '  - "session panic: untyped cancellation"';
+  expect(failed.lines).toContain(panic);
+  expect(failed.lines).toContain('  - "quota.clean-cancel: 1105"');
+  configure([panic]);
+  expect(await wavetank(command)).toMatchObject({
+    exitCode: 1,
+    lines: failed.lines.filter((line) => line !== panic),
+  });
+  configure(failed.lines);
+  expect((await wavetank(command)).exitCode).toBe(0);
+});
+
+const HEALTHY = resolveOptions(
+  'ledger',
+  { preset: 'hot', runTimeUs: 1e6, accounts: 4, concurrency: 2, quotaProbe: 'off', nemeses: [] },
+  () => '1',
+);
+
+test('money is not called conserved after an expected violation of the ledger', async () => {
+  const expected = [{ signature: 'ledger.total-zero', cause: 'summed to 1' }];
+  const report = await reportInMemory(HEALTHY, (check) =>
+    check.name === 'ledger.total-zero' ? { ...check, expected } : check,
+  );
+  const text = renderText(report, { colour: false, verbose: true });
+  expect(text).toContain('ledger.total-zero violated as expected');
+  expect(text).not.toContain('conserved');
+});
+
+test('a run and a soak say that a failure without a defect is one of Wavetank', async () => {
+  const run = await reportInMemory(HEALTHY, (check) =>
+    check.name === 'errors.explained' ? { ...check, verdict: 'invalid', cause: '9005' } : check,
+  );
+  const seeds = SAMPLE_RESULTS.map((one) =>
+    one.seed === '10' ? { ...one, ...adviceOf([run.summary]) } : one,
+  );
+  const soak = saveNight(cwd, 20, seeds);
+  expect([run.summary.exitCode, soak.exitCode]).toEqual([1, 1]);
+  expect(renderText(run, { colour: false })).toContain(WAVETANK_DEFECT);
+  expect(renderSoakText(soak, { colour: false })).toContain(`seed 10: ${WAVETANK_DEFECT}`);
+  writeFileSync(join(cwd, 'run.html'), renderHtml(run));
+  await expectOnPage(join(cwd, 'run.html'), WAVETANK_DEFECT);
+  await expectOnPage(soak.page ?? '', WAVETANK_DEFECT);
+});

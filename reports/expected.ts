@@ -1,0 +1,28 @@
+/** The wording of expected violations, and of the way to accept one. Runs and soaks share it. */
+import type { ReportedCheck } from './model/run-report.ts';
+import { oneLine } from './text/terminal.ts';
+
+export const WAVETANK_DEFECT =
+  'This is a defect of Wavetank, not of TiDB: a built-in case failed on the simulation without a seeded or modelled defect.';
+
+export const TO_ACCEPT = 'To accept it, add to expected-findings in the configuration';
+
+/** Items of a YAML list. They must not be wrapped. */
+export function entryLines(entries: readonly string[]): string[] {
+  return entries.map((entry) => `  - ${oneLine(JSON.stringify(entry))}`);
+}
+
+export function acceptLines(entries: readonly string[] = []): string[] {
+  return entries.length === 0 ? [] : [`${TO_ACCEPT}:`, ...entryLines(entries)];
+}
+
+/** The signatures of the expected violations of a run. */
+export function expectedIn(checks: readonly Pick<ReportedCheck, 'expected'>[]): string[] {
+  const all = checks.flatMap(({ expected = [] }) => expected);
+  return [...new Set(all.map(({ signature }) => signature))];
+}
+
+/** Empty if the check had no expected violation. */
+export function describeExpected({ expected = [] }: ReportedCheck): string {
+  return expected.map(({ signature, cause }) => `expected "${signature}": ${cause}`).join('; ');
+}
