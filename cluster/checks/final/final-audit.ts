@@ -74,6 +74,8 @@ export class FinalAudit implements Probing {
   }
 
   run(): void {
+    // The violations so far are expected, and must not hide those that the probes find.
+    this.log.hasViolation = false;
     // The cluster's own GC must not overtake the transactions of the probes.
     this.cluster.tidb.gc.report(this.client.process.node, 0, Number.POSITIVE_INFINITY);
     this.complete([sessionProbe(this), followerProbe(this), ...this.writeProbes()]);

@@ -34,8 +34,8 @@ export class AuditLog {
 
   /** A wrong state stays until the next audit, so a rule is reported only once. */
   report(rule: AuditRuleId, message: Message, facts: Facts): void {
-    this.hasViolation = true;
     if (this.collector.timesViolated(rule) > 0) return;
+    this.hasViolation = true;
     this.collector.report(rule, this.nowUs(), () => violationFrom(message, facts));
   }
 
@@ -59,6 +59,8 @@ export class AuditLog {
   }
 
   overdue({ rule, boundUs, message, facts }: Transient, lastedUs: number): void {
+    // Even if it has been reported, it must end the wait of the final audit.
+    this.hasViolation = true;
     const observed = say`${message} for ${duration(lastedUs)}`;
     this.report(rule, say`${observed}, although no fault was active`, {
       kind: 'symptom',
