@@ -179,14 +179,16 @@ test('a search for memory defects that version 0.4.0 saved runs its statements a
   });
 });
 
-describe('a store written by version 0.5.0', () => {
-  const STORE = fileURLToPath(new URL('../testing/seventh-trace/', import.meta.url));
+describe.each([
+  ['0.5.0', 7, 'seventh', 'kept/ledger/20270101T055948Z-1', 'kept/soak/20270101T060023Z', 12],
+  ['0.6.0', 8, 'eighth', 'kept/ledger/20270101T204255Z-1', 'kept/soak/night', 3],
+])('a store written by version %s', (_, recorded, ordinal, run, soak, seeds) => {
+  const STORE = fileURLToPath(new URL(`../testing/${ordinal}-trace/`, import.meta.url));
 
   test('replays the session panic of its ledger', async () => {
-    const run = 'kept/ledger/20270101T055948Z-1';
     const { stdout } = await wavetankIn(STORE, 'replay', run, '--json');
     expect(JSON.parse(stdout).otherVersion).toMatchObject({
-      recorded: 7,
+      recorded,
       outcome: expect.stringContaining('quota.no-panic fails again'),
     });
   });
@@ -194,10 +196,9 @@ describe('a store written by version 0.5.0', () => {
   test('resumes its soak, and keeps the results of the first two seeds', async () => {
     const home = temporaryFolder();
     cpSync(STORE, home, { recursive: true });
-    const soak = 'kept/soak/20270101T060023Z';
     await execa(process.execPath, [PROGRAM, 'soak', '--resume', soak, '--jobs=1'], { cwd: home });
     const results = readResultsLog(join(home, soak, 'ledger.ndjson'));
-    expect(results).toHaveLength(12);
+    expect(results).toHaveLength(seeds);
     expect(results.slice(0, 2).map(({ hash }) => hash)).toEqual(
       readResultsLog(join(STORE, soak, 'ledger.ndjson')).map(({ hash }) => hash),
     );

@@ -49,6 +49,7 @@ async function outcomeOf(run: DrawnRun, signal = { aborted: false }): Promise<Si
 function excuseOf(run: DrawnRun, check: Checked, all: readonly Checked[]): string | undefined {
   if (check.verdict === 'unknown') {
     if (check.name === 'memory.searched') return 'too short to exceed a quota';
+    if (check.cause.includes('too many operations are concurrent')) return 'too many orders';
     const isLimited =
       (run.memQuotaBytes ?? run.scaleDenominator ?? run.tmpStorageQuotaBytes) !== undefined;
     const isCancelled = all.some(({ cause }) =>
@@ -94,6 +95,11 @@ const LEDGER = { case: 'ledger', accounts: '4', concurrency: '1', quotaProbe: 'o
 
 test.each<[string, DrawnRun, RegExp]>([
   ['a think time beyond the liveness bound', { case: 'bank', thinkUs: '10m' }, /^valid/],
+  [
+    'a think time beyond the limit of a statement',
+    { ...LEDGER, quotaProbe: 'on', memoryMix: 'sort=1', thinkUs: '1h' },
+    /^valid/,
+  ],
   [
     'a long interval',
     { ...LEDGER, intervalUs: '1h', runTimeUs: '16m', transfersPerSecond: '0.01' },

@@ -69,7 +69,7 @@ const DETECTIONS: Readonly<Partial<Record<BugName, Detection>>> = {
   'client.undeterminedAsSuccess': {
     settings: KILLED,
     plan: KILL,
-    seed: '2',
+    seed: '1',
     check: 'cluster.invariants',
   },
   'sql.insertLost': { settings: HOT, seed: '1', check: 'ledger.acked-present' },

@@ -15,13 +15,13 @@ const SIZES = ['1', '1KB', '64KB', '1MB', '8191TB'];
  * numbers of accounts and clients stop short of theirs, which take minutes.
  */
 const VALUES: Readonly<Record<SettingName, readonly string[] | 'words'>> = {
-  runTimeUs: ['1ms', '50ms', '1s', '2s', '5s', '15s', '40s', '20m'],
+  runTimeUs: ['1ms', '50ms', '1s', '2s', '5s', '15s', '40s', '90s', '20m'],
   nemeses: ['none', ...[...NEMESES, ...JEPSEN_NEMESES].map(({ name }) => name)],
   excludedNemeses: ['pause', 'random_kill,reset'],
   nemesisMode: 'words',
   seed: ['0', '1', '2', '3', '18446744073709551615'],
   preset: 'words',
-  scaleDenominator: ['1', '1/2', '1/1024', '1/1048576'],
+  scaleDenominator: ['1', '1/2', '1/8', '1/256', '1/1024', '1/1048576'],
   tidb: NODES,
   tikv: NODES,
   pd: NODES,
@@ -114,7 +114,7 @@ function withBoundedWork(drawn: DrawnRun): DrawnRun {
     ...drawn,
     ...((isCostly || isExtended) && Number(drawn.concurrency) > 2 && { concurrency: '2' }),
     ...((isCostly || isLarge || drawn.concurrency === '100') &&
-      ['40s', '20m'].includes(drawn.runTimeUs ?? '') && { runTimeUs: '1s' }),
+      ['40s', '90s', '20m'].includes(drawn.runTimeUs ?? '') && { runTimeUs: '1s' }),
   };
   if (run.runTimeUs?.endsWith('ms')) return run;
   const isLong = run.runTimeUs === '20m';

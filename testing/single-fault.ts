@@ -44,10 +44,10 @@ export async function symptomsUnder({
     drain: setImmediate,
   });
   const seen = new Set<Symptom>();
-  cluster.watchFailures(({ node, error, mayCommit, ownCause }) => {
+  cluster.watchFailures(({ node, error, mayCommit, cause }) => {
     // A lost COMMIT could be either of two symptoms.
     const [symptom, other] = symptomsOfError(error, mayCommit);
-    if (node !== 'tidb-0' && symptom && !other && ownCause !== 'conflict') seen.add(symptom);
+    if (node !== 'tidb-0' && symptom && !other && cause !== 'conflict') seen.add(symptom);
   });
   await cluster.advanceTo(REST_SECONDS * SECOND_US);
   void cluster.source.connect().then((session) => session.execute(SETUP));

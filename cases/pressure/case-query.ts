@@ -33,10 +33,19 @@ export type QueryOutcome = Partial<
 >;
 
 /** Executes a statement of a workload, and passes it to the judge. It may not have a result. */
-export async function tryUnderPressure(
+export function tryUnderPressure(
   session: CaseSession,
   sql: string,
-  { needBytes, ...pressure }: QueryPressure = {},
+  pressure: QueryPressure = {},
+): Promise<QueryOutcome> {
+  const work = (): Promise<QueryOutcome> => executeAndReport(session, sql, pressure);
+  return session.withoutPauses?.(work) ?? work();
+}
+
+async function executeAndReport(
+  session: CaseSession,
+  sql: string,
+  { needBytes, ...pressure }: QueryPressure,
 ): Promise<QueryOutcome> {
   const send = (): Promise<QueryResult> => session.execute(sql);
   if (!isObserved(session)) {

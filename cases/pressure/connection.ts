@@ -61,6 +61,8 @@ export interface ObservedConnection {
 /** The session of a case. On other databases than TiDB, nobody observes it. */
 export interface CaseSession extends Session {
   readonly observed?: ObservedConnection | undefined;
+  /** Takes any think time before the work, because a pause within it would look like a hang. */
+  withoutPauses?<T>(work: () => Promise<T>): Promise<T>;
 }
 
 export interface SupervisedSession extends Session {

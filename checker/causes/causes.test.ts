@@ -1,6 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { SECOND_US } from '../../base/time-units.ts';
 import type { FailedRequest } from '../../cluster/shared/failed-request.ts';
+import type { Disruption } from '../../cluster/sim/index.ts';
+import { fault } from '../../commands/mutants/mutant-recipe.ts';
 import type { FaultName } from '../../nemesis/fault-kinds.ts';
 import { topologyOf } from '../../nemesis/targets.ts';
 import { drain } from '../../runner/run/drain.ts';
@@ -17,7 +19,7 @@ function causesOf(
   faults: string,
   second: number,
   failure: Partial<FailedRequest>,
-  isVirtual = true,
+  isVirtual = false,
 ): ErrorCauses {
   let nowUs = 0;
   const { nodes } = topologyOf({ tidb: 2, tikv: 3, pd: 3 });
@@ -57,7 +59,7 @@ test.each<Example>([
   ['kill tikv-0', 50, { error: LOST, mayCommit: true }],
   ['kill tikv-0', 150, { error: UNAVAILABLE }],
   ['kill tikv-0, kill tikv-1', 90, { error: UNAVAILABLE }],
-])('%s explains, at %i s, %j', (...example) => {
+])('on real servers, %s explains, at %i s, %j', (...example) => {
   const [fault] = example[0].split(', ');
   expect(causesOf(...example).summary()).toMatchObject({
     excused: [{ fault, count: 1 }],
@@ -71,27 +73,57 @@ test.each<Example>([
   ['kill tikv-0', 50, { error: LOST }],
   ['kill tidb-0', 110, { error: LOST }],
   ['kill tikv-0', 170, { error: UNAVAILABLE }],
-  ['kill tikv-0', 90, { error: UNAVAILABLE }],
   ['kill tikv-0', 50, { error: '9001 PD server timeout' }],
-  ['kill tikv-0', 50, { error: '9007 Write conflict' }],
-  ['kill tikv-0', 50, { error: '8175 cancelled' }],
   ['kill tikv-0', 50, { error: '1105 anything', sql: 'COMMIT' }],
   ['scheduler random-merge-scheduler', 50, { error: UNAVAILABLE }],
   ['point txn.tiny-batch', 50, { error: UNAVAILABLE }],
-])('%s does not explain, at %i s, %j', (...example) => {
-  expect(causesOf(...example).result().verdict).toBe('invalid');
+])('on real servers, %s does not explain, at %i s, %j', (...example) => {
+  expect(causesOf(...example).summary().unexplained).toHaveLength(1);
 });
 
 test('the scale-in of a store explains an undetermined commit, and no other storage error', () => {
   const failures = [{ mayCommit: true }, { mayCommit: false }, { error: UNAVAILABLE }];
-  const verdicts = failures.map((one) => causesOf('scale_out tikv', 101, one).result().verdict);
-  expect(verdicts).toEqual(['valid', 'invalid', 'invalid']);
+  const excused = failures.map(
+    (one) => causesOf('scale_out tikv', 101, one).summary().excused.length,
+  );
+  expect(excused).toEqual([1, 0, 0]);
 });
 
 test('on real servers an unexplained error is listed by its code, and is no violation', () => {
-  const causes = causesOf('skew pd-0', 50, { error: UNAVAILABLE }, false);
+  const causes = causesOf('skew pd-0', 50, { error: UNAVAILABLE });
   expect(causes.summary().unexplained).toMatchObject([{ code: 9005, count: 1 }]);
   expect(causes.result()).toMatchObject({ verdict: 'valid', examined: 0 });
+});
+
+function disruption(effect: Disruption['effect'], ...targets: string[]): Disruption {
+  return { effect, targets, atUs: 0 };
+}
+
+function exhaustedBy(...causes: (Disruption | undefined)[]): Partial<FailedRequest> {
+  return { error: UNAVAILABLE, attempts: causes.map((cause) => ({ failure: 'NotLeader', cause })) };
+}
+
+test.each<[string, Partial<FailedRequest>]>([
+  ['kill tidb-0', { cause: disruption('down', 'tidb-0') }],
+  ['power_cut tikv-1, delay tikv-1', exhaustedBy(disruption('down', 'tikv-1'), undefined)],
+  ['partition tikv-1, kill tikv-2', exhaustedBy(disruption('link', 'tidb-0', 'tikv-1'))],
+  ['kill tikv-1, kill pd-0', exhaustedBy(disruption('recovery', 'tikv-0', 'tikv-1'))],
+])('a simulated error names the first of %s, however late it shows', (faults, failure) => {
+  expect(causesOf(faults, 900, failure, true).summary().excused).toMatchObject([
+    { fault: faults.split(', ')[0] },
+  ]);
+});
+
+test.each<[string, Partial<FailedRequest>]>([
+  ['kill tidb-0', { error: LOST }],
+  ['kill tidb-1', { cause: disruption('down', 'tidb-0') }],
+  ['kill tikv-0, kill tikv-1', exhaustedBy(undefined, undefined)],
+  ['kill pd-0', exhaustedBy(disruption('recovery', 'tikv-0', 'tikv-1'))],
+  ['kill tikv-0', { error: '8022 TxnLockNotFound' }],
+  ['kill tikv-0', { error: '9007 Write conflict' }],
+  ['kill tikv-0', { error: '8175 cancelled' }],
+])('in the simulation, being active does not let %s explain %j', (faults, failure) => {
+  expect(causesOf(faults, 50, failure, true).result().verdict).toBe('invalid');
 });
 
 const SMALL: Settings = {
@@ -104,16 +136,17 @@ const SMALL: Settings = {
 
 describe.each([
   ['txn.lockWaitEndsEarly', 'errors.explained', { thinkUs: 4 * SECOND_US }],
-  ['txn.deadStoreRetried', 'progress.with-quorum', {}],
+  ['txn.deadStoreRetried', 'errors.explained', {}],
+  ['txn.deadStoreRetried', 'progress.with-quorum', { thinkUs: SECOND_US / 50 }],
 ])('the seeded defect %s', (bug, name, settings) => {
   async function checkOf(bugs: string[]) {
     const faults = [0, 1, 2].map((store) => ({
       ...({ nemesis: 'test', fault: 'kill', target: `tikv-${store}`, parameters: {} } as const),
-      atUs: (5 + 75 * store) * SECOND_US,
-      untilUs: (75 + 75 * store) * SECOND_US,
+      atUs: (5 + 125 * store) * SECOND_US,
+      untilUs: (125 + 125 * store) * SECOND_US,
     }));
     const { result } = await runInMemory(
-      { ...SMALL, ...settings, runTimeUs: 230 * SECOND_US, bugs },
+      { ...SMALL, ...settings, runTimeUs: 380 * SECOND_US, bugs },
       drain,
       { faults },
     );
@@ -124,4 +157,14 @@ describe.each([
     expect(await checkOf([bug])).toMatchObject({ verdict: 'invalid' });
     expect(await checkOf([])).toMatchObject({ verdict: 'valid' });
   });
+});
+
+test('paced clients that find their connections broken by an earlier kill are no stall', async () => {
+  const faults = [fault('kill', 'tidb-0', [100, 101]), fault('kill', 'tikv-1', [102, 190])];
+  const load = { tidb: 1, accounts: 200, concurrency: 100, runTimeUs: 200 * SECOND_US };
+  const { result, verdict } = await runInMemory({ ...SMALL, ...load }, drain, { faults });
+  expect(result.errors?.excused[0]).toMatchObject({ fault: 'kill tidb-0' });
+  expect(result.errors?.excused[0]?.count).toBeGreaterThan(60);
+  expect(result.checks.find(({ name }) => name === 'progress.with-quorum')?.examined).toBe(1);
+  expect(verdict.verdict).toBe('valid');
 });

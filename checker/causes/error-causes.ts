@@ -1,7 +1,11 @@
 import { cached } from '../../base/cached.ts';
 import { counted } from '../../base/counted.ts';
 import { ER } from '../../base/error-codes.ts';
-import type { FailedRequest, OwnCause } from '../../cluster/shared/failed-request.ts';
+import type {
+  FailedAttempt,
+  FailedRequest,
+  OwnCause,
+} from '../../cluster/shared/failed-request.ts';
 import { say } from '../../rules/message.ts';
 import type { StatedViolation } from '../../rules/violation.ts';
 import { type CheckCollector, defineCheck, runCheck } from '../check.ts';
@@ -12,8 +16,10 @@ import type { ErrorSummary } from './error-summary.ts';
 import type { Excuse, FaultPeriods } from './fault-periods.ts';
 import { type Symptom, symptomsOfError } from './symptoms.ts';
 
+type StatedCause = Extract<OwnCause, 'conflict' | 'limit' | 'KILL'>;
+
 /** The cause that an error states. The simulation verifies it; a real server is believed. */
-const STATED: ReadonlyMap<number, OwnCause> = new Map([
+const STATED: ReadonlyMap<number, StatedCause> = new Map([
   [ER.WRITE_CONFLICT, 'conflict'],
   [ER.LOCK_DEADLOCK, 'conflict'],
   [ER.LOCK_WAIT_TIMEOUT, 'conflict'],
@@ -30,7 +36,10 @@ const STATED: ReadonlyMap<number, OwnCause> = new Map([
 const DEFERRED_CHECKS: readonly number[] = [ER.DUP_ENTRY, ER.LAZY_UNIQUENESS_CHECK_FAILURE];
 
 /** PD also moves leaders and merges regions without a fault. */
-const BALANCING: Excuse = { symptom: 'lost lock', fault: "PD's own scheduling" };
+const BALANCING = "PD's own scheduling";
+
+/** Far more errors than occur between that of a statement and the end of its examination. */
+const RECENT = 2000;
 
 const QUOTED_CHARACTERS = 160;
 
@@ -41,6 +50,7 @@ export class ErrorCauses {
   private readonly own = { conflict: 0, limit: 0, KILL: 0 };
   private readonly excused = new Map<string, Excuse & { count: number; firstAtUs: number }>();
   private readonly unexplained = new Map<number, { first: FailedRequest; count: number }>();
+  private readonly recent: { failure: FailedRequest; excuse: Excuse }[] = [];
 
   /** @param knowsCauses whether each failure comes with its own cause, if it has one */
   constructor(
@@ -49,7 +59,7 @@ export class ErrorCauses {
   ) {}
 
   add(failure: FailedRequest): void {
-    const { error, mayCommit, untilUs } = failure;
+    const { error, mayCommit } = failure;
     const stated = quotaEnding(error, false) ? 'limit' : STATED.get(codeOf(error));
     const symptoms = symptomsOfError(error, mayCommit);
     if (stated === undefined && symptoms.length === 0 && this.isAboutStatement(failure)) {
@@ -57,12 +67,38 @@ export class ErrorCauses {
       return;
     }
     this.total++;
-    const own = this.knowsCauses ? failure.ownCause : stated;
-    if (own !== undefined && own !== 'region change') {
-      this.own[own]++;
-      return;
-    }
-    const excuse = this.excuseFor(failure, symptoms) ?? (own && BALANCING);
+    const cause = this.knowsCauses
+      ? this.trueCause(failure, symptoms)
+      : (stated ?? this.byTime(failure, symptoms));
+    if (typeof cause === 'string') this.own[cause]++;
+    else this.count(failure, cause);
+  }
+
+  /**
+   * The fault that explains a symptom since that time. A simulated error has been judged by its
+   * cause. A wait is no error, so the faults of its time explain it, as on real servers.
+   *
+   * @param client absent: it may be any
+   */
+  excuseFor(
+    symptom: Symptom,
+    fromUs: number,
+    client?: Pick<FailedRequest, 'node' | 'connection'>,
+  ): Excuse | undefined {
+    if (!this.knowsCauses || symptom === 'long wait')
+      return this.periods.excuseFor(symptom, client?.node, fromUs);
+    const found = this.recent.findLast(
+      ({ failure }) =>
+        failure.untilUs >= fromUs &&
+        (client === undefined || client.connection === failure.connection) &&
+        symptomsOfError(failure.error, failure.mayCommit).includes(symptom),
+    );
+    return found && { symptom, fault: found.excuse.fault };
+  }
+
+  private count(failure: FailedRequest, excuse: Excuse | undefined): void {
+    const { error, untilUs } = failure;
+    if (excuse && this.recent.push({ failure, excuse }) > 2 * RECENT) this.recent.splice(0, RECENT);
     const group = excuse
       ? cached(this.excused, `${excuse.fault} ${excuse.symptom}`, () => ({
           ...excuse,
@@ -121,7 +157,30 @@ export class ErrorCauses {
     return this.knowsCauses;
   }
 
-  private excuseFor(failure: FailedRequest, symptoms: readonly Symptom[]): Excuse | undefined {
+  /**
+   * The cause of the latest attempt that had one. The attempts after it have only looked for the
+   * new leader, with the rest of the budget.
+   */
+  private trueCause(
+    failure: FailedRequest,
+    symptoms: readonly Symptom[],
+  ): StatedCause | Excuse | undefined {
+    const { attempts = [failure] } = failure;
+    const isUndetermined = failure.attempts && symptoms.includes('undetermined commit');
+    const symptom = isUndetermined ? 'undetermined commit' : (symptoms[0] ?? 'storage error');
+    const causes = attempts.flatMap(({ cause }) => {
+      // These are facts. The time only suggests which fault to list them under.
+      if (cause === 'expired lock') return this.byTime(failure, symptoms) ?? 'limit';
+      if (cause === 'region change')
+        return this.byTime(failure, symptoms) ?? { symptom, fault: BALANCING };
+      if (typeof cause !== 'object') return cause ?? [];
+      const fault = this.periods.faultBehind(cause);
+      return fault === undefined ? [] : { symptom, fault };
+    });
+    return causes.at(-1);
+  }
+
+  private byTime(failure: FailedRequest, symptoms: readonly Symptom[]): Excuse | undefined {
     const { node, fromUs, exposedSinceUs } = failure;
     for (const symptom of symptoms) {
       const isLoss = symptom === 'lost connection' || symptom === 'lost lock';
@@ -132,9 +191,16 @@ export class ErrorCauses {
   }
 }
 
-function violationOf({ node, sql, connection, error, fromUs }: FailedRequest): StatedViolation {
+function violationOf({
+  node,
+  sql,
+  connection,
+  error,
+  fromUs,
+  attempts,
+}: FailedRequest): StatedViolation {
   const request = /[a-z]+/i.exec(sql)?.[0].toUpperCase() ?? 'connecting';
-  const observed = `error ${error.slice(0, QUOTED_CHARACTERS)}`;
+  const observed = `error ${error.slice(0, QUOTED_CHARACTERS)}${attempts ? describe(attempts) : ''}`;
   const failed = `${request} failed on ${node} with error ${codeOf(error)}`;
   return {
     message: say`${failed}, which no conflict, limit or fault explains${{ detail: say` (${observed})` }}`,
@@ -147,4 +213,9 @@ function violationOf({ node, sql, connection, error, fromUs }: FailedRequest): S
       ...(sql !== '' && { statement: { sql, connection, beganUs: fromUs } }),
     },
   };
+}
+
+function describe(attempts: readonly FailedAttempt[]): string {
+  const failures = new Set(attempts.map(({ failure }) => failure));
+  return `, after ${counted(attempts.length, 'failed attempt')}: ${[...failures].join(', ')}`;
 }

@@ -1,6 +1,13 @@
+import type { Disruption } from '../../cluster/sim/index.ts';
 import type { AppliedFault } from '../../nemesis/fault.ts';
 import type { Target, TargetKind } from '../../nemesis/targets.ts';
-import { AFTERMATH_US, explainedBy, type FaultPlace, stopsServer } from './fault-table.ts';
+import {
+  AFTERMATH_US,
+  explainedBy,
+  FAULTS_WITH_EFFECT,
+  type FaultPlace,
+  stopsServer,
+} from './fault-table.ts';
 import { leavesQuorum } from './quorum.ts';
 import type { Symptom } from './symptoms.ts';
 
@@ -22,6 +29,7 @@ export interface FaultedCluster {
 interface FaultPeriod extends AppliedFault {
   /** A target without a name stands for any node of its kind. */
   readonly targets: readonly { readonly kind: TargetKind; readonly name?: string }[];
+  readonly fromUs: number;
   /** When it ceased to act; infinite while it is active. */
   untilUs: number;
 }
@@ -42,7 +50,12 @@ export class FaultPeriods {
   begin(fault: AppliedFault): () => void {
     if (fault.fault === 'point' && fault.isMild) return () => {};
     const targets = targetsOf(fault, this.cluster.nodes());
-    const period = { ...fault, targets, untilUs: Number.POSITIVE_INFINITY };
+    const period = {
+      ...fault,
+      targets,
+      fromUs: this.cluster.nowUs(),
+      untilUs: Number.POSITIVE_INFINITY,
+    };
     if (this.symptomsOf(period, undefined).length === 0) return () => {};
     this.active.add(period);
     this.changed(this.cluster.nowUs());
@@ -57,6 +70,20 @@ export class FaultPeriods {
   /** The faults that are active, and can explain something. */
   get activeFaults(): string[] {
     return [...this.active].map(nameOf);
+  }
+
+  /** The latest fault that has had this effect on one of these targets. */
+  faultBehind({ effect, targets, atUs }: Disruption): string | undefined {
+    const isBehind = (period: FaultPeriod): boolean =>
+      period.fromUs <= atUs &&
+      FAULTS_WITH_EFFECT[effect].includes(period.fault) &&
+      targets.some((target) =>
+        effect === 'point' ? period.hit === target : hasHit(period, target),
+      );
+    const active = [...this.active].filter(isBehind);
+    const period =
+      active.find(({ fault }) => stopsServer(fault)) ?? active[0] ?? this.ended.findLast(isBehind);
+    return period && nameOf(period);
   }
 
   /**
@@ -103,6 +130,12 @@ export class FaultPeriods {
     this.changedUs = Math.max(this.changedUs, atUs);
     this.quorumSinceUs = leavesQuorum([...this.active], this.cluster) ? this.changedUs : undefined;
   }
+}
+
+function hasHit({ targets }: FaultPeriod, node: string): boolean {
+  return targets.some(({ kind, name }) =>
+    name === undefined ? node.startsWith(kind) : name === node,
+  );
 }
 
 function nameOf({ fault, hit, parameters: { operation = hit } }: AppliedFault): string {

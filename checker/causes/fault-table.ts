@@ -1,16 +1,19 @@
 /**
  * # Every error needs a cause
  *
- * This table says what a fault can explain: which symptom, from where, and for how long afterwards.
+ * A simulated error carries its cause (`cluster/checks/causes/`), and `FAULTS_WITH_EFFECT` leads to
+ * the fault behind it. A real server shows only a symptom. So `FAULT_TABLE` says what a fault can
+ * explain there: which symptom, from where, and for how long afterwards.
  *
- *     symptoms.ts ─▶ this table ─▶ fault-periods.ts ─┬─▶ error-causes.ts: every failed request
- *     of an error                  the run's faults  ├─▶ quorum-progress.ts
- *                                                    └─▶ ../contract/: statements under pressure
+ *     symptoms.ts ─▶ this file ─▶ fault-periods.ts ─┬─▶ error-causes.ts: every failed request
+ *     of an error                 the run's faults  ├─▶ quorum-progress.ts
+ *                                                   └─▶ ../contract/: statements under pressure
  *
- * Every simulated run tests that the table is complete. `fault-table.system.test.ts` tests that it
- * is tight, by causing each symptom of each row with one of its faults alone.
+ * `fault-table.system.test.ts` tests the table in the simulation, by causing each symptom of each
+ * row with one of its faults alone.
  */
 import { SECOND_US } from '../../base/time-units.ts';
+import type { Disruption } from '../../cluster/sim/index.ts';
 import type { FaultName } from '../../nemesis/fault-kinds.ts';
 import type { Symptom } from './symptoms.ts';
 
@@ -27,7 +30,17 @@ const KILLS = ['kill', 'power_cut'] as const;
 /** These also act on the connections of clients. */
 const ON_ALL_LINKS = ['pause', 'clog', 'loss', 'corrupt', 'reset', 'delay'] as const;
 const ON_LINKS = [...ON_ALL_LINKS, 'partition', 'bridge'] as const;
-const ON_SERVERS = [...KILLS, ...ON_LINKS, 'stall_disk', 'slow_disk'] as const;
+const ON_DISKS = ['stall_disk', 'slow_disk'] as const;
+const ON_SERVERS = [...KILLS, ...ON_LINKS, ...ON_DISKS] as const;
+
+export const FAULTS_WITH_EFFECT: Readonly<Record<Disruption['effect'], readonly FaultName[]>> = {
+  down: [...KILLS, 'scale_out'],
+  pause: ['pause'],
+  link: ON_LINKS,
+  disk: ON_DISKS,
+  point: ['point'],
+  recovery: [...ON_SERVERS, 'point'],
+};
 
 /** A kind of fault that is in no row explains nothing. Nor does a fault point that is mild. */
 export const FAULT_TABLE: readonly TableRow[] = [

@@ -1,46 +1,50 @@
 import { expect, test } from 'vitest';
 import { SECOND_US } from '../../base/time-units.ts';
 import { runCheck } from '../check.ts';
-import { FaultPeriods } from './fault-periods.ts';
-import { RECOVERY_US } from './fault-table.ts';
+import type { CheckResult } from '../checker.ts';
 import { QUORUM_CHECK, QuorumProgress } from './quorum-progress.ts';
 
-/** A store is down from second 100 to 300, and no operation is served. */
-function stalledWithQueue(fromSecond: number, untilSecond: number, stores = 1): QuorumProgress {
-  let nowUs = 0;
-  let queuedUs = 0;
-  const periods = new FaultPeriods({ nowUs: () => nowUs, nodes: () => [] });
-  const deadlineUs = (fromUs: number, boundUs: number): number => fromUs + boundUs;
-  const progress = new QuorumProgress(periods, deadlineUs, RECOVERY_US, () => queuedUs);
-  for (let second = 1; second <= 300; second++) {
-    nowUs += SECOND_US;
-    if (second > fromSecond && second <= untilSecond) queuedUs += stores * SECOND_US;
-    if (second === 100) periods.quorumSinceUs = nowUs;
-    progress.update(nowUs, true);
+const HANGS = 'hangs';
+
+/** A store is down for this long. A probe ends at once, with the error of its second, or hangs. */
+function outageOf(seconds: number, errorAt: (second: number) => string | undefined): CheckResult {
+  const progress = new QuorumProgress(
+    { quorumSinceUs: 0, activeFaults: ['kill tikv-0'] },
+    60 * SECOND_US,
+  );
+  for (let second = 1; second <= seconds; second++) {
+    const error = errorAt(second);
+    if (progress.update(second * SECOND_US) && error !== HANGS)
+      progress.probeEnded(second * SECOND_US, error);
   }
-  return progress;
+  return runCheck(QUORUM_CHECK, progress);
 }
 
-test('a queue before the outage does not extend the bound', () => {
-  expect(stalledWithQueue(0, 90).stall?.untilUs).toBe(161 * SECOND_US);
-});
+test.each(['9005 Region is unavailable', '1205 Lock wait timeout exceeded'])(
+  'error %s is no progress',
+  (error) => {
+    expect(outageOf(600, () => error)).toMatchObject({
+      verdict: 'invalid',
+      atUs: 61 * SECOND_US,
+      cause: expect.stringContaining(error),
+    });
+  },
+);
 
-test('a queue during the outage extends the bound by its duration', () => {
-  expect(stalledWithQueue(110, 140).stall?.untilUs).toBe(191 * SECOND_US);
-});
-
-test('simultaneous queues of three stores extend the bound only once', () => {
-  expect(runCheck(QUORUM_CHECK, stalledWithQueue(110, 140, 3))).toMatchObject({
-    verdict: 'invalid',
-    atUs: 191 * SECOND_US,
+test('a probe that hangs does not keep the next one from committing', () => {
+  expect(outageOf(600, (second) => (second < 55 ? HANGS : undefined))).toMatchObject({
+    verdict: 'valid',
     examined: 1,
   });
 });
 
-test('an outage whose stores are saturated throughout counts as skipped', () => {
-  expect(runCheck(QUORUM_CHECK, stalledWithQueue(0, 300))).toMatchObject({
-    verdict: 'valid',
-    examined: 0,
-    skipped: 1,
+test('writes must keep committing until the outage ends', () => {
+  expect(outageOf(600, (second) => (second > 100 ? HANGS : undefined))).toMatchObject({
+    verdict: 'invalid',
+    atUs: 161 * SECOND_US,
   });
+});
+
+test('an outage that ends within the bound is not examined', () => {
+  expect(outageOf(60, () => HANGS)).toMatchObject({ verdict: 'valid', examined: 0 });
 });

@@ -1,14 +1,11 @@
-import { SECOND_US } from '../../base/time-units.ts';
 import { span } from '../../base/virtual-time.ts';
 import { say } from '../../rules/message.ts';
 import { type Check, defineCheck } from '../check.ts';
 import { symptom } from '../evidence-parts.ts';
-import type { Op } from '../history.ts';
 import type { FaultPeriods } from './fault-periods.ts';
-import { symptomsOfError } from './symptoms.ts';
 
-/** A client that sends nothing for this long after an error is paced, and not waiting. */
-const RETRY_US = 5 * SECOND_US;
+/** Each probe is a new chance, even if the earlier ones are still waiting for a dead server. */
+const PROBES_PER_BOUND = 6;
 
 interface Stall {
   readonly fromUs: number;
@@ -18,97 +15,57 @@ interface Stall {
 }
 
 /**
- * Requires progress during faults that leave a quorum, as TigerBeetle's simulator does. Any
- * response is progress, except an error that only a fault could explain.
- *
- * The rule is about the takeover, not about capacity. The scans of a large table can fill the cores
- * of the remaining stores, so time in which requests queue for them does not count.
+ * Requires progress during faults that leave a quorum, as TigerBeetle's simulator does. Progress
+ * means that a probe commits a write. The workload's own operations prove nothing: its clients
+ * pause, wait for each other's locks, and hold connections that an earlier fault has broken.
  */
 export class QuorumProgress {
   stall: Stall | undefined = undefined;
   /** The starts of the periods with a quorum that were longer than the bound. */
-  private readonly longPeriods = new Set<number>();
-  /** Those among them in which only the queues have excused a wait. */
-  private readonly overloadedPeriods = new Set<number>();
-  /** Since when the workload has had operations, and none was served. */
-  private waitingSinceUs: number | undefined = undefined;
-  private latestError = 'no response';
-  private failedAtUs = 0;
-  /** The start of the current wait, and how much of it had a queue. */
-  private wait = { fromUs: -1, queuedUs: 0 };
-  private previousStep = { nowUs: 0, queuedUs: 0 };
+  readonly longPeriods = new Set<number>();
+  private probedUs = 0;
+  private committedUs = 0;
+  private latestError: string | undefined = undefined;
 
-  /**
-   * @param deadlineUs leaves out the time in which clients wait for each other
-   * @param queuedUs the sum of each store's time with a CPU queue, which only a simulation knows
-   */
   constructor(
-    private readonly periods: FaultPeriods,
-    private readonly deadlineUs: (fromUs: number, boundUs: number) => number,
-    private readonly boundUs: number,
-    private readonly queuedUs: () => number = () => 0,
+    private readonly periods: Pick<FaultPeriods, 'quorumSinceUs' | 'activeFaults'>,
+    readonly boundUs: number,
   ) {}
 
-  get examined(): number {
-    return this.longPeriods.size - this.skipped;
-  }
-
-  get skipped(): number {
-    return this.overloadedPeriods.size;
-  }
-
-  /** Takes an operation of the workload. */
-  observe({ error = '', completedAtUs }: Op): void {
-    if (error === '' || symptomsOfError(error).length === 0) {
-      this.waitingSinceUs = undefined;
-      this.latestError = 'no response';
-      return;
-    }
-    this.waitingSinceUs ??= completedAtUs;
+  /** @param error undefined if the probe has committed */
+  probeEnded(nowUs: number, error: string | undefined): void {
+    if (error === undefined) this.committedUs = nowUs;
     this.latestError = error;
-    this.failedAtUs = completedAtUs;
   }
 
-  /** Called at every step of the safety phase. */
-  update(nowUs: number, isInFlight: boolean): void {
-    const { quorumSinceUs } = this.periods;
-    const queuedUs = this.queuedInStep(nowUs);
-    if (isInFlight) this.waitingSinceUs ??= nowUs;
-    else if (nowUs - this.failedAtUs > RETRY_US) this.waitingSinceUs = undefined;
-    if (quorumSinceUs === undefined) return;
-    const fromUs = Math.max(quorumSinceUs, this.waitingSinceUs ?? nowUs);
-    if (fromUs === this.wait.fromUs) this.wait.queuedUs += queuedUs;
-    else this.wait = { fromUs, queuedUs: 0 };
-    if (nowUs <= quorumSinceUs + this.boundUs) return;
-    this.longPeriods.add(quorumSinceUs);
-    if (nowUs > this.deadlineUs(fromUs, this.boundUs + this.wait.queuedUs)) {
-      this.overloadedPeriods.delete(quorumSinceUs);
-      const faults = this.periods.activeFaults;
-      this.stall ??= { fromUs, untilUs: nowUs, faults, error: this.latestError };
-    } else if (nowUs > this.deadlineUs(fromUs, this.boundUs))
-      this.overloadedPeriods.add(quorumSinceUs);
-  }
-
-  /** The queues of several stores can overlap, and excuse no more than the step itself. */
-  private queuedInStep(nowUs: number): number {
-    const previous = this.previousStep;
-    const queuedUs = this.queuedUs();
-    this.previousStep = { nowUs, queuedUs };
-    return Math.min(queuedUs - previous.queuedUs, nowUs - previous.nowUs);
+  /** Called at every step of the safety phase. Returns whether a probe must begin. */
+  update(nowUs: number): boolean {
+    const { boundUs, periods } = this;
+    const { quorumSinceUs } = periods;
+    if (quorumSinceUs === undefined || this.stall !== undefined) return false;
+    if (nowUs > quorumSinceUs + boundUs) this.longPeriods.add(quorumSinceUs);
+    const fromUs = Math.max(quorumSinceUs, this.committedUs);
+    if (nowUs > fromUs + boundUs) {
+      const error = this.latestError ?? 'no response';
+      this.stall = { fromUs, untilUs: nowUs, faults: periods.activeFaults, error };
+      return false;
+    }
+    if (nowUs < Math.max(quorumSinceUs, this.probedUs) + boundUs / PROBES_PER_BOUND) return false;
+    this.probedUs = nowUs;
+    return true;
   }
 }
 
 export const QUORUM_CHECK: Check<QuorumProgress> = defineCheck(
   'progress.with-quorum',
-  (collector, { stall, examined, skipped }) => {
-    collector.skipped['progress.with-quorum'] += skipped;
-    if (stall === undefined) return examined;
+  (collector, { stall, longPeriods }) => {
+    if (stall === undefined) return longPeriods.size;
     const { fromUs, untilUs, faults, error } = stall;
-    const stalled = `no operation was served for ${span(untilUs - fromUs)}`;
+    const stalled = `no write on a new connection committed for ${span(untilUs - fromUs)}`;
     collector.add(untilUs, () => ({
       message: say`${stalled}, although ${faults.join(' and ')} left a quorum: ${error}`,
       evidence: symptom('the remaining servers take over', `${stalled}: ${error}`),
     }));
-    return examined;
+    return longPeriods.size;
   },
 );

@@ -75,7 +75,7 @@ export function isIntendedPanic(value: string): boolean {
 
 /** Whether an error that ended a statement at a limit is anything but a clean cancellation. */
 export function isPanicError(code: number, message: string): boolean {
-  return !TYPED_CODES.has(code) && !TYPE_IN_TEXT.test(message) && !NO_SPACE.has(message);
+  return !isIntendedPanic(`[executor:${code}]${message}`);
 }
 
 /**

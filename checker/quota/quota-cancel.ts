@@ -34,10 +34,11 @@ const QUERY = {
 };
 
 /**
- * Errors that may legitimately win the race against the cancellation: KILL, and unreachable stores.
+ * The errors of a request, which another worker may report before the cancellation is noticed.
+ * `errors.explained` checks that each has its cause.
  */
 const OTHERS: ReadonlySet<number> = new Set([
-  ER.QUERY_INTERRUPTED,
+  ER.GC_TOO_EARLY,
   ER.PD_SERVER_TIMEOUT,
   ER.TIKV_SERVER_TIMEOUT,
   ER.TIKV_SERVER_BUSY,
@@ -47,6 +48,15 @@ const OTHERS: ReadonlySet<number> = new Set([
   ER.TIKV_MAX_TIMESTAMP_NOT_SYNCED,
   ER.TIFLASH_SERVER_TIMEOUT,
   ER.TIFLASH_SERVER_BUSY,
+]);
+
+/** The errors with which a store refuses a key. Other rules check that each has its cause. */
+export const KEY_ERRORS: ReadonlySet<number | undefined> = new Set([
+  ER.DUP_ENTRY,
+  ER.LOCK_DEADLOCK,
+  ER.LOCK_NOWAIT,
+  ER.LOCK_WAIT_TIMEOUT,
+  ER.WRITE_CONFLICT,
 ]);
 
 /**
@@ -84,8 +94,13 @@ export function cancelProblem(
     const observed = errorText === '' ? 'it succeeded' : errorText;
     return { rule, text: `cancelled, but no error was sent: ${observed}`, expected, observed };
   }
+  // A worker was cancelled while it read ahead, and the statement failed on an earlier row.
+  if (KEY_ERRORS.has(errorCode) && statement.isCancellationUnread) return undefined;
   const ended = objectionTo(recordOfStatement(statement), rule);
   if (ended !== undefined) return ended;
+  // A KILL or a time limit that came first decides the error.
+  if (errorCode === statement.killCode && !errors.some(({ code }) => code === errorCode))
+    return undefined;
   if (OTHERS.has(errorCode) || NO_SPACE.has(errorText)) return undefined;
   const prefix = `cancelled with error ${errorCode}`;
   const observed = `error ${errorCode}: ${errorText}`;

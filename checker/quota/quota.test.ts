@@ -281,9 +281,15 @@ describe('a clean cancellation', () => {
     expect(outcomeOf('clean-cancel', { statements })).toContain('also ended its transaction');
   });
 
-  it('may lose the race against KILL', () => {
-    const statements = [statement({ errorCode: 1317, errorText: 'interrupted' })];
+  it.each([
+    [1317, { killCode: 1317 }],
+    [3024, { killCode: 3024 }],
+    [1205, { isCancellationUnread: true }],
+  ])('may end with error %i only if that came first', (errorCode, cameFirst) => {
+    const failed = { errorCode, errorText: 'interrupted' };
+    const statements = [statement({ ...failed, ...cameFirst })];
     expect(outcomeOf('clean-cancel', { statements })).toBe('valid');
+    expect(outcomeOf('clean-cancel', { statements: [statement(failed)] })).toContain('instead of');
   });
 });
 

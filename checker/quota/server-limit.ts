@@ -1,11 +1,10 @@
-import { ER } from '../../base/error-codes.ts';
 import { atLeast } from '../../base/releases.ts';
 import type { PickEvent, StatementEvent, UnattendedEvent } from '../../cluster/tidb/index.ts';
 import { type Message, say } from '../../rules/message.ts';
 import type { StatementProblem } from '../../rules/statement-problem.ts';
 import type { StatedViolation } from '../../rules/violation.ts';
 import type { CheckCollector } from '../check.ts';
-import { cancelProblem } from './quota-cancel.ts';
+import { cancelProblem, KEY_ERRORS } from './quota-cancel.ts';
 import { cancelsWithoutPanic, type Episode, type Episodes, nameOf } from './quota-evidence.ts';
 import { blame } from './quota-problem.ts';
 
@@ -94,15 +93,6 @@ function victimChoiceProblems(
 function wasOnlyLogged({ steps }: Episode, version: string): boolean {
   return !cancelsWithoutPanic(version) && steps.some(({ action }) => action === 'log');
 }
-
-/** The errors with which a store refuses a key. Other rules check that each has its cause. */
-const KEY_ERRORS: ReadonlySet<number | undefined> = new Set([
-  ER.DUP_ENTRY,
-  ER.LOCK_DEADLOCK,
-  ER.LOCK_NOWAIT,
-  ER.LOCK_WAIT_TIMEOUT,
-  ER.WRITE_CONFLICT,
-]);
 
 /** The response to a request in flight may end a victim before it notices the kill. */
 function wasRefusedFirst(victim: Episode, version: string): boolean {

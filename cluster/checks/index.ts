@@ -20,6 +20,7 @@
  *   exactly those in their trackers.
  * - `locks/`: the *lock audit*. It derives the locks that a statement needs from its syntax tree
  *   and the stores' records, without the planner or the executor.
+ * - `causes/`: the true cause of each failed request, which `errors.explained` judges.
  * - `progress/`: the *event budget*. A run that spends its events without progress ends, and names
  *   its busiest loop.
  * - `requests/`: the requests that a TiDB node makes for a statement. Recording them is too slow
@@ -33,6 +34,7 @@
  * The checks of the clients' history are in `checker/`.
  */
 export { Auditor } from './auditor.ts';
+export { TrueCauses } from './causes/true-causes.ts';
 export { InvariantError, violationIn } from './events/assertions.ts';
 export { Invariants } from './events/invariants.ts';
 export { EventBudget } from './progress/event-budget.ts';

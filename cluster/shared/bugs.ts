@@ -91,6 +91,7 @@ const OWN_BUGS = {
   'txn.waitersNotWoken': 'the release of a lock wakes none of the requests that wait for it',
   'txn.lockNotRetried': 'a lock request that gets a region error counts as granted',
   'txn.lockWaitEndsEarly': 'a lock wait times out after its first second',
+  'txn.sharedBackoffBudget': 'parallel requests to several regions spend one backoff budget',
   'txn.deadStoreRetried': 'a request is sent to the same store again after an RPC error',
   'txn.lockOnlyKeysNotSent': 'a commit omits the keys that it has locked but not changed',
   'read.epochIgnored': 'a leader serves reads that name an old epoch',

@@ -1,5 +1,5 @@
 import type { ActivePoint, Call, Handler, Process } from '../sim/index.ts';
-import { FAULT_POINT_NAMES, type FaultPointName } from './fault-points.ts';
+import { disruptionBy, FAULT_POINT_NAMES, type FaultPointName } from './fault-points.ts';
 
 /**
  * A transport neither repeats nor silently drops a call, so a caller whose request is `late` or
@@ -58,6 +58,7 @@ export class DisturbedHandler implements Handler {
       return;
     }
     const { point, action } = fired;
+    call.disruption = disruptionBy(process.world, point.fault.point);
     const reset = (): void => process.world.network.refuse(call);
     if (action === 'late') reset();
     if (action === 'late' || action === 'delay') {

@@ -1,8 +1,24 @@
+import type { Disruption } from '../sim/index.ts';
+
 /** What the database had a right to refuse a statement for, whatever the faults were. */
-export type OwnCause = 'conflict' | 'limit' | 'KILL' | 'region change';
+export type OwnCause = 'conflict' | 'limit' | 'KILL' | 'region change' | 'expired lock';
+
+/** One request to a node that failed, with its true cause if it had one. */
+export interface FailedAttempt {
+  /** Such as `NotLeader` or `DeadlineExceeded`. */
+  readonly failure: string;
+  readonly cause: Disruption | OwnCause | undefined;
+}
+
+/** What only the simulation knows about an error. */
+export interface ErrorOrigin {
+  readonly cause?: Disruption | OwnCause | undefined;
+  /** Those that have exhausted a backoff budget, or left a commit undetermined. */
+  readonly attempts?: readonly FailedAttempt[] | undefined;
+}
 
 /** A statement or a connection attempt that failed, as its client saw it. Times are in µs. */
-export interface FailedRequest {
+export interface FailedRequest extends ErrorOrigin {
   /** The SQL server; absent if a load balancer chose it. */
   readonly node: string | undefined;
   readonly connection: number;
@@ -16,8 +32,6 @@ export interface FailedRequest {
   readonly untilUs: number;
   /** The start of its transaction, or else of the previous request. A loss since then shows now. */
   readonly exposedSinceUs: number;
-  /** Only the simulation knows it. */
-  readonly ownCause?: OwnCause | undefined;
 }
 
 const NEVER_COMMITS = /^\W*(?:$|SHOW|EXPLAIN(?! ANALYZE)|SET tidb_|ROLLBACK)/i;

@@ -8,7 +8,7 @@
  */
 
 import { SECOND_US } from '../../base/time-units.ts';
-import type { ActivePoint, Process, SimWorld, Wait } from '../sim/index.ts';
+import type { ActivePoint, Disruption, Process, SimWorld, Wait } from '../sim/index.ts';
 import type { Subject } from '../sim/points.ts';
 
 export interface FaultPoint {
@@ -183,4 +183,8 @@ export function* stall(process: Process, name: FaultPointName, subject?: Subject
 /** Passes a point, and returns whether it fires. */
 export function fires(world: SimWorld, name: FaultPointName, subject?: Subject): boolean {
   return fire(world, name, subject) !== undefined;
+}
+
+export function disruptionBy({ nowUs }: SimWorld, point: string): Disruption {
+  return { effect: 'point', targets: [point], atUs: nowUs };
 }

@@ -64,7 +64,13 @@ class Pair {
   }
 }
 
-const LOST: RpcError = { kind: 'rpc-error', reason: 'Unavailable' };
+function lostBy(effect: string): RpcError {
+  return {
+    kind: 'rpc-error',
+    reason: 'Unavailable',
+    disruption: expect.objectContaining({ effect }),
+  };
+}
 
 function chance(kind: 'loss' | 'corrupt' | 'duplicate' | 'reorder', percent = 40): LinkFault {
   return { kind, percent, correlation: 25 };
@@ -85,7 +91,7 @@ describe('a link', () => {
     pair.runTo(12 * SECOND_US);
     expect([pair.calls, pair.answers]).toEqual([['ping'], []]);
     pair.runTo(14 * SECOND_US);
-    expect(pair.answers).toEqual([LOST]);
+    expect(pair.answers).toEqual([lostBy('link')]);
   });
 
   test('that was blocked for a while delivers at the next TCP retransmission', () => {
@@ -110,7 +116,7 @@ describe('a link', () => {
     pair.send('late');
     pair.way.lift('cut');
     pair.runTo(60 * SECOND_US);
-    expect([pair.messages, pair.calls, pair.answers]).toEqual([['late'], [], [LOST]]);
+    expect([pair.messages, pair.calls, pair.answers]).toEqual([['late'], [], [lostBy('link')]]);
   });
 
   test('that is clogged holds everything, and releases it in order', () => {
@@ -120,12 +126,12 @@ describe('a link', () => {
     pair.call('held');
     pair.runTo(20 * SECOND_US);
     pair.send(4);
-    expect([pair.messages, pair.answers]).toEqual([[], [LOST]]);
+    expect([pair.messages, pair.answers]).toEqual([[], [lostBy('link')]]);
     pair.way.lift('clog');
     pair.runTo(21 * SECOND_US);
     // The caller has timed out, but its request still arrives.
     expect([pair.messages, pair.calls]).toEqual([[1, 2, 3, 4], ['held']]);
-    expect(pair.answers).toEqual([LOST]);
+    expect(pair.answers).toEqual([lostBy('link')]);
   });
 
   test('under two blocks stays blocked until both are lifted', () => {
@@ -248,16 +254,16 @@ describe('a paused process', () => {
     pair.call('before');
     pair.send('before');
     pair.runTo(14 * SECOND_US);
-    expect(pair.answers).toEqual([LOST]);
+    expect(pair.answers).toEqual([lostBy('pause')]);
     pair.call('after');
     pair.send('after');
     pair.runTo(60 * SECOND_US);
-    expect(pair.answers).toEqual([LOST, LOST]);
+    expect(pair.answers).toEqual([lostBy('pause'), lostBy('link')]);
     pair.world.resume(1);
     pair.call('now');
     pair.runTo(80 * SECOND_US);
     expect([pair.calls, pair.messages]).toEqual([['before', 'now'], ['before']]);
-    expect(pair.answers).toEqual([LOST, LOST, 'now']);
+    expect(pair.answers).toEqual([lostBy('pause'), lostBy('link'), 'now']);
     expect(pair.way.activeFaults).toEqual([]);
   });
 
@@ -271,7 +277,7 @@ describe('a paused process', () => {
     pair.start();
     pair.call('again');
     pair.runTo(30 * SECOND_US);
-    expect(pair.answers).toEqual([LOST, 'again']);
+    expect(pair.answers).toEqual([lostBy('pause'), 'again']);
   });
 
   test('pausing a paused or dead process has no effect', () => {

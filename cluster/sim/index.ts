@@ -50,8 +50,9 @@
  * Not modelled: bandwidth and memory. Calls on one connection may overtake each other.
  */
 export { Channel } from './channel.ts';
-export type { Cpu } from './cpu.ts';
+export { Cpu } from './cpu.ts';
 export { Disk, type DiskFault } from './disk.ts';
+export type { Disruption } from './disruption.ts';
 export type { Faulty } from './faulty.ts';
 export type { LinkFault } from './link-fault.ts';
 export { Mutex } from './mutex.ts';

@@ -58,6 +58,8 @@ export class Points implements Faulty<PointFault> {
   isAnyOn = false;
   /** How often each point has fired, and how often each marked path was taken. */
   readonly counts: Map<string, number> = new Map();
+  /** When each point last fired, plus the longest delay that this may have caused. */
+  readonly actedUntilUs: Map<string, number> = new Map();
   /** Called for each point that fires and for each mark in the code, so that faults can follow. */
   onEvent: (name: string, subject: Subject | undefined) => void = () => {};
   /** Only in a replay that records its traffic. */
@@ -66,7 +68,10 @@ export class Points implements Faulty<PointFault> {
   /** How often each point was passed while on. A stream that never fired must not be used again. */
   private readonly passes = new Map<string, number>();
 
-  constructor(private readonly seed: string) {}
+  constructor(
+    private readonly seed: string,
+    private readonly nowUs: () => number,
+  ) {}
 
   impose(label: string, fault: PointFault): void {
     // Not keyed by the label, which changes when a shrink moves the fault in time.
@@ -90,6 +95,7 @@ export class Points implements Faulty<PointFault> {
     const fired = candidates.find(({ rng, fault }) => rng.chance(fault.percent, 100));
     if (fired === undefined) return undefined;
     fired.hits++;
+    this.actedUntilUs.set(point, this.nowUs() + fired.fault.delayUs);
     this.onFired?.(point, subject);
     this.count(point, subject);
     return fired;

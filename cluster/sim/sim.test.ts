@@ -64,7 +64,11 @@ test('a killed server resets its connections: the call fails, though it may be s
   w.scheduler.runUntil(500);
   w.kill(1);
   w.scheduler.runUntil(10_000);
-  expect(end.value).toEqual({ kind: 'rpc-error', reason: 'Unavailable' });
+  expect(end.value).toEqual({
+    kind: 'rpc-error',
+    reason: 'Unavailable',
+    disruption: { effect: 'down', targets: ['server'], atUs: 500 },
+  });
 });
 
 test('a node that is down refuses at once, and serves again after its restart', () => {

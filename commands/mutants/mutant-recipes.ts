@@ -46,6 +46,7 @@ export const WITHOUT_RECIPE: Readonly<Partial<Record<BugName, string>>> = {
   'txn.staleForceLockCommitted': OF_MVCC,
   'gc.leavesLocks': OF_GC,
   'gc.skipsMergedRange': OF_SOAK,
+  'txn.sharedBackoffBudget': OF_SOAK,
   'txn.primaryNeverWritten': OF_SOAK,
   'merge.stalePeerStays': OF_SOAK,
   'mem.sessionUnwatched': OF_SOAK,

@@ -79,7 +79,7 @@ describe('bad input is refused with a one-line message', () => {
 describe('the plan of a soak', () => {
   test('without flags generates every setting and the case, from every nemesis', async () => {
     const { folder: soak, seeds, timeoutMs, forMs } = await here('');
-    const swarm = { pins: {}, nemeses: NEMESES.map(({ name }) => name), draws: 7 };
+    const swarm = { pins: {}, nemeses: NEMESES.map(({ name }) => name), draws: 8 };
     expect(soak.record.plan).toEqual({
       case: 'all',
       checkDeterminism: false,
@@ -115,7 +115,7 @@ describe('the plan of a soak', () => {
       pins: { tikv: 4, txnMode: 'optimistic' },
       nemeses: NEMESES.slice(1).map(({ name }) => name),
       runTime: { fromUs: 300_000_000, toUs: 600_000_000 },
-      draws: 7,
+      draws: 8,
     });
     expect(seeds).toEqual(['3', '4']);
   });

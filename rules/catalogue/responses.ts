@@ -44,6 +44,10 @@ export const RESPONSE_INVARIANTS = declareRules(
       text: 'a lock request, a prewrite or a heartbeat leaves the lock its full TTL, however old the transaction is',
       unit: 'request',
     },
+    'txn.client.backoff': {
+      text: 'a request is charged only the backoff time that it has really waited',
+      unit: 'retry',
+    },
     'txn.client.write-locks': {
       text: 'a pessimistic transaction holds the lock of every row and unique key that it changes',
       unit: 'prewrite',

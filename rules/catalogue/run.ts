@@ -53,9 +53,8 @@ export const RUN_RULES = declareRules(
       ranksLast: true,
     },
     'progress.with-quorum': {
-      text: 'clients are served within 60 s while the faults leave a quorum; on real servers, within the liveness bound',
+      text: 'a write on a new connection commits within 60 s while the faults leave a quorum; on real servers, within the liveness bound',
       unit: 'long outage',
-      skips: 'outages with overloaded stores',
     },
     'servers.stayed-up': {
       text: 'no real server crashed or exited unless a fault stopped it',

@@ -62,8 +62,6 @@ export interface PhasesInput {
   readonly plan: FaultPlan;
   /** Present if a fault of the run needs the client that changes the schema. */
   readonly schemaChanges?: SchemaAccess | undefined;
-  /** The sum of each simulated store's time with a CPU queue. */
-  readonly queuedUs?: () => number;
   /** Adds faults to the plan as an open-ended run goes on. */
   readonly generator?: FaultSource | undefined;
   /** Length of the safety phase in µs. */

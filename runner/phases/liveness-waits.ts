@@ -2,6 +2,7 @@
 import { SECOND_US } from '../../base/time-units.ts';
 import type { Injector } from '../../nemesis/inject/inject.ts';
 import type { PhasesInput } from './input-and-result.ts';
+import type { ProgressProbe } from './progress-probe.ts';
 
 /** Longer than any RPC timeout. */
 export const WIND_DOWN_US = 120 * SECOND_US;
@@ -17,9 +18,13 @@ export async function untilHealed({ cluster }: PhasesInput, injector: Injector):
 }
 
 /** The case may have given up on a statement that has not reached its time limits yet. */
-export async function untilHangsAreDecided({ cluster, reports }: PhasesInput): Promise<void> {
+export async function untilHangsAreDecided(
+  { cluster, reports }: PhasesInput,
+  probe: ProgressProbe | undefined,
+): Promise<void> {
   const untilUs = cluster.nowUs() + MAX_SUPERVISION_US;
-  while (reports?.running && cluster.nowUs() < untilUs) await cluster.sleep(SECOND_US);
+  while ((reports?.running || probe?.running) && cluster.nowUs() < untilUs)
+    await cluster.sleep(SECOND_US);
 }
 
 /**

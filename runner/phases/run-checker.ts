@@ -1,5 +1,4 @@
 import { capabilitiesOf } from '../../cases/index.ts';
-import type { LivenessClock } from '../../cases/liveness-clock.ts';
 import { RECOVERY_US } from '../../checker/causes/fault-table.ts';
 import { QUORUM_CHECK, QuorumProgress } from '../../checker/causes/quorum-progress.ts';
 import { notExercised, runCheck, runChecks } from '../../checker/check.ts';
@@ -83,7 +82,6 @@ export class RunChecker {
 
   constructor(
     private readonly input: PhasesInput,
-    liveness: LivenessClock,
     private readonly schemaLog?: SchemaLog,
   ) {
     const { inspection, version, expectsKnownPanic, reports } = input;
@@ -101,9 +99,7 @@ export class RunChecker {
     this.quorum = reports?.cluster.replicas
       ? new QuorumProgress(
           reports.periods,
-          (...wait) => liveness.deadlineUs(...wait),
           inspection ? RECOVERY_US : Math.max(2 * RECOVERY_US, input.case.livenessBoundUs ?? 0),
-          input.queuedUs,
         )
       : undefined;
   }

@@ -25,6 +25,7 @@ import {
   WIND_DOWN_US,
 } from './liveness-waits.ts';
 import { explainOutages, Waits } from './outages.ts';
+import { ProgressProbe } from './progress-probe.ts';
 import { RunChecker } from './run-checker.ts';
 import { changerOf, withSchemaFaults } from './schema-faults.ts';
 import { bucketLengthUs, SeriesCollector, Tally } from './series.ts';
@@ -77,6 +78,7 @@ class Phases {
   private readonly checker: RunChecker;
   private readonly live: LiveChecks;
   private readonly changer: SchemaChanger | undefined;
+  private readonly probe: ProgressProbe | undefined;
   private readonly tally: Tally;
   private readonly series: SeriesCollector;
   private readonly liveness = new LivenessClock();
@@ -94,7 +96,8 @@ class Phases {
   constructor(private readonly input: PhasesInput) {
     this.context = this.makeContext();
     this.changer = changerOf(input, this.context, () => this.deadline?.hasPassed === true);
-    this.checker = new RunChecker(input, this.liveness, this.changer?.log);
+    this.checker = new RunChecker(input, this.changer?.log);
+    this.probe = this.checker.quorum && new ProgressProbe(input.cluster, this.checker.quorum);
     this.live = new LiveChecks(this.checker, input.inspection);
     this.tally = new Tally(input.case.name);
     this.series = new SeriesCollector(bucketLengthUs(input.runTimeUs));
@@ -192,7 +195,11 @@ class Phases {
 
   private async allPhases(): Promise<Ending> {
     const { cluster, plan, runTimeUs, afterSetup, case: workload } = this.input;
-    const set = await this.phase('setup', 0, () => workload.setup(this.context).then(afterSetup));
+    const set = await this.phase('setup', 0, async () => {
+      await workload.setup(this.context);
+      await this.probe?.prepare(plan);
+      await afterSetup?.();
+    });
     // A setup failure is not a crash of the harness.
     if (set.why !== undefined) return { why: set.why, crashed: false };
     const startUs = cluster.nowUs();
@@ -214,7 +221,7 @@ class Phases {
       await untilTsoAdvances(this.input);
       this.input.afterHeal?.();
       await workload.finish(this.context);
-      await untilHangsAreDecided(this.input);
+      await untilHangsAreDecided(this.input, this.probe);
       await this.input.afterFinalReads?.();
       // A worker of a cancelled statement may still be in an RPC or a backoff.
       if (this.input.inspection?.truth.stranded() !== undefined) await cluster.sleep(WIND_DOWN_US);
@@ -247,8 +254,7 @@ class Phases {
         const why = `${name} failed: a promise was rejected but not awaited: ${messageOf(stray.error)}`;
         box.ending = { why, crashed: true };
       }
-      if (name === 'safety')
-        this.checker.quorum?.update(cluster.nowUs(), this.tally.unfinished > 0);
+      if (name === 'safety') this.probe?.step();
       this.live.update(cluster.nowUs());
       const saving = observer.step(this.state(name));
       if (saving instanceof Promise) await saving;
@@ -351,8 +357,7 @@ class Phases {
       isVirtual: cluster.isVirtual === true,
       simulatedSql: this.input.simulatedSql,
       server: this.input.server,
-      excuseFor: (symptom, fromUs) =>
-        this.input.reports?.periods.excuseFor(symptom, undefined, fromUs),
+      excuseFor: (symptom, fromUs) => this.input.reports?.errors.excuseFor(symptom, fromUs),
       verificationQuotaBytes: this.input.verificationQuotaBytes,
       newIndexesOf:
         this.input.schemaChanges && ((table) => this.changer?.newIndexesOf(table) ?? []),
@@ -382,7 +387,6 @@ class Phases {
     this.checker.observe(op);
     this.series.add(op);
     if (this.input.cluster.outagesSeen !== undefined) this.waits.add(op);
-    if (this.tally.isLoad(op)) this.checker.quorum?.observe(op);
     this.tally.add(op);
   }
 

@@ -25,6 +25,8 @@ export interface World extends Pick<FaultHost, 'nowUs'> {
    * if known, then discards them.
    */
   drainLogs(sink: (node: string, line: string, atUs?: number) => void): void;
+  /** Only the simulation can create a table at any time, whatever the faults are. */
+  defineProbeTable?(sql: string): void;
   /** Whether no server is left that could respond, now or later. */
   isGone?(): boolean;
   /** Why Wavetank can no longer control or observe the servers, if that is so. */

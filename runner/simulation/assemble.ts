@@ -76,7 +76,6 @@ export function assemble(
   return {
     ...simulated(cluster, embedding?.instances),
     ...(embedding ? { embedding } : { reports, source: observedSource(cluster, reports) }),
-    queuedUs: () => cluster.storeQueues.totalUs,
     version: profile,
     simulatedSql: PROFILES[profile].sql,
     case: workload,

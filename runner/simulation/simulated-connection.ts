@@ -52,7 +52,10 @@ export class SimulatedConnection implements ObservedConnection {
   }
 
   excuseFor(symptom: Symptom, fromUs: number): Excuse | undefined {
-    return this.reports.periods.excuseFor(symptom, this.node, fromUs);
+    return this.reports.errors.excuseFor(symptom, fromUs, {
+      node: this.node,
+      connection: this.session.id,
+    });
   }
 
   isInTransaction(): boolean | undefined {

@@ -1,5 +1,9 @@
 import { expect, test } from 'vitest';
+import { UNWATCHED } from '../phases/input-and-result.ts';
+import { runPhasesOnNode } from '../phases/run-phases-on-node.ts';
+import { drain } from '../run/drain.ts';
 import { trial } from '../run/trial.ts';
+import { assemble } from '../simulation/assemble.ts';
 import { optionsOfPlainSeed } from './plain-soak.ts';
 
 async function violatedBy(seed: number, bugs: readonly string[]): Promise<string[]> {
@@ -12,6 +16,7 @@ test.each([
   ['gc.skipsMergedRange', 29, 'liveness.transactions'],
   ['merge.stalePeerStays', 56, 'state.regions'],
   ['mem.sessionUnwatched', 1, 'quota.audit'],
+  ['txn.sharedBackoffBudget', 1, 'txn.client'],
   ['txn.primaryNeverWritten', 12, 'txn.decision'],
   ['mem.emptiedNeverSpills', 17, 'quota.audit'],
   ['mem.hintIgnoredByWrites', 23, 'quota.audit'],
@@ -26,7 +31,20 @@ test.each([
   ['the only replica that has applied a split may be removed', 98_102_119],
   ['a long wait for the TSO after the heal does not starve the verifier', 98_103_360],
   ['GC may remove a protected rollback exactly at the safe point', 98_111_234],
+  ['a sort waits for the spill that it has requested of another operator', 98_112_011],
+  ['53 parallel reads each have their own backoff budget', 98_114_676],
 ])('%s', async (_title, seed) => {
   const { verdict } = await trial(optionsOfPlainSeed(seed), () => false);
   expect(verdict).toBe('valid');
+});
+
+test('the first 100 plain seeds exercise progress.with-quorum', async () => {
+  const runs = Array.from({ length: 100 }, (_, at) => optionsOfPlainSeed(at + 1));
+  const outages = runs.filter(({ nemeses }) => nemeses.join() === 'kill_tikv_1node_5min');
+  let examined = 0;
+  for (const options of outages.slice(0, 2)) {
+    const { checks } = await runPhasesOnNode(assemble(options, UNWATCHED, drain));
+    examined += checks.find(({ name }) => name === 'progress.with-quorum')?.examined ?? 0;
+  }
+  expect(examined).toBeGreaterThan(0);
 });

@@ -78,7 +78,7 @@ export interface Swarm {
 }
 
 /** The generator version of new soaks. */
-export const GENERATOR_VERSION = 7;
+export const GENERATOR_VERSION = 8;
 
 /** Half of the seeds verify on the leaders only, as tipocket does. */
 const VERIFY_FROM_WEIGHTED = [

@@ -10,11 +10,11 @@ import type { ClientObserver, MemoryLeak } from '../../tidb/index.ts';
 import type { RaftCommand } from '../../tikv/command.ts';
 import type { Decision, Engine, PeerState, StoreObserver } from '../../tikv/index.ts';
 import type { RegionInfo, RegionRange } from '../../tikv/request.ts';
+import { OwnCauses } from '../causes/own-causes.ts';
 import { type Facts, violationFrom } from '../facts.ts';
 import { borderChange, duration, held } from '../message-parts.ts';
 import { contains, isOlder } from '../region-predicates.ts';
 import { ClientResponses } from '../responses/client-responses.ts';
-import { OwnCauses } from '../responses/own-causes.ts';
 import type { ResponseContext } from '../responses/response-context.ts';
 import { Sampler } from '../responses/sampler.ts';
 import { classOfCommand, StoreResponses } from '../responses/store-responses.ts';
@@ -330,6 +330,7 @@ export class Invariants extends RegionCounters implements StoreObserver {
   override decided(region: RegionInfo, decision: Decision): void {
     super.decided(region, decision);
     this.responses.decided(region.id, decision);
+    this.ownCauses.decided(decision);
     if (this.garbage.isForgotten(decision.body)) {
       this.rules.skipped['txn.decision']++;
       return;
@@ -363,10 +364,13 @@ export class Invariants extends RegionCounters implements StoreObserver {
   }
 
   /** An observer for the transaction client of a TiDB process. */
-  clientObserver(): ClientObserver {
-    return new ClientResponses(this.context, this.ownCauses.refused, () =>
-      this.onChange({ kind: 'lock-heartbeat' }),
-    );
+  clientObserver(causeOf: ClientObserver['causeOf'] = () => undefined): ClientObserver {
+    return new ClientResponses(this.context, {
+      causeOf,
+      refused: this.ownCauses.refused,
+      heartbeatSent: () => this.onChange({ kind: 'lock-heartbeat' }),
+      heartbeatBegan: (startTs) => this.commands.ttls.heartbeatBegan(startTs),
+    });
   }
 
   /** A node may take a violation for one of its own errors, and continue. This ends the run. */

@@ -9,7 +9,8 @@ import { type ClusterFacts, TRANSACTIONS_KEPT } from './cluster-facts.ts';
 const MAX_TTL_MS = 21_000;
 
 /** A client sends a heartbeat every 10 s; 5 s more allow for delays. */
-const HEARTBEAT_MS = 15_000;
+const INTERVAL_MS = 10_000;
+const HEARTBEAT_MS = INTERVAL_MS + 5000;
 /** Time that a node may need to resume heartbeats after a fault. */
 const RECOVERY_MS = 30_000;
 /** Older transactions are not checked. */
@@ -29,6 +30,8 @@ interface Locking {
 export class TtlRules {
   /** A transaction's age at its last heartbeat, or at its first lock. */
   private readonly lastHeartbeatMs = new Latest<number>(TRANSACTIONS_KEPT);
+  /** The heartbeats of each transaction that have not ended. A new primary has its own. */
+  private readonly inFlight = new Latest<number>(TRANSACTIONS_KEPT);
 
   constructor(
     private readonly facts: ClusterFacts,
@@ -57,6 +60,18 @@ export class TtlRules {
     this.lastHeartbeatMs.set(startTs, Math.max(lastMs, this.facts.ageMs(startTs)));
   }
 
+  /** The next heartbeat is not sent before this one has ended, however long a store takes. */
+  heartbeatBegan(startTs: number): (hasGivenUp: boolean) => void {
+    const { inFlight, facts } = this;
+    inFlight.set(startTs, (inFlight.get(startTs) ?? 0) + 1);
+    const beganMs = facts.ageMs(startTs);
+    return (hasGivenUp) => {
+      inFlight.set(startTs, (inFlight.get(startTs) ?? 1) - 1);
+      if (hasGivenUp) this.lockGone(startTs);
+      else if (facts.ageMs(startTs) - beganMs > INTERVAL_MS) this.heartbeat(startTs);
+    };
+  }
+
   /** A lock that is gone needs no more heartbeats. */
   lockGone(startTs: number): void {
     this.lastHeartbeatMs.set(startTs, MAX_AGE_MS);
@@ -69,7 +84,7 @@ export class TtlRules {
     if (ageMs < HEARTBEAT_MS || isFirst) return;
     // A transaction without a lock needs no heartbeat.
     const sinceMs = ageMs - (this.lastHeartbeatMs.get(startTs) ?? MAX_AGE_MS);
-    if (sinceMs < 0) return;
+    if (sinceMs < 0 || this.inFlight.get(startTs)) return;
     // After a fault in that period, its node may have stopped the heartbeats legitimately.
     if (sinceMs >= this.facts.calmMs - RECOVERY_MS || ageMs > MAX_AGE_MS) {
       this.rules.skipped['txn.decision.heartbeat']++;

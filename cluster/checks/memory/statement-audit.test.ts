@@ -137,9 +137,13 @@ describe('a recursive CTE that refills a container in each iteration', () => {
   });
 
   test('fails the audit if those spills take every trigger', async () => {
-    const action = SpillDiskAction.prototype as unknown as { isFutile(): boolean };
-    const spy = vi.spyOn(action, 'isFutile').mockReturnValue(false);
-    onTestFinished(() => spy.mockRestore());
+    const action = SpillDiskAction.prototype as unknown as {
+      isFutile(): boolean;
+      callFallback(): unknown;
+    };
+    vi.spyOn(action, 'isFutile').mockReturnValue(false);
+    vi.spyOn(action, 'callFallback').mockReturnValue([]);
+    onTestFinished(() => void vi.restoreAllMocks());
     const { run, failures } = await open('v8.5.0');
     await run('SET tidb_mem_quota_query = 500000');
     await run(WALK);

@@ -5,6 +5,7 @@ import type {
   PrewriteRequest,
   TxnHeartBeatRequest,
 } from '../../mvcc/request.ts';
+import type { FailedAttempt } from '../../shared/failed-request.ts';
 import type { Key } from '../../shared/key.ts';
 import { MAX_TS, physicalMs } from '../../shared/timestamp.ts';
 import type {
@@ -12,14 +13,22 @@ import type {
   EndedTransaction,
   ReportedOutcome,
   ScanSpec,
+  UnservedRequest,
 } from '../../tidb/index.ts';
 import type { KvRequestBody } from '../../tikv/request.ts';
 import { duration, lockPart, newerThan, older } from '../message-parts.ts';
+import { checkBackoff } from './client-backoff.ts';
 import { checkGcLifetime, checkHeartbeatTtl, checkLockTtl } from './client-lifetimes.ts';
 import { WatchedBatchGet, WatchedLatestGet, WatchedScan } from './client-reads.ts';
 import type { ResponseContext } from './response-context.ts';
 import { type LoggedRequest, TransactionLog } from './transaction-log.ts';
 import { checkTransaction } from './transaction-specification.ts';
+
+/** The other checks that follow a transaction client. */
+interface ClientListeners extends Pick<ClientObserver, 'heartbeatBegan' | 'causeOf'> {
+  readonly refused: TransactionLog['onRefusal'];
+  heartbeatSent(): void;
+}
 
 /**
  * Checks what the transaction client of one TiDB process reports to its statements, against the
@@ -32,8 +41,7 @@ export class ClientResponses implements ClientObserver {
 
   constructor(
     private readonly context: ResponseContext,
-    private readonly onRefusal?: TransactionLog['onRefusal'],
-    private readonly onHeartbeat?: () => void,
+    private readonly listeners?: ClientListeners,
   ) {}
 
   mark(): number {
@@ -64,7 +72,12 @@ export class ClientResponses implements ClientObserver {
   began(startTs: number): void {
     this.logs.set(
       startTs,
-      new TransactionLog(startTs, this.context.nowUs(), this.context.newestTs, this.onRefusal),
+      new TransactionLog(
+        startTs,
+        this.context.nowUs(),
+        this.context.newestTs,
+        this.listeners?.refused,
+      ),
     );
   }
 
@@ -80,7 +93,19 @@ export class ClientResponses implements ClientObserver {
 
   heartbeat(body: TxnHeartBeatRequest, issuedTs: number): void {
     checkHeartbeatTtl(this.context, body, issuedTs);
-    this.onHeartbeat?.();
+    this.listeners?.heartbeatSent();
+  }
+
+  heartbeatBegan(startTs: number): (hasGivenUp: boolean) => void {
+    return this.listeners?.heartbeatBegan(startTs) ?? (() => {});
+  }
+
+  backingOff(chargedMs: number, sinceUs: number): void {
+    checkBackoff(this.context, chargedMs, sinceUs);
+  }
+
+  causeOf(attempt: UnservedRequest): FailedAttempt['cause'] {
+    return this.listeners?.causeOf(attempt);
   }
 
   safePointPublished(safePoint: number, lifeMs: number): void {

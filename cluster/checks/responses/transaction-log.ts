@@ -33,7 +33,7 @@ export class LoggedRequest<Body extends KvRequestBody = KvRequestBody> {
     this.isUnknown = reply === undefined || reply.regionError?.kind === 'StaleCommand';
     this.endStep = log.steps++;
     this.endTs = log.newestTs();
-    if (this.errors.length > 0) log.onRefusal?.(log.startTs, this);
+    if (this.errors.length > 0) log.onRefusal?.(log, this);
     if (this.reply === undefined) log.responseClass = 'retried transaction';
     else if (!this.hasSucceeded && log.responseClass === 'transaction') {
       log.responseClass = 'contended transaction';
@@ -68,7 +68,7 @@ export class TransactionLog {
     readonly startTs: number,
     readonly beganUs: number,
     readonly newestTs: () => number,
-    readonly onRefusal?: (startTs: number, request: LoggedRequest) => void,
+    readonly onRefusal?: (log: TransactionLog, request: LoggedRequest) => void,
   ) {}
 
   sent(body: KvRequestBody): LoggedRequest {

@@ -141,6 +141,7 @@ export function pdLeaderOf({ members, routes, world, invariants }: AuditedCluste
     if (placement === undefined || !isAlive || !invariants.pd.holdsLease(node)) continue;
     const { coordinator } = placement;
     return {
+      node,
       name: invariants.nameOf(node),
       placement,
       coordinator,

@@ -118,6 +118,8 @@ export interface StatementEvent extends Omit<DuringStatement, 'atUs'> {
   readonly grewPicked: boolean;
   /** A cancelled worker belonged to a scan that the statement stopped reading, as LIMIT does. */
   readonly isCancellationUnread?: boolean;
+  /** The error code of its first signal, if it has received a KILL or reached its time limit. */
+  readonly killCode?: number | undefined;
   /** Its SQL error code, if it failed with one. */
   readonly errorCode: number | undefined;
   /** The message of that error, or of any other failure. */

@@ -117,11 +117,14 @@ test('all rows spill together, later rows go straight to disk, and all are read 
   expect(at.node.storage.files).toEqual([]);
 });
 
-test('a task that exceeds the quota during a spill waits for it to finish', () => {
+test.each([
+  ['has begun', 1],
+  ['was only requested', 0],
+])('a task that exceeds the quota waits for a spill that %s', (_, us) => {
   const at = new ContainerWorld(2 * CHUNK);
   at.start(at.container.add(chunk(0)));
   at.start(at.container.add(chunk(1024)));
-  at.pass(1);
+  if (us > 0) at.pass(us);
   const tracker = at.session.statement.newExecutorTracker(2);
   const other = at.start(tracker.consume(100));
   at.pass(ON_DISK);

@@ -1,3 +1,4 @@
+import type { SqlError } from '../../shared/errors.ts';
 import type { Process, Wait } from '../../sim/index.ts';
 import type { ActionName, LimitKind, MemoryAction } from './actions/action.ts';
 import type { MemoryAudit } from './audit/audit-points.ts';
@@ -53,8 +54,8 @@ export interface StatementMemory extends RecoverContext {
   afterWrites(buffer: { countBytes(): number | undefined }): void;
   /** The writes of a failed attempt were undone, which left `bytes` in the write buffer. */
   onReverted(bytes: number): void;
-  /** From v7.6 the whole session is stopped when a quota is exceeded. */
-  quotaExceeded(): void;
+  /** From v7.6 the whole session is stopped when a quota is exceeded. Returns its error. */
+  quotaExceeded(): SqlError;
   /** Sets the statement's transaction; `progress` reports the rows affected so far. */
   setTransaction(txnStartTs: number, progress: StatementProgress): void;
   setPlan(root: NamedOperator): void;

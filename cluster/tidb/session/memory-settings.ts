@@ -1,3 +1,4 @@
+import type { SqlError } from '../../shared/errors.ts';
 import type { MemorySettings } from '../memory/live-statement.ts';
 import { logExpensiveQuery } from '../statement/expensive-query.ts';
 import type { StatementSession } from './statement-session.ts';
@@ -32,6 +33,10 @@ export class SessionMemorySettings implements MemorySettings {
 
   get inTransaction(): boolean {
     return this.session.inTransaction;
+  }
+
+  get killError(): SqlError | undefined {
+    return this.session.interruption.error;
   }
 
   exceeded(): void {

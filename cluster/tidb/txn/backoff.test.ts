@@ -11,7 +11,7 @@ function waitFor(kinds: readonly BackoffKind[], budgetMs: number, interruption?:
   const backoff = new Backoffer(process, new Rng('1', 'test'), budgetMs);
   backoff.interruption = interruption;
   function* body(): Wait<void> {
-    for (const kind of kinds) yield* backoff.wait(kind);
+    for (const kind of kinds) yield* backoff.wait(kind, { failure: kind, cause: undefined });
   }
   let thrown: unknown;
   process.spawn(body(), (error) => {

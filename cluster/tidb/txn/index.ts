@@ -36,6 +36,7 @@
  * Not simulated: replica selectors that avoid slow stores, gRPC request batching.
  */
 
+export { attemptsOf } from './attempt-errors.ts';
 export { BUDGET_MS } from './backoff.ts';
 export { TxnClient } from './client.ts';
 export { GcState } from './gc-state.ts';

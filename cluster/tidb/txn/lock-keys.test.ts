@@ -103,6 +103,17 @@ test('heartbeats are sent every ten seconds until the transaction ends', () => {
   expect(tap.of('txn-heart-beat')).toHaveLength(6);
 });
 
+test('a heartbeat is not sent while the previous one awaits its response', () => {
+  const { cluster, tap, txn } = begun();
+  tap.rule = ({ kind }) =>
+    kind === 'txn-heart-beat' ? { kind: 'hold', us: 25 * SECOND } : undefined;
+  cluster.run(lock(txn, 'a'));
+  cluster.pass(34 * SECOND);
+  expect(tap.of('txn-heart-beat')).toHaveLength(1);
+  cluster.pass(3 * SECOND);
+  expect(tap.of('txn-heart-beat')).toHaveLength(2);
+});
+
 test('an optimistic transaction records its locks, and they conflict at commit', () => {
   const cluster = new KvCluster();
   const one = cluster.run(cluster.storage.begin(false));

@@ -27,6 +27,7 @@ export class TxnMemBuffer implements MemBuffer {
   cancelled = 0;
   private readonly entries = new KeyMap<Buffered>();
   private readonly undo: Undo[] = [];
+  private untouched: KeyMap<{ handle: readonly Stored[]; record: Key }> | undefined = undefined;
   private sorted: Buffered[] = [];
   /** Entries written since `sorted` was updated; undefined if `sorted` is invalid. */
   private recent: Buffered[] | undefined = undefined;
@@ -47,6 +48,16 @@ export class TxnMemBuffer implements MemBuffer {
   delete(key: Key): void {
     const before = this.entries.get(key);
     this.set({ key, values: undefined, presumeNotExists: before?.presumeNotExists === true });
+  }
+
+  putUntouched(key: Key, handle: readonly Stored[], record: Key): void {
+    this.untouched ??= new KeyMap();
+    this.untouched.set(key, { handle, record });
+  }
+
+  getUntouched(key: Key): readonly Stored[] | undefined {
+    const entry = this.untouched?.get(key);
+    return entry && this.entries.has(entry.record) ? entry.handle : undefined;
   }
 
   range(start: string, end: string): readonly Buffered[] {

@@ -157,3 +157,12 @@ test('requests other than timestamps find the leader too, or end in 9001', () =>
   pd.pass(60 * SECOND);
   expect(error).toMatchObject({ code: 9001 });
 });
+
+test('parallel requests that fail on one member all try the next', () => {
+  const pd = new ScriptedPd();
+  pd.world.kill(1);
+  pd.leader = 2;
+  for (const _ of MEMBERS) pd.process.spawn(pd.client.request({ kind: 'load-safe-point' }, 'ok'));
+  pd.pass(SECOND / 2 + 1000);
+  expect(pd.requests.map(([member]) => member)).toEqual([2, 2, 2]);
+});

@@ -1,7 +1,10 @@
 import { ER } from '../../../base/error-codes.ts';
 import type { PdReply, PdRequest } from '../../pd/request.ts';
-import { SqlError } from '../../shared/errors.ts';
+import type { FailedAttempt } from '../../shared/failed-request.ts';
 import { type Process, type RpcError, sleep, type Wait } from '../../sim/index.ts';
+import { RetriesExhausted } from './attempt-errors.ts';
+import { failedAttempt } from './failed-attempt.ts';
+import type { ClientObserver } from './observer.ts';
 
 /** `GcSafePointCacheInterval` minus `gcCPUTimeInaccuracyBound`. */
 const VALID_US = 99_000_000;
@@ -21,17 +24,23 @@ const REQUEST: PdRequest = { kind: 'load-safe-point' };
 export class SafePointCache {
   /** Never, for the clients of audits and imports, which do not call `run`. */
   private expiresUs = Number.POSITIVE_INFINITY;
+  /** The refreshes that failed before the copy expired. */
+  private attempts: FailedAttempt[] = [];
 
   constructor(
     private readonly process: Process,
     private readonly members: readonly number[],
+    private readonly observer?: ClientObserver,
   ) {}
 
   /** Throws 9001 if the copy has expired. */
   checkFresh(): void {
-    if (this.process.world.nowUs <= this.expiresUs) return;
+    const { world, node } = this.process;
+    if (world.nowUs <= this.expiresUs) return;
     const message = 'PD server timeout: start timestamp may fall behind safe point';
-    throw new SqlError(ER.PD_SERVER_TIMEOUT, message);
+    const pause = world.stopOf(node, this.expiresUs - VALID_US);
+    const attempts = pause ? [{ failure: 'not sent', cause: pause }] : this.attempts;
+    throw new RetriesExhausted(ER.PD_SERVER_TIMEOUT, message, attempts);
   }
 
   /** It finds PD's leader by itself, because TiDB uses a separate etcd client for this. */
@@ -41,11 +50,17 @@ export class SafePointCache {
     let requestedUs = process.world.nowUs;
     for (;;) {
       this.expiresUs = requestedUs + VALID_US;
+      this.attempts = [];
       yield* sleep(process, REFRESH_US);
       for (;;) {
         requestedUs = process.world.nowUs;
-        process.request(members[member] as number, REQUEST, 0, TIMEOUT_US);
-        if (((yield) as PdReply | RpcError).kind === 'ok') break;
+        const server = members[member] as number;
+        process.request(server, REQUEST, 0, TIMEOUT_US);
+        const reply = (yield) as PdReply | RpcError;
+        if (reply.kind === 'ok') break;
+        const attempt = { client: process.node, server, sentUs: requestedUs, error: reply };
+        if (requestedUs <= this.expiresUs)
+          this.attempts.push(failedAttempt(this.observer, attempt));
         member = (member + 1) % members.length;
         yield* sleep(process, RETRY_US);
       }

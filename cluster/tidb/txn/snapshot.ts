@@ -4,7 +4,7 @@ import { KeyMap } from '../../shared/key-map.ts';
 import { MAX_TS } from '../../shared/timestamp.ts';
 import { sleep, type Wait } from '../../sim/index.ts';
 import type { ReplicaRead } from '../transaction.ts';
-import { type Backoffer, BUDGET_MS } from './backoff.ts';
+import { type Backoffer, BLOCKED_BY_LOCK, BUDGET_MS } from './backoff.ts';
 import type { TxnClient } from './client.ts';
 import type { BatchGetWatch } from './observer.ts';
 import type { CachedRegion } from './region-cache.ts';
@@ -35,7 +35,7 @@ export function* snapshotGet(
     }
     const resolution = yield* client.resolver.resolve([reply.locked], readTs);
     bypass = [...bypass, ...resolution.bypass];
-    if (resolution.blocked) yield* backoff.wait('txnLockFast');
+    if (resolution.blocked) yield* backoff.wait('txnLockFast', BLOCKED_BY_LOCK);
   }
 }
 
@@ -53,8 +53,10 @@ export function* snapshotBatchGet(
   const values = new KeyMap<readonly Stored[] | undefined>();
   const backoff = client.backoff(BUDGET_MS.read, settings.weight);
   const watch = client.observer?.batchGet(readTs);
-  const batch: BatchGet = { client, readTs, settings, columns, backoff, values, watch, bypass: [] };
-  yield* client.sender.onRegions(keys, (region, some) => getInRegion(batch, region, some));
+  const batch: BatchGet = { client, readTs, settings, columns, values, watch, bypass: [] };
+  yield* client.sender.onRegions(keys, backoff, (region, some, forked) =>
+    getInRegion(batch, region, some, forked),
+  );
   client.checkVisible(readTs);
   const found = keys.map((key) => values.get(key));
   watch?.returned(keys, found);
@@ -67,7 +69,6 @@ interface BatchGet {
   readonly readTs: number;
   readonly settings: ReadSettings;
   readonly columns: readonly number[] | undefined;
-  readonly backoff: Backoffer;
   readonly values: KeyMap<readonly Stored[] | undefined>;
   readonly watch: BatchGetWatch | undefined;
   bypass: readonly number[];
@@ -75,8 +76,13 @@ interface BatchGet {
   firstLockTs?: number;
 }
 
-function* getInRegion(batch: BatchGet, region: CachedRegion, keys: readonly Key[]): Wait<boolean> {
-  const { client, readTs, settings, columns, backoff, values } = batch;
+function* getInRegion(
+  batch: BatchGet,
+  region: CachedRegion,
+  keys: readonly Key[],
+  backoff: Backoffer,
+): Wait<boolean> {
+  const { client, readTs, settings, columns, values } = batch;
   for (;;) {
     const body = { kind: 'batch-get' as const, keys, columns, readTs, bypass: batch.bypass };
     const reply = yield* client.sender.read(region, body, backoff, settings.replica);
@@ -89,7 +95,7 @@ function* getInRegion(batch: BatchGet, region: CachedRegion, keys: readonly Key[
     if (readTs === MAX_TS && bypassLaterLock(batch, reply.locked[0] as Lock)) continue;
     const resolution = yield* client.resolver.resolve(reply.locked, readTs);
     batch.bypass = [...batch.bypass, ...resolution.bypass];
-    if (resolution.blocked) yield* backoff.wait('txnLockFast');
+    if (resolution.blocked) yield* backoff.wait('txnLockFast', BLOCKED_BY_LOCK);
   }
 }
 

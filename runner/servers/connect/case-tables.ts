@@ -1,4 +1,5 @@
 import type { Session } from '../../../cluster/shared/session.ts';
+import { PROBE_TABLE } from '../../phases/progress-probe.ts';
 import { rangeOfTable } from '../observe/cluster/workload-regions.ts';
 import type { HexRange } from './pd-api.ts';
 import { rowsOrNone } from './server-queries.ts';
@@ -12,7 +13,7 @@ export interface CaseTable {
 export async function tablesOfCase(session: Session): Promise<CaseTable[]> {
   const { rows } = await session.execute(
     'SELECT table_name, tidb_table_id FROM information_schema.tables ' +
-      `WHERE table_schema = DATABASE() AND table_type = 'BASE TABLE' AND table_name <> '${OWNER_TABLE}'`,
+      `WHERE table_schema = DATABASE() AND table_type = 'BASE TABLE' AND table_name NOT IN ('${OWNER_TABLE}', '${PROBE_TABLE}')`,
   );
   return rows.map(([name, id]) => ({
     name: String(name),

@@ -15,8 +15,9 @@ import {
 import type { Settings } from '../../settings/settings.ts';
 import { LOCAL, targetOf } from '../../settings/target.ts';
 import { simulatedProfile } from '../../settings/tidb-version.ts';
+import { recordsVersion } from '../../store/upgrade/soak.ts';
 import { LONG_RUN_US } from '../long-runs.ts';
-import { hasOtherGenerator, type Swarm } from '../swarm.ts';
+import type { Swarm } from '../swarm.ts';
 import { avoidsCorruption, changesSchema } from './corrupting-upsert.ts';
 import { type Generated, streamsOf, withPins } from './draws.ts';
 import { REGION_SHUFFLE } from './faults.ts';
@@ -46,7 +47,7 @@ export function withDimensions(
     return others.length < nemeses.length ? { ...settings, nemeses: others } : settings;
   }
   // Such a soak has not recorded the version of its servers.
-  const isUndated = !isSimulated && hasOtherGenerator(swarm);
+  const isUndated = !isSimulated && !recordsVersion(swarm);
   if (product !== 'TiDB' || isModel || isUndated) return settings;
   const has = isSimulated ? byChance(seed) : byTurns(seed);
   const some = <T extends string>(all: readonly T[]): T[] | undefined => {

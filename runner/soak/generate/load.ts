@@ -10,6 +10,7 @@ import { generateFaults, getsLongWaits } from './faults.ts';
 import type { SeedFeatures } from './features.ts';
 import { generateReaders, knownTo, minQuotaBytes } from './memory.ts';
 import { generateMemorySearch } from './memory-search.ts';
+import { generateMinorityOutage } from './minority-outage.ts';
 import { generateRareSettings } from './rare-settings.ts';
 
 /** Approximate total of accounts read by all verifications of one ledger run. */
@@ -45,10 +46,8 @@ export function generateLoad(
   const { pins } = swarm;
   const { verifiesTransfers, searchesMemory } = capabilitiesOf(name);
   const base = knownTo(profile, generateSettings(seed, swarm, mayBreach));
-  const hasTimeToWait = getsLongWaits(stream, swarm) && !hasReaders && !searchesMemory;
-  const runTimeUs = hasTimeToWait
-    ? generateWaitingTime(stream('run-time'), swarm.runTime)
-    : generateRunTime(stream('run-time'), swarm.runTime, features.maxStretch);
+  const outage = mayBeLong(features) ? generateMinorityOutage(stream, swarm) : undefined;
+  const runTimeUs = outage?.runTimeUs ?? generateLength(stream, swarm, features);
   const accounts = logUniform(stream('accounts'), 4, verifiesTransfers ? 1000 : 300);
   // Each posting reads the history of its accounts, which grows with every posting.
   const most = verifiesTransfers ? POSTINGS_PER_ACCOUNT * accounts : Number.POSITIVE_INFINITY;
@@ -57,7 +56,7 @@ export function generateLoad(
   const longest = Math.min(runTimeUs / 8, 30 * SECOND_US);
   const generated: Generated = {
     ...base,
-    ...generateFaults(stream, { ...base, runTimeUs }, swarm),
+    ...(outage ?? generateFaults(stream, { ...base, runTimeUs }, swarm)),
     profile,
     runTimeUs,
     seed,
@@ -130,6 +129,16 @@ function generateTransactions(stream: Streams, pins: Generated): Generated {
     generated.readLock = pick(stream('read-lock'), ['none', 'for-update']);
   }
   return generated;
+}
+
+function mayBeLong({ case: name, hasReaders }: SeedFeatures): boolean {
+  return !hasReaders && !capabilitiesOf(name).searchesMemory;
+}
+
+function generateLength(stream: Streams, swarm: Swarm, features: SeedFeatures): number {
+  return mayBeLong(features) && getsLongWaits(stream, swarm)
+    ? generateWaitingTime(stream('run-time'), swarm.runTime)
+    : generateRunTime(stream('run-time'), swarm.runTime, features.maxStretch);
 }
 
 /** A run in which one of the cluster's timers can expire. Each is as likely to be the longest. */

@@ -40,7 +40,7 @@ export function asStored<Plan extends { readonly swarm: StoredSwarm }>(
   const lacksMix = current.notInMix !== undefined && stored.allowsMix === undefined;
   if (draws === current.draws && !lacksMix) return { ...plan, swarm: current };
   const { draws: _, allowsMix: __, notInMix: ___, ...unmixed } = current;
-  const swarm = draws === 6 && !lacksMix ? current : unmixed;
+  const swarm = (draws ?? 1) >= 6 && !lacksMix ? current : unmixed;
   const nemeses = swarm.nemeses.filter((name) => (NEMESIS_VERSIONS[name] ?? 1) <= (draws ?? 1));
   return { ...plan, swarm: { ...swarm, nemeses, ...(draws === undefined ? {} : { draws }) } };
 }
@@ -51,9 +51,14 @@ function withStoredSupport(swarm: StoredSwarm, stored: StoredSwarm): StoredSwarm
   return { ...swarm, nemeses: swarm.nemeses.filter((name) => stored.nemeses.includes(name)) };
 }
 
+/** Whether a soak records the version of its servers, as it does from release 0.6.0. */
+export function recordsVersion({ draws = 1 }: Pick<StoredSwarm, 'draws'>): boolean {
+  return draws >= 7;
+}
+
 /** Release 0.5.0 stored no version, and its shortest local seed was of two minutes, not four. */
 function withStoredServers(current: StoredSwarm, stored: StoredSwarm): StoredSwarm {
-  if (stored.product === undefined || stored.draws === current.draws) return current;
+  if (stored.product === undefined || recordsVersion(stored)) return current;
   const { version: _, ...swarm } = current;
   const hasOldDefault =
     stored.runTime.fromUs === 120 * SECOND_US && swarm.runTime.fromUs === 240 * SECOND_US;

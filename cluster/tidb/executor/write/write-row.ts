@@ -147,8 +147,9 @@ export function replaceRow(
     const next = indexKey(table, index, after);
     const same = old.encoded === next.encoded;
     if (isDistinct(index, before) && (!same || txn.locksUnchanged)) locks.push(old);
-    if (same && !(moved && index.unique)) continue;
     const handle = index.unique ? pick(table, after, table.handle) : NO_VALUES;
+    if (same && !moved && index.unique) txn.buffer.putUntouched(next, handle, to);
+    if (same && !(moved && index.unique)) continue;
     if (!same && !bugs.has('sql.indexEntryLeft')) txn.buffer.delete(old);
     if (!same && isDistinct(index, after)) {
       putUnique(txn, next, handle);

@@ -1,5 +1,5 @@
 import type { Wait } from '../../../sim/index.ts';
-import { QuotaPanic, quotaError } from '../panic.ts';
+import { QuotaPanic } from '../panic.ts';
 import { type Frame, frame } from '../stack.ts';
 import type { StatementMemory } from '../statement-memory.ts';
 import type { Tracker } from '../tracker.ts';
@@ -39,17 +39,13 @@ export class PanicOnExceed extends LastAction {
 
   // biome-ignore lint/correctness/useYield: an action that never waits
   *act(tracker: Tracker): Wait<void> {
-    const { profile, connectionId, bugs } = this.memory;
+    const { profile, bugs } = this.memory;
     if (bugs.has('mem.cancelTooLate') && tracker.consumed < 3 * tracker.limit) return;
     if (this.acted && profile.memory.panics === 'once') return;
     if (!this.acted) this.hook();
     this.acted = true;
     this.memory.onAction('cancel', tracker);
-    this.memory.quotaExceeded();
-    throw new QuotaPanic(
-      quotaError(profile, connectionId, 'query'),
-      tracker.runningActions(this.limit),
-    );
+    throw new QuotaPanic(this.memory.quotaExceeded(), tracker.runningActions(this.limit));
   }
 }
 

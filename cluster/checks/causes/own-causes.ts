@@ -3,14 +3,18 @@ import { ER } from '../../../base/error-codes.ts';
 import { SECOND_US } from '../../../base/time-units.ts';
 import type { KeyError } from '../../mvcc/request.ts';
 import type { OwnCause } from '../../shared/failed-request.ts';
-import { virtualUs } from '../../shared/timestamp.ts';
+import { physicalMs } from '../../shared/timestamp.ts';
 import type { FailedStatement } from '../../tidb/index.ts';
-import type { LoggedRequest } from './transaction-log.ts';
+import type { Decision } from '../../tikv/index.ts';
+import type { LoggedRequest, TransactionLog } from '../responses/transaction-log.ts';
 
-/** `Evicted`: a prewrite that may not wait has met the transaction's lock, and rolls it back. */
-type RefusalKind = KeyError['kind'] | 'Evicted';
+/**
+ * `Evicted`: a prewrite that may not wait has met the transaction's lock, and rolls it back.
+ * `Expired`: a lock resolver has found its TTL expired.
+ */
+type RefusalKind = KeyError['kind'] | 'Evicted' | 'Expired';
 
-type RefusalTimes = Partial<Record<RefusalKind, number>>;
+type RefusalTimes = Partial<Record<RefusalKind, number>> & { beganUs?: number };
 
 /** The responses of a store that justify each error. A waiter that is woken gets WriteConflict. */
 const JUSTIFIED_BY: ReadonlyMap<number, readonly RefusalKind[]> = new Map([
@@ -18,7 +22,6 @@ const JUSTIFIED_BY: ReadonlyMap<number, readonly RefusalKind[]> = new Map([
   [ER.LOCK_DEADLOCK, ['Deadlock']],
   [ER.LOCK_WAIT_TIMEOUT, ['KeyIsLocked', 'WriteConflict']],
   [ER.LOCK_NOWAIT, ['KeyIsLocked']],
-  [ER.RESOLVE_LOCK_TIMEOUT, ['KeyIsLocked']],
 ]);
 
 /** Other rules check the safe point and the lifetime of locks. A schema change is not verified. */
@@ -31,7 +34,7 @@ const BELIEVED: ReadonlyMap<number, OwnCause> = new Map([
 /** These use transactions that are not the session's. */
 const HAS_OWN_TRANSACTION = /^\W*(?:CREATE|ALTER|DROP|TRUNCATE)\b|GET_LOCK/i;
 
-const LOST_LOCK = /LockNotFound|LockRolledBack/;
+export const LOST_LOCK = /LockNotFound|LockRolledBack/;
 
 /** Far more transactions than can be in flight. */
 const KEPT = 10_000;
@@ -51,15 +54,27 @@ export class OwnCauses {
   ) {}
 
   readonly refused = (
-    startTs: number,
+    { startTs, beganUs }: Pick<TransactionLog, 'startTs' | 'beganUs'>,
     { body, errors }: Pick<LoggedRequest, 'body' | 'errors'>,
   ): void => {
+    this.timesOf(startTs).beganUs = beganUs;
     for (const error of errors) {
       this.timesOf(startTs)[kindOf(error, body)] = this.nowUs();
       if (error.kind === 'KeyIsLocked' && error.lock.ttlMs === 0)
         this.timesOf(error.lock.startTs).Evicted = this.nowUs();
     }
   };
+
+  /** When a transaction that a store has refused began. Its timestamp follows PD's clock. */
+  beganUs(startTs: number): number {
+    return this.timesOf(startTs).beganUs ?? 0;
+  }
+
+  decided({ body, executed: { reply } }: Decision): void {
+    if (body.kind !== 'check-txn-status' || reply.kind !== body.kind || !reply.status) return;
+    if (physicalMs(body.lockTs) + reply.status.lockTtlMs < physicalMs(body.currentTs))
+      this.timesOf(body.lockTs).Expired = this.nowUs();
+  }
 
   readonly causeOf = (statement: FailedStatement): OwnCause | undefined => {
     const { error, fromUs, wasKilled, timeLimitUs } = statement;
@@ -79,7 +94,8 @@ export class OwnCauses {
     const wasEvicted = this.timesOf(startTs).Evicted !== undefined;
     if (wasEvicted || this.wasRefused(statement, ['KeyIsLocked', 'WriteConflict']))
       return 'conflict';
-    return this.regions.changedUs >= virtualUs(startTs) ? 'region change' : undefined;
+    if (this.timesOf(startTs).Expired !== undefined) return 'expired lock';
+    return this.regions.changedUs >= this.beganUs(startTs) ? 'region change' : undefined;
   }
 
   private timesOf(startTs: number): RefusalTimes {

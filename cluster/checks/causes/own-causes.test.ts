@@ -1,13 +1,16 @@
 import { expect, test } from 'vitest';
 import { SqlError } from '../../shared/errors.ts';
 import type { FailedStatement } from '../../tidb/index.ts';
+import type { LoggedRequest } from '../responses/transaction-log.ts';
 import { OwnCauses } from './own-causes.ts';
-import type { LoggedRequest } from './transaction-log.ts';
 
 /** It ran from 0 to 10 µs, and its transaction received a write conflict. */
 function causeOf(code: number, facts: Partial<FailedStatement>): string | undefined {
   const causes = new OwnCauses(() => 10, { changedUs: -1 });
-  causes.refused(1, { body: {}, errors: [{ kind: 'WriteConflict' }] } as unknown as LoggedRequest);
+  causes.refused({ startTs: 1, beganUs: 0 }, {
+    body: {},
+    errors: [{ kind: 'WriteConflict' }],
+  } as unknown as LoggedRequest);
   const error = new SqlError(code, code === 8175 ? 'memory limit for a single SQL query' : '');
   const limits = { lockWaitUs: 50, timeLimitUs: 0, quotaBytes: 100, peakBytes: 99 };
   return causes.causeOf({

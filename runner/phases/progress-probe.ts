@@ -1,0 +1,75 @@
+import { NO_QUOTA, setQuota } from '../../cases/pressure/session-quota.ts';
+import { failureText, ignoreFailure } from '../../cases/responses.ts';
+import type { QuorumProgress } from '../../checker/causes/quorum-progress.ts';
+import type { Session } from '../../cluster/shared/session.ts';
+import type { FaultPlan } from '../../nemesis/plan.ts';
+import type { World } from './world.ts';
+
+export const PROBE_TABLE = 'wavetank_progress';
+const CREATE_TABLE = `CREATE TABLE ${PROBE_TABLE} (id BIGINT PRIMARY KEY)`;
+
+/** A probe writes a new row into each of these ranges, so it never waits for an earlier one. */
+const RANGE_STARTS = [0, 1, 2, 3, 4, 5].map((range) => range * 1_000_000_000);
+
+/** The client of `progress.with-quorum`, with its own table and a connection for each write. */
+export class ProgressProbe {
+  /** The probes that have not ended. */
+  running = 0;
+  private begun = 0;
+  private hasTable = false;
+
+  constructor(
+    private readonly cluster: Pick<World, 'source' | 'nowUs' | 'defineProbeTable'>,
+    private readonly progress: QuorumProgress,
+  ) {}
+
+  /**
+   * On real servers DDL can be slow under faults, so the table is created before them. A split also
+   * scatters its leaders over the stores. The simulation defines it at the first probe, so that the
+   * start of a trace does not depend on later faults, which `shrink` removes.
+   */
+  async prepare({ faults }: FaultPlan): Promise<void> {
+    const hasLongFault = faults.some(({ atUs, untilUs }) => untilUs - atUs > this.progress.boundUs);
+    if (this.cluster.defineProbeTable || !hasLongFault) return;
+    const points = RANGE_STARTS.map((start) => `(${start})`).join(', ');
+    await this.inSession(async (session) => {
+      await session.execute(CREATE_TABLE);
+      this.hasTable = true;
+      await session.execute(`SPLIT TABLE ${PROBE_TABLE} BY ${points}`).catch(ignoreFailure);
+    });
+  }
+
+  /** Called at every step of the safety phase. */
+  step(): void {
+    const { cluster, progress } = this;
+    const canProbe = this.hasTable || cluster.defineProbeTable !== undefined;
+    if (!canProbe || !progress.update(cluster.nowUs())) return;
+    if (!this.hasTable) cluster.defineProbeTable?.(CREATE_TABLE);
+    this.hasTable = true;
+    void this.probe();
+  }
+
+  private async probe(): Promise<void> {
+    const id = ++this.begun;
+    const rows = RANGE_STARTS.map((start) => `(${start + id})`).join(', ');
+    this.running++;
+    const error = await this.inSession(async (session) => {
+      await setQuota(session, NO_QUOTA);
+      await session.execute('BEGIN OPTIMISTIC');
+      await session.execute(`INSERT INTO ${PROBE_TABLE} VALUES ${rows}`);
+      await session.execute('COMMIT');
+    }).then(() => undefined, failureText);
+    this.running--;
+    this.progress.probeEnded(this.cluster.nowUs(), error);
+  }
+
+  private async inSession(work: (session: Session) => Promise<void>): Promise<void> {
+    const { source } = this.cluster;
+    const session = await source.connect(this.begun % source.nodeCount);
+    try {
+      await work(session);
+    } finally {
+      session.close();
+    }
+  }
+}
