@@ -33,6 +33,7 @@ test.each([
   ['GC may remove a protected rollback exactly at the safe point', 98_111_234],
   ['a sort waits for the spill that it has requested of another operator', 98_112_011],
   ['53 parallel reads each have their own backoff budget', 98_114_676],
+  ['the retries of a backfill are not divided into a request for each key', 12_000_073],
 ])('%s', async (_title, seed) => {
   const { verdict } = await trial(optionsOfPlainSeed(seed), () => false);
   expect(verdict).toBe('valid');
