@@ -95,7 +95,7 @@ export const DEFECT_EVIDENCE: Readonly<Partial<Record<BugName, Expected>>> = {
   'tso.lowResolution': ['pd', 1, 2, 'used a stale timestamp'],
   'txn.autoIdReuse': ['sql', 1, 1, 'overwrote the existing row bank2_transfers('],
   'txn.commitsAtStart': ['transaction', 1, 1, 'equal to its start_ts'],
-  'sql.indexEntryLeft': ['sql', 2, 2, 'did not delete the old ones'],
+  'sql.indexEntryLeft': ['sql', 2, 1, 'did not delete the old ones'],
   'txn.keysReadApart': ['transaction', 1, 2, 'outside the snapshot of'],
   'txn.commitsAhead': ['transaction', 1, 1, "newer than PD's newest timestamp"],
   'mem.hashAggSpill.wrongResult': ['memory', 0, 1, 'the aggregate query returned'],

@@ -14,8 +14,6 @@ export interface Misbehaviour {
   readonly name: string;
   /** The check that must fail; absent: the caller's own comparison. */
   readonly check?: string;
-  /** Whether a fault on the links of its TiDB explains it. */
-  readonly isExcusable?: true;
   /** Undefined if the statement does not lend itself to it. */
   act(statement: SpoiledStatement, quotaBytes: number): Promise<QueryResult> | undefined;
 }
@@ -32,7 +30,6 @@ export const MISBEHAVIOURS: readonly Misbehaviour[] = [
   {
     name: 'closes the connection',
     check: 'quota.no-panic',
-    isExcusable: true,
     act({ session }, quotaBytes) {
       if (quotaBytes >= AMPLE_BYTES) return undefined;
       session.close();
@@ -53,7 +50,6 @@ export const MISBEHAVIOURS: readonly Misbehaviour[] = [
   {
     name: 'fails with a timeout',
     check: 'quota.clean-cancel',
-    isExcusable: true,
     act: failing(new SqlError(1105, 'context deadline exceeded')),
   },
   {

@@ -140,18 +140,14 @@ describe.each(CALLERS)('under $name', (caller) => {
   });
 
   describe.each(MISBEHAVIOURS)('a server that $name', (misbehaviour) => {
-    const { check = caller.comparison, isExcusable } = misbehaviour;
+    const { check = caller.comparison } = misbehaviour;
 
     test.each([
       ['no fault', []],
       ['unrelated faults', UNRELATED],
+      ['a fault on its links that has not caused it', ON_ITS_LINKS],
     ])(`violates ${check} with %s`, async (_, faults) => {
       expect(violated(await checksOf(caller, misbehaviour, faults))).toContain(check);
-    });
-
-    test(`${isExcusable ? 'is' : 'is not'} excused by a fault on its links`, async () => {
-      const checks = await checksOf(caller, misbehaviour, ON_ITS_LINKS);
-      expect(violated(checks)).toEqual(isExcusable ? [] : expect.arrayContaining([check]));
     });
   });
 });

@@ -1,7 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { SECOND_US } from '../../base/time-units.ts';
-import type { FailedRequest } from '../../cluster/shared/failed-request.ts';
-import type { Disruption } from '../../cluster/sim/index.ts';
+import type { Disruption, FailedRequest } from '../../cluster/shared/failed-request.ts';
 import { fault } from '../../commands/mutants/mutant-recipe.ts';
 import type { FaultName } from '../../nemesis/fault-kinds.ts';
 import { topologyOf } from '../../nemesis/targets.ts';
@@ -159,7 +158,7 @@ describe.each([
   });
 });
 
-test('paced clients that find their connections broken by an earlier kill are no stall', async () => {
+test('paced clients whose connections an earlier kill has broken are no stall', async () => {
   const faults = [fault('kill', 'tidb-0', [100, 101]), fault('kill', 'tikv-1', [102, 190])];
   const load = { tidb: 1, accounts: 200, concurrency: 100, runTimeUs: 200 * SECOND_US };
   const { result, verdict } = await runInMemory({ ...SMALL, ...load }, drain, { faults });

@@ -1,4 +1,4 @@
-import type { Disruption } from '../../cluster/sim/index.ts';
+import type { Disruption } from '../../cluster/shared/failed-request.ts';
 import type { AppliedFault } from '../../nemesis/fault.ts';
 import type { Target, TargetKind } from '../../nemesis/targets.ts';
 import {

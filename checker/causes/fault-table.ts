@@ -13,7 +13,7 @@
  * row with one of its faults alone.
  */
 import { SECOND_US } from '../../base/time-units.ts';
-import type { Disruption } from '../../cluster/sim/index.ts';
+import type { Disruption } from '../../cluster/shared/failed-request.ts';
 import type { FaultName } from '../../nemesis/fault-kinds.ts';
 import type { Symptom } from './symptoms.ts';
 

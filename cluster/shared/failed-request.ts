@@ -1,5 +1,7 @@
 import type { Disruption } from '../sim/index.ts';
 
+export type { Disruption };
+
 /** What the database had a right to refuse a statement for, whatever the faults were. */
 export type OwnCause = 'conflict' | 'limit' | 'KILL' | 'region change' | 'expired lock';
 

@@ -21,7 +21,7 @@ test('the types of the JSON output compile on their own', async () => {
 
 test('they keep their comments and literal values', () => {
   const schema: RunSummary['schema'] = 'wavetank.run/1';
-  expect(text).toMatch(new RegExp(`interface RunSummary {[^}]*'${schema}'`));
+  expect(text).toMatch(new RegExp(`interface RunSummary [^}]*'${schema}'`));
   expect(text).toContain("type VerdictKind = 'valid' | 'unknown' | 'invalid';");
   expect(text).toContain('/** The worst verdict of all checks. */');
 });

@@ -69,6 +69,12 @@ export class TrueCauses {
       return cluster.world.disruption('recovery', [...cluster.stores.keys()]);
     const hasTimedOut = isRpcError(error) && error.reason === 'DeadlineExceeded';
     if (hasTimedOut && server === leader && cluster.world.cpuOf(leader).isBusy) return 'limit';
+    // The store has held the request for Raft. What blocked that may have ended before the timeout.
+    if (hasTimedOut && server !== undefined)
+      return cluster.world.disruption('recovery', [
+        server,
+        ...region.peers.map(({ store }) => store),
+      ]);
     const route = pdLeaderOf(cluster)?.coordinator.cluster.region(region.id)?.region;
     return route === undefined || isOlder(route.epoch, region.epoch)
       ? this.staleRoutes()
