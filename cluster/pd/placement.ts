@@ -14,6 +14,7 @@ import type { SplitIds } from './request.ts';
 
 /** Maximum number of ids that one round of the schedulers may use. */
 const MIN_AVAILABLE_IDS = 100;
+const IDS_POLL_US = 10_000;
 
 /**
  * Runs the coordinator while a member leads: provides time, ids from etcd, and a way to push steps
@@ -105,7 +106,11 @@ export class Placement {
 
   /** Sets a timer for the next due work. Call it after every change to the coordinator. */
   arm(): void {
-    const dueUs = Math.max(this.coordinator.nextDueUs, this.nowUs);
+    this.armAt(Math.max(this.coordinator.nextDueUs, this.nowUs));
+  }
+
+  /** An earlier timer supersedes a later one, which then does nothing. */
+  private armAt(dueUs: number): void {
     if (dueUs >= this.armedUs) return;
     this.armedUs = dueUs;
     this.process.after(dueUs - this.nowUs, () => this.tick(dueUs));
@@ -115,8 +120,7 @@ export class Placement {
     if (this.ended || dueUs !== this.armedUs) return;
     this.armedUs = Number.POSITIVE_INFINITY;
     if (this.ids.size < MIN_AVAILABLE_IDS) {
-      this.armedUs = this.nowUs + 10_000;
-      this.process.after(10_000, () => this.tick(this.armedUs));
+      this.armAt(this.nowUs + IDS_POLL_US);
       return;
     }
     const { cluster } = this.coordinator;

@@ -34,6 +34,7 @@ test.each([
   ['a sort waits for the spill that it has requested of another operator', 98_112_011],
   ['53 parallel reads each have their own backoff budget', 98_114_676],
   ['the retries of a backfill are not divided into a request for each key', 12_000_073],
+  ['the timers of PD do not multiply while it waits for ids', 25_000_002],
 ])('%s', async (_title, seed) => {
   const { verdict } = await trial(optionsOfPlainSeed(seed), () => false);
   expect(verdict).toBe('valid');
