@@ -1,6 +1,5 @@
 import type { Lock } from '../../mvcc/records.ts';
 import type { TxnHeartBeatRequest } from '../../mvcc/request.ts';
-import type { FailedAttempt } from '../../shared/failed-request.ts';
 import type { Key, Stored } from '../../shared/key.ts';
 import type {
   BatchGetReply,
@@ -9,26 +8,16 @@ import type {
   CopRequest,
   KvReply,
   KvRequestBody,
-  RegionInfo,
 } from '../../tikv/request.ts';
 import type { ScanSpec, Transaction } from '../transaction.ts';
+import type { AttemptObserver } from './failed-attempt.ts';
 
 export type EndedTransaction = Pick<Transaction, 'startTs' | 'pessimistic' | 'buffer'>;
 
 /** The end of a transaction as its session learns it. All but the last are results of a commit. */
 export type ReportedOutcome = 'committed' | 'failed' | 'undetermined' | 'rolled back';
 
-/** A request to a store or to PD that was not served. */
-export interface UnservedRequest {
-  readonly client: number;
-  /** Absent if the client knew no node to send it to. */
-  readonly server?: number | undefined;
-  /** As the client has cached it; absent for a request to PD. */
-  readonly region?: RegionInfo;
-  readonly sentUs: number;
-  /** An RPC error, a region error, or the response of PD. */
-  readonly error: { readonly kind: string };
-}
+export type { UnservedRequest } from './failed-attempt.ts';
 
 /** Follows one batch get. A reply is undefined if the request has to be sent again. */
 export interface BatchGetWatch {
@@ -48,7 +37,7 @@ export interface ScanWatch {
  * Observes what a transaction client sends, receives and reports. The client only hands back what
  * the observer returns, so an observer cannot affect the run.
  */
-export interface ClientObserver {
+export interface ClientObserver extends AttemptObserver {
   /** Marks the start of a call, for `timestamp`, `heartbeat` and `foundAlive`. */
   mark(): number;
   timestamp(ts: number, mark: number): void;
@@ -63,7 +52,6 @@ export interface ClientObserver {
   heartbeatBegan(startTs: number): (hasGivenUp: boolean) => void;
   /** A budget has been charged this much so far, and its first wait began at that time. */
   backingOff(chargedMs: number, sinceUs: number): void;
-  causeOf(attempt: UnservedRequest): FailedAttempt['cause'];
   safePointPublished(safePoint: number, lifeMs: number): void;
   /** A request leaves for a region's leader. Its reply is undefined after an RPC error. */
   sent(body: KvRequestBody): { ended(reply: KvReply | undefined): void } | undefined;

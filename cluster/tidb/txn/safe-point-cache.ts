@@ -3,8 +3,7 @@ import type { PdReply, PdRequest } from '../../pd/request.ts';
 import type { FailedAttempt } from '../../shared/failed-request.ts';
 import { type Process, type RpcError, sleep, type Wait } from '../../sim/index.ts';
 import { RetriesExhausted } from './attempt-errors.ts';
-import { failedAttempt } from './failed-attempt.ts';
-import type { ClientObserver } from './observer.ts';
+import { type AttemptObserver, failedAttempt } from './failed-attempt.ts';
 
 /** `GcSafePointCacheInterval` minus `gcCPUTimeInaccuracyBound`. */
 const VALID_US = 99_000_000;
@@ -30,7 +29,7 @@ export class SafePointCache {
   constructor(
     private readonly process: Process,
     private readonly members: readonly number[],
-    private readonly observer?: ClientObserver,
+    private readonly observer?: AttemptObserver,
   ) {}
 
   /** Throws 9001 if the copy has expired. */
