@@ -29,14 +29,9 @@ export function evidenceTables(evidence: ServerEvidence): EvidenceTable[] {
       title: 'Transactions',
       columns: ['name', 'node', 'outcome', 'start_ts', 'commit_ts', 'protocol'],
       rows: transactions.map(({ name, node, outcome, startTs, commitTs, protocol, styles }) =>
-        [
-          styles ? `${name} (${styles.join(', ')})` : name,
-          node,
-          OUTCOMES[outcome],
-          startTs,
-          commitTs,
-          protocol,
-        ].map((cell) => cell ?? '–'),
+        [withStyles(name, styles), node, OUTCOMES[outcome], startTs, commitTs, protocol].map(
+          (cell) => cell ?? '–',
+        ),
       ),
     },
     ...(reread ? [rereadTable(reread)] : []),
@@ -49,6 +44,11 @@ export function evidenceTables(evidence: ServerEvidence): EvidenceTable[] {
     },
     ...gaps.map((gap) => ({ title: `Not collected: ${gap}`, columns: [], rows: [] })),
   ];
+}
+
+/** `write #111 (upsert, prepared)`. */
+export function withStyles(name: string, styles: readonly string[] | undefined): string {
+  return styles ? `${name} (${styles.join(', ')})` : name;
 }
 
 /** A statement of a built-in case, on one line and without its comments. */
@@ -76,12 +76,12 @@ function keyTable(
   const all = counted(records.length + omitted, 'record');
   return {
     title: `${name} in region ${region}: ${omitted > 0 ? `${records.length} of ${all}` : all}`,
-    columns: ['record', 'start_ts', 'commit_ts', 'transaction'],
-    rows: records.map(({ kind, startTs, commitTs = 'still locked' }) => [
+    columns: ['record', 'start_ts', 'commit_ts', 'writer'],
+    rows: records.map(({ kind, startTs, commitTs = 'still locked', writer }) => [
       kind,
       startTs,
       commitTs,
-      transactions.find((one) => one.startTs === startTs)?.name ?? '',
+      writer ?? transactions.find((one) => one.startTs === startTs)?.name ?? 'not identified',
     ]),
   };
 }

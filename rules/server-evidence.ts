@@ -2,6 +2,8 @@
 export interface ServerEvidence {
   /** Those of the violation, in its order. */
   readonly transactions: readonly ServerTransaction[];
+  /** Present if the violation is a wrong read of the first transaction. */
+  readonly read?: ServerRead | undefined;
   /** The rows and index entries that they wrote. */
   readonly keys: readonly StoredKey[];
   /** Recent changes of those keys' regions, as PD showed them. */
@@ -12,6 +14,16 @@ export interface ServerEvidence {
   readonly logs?: readonly (readonly [node: string, line: string])[];
   /** What could not be collected, and why. */
   readonly gaps: readonly string[];
+}
+
+/** A wrong read, and the names of the transactions whose versions it confused. */
+export interface ServerRead {
+  /** The timestamp whose data it should have returned, if that is known. */
+  readonly ts?: string | undefined;
+  /** The writer of the version that it should have returned. */
+  readonly expectedWriter?: string | undefined;
+  /** The writer of the version that it returned. */
+  readonly observedWriter?: string | undefined;
 }
 
 /** A transaction as its client saw it. */
@@ -70,6 +82,8 @@ export interface StoredRecord {
   readonly startTs: string;
   /** Absent for a lock that is still held. */
   readonly commitTs?: string;
+  /** Its transaction, such as `write #111 (upsert)`; absent if the recent history lacks it. */
+  readonly writer?: string | undefined;
 }
 
 /** A new state of a region. */

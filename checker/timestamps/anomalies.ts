@@ -23,6 +23,8 @@ export interface TimestampAnomaly {
   readonly key?: Cell;
   /** The timestamp whose data the first party should have read. */
   readonly readTs?: bigint;
+  /** Of a wrong read: who wrote the version that it should have returned, and the one it did. */
+  readonly writers?: Partial<Record<'expected' | 'observed', TimedTransaction | undefined>>;
 }
 
 /** @param source the transaction that wrote the value that should not have been read */
@@ -56,6 +58,7 @@ export function wrongRead(
     observed,
     parties,
     key: read.key,
+    writers: { expected: missed?.writer, observed: source },
     ...(!isAutocommit(reader) && { readTs: ts }),
   };
 }
@@ -110,6 +113,10 @@ export function earlyCommit(writer: TimedTransaction): TimestampAnomaly {
 }
 
 export function twoOutcomes({ writer, absentAt, presentAt }: UnknownCommit): TimestampAnomaly {
+  if (absentAt.reader && !presentAt.reader) {
+    const proof = `whose commit the stores hold at ${presentAt.ts}`;
+    return lostCommit(writer, absentAt.reader, absentAt.ts, proof);
+  }
   const present = presentAt.reader
     ? `${nameOf(presentAt.reader)} saw its write at ${presentAt.ts}`
     : `the stores hold its commit at ${presentAt.ts}`;
@@ -130,15 +137,17 @@ export function lostCommit(
   writer: TimedTransaction,
   reader: TimedTransaction,
   readTs: bigint,
+  proof = 'which had been acknowledged without a commit_ts',
 ): TimestampAnomaly {
   return {
-    text: `${nameOf(reader)}, reading at ${readTs}, missed the write of ${nameOf(writer)}, which had been acknowledged without a commit_ts`,
-    expected: 'the acknowledged write',
+    text: `${nameOf(reader)}, reading at ${readTs}, missed the write of ${nameOf(writer)}, ${proof}`,
+    expected: 'the committed write',
     observed: 'the data from before it',
     parties: [
       [reader, 'missed the write'],
-      [writer, 'was acknowledged'],
+      [writer, 'had committed'],
     ],
+    writers: { expected: writer },
     readTs,
   };
 }

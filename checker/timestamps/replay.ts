@@ -45,7 +45,8 @@ export type TimestampRule = 'read' | 'conflict' | 'order' | 'outcome';
 
 export interface FoundAnomaly {
   readonly rule: TimestampRule;
-  readonly first: TimestampAnomaly;
+  /** Restated if the stores show its cause. */
+  first: TimestampAnomaly;
   /** The completion that showed it. */
   readonly at: number;
   count: number;

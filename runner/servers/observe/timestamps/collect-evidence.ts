@@ -5,6 +5,7 @@ import { isWrite, nameOf, type RowAddress } from '../../../../checker/timestamps
 import type {
   Reread,
   ServerEvidence,
+  ServerRead,
   ServerTransaction,
   StoredKey,
 } from '../../../../rules/server-evidence.ts';
@@ -41,6 +42,15 @@ export function transactionsOf(
   });
 }
 
+export function readOf({ writers, readTs }: TimestampAnomaly): ServerRead | undefined {
+  if (writers === undefined) return undefined;
+  return {
+    ts: readTs?.toString(),
+    expectedWriter: writers.expected && nameOf(writers.expected),
+    observedWriter: writers.observed && nameOf(writers.observed),
+  };
+}
+
 /** Never rejects: what fails becomes a gap. */
 export async function askServers(
   anomaly: TimestampAnomaly,
@@ -54,6 +64,9 @@ export async function askServers(
     .flatMap(([{ accesses }]) => accesses.filter(isWrite))
     .filter(({ key }) => key === (anomaly.key ?? key))
     .map((write) => keys.rowOf(write));
+  // No party has written a row whose initial value was expected.
+  if (anomaly.key !== undefined && keys.holds !== 'set' && keys.lockedRowOf === undefined)
+    rows.push(keys.rowOf({ kind: 'write', key: anomaly.key, value: undefined }));
   const locked = await attempt('the locked row', lockedRow(anomaly, keys, tidb));
   if (locked) rows.unshift(locked);
   const distinct = [...new Map(rows.map((row) => [JSON.stringify(row), row])).values()];
@@ -65,7 +78,7 @@ export async function askServers(
     ...lookups.map((lookup) => attempt('versions and locks', lookup)),
   ]);
   return {
-    keys: stored.flatMap((key) => (key ? excerptOf(key, anomaly) : [])),
+    keys: stored.flatMap((key) => key ?? []),
     reread,
     gaps: [...gaps],
   };
@@ -100,15 +113,17 @@ async function readAgain(
   return queries.length === 0 ? undefined : { ts: `${ts}`, queries };
 }
 
-function excerptOf(key: StoredKey, { parties }: TimestampAnomaly): StoredKey {
+export function excerptOf(key: StoredKey, { parties }: TimestampAnomaly): StoredKey {
   const all = key.records;
   const places = parties.map(([{ startTs = 0n }]) => {
     const own = all.findIndex((record) => record.startTs === `${startTs}`);
     return own >= 0 ? own : all.filter(({ commitTs }) => BigInt(commitTs ?? 0) > startTs).length;
   });
   const records = all.filter(
-    ({ commitTs }, at) =>
-      commitTs === undefined || places.some((place) => Math.abs(place - at) <= NEIGHBOURS),
+    ({ kind, commitTs }, at) =>
+      commitTs === undefined ||
+      kind === 'Delete' ||
+      places.some((place) => Math.abs(place - at) <= NEIGHBOURS),
   );
   return { ...key, records, omitted: all.length - records.length };
 }

@@ -37,9 +37,10 @@ async function statusPort(info: string): Promise<string> {
 async function check(
   outcome: Op['outcome'],
   stored: string,
-  read: number,
+  read: number | null,
   hasEmbeddedStore = false,
   reread = 1,
+  others: readonly Partial<Op>[] = [],
 ): Promise<CheckResult> {
   const checker = new TimestampChecker(keysOf(MONOTONIC, TRANSACTION_DEFAULTS) as CaseKeys);
   const [journal, regions] = [new TransactionJournal(() => 0), new RegionJournal()];
@@ -68,13 +69,15 @@ async function check(
   const op = { process: 0, invokedAtUs: 0, completedAtUs: 1, completeUntilUs: 1 };
   const txn = { startTs: ts(1), ...(outcome === 'ok' && { commitTs: ts(3) }) };
   checker.observe({ ...op, index: 0, f: 'inc', outcome, value: { 2: 1 }, txn });
+  for (const other of others)
+    checker.observe({ ...op, index: 7, f: 'inc', outcome: 'ok', value: { 2: 2 }, ...other });
   checker.observe({ ...op, index: 1, f: 'read', outcome: 'ok', value: { 2: read }, txn: info });
   await watch.finish();
   return checker.conclude()[0] as CheckResult;
 }
 
 test.each<[Op['outcome'], string, number, string]>([
-  ['info', PUT, 0, `the stores hold its commit at ${ts(3)}, but read #1 missed its write`],
+  ['info', PUT, 0, `missed the write of inc #0, whose commit the stores hold at ${ts(3)}`],
   ['info', ROLLBACK, 1, 'but the stores hold its rollback'],
   ['ok', ROLLBACK, 1, `committed at ${ts(3)}, but the stores hold its rollback`],
   ['ok', PUT.replace(ts(3), ts(2)), 1, `but the stores hold its commit at ${ts(2)}`],
@@ -126,4 +129,29 @@ test.each([
   const { variant, cause } = await check('ok', PUT, 0, false, reread);
   expect(variant).toBe(`${origin}: missed write in snapshot read`);
   expect(cause).toContain(origin);
+});
+
+const UPSERT: Partial<Op> = { txn: { startTs: ts(3) }, styles: ['upsert'] };
+const deletedAt = (digit: number): string =>
+  PUT.replace('[', `[{"type": 1, "start_ts": ${ts(3)}, "commit_ts": ${ts(digit)}}, `);
+
+test('a missing row is blamed on the writer of its Delete, not on the last known commit', async () => {
+  const { cause, evidence } = await check('ok', deletedAt(4), null, false, 1, [UPSERT]);
+  expect(cause).toContain('inc #7 (upsert) deleted counters(2)');
+  expect(cause).not.toContain('#0');
+  expect(evidence?.servers).toMatchObject({
+    transactions: [{ name: 'read #1' }, { name: 'inc #7' }, { name: 'inc #0' }],
+    read: { ts: ts(5), expectedWriter: 'inc #0', observedWriter: 'inc #7' },
+  });
+});
+
+test('a Delete after the read has the name of its writer, and is not blamed', async () => {
+  const { cause, evidence } = await check('ok', deletedAt(6), null, false, 1, [UPSERT]);
+  expect(cause).toContain('missed the write of inc #0');
+  const writers = evidence?.servers?.keys[0]?.records.map(({ writer }) => writer);
+  expect(writers).toEqual(['inc #7 (upsert)', 'inc #0']);
+});
+
+test('a Delete that the history lacks is blamed by its start_ts', async () => {
+  expect((await check('ok', deletedAt(4), null)).cause).toContain(`start_ts ${ts(3)} deleted`);
 });

@@ -13,8 +13,9 @@ import type { FoundAnomaly } from '../../../../checker/timestamps/replay.ts';
 import type { SessionSource } from '../../../../cluster/shared/session.ts';
 import { withTimeout } from '../../connect/timeout.ts';
 import type { RealWorld } from '../../real-world.ts';
-import { askServers, transactionsOf } from './collect-evidence.ts';
+import { askServers, excerptOf, readOf, transactionsOf } from './collect-evidence.ts';
 import { MvccPort, type TidbAccess } from './mvcc-port.ts';
+import { RecordWriters } from './record-writers.ts';
 import type { RegionJournal } from './region-journal.ts';
 import { StoredOutcomes } from './stored-outcomes.ts';
 import type { TransactionJournal } from './transaction-journal.ts';
@@ -53,6 +54,7 @@ export function watchTimestamps(
 export class TimestampWatch {
   private readonly mvcc: MvccPort;
   private readonly outcomes: StoredOutcomes | undefined;
+  private readonly writers = new RecordWriters();
   private readonly attempts = new Map<FoundAnomaly, Attempts>();
 
   constructor(
@@ -65,7 +67,10 @@ export class TimestampWatch {
     this.mvcc = new MvccPort(tidb);
     const hasPort = tidb.statusAddresses.length > 0;
     this.outcomes = hasPort ? new StoredOutcomes(checker, this.mvcc) : undefined;
-    checker.onTransaction = (transaction) => this.outcomes?.add(transaction);
+    checker.onTransaction = (transaction) => {
+      this.writers.add(transaction);
+      this.outcomes?.add(transaction);
+    };
     checker.note = () =>
       this.outcomes?.summary ?? 'no outcome was compared with the stores: pass --status-address';
   }
@@ -92,6 +97,13 @@ export class TimestampWatch {
       if (attempts.fewestGaps > 0 && isDue(attempts)) await this.collect(found, attempts);
     });
     await Promise.all(collections);
+    // A writer enters the history only when it ends, which may be after the collection.
+    const { servers } = this.checker;
+    for (const [found, evidence] of servers)
+      servers.set(found, {
+        ...evidence,
+        keys: evidence.keys.map((key) => this.writers.named(key)),
+      });
   }
 
   private async collect(found: FoundAnomaly, attempts: Attempts): Promise<void> {
@@ -100,6 +112,7 @@ export class TimestampWatch {
     attempts.nextUs = journal.nowUs() + COLLECTIONS.pauseUs;
     const { transactions } = cached(checker.servers, found, () => ({
       transactions: transactionsOf(found.first, journal),
+      read: readOf(found.first),
       keys: [],
       regionChanges: [],
       gaps: ['versions and locks: the servers had not responded yet'],
@@ -109,7 +122,17 @@ export class TimestampWatch {
     attempts.fewestGaps = stored.gaps.length;
     const regions = [...new Set(stored.keys.map(({ region }) => region))];
     const regionChanges = regions.flatMap((id) => this.regions?.around(id, found.at) ?? []);
-    checker.servers.set(found, { transactions, regionChanges, ...stored });
+    found.first = this.writers.blamed(found.first, stored.keys);
+    checker.servers.set(found, {
+      ...stored,
+      // The journal may have dropped the statements since the first attempt.
+      transactions: transactionsOf(found.first, journal).map(
+        (party) => transactions.find(({ name }) => name === party.name) ?? party,
+      ),
+      read: readOf(found.first),
+      keys: stored.keys.map((key) => excerptOf(key, found.first)),
+      regionChanges,
+    });
   }
 }
 

@@ -4,7 +4,7 @@ import type { QueryResult, TxnInfo } from '../../../../cluster/shared/session.ts
 import { datumText } from '../../../../cluster/wire/rows.ts';
 import type { ServerStatement } from '../../../../rules/server-evidence.ts';
 
-const TRANSACTIONS_KEPT = 32_768;
+export const TRANSACTIONS_KEPT = 32_768;
 const ROWS_COMPARED = 1000;
 const RESULT_CHARS = 400;
 
