@@ -73,7 +73,7 @@ test('an expected invariant leaves a valid run that says what is undecided', asy
   expect(exitCode).toBe(0);
   expect(text).toContain('An expected violation of an invariant ended the run early.');
   expect(text).toMatch(/left \d+ checks undecided/);
-  expect(text).toMatch(/^money +not decided/m);
+  expect(text).toMatch(/^money +\? not decided/m);
 });
 
 test('one defect of memory control is one cause, and each signature needs its line', async () => {

@@ -1,5 +1,6 @@
 import { count, counted } from '../base/counted.ts';
 import type { BreachCounts, Coverage } from './model/coverage.ts';
+import { isOfMoney } from './row-verdicts.ts';
 
 /**
  * The evidence behind a valid verdict: `12,832 transfers under 31 faults; money conserved in 203
@@ -30,11 +31,6 @@ export function describeCoverage(coverage: Coverage, expected: readonly string[]
   return parts.join('; ');
 }
 
-/** Whether a rule, a check or a signature is one of the ledger. */
-export function isOfMoney(name: string): boolean {
-  return name.startsWith('ledger.');
-}
-
 /** `41 quota breaches: 28 spilled, 13 cancelled, no panic`, and for the ledger what caused them. */
 export function describeBreaches(
   { breaches, verificationBreaches }: Pick<Coverage, 'breaches' | 'verificationBreaches'>,
@@ -53,6 +49,13 @@ function describeCauses(total: number, own: BreachCounts): string {
   if (own.total === total) return 'all from the verification';
   const outcomes = describeOutcomes(own);
   return `${count(own.total)} from the verification (${outcomes}), ${count(total - own.total)} provoked`;
+}
+
+/** The breaches that are not those of the verification. */
+export function provokedBreaches(all: BreachCounts, own: BreachCounts): BreachCounts {
+  const names = Object.keys(all) as (keyof BreachCounts)[];
+  const rest = names.map((name) => [name, (all[name] ?? 0) - (own[name] ?? 0)]);
+  return { ...all, ...Object.fromEntries(rest) };
 }
 
 /** `28 spilled, 13 cancelled, 1 panicked`: the parts add up to the total. */

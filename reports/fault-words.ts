@@ -20,7 +20,6 @@ const NOUNS: Readonly<Record<string, string>> = {
   stall_disk: 'disk stall of',
   schema_change: 'schema change of',
   point: 'fault point',
-  points: 'fault points',
 };
 
 /** `kill`, `clock skew`. */

@@ -9,7 +9,8 @@ import type { OperationSeries, RunReport, ViolationWindow } from './model/run-re
 import type { ShownFault } from './model/shown-fault.ts';
 import type { ContributionRow, ShrinkReport } from './model/shrink-report.ts';
 import type { StoreIndex } from './model/store-index.ts';
-import { isMoneyConserved, standingOf } from './standing.ts';
+import { failedVerdict } from './row-verdicts.ts';
+import { standingOf } from './standing.ts';
 import { operationWords } from './text/operation-words.ts';
 
 /**
@@ -118,7 +119,7 @@ export function toPageData(report: RunReport, shrunk?: ShrunkRun): PageData {
   return {
     report: first === undefined ? rest : { ...rest, firstViolation: { ...first, logs: [] } },
     log: { logs: logs.map((log) => ({ ...log, line: cut(log.line, TEXT_LIMIT) })), logsOmitted },
-    ...(isHealthy && isMoneyConserved(report) && { ledger: ledgerProgress(series) }),
+    ...(isHealthy && !failedVerdict('money', report) && { ledger: ledgerProgress(series) }),
     operations: series.operations.map((one) => thin(one, series.bucketUs, keep)),
     keyOperations: keyOperations.map(({ op }) => {
       const { value: _, ...facts } = op;

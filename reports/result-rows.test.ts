@@ -13,7 +13,6 @@ const COVERAGE: Coverage = {
   excusedErrors: 15_000,
   verifications: 863,
   breaches,
-  verificationBreaches: breaches,
 };
 
 function check(name: string, verdict = 'valid', examined = 1): ReportedCheck {
@@ -33,8 +32,8 @@ function linesOf(checks: ReportedCheck[], changes: object = {}): string[] {
 
 test('six valid hours have one row each for money, memory, faults and what was not checked', () => {
   expect(linesOf([check('ledger.total-zero'), check('quota.ends', 'valid', 0)])).toEqual([
-    'money        conserved: 67,259 transfers, 863 verifications',
-    'memory       no panic in 2,247 quota breaches (770 spilled, 1,099 cancelled,',
+    'money        ✓ conserved: 67,259 transfers, 863 verifications',
+    'memory       ✓ no panic in 2,247 quota breaches (770 spilled, 1,099 cancelled,',
     '             378 throttled, logged or ended by a fault)',
     'faults       1,426 took effect; 15,000 errors caused by faults',
     'not checked  quota.ends had nothing to examine',
@@ -42,16 +41,17 @@ test('six valid hours have one row each for money, memory, faults and what was n
 });
 
 test.each([
-  [[check('ledger.total-zero', 'unknown')], 'not decided'],
-  [[check('ledger.total-zero', 'valid', 0)], 'not decided'],
-  [[check('ledger.total-zero'), check('ledger.chain', 'invalid')], 'ledger.chain violated'],
+  [[check('ledger.total-zero', 'unknown')], '? not decided'],
+  [[check('ledger.total-zero', 'valid', 0)], '? not decided'],
+  [[check('ledger.total-zero'), check('ledger.final-total', 'unknown')], '? not decided'],
+  [[check('ledger.total-zero'), check('ledger.chain', 'invalid')], '✗ ledger.chain violated'],
 ])('money is not called conserved after %j', (checks, state) => {
   expect(linesOf(checks)[0]).toContain(`money        ${state}: `);
 });
 
 test('a panic that only the log shows is not reported as no panic', () => {
   expect(linesOf([check('quota.no-panic', 'invalid')])[1]).toContain(
-    'memory       quota.no-panic violated; 2,247 quota breaches',
+    'memory       ✗ quota.no-panic violated;',
   );
 });
 
@@ -79,7 +79,7 @@ test.each([
 ])('a failed run whose quota.no-panic is %s says %s', (verdict, words) => {
   const one = { ...breaches, total: 1, spilled: 0, cancelled: 0, panicked: 1 };
   const changes = { verdict: 'invalid', coverage: { ...COVERAGE, breaches: one } };
-  expect(linesOf([check('quota.no-panic', verdict)], changes)[1]).toContain(words);
+  expect(linesOf([check('quota.no-panic', verdict)], changes).join()).toContain(words);
 });
 
 test('faults without an effect are in the total, and fault points are counted apart', () => {
@@ -91,4 +91,27 @@ test('faults without an effect are in the total, and fault points are counted ap
 test('checks that a violated invariant cut short are only counted', () => {
   const checks = [check('cluster.invariants', 'invalid'), check('ledger.final-total', 'unknown')];
   expect(linesOf(checks)).toContain('undecided    1 check, because the violation ended the run');
+});
+
+test.each([
+  check('ledger.same-answer', 'invalid'),
+  { ...check('ledger.total-zero', 'invalid'), evidence: { component: 'memory' } } as ReportedCheck,
+])('a row lost in a spill belongs to memory, if $name finds it', (violated) => {
+  const [money, memory] = linesOf([violated, check('ledger.total-zero')]);
+  expect(money).toContain('✓ conserved');
+  expect(memory).toContain(`✗ ${violated.name} violated`);
+});
+
+test("memory shows the verification's own breaches apart from the provoked ones", () => {
+  const own = { ...breaches, total: 4, spilled: 3, cancelled: 1 };
+  const coverage = {
+    ...COVERAGE,
+    breaches: { ...breaches, total: 1869 },
+    verificationBreaches: own,
+  };
+  expect(linesOf([], { coverage }).slice(1, 4)).toEqual([
+    'memory       ✓ no panic in 1,869 quota breaches;',
+    '             4 by the verification (3 spilled, 1 cancelled);',
+    '             1,865 provoked (767 spilled, 1,098 cancelled)',
+  ]);
 });

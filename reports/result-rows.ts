@@ -2,15 +2,18 @@
  * The rows below a verdict. A run and a soak share them, in the terminal, on the page and in CI.
  */
 import { count, counted } from '../base/counted.ts';
+import { clock } from '../base/virtual-time.ts';
 import { isNotExercised } from './check-counts.ts';
-import { describeOutcomes } from './coverage.ts';
+import { describeOutcomes, provokedBreaches } from './coverage.ts';
 import { expectedIn } from './expected.ts';
 import type { BreachCounts, Coverage } from './model/coverage.ts';
 import type { RunReport } from './model/run-report.ts';
 import type { SummaryFault } from './model/run-summary.ts';
 import { arePanicsExpected } from './panics.ts';
+import { failedVerdict } from './row-verdicts.ts';
 import { hasVirtualClock } from './run-clock.ts';
-import { hasEndedAtViolation, isMoneyConserved } from './standing.ts';
+import { hasEndedAtViolation } from './standing.ts';
+import { signed } from './wording.ts';
 
 export type ResultRow = readonly [name: string, value: string];
 
@@ -19,13 +22,13 @@ export const VERIFICATION_BREACH = 'no verification reached its quota';
 
 /** More checks than this are counted instead of named. */
 const UNEXERCISED_NAMED = 2;
-const UNDECIDED_NAMED = 8;
+const UNDECIDED_NAMED = 4;
 
 /** What the counts do not say. Without it, the rows are those of valid runs. */
 interface Qualifiers {
   /** Replaces `conserved`. */
   readonly money?: string | undefined;
-  /** The violation of memory control. */
+  /** Replaces `no panic`. */
   readonly memory?: string | undefined;
   readonly hasUnexpectedPanics?: boolean;
   /** Without expected findings, a simulation accepts no other panic than that of old versions. */
@@ -38,30 +41,41 @@ interface Qualifiers {
 }
 
 export function countRows(coverage: Coverage, qualifiers: Qualifiers = {}): ResultRow[] {
-  const { transfers, operations, verifications, breaches, unexplainedErrors = 0 } = coverage;
-  const { money = 'conserved', injected, remarks, codes } = qualifiers;
+  const { transfers, operations, verifications, unexplainedErrors = 0 } = coverage;
+  const { money = signed('valid', 'conserved'), injected, remarks, codes } = qualifiers;
   const work = `${counted(transfers, 'transfer')}, ${counted(verifications, 'verification')}`;
   const rows: ResultRow[] = [
     transfers + verifications > 0 || coverage.verificationBreaches
       ? ['money', `${money}: ${work}`]
       : ['workload', counted(operations, 'operation')],
-    ['memory', listed([memoryOf(breaches, qualifiers), remarks?.memory])],
+    ['memory', listed([memoryOf(coverage, qualifiers), remarks?.memory])],
     ['faults', listed([faultsOf(coverage, injected), ...(remarks?.faults ?? [])])],
   ];
   if (unexplainedErrors === 0) return rows;
   return [...rows, ['errors', listed([`${count(unexplainedErrors)} unexplained`, codes], ': ')]];
 }
 
-function memoryOf(breaches: BreachCounts, qualifiers: Qualifiers): string {
-  const { memory: violation, hasUnexpectedPanics, isSimulated } = qualifiers;
-  const { total, panicked } = breaches;
-  if (total === 0) return listed([violation, 'no quota breach']);
+function memoryOf(coverage: Coverage, qualifiers: Qualifiers): string {
+  const { memory: verdict, hasUnexpectedPanics, isSimulated, remarks } = qualifiers;
+  const { breaches, verificationBreaches: own } = coverage;
+  if (breaches.total === 0) return listed([verdict, 'no quota breach']);
   const expected = `panicked as expected${isSimulated ? ' before TiDB v7.6' : ''}`;
-  const outcomes = describeOutcomes(breaches, hasUnexpectedPanics ? undefined : expected);
-  const all = `${counted(total, 'quota breach')} (${outcomes})`;
-  return violation === undefined && panicked === 0
-    ? `no panic in ${all}`
-    : listed([violation, all]);
+  const outcomes = (some: BreachCounts): string =>
+    `(${describeOutcomes(some, hasUnexpectedPanics ? undefined : expected)})`;
+  const all = counted(breaches.total, 'quota breach');
+  const passed = signed('valid', breaches.panicked === 0 ? `no panic in ${all}` : all);
+  const head = verdict === undefined ? passed : `${verdict}; ${all}`;
+  if (own === undefined) return `${head} ${outcomes(breaches)}`;
+  if (own.total === 0)
+    return `${head} ${outcomes(breaches)}; all provoked, none by the verification`;
+  const provoked = provokedBreaches(breaches, own);
+  const since =
+    remarks?.outgrownAtUs === undefined ? '' : ` from ${clock(remarks.outgrownAtUs)} on`;
+  return listed([
+    head,
+    `${count(own.total)} by the verification${since} ${outcomes(own)}`,
+    provoked.total > 0 && `${count(provoked.total)} provoked ${outcomes(provoked)}`,
+  ]);
 }
 
 function faultsOf(
@@ -94,15 +108,9 @@ export function rowsOfRun(report: Reported): ResultRow[] {
   const { summary, checks, remarks, running } = report;
   const { coverage, errors } = summary;
   if (coverage === undefined) return [];
-  const violated = (group: RegExp): string | undefined => {
-    const check = checks.find(({ name, verdict }) => verdict === 'invalid' && group.test(name));
-    if (check !== undefined) return `${check.name} violated`;
-    const accepted = checks.find(({ name, expected }) => expected && group.test(name));
-    return accepted && `${accepted.name} violated as expected`;
-  };
   const rows = countRows(coverage, {
-    money: violated(/^ledger\./) ?? (isMoneyConserved(report) ? undefined : 'not decided'),
-    memory: violated(/^(?:quota|memory)\./),
+    money: failedVerdict('money', report),
+    memory: failedVerdict('memory', report),
     hasUnexpectedPanics: !arePanicsExpected(summary),
     isSimulated: hasVirtualClock(summary) && expectedIn(checks).length === 0,
     injected: summary.faults,

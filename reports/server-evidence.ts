@@ -10,6 +10,8 @@ import type {
 
 export interface EvidenceTable {
   readonly title: string;
+  /** Whether the title says how to read the violation, so that a page does not fold it. */
+  readonly isConclusion?: boolean;
   readonly columns: readonly string[];
   /** If there are none, the title says all. */
   readonly rows: readonly (readonly string[])[];
@@ -42,7 +44,12 @@ export function evidenceTables(evidence: ServerEvidence): EvidenceTable[] {
       columns: ['node', 'line'],
       rows: logs,
     },
-    ...gaps.map((gap) => ({ title: `Not collected: ${gap}`, columns: [], rows: [] })),
+    ...gaps.map((gap) => ({
+      title: `Not collected: ${gap}`,
+      isConclusion: true,
+      columns: [],
+      rows: [],
+    })),
   ];
 }
 
@@ -58,12 +65,13 @@ export function sqlLine(sql: string): string {
 
 function rereadTable({ ts, queries }: Reread): EvidenceTable {
   const changed = queries.filter(([, first, second]) => first !== second);
-  const finding =
+  const conclusion =
     changed.length > 0
       ? 'other rows, so the first read did not return what is now stored at that timestamp'
       : 'the same rows, so these results come from the stored data, or repeat';
   return {
-    title: `Read again at ${ts}: ${finding}`,
+    title: `Read again at ${ts}: ${conclusion}`,
+    isConclusion: true,
     columns: ['query', 'first result', 'second result'],
     rows: (changed.length > 0 ? changed : queries).map(([sql, ...both]) => [sqlLine(sql), ...both]),
   };

@@ -1,7 +1,5 @@
 /** The result of a run, also of one in progress. The page and the terminal open with it. */
 import type { VerdictKind } from '../checker/checker.ts';
-import { hasPassed } from './check-counts.ts';
-import { isOfMoney } from './coverage.ts';
 import type { NextCommand, RunReport } from './model/run-report.ts';
 import { asSentence } from './wording.ts';
 
@@ -59,20 +57,6 @@ export function earlyEndOf({ summary, running, checks }: ReportWithChecks): stri
   }
   const why = complete.verdict === 'valid' ? summary.endedEarly && complete.note : complete.cause;
   return !why || why === summary.cause ? '' : `${asSentence(why)}.`;
-}
-
-/** Whether every verification of the ledger found the right total. */
-export function isMoneyConserved({
-  checks,
-  running,
-}: Pick<RunReport, 'checks' | 'running'>): boolean {
-  if (checks.some(({ name, expected, isCutShort }) => isOfMoney(name) && (expected ?? isCutShort)))
-    return false;
-  // A user's case can have the name "ledger" too, so the check decides.
-  const check = checks.find(({ name }) => name === 'ledger.total-zero');
-  if (check === undefined || running === undefined) return check !== undefined && hasPassed(check);
-  // No check is decided before the end, but this one examines each verification at once.
-  return check.verdict !== 'invalid' && (check.examined ?? 0) > 0;
 }
 
 /** What the report of a late failure lacks, and the command that adds it. */

@@ -9,6 +9,7 @@ import { readStoredReport } from '../runner/report/stored-report.ts';
 import { SAMPLE_ROWS, SAMPLE_WAIT, sampleFailure } from '../testing/samples/sample-failure.ts';
 import { samplePanic } from '../testing/samples/sample-panic.ts';
 import { sampleReport } from '../testing/samples/sample-report.ts';
+import { SAMPLE_READ_TS, SAMPLE_WRONG_READ } from '../testing/samples/sample-wrong-read.ts';
 import { shareBrowser } from '../testing/shared-browser.ts';
 import { buildPage } from '../tools/build/build-page.ts';
 import { renderHtml } from './html.ts';
@@ -93,6 +94,29 @@ describe('the first screen of a failure', () => {
       await textOf(page, '#wait').toContain('(36 s), 12 attempts; latest: not leader');
       await textOf(page, '#finding h2').toBe('Symptom');
       expect(await isOnScreen(page, '#wait')).toBe(true);
+    });
+  });
+});
+
+describe('a wrong read on real servers', () => {
+  it('opens with its drawing, folds the tables, and copies a timestamp in full', async () => {
+    await viewing(sampleFailure(SAMPLE_WRONG_READ), async (page) => {
+      await textOf(page, '#timestamps li:has(.expected)').toMatch(/^cas #37.*returned 4$/);
+      await textOf(page, '#timestamps li:has(.observed)').toMatch(/^write #111.*no row$/);
+      expect(await isOnScreen(page, '#timestamps')).toBe(true);
+      expect(await page.locator('#server-evidence table:visible').count()).toBe(0);
+      await page.getByRole('button', { name: '…6881244163' }).click();
+      await eventually(() => page.evaluate('navigator.clipboard.readText()')).toBe(SAMPLE_READ_TS);
+    });
+  });
+
+  it('has its cause before the totals on a phone, and hides no lane', async () => {
+    await viewing(sampleFailure(SAMPLE_WRONG_READ), async (page) => {
+      await page.setViewportSize({ width: 390, height: 844 });
+      await eventually(() => isOnScreen(page, '#timestamps')).toBe(true);
+      expect(await page.locator('#server-evidence ~ #totals').count()).toBe(1);
+      const lane = await page.locator('.lane-names span').last().boundingBox();
+      expect(lane && lane.x + lane.width).toBeLessThan(390);
     });
   });
 });

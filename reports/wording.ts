@@ -21,15 +21,17 @@ export function violatedOrNot(verdict: VerdictKind): string {
   return verdict === 'invalid' ? 'Violated' : 'Not confirmed';
 }
 
-const LONG_NUMBERS = /\d{16,}/g;
+export const LONG_NUMBERS = /(\d{16,})/g;
 const LEAST_COMMON_DIGITS = 5;
 
 /**
  * Abbreviates very long numbers, such as 63-bit ids, to their last digits: `…7808`. Timestamps
  * share their first digits, and keep all others, so that their order still shows.
+ *
+ * @param context a text with all the numbers that are shown together
  */
-export function short(text: string): string {
-  const numbers = text.match(LONG_NUMBERS) ?? [];
+export function short(text: string, context = text): string {
+  const numbers = context.match(LONG_NUMBERS) ?? [];
   const [first = ''] = numbers;
   const common = [...first].findIndex((digit, at) => numbers.some((each) => each[at] !== digit));
   const kept = common < LEAST_COMMON_DIGITS ? 4 : Math.max(4, first.length - common);

@@ -35,6 +35,7 @@ export type FakeRun =
   | 'wait'
   | 'long'
   | 'long-unknown'
+  | 'long-invalid'
   | 'found-hang'
   | 'found-deaf'
   | 'found-suicide'
@@ -137,6 +138,12 @@ function run(seed, folder, options) {
     },
     long: () => { stop = (reason) => finish(reason, 'valid'); },
     'long-unknown': () => { stop = (reason) => finish(reason, 'unknown'); },
+    'long-invalid': () => {
+      stop = acts.invalid;
+      const breaches = { spilled: 0, cancelled: 0, panicked: 0 };
+      const violations = [{ rule: 'ledger.total-zero', cause: 'summed to 7', atUs: 1 }];
+      process.send({ reached: 0, run: { phase: 'safety', runTimeUs: 1, breaches, violations } });
+    },
     'found-hang': () => {
       stop = acts.invalid;
     },

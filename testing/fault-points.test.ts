@@ -9,7 +9,6 @@ import { RARE_PATH_NAMES } from '../cluster/shared/rare-paths.ts';
 import type { FaultPlan } from '../nemesis/plan.ts';
 import { planProblems } from '../nemesis/plan-problems.ts';
 import { topologyOf } from '../nemesis/targets.ts';
-import { groupPoints } from '../reports/group-points.ts';
 import { drain } from '../runner/run/drain.ts';
 import { simulatedOnly } from '../runner/servers/fault/fault-support.ts';
 import { decidePlan } from '../runner/settings/decide-plan.ts';
@@ -93,14 +92,6 @@ test('a run with all points on is valid, repeatable, and counts what it reached'
   expect(Object.keys(rarePaths).length).toBeGreaterThan(5);
   const [first] = result.faults;
   expect(first?.effect).toBe(`fired ${faultPoints[first?.target ?? '']} times`);
-  const groupOf = (tookEffect: boolean) => {
-    const names = result.faults
-      .filter((one) => one.tookEffect === tookEffect)
-      .map(({ hit }) => hit);
-    return { hit: names.join(', '), tookEffect };
-  };
-  expect(groupPoints(result.faults)).toMatchObject([groupOf(true), groupOf(false)]);
-  expect(groupPoints(result.faults.slice(0, 2))).toHaveLength(2);
 });
 
 test('a new PD leader that has no ids yet refuses to move a peer', async () => {

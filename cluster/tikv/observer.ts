@@ -1,4 +1,4 @@
-import type { MvccReader } from '../mvcc/engine.ts';
+import type { Modify, MvccReader } from '../mvcc/engine.ts';
 import type { Lock } from '../mvcc/records.ts';
 import type { KeyError } from '../mvcc/request.ts';
 import type { Raft, RaftMessage } from '../raft/index.ts';
@@ -118,8 +118,8 @@ export interface StoreObserver {
   notLeader(region: RegionInfo): void;
   /** A peer has stepped down. */
   steppedDown(region: RegionInfo, store: number): void;
-  /** A leader transfer or a merge starts while the leader has this many in-memory locks. */
-  leaves(region: RegionInfo, locks: number): void;
+  /** A leader transfer or a merge starts while the leader has these in-memory locks. */
+  leaves(region: RegionInfo, unproposed: readonly Modify[]): void;
   /** A requested leader transfer has completed. */
   transferred(region: RegionInfo): void;
   /** A peer applied an entry. There is no command if it was rejected for a stale epoch. */

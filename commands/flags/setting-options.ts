@@ -107,6 +107,8 @@ const WITHOUT_VALUE: Partial<Record<SettingName, string>> = {
   seed: 'a new one for each run',
   tmpStorageQuotaBytes: 'no limit',
   memoryMix: 'no readers',
+  txnStyles: 'none',
+  tableFeatures: 'none',
   nemeses: `${OWN_LEDGER_DEFAULTS.nemeses} for a simulated or local ledger, otherwise ${DEFAULTS.nemeses}`,
   quotaProbe: 'on for the ledger and generated-sql from TiDB v7.6, otherwise off',
 };

@@ -5,6 +5,7 @@ import type {
   FailedCheck,
   FailureThreshold,
 } from '../../reports/model/shrink-report.ts';
+import { NOT_TRIED } from '../../runner/report/contribution-row.ts';
 import { failureName, findFailure } from '../../runner/run/failed-check.ts';
 import type { TrialAnswer } from '../../runner/run/trial.ts';
 import type { PlannedOptions } from '../../runner/shrink/failing-run.ts';
@@ -36,7 +37,7 @@ export async function contributionsTo(
   const { plan, bugs } = options;
   const result = async (changed: PlannedOptions): Promise<string> => {
     const answer = await runTrial(changed);
-    return answer === undefined ? 'not tried' : describeResult(answer, failedCheck);
+    return answer === undefined ? NOT_TRIED : describeResult(answer, failedCheck);
   };
   const defects = bugs.map(async (part): Promise<Contribution> => {
     const without = await result({ ...options, bugs: bugs.filter((bug) => bug !== part) });

@@ -6,7 +6,7 @@ import type { ShrinkReport } from '../../reports/model/shrink-report.ts';
 import { framed } from '../../reports/text/framed.ts';
 import { explainShrunk, formatRunSize } from '../../reports/text/shrink-text.ts';
 import { fitted, type TextOptions } from '../../reports/text/terminal.ts';
-import { contributionRow } from '../../runner/report/contribution-row.ts';
+import { contributionRows } from '../../runner/report/contribution-row.ts';
 import { parseFlag, wallMs } from '../../runner/request/parse-flags.ts';
 import { failureName } from '../../runner/run/failed-check.ts';
 import { warn } from '../../runner/run/warn.ts';
@@ -78,7 +78,7 @@ function whyNotShrunk(
 
 function renderShrinkText(report: ShrinkReport, look: TextOptions): string {
   const { before, after, contributions, trials, timedOut, wallSeconds, ending, command } = report;
-  const words = contributions.map(contributionRow);
+  const words = contributionRows(contributions);
   const rows = words.map(({ part, without, breaksAt }) => [part, without, breaksAt.join('\n')]);
   const why = {
     complete: 'no further reduction fails',

@@ -50,13 +50,19 @@ test('a soak counts the seeds, also failed ones, whose verification outgrew its 
     FIRST,
     sampleResult('2', ledger(0)),
     sampleResult('3', ledger(5)),
-    sampleResult('4', { ...ledger(5), outcome: 'invalid' }),
+    sampleResult('4', {
+      ...ledger(5),
+      outcome: 'invalid',
+      verdict: 'invalid',
+      check: 'quota.no-panic',
+    }),
   ];
   const report = sampleSoakReport(results);
   const brief = renderSoakText(report, { colour: false });
   expect(brief).toContain(
-    'counted      only the 3 valid seeds of 4\nmoney        conserved: 1,800 transfers',
+    'counted      only the 3 valid seeds of 4\nmoney        ✓ conserved: 1,800 transfers',
   );
+  expect(brief).toContain('memory       ✗ quota.no-panic violated in seed 4');
   for (const text of [textOf(...results), githubNoteOfSoak(report).summary]) {
     expect(text).toContain('the verification outgrew its quota in 2 of 3 ledger seeds');
   }

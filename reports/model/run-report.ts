@@ -212,6 +212,8 @@ export interface Versions {
 export interface Remarks {
   /** How to cause a quota breach, if there was none. */
   readonly memory?: string;
+  /** When the first verification of the ledger that exceeded its quota began. */
+  readonly outgrownAtUs?: number;
   /** Outages of real servers, and a scheduler without effect. */
   readonly faults: readonly string[];
 }

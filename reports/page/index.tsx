@@ -10,9 +10,11 @@ import type { JSX } from 'preact';
 import { useLayoutEffect, useMemo } from 'preact/hooks';
 import { findingsHeading } from '../bug-report/findings-text.ts';
 import type { PageData } from '../page-data.ts';
+import { standingOf } from '../standing.ts';
 import { busiest, timesOf } from './charts/operation-charts.tsx';
 import { EvidenceCard } from './evidence/evidence-card.tsx';
 import { Pictures } from './evidence/pictures.tsx';
+import { Statements } from './evidence/statements.tsx';
 import { CoverageMatrix } from './findings/coverage-matrix.tsx';
 import { FindingCards } from './findings/finding-cards.tsx';
 import { hasMemorySection, Memory } from './memory/memory.tsx';
@@ -34,7 +36,7 @@ import { Reproduce } from './run/reproduce.tsx';
 import { goToFailure, openRun, type Run, withAllEvents } from './run/run.ts';
 import { shortcutsOf } from './run/run-shortcuts.ts';
 import { RunTimeline } from './run/run-timeline.tsx';
-import { Verdict } from './run/verdict.tsx';
+import { Totals, Verdict } from './run/verdict.tsx';
 import { followAddress } from './time/address.ts';
 import { TimeBar } from './time/time-bar.tsx';
 
@@ -79,6 +81,8 @@ function Page(data: PageData): JSX.Element {
           <EvidenceCard {...run} />
           <div class="views">
             <Pictures {...run} />
+            {standingOf(report).isFinding && <Totals {...run} />}
+            <Statements {...run} />
             <RunTimeline {...run} />
             {hasClusterSection(report) && <RealCluster {...run} />}
             {hasMemorySection(report) && <Memory {...run} />}

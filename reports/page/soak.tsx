@@ -9,6 +9,7 @@ import { Banner } from './parts/banner.tsx';
 import { CopyableCommand } from './parts/copyable-command.tsx';
 import { mount } from './parts/mount.tsx';
 import { NoveltyBadge } from './parts/novelty-badge.tsx';
+import { ResultRows } from './parts/result-rows.tsx';
 import { RunningNote } from './parts/running-note.tsx';
 import { ScrollBox } from './parts/scroll-box.tsx';
 import { Section } from './parts/section.tsx';
@@ -46,7 +47,7 @@ function Page(soak: SoakPageData): JSX.Element {
           >
             {soak.newAndKnown && <p>{asSentence(cause)}.</p>}
             <Changes {...soak} />
-            <Terms class="facts result-rows" terms={rows} />
+            <ResultRows rows={rows} />
             <p class="soft">{asSentence(extent)}.</p>
           </Banner>
         </section>
@@ -79,15 +80,11 @@ function Page(soak: SoakPageData): JSX.Element {
 
 /** One line for each failure that is new, that continues, and that has not recurred. */
 function Changes({ failures, notSeen }: SoakPageData): JSX.Element {
-  const current = failures.map(
-    ({ novelty, cause }, at) =>
-      novelty && (
-        <li>
-          <NoveltyBadge novelty={novelty} />{' '}
-          <a href={`#failure-${at}`}>{asSentence(short(cause))}</a>
-        </li>
-      ),
-  );
+  const current = failures.map(({ novelty, cause }, at) => (
+    <li>
+      <NoveltyBadge novelty={novelty} /> <a href={`#failure-${at}`}>{asSentence(short(cause))}</a>
+    </li>
+  ));
   const gone = notSeen.map((text) => <li class="soft">{asSentence(short(text))}</li>);
   return <ul id="changes">{[...current, ...gone]}</ul>;
 }

@@ -18,11 +18,11 @@ import { Banner } from './parts/banner.tsx';
 import { CopyableCommand } from './parts/copyable-command.tsx';
 import { mount } from './parts/mount.tsx';
 import { NoveltyBadge } from './parts/novelty-badge.tsx';
+import { ResultRows } from './parts/result-rows.tsx';
 import { SearchField } from './parts/search-field.tsx';
 import { Section } from './parts/section.tsx';
 import type { SectionLink } from './parts/sections.ts';
 import { type Columns, Table } from './parts/table.tsx';
-import { Terms } from './parts/terms.tsx';
 import { TopBar } from './parts/top-bar.tsx';
 import { VerdictFilter } from './parts/verdict-filter.tsx';
 
@@ -66,7 +66,7 @@ function Latest({ runs, soaks, size }: StoreIndex & { readonly size: string }): 
   const latest = latestOf({ runs, soaks });
   if (latest === undefined) return <h1 id="latest">{size}</h1>;
   const { verdict, headline, newAndKnown, since, results } = latest;
-  const context = `since ${formatTime(since).slice(0, -3)} UTC · in all ${size}`;
+  const context = `since ${formatTime(since).slice(0, -3)} UTC · ${size} in total`;
   return (
     <section id="latest">
       <Banner
@@ -195,7 +195,7 @@ function soakArticle(soak: IndexedSoak): JSX.Element {
         </span>
       </h2>
       <p>{soak.cause}</p>
-      <Terms class="facts result-rows" terms={soak.rows} />
+      <ResultRows rows={soak.rows} />
       <p class="soft">{outcomes === '' ? 'no result yet' : `${outcomes}; ${times}`}</p>
       {soak.failures.map(failureOfSoak)}
     </article>

@@ -15,7 +15,10 @@ export function rowLines(rows: readonly ResultRow[], { columns = COLUMNS }: Text
   );
 }
 
-/** A line ends between phrases where it can, so that a number stays with its words. */
+/** A line ends after a clause or else a phrase where it can, so that a number keeps its words. */
 function phrasesOf(text: string, width: number): string[] {
-  return text.split(/(?<=[,;]) /).flatMap((one) => (one.length > width ? one.split(' ') : one));
+  return [/(?<=;) /, /(?<=,) /, / /].reduce(
+    (parts, gap) => parts.flatMap((part) => (part.length > width ? part.split(gap) : part)),
+    [text],
+  );
 }

@@ -145,6 +145,15 @@ export function findCulprit(
   );
 }
 
+/** The wrong result of a statement that has spilled is a violation of memory control. */
+export function withSpillBlamed(check: CheckResult, usage: MemoryUsage | undefined): CheckResult {
+  const { evidence } = check;
+  if (usage === undefined || evidence?.component !== 'sql' || evidence.kind !== 'symptom')
+    return check;
+  const hasSpilled = (findCulprit(usage, check)?.maxDisk ?? 0) > 0;
+  return hasSpilled ? { ...check, evidence: { ...evidence, component: 'memory' } } : check;
+}
+
 function isQueryUnderQuota({ f }: Op): boolean {
   return f === LEDGER_F.reading || f === LEDGER_F.probe;
 }

@@ -20,8 +20,10 @@ export function composeRemarks(run: FinishedRun): Remarks {
   const { outages, faults, breaches, ofServers } = run.result;
   const idle = faults.find(({ fault, wasIdle }) => fault === 'scheduler' && wasIdle);
   const memory = breaches.length === 0 && probeHint(run);
+  const outgrown = breaches.find(({ isOfVerification }) => isOfVerification);
   return {
     ...(memory && { memory }),
+    ...(outgrown && { outgrownAtUs: outgrown.fromUs }),
     faults: [
       ...(outages === undefined ? [] : [describeOutages(outages)]),
       ...(idle === undefined || ofServers ? [] : [`${idle.hit} had no effect (${idle.note})`]),

@@ -27,7 +27,7 @@ import { composeApplicationSequence } from './compose-application-sequence.ts';
 import { composeCoverage } from './compose-coverage.ts';
 import { composeDimensions } from './compose-dimensions.ts';
 import { composeHeadline, rulesOf } from './compose-headline.ts';
-import { comparedResults, composeMemory, findCulprit } from './compose-memory.ts';
+import { comparedResults, composeMemory, findCulprit, withSpillBlamed } from './compose-memory.ts';
 import { composeRemarks, evidenceOfValid } from './compose-remarks.ts';
 import { composeSequence, memoryEvents, operationEvents } from './compose-sequence.ts';
 import { statementEvents, withServerLogs } from './compose-server-evidence.ts';
@@ -144,7 +144,7 @@ export async function composeReport(input: ReportInput): Promise<RunReport> {
     ...(result.contract && {
       contract: { ...result.contract, findings: findingsOf(input), origin },
     }),
-    checks: result.checks,
+    checks: result.checks.map((check) => withSpillBlamed(check, result.memory)),
     ...(headline === undefined ? {} : { headline }),
     rules: rulesOf(result.checks),
     ...(violation ? { firstViolation: violation } : { logSample: sampleLogs(input.logs.sample) }),
@@ -265,7 +265,7 @@ function findingsOf({ options, result }: ReportInput): readonly ContractFinding[
 function contenders(input: ReportInput): readonly CheckResult[] {
   const { options, result } = input;
   return targetOf(options).isSimulated
-    ? result.checks
+    ? result.checks.map((check) => withSpillBlamed(check, result.memory))
     : withoutLesserFindings(result.checks, findingsOf(input));
 }
 

@@ -1,3 +1,4 @@
+import { counted } from '../../base/counted.ts';
 import { span } from '../../base/virtual-time.ts';
 import type {
   Contribution,
@@ -5,8 +6,23 @@ import type {
   FailureThreshold,
 } from '../../reports/model/shrink-report.ts';
 
+/** The result of a run for which the budget did not suffice. */
+export const NOT_TRIED = 'not tried';
+
+/** The faults that were not tried share one row. */
+export function contributionRows(all: readonly Contribution[]): ContributionRow[] {
+  const untried = all.filter(
+    ({ part, without }) => without === NOT_TRIED && typeof part !== 'string',
+  );
+  if (untried.length < 2) return all.map(contributionRow);
+  return [
+    ...all.filter((one) => !untried.includes(one)).map(contributionRow),
+    { part: counted(untried.length, 'fault'), without: NOT_TRIED, breaksAt: [] },
+  ];
+}
+
 /** Formats a fault or seeded defect, the result of the run without it, and its thresholds. */
-export function contributionRow({ part, without, limits }: Contribution): ContributionRow {
+function contributionRow({ part, without, limits }: Contribution): ContributionRow {
   if (typeof part === 'string') return { part: `defect ${part}`, without, breaksAt: [] };
   const { fault, target, atUs, untilUs } = part;
   const when = `from ${readable(atUs, untilUs)} to ${readable(untilUs, atUs)}`;

@@ -10,7 +10,7 @@ import { writeFindings } from '../store/finding-files.ts';
 import { FILES, type RunFolder } from '../store/run-folder.ts';
 import { readShrinkReport, shrunkPaths } from '../store/shrunk-files.ts';
 import { StoreError } from '../store/store-error.ts';
-import { contributionRow } from './contribution-row.ts';
+import { contributionRows } from './contribution-row.ts';
 import { filesOf } from './run-files.ts';
 
 /**
@@ -85,7 +85,7 @@ function shrunkRun({ path }: RunFolder): ShrunkRun | undefined {
     found && {
       ...found,
       ...shrunkPaths(path, found.replayed),
-      words: found.contributions.map(contributionRow),
+      words: contributionRows(found.contributions),
     }
   );
 }

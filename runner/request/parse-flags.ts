@@ -7,7 +7,7 @@ import {
   suggestionFor,
 } from '../settings/scalar.ts';
 import { hasPassword } from '../settings/secrets.ts';
-import { type Settings, settingsFrom, splitList } from '../settings/settings.ts';
+import { expandList, type Settings, settingsFrom, splitList } from '../settings/settings.ts';
 
 /**
  * The value of a flag that is not a setting of a run; undefined if the flag was not given. Throws a
@@ -39,7 +39,7 @@ export function parseSettings(flags: RawFlags): Settings {
     const text = flags[camelCased(flag)];
     if (typeof text !== 'string') return undefined;
     return many
-      ? splitList(text).map((item) => parseFlag(flag, scalar, item))
+      ? expandList(scalar, splitList(text)).map((item) => parseFlag(flag, scalar, item))
       : parseFlag(flag, scalar, text);
   });
 }

@@ -52,7 +52,7 @@ describe('progress', () => {
     ]);
   });
 
-  test('has the position, the money and the wall time within 80 columns', () => {
+  test('has the position, money, memory and the wall time within 80 columns', () => {
     const lines: string[] = [];
     let ms = 0;
     const stream = { isTTY: true, columns: 80, write: (text: string) => lines.push(text) };
@@ -60,14 +60,17 @@ describe('progress', () => {
     const { tally } = state(0);
     tally.transfers = 1;
     tally.verifications.ok = 1;
-    for (ms of [0, 1000]) progress.update({ ...state(ms / 100), tally });
-    expect(lines[0]).toContain('0:00:10 of 1:06:40 · money conserved · done in 6 min 39 s · 1,234');
+    const breaches = { spilled: 935, cancelled: 1859, panicked: 0, interrupted: 6, completed: 0 };
+    for (ms of [0, 1000]) progress.update({ ...state(ms / 100), tally, breaches });
+    expect(lines[0]).toContain(
+      '0:00:10 of 1:06:40 · money ✓ · no panic in 2,800 breaches · 6 min 39 s left',
+    );
     ms = 2000;
     const cause = 'a wrong total '.repeat(9);
     const violations = [{ rule: 'ledger.total-zero', cause, atUs: 1 }] as const;
-    progress.update({ ...state(20), tally, violations });
+    progress.update({ ...state(20), tally, violations, breaches: { ...breaches, panicked: 2 } });
     expect(lines[1]).toMatch(/ (a|wrong|total)\n {2}(a|wrong|total) /);
-    expect(lines[2]).toContain('0:00:20 of 1:06:40 · ✗ invalid · done in');
+    expect(lines[2]).toContain('0:00:20 of 1:06:40 · ✗ invalid · 2 panics in 2,802 breaches');
   });
 
   test('of a run for a wall time shows the wall time that is left', () => {

@@ -1,7 +1,7 @@
 import { count, counted } from '../../base/counted.ts';
 import { clock, clockMs, span } from '../../base/virtual-time.ts';
 import type { BriefViolation } from '../../checker/checker.ts';
-import { isOfMoney } from '../../reports/coverage.ts';
+import { isOfMoney } from '../../reports/row-verdicts.ts';
 import { printable } from '../../reports/text/printable.ts';
 import { oneLine } from '../../reports/text/terminal.ts';
 import { wrap } from '../../reports/text/wrap.ts';
@@ -138,10 +138,12 @@ function describe(state: RunState, rates: Rates): string[] {
   ];
 }
 
-/** The position, the verdict so far and the wall time to go come first, to fit 80 columns. */
+/** The position, the verdicts so far and the wall time to go come first, to fit 80 columns. */
 function describeBriefly(state: RunState, rates: Rates): string[] {
   const { ok, fail, info } = state.tally.operations;
   const { spilled, cancelled, panicked } = state.breaches;
+  const breaches = Object.values(state.breaches).reduce((sum, times) => sum + times);
+  const panics = panicked === 0 ? 'no panic' : counted(panicked, 'panic');
   const { phase, nowUs, safety, tally, violations } = state;
   const hasLength = safety !== undefined && nowUs < safety.untilUs && !hasNoEnd(state);
   const violated = [...violations.map(({ rule }) => rule), ...(state.expectedChecks ?? [])];
@@ -151,9 +153,9 @@ function describeBriefly(state: RunState, rates: Rates): string[] {
       ? `${clock(nowUs - safety.fromUs)} of ${clock(safety.untilUs - safety.fromUs)}`
       : `${phase} ${clock(nowUs)}`,
     violations.length > 0 && '✗ invalid',
-    isVerified && !violated.some(isOfMoney) && 'money conserved',
-    panicked > 0 && counted(panicked, 'panic'),
-    ...timeLeft(state, rates).map((time) => `done in ${time}`),
+    isVerified && !violated.some(isOfMoney) && 'money ✓',
+    breaches > 0 && `${panics} in ${counted(breaches, 'breach')}`,
+    ...timeLeft(state, rates).map((time) => `${time} left`),
     `${count(ok + fail + info)} ops`,
     counted(state.faults.acted, 'fault'),
     spilled + cancelled > 0 && `${count(spilled)} spilled, ${count(cancelled)} cancelled`,

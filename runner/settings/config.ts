@@ -10,6 +10,7 @@ import { NONE } from './options.ts';
 import { someText } from './scalar.ts';
 import { defectName, timeProblemOf } from './seeded-defects.ts';
 import {
+  expandList,
   SETTING_LIST,
   SETTINGS,
   type Setting,
@@ -48,7 +49,10 @@ function blockOfFile(): Block {
 function valueSchema(setting: Setting<unknown>): z.ZodType {
   const value = scalarSchema(setting.scalar);
   if (!setting.many) return value;
-  const listed = (given: unknown) => (typeof given === 'string' ? splitList(given) : given);
+  const listed = (given: unknown): unknown => {
+    const items = typeof given === 'string' ? splitList(given) : given;
+    return Array.isArray(items) ? expandList(setting.scalar, items) : items;
+  };
   const item = setting === SETTINGS.expectedFindings ? z.preprocess(asSignature, value) : value;
   return z.preprocess(listed, z.array(item));
 }

@@ -320,14 +320,14 @@ export const SETTINGS = {
   txnStyles: {
     ...many(
       'transactions.txn-styles',
-      `ways to run a transaction, mixed at random: ${TXN_STYLES.join(', ')}`,
+      `ways to run a transaction, mixed at random: ${TXN_STYLES.join(', ')}; or all`,
     ),
     scalar: oneOf(TXN_STYLES),
   },
   tableFeatures: {
     ...many(
       'transactions.table-features',
-      `additions to the case's table: ${TABLE_FEATURES.join(', ')}`,
+      `additions to the case's table: ${TABLE_FEATURES.join(', ')}; or all`,
     ),
     scalar: oneOf(TABLE_FEATURES),
   },
@@ -390,6 +390,16 @@ export function setAmong<Name extends SettingName>(
 ): Pick<Settings, Name> {
   const set = names.filter((name) => settings[name] !== undefined);
   return Object.fromEntries(set.map((name) => [name, settings[name]])) as Pick<Settings, Name>;
+}
+
+/** Of a setting with a fixed choice of words, `all` or `none` alone stands for that list. */
+export function expandList<T>(
+  { words }: Scalar<unknown>,
+  items: readonly T[],
+): readonly (T | string)[] {
+  if (words === undefined || items.length !== 1) return items;
+  if (items[0] === 'none') return [];
+  return items[0] === 'all' ? words : items;
 }
 
 /** A comma-separated list; empty parts are dropped. */

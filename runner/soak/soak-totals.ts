@@ -1,6 +1,6 @@
 import { count, counted } from '../../base/counted.ts';
 import { span } from '../../base/virtual-time.ts';
-import { describeCoverage, isOfMoney } from '../../reports/coverage.ts';
+import { describeCoverage } from '../../reports/coverage.ts';
 import {
   countRows,
   describeUnexercised,
@@ -8,10 +8,11 @@ import {
   type ResultRow,
   VERIFICATION_BREACH,
 } from '../../reports/result-rows.ts';
+import { type RowSubject, subjectOf } from '../../reports/row-verdicts.ts';
 import { neverRan } from '../../reports/run-warnings.ts';
 import { SIMULATED_TIDB, withDefects } from '../../reports/target-name.ts';
 import { joined } from '../../reports/text/terminal.ts';
-import { factor } from '../../reports/wording.ts';
+import { factor, signed } from '../../reports/wording.ts';
 import { ALL_CASES } from './all-cases.ts';
 import { expectedRows } from './expected-findings.ts';
 import type { SoakReport } from './soak-report.ts';
@@ -69,21 +70,41 @@ function shownBy({ coverage, expected = {}, seeds: { done, outcomes } }: SoakRep
 
 /** The rows of the result. They add up the seeds that passed, and say so if those are not all. */
 export function rowsOfSoak(report: SoakReport): ResultRow[] {
-  return [...totalRows(report), ...neverRanRows(report), ...expectedRows(report)];
+  return [...totalRows(report), ...leftOutRows(report), ...expectedRows(report)];
 }
 
-function neverRanRows({ dimensions = {}, leftOut }: SoakReport): ResultRow[] {
+function leftOutRows({ leftOut }: SoakReport): ResultRow[] {
+  return leftOut === undefined ? [] : [['left out', leftOut]];
+}
+
+function neverRanRows({ dimensions }: SoakReport): ResultRow[] {
   const names = neverRan(dimensions);
-  const rows: ResultRow[] = [];
-  if (names.length > 0) rows.push(['never ran', missing(names, dimensions, 'dimension')]);
-  if (leftOut !== undefined) rows.push(['left out', leftOut]);
-  return rows;
+  return names.length === 0 ? [] : [['never ran', names.join(', ')]];
 }
 
-function totalRows({ coverage, target, seeds, expected = {} }: SoakReport): ResultRow[] {
+/** Unlike the counts, it covers the seeds that failed. Undefined if the subject has passed. */
+function verdictOn(
+  subject: RowSubject,
+  { failures, expected = {} }: SoakReport,
+): string | undefined {
+  const isOfSubject = (name: string): boolean => subjectOf(name) === subject;
+  const own = failures.filter(
+    ({ check, headline, also = [] }) =>
+      subjectOf(check, headline?.evidence) === subject || also.some(isOfSubject),
+  );
+  const worst =
+    own.find(({ verdict }) => verdict === 'invalid') ??
+    own.find(({ verdict }) => verdict === 'unknown');
+  if (worst === undefined)
+    return Object.keys(expected).some(isOfSubject) ? 'violated as expected' : undefined;
+  const state = worst.verdict === 'invalid' ? `${worst.check} violated` : 'not decided';
+  return signed(worst.verdict, `${state} in seed ${worst.seeds[0]}`);
+}
+
+function totalRows(report: SoakReport): ResultRow[] {
+  const { coverage, target, seeds, expected = {} } = report;
   if (coverage === undefined || coverage.passedSeeds === 0) return [];
   const { passedSeeds, totals, notExercised, ledger } = coverage;
-  const money = Object.keys(expected).some(isOfMoney) ? 'violated as expected' : undefined;
   const scope: ResultRow = [
     'counted',
     `only the ${counted(passedSeeds, 'valid seed')} of ${count(seeds.done)}`,
@@ -91,7 +112,8 @@ function totalRows({ coverage, target, seeds, expected = {} }: SoakReport): Resu
   return [
     ...(passedSeeds < seeds.done ? [scope] : []),
     ...countRows(totals, {
-      money,
+      money: verdictOn('money', report),
+      memory: verdictOn('memory', report),
       isSimulated: target.startsWith(SIMULATED_TIDB) && Object.keys(expected).length === 0,
     }),
     notCheckedRow([
@@ -125,6 +147,7 @@ export function summaryRows(report: SoakReport): ResultRow[] {
     ['time', `${span(simulatedSeconds * 1e6)} tested in ${span(wallSeconds * 1e6)}, ${speed}`],
     ...coverageRows(report),
     ...neverRanRows(report),
+    ...leftOutRows(report),
     ...reachabilityRows(report),
     ...searched(report),
     ['nemeses', nemeses(report)],

@@ -258,6 +258,12 @@ describe('a long seed heals, checks and counts for the time that it covered', ()
     expect(end).toMatchObject({ ending: 'failure', results: [cut, { outcome: 'invalid' }] });
   });
 
+  test('when its own violation ends the soak', async () => {
+    const limits = { untilFailure: true, leastSeedMs: 0, timeoutMs: 3_600_000 };
+    const end = await soakOf(newFolder(), { 1: 'long-invalid' }, limits);
+    expect(end.results).toMatchObject([{ outcome: 'invalid' }]);
+  });
+
   test('on an interrupt', async () => {
     const stop = new AbortController();
     const running = soakOf(newFolder(), { 1: 'long' }, { stop: stop.signal });

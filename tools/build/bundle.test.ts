@@ -83,6 +83,6 @@ describe('the bundled program', () => {
     expect(summary.hash).toBe(result.hash);
     expect(existsSync(join(folder, summary.runDir, 'report.json'))).toBe(true);
     const page = readFileSync(join(folder, summary.runDir, 'report.html'), 'utf8');
-    expect(page).toMatch(/✓ valid.*money +conserved/s);
+    expect(page).toMatch(/✓ valid.*money +✓ conserved/s);
   });
 });

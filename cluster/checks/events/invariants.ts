@@ -2,6 +2,7 @@ import { Collector } from '../../../rules/collector.ts';
 import { say } from '../../../rules/message.ts';
 import { violationOf } from '../../../rules/violation.ts';
 import { RegionCounters } from '../../inspect/region-counters.ts';
+import type { Modify } from '../../mvcc/engine.ts';
 import type { Lock } from '../../mvcc/records.ts';
 import type { Key } from '../../shared/key.ts';
 import { Latest } from '../../shared/latest.ts';
@@ -293,14 +294,18 @@ export class Invariants extends RegionCounters implements StoreObserver {
     });
   }
 
-  leaves({ id }: RegionInfo, locks: number): void {
+  leaves({ id }: RegionInfo, unproposed: readonly Modify[]): void {
     this.rules.examined['txn.lock.in-memory']++;
-    if (locks === 0) return;
+    const [first] = unproposed;
+    if (first?.kind !== 'put-lock') return;
+    const locks = unproposed.length;
     const lost = say`region ${id} lost ${{ count: locks, unit: 'in-memory pessimistic lock' }}`;
     this.rules.fail('txn.lock.in-memory', say`${lost} in a leader transfer or a merge`, {
       expected: 'all in-memory locks are proposed first',
       observed: `${locks} remained only in the memory of the old leader`,
       region: id,
+      keys: [first.lock.key],
+      transactions: [{ startTs: first.lock.startTs, role: 'lost its lock' }],
     });
   }
 

@@ -120,9 +120,10 @@ export class PdResponses implements PdResponseObserver {
     const isTaken = idRanges.some((other) => other.first < end && first < other.end);
     if (isTaken || end > reservedIds) {
       const flaw = isTaken ? 'had already been allocated' : 'etcd had not reserved';
-      rules.fail('pd.ids', say`${activeName()} allocated ids from ${first} that ${flaw}`, {
-        expected: `unused ids below ${reservedIds}`,
-        observed: `the ids from ${first} to ${end - 1}`,
+      const ids = count === 1 ? `id ${first}` : `ids ${first} to ${end - 1}`;
+      rules.fail('pd.ids', say`${activeName()} allocated ${ids}, which ${flaw}`, {
+        expected: isTaken ? 'each id is allocated once' : `ids below ${reservedIds}`,
+        observed: isTaken ? `allocated ${ids} again` : ids,
       });
     }
     const before = idRanges.findLast((other) => other.end === first);

@@ -52,7 +52,7 @@ export function proposeMerge(source: Peer, target: RegionInfo): RegionError | un
   if (problem !== undefined) return not(problem);
   source.withLocksProposed(() => {
     const { epoch } = source.region;
-    store.observer.leaves(source.region, source.locks.toPropose().length);
+    store.observer.leaves(source.region, source.locks.toPropose());
     source.propose(
       { kind: 'prepare-merge', epoch, target, minIndex: minIndex + 1 },
       IGNORE_OUTCOME,

@@ -10,7 +10,8 @@ import { colourOf } from './transaction-tag.tsx';
 /** The facts of the violation: expected and observed, where, and which transactions. */
 export function EvidenceCard({ report, transactions }: Run): JSX.Element | null {
   const evidence = report.headline?.evidence;
-  if (evidence === undefined) return null;
+  // The line of timestamps has all of these facts.
+  if (evidence === undefined || evidence.servers !== undefined) return null;
   const { kind, expected, observed, note, nodes = [], region, keys = [], subRule } = evidence;
   const isOnCard = report.contract?.findings.some((finding) => finding.observed === observed);
   if (isOnCard && transactions.length === 0) return null;

@@ -9,9 +9,8 @@ import { Leaders } from './leaders.tsx';
 import { Operations } from './operations.tsx';
 import { RowDifferences } from './row-differences.tsx';
 import { SequenceDiagram } from './sequence-diagram.tsx';
-import { ServerTables } from './server-tables.tsx';
+import { ServerCard } from './server-card.tsx';
 import { SqlScript } from './sql-script.tsx';
-import { Statements } from './statements.tsx';
 import { WaitChain } from './wait-chain.tsx';
 
 /** The pictures that prove the headline, the most specific first. */
@@ -37,7 +36,13 @@ export function Pictures(run: Run): JSX.Element {
           nowUs={first?.atUs}
         />
       )}
-      {headline?.evidence?.servers && <ServerTables {...headline.evidence.servers} />}
+      {headline?.evidence?.servers && (
+        <ServerCard
+          {...headline.evidence}
+          servers={headline.evidence.servers}
+          names={run.transactions}
+        />
+      )}
       {isTraced && diagram}
       {rows && <RowDifferences {...rows} sql={isTraced || culprit ? undefined : statement?.sql} />}
       {script && <SqlScript lines={script} />}
@@ -54,7 +59,6 @@ export function Pictures(run: Run): JSX.Element {
       {!isTraced && diagram}
       {output && <LastOutput lines={output} />}
       {first?.scene && <Leaders {...run} scene={first.scene} atUs={first.atUs} />}
-      <Statements {...run} />
       {!sequence && !first?.scene && !culprit && !hasSteps && <Operations {...run} />}
     </>
   );

@@ -1,7 +1,8 @@
 import type { ComponentChildren, JSX } from 'preact';
 import type { VerdictKind } from '../../../checker/checker.ts';
-import { asSentence, short } from '../../wording.ts';
+import { asSentence } from '../../wording.ts';
 import { Badge } from './badge.tsx';
+import { ShortText } from './short-text.tsx';
 
 interface BannerProps {
   readonly verdict: VerdictKind | 'running';
@@ -25,7 +26,7 @@ export function Banner({ verdict, label, context, headline, children }: BannerPr
         <Badge id="verdict" verdict={verdict} label={label} /> {context}
       </p>
       <h1 id="cause" class={headline.length > LONG ? 'long' : ''}>
-        {asSentence(short(headline))}
+        <ShortText text={asSentence(headline)} />
       </h1>
       {children}
     </div>

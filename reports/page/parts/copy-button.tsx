@@ -5,12 +5,14 @@ interface CopyButtonProps {
   readonly label: string;
   /** Tells screen readers what is copied, where several buttons have the same label. */
   readonly purpose?: string | undefined;
+  readonly class?: string;
+  readonly title?: string;
   text(): string;
 }
 
 const CONFIRMATION_MS = 2000;
 
-export function CopyButton({ label, purpose, text }: CopyButtonProps): JSX.Element {
+export function CopyButton({ label, purpose, text, ...rest }: CopyButtonProps): JSX.Element {
   const [shown, show] = useState(label);
   const copy = async (): Promise<void> => {
     show((await copyText(text())) ? 'Copied' : 'Not copied');
@@ -18,7 +20,7 @@ export function CopyButton({ label, purpose, text }: CopyButtonProps): JSX.Eleme
   };
   const spoken = purpose === undefined ? shown : `${shown}: ${purpose}`;
   return (
-    <button type="button" aria-live="polite" aria-label={spoken} onClick={copy}>
+    <button {...rest} type="button" aria-live="polite" aria-label={spoken} onClick={copy}>
       {shown}
     </button>
   );

@@ -1,8 +1,8 @@
 import type { ComponentChildren, JSX } from 'preact';
+import { counted } from '../../../base/counted.ts';
 import { clock, clockMs, span } from '../../../base/virtual-time.ts';
 import { endOf } from '../../drawing/sequence-rows.ts';
 import { faultInWords } from '../../fault-words.ts';
-import { groupPoints } from '../../group-points.ts';
 import type { Moment } from '../../moment-link.ts';
 import { describeSides } from '../../text/plan-outcome.ts';
 import { EventDetails } from '../evidence/event-details.tsx';
@@ -48,14 +48,6 @@ function State(run: Run & { cursor: Moment }): JSX.Element {
   const { atUs } = cursor;
   const isRecent = (us: number): boolean => us <= atUs && atUs - us <= RECENT_US;
   const row = rows[rowAt(rows, cursor)];
-  const faults = groupPoints(report.faults)
-    .filter((fault) => fault.tookEffect && fault.atUs <= atUs && atUs <= fault.untilUs)
-    .map((one) => (
-      <p>
-        {faultInWords(one)} {describeSides(one)}{' '}
-        <span class="soft">{`${clock(one.atUs)} to ${clock(one.untilUs)}`}</span>
-      </p>
-    ));
   const actions = (report.memory?.actions ?? [])
     .filter((one) => one.atUs === atUs)
     .map((one) => <p>{describeAction(one)}</p>);
@@ -68,18 +60,43 @@ function State(run: Run & { cursor: Moment }): JSX.Element {
   ));
   return (
     <>
-      {row && atUs - endOf(row) <= RECENT_US && (
+      {/* The card of the cause already states a violation. */}
+      {row && row.event.kind !== 'violation' && atUs - endOf(row) <= RECENT_US && (
         <EventDetails row={row} transactions={run.transactions} />
       )}
       {report.retraced && (
         <RowStates {...report.retraced} atUs={atUs} keys={report.headline?.evidence?.keys ?? []} />
       )}
       {actions.length > 0 && part('Quota actions', actions)}
-      {part('Active faults', faults.length > 0 ? faults : <p class="soft">none</p>)}
+      {part('Active faults', activeFaults(run, atUs))}
       {logged.length > 0 && part('Latest log lines', logged)}
       <p class="footnote">{positionOf(run, atUs)}</p>
     </>
   );
+}
+
+/** Dozens of fault points can be on at once, so they are folded. */
+function activeFaults({ report }: Run, atUs: number): ComponentChildren {
+  const active = report.faults.filter(
+    (one) => one.tookEffect && one.atUs <= atUs && atUs <= one.untilUs,
+  );
+  if (active.length === 0) return <p class="soft">none</p>;
+  const line = (one: (typeof active)[number]): JSX.Element => (
+    <p>
+      {faultInWords(one)} {describeSides(one)}{' '}
+      <span class="soft">{`${clock(one.atUs)} to ${clock(one.untilUs)}`}</span>
+    </p>
+  );
+  const points = active.filter(({ fault }) => fault === 'point');
+  return [
+    active.filter(({ fault }) => fault !== 'point').map(line),
+    points.length > 0 && (
+      <details>
+        <summary>{counted(points.length, 'fault point')}</summary>
+        {points.map(line)}
+      </details>
+    ),
+  ];
 }
 
 function part(title: string, content: ComponentChildren): JSX.Element {

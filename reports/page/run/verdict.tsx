@@ -14,7 +14,7 @@ import { Advice } from '../parts/advice.tsx';
 import { Banner } from '../parts/banner.tsx';
 import { CopyButton } from '../parts/copy-button.tsx';
 import { CopyableCommand } from '../parts/copyable-command.tsx';
-import { Terms } from '../parts/terms.tsx';
+import { ResultRows } from '../parts/result-rows.tsx';
 import { TimeLink } from '../time/time-link.tsx';
 import type { Run } from './run.ts';
 import { ShrunkLink } from './smallest.tsx';
@@ -59,18 +59,12 @@ export function Verdict({ report, view, shrunk }: Run): JSX.Element {
         ) : (
           isFinding && !panickedStatement(report) && <p>{panicLine(report)}</p>
         )}
-        <Terms class={`facts result-rows ${isFinding ? 'paired' : ''}`} terms={rowsOfRun(report)} />
+        {!isFinding && <Totals report={report} />}
         {pending && (
           <p id="pending-trace" class="shortfall">
             <b>This page is incomplete.</b> {pending.purpose}: <code>{pending.command}</code>
           </p>
         )}
-        <p id="early-end">{earlyEndOf(report)}</p>
-        {warningsOf(summary).map((text) => (
-          <p key={text} class="shortfall">
-            <b>Warning:</b> {text}.
-          </p>
-        ))}
         {shrunk?.report !== undefined && (
           <p id="shrunk">
             It also fails with only {formatRunSize(shrunk.after)}. <ShrunkLink {...shrunk} />
@@ -81,6 +75,21 @@ export function Verdict({ report, view, shrunk }: Run): JSX.Element {
         {isFinding && <Repeat report={report} />}
       </Banner>
     </section>
+  );
+}
+
+/** The rows of the result, and its warnings. In a failure they follow the picture of the cause. */
+export function Totals({ report }: Pick<Run, 'report'>): JSX.Element {
+  return (
+    <div id="totals">
+      <ResultRows rows={rowsOfRun(report)} />
+      <p id="early-end">{earlyEndOf(report)}</p>
+      {warningsOf(report.summary).map((text) => (
+        <p key={text} class="shortfall">
+          <b>Warning:</b> {text}.
+        </p>
+      ))}
+    </div>
   );
 }
 

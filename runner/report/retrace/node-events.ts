@@ -65,6 +65,30 @@ export function nodeEvents(recorder: Recorder, evidence: Evidence, atUs: number)
   ];
 }
 
+/** The latest requests for ids that the first node of the evidence got. */
+export function idEvents(
+  recorder: Recorder,
+  { nodes = [] }: Evidence,
+  atUs: number,
+): SequenceEvent[] {
+  const calls = [...recorder.pdCalls.values()]
+    .flat()
+    .filter(
+      ({ request, to, acceptedUs = Infinity }) =>
+        request.kind === 'alloc-id' && to === nodes[0] && acceptedUs <= atUs,
+    )
+    .sort((a, b) => a.atUs - b.atUs)
+    .slice(-REQUESTS);
+  return calls.flatMap(({ from, to, atUs: sentUs, response }, at): SequenceEvent[] => {
+    const name = `request ${at + 1}`;
+    const arrow = { kind: 'rpc', lane: from, to, atUs: sentUs, text: `${name} for ids` } as const;
+    if (response?.reply.kind !== 'id') return [arrow];
+    // The violation ends the run, so the response may never arrive.
+    const text = `allocated id ${response.reply.first} to ${name}`;
+    return [arrow, { kind: 'commit', lane: to, atUs: response.atUs, text }];
+  });
+}
+
 /** A message is shown when it arrived, because the receiver's order is what matters. */
 function messageArrows(sent: PeerMessage, endUs: number): SequenceArrow[] {
   const { from: lane, to, atUs, arrivalsUs, message } = sent;

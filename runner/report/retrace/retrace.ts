@@ -49,7 +49,7 @@ import { distinctTransactions } from './distinct-transactions.ts';
 import { explain } from './explain.ts';
 import { CauseFinder } from './find-cause.ts';
 import { followWait } from './follow-wait.ts';
-import { leaderEvents, nodeEvents } from './node-events.ts';
+import { idEvents, leaderEvents, nodeEvents } from './node-events.ts';
 import { pointEvents } from './point-events.ts';
 import { type NamedTrace, Recorder } from './recorder.ts';
 import { SURROUNDING_STEPS, Surroundings } from './surroundings.ts';
@@ -261,7 +261,8 @@ class Tracer {
     const { events: own, omitted, all } = transactionEvents(recording, evidence, recorder.reads);
     const fromUs = Math.min(failure.atUs, ...own.map(({ atUs }) => atUs));
     const leaders = leaderEvents(cluster, evidence, fromUs, failure.atUs);
-    const nodes = nodeEvents(recorder, evidence, failure.atUs);
+    const isOfIds = (evidence.subRule ?? stated.violated) === 'pd.ids';
+    const nodes = (isOfIds ? idEvents : nodeEvents)(recorder, evidence, failure.atUs);
     const points = pointEvents(recorder.firings, traces, [...own, ...nodes], evidence);
     const diagramOf = (events: readonly SequenceEvent[]): Sequence =>
       composeSequence({
