@@ -84,12 +84,12 @@ function keyTable(
   const all = counted(records.length + omitted, 'record');
   return {
     title: `${name} in region ${region}: ${omitted > 0 ? `${records.length} of ${all}` : all}`,
-    columns: ['record', 'start_ts', 'commit_ts', 'writer'],
+    columns: ['record', 'writer', 'start_ts', 'commit_ts'],
     rows: records.map(({ kind, startTs, commitTs = 'still locked', writer }) => [
       kind,
+      writer ?? transactions.find((one) => one.startTs === startTs)?.name ?? 'not identified',
       startTs,
       commitTs,
-      writer ?? transactions.find((one) => one.startTs === startTs)?.name ?? 'not identified',
     ]),
   };
 }

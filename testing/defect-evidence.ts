@@ -17,7 +17,7 @@ export const DEFECT_EVIDENCE: Readonly<Partial<Record<BugName, Expected>>> = {
   'txn.onePcMaxTs': ['transaction', 1, 2, 'not above an earlier read'],
   'txn.retriedPrewriteSkipsCheck': ['transaction', 1, 1, 'before its primary key'],
   'txn.amendAlways': ['transaction', 1, 2, 'without holding its lock'],
-  'txn.inMemLockLostOnTransfer': ['transaction', 1, 1, 'in-memory pessimistic lock'],
+  'txn.inMemLockLostOnTransfer': ['transaction', 0, 0, 'in-memory pessimistic lock'],
   'txn.maxTsNotSynced': ['transaction', 1, 1, 'had not yet synced its max_ts'],
   'txn.commitReportedConflict': ['transaction', 1, 1, 'but a retried prewrite of'],
   'txn.lazyCheckInconsistent': ['sql', 0, 0, 'expected error 1062'],

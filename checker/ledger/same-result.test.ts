@@ -34,7 +34,8 @@ test('a query that returns the same result with and without a quota passes', () 
 test('a different result is invalid, and the cause shows the first differing value', () => {
   expect(resultOf([SAME, query({ answer: '(4, 6)', unlimited: '(4, 7)' })])).toMatchObject({
     verdict: 'invalid',
-    cause: 'with a memory quota of 64.0 KiB the join query returned 6 instead of 7 (reading #1)',
+    cause:
+      'with a memory quota of 64.0 KiB the aggregation over a join returned 6 instead of 7 (reading #1)',
     ops: [1],
   });
   const hashes = { answer: '60 rows, ab12', unlimited: '60 rows, ab13' };

@@ -16,7 +16,9 @@ export function checkSameResult(collector: CheckCollector, log: LedgerLog): numb
   for (const { index, f, value, completedAtUs } of different) {
     const { kind, quota, answer = '', unlimited = '', mismatch } = value as ReaderQueryValue;
     const under = quota === null ? 'a memory quota' : say`a memory quota of ${{ bytes: quota }}`;
-    const text = say`with ${under} the ${kind} query returned ${difference(answer, unlimited)}`;
+    // Either of its two operators may be at fault.
+    const query = kind === 'join' ? 'aggregation over a join' : `${kind} query`;
+    const text = say`with ${under} the ${query} returned ${difference(answer, unlimited)}`;
     collector.add(completedAtUs, () => ({
       message: say`${text} (${f} #${index})`,
       ...variantOf(comparisonOf(value as ReaderQueryValue)),

@@ -17,7 +17,10 @@ interface Meaning {
 }
 
 const MEANINGS: Readonly<Record<EarlyEndReason, Meaning>> = {
-  'wall-time': { isPlanned: true, text: 'the workload ended when its wall time was over (--for)' },
+  'wall-time': {
+    isPlanned: true,
+    text: 'the workload ended when its wall time was over (--for or --until-failure)',
+  },
   'stop-at': { isPlanned: true, text: 'the workload ended at the given time (--stop-at)' },
   panic: {
     isPlanned: true,

@@ -1,8 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { UsageError } from '../../base/usage-error.ts';
+import { TXN_STYLES } from '../../cases/styles/index.ts';
 import { parseConfig } from './config.ts';
 import { DEFAULTS } from './defaults.ts';
+import { resolveOptions } from './options.ts';
 
 const FILE = 'harness.config.yaml';
 const DURATION = 'expected a duration such as 90s, 1h30m or 250ms';
@@ -170,4 +172,12 @@ test('a second code block is refused instead of ignored', () => {
   expect(complaints('```\nseed: 7\n```\n```\nseed: 8\n```')[0]).toContain(
     ':4:1 the file has a second',
   );
+});
+
+test.each([
+  ['none', []],
+  ['[all]', TXN_STYLES.filter((style) => style !== 'stale-read')],
+])('txn-styles: %s stands for that list of the simulated styles', (text, txnStyles) => {
+  const { settings } = parseConfig(FILE, `transactions:\n  txn-styles: ${text}`);
+  expect(resolveOptions('bank', settings, () => '1').caseOverrides).toEqual({ txnStyles });
 });

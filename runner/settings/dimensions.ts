@@ -3,7 +3,7 @@
 import { firstReleaseWith, hasFeature, type ReleaseFeature } from '../../base/releases.ts';
 import { UsageError } from '../../base/usage-error.ts';
 import { CASES, kindNamed } from '../../cases/index.ts';
-import type { TxnStyle } from '../../cases/styles/index.ts';
+import { TXN_STYLES, type TxnStyle } from '../../cases/styles/index.ts';
 import { SIMULATED_CHANGES } from '../../nemesis/fault-kinds.ts';
 import type { FaultPlan } from '../../nemesis/plan.ts';
 import { needsSchemaClient, SCHEMA_NEMESIS } from '../../nemesis/schema-changes.ts';
@@ -63,6 +63,14 @@ export function rejectMissingStyles(
 ): void {
   const problem = styles.map((style) => styleProblem(style, version, isSimulated)).find(Boolean);
   if (problem !== undefined) throw new UsageError(`--txn-styles: ${problem}`);
+}
+
+/** `all` means those that the simulated version has. Of a selection, a missing one is refused. */
+export function simulatedStyles(styles: readonly TxnStyle[], profile: string): readonly TxnStyle[] {
+  if (TXN_STYLES.every((style) => styles.includes(style)))
+    return styles.filter((style) => !styleProblem(style, profile, true));
+  rejectMissingStyles(styles, profile, true);
+  return styles;
 }
 
 interface PlannedRun {

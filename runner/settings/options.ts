@@ -20,7 +20,7 @@ import type { FaultPlan, NemesisMode } from '../../nemesis/plan.ts';
 import { ANY_SIZE, instanceNames, type Topology, topologyOf } from '../../nemesis/targets.ts';
 import { isCodeFile, isForeign } from './case-name.ts';
 import { DEFAULTS, defaultsFor, isFitted } from './defaults.ts';
-import { changesSchema, rejectMissingStyles } from './dimensions.ts';
+import { changesSchema, simulatedStyles } from './dimensions.ts';
 import { parseDefect } from './seeded-defects.ts';
 import {
   BACKGROUND_SETTINGS,
@@ -167,7 +167,8 @@ export function resolveOptions(
   for (const defect of bugs) parseDefect(defect);
   const { runTimeUs, nemesisMode, preset, tidb, tikv, pd } = merged;
   const { profile, ...installed } = versionOn(target, settings);
-  if (target.isSimulated) rejectMissingStyles(settings.txnStyles, profile, true);
+  const txnStyles =
+    target.isSimulated && settings.txnStyles && simulatedStyles(settings.txnStyles, profile);
   changesSchema({ case: caseName, nemeses }, target.isSimulated);
   const commit = setAmong(COMMIT_SETTINGS, settings);
   const background = setAmong(BACKGROUND_SETTINGS, settings);
@@ -190,6 +191,7 @@ export function resolveOptions(
     caseOverrides: setAmong(settingsOfCase(caseName), {
       ...loadOfScale(caseName, merged),
       ...settings,
+      ...(txnStyles && { txnStyles }),
     }),
     memory: memoryOverridesOf(settings, profile),
     ...(Object.keys(commit).length === 0 ? {} : { commit }),

@@ -13,7 +13,7 @@ import type { Decision, Engine, PeerState, StoreObserver } from '../../tikv/inde
 import type { RegionInfo, RegionRange } from '../../tikv/request.ts';
 import { OwnCauses } from '../causes/own-causes.ts';
 import { type Facts, violationFrom } from '../facts.ts';
-import { borderChange, duration, held } from '../message-parts.ts';
+import { borderChange, duration, held, nameOfKey } from '../message-parts.ts';
 import { contains, isOlder } from '../region-predicates.ts';
 import { ClientResponses } from '../responses/client-responses.ts';
 import type { ResponseContext } from '../responses/response-context.ts';
@@ -46,6 +46,7 @@ import { needsWriteLocks } from './write-locks.ts';
 
 /** Characters of a statement that a headline quotes. */
 const SQL_SHOWN = 120;
+const LOCKS_NAMED = 4;
 /** Terms of a region that are remembered. */
 const TERMS_KEPT = 16;
 /** Acknowledged commits remembered, to check the reads that hit their remaining locks. */
@@ -296,16 +297,17 @@ export class Invariants extends RegionCounters implements StoreObserver {
 
   leaves({ id }: RegionInfo, unproposed: readonly Modify[]): void {
     this.rules.examined['txn.lock.in-memory']++;
-    const [first] = unproposed;
-    if (first?.kind !== 'put-lock') return;
     const locks = unproposed.length;
+    if (locks === 0) return;
+    const keys = unproposed.flatMap((one) =>
+      one.kind === 'put-lock' ? nameOfKey(one.lock.key) : [],
+    );
+    const named = keys.slice(0, LOCKS_NAMED).join(', ') + (locks > LOCKS_NAMED ? ', …' : '');
     const lost = say`region ${id} lost ${{ count: locks, unit: 'in-memory pessimistic lock' }}`;
     this.rules.fail('txn.lock.in-memory', say`${lost} in a leader transfer or a merge`, {
       expected: 'all in-memory locks are proposed first',
-      observed: `${locks} remained only in the memory of the old leader`,
+      observed: `only the old leader had locked ${named}`,
       region: id,
-      keys: [first.lock.key],
-      transactions: [{ startTs: first.lock.startTs, role: 'lost its lock' }],
     });
   }
 

@@ -13,7 +13,7 @@ export function ServerCard(evidence: ServerEvidenceProps): JSX.Element {
   return (
     <Card
       id="server-evidence"
-      title="The transactions in timestamp order"
+      title="Transactions by timestamp"
       tools={<FileLink path="issue.md" />}
     >
       <TimestampDrawing {...evidence} />

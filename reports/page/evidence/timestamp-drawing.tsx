@@ -4,7 +4,7 @@ import type { ServerEvidence } from '../../../rules/server-evidence.ts';
 import { type TransactionSpan, timestampLine } from '../../drawing/timestamp-line.ts';
 import { short } from '../../wording.ts';
 import { share } from '../parts/share.ts';
-import { ShortText } from '../parts/short-text.tsx';
+import { ShortNumber, ShortText } from '../parts/short-text.tsx';
 import { colourOf } from './transaction-tag.tsx';
 
 export interface ServerEvidenceProps extends Evidence {
@@ -35,7 +35,7 @@ export function TimestampDrawing(evidence: ServerEvidenceProps): JSX.Element {
         </p>
         {start !== undefined && (
           <div
-            class="track"
+            class="marks"
             role="img"
             aria-label={`from ${ticks[start]} to ${ticks[end ?? -1] ?? 'an unknown end'}`}
           >
@@ -86,7 +86,7 @@ function Axis({ ticks }: { ticks: readonly string[] }): JSX.Element {
       <div class="ticks">
         {ticks.map((ts) => (
           <span>
-            <ShortText text={ts} context={ticks.join()} />
+            <ShortNumber digits={ts} context={ticks.join()} />
           </span>
         ))}
       </div>

@@ -1,4 +1,5 @@
 import type { JSX } from 'preact';
+import { counted } from '../../../base/counted.ts';
 import type { RuleCounts } from '../../../rules/collector.ts';
 import { checkCounts, examinedBy } from '../../check-counts.ts';
 import { type CheckRow, checkGroups } from '../../check-groups.ts';
@@ -14,32 +15,16 @@ import type { Run } from './run.ts';
 export function Checks(run: Run): JSX.Element {
   const { checks, notChecked, summary } = run.report;
   const isRunning = run.report.running !== undefined;
-  const groups = checkGroups(checks, isRunning).map(({ title, rows }) => (
-    <tbody key={title}>
-      <tr class="group">
-        <th scope="rowgroup" colSpan={4}>
-          {title}
-        </th>
-      </tr>
-      {rows.map((row) => checkRow(row, run))}
-    </tbody>
-  ));
+  const violated = checks.filter(({ verdict, expected }) => verdict === 'invalid' || expected);
+  const others = checks.filter((check) => !violated.includes(check));
   return (
     <Section id="checks" title="Checks" hint={checkCounts(checks, isRunning)}>
       {summary.verdict === 'valid' && <p id="shown">{asSentence(summary.cause)}.</p>}
-      <div class="framed">
-        <table class="stack">
-          <thead>
-            <tr>
-              <th>result</th>
-              <th>check</th>
-              <th>rule and finding</th>
-              <th class="num">examined</th>
-            </tr>
-          </thead>
-          {groups}
-        </table>
-      </div>
+      {violated.length > 0 && checkTable(violated, run)}
+      <details open={summary.verdict === 'unknown' && !isRunning}>
+        <summary>{counted(others.length, 'check')} without a violation</summary>
+        {checkTable(others, run)}
+      </details>
       {notChecked.length > 0 && (
         <>
           <h3>Not checked</h3>
@@ -51,6 +36,34 @@ export function Checks(run: Run): JSX.Element {
         </>
       )}
     </Section>
+  );
+}
+
+function checkTable(checks: Run['report']['checks'], run: Run): JSX.Element {
+  const groups = checkGroups(checks, run.report.running !== undefined).map(({ title, rows }) => (
+    <tbody key={title}>
+      <tr class="group">
+        <th scope="rowgroup" colSpan={4}>
+          {title}
+        </th>
+      </tr>
+      {rows.map((row) => checkRow(row, run))}
+    </tbody>
+  ));
+  return (
+    <div class="framed">
+      <table class="stack">
+        <thead>
+          <tr>
+            <th>result</th>
+            <th>check</th>
+            <th>rule and finding</th>
+            <th class="num">examined</th>
+          </tr>
+        </thead>
+        {groups}
+      </table>
+    </div>
   );
 }
 

@@ -14,7 +14,7 @@ import { Advice } from '../parts/advice.tsx';
 import { Banner } from '../parts/banner.tsx';
 import { CopyButton } from '../parts/copy-button.tsx';
 import { CopyableCommand } from '../parts/copyable-command.tsx';
-import { ResultRows } from '../parts/result-rows.tsx';
+import { ResultRows, RowSigns } from '../parts/result-rows.tsx';
 import { TimeLink } from '../time/time-link.tsx';
 import type { Run } from './run.ts';
 import { ShrunkLink } from './smallest.tsx';
@@ -35,7 +35,11 @@ export function Verdict({ report, view, shrunk }: Run): JSX.Element {
   ));
   return (
     <section id="summary">
-      <Banner verdict={verdict} context={context} headline={sentence}>
+      <Banner
+        verdict={verdict}
+        context={[context, isFinding && <RowSigns rows={rowsOfRun(report)} />]}
+        headline={sentence}
+      >
         {isFinding && headline !== undefined && headline.rule !== '' && (
           <p>
             {violatedOrNot(summary.verdict)}: <code>{headline.violated}</code>, {headline.rule}.
@@ -71,7 +75,7 @@ export function Verdict({ report, view, shrunk }: Run): JSX.Element {
           </p>
         )}
         {defects.length > 0 && <p class="seeded">This run has a seeded defect: {defects}</p>}
-        <Advice {...summary} subject="the run" />
+        {summary.isWavetankDefect && <Advice isWavetankDefect subject="the run" />}
         {isFinding && <Repeat report={report} />}
       </Banner>
     </section>
@@ -80,6 +84,7 @@ export function Verdict({ report, view, shrunk }: Run): JSX.Element {
 
 /** The rows of the result, and its warnings. In a failure they follow the picture of the cause. */
 export function Totals({ report }: Pick<Run, 'report'>): JSX.Element {
+  const { unexpected } = report.summary;
   return (
     <div id="totals">
       <ResultRows rows={rowsOfRun(report)} />
@@ -89,6 +94,7 @@ export function Totals({ report }: Pick<Run, 'report'>): JSX.Element {
           <b>Warning:</b> {text}.
         </p>
       ))}
+      {unexpected && <Advice unexpected={unexpected} subject="the run" />}
     </div>
   );
 }

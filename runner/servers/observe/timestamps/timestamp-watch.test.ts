@@ -109,7 +109,7 @@ test('a wrong read has its versions, regions, log lines and a second read, and l
   );
   expect(parties?.rows[0]).toEqual(['read #1', 'tidb-1', 'ok', ts(5), '–', '–']);
   expect(reread?.title).toContain(`${ts(5)}: other rows`);
-  expect(key?.rows).toEqual([['Put', ts(1), ts(3), 'inc #0']]);
+  expect(key?.rows).toEqual([['Put', 'inc #0', ts(1), ts(3)]]);
   expect(regions?.rows).toHaveLength(2);
   expect(lines?.rows).toEqual([['tikv-0', `[ts=${ts(1)}]`]]);
   const earlier = { name: 'monotonic.never-back', verdict: 'invalid', cause: '', atUs: 0 } as const;
@@ -135,7 +135,7 @@ const UPSERT: Partial<Op> = { txn: { startTs: ts(3) }, styles: ['upsert'] };
 const deletedAt = (digit: number): string =>
   PUT.replace('[', `[{"type": 1, "start_ts": ${ts(3)}, "commit_ts": ${ts(digit)}}, `);
 
-test('a missing row is blamed on the writer of its Delete, not on the last known commit', async () => {
+test('a missing row is blamed on the writer of its Delete, not on the last commit', async () => {
   const { cause, evidence } = await check('ok', deletedAt(4), null, false, 1, [UPSERT]);
   expect(cause).toContain('inc #7 (upsert) deleted counters(2)');
   expect(cause).not.toContain('#0');
