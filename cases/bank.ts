@@ -1,11 +1,18 @@
+import { ONE_ROW } from '../checker/statements/deviation.ts';
+import type { PossibleRows } from '../checker/statements/record.ts';
+import { write } from '../checker/timestamps/accesses.ts';
 import type { BankTransfer } from '../checker/workload/bank-losses.ts';
 import type { CaseRandom } from './case-definition.ts';
 import { numberOf, UnexpectedAnswer } from './responses.ts';
+import { PRESENT } from './statements/affected-rows.ts';
+import { INTEGERS, NON_NEGATIVE } from './statements/domains.ts';
+import type { SetupStatement } from './statements/setup.ts';
 import { SINGLE_READ } from './styles/index.ts';
-import { writeRows } from './styles/styled-transaction.ts';
 import type { RowWrite } from './styles/write-forms.ts';
 import {
+  allRows,
   BEYOND_ALL_KEYS,
+  firstRows,
   integersIn,
   type KeyedTable,
   newTable,
@@ -15,6 +22,7 @@ import type { TransactionOptions, Workload, WorkloadOperation } from './transact
 const FIRST_BALANCE = 100;
 /** Amounts range from 1 to this. */
 const LARGEST_AMOUNT = 5;
+const BALANCE: PossibleRows = { ...ONE_ROW, columns: [NON_NEGATIVE] };
 
 export interface BankOptions extends TransactionOptions {
   /** Number of accounts; ids start at 0. */
@@ -28,7 +36,7 @@ interface BankSchema {
   /** Columns and indexes in addition to `id` and `balance`, with a leading comma. */
   readonly extraDefinitions?: string;
   /** Statements that recreate additional tables, with one row per account. */
-  tables?(accounts: number): readonly string[];
+  tables?(accounts: number): readonly SetupStatement[];
   /** Alternative queries that each return the id and balance of all accounts. */
   readonly readQueries: readonly string[];
   /** The statement that records a transfer in the additional tables. */
@@ -55,7 +63,7 @@ export const BANK2 = bankWith({
   ],
   tables: (accounts) => [
     ...newTable('bank2_transfers', 'account INT NOT NULL, amount BIGINT NOT NULL'),
-    `INSERT INTO bank2_transfers VALUES ${firstRows(accounts)}`,
+    firstRows('bank2_transfers', accounts, FIRST_BALANCE),
   ],
   logTransfer: (from, to, amount) =>
     `INSERT INTO bank2_transfers VALUES (${from}, ${-amount}), (${to}, ${amount})`,
@@ -74,7 +82,6 @@ export const PBANK = bankWith({
 
 function bankWith(schema: BankSchema): Workload<BankOptions> {
   const { name, summary, extraDefinitions = '', readQueries } = schema;
-  const reads = readQueries.map(readOperation);
   const balances = integersIn(name, {
     id: 'INT',
     value: 'balance',
@@ -89,35 +96,35 @@ function bankWith(schema: BankSchema): Workload<BankOptions> {
     summary,
     checkedAs: 'bank',
     table,
-    // A sum over another table is not the value of any write.
-    ...(schema.tables === undefined && { rows: { initial: FIRST_BALANCE } }),
+    // After a lost update, a sum over another table is not the value of any write.
+    rows: { initial: FIRST_BALANCE, needsReadLocks: schema.tables !== undefined },
     hints: ({ accounts }) => ({ total: accounts * FIRST_BALANCE }),
     defaults: { accounts: 8 },
     tables: ({ accounts }) => [
-      `INSERT INTO ${name} VALUES ${firstRows(accounts)}`,
+      firstRows(name, accounts, FIRST_BALANCE),
       ...(schema.tables?.(accounts) ?? []),
     ],
-    start: (options) => ({
-      client: (random) => () =>
-        random.nextInt(2) === 0
-          ? (reads[random.nextInt(reads.length)] as WorkloadOperation)
-          : transfer(schema, table, options, random),
-      finalReads: reads.map((read) => () => read),
-    }),
+    start(options) {
+      const reads = readQueries.map((sql) => readOperation(sql, options.accounts));
+      return {
+        client: (random) => () =>
+          random.nextInt(2) === 0
+            ? (reads[random.nextInt(reads.length)] as WorkloadOperation)
+            : transfer(schema, table, options, random),
+        finalReads: reads.map((read) => () => read),
+      };
+    },
   };
 }
 
-function firstRows(accounts: number): string {
-  return Array.from({ length: accounts }, (_, id) => `(${id}, ${FIRST_BALANCE})`).join(', ');
-}
-
-function readOperation(sql: string): WorkloadOperation {
+function readOperation(sql: string, accounts: number): WorkloadOperation {
+  const possible = allRows(accounts, INTEGERS);
   return {
     f: 'read',
     value: null,
     ...SINGLE_READ,
-    async perform(session) {
-      const { rows } = await session.execute(sql);
+    async perform(txn) {
+      const rows = await txn.query(sql, possible);
       return Object.fromEntries(rows.map(([id, balance]) => [String(id), numberOf(balance)]));
     },
   };
@@ -140,19 +147,20 @@ function transfer(
     f: 'transfer',
     value,
     locksItsReads: lock !== '',
-    async perform(session) {
+    async perform(txn) {
       const balanceOf = async (account: number): Promise<number> => {
         const sql = `SELECT balance FROM ${name} WHERE id = ${account}${lock}`;
-        return numberOf((await session.execute(sql)).rows[0]?.[0]);
+        const [row] = await txn.query(sql, BALANCE);
+        return txn.saw(String(account), numberOf(row?.[0]), lock !== '');
       };
       const left = (await balanceOf(from)) - amount;
       const right = (await balanceOf(to)) + amount;
       value.balances = [left + amount, right - amount];
       if (left < 0) throw new UnexpectedAnswer(`account ${from} has insufficient funds`);
-      await writeRows(session, setBalance(table, from, left));
-      await writeRows(session, setBalance(table, to, right));
+      await txn.write(setBalance(table, from, left));
+      await txn.write(setBalance(table, to, right));
       if (schema.logTransfer !== undefined)
-        await session.execute(schema.logTransfer(from, to, amount));
+        await txn.send(schema.logTransfer(from, to, amount), { affectedRows: [2] });
       return value;
     },
   };
@@ -160,5 +168,6 @@ function transfer(
 
 function setBalance(table: KeyedTable, id: number, balance: number): RowWrite {
   const sql = `UPDATE ${table.name} SET balance = ${balance} WHERE id = ${id}`;
-  return { sql, table, rows: [{ id, balance }] };
+  const access = write(String(id), balance);
+  return { sql, verb: 'update', before: PRESENT, access, table, rows: [{ id, balance }] };
 }

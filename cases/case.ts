@@ -3,16 +3,16 @@ import type { Symptom } from '../checker/causes/symptoms.ts';
 import type { HistoryChecker } from '../checker/checker.ts';
 import type { HistorySink } from '../checker/history.ts';
 import type { CaseKeys } from '../checker/timestamps/of-run.ts';
-import type { SessionSource } from '../cluster/shared/session.ts';
 import type { CaseRandom } from './case-definition.ts';
 import type { Deadline } from './deadline.ts';
 import type { LivenessClock } from './liveness-clock.ts';
 import type { ServerAccess } from './memory/server-access.ts';
+import type { RecordedSource } from './statements/recorded-session.ts';
 import type { WorkloadTable } from './workload-table.ts';
 
 /** Everything that a case may use: sessions, time, randomness and the history. */
 export interface CaseContext {
-  readonly source: SessionSource;
+  readonly source: RecordedSource;
   /** Receives every operation that the case completes. */
   readonly history: HistorySink;
   /** Resolves after `us` µs of virtual time. */

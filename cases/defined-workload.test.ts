@@ -2,8 +2,10 @@ import { describe, expect, test } from 'vitest';
 import { ScriptedDatabase } from '../testing/scripted-database.ts';
 import { type CaseDefinition, type CaseRandom, problemOfCase } from './case-definition.ts';
 import { workloadOf } from './defined-workload.ts';
-import { OperationSession } from './operation-session.ts';
+import { PlainTransaction } from './statements/plain-transaction.ts';
+import { RecordedSession } from './statements/recorded-session.ts';
 import { TRANSACTION_DEFAULTS } from './transactions/workload.ts';
+import { UserSession } from './user-session.ts';
 
 const GOOD: CaseDefinition = {
   name: 'sums',
@@ -41,7 +43,9 @@ test('integers beyond 2^53 are stored as strings in the history', async () => {
   const rows = [[2n ** 60n, 5n, { kind: 'decimal', unscaled: 70n, scale: 1 }, null]];
   const operation = operationOf(() => () => ({ f: 'read', value: 7n, perform: async () => rows }));
   expect(operation.value).toBe(7);
-  const result = await operation.perform({ id: 1, execute: () => Promise.reject(), close() {} });
+  const session = { id: 1, execute: () => Promise.reject(), close() {} };
+  const txn = new PlainTransaction(new RecordedSession(session, { nowUs: () => 0 }));
+  const result = await operation.perform(txn, (code) => code(session));
   expect(result).toEqual([
     ['1152921504606846976', 5, { kind: 'decimal', unscaled: 70, scale: 1 }, null],
   ]);
@@ -60,7 +64,7 @@ test.each([
 ])('an operation that sends %s may have committed: %s', async (sql, expected) => {
   const database = new ScriptedDatabase(() => []);
   const session = await database.during(database.context.source.connect(0));
-  const given = new OperationSession(session, database.context, 'add');
+  const given = new UserSession(session, database.context, 'add');
   await database.during(given.execute(sql));
   expect(given.mayHaveCommitted).toBe(expected);
 });

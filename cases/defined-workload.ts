@@ -4,9 +4,8 @@ import { RuleChecker } from '../checker/rule-checker.ts';
 import { SETUP } from '../checker/workload-checker.ts';
 import type { CaseDefinition, NamedSession, Operation } from './case-definition.ts';
 import { jsonValue } from './json-value.ts';
-import { NamingSession } from './named-rows.ts';
 import { UnexpectedAnswer } from './responses.ts';
-import type { Workload } from './transactions/workload.ts';
+import type { Workload, WorkloadOperation } from './transactions/workload.ts';
 
 export function workloadOf(definition: CaseDefinition): Workload {
   const { name, summary, tables, rules, concurrency, finalReads = [] } = definition;
@@ -15,7 +14,7 @@ export function workloadOf(definition: CaseDefinition): Workload {
     summary,
     checkedAs: () => new RuleChecker(name, rules),
     defaults: concurrency === undefined ? {} : { concurrency },
-    mayBeRejected: true,
+    isUserDefined: true,
     tables: () => tables,
     start: () => ({
       client(random, client) {
@@ -29,7 +28,7 @@ export function workloadOf(definition: CaseDefinition): Workload {
 }
 
 /** Wraps an operation so that its values can be stored, and a failed assertion is recorded. */
-function recordable(operation: Operation<NamedSession>): Operation {
+function recordable(operation: Operation<NamedSession>): WorkloadOperation {
   const { f, value, perform } = operation;
   if (typeof f !== 'string' || typeof perform !== 'function') {
     throw new Error('an operation must have a name "f" and a function "perform"');
@@ -40,9 +39,9 @@ function recordable(operation: Operation<NamedSession>): Operation {
   return {
     f,
     value: jsonValue(value, `the value of "${f}"`),
-    async perform(session) {
+    async perform(_, asUser) {
       try {
-        const result = await operation.perform(new NamingSession(session));
+        const result = await asUser(async (session) => operation.perform(session));
         return jsonValue(result, `the result of "${f}"`);
       } catch (error) {
         if (!isFailedAssertion(error)) throw error;

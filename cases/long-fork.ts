@@ -1,4 +1,7 @@
+import { write } from '../checker/timestamps/accesses.ts';
+import { integersFrom } from './statements/domains.ts';
 import { SINGLE_READ } from './styles/index.ts';
+import { insertionOf } from './styles/write-forms.ts';
 import { integersIn } from './transactions/keyed-table.ts';
 import { type Workload, type WorkloadOperation, writeOperation } from './transactions/workload.ts';
 
@@ -25,8 +28,8 @@ export const LONG_FORK: Workload = {
         if (random.nextInt(4) > 0)
           return readGroup(Math.floor(written / GROUP) - random.nextInt(2));
         const key = written++;
-        const sql = `INSERT INTO long_fork (id, val) VALUES (${key}, 1)`;
-        return writeOperation([['w', key, 1]], { sql, table: TABLE, rows: [{ id: key, val: 1 }] });
+        const insertion = insertionOf(TABLE, [{ id: key, val: 1 }]);
+        return writeOperation([['w', key, 1]], { ...insertion, access: write(key, 1) });
       },
       // Under heavy faults no other read may have succeeded.
       finalReads: [() => readGroup(Math.floor(written / GROUP))],
@@ -41,9 +44,10 @@ function readGroup(group: number): WorkloadOperation {
     f: 'read',
     ...SINGLE_READ,
     value: keys.map((key) => ['r', key, null]),
-    async perform(session) {
+    async perform(txn) {
       const sql = `SELECT id FROM long_fork WHERE id IN (${keys.join(', ')})`;
-      const { rows } = await session.execute(sql);
+      const columns = [integersFrom(first, first + GROUP - 1)];
+      const rows = await txn.query(sql, { least: 0, most: GROUP, columns, areDistinct: true });
       const found = new Set(rows.map(([id]) => Number(id)));
       return keys.map((key) => ['r', key, found.has(key) ? 1 : null]);
     },

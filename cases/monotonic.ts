@@ -1,8 +1,10 @@
-import type { Session } from '../cluster/shared/session.ts';
+import { ONE_ROW } from '../checker/statements/deviation.ts';
+import type { PossibleRows } from '../checker/statements/record.ts';
 import { numberOf } from './responses.ts';
+import { integersFrom, NON_NEGATIVE } from './statements/domains.ts';
+import type { PlainTransaction } from './statements/plain-transaction.ts';
 import { SINGLE_READ } from './styles/index.ts';
-import { writeRows } from './styles/styled-transaction.ts';
-import { BEYOND_ALL_KEYS, integersIn } from './transactions/keyed-table.ts';
+import { allRows, BEYOND_ALL_KEYS, firstRows, integersIn } from './transactions/keyed-table.ts';
 import type { Workload, WorkloadOperation } from './transactions/workload.ts';
 
 const COUNTERS = 8;
@@ -16,9 +18,7 @@ export const MONOTONIC: Workload = {
   table: TABLE,
   rows: { initial: 0 },
   defaults: {},
-  tables: () => [
-    `INSERT INTO counters VALUES ${Array.from({ length: COUNTERS }, (_, id) => `(${id}, 0)`)}`,
-  ],
+  tables: () => [firstRows(TABLE.name, COUNTERS, 0)],
   start: () => ({
     client: (random) => () =>
       random.nextInt(2) === 0 ? READ : increment(random.nextInt(COUNTERS)),
@@ -30,7 +30,7 @@ const READ: WorkloadOperation = {
   f: 'read',
   ...SINGLE_READ,
   value: null,
-  perform: (session) => counters(session, ''),
+  perform: (txn) => counters(txn, '', allRows(COUNTERS, NON_NEGATIVE)),
 };
 
 function increment(id: number): WorkloadOperation {
@@ -38,16 +38,22 @@ function increment(id: number): WorkloadOperation {
     f: 'inc',
     locksItsReads: true,
     value: { [id]: null },
-    async perform(session) {
+    async perform(txn) {
       const change = 'val = val + 1';
       const sql = `UPDATE counters SET ${change} WHERE id = ${id}`;
-      await writeRows(session, { sql, table: TABLE, rows: [{ id, val: 1 }], change });
-      return counters(session, ` WHERE id = ${id}`);
+      const rows = [{ id, val: 1 }] as const;
+      await txn.write({ sql, verb: 'update', before: ['different'], table: TABLE, rows, change });
+      const columns = [integersFrom(id, id), integersFrom(1)];
+      return counters(txn, ` WHERE id = ${id}`, { ...ONE_ROW, columns });
     },
   };
 }
 
-async function counters(session: Session, where: string): Promise<Record<string, number>> {
-  const { rows } = await session.execute(`SELECT id, val FROM counters${where}`);
+async function counters(
+  txn: PlainTransaction,
+  where: string,
+  possible: PossibleRows,
+): Promise<Record<string, number>> {
+  const rows = await txn.query(`SELECT id, val FROM counters${where}`, possible);
   return Object.fromEntries(rows.map(([id, value]) => [String(id), numberOf(value)]));
 }

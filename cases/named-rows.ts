@@ -1,17 +1,14 @@
-import type { Datum, Parameter } from '../cluster/shared/datum.ts';
-import type { NamedResult, NamedRow, NamedSession } from './case-definition.ts';
-import { WrappedSession } from './wrapped-session.ts';
+import type { Datum } from '../cluster/shared/datum.ts';
+import type { QueryResult } from '../cluster/shared/session.ts';
+import type { NamedResult, NamedRow } from './case-definition.ts';
 
-/** The session of a user's case. The built-in cases read by position, and do not pay for names. */
-export class NamingSession extends WrappedSession implements NamedSession {
-  override async execute(sql: string, params?: readonly Parameter[]): Promise<NamedResult> {
-    const result = await super.execute(sql, params);
-    // `SELECT 1` must not replace the second value, nor a column `length` that of the array.
-    const names = [...result.columns.entries()].filter(
-      ([, name]) => !(name in Array.prototype || /^\d+$/.test(name)),
-    );
-    return { ...result, rows: result.rows.map((row) => withNames(row, names)) };
-  }
+/** A result for a user's case. The built-in cases read by position, and do not pay for names. */
+export function withNamedRows(result: QueryResult): NamedResult {
+  // `SELECT 1` must not replace the second value, nor a column `length` that of the array.
+  const names = [...result.columns.entries()].filter(
+    ([, name]) => !(name in Array.prototype || /^\d+$/.test(name)),
+  );
+  return { ...result, rows: result.rows.map((row) => withNames(row, names)) };
 }
 
 /** The names are not enumerable, so a row compares and serializes as a plain array. */

@@ -1,7 +1,6 @@
 import type { CaseRandom } from './case-definition.ts';
 import { UnexpectedAnswer } from './responses.ts';
 import { SINGLE_READ } from './styles/index.ts';
-import { writeRows } from './styles/styled-transaction.ts';
 import { type KeyOptions, KeyPool, registersIn } from './transactions/transactions.ts';
 import {
   type TransactionOptions,
@@ -42,7 +41,7 @@ function nextOperation(pool: KeyPool, random: CaseRandom): WorkloadOperation {
       f: 'read',
       ...SINGLE_READ,
       value,
-      perform: async (session) => [key, await read(session, key, '')],
+      perform: async (txn) => [key, await read(txn, key, '')],
     };
   }
   pool.valueFor(key);
@@ -54,10 +53,10 @@ function nextOperation(pool: KeyPool, random: CaseRandom): WorkloadOperation {
     f: 'cas',
     locksItsReads: true,
     value,
-    async perform(session) {
-      const found = await read(session, key, ' FOR UPDATE');
+    async perform(txn) {
+      const found = await read(txn, key, ' FOR UPDATE');
       if (found !== expected) throw new UnexpectedAnswer(`expected ${expected}, found ${found}`);
-      await writeRows(session, writeOf(key, written));
+      await txn.write(writeOf(key, written));
       return value;
     },
   };

@@ -1,32 +1,17 @@
 import { ER } from '../base/error-codes.ts';
+import { type ErrorKind, errorKindOf } from '../checker/statements/error-kinds.ts';
 import { type Datum, toInt } from '../cluster/shared/datum.ts';
 import { ConnectionLost, type Outcome, SqlError } from '../cluster/shared/errors.ts';
 import type { Session } from '../cluster/shared/session.ts';
 
-/** Syntax errors, unsupported SQL and unknown functions: a retry would fail in the same way. */
-export const INVALID_STATEMENT: ReadonlySet<number> = new Set([
-  ER.PARSE_ERROR,
-  ER.NOT_SUPPORTED_YET,
-  ER.SP_DOES_NOT_EXIST,
-]);
-
 /** The server responded, but without the row or the integer that the statement must return. */
 export class UnexpectedAnswer extends Error {}
 
-/** SQLSTATE classes of cardinality, data, constraint, transaction state and syntax errors. */
-const REJECTING_STATES = /^(01|21|22|23|25|42)/;
-/** Errors of that kind which have the general state. */
-const REJECTING_CODES: ReadonlySet<number> = new Set([
-  ER.NO_DEFAULT_FOR_FIELD,
-  ER.TRUNCATED_WRONG_VALUE_FOR_FIELD,
-  ER.UNKNOWN_SYSTEM_VARIABLE,
-  ER.UNSUPPORTED_ISOLATION_LEVEL,
-]);
-
-/** Whether the database did its work, and the statement, the data or the case said no. */
-export function isRejection(error: unknown): boolean {
-  if (!(error instanceof SqlError)) return error instanceof UnexpectedAnswer;
-  return REJECTING_STATES.test(error.sqlState) || REJECTING_CODES.has(error.code);
+/** Whether the server responded with an error of one of these kinds. */
+export function isErrorOf(error: unknown, ...kinds: readonly ErrorKind[]): error is SqlError {
+  return (
+    error instanceof SqlError && kinds.includes(errorKindOf(failureText(error), error.sqlState))
+  );
 }
 
 /** Formats a database error for the history: code, then message. Rethrows any other error. */
@@ -39,7 +24,7 @@ export function failureText(error: unknown): string {
 
 /** Throws if the statement itself is invalid. That is a defect of the case, and ends the run. */
 export function throwIfInvalidStatement(error: unknown): void {
-  if (!(error instanceof SqlError && INVALID_STATEMENT.has(error.code))) return;
+  if (!isErrorOf(error, 'unsupported')) return;
   throw new Error(`the case sent an invalid statement: ${failureText(error)}`);
 }
 
@@ -81,13 +66,20 @@ export async function rollBack(session: Session): Promise<boolean> {
  * else.
  */
 export function integerOf(datum: Datum | undefined): number | bigint {
+  const integer = asInteger(datum);
+  if (integer !== undefined) return integer;
+  throw new UnexpectedAnswer(`expected an integer, got ${String(datum)}`);
+}
+
+/** Like `integerOf`, but returns undefined instead of throwing. */
+export function asInteger(datum: Datum | undefined): number | bigint | undefined {
   if (typeof datum === 'number' || typeof datum === 'bigint') return datum;
   if (typeof datum === 'string' && /^-?\d+$/.test(datum)) return toInt(BigInt(datum));
   if (typeof datum === 'object' && datum?.kind === 'decimal') {
     const unit = 10n ** BigInt(datum.scale);
     if (datum.unscaled % unit === 0n) return toInt(datum.unscaled / unit);
   }
-  throw new UnexpectedAnswer(`expected an integer, got ${String(datum)}`);
+  return undefined;
 }
 
 /** Like `integerOf`, for values far below 2^53. */

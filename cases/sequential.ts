@@ -1,9 +1,19 @@
+import type { PossibleRows } from '../checker/statements/record.ts';
+import { integersFrom } from './statements/domains.ts';
 import { SINGLE_READ } from './styles/index.ts';
+import { insertionOf } from './styles/write-forms.ts';
 import type { KeyedTable } from './transactions/keyed-table.ts';
 import { type Workload, type WorkloadOperation, writeOperation } from './transactions/workload.ts';
 
 /** Length of a chain, after which its client starts a new one. */
 const LENGTH = 20;
+
+const ELEMENTS: PossibleRows = {
+  least: 0,
+  most: LENGTH,
+  columns: [integersFrom(0, LENGTH - 1)],
+  areDistinct: true,
+};
 
 const TABLE: KeyedTable = {
   name: 'chains',
@@ -33,8 +43,7 @@ export const SEQUENTIAL: Workload = {
         if (random.nextInt(2) === 0) return read(chainOf(random.nextInt(concurrency)));
         const [chain, element] = [chainOf(client), (written[client] as number) % LENGTH];
         written[client] = (written[client] as number) + 1;
-        const sql = `INSERT INTO chains (chain, element) VALUES (${chain}, ${element})`;
-        return writeOperation([chain, element], { sql, table: TABLE, rows: [{ chain, element }] });
+        return writeOperation([chain, element], insertionOf(TABLE, [{ chain, element }]));
       },
       // Under heavy faults no other read may have succeeded.
       finalReads: [() => read(chainOf(0))],
@@ -47,8 +56,8 @@ function read(chain: number): WorkloadOperation {
     f: 'read',
     ...SINGLE_READ,
     value: [chain, []],
-    async perform(session) {
-      const { rows } = await session.execute(`SELECT element FROM chains WHERE chain = ${chain}`);
+    async perform(txn) {
+      const rows = await txn.query(`SELECT element FROM chains WHERE chain = ${chain}`, ELEMENTS);
       return [chain, rows.map(([element]) => Number(element))];
     },
   };

@@ -33,6 +33,8 @@ export interface WorkloadTable {
   readonly widened?: readonly [narrow: string, wide: string];
   /** A row with another key, which the case's checks would notice if it were committed. */
   strayOf(row: SqlRow): SqlRow;
+  /** The key of that row, if clients write it too. */
+  readonly strayKeyOf?: (row: SqlRow) => number;
 }
 
 export function integerKeyOf({ key }: WorkloadTable): string {
@@ -47,8 +49,10 @@ export function indexOn({ indexed, key }: WorkloadTable, name: string, isUnique:
   return `${isUnique ? 'UNIQUE ' : ''}INDEX ${name} (${columns.join(', ')})`;
 }
 
+export const FIRST_PARTITIONS = 2;
+
 export function partitioningOf(table: WorkloadTable): string {
-  return `PARTITION BY HASH (${integerKeyOf(table)}) PARTITIONS 2`;
+  return `PARTITION BY HASH (${integerKeyOf(table)}) PARTITIONS ${FIRST_PARTITIONS}`;
 }
 
 export interface TableTarget {

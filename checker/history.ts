@@ -5,6 +5,7 @@
  */
 
 import type { TxnInfo } from '../cluster/shared/session.ts';
+import type { KeyAccess } from './timestamps/transaction.ts';
 
 /** One completed operation. */
 export interface Op {
@@ -30,6 +31,8 @@ export interface Op {
   readonly txn?: TxnInfo;
   /** The values of `--txn-styles` that its transaction used; absent if none. */
   readonly styles?: readonly string[];
+  /** The reads and writes of its statements, if they show more than its value does. */
+  readonly accesses?: readonly KeyAccess[];
   /** Every writing operation that was invoked before this time is in the history by now; µs. */
   readonly completeUntilUs?: number;
 }

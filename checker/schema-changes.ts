@@ -5,7 +5,7 @@ import { type Check, defineCheck, runCheck } from './check.ts';
 import type { CheckResult } from './checker.ts';
 import { symptom } from './evidence-parts.ts';
 
-interface SchemaProblem {
+interface SchemaViolation {
   readonly atUs: number;
   readonly sql: string;
   /** The error, or the state of the jobs. */
@@ -17,22 +17,23 @@ export interface SchemaComparisons {
   examined: number;
   /** Those that had no result. */
   skipped: number;
-  mismatch?: SchemaProblem;
+  mismatch?: SchemaViolation;
 }
 
 export interface SchemaLog {
   /** Statements that change the schema. */
   statements: number;
+  readonly definition: SchemaComparisons;
   readonly indexes: SchemaComparisons;
   /** Absent until a column has been added, which the simulation never does. */
   columns?: SchemaComparisons;
   /** A job that made no progress after the heal. */
-  stuck?: SchemaProblem;
+  stuck?: SchemaViolation;
 }
 
 function comparisonCheck(
-  rule: 'schema.indexes' | 'schema.columns',
-  problem: string,
+  rule: 'schema.definition' | 'schema.indexes' | 'schema.columns',
+  summary: string,
   expected: string,
 ): Check<SchemaComparisons> {
   return defineCheck(rule, (collector, { examined, skipped, mismatch }: SchemaComparisons) => {
@@ -40,12 +41,18 @@ function comparisonCheck(
     if (mismatch === undefined) return examined;
     const { atUs, sql, observed } = mismatch;
     collector.add(atUs, () => ({
-      message: say`${problem} after ${sql}${{ detail: say`: ${observed}` }}`,
+      message: say`${summary} after ${sql}${{ detail: say`: ${observed}` }}`,
       evidence: symptom(expected, observed),
     }));
     return examined;
   });
 }
+
+const DEFINITION_CHECK = comparisonCheck(
+  'schema.definition',
+  'a table has the wrong definition',
+  'the result of its acknowledged schema changes',
+);
 
 const INDEX_CHECK = comparisonCheck(
   'schema.indexes',
@@ -70,6 +77,7 @@ const END_CHECK = defineCheck('schema.jobs-end', (collector, { stuck, statements
 
 export function checkSchemaChanges(log: SchemaLog): CheckResult[] {
   return [
+    runCheck(DEFINITION_CHECK, log.definition),
     runCheck(INDEX_CHECK, log.indexes),
     ...(log.columns ? [runCheck(COLUMN_CHECK, log.columns)] : []),
     runCheck(END_CHECK, log),

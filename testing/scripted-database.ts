@@ -1,6 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
 import type { CaseContext } from '../cases/case.ts';
 import { LivenessClock } from '../cases/liveness-clock.ts';
+import { RecordedSession } from '../cases/statements/recorded-session.ts';
 import type { Op } from '../checker/history.ts';
 import type { Datum } from '../cluster/shared/datum.ts';
 import type { QueryResult, Session } from '../cluster/shared/session.ts';
@@ -48,7 +49,8 @@ export class ScriptedDatabase {
         get nodeCount() {
           return nodeCount();
         },
-        connect: (node = 0) => this.connect(node, refuse),
+        connect: async (node = 0) =>
+          new RecordedSession(await this.connect(node, refuse), this.context),
       },
       history: { record: (op) => this.ops.push({ index: this.ops.length, ...op }) },
       sleepUs: (us) => this.sleep(us),

@@ -1,10 +1,11 @@
 /** Compares the response to a write with its effect on the reference model. */
 import { counted } from '../../base/counted.ts';
+import { SERVER_DEFECTS } from '../../checker/statements/error-kinds.ts';
 import { SqlError } from '../../cluster/shared/errors.ts';
 import type { QueryResult } from '../../cluster/shared/session.ts';
-import { failureText } from '../responses.ts';
+import { failureText, isErrorOf } from '../responses.ts';
 import type { Effect } from './model/apply-write.ts';
-import { isInternalError, type ServerTraits } from './server.ts';
+import type { ServerTraits } from './server.ts';
 import type { Transcript } from './transcript.ts';
 
 /** Throws `MismatchFound`. */
@@ -18,7 +19,7 @@ export function compareResponse(
   const facts = { check: 'writes', expected: expectationOf(effect, server) } as const;
   transcript.count('writes');
   if (response instanceof SqlError) {
-    if (error === undefined || isInternalError(response)) {
+    if (error === undefined || isErrorOf(response, ...SERVER_DEFECTS)) {
       const observed = `error ${failureText(response)}`;
       throw transcript.mismatch({ ...facts, observed, code: response.code });
     }

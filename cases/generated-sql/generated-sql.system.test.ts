@@ -146,10 +146,9 @@ describe('each other check detects a seeded defect on its own', () => {
     const cluster = new SimulatedSql('v8.5.0', 64, 1, [bug]);
     const plain = await cluster.connect();
     const reports = new ClientReports(cluster.cluster);
-    const session = new WrappedSession(
-      plain,
-      new SimulatedConnection(cluster.cluster, reports, plain, 'tidb-0'),
-    );
+    const session = Object.assign(new WrappedSession(plain), {
+      observed: new SimulatedConnection(cluster.cluster, reports, plain, 'tidb-0'),
+    });
     const features = { dialect: 'tidb', savepoints: true, collations: true } as const;
     const generator = new OperationGenerator(new Choices(new Rng(seed, check)), features, 4);
     const judge = new Judge({ ...features, isOptimistic: false, limitsMemory: true });

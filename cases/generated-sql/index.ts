@@ -23,10 +23,11 @@ import { OVERCOUNT, SCRIPT, type ScriptValue } from '../../checker/generated-sql
 import type { Case, CaseContext } from '../case.ts';
 import { proveProgress } from '../case-client.ts';
 import { Choices } from '../choices.ts';
-import { Client, executeWithRetry } from '../client.ts';
+import { Client } from '../client.ts';
 import type { Deadline } from '../deadline.ts';
 import { ArrivalSchedule, periodOf } from '../pacing.ts';
 import { ignoreFailure } from '../responses.ts';
+import { executeWithRetry } from '../statements/setup.ts';
 import type { TransactionOptions } from '../transactions/workload.ts';
 import { modeOf } from '../txn-mode.ts';
 import { Contender, sharedTableSql } from './contention/contender.ts';

@@ -3,10 +3,11 @@
 import { ER } from '../../base/error-codes.ts';
 import { operatorsIn } from '../../checker/contract/operators.ts';
 import type { SqlCheck } from '../../checker/generated-sql/records.ts';
+import { OF_STATEMENT, SERVER_DEFECTS } from '../../checker/statements/error-kinds.ts';
 import { SqlError } from '../../cluster/shared/errors.ts';
 import type { MeasuredResult, QueryPressure } from '../pressure/case-query.ts';
 import { isCancellation, NO_QUOTA, setQuota } from '../pressure/session-quota.ts';
-import { failureText, ignoreFailure, numberOf } from '../responses.ts';
+import { failureText, ignoreFailure, isErrorOf, numberOf } from '../responses.ts';
 import { startOf } from './model/expression.ts';
 import { evaluate, type Rewrite, selectSql } from './model/select.ts';
 import type { ModelDatabase } from './model/tables.ts';
@@ -19,7 +20,7 @@ import {
   serverRows,
   type TextRows,
 } from './results.ts';
-import { isInternalError, isRejection, isUnsupported, type ServerTraits } from './server.ts';
+import type { ServerTraits } from './server.ts';
 import type { QueryStep, QuotaVariant } from './step.ts';
 import type { Transcript } from './transcript.ts';
 
@@ -94,13 +95,13 @@ export class QueryJudge {
     try {
       return await transcript.execute(selectSql(this.step.select, rewrite), pressure);
     } catch (error) {
-      if (isUnsupported(error) && this.server.supportsAll) throw error;
-      const isAllowed = isRejection(error) && mayFail;
-      if (isAllowed || isUnsupported(error)) {
-        transcript.count(isUnsupported(error) ? 'unsupported' : 'rejected');
+      if (isErrorOf(error, 'unsupported') && this.server.supportsAll) throw error;
+      const isAllowed = isErrorOf(error, ...OF_STATEMENT) && mayFail;
+      if (isAllowed || isErrorOf(error, 'unsupported')) {
+        transcript.count(isErrorOf(error, 'unsupported') ? 'unsupported' : 'rejected');
         return undefined;
       }
-      if (!isRejection(error) && !isInternalError(error)) throw error;
+      if (!isErrorOf(error, ...OF_STATEMENT, ...SERVER_DEFECTS)) throw error;
       const observed = `error ${failureText(error)}`;
       throw transcript.mismatch({ check, expected: 'a result', observed, code: error.code });
     }
@@ -123,7 +124,7 @@ export class QueryJudge {
       return (await this.planOf(AS_WRITTEN)) !== (await this.planOf(rewrite));
     } catch (error) {
       // The query itself will show whether the error is a defect.
-      if (isRejection(error) || isInternalError(error)) return true;
+      if (isErrorOf(error, ...OF_STATEMENT, ...SERVER_DEFECTS)) return true;
       throw error;
     }
   }

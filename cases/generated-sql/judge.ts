@@ -1,10 +1,11 @@
 /** Runs steps on a server and on the reference model, and compares the two. */
 import { UNCHANGED } from '../../checker/generated-sql/combinations.ts';
+import { OF_STATEMENT, SERVER_DEFECTS } from '../../checker/statements/error-kinds.ts';
 import { SqlError } from '../../cluster/shared/errors.ts';
 import type { QueryResult } from '../../cluster/shared/session.ts';
 import type { QueryPressure } from '../pressure/case-query.ts';
 import { isCancellation } from '../pressure/session-quota.ts';
-import { failureText, numberOf, throwIfInvalidStatement } from '../responses.ts';
+import { failureText, isErrorOf, numberOf, throwIfInvalidStatement } from '../responses.ts';
 import { compareResponse } from './compare-response.ts';
 import { QueryJudge } from './judge-query.ts';
 import { applyWrite, type Effect } from './model/apply-write.ts';
@@ -12,13 +13,7 @@ import { ERROR, type ModelDatabase, Undecidable } from './model/tables.ts';
 import { isDdl, isDelete, writeSql } from './model/write.ts';
 import { combinationsOf, edgeCasesOf, hasSameRows } from './probe.ts';
 import { firstDifference, scanTables } from './scan-tables.ts';
-import {
-  beginSql,
-  isInternalError,
-  isRejection,
-  isUnsupported,
-  type ServerTraits,
-} from './server.ts';
+import { beginSql, type ServerTraits } from './server.ts';
 import type { Control, ReadStep, SplitStep, Step, WriteStep } from './step.ts';
 import type { Transcript } from './transcript.ts';
 
@@ -63,7 +58,8 @@ export class Judge {
       }
     } catch (error) {
       if (error instanceof Undecidable) return;
-      if (isUnsupported(error) && this.server.supportsAll) throw refusal(step, error, transcript);
+      if (isErrorOf(error, 'unsupported') && this.server.supportsAll)
+        throw refusal(step, error, transcript);
       throwIfInvalidStatement(error);
       throw error;
     }
@@ -185,8 +181,8 @@ async function responseTo(
   try {
     return await transcript.execute(sql, pressure);
   } catch (error) {
-    if (isUnsupported(error)) throw error;
-    if (isRejection(error) || isInternalError(error)) return error;
+    if (isErrorOf(error, 'unsupported')) throw error;
+    if (isErrorOf(error, ...OF_STATEMENT, ...SERVER_DEFECTS)) return error;
     throw error;
   }
 }

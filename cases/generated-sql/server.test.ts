@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
+import { SERVER_DEFECTS } from '../../checker/statements/error-kinds.ts';
 import { SqlError } from '../../cluster/shared/errors.ts';
-import { isInternalError } from './server.ts';
+import { isErrorOf } from '../responses.ts';
 
 test.each([
   ['[executor:8133]data inconsistency in table: t', true],
@@ -9,5 +10,5 @@ test.each([
 ])('with deferred uniqueness checks, "%s" is an internal error: %s', (inner, isInternal) => {
   const aborted = 'transaction aborted because lazy uniqueness check is enabled';
   const error = new SqlError(8147, `${aborted} and an error occurred: ${inner}`);
-  expect(isInternalError(error)).toBe(isInternal);
+  expect(isErrorOf(error, ...SERVER_DEFECTS)).toBe(isInternal);
 });

@@ -1,12 +1,8 @@
 /** The differences between servers that the generated statements depend on. */
 
-import { ER } from '../../base/error-codes.ts';
-import { alarmOfError } from '../../checker/contract/alarms.ts';
-import { codeOf, unwrapped } from '../../checker/contract/errors.ts';
-import { SqlError } from '../../cluster/shared/errors.ts';
 import type { Dialect, Session } from '../../cluster/shared/session.ts';
 import type { SqlSupport } from '../case.ts';
-import { INVALID_STATEMENT, numberOf } from '../responses.ts';
+import { isErrorOf, numberOf } from '../responses.ts';
 
 export interface Features {
   readonly dialect: Dialect;
@@ -68,55 +64,9 @@ export async function featuresOf(
   await session.execute('BEGIN');
   const savepoints = await session.execute('SAVEPOINT s').then(
     () => true,
-    (error: unknown) => (isUnsupported(error) ? false : Promise.reject(error)),
+    (error: unknown) => (isErrorOf(error, 'unsupported') ? false : Promise.reject(error)),
   );
   await session.execute('ROLLBACK');
   const collations = simulated !== undefined || numberOf(rows[0]?.[0]) === 1;
   return { dialect, savepoints: simulated?.savepoints ?? savepoints, collations };
-}
-
-export function isUnsupported(error: unknown): error is SqlError {
-  return error instanceof SqlError && INVALID_STATEMENT.has(error.code);
-}
-
-/** SQLSTATE classes of truncation, cardinality, data, constraint and syntax errors. */
-const REJECTING_STATES = /^(01|21|22|23|42)/;
-/** Errors without such a class: a missing or wrong value, mixed collations, a wrong argument. */
-const REJECTING_CODES: ReadonlySet<number> = new Set([
-  ER.WRONG_ARGUMENTS,
-  ER.CANT_AGGREGATE_2COLLATIONS,
-  ER.CANT_AGGREGATE_3COLLATIONS,
-  ER.CANT_AGGREGATE_NCOLLATIONS,
-  ER.INVALID_CHARACTER_STRING,
-  ER.NO_DEFAULT_FOR_FIELD,
-  ER.TRUNCATED_WRONG_VALUE_FOR_FIELD,
-  ER.WRONG_VALUE_FOR_TYPE,
-  ER.WRONG_VALUE,
-  ER.CANNOT_CONVERT_STRING,
-  ER.CHARACTER_SET_MISMATCH,
-  ER.ILLEGAL_PARAMETER_DATA_TYPES2_FOR_OPERATION,
-  ER.ILLEGAL_PARAMETER_DATA_TYPE_FOR_OPERATION,
-]);
-/** A node may not know a new table yet. */
-const NO_SUCH_TABLE = ER.NO_SUCH_TABLE;
-
-/** Whether the statement itself caused the error, rather than a fault or a memory limit. */
-export function isRejection(error: unknown): error is SqlError {
-  if (!(error instanceof SqlError) || error.code === NO_SUCH_TABLE) return false;
-  return REJECTING_STATES.test(error.sqlState) || REJECTING_CODES.has(error.code);
-}
-
-const INTERNAL_MESSAGE = /Can't find column|inconsistent/;
-
-/**
- * Whether the error is a defect of the server, whatever the statement was. A Go runtime error is
- * one too, but the quota contract reports it.
- */
-export function isInternalError(error: unknown): error is SqlError {
-  if (!(error instanceof SqlError)) return false;
-  const text = `${error.code} ${error.message}`;
-  return (
-    alarmOfError(text) !== undefined ||
-    (codeOf(unwrapped(text)) === ER.UNKNOWN_ERROR && INTERNAL_MESSAGE.test(error.message))
-  );
 }

@@ -1,6 +1,7 @@
 import { LEDGER_F, type LoadValue } from '../../checker/ledger/ledger-ops.ts';
 import type { CaseContext } from '../case.ts';
-import { type Client, executeWithRetry } from '../client.ts';
+import type { Client } from '../client.ts';
+import { executeWithRetry } from '../statements/setup.ts';
 import { modeOf } from '../txn-mode.ts';
 import type { LedgerOptions } from './ledger-options.ts';
 import { createLedger, DROP_TABLE, insertAccounts, setTxnMode } from './ledger-sql.ts';
@@ -46,7 +47,7 @@ export async function loadAccounts(
       // Generated once, so that retrying a committed batch hits a duplicate key instead of
       // inserting it twice.
       const sql = insertAccounts(value.from, value.until, () => random.nextInt63());
-      await executeWithRetry(client, sql);
+      await executeWithRetry(client, { sql, rows: value.until - value.from });
       client.record({ f: LEDGER_F.load, outcome: 'ok', value, invokedAtUs });
     }
     client.close();

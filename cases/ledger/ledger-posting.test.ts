@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { ConnectionLost, SqlError } from '../../cluster/shared/errors.ts';
 import { ScriptedDatabase, type ScriptedResponse } from '../../testing/scripted-database.ts';
+import { PlainTransaction } from '../statements/plain-transaction.ts';
 import { type Posting, performPosting } from './ledger-posting.ts';
 
 /** Returns one row for each of the two reads of a posting, and OK for everything else. */
@@ -18,7 +19,7 @@ async function post(answer: (sql: string) => ScriptedResponse, updatesLocked = f
   const request = posting();
   const work = async () => {
     const session = await database.context.source.connect();
-    return await performPosting(session, request, updatesLocked);
+    return await performPosting(new PlainTransaction(session), request, updatesLocked);
   };
   const end = await database.during(work());
   return { end, request, sent: database.seen.map(({ sql }) => sql) };

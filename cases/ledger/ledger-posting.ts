@@ -1,6 +1,5 @@
 import { LEDGER_F, type TransferValue } from '../../checker/ledger/ledger-ops.ts';
 import { classifyFailure } from '../../cluster/shared/errors.ts';
-import type { Session } from '../../cluster/shared/session.ts';
 import type { CaseRandom } from '../case-definition.ts';
 import type { Client } from '../client.ts';
 import { ArrivalSchedule, PacedClient, periodOf } from '../pacing.ts';
@@ -11,9 +10,15 @@ import {
   type TransactionEnd,
   UnexpectedAnswer,
 } from '../responses.ts';
-import { writeRows } from '../styles/styled-transaction.ts';
+import type { PlainTransaction } from '../statements/plain-transaction.ts';
 import type { LedgerOptions } from './ledger-options.ts';
-import { type PostingSide, postingWrite, selectLast, updateLocked } from './ledger-sql.ts';
+import {
+  LAST_ROW,
+  type PostingSide,
+  postingWrite,
+  selectLast,
+  updateLocked,
+} from './ledger-sql.ts';
 import type { RecentReader } from './recent-reader.ts';
 
 /** Amounts are below this, as in tipocket. */
@@ -85,7 +90,7 @@ export class LedgerWorker extends PacedClient {
     const begin = isOptimistic ? 'BEGIN OPTIMISTIC' : 'BEGIN';
     const transfer = { group, a, b };
     this.reader?.note(transfer);
-    const styled = client.inStyle({ locksItsReads: true }) ?? session;
+    const styled = client.inStyle(session, { locksItsReads: true });
     const end = await performPosting(styled, posting, hasEmbeddedStore, begin);
     this.reader?.note(transfer, end.outcome === 'info');
     return this.complete(begun, end);
@@ -94,33 +99,31 @@ export class LedgerWorker extends PacedClient {
 
 /** Runs one transfer in one transaction. Rejects only for errors that are not database errors. */
 export async function performPosting(
-  session: Session,
+  txn: PlainTransaction,
   posting: Posting,
   updatesLocked = false,
   begin = 'BEGIN',
 ): Promise<TransactionEnd> {
-  let commitSent = false;
   try {
-    await session.execute(begin);
-    const a = await readLast(session, posting.a);
+    await txn.begin(begin);
+    const a = await readLast(txn, posting.a);
     posting.cidA = a.cid;
-    const b = await readLast(session, posting.b);
+    posting.balances = [Number(a.balance)];
+    const b = await readLast(txn, posting.b);
     posting.cidB = b.cid;
     posting.balances = [Number(a.balance), Number(b.balance)];
-    if (updatesLocked) await session.execute(updateLocked(posting.group, a, b));
-    await writeRows(session, postingWrite(posting.group, posting.amount, a, b));
-    commitSent = true;
-    await session.execute('COMMIT');
+    if (updatesLocked) await txn.send(updateLocked(posting.group, a, b), { affectedRows: [2] });
+    await txn.write(postingWrite(posting.group, posting.amount, a, b));
+    await txn.commit();
     return COMMITTED;
   } catch (error) {
-    return await giveUp(session, error, classifyFailure(error, commitSent));
+    return await giveUp(txn.session, error, classifyFailure(error, txn.hasSentCommit));
   }
 }
 
 /** Locks an account's latest row, and returns the next causality id and the current balance. */
-async function readLast(session: Session, account: number): Promise<PostingSide> {
-  const { rows } = await session.execute(selectLast(account));
-  const [row] = rows;
+async function readLast(txn: PlainTransaction, account: number): Promise<PostingSide> {
+  const [row] = await txn.query(selectLast(account), LAST_ROW);
   if (row === undefined) throw new UnexpectedAnswer(`acc${account} has no row`);
   return { account, cid: Number(integerOf(row[0])) + 1, balance: integerOf(row[1]) };
 }

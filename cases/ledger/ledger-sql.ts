@@ -5,6 +5,10 @@
  */
 
 import type { RecentValue } from '../../checker/ledger/ledger-ops.ts';
+import { ONE_ROW } from '../../checker/statements/deviation.ts';
+import type { PossibleRows } from '../../checker/statements/record.ts';
+import { ABSENT } from '../statements/affected-rows.ts';
+import { INTEGERS, NON_NEGATIVE, stringsLike } from '../statements/domains.ts';
 import type { RowWrite } from '../styles/write-forms.ts';
 import {
   clausesOf,
@@ -98,6 +102,8 @@ export function selectLast(account: number): string {
 \t\tWHERE account_id = "acc${account}" ORDER BY causality_id DESC LIMIT 1 FOR UPDATE`;
 }
 
+export const LAST_ROW: PossibleRows = { ...ONE_ROW, columns: [NON_NEGATIVE, INTEGERS] };
+
 /**
  * One side of a transfer: the account, the causality id to write, and the balance that was read.
  */
@@ -153,7 +159,8 @@ export function postingWrite(
     balance: `${balance}+${change}`,
   });
   const sql = insertPosting(group, amount, a, b);
-  return { sql, table: LEDGER_TABLE, rows: [rowOf(a, amount), rowOf(b, -amount)] };
+  const rows = [rowOf(a, amount), rowOf(b, -amount)] as const;
+  return { sql, verb: 'insert', before: ABSENT, table: LEDGER_TABLE, rows };
 }
 
 /**
@@ -191,6 +198,8 @@ from ledger_accounts group by account_id) last
     on last.account_id = ledger_accounts.account_id \
 and last.max_causality_id = ledger_accounts.causality_id`;
 
+export const TOTAL_ROW: PossibleRows = { ...ONE_ROW, columns: [INTEGERS] };
+
 /** Compares every index with the rows it points to. */
 export const ADMIN_CHECK = 'ADMIN CHECK TABLE ledger_accounts';
 
@@ -199,6 +208,12 @@ export const CHECK_TABLE = 'CHECK TABLE ledger_accounts EXTENDED';
 
 /** The columns of {@link selectSlice}, in order. */
 const SLICE = 'account_id, posting_group_id, causality_id, amount, balance';
+
+export const SLICE_ROWS: PossibleRows = {
+  least: 0,
+  most: Number.POSITIVE_INFINITY,
+  columns: [stringsLike(/^acc/, 'an account'), INTEGERS, NON_NEGATIVE, INTEGERS, INTEGERS],
+};
 
 /** Accounts from `from` to `until` (exclusive) by string order; undefined: no bound. */
 type AccountRange = readonly [from: string | undefined, until: string | undefined];

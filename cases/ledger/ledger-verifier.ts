@@ -1,3 +1,4 @@
+import { ER } from '../../base/error-codes.ts';
 import { SECOND_US } from '../../base/time-units.ts';
 import { LEDGER_F, VERIFIER, type VerifyValue } from '../../checker/ledger/ledger-ops.ts';
 import type { QueryResult, Session } from '../../cluster/shared/session.ts';
@@ -8,7 +9,7 @@ import { queryUnderPressure } from '../pressure/case-query.ts';
 import { isCancellation, quotaOf } from '../pressure/session-quota.ts';
 import { integerOrNull } from '../responses.ts';
 import type { LedgerOptions } from './ledger-options.ts';
-import { READ_FROM_TIKV, readFrom, STALENESS_SECONDS, VERIFY } from './ledger-sql.ts';
+import { READ_FROM_TIKV, readFrom, STALENESS_SECONDS, TOTAL_ROW, VERIFY } from './ledger-sql.ts';
 import { beginSnapshot, scanTotal, type TableSlices } from './ledger-table-scan.ts';
 import { totalByScan } from './total-by-scan.ts';
 
@@ -140,8 +141,12 @@ export class LedgerVerifier extends CaseClient {
   /** Only this statement gets a scaled quota, so the total can still be checked by a scan. */
   private async queryWhole(session: Session): Promise<QueryResult> {
     const quotaBytes = this.ctx.verificationQuotaBytes?.();
-    if (quotaBytes === undefined) return queryUnderPressure(session, VERIFY);
+    // A skewed clock can put a stale read before the table was created.
+    const errors = this.options.verifyFrom === 'stale' ? [ER.NO_SUCH_TABLE] : [];
+    const possible = { rows: TOTAL_ROW, errors };
+    if (quotaBytes === undefined) return queryUnderPressure(session, VERIFY, { possible });
     return queryUnderPressure(session, VERIFY, {
+      possible,
       quotaBytes,
       nextQuotaBytes: await quotaOf(session),
     });

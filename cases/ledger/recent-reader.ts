@@ -1,13 +1,13 @@
 import { SECOND_US } from '../../base/time-units.ts';
 import { LEDGER_F, type RecentValue } from '../../checker/ledger/ledger-ops.ts';
-import type { Session } from '../../cluster/shared/session.ts';
 import { CaseClient } from '../case-client.ts';
 import type { Client } from '../client.ts';
 import type { Deadline } from '../deadline.ts';
 import { isCancellation } from '../pressure/session-quota.ts';
 import { SINGLE_READ } from '../styles/index.ts';
+import type { StyledTransaction } from '../styles/styled-transaction.ts';
 import type { VerifyFrom } from './ledger-options.ts';
-import { readFrom, selectByGroup, selectByKey } from './ledger-sql.ts';
+import { readFrom, SLICE_ROWS, selectByGroup, selectByKey } from './ledger-sql.ts';
 import { beginSnapshot } from './ledger-table-scan.ts';
 
 const PAUSE_US = 5 * SECOND_US;
@@ -23,6 +23,7 @@ type Transfer = RecentValue['transfers'][number];
  */
 export class RecentReader extends CaseClient {
   hasStarted = false;
+  private autocommits = 0;
   private readonly latest: Transfer[] = [];
   private readonly unknown: Transfer[] = [];
 
@@ -45,9 +46,11 @@ export class RecentReader extends CaseClient {
     this.hasStarted = true;
     const session = await this.client.open(untilUs);
     if (session === undefined) return false;
-    const operation = { f: LEDGER_F.recent, valueOnFailure: null };
-    const styled = this.client.inStyle(SINGLE_READ) ?? session;
-    const failed = await this.readOnly(session, operation, () => this.read(styled));
+    // It is filled in as the responses arrive, so that a failed read keeps those that it had.
+    const value: RecentValue = { transfers: [] };
+    const operation = { f: LEDGER_F.recent, valueOnFailure: value };
+    const txn = this.client.inStyle(session, SINGLE_READ);
+    const failed = await this.readOnly(session, operation, () => this.read(txn, value));
     return failed === undefined || isCancellation(failed.thrown);
   }
 
@@ -55,14 +58,19 @@ export class RecentReader extends CaseClient {
     while (await this.pause(PAUSE_US, deadline)) await this.attempt(deadline.atUs);
   }
 
-  private async read(session: Session): Promise<RecentValue> {
+  private async read(txn: StyledTransaction, value: RecentValue): Promise<RecentValue> {
     const { replicas } = this;
+    const { session } = txn;
     if (replicas !== 'leader' && replicas !== 'stale') await session.execute(readFrom(replicas));
-    await beginSnapshot(this.ctx, session);
+    await beginSnapshot(this.ctx, session, () => txn.begin('BEGIN'));
     const transfers = [...new Set([...this.unknown.splice(0), ...this.latest])];
     const rowsOf = async (sql: string): Promise<string[][]> =>
-      (await session.execute(sql)).rows.map((row) => row.map(String));
-    const byKey = await rowsOf(selectByKey(transfers));
-    return { transfers, byKey, byIndex: await rowsOf(selectByGroup(transfers)) };
+      (await txn.query(sql, SLICE_ROWS)).map((row) => row.map(String));
+    value.transfers = transfers;
+    // An operation has one timestamp, so under autocommit the two queries take turns.
+    const turn = txn.used.has('autocommit') ? this.autocommits++ % 2 : undefined;
+    if (turn !== 1) value.byKey = await rowsOf(selectByKey(transfers));
+    if (turn !== 0) value.byIndex = await rowsOf(selectByGroup(transfers));
+    return value;
   }
 }

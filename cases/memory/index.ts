@@ -38,8 +38,9 @@ import type { HistoryChecker } from '../../checker/checker.ts';
 import { MemoryChecker } from '../../checker/memory/memory-checker.ts';
 import type { Case, CaseContext } from '../case.ts';
 import { proveProgress } from '../case-client.ts';
-import { Client, executeWithRetry } from '../client.ts';
+import { Client } from '../client.ts';
 import type { Deadline } from '../deadline.ts';
+import { executeWithRetry } from '../statements/setup.ts';
 import { MemorySearch } from './search.ts';
 import { largeSearch, type SearchKind, smallSearch } from './search-profile.ts';
 

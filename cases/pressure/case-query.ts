@@ -1,10 +1,11 @@
-import { ER } from '../../base/error-codes.ts';
 import { SECOND_US } from '../../base/time-units.ts';
 import { NO_RESPONSE } from '../../checker/causes/symptoms.ts';
 import type { ExecutionRecord } from '../../checker/contract/execution.ts';
+import { type ErrorKind, REJECTIONS } from '../../checker/statements/error-kinds.ts';
+import type { PossibleResponses } from '../../checker/statements/record.ts';
 import { ConnectionLost, type SqlError } from '../../cluster/shared/errors.ts';
 import type { QueryResult } from '../../cluster/shared/session.ts';
-import { isRejection } from '../responses.ts';
+import { isErrorOf } from '../responses.ts';
 import type { CaseSession, SupervisedSession } from './connection.ts';
 import { executeUnderPressure, type PressuredStatement, type PressureOutcome } from './executor.ts';
 import { setQuota } from './session-quota.ts';
@@ -12,21 +13,20 @@ import { setQuota } from './session-quota.ts';
 /** Long enough for a verification over millions of rows. */
 export const STATEMENT_LIMIT_US = 120 * SECOND_US;
 
-/** Conflicts with other clients, limits that the server's owner has set, and expired snapshots. */
-const UNRELATED: ReadonlySet<number> = new Set([
-  ER.LOCK_WAIT_TIMEOUT,
-  ER.LOCK_DEADLOCK,
-  ER.WRITE_CONFLICT,
-  ER.INFO_SCHEMA_CHANGED,
-  ER.QUERY_TIMEOUT,
-  ER.GC_TOO_EARLY,
-  ER.SNAPSHOT_TOO_OLD,
-  ER.AS_OF,
-]);
+/** Errors that have nothing to do with memory. The statement's own verdict covers them. */
+const UNRELATED: readonly ErrorKind[] = [
+  ...REJECTIONS,
+  'lock conflict',
+  'schema conflict',
+  'time limit',
+  'unavailable snapshot',
+];
 
 export interface QueryPressure
   extends Pick<PressuredStatement<QueryResult>, 'quotaBytes' | 'nextQuotaBytes' | 'mayFailWith'>,
-    Pick<ExecutionRecord, 'needBytes'> {}
+    Pick<ExecutionRecord, 'needBytes'> {
+  readonly possible?: PossibleResponses;
+}
 
 export type QueryOutcome = Partial<
   Pick<PressureOutcome<QueryResult>, 'record' | 'result' | 'thrown'>
@@ -45,9 +45,9 @@ export function tryUnderPressure(
 async function executeAndReport(
   session: CaseSession,
   sql: string,
-  { needBytes, ...pressure }: QueryPressure,
+  { needBytes, possible, ...pressure }: QueryPressure,
 ): Promise<QueryOutcome> {
-  const send = (): Promise<QueryResult> => session.execute(sql);
+  const send = (): Promise<QueryResult> => session.execute(sql, undefined, possible);
   if (!isObserved(session)) {
     if (pressure.quotaBytes !== undefined) await setQuota(session, pressure.quotaBytes);
     return send().then(
@@ -81,5 +81,5 @@ function isObserved(session: CaseSession): session is SupervisedSession {
 }
 
 function mayFailWith(error: SqlError): boolean {
-  return isRejection(error) || UNRELATED.has(error.code);
+  return isErrorOf(error, ...UNRELATED);
 }

@@ -2,7 +2,9 @@ import type { Excuse } from '../../checker/causes/fault-periods.ts';
 import type { Symptom } from '../../checker/causes/symptoms.ts';
 import type { Enforcement, ExecutionRecord } from '../../checker/contract/execution.ts';
 import type { Scenario } from '../../checker/contract/scenario.ts';
-import type { Session } from '../../cluster/shared/session.ts';
+import type { PossibleResponses } from '../../checker/statements/record.ts';
+import type { Parameter } from '../../cluster/shared/datum.ts';
+import type { QueryResult, Session } from '../../cluster/shared/session.ts';
 
 /** The server's figures for one statement. Each is absent if the server does not report it. */
 export interface StatementFigures
@@ -61,6 +63,11 @@ export interface ObservedConnection {
 /** The session of a case. On other databases than TiDB, nobody observes it. */
 export interface CaseSession extends Session {
   readonly observed?: ObservedConnection | undefined;
+  execute(
+    sql: string,
+    params?: readonly Parameter[],
+    possible?: PossibleResponses,
+  ): Promise<QueryResult>;
   /** Takes any think time before the work, because a pause within it would look like a hang. */
   withoutPauses?<T>(work: () => Promise<T>): Promise<T>;
 }

@@ -1,8 +1,7 @@
 import { ER } from '../../base/error-codes.ts';
-import { quotaEnding } from '../../checker/contract/errors.ts';
-import { SqlError } from '../../cluster/shared/errors.ts';
+import type { SqlError } from '../../cluster/shared/errors.ts';
 import type { Session } from '../../cluster/shared/session.ts';
-import { failureText } from '../responses.ts';
+import { isErrorOf } from '../responses.ts';
 
 /** Value of `tidb_mem_quota_query` that disables the quota. */
 export const NO_QUOTA = -1;
@@ -20,7 +19,7 @@ export async function setQuota(session: Session, quota: number | string): Promis
 
 /** Whether a statement was cancelled because it, or its server, exceeded a memory limit. */
 export function isCancellation(error: unknown): error is SqlError {
-  return error instanceof SqlError && quotaEnding(failureText(error), false) !== undefined;
+  return isErrorOf(error, 'memory limit');
 }
 
 /** The session's quota, as `setQuota` takes it. */

@@ -1,4 +1,10 @@
-import { indexOn, partitioningOf, type WorkloadTable } from '../workload-table.ts';
+import {
+  FIRST_PARTITIONS,
+  indexOn,
+  partitioningOf,
+  type WorkloadTable,
+} from '../workload-table.ts';
+import { MISSING, PARTITIONS, partOf } from './definition.ts';
 
 /** Begins the name of every index and column that a schema change adds. */
 export const ADDED_PREFIX = 'added_';
@@ -6,10 +12,13 @@ export const ADDED_PREFIX = 'added_';
 /** No client writes an added column, so this is its only right value. */
 export const ADDED_DEFAULT = '7';
 
-/** A schema change that keeps the meaning of a case, as clauses of ALTER TABLE. */
+/** A clause of ALTER TABLE, with the part of the table that it changes and its new definition. */
+export type AlterStep = readonly [clause: string, part: string, definition: string];
+
+/** A schema change that keeps the meaning of a case. */
 export interface Alteration {
-  readonly apply: string;
-  readonly revert: string;
+  readonly apply: AlterStep;
+  readonly revert: AlterStep;
   /** The index that it adds. */
   readonly index?: string;
   /** The column that it adds. */
@@ -22,14 +31,43 @@ interface Subject {
   readonly table: WorkloadTable;
   /** For a new index or column. */
   readonly name: string;
-  readonly isPartitioned: boolean;
+  /** 0 if it has none. */
+  readonly partitions: number;
 }
 
 function addedIndex({ table, name }: Subject, isUnique: boolean): Alteration {
+  const index = indexOn(table, name, isUnique);
   return {
-    apply: `ADD ${indexOn(table, name, isUnique)}`,
-    revert: `DROP INDEX ${name}`,
+    apply: [`ADD ${index}`, ...partOf(index)],
+    revert: [`DROP INDEX ${name}`, `index ${name}`, MISSING],
     index: name,
+  };
+}
+
+/** In front, so that the position of every other column changes. */
+function addedColumn({ name }: Subject): Alteration {
+  const column = `${name} INT NOT NULL DEFAULT ${ADDED_DEFAULT}`;
+  return {
+    apply: [`ADD COLUMN ${column} FIRST`, ...partOf(column)],
+    revert: [`DROP COLUMN ${name}`, `column ${name}`, MISSING],
+    column: name,
+  };
+}
+
+function modified(column: string): AlterStep {
+  return [`MODIFY COLUMN ${column}`, ...partOf(column)];
+}
+
+function changedPartitions({ table, partitions }: Subject): Alteration {
+  if (partitions === 0) {
+    return {
+      apply: [partitioningOf(table), PARTITIONS, String(FIRST_PARTITIONS)],
+      revert: ['REMOVE PARTITIONING', PARTITIONS, MISSING],
+    };
+  }
+  return {
+    apply: ['ADD PARTITION PARTITIONS 1', PARTITIONS, String(partitions + 1)],
+    revert: ['COALESCE PARTITION 1', PARTITIONS, String(partitions)],
   };
 }
 
@@ -37,20 +75,12 @@ function addedIndex({ table, name }: Subject, isUnique: boolean): Alteration {
 export const ALTERATIONS = {
   'add-index': (subject) => addedIndex(subject, false),
   'add-unique-index': (subject) => addedIndex(subject, true),
-  // In front, so that the position of every other column changes.
-  'add-column': ({ name }) => ({
-    apply: `ADD COLUMN ${name} INT NOT NULL DEFAULT ${ADDED_DEFAULT} FIRST`,
-    revert: `DROP COLUMN ${name}`,
-    column: name,
-  }),
+  'add-column': addedColumn,
   'widen-column': ({ table: { widened } }) =>
     widened === undefined
       ? 'the table has no column outside its primary key'
-      : { apply: `MODIFY COLUMN ${widened[1]}`, revert: `MODIFY COLUMN ${widened[0]}` },
-  'change-partitions': ({ table, isPartitioned }) =>
-    isPartitioned
-      ? { apply: 'ADD PARTITION PARTITIONS 1', revert: 'COALESCE PARTITION 1' }
-      : { apply: partitioningOf(table), revert: 'REMOVE PARTITIONING' },
+      : { apply: modified(widened[1]), revert: modified(widened[0]) },
+  'change-partitions': changedPartitions,
   'cancel-job': (subject) => ({ ...addedIndex(subject, true), isCancelled: true }),
 } as const satisfies Readonly<Record<string, (subject: Subject) => Alteration | string>>;
 

@@ -5,30 +5,26 @@
  *
  *     ALTER TABLE ─▶ clients use it ─▶ the fault ends ─▶ ADMIN CHECK TABLE ─▶ ALTER TABLE back
  *
+ * `altered-table.ts` compares the table with its expected definition between these steps.
+ *
  * A job outlives the connection that has submitted it. So after a lost response the client waits
  * until the table has no job (`job-watch.ts`), and repeats its statement.
  */
 
-import { counted } from '../../base/counted.ts';
 import { ER } from '../../base/error-codes.ts';
 import { SECOND_US } from '../../base/time-units.ts';
-import { symptomsOfError } from '../../checker/causes/symptoms.ts';
 import { codeOf } from '../../checker/contract/errors.ts';
-import { isIndexMismatch } from '../../checker/ledger/ledger-ops.ts';
-import type { SchemaComparisons, SchemaLog } from '../../checker/schema-changes.ts';
+import type { SchemaLog } from '../../checker/schema-changes.ts';
+import { errorKindOf } from '../../checker/statements/error-kinds.ts';
 import type { QueryResult, Session } from '../../cluster/shared/session.ts';
 import type { CaseContext } from '../case.ts';
 import { failureText, ignoreFailure } from '../responses.ts';
 import type { WorkloadTable } from '../workload-table.ts';
+import { AlteredTable, type FinalResponse, mayLag } from './altered-table.ts';
 import { BackfillThrottle } from './backfill-throttle.ts';
-import {
-  ADDED_DEFAULT,
-  ADDED_PREFIX,
-  ALTERATIONS,
-  type Alteration,
-  type AlterationName,
-} from './changes.ts';
+import { ADDED_PREFIX, ALTERATIONS, type Alteration, type AlterationName } from './changes.ts';
 import { type DdlJob, describeJob, isBackfilling } from './ddl-jobs.ts';
+import { PARTITIONS } from './definition.ts';
 import { JobWatch } from './job-watch.ts';
 
 const RETRY_US = SECOND_US;
@@ -38,12 +34,7 @@ const IN_USE_US = 3 * SECOND_US;
 const STUCK_US = 300 * SECOND_US;
 /** The injector asks once a second. */
 const MAX_OWNER_WAITS = 10;
-/** An earlier attempt has taken effect. */
-const ALREADY_DONE: readonly number[] = [
-  ER.DUP_KEYNAME,
-  ER.DUP_FIELDNAME,
-  ER.CANT_DROP_FIELD_OR_KEY,
-];
+const OF_OLD_SCHEMA: readonly number[] = [ER.CANT_DROP_FIELD_OR_KEY, ER.BAD_FIELD_ERROR];
 
 /** Counted beside the changes themselves. */
 export const TWO_JOBS = 'two-jobs';
@@ -70,7 +61,11 @@ export interface ChangerOptions {
 }
 
 export class SchemaChanger {
-  readonly log: SchemaLog = { statements: 0, indexes: { examined: 0, skipped: 0 } };
+  readonly log: SchemaLog = {
+    statements: 0,
+    definition: { examined: 0, skipped: 0 },
+    indexes: { examined: 0, skipped: 0 },
+  };
   /** How often each change, and each hard situation, has occurred. */
   readonly counts: Record<string, number> = {};
   readonly running = new Map<RunningChange, AlterationName>();
@@ -80,6 +75,7 @@ export class SchemaChanger {
   /** A simulated node executes a change itself, so it has no jobs. */
   private readonly watch: JobWatch | undefined;
   private readonly throttle: BackfillThrottle | undefined;
+  private readonly altered: AlteredTable;
   private readonly counted = new Set<string>();
   private readonly cancelling = new Set<RunningChange>();
   private begun = 0;
@@ -91,6 +87,7 @@ export class SchemaChanger {
     readonly table: WorkloadTable,
     private readonly options: ChangerOptions,
   ) {
+    this.altered = new AlteredTable(ctx, table.name, this.log, (sql) => this.persist(sql));
     this.watch = ctx.isVirtual ? undefined : new JobWatch(ctx, table.name);
     this.throttle =
       this.watch && options.isDisposable ? new BackfillThrottle(table.name) : undefined;
@@ -138,36 +135,36 @@ export class SchemaChanger {
   }
 
   private async carryOut(kind: AlterationName, name: string, change: RunningChange): Promise<void> {
-    const { table, ctx } = this;
-    const shown = await this.persist(`SHOW CREATE TABLE ${table.name}`);
-    const isPartitioned = /PARTITION BY/.test(String(shown.result?.rows[0]?.[1]));
-    const alteration: Alteration | string = ALTERATIONS[kind]({ table, name, isPartitioned });
+    const { table, ctx, altered } = this;
+    const partitions = Number((await altered.compareDefinition())?.get(PARTITIONS) ?? 0);
+    const alteration: Alteration | string = ALTERATIONS[kind]({ table, name, partitions });
     if (typeof alteration === 'string') {
       change.whyIdle = alteration;
       return;
     }
     const { apply, revert, index, column, isCancelled } = alteration;
+    const [clause] = apply;
     await this.adjustThrottle();
     if (isCancelled) this.cancelling.add(change);
-    const error = await this.alter(apply);
+    const error = await altered.alter(apply);
     this.cancelling.delete(change);
     const wasCancelled = error !== undefined && codeOf(error) === ER.CANCELLED_DDL_JOB;
     if (error !== undefined && !wasCancelled) {
       change.whyIdle = error;
       return;
     }
-    change.effect = `${wasCancelled ? 'cancelled ' : ''}${apply}`;
+    change.effect = `${wasCancelled ? 'cancelled ' : ''}${clause}`;
     this.count(wasCancelled ? 'cancel-job' : isCancelled ? 'add-unique-index' : kind);
     if (index !== undefined && !wasCancelled) this.newIndexes.add(index);
     do await ctx.sleepUs(this.options.isHealing() ? 0 : IN_USE_US);
     while (!(change.isEnding || this.options.isHealing() || ctx.stopping()));
-    await this.compareIndexes(apply);
-    if (column !== undefined) await this.compareColumn(apply, column);
+    await altered.compareDefinition(clause);
+    await altered.compareIndexes(clause);
+    if (column !== undefined) await altered.compareColumn(clause, column);
     this.newIndexes.delete(name);
     // A mismatch is evidence. After the workload, a reversal would meet no writer.
-    const mismatch = this.log.indexes.mismatch ?? this.log.columns?.mismatch;
-    const stays = mismatch !== undefined || this.options.isHealing();
-    if (!wasCancelled && !stays) await this.alter(revert);
+    const stays = altered.hasMismatch || this.options.isHealing();
+    if (!wasCancelled && !stays) await altered.alter(revert);
   }
 
   private async adjustThrottle(): Promise<void> {
@@ -176,65 +173,26 @@ export class SchemaChanger {
     await this.inSession((session) => throttle.adjust(session, ctx.nowUs())).catch(ignoreFailure);
   }
 
-  /** Resolves to the error with which TiDB has refused the change or rolled it back, if it has. */
-  private async alter(clause: string): Promise<string | undefined> {
-    const sql = `ALTER TABLE ${this.table.name} ${clause}`;
-    this.log.statements++;
-    const { error } = await this.persist(sql);
-    if (error === undefined || ALREADY_DONE.includes(codeOf(error))) return undefined;
-    // Every unique index includes the primary key, so it has no duplicates.
-    if (codeOf(error) === ER.DUP_ENTRY || isIndexMismatch(error))
-      this.noteMismatch(this.log.indexes, clause, error);
-    return error;
-  }
-
-  private async compareIndexes(clause: string): Promise<void> {
-    const { indexes } = this.log;
-    const { error } = await this.persist(`ADMIN CHECK TABLE ${this.table.name}`);
-    if (error === undefined) indexes.examined++;
-    else if (isIndexMismatch(error)) this.noteMismatch(indexes, clause, error);
-    else indexes.skipped++;
-  }
-
-  /** The client compares, because the optimizer may assume that the column holds no NULL. */
-  private async compareColumn(clause: string, column: string): Promise<void> {
-    this.log.columns ??= { examined: 0, skipped: 0 };
-    const { columns } = this.log;
-    const { result } = await this.persist(
-      `SELECT ${column}, COUNT(*) FROM ${this.table.name} GROUP BY ${column}`,
-    );
-    const wrong = result?.rows.find(([value]) => String(value) !== ADDED_DEFAULT);
-    if (result === undefined || result.rows.length === 0) columns.skipped++;
-    else if (wrong === undefined) columns.examined++;
-    else {
-      const [value, rows] = wrong;
-      this.noteMismatch(columns, clause, `${value ?? 'NULL'} in ${counted(Number(rows), 'row')}`);
-    }
-  }
-
-  private noteMismatch(comparisons: SchemaComparisons, clause: string, observed: string): void {
-    const sql = `ALTER TABLE ${this.table.name} ${clause}`;
-    comparisons.examined++;
-    comparisons.mismatch ??= { atUs: this.ctx.nowUs(), sql, observed };
-  }
-
   /** Repeats a statement until it has a result, or an error that no fault can cause. */
-  private async persist(sql: string): Promise<{ result?: QueryResult; error?: string }> {
+  private async persist(sql: string): Promise<FinalResponse> {
     const { ctx, watch, log } = this;
     const isAlter = sql.startsWith('ALTER');
+    const send = (session: Session): Promise<QueryResult> => session.execute(sql);
     let calmSinceUs = ctx.nowUs();
     let failedUs = Number.NEGATIVE_INFINITY;
+    let hasLostAttempt = false;
     let error = 'the run has ended';
     while (!ctx.stopping() && log.stuck === undefined) {
       const mayStillRun =
         isAlter && failedUs >= 0 && watch && (watch.seenUs < failedUs || watch.jobs.length > 0);
       try {
-        if (!mayStillRun)
-          return { result: await this.inSession((session) => session.execute(sql)) };
+        if (!mayStillRun) return { result: await this.inSession(send), hasLostAttempt };
       } catch (thrown) {
         error = failureText(thrown);
         failedUs = ctx.nowUs();
-        if (symptomsOfError(error).length === 0) break;
+        const isOfOldSchema = !(isAlter && hasLostAttempt) && OF_OLD_SCHEMA.includes(codeOf(error));
+        if (errorKindOf(error) === 'unavailable') hasLostAttempt = true;
+        else if (!(isOfOldSchema && mayLag(ctx))) break;
       }
       if (!this.options.isHealing() || ctx.excuseFor?.('long wait', ctx.nowUs()))
         calmSinceUs = ctx.nowUs();
@@ -248,13 +206,14 @@ export class SchemaChanger {
       }
       await ctx.sleepUs(RETRY_US);
     }
-    return { error };
+    return { error, hasLostAttempt };
   }
 
   /** The nodes take turns, so that the owner also gets jobs from the others. */
   private async inSession<T>(work: (session: Session) => Promise<T>): Promise<T> {
     const { source } = this.ctx;
     const session = await source.connect(++this.node % source.nodeCount);
+    session.byDefault = { mayBeRefused: true };
     return work(session).finally(() => session.close());
   }
 

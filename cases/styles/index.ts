@@ -5,7 +5,7 @@
  * writes its statements once. With `--txn-styles`, each transaction draws some of the styles that
  * keep its meaning, so the case's checks apply unchanged.
  *
- * - `styled-transaction.ts` is the session of such a transaction.
+ * - `styled-transaction.ts` sends the statements of such a transaction.
  * - `write-forms.ts` expresses one write by different statements.
  * - `undone-work.ts` adds statements that must leave no trace.
  * - `prepared.ts` and `stale-read.ts` have one style each.

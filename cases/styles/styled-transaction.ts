@@ -1,11 +1,18 @@
 import { ER } from '../../base/error-codes.ts';
 import { SECOND_US } from '../../base/time-units.ts';
+import type {
+  PossibleResponses,
+  PossibleRows,
+  ResultRow,
+} from '../../checker/statements/record.ts';
 import { SqlError } from '../../cluster/shared/errors.ts';
-import type { QueryResult, Session } from '../../cluster/shared/session.ts';
+import type { QueryResult } from '../../cluster/shared/session.ts';
 import type { CaseContext } from '../case.ts';
 import type { Choices } from '../choices.ts';
+import { countsOf, PRESENT } from '../statements/affected-rows.ts';
+import { PlainTransaction } from '../statements/plain-transaction.ts';
+import type { RecordedSession } from '../statements/recorded-session.ts';
 import type { SqlRow } from '../workload-table.ts';
-import { WrappedSession } from '../wrapped-session.ts';
 import {
   NEW_INDEX_READ,
   type TxnStyle,
@@ -16,19 +23,17 @@ import {
 import { withMarkers } from './prepared.ts';
 import { beginStaleRead } from './stale-read.ts';
 import { UNDONE_WORK } from './undone-work.ts';
-import { allowsForm, type RowWrite, upsertFromJoin, writeAs } from './write-forms.ts';
+import {
+  allowsForm,
+  type RowWrite,
+  type SendWrite,
+  upsertFromJoin,
+  writeAs,
+} from './write-forms.ts';
 
-const ON_ROWS = /^\s*(?:SELECT(?! @@)|INSERT|UPDATE|DELETE|REPLACE)\b/;
 /** The table of a query, with its hint. A read by primary key stays one. */
 const TABLE_READ =
   /(?<=^SELECT .* FROM )(\w+)\b(?! FORCE INDEX \(PRIMARY\))(?: \w+ INDEX \(\w+\))?/;
-const NO_RESULT: QueryResult = {
-  columns: [],
-  rows: [],
-  affectedRows: 0,
-  lastInsertId: 0,
-  warnings: 0,
-};
 const MAX_STALENESS_US = 3 * SECOND_US;
 
 /** The styles that are a session variable, with its value. */
@@ -50,37 +55,44 @@ export interface StyledClient {
   readonly isOptimistic: boolean;
 }
 
-/** Writes rows in the style of their transaction. */
-export function writeRows(session: Session, write: RowWrite): Promise<unknown> {
-  return session instanceof StyledTransaction ? session.write(write) : session.execute(write.sql);
-}
-
-/** The session of one transaction. It takes the usual statements, from BEGIN to COMMIT. */
-export class StyledTransaction extends WrappedSession {
+/** A transaction that varies the statements of its case by the styles that it has drawn. */
+export class StyledTransaction extends PlainTransaction {
   /** The styles that have been carried out. */
   readonly used = new Set<TxnStyle | typeof NEW_INDEX_READ>();
-  /** Whether a write was sent under autocommit. */
-  hasSentCommit = false;
   private isPessimistic = true;
   private readonly written: SqlRow[] = [];
 
   constructor(
-    private readonly plain: Session,
+    session: RecordedSession,
     private readonly client: StyledClient,
     private readonly traits: TxnTraits,
     private readonly drawn: Set<TxnStyle>,
   ) {
-    super(plain);
+    super(session);
   }
 
-  override async execute(sql: string): Promise<QueryResult> {
-    if (sql.startsWith('BEGIN')) return this.begin(sql);
-    if (sql === 'COMMIT' && this.used.has('autocommit')) return NO_RESULT;
-    if (!ON_ROWS.test(sql)) return super.execute(sql);
-    return (await this.readByNewIndex(sql)) ?? this.send(sql);
+  override async query(sql: string, rows: PossibleRows): Promise<readonly ResultRow[]> {
+    const byNewIndex = this.throughNewIndex(sql);
+    if (byNewIndex !== undefined) {
+      // The schema of its snapshot or of its node may not have the index.
+      const errors: number[] = [ER.KEY_DOES_NOT_EXITS];
+      try {
+        const result = await this.send(byNewIndex, { rows, errors });
+        this.used.add(NEW_INDEX_READ);
+        return result.rows;
+      } catch (error) {
+        if (!(error instanceof SqlError && errors.includes(error.code))) throw error;
+      }
+    }
+    return super.query(sql, rows);
   }
 
-  async write(write: RowWrite): Promise<void> {
+  override async commit(): Promise<void> {
+    if (this.used.has('autocommit')) this.session.endAutocommit();
+    else await super.commit();
+  }
+
+  override async write(write: RowWrite): Promise<void> {
     const { choices } = this.client;
     const autocommits = this.used.has('autocommit');
     const forms = WRITE_FORMS.filter(
@@ -93,17 +105,20 @@ export class StyledTransaction extends WrappedSession {
     // Before the write, undone work leaves locks and flags on the keys that the write then uses.
     if (!autocommits && choices.oneIn(3)) await this.undoWork(write);
     this.hasSentCommit = autocommits;
-    await (form === undefined ? this.send(write.sql) : writeAs(form, this, write));
+    const send: SendWrite = (statement) => this.sendWrite(statement);
+    await (form === undefined ? send(write) : writeAs(form, send, write));
     if (form !== undefined) this.used.add(form);
     if (autocommits) return;
     this.written.push(...write.rows);
-    if (form === 'upsert' && choices.oneIn(4))
-      await this.send(upsertFromJoin(write.table, write.rows[0]));
-    if (choices.oneIn(2)) await this.undoWork(write);
+    if (form === 'upsert' && choices.oneIn(4)) {
+      const affectedRows = countsOf(this.session, 'upsert', ['equal']);
+      await this.send(upsertFromJoin(write.table, write.rows[0]), { affectedRows });
+    }
+    if (choices.oneIn(2)) await this.undoWork({ ...write, before: PRESENT });
   }
 
-  private async begin(sql: string): Promise<QueryResult> {
-    const { drawn, used, plain } = this;
+  override async begin(sql: string): Promise<void> {
+    const { drawn, used, session } = this;
     const { ctx, choices, isOptimistic } = this.client;
     const { isReadOnly, allowsAutocommit, locksItsReads } = this.traits;
     this.isPessimistic = sql === 'BEGIN' ? !isOptimistic : !sql.includes('OPTIMISTIC');
@@ -116,10 +131,11 @@ export class StyledTransaction extends WrappedSession {
     if (drawn.has('follower-read') && isReadOnly) used.add('follower-read');
     await this.setVariables();
     const wait = (): Promise<void> => ctx.sleepUs(choices.between(1, MAX_STALENESS_US));
-    if (autocommits) used.add('autocommit');
-    else if (isStale && (await beginStaleRead(plain, wait))) used.add('stale-read');
-    else return super.execute(sql);
-    return NO_RESULT;
+    if (autocommits) {
+      used.add('autocommit');
+      session.beginAutocommit();
+    } else if (isStale && (await beginStaleRead(session, wait))) used.add('stale-read');
+    else await super.begin(sql);
   }
 
   private async setVariables(): Promise<void> {
@@ -127,48 +143,41 @@ export class StyledTransaction extends WrappedSession {
     for (const [style, name, value] of VARIABLES) {
       if (this.used.has(style)) {
         if (!changed.has(name))
-          changed.set(name, String((await super.execute(`SELECT @@${name}`)).rows[0]?.[0]));
-        await super.execute(`SET SESSION ${name} = '${value}'`);
+          changed.set(name, String((await this.session.execute(`SELECT @@${name}`)).rows[0]?.[0]));
+        await this.session.execute(`SET SESSION ${name} = '${value}'`);
       } else if (changed.has(name)) {
-        await super.execute(`SET SESSION ${name} = '${changed.get(name)}'`);
+        await this.session.execute(`SET SESSION ${name} = '${changed.get(name)}'`);
         changed.delete(name);
       }
     }
   }
 
   /** A connection keeps its prepared statements, so they outlive schema changes. */
-  private send(sql: string): Promise<QueryResult> {
-    if (!this.drawn.has('prepared')) return super.execute(sql);
+  override send(sql: string, possible: PossibleResponses): Promise<QueryResult> {
+    if (!this.drawn.has('prepared')) return super.send(sql, possible);
     this.used.add('prepared');
-    return super.execute(...withMarkers(sql));
+    return this.session.execute(...withMarkers(sql), possible);
   }
 
   /** Only without locks, because a scan would not lock an absent key as a point get does. */
-  private async readByNewIndex(sql: string): Promise<QueryResult | undefined> {
+  private throughNewIndex(sql: string): string | undefined {
     const { ctx, choices } = this.client;
-    const table = this.traits.isReadOnly ? TABLE_READ.exec(sql)?.[1] : undefined;
-    const indexes = table === undefined ? [] : (ctx.newIndexesOf?.(table) ?? []);
+    if (ctx.newIndexesOf === undefined || !this.traits.isReadOnly) return undefined;
+    const indexes = ctx.newIndexesOf(TABLE_READ.exec(sql)?.[1] ?? '');
     if (indexes.length === 0 || choices.oneIn(3)) return undefined;
-    try {
-      const result = await this.send(
-        sql.replace(TABLE_READ, `$1 FORCE INDEX (${choices.pick(indexes)})`),
-      );
-      this.used.add(NEW_INDEX_READ);
-      return result;
-    } catch (error) {
-      // The schema of its snapshot or of its node may not have the index.
-      if (error instanceof SqlError && error.code === ER.KEY_DOES_NOT_EXITS) return undefined;
-      throw error;
-    }
+    return sql.replace(TABLE_READ, `$1 FORCE INDEX (${choices.pick(indexes)})`);
   }
 
-  private async undoWork({ table, rows: [row] }: RowWrite): Promise<void> {
-    const { plain: session, written } = this;
+  private async undoWork(write: RowWrite): Promise<void> {
+    const { session, written } = this;
     const { ctx, choices, process, server } = this.client;
-    const connect = (): Promise<Session> => ctx.source.connect(server);
+    const connect = (): Promise<RecordedSession> => ctx.source.connect(server);
+    const send: SendWrite = (statement) => this.sendWrite(statement, true);
+    const [table, row] = [write.table, write.rows[0]];
+    const request = { session, send, choices, write, table, row, written, process, connect };
     for (const work of UNDONE_WORKS) {
       if (!this.drawn.delete(work) || (work === 'lock-timeout' && !this.isPessimistic)) continue;
-      await UNDONE_WORK[work]({ session, choices, table, row, written, process, connect });
+      await UNDONE_WORK[work](request);
       this.used.add(work);
     }
   }

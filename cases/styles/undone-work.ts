@@ -4,30 +4,43 @@
  */
 
 import { ER } from '../../base/error-codes.ts';
+import type { RowState } from '../../checker/timestamps/transaction.ts';
 import { SqlError } from '../../cluster/shared/errors.ts';
-import type { Session } from '../../cluster/shared/session.ts';
 import type { Choices } from '../choices.ts';
 import { queryUnderPressure } from '../pressure/case-query.ts';
 import { isCancellation, quotaOf } from '../pressure/session-quota.ts';
 import { UnexpectedAnswer } from '../responses.ts';
+import { ABSENT, countsOf } from '../statements/affected-rows.ts';
+import { type RecordedSession, SUCCEEDS } from '../statements/recorded-session.ts';
 import { integerKeyOf, type SqlRow, type WorkloadTable } from '../workload-table.ts';
 import type { UndoneWork } from './index.ts';
-import { deletionOf, equalities, into, whereKey } from './write-forms.ts';
+import {
+  deletionOf,
+  equalities,
+  into,
+  type RowWrite,
+  type SendWrite,
+  type WriteStatement,
+  whereKey,
+} from './write-forms.ts';
 
 /** Enough to grow the write buffer several times. */
 const CANCELLED_ROWS = 64;
 
 export interface UndoneRequest {
-  readonly session: Session;
+  readonly session: RecordedSession;
+  readonly send: SendWrite;
+  /** The write that the transaction has just made, or makes next. */
+  readonly write: RowWrite;
   readonly choices: Choices;
   readonly table: WorkloadTable;
-  /** The row that the transaction has just written, or writes next. */
+  /** The first row of that write. */
   readonly row: SqlRow;
   /** The rows that it has written so far. */
   readonly written: readonly SqlRow[];
   /** No two clients have the same. */
   readonly process: number;
-  connect(): Promise<Session>;
+  connect(): Promise<RecordedSession>;
 }
 
 /** Each rejects unless the transaction can go on, and has none of its effects. */
@@ -39,10 +52,22 @@ export const UNDONE_WORK: Readonly<Record<UndoneWork, (request: UndoneRequest) =
     'quota-cancel': cancelledWrite,
   };
 
-async function rolledBackSavepoint({ session, choices, table, row }: UndoneRequest): Promise<void> {
-  const changes = [deletionOf(table, row), `REPLACE ${into(table, [table.strayOf(row)])}`];
+async function rolledBackSavepoint(request: UndoneRequest): Promise<void> {
+  const { session, send, choices, write, table, row } = request;
+  const strays = [table.strayOf(row)] as const;
+  const key = table.strayKeyOf?.(row);
+  const changes: WriteStatement[] = [
+    { ...write, sql: deletionOf(table, row), verb: 'delete' },
+    {
+      sql: `REPLACE ${into(table, strays)}`,
+      verb: 'replace',
+      rows: strays,
+      before: strayStates(table),
+      access: key === undefined ? undefined : { kind: 'write', key, value: undefined },
+    },
+  ];
   await session.execute('SAVEPOINT undone');
-  for (const sql of choices.some(changes, 1, 2)) await session.execute(sql);
+  for (const statement of choices.some(changes, 1, 2)) await send(statement);
   await session.execute('ROLLBACK TO SAVEPOINT undone');
 }
 
@@ -54,19 +79,24 @@ function duplicateKey({ session, choices, table, row, written }: UndoneRequest):
     const set = equalities(table.key, other).join(', ');
     statements.push(`UPDATE ${table.name} SET ${set} ${whereKey(table, row)}`);
   }
-  return expectFailure(session.execute(choices.pick(statements)), withCode(ER.DUP_ENTRY));
+  const write = session.execute(choices.pick(statements), undefined, { failsWith: ER.DUP_ENTRY });
+  return expectFailure(write, withCode(ER.DUP_ENTRY));
 }
 
 async function lockTimeout(request: UndoneRequest): Promise<void> {
   const { session, table, row } = request;
   const blocked = unusedRow(request, 0);
   const holder = await request.connect();
+  holder.byDefault = SUCCEEDS;
   try {
     await holder.execute('BEGIN PESSIMISTIC');
-    await holder.execute(`INSERT ${into(table, [blocked])}`);
+    await holder.execute(`INSERT ${into(table, [blocked])}`, undefined, { affectedRows: [1] });
     await session.execute('SET innodb_lock_wait_timeout = 1');
+    const sql = `REPLACE ${into(table, [table.strayOf(row), blocked])}`;
     const write = session
-      .execute(`REPLACE ${into(table, [table.strayOf(row), blocked])}`)
+      .execute(sql, undefined, { failsWith: ER.LOCK_WAIT_TIMEOUT })
+      // If the holder has really lost its lock, a repetition cannot meet it either.
+      .then(() => session.execute(sql, undefined, { holdsItsLocks: true, affectedRows: [2, 3, 4] }))
       .finally(() =>
         session.execute('SET innodb_lock_wait_timeout = @@global.innodb_lock_wait_timeout'),
       );
@@ -84,6 +114,7 @@ async function cancelledWrite(request: UndoneRequest): Promise<void> {
     session,
     `REPLACE ${into(table, [table.strayOf(row), ...others])}`,
     {
+      possible: { affectedRows: countsOf(session, 'replace', strayStates(table), others.length) },
       quotaBytes: choices.quota(),
       nextQuotaBytes: await quotaOf(session),
     },
@@ -91,12 +122,16 @@ async function cancelledWrite(request: UndoneRequest): Promise<void> {
   await expectFailure(write, isCancellation);
 }
 
+function strayStates({ strayKeyOf }: WorkloadTable): readonly RowState[] {
+  return strayKeyOf ? ['absent', 'different'] : ABSENT;
+}
+
 /** No other client locks it, so that a wait for it cannot be part of a deadlock. */
 function unusedRow({ table, row, process }: UndoneRequest, nth: number): SqlRow {
   return { ...table.strayOf(row), [integerKeyOf(table)]: -1 - nth - process * CANCELLED_ROWS };
 }
 
-/** A lock may have been lost, or a quota may suffice. The transaction must then be rolled back. */
+/** After a success, which the statement's verdict covers, the transaction must be rolled back. */
 async function expectFailure(
   statement: Promise<unknown>,
   isExpected: (error: unknown) => boolean,

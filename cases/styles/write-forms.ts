@@ -1,47 +1,67 @@
-import type { Session } from '../../cluster/shared/session.ts';
+import type { KeyWrite, RowState } from '../../checker/timestamps/transaction.ts';
+import { ABSENT, type WriteVerb } from '../statements/affected-rows.ts';
 import type { SqlRow, WorkloadTable } from '../workload-table.ts';
 import type { WriteForm } from './index.ts';
 
-/** A write of whole rows, described so that other statements can make it. */
-export interface RowWrite {
-  /** The case's own statement. */
+/** One statement that writes, with what decides its count of affected rows. */
+export interface WriteStatement {
   readonly sql: string;
-  readonly table: WorkloadTable;
+  readonly verb: WriteVerb;
   /** With the same columns. If there are several, all are new. */
   readonly rows: readonly [SqlRow, ...SqlRow[]];
+  /** The states in which it can find its first row. */
+  readonly before: readonly RowState[];
+  /** That row for the check of timestamps. Required if any count of its case depends on others. */
+  readonly access?: KeyWrite | undefined;
+}
+
+/** The case's own statement for whole rows, described so that other statements can replace it. */
+export interface RowWrite extends WriteStatement {
+  readonly table: WorkloadTable;
   /** The assignment to a row that exists, if that depends on its old value. */
   readonly change?: string;
+}
+
+/** Resolves to the count of affected rows. */
+export type SendWrite = (statement: WriteStatement) => Promise<number>;
+
+export function insertionOf(table: WorkloadTable, rows: RowWrite['rows']): RowWrite {
+  return { sql: `INSERT ${into(table, rows)}`, verb: 'insert', before: ABSENT, table, rows };
 }
 
 export function allowsForm({ change }: RowWrite, form: WriteForm): boolean {
   return form === 'update' || form === 'upsert' || change === undefined;
 }
 
-export async function writeAs(form: WriteForm, session: Session, write: RowWrite): Promise<void> {
-  const { sql, table, rows, change } = write;
+export async function writeAs(form: WriteForm, send: SendWrite, write: RowWrite): Promise<void> {
+  const { table, rows, change } = write;
   const [first] = rows;
   const values = Object.keys(first).filter((column) => !table.key.includes(column));
   const assigned = values.length > 0 ? values : table.key;
   switch (form) {
     case 'update': {
       const set = change ?? equalities(assigned, first).join(', ');
-      const updated = await session.execute(
-        `UPDATE ${table.name} SET ${set} ${whereKey(table, first)}`,
-      );
-      if (updated.affectedRows === 0) await session.execute(sql);
+      const sql = `UPDATE ${table.name} SET ${set} ${whereKey(table, first)}`;
+      if ((await send({ ...write, verb: form, sql })) === 0) await send(write);
       return;
     }
     case 'upsert': {
       const set = change ?? assigned.map((column) => `${column} = VALUES(${column})`).join(', ');
-      await session.execute(`INSERT ${into(table, rows)} ON DUPLICATE KEY UPDATE ${set}`);
+      const sql = `INSERT ${into(table, rows)} ON DUPLICATE KEY UPDATE ${set}`;
+      await send({ ...write, verb: form, sql });
       return;
     }
     case 'replace':
-      await session.execute(`REPLACE ${into(table, rows)}`);
+      await send({ ...write, verb: form, sql: `REPLACE ${into(table, rows)}` });
       return;
-    case 'delete-insert':
-      for (const row of rows) await session.execute(deletionOf(table, row));
-      await session.execute(`INSERT ${into(table, rows)}`);
+    case 'delete-insert': {
+      let deleted = 0;
+      for (const row of rows)
+        deleted += await send({ ...write, verb: 'delete', sql: deletionOf(table, row) });
+      // A key without a row may be left unlocked, so that another transaction can insert it first.
+      const before = deleted > 0 ? ABSENT : write.before;
+      await send({ ...insertionOf(table, rows), before, access: write.access });
+    }
   }
 }
 

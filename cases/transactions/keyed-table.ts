@@ -1,5 +1,9 @@
+import type { ColumnDomain, PossibleRows } from '../../checker/statements/record.ts';
+import { integersFrom } from '../statements/domains.ts';
+import type { SetupStatement } from '../statements/setup.ts';
 import {
   clausesOf,
+  type SqlRow,
   type TableOptions,
   type TableTarget,
   type WorkloadTable,
@@ -29,13 +33,15 @@ export function integersIn(
   { id: idType = 'BIGINT', value = 'val', strayDistance = NEXT_KEYS }: IntegerColumns = {},
 ): KeyedTable {
   const column = `${value} BIGINT NOT NULL`;
+  const strayKeyOf = ({ id }: SqlRow): number => Number(id) + strayDistance;
   return {
     name,
     columns: (clustering) => `id ${idType} PRIMARY KEY${clustering}, ${column}`,
     key: ['id'],
     indexed: [value],
     widened: [column, `${value} DECIMAL(30) NOT NULL`],
-    strayOf: ({ id }) => ({ id: Number(id) + strayDistance, [value]: -1 }),
+    strayOf: (row) => ({ id: strayKeyOf(row), [value]: -1 }),
+    ...(strayDistance < BEYOND_ALL_KEYS && { strayKeyOf }),
   };
 }
 
@@ -50,4 +56,16 @@ export function createKeyed(
 
 export function newTable(name: string, columns: string, partitions = ''): string[] {
   return [`DROP TABLE IF EXISTS ${name}`, `CREATE TABLE ${name} (${columns})${partitions}`];
+}
+
+/** The result of a query for the id and the value of each of so many rows. */
+export function allRows(count: number, values: ColumnDomain): PossibleRows {
+  const columns = [integersFrom(0, count - 1), values];
+  return { least: count, most: count, columns, areDistinct: true };
+}
+
+/** Gives each id below `rows` its first value. */
+export function firstRows(table: string, rows: number, value: number): SetupStatement {
+  const tuples = Array.from({ length: rows }, (_, id) => `(${id}, ${value})`);
+  return { sql: `INSERT INTO ${table} VALUES ${tuples.join(', ')}`, rows };
 }

@@ -1,7 +1,10 @@
-import type { Session } from '../../cluster/shared/session.ts';
+import type { PossibleRows } from '../../checker/statements/record.ts';
+import { write } from '../../checker/timestamps/accesses.ts';
 import type { CaseRandom } from '../case-definition.ts';
 import { numberOf } from '../responses.ts';
-import { writeRows } from '../styles/styled-transaction.ts';
+import { ANY_STATE } from '../statements/affected-rows.ts';
+import { NON_NEGATIVE, stringsLike } from '../statements/domains.ts';
+import type { PlainTransaction } from '../statements/plain-transaction.ts';
 import { into, type RowWrite } from '../styles/write-forms.ts';
 import { integersIn, type KeyedTable } from './keyed-table.ts';
 import type {
@@ -27,7 +30,7 @@ interface Store {
   readonly table: KeyedTable;
   /** Name of its write operation in a history. */
   readonly writes: string;
-  read(session: Session, key: number, lock: string): Promise<unknown>;
+  read(txn: PlainTransaction, key: number, lock: string): Promise<unknown>;
   writeOf(id: number, value: number): RowWrite;
 }
 
@@ -38,22 +41,38 @@ const LIST_TABLE: KeyedTable = {
   widened: ['val TEXT NOT NULL', 'val MEDIUMTEXT NOT NULL'],
 };
 
+const LIST_ROW: PossibleRows = {
+  least: 0,
+  most: 1,
+  columns: [stringsLike(/^\d+(?:,\d+)*$/, 'a list of appended integers')],
+};
+const REGISTER_ROW: PossibleRows = { least: 0, most: 1, columns: [NON_NEGATIVE] };
+
 /** A list is stored as a comma-separated string, as in Jepsen's tests of SQL databases. */
 const LISTS: Store = {
   table: LIST_TABLE,
   writes: 'append',
 
-  async read(session, key, lock) {
-    const { rows } = await session.execute(`SELECT val FROM lists WHERE id = ${key}${lock}`);
+  async read(txn, key, lock) {
+    const rows = await txn.query(`SELECT val FROM lists WHERE id = ${key}${lock}`, LIST_ROW);
     const text = rows[0]?.[0];
-    return typeof text === 'string' ? text.split(',').map(Number) : [];
+    return txn.saw(key, typeof text === 'string' ? text.split(',').map(Number) : [], lock !== '');
   },
 
   writeOf(id, value) {
     const rows = [{ id, val: `'${value}'` }] as const;
     const change = `val = CONCAT(val, ',${value}')`;
     const sql = `INSERT ${into(LIST_TABLE, rows)} ON DUPLICATE KEY UPDATE ${change}`;
-    return { sql, table: LIST_TABLE, rows, change };
+    const before = ['absent', 'different'] as const;
+    return {
+      sql,
+      verb: 'upsert',
+      before,
+      access: write(id, value),
+      table: LIST_TABLE,
+      rows,
+      change,
+    };
   },
 };
 
@@ -76,14 +95,20 @@ export function registersIn(name: string): Store {
   return {
     table,
     writes: 'w',
-    async read(session, key, lock) {
-      const { rows } = await session.execute(`SELECT val FROM ${name} WHERE id = ${key}${lock}`);
-      return rows.length === 0 ? null : numberOf(rows[0]?.[0]);
+    async read(txn, key, lock) {
+      const [row] = await txn.query(
+        `SELECT val FROM ${name} WHERE id = ${key}${lock}`,
+        REGISTER_ROW,
+      );
+      return txn.saw(key, row === undefined ? null : numberOf(row[0]), lock !== '');
     },
     writeOf(id, val) {
       const rows = [{ id, val }] as const;
       return {
         sql: `INSERT ${into(table, rows)} ON DUPLICATE KEY UPDATE val = ${val}`,
+        verb: 'upsert',
+        before: ANY_STATE,
+        access: write(id, val),
         table,
         rows,
       };
@@ -144,11 +169,11 @@ function transaction(
     value: accesses,
     isReadOnly,
     allowsAutocommit: accesses.length === 1,
-    async perform(session) {
+    async perform(txn) {
       const done: Access[] = [];
       for (const [f, key, value] of accesses) {
-        if (f === store.writes) await writeRows(session, store.writeOf(key, Number(value)));
-        done.push([f, key, f === store.writes ? value : await store.read(session, key, lock)]);
+        if (f === store.writes) await txn.write(store.writeOf(key, Number(value)));
+        done.push([f, key, f === store.writes ? value : await store.read(txn, key, lock)]);
       }
       return done;
     },

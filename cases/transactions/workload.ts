@@ -1,9 +1,9 @@
 import type { HistoryChecker } from '../../checker/checker.ts';
 import type { HistoryHints, WorkloadName } from '../../checker/workloads.ts';
-import type { Session } from '../../cluster/shared/session.ts';
-import type { CaseRandom, Operation } from '../case-definition.ts';
+import type { CaseRandom, NamedSession, Operation } from '../case-definition.ts';
+import type { PlainTransaction } from '../statements/plain-transaction.ts';
+import type { SetupStatement } from '../statements/setup.ts';
 import type { TxnStyle, TxnTraits } from '../styles/index.ts';
-import { writeRows } from '../styles/styled-transaction.ts';
 import type { RowWrite } from '../styles/write-forms.ts';
 import type { TxnMode } from '../txn-mode.ts';
 import type { TableOptions } from '../workload-table.ts';
@@ -56,7 +56,16 @@ export const TRANSACTION_DEFAULTS: TransactionOptions = {
   quotaProbe: 'off',
 };
 
-export type WorkloadOperation = Operation & TxnTraits;
+export interface WorkloadOperation extends Pick<Operation, 'f' | 'value'>, TxnTraits {
+  /**
+   * Runs the statements between BEGIN and COMMIT, and returns the value to record.
+   *
+   * @param asUser runs a user's code on the session of that transaction
+   */
+  perform(txn: PlainTransaction, asUser: (code: UserCode) => Promise<unknown>): Promise<unknown>;
+}
+
+export type UserCode = (session: NamedSession) => Promise<unknown>;
 
 export type NextOperation = () => WorkloadOperation;
 
@@ -80,21 +89,26 @@ export interface Workload<Options extends TransactionOptions = TransactionOption
   readonly rows?: {
     /** The value of every key after the setup; default: it has no row. */
     readonly initial?: number;
+    /** Whether that holds only if no update is lost. */
+    readonly needsReadLocks?: boolean;
   };
-  /** Whether operations may fail for good on a healthy cluster, as when a stock is sold out. */
-  readonly mayBeRejected?: true;
+  /**
+   * Its statements declare no responses, and its operations may fail for good on a healthy cluster,
+   * as when a stock is sold out.
+   */
+  readonly isUserDefined?: true;
   /** Facts about the initial rows that the checker needs. */
   hints?(options: Options): HistoryHints;
   /** Defaults of its own options, and overrides of the shared defaults. */
   readonly defaults: Omit<Options, keyof TransactionOptions> & Partial<TransactionOptions>;
   /** Statements that drop old tables, create new ones and insert their initial rows. */
-  tables?(options: Options): readonly string[];
+  tables?(options: Options): readonly SetupStatement[];
   /** Called once per run. Its clients share the state inside the returned load. */
   start(options: Options): Load;
 }
 
 /** An operation of one statement whose result is ignored. */
 export function writeOperation(value: unknown, write: RowWrite): WorkloadOperation {
-  const perform = (session: Session) => writeRows(session, write).then(() => value);
+  const perform = (txn: PlainTransaction) => txn.write(write).then(() => value);
   return { f: 'write', value, allowsAutocommit: true, perform };
 }

@@ -10,8 +10,9 @@ import { say } from '../../rules/message.ts';
 import type { StatedViolation } from '../../rules/violation.ts';
 import { type CheckCollector, defineCheck, runCheck } from '../check.ts';
 import type { CheckResult } from '../checker.ts';
-import { alarmOfError } from '../contract/alarms.ts';
-import { codeOf, quotaEnding } from '../contract/errors.ts';
+import { codeOf } from '../contract/errors.ts';
+import { type ErrorKind, errorKindOf } from '../statements/error-kinds.ts';
+import { verbOf } from '../statements/record.ts';
 import type { ErrorSummary } from './error-summary.ts';
 import type { Excuse, FaultPeriods } from './fault-periods.ts';
 import { type Symptom, symptomsOfError } from './symptoms.ts';
@@ -19,18 +20,13 @@ import { type Symptom, symptomsOfError } from './symptoms.ts';
 type StatedCause = Extract<OwnCause, 'conflict' | 'limit' | 'KILL'>;
 
 /** The cause that an error states. The simulation verifies it; a real server is believed. */
-const STATED: ReadonlyMap<number, StatedCause> = new Map([
-  [ER.WRITE_CONFLICT, 'conflict'],
-  [ER.LOCK_DEADLOCK, 'conflict'],
-  [ER.LOCK_WAIT_TIMEOUT, 'conflict'],
-  [ER.LOCK_NOWAIT, 'conflict'],
-  [ER.INFO_SCHEMA_CHANGED, 'conflict'],
-  [ER.QUERY_TIMEOUT, 'limit'],
-  [ER.GC_TOO_EARLY, 'limit'],
-  [ER.LOCK_EXPIRE, 'limit'],
-  [ER.QUERY_INTERRUPTED, 'KILL'],
-  [ER.CANCELLED_DDL_JOB, 'KILL'],
-]);
+const STATED: Readonly<Partial<Record<ErrorKind, StatedCause>>> = {
+  'lock conflict': 'conflict',
+  'schema conflict': 'conflict',
+  'memory limit': 'limit',
+  'time limit': 'limit',
+  kill: 'KILL',
+};
 
 /** The errors with which a COMMIT reports on the transaction's data. */
 const DEFERRED_CHECKS: readonly number[] = [ER.DUP_ENTRY, ER.LAZY_UNIQUENESS_CHECK_FAILURE];
@@ -60,9 +56,10 @@ export class ErrorCauses {
 
   add(failure: FailedRequest): void {
     const { error, mayCommit } = failure;
-    const stated = quotaEnding(error, false) ? 'limit' : STATED.get(codeOf(error));
+    const kind = errorKindOf(error);
+    const stated = STATED[kind];
     const symptoms = symptomsOfError(error, mayCommit);
-    if (stated === undefined && symptoms.length === 0 && this.isAboutStatement(failure)) {
+    if (stated === undefined && symptoms.length === 0 && this.isAboutStatement(failure, kind)) {
       this.ofStatements++;
       return;
     }
@@ -149,12 +146,10 @@ export class ErrorCauses {
     return this.total;
   }
 
-  /** The checks of the case decide whether its SQL and its data deserve such an error. */
-  private isAboutStatement({ sql, error }: FailedRequest): boolean {
-    if (alarmOfError(error) && !sql.startsWith('ADMIN CHECK')) return false;
-    const code = codeOf(error);
-    if (/^(?:COMMIT|BEGIN|ROLLBACK|)$/i.test(sql)) return DEFERRED_CHECKS.includes(code);
-    return this.knowsCauses;
+  /** The simulation reports every failure, also one that a declaration or a case's oracle judges. */
+  private isAboutStatement({ sql, error }: FailedRequest, kind: ErrorKind): boolean {
+    if (!this.knowsCauses || (kind === 'alarm' && !sql.startsWith('ADMIN CHECK'))) return false;
+    return !/^(?:COMMIT|BEGIN|ROLLBACK|)$/i.test(sql) || DEFERRED_CHECKS.includes(codeOf(error));
   }
 
   /**
@@ -199,9 +194,8 @@ function violationOf({
   fromUs,
   attempts,
 }: FailedRequest): StatedViolation {
-  const request = /[a-z]+/i.exec(sql)?.[0].toUpperCase() ?? 'connecting';
   const observed = `error ${error.slice(0, QUOTED_CHARACTERS)}${attempts ? describe(attempts) : ''}`;
-  const failed = `${request} failed on ${node} with error ${codeOf(error)}`;
+  const failed = `${verbOf(sql)} failed on ${node} with error ${codeOf(error)}`;
   return {
     message: say`${failed}, which no conflict, limit or fault explains${{ detail: say` (${observed})` }}`,
     variant: String(codeOf(error)),

@@ -1,7 +1,7 @@
 /** Tells the findings of a real TiDB that are known defects from the rest. In doubt, none is. */
 
 import { fixOf, isAffected } from '../../base/releases.ts';
-import { type ContractFinding, worstFirst } from './finding.ts';
+import { type ContractFinding, KNOWN_DEFECTS, worstFirst } from './finding.ts';
 import { withAnyTriggers } from './signature.ts';
 import { TIDB_DEFECTS, type TidbDefect } from './tidb-defects.ts';
 import { signatureOfScript, triggerOf } from './triggers.ts';
@@ -44,6 +44,18 @@ function regressionOf(finding: ContractFinding): string | undefined {
     if (fix !== undefined) return `regression of issue ${defect.issue}, fixed in ${fix}`;
   }
   return undefined;
+}
+
+/** Adds the impossible responses that `known-tidb-defects` accepts of this version to a list. */
+export function withKnownResponses(
+  expected: readonly string[],
+  version: string | undefined,
+): readonly string[] {
+  if (!expected.includes(KNOWN_DEFECTS)) return expected;
+  const signatures = TIDB_DEFECTS.flatMap((one) =>
+    isAffected(version, one) ? one.signatures : [],
+  );
+  return [...expected, ...signatures.filter((one) => one.startsWith('statements.responses: '))];
 }
 
 /** The defects that `known-tidb-defects` would accept in an execution, given their signature. */

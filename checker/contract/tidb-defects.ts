@@ -184,6 +184,13 @@ export const TIDB_DEFECTS: readonly TidbDefect[] = [
   },
   CORRUPTING_UPSERT,
   {
+    signatures: ['statements.responses: REPLACE/1062/change-partitions'],
+    description:
+      'While partitions change, REPLACE fails with a duplicate entry once the row is in both layouts. An optimistic transaction fails at its COMMIT (v8.5.3, with `schema_changes`).',
+    isNotSearched: true,
+    since: 'v7.0.0',
+  },
+  {
     signatures: ['hang: sortexec.SortExec.Close'],
     description: 'A cancelled parallel sort hangs.',
     script: 'sort-hangs.sql',

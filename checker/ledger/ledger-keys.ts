@@ -4,22 +4,24 @@ import type { KeyAccess, RowAddress } from '../timestamps/transaction.ts';
 import { LEDGER_F, type RecentValue, type TransferValue } from './ledger-ops.ts';
 
 /**
- * The ledger for the check of timestamps. The number of an account holds its latest causality id,
- * which transfers read. The primary key of a row, a string, holds its other columns.
+ * The ledger for the check of timestamps. The number of an account holds its latest causality id
+ * and balance, which transfers read. The primary key of a row, a string, holds its other columns.
  */
 export const LEDGER_KEYS: CaseKeys = {
   holds: 'register',
-  initial: (key) => (typeof key === 'number' ? 0 : null),
+  initial: (key) => (typeof key === 'number' ? listOf([0, 0]) : null),
+  staysInUse: (key) => typeof key === 'number',
   nameOf: (key) => (typeof key === 'number' ? `acc${key}` : `ledger_accounts(${key})`),
-  valueName: (key) => (typeof key === 'number' ? 'causality_id' : 'causality_id, amount, balance:'),
+  valueName: (key) =>
+    typeof key === 'number' ? 'causality_id, balance:' : 'causality_id, amount, balance:',
   rowOf: ({ row }) => row as RowAddress,
   lockedRowOf: ({ key, value }) => ({
     table: 'ledger_accounts',
-    sql: `SELECT account_id, posting_group_id FROM ledger_accounts WHERE account_id = 'acc${key}' AND causality_id = ${value}`,
+    sql: `SELECT account_id, posting_group_id FROM ledger_accounts WHERE account_id = 'acc${key}' AND causality_id = ${Number.parseInt(String(value), 10)}`,
   }),
-  accessesOf({ f, outcome, value }) {
+  accessesOf({ f, value }) {
     if (f === LEDGER_F.transfer) return ofTransfer(value as TransferValue);
-    if (f !== LEDGER_F.recent || outcome !== 'ok') return undefined;
+    if (f !== LEDGER_F.recent || value === null) return undefined;
     const { transfers, byKey, byIndex } = value as RecentValue;
     return [
       ...readsOf(transfers, byKey, 'by primary key'),
@@ -29,18 +31,23 @@ export const LEDGER_KEYS: CaseKeys = {
 };
 
 function ofTransfer({ group, a, b, amount, cidA, cidB, balances }: TransferValue): KeyAccess[] {
-  if (cidA === null || cidB === null || balances === undefined) return [];
+  if (cidA === null || balances === undefined) return [];
+  if (cidB === null || balances[1] === undefined) return [readOfLast(a, cidA, balances[0])];
   const side = (account: number, cid: number, change: number, balance: number): KeyAccess[] => {
     const primaryKey = { account_id: `acc${account}`, posting_group_id: group };
     const row = { table: 'ledger_accounts', primaryKey };
     const columns = listOf([cid, change, balance + change]);
     return [
-      read('locked', account, cid - 1),
-      { kind: 'write', key: account, value: cid, row },
+      readOfLast(account, cid, balance),
+      { kind: 'write', key: account, value: listOf([cid, balance + change]), row },
       { kind: 'write', key: listOf([primaryKey.account_id, group]), value: columns, row },
     ];
   };
   return side(a, cidA, amount, balances[0]).concat(side(b, cidB, -amount, balances[1]));
+}
+
+function readOfLast(account: number, nextCid: number, balance: number): KeyAccess {
+  return read('locked', account, listOf([nextCid - 1, balance]));
 }
 
 /** A row that is returned twice has both values, which no transfer has written. */
@@ -49,6 +56,7 @@ function readsOf(
   rows: RecentValue['byKey'],
   path: string,
 ): KeyAccess[] {
+  if (rows === undefined) return [];
   const found = new Map<string, string | null>();
   for (const { group, a, b } of transfers)
     for (const account of [a, b]) found.set(listOf([`acc${account}`, group]), null);

@@ -49,17 +49,18 @@ export interface TransferValue {
    */
   readonly cidA: number | null;
   readonly cidB: number | null;
-  /** The balances of `a` and `b` that it read, if it got that far; absent in older histories. */
-  readonly balances?: readonly [number, number];
+  /** The balances of `a` and `b` as far as it has read them; absent in older histories. */
+  readonly balances?: readonly [number, number?];
   /** Index of the TiDB node that it was sent to; absent in older histories. */
   readonly server?: number;
 }
 
 /** Two queries in one snapshot. A row has account, group, causality id, amount and balance. */
 export interface RecentValue {
-  readonly transfers: readonly Pick<TransferValue, 'group' | 'a' | 'b'>[];
-  readonly byKey: readonly (readonly string[])[];
-  readonly byIndex: readonly (readonly string[])[];
+  transfers: readonly Pick<TransferValue, 'group' | 'a' | 'b'>[];
+  /** Each is absent if its query was not sent, or failed. */
+  byKey?: readonly (readonly string[])[];
+  byIndex?: readonly (readonly string[])[];
 }
 
 /** The result of a verification. Failed operations have the value null. */

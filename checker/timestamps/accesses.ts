@@ -1,7 +1,7 @@
 /** The operations of each workload as reads and writes of keys. */
 import type { BankTransfer } from '../workload/bank-losses.ts';
 import type { WorkloadName } from '../workloads.ts';
-import type { Cell, KeyAccess, KeyModel, KeyRead, Visibility } from './transaction.ts';
+import type { Cell, KeyAccess, KeyModel, KeyRead, KeyWrite, Visibility } from './transaction.ts';
 
 /** How the statements of a workload read. */
 export interface ReadModes {
@@ -52,7 +52,7 @@ export const KEYED_WORKLOADS: Readonly<Partial<Record<WorkloadName, KeyedWorkloa
   },
 };
 
-export function write(key: Cell, value: Cell | undefined): KeyAccess {
+export function write(key: Cell, value: Cell | undefined): KeyWrite {
   return { kind: 'write', key, value };
 }
 

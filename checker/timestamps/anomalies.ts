@@ -1,4 +1,7 @@
 /** States the violations that the replay finds. */
+
+import { counted } from '../../base/counted.ts';
+import type { CountAt, WrongCount } from './counts.ts';
 import type { ReadAt, WrongRead } from './reads.ts';
 import {
   type Cell,
@@ -7,6 +10,7 @@ import {
   type KeyRead,
   NEVER,
   nameOf,
+  type RowState,
   type TimedTransaction,
 } from './transaction.ts';
 import type { CommitBound, UnknownCommit } from './versions.ts';
@@ -38,7 +42,7 @@ export function wrongRead(
   const when = timeOfRead(reader, ts);
   const name = model.valueName?.(read.key);
   const [due, observed] = [textOf(expected, name), textOf(read.value, name)];
-  const isPremature = source !== undefined && (source.commitTs ?? NEVER) > ts;
+  const isPremature = source !== undefined && (source.commitTs ?? source.maxCommitTs ?? NEVER) > ts;
   let fault = own.length > 0 ? 'missed its own write to' : 'got a wrong result for';
   let other = '';
   if (isPremature && (source.outcome !== 'info' || missed === undefined)) {
@@ -59,14 +63,37 @@ export function wrongRead(
     parties,
     key: read.key,
     writers: { expected: missed?.writer, observed: source },
-    ...(!isAutocommit(reader) && { readTs: ts }),
+    ...(reader.startTs !== undefined && { readTs: ts }),
   };
 }
 
 function timeOfRead(reader: TimedTransaction, ts: bigint): string {
   const { startTs, commitTs } = reader;
-  if (isAutocommit(reader)) return 'under autocommit';
+  if (isAutocommit(reader)) return `under autocommit${startTs === undefined ? '' : ` at ${ts}`}`;
   return ts === startTs ? `at start_ts ${ts}` : `under a lock until commit_ts ${commitTs}`;
+}
+
+const ROW_STATES: Readonly<Record<RowState, string>> = {
+  absent: 'did not exist',
+  different: 'had another value',
+  equal: 'had that value already',
+};
+
+export function wrongCount(
+  model: KeyModel,
+  { reader, count: { key, affectedRows } }: CountAt,
+  { state, latest }: WrongCount,
+): TimestampAnomaly {
+  const observed = counted(affectedRows, 'affected row');
+  const parties: [TimedTransaction, string][] = [[reader, `got ${observed}`]];
+  if (latest) parties.push([latest.writer, `wrote ${textOf(latest.value)}`]);
+  return {
+    text: `${nameOf(reader)} got ${observed} for its write to ${model.nameOf(key)}, which ${ROW_STATES[state]}`,
+    expected: `the count for a row that ${ROW_STATES[state]}`,
+    observed,
+    parties,
+    key,
+  };
 }
 
 export function missedConflict(
@@ -159,7 +186,10 @@ export function wrongOutcome(
   storedTs: bigint,
 ): TimestampAnomaly {
   const observed = storedTs === NEVER ? 'its rollback' : `its commit at ${storedTs}`;
-  const reported = writer.outcome === 'ok' && !writer.commitTs ? 'committed' : endOf(writer);
+  const reported =
+    writer.outcome === 'ok' && !(writer.commitTs ?? writer.maxCommitTs)
+      ? 'committed'
+      : endOf(writer);
   return {
     text: `TiDB reported that ${nameOf(writer)} ${reported}, but the stores hold ${observed} for ${model.nameOf(key)}`,
     expected: `the records of a transaction that ${reported}`,
@@ -175,8 +205,9 @@ function absence({ reader, ts }: CommitBound): string {
 }
 
 /** @param at states the order, because a page shows only the last digits of a timestamp */
-function endOf({ outcome, commitTs }: TimedTransaction, at = 'at'): string {
+function endOf({ outcome, commitTs, maxCommitTs }: TimedTransaction, at = 'at'): string {
   if (commitTs !== undefined) return `committed ${at} ${commitTs}`;
+  if (maxCommitTs !== undefined) return `committed at ${maxCommitTs} or before`;
   return outcome === 'fail' ? 'failed' : 'has no known commit_ts';
 }
 

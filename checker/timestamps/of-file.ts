@@ -91,6 +91,7 @@ export class WithTimestamps implements RecordedChecker {
     // An increment in place returns nothing.
     if (accesses.length === 0) accesses = this.accessesOf(f, value, modes).filter(isWrite);
     const isOwn = outcome === 'ok' && info && this.infos.isOwn(info, accesses.some(isWrite));
+    const commitTs = isOwn && (info.mayLock || accesses.some(isWrite)) ? info.commitTs : undefined;
     if (outcome === 'ok') this.latestSuccessAt = operations.completedAt.at(operation);
     this.replay?.add({
       index: operations.position.at(operation),
@@ -101,7 +102,8 @@ export class WithTimestamps implements RecordedChecker {
       // Only a success has a time. The others need one only to keep their place in the order.
       completedAt: this.latestSuccessAt,
       startTs: isOwn ? info.startTs : undefined,
-      commitTs: isOwn && (info.mayLock || accesses.some(isWrite)) ? info.commitTs : undefined,
+      commitTs: info?.isBound ? undefined : commitTs,
+      maxCommitTs: info?.isBound ? commitTs : undefined,
       isOptimistic: false,
       accesses,
     });

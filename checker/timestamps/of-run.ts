@@ -1,3 +1,4 @@
+import { counted } from '../../base/counted.ts';
 import type { InvolvedTransaction } from '../../rules/evidence.ts';
 import type { ServerEvidence } from '../../rules/server-evidence.ts';
 import type { StatedViolation } from '../../rules/violation.ts';
@@ -20,7 +21,9 @@ import { originOf } from './variant.ts';
 /** The data of a case whose reads identify their writes. */
 export interface CaseKeys extends KeyModel {
   /** Undefined for an operation that is no transaction of the workload. */
-  accessesOf(op: Op): readonly KeyAccess[] | undefined;
+  accessesOf(
+    op: Pick<Op, 'f' | 'outcome' | 'value' | 'accesses'>,
+  ): readonly KeyAccess[] | undefined;
   rowOf(write: KeyWrite): RowAddress;
   /** A query for the primary key of the row that a read has locked, if `rowOf` is another row. */
   lockedRowOf?(read: KeyAccess): { readonly table: string; readonly sql: string };
@@ -63,9 +66,10 @@ export class TimestampChecker implements HistoryChecker {
   }
 
   private report(collector: CheckCollector): number {
-    const { counts, found, unchecked } = this.replay;
+    const { counts, found, unchecked, inexactCommits } = this.replay;
     if (this.unreadable !== undefined) collector.inconclusive(this.unreadable);
-    collector.note = this.note?.();
+    const inexact = `${counted(inexactCommits, 'acknowledged commit')} had no exact commit_ts`;
+    collector.note = [inexactCommits > 0 && inexact, this.note?.()].filter(Boolean).join('; ');
     collector.skipped['history.timestamps'] = unchecked;
     for (const [kind, one] of found)
       collector.addInOrder(one.at, this.stated(kind, one), `history.timestamps.${one.rule}`);
@@ -105,6 +109,7 @@ function transactionOf(op: Op, accesses: readonly KeyAccess[]): TimedTransaction
     completedAt: op.completedAtUs,
     startTs: txn && BigInt(txn.startTs),
     commitTs: txn?.commitTs === undefined ? undefined : BigInt(txn.commitTs),
+    maxCommitTs: txn?.maxCommitTs === undefined ? undefined : BigInt(txn.maxCommitTs),
     isOptimistic: txn?.isOptimistic === true,
     styles,
     accesses: styles?.includes('read-committed') ? accesses.map(underReadCommitted) : accesses,

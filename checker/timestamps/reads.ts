@@ -1,11 +1,18 @@
 /** Compares one read with the versions of its key. */
-import type { Cell, KeyModel, KeyRead, TimedTransaction } from './transaction.ts';
+import {
+  type Cell,
+  type KeyModel,
+  type KeyRead,
+  NEVER,
+  type TimedTransaction,
+} from './transaction.ts';
 import {
   countUpTo,
   isHiddenBy,
   type KeyHistory,
   type KeyVersion,
   type UnknownCommit,
+  type UnknownWrite,
 } from './versions.ts';
 
 export interface ReadAt {
@@ -44,24 +51,21 @@ export function compareRead(model: KeyModel, at: ReadAt): ReadResult {
 }
 
 function compareRegister(model: KeyModel, at: ReadAt): ReadResult {
-  const { reader, read, history, own, ts } = at;
-  const { versions, unknown, hasOlder } = history;
+  const { read, history, own } = at;
+  const { versions, unknown } = history;
   const observed = read.value as Cell;
   if (own.length > 0)
     return own.at(-1) === observed ? RIGHT : { kind: 'wrong', expected: own.at(-1) };
-  const latest = versions[countUpTo(versions, ts) - 1];
-  if (latest === undefined && hasOlder === 'yes') return UNCHECKED;
-  const initial = model.initial(read.key);
-  const isInitial = latest === undefined && (hasOlder === 'no' || observed === initial);
+  const { latest, possible } = visibleWrites(at);
+  if (isTooOld(at, latest)) return UNCHECKED;
+  const initial = history.base ?? model.initial(read.key);
+  const isInitial = latest === undefined && (history.hasOlder === 'no' || observed === initial);
   const expected = isInitial ? initial : latest?.value;
   if (expected === observed && unknown.length === 0) return RIGHT;
   if (expected === undefined) {
     const isOfOtherWrite = [...versions, ...unknown].some(({ value }) => value === observed);
     if (model.repeatsValues || !isOfOtherWrite) return UNCHECKED;
   }
-  const possible = unknown.filter(
-    (write) => mayPrecede(write.commit, reader) && !(latest && isHiddenBy(latest.writer, write)),
-  );
   const isIncreased = typeof expected !== 'number' || Number(observed) > expected;
   const sources = possible.filter(({ value }) =>
     value === undefined ? isIncreased : value === observed,
@@ -75,11 +79,64 @@ function compareRegister(model: KeyModel, at: ReadAt): ReadResult {
   return { kind: 'right', sightings: absent.map(({ commit }) => ({ commit, isPresent: false })) };
 }
 
+type KeyAt = Pick<ReadAt, 'reader' | 'history' | 'ts'>;
+
+interface VisibleWrites {
+  /** The latest write that has certainly committed by then. */
+  readonly latest: KeyVersion | undefined;
+  /** Those without a commit_ts that may have overwritten it. */
+  readonly possible: readonly UnknownWrite[];
+}
+
+export function visibleWrites({ reader, history, ts }: KeyAt): VisibleWrites {
+  const { versions, unknown } = history;
+  let latest = versions[countUpTo(versions, ts) - 1];
+  if (unknown.length === 0) return { latest, possible: unknown };
+  // Whatever has committed up to this timestamp is overwritten.
+  let floorTs = latest?.commitTs ?? 0n;
+  for (const { commit, value } of unknown) {
+    const { startTs = 0n, maxCommitTs = NEVER } = commit.writer;
+    if (maxCommitTs > ts || startTs < floorTs || commit.writer === reader) continue;
+    latest = { commitTs: maxCommitTs, value, writer: commit.writer };
+    floorTs = startTs;
+  }
+  const possible = unknown.filter((write) => {
+    const { writer } = write.commit;
+    if (writer === latest?.writer || (writer.maxCommitTs ?? NEVER) <= floorTs) return false;
+    return mayPrecede(write.commit, reader) && !(latest && isHiddenBy(latest.writer, write));
+  });
+  return { latest, possible };
+}
+
+/** Whether the write that it should return may have been forgotten. */
+export function isTooOld({ history, ts }: KeyAt, latest: KeyVersion | undefined): boolean {
+  return ts < (history.knownFromTs ?? 0n) || (latest === undefined && history.hasOlder === 'yes');
+}
+
+/** The versions after `ts` that a statement of the reader can have seen. */
+export function versionsDuring({ reader, history: { versions }, ts }: KeyAt): KeyVersion[] {
+  const during: KeyVersion[] = [];
+  const end = countUpTo(versions, lockedTsOf(reader));
+  for (let at = countUpTo(versions, ts); at < end; at++) {
+    const version = versions[at];
+    if (version === undefined || version.writer.invokedAt > reader.completedAt) break;
+    during.push(version);
+  }
+  return during;
+}
+
+export function lockedTsOf({
+  maxCommitTs = NEVER,
+  commitTs = maxCommitTs,
+}: TimedTransaction): bigint {
+  return commitTs - 1n;
+}
+
 function compareElements(model: KeyModel, { reader, read, history, own, ts }: ReadAt): ReadResult {
   const { versions, unknown, hasOlder } = history;
   const all = read.value as readonly Cell[];
   const visible = versions.slice(0, countUpTo(versions, ts));
-  if (visible.length === 0 && hasOlder === 'yes') return UNCHECKED;
+  if (isTooOld({ reader, history, ts }, visible.at(-1))) return UNCHECKED;
   const expected = [...visible.map(({ value }) => value), ...own] as Cell[];
   const possible = unknown.filter(({ commit }) => mayPrecede(commit, reader));
   let observed = all;

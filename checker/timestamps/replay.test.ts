@@ -108,6 +108,49 @@ test('a success without a commit_ts is visible to the reads that begin after it'
   expect(check(writer, { ...missing, invokedAt: 2, completedAt: 3 })).toContain('acknowledged');
 });
 
+test.each(['fail', 'info'] as const)(
+  'a transaction that ends as %s has its reads judged',
+  (end) => {
+    const values = [1, 2, 3];
+    const writers = values.map((value) => txn(value, 10 * value, write('x', value)));
+    const allowed = (kind: Visibility) =>
+      [null, -999, ...values].filter(
+        (value) => check(...writers, txn(25, end, read(kind, 'x', value))) === '',
+      );
+    expect(allowed('snapshot')).toEqual([2]);
+    expect(allowed('locked')).toEqual([2, 3]);
+  },
+);
+
+test('a commit with an upper bound may be visible below it, and must be from there on', () => {
+  const writers = [1, 2].map((value) => ({
+    ...txn(10 * value, 'ok', write('x', value)),
+    maxCommitTs: BigInt(10 * value + 5),
+  }));
+  const allowedAt = (ts: number) =>
+    [null, 1, 2].filter((value) => check(...writers, reader(ts, 'x', value)) === '');
+  expect([9, 12, 15, 22, 25].map(allowedAt)).toEqual([[null], [null, 1], [1], [1, 2], [2]]);
+});
+
+test('a commit stays inexact until the stores settle it, which must be within its bound', () => {
+  const writer = { ...txn(1, 'ok', write('x', 1)), maxCommitTs: 5n };
+  const replay = replayOf([writer]);
+  expect(replay.inexactCommits).toBe(1);
+  replay.settle(writer, 'x', 4n);
+  expect([replay.inexactCommits, textOf(replay)]).toEqual([0, '']);
+  replay.settle(writer, 'x', 6n);
+  expect(textOf(replay)).toContain('at 5 or before, but the stores hold its commit at 6');
+});
+
+test('a count of affected rows must fit a version that the row had during the transaction', () => {
+  const writer = txn(1, 5, write('x', 1));
+  const none: KeyAccess = { kind: 'count', key: 'x', value: 2, affectedRows: 0, found: ['absent'] };
+  expect(check(writer, txn(4, 'fail', none))).toBe('');
+  expect(check(writer, txn(5, 'fail', none))).toBe(
+    'txn #5 got 0 affected rows for its write to x, which had another value',
+  );
+});
+
 test('a read is not judged while a writer that overlaps it is missing', () => {
   const replay = new TimestampReplay(REGISTERS);
   replay.add(reader(4, 'x', 1));
@@ -128,6 +171,7 @@ const STEP = fc.record({
   keys: fc.subarray(['x', 'y', 'z']),
   outcome: fc.constantFrom('ok', 'ok', 'fail', 'info'),
   flag: fc.boolean(),
+  hasBound: fc.constantFrom(true, true, false),
   earlier: fc.nat(40),
   later: fc.nat(40),
 });
@@ -137,7 +181,7 @@ test.each([REGISTERS, { ...REGISTERS, repeatsValues: true }, LISTS])(
   (model) => {
     const property = fc.property(fc.array(STEP, { minLength: 60 }), (steps) => {
       const state = new Map<string, number[]>();
-      const history = steps.map(({ keys, outcome, flag, earlier, later }, i) => {
+      const history = steps.map(({ keys, outcome, flag, hasBound, earlier, later }, i) => {
         const [ts, value] = [10 * (i + 1), model.repeatsValues ? later % 3 : i];
         const reads = [...state].map(([key, all]) =>
           read('snapshot', key, model === LISTS ? all : (all.at(-1) ?? null)),
@@ -148,6 +192,7 @@ test.each([REGISTERS, { ...REGISTERS, repeatsValues: true }, LISTS])(
         const writes = keys.map((key) => write(key, value));
         return {
           ...txn(ts, end, ...reads, ...writes),
+          maxCommitTs: end === 'ok' && hasBound ? BigInt(ts + 1 + later) : undefined,
           invokedAt: ts - earlier,
           completedAt: ts + 1 + later,
         };

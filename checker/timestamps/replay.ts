@@ -22,26 +22,31 @@ import {
   staleStart,
   type TimestampAnomaly,
   twoOutcomes,
+  wrongCount,
   wrongOutcome,
   wrongRead,
 } from './anomalies.ts';
-import { compareRead, type ReadAt, type Sighting } from './reads.ts';
+import { compareCount } from './counts.ts';
+import { compareRead, lockedTsOf, type ReadAt, type Sighting, versionsDuring } from './reads.ts';
 import {
   type Cell,
   isAutocommit,
+  isWrite,
+  type KeyCount,
   type KeyModel,
   type KeyRead,
   NEVER,
   type TimedTransaction,
+  type Visibility,
 } from './transaction.ts';
 import { kindOfRead } from './variant.ts';
-import { type CommitBound, countUpTo, RecentWrites } from './versions.ts';
+import { type CommitBound, countUpTo, type KeyHistory, RecentWrites } from './versions.ts';
 
 const TRANSACTIONS_KEPT = 8192;
 /** A history has no timestamps if this many successes at its start have none. */
 const UNTIMED_MAX = 1000;
 
-export type TimestampRule = 'read' | 'conflict' | 'order' | 'outcome';
+export type TimestampRule = 'read' | 'count' | 'conflict' | 'order' | 'outcome';
 
 export interface FoundAnomaly {
   readonly rule: TimestampRule;
@@ -57,7 +62,10 @@ export class TimestampReplay {
   /** By kind, in the order in which they were found. */
   readonly found = new Map<string, FoundAnomaly>();
   hasTimestamps = false;
+  /** Acknowledged writers whose exact commit_ts neither TiDB nor the stores have told. */
+  inexactCommits = 0;
   private successes = 0;
+  private withResults = 0;
   private readonly versions: RecentWrites;
   /** In order of completion. */
   private readonly recent: TimedTransaction[] = [];
@@ -70,7 +78,7 @@ export class TimestampReplay {
     private readonly model: KeyModel,
     private readonly kept = TRANSACTIONS_KEPT,
   ) {
-    this.versions = new RecentWrites(model.holds === 'register');
+    this.versions = new RecentWrites(model);
   }
 
   /** Whether the history has turned out to have no timestamps. Nothing may be added then. */
@@ -78,14 +86,16 @@ export class TimestampReplay {
     return !this.hasTimestamps && this.successes >= UNTIMED_MAX;
   }
 
-  /** Successful transactions that have not been judged. */
+  /** Transactions that have succeeded or read something, and have not been judged. */
   get unchecked(): number {
-    return this.successes - this.counts.examined['history.timestamps'];
+    return this.withResults - this.counts.examined['history.timestamps'];
   }
 
   add(transaction: TimedTransaction): void {
     this.hasTimestamps ||= transaction.startTs !== undefined;
     if (transaction.outcome === 'ok') this.successes++;
+    if (hasResults(transaction)) this.withResults++;
+    if (isInexact(transaction, this.model)) this.inexactCommits++;
     if (transaction.outcome !== 'fail') this.versions.add(transaction);
     const highest = this.highest.at(-1) ?? transaction;
     this.recent.push(transaction);
@@ -109,15 +119,20 @@ export class TimestampReplay {
 
   /** Takes the commit_ts that the stores hold on a key of a transaction; `NEVER` for a rollback. */
   settle(writer: TimedTransaction, key: Cell, storedTs: bigint): void {
-    const { outcome, commitTs = storedTs } = writer;
+    const { outcome, commitTs = storedTs, maxCommitTs = NEVER } = writer;
     const isCommitted = storedTs !== NEVER;
     this.counts.examined['history.timestamps.outcome']++;
-    if (outcome === (isCommitted ? 'fail' : 'ok') || commitTs !== storedTs) {
+    if (
+      outcome === (isCommitted ? 'fail' : 'ok') ||
+      commitTs !== storedTs ||
+      storedTs > maxCommitTs
+    ) {
       this.report('outcome', 'wrong outcome', () =>
         wrongOutcome(this.model, key, writer, storedTs),
       );
       return;
     }
+    if (isInexact(writer, this.model)) this.inexactCommits--;
     const { commit } =
       this.versions.of(key).unknown.find((one) => one.commit.writer === writer) ?? {};
     if (commit === undefined) return;
@@ -125,33 +140,34 @@ export class TimestampReplay {
     this.narrow({ commit, isPresent: false }, { ts: isCommitted ? storedTs - 1n : NEVER });
   }
 
+  /** Its reads are judged whatever its outcome. */
   private judge(transaction: TimedTransaction): void {
-    const { startTs, outcome, accesses } = transaction;
-    if (isAutocommit(transaction) && outcome === 'ok') this.judgeAutocommit(transaction);
-    if (startTs === undefined) return;
-    const isOrdered = this.judgeOrder(transaction, startTs);
-    if (outcome !== 'ok' || !isOrdered) return;
+    const { startTs, accesses } = transaction;
+    const canBePlaced =
+      startTs === undefined ? isAutocommit(transaction) : this.judgeOrder(transaction, startTs);
+    if (!canBePlaced || !hasResults(transaction)) return;
     this.counts.examined['history.timestamps']++;
     const written = new Map<Cell, ReadAt['own']>();
     for (const access of accesses) {
       const own = written.get(access.key) ?? [];
-      if (access.kind !== 'write') this.judgeRead(transaction, startTs, access, own);
+      if (access.kind === 'count') this.judgeCount(transaction, access, own);
+      else if (access.kind !== 'write') this.judgeRead(transaction, access, own);
       else {
-        if (own.length === 0) this.judgeWrite(transaction, startTs, access.key);
+        if (own.length === 0 && startTs) this.judgeWrite(transaction, startTs, access.key);
         written.set(access.key, [...own, access.value]);
       }
     }
   }
 
-  /** Such a read returns the latest write that was acknowledged before it, or a later one. */
-  private judgeAutocommit(reader: TimedTransaction): void {
-    this.counts.examined['history.timestamps']++;
-    for (const access of reader.accesses) {
-      if (access.kind === 'write') continue;
-      const { versions } = this.versions.of(access.key);
-      const due = versions.findLast(({ writer }) => writer.completedAt < reader.invokedAt);
-      this.judgeRead(reader, due?.commitTs ?? 0n, { ...access, kind: 'statement' }, []);
-    }
+  /** Under autocommit, the start_ts is only that of the operation's last statement. */
+  private judgeCount(reader: TimedTransaction, count: KeyCount, own: ReadAt['own']): void {
+    const history = this.versions.of(count.key);
+    const ts = (isAutocommit(reader) ? undefined : reader.startTs) ?? dueTsOf(reader, history);
+    const at = { reader, count, history, own, ts };
+    const result = compareCount(this.model, at);
+    this.counts[result === 'unchecked' ? 'skipped' : 'examined']['history.timestamps.count']++;
+    if (typeof result === 'object')
+      this.report('count', `${result.state} row`, () => wrongCount(this.model, at, result));
   }
 
   /** Returns false if the transaction ends before it starts. */
@@ -186,18 +202,12 @@ export class TimestampReplay {
       );
   }
 
-  private judgeRead(
-    reader: TimedTransaction,
-    startTs: bigint,
-    read: KeyRead,
-    own: ReadAt['own'],
-  ): void {
+  private judgeRead(reader: TimedTransaction, read: KeyRead, own: ReadAt['own']): void {
     const { model, counts } = this;
     const history = this.versions.of(read.key);
-    // A write locks the key, and builds on its latest version.
-    let kind = own.length > 0 ? 'locked' : read.kind;
-    if (kind !== 'snapshot' && reader.commitTs === undefined) kind = 'statement';
-    const ts = kind === 'locked' ? lockedTsOf(reader) : startTs;
+    const kind = visibilityOf(reader, read, own);
+    const ts =
+      kind === 'locked' ? lockedTsOf(reader) : (reader.startTs ?? dueTsOf(reader, history));
     const at = { reader, read, history, own, ts };
     const result = compareRead(model, at);
     if (result.kind === 'unchecked') counts.skipped['history.timestamps.read']++;
@@ -210,7 +220,7 @@ export class TimestampReplay {
     const fits = (later: bigint): boolean =>
       compareRead(model, { ...at, ts: later }).kind !== 'wrong';
     if (kind === 'either' && fits(lockedTsOf(reader))) return;
-    if (kind === 'statement' && commitsDuring(at).some(fits)) return;
+    if (kind === 'statement' && versionsDuring(at).some(({ commitTs }) => fits(commitTs))) return;
     this.report('read', kindOfRead(at, result), () =>
       wrongRead(model, at, result, this.sourceOf(at, result.extra)),
     );
@@ -220,7 +230,10 @@ export class TimestampReplay {
     const { writer } = commit;
     const { reader, ts } = bound;
     if (reader) this.counts.examined['history.timestamps.outcome']++;
-    const isDue = reader && writer.outcome === 'ok' && writer.completedAt < reader.invokedAt;
+    const isDue =
+      reader &&
+      writer.outcome === 'ok' &&
+      (writer.completedAt < reader.invokedAt || ts >= (writer.maxCommitTs ?? NEVER));
     if (isDue && !isPresent && !this.model.hasIdleWrites)
       this.report('outcome', 'lost commit', () => lostCommit(writer, reader, ts));
     if (isPresent && ts < commit.presentAt.ts) commit.presentAt = bound;
@@ -261,18 +274,35 @@ function lastTsOf({ startTs = 0n, commitTs = startTs }: TimedTransaction): bigin
   return commitTs;
 }
 
-function lockedTsOf({ commitTs = NEVER }: TimedTransaction): bigint {
-  return commitTs - 1n;
+function hasResults({ outcome, accesses }: TimedTransaction): boolean {
+  return outcome === 'ok' || !accesses.every(isWrite);
 }
 
-/** The commits after `ts` that a statement of the reader can have seen. */
-function commitsDuring({ reader, history: { versions }, ts }: ReadAt): bigint[] {
-  const commits: bigint[] = [];
-  const end = countUpTo(versions, lockedTsOf(reader));
-  for (let at = countUpTo(versions, ts); at < end; at++) {
-    const version = versions[at];
-    if (version === undefined || version.writer.invokedAt > reader.completedAt) break;
-    commits.push(version.commitTs);
+/** A write that changes nothing may have no commit at all. */
+export function isInexact(writer: TimedTransaction, { hasIdleWrites }: KeyModel): boolean {
+  const { outcome, commitTs, maxCommitTs, accesses } = writer;
+  if (outcome !== 'ok' || commitTs !== undefined) return false;
+  return accesses.some(isWrite) && (maxCommitTs !== undefined || !hasIdleWrites);
+}
+
+/**
+ * Only a commit proves that a lock was held to the end. Without one, some timestamp of the
+ * transaction must explain the read.
+ */
+function visibilityOf(reader: TimedTransaction, read: KeyRead, own: ReadAt['own']): Visibility {
+  if (reader.startTs === undefined) return 'statement';
+  // A write locks the key, and builds on its latest version.
+  const kind = own.length > 0 ? 'locked' : read.kind;
+  if (kind === 'snapshot' || reader.commitTs !== undefined) return kind;
+  return reader.isOptimistic ? 'snapshot' : 'statement';
+}
+
+/** A statement without a timestamp sees at least the writes that were acknowledged before it. */
+function dueTsOf({ invokedAt }: TimedTransaction, { versions, unknown }: KeyHistory): bigint {
+  let dueTs = versions.findLast(({ writer }) => writer.completedAt < invokedAt)?.commitTs ?? 0n;
+  for (const { commit } of unknown) {
+    const { completedAt, maxCommitTs = 0n } = commit.writer;
+    if (completedAt < invokedAt && maxCommitTs > dueTs) dueTs = maxCommitTs;
   }
-  return commits;
+  return dueTs;
 }

@@ -35,7 +35,18 @@ export interface KeyWrite {
   readonly row?: RowAddress;
 }
 
-export type KeyAccess = KeyRead | KeyWrite;
+/** The state in which a write finds its row: with the value that it writes, or with another. */
+export type RowState = 'absent' | 'different' | 'equal';
+
+/** A count of affected rows is a read, because it tells in which state a write found its row. */
+export interface KeyCount extends Pick<KeyWrite, 'key' | 'value'> {
+  readonly kind: 'count';
+  readonly affectedRows: number;
+  /** The states that give this count. */
+  readonly found: readonly RowState[];
+}
+
+export type KeyAccess = KeyRead | KeyWrite | KeyCount;
 
 /** One operation of a history, as the reads and writes of a transaction. */
 export interface TimedTransaction {
@@ -47,11 +58,13 @@ export interface TimedTransaction {
   readonly completedAt: number;
   readonly startTs: bigint | undefined;
   readonly commitTs: bigint | undefined;
+  /** Only without a commit_ts: it has committed at this timestamp or below. */
+  readonly maxCommitTs?: bigint | undefined;
   /** False if the mode is unknown. */
   readonly isOptimistic: boolean;
-  /** As in the history. Under `autocommit` it has no start_ts that a client could rely on. */
+  /** As in the history. Under `autocommit`, a point get has no start_ts. */
   readonly styles?: readonly string[] | undefined;
-  /** In the order of its statements. Reads count only if it succeeded. */
+  /** In the order of its statements. It has only the reads that got a response. */
   readonly accesses: readonly KeyAccess[];
 }
 
@@ -65,6 +78,8 @@ export interface KeyModel {
   readonly hasIdleWrites?: boolean;
   /** The value of a register before its first write; undefined if that is unknown. */
   initial(key: Cell): Cell | undefined;
+  /** Whether a key is read again however long it has been idle, so that its value must be kept. */
+  staysInUse?(key: Cell): boolean;
   nameOf(key: Cell): string;
   /** The words before a value in a message, if it does not explain itself. */
   valueName?(key: Cell): string;
@@ -80,7 +95,7 @@ export function isWrite(access: KeyAccess): access is KeyWrite {
 
 /** READ COMMITTED gives each statement a snapshot, and locks only the rows that exist. */
 export function underReadCommitted(access: KeyAccess): KeyAccess {
-  if (access.kind === 'write') return access;
+  if (access.kind === 'write' || access.kind === 'count') return access;
   const { kind, value } = access;
   const isAbsent = value === null || (Array.isArray(value) && value.length === 0);
   return kind === 'locked' && !isAbsent ? access : { ...access, kind: 'statement' };

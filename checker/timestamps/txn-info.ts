@@ -5,6 +5,8 @@ import { NEVER } from './transaction.ts';
 interface RecordedInfo {
   readonly startTs: bigint;
   readonly commitTs: bigint | undefined;
+  /** Whether that is only an upper bound. */
+  readonly isBound: boolean;
   /** Whether it may have read above its start_ts. */
   readonly mayLock: boolean;
 }
@@ -27,13 +29,10 @@ export class TxnInfoReader {
     if (commitTs !== undefined) this.latest.set(process, startTs);
     // A 1PC whose response was lost may have committed below the commit_ts of its retry.
     const field = (name: string): unknown => tape.plainAt(tape.memberOf(txnInfo, name));
-    if (
-      field('txn_commit_mode') === '2pc' &&
-      (field('one_pc_fallback') || field('async_commit_fallback'))
-    )
-      return undefined;
+    const hasFallenBack = field('one_pc_fallback') || field('async_commit_fallback');
+    const isBound = field('txn_commit_mode') === '2pc' && Boolean(hasFallenBack);
     const lastTs = commitTs ?? timestampIn(tape, txnInfo, 'for_update_ts') ?? startTs;
-    return { startTs, commitTs, mayLock: lastTs > startTs };
+    return { startTs, commitTs, isBound, mayLock: lastTs > startTs };
   }
 
   /** False for a commit that may be of the test's setup. */

@@ -27,7 +27,9 @@ export function originOf({ reread, transactions: [reader] }: ServerEvidence): st
   if (reread === undefined) return NOT_READ_AGAIN;
   if (reread.queries.some(([, first, second]) => first !== second)) return 'wrong read';
   // The wrong result may be that of a query which could not be repeated.
-  const queries = reader?.statements.filter(({ sql }) => /^\s*SELECT\b.*\bFROM\b/is.test(sql));
+  const queries = reader?.statements.filter(
+    ({ sql, outcome }) => outcome === 'ok' && /^\s*SELECT\b.*\bFROM\b/is.test(sql),
+  );
   return reread.queries.length < (queries?.length ?? 0) ? NOT_READ_AGAIN : 'wrong data';
 }
 

@@ -1,8 +1,8 @@
 import { countBefore } from '../../base/binary-search.ts';
 import { cached } from '../../base/cached.ts';
-import { type Cell, NEVER, type TimedTransaction } from './transaction.ts';
+import { type Cell, type KeyModel, NEVER, type TimedTransaction } from './transaction.ts';
 
-/** Beyond this many keys, those without a recent write are forgotten. */
+/** Beyond this many keys, one without a recent write is forgotten, or reduced to its value. */
 const KEYS_KEPT = 32_768;
 
 export interface KeyVersion {
@@ -35,6 +35,10 @@ export interface KeyHistory {
   unknown: readonly UnknownWrite[];
   /** Whether there were versions before these. */
   hasOlder: 'no' | 'maybe' | 'yes';
+  /** The value before these versions, if only that was kept. */
+  readonly base?: Cell | undefined;
+  /** A read below this timestamp may need a write that was dropped. */
+  knownFromTs?: bigint;
 }
 
 const NONE: readonly UnknownWrite[] = [];
@@ -42,12 +46,18 @@ const NONE: readonly UnknownWrite[] = [];
 /** The recent writes of all keys. */
 export class RecentWrites {
   private readonly keys = new Map<Cell, KeyHistory>();
-  private hasForgottenKeys = false;
+  /** The latest values of the idle keys that stay in use. */
+  private readonly idle = new Map<Cell, Cell | undefined>();
+  /** The highest commit_ts of a key that has left `keys`. */
+  private idleTs = 0n;
+  private readonly holdsRegisters: boolean;
 
-  constructor(private readonly holdsRegisters: boolean) {}
+  constructor(private readonly model: KeyModel) {
+    this.holdsRegisters = model.holds === 'register';
+  }
 
   of(key: Cell): KeyHistory {
-    return this.keys.get(key) ?? this.empty();
+    return this.keys.get(key) ?? this.empty(key);
   }
 
   add(writer: TimedTransaction): void {
@@ -56,7 +66,7 @@ export class RecentWrites {
     for (const access of writer.accesses) {
       if (access.kind !== 'write') continue;
       const { key, value } = access;
-      const history = cached(this.keys, key, this.empty);
+      const history = cached(this.keys, key, () => this.empty(key));
       if (commitTs !== undefined) {
         const at = countUpTo(history.versions, commitTs);
         const version = { commitTs, value, writer };
@@ -75,11 +85,14 @@ export class RecentWrites {
 
   /** Drops what an old transaction has overwritten. */
   forgetBefore(writer: TimedTransaction): void {
-    const { commitTs } = writer;
+    const commitTs = writer.commitTs ?? writer.maxCommitTs;
     if (commitTs === undefined) return;
     for (const { kind, key } of writer.accesses) {
       const history = kind === 'write' ? this.keys.get(key) : undefined;
       if (history === undefined) continue;
+      if (history.unknown.length > 0 && commitTs > (history.knownFromTs ?? 0n))
+        history.knownFromTs = commitTs;
+      if (writer.commitTs === undefined && !placeAtBound(history, writer, commitTs)) continue;
       const { versions } = history;
       while ((versions[1]?.commitTs ?? NEVER) <= commitTs) {
         versions.shift();
@@ -92,15 +105,39 @@ export class RecentWrites {
       const isIdle = versions.at(-1)?.writer === writer && history.unknown.length === 0;
       if (!isIdle || this.keys.size <= KEYS_KEPT) continue;
       this.keys.delete(key);
-      this.hasForgottenKeys = true;
+      if (this.model.staysInUse?.(key)) this.idle.set(key, versions.at(-1)?.value);
+      if (commitTs > this.idleTs) this.idleTs = commitTs;
     }
   }
 
-  private readonly empty = (): KeyHistory => ({
-    versions: [],
-    unknown: NONE,
-    hasOlder: this.hasForgottenKeys ? 'maybe' : 'no',
-  });
+  private empty(key: Cell): KeyHistory {
+    const { idle, idleTs: knownFromTs, model } = this;
+    const base = idle.get(key);
+    if (base !== undefined)
+      return { versions: [], unknown: NONE, hasOlder: 'no', base, knownFromTs };
+    const mayBeForgotten = knownFromTs > 0n && !model.staysInUse?.(key);
+    return { versions: [], unknown: NONE, hasOlder: mayBeForgotten ? 'maybe' : 'no' };
+  }
+}
+
+/**
+ * Drops what an old write without an exact commit_ts has overwritten. If no other write overlaps it,
+ * its bound serves as its commit_ts from then on, and the result is true.
+ */
+function placeAtBound(history: KeyHistory, writer: TimedTransaction, boundTs: bigint): boolean {
+  const { versions } = history;
+  const { startTs = 0n } = writer;
+  const at = countUpTo(versions, startTs);
+  const own = history.unknown.filter(({ commit }) => commit.writer === writer);
+  const others = history.unknown.filter((one) => !own.includes(one) && !isHiddenBy(writer, one));
+  const isAlone =
+    at === countUpTo(versions, boundTs) &&
+    others.every(({ commit }) => (commit.writer.startTs ?? 0n) >= boundTs);
+  const placed = isAlone ? own.map(({ value }) => ({ commitTs: boundTs, value, writer })) : [];
+  history.versions = [...placed, ...versions.slice(at)];
+  history.unknown = isAlone ? others : [...own, ...others];
+  history.hasOlder = 'yes';
+  return isAlone;
 }
 
 /**

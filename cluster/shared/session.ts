@@ -42,6 +42,8 @@ export interface TxnInfo {
   readonly startTs: number | string;
   /** Absent if it wrote nothing, failed, lost its connection, or fell back to two-phase commit. */
   readonly commitTs?: number | string;
+  /** After such a fallback: a one-phase commit whose response was lost may lie below this. */
+  readonly maxCommitTs?: number | string;
   /** `2pc`, `async_commit` or `1pc`. */
   readonly protocol?: string;
   /** Whether its BEGIN asked for that mode. */
@@ -56,7 +58,7 @@ export interface SessionState {
   readonly transaction?: number | undefined;
   /** Timestamp that all reads of the open transaction have in common, if they do. */
   readonly snapshot?: number | undefined;
-  /** Of the latest explicit transaction. */
+  /** Of the latest transaction. */
   readonly txnInfo?: TxnInfo | undefined;
 }
 
@@ -83,7 +85,7 @@ export interface Session {
   readonly transaction?: number | undefined;
   /** Timestamp of the snapshot that its open transaction reads, where that is known. */
   readonly snapshot?: number | undefined;
-  /** Of its latest explicit transaction, on TiDB. */
+  /** Of its latest transaction, on TiDB. */
   readonly txnInfo?: TxnInfo | undefined;
   /** As of the last response, where that is known. */
   readonly state?: SessionState | undefined;

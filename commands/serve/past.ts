@@ -1,7 +1,10 @@
 import { UsageError } from '../../base/usage-error.ts';
-import type { CaseSession } from '../../cases/pressure/connection.ts';
+import {
+  type RecordedSession,
+  type RecordedSource,
+  unjudgedSource,
+} from '../../cases/statements/recorded-session.ts';
 import { serverVersion } from '../../cluster/shared/profiles.ts';
-import type { SessionSource } from '../../cluster/shared/session.ts';
 import { renderCause } from '../../rules/render.ts';
 import type { Violation } from '../../rules/violation.ts';
 import { UNWATCHED } from '../../runner/phases/input-and-result.ts';
@@ -61,7 +64,8 @@ export async function pastOf(
   const loaded = await loadDefinitions(options);
   const input = assemble(loaded.options, observer, drain, loaded.kind);
   let isPaused = false;
-  const source = pausable(input.source ?? input.cluster.source, () => isPaused);
+  const { cluster, source: ofCase = unjudgedSource(cluster.source, cluster) } = input;
+  const source = pausable(ofCase, () => isPaused);
   try {
     const { simulatedUs } = await runPhases({ ...input, source, haltUs: untilUs });
     const end = formatDuration(simulatedUs);
@@ -73,7 +77,7 @@ export async function pastOf(
     const onViolation = (later: Violation): void =>
       progress.say(`violated after the pause: ${renderCause(later)}`);
     const version = serverVersion(options.profile);
-    return { cluster: input.cluster, version, violation, clock: { idle: 'paused', onViolation } };
+    return { cluster, version, violation, clock: { idle: 'paused', onViolation } };
   } finally {
     progress.done();
   }
@@ -84,14 +88,14 @@ export async function pastOf(
  * their transactions and locks. Until then the trace is unchanged, because the promises settle in
  * the same events.
  */
-function pausable(source: SessionSource, isPaused: () => boolean): SessionSource {
+function pausable(source: RecordedSource, isPaused: () => boolean): RecordedSource {
   const never = new Promise<never>(() => {});
-  const wrap = (session: CaseSession): CaseSession => ({
-    observed: session.observed,
-    id: session.id,
-    execute: (sql, params) => (isPaused() ? never : session.execute(sql, params)),
-    close: () => (isPaused() ? undefined : session.close()),
-  });
+  const wrap = (session: RecordedSession): RecordedSession => {
+    const [record, close] = [session.record.bind(session), session.close.bind(session)];
+    session.record = (...request) => (isPaused() ? never : record(...request));
+    session.close = () => (isPaused() ? undefined : close());
+    return session;
+  };
   return {
     get nodeCount() {
       return source.nodeCount;

@@ -46,10 +46,16 @@ export const RUN_RULES = declareRules(
       text: 'every fault was observed to end after it was healed',
       unit: 'injection',
     },
+    'statements.responses': {
+      text: 'each built-in statement gets one of the results or errors that are possible for it',
+      unit: 'statement',
+      skips: 'a pessimistic lock may have been lost, which explains the response',
+      ranksLast: true,
+    },
     'errors.explained': {
       text: 'every failed request has a conflict, a limit, a KILL or a fault behind it',
       unit: 'error',
-      skips: 'the error was about the statement or its data, which the case checks',
+      skips: 'the error was about the statement or its data, which other checks judge',
       ranksLast: true,
     },
     'progress.with-quorum': {
@@ -65,6 +71,11 @@ export const RUN_RULES = declareRules(
       text: 'no real TiDB, TiKV or PD reports inconsistent data or a failed assertion, in an error or in its log',
       unit: 'server',
       component: 'server',
+    },
+    'schema.definition': {
+      text: 'a table has the columns, indexes and partitions that its schema changes have left',
+      unit: 'comparison',
+      skips: 'the definition could not be read',
     },
     'schema.indexes': {
       text: 'after a schema change beside writers, the table agrees with its indexes (ADMIN CHECK TABLE)',

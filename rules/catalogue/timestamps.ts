@@ -15,6 +15,11 @@ export const TIMESTAMP_RULES = declareRules(
       unit: 'read',
       skips: 'the write that it should return is too old to be remembered',
     },
+    'history.timestamps.count': {
+      text: 'a count of affected rows fits a version that the row had during the transaction',
+      unit: 'write',
+      skips: 'the version that it should find is too old to be remembered',
+    },
     'history.timestamps.conflict': {
       text: 'no other write to a key commits during an optimistic transaction that writes it',
       unit: 'write',

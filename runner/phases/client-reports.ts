@@ -1,6 +1,13 @@
+import { SECOND_US } from '../../base/time-units.ts';
+import type { StatementListener } from '../../cases/statements/recorded-session.ts';
 import { ErrorCauses } from '../../checker/causes/error-causes.ts';
 import { type FaultedCluster, FaultPeriods } from '../../checker/causes/fault-periods.ts';
-import type { ExecutionRecord } from '../../checker/contract/execution.ts';
+import { type ExecutionRecord, UNATTRIBUTED } from '../../checker/contract/execution.ts';
+import type { ServerTraits } from '../../checker/statements/deviation.ts';
+import { errorKindOf } from '../../checker/statements/error-kinds.ts';
+import { StatementJudge, type Surroundings } from '../../checker/statements/judge.ts';
+import type { StatementRecord } from '../../checker/statements/record.ts';
+import type { FailedRequest } from '../../cluster/shared/failed-request.ts';
 
 export interface TimedRecord {
   readonly record: ExecutionRecord;
@@ -8,10 +15,17 @@ export interface TimedRecord {
   readonly untilUs: number;
 }
 
-/** Where the sessions of a run learn of its faults, and report their errors and executions. */
-export class ClientReports {
+/** A pessimistic lock expires after this long without a heartbeat, which load can delay. */
+const LOCK_TTL_US = 20 * SECOND_US;
+
+/** Where the sessions of a run learn of its faults, and report their statements. */
+export class ClientReports implements StatementListener, Surroundings {
   readonly periods: FaultPeriods;
   readonly errors: ErrorCauses;
+  readonly statements: StatementJudge = new StatementJudge(this);
+  server: ServerTraits;
+  /** Whether a region change can have lost a lock. Without regions, none can. */
+  regionsLostLocks: Surroundings['couldLoseLock'] = () => 'no';
   /** Executions that the judge has not seen yet. */
   readonly records: TimedRecord[] = [];
   /** Executions that are still being supervised, even if their client has given up. */
@@ -26,6 +40,40 @@ export class ClientReports {
   constructor(readonly cluster: FaultedCluster) {
     this.periods = new FaultPeriods(cluster);
     this.errors = new ErrorCauses(this.periods, cluster.isVirtual === true);
+    this.server = { isTidb: true, mayLag: false, hasOnlyKnownErrors: cluster.isVirtual === true };
+  }
+
+  ended(record: StatementRecord): void {
+    if (this.isEnding) return;
+    const verdict = this.statements.judge(record, this.server);
+    const { failure, node, connection, sql, fromUs, untilUs, exposedSinceUs } = record;
+    // The simulation reports a failure itself, together with its true cause.
+    if (failure === undefined || verdict === 'possible' || this.cluster.isVirtual) return;
+    const { error, mayCommit } = failure;
+    this.failed({ node, connection, sql, error, mayCommit, fromUs, untilUs, exposedSinceUs });
+  }
+
+  /** Lists a failed request of a real server by its cause. An alarm becomes a finding, too. */
+  failed(request: FailedRequest): void {
+    if (this.isEnding) return;
+    this.errors.add(request);
+    const { node, connection, sql, error, fromUs, untilUs, exposedSinceUs } = request;
+    if (errorKindOf(error) !== 'alarm') return;
+    const sent = { sql, connection, beganUs: fromUs, ...(node && { node }) };
+    const schemaChanges = this.schemaChangesSince?.(exposedSinceUs);
+    const record = { ...UNATTRIBUTED, sql, error, sent, ...(schemaChanges && { schemaChanges }) };
+    this.records.push({ record, fromUs, untilUs });
+  }
+
+  /** A lock also ends with the connection of its holder, and a new partition has other keys. */
+  couldLoseLock(record: StatementRecord): ReturnType<Surroundings['couldLoseLock']> {
+    const { exposedSinceUs: sinceUs, untilUs } = record;
+    const hasCause =
+      untilUs - sinceUs >= LOCK_TTL_US ||
+      this.periods.excuseFor('lost lock', undefined, sinceUs) ||
+      this.periods.excuseFor('lost connection', undefined, sinceUs) ||
+      this.schemaChangesSince?.(sinceUs).includes('change-partitions');
+    return hasCause ? 'yes' : this.regionsLostLocks(record);
   }
 
   /** Counts an execution as running until it has ended. */

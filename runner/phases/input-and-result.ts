@@ -1,6 +1,7 @@
 import type { Case, SqlSupport } from '../../cases/case.ts';
 import type { CaseRandom } from '../../cases/case-definition.ts';
 import type { ServerAccess } from '../../cases/memory/server-access.ts';
+import type { RecordedSource } from '../../cases/statements/recorded-session.ts';
 import type { ErrorSummary } from '../../checker/causes/error-summary.ts';
 import type { BriefViolation, CheckResult } from '../../checker/checker.ts';
 import type { ContractSummary } from '../../checker/contract/run-contract.ts';
@@ -9,7 +10,6 @@ import type { BreachesByOutcome, QuotaBreach } from '../../checker/quota/breache
 import type { TimestampChecker } from '../../checker/timestamps/of-run.ts';
 import type { MemoryUsage } from '../../cluster/inspect/memory-record.ts';
 import type { Truth } from '../../cluster/inspect/truth.ts';
-import type { SessionSource } from '../../cluster/shared/session.ts';
 import type { Auditing, ClusterCounters, Inspection } from '../../cluster/surface.ts';
 import type { FaultRecord } from '../../nemesis/fault.ts';
 import type { FaultSite } from '../../nemesis/inject/index.ts';
@@ -41,7 +41,7 @@ export interface PhasesInput {
   /** Absent on real servers, and for an application, whose run tests only the application. */
   readonly auditing?: Auditing | undefined;
   /** Source of the case's sessions; defaults to that of the cluster. */
-  readonly source?: SessionSource;
+  readonly source?: RecordedSource;
   /** Absent for an application, whose run tests only the application. */
   readonly reports?: ClientReports | undefined;
   /** See `CaseContext`. */

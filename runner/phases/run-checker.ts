@@ -7,6 +7,7 @@ import { worst } from '../../checker/checker.ts';
 import type { Uptime } from '../../checker/contract/contract-checker.ts';
 import { EXECUTION } from '../../checker/contract/execution.ts';
 import { comparisonIn } from '../../checker/contract/from-history.ts';
+import { withKnownResponses } from '../../checker/contract/known-defects.ts';
 import { type ContractSummary, RunContract } from '../../checker/contract/run-contract.ts';
 import {
   acceptExpected,
@@ -155,11 +156,12 @@ export class RunChecker {
     const { expectedFindings = [] } = this.input;
     if (expectedFindings.length === 0) return [...results];
     const findings = this.contract?.groups.findings() ?? [];
+    const list = withKnownResponses(expectedFindings, this.input.version);
     const accepted = results.map((result) => {
       const own = findings
         .filter(({ rule, isExpected }) => isExpected && checkOf(rule) === result.name)
         .map(({ signature, observed }) => ({ signature, cause: observed }));
-      return withExpected(acceptExpected(result, expectedFindings), own);
+      return withExpected(acceptExpected(result, list), own);
     });
     return excuseUndecided(accepted, INVARIANT_CHECK.name);
   }
@@ -276,6 +278,7 @@ export class RunChecker {
 
   private causeChecks(): CheckResult[] {
     const results = [
+      this.input.reports?.statements.result(),
       this.input.reports?.errors.result(),
       this.quorum && runCheck(QUORUM_CHECK, this.quorum),
     ];

@@ -4,6 +4,7 @@ import type { CaseContext } from '../../cases/case.ts';
 import { Deadline } from '../../cases/deadline.ts';
 import { LivenessClock } from '../../cases/liveness-clock.ts';
 import type { SchemaChanger } from '../../cases/schema-changes/index.ts';
+import { unjudgedSource } from '../../cases/statements/recorded-session.ts';
 import { messageOf } from '../../checker/error-message.ts';
 import type { Op, Origin } from '../../checker/history.ts';
 import { violationIn } from '../../cluster/checks/index.ts';
@@ -341,7 +342,12 @@ class Phases {
   }
 
   private makeContext(): CaseContext {
-    const { cluster, observer, random, source = cluster.source } = this.input;
+    const {
+      cluster,
+      observer,
+      random,
+      source = unjudgedSource(cluster.source, cluster),
+    } = this.input;
     return {
       source,
       history: {

@@ -6,7 +6,7 @@ import {
   type StatementFigures,
 } from '../../cases/pressure/connection.ts';
 import { ignoreFailure } from '../../cases/responses.ts';
-import { WrappedSession } from '../../cases/wrapped-session.ts';
+import { RecordedSession, type RecordedSource } from '../../cases/statements/recorded-session.ts';
 import type { Excuse } from '../../checker/causes/fault-periods.ts';
 import type { Symptom } from '../../checker/causes/symptoms.ts';
 import { type ExecutionRecord, enforcementOf } from '../../checker/contract/execution.ts';
@@ -115,12 +115,14 @@ export class SimulatedConnection implements ObservedConnection {
   }
 }
 
-/** The same sessions, with the view from outside that the executor needs. */
+/** The same sessions, judged, and with the view from outside that the executor needs. */
 export function observedSource(
   cluster: LoadableCluster,
   reports: ClientReports,
   source: SessionSource = cluster.source,
-): SessionSource {
+): RecordedSource {
+  reports.regionsLostLocks = ({ exposedSinceUs }) =>
+    cluster.mayHaveLostLocks(exposedSinceUs) ? 'yes' : 'no';
   return {
     get nodeCount() {
       return source.nodeCount;
@@ -128,7 +130,10 @@ export function observedSource(
     async connect(position = 0) {
       const node = tidbNames(cluster)[position];
       const session = await source.connect(position);
-      return new WrappedSession(session, new SimulatedConnection(cluster, reports, session, node));
+      const recorded = new RecordedSession(session, { node, nowUs: () => cluster.nowUs() });
+      recorded.observed = new SimulatedConnection(cluster, reports, session, node);
+      recorded.listeners.push(reports);
+      return recorded;
     },
   };
 }

@@ -4,8 +4,9 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { performPosting } from '../../cases/ledger/ledger-posting.ts';
 import { createLedger, insertAccounts } from '../../cases/ledger/ledger-sql.ts';
-import type { Session } from '../../cluster/shared/session.ts';
-import { TimestampedSession } from '../../runner/servers/observe/timestamps/timestamped-session.ts';
+import { PlainTransaction } from '../../cases/statements/plain-transaction.ts';
+import { RecordedSession, unjudgedSource } from '../../cases/statements/recorded-session.ts';
+import { TimestampQueries } from '../../runner/servers/observe/timestamps/timestamp-queries.ts';
 import { TransactionJournal } from '../../runner/servers/observe/timestamps/transaction-journal.ts';
 import { openWorld } from '../../runner/servers/open-world.ts';
 import { realTarget } from '../../runner/servers/real-target.ts';
@@ -54,18 +55,22 @@ export async function recordingCost(): Promise<Figures> {
   const world = await openWorld({ target, passwordFile: undefined, say: console.error });
   try {
     const plain = await Promise.all(
-      Array.from({ length: SESSIONS }, (_, i) => world.source.connect(i)),
+      Array.from({ length: SESSIONS }, (_, i) => unjudgedSource(world.source, world).connect(i)),
     );
     const journal = new TransactionJournal(() => world.nowUs());
     journal.isOn = true;
-    const recording = plain.map((session) => new TimestampedSession(session, journal, undefined));
+    const recording = plain.map((connection) => {
+      const session = new RecordedSession(connection, world);
+      session.listeners.push(journal, new TimestampQueries(session));
+      return session;
+    });
     let group = 0n;
     await plain[0]?.execute(createLedger('nonclustered'));
     await plain[0]?.execute(insertAccounts(0, ACCOUNTS, () => group++));
-    const transfer = async (session: Session): Promise<boolean> => {
+    const transfer = async (session: RecordedSession): Promise<boolean> => {
       const a = (2 * Number(group)) % ACCOUNTS;
       const posting = { group: String(group++), a, b: a + 1, amount: 1, cidA: null, cidB: null };
-      return (await performPosting(session, posting)).outcome === 'ok';
+      return (await performPosting(new PlainTransaction(session), posting)).outcome === 'ok';
     };
     let [without, recorded] = [0, 0];
     await throughput(plain, transfer);

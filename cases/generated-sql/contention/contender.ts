@@ -1,12 +1,13 @@
 import { ER } from '../../../base/error-codes.ts';
+import { SERVER_DEFECTS } from '../../../checker/statements/error-kinds.ts';
 import { classifyFailure, SqlError } from '../../../cluster/shared/errors.ts';
 import type { Session } from '../../../cluster/shared/session.ts';
 import type { Choices } from '../../choices.ts';
 import type { Client } from '../../client.ts';
 import { type ArrivalSchedule, PacedClient } from '../../pacing.ts';
-import { COMMITTED, failureText, giveUp, numberOf } from '../../responses.ts';
+import { COMMITTED, failureText, giveUp, isErrorOf, numberOf } from '../../responses.ts';
 import { NAME_PREFIX } from '../model/tables.ts';
-import { beginSql, isInternalError, type ServerTraits, sessionSettings } from '../server.ts';
+import { beginSql, type ServerTraits, sessionSettings } from '../server.ts';
 import { MismatchFound, Transcript } from '../transcript.ts';
 import type { Conflict, SharedRow, SharedRows } from './shared-rows.ts';
 
@@ -185,7 +186,7 @@ function report(conflict: Conflict | undefined, transcript: Transcript): void {
 /** Undefined for an error that a conflict or a fault explains. */
 function mismatchOf(error: unknown, transcript: Transcript): MismatchFound | undefined {
   if (error instanceof MismatchFound) return error;
-  if (!isInternalError(error)) return undefined;
+  if (!isErrorOf(error, ...SERVER_DEFECTS)) return undefined;
   const observed = `error ${failureText(error)}`;
   return transcript.mismatch({ check: 'conflicts', expected: 'no internal error', observed });
 }

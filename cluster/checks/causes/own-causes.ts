@@ -50,7 +50,7 @@ export class OwnCauses {
 
   constructor(
     private readonly nowUs: () => number,
-    private readonly regions: { readonly changedUs: number },
+    readonly regions: { readonly changedUs: number },
   ) {}
 
   readonly refused = (

@@ -32,6 +32,12 @@ export class TrueCauses {
     return this.pointAmong(POINTS_THAT_LOSE_LOCKS, ownCauses.beganUs(statement.startTs));
   }
 
+  /** Whether a region change or a fault point can have lost a pessimistic lock since then. */
+  mayHaveLostLocks(sinceUs: number): boolean {
+    const { changedUs } = this.cluster.invariants.ownCauses.regions;
+    return changedUs >= sinceUs || this.pointAmong(POINTS_THAT_LOSE_LOCKS, sinceUs) !== undefined;
+  }
+
   ofAttempt(attempt: UnservedRequest): Cause {
     const { error, region } = attempt;
     if (isRpcError(error) && error.disruption?.effect === 'point') return error.disruption;

@@ -19,6 +19,7 @@ import {
   type Storage,
   type Transaction,
 } from '../transaction.ts';
+import { commitInfoOf } from './last-txn-info.ts';
 
 /** The parts of the node and session that a transaction depends on. */
 interface Dependencies {
@@ -55,7 +56,7 @@ export class SessionTransaction {
   texts: string[] = [];
   /** Start timestamp of the latest transaction, even if that has ended. */
   latestTs = 0;
-  /** What a client can learn of the latest explicit transaction. Responses carry it for free. */
+  /** What a client can learn of the latest transaction. Responses carry it for free. */
   info: TxnInfo | undefined = undefined;
   /** The latest transaction that tried to commit any key. */
   lastWriter: Transaction | undefined = undefined;
@@ -133,8 +134,7 @@ export class SessionTransaction {
     this.texts = [];
     if (isStaleRead) txn.rollback();
     else yield* this.during(txn, this.commitOnce(txn));
-    if (this.info && txn.committed && !txn.committed.isUpperBound)
-      this.info = { ...this.info, ...txn.committed };
+    if (this.info && txn.committed) this.info = { ...this.info, ...commitInfoOf(txn.committed) };
   }
 
   rollback(): void {
@@ -203,6 +203,8 @@ export class SessionTransaction {
         const running = statement(txn);
         const result = yield* reads ? running : this.during(txn, running);
         yield* this.during(txn, this.commitOnce(txn));
+        if (this.dependencies.rowLocks === undefined)
+          this.info = { startTs: txn.startTs, ...(txn.committed && commitInfoOf(txn.committed)) };
         return result;
       } catch (error) {
         this.abort(txn);

@@ -50,7 +50,7 @@ import { runUnplanned } from '../statement/unplanned-statement.ts';
 import { type Interruption, interrupt } from '../transaction.ts';
 import { UserLocks } from '../user-locks.ts';
 import { Diagnostics, withVersionWording } from './diagnostics.ts';
-import { lastTxnInfo } from './last-txn-info.ts';
+import { lastQueryInfo, lastTxnInfo } from './last-txn-info.ts';
 import { SessionMemorySettings } from './memory-settings.ts';
 import { SessionTransaction } from './session-transaction.ts';
 import { staleReadTs, statementStaleTs } from './stale-read.ts';
@@ -531,6 +531,8 @@ function sessionStateVariable(session: SqlSession, name: string): string | undef
       return String(session.lastInsertId);
     case 'tidb_current_ts':
       return String(session.inTransaction ? session.txn.current?.startTs : 0);
+    case 'tidb_last_query_info':
+      return lastQueryInfo(session.txn.latestTs);
     case 'tidb_last_txn_info':
       return lastTxnInfo(session.txn.lastWriter);
     case 'collation_database':

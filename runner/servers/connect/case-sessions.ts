@@ -1,10 +1,10 @@
 import { setQuota } from '../../../cases/pressure/session-quota.ts';
-import type { SessionSource } from '../../../cluster/shared/session.ts';
-import { TimestampedSession } from '../observe/timestamps/timestamped-session.ts';
+import type { RecordedSource } from '../../../cases/statements/recorded-session.ts';
+import { TimestampQueries } from '../observe/timestamps/timestamp-queries.ts';
 import type { TransactionJournal } from '../observe/timestamps/transaction-journal.ts';
 import type { RealWorld } from '../real-world.ts';
 import { nameOf } from '../start/addressed-servers.ts';
-import { ReportingSession } from './reporting-session.ts';
+import { connectTo, judgedSession } from './sql-node.ts';
 
 /**
  * The sessions of a case. On TiDB they are observed for the quota contract. Each gets
@@ -14,7 +14,7 @@ export function sessionsOfCase(
   world: RealWorld,
   memoryQuota: number | undefined,
   journal: TransactionJournal,
-): SessionSource {
+): RecordedSource {
   const { source, contract, version } = world;
   return {
     nodeCount: source.nodeCount,
@@ -24,7 +24,10 @@ export function sessionsOfCase(
     ...(memoryQuota && { memoryQuota }),
     beginWith: (sql) => source.beginWith(sql),
     async connect(node = 0) {
-      const session = await (contract?.connect(node) ?? ReportingSession.open(world.sqlNode(node)));
+      const server = world.sqlNode(node);
+      const session = contract
+        ? await contract.connect(node)
+        : judgedSession(server, await connectTo(server));
       try {
         if (memoryQuota) await setQuota(session, memoryQuota);
       } catch (error) {
@@ -33,8 +36,11 @@ export function sessionsOfCase(
       }
       if (source.dialect !== 'tidb') return session;
       const address = world.servers.address.servers[node % source.nodeCount];
-      const name = world.sqlNode(node).name ?? (address && nameOf(address));
-      return new TimestampedSession(session, journal, name);
+      session.address = address && nameOf(address);
+      // The judge quotes the journal.
+      session.listeners.unshift(journal);
+      session.listeners.push(new TimestampQueries(session));
+      return session;
     },
   };
 }

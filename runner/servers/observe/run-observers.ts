@@ -46,6 +46,9 @@ export function observersOf(
   let timestamps: TimestampWatch | undefined;
   const waiting = { nowUs: () => world.nowUs(), sleep: (us: number) => world.sleep(us), say };
   world.watcher = cluster;
+  if (cluster) world.reports.regionsLostLocks = cluster.journal.hasChanged;
+  const mayLag = !isTidb && world.source.nodeCount > 1;
+  world.reports.server = { isTidb, mayLag, hasOnlyKnownErrors: false };
   world.reports.onExecuted = (record) => verification?.add(record);
   return {
     source: sessionsOfCase(world, options.memory.memQuotaBytes, journal),

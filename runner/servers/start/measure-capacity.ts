@@ -7,6 +7,8 @@ import {
   insertAccounts,
   VERIFY,
 } from '../../../cases/ledger/ledger-sql.ts';
+import { PlainTransaction } from '../../../cases/statements/plain-transaction.ts';
+import { RecordedSession } from '../../../cases/statements/recorded-session.ts';
 import type { Session, SessionSource } from '../../../cluster/shared/session.ts';
 
 const SESSIONS = 8;
@@ -42,7 +44,8 @@ export async function measureCapacity(source: SessionSource): Promise<ClusterCap
     const verifiedRows = accounts / (await fastestVerification(first));
     const transfers = await throughput(sessions, async (session) => {
       const sides = { a: nextAccount(), b: nextAccount(), cidA: null, cidB: null };
-      const { outcome } = await performPosting(session, {
+      const txn = new PlainTransaction(new RecordedSession(session, { nowUs: () => 0 }));
+      const { outcome } = await performPosting(txn, {
         ...sides,
         group: String(group++),
         amount: 1,
@@ -56,13 +59,13 @@ export async function measureCapacity(source: SessionSource): Promise<ClusterCap
 }
 
 /** The successes per second of sessions that repeat an operation without a pause. */
-export async function throughput(
-  sessions: readonly Session[],
-  operation: (session: Session) => Promise<boolean>,
+export async function throughput<OfSession extends Session>(
+  sessions: readonly OfSession[],
+  operation: (session: OfSession) => Promise<boolean>,
 ): Promise<number> {
   const fromMs = performance.now();
   let successes = 0;
-  const repeat = async (session: Session): Promise<void> => {
+  const repeat = async (session: OfSession): Promise<void> => {
     while (performance.now() < fromMs + STEP_MS && (await operation(session))) successes++;
   };
   await Promise.all(sessions.map(repeat));

@@ -8,7 +8,6 @@ import type { ExecutionRecord } from '../../../../checker/contract/execution.ts'
 import { ClientReports } from '../../../phases/client-reports.ts';
 import type { MysqlSource, RealSession } from '../../connect/mysql-source.ts';
 import type { Servers } from '../../servers.ts';
-import type { ContractSession } from './observed-session.ts';
 import { RealContract } from './real-contract.ts';
 
 /** Issue 63052, as a real server has logged it. */
@@ -65,7 +64,7 @@ async function clusterWith(kind: string) {
     wait,
     async connect(id = ID, server = 1) {
       nextId = id;
-      return ((await contract.connect(server)) as ContractSession).observed;
+      return (await contract.connect(server)).observed;
     },
     log(line = PANIC, server = 1): void {
       if (kind === 'file') appendFileSync(fileOf(server), `${line}\n`);

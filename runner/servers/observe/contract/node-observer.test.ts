@@ -11,8 +11,8 @@ import type { RealSession } from '../../connect/mysql-source.ts';
 import { LogWatch } from '../evidence/log-watch.ts';
 import { ServerMonitor } from '../evidence/server-monitor.ts';
 import { SpillWatch } from '../evidence/spill-watch.ts';
+import { openObserved } from './contract-listener.ts';
 import { NodeObserver } from './node-observer.ts';
-import { ContractSession } from './observed-session.ts';
 import { TableJournal } from './table-journal.ts';
 
 const CANCELLED = '[executor:8175]Your query has been cancelled';
@@ -102,7 +102,7 @@ async function findingsOf(kind: LogKind, ...scripts: readonly string[][]) {
   const observer = new NodeObserver({ ...node, hasLateLog }, monitor);
   const journal = new TableJournal();
   const run = async (script: readonly string[]): Promise<void> => {
-    const session = await ContractSession.open(node, observer, journal);
+    const session = await openObserved(node, observer, journal);
     for (const sql of script) await session.execute(sql).catch(ignoreFailure);
   };
   await Promise.all(scripts.map(run));

@@ -19,7 +19,7 @@ import {
 } from '../../../../checker/contract/execution.ts';
 import type { Session } from '../../../../cluster/shared/session.ts';
 import type { TimedRecord } from '../../../phases/client-reports.ts';
-import type { SqlNode } from '../../connect/reporting-session.ts';
+import type { SqlNode } from '../../connect/sql-node.ts';
 import type { Leak, ServerMonitor } from '../evidence/server-monitor.ts';
 import { LogClaims } from './log-claims.ts';
 

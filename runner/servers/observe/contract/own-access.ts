@@ -3,8 +3,8 @@ import type { Aftermath, ExecutionRecord } from '../../../../checker/contract/ex
 import type { SecondEvent, ServerSettings } from '../../../../checker/contract/scenario.ts';
 import { pinnedSettings } from '../../../phases/pinned-settings.ts';
 import type { RunOptions } from '../../../settings/options.ts';
-import type { SqlNode } from '../../connect/reporting-session.ts';
 import { rowsOrNone } from '../../connect/server-queries.ts';
+import type { SqlNode } from '../../connect/sql-node.ts';
 import type { OwnServer } from '../../servers.ts';
 import type { NodeObserver } from './node-observer.ts';
 import { RealAccess, SESSION_EVENTS } from './real-access.ts';

@@ -2,10 +2,10 @@ import type { PressureSession, ServerAccess } from '../../../../cases/memory/ser
 import type { Sources } from '../../../../checker/contract/contract-checker.ts';
 import type { Aftermath, ExecutionRecord } from '../../../../checker/contract/execution.ts';
 import type { SecondEvent } from '../../../../checker/contract/scenario.ts';
-import type { SqlNode } from '../../connect/reporting-session.ts';
+import type { SqlNode } from '../../connect/sql-node.ts';
+import { openObserved } from './contract-listener.ts';
 import type { Claimant } from './log-claims.ts';
 import type { NodeObserver } from './node-observer.ts';
-import { ContractSession } from './observed-session.ts';
 
 /** The second events that affect no other session. */
 export const SESSION_EVENTS: readonly SecondEvent[] = [
@@ -30,7 +30,7 @@ export class RealAccess implements ServerAccess {
   connect(): Promise<PressureSession> {
     const { node, observer } = this;
     if (!observer.isSerial) this.running ??= observer.claims.keepFrom(node.reports.cluster.nowUs());
-    return ContractSession.open(node, observer);
+    return openObserved(node, observer);
   }
 
   /**

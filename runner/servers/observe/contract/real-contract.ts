@@ -1,19 +1,18 @@
 import type { Sources } from '../../../../checker/contract/contract-checker.ts';
 import type { ExecutionRecord } from '../../../../checker/contract/execution.ts';
-import type { Session } from '../../../../cluster/shared/session.ts';
 import type { TimedRecord } from '../../../phases/client-reports.ts';
 import { pinnedSettings } from '../../../phases/pinned-settings.ts';
 import type { ContractEvidence } from '../../../phases/world.ts';
 import type { NamedEvidence, RunOptions } from '../../../settings/options.ts';
 import type { MysqlSource } from '../../connect/mysql-source.ts';
-import type { SqlNode } from '../../connect/reporting-session.ts';
+import type { SqlNode } from '../../connect/sql-node.ts';
 import type { Servers } from '../../servers.ts';
 import { assertOneForEach, type EvidenceRequest, openEvidence } from '../evidence/open-evidence.ts';
 import { ServerMonitor } from '../evidence/server-monitor.ts';
 import { StatusPort } from '../evidence/status-port.ts';
+import { type ObservedSession, openObserved } from './contract-listener.ts';
 import { LogClaims } from './log-claims.ts';
 import { NodeObserver } from './node-observer.ts';
-import { ContractSession } from './observed-session.ts';
 import { OwnAccess } from './own-access.ts';
 import { RealAccess } from './real-access.ts';
 import { TableJournal } from './table-journal.ts';
@@ -67,9 +66,9 @@ export class RealContract implements ContractEvidence {
   }
 
   /** A session whose statements are observed. */
-  connect(index = 0): Promise<Session> {
+  connect(index = 0): Promise<ObservedSession> {
     const { node, observer } = this.watched[index % this.watched.length] as WatchedServer;
-    return ContractSession.open(node, observer, this.journal);
+    return openObserved(node, observer, this.journal);
   }
 
   get observers(): NodeObserver[] {

@@ -26,7 +26,7 @@ export function transactionsOf(
 ): ServerTransaction[] {
   return parties.map(([party]) => {
     const [startTs, commitTs] = [party.startTs?.toString(), party.commitTs?.toString()];
-    const { node, info, statements = [] } = journal.find(startTs) ?? {};
+    const { node, info, statements = [] } = journal.of(party) ?? {};
     const { process, outcome } = party;
     return {
       name: nameOf(party),
@@ -105,7 +105,8 @@ async function readAgain(
 ): Promise<Reread | undefined> {
   if (reader === undefined || ts === undefined) return undefined;
   const queries: [string, string, string][] = [];
-  for (const { sql, result } of reader.statements.slice(1, 1 + QUERIES_MAX)) {
+  for (const { sql, outcome, result } of reader.statements.slice(0, 1 + QUERIES_MAX)) {
+    if (/^(?:BEGIN|START)/.test(sql) || outcome !== 'ok') continue;
     if (!/^\s*SELECT/i.test(sql)) break;
     const again = await tidb.query(`SET tidb_snapshot = '${ts}'`, sql.replace(/ FOR UPDATE$/, ''));
     queries.push([sql, result, resultText(again)]);

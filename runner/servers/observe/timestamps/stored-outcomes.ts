@@ -1,5 +1,6 @@
 import { SECOND_US } from '../../../../base/time-units.ts';
 import type { TimestampChecker } from '../../../../checker/timestamps/of-run.ts';
+import { isInexact } from '../../../../checker/timestamps/replay.ts';
 import {
   isWrite,
   NEVER,
@@ -12,6 +13,7 @@ import { AMBIGUOUS, type MvccPort } from './mvcc-port.ts';
 const ATTEMPTS_AFTER_US = [1, 10, 30, 120, 400].map((seconds) => seconds * SECOND_US);
 const SAMPLE_US = 2 * SECOND_US;
 const WAITING_MAX = 1000;
+const INEXACT_WAITING_MAX = 100;
 const REQUESTS_AT_ONCE = 8;
 
 interface Lookup {
@@ -19,7 +21,7 @@ interface Lookup {
   attempts: number;
 }
 
-/** Asks the stores for the outcome of each unknown commit, and of a sample of the others. */
+/** Asks the stores for each unknown outcome or inexact commit_ts, and for a sample of the others. */
 export class StoredOutcomes {
   private readonly waiting = new Set<Lookup>();
   private readonly nextSampleUs = { ok: 0, fail: 0 };
@@ -39,7 +41,10 @@ export class StoredOutcomes {
     const { outcome, startTs, completedAt, accesses } = transaction;
     if (startTs === undefined || !accesses.some(isWrite)) return;
     if (outcome === 'info') this.counts.unknown++;
-    else if (completedAt < this.nextSampleUs[outcome]) return;
+    else if (isInexact(transaction, this.checker.keys)) {
+      // A long queue of these would delay the unknown commits, which matter more.
+      if (this.waiting.size >= INEXACT_WAITING_MAX) return;
+    } else if (completedAt < this.nextSampleUs[outcome]) return;
     else this.nextSampleUs[outcome] = completedAt + SAMPLE_US;
     if (this.waiting.size < WAITING_MAX) this.waiting.add({ transaction, attempts: 0 });
   }

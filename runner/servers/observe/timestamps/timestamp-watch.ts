@@ -1,8 +1,10 @@
 /**
  * # Timestamps on real servers
  *
- * `timestamped-session.ts` asks TiDB for the timestamps of each transaction, and keeps its
- * statements. This file connects the checker to the stores: `stored-outcomes.ts` settles commits,
+ * `timestamp-queries.ts` asks TiDB for the timestamps of each transaction, and
+ * `transaction-journal.ts` keeps its statements.
+ *
+ * This file connects the checker to the stores: `stored-outcomes.ts` settles commits,
  * and `collect-evidence.ts` documents each kind of violation before GC removes its versions.
  */
 

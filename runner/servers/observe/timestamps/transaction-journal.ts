@@ -1,21 +1,18 @@
 import { createHash } from 'node:crypto';
 import { counted } from '../../../../base/counted.ts';
-import type { QueryResult, TxnInfo } from '../../../../cluster/shared/session.ts';
+import type { StatementListener } from '../../../../cases/statements/recorded-session.ts';
+import type { SentTransaction, StatementRecord } from '../../../../checker/statements/record.ts';
+import type { TimedTransaction } from '../../../../checker/timestamps/transaction.ts';
+import type { QueryResult } from '../../../../cluster/shared/session.ts';
 import { datumText } from '../../../../cluster/wire/rows.ts';
-import type { ServerStatement } from '../../../../rules/server-evidence.ts';
 
 export const TRANSACTIONS_KEPT = 32_768;
+const STATEMENTS_KEPT = 32;
 const ROWS_COMPARED = 1000;
 const RESULT_CHARS = 400;
 
-export interface SentTransaction {
-  readonly node: string | undefined;
-  info: TxnInfo;
-  readonly statements: ServerStatement[];
-}
-
 /** The statements of the latest transactions, because a real failure cannot be replayed. */
-export class TransactionJournal {
+export class TransactionJournal implements StatementListener {
   /** Only for a case whose timestamps are checked. */
   isOn = false;
   private readonly ring: SentTransaction[] = [];
@@ -23,12 +20,36 @@ export class TransactionJournal {
 
   constructor(readonly nowUs: () => number) {}
 
+  ended({ sql, possible, transaction, fromUs, untilUs, result, failure }: StatementRecord): void {
+    if (transaction === undefined || possible === undefined) return;
+    const { statements } = transaction;
+    if (statements.length === 0) this.add(transaction);
+    if (statements.length >= STATEMENTS_KEPT) return;
+    const sent = { sql, fromUs, untilUs };
+    if (result) statements.push({ ...sent, outcome: 'ok', result: resultText(result) });
+    else if (failure)
+      statements.push({
+        ...sent,
+        outcome: failure.sqlState === undefined ? 'lost' : 'error',
+        result: failure.error,
+      });
+  }
+
   add(transaction: SentTransaction): void {
     if (this.isOn) this.ring[this.added++ % TRANSACTIONS_KEPT] = transaction;
   }
 
   find(startTs: string | undefined): SentTransaction | undefined {
-    return this.ring.find(({ info }) => info.startTs === startTs);
+    return this.ring.find(({ info }) => info !== undefined && info.startTs === startTs);
+  }
+
+  /** By its operation if it has no start_ts, as a point get under autocommit. */
+  of({ startTs, process, invokedAt }: TimedTransaction): SentTransaction | undefined {
+    return (
+      this.ring.find(
+        ({ operation }) => operation?.process === process && operation.invokedAtUs === invokedAt,
+      ) ?? this.find(startTs?.toString())
+    );
   }
 }
 

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
+import { RecordedSession } from '../../../../cases/statements/recorded-session.ts';
 import { ConnectionLost } from '../../../../cluster/shared/errors.ts';
 import type { SessionSource } from '../../../../cluster/shared/session.ts';
 import { runInMemory } from '../../../../testing/run-in-memory.ts';
 import { ScriptedDatabase, type ScriptedResponse } from '../../../../testing/scripted-database.ts';
 import { drain } from '../../../run/drain.ts';
-import { TimestampedSession } from './timestamped-session.ts';
-import { TransactionJournal } from './transaction-journal.ts';
+import { TimestampQueries } from './timestamp-queries.ts';
 
 const [START, COMMIT] = ['460000000000000001', '460000000000000003'];
 
@@ -19,8 +19,8 @@ function lastTxn(startTs: string, commitTs: string): ScriptedResponse {
 
 async function infoAfterCommit(variable: ScriptedResponse) {
   const database = new ScriptedDatabase((sql) => (sql.includes('last_txn') ? variable : [[START]]));
-  const plain = await database.during(database.context.source.connect());
-  const session = new TimestampedSession(plain, new TransactionJournal(() => 0), 'tidb-0');
+  const session = await database.during(database.context.source.connect());
+  session.listeners.push(new TimestampQueries(session));
   for (const sql of ['BEGIN', 'COMMIT']) await database.during(session.execute(sql));
   return session.txnInfo;
 }
@@ -30,16 +30,32 @@ test('a commit has its exact timestamps and its protocol', async () => {
   expect(info).toEqual({ startTs: START, commitTs: COMMIT, protocol: '1pc' });
 });
 
+test('after a fallback to two-phase commit, the commit_ts is an upper bound', async () => {
+  const json = `{"start_ts":${START},"commit_ts":${COMMIT},"txn_commit_mode":"2pc","one_pc_fallback":true}`;
+  expect(await infoAfterCommit([[json]])).toEqual({
+    startTs: START,
+    maxCommitTs: COMMIT,
+    protocol: '2pc',
+  });
+});
+
+test.each([
+  ['SELECT * FROM t', START, { startTs: START }],
+  ['SELECT * FROM t WHERE id = 1', '18446744073709551615', undefined],
+  ['DELETE FROM t', START, { startTs: START, commitTs: COMMIT, protocol: '1pc' }],
+])('under autocommit, %s has the timestamps that TiDB reports', async (statement, ts, info) => {
+  const database = new ScriptedDatabase((sql) =>
+    sql.includes('last_txn') ? lastTxn(START, COMMIT) : [[`{"start_ts":${ts},"for_update_ts":0}`]],
+  );
+  const session = await database.during(database.context.source.connect());
+  session.listeners.push(new TimestampQueries(session));
+  session.beginAutocommit();
+  await database.during(session.execute(statement));
+  expect(session.txnInfo).toEqual(info);
+});
+
 test.each([
   ['describes another transaction', lastTxn('460000000000000000', COMMIT)],
-  [
-    'shows a fallback',
-    [
-      [
-        `{"start_ts":${START},"commit_ts":${COMMIT},"txn_commit_mode":"2pc","one_pc_fallback":true}`,
-      ],
-    ],
-  ],
   ['has no commit', lastTxn(START, '0')],
   ['cannot be read', new ConnectionLost()],
 ])('COMMIT succeeds without a commit_ts if the variable %s', async (_, variable) => {
@@ -47,10 +63,13 @@ test.each([
 });
 
 test('the simulated cluster serves the variables that a real one is asked for', async () => {
-  const journal = new TransactionJournal(() => 0);
   const asking = (source: SessionSource): SessionSource => ({
     nodeCount: source.nodeCount,
-    connect: async (node) => new TimestampedSession(await source.connect(node), journal, undefined),
+    async connect(node) {
+      const session = new RecordedSession(await source.connect(node), { nowUs: () => 0 });
+      session.listeners.push(new TimestampQueries(session));
+      return session;
+    },
   });
   const settings = { runTimeUs: 2_000_000, nemeses: [] };
   const { ops, verdict } = await runInMemory(settings, drain, undefined, asking, 'monotonic');

@@ -2,8 +2,10 @@ import { ER } from '../base/error-codes.ts';
 import { SECOND_US } from '../base/time-units.ts';
 import type { Parameter } from '../cluster/shared/datum.ts';
 import { SqlError } from '../cluster/shared/errors.ts';
-import type { QueryResult, Session } from '../cluster/shared/session.ts';
+import type { Session } from '../cluster/shared/session.ts';
 import type { CaseContext } from './case.ts';
+import type { NamedResult, NamedSession } from './case-definition.ts';
+import { withNamedRows } from './named-rows.ts';
 import { WrappedSession } from './wrapped-session.ts';
 
 /** A single statement that leaves its transaction open, unless it fails. */
@@ -17,10 +19,10 @@ const STRINGS_AND_COMMENTS =
   /'(?:[^'\\]|\\.)*'|"(?:[^"\\]|\\.)*"|\/\*(?!!).*?\*\/|\/\*!\d*|(?:--\s|#)[^\n]*/gs;
 
 /**
- * The session passed to an operation. It detects an operation that does not await a statement, or
+ * The session passed to a user's operation. It detects one that does not await a statement, or
  * that awaits anything else: virtual time does not pause for timers or file I/O.
  */
-export class OperationSession extends WrappedSession {
+export class UserSession extends WrappedSession implements NamedSession {
   /** Whether part of the operation may have been committed before it ended. */
   mayHaveCommitted = false;
   /** Whether it has done anything that can end its transaction, or undo its writes. */
@@ -43,14 +45,14 @@ export class OperationSession extends WrappedSession {
     this.respondedAtUs = ctx.nowUs();
   }
 
-  override async execute(sql: string, params?: readonly Parameter[]): Promise<QueryResult> {
+  override async execute(sql: string, params?: readonly Parameter[]): Promise<NamedResult> {
     this.assertNoOtherWait();
     if (this.isRolledBack || !ON_ROWS.test(sql)) this.noteControl(sql);
     const bound = this.ctx.isVirtual ? params?.map(parameterOf) : params;
     if (/sleep/i.test(sql)) this.noteSleep(sql, params);
     this.inFlight++;
     try {
-      return await super.execute(sql, bound);
+      return withNamedRows(await super.execute(sql, bound));
     } catch (error) {
       const isDeadlock = error instanceof SqlError && error.code === ER.LOCK_DEADLOCK;
       this.isRolledBack ||= isDeadlock || this.state?.inTransaction === false;

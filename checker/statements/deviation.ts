@@ -1,0 +1,125 @@
+/** Compares a response with those that its statement has declared. */
+import { counted } from '../../base/counted.ts';
+import { ER } from '../../base/error-codes.ts';
+import type { QueryResult } from '../../cluster/shared/session.ts';
+import { codeOf, unwrapped } from '../contract/errors.ts';
+import { type ErrorKind, NEED_DECLARATION } from './error-kinds.ts';
+import type { PossibleResponses, PossibleRows, ResultRow } from './record.ts';
+
+export const ONE_ROW: PossibleRows = { least: 1, most: 1 };
+
+const NONE_AFFECTED: readonly number[] = [0];
+const TAKES_NO_LOCK = /^\s*(?:BEGIN|ROLLBACK|SAVEPOINT|SET(?!.*global)|SELECT(?!.*FOR UPDATE))/is;
+const QUOTED_CHARACTERS = 160;
+
+export interface Deviation {
+  /** One word, for the signature: `missing-row`, or the code of an error. */
+  readonly name: string;
+  /** What the statement did, as a predicate. */
+  readonly observed: string;
+  readonly expected: string;
+  /** The condition under which it is possible after all. */
+  readonly unless?: 'lock was lost' | 'transaction fails';
+}
+
+/** What the kind of server adds to every declaration. */
+export interface ServerTraits {
+  /** Other databases lock plain reads under SERIALIZABLE, or report a conflict at any statement. */
+  readonly isTidb: boolean;
+  /** Whether a node may not know a new table yet. */
+  readonly mayLag: boolean;
+  /** The simulation has no error that Wavetank does not know. */
+  readonly hasOnlyKnownErrors: boolean;
+}
+
+export function deviationOfResult(
+  sql: string,
+  possible: PossibleResponses,
+  result: QueryResult,
+): Deviation | undefined {
+  const { failsWith, affectedRows = NONE_AFFECTED } = possible;
+  if (failsWith !== undefined) {
+    return {
+      name: `without-${failsWith}`,
+      observed: 'succeeded',
+      expected: `error ${failsWith}`,
+      ...(failsWith === ER.LOCK_WAIT_TIMEOUT && { unless: 'lock was lost' }),
+    };
+  }
+  if (!affectedRows.includes(result.affectedRows)) {
+    const needsLostLock = result.affectedRows === possible.affectedAfterLostLock;
+    return {
+      name: 'affected-rows',
+      observed: `affected ${counted(result.affectedRows, 'row')}`,
+      expected: `a count of ${[...new Set(affectedRows)].sort((a, b) => a - b).join(' or ')}`,
+      ...(needsLostLock && { unless: 'transaction fails' }),
+    };
+  }
+  const rows = possible.rows ?? (sql.startsWith('SELECT @@') ? ONE_ROW : undefined);
+  return rows && deviationOfRows(rows, result.rows);
+}
+
+function deviationOfRows(
+  possible: PossibleRows,
+  rows: readonly ResultRow[],
+): Deviation | undefined {
+  const { least, most, columns = [], areDistinct } = possible;
+  if (rows.length < least || rows.length > most) {
+    const isShort = rows.length < least;
+    const bound = isShort ? 'at least ' : 'at most ';
+    return {
+      name: isShort ? 'missing-row' : 'extra-row',
+      observed: `returned ${counted(rows.length, 'row')}`,
+      expected: `${least === most ? '' : bound}${counted(isShort ? least : most, 'row')}`,
+    };
+  }
+  for (const [at, domain] of columns.entries()) {
+    const wrong = rows.find((row) => !domain.has(row[at]));
+    if (wrong === undefined) continue;
+    const observed = `returned ${textOf(wrong[at])} in column ${at + 1}`;
+    return { name: 'wrong-value', observed, expected: domain.text };
+  }
+  if (!areDistinct || new Set(rows.map((row) => row[0])).size === rows.length) return undefined;
+  return { name: 'extra-row', observed: 'returned a key twice', expected: 'distinct keys' };
+}
+
+function textOf(value: ResultRow[number] | undefined): string {
+  if (typeof value !== 'object' || value === null)
+    return String(value ?? 'NULL').slice(0, QUOTED_CHARACTERS);
+  return String(value.kind === 'real' ? value.value : Number(`${value.unscaled}e${-value.scale}`));
+}
+
+export function isDeclared({ errors, failsWith }: PossibleResponses, error: string): boolean {
+  const code = codeOf(unwrapped(error));
+  return code === failsWith || errors?.includes(code) === true;
+}
+
+/** For an error that is not declared. */
+export function deviationOfError(
+  sql: string,
+  possible: PossibleResponses,
+  { error, kind }: { readonly error: string; readonly kind: ErrorKind },
+  server: ServerTraits,
+): Deviation | undefined {
+  const code = codeOf(error);
+  const failed = {
+    name: String(code),
+    observed: `failed with error ${error.slice(0, QUOTED_CHARACTERS)}`,
+  };
+  if (kind === 'lock conflict' && server.isTidb) {
+    if (possible.holdsItsLocks)
+      return { ...failed, expected: 'no conflict, because the same write had just succeeded' };
+    if (TAKES_NO_LOCK.test(sql))
+      return { ...failed, expected: 'no conflict, because it takes no lock' };
+  }
+  if (possible.mayBeRefused || (kind === 'missing table' && server.mayLag)) return undefined;
+  const isUnknown = kind === 'unfamiliar' && server.hasOnlyKnownErrors;
+  if (!isUnknown && !NEED_DECLARATION.includes(kind)) return undefined;
+  // After a lost lock, TiDB uses its cached row beside the index entries of a newer one.
+  const isOfIndex = possible.isContended && code === ER.DUP_ENTRY && !error.includes('PRIMARY');
+  return {
+    ...failed,
+    expected: 'a result, or an error that load or a fault can cause',
+    ...(isOfIndex && { unless: 'lock was lost' }),
+  };
+}
