@@ -1,3 +1,6 @@
+import { ONE_ROW } from '../../checker/statements/deviation.ts';
+import type { PossibleResponses } from '../../checker/statements/record.ts';
+
 /** An item of a FROM clause that yields rows of the ledger, under an alias if one is given. */
 export type RowSource = (alias?: string) => string;
 
@@ -47,6 +50,10 @@ export const READ_QUERIES = {
 export type ReadKind = keyof typeof READ_QUERIES;
 
 export const READ_KINDS = Object.keys(READ_QUERIES) as ReadKind[];
+
+export function responsesOf(kind: ReadKind): PossibleResponses {
+  return { rows: kind === 'sort' ? { least: 1, most: Number.POSITIVE_INFINITY } : ONE_ROW };
+}
 
 /** Relative weight of each kind of query; at least one is positive. */
 export type MemoryMix = Readonly<Record<ReadKind, number>>;

@@ -28,7 +28,7 @@ import { failureText, rollBack } from '../responses.ts';
 import { compareResults, type DigestedResult, digested } from './compare-results.ts';
 import type { LedgerOptions } from './ledger-options.ts';
 import { beginSnapshot } from './ledger-table-scan.ts';
-import { firstRows, READ_QUERIES, type ReadKind } from './memory-mix.ts';
+import { firstRows, READ_QUERIES, type ReadKind, responsesOf } from './memory-mix.ts';
 
 /** The queries whose operators can spill. Rounds use them in turn. */
 const KINDS: readonly ReadKind[] = ['sort', 'join', 'aggregate'];
@@ -120,7 +120,7 @@ export class QuotaProbe extends CaseClient {
     await session.execute(`SET tidb_executor_concurrency = ${concurrency}`);
     await beginSnapshot(this.ctx, session);
     const sql = READ_QUERIES[kind](firstRows(ROWS, this.table.primaryKey === 'nonclustered'));
-    const unlimited = await queryUnderPressure(session, sql);
+    const unlimited = await queryUnderPressure(session, sql, { possible: responsesOf(kind) });
     const needBytes = unlimited.memoryBytes || ASSUMED_NEED_BYTES;
     const baseline = { kind, sql, needBytes, result: digested(unlimited) };
     const percent = FIRST_PERCENT.least + this.random.nextInt(FIRST_PERCENT.range);

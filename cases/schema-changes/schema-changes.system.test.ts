@@ -52,6 +52,17 @@ test('an index that has missed a write fails its comparison', async () => {
   );
 });
 
+test('an index that stays after its DROP fails the comparison of the definition', async () => {
+  const settings: Settings = {
+    ...SETTINGS,
+    runTimeUs: 60e6,
+    transfersPerSecond: 2,
+    bugs: ['sql.droppedIndexStays'],
+  };
+  const { verdict } = await runInMemory(settings, drain, undefined, undefined, 'bank');
+  expect(verdict.cause).toMatch(/wrong definition after .* DROP INDEX .* expected nothing, found/);
+});
+
 class StuckSession extends WrappedSession {
   override execute(sql: string): Promise<QueryResult> {
     return sql.startsWith('ALTER')

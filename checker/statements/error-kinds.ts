@@ -4,7 +4,30 @@ import { symptomsOfError } from '../causes/symptoms.ts';
 import { alarmOfError } from '../contract/alarms.ts';
 import { codeOf, isRuntimeError, quotaEnding, unwrapped } from '../contract/errors.ts';
 
-const CODES_OF_KIND = {
+export type ErrorKind =
+  // Other clients, limits, load or faults.
+  | 'lock conflict'
+  | 'schema conflict'
+  | 'memory limit'
+  | 'time limit'
+  | 'unavailable snapshot'
+  | 'kill'
+  | 'denied'
+  | 'unavailable'
+  // The statement or its data.
+  | 'unsupported'
+  | 'missing table'
+  | 'wrong statement'
+  | 'wrong setting'
+  | 'wrong operand'
+  // A defect of the server, whatever the statement was.
+  | 'alarm'
+  | 'panic'
+  | 'internal'
+  // None of those.
+  | 'unfamiliar';
+
+const CODES_OF_KIND: Readonly<Partial<Record<ErrorKind, readonly number[]>>> = {
   'lock conflict': [ER.WRITE_CONFLICT, ER.LOCK_DEADLOCK, ER.LOCK_WAIT_TIMEOUT, ER.LOCK_NOWAIT],
   'schema conflict': [ER.INFO_SCHEMA_CHANGED],
   'time limit': [ER.QUERY_TIMEOUT, ER.GC_TOO_EARLY, ER.LOCK_EXPIRE],
@@ -26,8 +49,6 @@ const CODES_OF_KIND = {
     ER.CHARACTER_SET_MISMATCH,
     ER.ILLEGAL_PARAMETER_DATA_TYPES2_FOR_OPERATION,
     ER.ILLEGAL_PARAMETER_DATA_TYPE_FOR_OPERATION,
-    ER.NO_PARTITION_FOR_GIVEN_VALUE,
-    ER.CHECK_CONSTRAINT_VIOLATED,
   ],
   // Their SQLSTATE blames the statement, but the server's owner, its load or a failover decides.
   denied: [
@@ -40,23 +61,7 @@ const CODES_OF_KIND = {
     ER.MAX_PREPARED_STMT_COUNT_REACHED,
     ER.CANT_EXECUTE_IN_READ_ONLY_TRANSACTION,
   ],
-} as const;
-
-/**
- * Besides those with a list of codes:
- *
- * - `memory limit`: a cancellation, clean or not.
- * - `unavailable`: one of the symptoms of faults.
- * - `alarm`, `panic`, `internal`: a defect of the server, whatever the statement was.
- */
-export type ErrorKind =
-  | keyof typeof CODES_OF_KIND
-  | 'memory limit'
-  | 'unavailable'
-  | 'alarm'
-  | 'panic'
-  | 'internal'
-  | 'unfamiliar';
+};
 
 const KIND_OF_CODE: ReadonlyMap<number, ErrorKind> = new Map(
   Object.entries(CODES_OF_KIND).flatMap(([kind, codes]) =>

@@ -119,6 +119,8 @@ function checkAlone(altering: Altering, table: TableInfo, change: TableChange): 
 function redefined({ session, context }: Altering, table: TableInfo, change: TableChange) {
   if (change.change === 'rename-column') return withRenamedColumn(table, change.from, change.to);
   if (change.change === 'rename-index') return withRenamedIndex(table, change.from, change.to);
+  if (change.change === 'drop-index' && session.node.parts.bugs.has('sql.droppedIndexStays'))
+    return table;
   if (change.change === 'drop-index') return withoutIndex(session, table, change.name);
   if (change.change === 'drop-foreign-key') return withoutForeignKey(table, change.name);
   if (change.change !== 'set-default') return undefined;
