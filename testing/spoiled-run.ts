@@ -152,7 +152,7 @@ async function runWith(
 ): Promise<SpoiledResult> {
   let position = 0;
   const resolved = resolveOptions(name, SETTINGS, () => seed);
-  // The settings refuse stale reads, whose BEGIN the simulation lacks. A plain one stands in for it.
+  // The settings refuse stale reads, whose BEGIN the simulation lacks. A plain one replaces it.
   const options = {
     ...resolved,
     caseOverrides: { ...resolved.caseOverrides, txnStyles: TXN_STYLES },

@@ -29,7 +29,7 @@ export function mayLag(ctx: CaseContext): boolean {
   return !ctx.isVirtual && ctx.excuseFor?.('long wait', ctx.nowUs()) !== undefined;
 }
 
-/** Alters a table, and compares its definition, indexes and added columns with what they must be. */
+/** Alters a table, and compares its definition, indexes and added columns with the expected. */
 export class AlteredTable {
   private expected: ExpectedDefinition | undefined = undefined;
 

@@ -2,7 +2,7 @@ import { ER } from '../../base/error-codes.ts';
 import type {
   PossibleResponses,
   PossibleRows,
-  ResultRow,
+  ReturnedRow,
 } from '../../checker/statements/record.ts';
 import type { Cell, KeyAccess, KeyRead } from '../../checker/timestamps/transaction.ts';
 import type { QueryResult } from '../../cluster/shared/session.ts';
@@ -10,7 +10,7 @@ import type { RowWrite, WriteStatement } from '../styles/write-forms.ts';
 import { countsOf } from './affected-rows.ts';
 import type { RecordedSession } from './recorded-session.ts';
 
-/** One transaction of a case. It declares the responses of its statements, and notes their reads. */
+/** A transaction of a case. It declares the responses of its statements, and notes their reads. */
 export class PlainTransaction {
   /** Its reads and writes of single keys so far, which are judged whatever its outcome. */
   readonly accesses: KeyAccess[] = [];
@@ -25,7 +25,7 @@ export class PlainTransaction {
     await this.session.execute(sql);
   }
 
-  async query(sql: string, rows: PossibleRows): Promise<readonly ResultRow[]> {
+  async query(sql: string, rows: PossibleRows): Promise<readonly ReturnedRow[]> {
     return (await this.send(sql, { rows })).rows;
   }
 

@@ -3,7 +3,7 @@ import { SECOND_US } from '../../base/time-units.ts';
 import type {
   PossibleResponses,
   PossibleRows,
-  ResultRow,
+  ReturnedRow,
 } from '../../checker/statements/record.ts';
 import { SqlError } from '../../cluster/shared/errors.ts';
 import type { QueryResult } from '../../cluster/shared/session.ts';
@@ -71,7 +71,7 @@ export class StyledTransaction extends PlainTransaction {
     super(session);
   }
 
-  override async query(sql: string, rows: PossibleRows): Promise<readonly ResultRow[]> {
+  override async query(sql: string, rows: PossibleRows): Promise<readonly ReturnedRow[]> {
     const byNewIndex = this.throughNewIndex(sql);
     if (byNewIndex !== undefined) {
       // The schema of its snapshot or of its node may not have the index.

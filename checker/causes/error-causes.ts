@@ -146,7 +146,7 @@ export class ErrorCauses {
     return this.total;
   }
 
-  /** The simulation reports every failure, also one that a declaration or a case's oracle judges. */
+  /** The simulation reports every failure, also one that a declaration or an oracle judges. */
   private isAboutStatement({ sql, error }: FailedRequest, kind: ErrorKind): boolean {
     if (!this.knowsCauses || (kind === 'alarm' && !sql.startsWith('ADMIN CHECK'))) return false;
     return !/^(?:COMMIT|BEGIN|ROLLBACK|)$/i.test(sql) || DEFERRED_CHECKS.includes(codeOf(error));

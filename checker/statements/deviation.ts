@@ -4,7 +4,7 @@ import { ER } from '../../base/error-codes.ts';
 import type { QueryResult } from '../../cluster/shared/session.ts';
 import { codeOf, unwrapped } from '../contract/errors.ts';
 import { type ErrorKind, NEED_DECLARATION } from './error-kinds.ts';
-import type { PossibleResponses, PossibleRows, ResultRow } from './record.ts';
+import type { PossibleResponses, PossibleRows, ReturnedRow } from './record.ts';
 
 export const ONE_ROW: PossibleRows = { least: 1, most: 1 };
 
@@ -23,7 +23,7 @@ export interface Deviation {
 }
 
 /** What the kind of server adds to every declaration. */
-export interface ServerTraits {
+export interface JudgedServer {
   /** Other databases lock plain reads under SERIALIZABLE, or report a conflict at any statement. */
   readonly isTidb: boolean;
   /** Whether a node may not know a new table yet. */
@@ -61,7 +61,7 @@ export function deviationOfResult(
 
 function deviationOfRows(
   possible: PossibleRows,
-  rows: readonly ResultRow[],
+  rows: readonly ReturnedRow[],
 ): Deviation | undefined {
   const { least, most, columns = [], areDistinct } = possible;
   if (rows.length < least || rows.length > most) {
@@ -83,7 +83,7 @@ function deviationOfRows(
   return { name: 'extra-row', observed: 'returned a key twice', expected: 'distinct keys' };
 }
 
-function textOf(value: ResultRow[number] | undefined): string {
+function textOf(value: ReturnedRow[number] | undefined): string {
   if (typeof value !== 'object' || value === null)
     return String(value ?? 'NULL').slice(0, QUOTED_CHARACTERS);
   return String(value.kind === 'real' ? value.value : Number(`${value.unscaled}e${-value.scale}`));
@@ -99,7 +99,7 @@ export function deviationOfError(
   sql: string,
   possible: PossibleResponses,
   { error, kind }: { readonly error: string; readonly kind: ErrorKind },
-  server: ServerTraits,
+  server: JudgedServer,
 ): Deviation | undefined {
   const code = codeOf(error);
   const failed = {

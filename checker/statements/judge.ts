@@ -7,7 +7,7 @@ import {
   deviationOfError,
   deviationOfResult,
   isDeclared,
-  type ServerTraits,
+  type JudgedServer,
 } from './deviation.ts';
 import { errorKindOf, NEED_DECLARATION, REJECTIONS } from './error-kinds.ts';
 import type { SentTransaction, StatementRecord } from './record.ts';
@@ -23,7 +23,7 @@ const RULE = 'statements.responses';
 export type StatementVerdict = 'possible' | 'needs a cause' | 'impossible';
 
 /** What happened around a statement. */
-export interface Surroundings {
+export interface RunConditions {
   /** `not yet known`: PD has yet to show the regions of that time. `unknown`: it never will. */
   couldLoseLock(record: StatementRecord): 'yes' | 'no' | 'not yet known' | 'unknown';
   readonly schemaChangesSince?: ((fromUs: number) => readonly string[]) | undefined;
@@ -39,9 +39,9 @@ export class StatementJudge {
   private readonly mustFail = new WeakMap<SentTransaction, ImpossibleResponse>();
   private undecided: string | undefined = undefined;
 
-  constructor(private readonly surroundings: Surroundings) {}
+  constructor(private readonly conditions: RunConditions) {}
 
-  judge(record: StatementRecord, server: ServerTraits): StatementVerdict {
+  judge(record: StatementRecord, server: JudgedServer): StatementVerdict {
     const { sql, possible, result, failure } = record;
     if (possible !== undefined) this.judged++;
     if (failure === undefined) {
@@ -80,7 +80,7 @@ export class StatementJudge {
   }
 
   private deviates(record: StatementRecord, deviation: Deviation): StatementVerdict {
-    const schemaChanges = this.surroundings.schemaChangesSince?.(record.exposedSinceUs) ?? [];
+    const schemaChanges = this.conditions.schemaChangesSince?.(record.exposedSinceUs) ?? [];
     const response = { record, deviation, schemaChanges };
     if (deviation.unless === 'lock was lost') {
       this.needLostLock.push(response);
@@ -102,7 +102,7 @@ export class StatementJudge {
   private settleLostLocks(): void {
     this.needLostLock = this.needLostLock.filter((response) => {
       const { record, deviation } = response;
-      const couldLose = this.surroundings.couldLoseLock(record);
+      const couldLose = this.conditions.couldLoseLock(record);
       if (couldLose === 'not yet known') return true;
       if (couldLose === 'no') this.report(response);
       else this.skipped++;

@@ -14,13 +14,13 @@ import type { QueryResult, TxnInfo } from '../../cluster/shared/session.ts';
 import type { ServerStatement } from '../../rules/server-evidence.ts';
 import type { Op } from '../history.ts';
 
-export type ResultRow = QueryResult['rows'][number];
+export type ReturnedRow = QueryResult['rows'][number];
 
 /** The values that a column of a result can have. */
 export interface ColumnDomain {
   /** Such as `an integer from 0 to 7`. */
   readonly text: string;
-  has(value: ResultRow[number] | undefined): boolean;
+  has(value: ReturnedRow[number] | undefined): boolean;
 }
 
 export interface PossibleRows {

@@ -19,7 +19,7 @@ const MAY_PASS: readonly RegExp[] = [
   /^change a row: SELECT .*COUNT\(\*\), SUM/,
 ];
 
-test('at least 95 % of the runs with one spoiled response are invalid', async () => {
+test('at least 95 % of the runs with one spoiled response are invalid', async ({ annotate }) => {
   const styles = new Set<string>();
   const passed: string[] = [];
   let runs = 0;
@@ -33,7 +33,7 @@ test('at least 95 % of the runs with one spoiled response are invalid', async ()
       runs++;
     }
   }
-  console.log(`${runs - passed.length} of ${runs} spoiled runs are invalid`);
+  await annotate(`${runs - passed.length} of ${runs} spoiled runs are invalid`);
   expect(styles).toEqual(new Set(TXN_STYLES));
   expect(passed.filter((kind) => !MAY_PASS.some((legal) => legal.test(kind)))).toEqual([]);
   expect(passed.length / runs).toBeLessThanOrEqual(0.05);

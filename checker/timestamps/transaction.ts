@@ -1,5 +1,5 @@
 /** Above every timestamp. */
-export const NEVER = 1n << 64n;
+export const NEVER: bigint = 1n << 64n;
 
 export type Cell = string | number | null;
 
@@ -13,21 +13,31 @@ export type Cell = string | number | null;
  */
 export type Visibility = 'snapshot' | 'locked' | 'either' | 'statement';
 
+/** A read of one key. */
 export interface KeyRead {
+  /** The versions that it may return. */
   readonly kind: Visibility;
+  /** The key, as its workload names it. */
   readonly key: Cell;
+  /** Its value or its elements; null without a row. */
   readonly value: Cell | readonly Cell[];
   /** `by index`, if its transaction reads the key in several ways. */
   readonly path?: string;
 }
 
+/** A row of a table. */
 export interface RowAddress {
+  /** Name of the table. */
   readonly table: string;
+  /** Values by the names of their columns. */
   readonly primaryKey: Readonly<Record<string, Cell>>;
 }
 
+/** A write of one key. */
 export interface KeyWrite {
+  /** Tells it from a read. */
   readonly kind: 'write';
+  /** The key, as its workload names it. */
   readonly key: Cell;
   /** The new value or element; undefined for an increment whose result is unknown. */
   readonly value: Cell | undefined;
@@ -40,7 +50,9 @@ export type RowState = 'absent' | 'different' | 'equal';
 
 /** A count of affected rows is a read, because it tells in which state a write found its row. */
 export interface KeyCount extends Pick<KeyWrite, 'key' | 'value'> {
+  /** Tells it from other reads. */
   readonly kind: 'count';
+  /** The count in the response. */
   readonly affectedRows: number;
   /** The states that give this count. */
   readonly found: readonly RowState[];

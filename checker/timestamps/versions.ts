@@ -121,8 +121,8 @@ export class RecentWrites {
 }
 
 /**
- * Drops what an old write without an exact commit_ts has overwritten. If no other write overlaps it,
- * its bound serves as its commit_ts from then on, and the result is true.
+ * Drops what an old write without an exact commit_ts has overwritten. If no other write overlaps
+ * it, its bound serves as its commit_ts from then on, and the result is true.
  */
 function placeAtBound(history: KeyHistory, writer: TimedTransaction, boundTs: bigint): boolean {
   const { versions } = history;

@@ -3,9 +3,9 @@ import type { StatementListener } from '../../cases/statements/recorded-session.
 import { ErrorCauses } from '../../checker/causes/error-causes.ts';
 import { type FaultedCluster, FaultPeriods } from '../../checker/causes/fault-periods.ts';
 import { type ExecutionRecord, UNATTRIBUTED } from '../../checker/contract/execution.ts';
-import type { ServerTraits } from '../../checker/statements/deviation.ts';
+import type { JudgedServer } from '../../checker/statements/deviation.ts';
 import { errorKindOf } from '../../checker/statements/error-kinds.ts';
-import { StatementJudge, type Surroundings } from '../../checker/statements/judge.ts';
+import { StatementJudge, type RunConditions } from '../../checker/statements/judge.ts';
 import type { StatementRecord } from '../../checker/statements/record.ts';
 import type { FailedRequest } from '../../cluster/shared/failed-request.ts';
 
@@ -19,13 +19,13 @@ export interface TimedRecord {
 const LOCK_TTL_US = 20 * SECOND_US;
 
 /** Where the sessions of a run learn of its faults, and report their statements. */
-export class ClientReports implements StatementListener, Surroundings {
+export class ClientReports implements StatementListener, RunConditions {
   readonly periods: FaultPeriods;
   readonly errors: ErrorCauses;
   readonly statements: StatementJudge = new StatementJudge(this);
-  server: ServerTraits;
+  server: JudgedServer;
   /** Whether a region change can have lost a lock. Without regions, none can. */
-  regionsLostLocks: Surroundings['couldLoseLock'] = () => 'no';
+  regionsLostLocks: RunConditions['couldLoseLock'] = () => 'no';
   /** Executions that the judge has not seen yet. */
   readonly records: TimedRecord[] = [];
   /** Executions that are still being supervised, even if their client has given up. */
@@ -66,7 +66,7 @@ export class ClientReports implements StatementListener, Surroundings {
   }
 
   /** A lock also ends with the connection of its holder, and a new partition has other keys. */
-  couldLoseLock(record: StatementRecord): ReturnType<Surroundings['couldLoseLock']> {
+  couldLoseLock(record: StatementRecord): ReturnType<RunConditions['couldLoseLock']> {
     const { exposedSinceUs: sinceUs, untilUs } = record;
     const hasCause =
       untilUs - sinceUs >= LOCK_TTL_US ||

@@ -14,7 +14,7 @@ export function lastTxnInfo(txn: Pick<Transaction, 'startTs' | 'committed'> | un
   return `{"txn_scope":"global",${timestamps},"txn_commit_mode":"${protocol}"${fallback}}`;
 }
 
-/** The value of `tidb_last_query_info`, with only its start_ts. Source: TiDB `executor/adapter.go`. */
+/** `tidb_last_query_info`, with only its start_ts. Source: TiDB `executor/adapter.go`. */
 export function lastQueryInfo(startTs: number): string {
   return `{"txn_scope":"global","start_ts":${startTs === MAX_TS ? 2n ** 64n - 1n : startTs}}`;
 }

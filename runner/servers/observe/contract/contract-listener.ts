@@ -26,7 +26,7 @@ const NO_ROWS: QueryResult = {
   warnings: 0,
 };
 
-export type ObservedSession = RecordedSession &
+export type TidbSession = RecordedSession &
   PressureSession & { readonly observed: RealConnection };
 
 /**
@@ -38,7 +38,7 @@ export async function openObserved(
   node: SqlNode,
   observer: NodeObserver,
   journal?: TableJournal,
-): Promise<ObservedSession> {
+): Promise<TidbSession> {
   const connection = await connectTo(node);
   let observed: RealConnection | undefined;
   const session = judgedSession(node, {
@@ -92,7 +92,7 @@ class ContractListener implements StatementListener {
   private readonly running = new Map<StatementRecord, Claimant>();
 
   constructor(
-    private readonly session: ObservedSession,
+    private readonly session: TidbSession,
     private readonly observer: NodeObserver,
     private readonly steps: SessionSteps,
     private readonly makesExecutions: boolean,

@@ -10,7 +10,7 @@ import type { Servers } from '../../servers.ts';
 import { assertOneForEach, type EvidenceRequest, openEvidence } from '../evidence/open-evidence.ts';
 import { ServerMonitor } from '../evidence/server-monitor.ts';
 import { StatusPort } from '../evidence/status-port.ts';
-import { type ObservedSession, openObserved } from './contract-listener.ts';
+import { type TidbSession, openObserved } from './contract-listener.ts';
 import { LogClaims } from './log-claims.ts';
 import { NodeObserver } from './node-observer.ts';
 import { OwnAccess } from './own-access.ts';
@@ -66,7 +66,7 @@ export class RealContract implements ContractEvidence {
   }
 
   /** A session whose statements are observed. */
-  connect(index = 0): Promise<ObservedSession> {
+  connect(index = 0): Promise<TidbSession> {
     const { node, observer } = this.watched[index % this.watched.length] as WatchedServer;
     return openObserved(node, observer, this.journal);
   }

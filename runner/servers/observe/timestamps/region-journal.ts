@@ -1,5 +1,5 @@
 import { SECOND_US } from '../../../../base/time-units.ts';
-import type { Surroundings } from '../../../../checker/statements/judge.ts';
+import type { RunConditions } from '../../../../checker/statements/judge.ts';
 import type { SeenRegionChange } from '../../../../rules/server-evidence.ts';
 import { type PdRegion, votersOf } from '../../connect/pd-api.ts';
 
@@ -36,7 +36,7 @@ export class RegionJournal {
   }
 
   /** Whether any region has changed since the transaction of a statement began. */
-  readonly hasChanged: Surroundings['couldLoseLock'] = ({ exposedSinceUs, untilUs }) => {
+  readonly hasChanged: RunConditions['couldLoseLock'] = ({ exposedSinceUs, untilUs }) => {
     if (this.seenUs === undefined) return 'unknown';
     if (this.changedUs >= exposedSinceUs) return 'yes';
     return this.seenUs > untilUs + REPORT_US ? 'no' : 'not yet known';

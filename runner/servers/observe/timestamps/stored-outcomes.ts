@@ -21,7 +21,7 @@ interface Lookup {
   attempts: number;
 }
 
-/** Asks the stores for each unknown outcome or inexact commit_ts, and for a sample of the others. */
+/** Asks the stores for each unknown outcome or inexact commit_ts, and for a sample of the rest. */
 export class StoredOutcomes {
   private readonly waiting = new Set<Lookup>();
   private readonly nextSampleUs = { ok: 0, fail: 0 };

@@ -66,7 +66,9 @@ test('the simulated cluster serves the variables that a real one is asked for', 
   const asking = (source: SessionSource): SessionSource => ({
     nodeCount: source.nodeCount,
     async connect(node) {
-      const session = new RecordedSession(await source.connect(node), { nowUs: () => 0 });
+      const plain = await source.connect(node);
+      const withoutState = { id: plain.id, execute: plain.execute.bind(plain), close: () => plain.close() };
+      const session = new RecordedSession(withoutState, { nowUs: () => 0 });
       session.listeners.push(new TimestampQueries(session));
       return session;
     },
