@@ -313,7 +313,9 @@ describe('the ledger readers', () => {
   const cancellation = new SqlError(8175, 'Your query has been cancelled');
 
   it('run a query twice at one snapshot, with a random quota and without one', async () => {
-    const { seen, ops } = await runLedger(mixed);
+    const { seen, ops } = await runLedger(mixed, (sql) =>
+      sql === 'SELECT @@tidb_mem_quota_query' ? [[12345]] : healthyServer(sql),
+    );
     const texts = seen.map(({ sql }) => sql);
     const at = texts.findIndex((sql) => sql.startsWith('SET tidb_mem_quota_query = -1'));
     const { session } = seen[at] as Seen;
@@ -330,7 +332,7 @@ describe('the ledger readers', () => {
     // No query inherits the quota of the previous one.
     const quotas = own.filter((_, i) => own[i - 1] === 'BEGIN');
     expect(quotas.filter((sql) => !sql.startsWith('SET tidb_mem_quota_query'))).toEqual([]);
-    expect(quotas).toContain('SET tidb_mem_quota_query = @@global.tidb_mem_quota_query');
+    expect(quotas).toContain('SET tidb_mem_quota_query = 12345');
     const queries = ops.filter(({ f }) => f === 'reading');
     expect(queries.length).toBeGreaterThan(10);
     expect(queries[0]).toMatchObject({ outcome: 'ok', value: { kind: 'join' } });

@@ -187,7 +187,6 @@ export const TIDB_DEFECTS: readonly TidbDefect[] = [
     signatures: ['statements.responses: REPLACE/1062/change-partitions'],
     description:
       'While partitions change, REPLACE fails with a duplicate entry once the row is in both layouts. An optimistic transaction fails at its COMMIT (v8.5.3, with `schema_changes`).',
-    isNotSearched: true,
     since: 'v7.0.0',
   },
   {

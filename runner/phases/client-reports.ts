@@ -5,7 +5,7 @@ import { type FaultedCluster, FaultPeriods } from '../../checker/causes/fault-pe
 import { type ExecutionRecord, UNATTRIBUTED } from '../../checker/contract/execution.ts';
 import type { JudgedServer } from '../../checker/statements/deviation.ts';
 import { errorKindOf } from '../../checker/statements/error-kinds.ts';
-import { StatementJudge, type RunConditions } from '../../checker/statements/judge.ts';
+import { type RunConditions, StatementJudge } from '../../checker/statements/judge.ts';
 import type { StatementRecord } from '../../checker/statements/record.ts';
 import type { FailedRequest } from '../../cluster/shared/failed-request.ts';
 

@@ -26,8 +26,7 @@ const NO_ROWS: QueryResult = {
   warnings: 0,
 };
 
-export type TidbSession = RecordedSession &
-  PressureSession & { readonly observed: RealConnection };
+export type TidbSession = RecordedSession & PressureSession & { readonly observed: RealConnection };
 
 /**
  * Opens a session on a real TiDB, with the view from outside that the quota contract needs.

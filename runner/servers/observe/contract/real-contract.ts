@@ -10,7 +10,7 @@ import type { Servers } from '../../servers.ts';
 import { assertOneForEach, type EvidenceRequest, openEvidence } from '../evidence/open-evidence.ts';
 import { ServerMonitor } from '../evidence/server-monitor.ts';
 import { StatusPort } from '../evidence/status-port.ts';
-import { type TidbSession, openObserved } from './contract-listener.ts';
+import { openObserved, type TidbSession } from './contract-listener.ts';
 import { LogClaims } from './log-claims.ts';
 import { NodeObserver } from './node-observer.ts';
 import { OwnAccess } from './own-access.ts';

@@ -67,7 +67,11 @@ test('the simulated cluster serves the variables that a real one is asked for', 
     nodeCount: source.nodeCount,
     async connect(node) {
       const plain = await source.connect(node);
-      const withoutState = { id: plain.id, execute: plain.execute.bind(plain), close: () => plain.close() };
+      const withoutState = {
+        id: plain.id,
+        execute: plain.execute.bind(plain),
+        close: () => plain.close(),
+      };
       const session = new RecordedSession(withoutState, { nowUs: () => 0 });
       session.listeners.push(new TimestampQueries(session));
       return session;
