@@ -119,7 +119,7 @@ export function deviationOfError(
   const isOfIndex = possible.isContended && code === ER.DUP_ENTRY && !error.includes('PRIMARY');
   return {
     ...failed,
-    expected: 'a result, or an error that load or a fault can cause',
+    expected: possible.failsWith ? `error ${possible.failsWith}` : 'a result',
     ...(isOfIndex && { unless: 'lock was lost' }),
   };
 }

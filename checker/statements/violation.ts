@@ -25,9 +25,8 @@ export function violationOfResponse(response: ImpossibleResponse): StatedViolati
   const { sql, node, connection, fromUs, transaction } = record;
   const { observed, expected } = deviation;
   const during = schemaChanges.length > 0 ? ` during ${schemaChanges.join(' and ')}` : '';
-  const detail = say` (expected ${expected}): ${excerptOf(sql)}`;
   return {
-    message: say`${verbOf(sql)}${during} ${observed}${{ detail }}`,
+    message: say`${verbOf(sql)}${during} ${observed} (expected ${expected}): ${excerptOf(sql)}`,
     variant: variantOf(response),
     evidence: {
       kind: 'symptom',
