@@ -1,5 +1,8 @@
 import type { RunSummary } from './model/run-summary.ts';
 
+const FAILED_AFTER_RUN =
+  'a server failed after the run had passed, so its folder has only the logs since then';
+
 /** What a reader must know of a run beyond its result. */
 export function warningsOf({ servers, dimensions, verdict }: RunSummary): string[] {
   const idle = neverRan(dimensions);
@@ -8,6 +11,7 @@ export function warningsOf({ servers, dimensions, verdict }: RunSummary): string
     ...(servers?.shortfalls ?? []),
     ...(idle.length > 0 && verdict !== 'invalid' ? [`never ran: ${idle.join(', ')}`] : []),
     ...(earlier ? [describeEarlierSeeds(earlier)] : []),
+    ...(servers?.failedAfterRun ? [FAILED_AFTER_RUN] : []),
   ];
 }
 

@@ -1,10 +1,14 @@
 /**
- * The errors and log entries with which the servers themselves report inconsistent data. Neither
- * load nor a fault excuses one. Runs and `explain` use this table; a broken assertion that ends its
- * process is a crash instead.
+ * The errors and log entries with which the servers report their own defects. Neither load nor a
+ * fault excuses one. Runs and `explain` use this table. A broken assertion that ends its process is
+ * a crash instead, as is a timestamp of PD that goes back.
  *
- * TiKV's "assertion failure" and its client's "assertion failed when checking by pessimistic lock
- * results" are not here: a conflict or an earlier commit may overrule them.
+ * These look like alarms, but healthy servers log them:
+ * - TiKV's "assertion failure", and its client's "assertion failed when checking by pessimistic
+ *   lock results": a conflict or an earlier commit may overrule them.
+ * - TiKV's "txn conflict (lock not found)": a reader may roll back the primary key of a slow commit.
+ * - TiKV's "possible invalid max_ts update": it could not ask PD.
+ * - "2PC MinCommitTS is too large": PD's clock may have jumped.
  */
 
 import { ER } from '../../base/error-codes.ts';
@@ -18,6 +22,8 @@ interface AlarmKind {
   readonly codes?: readonly number[];
   /** The start of a log entry's message, or of the message of an error without its own code. */
   readonly messages: readonly string[];
+  /** The errors with which a healthy server logs such an entry too. */
+  readonly harmless?: RegExp;
 }
 
 const ALARMS: readonly AlarmKind[] = [
@@ -38,23 +44,33 @@ const ALARMS: readonly AlarmKind[] = [
     ],
   },
   {
-    // TiDB `table/tables/mutation_checker.go`.
+    // TiDB `table/tables/mutation_checker.go` and `store/driver/txn/txn_driver.go`.
     name: 'inconsistent write',
     codes: [ER.INCONSISTENT_ROW_VALUE, ER.INCONSISTENT_HANDLE, ER.INCONSISTENT_INDEXED_VALUE],
     messages: [
       'inconsistent handle in',
       'inconsistent row value in',
       'inconsistent indexed value in',
+      'unexpected path the untouched key value',
+      'schema columns and fields mismatch',
     ],
   },
   // TiDB `session/session.go`.
   {
     name: 'failed assertion',
     codes: [ER.ASSERTION_FAILED],
-    messages: ['assertion failed(?! when)'],
+    messages: ['assertion failed(?! when| [{])'],
   },
-  // TiKV `storage/mvcc/mod.rs`: a commit record without its value.
-  { name: 'missing value', messages: ['default value not found'] },
+  {
+    // TiKV `storage/mvcc/mod.rs`: a commit record without its value. The entry, then the errors of
+    // a coprocessor request and of any other read.
+    name: 'missing value',
+    messages: [
+      'default value not found',
+      'other error: default not found: key',
+      String.raw`tikv aborts txn: [\w(]*DefaultNotFound`,
+    ],
+  },
   {
     // TiKV `table_scan_executor.rs`; the message begins with that place.
     name: 'missing column',
@@ -62,32 +78,51 @@ const ALARMS: readonly AlarmKind[] = [
   },
   // TiKV `concurrency_manager`: a timestamp that PD has not issued.
   { name: 'invalid max_ts', messages: ['invalid max_ts update'] },
-  // PD's etcd, `etcdserver/corrupt.go`.
   {
-    name: 'PD members differ',
-    messages: ['found different hash values from remote peer'],
+    // client-go `transaction/commit.go` and `txnlock/lock_resolver.go`: the keys of one transaction
+    // disagree on its outcome, or on its commit timestamp.
+    name: 'torn transaction',
+    messages: [
+      '2PC failed commit key after primary key committed',
+      '2PC commitTS rejected by TiKV, but the key is not the primary key',
+      'commit TS mismatch in async commit recovery',
+      'commit TS must be greater or equal to min commit TS',
+    ],
+    // A store whose engine fails has not said that the lock is gone. Unistore, whose errors begin
+    // with "retryable", keeps no commit record of a secondary key that was only locked.
+    harmless: /^tikv aborts txn: (?!.*(?:Mvcc|LockNotFound))|^retryable: (?:lock not|replaced)/,
+  },
+  {
+    // client-go `txnlock/lock_resolver.go`: TiKV kept a lock that GC must roll back, or returned
+    // the lock of another transaction.
+    name: 'wrong lock status',
+    messages: ['BatchResolveLocks fail to clean locks', 'addLocks error'],
+  },
+  {
+    // TiKV `engine_rocks/src/event_listener.rs`.
+    name: 'corrupt SST file',
+    messages: ['detected rocksdb background error'],
+    harmless: /^IO error/,
   },
 ];
 
-const PATTERNS = ALARMS.map(({ name, messages }) => ({
-  name,
-  pattern: new RegExp(`^(?:${messages.join('|')})`),
+const PATTERNS = ALARMS.map((kind) => ({
+  ...kind,
+  pattern: new RegExp(`^(?:${kind.messages.join('|')})`),
 }));
 
-/** A cheap filter for log lines. */
-export const MAY_BE_ALARM = new RegExp(ALARMS.flatMap(({ messages }) => messages).join('|'));
-
-/** The same for lines that may pass on an alarm as their error, such as `[kv:8141]`. */
+/** A cheap filter for log lines, which may also pass on an alarm as their error: `[kv:8141]`. */
 export const MAY_HAVE_ALARM = new RegExp(
-  [
-    MAY_BE_ALARM.source,
-    ...ALARMS.flatMap(({ codes = [] }) => codes.map((code) => `:${code}]`)),
-  ].join('|'),
+  ALARMS.flatMap(({ messages, codes = [] }) => [
+    ...messages,
+    ...codes.map((code) => `:${code}]`),
+  ]).join('|'),
 );
 
-/** The name of the alarm that the message of a log entry is, if any. */
-export function alarmOfMessage(message: string): string | undefined {
-  return PATTERNS.find(({ pattern }) => pattern.test(message))?.name;
+/** The name of the alarm that a log entry with this message and error is, if any. */
+export function alarmOfMessage(message: string, error = ''): string | undefined {
+  return PATTERNS.find(({ pattern, harmless }) => pattern.test(message) && !harmless?.test(error))
+    ?.name;
 }
 
 /** @param error as a history records it: the code, then the message */
@@ -106,11 +141,9 @@ export function alarmProblem({
 }: Pick<ExecutionRecord, 'alarm' | 'error'>): ContractProblem | undefined {
   const symptom = alarm?.name ?? alarmOfError(error);
   if (symptom === undefined) return undefined;
-  return {
-    kind: 'inconsistency',
-    rule: 'servers.no-alarm',
-    symptom,
-    expected: 'no server reports inconsistent data',
-    observed: alarm?.description ?? `the server reported inconsistent data: error ${error}`,
-  };
+  const observed = alarm?.description ?? `the server reported inconsistent data: error ${error}`;
+  const facts = { rule: 'servers.no-alarm', symptom, observed } as const;
+  return alarm?.race === undefined
+    ? { ...facts, kind: 'inconsistency', expected: 'no server reports inconsistent data' }
+    : { ...facts, kind: 'data race', expected: 'no server reports a data race', stack: alarm.race };
 }

@@ -74,10 +74,14 @@ export interface Crash extends LoggedPanic {
   readonly description: string;
 }
 
-/** A log entry of the table in `alarms.ts`. */
+/** A log entry of the table in `alarms.ts`, or a report of Go's race detector. */
 export interface LoggedAlarm {
   readonly name: string;
   readonly description: string;
+  /** The report of a data race, with the stacks of both accesses. */
+  readonly race?: string;
+  /** Whether it is only the error of another entry, which a client may have received too. */
+  readonly isRelayed?: boolean;
 }
 
 /** The evidence from outside the connection. */

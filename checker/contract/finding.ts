@@ -9,6 +9,7 @@ export const FINDING_KINDS = [
   'session panic',
   'hang',
   'worker panic',
+  'data race',
   'leak',
   'excess memory',
   'wrong error',

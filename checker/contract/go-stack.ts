@@ -113,6 +113,20 @@ export function topClusterFrame(stack: string): string | undefined {
   return frameName(framesBelowPanic(stack).find((name) => CLUSTER_FUNCTION.test(name)));
 }
 
+/** The heading of either access in a report of Go's race detector. */
+export const RACING_ACCESS = /(?:Previous )?(?:atomic )?(?:read|write) at 0x\w+ by [\w ]+/i;
+
+/** The two accesses of a data race, each with its functions outside Go's own library, if any. */
+export function racingAccesses(report: string): { heading: string; frames: string[] }[] {
+  return report.split('\n\n').flatMap((stack) => {
+    const [heading] = RACING_ACCESS.exec(stack) ?? [];
+    const all = functionsOf(stack).filter((name) => /^[\w/-]+\./.test(name));
+    const own = all.filter((name) => /^[\w-]+\.[\w.]+\//.test(name));
+    const frames = (own.length > 0 ? own : all).flatMap((name) => frameName(name) ?? []);
+    return heading === undefined ? [] : { heading, frames };
+  });
+}
+
 function framesBelowPanic(stack: string): string[] {
   const functions = functionsOf(stack);
   // A blocked goroutine matters where it waits, even if that is in the handler of a panic.

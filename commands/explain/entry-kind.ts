@@ -32,7 +32,7 @@ const MESSAGES = [
   [/^WelcometoTiDB/, 'started'],
   [/^gotsignaltoexit/, 'shut down'],
   // The readers convert other formats to entries with these messages.
-  [/^Gopanic$/, 'crashed'],
+  [/^crashreport$/, 'crashed'],
   [/^OOMkiller$/, 'OOM killer'],
 ] as const;
 

@@ -4,6 +4,12 @@
  * the server. TiDB can also log JSON itself.
  */
 
+import {
+  isObject,
+  type JsonFields,
+  jsonOf,
+  ownLine,
+} from '../../runner/servers/observe/logs/json-entry.ts';
 import { parseLimitError } from './limit-error.ts';
 
 export interface JsonRecord {
@@ -12,8 +18,6 @@ export interface JsonRecord {
   /** Docker splits long lines; the rest is in the next record. */
   readonly isPartial?: boolean;
 }
-
-type Fields = Readonly<Record<string, unknown>>;
 
 /** Fields that name the server, the most specific first. */
 const NODE_NAMES: readonly string[] = [
@@ -39,28 +43,6 @@ const LINE_NAMES = /^(log|line|message|msg|textPayload|_raw)$/i;
 const TIDB_ENTRY = /\[\d{4}\/\d\d\/\d\d\s|\[[\w.-]+\.go:\d+\]/;
 const MAX_DEPTH = 8;
 
-/**
- * Parses a JSON object or array; undefined for anything else. Integers that a double would round,
- * such as connection IDs, become strings.
- */
-export function jsonOf(text: string): object | undefined {
-  const json = text.replace(/,\s*$/, '');
-  const exact = json.replace(/([:[,]\s*)(\d{16,})(?=\s*[,}\]])/g, '$1"$2"');
-  for (const each of exact === json ? [json] : [exact, json]) {
-    try {
-      const value: unknown = JSON.parse(each);
-      return isObject(value) ? value : undefined;
-    } catch {
-      // The replacement may have hit digits inside a string.
-    }
-  }
-  return undefined;
-}
-
-function isObject(value: unknown): value is object {
-  return typeof value === 'object' && value !== null;
-}
-
 /** The records in a value, in order. */
 export function* recordsOf(value: unknown, node = '', depth = 0): Generator<JsonRecord> {
   if (depth > MAX_DEPTH || !isObject(value)) return;
@@ -71,7 +53,7 @@ export function* recordsOf(value: unknown, node = '', depth = 0): Generator<Json
     else for (const each of value) yield* recordsOf(each, node, depth + 1);
     return;
   }
-  const record = value as Fields;
+  const record = value as JsonFields;
   const server = nodeIn(record) ?? node;
   const line = ownLine(record) ?? lineIn(record);
   const inner = line === undefined ? Object.values(record) : /^\s*\{/.test(line) && jsonOf(line);
@@ -80,17 +62,7 @@ export function* recordsOf(value: unknown, node = '', depth = 0): Generator<Json
     yield { node: server, text: line, isPartial: 'stream' in record && !line.endsWith('\n') };
 }
 
-/** Converts an entry in TiDB's JSON format to its default text format. */
-function ownLine({ time, level, caller, message, ...fields }: Fields): string | undefined {
-  if (![time, caller, message].every((each) => typeof each === 'string')) return undefined;
-  const rest = Object.entries(fields).map(([name, value]) => {
-    const text = typeof value === 'string' ? value : JSON.stringify(value);
-    return ` ["${name}"=${JSON.stringify(text)}]`;
-  });
-  return `[${time}] [${level}] [${caller}] [${JSON.stringify(message)}]${rest.join('')}\n`;
-}
-
-function lineIn(record: Fields): string | undefined {
+function lineIn(record: JsonFields): string | undefined {
   const texts = Object.entries(record).map(([name, value]): [string, unknown] => {
     // journald stores a string with control characters as an array of bytes.
     const isBytes = name === 'MESSAGE' && Array.isArray(value);
@@ -104,7 +76,7 @@ function lineIn(record: Fields): string | undefined {
 }
 
 /** The server that a record names, itself or among its labels. */
-function nodeIn(record: Fields, depth = 0): string | undefined {
+function nodeIn(record: JsonFields, depth = 0): string | undefined {
   const names = new Map(Object.entries(record).map(([name, value]) => [name.toLowerCase(), value]));
   const own = NODE_NAMES.map((name) => names.get(name)).find(
     (value) => typeof value === 'string' && value !== '',
@@ -112,7 +84,7 @@ function nodeIn(record: Fields, depth = 0): string | undefined {
   if (own !== undefined || depth > 2) return own as string | undefined;
   for (const value of names.values()) {
     const found =
-      isObject(value) && !Array.isArray(value) ? nodeIn(value as Fields, depth + 1) : undefined;
+      isObject(value) && !Array.isArray(value) ? nodeIn(value as JsonFields, depth + 1) : undefined;
     if (found !== undefined) return found;
   }
   return undefined;

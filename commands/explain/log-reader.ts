@@ -1,9 +1,10 @@
 import { stripVTControlCharacters } from 'node:util';
 import { UsageError } from '../../base/usage-error.ts';
-import type { LogEntry } from '../../runner/servers/observe/logs/log-entry.ts';
+import { jsonOf } from '../../runner/servers/observe/logs/json-entry.ts';
+import { type LogEntry, unescaped } from '../../runner/servers/observe/logs/log-entry.ts';
 import { alarmRecordIncident, hasStatement, isAlarmRecord } from './alarm-record.ts';
 import type { Incident } from './incident.ts';
-import { jsonOf, recordsOf } from './json-records.ts';
+import { recordsOf } from './json-records.ts';
 import { LogText, type ReadLog } from './log-text.ts';
 import { SlowLog, type SlowQuery } from './slow-log.ts';
 
@@ -18,6 +19,9 @@ const MAX_PARSE_ATTEMPTS = 100;
 /** Excludes a bracketed message such as `["killed"]`, which happens to be valid JSON. */
 const JSON_START = /\{\s*"|\[\s*[{[]|^\s*[{[]\s*$/;
 
+/** Grafana exports each line as a logfmt field, after its time and perhaps other labels. */
+const EXPORTED = /(?<=^|\s)log="([^"\\]*(?:\\.[^"\\]*)*)/;
+
 export interface LogSink {
   entry(entry: LogEntry): void;
   slowQuery(query: SlowQuery): void;
@@ -26,7 +30,7 @@ export interface LogSink {
 
 /**
  * Reads a file line by line: a text log, the JSON of a collector, a slow-query log or an alarm
- * record. Delivers the entries that may concern memory or the end of a server, oldest first.
+ * record. Delivers the entries that may concern memory or have an event, oldest first.
  */
 export class LogReader {
   private readonly text: LogText;
@@ -93,7 +97,17 @@ export class LogReader {
     if (this.json.length === 0 && this.slow.take(line, this.node)) return;
     const head = this.text.headOf(line);
     if (this.json.length > 0) this.continueJson(line, head);
-    else if (head === 0 || !this.readsJson(line, head)) this.text.push(line, head);
+    else if (head === 0 || !(this.readsExport(line, head) || this.readsJson(line, head)))
+      this.text.push(line, head);
+  }
+
+  private readsExport(line: string, head: number): boolean {
+    const field = line.includes('log="') ? EXPORTED.exec(line) : null;
+    if (field === null || (head >= 0 && head < field.index)) return false;
+    const prefix = line.slice(0, field.index).replaceAll('"', '');
+    for (const each of unescaped(field[1] ?? '').split(/\r?\n/))
+      if (each !== '') this.read(prefix + each);
+    return true;
   }
 
   /**

@@ -1,24 +1,29 @@
 import { LogEntry } from '../../runner/servers/observe/logs/log-entry.ts';
+import { eventsIn, MAY_HAVE_EVENT } from '../../runner/servers/observe/logs/log-events.ts';
 import { timeAt, withoutRotationTime } from '../../runner/servers/observe/logs/log-time.ts';
-import { isFatal } from './fatal-entry.ts';
-import { CRASH_START, GoCrash } from './go-crash.ts';
+import {
+  RACE_RULE,
+  REPORT_START,
+  RuntimeReport,
+} from '../../runner/servers/observe/logs/runtime-report.ts';
 import type { LogExtent } from './incident.ts';
 import { parseLimitError } from './limit-error.ts';
 import { openAfter, unquoted, unwrapped } from './line-repair.ts';
 import { LogOrder } from './log-order.ts';
 import { isAboutMemory, mentionsMemory } from './memory-mention.ts';
 import { parseKillLine } from './oom-kills.ts';
+import { type NumberedLine, ReversedReport } from './reversed-report.ts';
 import { ThrottleRuns } from './throttle-runs.ts';
 
 /**
  * Assembles the entries of a text log. Collectors and log viewers put a prefix before each line,
  * terminals wrap lines, and people paste them into documents.
  *
- * Most entries have nothing to do with memory, so only those with certain words are parsed.
+ * Only the entries that may concern memory, or have an event, are parsed.
  */
 
-const RELEVANT =
-  /emory|EMORY|uota|OOM|oom|[pP]anic|FATAL|[fF]atal|Welcome|signal|expensive_query|dispatched|KILL|[kp]ill|runtime error|[mM]em[-_ ]|not alloc|_alloc|InDisk|tmp-storage|:81\d\d\]/;
+const MAY_CONCERN_MEMORY =
+  /emory|EMORY|uota|OOM|oom|Welcome|signal|expensive_query|dispatched|KILL|[kp]ill|[mM]em[-_ ]|not alloc|_alloc|InDisk|tmp-storage|:81\d\d\]/;
 
 /** The start of an entry: its time, or its caller if a viewer shows time and level separately. */
 const HEAD = /\[\d{4}\/\d\d\/\d\d\s+\d\d:\d\d|\[[\w.-]+\.(?:go|rs|cpp|cc|h):\d+\]\s*\[/;
@@ -47,8 +52,8 @@ const CONTAINERD = /^\S+ std(?:out|err) [FP] /;
 
 /** An entry with more lines has lost its end. */
 const MAX_ENTRY_LINES = 10_000;
-/** Each line that is no entry is offered to every unfinished crash report. */
-const MAX_OPEN_CRASHES = 100;
+/** Each line that is no entry is offered to every unfinished report. */
+const MAX_OPEN_REPORTS = 100;
 /** A shorter line cannot be an entry, or mention anything. */
 const MIN_LINE_CHARS = 3;
 /** Of a line that is not an entry, only this much is examined. */
@@ -67,8 +72,9 @@ export class LogText {
   /** The lines of the current entry, and where it starts in the first. */
   private lines: string[] = [];
   private head = 0;
-  /** The unfinished crash report of each server: a collector interleaves their lines. */
-  private readonly crashes = new Map<string, GoCrash>();
+  /** The unfinished report of each server: a collector interleaves their lines. */
+  private readonly reports = new Map<string, RuntimeReport>();
+  private readonly reversed = new ReversedReport((...held) => this.pushHeld(...held));
   private node: string | undefined;
   /** The brackets and quotes that are open after `lines`, once a second line has arrived. */
   private open: number | undefined;
@@ -103,21 +109,27 @@ export class LogText {
   }
 
   isIrrelevant(line: string): boolean {
-    return !RELEVANT.test(line);
+    return !MAY_CONCERN_MEMORY.test(line) && !MAY_HAVE_EVENT.test(line);
   }
 
   /** Takes a line with an entry at `head`, if any, and the server that a collector names. */
   push(line: string, head: number, node?: string): void {
     if (head >= 0) {
+      this.reversed.release();
       const prefix = line[head + 5] === '/' ? '' : this.viewerColumns;
       this.start(prefix + line, prefix.length + head, node);
     } else if (line.length < MIN_LINE_CHARS && this.lines.length === 0) {
       if (/\w/.test(line)) this.countUnread(line);
-    } else this.pushOther(line, node);
+    } else if (
+      this.reports.size > 0 ||
+      !this.reversed.holds({ text: line, node, number: this.number })
+    )
+      this.pushOther(line, node);
   }
 
   /** Takes an entry that is known to be irrelevant. */
   skip(line: string, head: number): void {
+    this.reversed.release();
     this.flush();
     this.endCrash(this.file);
     this.sample(line, head);
@@ -140,8 +152,9 @@ export class LogText {
   }
 
   end(): ReadLog {
+    this.reversed.release();
     this.flush();
-    this.endCrashes();
+    this.endReports();
     this.throttles.flush();
     const problem = this.problem();
     if (problem === undefined) this.order.end();
@@ -169,12 +182,22 @@ export class LogText {
     return `no line is in TiDB's log format, [date time] [LEVEL] [file:line]${mention}`;
   }
 
+  private pushHeld(lines: readonly NumberedLine[], isReport: boolean): void {
+    const { number: current } = this;
+    for (const { text, node, number } of lines) {
+      this.number = number;
+      this.pushOther(text, node);
+    }
+    this.number = current;
+    if (isReport) this.endReports();
+  }
+
   private pushOther(line: string, node: string | undefined): void {
     const start = line.slice(0, OTHER_LINE_CHARS);
-    const crash = start.search(CRASH_START);
+    const report = start.search(REPORT_START);
     const isKill = parseKillLine(start) !== undefined;
     const isColumn = VIEWER_COLUMN.test(start);
-    if (!isKill && !isColumn && this.continues(line, crash)) return;
+    if (!isKill && !isColumn && this.continues(line, report)) return;
     const columns = this.viewerColumns;
     this.flush();
     const [, host, program = 'tidb'] = SYSLOG.exec(start) ?? [];
@@ -182,40 +205,49 @@ export class LogText {
     const server = node ?? host ?? this.file;
     if (isColumn) this.viewerColumns = `${columns.slice(-200)}${line.trim()} `;
     else if (file !== undefined) {
-      this.endCrashes();
+      this.endReports();
       this.file = file;
     } else if (isKill) {
       this.isAccepted = true;
       this.emit('OOM killer', start, server, start);
-    } else if (this.continuesCrash(start, node)) return;
-    else if (crash >= 0) this.startCrash(line, crash, node ?? this.nodeOf(line.slice(0, crash)));
+    } else if (this.continuesReport(start, node) || RACE_RULE.test(start)) return;
+    else if (report >= 0)
+      this.startReport(line, report, node ?? this.nodeOf(line.slice(0, report)));
     else if (!program.includes('tidb') || DMESG.test(start)) {
       if (SYSTEM_SHORTAGE.test(start) || parseLimitError(start)) this.pushUnknown(start, server);
     } else if (!MARKUP.test(start) || /Mem_max/.test(start)) this.pushUnknown(start, server);
   }
 
-  private startCrash(line: string, head: number, node: string): void {
-    if (this.crashes.size >= MAX_OPEN_CRASHES) this.endCrashes();
-    this.endCrash(node);
-    this.crashes.set(node, new GoCrash(line, head, node));
+  private startReport(line: string, head: number, node: string): void {
+    if (this.reports.size >= MAX_OPEN_REPORTS) this.endReports();
+    this.endReport(node);
+    this.reports.set(node, new RuntimeReport(line, head, node));
     this.isAccepted = true;
   }
 
-  private continuesCrash(line: string, node: string | undefined): boolean {
-    const open = node === undefined ? [...this.crashes.values()] : [this.crashes.get(node)];
-    const crash = open.findLast((each) => each?.hasPrefixOf(line)) ?? open.at(-1);
-    return crash?.take(line) === true;
+  private continuesReport(line: string, node: string | undefined): boolean {
+    const open = node === undefined ? [...this.reports.values()] : [this.reports.get(node)];
+    const report = open.findLast((each) => each?.hasPrefixOf(line)) ?? open.at(-1);
+    const isTaken = report?.take(line) === true;
+    if (report?.isComplete) this.endReport(report.node);
+    return isTaken;
   }
 
+  /** An entry after a crash is of the next process. */
   private endCrash(node: string): void {
-    const crash = this.crashes.get(node);
-    if (crash === undefined) return;
-    this.crashes.delete(node);
-    this.emit('Go panic', crash.text, node, crash.firstLine);
+    if (!this.reports.get(node)?.isRace) this.endReport(node);
   }
 
-  private endCrashes(): void {
-    for (const node of this.crashes.keys()) this.endCrash(node);
+  private endReport(node: string): void {
+    const report = this.reports.get(node);
+    if (report === undefined) return;
+    this.reports.delete(node);
+    this.throttles.flush();
+    this.order.add(report.entry);
+  }
+
+  private endReports(): void {
+    for (const node of this.reports.keys()) this.endReport(node);
   }
 
   private countUnread(line: string): void {
@@ -231,12 +263,12 @@ export class LogText {
   }
 
   /** Appends a line to the current entry if it continues it. */
-  private continues(line: string, crash: number): boolean {
+  private continues(line: string, report: number): boolean {
     const [first] = this.lines;
     if (first === undefined || this.lines.length > MAX_ENTRY_LINES) return false;
     this.open ??= openAfter(first.slice(this.head), 0);
     const fragment = this.fragmentOf(line);
-    const isOpen = crash < 0 && (this.open !== 0 || FIELD.test(fragment));
+    const isOpen = report < 0 && (this.open !== 0 || FIELD.test(fragment));
     if (!isOpen) return false;
     this.open = openAfter(fragment, this.open);
     this.lines.push(line);
@@ -263,7 +295,7 @@ export class LogText {
     }
     this.lines = [];
     this.open = undefined;
-    if (this.crashes.size > 0) this.endCrash(this.node ?? this.nodeOf(text.slice(0, head)));
+    if (this.reports.size > 0) this.endCrash(this.node ?? this.nodeOf(text.slice(0, head)));
     this.emitEntry(text, head);
   }
 
@@ -282,15 +314,14 @@ export class LogText {
     if (isError && entry.text('err') === undefined && !/\]\s*$/.test(text)) {
       this.countUnread(text.slice(head));
     }
-    this.isAccepted ||= isAboutMemory(entry) || isFatal(entry);
+    this.isAccepted ||= isAboutMemory(entry) || entry.isFatal || 'alarm' in eventsIn(entry);
     this.order.add(entry);
   }
 
-  /** Converts text in another format to an entry with the field `text`. */
   private emit(message: string, text: string, node: string, time: string): void {
     this.endCrash(node);
     this.throttles.flush();
-    this.order.add(new LogEntry(`["${message}"] [text=${JSON.stringify(text)}]`, node, time));
+    this.order.add(LogEntry.of(message, text, node, time));
   }
 
   /** Records the period that the log covers, and the component that wrote it. */

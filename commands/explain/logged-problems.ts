@@ -5,22 +5,15 @@ import type { LoggedPanic } from '../../checker/contract/execution.ts';
 import type { ContractProblem } from '../../checker/contract/finding.ts';
 import { judge } from '../../checker/contract/judge.ts';
 import { closesConnection, panicProblem } from '../../checker/contract/panics.ts';
-import { panicIn } from '../../runner/servers/observe/evidence/panic-reader.ts';
-import { crashOf, fatalCrashOf } from '../../runner/servers/observe/logs/crash-reports.ts';
+import { crashIn } from '../../runner/servers/observe/logs/crashes.ts';
 import type { LogEntry } from '../../runner/servers/observe/logs/log-entry.ts';
 import type { LoggedBreach } from './breach.ts';
-import { isFatal } from './fatal-entry.ts';
 import { parseLimitError } from './limit-error.ts';
 
-/** A cheap filter: `panicIn` reads every stack of an entry. */
-const MAY_HAVE_PANIC = /panic|runtime error|spill/i;
-
-/** The panic of an entry, unless it only stops a statement at a limit or after KILL. */
-export function defectIn(entry: LogEntry): LoggedPanic | undefined {
-  const panic = entry.has(MAY_HAVE_PANIC) ? panicIn(entry) : undefined;
-  if (panic === undefined || panicProblem(panic) === undefined) return undefined;
+/** Whether a panic does more than stop a statement at a limit or after KILL. */
+export function isDefect(panic: LoggedPanic): boolean {
   const isLimit = (parseLimitError(panic.value)?.limit ?? 'spill') !== 'spill';
-  return isLimit && !losesSession(panic) ? undefined : panic;
+  return isLimit ? losesSession(panic) : panicProblem(panic) !== undefined;
 }
 
 export function losesSession(panic: LoggedPanic): boolean {
@@ -33,11 +26,6 @@ export function runtimeErrorOf(failure: LogEntry | undefined): string | undefine
   const error = failure?.text('err') ?? '';
   // An error with a type, such as `[kv:1062]`, may quote any text of the user.
   return !error.startsWith('[') && isRuntimeError(asResponse(error)) ? error : undefined;
-}
-
-export function crashIn(entry: LogEntry): LoggedPanic {
-  if (isFatal(entry)) return fatalCrashOf(entry);
-  return crashOf((entry.text('text') ?? '').trim().split('\n'));
 }
 
 /** Worst first. */

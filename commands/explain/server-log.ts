@@ -2,9 +2,11 @@ import { type LoggedPanic, UNATTRIBUTED } from '../../checker/contract/execution
 import type { ContractProblem } from '../../checker/contract/finding.ts';
 import { judge } from '../../checker/contract/judge.ts';
 import { crashProblem } from '../../checker/contract/panics.ts';
+import { crashIn } from '../../runner/servers/observe/logs/crashes.ts';
 import type { LogEntry } from '../../runner/servers/observe/logs/log-entry.ts';
 import { CONNECTION_FIELDS } from '../../runner/servers/observe/logs/log-entry.ts';
-import { alarmIn, alarmIncident } from './alarm-incident.ts';
+import { eventsIn } from '../../runner/servers/observe/logs/log-events.ts';
+import { alarmIncident } from './alarm-incident.ts';
 import {
   LARGE_STATEMENT_BYTES,
   LoggedBreach,
@@ -13,10 +15,9 @@ import {
   survivedMsIn,
 } from './breach.ts';
 import type { EntryKind } from './entry-kind.ts';
-import { isFatal } from './fatal-entry.ts';
 import type { Incident } from './incident.ts';
 import { fileErrorIn, type LimitError, limitErrorIn } from './limit-error.ts';
-import { crashIn, defectIn, losesSession, runtimeErrorOf } from './logged-problems.ts';
+import { isDefect, losesSession, runtimeErrorOf } from './logged-problems.ts';
 import { isAboutMemory, mentionsMemory } from './memory-mention.ts';
 import { killsTidb, OomKills, parseKillLine } from './oom-kills.ts';
 import { eventIncident, type ServerEvent } from './server-incident.ts';
@@ -81,10 +82,14 @@ export class ServerLogReader {
     const ms = entry.ms || this.nowMs || 0;
     if (Number.isNaN(this.firstMs)) this.firstMs = ms;
     this.releasePanics(ms);
-    this.readAlarm(entry, ms);
+    const { alarm, crash, panic: recovered } = eventsIn(entry);
+    if (alarm)
+      this.findings.event(ms, () => alarmIncident(alarm, entry), judge({ ...UNATTRIBUTED, alarm }));
+    if (alarm?.race) return;
     const mayPanic = kind === undefined || kind === 'spill failed' || kind === 'failed';
-    const panic = mayPanic ? defectIn(entry) : undefined;
-    if (isFatal(entry)) this.readFatal(entry, ms);
+    const panic = mayPanic && recovered && isDefect(recovered) ? recovered : undefined;
+    if (entry.isFatal) this.readFatal(entry, ms);
+    else if (crash) this.readCrash(entry, ms);
     else if (kind === 'failed' || (panic && losesSession(panic)))
       this.readFailure(entry, ms, panic);
     else if (panic) this.panics.add({ panic, entry, ms, connection: connectionOf(entry) ?? '' });
@@ -132,9 +137,6 @@ export class ServerLogReader {
       case 'OOM killer':
         this.readKill(entry, ms);
         break;
-      case 'crashed':
-        this.readCrash(entry, ms);
-        break;
       case 'alarm':
       case 'no victim':
       case 'started':
@@ -143,13 +145,6 @@ export class ServerLogReader {
       default:
         this.readOther(entry, ms, kind);
     }
-  }
-
-  private readAlarm(entry: LogEntry, ms: number): void {
-    const name = alarmIn(entry);
-    if (name === undefined || isFatal(entry)) return;
-    const problems = judge({ ...UNATTRIBUTED, alarm: { name, description: entry.excerpt } });
-    this.findings.event(ms, () => alarmIncident(name, entry), problems);
   }
 
   /** An entry that matters only if it has a limit error, or mentions memory. */
@@ -277,7 +272,7 @@ export class ServerLogReader {
     const trace = entry.text('text') ?? '';
     const error = limitErrorIn(entry);
     const isOtherProgram =
-      /\.go:\d+ \+0x/.test(trace) && /\bmain\./.test(trace) && !/tidb/.test(trace);
+      /\.go:\d+ \+0x/.test(trace) && /\bmain\./.test(trace) && !/tidb|tikv\/pd/.test(trace);
     if (error?.isFromClient === true) this.readError('client error', entry, ms, error);
     else if (isOtherProgram) {
       if (mentionsMemory(trace.split('\n', 1).join(''))) this.findings.unrecognized(entry);

@@ -21,6 +21,8 @@ export interface ServersSummary {
   readonly data?: string;
   /** The seeds of the soak that this cluster had run before; absent for a new cluster. */
   readonly earlierSeeds?: readonly string[];
+  /** Present if the run was valid, and a server of its soak failed before another seed began. */
+  readonly failedAfterRun?: true;
 }
 
 /** Regions are polled once a second, so these are lower bounds. */

@@ -68,7 +68,7 @@ export const RUN_RULES = declareRules(
       component: 'server',
     },
     'servers.no-alarm': {
-      text: 'no real TiDB, TiKV or PD reports inconsistent data or a failed assertion, in an error or in its log',
+      text: 'no real TiDB, TiKV or PD reports inconsistent data, a failed assertion or a data race, in an error or in its log',
       unit: 'server',
       component: 'server',
     },

@@ -202,4 +202,6 @@ export interface PhasesResult {
   readonly interrupted?: boolean;
   /** Whether that interrupt stopped it at once. */
   readonly aborted?: boolean;
+  /** Only of real servers: the fields that change with what they have shown since. */
+  recheck?(): Partial<PhasesResult>;
 }

@@ -249,6 +249,14 @@ export class RunChecker {
     ];
   }
 
+  /** The checks that change if real servers crash or log something after the conclusion. */
+  recheckServers(faults: PhasesEnd['faults']): CheckResult[] {
+    const uptime = this.input.cluster.uptime?.(faults);
+    this.judgeRecords(true);
+    this.contract?.conclude();
+    return [...this.serverChecks(uptime), ...this.quotaChecks()];
+  }
+
   /** The cluster's audits so far. */
   audits(): CheckResult[] {
     const { inspection, auditing } = this.input;

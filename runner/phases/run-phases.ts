@@ -143,6 +143,20 @@ class Phases {
       ...audited,
       unexpected,
       scene: inspection && composeScene(audited.checks, inspection),
+      ...(cluster.uptime && { recheck: () => this.recheck(audited) }),
+    };
+  }
+
+  private recheck(earlier: Pick<PhasesResult, 'checks' | 'faults'>): Partial<PhasesResult> {
+    const { checker } = this;
+    const failed = checker
+      .recheckServers(earlier.faults)
+      .filter(({ verdict }) => verdict === 'invalid');
+    const checks = earlier.checks.map((old) => failed.find(({ name }) => name === old.name) ?? old);
+    return {
+      checks,
+      contract: checker.contractSummary(),
+      unexpected: checker.unexpectedIn(checks),
     };
   }
 

@@ -1,5 +1,6 @@
 import { compose } from '../../checker/checker.ts';
 import type { ServersSummary } from '../../reports/model/real-cluster.ts';
+import type { LogLine } from '../../reports/model/run-report.ts';
 import type { Observer, PhasesInput, PhasesResult } from '../phases/input-and-result.ts';
 import { runPhasesOnNode } from '../phases/run-phases-on-node.ts';
 import type { RealInput } from '../servers/index.ts';
@@ -11,12 +12,15 @@ import { assemble } from '../simulation/assemble.ts';
 import { FILES, type RunFolder } from '../store/run-folder.ts';
 import type { Loaded } from './load-definitions.ts';
 
+/** Saves the new result of a valid run whose servers have failed afterwards, with their logs. */
+type SaveLate = (result: PhasesResult, lines: readonly LogLine[]) => Promise<void>;
+
 interface OpenRun {
   readonly input: PhasesInput;
   /** With the choices that depend on real servers. */
   readonly options: RunOptions;
   /** Runs the phases. However they end, the cluster is stopped. */
-  execute(): Promise<PhasesResult>;
+  execute(saveLate: SaveLate): Promise<PhasesResult>;
 }
 
 export interface RunPlacement {
@@ -41,13 +45,19 @@ export async function openRun(
       return { input, options, execute: () => execute(input, folder) };
     }
     const { assembleTarget } = await import('../servers/index.ts');
-    const input = await assembleTarget(options, observer, kind, { isUnattended, out, keeper });
+    const open = (): Promise<RealInput> =>
+      assembleTarget(options, observer, kind, { isUnattended, out, keeper });
+    const input = await open().catch(async (error: unknown) => {
+      // A kept cluster may crash while this run connects to it.
+      if (await keeper?.close()) return open();
+      throw error;
+    });
     const { fileText } = input.target;
     if (fileText !== undefined && keeper !== undefined)
       return {
         input,
         options: input.options,
-        execute: () => keepingCluster(input, folder, keeper),
+        execute: (saveLate) => keepingCluster(input, folder, keeper, saveLate),
       };
     // The failing seeds of one night would fill the disk.
     const keepsData = fileText !== undefined && !isUnattended;
@@ -96,23 +106,41 @@ async function keepingCluster(
   input: RealInput,
   folder: RunFolder,
   keeper: ClusterKeeper,
+  saveLate: SaveLate,
 ): Promise<PhasesResult> {
+  const { cluster, observer, options } = input;
   const { seeds: earlierSeeds } = keeper;
-  let hasPassed = false;
-  input.cluster.isKept = true;
-  try {
-    const result = await execute(input, folder, input);
-    // An expected hang would still hold its locks and its memory.
-    const hasHung = result.contract?.findings.some(({ kind }) => kind === 'hang');
-    // Unlike the failure of one statement, another expected violation may have damaged the cluster.
-    const mayBeDamaged = result.checks.some(
-      ({ name, expected }) => expected && !name.startsWith('quota.'),
-    );
-    hasPassed = compose(result.checks).verdict === 'valid' && !hasHung && !mayBeDamaged;
-    return earlierSeeds.length > 0 ? withServers(result, { earlierSeeds }) : result;
-  } finally {
-    await keeper.release(input.options.seed, hasPassed);
+  keeper.take();
+  cluster.isKept = true;
+  const own = await execute(input, folder, input).catch(async (error: unknown) => {
+    await keeper.close();
+    throw error;
+  });
+  const result = earlierSeeds.length > 0 ? withServers(own, { earlierSeeds }) : own;
+  const rechecked = (log: (line: LogLine) => void): PhasesResult => {
+    cluster.drainLogs((node, line, atUs = cluster.nowUs()) => log({ node, line, atUs }));
+    return { ...result, ...result.recheck?.() };
+  };
+  if (!leavesClusterUsable(result)) {
+    await keeper.close();
+    return rechecked((line) => observer.log(line));
   }
+  keeper.keep(options.seed, async () => {
+    const lines: LogLine[] = [];
+    const late = rechecked((line) => lines.push(line));
+    const hasFailed = compose(late.checks).verdict === 'invalid';
+    if (hasFailed) await saveLate(withServers(late, { failedAfterRun: true }), lines);
+    return hasFailed;
+  });
+  return result;
+}
+
+function leavesClusterUsable({ checks, contract }: PhasesResult): boolean {
+  // An expected hang would still hold its locks and its memory.
+  const hasHung = contract?.findings.some(({ kind }) => kind === 'hang');
+  // Unlike the failure of one statement, another expected violation may have damaged the cluster.
+  const mayBeDamaged = checks.some(({ name, expected }) => expected && !name.startsWith('quota.'));
+  return compose(checks).verdict === 'valid' && !hasHung && !mayBeDamaged;
 }
 
 function withServers(result: PhasesResult, added: Partial<ServersSummary>): PhasesResult {

@@ -1,8 +1,8 @@
 import { compose, type VerdictKind } from '../../checker/checker.ts';
-import type { RunReport } from '../../reports/model/run-report.ts';
+import type { LogLine, RunReport } from '../../reports/model/run-report.ts';
 import type { RunSummary } from '../../reports/model/run-summary.ts';
 import { stoppedAt } from '../phases/early-end.ts';
-import type { PhasesResult } from '../phases/input-and-result.ts';
+import type { PhasesInput, PhasesResult } from '../phases/input-and-result.ts';
 import { composeReport } from '../report/compose-report.ts';
 import { render, withExistingPage, withFindings } from '../report/render.ts';
 import type { RunOptions } from '../settings/options.ts';
@@ -89,32 +89,21 @@ interface Started {
 }
 
 async function runInFolder(request: NodeRunRequest, started: Started): Promise<RunReport> {
-  const { loaded, folder, marker, startedMs } = started;
+  const { loaded, folder, marker } = started;
 
   const observer = new RunObserver(folder, request);
-  const { history, logs } = observer;
   const { input, options, execute } = await openRun(loaded, folder, observer, drain, request);
   let record = { ...started.record, options };
   const reportOf = (result: PhasesResult): Promise<RunReport> =>
-    composeReport({
-      options: record.options,
-      result,
-      logs,
-      case: input.case,
-      version: input.version,
-      build: input.build,
-      versions: record.versions,
-      wallSeconds: (performance.now() - startedMs) / 1000,
-      peakMemoryBytes: observer.peakMemoryBytes(),
-      find: (indices) => history.find(indices),
-      paths: { folder: folder.path, html: folder.file(FILES.html), plan: folder.file(FILES.plan) },
-    });
+    reportIn({ ...started, record }, observer, input, result);
   const { isLive = false, isBrief, progress } = request;
   if (!isBrief) observer.liveReport = new LiveReport(folder, reportOf, progress.say, isLive);
   observer.onEarlyEnd = (end) => {
     record = { ...record, options: stoppedAt(record.options, end) };
   };
-  const result = await execute();
+  const result = await execute((...late) =>
+    saveLate(request, { ...started, record }, input, ...late),
+  );
   const write = tolerantWriter(compose(result.checks).verdict, request);
   await write(() => observer.close());
   if (observer.hasFailed) record = { ...record, partialHistory: true };
@@ -139,6 +128,47 @@ async function runInFolder(request: NodeRunRequest, started: Started): Promise<R
   if (explained === undefined) return saved;
   await write(() => folder.writeRecord({ ...folder.readRecord(), summary: explained.summary }));
   return save(explained);
+}
+
+function reportIn(
+  { record, folder, startedMs }: Started,
+  observer: RunObserver,
+  input: PhasesInput,
+  result: PhasesResult,
+): Promise<RunReport> {
+  const { history, logs } = observer;
+  return composeReport({
+    options: record.options,
+    result,
+    logs,
+    case: input.case,
+    version: input.version,
+    build: input.build,
+    versions: record.versions,
+    wallSeconds: (performance.now() - startedMs) / 1000,
+    peakMemoryBytes: observer.peakMemoryBytes(),
+    find: (indices) => history.find(indices),
+    paths: { folder: folder.path, html: folder.file(FILES.html), plan: folder.file(FILES.plan) },
+  });
+}
+
+/** The soak may have deleted the folder of the valid run, so its new result gets another. */
+async function saveLate(
+  request: NodeRunRequest,
+  started: Started,
+  input: PhasesInput,
+  result: PhasesResult,
+  lines: readonly LogLine[],
+): Promise<void> {
+  const record: RunRecord = { ...newRecord(started.record.options), partialHistory: true };
+  const folder = RunFolder.create(request.out, record.options, record.startedAt);
+  const observer = new RunObserver(folder, request);
+  for (const line of lines) observer.log(line);
+  await observer.close();
+  const report = await reportIn({ ...started, folder }, observer, input, result);
+  folder.write(FILES.plan, writePlan(input.plan));
+  folder.writeRecord({ ...record, summary: report.summary });
+  await render(folder, report);
 }
 
 /**

@@ -77,7 +77,10 @@ async function connect(request: WorldRequest, servers: Servers, patienceMs: numb
   const { address } = servers;
   const { isUnattended = false } = request;
   const source = new MysqlSource(address, passwordFor(request.target, request.passwordFile));
-  const givesUp = (): boolean => request.stopping?.() || servers.lostControl?.() !== undefined;
+  const givesUp = (): boolean =>
+    request.stopping?.() ||
+    servers.lostControl?.() !== undefined ||
+    (servers.own !== undefined && servers.isGone(source));
   let database: TestDatabase | undefined;
   let world: RealWorld | undefined;
   try {

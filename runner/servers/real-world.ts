@@ -109,12 +109,11 @@ export class RealWorld extends WallClock implements World, FaultSite {
     const nowMs = performance.now();
     this.servers.drainLogs?.((node, line) => {
       const kind = this.nodes().find(({ name }) => name === node)?.kind;
-      if (kind !== 'tikv' && kind !== 'pd') this.contract?.addCollectedLine(line);
       const atUs = this.usAt(nowMs - (ageOf(node, line) ?? 0));
       if (kind === 'tidb') this.refusal = refusedResolutionIn(line, atUs) ?? this.refusal;
-      this.failures.addLine(node, line, atUs);
       sink(node, line, atUs);
     });
+    for (const log of this.servers.logs ?? []) this.failures.addAlarms(log);
     // A search takes the exits of its server itself, so that they get their statements.
     const isSearched = this.contract?.observers.some(({ isSerial }) => isSerial);
     if (this.servers.own && !isSearched)
@@ -132,10 +131,17 @@ export class RealWorld extends WallClock implements World, FaultSite {
     );
   }
 
-  /** Throws a `UsageError` for a server that does not respond: no run starts during an outage. */
+  /**
+   * Throws a `UsageError` for a server that does not respond: no run starts during an outage. A
+   * started server that has crashed is a finding of the run instead.
+   */
   async assertHealthy(timeoutMs: number): Promise<void> {
-    const healthy = await Promise.all(this.probes.map((probe) => probe.becomesHealthy(timeoutMs)));
-    const down = this.probes.find((_, i) => !healthy[i]);
+    const { servers } = this;
+    const isAlive = ({ name }: HealthProbe): boolean =>
+      !(servers.own && servers.uptime?.().crashes.some(({ node }) => node === name));
+    const probes = this.probes.filter(isAlive);
+    const healthy = await Promise.all(probes.map((probe) => probe.becomesHealthy(timeoutMs)));
+    const down = probes.find((probe, i) => !healthy[i] && isAlive(probe));
     if (down) throw new UsageError(`--target: ${down.name} does not respond: ${down.lastError}`);
   }
 

@@ -11,6 +11,7 @@ import type { MysqlSource } from './connect/mysql-source.ts';
 import type { PdApi } from './connect/pd-api.ts';
 import type { ServerPoints } from './fault/failpoints/server-points.ts';
 import type { HealthProbe } from './observe/health-probe.ts';
+import type { ServerLog } from './observe/logs/server-log.ts';
 import type { ServerHistory } from './observe/unplanned-exits.ts';
 import type { Diagnosis } from './start/diagnosis.ts';
 
@@ -52,7 +53,7 @@ export interface ServersUptime extends Uptime {
 /** A SQL server that Wavetank has started. */
 export interface OwnServer {
   readonly folder: string;
-  readonly logFiles: readonly string[];
+  readonly log: ServerLog;
   /** Its port named `status`, if it has one. */
   readonly statusPort: number | undefined;
   /**
@@ -71,6 +72,8 @@ export interface Servers {
   /** Where clients connect. */
   readonly address: Address;
   readonly nodes: readonly Target[];
+  /** The readers of their logs, if those are known without `--log`. */
+  readonly logs?: readonly ServerLog[];
   readonly pd?: PdApi | undefined;
   /** Only of started TiDB nodes with failpoints. */
   readonly points?: ServerPoints | undefined;

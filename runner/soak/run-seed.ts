@@ -87,6 +87,9 @@ export async function runSeed(
   if (end.kind !== 'verdict') keepStderr(out, end.stderr);
   const first = findingOfRun(end);
   const summary = end.kind === 'verdict' ? end.summary : undefined;
+  // A worker that was replaced after this seed has already closed its cluster, and judged that.
+  const late = first.outcome === 'valid' && summary?.servers && (await recoverFinding(out));
+  if (late) return late;
   if (first.outcome !== 'valid')
     for (const text of summary?.warnings ?? []) warn(`seed ${seed}: ${text}`);
   if (

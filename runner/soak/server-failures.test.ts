@@ -4,11 +4,15 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { compose } from '../../checker/checker.ts';
 import type { Expectations } from '../../checker/contract/contract-checker.ts';
-import { type ExecutionRecord, UNATTRIBUTED } from '../../checker/contract/execution.ts';
+import {
+  type Crash,
+  type ExecutionRecord,
+  UNATTRIBUTED,
+} from '../../checker/contract/execution.ts';
 import { type ContractSummary, RunContract } from '../../checker/contract/run-contract.ts';
 import { sampleResult } from '../../testing/samples/sample-soak.ts';
-import { describeCrash } from '../servers/observe/logs/crash-reports.ts';
-import { alarmInLine } from '../servers/observe/logs/logged-alarms.ts';
+import { logOf } from '../../testing/servers/sample-logs.ts';
+import { describeCrash } from '../servers/observe/logs/crashes.ts';
 import { groupFailures } from './group-failures.ts';
 import { withHistory } from './soak-history.ts';
 import type { SoakReport } from './soak-report.ts';
@@ -19,10 +23,13 @@ type Seen = Partial<ExecutionRecord>;
 const entry = (level: string, rest: string): string =>
   `[2026/01/01 00:00:00.000 +00:00] [${level}] [file.go:1] ${rest}`;
 
+const crashOf = (node: string, lines: readonly string[], exit: string): Crash =>
+  describeCrash(node, logOf(lines).crashes[0], exit);
+
 /** As the panic hook in TiKV's `tikv_util/src/lib.rs` logs it. */
 function tikvPanic(message: string, location: string, node = 'tikv-1'): Seen {
   const fields = `["${message}"] [backtrace="   0: tikv_util::set_panic_hook"] [location=${location}] [thread_name=apply-0]`;
-  return { crash: describeCrash(node, [entry('FATAL', fields)], 'exit code 1') };
+  return { crash: crashOf(node, [entry('FATAL', fields)], 'exit code 1') };
 }
 
 /** As `LogPanic` in PD's `logutil/log.go` logs it. */
@@ -33,7 +40,7 @@ function pdPanic(frame: string): Seen {
     `github.com/tikv/pd/${frame}`,
   ].join(String.raw`\n\tfile.go:1\n`);
   return {
-    crash: describeCrash(
+    crash: crashOf(
       'pd-2',
       [entry('FATAL', `[panic] [recover="${NIL}"] [stack="${stack}"]`)],
       'exit code 1',
@@ -64,11 +71,11 @@ const FAILURES: Readonly<Record<string, Seen>> = {
     'src/fsm/apply.rs:10',
     'tikv-2',
   ),
-  'dead server: tikv SIGKILL': { crash: describeCrash('tikv-0', [], 'SIGKILL') },
+  'dead server: tikv SIGKILL': { crash: crashOf('tikv-0', [], 'SIGKILL') },
   'dead server: cluster.Start panic: runtime error: invalid memory address or nil pointer dereferenc':
     pdPanic('server/cluster.Start'),
   'dead server: ddl.run': {
-    crash: describeCrash(
+    crash: crashOf(
       'tidb-0',
       [`panic: ${NIL}`, '', 'goroutine 7 [running]:', 'github.com/pingcap/tidb/pkg/ddl.run()'],
       'exit code 2',
@@ -77,7 +84,7 @@ const FAILURES: Readonly<Record<string, Seen>> = {
   'inconsistency: failed assertion': { sql: 'COMMIT', error: '8141 assertion failed: key: 74' },
   'inconsistency: missing value': {
     alarm:
-      alarmInLine('tikv-0', entry('ERROR', '["default value not found"] [key=74]')) ??
+      logOf([entry('ERROR', '["default value not found"] [key=74]')]).take('alarm')[0] ??
       expect.unreachable(),
   },
   'session panic: untyped cancellation': QUOTA_PANIC,
@@ -177,12 +184,4 @@ test.each<[string, Seen]>([
     expect(unexpectedIn(summaryOf(seen, expectations))).toEqual([signature]);
   // The list that a run writes accepts the same run.
   expect(summaryOf(seen, { expectedFindings: summaryOf(seen).expectedNext }).verdict).toBe('valid');
-});
-
-test.each([
-  '["assertion failure"] [assertion=Exist]',
-  '["assertion failed when checking by pessimistic lock results"]',
-  `["command dispatched failed"] [sql="SELECT 'default value not found'"]`,
-])('%s is no alarm', (rest) => {
-  expect(alarmInLine('db', entry('ERROR', rest))).toBeUndefined();
 });

@@ -4,7 +4,7 @@ import {
   UNATTRIBUTED,
 } from '../../../checker/contract/execution.ts';
 import type { ClientReports } from '../../phases/client-reports.ts';
-import { alarmInLine } from './logs/logged-alarms.ts';
+import type { ServerLog } from './logs/server-log.ts';
 import type { UnplannedExit } from './unplanned-exits.ts';
 
 /** Passes the crashes and the logged alarms of all servers to the judge, each once. */
@@ -13,9 +13,11 @@ export class ServerFailures {
 
   constructor(private readonly reports: ClientReports) {}
 
-  addLine(node: string, line: string, atUs: number): void {
-    const alarm = alarmInLine(node, line);
-    if (alarm !== undefined) this.report({ alarm }, atUs);
+  addAlarms(log: ServerLog): void {
+    for (const alarm of log.take('alarm')) {
+      const ageUs = 1000 * Math.max(0, Date.now() - alarm.ms || 0);
+      this.report({ alarm }, Math.max(0, this.reports.cluster.nowUs() - ageUs));
+    }
   }
 
   /** @param exits tell the time of a crash that is found only at the end of the run */

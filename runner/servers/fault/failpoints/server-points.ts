@@ -34,7 +34,7 @@ export class ServerPoints {
     private readonly storeNamed: (id: number) => string | undefined,
   ) {
     for (const server of servers) {
-      server.events.on('line', (line) => this.read(server.name, line));
+      server.log.on('line', (line) => this.read(server.name, line));
       server.events.on('kill', () => this.interruptions.nodeKilled(server.name, performance.now()));
     }
   }

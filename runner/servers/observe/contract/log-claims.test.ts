@@ -8,6 +8,7 @@ import type { ExecutionRecord } from '../../../../checker/contract/execution.ts'
 import { ClientReports } from '../../../phases/client-reports.ts';
 import type { MysqlSource, RealSession } from '../../connect/mysql-source.ts';
 import type { Servers } from '../../servers.ts';
+import { ServerLog } from '../logs/server-log.ts';
 import { RealContract } from './real-contract.ts';
 
 /** Issue 63052, as a real server has logged it. */
@@ -43,9 +44,10 @@ async function clusterWith(kind: string) {
   let [nowUs, nextId] = [0, ID];
   const reports = new ClientReports({ nowUs: () => nowUs, nodes: () => [] });
   const session = { execute: async () => ({ rows: [[nextId]] }), isInTransaction() {}, close() {} };
+  const logs = [0, 1].map((at) => new ServerLog(`tidb-${at}`));
   const contract = await RealContract.open(
     { nodeCount: 2 } as MysqlSource,
-    { drainLogs() {} } as unknown as Servers,
+    { logs, nodes: [] } as unknown as Servers,
     kind === 'file' ? { logFiles } : {},
     (at) => ({
       name: `tidb-${at}`,
@@ -68,7 +70,7 @@ async function clusterWith(kind: string) {
     },
     log(line = PANIC, server = 1): void {
       if (kind === 'file') appendFileSync(fileOf(server), `${line}\n`);
-      else contract.addCollectedLine(line);
+      else logs[server]?.push(line);
       wait();
     },
     findings() {

@@ -8,10 +8,10 @@ import type { ExecutionRecord } from '../../../../checker/contract/execution.ts'
 import { ConnectionLost, SqlError } from '../../../../cluster/shared/errors.ts';
 import { ClientReports } from '../../../phases/client-reports.ts';
 import type { RealSession } from '../../connect/mysql-source.ts';
-import { LogWatch } from '../evidence/log-watch.ts';
 import { ServerMonitor } from '../evidence/server-monitor.ts';
 import { SpillWatch } from '../evidence/spill-watch.ts';
 import { openObserved } from './contract-listener.ts';
+import { ServerLog } from '../logs/server-log.ts';
 import { NodeObserver } from './node-observer.ts';
 import { TableJournal } from './table-journal.ts';
 
@@ -79,7 +79,7 @@ async function findingsOf(kind: LogKind, ...scripts: readonly string[][]) {
   for (const path of [log, join(folder, '_dir.lock')]) writeFileSync(path, '');
   const monitor = new ServerMonitor<ExecutionRecord>(
     {
-      logs: kind === 'file' ? [new LogWatch(log)] : [],
+      log: kind === 'file' ? new ServerLog('tidb-0').follow(log) : undefined,
       spills: new SpillWatch(folder),
       status: undefined,
       tmpStoragePath: folder,
@@ -88,7 +88,7 @@ async function findingsOf(kind: LogKind, ...scripts: readonly string[][]) {
     { firstMs: 0, againMs: 0, busyMs: 0 },
   );
   await monitor.ignorePresent();
-  const collected = new LogWatch(log);
+  const collected = new ServerLog('tidb-0').follow(log);
   const act = ({ logs, leaks }: Behaviour): void => {
     if (logs) appendFileSync(log, `[2026/05/01 10:00:00.000 +00:00] [ERROR] ${logs}\n`);
     if (leaks) writeFileSync(join(folder, leaks), '');
@@ -108,7 +108,7 @@ async function findingsOf(kind: LogKind, ...scripts: readonly string[][]) {
   await Promise.all(scripts.map(run));
   const checker = new ContractChecker();
   for (const step of ['streamed', 'idle', 'fetched']) {
-    if (step === kind) collected.read((line) => monitor.reader.push(line));
+    if (step === kind) monitor.lateLogs = [collected];
     if (step === 'fetched') await observer.finish();
     observer.collect(step === 'fetched');
     for (const { record } of reports.records.splice(0)) checker.add(record, nowUs);

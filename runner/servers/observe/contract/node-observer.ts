@@ -78,6 +78,7 @@ export class NodeObserver {
       this.hung.add(connection);
       await (isSerial ? monitor.ignoreNew() : monitor.ignorePresent());
     }
+    if (isLost && isSerial && !node.isOwn) this.flushLogs();
     this.readLog(seen.ending === 'cancelled' ? connection : undefined);
     const crash = isSerial ? this.takeCrash() : undefined;
     node.reports.records.push(...claims.takeJoined(false));
@@ -157,6 +158,7 @@ export class NodeObserver {
   collect(isLast: boolean): void {
     if (this.isSerial && !isLast) return;
     const { records, cluster } = this.node.reports;
+    if (isLast && !this.node.isOwn) this.flushLogs();
     this.readLog();
     records.push(...this.claims.takeJoined(isLast));
     const abandoned = isLast ? this.claims.take() : this.claims.takeAbandoned(cluster.nowUs());
@@ -213,6 +215,11 @@ export class NodeObserver {
     return crash;
   }
 
+  /** A crash report has no last line. Only the exit of a started server ends it by itself. */
+  private flushLogs(): void {
+    for (const log of this.monitor.logs) log.flush();
+  }
+
   private readLog(failed?: string): void {
     const { hasLateLog, isOwn, reports } = this.node;
     const { spilledBy = [], panics = [], crash } = this.monitor.logged(failed);
@@ -223,10 +230,10 @@ export class NodeObserver {
       if (hasLateLog || isOwn || connection === undefined || this.connections.has(connection))
         this.claims.add(panic, reports.cluster.nowUs());
     }
-    // `ServerFailures` reads the logs that the run collects itself.
+    // `ServerFailures` has the alarms and crashes of the logs that the run collects itself.
     const isCollected = this.node.isExitChecked && (isOwn || hasLateLog);
-    for (const alarm of this.monitor.reader.takeAlarms())
-      if (!isCollected) this.report({ ...UNATTRIBUTED, alarm });
+    for (const log of isCollected ? [] : this.monitor.logs)
+      for (const alarm of log.take('alarm')) this.report({ ...UNATTRIBUTED, alarm });
     if (this.isSerial || !isCollected) this.crash ??= crash;
   }
 

@@ -54,7 +54,7 @@ export class RealContract implements ContractEvidence {
       const monitor = new ServerMonitor<ExecutionRecord>(evidence);
       const status = evidence.status && new StatusPort(evidence.status.address);
       await monitor.ignorePresent();
-      const hasLateLog = !monitor.has('log') && servers.drainLogs !== undefined;
+      const hasLateLog = !monitor.has('log') && servers.logs !== undefined;
       const traits = { hasLateLog, isOwn: !!request.own, isExitChecked: !!servers.uptime };
       const claims = hasLateLog ? ofLateLog : undefined;
       const observer = new NodeObserver({ ...node, ...traits }, monitor, claims);
@@ -62,7 +62,11 @@ export class RealContract implements ContractEvidence {
     };
     const watched: [WatchedServer, ...WatchedServer[]] = [await watch(0)];
     while (watched.length < source.nodeCount) watched.push(await watch(watched.length));
-    return new RealContract(source, watched);
+    const contract = new RealContract(source, watched);
+    if (watched[0].observer.node.hasLateLog) contract.followLateLogs(servers);
+    // What started servers have logged before the run is the work of none of its statements.
+    if (servers.own) contract.collect(true);
+    return contract;
   }
 
   /** A session whose statements are observed. */
@@ -97,12 +101,15 @@ export class RealContract implements ContractEvidence {
     return this.access;
   }
 
-  /** A line that a log command or Kubernetes has collected. It may be of any of the servers. */
-  addCollectedLine(line: string): void {
+  /** Nothing tells which address belongs to which of these logs, so one observer takes them all. */
+  private followLateLogs({ nodes, logs = [] }: Servers): void {
     const { monitor } = this.watched[0].observer;
-    if (monitor.has('log')) return;
-    this.hasCollectedLog ||= GO_LOG_LINE.test(line);
-    monitor.reader.push(line);
+    const storage = nodes.filter(({ kind }) => kind === 'tikv' || kind === 'pd');
+    monitor.lateLogs = logs.filter(({ node }) => !storage.some(({ name }) => name === node));
+    for (const log of monitor.lateLogs)
+      log.on('line', (line) => {
+        this.hasCollectedLog ||= GO_LOG_LINE.test(line);
+      });
   }
 
   defer(ofSearch: TimedRecord): boolean {

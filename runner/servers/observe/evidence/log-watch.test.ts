@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { panicProblem } from '../../../../checker/contract/panics.ts';
 import { LogWatch } from './log-watch.ts';
-import { PanicReader } from './panic-reader.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'wavetank-log-watch-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -25,9 +24,8 @@ function watchAfter(text: string): LogWatch {
 }
 
 function newPanic(watch: LogWatch): string | undefined {
-  const reader = new PanicReader();
-  watch.read((each) => reader.push(each));
-  return reader.take().panics?.map(panicProblem)[0]?.observed;
+  watch.log.read();
+  return watch.log.take('panic').map(panicProblem)[0]?.observed;
 }
 
 test('a log that is rotated by renaming loses no line, and one that is truncated says so', () => {
@@ -37,12 +35,15 @@ test('a log that is rotated by renaming loses no line, and one that is truncated
   ];
   renameSync(path, join(folder, 'tidb-old.log'));
   writeFileSync(path, line('["a line"]'));
-  expect([newPanic(watch), watch.source.state]).toEqual([
+  expect([newPanic(watch), watch.log.gap]).toEqual([
     expect.stringContaining('nil pointer'),
-    'examined',
+    undefined,
   ]);
   writeFileSync(path, '');
-  expect([newPanic(watch), watch.source.state]).toEqual([undefined, 'doubtful']);
+  expect([newPanic(watch), watch.log.gap]).toEqual([
+    undefined,
+    expect.stringContaining('may be missing'),
+  ]);
 });
 
 test('a runtime error of a worker is found once, in a text or JSON log', () => {

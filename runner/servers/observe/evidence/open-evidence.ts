@@ -52,8 +52,10 @@ export async function openEvidence({
   const [log, folder, address] = EVIDENCE_SETTINGS.map((name) => named[name]?.[index]);
   const status = address === undefined ? undefined : statusPortAt(address);
   await status?.assertBelongsTo(tmpStoragePath);
+  const watch = log === undefined ? undefined : new LogWatch(log);
   return {
-    logs: log === undefined ? [] : [new LogWatch(log)],
+    log: watch?.log,
+    watch,
     spills: folder === undefined ? undefined : new SpillWatch(folder),
     status,
     tmpStoragePath,
@@ -68,16 +70,18 @@ function statusPortAt(text: string): StatusPort {
 }
 
 function evidenceOfOwn(
-  { folder, logFiles, statusPort }: OwnServer,
+  { folder, log, statusPort }: OwnServer,
   config: string,
   tmpStoragePath: string | undefined,
 ): EvidenceSources {
-  const named = [...logFiles, configured(config, 'filename') ?? []].flat();
-  const logs = [...new Set(named.map((path) => resolve(folder, path)))].filter(existsSync);
+  const name = configured(config, 'filename');
+  const file = name && resolve(folder, name);
+  // A file outside its folder may have the entries of earlier servers.
+  if (file && existsSync(file)) log.follow(file, file.startsWith(folder) ? 0 : undefined);
   const storage = tmpStoragePath && resolve(folder, tmpStoragePath);
   const port = configured(config, 'report-status') === 'true' ? statusPort : undefined;
   return {
-    logs: logs.map((path) => new LogWatch(path, true)),
+    log,
     spills: storage && existsSync(storage) ? new SpillWatch(storage) : undefined,
     status: port === undefined ? undefined : new StatusPort(`127.0.0.1:${port}`),
     tmpStoragePath: storage,

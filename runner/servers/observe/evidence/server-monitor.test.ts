@@ -8,6 +8,7 @@ import { notExamined } from '../../../../checker/contract/contract-checker.ts';
 import type { ExecutionRecord } from '../../../../checker/contract/execution.ts';
 import { judge } from '../../../../checker/contract/judge.ts';
 import { signatureOf } from '../../../../checker/contract/signature.ts';
+import { logOf } from '../../../../testing/servers/sample-logs.ts';
 import { statementGoroutines } from './goroutines.ts';
 import { peakHeld } from './heap-profile.ts';
 import { type EvidenceSources, ServerMonitor } from './server-monitor.ts';
@@ -30,7 +31,7 @@ async function watched(evidence: Partial<EvidenceSources> = {}) {
     statementGoroutines(`${IDLE}\n${(dumps.length > 1 ? dumps.shift() : dumps[0]) ?? ''}`);
   const monitor = new ServerMonitor<string>(
     {
-      logs: [],
+      log: undefined,
       spills: new SpillWatch(folder),
       status: { address: 'db:10080', goroutines, heap: async () => undefined },
       tmpStoragePath: folder,
@@ -50,8 +51,7 @@ function signaturesOf(seen: Partial<ExecutionRecord> | undefined): string[] {
 }
 
 async function logged(text: string): Promise<Partial<ExecutionRecord>> {
-  const { monitor } = await watched();
-  for (const line of text.split('\n')) monitor.reader.push(line);
+  const { monitor } = await watched({ log: logOf(text.split('\n')) });
   return monitor.logged();
 }
 

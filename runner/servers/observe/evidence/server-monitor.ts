@@ -1,18 +1,20 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { cached } from '../../../../base/cached.ts';
 import type { EvidenceSource, Sources } from '../../../../checker/contract/contract-checker.ts';
-import type { Aftermath, LiveMemory } from '../../../../checker/contract/execution.ts';
+import type { Aftermath, LiveMemory, LoggedPanic } from '../../../../checker/contract/execution.ts';
 import { fromOperator, topFrame } from '../../../../checker/contract/go-stack.ts';
+import type { ServerLog } from '../logs/server-log.ts';
 import { distinctStacks, type Goroutine } from './goroutines.ts';
 import { parseHeapProfile, peakHeld } from './heap-profile.ts';
 import type { LogWatch } from './log-watch.ts';
-import { PanicReader } from './panic-reader.ts';
 import type { SpillWatch } from './spill-watch.ts';
 import type { StatusPort } from './status-port.ts';
 
 /** The places where a server shows what its statements did. */
 export interface EvidenceSources {
-  readonly logs: readonly LogWatch[];
+  readonly log: ServerLog | undefined;
+  /** Only of a log that the user has named. */
+  readonly watch?: LogWatch | undefined;
   readonly spills: SpillWatch | undefined;
   readonly status: Pick<StatusPort, 'goroutines' | 'heap' | 'address'> | undefined;
   /** The server's own name for its temporary storage. */
@@ -39,6 +41,9 @@ const SPINNING_DUMPS = 4;
 /** A row container names its files otherwise. Source: TiDB `util/chunk/chunk_in_disk.go`. */
 const CHUNK_FILE = /^defaultChunkDataInDiskByChunksPath/;
 
+/** A FATAL entry from the main goroutine is of no statement. `servers.stayed-up` checks it. */
+const FAILED_START = /^main\.main$/m;
+
 export type Leak = Pick<Aftermath, 'leakedFiles' | 'leaksOnlyChunks' | 'leakedGoroutines'>;
 
 interface Remains {
@@ -53,8 +58,9 @@ const OLD = Symbol('old');
  * Watches one TiDB server from outside, and attributes what it sees to executions of type `Origin`.
  */
 export class ServerMonitor<Origin> {
-  /** Receives the lines of a log that is not read from a file. */
-  readonly reader = new PanicReader();
+  /** Without a file, the logs that a command or Kubernetes delivers, of all SQL servers. */
+  lateLogs: readonly ServerLog[] = [];
+  private readonly seenCrashes = new Set<LoggedPanic>();
   /** By file name or goroutine id. */
   private origins = new Map<string, Origin | typeof OLD>();
   /** By the same keys: when each was first seen, and when first without a statement to own it. */
@@ -71,14 +77,21 @@ export class ServerMonitor<Origin> {
     private readonly patience: Patience = PATIENCE,
   ) {}
 
+  get logs(): readonly ServerLog[] {
+    return this.evidence.log ? [this.evidence.log] : this.lateLogs;
+  }
+
   has(source: keyof Sources): boolean {
-    const { logs, spills, status } = this.evidence;
-    return { log: logs[0], tmpStorage: spills, statusPort: status }[source] !== undefined;
+    const { log, spills, status } = this.evidence;
+    return { log, tmpStorage: spills, statusPort: status }[source] !== undefined;
   }
 
   /** The server has restarted. */
   async switchTo(evidence: EvidenceSources): Promise<void> {
     this.evidence = evidence;
+    // The end of the previous process is not the work of the next statement.
+    this.takeCrashes();
+    evidence.log?.take('spill');
     await this.ignorePresent();
   }
 
@@ -104,11 +117,24 @@ export class ServerMonitor<Origin> {
    * @param failed a connection whose statement has failed, which the right log must show
    */
   logged(failed?: string): Aftermath {
-    for (const log of this.evidence.logs) {
-      if (failed !== undefined) log.expectEntryOf(failed);
-      log.read((line) => this.reader.push(line));
-    }
-    return this.reader.take();
+    const { logs } = this;
+    if (failed !== undefined) this.evidence.watch?.expectEntryOf(failed);
+    for (const log of logs) log.read();
+    const panics = logs.flatMap((log) => log.take('panic'));
+    const spilledBy = [...new Set(logs.flatMap((log) => log.take('spill')))];
+    const crash = this.takeCrashes().find(({ stack }) => !FAILED_START.test(stack));
+    return {
+      ...(panics.length > 0 && { panics }),
+      ...(spilledBy.length > 0 && { spilledBy }),
+      ...(crash && { crash }),
+    };
+  }
+
+  private takeCrashes(): LoggedPanic[] {
+    const all = this.logs.flatMap(({ crashes }) => crashes);
+    const unseen = all.filter((crash) => !this.seenCrashes.has(crash));
+    for (const crash of unseen) this.seenCrashes.add(crash);
+    return unseen;
   }
 
   /** The leaks of each execution. Their connections must have been closed. */
@@ -262,12 +288,11 @@ export class ServerMonitor<Origin> {
 
   /** @param hasSpilled whether a statement is known to have written a temporary file */
   sources(hasSpilled: boolean): Sources {
-    const { logs, status } = this.evidence;
-    const log =
-      logs.map(({ source }) => source).find(({ state }) => state !== 'examined') ?? logs[0]?.source;
+    const { log, watch, status } = this.evidence;
+    const ofLog = watch && !log?.gap ? watch.source : log && sourceOf(log.gap);
     const silence = this.hasDump ? undefined : `${status?.address} gave no goroutine dump`;
     return {
-      log: log ?? { state: 'not given', remark: "add --log with the server's tidb.log" },
+      log: ofLog ?? { state: 'not given', remark: "add --log with the server's tidb.log" },
       tmpStorage: this.tmpStorageSource(hasSpilled),
       statusPort: status
         ? sourceOf(silence ?? this.caveats.statusPort)

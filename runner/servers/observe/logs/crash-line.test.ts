@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { isCrashLine } from './crash-line.ts';
+import { logOf } from '../../../../testing/servers/sample-logs.ts';
 
 const TIME = '[2026/01/01 00:00:00.000 +00:00]';
 
@@ -18,7 +18,7 @@ test.each([
   "server: list.c:7: push: Assertion `head' failed.",
   "Jan 01 00:00:00 db-1 systemd[1]: tikv-20160.service: Failed with result 'oom-kill'.",
 ])('a crash: %s', (line) => {
-  expect(isCrashLine(line)).toBe(true);
+  expect(logOf([line]).crashes).toHaveLength(1);
 });
 
 test.each([
@@ -29,5 +29,5 @@ test.each([
   '2026-01-01  0:00:00 0 [Note] InnoDB: Starting crash recovery from checkpoint LSN=45502',
   'Jan 01 00:00:00 db-1 systemd[1]: mysqld.service: Main process exited, code=killed, status=9/KILL',
 ])('not a crash: %s', (line) => {
-  expect(isCrashLine(line)).toBe(false);
+  expect(logOf([line]).crashes).toEqual([]);
 });

@@ -6,7 +6,7 @@ const CRASH = new RegExp(
   [
     // The Go runtime.
     `${PREFIX}(?:panic|fatal error): `,
-    // TiDB, TiKV and PD; TiKV logs its panics at this level.
+    // InnoDB, and an entry that has lost its time.
     String.raw`\] ?\[FATAL\]`,
     // Rust, before TiKV has installed its panic hook.
     String.raw`\bthread '.*'(?: \(\d+\))? panicked at\b`,
@@ -18,14 +18,11 @@ const CRASH = new RegExp(
   ].join('|'),
 );
 
-/** TiDB, TiKV and PD with `log.format = "json"`. */
-const JSON_CRASH = /(?<!\\)"level": ?"FATAL"/i;
-
-/** Whether a log line reports that the server crashed. */
+/** Whether a line that is no entry of TiDB, TiKV or PD reports that the server crashed. */
 export function isCrashLine(line: string): boolean {
   // Quoted text may be a statement, or the message of a panic that was recovered.
   const [unquoted = ''] = line.split('"', 1);
-  return CRASH.test(unquoted) || JSON_CRASH.test(line);
+  return CRASH.test(unquoted);
 }
 
 const QUOTED_CHARACTERS = 300;

@@ -38,6 +38,11 @@ export class LogEntry {
     this.message = last === 0 ? '' : unescaped(this.wordAt(last));
   }
 
+  /** Text in another format, as an entry with the field `text`. */
+  static of(message: string, text: string, node: string, time: string): LogEntry {
+    return new LogEntry(`["${message}"] [text=${JSON.stringify(text)}]`, node, time);
+  }
+
   /** As in the log, without the zone; empty if there is none. */
   get time(): string {
     return timeIn(this.timestamp);
@@ -51,6 +56,11 @@ export class LogEntry {
   /** Whether its level is WARN or higher, or unknown. */
   get isWarning(): boolean {
     return this.level !== 'INFO' && this.level !== 'DEBUG';
+  }
+
+  /** A server exits after it. `level` alone would also match a prefix such as `fatal.log:`. */
+  get isFatal(): boolean {
+    return this.has(OWN_FATAL) || (this.has(STARTS_WITH_CALLER) && this.level === 'FATAL');
   }
 
   /** The entry without its time; of text in another format, its first line. */
@@ -161,6 +171,9 @@ export const ERROR_FIELDS = [
 export const CONNECTION_FIELDS = ['conn', 'conn_id', 'connID', 'connection ID', 'uid'] as const;
 
 const LEVEL = /\b(DEBUG|INFO|WARN|ERROR|FATAL)(?:ING)?\b/i;
+const OWN_FATAL = /^\[[^\]]*\]\s*\[FATAL\]/i;
+/** A log viewer shows the time and the level in columns before such an entry. */
+const STARTS_WITH_CALLER = /^\[[\w.-]+:\d+\]/;
 /** Longer than any number. */
 const DIGITS = 24;
 const QUOTE = 0x22;
@@ -192,7 +205,7 @@ function isEscaped(text: string, at: number): boolean {
 const ESCAPES: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t' };
 
 /** Undoes the escapes of a quoted value. */
-function unescaped(word: string): string {
+export function unescaped(word: string): string {
   if (!word.includes('\\')) return word;
   return word.replace(/\\(?:u([\da-f]{4})|(.))/gis, (_, code?: string, letter = '') =>
     code === undefined

@@ -35,4 +35,10 @@ export class LogTail {
       closeSync(file);
     }
   }
+
+  /** A server that crashes may not finish its last line. */
+  finish(sink: (line: string) => void): void {
+    if (this.rest !== '') sink(this.rest.trimEnd());
+    this.rest = '';
+  }
 }

@@ -1,4 +1,4 @@
-import { readdirSync, type Stats, statSync } from 'node:fs';
+import { existsSync, readdirSync, type Stats, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { LogTail } from './log-tail.ts';
 
@@ -9,25 +9,34 @@ export class RotatingTail {
   private file: Stats | undefined;
   private tail: LogTail;
 
-  constructor(private readonly path: string) {
+  constructor(
+    private readonly path: string,
+    offset?: number,
+  ) {
     this.file = statSync(path, { throwIfNoEntry: false });
-    this.tail = new LogTail(path, this.file?.size);
+    this.tail = new LogTail(path, offset ?? this.file?.size);
   }
 
   read(sink: (line: string) => void): void {
     const { path, file: old } = this;
     const file = statSync(path, { throwIfNoEntry: false });
-    if (file === undefined) return;
+    if (file === undefined && !existsSync(dirname(path))) return;
     this.file = file;
-    if (old !== undefined && (file.ino !== old.ino || file.size < old.size)) {
+    if (old !== undefined && (file?.ino !== old.ino || file.size < old.size)) {
       // The servers rename a full file, so the rest of its lines are still in the folder.
       const renamed = readdirSync(dirname(path))
         .map((name) => join(dirname(path), name))
         .find((other) => statSync(other, { throwIfNoEntry: false })?.ino === old.ino);
-      if (renamed === undefined || file.ino === old.ino) this.hasGap = true;
+      if (renamed === undefined || file?.ino === old.ino) this.hasGap = true;
       else this.tail.read(sink, renamed);
+      this.tail.finish(sink);
       this.tail = new LogTail(path);
-    } else if (file.size === old?.size) return;
-    this.tail.read(sink);
+    }
+    if (file !== undefined) this.tail.read(sink);
+  }
+
+  finish(sink: (line: string) => void): void {
+    this.read(sink);
+    this.tail.finish(sink);
   }
 }

@@ -12,6 +12,7 @@ import { addressOfMember, PdRoles } from '../../fault/pd/pd-roles.ts';
 import { HTTP_ENDPOINTS, HTTP_PROBE_MS } from '../../observe/components.ts';
 import { httpCheck, portCheck } from '../../observe/health-checks.ts';
 import { HealthProbe } from '../../observe/health-probe.ts';
+import type { ServerLog } from '../../observe/logs/server-log.ts';
 import type { ServerHistory } from '../../observe/unplanned-exits.ts';
 import type { Intent, Servers, ServersUptime } from '../../servers.ts';
 import { nameOf } from '../addressed-servers.ts';
@@ -52,7 +53,7 @@ export class ExistingServers implements Servers {
   readonly nodes: Servers['nodes'];
   private readonly journal: UndoJournal;
   private readonly servers: readonly ExistingServer[];
-  private readonly logs: LogCollector;
+  private readonly collector: LogCollector;
   readonly pd: PdApi | undefined;
   private readonly roles: PdRoles;
   private readonly probes = new Map<string, HealthProbe>();
@@ -68,7 +69,7 @@ export class ExistingServers implements Servers {
     this.nodes = existingNodes(file);
     this.servers = existingServers(file);
     this.journal = new UndoJournal();
-    this.logs = new LogCollector(this.servers, this.journal.folder);
+    this.collector = new LogCollector(this.servers, this.journal.folder);
     const pd = file['pd-api'];
     this.pd = pd === undefined ? undefined : new PdApi(pd, schedulerJournal(this.journal, pd));
     const members = this.nodes.filter(({ kind }) => kind === 'pd').map(({ name }) => name);
@@ -95,7 +96,7 @@ export class ExistingServers implements Servers {
       const problem = commandProblem(fault, this.file) ?? this.missingProgram(fault);
       return problem === undefined ? [] : [cannotInject(fault, problem)];
     });
-    const [logs, pd] = await Promise.all([this.logs.start(), inspectPd(this.pd, plan)]);
+    const [logs, pd] = await Promise.all([this.collector.start(), inspectPd(this.pd, plan)]);
     return [
       ...logs,
       ...pd,
@@ -139,6 +140,10 @@ export class ExistingServers implements Servers {
     });
   }
 
+  get logs(): readonly ServerLog[] {
+    return [...this.collector.logs.keys()];
+  }
+
   /** The output of fault commands and, once the servers are stopped, their logs. */
   drainLogs(sink: (node: string, line: string) => void): void {
     for (const [node, line] of this.lines.splice(0)) sink(node, line);
@@ -162,7 +167,7 @@ export class ExistingServers implements Servers {
   }
 
   uptime(history?: ServerHistory): ServersUptime {
-    return this.logs.uptime(history);
+    return this.collector.uptime(history);
   }
 
   private async cleanUp(): Promise<void> {
@@ -171,7 +176,7 @@ export class ExistingServers implements Servers {
     for (const name of (await this.pd?.restore()) ?? []) {
       this.say(`warning: could not remove ${name} from PD; the next start retries`);
     }
-    await this.logs.collect((node, line) => this.lines.push([node, line]));
+    await this.collector.collect((node, line) => this.lines.push([node, line]));
     this.journal.close();
   }
 

@@ -1,21 +1,19 @@
 import type { Crash } from '../../../../checker/contract/execution.ts';
-import { CrashReports, describeCrash, silentCrash } from '../../observe/logs/crash-reports.ts';
+import { describeCrash, silentCrash } from '../../observe/logs/crashes.ts';
+import { ServerLog } from '../../observe/logs/server-log.ts';
 import { mayStop, type ServerHistory } from '../../observe/unplanned-exits.ts';
 import type { ServersUptime } from '../../servers.ts';
 import { type Diagnosis, failed, ok, skipped } from '../diagnosis.ts';
-import { ServerLog } from './server-log.ts';
+import { CommandLog } from './command-log.ts';
 import { commandFor, type ExistingServer } from './servers-file.ts';
 
 const LOG_LIMIT_MS = 30_000;
-
-/** The first entry of a new process. */
-const BANNER = /(?:\] \[|"message": ?)"Welcome to (?:TiKV|TiDB|Placement Driver)/;
 
 /**
  * Fetches the logs of the existing servers that have a `log` command, and finds crashes in them.
  */
 export class LogCollector {
-  private readonly logs = new Map<string, ServerLog>();
+  readonly logs = new Map<ServerLog, CommandLog>();
   private readonly notes: string[] = [];
   private readonly restarted = new Set<string>();
   private readonly crashes: Crash[] = [];
@@ -35,14 +33,14 @@ export class LogCollector {
         this.notes.push(`${name} has no log command`);
         return skipped(subject, 'crashes go unnoticed: add a log command to its kind');
       }
-      const log = new ServerLog(commandFor(server, server.log, LOG_LIMIT_MS), this.folder);
+      const log = new CommandLog(commandFor(server, server.log, LOG_LIMIT_MS), this.folder);
       try {
         await log.markStart();
       } catch (error) {
         log.dispose();
         return failed(subject, (error as Error).message);
       }
-      this.logs.set(name, log);
+      this.logs.set(new ServerLog(name), log);
       return ok(subject, 'its command succeeds');
     });
     return Promise.all(started);
@@ -50,16 +48,17 @@ export class LogCollector {
 
   /** Passes on the lines that were logged since `start`. */
   async collect(sink: (node: string, line: string) => void): Promise<void> {
-    const collected = [...this.logs].map(async ([name, log]) => {
+    const collected = [...this.logs].map(async ([reader, log]) => {
+      const { node: name } = reader;
       try {
         const { lines, hasGap } = await log.newLines();
         if (hasGap) this.notes.push(`the log of ${name} was rotated, so lines may be missing`);
         if (lines.length === 0) this.notes.push(`${name} logged nothing`);
         for (const line of lines) sink(name, line);
-        if (!hasGap && lines.some((line) => BANNER.test(line))) this.restarted.add(name);
-        const found = new CrashReports();
-        for (const line of lines) found.add(line);
-        this.crashes.push(...found.reports.map((report) => describeCrash(name, report)));
+        for (const line of lines) reader.push(line);
+        reader.flush();
+        if (!hasGap && reader.has('start')) this.restarted.add(name);
+        this.crashes.push(...reader.crashes.map((report) => describeCrash(name, report)));
       } catch (error) {
         this.blindSpot ??= `cannot read the log of ${name}: ${(error as Error).message}`;
       }

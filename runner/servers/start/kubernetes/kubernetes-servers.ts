@@ -1,6 +1,5 @@
 import { connect } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { cached } from '../../../../base/cached.ts';
 import { UsageError } from '../../../../base/usage-error.ts';
 import type { Crash } from '../../../../checker/contract/execution.ts';
 import type { PlannedFault } from '../../../../nemesis/fault.ts';
@@ -14,7 +13,8 @@ import { faultsSupportedBy, sampleFault } from '../../fault/fault-support.ts';
 import { armPdFault, inspectPd, samplePdFaults } from '../../fault/pd/pd-faults.ts';
 import { PdRoles } from '../../fault/pd/pd-roles.ts';
 import { HealthProbe } from '../../observe/health-probe.ts';
-import { CrashReports, describeCrash } from '../../observe/logs/crash-reports.ts';
+import { describeCrash } from '../../observe/logs/crashes.ts';
+import { ServerLog } from '../../observe/logs/server-log.ts';
 import type { Intent, Servers, ServersUptime } from '../../servers.ts';
 import { type Diagnosis, failed, ok } from '../diagnosis.ts';
 import { ApiServer, asUsageError, reasonOf } from './api-server.ts';
@@ -40,9 +40,9 @@ export class KubernetesServers implements Servers {
   readonly nodes: readonly Member[];
   private readonly states: PodStates;
   readonly pd: PdApi;
-  private readonly logs: readonly PodLog[];
+  readonly logs: ServerLog[] = [];
+  private readonly podLogs: readonly PodLog[];
   private readonly lines: [node: string, line: string][] = [];
-  private readonly crashReports = new Map<string, CrashReports>();
   private readonly faults = new Set<PodFault>();
   private lease: ClusterLease | undefined = undefined;
   private hasChaosMesh = false;
@@ -82,7 +82,7 @@ export class KubernetesServers implements Servers {
       (leader) =>
         members.find(({ name, pod, label }) => [name, pod, label].includes(leader.name))?.name,
     );
-    this.logs = this.nodes.map((node) => new PodLog(api, node, (line) => this.addLine(node, line)));
+    this.podLogs = this.nodes.map((node) => this.logOf(node));
   }
 
   /** Changes nothing in the cluster. Throws a `UsageError` if it cannot be found. */
@@ -139,7 +139,7 @@ export class KubernetesServers implements Servers {
     await this.takeOver(plan).catch((error: unknown) => {
       throw error instanceof Interrupted ? error : asUsageError(error);
     });
-    for (const log of this.logs) void log.follow();
+    for (const log of this.podLogs) void log.follow();
   }
 
   /** TiDB is probed by SQL, the other components by the status of their pods. */
@@ -205,7 +205,7 @@ export class KubernetesServers implements Servers {
   }
 
   uptime(): ServersUptime {
-    const unread = this.logs.find(({ error }) => error !== undefined);
+    const unread = this.podLogs.find(({ error }) => error !== undefined);
     const blindSpot =
       this.pollError === undefined
         ? unread && `cannot read the log of ${unread.member.name}: ${unread.error}`
@@ -231,6 +231,7 @@ export class KubernetesServers implements Servers {
     // A server may have crashed since the last poll.
     await Promise.all([this.poll(), this.lease?.release()]);
     this.api.close();
+    for (const log of this.logs) log.flush();
   }
 
   /**
@@ -285,19 +286,22 @@ export class KubernetesServers implements Servers {
     return true;
   }
 
-  private addLine({ name }: Member, line: string): void {
-    this.lines.push([name, line]);
-    this.states.observeLog(name, line);
-    cached(this.crashReports, name, () => new CrashReports()).add(line);
+  private logOf(member: Member): PodLog {
+    const log = new ServerLog(member.name);
+    this.logs.push(log);
+    return new PodLog(this.api, member, (line) => {
+      this.lines.push([member.name, line]);
+      this.states.observeLog(member.name, line);
+      log.push(line);
+    });
   }
 
   /** The log also shows a crash whose pod was replaced between two polls. */
   private crashes(): Crash[] {
-    return this.nodes.flatMap(({ name }) => {
+    return this.logs.flatMap(({ node: name, crashes: reports }) => {
       const exits = this.states.crashes.filter(({ node }) => node === name);
-      const reports = this.crashReports.get(name)?.reports ?? [];
       const length = Math.max(exits.length, reports.length);
-      return Array.from({ length }, (_, i) => describeCrash(name, reports[i] ?? [], exits[i]?.how));
+      return Array.from({ length }, (_, i) => describeCrash(name, reports[i], exits[i]?.how));
     });
   }
 

@@ -2,6 +2,9 @@ import type { Opening } from '../../servers.ts';
 import type { ClusterFile } from './cluster-file.ts';
 import type { StartedServers } from './started-servers.ts';
 
+/** Judges what a cluster has shown since its last seed, and resolves to whether that failed. */
+type Recheck = () => Promise<boolean>;
+
 /**
  * Keeps a local cluster from one seed of a soak to the next. A start takes as long as a short seed,
  * and GC acts only in a cluster that is older than its lifetime.
@@ -11,6 +14,7 @@ export class ClusterKeeper {
   seeds: readonly string[] = [];
   private kept: { readonly servers: StartedServers; readonly shape: string } | undefined =
     undefined;
+  private recheck: Recheck | undefined = undefined;
 
   /** The kept cluster if it differs from that of the file only in its SQL set-up, or a new one. */
   async open(
@@ -27,16 +31,24 @@ export class ClusterKeeper {
     return this.kept.servers;
   }
 
-  /** A cluster on which anything went wrong is not used again. */
-  async release(seed: string, hasPassed: boolean): Promise<void> {
-    if (hasPassed) this.seeds = [...this.seeds, seed];
-    else await this.close();
+  /** A run has begun, and judges what the servers show from now on. */
+  take(): void {
+    this.recheck = undefined;
   }
 
-  async close(): Promise<void> {
-    const { kept } = this;
+  /** The seed has passed, but answers for its cluster until the next one takes it. */
+  keep(seed: string, recheck: Recheck): void {
+    this.seeds = [...this.seeds, seed];
+    this.recheck = recheck;
+  }
+
+  /** Resolves to whether the cluster has failed since its last seed. */
+  async close(): Promise<boolean> {
+    const { kept, recheck } = this;
     this.kept = undefined;
+    this.recheck = undefined;
     this.seeds = [];
     await kept?.servers.stop();
+    return (await recheck?.()) ?? false;
   }
 }

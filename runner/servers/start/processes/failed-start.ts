@@ -2,7 +2,7 @@ import type { LoggedPanic } from '../../../../checker/contract/execution.ts';
 import { isPanicking } from '../../../../checker/contract/go-stack.ts';
 
 /** After a FATAL entry, and after any panic of TiKV or PD. Other Go panics have the code 2. */
-const FATAL_EXIT = 'exit code 1';
+export const FATAL_EXIT = 'exit code 1';
 
 /** How the clients of PD, etcd and TiKV say that they could not reach a server or a leader. */
 const UNREACHABLE = new RegExp(

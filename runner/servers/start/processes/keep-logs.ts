@@ -10,8 +10,8 @@ export function keepLogs(
   servers: readonly ServerProcess[],
   out: string = tmpdir(),
 ): string | undefined {
-  const logs = servers.flatMap(({ name, logFiles }) =>
-    logFiles.filter(existsSync).map((path) => ({ name, text: readFileSync(path) })),
+  const logs = servers.flatMap(({ name, log }) =>
+    log.files.filter(existsSync).map((path) => ({ name, text: readFileSync(path) })),
   );
   if (logs.every(({ text }) => text.length === 0)) return undefined;
   try {

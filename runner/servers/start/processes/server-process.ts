@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { EventEmitter } from 'node:events';
 import { chownSync, closeSync, mkdirSync, openSync, rmSync, writeFileSync } from 'node:fs';
-import { delimiter, dirname, join } from 'node:path';
+import { delimiter, dirname, join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { execa, execaSync } from 'execa';
 import { UsageError } from '../../../../base/usage-error.ts';
@@ -18,12 +18,12 @@ import {
   sqlCheck,
 } from '../../observe/health-checks.ts';
 import { type HealthCheck, HealthProbe } from '../../observe/health-probe.ts';
-import { describeCrash } from '../../observe/logs/crash-reports.ts';
-import { LogExcerpt } from '../../observe/logs/log-excerpt.ts';
-import { RotatingTail } from '../../observe/logs/rotating-tail.ts';
+import { describeCrash } from '../../observe/logs/crashes.ts';
+import { ServerLog } from '../../observe/logs/server-log.ts';
 import { fillIn, type ServerKind } from './cluster-file.ts';
-import { namesOutage } from './failed-start.ts';
+import { FATAL_EXIT, namesOutage } from './failed-start.ts';
 import type { Guard } from './guard.ts';
+import { LastLines } from './last-lines.ts';
 import { WORK_FOLDER_VARIABLE } from './orphans.ts';
 import { LOOPBACK } from './reserve-ports.ts';
 import { signalGroup } from './signal-group.ts';
@@ -63,12 +63,15 @@ export class ServerProcess {
   readonly name: string;
   readonly probe: HealthProbe;
   readonly link: ClientLink;
-  readonly events = new EventEmitter<{ launch: [pid: number]; kill: []; line: [line: string] }>();
+  readonly events = new EventEmitter<{ launch: [pid: number]; kill: [] }>();
   /** Whether it has got SIGSTOP. */
   isPaused = false;
   /** Whether its clock is being set. A tracer would undo a pause, or wait for its end. */
   isTraced = false;
-  excerpt = new LogExcerpt();
+  readonly log: ServerLog;
+  private last = new LastLines();
+  /** The number of crashes that its earlier processes have logged. */
+  private earlierReports = 0;
   /** Every exit without a kill, except the postponed starts. */
   readonly crashes: Crash[] = [];
   /** Starts that failed during an outage of the servers that it needs. */
@@ -80,8 +83,6 @@ export class ServerProcess {
   /** The last of the two statements that it executed, or may have. */
   membership: 'cut-off' | 'rejoin' = 'rejoin';
   private readonly account: ReturnType<typeof accountOf>;
-  readonly logFiles: readonly string[];
-  private tails: readonly RotatingTail[];
   /** Lines that were read before they were asked for. */
   private readonly undrained: string[] = [];
   private configFlag: readonly string[] = [];
@@ -100,9 +101,18 @@ export class ServerProcess {
     this.link = new ClientLink(port);
     this.probe = this.createProbe();
     this.account = accountOf(kind['run-as']);
-    const log = kind.log === undefined ? [] : [this.fill(kind.log)];
-    this.logFiles = [join(folder, 'output.log'), ...log];
-    this.tails = this.logFiles.map((path) => new RotatingTail(path));
+    this.log = new ServerLog(name).follow(join(folder, 'output.log'));
+    if (kind.log !== undefined) this.log.follow(resolve(folder, this.fill(kind.log)));
+    this.log.on('line', (line) => {
+      this.last.add(line);
+      this.undrained.push(line);
+    });
+  }
+
+  /** The cause of its latest process's crash, or else the end of its log. */
+  get excerpt(): readonly string[] {
+    const report = this.log.crashes[this.earlierReports];
+    return report === undefined ? this.last.lines : [report.value];
   }
 
   get speaksSql(): boolean {
@@ -171,7 +181,8 @@ export class ServerProcess {
     closeSync(log);
     this.shouldRun = true;
     this.launchedMs = performance.now();
-    this.excerpt = new LogExcerpt();
+    this.last = new LastLines();
+    this.earlierReports = this.log.crashes.length;
     this.child = child;
     const { pid } = child;
     if (pid !== undefined) {
@@ -180,7 +191,7 @@ export class ServerProcess {
     }
     const onExit = (how: string): void => {
       if (pid !== undefined) guard.forget(pid);
-      if (this.shouldRun) this.noteExit(how);
+      this.noteExit(how);
       this.child = undefined;
     };
     const missing = `program ${command} not found: install it, or give its path`;
@@ -197,9 +208,8 @@ export class ServerProcess {
     this.kill();
     await this.untilExited();
     if (this.probe.isStopped) return 'the run has ended';
-    this.readLogs();
     rmSync(folder, { recursive: true });
-    this.tails = this.logFiles.map((path) => new RotatingTail(path));
+    this.log.reopen();
     await this.prepare();
     this.configFlag = [overrideConfig(folder, kind.command.map(this.fill), config)];
     this.launch(false);
@@ -211,9 +221,18 @@ export class ServerProcess {
 
   /** Resolves to undefined once the server responds, or to the reason why it does not. */
   async untilHealthy(say?: (text: string) => void): Promise<string | undefined> {
-    const progress = new StartProgress(this.logFiles, this.setup.startTimeoutMs);
+    const progress = new StartProgress(this.setup.startTimeoutMs);
+    this.log.on('line', progress.add);
+    return this.awaitStart(progress, say).finally(() => this.log.off('line', progress.add));
+  }
+
+  private async awaitStart(
+    progress: StartProgress,
+    say?: (text: string) => void,
+  ): Promise<string | undefined> {
     for (let noticeMs = NOTICE_MS; !this.isServing; await sleep(POLL_MS)) {
       if (this.child === undefined) return this.exit ?? 'it exited';
+      this.log.read();
       const elapsedMs = performance.now() - this.launchedMs;
       const failure = progress.failureAfter(elapsedMs);
       if (failure !== undefined) return failure;
@@ -260,27 +279,24 @@ export class ServerProcess {
   }
 
   drainLog(sink: (line: string) => void): void {
-    this.readLogs();
+    this.log.read();
     for (const line of this.undrained.splice(0)) sink(line);
-  }
-
-  private readLogs(): void {
-    for (const tail of this.tails) {
-      tail.read((line) => {
-        this.excerpt.add(line);
-        this.undrained.push(line);
-        this.events.emit('line', line);
-      });
-    }
   }
 
   /** A server may give up its start while PD or the stores are down. The heal retries it. */
   private noteExit(how: string): void {
     const { component, hadOutageSince } = this.setup;
     const wasStarting = this.probe.healthyAtMs < this.launchedMs;
-    this.readLogs();
+    this.log.flush();
+    const report = this.log.crashes[this.earlierReports];
+    if (this.isKilled) {
+      // The kill may have met a process that was already crashing.
+      if (report !== undefined && !(wasStarting && namesOutage(FATAL_EXIT, report)))
+        this.crashes.push(describeCrash(this.name, report));
+      return;
+    }
     // A process cannot log its SIGKILL.
-    const crash = describeCrash(this.name, how === 'SIGKILL' ? [] : this.excerpt.lines, how);
+    const crash = describeCrash(this.name, report, how, how === 'SIGKILL' ? [] : this.last.lines);
     const hasGivenUp = wasStarting && component !== 'server' && namesOutage(how, crash);
     if (hasGivenUp && hadOutageSince(this.launchedMs)) {
       this.postponedStarts++;

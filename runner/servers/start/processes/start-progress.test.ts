@@ -1,15 +1,11 @@
-import { appendFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { temporaryFolder } from '../../../../testing/temporary-folder.ts';
 import { StartProgress } from './start-progress.ts';
 
 /** Logs one line every 30 s, and returns why the wait ended. */
 function failureWith(lineAt: (step: number) => string): string | undefined {
-  const log = join(temporaryFolder(), 'server.log');
-  const progress = new StartProgress([log], 60_000);
+  const progress = new StartProgress(60_000);
   for (let step = 0; step < 100; step++) {
-    appendFileSync(log, `${lineAt(step)}\n`);
+    progress.add(lineAt(step));
     const failure = progress.failureAfter(step * 30_000);
     if (failure !== undefined) return failure;
   }

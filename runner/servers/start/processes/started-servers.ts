@@ -17,6 +17,7 @@ import { processProblem } from '../../fault/processes/process-problem.ts';
 import { openSession } from '../../observe/health-checks.ts';
 import type { HealthProbe } from '../../observe/health-probe.ts';
 import { clipped } from '../../observe/logs/crash-line.ts';
+import type { ServerLog } from '../../observe/logs/server-log.ts';
 import type { Intent, Opening, OwnServer, Servers, ServersUptime } from '../../servers.ts';
 import type { Diagnosis } from '../diagnosis.ts';
 import { cannotInject, omitted } from '../diagnosis.ts';
@@ -113,7 +114,7 @@ export class StartedServers implements Servers {
     const { folder, values, port } = server.setup;
     return {
       folder,
-      logFiles: server.logFiles,
+      log: server.log,
       statusPort: values.has('status') ? Number(values.get('status')) : undefined,
       restart: async (config, sql) => {
         // A fault that has killed the server decides when it returns.
@@ -144,6 +145,10 @@ export class StartedServers implements Servers {
     return this.servers.map(({ probe }) => probe);
   }
 
+  get logs(): readonly ServerLog[] {
+    return this.group.servers.map(({ log }) => log);
+  }
+
   drainLogs(sink: (node: string, line: string) => void): void {
     for (const server of this.group.servers) server.drainLog((line) => sink(server.name, line));
   }
@@ -156,6 +161,7 @@ export class StartedServers implements Servers {
         ({ name, postponedStarts }) =>
           `${name} had ${counted(postponedStarts, 'failed start')} during an outage of PD or TiKV`,
       )
+      .concat(this.logs.flatMap(({ gap }) => gap ?? []))
       .join('; ');
     return { servers: this.servers.length, crashes, note };
   }
@@ -182,7 +188,9 @@ export class StartedServers implements Servers {
 
   /** Prepares servers that were reset for the run of another file; resolves to whether it could. */
   async reopen({ 'set-up': setUp }: ClusterFile): Promise<boolean> {
-    if (!this.isReset || this.uptime().crashes.length > 0) return false;
+    for (const log of this.logs) log.read();
+    const hasAlarm = this.logs.some((log) => log.has('alarm'));
+    if (!this.isReset || hasAlarm || this.uptime().crashes.length > 0) return false;
     this.isReset = false;
     if (this.points) this.points.interruptions = new InterruptionCounter();
     for (const server of this.servers) {
@@ -216,8 +224,7 @@ export class StartedServers implements Servers {
     if (failure === undefined) return say(`${server.name} is up`);
     // It may have been waiting for an earlier server that crashed.
     const culprit = this.servers.find(({ exit }) => exit !== undefined) ?? server;
-    culprit.drainLog(() => undefined);
-    const lines = culprit.excerpt.summary.map((line) => `\n  ${clipped(line)}`).join('');
+    const lines = culprit.excerpt.map((line) => `\n  ${clipped(line)}`).join('');
     const cause = culprit === server ? '' : `; ${culprit.name} had crashed: ${culprit.exit}`;
     throw new UsageError(`--target: ${server.name} did not start: ${failure}${cause}${lines}`);
   }

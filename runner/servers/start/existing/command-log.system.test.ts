@@ -2,15 +2,15 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { ServerLog } from './server-log.ts';
+import { CommandLog } from './command-log.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'wavetank-server-log-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
 const path = join(folder, 'server.log');
 
-function logOf(words: readonly string[], limitMs = 20_000): ServerLog {
-  return new ServerLog({ words: [...words, path], limitMs, cwd: folder }, folder);
+function logOf(words: readonly string[], limitMs = 20_000): CommandLog {
+  return new CommandLog({ words: [...words, path], limitMs, cwd: folder }, folder);
 }
 
 const lines = (letters: string): string => [...letters].map((letter) => `${letter}\n`).join('');

@@ -17,7 +17,7 @@ export interface NewLines {
  * The log of an existing server, as the user's `log` command prints it. The command runs before and
  * after the run, and only the difference counts: last week's crash is not a finding of this run.
  */
-export class ServerLog {
+export class CommandLog {
   private readonly before: string;
   private readonly after: string;
 

@@ -1,0 +1,107 @@
+/** The meaning of a log's entries, for runs, soaks, sweeps and `explain`. */
+import { ER } from '../../../../base/error-codes.ts';
+import {
+  alarmOfError,
+  alarmOfMessage,
+  MAY_HAVE_ALARM,
+} from '../../../../checker/contract/alarms.ts';
+import {
+  isRuntimeError,
+  logsQuotaPanic,
+  RUNTIME_ERROR,
+} from '../../../../checker/contract/errors.ts';
+import type { LoggedAlarm, LoggedPanic } from '../../../../checker/contract/execution.ts';
+import { isPanicking, racingAccesses } from '../../../../checker/contract/go-stack.ts';
+import { ROW_CONTAINER } from '../../../../checker/contract/operators.ts';
+import { clipped } from './crash-line.ts';
+import { crashIn } from './crashes.ts';
+import { CONNECTION_FIELDS, ERROR_FIELDS, type LogEntry } from './log-entry.ts';
+
+/** The kinds of event, each with its data. */
+export interface LogEvents {
+  /** A new process, with its banner. */
+  readonly start: string;
+  readonly crash: LoggedPanic;
+  /** With its time since the epoch, or NaN. */
+  readonly alarm: LoggedAlarm & { readonly ms: number };
+  /** One that was recovered, whatever its value. */
+  readonly panic: LoggedPanic;
+  /** The operator. */
+  readonly spill: string;
+}
+
+const BANNER = /Welcome to (?:TiKV|TiDB|Placement Driver)/;
+const SPILL = /memory exceeds quota, /;
+const MAY_HAVE_PANIC = new RegExp(`[pP]anic|PANIC|Memory Quota!|${RUNTIME_ERROR.source}`);
+
+/** Most lines are of no interest, so only those that match are parsed. */
+export const MAY_HAVE_EVENT = new RegExp(
+  [/FATAL|[fF]atal/, BANNER, SPILL, MAY_HAVE_PANIC, MAY_HAVE_ALARM]
+    .map(({ source }) => source)
+    .join('|'),
+);
+
+/** The operator of a spill, by the source file that logs it. */
+const SPILLERS: readonly (readonly [file: RegExp, operator: string])[] = [
+  [/\b(?:agg_spill|aggregate)\.go:/, 'HashAgg'],
+  [/\btopn_spill\.go:/, 'TopN'],
+  [/sort_spill\w*\.go:/, 'Sort'],
+  [/\bhash_join_spill\w*\.go:/, 'HashJoin'],
+  [/\brow_container\.go:/, ROW_CONTAINER],
+];
+
+/** Entries that only pass on an error, which the client receives too. */
+const RELAYING = /^(?:command dispatched failed|kill initiated)$/;
+
+/** A FATAL entry is only a crash, also if it names an assertion or a panic. */
+export function eventsIn(entry: LogEntry): Partial<LogEvents> {
+  const { message, ms } = entry;
+  if (entry.isFatal || message === 'crash report') return { crash: crashIn(entry) };
+  if (message === 'data race') return { alarm: { ...raceIn(entry), ms } };
+  if (BANNER.test(message)) return { start: message };
+  const alarm = entry.has(MAY_HAVE_ALARM) && alarmIn(entry);
+  const panic = entry.has(MAY_HAVE_PANIC) && panicIn(entry);
+  const spill = SPILL.test(message) && SPILLERS.find(([file]) => entry.has(file))?.[1];
+  return {
+    ...(alarm && { alarm: { ...alarm, ms } }),
+    ...(panic && { panic }),
+    ...(spill && { spill }),
+  };
+}
+
+function alarmIn(entry: LogEntry): LoggedAlarm | undefined {
+  const error = entry.text('err', 'error') ?? '';
+  const [, code = ER.UNKNOWN_ERROR, text] = /^(?:\[\w+:(?:(\d+)|-1)\])?(.*)/.exec(error) ?? [];
+  const own = alarmOfMessage(entry.message, error);
+  const name = own ?? alarmOfError(`${code} ${text}`);
+  const description = `${entry.node} reported inconsistent data: ${clipped(entry.excerpt)}`;
+  return name === undefined ? undefined : { name, description, isRelayed: own === undefined };
+}
+
+/** Either access may come first, so the name has them in alphabetical order. */
+function raceIn(entry: LogEntry): LoggedAlarm {
+  const race = entry.text('text') ?? '';
+  const places = new Set(racingAccesses(race).flatMap(({ frames }) => frames[0] ?? []));
+  const name = [...places].sort().join(' and ') || 'unknown functions';
+  return { name, race, description: `${entry.node} reported a data race in ${name}` };
+}
+
+function panicIn(entry: LogEntry): LoggedPanic | undefined {
+  const { message } = entry;
+  const value = (entry.text(...ERROR_FIELDS) ?? '').split('\n')[0]?.replace(/^"|"$/g, '') ?? '';
+  const stacks = ['stack', 'stack trace', 'backtrace', 'errorVerbose', 'err'].map(
+    (name) => entry.whole(name) ?? '',
+  );
+  // Some workers log nothing, but their error carries the stack of the panic to the connection.
+  const stack = stacks.find(isPanicking) ?? '';
+  const isFatalValue = logsQuotaPanic(value) || isRuntimeError(`${ER.UNKNOWN_ERROR} ${value}`);
+  const isNamed = /panic/i.test(message) && value !== '';
+  if (stack === '' && !isNamed && !(isFatalValue && !RELAYING.test(message))) return undefined;
+  const connection = entry.text(...CONNECTION_FIELDS);
+  return {
+    message,
+    value,
+    stack: stack.replace(`${value}\n`, ''),
+    ...(connection && { connection }),
+  };
+}
