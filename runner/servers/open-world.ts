@@ -100,7 +100,7 @@ async function connect(request: WorldRequest, servers: Servers, patienceMs: numb
     world = new RealWorld(version, source, servers, database, cleanup);
     await world.assertHealthy(Math.max(patienceMs, RESPONSE_MS));
     if (request.evidence && version.product === 'TiDB')
-      await world.observeContract(request.evidence);
+      await world.observeContract(request.evidence, request.keeper?.logPositions);
     return world;
   } catch (error) {
     await (world === undefined ? database?.release('acquired') : world.stop());

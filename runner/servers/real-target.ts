@@ -79,7 +79,7 @@ function existing(target: RunTarget, file: ServersFile): RealTarget {
     ...target,
     nodes: { nodes: existingNodes(file) },
     problemWith: besidesSchema(existingNodes(file), (fault) => commandProblem(fault, file)),
-    open: async ({ say }) => new ExistingServers(file, say),
+    open: async ({ say, keeper }) => new ExistingServers(file, say, keeper?.logPositions),
   };
 }
 
@@ -130,9 +130,9 @@ function onKubernetes(target: RunTarget, address: ClusterAddress): RealTarget {
       const { members } = await clusterAt(address);
       return { nodes: members.map(({ name, kind }) => ({ name, kind })) };
     },
-    async open({ say, stopping }) {
+    async open({ say, stopping, keeper }) {
       const { KubernetesServers } = await import('./start/kubernetes/kubernetes-servers.ts');
-      return KubernetesServers.open(address, say, stopping);
+      return KubernetesServers.open(address, say, stopping, keeper?.logPositions);
     },
   };
 }

@@ -23,6 +23,7 @@ import type { SqlNode } from './connect/sql-node.ts';
 import type { Cleanup, TestDatabase } from './connect/test-database.ts';
 import { RealContract } from './observe/contract/real-contract.ts';
 import type { HealthProbe } from './observe/health-probe.ts';
+import type { LogPositions } from './observe/log-positions.ts';
 import { lineAges } from './observe/logs/log-clock.ts';
 import { ServerFailures } from './observe/server-failures.ts';
 import { type FinalOutage, unplannedExits } from './observe/unplanned-exits.ts';
@@ -81,10 +82,9 @@ export class RealWorld extends WallClock implements World, FaultSite {
   }
 
   /** Throws a `UsageError` if the named evidence does not fit the servers. */
-  async observeContract(named: NamedEvidence): Promise<void> {
-    this.contract = await RealContract.open(this.source, this.servers, named, (index) =>
-      this.sqlNode(index),
-    );
+  async observeContract(named: NamedEvidence, positions?: LogPositions): Promise<void> {
+    const nodeAt = (index: number): SqlNode => this.sqlNode(index);
+    this.contract = await RealContract.open(this.source, this.servers, named, nodeAt, positions);
     for (const observer of this.contract.observers)
       this.every(LEAK_INTERVAL_US, () => observer.examineLeaks());
     const wanted = await this.servers.pd?.maxReplicas().catch(() => undefined);

@@ -11,6 +11,7 @@ import { assertOneForEach, type EvidenceRequest, openEvidence } from '../evidenc
 import { ServerMonitor } from '../evidence/server-monitor.ts';
 import { StatusPort } from '../evidence/status-port.ts';
 import { openObserved, type TidbSession } from './contract-listener.ts';
+import type { LogPositions } from '../log-positions.ts';
 import { LogClaims } from './log-claims.ts';
 import { NodeObserver } from './node-observer.ts';
 import { OwnAccess } from './own-access.ts';
@@ -44,12 +45,13 @@ export class RealContract implements ContractEvidence {
     servers: Servers,
     named: NamedEvidence,
     nodeAt: (index: number) => SqlNode,
+    positions?: LogPositions,
   ): Promise<RealContract> {
     assertOneForEach(named, source.nodeCount);
     const ofLateLog = new LogClaims(true);
     const watch = async (index: number): Promise<WatchedServer> => {
       const node = nodeAt(index);
-      const request = { connect: node.connect, own: servers.own?.(index), named, index };
+      const request = { connect: node.connect, own: servers.own?.(index), named, index, positions };
       const evidence = await openEvidence(request);
       const monitor = new ServerMonitor<ExecutionRecord>(evidence);
       const status = evidence.status && new StatusPort(evidence.status.address);
@@ -64,8 +66,8 @@ export class RealContract implements ContractEvidence {
     while (watched.length < source.nodeCount) watched.push(await watch(watched.length));
     const contract = new RealContract(source, watched);
     if (watched[0].observer.node.hasLateLog) contract.followLateLogs(servers);
-    // What started servers have logged before the run is the work of none of its statements.
-    if (servers.own) contract.collect(true);
+    // What was logged before the run is the work of none of its statements.
+    contract.collect(true);
     return contract;
   }
 

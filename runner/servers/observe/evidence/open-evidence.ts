@@ -3,6 +3,7 @@
  */
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { cached } from '../../../../base/cached.ts';
 import { UsageError } from '../../../../base/usage-error.ts';
 import type { Session } from '../../../../cluster/shared/session.ts';
 import { hostAndPort } from '../../../settings/address.ts';
@@ -11,6 +12,7 @@ import { EVIDENCE_SETTINGS } from '../../../settings/setting-groups.ts';
 import { SETTINGS } from '../../../settings/settings.ts';
 import { isServerFailure, rowsOrNone, variableOf } from '../../connect/server-queries.ts';
 import type { OwnServer } from '../../servers.ts';
+import type { LogPositions } from '../log-positions.ts';
 import { LogWatch } from './log-watch.ts';
 import type { EvidenceSources } from './server-monitor.ts';
 import { SpillWatch } from './spill-watch.ts';
@@ -36,6 +38,7 @@ export interface EvidenceRequest {
   readonly named: NamedEvidence;
   /** The server's position in each list of `named`. */
   readonly index: number;
+  readonly positions?: LogPositions | undefined;
 }
 
 /** Throws a `UsageError` for a file, folder or address that is not the server's. */
@@ -44,6 +47,7 @@ export async function openEvidence({
   own,
   named,
   index,
+  positions,
 }: EvidenceRequest): Promise<EvidenceSources> {
   const session = await connect();
   const config = await variableOf(session, 'tidb_config').finally(() => session.close());
@@ -52,7 +56,9 @@ export async function openEvidence({
   const [log, folder, address] = EVIDENCE_SETTINGS.map((name) => named[name]?.[index]);
   const status = address === undefined ? undefined : statusPortAt(address);
   await status?.assertBelongsTo(tmpStoragePath);
-  const watch = log === undefined ? undefined : new LogWatch(log);
+  const watches = positions?.files ?? new Map<string, LogWatch>();
+  const watch = log === undefined ? undefined : cached(watches, log, () => new LogWatch(log));
+  watch?.log.forgetGap();
   return {
     log: watch?.log,
     watch,

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { cached } from '../../../../base/cached.ts';
 import type { EvidenceSource, Sources } from '../../../../checker/contract/contract-checker.ts';
-import type { Aftermath, LiveMemory, LoggedPanic } from '../../../../checker/contract/execution.ts';
+import type { Aftermath, LiveMemory } from '../../../../checker/contract/execution.ts';
 import { fromOperator, topFrame } from '../../../../checker/contract/go-stack.ts';
 import type { ServerLog } from '../logs/server-log.ts';
 import { distinctStacks, type Goroutine } from './goroutines.ts';
@@ -60,7 +60,6 @@ const OLD = Symbol('old');
 export class ServerMonitor<Origin> {
   /** Without a file, the logs that a command or Kubernetes delivers, of all SQL servers. */
   lateLogs: readonly ServerLog[] = [];
-  private readonly seenCrashes = new Set<LoggedPanic>();
   /** By file name or goroutine id. */
   private origins = new Map<string, Origin | typeof OLD>();
   /** By the same keys: when each was first seen, and when first without a statement to own it. */
@@ -90,7 +89,7 @@ export class ServerMonitor<Origin> {
   async switchTo(evidence: EvidenceSources): Promise<void> {
     this.evidence = evidence;
     // The end of the previous process is not the work of the next statement.
-    this.takeCrashes();
+    evidence.log?.take('crash');
     evidence.log?.take('spill');
     await this.ignorePresent();
   }
@@ -122,19 +121,14 @@ export class ServerMonitor<Origin> {
     for (const log of logs) log.read();
     const panics = logs.flatMap((log) => log.take('panic'));
     const spilledBy = [...new Set(logs.flatMap((log) => log.take('spill')))];
-    const crash = this.takeCrashes().find(({ stack }) => !FAILED_START.test(stack));
+    const crash = logs
+      .flatMap((log) => log.take('crash'))
+      .find(({ stack }) => !FAILED_START.test(stack));
     return {
       ...(panics.length > 0 && { panics }),
       ...(spilledBy.length > 0 && { spilledBy }),
       ...(crash && { crash }),
     };
-  }
-
-  private takeCrashes(): LoggedPanic[] {
-    const all = this.logs.flatMap(({ crashes }) => crashes);
-    const unseen = all.filter((crash) => !this.seenCrashes.has(crash));
-    for (const crash of unseen) this.seenCrashes.add(crash);
-    return unseen;
   }
 
   /** The leaks of each execution. Their connections must have been closed. */

@@ -16,12 +16,12 @@ import type { LogEntry } from './log-entry.ts';
 import { eventsIn, type LogEvents } from './log-events.ts';
 import { RotatingTail } from './rotating-tail.ts';
 
-type Queues = { readonly [Kind in Exclude<keyof LogEvents, 'crash'>]: LogEvents[Kind][] };
+type Queues = { readonly [Kind in keyof LogEvents]: LogEvents[Kind][] };
 
 export class ServerLog extends EventEmitter<{ line: [line: string] }> {
-  /** These are never taken: one crash explains both an exit and the end of a statement. */
+  /** Also those that were taken: one crash explains both an exit and the end of a statement. */
   readonly crashes: LoggedPanic[] = [];
-  private readonly queues: Queues = { start: [], alarm: [], panic: [], spill: [] };
+  private readonly queues: Queues = { start: [], crash: [], alarm: [], panic: [], spill: [] };
   private readonly tails = new Map<string, RotatingTail>();
   /** By file: an entry in one does not end a report in another. */
   private readonly streams = new Map<string, EntryStream>();
@@ -38,6 +38,11 @@ export class ServerLog extends EventEmitter<{ line: [line: string] }> {
   get gap(): string | undefined {
     const path = this.files.find((each) => this.tails.get(each)?.hasGap);
     return path && `${path} was rotated, so entries may be missing`;
+  }
+
+  /** An earlier run has reported it. */
+  forgetGap(): void {
+    for (const tail of this.tails.values()) tail.hasGap = false;
   }
 
   /** Adds a file, from its present end or from an offset. */
@@ -79,6 +84,7 @@ export class ServerLog extends EventEmitter<{ line: [line: string] }> {
     const { start, crash, alarm, panic, spill } = eventsIn(entry);
     if (start) this.queues.start.push(start);
     if (crash) this.crashes.push(crash);
+    if (crash) this.queues.crash.push(crash);
     if (alarm) this.queues.alarm.push(alarm);
     if (panic) this.queues.panic.push(panic);
     if (spill) this.queues.spill.push(spill);

@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { appendFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import type { LogEnd } from '../../observe/log-positions.ts';
 import { LogTail } from '../../observe/logs/log-tail.ts';
 import { runToFile, type UserCommand } from './run-command.ts';
 
@@ -30,20 +31,24 @@ export class CommandLog {
     this.after = join(folder, `${randomUUID()}.log`);
   }
 
-  /** Rejects if the command fails. */
-  markStart(): Promise<void> {
-    return this.fetchTo(this.before);
+  /** Resolves to the lines since the end of an earlier run. Rejects if the command fails. */
+  async markStart(since?: LogEnd): Promise<NewLines> {
+    await this.fetchTo(this.before);
+    const lines = since === undefined ? [] : linesAfter(since, this.before);
+    return { lines: lines ?? [], hasGap: lines === undefined };
+  }
+
+  /** After `newLines`. */
+  get end(): LogEnd {
+    return endOf(this.after);
   }
 
   /** The lines that were added since `markStart`. Rejects if the command fails. */
   async newLines(): Promise<NewLines> {
     await this.fetchTo(this.after);
-    const start = this.startOfNewLines();
+    const added = linesAfter(endOf(this.before), this.after);
+    if (added !== undefined) return { lines: added, hasGap: false };
     const lines: string[] = [];
-    if (start !== undefined) {
-      eachLine(this.after, (line, count) => count > start && lines.push(line));
-      return { lines, hasGap: false };
-    }
     const earlier = new Set<string>();
     eachLine(this.before, (line) => earlier.add(line));
     eachLine(this.after, (line) => earlier.has(line) || lines.push(line));
@@ -52,23 +57,6 @@ export class CommandLog {
 
   dispose(): void {
     for (const path of [this.before, this.after]) rmSync(path, { force: true });
-  }
-
-  /**
-   * How many lines of the later copy are old. Output like that of `tail -n` loses its first ones.
-   */
-  private startOfNewLines(): number | undefined {
-    const anchor: string[] = [];
-    const earlierCount = eachLine(this.before, (line) => slide(anchor, line));
-    if (earlierCount === 0) return 0;
-    const window: string[] = [];
-    let start: number | undefined;
-    eachLine(this.after, (line, count) => {
-      if (count > earlierCount) return;
-      slide(window, line);
-      if (anchor.every((expected, i) => expected === window[i])) start = count;
-    });
-    return start;
   }
 
   private async fetchTo(path: string): Promise<void> {
@@ -81,6 +69,23 @@ export class CommandLog {
     // A server that crashes may not finish its last line.
     if (path === this.after) appendFileSync(path, '\n');
   }
+}
+
+function endOf(path: string): LogEnd {
+  const lastLines: string[] = [];
+  return { count: eachLine(path, (line) => slide(lastLines, line)), lastLines };
+}
+
+/** Undefined if the end is gone. Output like that of `tail -n` loses its first lines. */
+function linesAfter(end: LogEnd, path: string): string[] | undefined {
+  const window: string[] = [];
+  let lines: string[] | undefined = end.count === 0 ? [] : undefined;
+  eachLine(path, (line, count) => {
+    lines?.push(line);
+    slide(window, line);
+    if (count <= end.count && end.lastLines.every((last, i) => last === window[i])) lines = [];
+  });
+  return lines;
 }
 
 function slide(window: string[], line: string): void {

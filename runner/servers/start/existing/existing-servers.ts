@@ -12,6 +12,7 @@ import { addressOfMember, PdRoles } from '../../fault/pd/pd-roles.ts';
 import { HTTP_ENDPOINTS, HTTP_PROBE_MS } from '../../observe/components.ts';
 import { httpCheck, portCheck } from '../../observe/health-checks.ts';
 import { HealthProbe } from '../../observe/health-probe.ts';
+import type { LogPositions } from '../../observe/log-positions.ts';
 import type { ServerLog } from '../../observe/logs/server-log.ts';
 import type { ServerHistory } from '../../observe/unplanned-exits.ts';
 import type { Intent, Servers, ServersUptime } from '../../servers.ts';
@@ -64,12 +65,14 @@ export class ExistingServers implements Servers {
   constructor(
     private readonly file: ServersFile,
     private readonly say: (text: string) => void,
+    positions?: LogPositions,
   ) {
     this.address = parseAddress(file.address);
     this.nodes = existingNodes(file);
     this.servers = existingServers(file);
     this.journal = new UndoJournal();
-    this.collector = new LogCollector(this.servers, this.journal.folder);
+    const sink = (node: string, line: string): void => void this.lines.push([node, line]);
+    this.collector = new LogCollector(this.servers, this.journal.folder, sink, positions);
     const pd = file['pd-api'];
     this.pd = pd === undefined ? undefined : new PdApi(pd, schedulerJournal(this.journal, pd));
     const members = this.nodes.filter(({ kind }) => kind === 'pd').map(({ name }) => name);
@@ -176,7 +179,7 @@ export class ExistingServers implements Servers {
     for (const name of (await this.pd?.restore()) ?? []) {
       this.say(`warning: could not remove ${name} from PD; the next start retries`);
     }
-    await this.collector.collect((node, line) => this.lines.push([node, line]));
+    await this.collector.collect();
     this.journal.close();
   }
 

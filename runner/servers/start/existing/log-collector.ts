@@ -1,10 +1,11 @@
 import type { Crash } from '../../../../checker/contract/execution.ts';
+import type { LogPositions } from '../../observe/log-positions.ts';
 import { describeCrash, silentCrash } from '../../observe/logs/crashes.ts';
 import { ServerLog } from '../../observe/logs/server-log.ts';
 import { mayStop, type ServerHistory } from '../../observe/unplanned-exits.ts';
 import type { ServersUptime } from '../../servers.ts';
 import { type Diagnosis, failed, ok, skipped } from '../diagnosis.ts';
-import { CommandLog } from './command-log.ts';
+import { CommandLog, type NewLines } from './command-log.ts';
 import { commandFor, type ExistingServer } from './servers-file.ts';
 
 const LOG_LIMIT_MS = 30_000;
@@ -22,6 +23,8 @@ export class LogCollector {
   constructor(
     private readonly servers: readonly ExistingServer[],
     private readonly folder: string,
+    private readonly sink: (node: string, line: string) => void,
+    private readonly positions?: LogPositions,
   ) {}
 
   /** Notes where each log ends before the run. */
@@ -34,37 +37,48 @@ export class LogCollector {
         return skipped(subject, 'crashes go unnoticed: add a log command to its kind');
       }
       const log = new CommandLog(commandFor(server, server.log, LOG_LIMIT_MS), this.folder);
+      const reader = new ServerLog(name);
       try {
-        await log.markStart();
+        this.read(reader, await log.markStart(this.positions?.commands.get(name)));
+        // The previous seed may have ended with the heal of a kill.
+        reader.take('start');
       } catch (error) {
         log.dispose();
         return failed(subject, (error as Error).message);
       }
-      this.logs.set(new ServerLog(name), log);
+      this.logs.set(reader, log);
       return ok(subject, 'its command succeeds');
     });
     return Promise.all(started);
   }
 
   /** Passes on the lines that were logged since `start`. */
-  async collect(sink: (node: string, line: string) => void): Promise<void> {
+  async collect(): Promise<void> {
     const collected = [...this.logs].map(async ([reader, log]) => {
       const { node: name } = reader;
       try {
-        const { lines, hasGap } = await log.newLines();
-        if (hasGap) this.notes.push(`the log of ${name} was rotated, so lines may be missing`);
-        if (lines.length === 0) this.notes.push(`${name} logged nothing`);
-        for (const line of lines) sink(name, line);
-        for (const line of lines) reader.push(line);
-        reader.flush();
-        if (!hasGap && reader.has('start')) this.restarted.add(name);
-        this.crashes.push(...reader.crashes.map((report) => describeCrash(name, report)));
+        const added = await log.newLines();
+        this.read(reader, added);
+        this.positions?.commands.set(name, log.end);
+        if (added.lines.length === 0) this.notes.push(`${name} logged nothing`);
+        if (!added.hasGap && reader.has('start')) this.restarted.add(name);
       } catch (error) {
         this.blindSpot ??= `cannot read the log of ${name}: ${(error as Error).message}`;
       }
       log.dispose();
     });
     await Promise.all(collected);
+  }
+
+  private read(reader: ServerLog, { lines, hasGap }: NewLines): void {
+    const { node } = reader;
+    if (hasGap) this.notes.push(`the log of ${node} was rotated, so lines may be missing`);
+    for (const line of lines) {
+      this.sink(node, line);
+      reader.push(line);
+    }
+    reader.flush();
+    this.crashes.push(...reader.take('crash').map((report) => describeCrash(node, report)));
   }
 
   /** Without a log, a crash shows only if a health probe has met it. */

@@ -13,6 +13,7 @@ import { faultsSupportedBy, sampleFault } from '../../fault/fault-support.ts';
 import { armPdFault, inspectPd, samplePdFaults } from '../../fault/pd/pd-faults.ts';
 import { PdRoles } from '../../fault/pd/pd-roles.ts';
 import { HealthProbe } from '../../observe/health-probe.ts';
+import type { LogPositions } from '../../observe/log-positions.ts';
 import { describeCrash } from '../../observe/logs/crashes.ts';
 import { ServerLog } from '../../observe/logs/server-log.ts';
 import type { Intent, Servers, ServersUptime } from '../../servers.ts';
@@ -44,6 +45,7 @@ export class KubernetesServers implements Servers {
   private readonly podLogs: readonly PodLog[];
   private readonly lines: [node: string, line: string][] = [];
   private readonly faults = new Set<PodFault>();
+  private positions: LogPositions | undefined = undefined;
   private lease: ClusterLease | undefined = undefined;
   private hasChaosMesh = false;
   /** Why the objects of Chaos Mesh cannot be listed. That matters only to a run with faults. */
@@ -90,6 +92,7 @@ export class KubernetesServers implements Servers {
     { namespace, cluster: name, ...access }: ClusterAddress,
     say: (text: string) => void,
     isInterrupted = () => false,
+    positions?: LogPositions,
   ): Promise<KubernetesServers> {
     const api = new ApiServer(namespace);
     try {
@@ -99,6 +102,7 @@ export class KubernetesServers implements Servers {
         if (port !== undefined) tunnels.set(pod, await api.openTunnel(pod, port));
       }
       const servers = new KubernetesServers(api, cluster, tunnels, access, say, isInterrupted);
+      servers.positions = positions;
       await servers.start();
       return servers;
     } catch (error) {
@@ -139,7 +143,7 @@ export class KubernetesServers implements Servers {
     await this.takeOver(plan).catch((error: unknown) => {
       throw error instanceof Interrupted ? error : asUsageError(error);
     });
-    for (const log of this.podLogs) void log.follow();
+    for (const log of this.podLogs) void log.follow(this.positions?.pods.get(log.member.name));
   }
 
   /** TiDB is probed by SQL, the other components by the status of their pods. */
@@ -232,6 +236,8 @@ export class KubernetesServers implements Servers {
     await Promise.all([this.poll(), this.lease?.release()]);
     this.api.close();
     for (const log of this.logs) log.flush();
+    for (const { member, latest } of this.podLogs)
+      if (latest !== '') this.positions?.pods.set(member.name, latest);
   }
 
   /**

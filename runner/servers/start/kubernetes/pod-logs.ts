@@ -13,7 +13,7 @@ export class PodLog {
   private failures = 0;
   private lastError = '';
   /** The timestamp of the latest line. */
-  private latest = '';
+  latest = '';
 
   constructor(
     private readonly api: ApiServer,
@@ -26,7 +26,8 @@ export class PodLog {
     return this.failures > TOLERATED_FAILURES ? this.lastError : undefined;
   }
 
-  async follow(): Promise<void> {
+  async follow(after = ''): Promise<void> {
+    this.latest = after;
     const { api, member } = this;
     const startedMs = Date.now();
     while (!api.isClosed) {

@@ -1,3 +1,4 @@
+import { LogPositions } from '../../observe/log-positions.ts';
 import type { Opening } from '../../servers.ts';
 import type { ClusterFile } from './cluster-file.ts';
 import type { StartedServers } from './started-servers.ts';
@@ -10,6 +11,8 @@ type Recheck = () => Promise<boolean>;
  * and GC acts only in a cluster that is older than its lifetime.
  */
 export class ClusterKeeper {
+  /** All that is kept of a cluster that Wavetank has not started. */
+  readonly logPositions = new LogPositions();
   /** The seeds that the present cluster has passed. */
   seeds: readonly string[] = [];
   private kept: { readonly servers: StartedServers; readonly shape: string } | undefined =

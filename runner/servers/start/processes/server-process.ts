@@ -5,7 +5,7 @@ import { delimiter, dirname, join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { execa, execaSync } from 'execa';
 import { UsageError } from '../../../../base/usage-error.ts';
-import type { Crash } from '../../../../checker/contract/execution.ts';
+import type { Crash, LoggedPanic } from '../../../../checker/contract/execution.ts';
 import type { TargetKind } from '../../../../nemesis/targets.ts';
 import { ClientLink } from '../../fault/processes/client-link.ts';
 import { HTTP_ENDPOINTS, HTTP_PROBE_MS } from '../../observe/components.ts';
@@ -109,10 +109,14 @@ export class ServerProcess {
     });
   }
 
-  /** The cause of its latest process's crash, or else the end of its log. */
+  /** The crash that its latest process has logged. */
+  get report(): LoggedPanic | undefined {
+    return this.log.crashes[this.earlierReports];
+  }
+
+  /** The cause of that crash, or else the end of its log. */
   get excerpt(): readonly string[] {
-    const report = this.log.crashes[this.earlierReports];
-    return report === undefined ? this.last.lines : [report.value];
+    return this.report === undefined ? this.last.lines : [this.report.value];
   }
 
   get speaksSql(): boolean {
@@ -288,7 +292,7 @@ export class ServerProcess {
     const { component, hadOutageSince } = this.setup;
     const wasStarting = this.probe.healthyAtMs < this.launchedMs;
     this.log.flush();
-    const report = this.log.crashes[this.earlierReports];
+    const { report } = this;
     if (this.isKilled) {
       // The kill may have met a process that was already crashing.
       if (report !== undefined && !(wasStarting && namesOutage(FATAL_EXIT, report)))

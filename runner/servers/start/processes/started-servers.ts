@@ -189,12 +189,13 @@ export class StartedServers implements Servers {
   /** Prepares servers that were reset for the run of another file; resolves to whether it could. */
   async reopen({ 'set-up': setUp }: ClusterFile): Promise<boolean> {
     for (const log of this.logs) log.read();
-    const hasAlarm = this.logs.some((log) => log.has('alarm'));
-    if (!this.isReset || hasAlarm || this.uptime().crashes.length > 0) return false;
+    const hasFailed = this.servers.some(({ log, report }) => log.has('alarm') || report);
+    if (!this.isReset || hasFailed || this.uptime().crashes.length > 0) return false;
     this.isReset = false;
     if (this.points) this.points.interruptions = new InterruptionCounter();
     for (const server of this.servers) {
       server.postponedStarts = 0;
+      server.log.forgetGap();
       server.probe.downtimes.length = 0;
     }
     return succeeds(this.executeAll(setUp));
