@@ -28,7 +28,7 @@ const byCommand: Seed = async (path, positions) => {
   const folder = temporaryFolder();
   const file = join(folder, 'servers.yaml');
   const tidb = { running: { db: '127.0.0.1:1' }, log: ['cat', path] };
-  appendFileSync(file, JSON.stringify({ address: 'mysql://root@127.0.0.1:1', servers: { tidb } }));
+  appendFileSync(file, `address: mysql://root@127.0.0.1:1\nservers: ${JSON.stringify({ tidb })}`);
   const servers = existingServers(readServersFile(file) as ServersFile);
   const collector = new LogCollector(servers, folder, () => {}, positions);
   await collector.start();

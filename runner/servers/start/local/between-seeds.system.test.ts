@@ -1,7 +1,7 @@
 import { appendFileSync, readdirSync, readFileSync, readlinkSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import type { RunReport } from '../../../../reports/model/run-report.ts';
 import { PROGRAM } from '../../../../testing/program.ts';
 import { LocalMachine } from '../../../../testing/servers/local-machine.ts';
@@ -25,11 +25,13 @@ async function soakWith(seeds: string, act: (log: string, pid: number) => void) 
     env: machine.environment,
     reject: false,
   });
-  await expect.poll(() => machine.pidsOf('tidb-0'), POLLING).not.toEqual([]);
+  onTestFinished(() => void soak.kill('SIGKILL'));
+  const firstRuns = (): readonly string[] => runsIn(join(night, 'runs', '1'));
+  await expect.poll(firstRuns, POLLING).not.toEqual([]);
   // Its worker goes on, and then waits for the next task.
   soak.kill('SIGSTOP');
   try {
-    const first = new RunFolder(runsIn(join(night, 'runs', '1'))[0] as string);
+    const first = new RunFolder(firstRuns()[0] as string);
     await expect.poll(() => first.readRecord().summary?.verdict, POLLING).toBe('valid');
     const [pid] = machine.pidsOf('tikv-1') as [number];
     act(join(readlinkSync(`/proc/${pid}/cwd`), 'server.log'), pid);
