@@ -69,6 +69,7 @@ export function whereToLook({ rule, kind, stack }: ContractFinding): string | un
   if (rule === 'quota.no-leak.files') return "Afterwards, list the server's tmp-storage-path.";
   if (rule === 'quota.no-leak.goroutines')
     return 'Afterwards, open /debug/pprof/goroutine?debug=2 on the status port.';
+  if (kind === 'data race') return 'Build the server with -race, and read its standard error.';
   if (kind === 'excess memory') {
     return stack
       ? 'Meanwhile, open /debug/pprof/heap?gc=1&debug=1 on the status port.'

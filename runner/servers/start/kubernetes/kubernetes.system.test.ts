@@ -229,7 +229,7 @@ describe.concurrent('with Chaos Mesh', () => {
     expect((await controllers.statusOf('long-tikv-1'))?.restartCount).toBe(0);
   });
 
-  test('a TiKV panic, which exits with 1, makes the run invalid', async () => {
+  test('a TiKV panic, which exits with 1, makes the run invalid', async ({ expect }) => {
     const { verdict, causes } = await run('panic', [], async () => {
       controllers.exit('panic-tikv-1', 1);
       const restarts = async () => (await controllers.statusOf('panic-tikv-1'))?.restartCount;
