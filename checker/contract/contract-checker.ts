@@ -5,7 +5,13 @@ import { say } from '../../rules/message.ts';
 import { NO_TIME, type StatedViolation } from '../../rules/violation.ts';
 import { type CheckCollector, defineCheck, runCheck } from '../check.ts';
 import type { CheckResult } from '../checker.ts';
-import { type ExecutionRecord, hasResult, isBreaching } from './execution.ts';
+import {
+  type ExecutionRecord,
+  hasResult,
+  isBreaching,
+  type LoggedAlarm,
+  UNATTRIBUTED,
+} from './execution.ts';
 import type { ContractFinding, ContractProblem } from './finding.ts';
 import { FindingGroups } from './finding-groups.ts';
 import { isFarAboveQuota, judge } from './judge.ts';
@@ -110,6 +116,8 @@ export class ContractChecker {
   >();
   /** For each check, the first problem that may be no defect. */
   private readonly undecided = new Map<string, string>();
+  /** By name. Each counts only if nothing else has shown it, such as a statement with its error. */
+  private readonly relayedAlarms = new Map<string, readonly [LoggedAlarm, atUs: number]>();
 
   constructor(private readonly expectations: Expectations = {}) {
     this.groups = new FindingGroups(expectations.expectedFindings ?? [], expectations.version);
@@ -121,6 +129,11 @@ export class ContractChecker {
    * @param checks those that count it as a case
    */
   add(record: ExecutionRecord, atUs: number, checks = CONTRACT_CHECKS): ContractProblem[] {
+    const { alarm } = record;
+    if (alarm?.isRelayed) {
+      if (!this.relayedAlarms.has(alarm.name)) this.relayedAlarms.set(alarm.name, [alarm, atUs]);
+      return [];
+    }
     const isAccepted = ({ symptom }: ContractProblem): boolean =>
       this.expectations.expectsKnownPanic === true && symptom === UNTYPED_CANCELLATION;
     const judged = judge(
@@ -148,6 +161,13 @@ export class ContractChecker {
       else this.leaveUndecided(checkOf(rule), `${under(record)}${observed}, but ${caveat}`);
     }
     return problems.filter(({ caveat }) => caveat === undefined);
+  }
+
+  /** After the last record. */
+  conclude(): void {
+    const known = new Set(this.groups.findings().map(({ parts }) => parts.symptom));
+    for (const [name, [{ description }, atUs]] of this.relayedAlarms)
+      if (!known.has(name)) this.add({ ...UNATTRIBUTED, alarm: { name, description } }, atUs);
   }
 
   /** Makes a check unknown, unless it has a finding. */

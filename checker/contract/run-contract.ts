@@ -1,4 +1,3 @@
-import { cached } from '../../base/cached.ts';
 import { counted } from '../../base/counted.ts';
 import { isVerification } from '../ledger/ledger-ops.ts';
 import type { QuotaBreach } from '../quota/breaches.ts';
@@ -31,14 +30,8 @@ export class RunContract extends ContractChecker {
   /** Executions that completed in memory, although they needed far more than their quota. */
   private unaffected = 0;
   private readonly matrix = new CoverageMatrix();
-  /** By name. Each counts only if nothing else has shown it, such as a statement with its error. */
-  private readonly relayedAlarms = new Map<string, readonly [ExecutionRecord, atUs: number]>();
 
   observe(record: ExecutionRecord, fromUs: number, untilUs: number): void {
-    if (record.alarm?.isRelayed) {
-      cached(this.relayedAlarms, record.alarm.name, () => [record, untilUs] as const);
-      return;
-    }
     const problems = this.add(record, untilUs);
     this.matrix.add(record, problems, untilUs);
     this.hasDegraded ||= hasDegraded(record);
@@ -62,10 +55,9 @@ export class RunContract extends ContractChecker {
     this.add(record, atUs, ['quota.same-answer']);
   }
 
-  conclude(): void {
-    for (const [name, timed] of this.relayedAlarms)
-      if (!this.groups.findings().some(({ parts }) => parts.symptom === name)) this.add(...timed);
-    // A run that was meant to breach a quota, and never did, has not tested the contract.
+  /** A run that was meant to breach a quota, and never did, has not tested the contract. */
+  override conclude(): void {
+    super.conclude();
     if (this.hasDegraded || this.unaffected < ENOUGH_ATTEMPTS) return;
     const needed = `${counted(this.unaffected, 'statement')} needed at least twice their quota`;
     this.leaveUndecided(

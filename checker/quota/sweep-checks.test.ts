@@ -46,6 +46,13 @@ test('a spill with the same result and a clean cancellation pass every check', (
   expect(failures([SPILL, CANCEL])).toEqual([]);
 });
 
+test("an alarm in the server's log fails a sweep", () => {
+  const alarm = { name: 'missing value', description: 'no value', isRelayed: true };
+  expect(failures([SPILL], { alarms: [{ ...FIRST, alarm }] })).toEqual([
+    'servers.no-alarm invalid',
+  ]);
+});
+
 test('a sweep in which no quota was exceeded is unknown', () => {
   expect(failures([{ ...SPILL, ending: 'completed' }])).toEqual(['quota.sweep-complete unknown']);
 });

@@ -38,6 +38,8 @@ export function checkSweep(sweep: SweepEvidence): CheckedSweep {
     }
     contract.add(inContext(execution, sweep), 0);
   }
+  for (const record of sweep.alarms ?? []) contract.add(record, 0);
+  contract.conclude();
   const remarks: Readonly<Record<string, string>> = {
     'quota.same-answer': remarksOnResults(sweep.executions),
     'quota.enforced': sweep.onlyLogs

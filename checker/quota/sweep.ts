@@ -23,6 +23,8 @@ export interface SweepEvidence extends Expectations {
   readonly sources: Sources;
   /** Why the sweep ended early, if it did. */
   readonly abortReason?: string | undefined;
+  /** Those in the server's log. */
+  readonly alarms?: readonly ExecutionRecord[];
 }
 
 /** Whether the result of a spill was compared with one under another quota or setting. */

@@ -1,6 +1,10 @@
 import { compose } from '../../checker/checker.ts';
 import { notExamined } from '../../checker/contract/contract-checker.ts';
-import { type Execution, hasResult } from '../../checker/contract/execution.ts';
+import {
+  type Execution,
+  type ExecutionRecord,
+  hasResult,
+} from '../../checker/contract/execution.ts';
 import { operatorsIn } from '../../checker/contract/operators.ts';
 import { panicProblem } from '../../checker/contract/panics.ts';
 import { checkSweep } from '../../checker/quota/sweep-checks.ts';
@@ -31,6 +35,7 @@ export async function composeSweep(sweep: Sweep, flags: QuotaFlags): Promise<Tar
   const sources = target.isSimulated ? NO_SOURCES : target.observer.monitor.sources(hasSpilled);
   const { checks, findings, expectedNext } = checkSweep({
     executions: records,
+    alarms: loggedAlarms(sweep),
     version: target.version,
     expectedFindings: request.settings.expectedFindings,
     nondeterminism: request.settings.isDeterministic
@@ -69,6 +74,11 @@ export async function composeSweep(sweep: Sweep, flags: QuotaFlags): Promise<Tar
     ...originOf(sweep, version, flags),
     notExamined: gaps,
   };
+}
+
+function loggedAlarms({ target: { observer } }: Sweep): ExecutionRecord[] {
+  observer.collect(true);
+  return observer.node.reports.records.flatMap(({ record }) => (record.alarm ? record : []));
 }
 
 /** The things that a bug report and `replay` need to know about the server. */
