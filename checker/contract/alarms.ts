@@ -6,7 +6,7 @@
  * These look like alarms, but healthy servers log them:
  * - TiKV's "assertion failure", and its client's "assertion failed when checking by pessimistic
  *   lock results": a conflict or an earlier commit may overrule them.
- * - TiKV's "txn conflict (lock not found)": a reader may roll back the primary key of a slow commit.
+ * - TiKV's "txn conflict (lock not found)": a reader may roll back a slow transaction.
  * - TiKV's "possible invalid max_ts update": it could not ask PD.
  * - "2PC MinCommitTS is too large": PD's clock may have jumped.
  */

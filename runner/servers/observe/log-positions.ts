@@ -6,7 +6,7 @@ export interface LogEnd {
   readonly lastLines: readonly string[];
 }
 
-/** Where a seed has stopped reading the logs of existing servers, so that the next goes on there. */
+/** Where a seed has stopped reading the logs of existing servers. The next goes on there. */
 export class LogPositions {
   /** By the path in `--log`. */
   readonly files = new Map<string, LogWatch>();
