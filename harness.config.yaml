@@ -36,6 +36,7 @@ memory:
 # The ledger case takes its options from the preset. To override them:
 ledger:
   # accounts: 20000       # exact number, not scaled
+  # age: 5h               # start with the table that so many hours of transfers leave
   # concurrency: 200      # clients that run transfers
   # interval: 2s          # pause between two verifications
   # txn-mode: pessimistic # or optimistic, mixed

@@ -16,7 +16,7 @@ import {
   LEDGER_CAPABILITIES,
   MEMORY_CAPABILITIES,
 } from './capabilities.ts';
-import type { Case } from './case.ts';
+import type { Case, CaseContext } from './case.ts';
 import type { Application, CaseDefinition, Deployment } from './case-definition.ts';
 import { workloadOf } from './defined-workload.ts';
 import { GENERATED_SQL_DEFAULTS, GeneratedSqlCase } from './generated-sql/index.ts';
@@ -67,6 +67,8 @@ export interface CaseRequest {
   /** N of the scale 1/N. */
   readonly scaleDenominator: number;
   readonly caseOverrides: Partial<LedgerOptions & WorkloadSettings>;
+  /** The random streams of the run's seed. */
+  readonly rng?: CaseContext['rng'];
 }
 
 export interface CaseKind {
@@ -88,7 +90,7 @@ export const CASES = {
     summary: 'transfers between accounts; the latest balances must always sum to 0',
     takes: Object.keys(LEDGER_DEFAULTS),
     defaults: ({ preset, scaleDenominator }) => LEDGER_PRESETS[preset](scaleDenominator),
-    make: (request) => new LedgerCase(ledgerOptions(request)),
+    make: (request) => new LedgerCase(ledgerOptions(request), request.rng),
     capabilities: LEDGER_CAPABILITIES,
   },
   bank: kindOf(BANK),

@@ -1,6 +1,7 @@
 import { count } from '../base/counted.ts';
 import { UsageError } from '../base/usage-error.ts';
-import { capabilitiesOf } from '../cases/index.ts';
+import { capabilitiesOf, ledgerOptions } from '../cases/index.ts';
+import { loadedRows } from '../cases/ledger/ledger-options.ts';
 import { githubNoteOfRun } from '../reports/ci/github.ts';
 import type { RunReport } from '../reports/model/run-report.ts';
 import type { RunSummary } from '../reports/model/run-summary.ts';
@@ -11,6 +12,7 @@ import type { RunState } from '../runner/phases/input-and-result.ts';
 import type { OutputFlags, RunCommandFlags } from '../runner/request/common-flags.ts';
 import { type OutFlags, resolve } from '../runner/request/resolve.ts';
 import { wallLimitMs } from '../runner/request/run-length-flags.ts';
+import { rejectOversizedLedger } from '../runner/run/ledger-size.ts';
 import { loadDefinitions } from '../runner/run/load-definitions.ts';
 import { type Progress, progressOn, SILENT } from '../runner/run/progress.ts';
 import type { ReplayResult } from '../runner/run/replay.ts';
@@ -32,7 +34,7 @@ import { runNamed } from './shared/saved-run.ts';
 import {
   attachToSupervisor,
   isSupervised,
-  MANY_ACCOUNTS,
+  MANY_ROWS,
   receiveInterrupts,
   supervise,
 } from './supervised-run.ts';
@@ -48,15 +50,17 @@ export async function runCommand(
   // A shrunk run, which has a plan, may fail in the checks after its workload.
   if (options.plan === undefined) rejectLateDefects(options.bugs, options.runTimeUs);
   if (capabilitiesOf(options.case).searchesMemory) await confirmPressure(options, flags);
-  const { accounts = 0 } = options.caseOverrides;
-  const isLarge = accounts >= MANY_ACCOUNTS && targetOf(options).isSimulated;
+  rejectOversizedLedger(options);
+  const { accounts = 0, ledgerAgeUs } = options.caseOverrides;
+  const rows = ledgerAgeUs ? loadedRows(ledgerOptions(options)) : accounts;
+  const isLarge = rows >= MANY_ROWS && targetOf(options).isSimulated;
   if (isLarge && !isSupervised()) return supervise();
   // On real servers the run time is that limit.
   const limitMs = targetOf(options).isSimulated ? wallLimitMs(flags) : undefined;
   const shown = flags.quiet === true ? SILENT : progressOn(process.stderr, undefined, limitMs);
   const progress = isLarge ? reportingToSupervisor(shown) : shown;
   progress.say(`${portable(options).case}, seed ${options.seed}`);
-  if (isLarge) progress.say(`loading ${count(accounts)} accounts`);
+  if (isLarge) progress.say(`loading ${count(rows)} ${ledgerAgeUs ? 'rows' : 'accounts'}`);
   // Imported late, so that usage errors and the first line appear at once.
   const { run } = await import('../runner/run/run.ts');
   let exitCode: number = EXIT.unknown;

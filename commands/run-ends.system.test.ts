@@ -10,7 +10,7 @@ import type { RunRecord } from '../runner/store/run-folder.ts';
 import { wavetankIn } from '../testing/command-line.ts';
 import { onFullDisk } from '../testing/full-disk.ts';
 import { PROGRAM } from '../testing/program.ts';
-import { MANY_ACCOUNTS } from './supervised-run.ts';
+import { MANY_ROWS } from './supervised-run.ts';
 
 const CALM = ['--no-config', '--preset', 'hot', '--nemesis', 'none', '--seed', '7', '--quiet'];
 const SMALL = [...CALM, '--accounts', '10', '--concurrency', '1'];
@@ -144,12 +144,7 @@ test('Ctrl-C keeps the verdict of a large run even if signals kill, as on Window
     const { kill } = ChildProcess.prototype;
     ChildProcess.prototype.kill = function () { return kill.call(this, 'SIGKILL'); };`;
   const preload = `--import=data:text/javascript,${encodeURIComponent(windows)}`;
-  const flags = [
-    '--no-config',
-    '--nemesis=none',
-    '--quota-probe=off',
-    `--accounts=${MANY_ACCOUNTS}`,
-  ];
+  const flags = ['--no-config', '--nemesis=none', '--quota-probe=off', `--accounts=${MANY_ROWS}`];
   const args = [preload, PROGRAM, 'run', 'ledger', ...flags, '--json'];
   const running = execa(process.execPath, args, { cwd: folder, reject: false });
   for await (const line of running.iterable({ from: 'stderr' })) {

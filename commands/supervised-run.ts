@@ -6,12 +6,12 @@ import { endWithParent } from '../runner/worker/end-with-parent.ts';
 import { Interrupt } from './shared/interrupt.ts';
 
 /**
- * Loading very many accounts blocks the event loop, so the process cannot handle signals. Such a
+ * Loading very many rows blocks the event loop, so the process cannot handle signals. Such a
  * run happens in a child process, and the parent handles the signals.
  */
 
-/** Number of accounts from which loading takes longer than a person waits for Ctrl-C. */
-export const MANY_ACCOUNTS = 500_000;
+/** Number of rows from which loading takes longer than a person waits for Ctrl-C. */
+export const MANY_ROWS = 500_000;
 
 /** Environment variable that marks the child. */
 const CHILD_MARK = 'WAVETANK_HAS_PARENT';

@@ -51,6 +51,8 @@ export const KNOWN_ISSUE = {
   name: 'TiDB issue 32624',
   url: 'https://github.com/pingcap/tidb/issues/32624',
   fixed: 'From v7.6 such a statement spills or is cancelled with error 8175, without a panic.',
+  version: 'v5.5.0-nightly',
+  onItsVersion: 'Run it on the version of issue 32624, where a cancellation is a panic',
   comparison: 'npx wavetank reproduce 32624 --quick',
 } as const;
 

@@ -117,6 +117,7 @@ export function rowsOfRun(report: Reported): ResultRow[] {
     remarks,
     codes: errors?.unexplained.map((one) => `${one.code}×${count(one.count)}`).join(', '),
   });
+  if (remarks?.loaded) rows.push(['loaded', remarks.loaded]);
   // The findings have a list of their own.
   const expected = expectedIn(checks).filter(
     (one) => !summary.findings?.some(({ signature }) => signature === one),

@@ -52,6 +52,7 @@ const VALUES: Readonly<Record<SettingName, readonly string[] | 'words'>> = {
   expectedFindings: [],
   tidbSwitches: [],
   accounts: ['2', '3', '50', '1000'],
+  ledgerAgeUs: ['0s', '1us', '1m'],
   concurrency: ['1', '2', '5', '20', '100'],
   intervalUs: ['1us', '100ms', '1m', '10000h'],
   transfersPerSecond: ['0.000000001', '0.1', '10', '999999999'],

@@ -71,7 +71,12 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        run: [1, 2, 3, 4]
+        # One table grows from nothing. The others start near or beyond the quota.
+        include:
+          - { run: 1, age: 0s }
+          - { run: 2, age: 2h }
+          - { run: 3, age: 4h }
+          - { run: 4, age: 12h }
     steps:
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v6
@@ -82,8 +87,9 @@ jobs:
       - name: six hours of the ledger
         env:
           SEED: ${{ github.run_number }}000${{ matrix.run }}
+          AGE: ${{ matrix.age }}
         run: >-
-          npx wavetank run ledger -run-time=6h -tikv-replicas=4 --seed "$SEED"
+          npx wavetank run ledger -run-time=6h -tikv-replicas=4 --seed "$SEED" --ledger-age "$AGE"
           -nemesis=random_kill,kill_tikv_1node_5min,shuffle-leader-scheduler,shuffle-region-scheduler,random-merge-scheduler,subcritical_skews
       - uses: actions/upload-artifact@v7
         if: always()

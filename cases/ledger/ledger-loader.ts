@@ -1,17 +1,22 @@
+import { count } from '../../base/counted.ts';
+import { span } from '../../base/virtual-time.ts';
 import { LEDGER_F, type LoadValue } from '../../checker/ledger/ledger-ops.ts';
+import type { LoadedLedger } from '../../checker/ledger/loaded-ledger.ts';
 import type { CaseContext } from '../case.ts';
 import type { Client } from '../client.ts';
 import { executeWithRetry } from '../statements/setup.ts';
 import { modeOf } from '../txn-mode.ts';
 import type { LedgerOptions } from './ledger-options.ts';
-import { createLedger, DROP_TABLE, insertAccounts, setTxnMode } from './ledger-sql.ts';
+import { createLedger, DROP_TABLE, insertLoaded, setTxnMode } from './ledger-sql.ts';
 
+/** Even, so that the two rows of a transfer are in one batch. */
 const BATCH = 100;
+const PROGRESS_US = 15_000_000;
 /** How long tipocket waits for SET GLOBAL to reach every node. */
 const SETTLE_US = 5_000_000;
 
-/** Creates the initial rows of `acc1` to `accN`, and records that in the history. */
-export type LoadAccounts = typeof loadAccounts;
+/** Creates the rows with which the ledger starts, and records that in the history. */
+export type LoadLedger = typeof insertLedger;
 
 /** Sets the transaction mode and creates the empty table. */
 export async function createTable(client: Client, options: LedgerOptions): Promise<void> {
@@ -31,26 +36,41 @@ export async function createTable(client: Client, options: LedgerOptions): Promi
   client.close();
 }
 
-/** Inserts the initial rows of `acc1` to `accN` in batches, with all `clients` in parallel. */
-export async function loadAccounts(
+/** Inserts the rows in batches, with all `clients` in parallel. */
+export async function insertLedger(
   ctx: CaseContext,
   clients: readonly Client[],
-  accounts: number,
+  rows: LoadedLedger,
 ): Promise<void> {
+  const onLoaded = progressOf(ctx, rows.length);
   let next = 1;
   const work = async (client: Client): Promise<void> => {
-    while (next <= accounts && !ctx.stopping()) {
-      const value: LoadValue = { from: next, until: Math.min(next + BATCH, accounts + 1) };
+    while (next <= rows.length && !ctx.stopping()) {
+      const last = next <= rows.accounts ? rows.accounts : rows.length;
+      const value: LoadValue = { from: next, until: Math.min(next + BATCH, last + 1) };
       next = value.until;
-      const random = ctx.rng(`ledger-load-${value.from}`);
       const invokedAtUs = ctx.nowUs();
-      // Generated once, so that retrying a committed batch hits a duplicate key instead of
-      // inserting it twice.
-      const sql = insertAccounts(value.from, value.until, () => random.nextInt63());
-      await executeWithRetry(client, { sql, rows: value.until - value.from });
+      const length = value.until - value.from;
+      // The retry of a committed batch hits a duplicate key, so no row is inserted twice.
+      await executeWithRetry(client, { sql: insertLoaded(rows, value), rows: length });
       client.record({ f: LEDGER_F.load, outcome: 'ok', value, invokedAtUs });
+      onLoaded(length);
     }
     client.close();
   };
   await Promise.all(clients.map(work));
+}
+
+/** Says now and then how far the load of real servers has come. */
+function progressOf(ctx: CaseContext, total: number): (rows: number) => void {
+  const fromUs = ctx.nowUs();
+  let saidUs = fromUs;
+  let done = 0;
+  return (rows) => {
+    done += rows;
+    if (ctx.isVirtual || ctx.nowUs() - saidUs < PROGRESS_US) return;
+    saidUs = ctx.nowUs();
+    const leftUs = ((saidUs - fromUs) * (total - done)) / done;
+    ctx.log(`loaded ${count(done)} of ${count(total)} rows; ${span(leftUs)} left`);
+  };
 }

@@ -14,6 +14,8 @@ export type VerifyFrom = (typeof VERIFY_FROM)[number];
 export interface LedgerOptions extends TableOptions {
   /** Accounts `acc1` to `accN`; at least 2. */
   readonly accounts: number;
+  /** The table starts with the transfers of this much time, in µs. */
+  readonly ledgerAgeUs: number;
   /** Number of clients that run transfers. */
   readonly concurrency: number;
   /** Pause between the end of one verification and the start of the next, in µs. */
@@ -54,6 +56,7 @@ export interface LedgerOptions extends TableOptions {
 /** tipocket's defaults, and our bounds. */
 export const LEDGER_DEFAULTS: LedgerOptions = {
   accounts: 1_000_000,
+  ledgerAgeUs: 0,
   concurrency: 200,
   intervalUs: 2 * SECOND_US,
   txnMode: 'pessimistic',
@@ -70,6 +73,17 @@ export const LEDGER_DEFAULTS: LedgerOptions = {
   livenessBoundUs: 120 * SECOND_US,
   verificationBoundUs: 900 * SECOND_US,
 };
+
+/** The transfers of `--ledger-age`. A worker skips one that draws the same account twice. */
+export function pastTransfers(options: LedgerOptions): number {
+  const { ledgerAgeUs, transfersPerSecond = 0, accounts } = options;
+  return Math.round((ledgerAgeUs / SECOND_US) * transfersPerSecond * (1 - 1 / accounts));
+}
+
+/** The size of the table when the run starts. */
+export function loadedRows(options: LedgerOptions): number {
+  return options.accounts + 2 * pastTransfers(options);
+}
 
 /** The options as printed in a report. */
 export function ledgerSettings(options: LedgerOptions): readonly (readonly [string, string])[] {

@@ -1,4 +1,4 @@
-import { LEDGER_F, type TransferValue } from '../../checker/ledger/ledger-ops.ts';
+import { AMOUNTS, LEDGER_F, type TransferValue } from '../../checker/ledger/ledger-ops.ts';
 import { classifyFailure } from '../../cluster/shared/errors.ts';
 import type { CaseRandom } from '../case-definition.ts';
 import type { Client } from '../client.ts';
@@ -20,9 +20,6 @@ import {
   updateLocked,
 } from './ledger-sql.ts';
 import type { RecentReader } from './recent-reader.ts';
-
-/** Amounts are below this, as in tipocket. */
-const AMOUNTS = 100;
 
 /**
  * At full size, transfers overlap and can wait for each other's locks; paced ones rarely do.

@@ -4,7 +4,8 @@
  * paths. These texts are part of the trace hash.
  */
 
-import type { RecentValue } from '../../checker/ledger/ledger-ops.ts';
+import type { LoadValue, RecentValue } from '../../checker/ledger/ledger-ops.ts';
+import type { LoadedLedger } from '../../checker/ledger/loaded-ledger.ts';
 import { ONE_ROW } from '../../checker/statements/deviation.ts';
 import type { PossibleRows } from '../../checker/statements/record.ts';
 import { ABSENT } from '../statements/affected-rows.ts';
@@ -92,6 +93,20 @@ export function insertAccounts(
   for (let account = from; account < until; account++) {
     rows.push(`(${group()}, 0, "acc${account}", ${causality}, 0)`);
   }
+  return insertOf(rows);
+}
+
+/** Inserts the loaded rows from `from` to `until` (exclusive), which count from 1. */
+export function insertLoaded(loaded: LoadedLedger, { from, until }: LoadValue): string {
+  const { amount, account, cid, balance } = loaded;
+  const rows: string[] = [];
+  for (let i = from - 1; i < until - 1; i++) {
+    rows.push(`(${loaded.group(i)}, ${amount[i]}, "acc${account[i]}", ${cid[i]}, ${balance[i]})`);
+  }
+  return insertOf(rows);
+}
+
+function insertOf(rows: readonly string[]): string {
   const columns = 'posting_group_id, amount,account_id, causality_id, balance';
   return `INSERT INTO ledger_accounts (${columns}) VALUES ${rows.join(',')}`;
 }

@@ -73,7 +73,10 @@ export class LedgerVerifier extends CaseClient {
    */
   async verifyLoaded(): Promise<boolean> {
     if (this.options.verifyFrom === 'stale') await this.ctx.sleepUs(LOOK_BACK_US);
-    return this.attempt(Number.POSITIVE_INFINITY);
+    if (await this.attempt(Number.POSITIVE_INFINITY)) return true;
+    // A grown table would have had scans, from which the pause and the bounds follow.
+    const needsScan = this.wasCancelled && this.options.ledgerAgeUs > 0;
+    return needsScan && this.attempt(Number.POSITIVE_INFINITY);
   }
 
   async attempt(untilUs: number): Promise<boolean> {

@@ -1,6 +1,8 @@
 import { SECOND_US } from '../../base/time-units.ts';
 import { LEDGER_F, type RecentValue } from '../../checker/ledger/ledger-ops.ts';
+import type { LoadedLedger } from '../../checker/ledger/loaded-ledger.ts';
 import { CaseClient } from '../case-client.ts';
+import type { CaseRandom } from '../case-definition.ts';
 import type { Client } from '../client.ts';
 import type { Deadline } from '../deadline.ts';
 import { isCancellation } from '../pressure/session-quota.ts';
@@ -19,19 +21,22 @@ type Transfer = RecentValue['transfers'][number];
 /**
  * Reads the rows of recent transfers, by primary key and by index, for the check of timestamps. A
  * total of 0 also holds for a stale snapshot, and if both rows of a transfer are lost. The cost of
- * a read does not depend on the size of the table.
+ * a read does not depend on the size of the table. It also covers one transfer of a loaded past.
  */
 export class RecentReader extends CaseClient {
   hasStarted = false;
   private autocommits = 0;
+  private readonly random: CaseRandom;
   private readonly latest: Transfer[] = [];
   private readonly unknown: Transfer[] = [];
 
   constructor(
     client: Client,
     private readonly replicas: VerifyFrom,
+    private readonly aged?: LoadedLedger,
   ) {
     super('recent-reader', client);
+    this.random = client.ctx.rng('ledger-recent-reader');
   }
 
   /** Called when a transfer begins, so that a read can meet its locks, and when it has ended. */
@@ -59,11 +64,12 @@ export class RecentReader extends CaseClient {
   }
 
   private async read(txn: StyledTransaction, value: RecentValue): Promise<RecentValue> {
-    const { replicas } = this;
+    const { replicas, aged } = this;
     const { session } = txn;
     if (replicas !== 'leader' && replicas !== 'stale') await session.execute(readFrom(replicas));
     await beginSnapshot(this.ctx, session, () => txn.begin('BEGIN'));
     const transfers = [...new Set([...this.unknown.splice(0), ...this.latest])];
+    if (aged) transfers.push(aged.transfer(this.random.nextInt(aged.transfers)));
     const rowsOf = async (sql: string): Promise<string[][]> =>
       (await txn.query(sql, SLICE_ROWS)).map((row) => row.map(String));
     value.transfers = transfers;

@@ -18,11 +18,10 @@ interface EntryFacts extends Pick<Evidence, 'expected' | 'observed'> {
 export function entryEvidence(ledger: JoinedLedger, facts: EntryFacts): Evidence {
   const { expected, observed, postings, rows } = facts;
   const accounts = rows.map((row) => (row.observed ?? row.expected)?.[0] ?? '');
-  const transactions = postings.flatMap(([posting, role]): InvolvedTransaction[] =>
-    posting < 0
-      ? []
-      : [involved({ f: LEDGER_F.transfer, index: ledger.postings.op.at(posting) }, role)],
-  );
+  const transactions = postings.flatMap(([posting, role]): InvolvedTransaction[] => {
+    const f = ledger.isLoaded(posting) ? LEDGER_F.load : LEDGER_F.transfer;
+    return posting < 0 ? [] : [involved({ f, index: ledger.postings.op.at(posting) }, role)];
+  });
   const title = 'Entries in the final read';
   return {
     ...symptom(expected, observed),

@@ -51,8 +51,17 @@ export class JoinedLedger {
   /** When the posting of a row completed; 0 for an initial row, infinite if no client wrote it. */
   timeOfRow(row: number): number {
     const posting = this.postingOfRow(row);
-    if (posting >= 0) return this.postings.completedAtUs.at(posting);
+    if (posting >= 0) return this.timeOfPosting(posting);
     return this.table.cid.at(row) === 0 ? 0 : Number.POSITIVE_INFINITY;
+  }
+
+  /** A loaded one may have been damaged at any time, which only the final read shows. */
+  timeOfPosting(posting: number): number {
+    return this.isLoaded(posting) ? this.log.endUs : this.postings.completedAtUs.at(posting);
+  }
+
+  isLoaded(posting: number): boolean {
+    return posting >= 0 && posting < this.postings.loaded;
   }
 
   /** The operations that wrote these rows. */
@@ -71,6 +80,7 @@ export class JoinedLedger {
 
   /** A posting by its operation: `#9`, with its outcome unless it was committed. */
   nameOf(posting: number): string {
+    if (this.isLoaded(posting)) return `${posting + 1} of the loaded past`;
     const outcome = this.postings.outcome.at(posting);
     const word = outcome === FAIL ? ' (reported as failed)' : ' (outcome unknown)';
     return `#${this.postings.op.at(posting)}${outcome === OK ? '' : word}`;

@@ -13,14 +13,16 @@ import type { JoinedLedger } from './joined-ledger.ts';
  */
 export function checkCausalityUnique(collector: CheckCollector, ledger: JoinedLedger): number {
   const { table, order } = ledger;
+  const writtenAtUs = (row: number): number =>
+    ledger.isLoaded(ledger.postingOfRow(row)) ? 0 : ledger.timeOfRow(row);
   for (let i = 1; i < order.length; i++) {
     const before = order[i - 1] as number;
     const row = order[i] as number;
     if (table.account.at(before) !== table.account.at(row)) continue;
     const cid = table.cid.at(row);
     if (table.cid.at(before) !== cid) continue;
-    const rows = [before, row].sort((a, b) => ledger.timeOfRow(a) - ledger.timeOfRow(b));
-    const atUs = rows.map((each) => ledger.timeOfRow(each)).findLast(Number.isFinite);
+    const rows = [before, row].sort((a, b) => writtenAtUs(a) - writtenAtUs(b));
+    const atUs = rows.map(writtenAtUs).findLast(Number.isFinite);
     collector.add(atUs ?? NO_TIME, () => describeDuplicate(ledger, rows));
   }
   return table.length;

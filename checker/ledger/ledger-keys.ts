@@ -2,6 +2,7 @@ import { read } from '../timestamps/accesses.ts';
 import type { CaseKeys } from '../timestamps/of-run.ts';
 import type { KeyAccess, RowAddress } from '../timestamps/transaction.ts';
 import { LEDGER_F, type RecentValue, type TransferValue } from './ledger-ops.ts';
+import type { LoadedLedger } from './loaded-ledger.ts';
 
 /**
  * The ledger for the check of timestamps. The number of an account holds its latest causality id
@@ -29,6 +30,21 @@ export const LEDGER_KEYS: CaseKeys = {
     ];
   },
 };
+
+/** The keys of a ledger with a past, whose initial values are the loaded ones. */
+export function agedKeys(aged: LoadedLedger): CaseKeys {
+  return {
+    ...LEDGER_KEYS,
+    initial(key) {
+      if (typeof key === 'number')
+        return listOf([aged.latestCid[key] ?? 0, aged.latestBalance[key] ?? 0]);
+      const [, account, group = 0] = /^acc(\d+), (\d+)$/.exec(String(key)) ?? [];
+      const row = aged.find(Number(account), BigInt(group));
+      if (row === undefined) return null;
+      return listOf([aged.cid, aged.amount, aged.balance].map((column) => column[row] as number));
+    },
+  };
+}
 
 function ofTransfer({ group, a, b, amount, cidA, cidB, balances }: TransferValue): KeyAccess[] {
   if (cidA === null || balances === undefined) return [];

@@ -4,7 +4,7 @@
  *
  * | f | outcome | value |
  * |---|---|---|
- * | `load` | ok, fail | {@link LoadValue}: a batch of accounts with their initial rows |
+ * | `load` | ok, fail | {@link LoadValue}: a batch of the rows with which the ledger starts |
  * | `transfer` | ok, fail, info | {@link TransferValue}: one posting |
  * | `verify` | ok, fail | {@link VerifyValue}: the sum of all latest balances |
  * | `read-recent` | ok, fail | {@link RecentValue}: the rows of a few recent transfers |
@@ -31,7 +31,13 @@ export const LEDGER_F = {
   probe: 'probe',
 } as const;
 
-/** Accounts `from` to `until` (exclusive) got their initial row. */
+/** Amounts are below this, as in tipocket. */
+export const AMOUNTS = 100;
+
+/**
+ * Rows `from` to `until` (exclusive) were loaded. Row N is the initial one of account N, and those
+ * of past transfers follow, always both in one batch.
+ */
 export interface LoadValue {
   readonly from: number;
   readonly until: number;

@@ -44,7 +44,7 @@ export function checkAckedPresent(collector: CheckCollector, ledger: JoinedLedge
     const group = ledger.groupOfPosting[posting] as number;
     if (group >= 0 && ledger.rowCount[group] === 2 && matchesRequest(ledger, posting, group))
       continue;
-    collector.add(postings.completedAtUs.at(posting), () => describeAcked(ledger, posting, group));
+    collector.add(ledger.timeOfPosting(posting), () => describeAcked(ledger, posting, group));
   }
   return acknowledged;
 }
@@ -99,7 +99,7 @@ export function checkNoPhantom(collector: CheckCollector, ledger: JoinedLedger):
     if (posting < 0 && rowCount[group] === 1 && isLoaderRow(ledger, first)) continue;
     transfers++;
     if (posting >= 0 && !failed && matchesRequest(ledger, posting, group)) continue;
-    const atUs = posting < 0 ? NO_TIME : postings.completedAtUs.at(posting);
+    const atUs = posting < 0 ? NO_TIME : ledger.timeOfPosting(posting);
     collector.add(atUs, () => describePhantom(ledger, posting, group));
   }
   return transfers;
@@ -120,8 +120,11 @@ function describePhantom(ledger: JoinedLedger, posting: number, group: number): 
 }
 
 function isLoaderRow(ledger: JoinedLedger, row: number): boolean {
-  const { table } = ledger;
-  const known = table.account.at(row) <= table.accounts;
+  const { table, log } = ledger;
+  const account = table.account.at(row);
+  const known = log.aged
+    ? log.aged.find(account, BigInt(table.group(row))) === account - 1
+    : account <= table.accounts;
   return known && table.amount.at(row) === 0 && table.cid.at(row) === 0;
 }
 

@@ -69,7 +69,7 @@ test('imported rows are found by their key and by each index, in many regions', 
   await during(cluster, cluster.sleep(30 * SECOND_US));
   await rowsOf(cluster, CLUSTERED);
   await importRows(cluster, sample(5000));
-  expect(cluster.counters().splits).toBeGreaterThan(10);
+  expect(cluster.counters().splits).toBeGreaterThanOrEqual(10);
   const sums = 'SELECT COUNT(*), SUM(n), COUNT(wide) FROM t';
   const [totals] = await rowsOf(cluster, 'ADMIN CHECK TABLE t', sums);
   const sum = { kind: 'decimal', unscaled: 12_497_500n, scale: 0 };

@@ -19,6 +19,12 @@ import { runWithin, sortIntoLeaves } from '../tikv/columns/sorted-run.ts';
 /** Backoff budget for ingesting into one region, ms. */
 const BACKOFF_BUDGET_MS = 20_000;
 
+/**
+ * A region that has grown has fewer rows than the split size: up to a tenth of its records are
+ * garbage, and random keys leave uneven pieces.
+ */
+const FILL = 0.9;
+
 /** The parts of a cluster that an import needs. */
 export interface ImportContext {
   /** Creates a separate client for each import. */
@@ -37,7 +43,7 @@ interface SpaceRows {
 
 /**
  * Physical import, as in TiDB Lightning's local backend and IMPORT INTO. Rows are converted to
- * records and index entries and sorted outside the cluster. Regions are pre-split at their full
+ * records and index entries and sorted outside the cluster. Regions are pre-split at their usual
  * size, and each region ingests its part of the sorted records through one Raft entry
  * (`tikv/ingest.ts`). The result equals what transactions would have written, with a commit
  * timestamp from PD, at a fraction of the cost. The table must be empty, and no client may write to
@@ -73,7 +79,7 @@ export class BulkImport implements Importer {
     const all = table.clustered ? columns : [...columns, this.rowIds(table, length)];
     for (const { space, columns: parts } of this.spacesOf(table, all, length)) {
       const leaves = sortIntoLeaves(space, dictionary, parts, length, commitTs);
-      yield* storage.splitRegions(this.borders(space, leaves));
+      yield* storage.splitRegions(this.borders(space, leaves, length));
       yield* this.ingest(client, space, leaves);
     }
   }
@@ -121,17 +127,21 @@ export class BulkImport implements Importer {
     });
   }
 
-  /** Start keys of the regions. The space starts a new one, so that no other table shares it. */
-  private borders(space: KeySpace, leaves: readonly Leaf[]): string[] {
+  /**
+   * Start keys of the regions. The space starts a new one, so that no other table shares it. As
+   * after a split by size, the last region has between a half and one and a half of the usual size.
+   */
+  private borders(space: KeySpace, leaves: readonly Leaf[], rows: number): string[] {
     if (leaves.length === 0) return [];
+    const regionKeys = Math.round(FILL * this.context.regionKeys);
     const borders = [space.prefix];
-    let rows = 0;
+    let before = 0;
+    let rank = regionKeys;
     for (const leaf of leaves) {
-      if (rows + leaf.rows > this.context.regionKeys) {
-        borders.push(leaf.firstKey);
-        rows = 0;
+      for (; rank < before + leaf.rows && rank <= rows - regionKeys / 2; rank += regionKeys) {
+        borders.push(leaf.keyAt(rank - before));
       }
-      rows += leaf.rows;
+      before += leaf.rows;
     }
     return borders;
   }

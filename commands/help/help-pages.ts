@@ -35,6 +35,7 @@ export const HELP_PAGES: Readonly<Record<string, HelpPage>> = {
     common: ['run-time', 'for', 'seed', 'nemesis', 'tidb-version', 'bug', 'target', 'verbose'],
     examples: [
       'run ledger --for 2h',
+      'run ledger --ledger-age 5h --run-time 10m',
       'run ledger --preset hot --run-time 10m --seed 7',
       'run bank --nemesis loss,random_kill --nemesis-mode overlap',
       'run ./my-case.ts',

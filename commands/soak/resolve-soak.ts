@@ -7,6 +7,7 @@ import { DEFAULT_CASE } from '../../runner/request/common-flags.ts';
 import { configuredTarget } from '../../runner/request/configured-target.ts';
 import { camelCased, parseFlag, parseSettings, wallMs } from '../../runner/request/parse-flags.ts';
 import { folderAt, locate, located, outOf, readConfig } from '../../runner/request/resolve.ts';
+import { rejectOversizedLedger } from '../../runner/run/ledger-size.ts';
 import { deploymentOf, loadDefinitions } from '../../runner/run/load-definitions.ts';
 import type { Opening } from '../../runner/servers/servers.ts';
 import { decidePlan } from '../../runner/settings/decide-plan.ts';
@@ -229,7 +230,7 @@ async function planOf(
   const { out = DEFAULTS.out, seed: __, runTimeUs, excludedNemeses = [], ...given } = settings;
   const isPaced =
     first !== DEFAULT_CASE && !generatesLoad(named) && !isOnWallClock && application === undefined;
-  const pins = isPaced ? { ...SOAK_DEFAULTS.pacing, ...given } : given;
+  const pins = { ...(isPaced && SOAK_DEFAULTS.pacing), ...pinsOfAge(named, options), ...given };
   const isFixed = runTimeUs !== undefined || application !== undefined;
   const fixed = isFixed ? { fromUs: options.runTimeUs, toUs: options.runTimeUs } : undefined;
 
@@ -266,6 +267,16 @@ async function planOf(
     checkDeterminism,
   };
   return { plan: fromProject(plan, process.cwd()), out, generated };
+}
+
+/** The size of an aged table follows from the preset's rate, so seeds must not draw another. */
+function pinsOfAge(name: string, options: RunOptions): Settings {
+  if (!options.caseOverrides.ledgerAgeUs) return {};
+  if (name === ALL_CASES) {
+    throw new UsageError('--ledger-age: only the ledger has an age: use `wavetank soak ledger`');
+  }
+  rejectOversizedLedger(options);
+  return { preset: options.preset };
 }
 
 function usualRunTime(name: string, { isSimulated, topology }: RunTarget): Swarm['runTime'] {

@@ -210,6 +210,8 @@ export interface Versions {
 
 /** What the rows of a result add to their counts. */
 export interface Remarks {
+  /** The rows with which an aged ledger started. */
+  readonly loaded?: string;
   /** How to cause a quota breach, if there was none. */
   readonly memory?: string;
   /** When the first verification of the ledger that exceeded its quota began. */

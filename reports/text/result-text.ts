@@ -112,6 +112,8 @@ function nextCommand(report: RunReport): readonly NextCommand[] {
   if (isKnownIssue(report)) {
     return [{ purpose: 'Compare it with a fixed version', command: KNOWN_ISSUE.comparison }];
   }
+  const onOld = report.commands.find(({ purpose }) => purpose === KNOWN_ISSUE.onItsVersion);
+  if (onOld !== undefined) return [onOld];
   const shrink = report.commands.find(({ command }) => command.startsWith('npx wavetank shrink '));
   return shrink === undefined ? report.commands.slice(0, 1) : [shrink];
 }

@@ -1,6 +1,7 @@
 import { UsageError } from '../../base/usage-error.ts';
 import { type Case, type CaseRequest, capabilitiesOf, kindNamed } from '../../cases/index.ts';
 import { cancelsWithoutPanic } from '../../checker/quota/quota-evidence.ts';
+import { Rng } from '../../cluster/sim/rng.ts';
 import type { RunOptions } from '../settings/options.ts';
 
 /**
@@ -22,5 +23,6 @@ export function caseFor(
 export function requestFor(options: RunOptions, tidbVersion: string): CaseRequest {
   if (capabilitiesOf(options.case).probesQuota !== true) return options;
   const quotaProbe = cancelsWithoutPanic(tidbVersion) ? 'on' : 'off';
-  return { ...options, caseOverrides: { quotaProbe, ...options.caseOverrides } };
+  const rng = (label: string): Rng => new Rng(options.seed, label);
+  return { ...options, rng, caseOverrides: { quotaProbe, ...options.caseOverrides } };
 }

@@ -8,6 +8,7 @@ import type { PhasesResult } from '../phases/input-and-result.ts';
 import { describeOutages } from '../phases/outages.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { targetOf } from '../settings/target.ts';
+import { describeLoaded } from './compose-ledger.ts';
 
 interface FinishedRun {
   readonly options: RunOptions;
@@ -21,7 +22,9 @@ export function composeRemarks(run: FinishedRun): Remarks {
   const idle = faults.find(({ fault, wasIdle }) => fault === 'scheduler' && wasIdle);
   const memory = breaches.length === 0 && probeHint(run);
   const outgrown = breaches.find(({ isOfVerification }) => isOfVerification);
+  const loaded = describeLoaded(run.options, run.result);
   return {
+    ...(loaded && { loaded }),
     ...(memory && { memory }),
     ...(outgrown && { outgrownAtUs: outgrown.fromUs }),
     faults: [

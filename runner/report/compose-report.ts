@@ -27,6 +27,7 @@ import { composeApplicationSequence } from './compose-application-sequence.ts';
 import { composeCoverage } from './compose-coverage.ts';
 import { composeDimensions } from './compose-dimensions.ts';
 import { composeHeadline, rulesOf } from './compose-headline.ts';
+import { onIssueVersion } from './compose-ledger.ts';
 import { comparedResults, composeMemory, findCulprit, withSpillBlamed } from './compose-memory.ts';
 import { composeRemarks, evidenceOfValid } from './compose-remarks.ts';
 import { composeSequence, memoryEvents, operationEvents } from './compose-sequence.ts';
@@ -69,7 +70,8 @@ function nextCommands(
     step('Open a SQL prompt at the failure', `serve --at ${quoted(`${paths.folder}@failure`)}`),
     step('Find a smaller run that fails', `shrink ${folder}`),
   ];
-  return [step('Run it again', `replay ${folder}`), ...(hasFailure ? closer : []), again];
+  const next = hasFailure ? closer : onIssueVersion(options, result, paths.plan);
+  return [step('Run it again', `replay ${folder}`), ...next, again];
 }
 
 /** Log lines shown before and after the first violation; virtual µs. */

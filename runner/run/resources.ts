@@ -60,6 +60,11 @@ export function measureResources(folder: string, resident: number): Resources {
   };
 }
 
+/** The bytes that this process can still allocate before its run would end for lack of memory. */
+export function memoryForRun(): number {
+  return freeMemory(process.memoryUsage.rss()) / (1 + MEMORY_RESERVE);
+}
+
 function oldGenerationBytes(): number {
   const spaces = getHeapSpaceStatistics().filter(
     ({ space_name }) => !space_name.startsWith('new_'),

@@ -13,6 +13,7 @@ import { RunMarker } from '../store/run-marker.ts';
 import { StoreError } from '../store/store-error.ts';
 import { versions } from '../store/version.ts';
 import { drain } from './drain.ts';
+import { rejectOversizedLedger } from './ledger-size.ts';
 import { LiveReport } from './live-report.ts';
 import { type Given, type Loaded, loadDefinitions } from './load-definitions.ts';
 import { openRun, type RunPlacement } from './open-run.ts';
@@ -67,6 +68,7 @@ export interface NodeRunRequest extends RunControl, RunPlacement {
  */
 export async function run(request: NodeRunRequest): Promise<RunReport> {
   const startedMs = performance.now();
+  rejectOversizedLedger(request.options);
   const loaded = await loadDefinitions(request.options, request.given);
   const record = newRecord(loaded.options);
   const folder = RunFolder.create(request.out, record.options, record.startedAt);

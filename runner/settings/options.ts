@@ -38,6 +38,7 @@ import { simulatedProfile } from './tidb-version.ts';
 /** Settings of cases; `cases/index.ts` lists which of them each case accepts. */
 export const CASE_SETTINGS = [
   'accounts',
+  'ledgerAgeUs',
   'concurrency',
   'intervalUs',
   'txnMode',
@@ -149,6 +150,7 @@ export function resolveOptions(
   rejectUnsupported(target, settings);
   if (target.topology === 'flags') rejectImpossible(caseName, merged);
   if (target.isSimulated) rejectTinyScale(caseName, settings);
+  rejectAgeWithoutRate(caseName, merged);
   const { excludedNemeses = [] } = settings;
   for (const name of excludedNemeses) oneNamed('nemesis', name, NEMESIS_NAMES);
   const nemeses = listed('nemeses', merged.nemeses).filter(
@@ -260,6 +262,16 @@ function rejectTinyScale(caseName: string, settings: Settings): void {
   throw new UsageError(
     `--scale=1/${scaleDenominator}: no transfer fits the memory quota at this scale: ` +
       `use --scale=1/${SMALLEST_LEDGER_SCALE} or larger`,
+  );
+}
+
+function rejectAgeWithoutRate(caseName: string, settings: Settings): void {
+  const { ledgerAgeUs, transfersPerSecond, preset } = settings;
+  const isUnpaced = preset === 'hot' && transfersPerSecond === undefined;
+  if (!ledgerAgeUs || !isUnpaced || !capabilitiesOf(caseName).verifiesTransfers) return;
+  throw new UsageError(
+    '--ledger-age: the preset hot has no rate from which the size of the table would follow: ' +
+      'add --preset=oom or --transfers-per-second',
   );
 }
 

@@ -280,6 +280,12 @@ export const SETTINGS = {
     wholeNumber(2, 100_000_000),
     'ledger and banks: number of accounts',
   ),
+  ledgerAgeUs: one(
+    'ledger.age',
+    durationOf(0),
+    'ledger: start with the table that so much time of transfers leaves, such as 5h',
+    { flag: 'ledger-age' },
+  ),
   concurrency: one('ledger.concurrency', wholeNumber(1, 10_000), 'number of concurrent clients'),
   intervalUs: one('ledger.interval', durationOf(1), 'ledger: pause between two verifications'),
   transfersPerSecond: one(

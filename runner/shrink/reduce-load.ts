@@ -10,9 +10,14 @@ const MINIMUMS = { concurrency: 1, accounts: 2, keyCount: 1, maxTxnLength: 1 } a
 /** An option that determines the size of a workload. */
 type Size = keyof typeof MINIMUMS | 'transfersPerSecond';
 
-/** Fewer clients, accounts and keys, shorter transactions, and no probe, readers or styles. */
+/** Fewer clients, accounts and keys, shorter transactions; no past, probe, readers or styles. */
 export const fewerClientsAndRows: Reduction = simplest(({ options }) => {
-  const candidates = [...withoutProbe(options), ...withoutReaders(options), ...plainer(options)];
+  const candidates = [
+    ...younger(options),
+    ...withoutProbe(options),
+    ...withoutReaders(options),
+    ...plainer(options),
+  ];
   for (const [name, least] of Object.entries(MINIMUMS)) {
     const now = sizeOf(options, name as Size);
     for (let n: number = least; n < now; n *= 2) candidates.push(withLoad(options, { [name]: n }));
@@ -49,7 +54,19 @@ export function withLoad(options: PlannedOptions, load: Pick<CaseOverrides, Size
   const smaller = Object.entries(load).filter(([name, n]) => n < sizeOf(options, name as Size));
   if (smaller.length === 0) return options;
   const caseOverrides = { ...options.caseOverrides, ...Object.fromEntries(smaller) };
+  const { ledgerAgeUs, accounts } = caseOverrides;
+  // The same past on fewer accounts would make every transfer read more rows.
+  if (ledgerAgeUs && accounts)
+    caseOverrides.ledgerAgeUs = Math.round(ledgerAgeUs * (accounts / sizeOf(options, 'accounts')));
   return { ...options, caseOverrides };
+}
+
+/** A new ledger, and one of half the age. */
+function younger(options: PlannedOptions): PlannedOptions[] {
+  const { ledgerAgeUs, ...others } = options.caseOverrides;
+  if (!ledgerAgeUs) return [];
+  const half = { ...others, ledgerAgeUs: SECOND_US * Math.floor(ledgerAgeUs / 2 / SECOND_US) };
+  return [others, half].map((caseOverrides) => ({ ...options, caseOverrides }));
 }
 
 function withoutProbe(options: PlannedOptions): PlannedOptions[] {

@@ -1,6 +1,7 @@
 import { UsageError } from '../../base/usage-error.ts';
-import { type Case, type CaseKind, ledgerOptions } from '../../cases/index.ts';
+import { type Case, type CaseKind, capabilitiesOf, ledgerOptions } from '../../cases/index.ts';
 import { LedgerCase } from '../../cases/ledger/ledger.ts';
+import { loadedRows } from '../../cases/ledger/ledger-options.ts';
 import { createCluster } from '../../cluster/cluster.ts';
 import { PROFILES } from '../../cluster/shared/profiles.ts';
 import { Rng } from '../../cluster/sim/rng.ts';
@@ -16,7 +17,7 @@ import type { RunOptions } from '../settings/options.ts';
 import { systemVariables } from '../settings/options.ts';
 import { parseDefect } from '../settings/seeded-defects.ts';
 import { targetOf } from '../settings/target.ts';
-import { IMPORTED_ACCOUNTS, importAccounts } from './import-accounts.ts';
+import { IMPORTED_ROWS, importLedger } from './import-ledger.ts';
 import { expectedInSimulation } from './own-defects.ts';
 import { SimulatedAccess } from './simulated-access.ts';
 import { observedSource, tidbNames } from './simulated-connection.ts';
@@ -96,9 +97,11 @@ export function assemble(
 
 /** Like `caseFor`, but a large ledger uses the bulk import of the simulated cluster. */
 function simulatedCase(options: RunOptions, cluster: LoadableCluster, kind?: CaseKind): Case {
-  const chosen = caseFor(options, kind);
-  if (!(chosen instanceof LedgerCase)) return chosen;
-  const ledger = ledgerOptions(requestFor(options, options.profile));
-  if (ledger.accounts < IMPORTED_ACCOUNTS) return chosen;
-  return new LedgerCase(ledger, importAccounts(cluster));
+  if (!capabilitiesOf(options.case).verifiesTransfers) return caseFor(options, kind);
+  const request = requestFor(options, options.profile);
+  const ledger = ledgerOptions(request);
+  const isLarge = loadedRows(ledger) >= IMPORTED_ROWS;
+  return isLarge
+    ? new LedgerCase(ledger, request.rng, importLedger(cluster))
+    : caseFor(options, kind);
 }

@@ -128,7 +128,7 @@ test('in most runs of one case faults start and end while clients are active', (
 });
 
 test.each([
-  [ALL_CASES, 'dccdccf5c025ac15'],
+  [ALL_CASES, '5333802642cc6a11'],
   ['ledger', 'b22557b700b755e9'],
   ['bank', '55239fd41d7760d4'],
 ])(

@@ -105,8 +105,8 @@ function generateForCase(seed: string, swarm: Swarm, name: string): Settings {
 }
 
 function generateLedger(stream: Streams, base: Settings, swarm: Swarm): Generated {
-  const isLong = swarm.pins.preset === 'oom' && (base.runTimeUs ?? 0) > LONG_RUN_US;
-  if (isLong) return generateLongLedger(stream, base, swarm);
+  const isLong = (base.runTimeUs ?? 0) > LONG_RUN_US || Boolean(base.ledgerAgeUs);
+  if (isLong && swarm.pins.preset === 'oom') return generateLongLedger(stream, base, swarm);
   const primaryKey = pick(stream('primary-key'), ['clustered', 'nonclustered']);
   return { ...base, ...generateFaults(stream, base, swarm), primaryKey };
 }

@@ -20,7 +20,7 @@ const LONG_OUTAGES: readonly string[] = ['storm', 'bridge', LONG_WAITS];
  * long run, and the unpaced preset makes millions of transfers in each virtual hour.
  */
 export function forLongRuns(swarm: Swarm): Swarm {
-  if (swarm.runTime.toUs <= LONG_RUN_US) return swarm;
+  if (swarm.runTime.toUs <= LONG_RUN_US && !swarm.pins.ledgerAgeUs) return swarm;
   const nemeses = swarm.nemeses.filter((name) => !LONG_OUTAGES.includes(name));
   const notInMix = NEMESES.map(({ name }) => name).filter((name) => !swarm.nemeses.includes(name));
   return {

@@ -30,6 +30,7 @@ const REPEATS = 3;
 const ON_REQUEST: readonly string[] = [
   'long-30h-tipocket',
   'long-100h',
+  'long-start-seeds',
   'long-local',
   'long-fitted',
   'long-recording',

@@ -68,7 +68,7 @@ function withHourlyCpu(shown: Progress): { progress: Progress; cpuAtHours: reado
   return { progress: { ...shown, update }, cpuAtHours };
 }
 
-function cpuSeconds(): number {
+export function cpuSeconds(): number {
   const { user, system } = process.cpuUsage();
   return (user + system) / SECOND_US;
 }

@@ -11,6 +11,13 @@ import { drain } from '../../runner/run/drain.ts';
 import { resolveOptions } from '../../runner/settings/options.ts';
 import type { Settings } from '../../runner/settings/settings.ts';
 import { assemble } from '../../runner/simulation/assemble.ts';
+import {
+  lateTransfers,
+  loadCost,
+  loadedAgainstGrown,
+  startCost,
+  startSeeds,
+} from './aged-ledger.ts';
 import { analytic } from './analytic.ts';
 import { applicationMemory, applicationSeeds } from './application.ts';
 import { defectsSeenByClients } from './client-defects.ts';
@@ -65,6 +72,12 @@ export const SCENARIOS = {
   'long-3h-tipocket': () => longRun(3, TIPOCKET_ONLY),
   'long-30h-tipocket': () => longRun(30, TIPOCKET_ONLY),
   'long-100h': () => longRun(100),
+  'long-start': () => startCost(builtFile('cli.js')),
+  'long-start-seeds': startSeeds,
+  'long-aged-3h': loadedAgainstGrown,
+  'long-aged-30h': lateTransfers,
+  'long-load-30h': () => loadCost(30),
+  'long-load-300h': () => loadCost(300),
   'long-fitted': () => fittedRun(builtFile('cli.js'), '7401'),
   'long-local': () => localRun(builtFile('cli.js')),
   'long-timestamps': checkingCost,

@@ -47,7 +47,7 @@ export function fittedLoad(
   const transfersPerSecond = choose(
     'transfersPerSecond',
     transfers * TRANSFER_SHARE,
-    mostTransfers / (runTimeUs / SECOND_US),
+    mostTransfers / ((runTimeUs + (caseOverrides.ledgerAgeUs ?? 0)) / SECOND_US),
   );
   return {
     accounts: choose(

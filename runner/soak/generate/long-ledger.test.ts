@@ -59,6 +59,12 @@ describe('1,000 six-hour ledger seeds', () => {
     expect(valuesOf(runs, setting).length).toBeGreaterThan(1);
   });
 
+  test('mostly start near or beyond the quota, and sometimes new', () => {
+    const ages = runs.map(({ caseOverrides }) => caseOverrides.ledgerAgeUs ?? 0);
+    expect(ages.filter((us) => us >= 2 * HOUR_US).length).toBeGreaterThan(750);
+    expect(ages.filter((us) => us === 0).length).toBeGreaterThan(150);
+  });
+
   test('alternate between at least three nemeses and the mix', () => {
     for (const [at, { nemeses }] of runs.entries()) {
       if (at % 2 === 0) expect(nemeses.length).toBeGreaterThanOrEqual(3);
@@ -110,6 +116,15 @@ test('a long ledger seed respects pinned settings and excluded nemeses', () => {
   expect(valuesOf(runs, 'verifyFrom')).toEqual(['stale']);
   expect(valuesOf(runs, 'nemeses')).toEqual(['loss']);
   expect(valuesOf(runsOf(20, { pins: { nemeses: ['none'] } }), 'nemeses')).toEqual(['none']);
+});
+
+test('a table of another size gets no age, and a given age gets the table of the preset', () => {
+  expect(valuesOf(runsOf(20, { pins: { scaleDenominator: 1 } }), 'ledgerAgeUs')).toEqual([
+    undefined,
+  ]);
+  const short = runsOf(20, { pins: { ledgerAgeUs: 5 * HOUR_US }, runTime: SHORT_RUNS });
+  expect(valuesOf(short, 'ledgerAgeUs')).toEqual(['5h']);
+  expect(valuesOf(short, 'accounts')).toEqual([undefined]);
 });
 
 test.each(['oom', 'hot'] as const)('short ledger seeds of %s have both primary keys', (preset) => {

@@ -22,6 +22,12 @@ const NEMESIS_GROUPS: readonly (readonly string[])[] = [
 const MAX_FURTHER_NEMESES = 2;
 
 /**
+ * The verification spills from the second hour on, and is cancelled from about the fifth. Some
+ * tables start new, because a loaded one has no history of splits, moves and old versions.
+ */
+const AGE_HOURS = [0, 0, 2, 2, 3, 3, 4, 4, 6, 12];
+
+/**
  * A ledger run of hours, in which the verification grows into its quota. The table, the clients,
  * their rate, the scale and the memory limits are left to the preset and the version.
  *
@@ -37,6 +43,7 @@ export function generateLongLedger(stream: Streams, short: Generated, swarm: Swa
       ? [MIX_NEMESIS.name]
       : generateNemeses(stream, short.nemeses ?? [], swarm.nemeses),
     ...(getsMix(seed, swarm) && swarm.notInMix && { excludedNemeses: swarm.notInMix }),
+    ledgerAgeUs: generateAge(stream, swarm),
     intervalUs: pick(stream('interval'), [2, 2, 5, 10]) * SECOND_US,
     // A stale read that is cancelled cannot be replaced by a scan.
     verifyFrom: pick(stream('verify-from'), [
@@ -50,6 +57,14 @@ export function generateLongLedger(stream: Streams, short: Generated, swarm: Swa
     asyncCommit: pick(stream('async-commit'), ['on', 'off']),
     onePhaseCommit: pick(stream('one-phase-commit'), ['on', 'off']),
   };
+}
+
+/** The ages suit the preset's table, and a verification that a scan can replace. */
+function generateAge(stream: Streams, { pins }: Swarm): number | undefined {
+  const isResized =
+    (pins.scaleDenominator ?? pins.accounts ?? pins.transfersPerSecond) !== undefined;
+  if (isResized || pins.verifyFrom === 'stale') return undefined;
+  return pick(stream('ledger-age'), AGE_HOURS) * 3600 * SECOND_US || undefined;
 }
 
 /**

@@ -2,7 +2,7 @@
 import { SECOND_US } from '../../../base/time-units.ts';
 import { capabilitiesOf } from '../../../cases/index.ts';
 import type { Settings } from '../../settings/settings.ts';
-import { IMPORTED_ACCOUNTS } from '../../simulation/import-accounts.ts';
+import { IMPORTED_ROWS } from '../../simulation/import-ledger.ts';
 import { pick } from '../swarm.ts';
 import type { Generated, Streams } from './draws.ts';
 import type { SeedFeatures } from './features.ts';
@@ -30,14 +30,20 @@ export function generateRareSettings(
     ...(oneIn(6, 'replicas') && { maxReplicas: pick(stream('max-replicas'), replicas) }),
     ...(oneIn(4, 'follower-read') && { followerRead: 'on' }),
     ...(canThink && oneIn(4, 'long-think') && { thinkUs: THINK_BEYOND_LOCK_WAIT_US }),
+    ...(canBeLarge && oneIn(4, 'ledger-age') && shortPast({ ...generated, ...pins })),
     ...(canBeLarge && oneIn(8, 'large-table') && largeLedger(runTimeUs)),
   };
+}
+
+/** About one more row for each account, which adds little to the cost of a short run. */
+function shortPast({ accounts = 0, transfersPerSecond = 1 }: Generated): Generated {
+  return { ledgerAgeUs: 1000 * Math.ceil((1000 * accounts) / 2 / transfersPerSecond) };
 }
 
 /** A table that is imported, and verified through flat copies (`tikv/reading/bulk-scan.ts`). */
 function largeLedger(runTimeUs: number): Generated {
   return {
-    accounts: IMPORTED_ACCOUNTS,
+    accounts: IMPORTED_ROWS,
     primaryKey: 'nonclustered',
     scaleDenominator: 16,
     intervalUs: SECOND_US * Math.ceil(runTimeUs / LARGE_VERIFICATIONS / SECOND_US),

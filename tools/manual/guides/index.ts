@@ -6,14 +6,14 @@ import { writeFileSync } from 'node:fs';
 import { Command } from 'commander';
 import { type Page, readPage } from '../pages.ts';
 import { type Followed, follow, guides } from './follow.ts';
-import { takePicture, takeReadmePicture } from './pictures.ts';
+import { takePicture } from './pictures.ts';
 import { Projects } from './project.ts';
 import { withGuideOutputs } from './readme.ts';
 import { comparable } from './shortening.ts';
 import { withOutputs } from './steps.ts';
 
 const program = new Command('npm run docs:guides --')
-  .argument('[guides...]', 'parts of their file names, or README for its picture (default: all)')
+  .argument('[guides...]', 'parts of their file names (default: all)')
   .option('--quick', 'shorten the long commands, and leave their output as it is')
   .option('--pictures', 'also take the screenshots')
   .parse();
@@ -39,7 +39,6 @@ try {
 }
 const readme = readPage('README.md');
 writeFileSync(readme.path, withGuideOutputs(readme.text));
-if (pictures && !quick && isChosen(readme)) await takeReadmePicture();
 
 function update({ path, text }: Page, followed: readonly Followed[]): void {
   const updated = withOutputs(text, ({ at, shown }) => {

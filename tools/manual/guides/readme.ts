@@ -1,3 +1,4 @@
+import { startArguments } from '../../build/start-script.ts';
 import { guides } from './follow.ts';
 import { commandsOf, withOutputs } from './steps.ts';
 
@@ -5,7 +6,8 @@ import { commandsOf, withOutputs } from './steps.ts';
 export function withGuideOutputs(readme: string): string {
   const known = guides().flatMap(({ text }) => commandsOf(text));
   return withOutputs(readme, ({ command }) => {
-    const same = known.find((step) => step.command === command);
+    const spelled = command.replace(/^npm start --/, `npx wavetank ${startArguments()}`);
+    const same = known.find((step) => step.command === spelled);
     if (same === undefined) throw new Error(`no guide has this command of the README: ${command}`);
     return same.shown;
   });

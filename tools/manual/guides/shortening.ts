@@ -26,7 +26,8 @@ const WALL_TIME: Replacements = [
 
 const LONG_WORK: Replacements = [
   [/(--target.*)--run-time \d+m/s, '$1--run-time 3s'],
-  [/--run-time \d+h/, '--run-time 2s --accounts 100'],
+  // The table is loaded instead of grown.
+  [/--ledger-age \S+ --run-time (\d+m)/, '--ledger-age $1 --run-time 2s'],
   [/--seeds 1\.\.100\b/, '--seeds 1..1'],
   // The first time, the failure is not shrunk. The second time, one seed passes.
   [

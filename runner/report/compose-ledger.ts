@@ -1,0 +1,39 @@
+/** What a result says about the growth of the ledger's table. */
+import { count, counted } from '../../base/counted.ts';
+import { ledgerOptions } from '../../cases/index.ts';
+import { loadedRows, pastTransfers } from '../../cases/ledger/ledger-options.ts';
+import type { NextCommand } from '../../reports/model/run-report.ts';
+import { KNOWN_ISSUE } from '../../reports/panics.ts';
+import type { PhasesResult } from '../phases/input-and-result.ts';
+import { formatDuration } from '../settings/duration.ts';
+import { hasSetting, type RunOptions } from '../settings/options.ts';
+import { replayCommand, shownSettings } from '../settings/replay-command.ts';
+import { targetOf } from '../settings/target.ts';
+
+/** The part of the table that no client of the run wrote; undefined for a new ledger. */
+export function describeLoaded(options: RunOptions, { phases }: PhasesResult): string | undefined {
+  const { ledgerAgeUs } = options.caseOverrides;
+  if (!ledgerAgeUs || !phases.some(({ name }) => name === 'safety')) return undefined;
+  const ledger = ledgerOptions(options);
+  const transfers = counted(pastTransfers(ledger), 'earlier transfer');
+  return `${count(loadedRows(ledger))} rows: ${count(ledger.accounts)} accounts and ${transfers} (${formatDuration(ledgerAgeUs)})`;
+}
+
+/** The same run on the version of the issue, if the quota has cancelled a verification. */
+export function onIssueVersion(
+  options: RunOptions,
+  { breaches }: PhasesResult,
+  planFile: string,
+): NextCommand[] {
+  const { version: profile, onItsVersion: purpose } = KNOWN_ISSUE;
+  const wasCancelled = breaches.some((one) => one.isOfVerification && one.outcome === 'cancelled');
+  if (!wasCancelled || !targetOf(options).isSimulated || options.profile === profile) return [];
+  // That version also lacks some of the styles.
+  const hasAll = shownSettings(options).every(
+    ({ name }) => hasSetting(profile, name) && name !== 'txnStyles',
+  );
+  const memory = { ...options.memory, onPanic: 'finish' } as const;
+  return hasAll
+    ? [{ purpose, command: replayCommand({ ...options, profile, memory }, planFile) }]
+    : [];
+}

@@ -1,0 +1,144 @@
+/** The cost and the fidelity of `--ledger-age`, and of the run of `npm start`. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { execa } from 'execa';
+import { SECOND_US } from '../../base/time-units.ts';
+import { ledgerOptions } from '../../cases/index.ts';
+import { compose } from '../../checker/checker.ts';
+import type { Op } from '../../checker/history.ts';
+import { isVerification, LEDGER_F } from '../../checker/ledger/ledger-ops.ts';
+import { KNOWN_ISSUE } from '../../reports/panics.ts';
+import { UNWATCHED } from '../../runner/phases/input-and-result.ts';
+import { runPhases } from '../../runner/phases/run-phases.ts';
+import { drain } from '../../runner/run/drain.ts';
+import { resolveOptions } from '../../runner/settings/options.ts';
+import { type Settings, settingsFrom } from '../../runner/settings/settings.ts';
+import { assemble } from '../../runner/simulation/assemble.ts';
+import { startArguments } from '../build/start-script.ts';
+import type { Figures } from './figures.ts';
+import { cpuSeconds } from './long-run.ts';
+
+const HOUR_US = 3600 * SECOND_US;
+const FIRST_SEED = 98_090_001;
+const SEEDS = 20;
+
+/** Each process of a command prints its CPU time and its peak memory as it exits. */
+const USAGE_HOOK = `--import=data:text/javascript,${encodeURIComponent(`
+  import { isMainThread } from 'node:worker_threads';
+  if (isMainThread) process.on('exit', () => console.error(JSON.stringify(process.resourceUsage())));
+`)}`;
+
+/** Whole commands in turn. `BASELINE` names the program of another release for the default hour. */
+export async function startCost(program: string): Promise<Figures> {
+  const { BASELINE = program } = process.env;
+  return {
+    ...(await usageOf('npm start', program, startArguments())),
+    ...(await usageOf('default hour', BASELINE, 'run ledger')),
+    ...(await usageOf('hour 30', program, 'run ledger --ledger-age 30h --run-time 10m')),
+  };
+}
+
+async function usageOf(name: string, program: string, words: string): Promise<Figures> {
+  const cwd = mkdtempSync(join(tmpdir(), 'wavetank-bench-'));
+  const args = [USAGE_HOOK, program, ...words.split(' '), `--seed=${FIRST_SEED}`, '--quiet'];
+  const { stderr } = await execa(process.execPath, args, { cwd });
+  rmSync(cwd, { recursive: true });
+  const usages = (stderr.match(/^\{.*/gm) ?? []).map((line) => JSON.parse(line));
+  const sum = (field: keyof NodeJS.ResourceUsage): number =>
+    usages.reduce((total, usage) => total + usage[field], 0);
+  return {
+    [`${name}: CPU seconds`]: (sum('userCPUTime') + sum('systemCPUTime')) / SECOND_US,
+    [`${name}: peak memory, MiB`]: sum('maxRSS') / 1024,
+  };
+}
+
+/** In how many seeds the run of `npm start` shows each part of its story. */
+export async function startSeeds(): Promise<Figures> {
+  const settings = settingsFrom(({ flag, scalar }) => {
+    const [, value] = new RegExp(`--${flag} (\\S+)`).exec(startArguments()) ?? [];
+    return value && scalar.parse(value);
+  });
+  const figures: Record<string, number> = {};
+  for (let i = 0; i < SEEDS; i++) {
+    const seeded = { ...settings, seed: String(FIRST_SEED + i) };
+    const { result, successes } = await simulate(seeded, LEDGER_F.verify);
+    const old = await simulate({ ...seeded, profile: KNOWN_ISSUE.version, onPanic: 'finish' });
+    const own = result.breaches.filter(({ isOfVerification }) => isOfVerification);
+    const fitted = successes.filter((atUs) => atUs < (own[0]?.fromUs ?? 0));
+    const facts = {
+      valid: compose(result.checks).verdict === 'valid',
+      'fits, then breaches': fitted.length > 0,
+      'fits also under faults': fitted.some((atUs) => atUs > result.planStartUs),
+      'is cancelled': own.some(({ outcome }) => outcome === 'cancelled'),
+      'panics on the old version': compose(old.result.checks).check === 'quota.no-panic',
+    };
+    console.error(seeded.seed, JSON.stringify(facts));
+    for (const [name, holds] of Object.entries(facts))
+      figures[name] = (figures[name] ?? 0) + +holds;
+  }
+  return figures;
+}
+
+/** A table of three hours, grown and loaded. Rare verifications do not change it. */
+export async function loadedAgainstGrown(): Promise<Figures> {
+  const calm: Settings = { nemeses: [], quotaProbe: 'off', intervalUs: HOUR_US / 6 };
+  const tableOf = async (name: string, settings: Settings): Promise<Figures> => {
+    const { result, regions } = await simulate({ ...calm, ...settings });
+    const last = result.memory?.statements.findLast(({ sql }) => isVerification(sql));
+    const chains = result.checks.find((check) => check.name === 'ledger.balance-chain');
+    return {
+      [`${name}: rows`]: chains?.examined ?? 0,
+      [`${name}: regions`]: regions,
+      [`${name}: verification, KiB`]: (last?.maxConsumed ?? 0) / 1024,
+    };
+  };
+  return {
+    ...(await tableOf('loaded', { ledgerAgeUs: 3 * HOUR_US, runTimeUs: SECOND_US })),
+    ...(await tableOf('grown', { runTimeUs: 3 * HOUR_US })),
+  };
+}
+
+/** Whether transfers keep their rate beside the verifications of hour 30, without faults. */
+export async function lateTransfers(): Promise<Figures> {
+  const runTimeUs = HOUR_US / 6;
+  const settings = { ledgerAgeUs: 30 * HOUR_US, runTimeUs, nemeses: [] };
+  const { options, result, successes } = await simulate(settings, LEDGER_F.transfer);
+  return {
+    due: ((ledgerOptions(options).transfersPerSecond ?? 0) * runTimeUs) / SECOND_US,
+    finished: successes.filter((atUs) => atUs <= result.planStartUs + runTimeUs).length,
+  };
+}
+
+/** From the options until the table is in its regions. */
+export async function loadCost(hours: number): Promise<Figures> {
+  const options = resolveOptions('ledger', { ledgerAgeUs: hours * HOUR_US }, () => '1');
+  const before = cpuSeconds();
+  let figures: Figures | undefined;
+  const operation = (): void => {
+    figures ??= {
+      'CPU seconds': cpuSeconds() - before,
+      'peak memory, MiB': process.resourceUsage().maxRSS / 1024,
+    };
+  };
+  const stopping = (): boolean => figures !== undefined;
+  await runPhases(assemble(options, { ...UNWATCHED, operation, stopping }, drain));
+  return figures ?? {};
+}
+
+/** A ledger without files, with the times at which the operations `f` succeeded. */
+async function simulate(settings: Settings, f?: string) {
+  const options = resolveOptions('ledger', settings, () => String(FIRST_SEED));
+  const successes: number[] = [];
+  const operation = (op: Op): void => {
+    if (op.f === f && op.outcome === 'ok') successes.push(op.completedAtUs);
+  };
+  const input = assemble(options, { ...UNWATCHED, operation }, drain);
+  const result = await runPhases(input);
+  return {
+    options,
+    result,
+    successes,
+    regions: input.cluster.pdControl.view()?.regions.length ?? 0,
+  };
+}
