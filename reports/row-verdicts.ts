@@ -6,12 +6,14 @@ import { signed } from './wording.ts';
 export type RowSubject = 'money' | 'memory';
 
 const OF_MEMORY = /^(?:quota\.|memory\.|ledger\.same-answer|generated-sql\.quota)/;
+const MEMORY_FINDING = /^(?:wrong (?:result|error)|(?:session|worker) panic|leak|excess memory):/;
 /** Late verifications are a matter of liveness. */
 const OF_MONEY = /^ledger\.(?!verification-rate)/;
 
 /** @param name of a rule or a check, or a signature */
 export function subjectOf(name: string, evidence?: Evidence): RowSubject | undefined {
-  if (evidence?.component === 'memory' || OF_MEMORY.test(name)) return 'memory';
+  if (evidence?.component === 'memory' || OF_MEMORY.test(name) || MEMORY_FINDING.test(name))
+    return 'memory';
   return OF_MONEY.test(name) ? 'money' : undefined;
 }
 

@@ -67,3 +67,14 @@ test('a soak counts the seeds, also failed ones, whose verification outgrew its 
     expect(text).toContain('the verification outgrew its quota in 2 of 3 ledger seeds');
   }
 });
+
+test('money is not conserved if a seed lost some after another violation', () => {
+  const failed = sampleResult('3', {
+    outcome: 'invalid',
+    verdict: 'invalid',
+    check: 'history.timestamps',
+    unexpected: ['ledger.final-total'],
+  });
+  const text = renderSoakText(sampleSoakReport([FIRST, failed]), { colour: false });
+  expect(text).toMatch(/money +✗ violated in a failed seed.*memory +✓ no panic/s);
+});

@@ -15,7 +15,7 @@ import { joined } from '../../reports/text/terminal.ts';
 import { factor, signed } from '../../reports/wording.ts';
 import { ALL_CASES } from './all-cases.ts';
 import { expectedRows } from './expected-findings.ts';
-import type { SoakReport } from './soak-report.ts';
+import type { FailureGroup, SoakReport } from './soak-report.ts';
 import { ENDLESS_SEEDS } from './soak-seeds.ts';
 
 /** Inconclusive seeds that are listed; `summary.json` has all of them. */
@@ -89,16 +89,18 @@ function verdictOn(
 ): string | undefined {
   const isOfSubject = (name: string): boolean => subjectOf(name) === subject;
   const own = failures.filter(
-    ({ check, headline, also = [] }) =>
-      subjectOf(check, headline?.evidence) === subject || also.some(isOfSubject),
+    ({ check, headline }) => subjectOf(check, headline?.evidence) === subject,
   );
-  const worst =
-    own.find(({ verdict }) => verdict === 'invalid') ??
-    own.find(({ verdict }) => verdict === 'unknown');
-  if (worst === undefined)
-    return Object.keys(expected).some(isOfSubject) ? 'violated as expected' : undefined;
-  const state = worst.verdict === 'invalid' ? `${worst.check} violated` : 'not decided';
-  return signed(worst.verdict, `${state} in seed ${worst.seeds[0]}`);
+  const led = own.find(({ verdict }) => verdict === 'invalid');
+  if (led) return signed('invalid', `${led.check} violated in seed ${led.seeds[0]}`);
+  if (failures.flatMap(furtherViolations).some(isOfSubject))
+    return signed('invalid', 'violated in a failed seed');
+  if (Object.keys(expected).some(isOfSubject)) return 'violated as expected';
+  return own[0] && signed('unknown', `not decided in seed ${own[0].seeds[0]}`);
+}
+
+function furtherViolations({ verdict, check, also = [], unexpected = [] }: FailureGroup): string[] {
+  return verdict === 'invalid' ? [...also, ...unexpected].filter((name) => name !== check) : [];
 }
 
 function totalRows(report: SoakReport): ResultRow[] {
