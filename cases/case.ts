@@ -57,6 +57,8 @@ export interface SqlSupport {
 export interface Case {
   /** Name on the command line. */
   readonly name: string;
+  /** Likely mistakes that a user's case has made so far. They do not affect the verdict. */
+  readonly warnings?: ReadonlySet<string>;
   /** Every option with its value, in the order of the help text. */
   readonly settings: readonly (readonly [name: string, value: string])[];
   /** Whether it uses `CaseContext.server` where the servers are disposable. */

@@ -40,6 +40,7 @@ export class UserSession extends WrappedSession implements NamedSession {
     private readonly ctx: CaseContext,
     /** Name of the operation. */
     private readonly f: string,
+    private readonly warn: (text: string) => void,
   ) {
     super(session);
     this.respondedAtUs = ctx.nowUs();
@@ -52,7 +53,7 @@ export class UserSession extends WrappedSession implements NamedSession {
     if (/sleep/i.test(sql)) this.noteSleep(sql, params);
     this.inFlight++;
     try {
-      return withNamedRows(await super.execute(sql, bound));
+      return withNamedRows(await super.execute(sql, bound), this.warn);
     } catch (error) {
       const isDeadlock = error instanceof SqlError && error.code === ER.LOCK_DEADLOCK;
       this.isRolledBack ||= isDeadlock || this.state?.inTransaction === false;

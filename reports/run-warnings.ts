@@ -4,10 +4,11 @@ const FAILED_AFTER_RUN =
   'a server failed after the run had passed, so its folder has only the logs since then';
 
 /** What a reader must know of a run beyond its result. */
-export function warningsOf({ servers, dimensions, verdict }: RunSummary): string[] {
+export function warningsOf({ servers, dimensions, verdict, caseWarnings }: RunSummary): string[] {
   const idle = neverRan(dimensions);
   const earlier = verdict !== 'valid' && servers?.earlierSeeds;
   return [
+    ...(caseWarnings ?? []),
     ...(servers?.shortfalls ?? []),
     ...(idle.length > 0 && verdict !== 'invalid' ? [`never ran: ${idle.join(', ')}`] : []),
     ...(earlier ? [describeEarlierSeeds(earlier)] : []),

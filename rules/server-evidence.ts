@@ -40,6 +40,8 @@ export interface ServerTransaction {
   readonly startTs?: string | undefined;
   /** Its commit timestamp. */
   readonly commitTs?: string | undefined;
+  /** An upper bound of its commit timestamp, if only that is known. */
+  readonly maxCommitTs?: string | undefined;
   /** `2pc`, `async_commit` or `1pc`. */
   readonly protocol?: string | undefined;
   /** The values of `--txn-styles` that it used. */

@@ -59,13 +59,14 @@ function storedCommitOf(
 }
 
 function endOf(
-  { outcome, startTs, commitTs }: ServerTransaction,
+  { outcome, startTs, commitTs, maxCommitTs }: ServerTransaction,
   drawnTs: string | undefined,
   mayOnlyRead: boolean,
 ): string {
   if (outcome === 'fail') return 'failed';
   if (startTs === undefined) return 'timestamps unknown';
   if (drawnTs !== commitTs) return 'commit_ts from the stores';
+  if (maxCommitTs && !commitTs) return `committed at ${maxCommitTs} or before`;
   if (outcome === 'info') return 'outcome unknown';
   return commitTs === undefined && !mayOnlyRead ? 'commit_ts unknown' : '';
 }

@@ -69,6 +69,8 @@ export interface RunSummary extends FailureAdvice {
   readonly coverage?: Coverage;
   /** How often each requested style, schema change, table feature and switch was in effect. */
   readonly dimensions?: Readonly<Record<string, number>>;
+  /** Likely mistakes of a user's case, such as reading a column that a row lacks. */
+  readonly caseWarnings?: readonly string[];
   /** The causes of its errors; absent for an application. */
   readonly errors?: ErrorSummary;
   /** Of generated SQL: the operators and edge cases that met, as in `UNION: NULL on the left`. */

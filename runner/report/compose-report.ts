@@ -248,6 +248,7 @@ function summarize(input: ReportInput, headline: RunReport['headline']): RunSumm
     ...(result.ofServers && { servers: result.ofServers.summary }),
     coverage,
     ...(result.errors && { errors: result.errors }),
+    ...(input.case.warnings?.size && { caseWarnings: [...input.case.warnings] }),
     ...(dimensions && { dimensions }),
     ...(sqlCombinations && { sqlCombinations }),
     ...(result.contract && { findings: findingsOf(input).map(briefFinding) }),

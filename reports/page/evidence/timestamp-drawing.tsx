@@ -2,7 +2,6 @@ import type { JSX } from 'preact';
 import type { Evidence } from '../../../rules/evidence.ts';
 import type { ServerEvidence } from '../../../rules/server-evidence.ts';
 import { type TransactionSpan, timestampLine } from '../../drawing/timestamp-line.ts';
-import { short } from '../../wording.ts';
 import { share } from '../parts/share.ts';
 import { ShortNumber, ShortText } from '../parts/short-text.tsx';
 import { colourOf } from './transaction-tag.tsx';
@@ -30,7 +29,7 @@ export function TimestampDrawing(evidence: ServerEvidenceProps): JSX.Element {
       <li class={colourOf(names, name)}>
         <p>
           <span>
-            <span class="tag">{name}</span> {short(words)}
+            <span class="tag">{name}</span> <ShortText text={words} context={`${ticks} ${words}`} />
           </span>
         </p>
         {start !== undefined && (

@@ -35,6 +35,7 @@ export function transactionsOf(
       node,
       startTs,
       commitTs,
+      maxCommitTs: party.maxCommitTs?.toString(),
       protocol: info?.protocol,
       styles: party.styles,
       statements,
