@@ -123,9 +123,9 @@ export class MemoryRecord extends MemorySamples implements MemoryObserver, Memor
     const over = event.quota > 0 && event.maxConsumed >= event.quota;
     const isLeft = Object.values(left).some((amount) => amount > 0);
     const isNotable = over || event.actions > 0 || picked || lateWrites > 0 || isLeft;
-    if (!isNotable) return;
-    this.add(event, this.worst);
-    this.copy?.statements.push(event);
+    // A spill that a fault point has forced is no breach, but it can explain a wrong result.
+    if (isNotable || event.maxDisk > 0) this.add(event, this.worst);
+    if (isNotable) this.copy?.statements.push(event);
   }
 
   private count(name: string): void {

@@ -21,6 +21,11 @@ export interface TransactionSpan {
   readonly results: readonly ('expected' | 'observed')[];
 }
 
+/** The impossible response of one statement has nothing to do with the order of timestamps. */
+export function hasTimestampLine({ servers, transactions }: Evidence): boolean {
+  return servers !== undefined && transactions !== undefined;
+}
+
 export function timestampLine(
   servers: ServerEvidence,
   roles: Evidence['transactions'] = [],

@@ -148,8 +148,8 @@ export function findCulprit(
 /** The wrong result of a statement that has spilled is a violation of memory control. */
 export function withSpillBlamed(check: CheckResult, usage: MemoryUsage | undefined): CheckResult {
   const { evidence } = check;
-  if (usage === undefined || evidence?.component !== 'sql' || evidence.kind !== 'symptom')
-    return check;
+  const isOfResult = evidence?.component === 'sql' || check.name === 'statements.responses';
+  if (usage === undefined || !isOfResult || evidence?.kind !== 'symptom') return check;
   const hasSpilled = (findCulprit(usage, check)?.maxDisk ?? 0) > 0;
   return hasSpilled ? { ...check, evidence: { ...evidence, component: 'memory' } } : check;
 }

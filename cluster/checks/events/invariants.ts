@@ -46,7 +46,7 @@ import { needsWriteLocks } from './write-locks.ts';
 
 /** Characters of a statement that a headline quotes. */
 const SQL_SHOWN = 120;
-const LOCKS_NAMED = 4;
+const LOCKS_NAMED = 3;
 /** Terms of a region that are remembered. */
 const TERMS_KEPT = 16;
 /** Acknowledged commits remembered, to check the reads that hit their remaining locks. */

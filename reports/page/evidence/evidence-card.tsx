@@ -1,5 +1,6 @@
 import type { JSX } from 'preact';
 import type { Evidence } from '../../../rules/evidence.ts';
+import { hasTimestampLine } from '../../drawing/timestamp-line.ts';
 import { COMPONENT_NAMES } from '../../text/evidence-text.ts';
 import { short } from '../../wording.ts';
 import { Card } from '../parts/card.tsx';
@@ -11,7 +12,7 @@ import { colourOf } from './transaction-tag.tsx';
 export function EvidenceCard({ report, transactions }: Run): JSX.Element | null {
   const evidence = report.headline?.evidence;
   // The line of timestamps has all of these facts.
-  if (evidence === undefined || evidence.servers !== undefined) return null;
+  if (evidence === undefined || hasTimestampLine(evidence)) return null;
   const { kind, expected, observed, note, nodes = [], region, keys = [], subRule } = evidence;
   const isOnCard = report.contract?.findings.some((finding) => finding.observed === observed);
   if (isOnCard && transactions.length === 0) return null;

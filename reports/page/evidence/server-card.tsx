@@ -1,4 +1,5 @@
 import type { JSX } from 'preact';
+import { hasTimestampLine } from '../../drawing/timestamp-line.ts';
 import { type EvidenceTable, evidenceTables } from '../../server-evidence.ts';
 import { Card } from '../parts/card.tsx';
 import { FileLink } from '../parts/file-link.tsx';
@@ -9,14 +10,15 @@ import { type ServerEvidenceProps, TimestampDrawing } from './timestamp-drawing.
 
 /** A violation on real servers: its drawing, and folded below it, what the servers hold. */
 export function ServerCard(evidence: ServerEvidenceProps): JSX.Element {
+  const isDrawn = hasTimestampLine(evidence);
   const tables = evidenceTables(evidence.servers);
   return (
     <Card
       id="server-evidence"
-      title="Transactions by timestamp"
+      title={isDrawn ? 'Transactions by timestamp' : 'Evidence from the servers'}
       tools={<FileLink path="issue.md" />}
     >
-      <TimestampDrawing {...evidence} />
+      {isDrawn && <TimestampDrawing {...evidence} />}
       {tables
         .filter(({ isConclusion }) => isConclusion)
         .map(({ title }) => (
