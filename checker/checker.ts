@@ -119,10 +119,15 @@ export function decidingCheck<Result extends Ranked>(
   return results.find(({ name }) => name === check);
 }
 
+/** Stored versions can name the writer at fault, which the statements alone cannot. */
+function storedKeysOf({ evidence }: Ranked): number {
+  return evidence?.servers?.keys.length ?? -1;
+}
+
 function takesPrecedence(a: Ranked, b: Ranked): boolean {
   if (a.verdict !== b.verdict) return worst(a.verdict, b.verdict) === a.verdict;
   // Real servers have no replay, so only the evidence that was collected can show the cause.
-  if (a.evidence?.servers || b.evidence?.servers) return b.evidence?.servers === undefined;
+  if (a.evidence?.servers || b.evidence?.servers) return storedKeysOf(a) > storedKeysOf(b);
   if (ranksLast(a.name) !== ranksLast(b.name)) return ranksLast(b.name);
   if (a.atUs === b.atUs) return a.evidence?.kind === 'cause' && b.evidence?.kind === 'symptom';
   return (a.atUs ?? Number.POSITIVE_INFINITY) < (b.atUs ?? Number.POSITIVE_INFINITY);

@@ -113,7 +113,8 @@ test('a wrong read has its versions, regions, log lines and a second read, and l
   expect(regions?.rows).toHaveLength(2);
   expect(lines?.rows).toEqual([['tikv-0', `[ts=${ts(1)}]`]]);
   const earlier = { name: 'monotonic.never-back', verdict: 'invalid', cause: '', atUs: 0 } as const;
-  expect(compose([earlier, result]).check).toBe('history.timestamps');
+  const withoutVersions = { ...(await check('ok', 'no JSON', 0)), name: 'statements.responses' };
+  expect(compose([earlier, withoutVersions, result]).check).toBe('history.timestamps');
 });
 
 test('a broken status port leaves a gap in the evidence, and the verdict as it is', async () => {
