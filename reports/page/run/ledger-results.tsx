@@ -1,8 +1,9 @@
 import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
 import { count, counted } from '../../../base/counted.ts';
+import { clock } from '../../../base/virtual-time.ts';
 import { examinedBy, hasPassed } from '../../check-counts.ts';
-import { describeBreaches } from '../../coverage.ts';
+import { describeBreaches, describeOutcomes } from '../../coverage.ts';
 import type { LedgerProgress } from '../../drawing/ledger-progress.ts';
 import type { MemoryReport } from '../../model/memory-report.ts';
 import type { RunSummary } from '../../model/run-summary.ts';
@@ -25,7 +26,7 @@ export function LedgerResults(run: Run & { ledger: LedgerProgress }): JSX.Elemen
       : verificationChart(realCluster?.verifications);
     return spec && { ...spec, height: HEIGHT };
   }, [memory, realCluster]);
-  const [title, text] = quotaResult(summary);
+  const [title, text] = quotaResult(summary, report.remarks?.outgrownAtUs);
   return (
     <div class="results">
       <Card id="money" title={passed(`Money was conserved${report.running ? ' so far' : ''}`)}>
@@ -58,7 +59,10 @@ function moneyResult({ report: { summary, checks } }: Run): string {
   return sentences.filter(Boolean).join('');
 }
 
-function quotaResult({ coverage, memory }: RunSummary): [title: JSX.Element, text: string] {
+function quotaResult(
+  { coverage, memory }: RunSummary,
+  outgrownAtUs: number | undefined,
+): [title: JSX.Element, text: string] {
   const breaches = coverage?.breaches;
   if (breaches !== undefined && breaches.total > 0) {
     const during = `${count(breaches.duringFaults)} of them overlapped a fault`;
@@ -68,6 +72,14 @@ function quotaResult({ coverage, memory }: RunSummary): [title: JSX.Element, tex
       ) : (
         <span class="unknown">Session panics were expected: --known-panic=expect</span>
       );
+    const own = coverage?.verificationBreaches;
+    if (own !== undefined && outgrownAtUs !== undefined) {
+      const first = `The verification first reached its quota at ${clock(outgrownAtUs)}`;
+      return [
+        title,
+        `${first}, and ${counted(own.total, 'time')} in total: ${describeOutcomes(own)}.`,
+      ];
+    }
     return [title, `${describeBreaches({ ...coverage, breaches })}. ${during}.`];
   }
   // Without counts of breaches, the actions show that there were some.
@@ -87,7 +99,7 @@ function quotaResult({ coverage, memory }: RunSummary): [title: JSX.Element, tex
 
 function provokedNote(memory: MemoryReport): string {
   const hasProvoked = withoutProvoked(memory).actions.length < memory.actions.length;
-  return hasProvoked ? 'The provoked ones have a chart of their own, under Memory.' : '';
+  return hasProvoked ? 'Provoked breaches have a chart of their own, under Memory.' : '';
 }
 
 function progressChart({ atUs, transfers, verifications }: LedgerProgress): ChartSpec {
