@@ -111,13 +111,13 @@ const PATTERNS = ALARMS.map((kind) => ({
   pattern: new RegExp(`^(?:${kind.messages.join('|')})`),
 }));
 
-/** A cheap filter for log lines, which may also pass on an alarm as their error: `[kv:8141]`. */
-export const MAY_HAVE_ALARM = new RegExp(
-  ALARMS.flatMap(({ messages, codes = [] }) => [
-    ...messages,
-    ...codes.map((code) => `:${code}]`),
-  ]).join('|'),
-);
+const ANY_MESSAGE = ALARMS.flatMap(({ messages }) => messages).join('|');
+
+/**
+ * A cheap filter for log lines, which may also pass on an alarm as their error: `[kv:8141]`. It is
+ * several times faster with the quote or bracket before a message.
+ */
+export const MAY_HAVE_ALARM = new RegExp(String.raw`["“\]](?:${ANY_MESSAGE})|:8\d{3}]`);
 
 /** The name of the alarm that a log entry with this message and error is, if any. */
 export function alarmOfMessage(message: string, error = ''): string | undefined {
