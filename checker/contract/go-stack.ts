@@ -121,7 +121,7 @@ export function racingAccesses(report: string): { heading: string; frames: strin
   return report.split('\n\n').flatMap((stack) => {
     const [heading] = RACING_ACCESS.exec(stack) ?? [];
     const all = functionsOf(stack).filter((name) => /^[\w/-]+\./.test(name));
-    const own = all.filter((name) => /^[\w-]+\.[\w.]+\//.test(name));
+    const own = all.filter((name) => /^main\.|^[\w-]+\.[\w.]+\//.test(name));
     const frames = (own.length > 0 ? own : all).flatMap((name) => frameName(name) ?? []);
     return heading === undefined ? [] : { heading, frames };
   });
