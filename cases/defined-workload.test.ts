@@ -45,7 +45,7 @@ test('integers beyond 2^53 are stored as strings in the history', async () => {
   expect(operation.value).toBe(7);
   const session = { id: 1, execute: () => Promise.reject(), close() {} };
   const txn = new PlainTransaction(new RecordedSession(session, { nowUs: () => 0 }));
-  const result = await operation.perform(txn, (code) => code(session));
+  const result = await operation.perform(txn, (own) => own.perform(session));
   expect(result).toEqual([
     ['1152921504606846976', 5, { kind: 'decimal', unscaled: 70, scale: 1 }, null],
   ]);

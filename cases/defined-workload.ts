@@ -41,7 +41,7 @@ function recordable(operation: Operation<NamedSession>): WorkloadOperation {
     value: jsonValue(value, `the value of "${f}"`),
     async perform(_, asUser) {
       try {
-        const result = await asUser(async (session) => operation.perform(session));
+        const result = await asUser(operation);
         return jsonValue(result, `the result of "${f}"`);
       } catch (error) {
         if (!isFailedAssertion(error)) throw error;

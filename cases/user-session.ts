@@ -5,7 +5,7 @@ import { SqlError } from '../cluster/shared/errors.ts';
 import type { Session } from '../cluster/shared/session.ts';
 import type { CaseContext } from './case.ts';
 import type { NamedResult, NamedSession } from './case-definition.ts';
-import { withNamedRows } from './named-rows.ts';
+import { type ColumnWatch, withNamedRows } from './named-rows.ts';
 import { WrappedSession } from './wrapped-session.ts';
 
 /** A single statement that leaves its transaction open, unless it fails. */
@@ -40,7 +40,7 @@ export class UserSession extends WrappedSession implements NamedSession {
     private readonly ctx: CaseContext,
     /** Name of the operation. */
     private readonly f: string,
-    private readonly warn: (text: string) => void,
+    private readonly watch: ColumnWatch,
   ) {
     super(session);
     this.respondedAtUs = ctx.nowUs();
@@ -53,7 +53,7 @@ export class UserSession extends WrappedSession implements NamedSession {
     if (/sleep/i.test(sql)) this.noteSleep(sql, params);
     this.inFlight++;
     try {
-      return withNamedRows(await super.execute(sql, bound), this.warn);
+      return withNamedRows(await super.execute(sql, bound), this.watch);
     } catch (error) {
       const isDeadlock = error instanceof SqlError && error.code === ER.LOCK_DEADLOCK;
       this.isRolledBack ||= isDeadlock || this.state?.inTransaction === false;

@@ -62,10 +62,13 @@ export interface WorkloadOperation extends Pick<Operation, 'f' | 'value'>, TxnTr
    *
    * @param asUser runs a user's code on the session of that transaction
    */
-  perform(txn: PlainTransaction, asUser: (code: UserCode) => Promise<unknown>): Promise<unknown>;
+  perform(
+    txn: PlainTransaction,
+    asUser: (operation: UserOperation) => Promise<unknown>,
+  ): Promise<unknown>;
 }
 
-export type UserCode = (session: NamedSession) => Promise<unknown>;
+export type UserOperation = Operation<NamedSession>;
 
 export type NextOperation = () => WorkloadOperation;
 

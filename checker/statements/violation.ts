@@ -57,6 +57,15 @@ export function variantOf({
 function evidenceOf({ node, info, statements, operation }: SentTransaction): ServerEvidence {
   const { f: name = 'transaction', process = 0, outcome = 'info' } = operation ?? {};
   const [startTs, commitTs] = [info?.startTs.toString(), info?.commitTs?.toString()];
-  const transaction = { name, process, outcome, node, startTs, commitTs, statements };
+  const transaction = {
+    name,
+    process,
+    outcome,
+    node,
+    startTs,
+    commitTs,
+    protocol: info?.protocol,
+    statements,
+  };
   return { transactions: [transaction], keys: [], regionChanges: [], gaps: [] };
 }
