@@ -64,7 +64,7 @@ test.each([
 ])('an operation that sends %s may have committed: %s', async (sql, expected) => {
   const database = new ScriptedDatabase(() => []);
   const session = await database.during(database.context.source.connect(0));
-  const given = new UserSession(session, database.context, 'add', expect.unreachable);
+  const given = new UserSession(session, database.context, 'add', { source: '', warn() {} });
   await database.during(given.execute(sql));
   expect(given.mayHaveCommitted).toBe(expected);
 });

@@ -68,7 +68,7 @@ const DIRECTIONS: Readonly<Record<string, Direction>> = {
   },
   cases: {
     from: CASES,
-    may: [CHECKER, '^cluster/shared/(session|errors|datum)\\.ts$'],
+    may: [CHECKER, '^cluster/shared/(session|errors|failed-request|datum)\\.ts$'],
     mayKnow: [],
   },
   nemesis: {

@@ -5,7 +5,7 @@ import {
   isBreaching,
   wroteToDisk,
 } from '../../checker/contract/execution.ts';
-import type { ContractProblem } from '../../checker/contract/finding.ts';
+import type { ContractViolation } from '../../checker/contract/finding.ts';
 import { judge } from '../../checker/contract/judge.ts';
 import type { Scenario, ServerSettings } from '../../checker/contract/scenario.ts';
 import { EXHAUSTED, SKIPPED } from '../../checker/memory/search-log.ts';
@@ -281,24 +281,24 @@ export class MemorySearch extends CaseClient {
     return { ...executed, earned: this.steering.learn(record, this.report(record, invokedAtUs)) };
   }
 
-  /** Only a record with a problem keeps its plan and its steps, which are most of its size. */
-  private report(record: ExecutionRecord, invokedAtUs: number): ContractProblem[] {
-    const problems = judge(record);
+  /** Only a record with a violation keeps its plan and its steps, which are most of its size. */
+  private report(record: ExecutionRecord, invokedAtUs: number): ContractViolation[] {
+    const violations = judge(record);
     const { scenario, plan, panics, liveMemory, sent, ...brief } = record;
     const { error = '', ending, result } = record;
     this.damage.add(record);
     this.hasBreached ||= isBreaching(record);
     const isSkipped = ending === 'interrupted' || (result === 'reference' && error !== '');
     this.record({
-      f: isSkipped && problems.length === 0 ? SKIPPED : EXECUTION,
+      f: isSkipped && violations.length === 0 ? SKIPPED : EXECUTION,
       outcome: error === '' ? 'ok' : 'fail',
       value:
-        problems.length > 0
+        violations.length > 0
           ? record
           : { ...brief, ...(liveMemory && { liveMemory: { ...liveMemory, stack: '' } }) },
       invokedAtUs,
       error,
     });
-    return problems;
+    return violations;
   }
 }

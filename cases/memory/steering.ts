@@ -1,6 +1,6 @@
 import { CoverageMatrix, type MatrixCell } from '../../checker/contract/coverage-matrix.ts';
 import type { ExecutionRecord } from '../../checker/contract/execution.ts';
-import type { ContractProblem } from '../../checker/contract/finding.ts';
+import type { ContractViolation } from '../../checker/contract/finding.ts';
 import type { SecondEvent } from '../../checker/contract/scenario.ts';
 import { isAnalyze } from '../../checker/contract/scenario-sql.ts';
 import { signatureOf } from '../../checker/contract/signature.ts';
@@ -40,14 +40,14 @@ export class Steering {
   }
 
   /** Returns the number of further executions that the statement has earned or lost. */
-  learn(record: ExecutionRecord, problems: readonly ContractProblem[]): number {
+  learn(record: ExecutionRecord, violations: readonly ContractViolation[]): number {
     this.matrix.add(record);
     let change = 0;
-    for (const problem of problems) {
-      const count = (this.seen.get(signatureOf(problem)) ?? 0) + 1;
-      this.seen.set(signatureOf(problem), count);
+    for (const violation of violations) {
+      const count = (this.seen.get(signatureOf(violation)) ?? 0) + 1;
+      this.seen.set(signatureOf(violation), count);
       if (count === 1) change += 2;
-      if (count > WELL_KNOWN) change -= problem.kind === 'hang' ? PENALTY.hang : PENALTY.other;
+      if (count > WELL_KNOWN) change -= violation.kind === 'hang' ? PENALTY.hang : PENALTY.other;
     }
     return change;
   }

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { alarmOfError, alarmProblem } from './alarms.ts';
+import { alarmOfError, alarmViolation } from './alarms.ts';
 import { UNATTRIBUTED } from './execution.ts';
-import type { ContractProblem } from './finding.ts';
+import type { ContractViolation } from './finding.ts';
 import { exampleOf } from './finding-groups.ts';
 import { hasNeeds } from './known-defects.ts';
 import { TIDB_DEFECTS } from './tidb-defects.ts';
@@ -25,7 +25,7 @@ test.each([
     error: `1105 ${CORRUPTED}`,
     schemaChanges,
   };
-  const finding = exampleOf(alarmProblem(record) as ContractProblem, record);
+  const finding = exampleOf(alarmViolation(record) as ContractViolation, record);
   const matching = TIDB_DEFECTS.filter(
     (defect) => defect.issue === 62531 && hasNeeds(finding, defect),
   );
@@ -35,9 +35,9 @@ test.each([
 test('a finding beside a schema change names it, and has no script that would lack it', () => {
   const scenario = { setup: [], settings: [], past: [], sql: 'DELETE FROM t', quotaBytes: 1 };
   const record = { ...UNATTRIBUTED, error: `1105 ${CORRUPTED}`, scenario };
-  const problem = alarmProblem(record) as ContractProblem;
-  expect(exampleOf(problem, record).scenario).toEqual(scenario);
-  const beside = exampleOf(problem, { ...record, schemaChanges: ['add-column'] });
+  const violation = alarmViolation(record) as ContractViolation;
+  expect(exampleOf(violation, record).scenario).toEqual(scenario);
+  const beside = exampleOf(violation, { ...record, schemaChanges: ['add-column'] });
   expect(beside.observed).toMatch(/^during add-column, the server reported/);
   expect(beside.scenario).toBeUndefined();
 });

@@ -14,7 +14,7 @@
 import { ER } from '../../base/error-codes.ts';
 import { unwrapped } from './errors.ts';
 import type { ExecutionRecord } from './execution.ts';
-import type { ContractProblem } from './finding.ts';
+import type { ContractViolation } from './finding.ts';
 
 interface AlarmKind {
   /** As in a signature. */
@@ -135,10 +135,10 @@ export function alarmOfError(error: string): string | undefined {
   );
 }
 
-export function alarmProblem({
+export function alarmViolation({
   alarm,
   error = '',
-}: Pick<ExecutionRecord, 'alarm' | 'error'>): ContractProblem | undefined {
+}: Pick<ExecutionRecord, 'alarm' | 'error'>): ContractViolation | undefined {
   const symptom = alarm?.name ?? alarmOfError(error);
   if (symptom === undefined) return undefined;
   const observed = alarm?.description ?? `the server reported inconsistent data: error ${error}`;

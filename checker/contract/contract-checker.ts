@@ -12,7 +12,7 @@ import {
   type LoggedAlarm,
   UNATTRIBUTED,
 } from './execution.ts';
-import type { ContractFinding, ContractProblem } from './finding.ts';
+import type { ContractFinding, ContractViolation } from './finding.ts';
 import { FindingGroups } from './finding-groups.ts';
 import { isFarAboveQuota, judge } from './judge.ts';
 import { withKnownDefect } from './known-defects.ts';
@@ -112,9 +112,9 @@ export class ContractChecker {
   /** The first execution of each signature. */
   private readonly firsts = new Map<
     string,
-    { record: ExecutionRecord; problem: ContractProblem; atUs: number }
+    { record: ExecutionRecord; violation: ContractViolation; atUs: number }
   >();
-  /** For each check, the first problem that may be no defect. */
+  /** For each check, the first violation that may be no defect. */
   private readonly undecided = new Map<string, string>();
   /** By name. Each counts only if nothing else has shown it, such as a statement with its error. */
   private readonly relayedAlarms = new Map<string, readonly [LoggedAlarm, atUs: number]>();
@@ -124,43 +124,43 @@ export class ContractChecker {
   }
 
   /**
-   * Returns the problems of the execution that are findings.
+   * Returns the violations of the execution that are findings.
    *
    * @param checks those that count it as a case
    */
-  add(record: ExecutionRecord, atUs: number, checks = CONTRACT_CHECKS): ContractProblem[] {
+  add(record: ExecutionRecord, atUs: number, checks = CONTRACT_CHECKS): ContractViolation[] {
     const { alarm } = record;
     if (alarm?.isRelayed) {
       if (!this.relayedAlarms.has(alarm.name)) this.relayedAlarms.set(alarm.name, [alarm, atUs]);
       return [];
     }
-    const isAccepted = ({ symptom }: ContractProblem): boolean =>
+    const isAccepted = ({ symptom }: ContractViolation): boolean =>
       this.expectations.expectsKnownPanic === true && symptom === UNTYPED_CANCELLATION;
     const judged = judge(
       record,
-      (problem) => isAccepted(problem) || this.groups.expects(problem, record),
+      (violation) => isAccepted(violation) || this.groups.expects(violation, record),
     );
-    const problems = judged.filter((problem) => !isAccepted(problem));
+    const violations = judged.filter((violation) => !isAccepted(violation));
     const listed = judged.map(signatureOf);
-    for (const problem of problems.length === 0 ? [] : judge(record, () => true))
-      if (!listed.includes(signatureOf(problem)) && problem.caveat === undefined)
-        this.groups.addConsequence(problem);
+    for (const violation of violations.length === 0 ? [] : judge(record, () => true))
+      if (!listed.includes(signatureOf(violation)) && violation.caveat === undefined)
+        this.groups.addConsequence(violation);
     for (const check of checks) {
-      const hasProblem = problems.some(({ rule }) => checkOf(rule) === check);
-      const isSkipped = !hasProblem && canSkip(check) && SKIPS[check](record);
+      const hasViolation = violations.some(({ rule }) => checkOf(rule) === check);
+      const isSkipped = !hasViolation && canSkip(check) && SKIPS[check](record);
       const counts = isSkipped ? this.skipped : this.examined;
-      if (hasProblem || isSkipped || EXAMINES[check](record))
+      if (hasViolation || isSkipped || EXAMINES[check](record))
         counts.set(check, (counts.get(check) ?? 0) + 1);
     }
-    if (problems.length === 0) this.groups.addClean(record);
-    for (const problem of problems) {
-      const { rule, observed, caveat } = problem;
+    if (violations.length === 0) this.groups.addClean(record);
+    for (const violation of violations) {
+      const { rule, observed, caveat } = violation;
       if (caveat === undefined && (record.sent ?? nodeOf(record)))
-        cached(this.firsts, signatureOf(problem), () => ({ record, problem, atUs }));
-      if (caveat === undefined) this.groups.add(problem, record, atUs);
+        cached(this.firsts, signatureOf(violation), () => ({ record, violation, atUs }));
+      if (caveat === undefined) this.groups.add(violation, record, atUs);
       else this.leaveUndecided(checkOf(rule), `${under(record)}${observed}, but ${caveat}`);
     }
-    return problems.filter(({ caveat }) => caveat === undefined);
+    return violations.filter(({ caveat }) => caveat === undefined);
   }
 
   /** After the last record. */
@@ -232,9 +232,9 @@ export class ContractChecker {
   private violationOf(finding: ContractFinding): StatedViolation {
     const { signature, name, sql, firstAtUs } = finding;
     const first = [...this.firsts.values()].find(
-      ({ atUs, problem }) => atUs === firstAtUs && this.groups.resolve(problem) === signature,
+      ({ atUs, violation }) => atUs === firstAtUs && this.groups.resolve(violation) === signature,
     );
-    const { expected, observed } = first?.problem ?? finding;
+    const { expected, observed } = first?.violation ?? finding;
     const node = first && nodeOf(first.record);
     const statement = first?.record.sent ?? { sql };
     const { regression } = withKnownDefect(finding);
@@ -259,8 +259,8 @@ function nodeOf({ crash }: ExecutionRecord): string | undefined {
 
 /** For a case that reports a wrong result under its own rule: the variant that a finding has. */
 export function variantOf(record: ExecutionRecord): Pick<StatedViolation, 'variant'> {
-  const [problem] = judge(record);
-  return problem === undefined ? {} : { variant: folderNameOf(signatureOf(problem)) };
+  const [violation] = judge(record);
+  return violation === undefined ? {} : { variant: folderNameOf(signatureOf(violation)) };
 }
 
 /** Returns whether the check had any evidence. */

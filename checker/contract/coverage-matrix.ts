@@ -1,7 +1,7 @@
 import { cached } from '../../base/cached.ts';
 import type { ExecutionRecord } from './execution.ts';
 import { wroteToDisk } from './execution.ts';
-import type { ContractProblem } from './finding.ts';
+import type { ContractViolation } from './finding.ts';
 import { isCausedBy } from './judge.ts';
 import type { SecondEvent } from './scenario.ts';
 import { signatureOf } from './signature.ts';
@@ -24,7 +24,7 @@ export interface MatrixCell {
 
 interface Cell extends Pick<MatrixCell, 'operator' | 'event' | 'ending' | 'firstAtUs'> {
   count: number;
-  readonly problems: Map<string, ContractProblem>;
+  readonly violations: Map<string, ContractViolation>;
 }
 
 /** Counts operator × event × ending, from what was observed. */
@@ -32,7 +32,7 @@ export class CoverageMatrix {
   /** For each operator and event, the cells by their ending. */
   private readonly rows = new Map<string, Map<string, Cell>>();
 
-  add(record: ExecutionRecord, problems: readonly ContractProblem[] = [], atUs = 0): void {
+  add(record: ExecutionRecord, violations: readonly ContractViolation[] = [], atUs = 0): void {
     if (record.result === 'reference') return;
     const { operators = [], event = 'quota' } = record;
     const ending = endingOf(record);
@@ -41,12 +41,12 @@ export class CoverageMatrix {
       const cell = cached(
         row,
         ending,
-        (): Cell => ({ operator, event, ending, firstAtUs: atUs, count: 0, problems: new Map() }),
+        (): Cell => ({ operator, event, ending, firstAtUs: atUs, count: 0, violations: new Map() }),
       );
       cell.count++;
-      for (const problem of problems) {
-        if (problem.suspects?.includes(operator) ?? true)
-          cell.problems.set(signatureOf(problem), problem);
+      for (const violation of violations) {
+        if (violation.suspects?.includes(operator) ?? true)
+          cell.violations.set(signatureOf(violation), violation);
       }
     }
   }
@@ -63,12 +63,12 @@ export class CoverageMatrix {
     return (1 + counts.filter((count) => count === 1).length) / (1 + total);
   }
 
-  cells(resolve: (problem: ContractProblem) => string): MatrixCell[] {
+  cells(resolve: (violation: ContractViolation) => string): MatrixCell[] {
     return [...this.rows.values()]
       .flatMap((row) => [...row.values()])
-      .map(({ problems, ...cell }) => ({
+      .map(({ violations, ...cell }) => ({
         ...cell,
-        signatures: [...new Set([...problems.values()].map(resolve))],
+        signatures: [...new Set([...violations.values()].map(resolve))],
       }));
   }
 }

@@ -134,7 +134,7 @@ export function enforcementOf({
   return throttles ? 'throttles' : 'cancels';
 }
 
-/** What has happened to an execution, besides its problem. */
+/** What has happened to an execution, besides its violation. */
 export type Circumstance = 'memory limit' | 'possible spill' | 'cancellation';
 
 /** An execution under pressure, with all that is known about it. */

@@ -3,7 +3,7 @@ import { circumstancesOf } from './circumstances.ts';
 import { type ExecutionRecord, hasDegraded } from './execution.ts';
 import {
   type ContractFinding,
-  type ContractProblem,
+  type ContractViolation,
   KNOWN_DEFECTS,
   type SignatureParts,
   worstFirst,
@@ -16,7 +16,7 @@ import { folderNameOf, signatureOf, sufficientParts, sufficientSignatures } from
 import type { TidbDefect } from './tidb-defects.ts';
 
 interface Example {
-  readonly problem: ContractProblem;
+  readonly violation: ContractViolation;
   readonly record: ExecutionRecord;
   /** Executions of the same statement that have had this signature. */
   readonly hits: number;
@@ -42,7 +42,7 @@ const RELIABLE_HITS = 3;
  */
 const CLEARING_EXECUTIONS = 10;
 
-/** Problems by signature. It keeps two executions of each, so it does not grow with the run. */
+/** Violations by signature. It keeps two executions of each, so it does not grow with the run. */
 export class FindingGroups {
   private readonly groups = new Map<string, Group>();
   private readonly cleanAlone = new Map<string, number>();
@@ -57,12 +57,12 @@ export class FindingGroups {
     this.expectedNames = new Set(expected.map(folderNameOf));
   }
 
-  add(problem: ContractProblem, record: ExecutionRecord, atUs: number): void {
-    const signature = signatureOf(problem);
-    const possible = acceptableDefects(this.exampleOf(problem, record));
+  add(violation: ContractViolation, record: ExecutionRecord, atUs: number): void {
+    const signature = signatureOf(violation);
+    const possible = acceptableDefects(this.exampleOf(violation, record));
     const isKnown = possible.some((defect) => isNamed(signature, defect));
     const defects = this.expected.includes(KNOWN_DEFECTS) ? possible : [];
-    const first = { problem, record, hits: 0, isKnown };
+    const first = { violation, record, hits: 0, isKnown };
     const group = cached(this.groups, signature, () => ({
       firstAtUs: atUs,
       count: 0,
@@ -80,23 +80,23 @@ export class FindingGroups {
     if (isEasier(group.latest, group.best)) group.best = group.latest;
   }
 
-  /** Whether the configuration accepts a problem, whatever else the run finds. */
-  expects(problem: ContractProblem, record: ExecutionRecord): boolean {
+  /** Whether the configuration accepts a violation, whatever else the run finds. */
+  expects(violation: ContractViolation, record: ExecutionRecord): boolean {
     return (
-      this.expectedNameOf(problem) !== undefined ||
+      this.expectedNameOf(violation) !== undefined ||
       (this.expected.includes(KNOWN_DEFECTS) &&
-        acceptableDefects(this.exampleOf(problem, record)).some((defect) =>
-          isNamed(signatureOf(problem), defect),
+        acceptableDefects(this.exampleOf(violation, record)).some((defect) =>
+          isNamed(signatureOf(violation), defect),
         ))
     );
   }
 
   /** Notes what a panic hides for now, and will not hide once it is expected. */
-  addConsequence(problem: ContractProblem): void {
-    this.consequences.add(signatureOf(problem));
+  addConsequence(violation: ContractViolation): void {
+    this.consequences.add(signatureOf(violation));
   }
 
-  /** Notes an execution without a problem, which speaks for its operator if it has only one. */
+  /** Notes an execution without a violation, which speaks for its operator if it has only one. */
   addClean(record: ExecutionRecord): void {
     if (!hasDegraded(record)) return;
     const [operator, ...others] = suspectsAmong(record.operators, record.spilledBy);
@@ -104,16 +104,16 @@ export class FindingGroups {
       this.cleanAlone.set(operator, (this.cleanAlone.get(operator) ?? 0) + 1);
   }
 
-  /** The signature under which a problem is reported. */
-  resolve(problem: ContractProblem): string {
-    return this.known(problem) ?? this.knownOfOneSuspect(problem) ?? signatureOf(problem);
+  /** The signature under which a violation is reported. */
+  resolve(violation: ContractViolation): string {
+    return this.known(violation) ?? this.knownOfOneSuspect(violation) ?? signatureOf(violation);
   }
 
   /** New ones before expected ones, and then the worst first. */
   findings(): ContractFinding[] {
     const merged = new Map<string, Group[]>();
     for (const group of this.groups.values()) {
-      cached(merged, this.resolve(group.best.problem), () => []).push(group);
+      cached(merged, this.resolve(group.best.violation), () => []).push(group);
     }
     return [...merged]
       .map(([signature, groups]) => this.findingOf(signature, groups))
@@ -146,31 +146,34 @@ export class FindingGroups {
     ];
   }
 
-  /** Another signature that explains the problem whichever suspect has caused it, or its own. */
-  private known(problem: ContractProblem): string | undefined {
-    const sufficient = sufficientSignatures(problem);
+  /** Another signature that explains the violation whichever suspect has caused it, or its own. */
+  private known(violation: ContractViolation): string | undefined {
+    const sufficient = sufficientSignatures(violation);
 
-    const moreGeneral = sufficient.slice(0, sufficient.indexOf(signatureOf(problem)));
+    const moreGeneral = sufficient.slice(0, sufficient.indexOf(signatureOf(violation)));
     return (
-      this.expectedNameOf(problem) ??
-      sufficient.find((signature) => isKnownAs(signature, this.groups.get(signatureOf(problem)))) ??
+      this.expectedNameOf(violation) ??
+      sufficient.find((signature) =>
+        isKnownAs(signature, this.groups.get(signatureOf(violation))),
+      ) ??
       moreGeneral.find((signature) => this.isNew(signature))
     );
   }
 
   /**
-   * A problem with several suspects counts for one that has the symptom alone. That hides nothing
+   * A violation with several suspects counts for one that has the symptom alone. That hides nothing
    * while the finding is new. An expected one takes it only if no other suspect is in doubt.
    */
-  private knownOfOneSuspect(problem: ContractProblem): string | undefined {
-    const { kind, suspects = [] } = problem;
+  private knownOfOneSuspect(violation: ContractViolation): string | undefined {
+    const { kind, suspects = [] } = violation;
     if (suspects.length < 2) return undefined;
     const alone = suspects.map((operator) => {
-      const single = { ...problem, suspects: [operator] };
+      const single = { ...violation, suspects: [operator] };
       const sufficient = sufficientSignatures(single);
       const expected = sufficient.find(
         (signature) =>
-          this.isExpected(signature) || isKnownAs(signature, this.groups.get(signatureOf(problem))),
+          this.isExpected(signature) ||
+          isKnownAs(signature, this.groups.get(signatureOf(violation))),
       );
       const isCleared =
         kind !== 'wrong result' && (this.cleanAlone.get(operator) ?? 0) >= CLEARING_EXECUTIONS;
@@ -186,10 +189,10 @@ export class FindingGroups {
     return this.expectedNames.has(folderNameOf(signature));
   }
 
-  private expectedNameOf(problem: ContractProblem): string | undefined {
-    const { kind, former } = problem;
+  private expectedNameOf(violation: ContractViolation): string | undefined {
+    const { kind, former } = violation;
     const names = [
-      ...sufficientSignatures(problem),
+      ...sufficientSignatures(violation),
       ...(former ? [signatureOf({ kind, ...former })] : []),
     ];
     return names.find((signature) => this.isExpected(signature));
@@ -200,36 +203,36 @@ export class FindingGroups {
     return this.groups.has(signature) && !isKnownAs(signature, this.groups.get(signature));
   }
 
-  private exampleOf(problem: ContractProblem, record: ExecutionRecord): ExampleFields {
+  private exampleOf(violation: ContractViolation, record: ExecutionRecord): ExampleFields {
     const { version } = this;
-    return { ...exampleOf(problem, record), ...(version && { version }) };
+    return { ...exampleOf(violation, record), ...(version && { version }) };
   }
 
   private findingOf(signature: string, groups: readonly Group[]): ContractFinding {
-    const own = groups.find(({ best }) => signatureOf(best.problem) === signature);
-    const { problem, record } = (own ?? (groups[0] as Group)).best;
+    const own = groups.find(({ best }) => signatureOf(best.violation) === signature);
+    const { violation, record } = (own ?? (groups[0] as Group)).best;
     const alsoSeenAs = groups
-      .filter((group) => group !== own && (group.best.problem.suspects?.length ?? 0) > 1)
-      .map(({ best }) => signatureOf(best.problem));
+      .filter((group) => group !== own && (group.best.violation.suspects?.length ?? 0) > 1)
+      .map(({ best }) => signatureOf(best.violation));
     return {
       signature,
-      parts: partsNamed(signature, problem),
+      parts: partsNamed(signature, violation),
       ...(alsoSeenAs.length > 0 && { alsoSeenAs }),
       name: folderNameOf(signature),
       count: groups.reduce((sum, { count }) => sum + count, 0),
       firstAtUs: Math.min(...groups.map(({ firstAtUs }) => firstAtUs)),
       isExpected:
         this.isExpected(signature) || groups.every((group) => isKnownAs(signature, group)),
-      ...this.exampleOf(problem, record),
+      ...this.exampleOf(violation, record),
     };
   }
 }
 
-/** The parts of a signature that `resolve` has chosen for a problem. */
-function partsNamed(signature: string, problem: ContractProblem): SignatureParts {
-  const { kind, former, suspects = [] } = problem;
-  const alone = suspects.map((operator) => ({ ...problem, suspects: [operator] }));
-  return [problem, ...alone, ...(former ? [{ kind, ...former }] : [])]
+/** The parts of a signature that `resolve` has chosen for a violation. */
+function partsNamed(signature: string, violation: ContractViolation): SignatureParts {
+  const { kind, former, suspects = [] } = violation;
+  const alone = suspects.map((operator) => ({ ...violation, suspects: [operator] }));
+  return [violation, ...alone, ...(former ? [{ kind, ...former }] : [])]
     .flatMap(sufficientParts)
     .find((parts) => signatureOf(parts) === signature) as SignatureParts;
 }
@@ -244,8 +247,8 @@ type ExampleFields = Omit<
 >;
 
 /** The parts of a finding that describe one execution. */
-export function exampleOf(problem: ContractProblem, record: ExecutionRecord): ExampleFields {
-  const { kind, rule, expected, observed, stack } = problem;
+export function exampleOf(violation: ContractViolation, record: ExecutionRecord): ExampleFields {
+  const { kind, rule, expected, observed, stack } = violation;
   const { sql, quotaBytes, plan, scenario, schemaChanges = [] } = record;
   const isBesideJob = schemaChanges.length > 0;
   return {
@@ -270,13 +273,13 @@ function isEasier(a: Example, b: Example): boolean {
 }
 
 /** The obstacles to repeating an execution, the most important first. */
-function difficultiesOf({ problem, record, hits, isKnown }: Example): number[] {
+function difficultiesOf({ violation, record, hits, isKnown }: Example): number[] {
   const { scenario, sql } = record;
   return [
     // A known defect must not hide another one with its signature.
     Number(isKnown),
     Number(scenario === undefined),
-    Number(problem.kind === 'excess memory' && isMarginalExcess(record)),
+    Number(violation.kind === 'excess memory' && isMarginalExcess(record)),
     -Math.min(hits, RELIABLE_HITS - 1),
     Number(scenario !== undefined && !isPlainSql(scenario)),
     Number(scenario?.event !== undefined) + Object.keys(scenario?.server ?? {}).length,

@@ -29,10 +29,10 @@ export type ContractRule =
   | 'servers.no-alarm';
 
 /** One way in which an execution broke the contract, or a server failed. */
-export interface ContractProblem extends SignatureParts {
+export interface ContractViolation extends SignatureParts {
   readonly rule: ContractRule;
   /** Another name of the same cause, which users' lists of expected findings may have. */
-  readonly former?: Pick<ContractProblem, 'symptom' | 'suspects'>;
+  readonly former?: Pick<ContractViolation, 'symptom' | 'suspects'>;
   readonly expected: string;
   /** A clause that can stand alone. */
   readonly observed: string;
@@ -41,8 +41,8 @@ export interface ContractProblem extends SignatureParts {
   readonly caveat?: string | undefined;
 }
 
-/** Whether the user's configuration accepts a problem. */
-export type IsExpected = (problem: ContractProblem) => boolean;
+/** Whether the user's configuration accepts a violation. */
+export type IsExpected = (violation: ContractViolation) => boolean;
 
 /** A signature as data. */
 export interface SignatureParts {

@@ -4,13 +4,13 @@
  * Every statement under memory pressure becomes one record, and one function judges it:
  *
  *     the executor (`cases/pressure/`)     ─┐
- *     other statements on a real server    ─┼─▶ ExecutionRecord ─▶ judge ─▶ problems ─▶ findings
+ *     other statements on a real server    ─┼─▶ ExecutionRecord ─▶ judge ─▶ violations ─▶ findings
  *     the simulated nodes' own reports     ─┘   execution.ts      this file            by signature
  *
  * A crash or an alarm of any real server is a record too, so every failure takes this one path.
  * Those on the left only observe. A record leaves out what its observer could not see, and the
  * judge concludes nothing from an absent field. `contract-checker.ts` counts what was examined and
- * groups the problems. The rules that need a node's memory trackers are in `checker/quota/`.
+ * groups the violations. The rules that need a node's memory trackers are in `checker/quota/`.
  *
  * A record carries its *scenario*, the steps that repeat it on an empty database. A bug report
  * prints those steps (`reports/bug-report/repro-steps.ts`), and `runner/servers/repeat/` executes
@@ -22,10 +22,10 @@ import { counted } from '../../base/counted.ts';
 import { ER } from '../../base/error-codes.ts';
 import { formatSize } from '../../base/size.ts';
 import { isClusterError, symptomsOfError } from '../causes/symptoms.ts';
-import { alarmOfError, alarmProblem } from './alarms.ts';
+import { alarmOfError, alarmViolation } from './alarms.ts';
 import { codeOf, isRuntimeError, quotaEnding } from './errors.ts';
 import { type ExecutionRecord, hasResult, isBreaching } from './execution.ts';
-import { type ContractProblem, type IsExpected, worstFirst } from './finding.ts';
+import { type ContractViolation, type IsExpected, worstFirst } from './finding.ts';
 import {
   hungStack,
   isPassiveWorker,
@@ -37,11 +37,11 @@ import {
 import { chunkWritersAmong, holdersAmong, spillActionsAmong, suspectsAmong } from './operators.ts';
 import {
   closesConnection,
-  crashProblem,
+  crashViolation,
   hasValueOf,
   NO_PANIC,
   originalPanics,
-  panicProblem,
+  panicViolation,
 } from './panics.ts';
 import type { SecondEvent } from './scenario.ts';
 import { DIFFERENT_ROWS, MISSING_ROWS, symptomOfText } from './signature.ts';
@@ -51,19 +51,19 @@ const MIB = 2 ** 20;
 const EXECUTOR = /^executor\b/;
 
 /**
- * The problems of an execution, worst first. What may follow from a panic is not listed again,
+ * The violations of an execution, worst first. What may follow from a panic is not listed again,
  * unless that panic is expected: then nobody would look at it.
  */
 export function judge(
   record: ExecutionRecord,
   isExpected: IsExpected = () => false,
-): ContractProblem[] {
-  const crash = record.crash && crashProblem(record.crash);
+): ContractViolation[] {
+  const crash = record.crash && crashViolation(record.crash);
   const panics = crash && !isExpected(crash) ? [] : panicsOf(record, isExpected);
   const causes = panics.filter((panic) => !isExpected(panic));
   const isLossExplained =
     panics.some(closesConnection) || causes.some(({ kind }) => kind === 'session panic');
-  const ofLiveServer = (): (ContractProblem | undefined)[] => [
+  const ofLiveServer = (): (ContractViolation | undefined)[] => [
     lostSession(record, isLossExplained),
     hang(record) ?? stall(record),
     ...(causes.length === 0 ? leaks(record) : []),
@@ -71,21 +71,21 @@ export function judge(
     untrackedMemory(record),
     causes.length === 0 ? (wrongError(record) ?? earlyCancellation(record)) : undefined,
   ];
-  const problems = [
+  const violations = [
     wrongResult(record),
     partialWrite(record),
-    alarmProblem(record),
+    alarmViolation(record),
     ...panics,
     ...(crash ? [crash] : ofLiveServer()),
   ];
-  return problems.filter((problem) => problem !== undefined).sort(worstFirst);
+  return violations.filter((violation) => violation !== undefined).sort(worstFirst);
 }
 
 function suspectsOf({ operators, spilledBy }: ExecutionRecord): readonly string[] {
   return suspectsAmong(operators, spilledBy);
 }
 
-function wrongResult(record: ExecutionRecord): ContractProblem | undefined {
+function wrongResult(record: ExecutionRecord): ContractViolation | undefined {
   const { result, rows = 0, referenceRows = 0, resultCaveat, attribution } = record;
   if (result !== 'different' && result !== 'approximate') return undefined;
   const difference =
@@ -108,7 +108,11 @@ function wrongResult(record: ExecutionRecord): ContractProblem | undefined {
   };
 }
 
-function partialWrite({ contents, error, session }: ExecutionRecord): ContractProblem | undefined {
+function partialWrite({
+  contents,
+  error,
+  session,
+}: ExecutionRecord): ContractViolation | undefined {
   if (contents !== 'changed' || session !== 'usable') return undefined;
   return {
     kind: 'wrong result',
@@ -123,7 +127,7 @@ function partialWrite({ contents, error, session }: ExecutionRecord): ContractPr
 function panicsOf(
   { panics = [], error = '' }: ExecutionRecord,
   isExpected: IsExpected,
-): ContractProblem[] {
+): ContractViolation[] {
   const logged = originalPanics(panics, isExpected);
   if (!logged.every(isExpected) || quotaEnding(error, true) !== 'panicked') return logged;
   const response = {
@@ -134,7 +138,7 @@ function panicsOf(
   return originalPanics([...panics, response], isExpected);
 }
 
-function lostSession(record: ExecutionRecord, hasPanicked: boolean): ContractProblem | undefined {
+function lostSession(record: ExecutionRecord, hasPanicked: boolean): ContractViolation | undefined {
   const { ending, session, error, event, excuse, errorCaveat } = record;
   const facts = { kind: 'session panic', rule: 'quota.clean-cancel' } as const;
   if (session === 'transaction ended') {
@@ -173,7 +177,7 @@ function lostSession(record: ExecutionRecord, hasPanicked: boolean): ContractPro
   };
 }
 
-function hang(record: ExecutionRecord): ContractProblem | undefined {
+function hang(record: ExecutionRecord): ContractViolation | undefined {
   const { ending, error, blocked = [], spinning } = record;
   if (ending !== 'hung') return undefined;
   const facts = {
@@ -202,7 +206,7 @@ export const MAX_IDLE_SECONDS = 55;
 const AMONG_WORKERS = /^(?:executor|store\/copr|util\/(?:chunk|channel))\b/;
 
 /** Without the trackers or goroutine dumps, a statement that KILL ends may only have been slow. */
-function stall(record: ExecutionRecord): ContractProblem | undefined {
+function stall(record: ExecutionRecord): ContractViolation | undefined {
   const { ending, error, idleSeconds, seconds = 0, blocked = [], excuse } = record;
   if (ending !== 'timed out' || excuse !== undefined) return undefined;
   const facts = {
@@ -236,13 +240,13 @@ function stall(record: ExecutionRecord): ContractProblem | undefined {
 }
 
 /** A statement that is still running has a right to its files, and a killed server leaves them. */
-function leaks(record: ExecutionRecord): ContractProblem[] {
+function leaks(record: ExecutionRecord): ContractViolation[] {
   const { ending, leakedFiles = 0, leakedGoroutines: stacks = [], excuse } = record;
   if (ending === 'hung' || excuse?.symptom === 'lost connection') return [];
-  const problems: ContractProblem[] = [];
+  const violations: ContractViolation[] = [];
   if (leakedFiles > 0) {
     const all = { symptom: 'temporary files', suspects: suspectsOf(record) };
-    problems.push({
+    violations.push({
       kind: 'leak',
       rule: 'quota.no-leak.files',
       ...all,
@@ -252,7 +256,7 @@ function leaks(record: ExecutionRecord): ContractProblem[] {
     });
   }
   if (record.leakedWorkers !== undefined) {
-    problems.push({
+    violations.push({
       kind: 'leak',
       rule: 'quota.no-leak.goroutines',
       symptom: 'coprocessor workers',
@@ -262,7 +266,7 @@ function leaks(record: ExecutionRecord): ContractProblem[] {
   }
   if (stacks.length > 0) {
     const stuck = stacks.find((stack) => !isPassiveWorker(stack));
-    problems.push({
+    violations.push({
       kind: 'leak',
       rule: 'quota.no-leak.goroutines',
       symptom: stuck === undefined ? 'goroutines' : `goroutines at ${topFrame(stuck, EXECUTOR)}`,
@@ -272,7 +276,7 @@ function leaks(record: ExecutionRecord): ContractProblem[] {
       stack: stacks.join('\n\n'),
     });
   }
-  return problems;
+  return violations;
 }
 
 /**
@@ -296,7 +300,7 @@ export function isMarginalExcess(record: ExecutionRecord): boolean {
   return isFarAboveQuota(record) && memoryBytes < 1.5 * allowedPeak(quotaBytes);
 }
 
-function unenforcedQuota(record: ExecutionRecord): ContractProblem | undefined {
+function unenforcedQuota(record: ExecutionRecord): ContractViolation | undefined {
   const { quotaBytes, memoryBytes = 0, enforcement } = record;
   if (enforcement !== 'cancels' || !hasResult(record) || !isFarAboveQuota(record)) return undefined;
   return {
@@ -314,7 +318,7 @@ function unenforcedQuota(record: ExecutionRecord): ContractProblem | undefined {
 /** Trackers estimate, and leave out the buffers of readers and the chunks between operators. */
 const UNTRACKED = { factor: 3, bytes: 32 * MIB };
 
-function untrackedMemory(record: ExecutionRecord): ContractProblem | undefined {
+function untrackedMemory(record: ExecutionRecord): ContractViolation | undefined {
   const { liveMemory, memoryBytes, quotaBytes } = record;
   if (liveMemory === undefined || memoryBytes === undefined || quotaBytes === 0) return undefined;
   const { bytes, stack } = liveMemory;
@@ -344,11 +348,13 @@ export function isCausedBy(event: SecondEvent | undefined, error: string): boole
   return event !== undefined && ERRORS_OF_EVENT[event]?.includes(codeOf(error)) === true;
 }
 
-function wrongError(record: ExecutionRecord): ContractProblem | undefined {
+function wrongError(record: ExecutionRecord): ContractViolation | undefined {
   const { ending, error, event, excuse, errorCaveat } = record;
   if (error === undefined || (ending !== 'failed' && ending !== 'cancelled')) return undefined;
   if (isClusterError(error) || (excuse && symptomsOfError(error).length > 0)) return undefined;
-  const isOfPanic = record.panics?.some((panic) => panicProblem(panic) && hasValueOf(panic, error));
+  const isOfPanic = record.panics?.some(
+    (panic) => panicViolation(panic) && hasValueOf(panic, error),
+  );
   if (isOfPanic || alarmOfError(error)) return undefined;
   // Without pressure, it may just be SQL that this version lacks.
   if (record.result === 'reference') return undefined;
@@ -371,7 +377,7 @@ function wrongError(record: ExecutionRecord): ContractProblem | undefined {
  * On a real v8.5.0 every cancelled statement had reached its quota. The margin is for the memory
  * that its session holds besides it.
  */
-function earlyCancellation(record: ExecutionRecord): ContractProblem | undefined {
+function earlyCancellation(record: ExecutionRecord): ContractViolation | undefined {
   const { error = '', quotaBytes, memoryBytes = 0, enforcement } = record;
   if (!enforcement || codeOf(error) !== ER.MEMORY_EXCEED_FOR_QUERY || memoryBytes === 0)
     return undefined;

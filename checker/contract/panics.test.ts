@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import type { ContractProblem } from './finding.ts';
-import { panicProblem } from './panics.ts';
+import type { ContractViolation } from './finding.ts';
+import { panicViolation } from './panics.ts';
 import { hasSymptomOf } from './signature.ts';
 
 const TWICE = 'close of closed channel';
@@ -8,35 +8,35 @@ const SORT = '/sortexec.(*SortExec).Close';
 const AGGREGATION = '/aggregate.(*StreamAggExec).Close';
 const OPENING = '.(*ExecStmt).Exec';
 
-function problemOf(value: string, ...frames: string[]): ContractProblem {
+function violationOf(value: string, ...frames: string[]): ContractViolation {
   const lines = frames.map((frame) => `github.com/pingcap/tidb/pkg/executor${frame}\n\tfile.go:1`);
-  return panicProblem({
+  return panicViolation({
     message: 'encountered error',
     value,
     stack: lines.join('\n'),
-  }) as ContractProblem;
+  }) as ContractViolation;
 }
 
 test.each([SORT, '/join.(*HashJoinV2Exec).Close'])(
   'a second call of executor%s counts for the aggregation that failed to open',
   (frame) => {
-    expect(problemOf(TWICE, frame, AGGREGATION, OPENING).symptom).toBe(
+    expect(violationOf(TWICE, frame, AGGREGATION, OPENING).symptom).toBe(
       'aggregate.StreamAggExec.Close',
     );
   },
 );
 
 test('the stored signature of an operator that was closed twice still matches', () => {
-  const problem = problemOf(TWICE, SORT, AGGREGATION, OPENING);
-  expect(hasSymptomOf(problem, { kind: 'worker panic', symptom: 'sortexec.SortExec.Close' })).toBe(
-    true,
-  );
+  const violation = violationOf(TWICE, SORT, AGGREGATION, OPENING);
+  expect(
+    hasSymptomOf(violation, { kind: 'worker panic', symptom: 'sortexec.SortExec.Close' }),
+  ).toBe(true);
 });
 
 test.each([
-  ['without an aggregation', problemOf(TWICE, SORT, OPENING)],
-  ['after the statement has opened', problemOf(TWICE, SORT, AGGREGATION, '.(*recordSet).Finish')],
-  ['with another message', problemOf('index out of range', SORT, AGGREGATION, OPENING)],
+  ['without an aggregation', violationOf(TWICE, SORT, OPENING)],
+  ['after the statement has opened', violationOf(TWICE, SORT, AGGREGATION, '.(*recordSet).Finish')],
+  ['with another message', violationOf('index out of range', SORT, AGGREGATION, OPENING)],
 ])('a panic in Close %s keeps its own frame', (_, { symptom }) => {
   expect(symptom).toBe('sortexec.SortExec.Close');
 });

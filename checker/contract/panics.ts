@@ -1,7 +1,7 @@
 /** The clause "no panic other than a known cancellation", which `explain` applies to logs too. */
 import { isIntendedPanic, logsQuotaPanic } from './errors.ts';
 import type { Crash, LoggedPanic } from './execution.ts';
-import type { ContractProblem, IsExpected } from './finding.ts';
+import type { ContractViolation, IsExpected } from './finding.ts';
 import { frameName, repeatedCloser, tidbFrames, topClusterFrame, topFrame } from './go-stack.ts';
 import { symptomOfText } from './signature.ts';
 
@@ -20,7 +20,11 @@ const CONNECTION_LOOP = 'connection running loop panic';
 const CANCELLING_FRAME = /^util\/memory\.|PanicOnExceed\)\.Action$/;
 
 /** Undefined if the panic is how TiDB cancels a statement, and a worker has recovered it. */
-export function panicProblem({ message, value, stack }: LoggedPanic): ContractProblem | undefined {
+export function panicViolation({
+  message,
+  value,
+  stack,
+}: LoggedPanic): ContractViolation | undefined {
   const symptom = topFrame(stack) ?? symptomOfText(value || message);
   const facts = { ...NO_PANIC, symptom, ...(stack !== '' && { stack }) };
   const quoted = value === '' ? '' : `: "${withoutAdvice(value)}"`;
@@ -36,9 +40,9 @@ export function panicProblem({ message, value, stack }: LoggedPanic): ContractPr
   const isCancellation =
     value === '' ? CANCELLING_FRAME.test(tidbFrames(stack)[0] ?? '') : isIntendedPanic(value);
   if (isCancellation) return undefined;
-  const problem = { ...facts, kind: 'worker panic', observed: `${message}${quoted}` } as const;
+  const violation = { ...facts, kind: 'worker panic', observed: `${message}${quoted}` } as const;
   const closer = value.includes('close of closed channel') ? repeatedCloser(stack) : undefined;
-  return closer === undefined ? problem : { ...problem, symptom: closer, former: { symptom } };
+  return closer === undefined ? violation : { ...violation, symptom: closer, former: { symptom } };
 }
 
 /**
@@ -49,20 +53,20 @@ export function panicProblem({ message, value, stack }: LoggedPanic): ContractPr
 export function originalPanics(
   panics: readonly LoggedPanic[],
   isExpected: IsExpected,
-): ContractProblem[] {
-  const originals: (readonly [LoggedPanic, ContractProblem])[] = [];
+): ContractViolation[] {
+  const originals: (readonly [LoggedPanic, ContractViolation])[] = [];
   for (const panic of panics.toSorted((a, b) => Number(a.stack === '') - Number(b.stack === ''))) {
-    const problem = panicProblem(panic);
-    if (problem === undefined) continue;
+    const violation = panicViolation(panic);
+    if (violation === undefined) continue;
     const follows = ([earlier, cause]: (typeof originals)[number]): boolean => {
       const isRepeated =
-        cause.symptom === problem.symptom ||
+        cause.symptom === violation.symptom ||
         (panic.stack === '' && hasValueOf(earlier, panic.value));
-      return cause.kind === problem.kind && (isRepeated || !isExpected(cause));
+      return cause.kind === violation.kind && (isRepeated || !isExpected(cause));
     };
-    if (!originals.some(follows)) originals.push([panic, problem]);
+    if (!originals.some(follows)) originals.push([panic, violation]);
   }
-  return originals.map(([, problem]) => problem);
+  return originals.map(([, violation]) => violation);
 }
 
 /** Whether an error or a later log entry passes a panic on. Some recover sites log no value. */
@@ -74,11 +78,11 @@ export function endsConnection({ message }: LoggedPanic): boolean {
   return message === CONNECTION_LOOP;
 }
 
-export function closesConnection({ kind, symptom }: ContractProblem): boolean {
+export function closesConnection({ kind, symptom }: ContractViolation): boolean {
   return kind === 'session panic' && symptom !== UNTYPED_CANCELLATION;
 }
 
-export function crashProblem(crash: LoggedPanic | Crash): ContractProblem {
+export function crashViolation(crash: LoggedPanic | Crash): ContractViolation {
   const { message, value, stack } = crash;
   const facts = {
     kind: 'dead server',
@@ -99,7 +103,7 @@ function crashSymptom({
   value,
   stack,
   location,
-}: LoggedPanic): Pick<ContractProblem, 'symptom' | 'former'> {
+}: LoggedPanic): Pick<ContractViolation, 'symptom' | 'former'> {
   // A recursion in shared code, such as the memory tracker, fills the stack and hides its caller.
   const recursion = value.includes('stack overflow') ? frameName(tidbFrames(stack)[0]) : undefined;
   const frame = topFrame(stack) ?? recursion;

@@ -32,13 +32,13 @@ export class RunContract extends ContractChecker {
   private readonly matrix = new CoverageMatrix();
 
   observe(record: ExecutionRecord, fromUs: number, untilUs: number): void {
-    const problems = this.add(record, untilUs);
-    this.matrix.add(record, problems, untilUs);
+    const violations = this.add(record, untilUs);
+    this.matrix.add(record, violations, untilUs);
     this.hasDegraded ||= hasDegraded(record);
     if (isUnaffected(record)) this.unaffected++;
     if (!isBreaching(record)) return;
 
-    // An expected panic is not among the problems, but is still counted.
+    // An expected panic is not among the violations, but is still counted.
     const hasPanicked = judge(record).some(({ kind }) => kind === 'session panic');
     this.hasPanicked ||= hasPanicked;
     this.breaches.push({
@@ -67,7 +67,7 @@ export class RunContract extends ContractChecker {
   }
 
   summary(sources: Sources | undefined): ContractSummary {
-    const matrix = this.matrix.cells((problem) => this.groups.resolve(problem));
+    const matrix = this.matrix.cells((violation) => this.groups.resolve(violation));
     const reached = new Set(matrix.map(({ operator }) => operator));
     return {
       findings: this.groups.findings(),

@@ -2,7 +2,7 @@
  * The identity of a finding across cases, seeds, nights and targets. It names the cause: the frame
  * of a panic, or the operator and the trigger of a symptom without a stack.
  */
-import { type ContractProblem, FINDING_KINDS, type SignatureParts } from './finding.ts';
+import { type ContractViolation, FINDING_KINDS, type SignatureParts } from './finding.ts';
 
 export const MISSING_ROWS = 'missing rows';
 export const DIFFERENT_ROWS = 'different rows';
@@ -22,21 +22,21 @@ export function signatureOf({
 }
 
 /**
- * The signatures of the defects that suffice to explain a problem: those of its suspects with any
+ * The signatures of the defects that suffice to explain a violation: those of its suspects with any
  * subset of its triggers, the most general first. An operator and a trigger identify the cause of a
  * wrong result, whichever symptom the statement above the operator has made of it.
  */
-export function sufficientParts(problem: SignatureParts): SignatureParts[] {
-  const { kind, suspects = [] } = problem;
-  return subsetsOf(problem.triggers ?? []).flatMap((triggers) => {
-    const isIdentified = triggers.length > 0 && ROW_SYMPTOMS.includes(problem.symptom);
-    const symptoms = isIdentified ? ROW_SYMPTOMS : [problem.symptom];
+export function sufficientParts(violation: SignatureParts): SignatureParts[] {
+  const { kind, suspects = [] } = violation;
+  return subsetsOf(violation.triggers ?? []).flatMap((triggers) => {
+    const isIdentified = triggers.length > 0 && ROW_SYMPTOMS.includes(violation.symptom);
+    const symptoms = isIdentified ? ROW_SYMPTOMS : [violation.symptom];
     return symptoms.map((symptom) => ({ kind, symptom, suspects, triggers }));
   });
 }
 
-export function sufficientSignatures(problem: SignatureParts): string[] {
-  return sufficientParts(problem).map(signatureOf);
+export function sufficientSignatures(violation: SignatureParts): string[] {
+  return sufficientParts(violation).map(signatureOf);
 }
 
 /** A signature without triggers, and with each subset of these. */
@@ -55,12 +55,12 @@ function subsetsOf(items: readonly string[]): string[][] {
   return subsets.sort((a, b) => a.length - b.length);
 }
 
-/** Whether a problem is that of a signature. For one statement, no operators are compared. */
+/** Whether a violation is that of a signature. For one statement, no operators are compared. */
 export function hasSymptomOf(
-  problem: SignatureParts & Pick<ContractProblem, 'former'>,
+  violation: SignatureParts & Pick<ContractViolation, 'former'>,
   parts: SignatureParts,
 ): boolean {
-  const { kind, symptom, former } = problem;
+  const { kind, symptom, former } = violation;
   const symptoms = ROW_SYMPTOMS.includes(symptom)
     ? ROW_SYMPTOMS
     : [symptom, former?.symptom ?? symptom];

@@ -2,7 +2,7 @@ import { ER } from '../../base/error-codes.ts';
 import { atLeast } from '../../base/releases.ts';
 import type { ActionEvent, StatementEvent } from '../../cluster/tidb/index.ts';
 import { type Message, say } from '../../rules/message.ts';
-import { type StatementProblem, sqlDetail } from '../../rules/statement-problem.ts';
+import { type StatementViolation, sqlDetail } from '../../rules/statement-violation.ts';
 import type { CheckCollector } from '../check.ts';
 import { NO_SPACE } from '../contract/errors.ts';
 import {
@@ -12,7 +12,7 @@ import {
   isBreach,
   percentOf,
 } from './quota-evidence.ts';
-import { blame } from './quota-problem.ts';
+import { blame } from './quota-violation.ts';
 import { objectionTo, recordOfStatement } from './simulated-record.ts';
 
 /**
@@ -69,7 +69,7 @@ export function checkCleanCancel(
 ): number {
   const cancelled = statements.filter(({ cancel }) => cancel !== undefined);
   for (const statement of cancelled) {
-    blame(collector, statement, statement.endedUs, cancelProblem(statement, version));
+    blame(collector, statement, statement.endedUs, cancelViolation(statement, version));
   }
   return cancelled.length;
 }
@@ -78,10 +78,10 @@ export function checkCleanCancel(
  * What is wrong with the outcome of a cancelled statement, if anything. A statement that
  * exceeds both its own quota and the server limit may report either.
  */
-export function cancelProblem(
+export function cancelViolation(
   statement: StatementEvent,
   version: string,
-): StatementProblem | undefined {
+): StatementViolation | undefined {
   const rule = 'quota.clean-cancel';
   const { errorCode, errorText = '' } = statement;
   const typed = statement.picked ? [SERVER, QUERY] : [QUERY];
@@ -144,7 +144,7 @@ export function checkOrder(collector: CheckCollector, { statements, version }: E
     let cancelled = false;
     for (const action of statement.steps) {
       countAction(collector, action, stopsAllWorkers);
-      blame(collector, statement, action.atUs, orderProblem(action, cancelled));
+      blame(collector, statement, action.atUs, orderViolation(action, cancelled));
       if (action.action === 'cancel') cancelled = stopsAllWorkers;
     }
   }
@@ -163,7 +163,7 @@ function countAction(
 }
 
 /** Describes a statement that allocated above its quota while no action was in effect. */
-function lateAction({ maxConsumed, quota, cancel, sql }: Episode): StatementProblem {
+function lateAction({ maxConsumed, quota, cancel, sql }: Episode): StatementViolation {
   const reached = say`a statement reached ${percentOf(maxConsumed, quota)} of its ${{ bytes: quota }} quota`;
   const outcome =
     cancel === undefined ? 'with no quota action in effect' : 'before it was cancelled';
@@ -175,7 +175,7 @@ function lateAction({ maxConsumed, quota, cancel, sql }: Episode): StatementProb
   };
 }
 
-function orderProblem(event: ActionEvent, cancelled: boolean): StatementProblem | undefined {
+function orderViolation(event: ActionEvent, cancelled: boolean): StatementViolation | undefined {
   const { action, forServer, untried } = event;
   // TiDB checks the kill signal before it waits for the action mutex. Source: `Tracker.Consume`.
   if (cancelled && !event.wasQueued && DEGRADING.has(action)) {
@@ -183,7 +183,7 @@ function orderProblem(event: ActionEvent, cancelled: boolean): StatementProblem 
     const expected = 'no action after the cancellation';
     return { text, expected, rule: 'quota.order.after-cancel' };
   }
-  if (action !== 'cancel') return rateLimitProblem(event);
+  if (action !== 'cancel') return rateLimitViolation(event);
   const left = new Set(untried.map((other) => other.action).filter((name) => DEGRADING.has(name)));
   if (forServer || left.size === 0) return undefined;
   const milder = [...left].join(', ');
@@ -191,11 +191,11 @@ function orderProblem(event: ActionEvent, cancelled: boolean): StatementProblem 
   return { text, expected: `${milder} first`, rule: 'quota.order.cancel-last' };
 }
 
-function rateLimitProblem({
+function rateLimitViolation({
   action,
   tokensLeft = 0,
   isIdle,
-}: ActionEvent): StatementProblem | undefined {
+}: ActionEvent): StatementViolation | undefined {
   const rule = 'quota.order.rate-limit';
   const expected = 'the rate limit delegates to the next action';
   if (action === 'rate-limit' && isIdle) {

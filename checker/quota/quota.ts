@@ -6,7 +6,7 @@
 import { counted } from '../../base/counted.ts';
 import type { PanicEvent, StatementEvent } from '../../cluster/tidb/index.ts';
 import { say } from '../../rules/message.ts';
-import { type StatementProblem, sqlDetail } from '../../rules/statement-problem.ts';
+import { type StatementViolation, sqlDetail } from '../../rules/statement-violation.ts';
 import { type Check, type CheckCollector, defineCheck } from '../check.ts';
 import { isPanicError, NO_SPACE } from '../contract/errors.ts';
 import { checkAudit, checkOvershoot } from './quota-audit.ts';
@@ -18,7 +18,7 @@ import {
   isBreach,
   nameOf,
 } from './quota-evidence.ts';
-import { blame } from './quota-problem.ts';
+import { blame } from './quota-violation.ts';
 import { checkServerLimit } from './server-limit.ts';
 import { objectionTo, recordOfPanic, recordOfStatement } from './simulated-record.ts';
 
@@ -54,25 +54,27 @@ function checkNoLeak(collector: CheckCollector, { statements, measured }: Episod
   return measured;
 }
 
-function leaksOf(statement: StatementEvent): StatementProblem[] {
+function leaksOf(statement: StatementEvent): StatementViolation[] {
   const { requests, tokens, unasked } = statement.left;
   const leaked: string[] = [];
   if (requests !== 0) leaked.push(counted(requests, 'request'));
 
   if (tokens !== 0) leaked.push(counted(tokens, 'token'));
   const files = objectionTo(recordOfStatement(statement), 'quota.no-leak.files');
-  const problems: StatementProblem[] = files ? [{ ...files, rule: 'quota.no-leak.resources' }] : [];
+  const violations: StatementViolation[] = files
+    ? [{ ...files, rule: 'quota.no-leak.resources' }]
+    : [];
   if (leaked.length > 0) {
     const text = `leaked ${leaked.join(' and ')}`;
     const expected = 'no request or token is left at its end';
-    problems.push({ text, expected, rule: 'quota.no-leak.resources' });
+    violations.push({ text, expected, rule: 'quota.no-leak.resources' });
   }
   if (unasked !== 0) {
     const text = `spilled ${counted(unasked, 'row')} without a spill action`;
     const expected = 'no row is spilled unless an action requests it';
-    problems.push({ text, expected, rule: 'quota.no-leak.spill' });
+    violations.push({ text, expected, rule: 'quota.no-leak.spill' });
   }
-  return problems;
+  return violations;
 }
 
 /**
@@ -110,8 +112,8 @@ function checkNoPanic(collector: CheckCollector, episodes: Episodes): number {
   const known = new Set<string>();
   const ended = new Map(statements.map((statement) => [nameOf(statement), statement]));
   for (const panic of panics) {
-    const problem = objectionTo(recordOfPanic(panic), 'quota.no-panic');
-    if (problem === undefined) continue;
+    const violation = objectionTo(recordOfPanic(panic), 'quota.no-panic');
+    if (violation === undefined) continue;
     const { atUs, message, errorCode } = panic;
     const statement = ended.get(nameOf(panic));
     if (expectsKnownPanic && isKnownPanic(panic, statement, version)) {
@@ -119,7 +121,7 @@ function checkNoPanic(collector: CheckCollector, episodes: Episodes): number {
       continue;
     }
     blame(collector, statement ?? panic, atUs, {
-      ...problem,
+      ...violation,
       expected: 'its workers stop with the typed error 8175 or 8176',
       observed: `a worker panicked with the generic error ${errorCode}, and logged "${message}"`,
     });

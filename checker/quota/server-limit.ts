@@ -1,12 +1,12 @@
 import { atLeast } from '../../base/releases.ts';
 import type { PickEvent, StatementEvent, UnattendedEvent } from '../../cluster/tidb/index.ts';
 import { type Message, say } from '../../rules/message.ts';
-import type { StatementProblem } from '../../rules/statement-problem.ts';
+import type { StatementViolation } from '../../rules/statement-violation.ts';
 import type { StatedViolation } from '../../rules/violation.ts';
 import type { CheckCollector } from '../check.ts';
-import { cancelProblem, KEY_ERRORS } from './quota-cancel.ts';
+import { cancelViolation, KEY_ERRORS } from './quota-cancel.ts';
 import { cancelsWithoutPanic, type Episode, type Episodes, nameOf } from './quota-evidence.ts';
-import { blame } from './quota-problem.ts';
+import { blame } from './quota-violation.ts';
 
 /** The server limit is checked every 100 ms, against statistics that may be 300 ms old. */
 const MAX_REACTION_US = 1_000_000;
@@ -22,21 +22,21 @@ export function checkServerLimit(collector: CheckCollector, evidence: Episodes):
   const ended = new Map(statements.map((statement) => [nameOf(statement), statement]));
   const previous = new Map<string, PickEvent>();
   for (const pick of picks) {
-    const problems = victimChoiceProblems(pick, version);
+    const violations = victimChoiceViolations(pick, version);
     const before = previous.get(pick.node);
     previous.set(pick.node, pick);
     const isEnding = before && (ended.get(nameOf(before))?.endedUs ?? 0) > pick.atUs;
     const gaveUp = before && pick.atUs - before.atUs >= GIVE_UP_US && atLeast(version, [8, 0]);
     if (isEnding && !gaveUp) {
       const other = `connection ${before.connection}`;
-      problems.push(wrongVictim(`while ${other} was still being killed`, `${other} ends first`));
+      violations.push(wrongVictim(`while ${other} was still being killed`, `${other} ends first`));
     }
     const victim = ended.get(nameOf(pick));
     if (victim === undefined || wasOnlyLogged(victim, version))
       collector.skipped['quota.server-limit.kill']++;
     else collector.examined['quota.server-limit.kill']++;
-    if (victim !== undefined) problems.push(...victimOutcomeProblems(pick, victim, version));
-    for (const problem of problems) blame(collector, victim ?? pick, pick.atUs, problem);
+    if (victim !== undefined) violations.push(...victimOutcomeViolations(pick, victim, version));
+    for (const violation of violations) blame(collector, victim ?? pick, pick.atUs, violation);
   }
   for (const neglect of neglects) {
     if (neglect.untilUs - neglect.fromUs <= MAX_REACTION_US) continue;
@@ -62,28 +62,28 @@ function describeNeglect({ node, fromUs, untilUs, limit, heap }: UnattendedEvent
   };
 }
 
-function wrongVictim(how: Message | string, expected: Message | string): StatementProblem {
+function wrongVictim(how: Message | string, expected: Message | string): StatementViolation {
   const text = say`killed by the server memory limit ${how}`;
   return { text, expected, rule: 'quota.server-limit.victim' };
 }
 
-function victimChoiceProblems(
+function victimChoiceViolations(
   { consumed, peak, exempt, least, rival }: PickEvent,
   version: string,
-): StatementProblem[] {
-  const problems: StatementProblem[] = [];
-  if (exempt) problems.push(wrongVictim('although it is exempt', 'an exempt statement survives'));
+): StatementViolation[] {
+  const violations: StatementViolation[] = [];
+  if (exempt) violations.push(wrongVictim('although it is exempt', 'an exempt statement survives'));
   if (peak < rival) {
     const usage = say`its peak was ${{ bytes: peak }} and another's was ${{ bytes: rival }}`;
     const expected = say`the session with ${{ bytes: rival }} is killed`;
-    problems.push(wrongVictim(say`as the largest session, but ${usage}`, expected));
+    violations.push(wrongVictim(say`as the largest session, but ${usage}`, expected));
   }
   if (consumed < least && atLeast(version, [8, 0])) {
     const usage = say`${{ bytes: consumed }}, less than the minimum of ${{ bytes: least }}`;
     const expected = say`a victim that uses at least ${{ bytes: least }}`;
-    problems.push(wrongVictim(say`although it used only ${usage}`, expected));
+    violations.push(wrongVictim(say`although it used only ${usage}`, expected));
   }
-  return problems;
+  return violations;
 }
 
 /**
@@ -99,33 +99,35 @@ function wasRefusedFirst(victim: Episode, version: string): boolean {
   return KEY_ERRORS.has(victim.errorCode) && (!victim.grewPicked || wasOnlyLogged(victim, version));
 }
 
-/** Problems with how a victim ended. */
-function victimOutcomeProblems(
+/** Violations with how a victim ended. */
+function victimOutcomeViolations(
   pick: PickEvent,
   victim: Episode,
   version: string,
-): StatementProblem[] {
-  const problems: Omit<StatementProblem, 'rule'>[] = [];
+): StatementViolation[] {
+  const violations: Omit<StatementViolation, 'rule'>[] = [];
   const allowed = Math.max(pick.statementPeak, pick.consumed + unstoppable(victim));
   if (victim.maxConsumed > allowed && !wasOnlyLogged(victim, version)) {
     const grown = say`from ${{ bytes: pick.consumed }} to ${{ bytes: victim.maxConsumed }}`;
-    problems.push({
+    violations.push({
       text: say`kept growing ${grown} after the server memory limit had killed it`,
       expected: say`a peak of at most ${{ bytes: allowed }}`,
       observed: say`a peak of ${{ bytes: victim.maxConsumed }}`,
     });
   }
   if (victim.errorCode !== undefined || victim.errorText !== undefined) {
-    const problem = wasRefusedFirst(victim, version) ? undefined : cancelProblem(victim, version);
-    if (problem !== undefined) problems.push(problem);
+    const violation = wasRefusedFirst(victim, version)
+      ? undefined
+      : cancelViolation(victim, version);
+    if (violation !== undefined) violations.push(violation);
   } else if (victim.grewPicked && cancelsWithoutPanic(version)) {
     // Only a victim that allocates no more memory may still succeed.
-    problems.push({
+    violations.push({
       text: 'allocated memory after the server memory limit had killed it, and still succeeded',
       expected: 'error 8176 at its next allocation',
     });
   }
-  return problems.map((problem) => ({ ...problem, rule: 'quota.server-limit.kill' }));
+  return violations.map((violation) => ({ ...violation, rule: 'quota.server-limit.kill' }));
 }
 
 /**

@@ -1,5 +1,5 @@
 import type { PanicEvent, StatementEvent } from '../../cluster/tidb/index.ts';
-import type { StatementProblem } from '../../rules/statement-problem.ts';
+import type { StatementViolation } from '../../rules/statement-violation.ts';
 import { isPanicError } from '../contract/errors.ts';
 import type { ExecutionRecord } from '../contract/execution.ts';
 import type { ContractRule } from '../contract/finding.ts';
@@ -37,10 +37,10 @@ export function recordOfPanic({ message, errorCode, errorText }: PanicEvent): Ex
 export function objectionTo(
   record: ExecutionRecord,
   rule: ContractRule,
-): StatementProblem | undefined {
-  const problem = judge(record).find((each) => each.rule === rule);
-  if (problem === undefined) return undefined;
+): StatementViolation | undefined {
+  const violation = judge(record).find((each) => each.rule === rule);
+  if (violation === undefined) return undefined;
   // A panic has one signature, whether its node or its client reports it.
-  const named = rule === 'quota.no-panic' && { variant: folderNameOf(signatureOf(problem)) };
-  return { rule, text: problem.observed, expected: problem.expected, ...named };
+  const named = rule === 'quota.no-panic' && { variant: folderNameOf(signatureOf(violation)) };
+  return { rule, text: violation.observed, expected: violation.expected, ...named };
 }

@@ -7,7 +7,7 @@ import type { LoggedBreach } from './breach.ts';
 import type { EntryKind } from './entry-kind.ts';
 import type { Incident } from './incident.ts';
 import type { ReachedLimit } from './limit-error.ts';
-import { losesSession, runtimeErrorOf } from './logged-problems.ts';
+import { losesSession, runtimeErrorOf } from './logged-violations.ts';
 
 /** Describes a breach, without any figure or ending that the log does not have. */
 

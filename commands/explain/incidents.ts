@@ -1,4 +1,4 @@
-import { type ContractProblem, worstFirst } from '../../checker/contract/finding.ts';
+import { type ContractViolation, worstFirst } from '../../checker/contract/finding.ts';
 import { signatureOf } from '../../checker/contract/signature.ts';
 import { sqlDigest } from '../../cluster/tidb/language.ts';
 import { shortened } from '../../reports/text/terminal.ts';
@@ -14,7 +14,7 @@ import type {
   UnrecognizedLines,
 } from './incident.ts';
 import { LogReader, type LogSink } from './log-reader.ts';
-import { problemsOf } from './logged-problems.ts';
+import { violationsOf } from './logged-violations.ts';
 import { type LogListener, remember, ServerLogReader } from './server-log.ts';
 import { type SlowQuery, slowQueryIncident } from './slow-log.ts';
 
@@ -58,20 +58,20 @@ export class Incidents implements LogSink, LogListener {
     else this.addSlowQuery(query);
   }
 
-  event(ms: number, describe: () => Incident, problems: readonly ContractProblem[] = []): void {
-    const [worst] = problems;
+  event(ms: number, describe: () => Incident, violations: readonly ContractViolation[] = []): void {
+    const [worst] = violations;
     const isKept = this.incidents.length < MAX_INCIDENTS;
     if (!isKept) this.omitted++;
     if (!isKept && worst === undefined) return;
     const incident = { ...describe(), ...(worst && { signature: signatureOf(worst) }) };
     if (isKept) this.incidents.push({ ms, incident });
-    for (const problem of problems) this.countFinding(problem, incident);
+    for (const violation of violations) this.countFinding(violation, incident);
   }
 
   breach(breach: LoggedBreach, node: string): void {
     const { connection, sql, peak, lastMs, runningMs } = breach;
     breach.digest ||= this.digestOf(sql);
-    this.event(breach.fromMs, () => breachIncident(breach, node), problemsOf(breach));
+    this.event(breach.fromMs, () => breachIncident(breach, node), violationsOf(breach));
     this.countStatement(breach.digest, sql, peak, endingOf(breach));
     if (this.omitted > 0) return;
     const times = this.breachTimes.get(connection) ?? [];
@@ -114,9 +114,9 @@ export class Incidents implements LogSink, LogListener {
     this.countStatement(incident.digest, sql, memory, incident.ending);
   }
 
-  private countFinding(problem: ContractProblem, example: Incident): void {
-    const { kind, stack = '' } = problem;
-    const signature = signatureOf(problem);
+  private countFinding(violation: ContractViolation, example: Incident): void {
+    const { kind, stack = '' } = violation;
+    const signature = signatureOf(violation);
     const before = this.findings.get(signature);
     const isBetter = before === undefined || example.story.length > before.example.story.length;
     const best = isBetter ? { signature, kind, example, stack } : before;

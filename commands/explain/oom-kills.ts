@@ -1,5 +1,5 @@
-import type { ContractProblem } from '../../checker/contract/finding.ts';
-import { crashProblem } from '../../checker/contract/panics.ts';
+import type { ContractViolation } from '../../checker/contract/finding.ts';
+import { crashViolation } from '../../checker/contract/panics.ts';
 import { bytes } from '../../reports/wording.ts';
 import { systemTimeIn } from '../../runner/servers/observe/logs/log-time.ts';
 import type { Incident } from './incident.ts';
@@ -59,7 +59,7 @@ export class OomKills {
     private readonly report: (
       ms: number,
       incident: () => Incident,
-      problems: ContractProblem[],
+      violations: ContractViolation[],
     ) => void,
   ) {}
 
@@ -74,8 +74,10 @@ export class OomKills {
   flush(): void {
     const { lines, node } = this;
     const isOfTidb = lines.some((line) => line.name !== undefined && killsTidb(line));
-    const problems = isOfTidb ? [crashProblem({ message: 'OOM kill', value: '', stack: '' })] : [];
-    if (lines.length > 0) this.report(this.atMs, () => killIncident(lines, node), problems);
+    const violations = isOfTidb
+      ? [crashViolation({ message: 'OOM kill', value: '', stack: '' })]
+      : [];
+    if (lines.length > 0) this.report(this.atMs, () => killIncident(lines, node), violations);
     this.lines = [];
   }
 

@@ -1,7 +1,7 @@
 import { type LoggedPanic, UNATTRIBUTED } from '../../checker/contract/execution.ts';
-import type { ContractProblem } from '../../checker/contract/finding.ts';
+import type { ContractViolation } from '../../checker/contract/finding.ts';
 import { judge } from '../../checker/contract/judge.ts';
-import { crashProblem } from '../../checker/contract/panics.ts';
+import { crashViolation } from '../../checker/contract/panics.ts';
 import { crashIn } from '../../runner/servers/observe/logs/crashes.ts';
 import type { LogEntry } from '../../runner/servers/observe/logs/log-entry.ts';
 import { CONNECTION_FIELDS } from '../../runner/servers/observe/logs/log-entry.ts';
@@ -17,7 +17,7 @@ import {
 import type { EntryKind } from './entry-kind.ts';
 import type { Incident } from './incident.ts';
 import { fileErrorIn, type LimitError, limitErrorIn } from './limit-error.ts';
-import { isDefect, losesSession, runtimeErrorOf } from './logged-problems.ts';
+import { isDefect, losesSession, runtimeErrorOf } from './logged-violations.ts';
 import { isAboutMemory, mentionsMemory } from './memory-mention.ts';
 import { killsTidb, OomKills, parseKillLine } from './oom-kills.ts';
 import { eventIncident, type ServerEvent } from './server-incident.ts';
@@ -33,7 +33,7 @@ const MAX_REMEMBERED = 10_000;
 /** Receives what a server's log shows. */
 export interface LogListener {
   breach(breach: LoggedBreach, node: string): void;
-  event(ms: number, incident: () => Incident, problems?: readonly ContractProblem[]): void;
+  event(ms: number, incident: () => Incident, violations?: readonly ContractViolation[]): void;
   /** An entry that mentions memory and has no known meaning. */
   unrecognized(entry: LogEntry): void;
 }
@@ -296,8 +296,8 @@ export class ServerLogReader {
     if (!isRepeated && !isExpected) {
       const sinceMs = ms - this.shortageMs;
       const event = { kind, entry, sinceShortageMs: sinceMs > SHORTAGE_MS ? undefined : sinceMs };
-      const problems = isCrash ? [crashProblem(crashIn(entry))] : [];
-      this.findings.event(ms, () => eventIncident(event, this.node), problems);
+      const violations = isCrash ? [crashViolation(crashIn(entry))] : [];
+      this.findings.event(ms, () => eventIncident(event, this.node), violations);
     }
     if (kind === 'no victim') this.noVictimMs = ms;
     this.shortageMs = kind === 'started' ? Number.NEGATIVE_INFINITY : ms;

@@ -6,7 +6,7 @@ import {
   hasResult,
 } from '../../checker/contract/execution.ts';
 import { operatorsIn } from '../../checker/contract/operators.ts';
-import { panicProblem } from '../../checker/contract/panics.ts';
+import { panicViolation } from '../../checker/contract/panics.ts';
 import { checkSweep } from '../../checker/quota/sweep-checks.ts';
 import type { TargetSweep } from '../../reports/model/quota-sweep.ts';
 import { shortened } from '../../reports/text/terminal.ts';
@@ -194,7 +194,7 @@ function storedPartOf(record: SweepRecord): Execution {
     event,
     ...execution
   } = record;
-  const panic = crash ?? panics.find(panicProblem);
+  const panic = crash ?? panics.find(panicViolation);
   return {
     ...execution,
     ...(panic && { loggedPanic: shortened(`${panic.message}: ${panic.value}`, 240) }),

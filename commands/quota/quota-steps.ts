@@ -1,7 +1,7 @@
 /** Chooses the quotas of a sweep, from the executions so far. */
 import { SERVER_LIMIT_EXCEEDED } from '../../cases/pressure/session-quota.ts';
 import { type Aftermath, type Execution, hasResult } from '../../checker/contract/execution.ts';
-import { panicProblem } from '../../checker/contract/panics.ts';
+import { panicViolation } from '../../checker/contract/panics.ts';
 import type { SweepSettings } from './sweep-settings.ts';
 
 const MIN_QUOTA_BYTES = 1024;
@@ -105,7 +105,7 @@ export function isRight(execution: Execution & Aftermath): boolean {
   return (
     hasResult(execution) &&
     execution.result !== 'different' &&
-    !execution.panics?.some(panicProblem)
+    !execution.panics?.some(panicViolation)
   );
 }
 

@@ -14,7 +14,7 @@ import {
   hasResult,
 } from '../../checker/contract/execution.ts';
 import { judge } from '../../checker/contract/judge.ts';
-import { panicProblem } from '../../checker/contract/panics.ts';
+import { panicViolation } from '../../checker/contract/panics.ts';
 import type { TargetSweep } from '../../reports/model/quota-sweep.ts';
 import { isServerFailure } from '../../runner/servers/connect/server-queries.ts';
 import type { QueryFile } from './guard/query-file.ts';
@@ -202,7 +202,7 @@ export class Sweep {
     if (
       ending === 'failed' &&
       this.executions.length === 1 &&
-      !execution.panics?.some(panicProblem)
+      !execution.panics?.some(panicViolation)
     ) {
       throw failureOf(this.target, this.request.file.query, error);
     }

@@ -34,7 +34,7 @@ export class Attributor {
   /** The wrong results of one statement are taken to have one cause. */
   private readonly known = new WeakMap<ReferenceExecution, Attribution>();
 
-  /** @param report receives each execution of an experiment, which may have problems of its own */
+  /** @param report receives each execution of an experiment, which may violate a rule itself */
   constructor(
     private readonly runner: ScenarioRunner,
     private readonly limitUs: number,

@@ -1,6 +1,6 @@
 import type { RuleId } from '../../../rules/catalogue/index.ts';
 import type { Collector } from '../../../rules/collector.ts';
-import type { StatementProblem } from '../../../rules/statement-problem.ts';
+import type { StatementViolation } from '../../../rules/statement-violation.ts';
 import {
   type ActionName,
   type AuditedSession,
@@ -52,7 +52,7 @@ export class ActionAudit {
   constructor(
     private readonly statement: AuditedStatement,
     private readonly session: AuditedSession,
-    private readonly audit: { report(problem: StatementProblem): void },
+    private readonly audit: { report(problem: StatementViolation): void },
     private readonly examined: Collector['examined'],
   ) {}
 

@@ -1,6 +1,10 @@
 import { Collector } from '../../../rules/collector.ts';
 import { say } from '../../../rules/message.ts';
-import { type StatementProblem, sqlDetail, violationBy } from '../../../rules/statement-problem.ts';
+import {
+  type StatementViolation,
+  sqlDetail,
+  violationBy,
+} from '../../../rules/statement-violation.ts';
 import {
   type AuditedStatement,
   EXEMPTIONS,
@@ -30,7 +34,7 @@ export class MemoryAuditLog {
     if (holding in EXEMPTIONS) this.exemptions.add(EXEMPTIONS[holding as Exemption]);
   }
 
-  failed({ now, sql }: AuditedStatement, problem: StatementProblem): void {
+  failed({ now, sql }: AuditedStatement, problem: StatementViolation): void {
     const text = say`${problem.text}${sqlDetail(sql)}`;
     this.collector.report(problem.rule, now.atUs, () =>
       violationBy({ ...now, sql }, { ...problem, text }),

@@ -1,6 +1,6 @@
 /** Rules for the state that a statement leaves to the next one of its session. */
 
-import type { StatementProblem } from '../../../rules/statement-problem.ts';
+import type { StatementViolation } from '../../../rules/statement-violation.ts';
 import type { AuditedNode, AuditedSession, Tracker } from '../../tidb/index.ts';
 import { totalProblem } from './tracker-tree.ts';
 
@@ -15,7 +15,7 @@ export function sessionProblem(
   session: AuditedSession,
   root: Tracker | undefined,
   serial: number,
-): StatementProblem | undefined {
+): StatementViolation | undefined {
   const observed = leftover(session, root);
   if (observed === undefined) {
     return serial % NODE_INTERVAL === 0 ? nodeProblem(session) : undefined;
@@ -41,7 +41,7 @@ function leftover(session: AuditedSession, root: Tracker | undefined): string | 
   return `the session tracked ${consumed} bytes, but its write buffer held ${held}`;
 }
 
-function nodeProblem({ node, hasRoot }: AuditedSession): StatementProblem | undefined {
+function nodeProblem({ node, hasRoot }: AuditedSession): StatementViolation | undefined {
   return (
     totalProblem(node.tracker, 'the node') ??
     totalProblem(node.storage.tracker, 'the temporary storage') ??
@@ -49,7 +49,7 @@ function nodeProblem({ node, hasRoot }: AuditedSession): StatementProblem | unde
   );
 }
 
-function closedSessionProblem({ tracker, sessions }: AuditedNode): StatementProblem | undefined {
+function closedSessionProblem({ tracker, sessions }: AuditedNode): StatementViolation | undefined {
   if (tracker.children.length === sessions.size) return undefined;
   const observed = `${tracker.children.length} session trackers`;
   return {

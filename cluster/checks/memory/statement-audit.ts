@@ -14,7 +14,7 @@
  */
 
 import { cached } from '../../../base/cached.ts';
-import type { StatementProblem } from '../../../rules/statement-problem.ts';
+import type { StatementViolation } from '../../../rules/statement-violation.ts';
 import {
   type AuditedOperator,
   type AuditedSession,
@@ -165,7 +165,7 @@ export class StatementAudit implements StatementWatch {
     this.accounts = undefined;
   }
 
-  report(problem: StatementProblem | undefined): void {
+  report(problem: StatementViolation | undefined): void {
     if (problem === undefined || this.isOver) return;
     this.isOver = true;
     this.log.failed(this.statement, problem);

@@ -1,6 +1,6 @@
 /** Rules of the tracker tree, on which it depends that an operator's bytes reach the quota. */
 
-import type { StatementProblem } from '../../../rules/statement-problem.ts';
+import type { StatementViolation } from '../../../rules/statement-violation.ts';
 import type { Tracker } from '../../tidb/index.ts';
 
 /** The bytes of a tracker that are not those of its children. */
@@ -11,7 +11,7 @@ export function ownBytes({ consumed, children }: Tracker): number {
 }
 
 /** The tracker of a statement, a session or a node holds nothing itself. */
-export function totalProblem(tracker: Tracker, name: string): StatementProblem | undefined {
+export function totalProblem(tracker: Tracker, name: string): StatementViolation | undefined {
   const own = ownBytes(tracker);
   if (own === 0) return undefined;
   const parts = tracker.consumed - own;
@@ -32,7 +32,7 @@ export function attachmentProblem(
   tracker: Tracker,
   ancestors: readonly (Tracker | undefined)[],
   name: () => string,
-): StatementProblem | undefined {
+): StatementViolation | undefined {
   let found = 0;
   // A recent tracker is at the end of its parent's children, of which there can be many.
   for (let at = tracker; at.parent && at.parent.children.lastIndexOf(at) >= 0; at = at.parent) {

@@ -2,7 +2,11 @@ import { SECOND_US } from '../../../base/time-units.ts';
 import { Damage } from '../../../cases/memory/execute/damage.ts';
 import { failureText, ignoreFailure } from '../../../cases/responses.ts';
 import type { ExecutionRecord } from '../../../checker/contract/execution.ts';
-import type { ContractFinding, ContractProblem, Rate } from '../../../checker/contract/finding.ts';
+import type {
+  ContractFinding,
+  ContractViolation,
+  Rate,
+} from '../../../checker/contract/finding.ts';
 import { exampleOf } from '../../../checker/contract/finding-groups.ts';
 import { judge } from '../../../checker/contract/judge.ts';
 import type { Scenario } from '../../../checker/contract/scenario.ts';
@@ -206,7 +210,7 @@ export class FindingRepeater {
   }
 
   /** Without a log file, a session panic shows only as a lost connection. */
-  private lacksOnlyStack(problem: ContractProblem, { kind, stack }: ContractFinding): boolean {
+  private lacksOnlyStack(problem: ContractViolation, { kind, stack }: ContractFinding): boolean {
     const wasLogged = kind === 'session panic' && stack !== undefined;
     return wasLogged && !this.access.has('log') && problem.symptom === 'connection lost';
   }

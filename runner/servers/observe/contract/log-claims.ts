@@ -9,7 +9,7 @@ import {
   type LoggedPanic,
   symptomsOf,
 } from '../../../../checker/contract/execution.ts';
-import { endsConnection, panicProblem } from '../../../../checker/contract/panics.ts';
+import { endsConnection, panicViolation } from '../../../../checker/contract/panics.ts';
 import type { TimedRecord } from '../../../phases/client-reports.ts';
 
 /** Two entries of one event may be read in successive polls of the log. */
@@ -45,9 +45,9 @@ export class LogClaims {
     const inner = logged.stack === '' ? this.latestByValue.get(logged.value) : undefined;
     const isRepeated = inner !== undefined && atUs - inner.atUs <= SAME_EVENT_US;
     const panic = isRepeated ? { ...logged, stack: inner.panic.stack } : logged;
-    const problem = panicProblem(panic);
-    if (problem !== undefined) this.unclaimed.add({ panic, atUs });
-    if (problem?.kind === 'worker panic' && !isRepeated)
+    const violation = panicViolation(panic);
+    if (violation !== undefined) this.unclaimed.add({ panic, atUs });
+    if (violation?.kind === 'worker panic' && !isRepeated)
       this.latestByValue.set(panic.value, { panic, atUs });
   }
 

@@ -2,7 +2,7 @@ import { appendFileSync, mkdtempSync, renameSync, rmSync, writeFileSync } from '
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { panicProblem } from '../../../../checker/contract/panics.ts';
+import { panicViolation } from '../../../../checker/contract/panics.ts';
 import { LogWatch } from './log-watch.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'wavetank-log-watch-'));
@@ -25,7 +25,7 @@ function watchAfter(text: string): LogWatch {
 
 function newPanic(watch: LogWatch): string | undefined {
   watch.log.read();
-  return watch.log.take('panic').map(panicProblem)[0]?.observed;
+  return watch.log.take('panic').map(panicViolation)[0]?.observed;
 }
 
 test('a log that is rotated by renaming loses no line, and one that is truncated says so', () => {

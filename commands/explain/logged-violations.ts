@@ -2,9 +2,9 @@
 import { ER } from '../../base/error-codes.ts';
 import { isRuntimeError } from '../../checker/contract/errors.ts';
 import type { LoggedPanic } from '../../checker/contract/execution.ts';
-import type { ContractProblem } from '../../checker/contract/finding.ts';
+import type { ContractViolation } from '../../checker/contract/finding.ts';
 import { judge } from '../../checker/contract/judge.ts';
-import { closesConnection, panicProblem } from '../../checker/contract/panics.ts';
+import { closesConnection, panicViolation } from '../../checker/contract/panics.ts';
 import { crashIn } from '../../runner/servers/observe/logs/crashes.ts';
 import type { LogEntry } from '../../runner/servers/observe/logs/log-entry.ts';
 import type { LoggedBreach } from './breach.ts';
@@ -13,12 +13,12 @@ import { parseLimitError } from './limit-error.ts';
 /** Whether a panic does more than stop a statement at a limit or after KILL. */
 export function isDefect(panic: LoggedPanic): boolean {
   const isLimit = (parseLimitError(panic.value)?.limit ?? 'spill') !== 'spill';
-  return isLimit ? losesSession(panic) : panicProblem(panic) !== undefined;
+  return isLimit ? losesSession(panic) : panicViolation(panic) !== undefined;
 }
 
 export function losesSession(panic: LoggedPanic): boolean {
-  const problem = panicProblem(panic);
-  return problem !== undefined && closesConnection(problem);
+  const violation = panicViolation(panic);
+  return violation !== undefined && closesConnection(violation);
 }
 
 /** The error of a failed statement, if it is a Go runtime error. */
@@ -29,7 +29,7 @@ export function runtimeErrorOf(failure: LogEntry | undefined): string | undefine
 }
 
 /** Worst first. */
-export function problemsOf(breach: LoggedBreach): ContractProblem[] {
+export function violationsOf(breach: LoggedBreach): ContractViolation[] {
   const { sql, quota, panics, crash, error, failure, isHung } = breach;
   const value = runtimeErrorOf(failure) ?? (error?.isPanic ? error.text : '');
   return judge({

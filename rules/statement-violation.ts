@@ -5,7 +5,7 @@ import { render } from './render.ts';
 import type { StatedViolation } from './violation.ts';
 
 /** The violation of a rule by one statement, as the rules of memory control state it. */
-export interface StatementProblem extends Pick<StatedViolation, 'variant'> {
+export interface StatementViolation extends Pick<StatedViolation, 'variant'> {
   readonly rule: RuleId;
   /** A clause about the statement. */
   readonly text: Message | string;
@@ -21,10 +21,10 @@ export type BlamedStatement = Required<Omit<InvolvedStatement, 'sql' | 'quotaByt
 
 export function violationBy(
   statement: BlamedStatement,
-  problem: StatementProblem,
+  violation: StatementViolation,
 ): StatedViolation {
   const { node, connection, beganUs, sql } = statement;
-  const { text, expected, observed = text, variant } = problem;
+  const { text, expected, observed = text, variant } = violation;
   return {
     message: say`${{ node }}, connection ${connection}: ${text}`,
     ...(variant && { variant }),

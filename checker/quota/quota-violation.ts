@@ -1,0 +1,17 @@
+import {
+  type BlamedStatement,
+  type StatementViolation,
+  violationBy,
+} from '../../rules/statement-violation.ts';
+import type { CheckCollector } from '../check.ts';
+
+/** Reports a violation with a statement, if there is one. */
+export function blame(
+  collector: CheckCollector,
+  statement: BlamedStatement,
+  atUs: number,
+  violation: StatementViolation | undefined,
+): void {
+  if (violation !== undefined)
+    collector.report(violation.rule, atUs, violationBy(statement, violation));
+}
