@@ -119,7 +119,9 @@ export class QuotaProbe extends CaseClient {
     const concurrency = CONCURRENCIES[this.random.nextInt(CONCURRENCIES.length)];
     await session.execute(`SET tidb_executor_concurrency = ${concurrency}`);
     await beginSnapshot(this.ctx, session);
-    const sql = READ_QUERIES[kind](firstRows(ROWS, this.table.primaryKey === 'nonclustered'));
+    // unistore's reverse scan ignores the snapshot: `ReverseScan` sets its timestamp too late.
+    const byRowId = this.table.primaryKey === 'nonclustered' && !this.ctx.source.hasEmbeddedStore;
+    const sql = READ_QUERIES[kind](firstRows(ROWS, byRowId));
     const unlimited = await queryUnderPressure(session, sql, { possible: responsesOf(kind) });
     const needBytes = unlimited.memoryBytes || ASSUMED_NEED_BYTES;
     const baseline = { kind, sql, needBytes, result: digested(unlimited) };
