@@ -35,6 +35,8 @@ test.each([
   ['53 parallel reads each have their own backoff budget', 98_114_676],
   ['the retries of a backfill are not divided into a request for each key', 12_000_073],
   ['the timers of PD do not multiply while it waits for ids', 25_000_002],
+  ['a stale read is planned without an index that was added after it', 31_000_260],
+  ['an optimistic UPDATE finds a duplicate in a nonclustered key at once', 290],
 ])('%s', async (_title, seed) => {
   const { verdict } = await trial(optionsOfPlainSeed(seed), () => false);
   expect(verdict).toBe('valid');

@@ -97,7 +97,9 @@ export class SqlSession implements StatementSession {
   private readonly userVariables = new Map<string, { value: Value; type: SqlType }>();
   readonly prepared: PreparedStatements;
 
-  /** @param hangUp closes the connection */
+  /** @param hangUp closes the connection */ /** The timestamp of the stale read that is being planned. */
+  private staleTs: number | undefined = undefined;
+
   constructor(
     readonly node: TidbNode,
     readonly connectionId: number,
@@ -145,7 +147,7 @@ export class SqlSession implements StatementSession {
   }
 
   get snapshot(): number | undefined {
-    return this.txn.snapshot;
+    return this.staleTs ?? this.txn.snapshot;
   }
 
   get mysql(): MysqlTransaction | undefined {
@@ -390,9 +392,10 @@ export class SqlSession implements StatementSession {
   private runPlannable(statement: Plannable, bound: BoundStatement): Wait<StatementOutcome> {
     this.planned = bound;
     const { selectLimit } = this.settings;
-    const execution = this.execution(withSelectLimit(statement, selectLimit), bound);
+    const limited = withSelectLimit(statement, selectLimit);
+    const execution = this.execution(limited, bound);
     const past = statementStaleTs(this, statement, bound);
-    if (past !== undefined) return this.runStaleRead(statement, execution, past);
+    if (past !== undefined) return this.runStaleRead(limited, bound, execution, past);
     return this.withTimeLimit(
       statement,
       execution.planned,
@@ -405,6 +408,16 @@ export class SqlSession implements StatementSession {
     const schemaVersion = this.node.parts.shared.schema.version;
     const source = { statement, literals, params, schemaVersion };
     return this.executionOf(this.node.plan(statement, this, params), bound, source);
+  }
+
+  /** Plans without the indexes that were added after that timestamp. */
+  private executionAt(ts: number, statement: Plannable, bound: BoundStatement): StatementExecution {
+    this.staleTs = ts;
+    try {
+      return this.execution(statement, bound);
+    } finally {
+      this.staleTs = undefined;
+    }
   }
 
   private executionOf(
@@ -437,10 +450,13 @@ export class SqlSession implements StatementSession {
   /** Runs an autocommit statement as a stale read. */
   private *runStaleRead(
     statement: Plannable,
-    execution: StatementExecution,
+    bound: BoundStatement,
+    current: StatementExecution,
     ts: Wait<number>,
   ): Wait<StatementOutcome> {
     const txn = this.node.parts.storage.snapshot(yield* ts, 'stale');
+    const hasNewerIndex = txn.startTs < current.planned.filledTs;
+    const execution = hasNewerIndex ? this.executionAt(txn.startTs, statement, bound) : current;
     return yield* this.withTimeLimit(statement, execution.planned, this.runner.run(execution, txn));
   }
 
