@@ -1,3 +1,4 @@
+import { countBefore } from '../../../base/binary-search.ts';
 import { appendRows } from '../../shared/columns/append-rows.ts';
 import { type Column, newColumn } from '../../shared/columns/column.ts';
 import { hasNull } from '../../shared/columns/column-nulls.ts';
@@ -69,7 +70,9 @@ export function runWithin(
   start: string,
   end: string,
 ): SortedRun | undefined {
-  const inside = leaves.flatMap((leaf) => leaf.part(start, end));
+  const from = Math.max(0, countBefore(leaves, ({ firstKey }) => firstKey <= start) - 1);
+  const until = countBefore(leaves, ({ firstKey }) => firstKey < end);
+  const inside = leaves.slice(from, until).flatMap((leaf) => leaf.part(start, end));
   const rows = inside.reduce((sum, leaf) => sum + leaf.rows, 0);
   return rows === 0 ? undefined : { space, leaves: inside, rows };
 }
