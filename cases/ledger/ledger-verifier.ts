@@ -1,6 +1,8 @@
 import { ER } from '../../base/error-codes.ts';
 import { SECOND_US } from '../../base/time-units.ts';
+import { NO_RESPONSE } from '../../checker/causes/symptoms.ts';
 import { LEDGER_F, VERIFIER, type VerifyValue } from '../../checker/ledger/ledger-ops.ts';
+import { ConnectionLost } from '../../cluster/shared/errors.ts';
 import type { QueryResult, Session } from '../../cluster/shared/session.ts';
 import { CaseClient } from '../case-client.ts';
 import type { Client } from '../client.ts';
@@ -40,8 +42,10 @@ export class LedgerVerifier extends CaseClient {
   private latestUs = 0;
   private scanned = false;
   private succeededAtUs = 0;
-  /** Whether a verification has exceeded a memory limit since the latest success. */
+  /** Whether a verification has exceeded a limit since the latest success. */
   private wasCancelled = false;
+  /** Whether the table is loaded so large that the query times out before any fault. */
+  private isTooSlow: boolean | undefined = undefined;
   /** The size of the table at the latest scan. */
   private tableRows = 0;
   /** How far any scan has come since then. */
@@ -101,10 +105,12 @@ export class LedgerVerifier extends CaseClient {
       this.succeededAtUs = this.ctx.nowUs();
       this.wasCancelled = false;
     }
+    const thrown = failed?.thrown;
+    const hasTimedOut = thrown instanceof ConnectionLost && thrown.message === NO_RESPONSE;
+    this.isTooSlow ??= hasTimedOut && this.options.ledgerAgeUs > 0;
+    const isAtLimit = isCancellation(thrown) || (hasTimedOut && this.isTooSlow);
     // Stale reads do not share a snapshot, so they cannot be split.
-    if (this.options.verifyFrom !== 'stale' && isCancellation(failed?.thrown)) {
-      this.wasCancelled = true;
-    }
+    if (this.options.verifyFrom !== 'stale' && isAtLimit) this.wasCancelled = true;
     return failed === undefined;
   }
 

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { SECOND_US } from '../../base/time-units.ts';
+import { NO_RESPONSE } from '../../checker/causes/symptoms.ts';
 import type { LoadValue, ProgressValue } from '../../checker/ledger/ledger-ops.ts';
 import { ConnectionLost, SqlError } from '../../cluster/shared/errors.ts';
 import {
@@ -36,8 +37,8 @@ type Responder = (sql: string, seen: Seen) => ScriptedResponse;
 /** Runs the whole case for `seconds` of virtual time. */
 async function runLedger(options: LedgerOptions, answer: Responder = healthyServer, seconds = 20) {
   const database = new ScriptedDatabase(answer);
-  const ledger = new LedgerCase(options);
   const { context } = database;
+  const ledger = new LedgerCase(options, context.rng);
   await database.during(ledger.setup(context));
   const setupSeen = database.seen.length;
   await database.during(
@@ -190,6 +191,17 @@ describe('the ledger verification', () => {
     });
     expect(verifications[first]?.invokedAtUs).toBeGreaterThan(3 * SECOND_US);
     expect(verifications[first + 1]?.error).toMatch(/^8175/);
+  });
+
+  it('sums a loaded table whose query times out from the start, but not a new one', async () => {
+    const slow = (sql: string): ScriptedResponse =>
+      sql === VERIFY ? new ConnectionLost(NO_RESPONSE) : healthyServer(sql);
+    const sumsAt = async (ledgerAgeUs: number): Promise<number> => {
+      const { ops } = await runLedger({ ...impatient, transfersPerSecond: 1, ledgerAgeUs }, slow);
+      return ops.filter(({ f, outcome }) => f === 'verify' && outcome === 'ok').length;
+    };
+    expect(await sumsAt(60 * SECOND_US)).toBeGreaterThan(2);
+    expect(await sumsAt(0)).toBe(0);
   });
 
   it('scans a grown table less often, and its checker allows for that', async () => {

@@ -129,7 +129,7 @@ function totalOfLast({ table, order, starts }: JoinedLedger): number {
 export function checkVerificationRate(collector: CheckCollector, log: LedgerLog): number {
   const { verifications, endUs } = log;
   const { attempted, succeeded, inParts, succeededAtUs, failures, boundUs } = verifications;
-  const why = 'because the whole query exceeded a memory limit';
+  const why = 'because the whole query exceeded a limit of memory or time';
   if (inParts > 0) collector.note = `${inParts} of ${attempted} were summed by the client, ${why}`;
   if (attempted === 0) collector.inconclusive('no verification was attempted');
   else if (succeeded === 0) reportNoSuccess(collector, verifications);
