@@ -83,6 +83,7 @@ interface Job {
 }
 
 const VARIABLES: Readonly<Record<string, string>> = {
+  AGE: '5h',
   NIGHT: '7',
   VERSION: 'v8.5.5',
   SEEDS: '7000000..7000009',

@@ -96,10 +96,10 @@ export class SqlSession implements StatementSession {
   private readonly runner: StatementRunner;
   private readonly userVariables = new Map<string, { value: Value; type: SqlType }>();
   readonly prepared: PreparedStatements;
-
-  /** @param hangUp closes the connection */ /** The timestamp of the stale read that is being planned. */
+  /** The timestamp of the stale read that is being planned. */
   private staleTs: number | undefined = undefined;
 
+  /** @param hangUp closes the connection */
   constructor(
     readonly node: TidbNode,
     readonly connectionId: number,
