@@ -213,7 +213,11 @@ from ledger_accounts group by account_id) last
     on last.account_id = ledger_accounts.account_id \
 and last.max_causality_id = ledger_accounts.causality_id`;
 
-export const TOTAL_ROW: PossibleRows = { ...ONE_ROW, columns: [INTEGERS] };
+/** `ledger.total-zero` judges the sum, which is NULL without rows. */
+export const TOTAL_ROW: PossibleRows = {
+  ...ONE_ROW,
+  columns: [{ ...INTEGERS, has: (sum) => sum === null || INTEGERS.has(sum) }],
+};
 
 /** Compares every index with the rows it points to. */
 export const ADMIN_CHECK = 'ADMIN CHECK TABLE ledger_accounts';

@@ -86,7 +86,7 @@ test('an autocommit read must return the writes that were acknowledged before it
   });
   const failed = result.checks.filter(({ verdict }) => verdict === 'invalid');
   expect(failed.map(({ cause }) => cause)).toEqual([
-    expect.stringContaining('reading under autocommit, missed'),
+    expect.stringMatching(/reading under autocommit at \d+, missed/),
   ]);
 });
 
