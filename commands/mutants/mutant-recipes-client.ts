@@ -21,7 +21,7 @@ export const CLIENT_RECIPES: readonly MutantRecipe[] = [
   recipe('client.unknownAsFail', unpaced(6, { accounts: 200, concurrency: 50 }), {
     case: 'bank',
     faults: SERVERS_LOST,
-    seeds: ['2', '3'],
+    seeds: ['5', '6'],
   }),
   undeterminedCommit('client.driverReplaysCommit'),
   recipe('client.failAfterDurable', hot(20, { concurrency: 40, accounts: 200 }), {
