@@ -3,6 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test, vi } from 'vitest';
 import { versions } from '../../runner/store/version.ts';
+import { wavetankIn } from '../../testing/command-line.ts';
+import { newProject } from '../../testing/own-case.ts';
 import { checkCommand, renderHistory } from './check-command.ts';
 import { checkRun } from './check-run.ts';
 
@@ -134,4 +136,14 @@ describe('a run of a case that is defined elsewhere', () => {
     const reason = 'a program defined the case tickets';
     await expect(checkRun(save('program:tickets', {}, draws(1)), {})).rejects.toThrow(reason);
   });
+});
+
+test('check rebuilds the loaded transfers of an aged ledger from the seed of its run', async () => {
+  const project = newProject();
+  const flags = ['--accounts=100', '--ledger-age=20s', '--run-time=10s', '--nemesis=none'];
+  const run = await wavetankIn(project, 'run', 'ledger', ...flags, '--quota-probe=off', '--seed=1');
+  expect(run.exitCode).toBe(0);
+  const { exitCode, stdout } = await wavetankIn(project, 'check', 'last', '--json');
+  expect(exitCode).toBe(0);
+  expect(JSON.parse(stdout)).toMatchObject({ verdict: 'valid' });
 });

@@ -4,6 +4,7 @@ import type { Op } from '../../checker/history.ts';
 import { anomaliesOf } from '../../checker/timestamps/of-file.ts';
 import { TimestampChecker } from '../../checker/timestamps/of-run.ts';
 import { WorkloadChecker } from '../../checker/workload-checker.ts';
+import { caseFor } from '../../runner/phases/case-for.ts';
 import type { OutFlags } from '../../runner/request/resolve.ts';
 import { isConclusive } from '../../runner/run/check-partial-run.ts';
 import { kindOf } from '../../runner/run/load-definitions.ts';
@@ -61,7 +62,7 @@ async function checkPart(
 }
 
 async function checkerOf(options: RunOptions): Promise<HistoryChecker> {
-  return (await kindOf(options.case)).make(options).checker();
+  return caseFor(options, await kindOf(options.case)).checker();
 }
 
 async function firstOperation(path: string): Promise<Op | undefined> {
@@ -77,7 +78,7 @@ async function checkAgain(
   const checked = await checkValues(path, options, request);
   // The rules on timestamps are those of the run's own workload and isolation level.
   if (isForeign(options.case) || request.workload || request.model) return checked;
-  const { keys } = (await kindOf(options.case)).make(options);
+  const { keys } = caseFor(options, await kindOf(options.case));
   if (keys === undefined) return checked;
   const timestamps = new TimestampChecker(keys);
   for await (const op of readHistory(path)) timestamps.observe(op);
