@@ -7,6 +7,7 @@ import type {
   ServerTransaction,
   StoredKey,
 } from '../rules/server-evidence.ts';
+import { withStyles } from './wording.ts';
 
 export interface EvidenceTable {
   readonly title: string;
@@ -51,11 +52,6 @@ export function evidenceTables(evidence: ServerEvidence): EvidenceTable[] {
       rows: [],
     })),
   ];
-}
-
-/** `write #111 (upsert, prepared)`. */
-export function withStyles(name: string, styles: readonly string[] | undefined): string {
-  return styles ? `${name} (${styles.join(', ')})` : name;
 }
 
 /** A statement of a built-in case, on one line and without its comments. */

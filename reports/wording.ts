@@ -120,3 +120,8 @@ export function seededDefects({ seededDefects: defects = [] }: RunSummary): stri
   const described = defects.map(({ name, effect }) => `${name} (${effect})`).join(', ');
   return `This run has a seeded defect: ${described}`;
 }
+
+/** `write #111 (upsert, prepared)`. */
+export function withStyles(name: string, styles: readonly string[] | undefined): string {
+  return styles ? `${name} (${styles.join(', ')})` : name;
+}

@@ -67,7 +67,7 @@ describe('the bundled program', () => {
     await execa(process.execPath, args, { cwd: folder, env: { NODE_V8_COVERAGE: coverage } });
     const covered = readFileSync(join(coverage, readdirSync(coverage)[0] ?? ''), 'utf8');
     const files = covered.match(/(?<="url":")file:[^"]+/g) ?? [];
-    expect(files.length).toBeLessThanOrEqual(30);
+    expect(files.length).toBeLessThan(30);
     const code = files.map((url) => readFileSync(new URL(url), 'utf8')).join('');
     const packages = new Set(code.match(/(?<=node_modules\/)(commander|zod|cli-table3)/g));
     expect([...packages]).toEqual(['commander']);

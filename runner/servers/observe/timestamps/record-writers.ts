@@ -1,6 +1,6 @@
 import type { TimestampAnomaly } from '../../../../checker/timestamps/anomalies.ts';
 import { nameOf, type TimedTransaction } from '../../../../checker/timestamps/transaction.ts';
-import { withStyles } from '../../../../reports/server-evidence.ts';
+import { withStyles } from '../../../../reports/wording.ts';
 import type { StoredKey, StoredRecord } from '../../../../rules/server-evidence.ts';
 import { TRANSACTIONS_KEPT } from './transaction-journal.ts';
 
