@@ -21,7 +21,7 @@ const PICTURES: readonly Picture[] = [
   { file: 'memory-growth.webp', command: /run ledger .*v5\.5\.0-nightly/s, height: 760 },
   { file: 'soak.webp', command: /soak bank .*--bug/, height: 586 },
   { file: 'failure.webp', command: /run bank .*--bug/, height: 900 },
-  { file: 'shrunk.webp', command: /wavetank shrink/, height: 900 },
+  { file: 'shrunk.webp', command: /^npx wavetank shrink$/, height: 900 },
   { file: 'application.webp', command: /vitest run/, height: 900 },
   { file: 'real-server.webp', command: /run ledger .*mariadb\.yaml/s, height: 760 },
 ];
