@@ -5,7 +5,7 @@ import {
 } from '../../rules/statement-violation.ts';
 import type { CheckCollector } from '../check.ts';
 
-/** Reports a violation with a statement, if there is one. */
+/** Reports a statement's violation, if there is one. */
 export function blame(
   collector: CheckCollector,
   statement: BlamedStatement,

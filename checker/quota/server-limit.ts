@@ -99,7 +99,7 @@ function wasRefusedFirst(victim: Episode, version: string): boolean {
   return KEY_ERRORS.has(victim.errorCode) && (!victim.grewPicked || wasOnlyLogged(victim, version));
 }
 
-/** Violations with how a victim ended. */
+/** Violations in how a victim ended. */
 function victimOutcomeViolations(
   pick: PickEvent,
   victim: Episode,

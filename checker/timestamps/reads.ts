@@ -58,7 +58,7 @@ function compareRegister(model: KeyModel, at: ReadAt): ReadResult {
     return own.at(-1) === observed ? RIGHT : { kind: 'wrong', expected: own.at(-1) };
   const { latest, possible } = visibleWrites(at);
   if (isTooOld(at, latest)) return UNCHECKED;
-  const initial = history.base ?? model.initial(read.key);
+  const initial = latest === undefined ? (history.base ?? model.initial(read.key)) : undefined;
   const isInitial = latest === undefined && (history.hasOlder === 'no' || observed === initial);
   const expected = isInitial ? initial : latest?.value;
   if (expected === observed && unknown.length === 0) return RIGHT;

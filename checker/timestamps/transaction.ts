@@ -116,3 +116,8 @@ export function underReadCommitted(access: KeyAccess): KeyAccess {
 export function isAutocommit({ styles }: TimedTransaction): boolean {
   return styles?.includes('autocommit') === true;
 }
+
+/** An autocommit point get has no timestamp, which TiDB shows as 0 or as 2^64 − 1. */
+export function isTimestamp(digits: string): boolean {
+  return /^[1-9]\d*$/.test(digits) && BigInt(digits) < NEVER - 1n;
+}

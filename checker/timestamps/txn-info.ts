@@ -1,6 +1,6 @@
 import type { OperationEvent } from '../recorded/event-reader.ts';
 import type { Tape } from '../recorded/tape.ts';
-import { NEVER } from './transaction.ts';
+import { isTimestamp, NEVER } from './transaction.ts';
 
 interface RecordedInfo {
   readonly startTs: bigint;
@@ -42,10 +42,7 @@ export class TxnInfoReader {
   }
 }
 
-/** An autocommit point get has none, which TiDB shows as 0 or as 2^64 − 1. */
 function timestampIn(tape: Tape, map: number, name: string): bigint | undefined {
   const digits = String(tape.plainAt(tape.memberOf(map, name)));
-  if (!/^[1-9]\d*$/.test(digits)) return undefined;
-  const ts = BigInt(digits);
-  return ts < NEVER - 1n ? ts : undefined;
+  return isTimestamp(digits) ? BigInt(digits) : undefined;
 }

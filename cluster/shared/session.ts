@@ -42,7 +42,7 @@ export interface TxnInfo {
   readonly startTs: number | string;
   /** Absent if it wrote nothing, failed, lost its connection, or fell back to two-phase commit. */
   readonly commitTs?: number | string;
-  /** After such a fallback: a one-phase commit whose response was lost may lie below this. */
+  /** Upper bound after such a fallback: a 1PC with a lost response may have a lower commit_ts. */
   readonly maxCommitTs?: number | string;
   /** `2pc`, `async_commit` or `1pc`. */
   readonly protocol?: string;

@@ -101,6 +101,6 @@ export interface Explanation {
   readonly unrecognized: readonly UnrecognizedLines[];
   /** The files that were read. */
   readonly logs: readonly LogExtent[];
-  /** The other files, each with its `file` and `violation`. */
+  /** The other files, each with its `file` and `problem`. */
   readonly unreadable: readonly UnreadableFile[];
 }

@@ -1,6 +1,4 @@
 import { ER } from '../../../base/error-codes.ts';
-import { VIRTUAL_EPOCH_US } from '../../shared/calendar.ts';
-import { charsetName } from '../../shared/charsets.ts';
 import type { Datum, Parameter } from '../../shared/datum.ts';
 import { ConnectionLost, SqlError } from '../../shared/errors.ts';
 import type { Profile, ProfileName } from '../../shared/profiles.ts';
@@ -10,9 +8,8 @@ import type { StatementContext } from '../executor/context.ts';
 import type { RuntimeStats } from '../executor/explain/runtime-stats.ts';
 import type { Value } from '../executor/expression/value.ts';
 import { SessionMemory } from '../memory/index.ts';
-import { errorOf, loggedMessage, recoverPanic, TracedError } from '../memory/panic.ts';
+import { errorOf, recoverPanic } from '../memory/panic.ts';
 import { EXEC_STATEMENT, RECORD_SET_NEXT } from '../memory/recover-sites.ts';
-import { sourceOf } from '../memory/stack.ts';
 import type { MysqlTransaction } from '../mysql/index.ts';
 import type { TidbNode } from '../node.ts';
 import type { AutoIds } from '../schema/auto-ids.ts';
@@ -35,7 +32,6 @@ import type {
 import type { Plannable, Planned } from '../sql/planner/index.ts';
 import type { SystemTable } from '../sql/planner/system-table.ts';
 import { isQuery } from '../sql/planner/walk.ts';
-import { TICK_US } from '../statement/expensive-query.ts';
 import { explainPlan, explainStatement } from '../statement/explain-statement.ts';
 import type { StatementSource } from '../statement/observer.ts';
 import { isPlannable, PreparedStatements } from '../statement/prepared-statements.ts';
@@ -50,11 +46,13 @@ import { runUnplanned } from '../statement/unplanned-statement.ts';
 import { type Interruption, interrupt } from '../transaction.ts';
 import { UserLocks } from '../user-locks.ts';
 import { Diagnostics, withVersionWording } from './diagnostics.ts';
-import { lastQueryInfo, lastTxnInfo } from './last-txn-info.ts';
+import { logCommandFailed } from './failed-command-log.ts';
 import { SessionMemorySettings } from './memory-settings.ts';
 import { SessionTransaction } from './session-transaction.ts';
 import { staleReadTs, statementStaleTs } from './stale-read.ts';
+import { sessionStateVariable } from './state-variables.ts';
 import type { BoundStatement, StatementSession } from './statement-session.ts';
+import { withinMs } from './time-limit.ts';
 
 const MULTI_STATEMENT_DISABLED =
   "client has multi-statement capability disabled. Run SET GLOBAL tidb_multi_statement_mode='ON' " +
@@ -514,83 +512,3 @@ function isCancel(error: unknown): boolean {
 
 /** The default `wait_timeout` is not enforced, to avoid keeping a timer for every session. */
 const STANDARD_IDLE_SECONDS = 28_800;
-
-/** The server status bits that are logged. */
-const IN_TRANSACTION = 1;
-const AUTOCOMMIT = 2;
-
-/** Logs a command that failed. */
-function logCommandFailed(session: StatementSession, error: SqlError): void {
-  const { log, profile } = session.node.parts;
-  const { connectionId, peer, inTransaction, autocommits, variables } = session;
-  const status = (inTransaction ? IN_TRANSACTION : 0) | (autocommits ? AUTOCOMMIT : 0);
-  const collation = variables.text('collation_connection');
-  const flags = `status:${status.toString(2)}, collation:${collation}, user:${peer.user}`;
-  const trace = error instanceof TracedError ? `\n${error.trace}` : '';
-  log('INFO', sourceOf(profile, 'conn.go', 1119), 'command dispatched failed', [
-    ['conn', connectionId],
-    ['connInfo', `id:${connectionId}, addr:${peer.address} ${flags}`],
-    ['command', 'Query'],
-    ['status', `inTxn:${inTransaction ? 1 : 0}, autocommit:${autocommits ? 1 : 0}`],
-    ['sql', session.running ?? ''],
-    ['txn_mode', (variables.text('tidb_txn_mode') || 'optimistic').toUpperCase()],
-    ['timestamp', session.memory.last?.txnStartTs ?? 0],
-    ['err', `${loggedMessage(error)}${trace}`],
-  ]);
-}
-
-/** The value of a variable derived from session state; undefined for all other variables. */
-function sessionStateVariable(session: SqlSession, name: string): string | undefined {
-  switch (name) {
-    case 'last_insert_id':
-    case 'identity':
-      return String(session.lastInsertId);
-    case 'tidb_current_ts':
-      return String(session.inTransaction ? session.txn.current?.startTs : 0);
-    case 'tidb_last_query_info':
-      return lastQueryInfo(session.txn.latestTs);
-    case 'tidb_last_txn_info':
-      return lastTxnInfo(session.txn.lastWriter);
-    case 'collation_database':
-      return session.schema.collationOf(session.database);
-    case 'character_set_database':
-      return charsetName(session.schema.collationOf(session.database));
-    case 'pseudo_thread_id':
-      return String(session.connectionId);
-    case 'warning_count':
-      return String(session.diagnostics.previous.length);
-    case 'timestamp': {
-      const isSet = session.settings.timestampUs !== undefined;
-      const us = VIRTUAL_EPOCH_US + session.node.parts.process.wallUs();
-      return isSet ? undefined : String(us / 1_000_000);
-    }
-    case 'error_count':
-      return String(session.diagnostics.previous.filter(({ level }) => level === 'Error').length);
-    default:
-      return undefined;
-  }
-}
-
-/** Runs `body` and interrupts the session's statement if it takes longer than `limitMs`. */
-function* withinMs<T>(limitMs: number, session: SqlSession, body: Wait<T>): Wait<T> {
-  const { node, interruption } = session;
-  const { process, profile } = node.parts;
-  const { nowUs } = process.world;
-  const dueUs = Math.ceil((nowUs + limitMs * 1000) / TICK_US) * TICK_US;
-  let runs = true;
-  process.after(dueUs - nowUs, () => {
-    if (runs) interrupt(interruption, timeoutError(profile.memory.quotaError === 'typed'));
-  });
-  try {
-    return yield* body;
-  } finally {
-    runs = false;
-  }
-}
-
-/** Versions before v7.6 return the same error as for KILL. */
-function timeoutError(typed: boolean): SqlError {
-  const text = 'Query execution was interrupted';
-  if (!typed) return new SqlError(ER.QUERY_INTERRUPTED, text);
-  return new SqlError(ER.QUERY_TIMEOUT, `${text}, maximum statement execution time exceeded`);
-}

@@ -6,7 +6,7 @@ import { RACING_ACCESS } from '../../../../checker/contract/go-stack.ts';
 import { LogEntry } from './log-entry.ts';
 
 export const RACE_START = /WARNING: DATA RACE\s*$/;
-/** A data race stands between two of these. */
+/** Delimits the report of a data race. */
 export const RACE_RULE = /={18}\s*$/;
 const CAUSE = /(?:panic|fatal error): \S|thread '[^']*'(?: \(\d+\))? panicked at\b/;
 /** A stack overflow is announced before its `fatal error`. */

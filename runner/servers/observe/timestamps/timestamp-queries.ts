@@ -5,7 +5,7 @@ import type {
   StatementListener,
 } from '../../../../cases/statements/recorded-session.ts';
 import { type StatementRecord, verbOf } from '../../../../checker/statements/record.ts';
-import { NEVER } from '../../../../checker/timestamps/transaction.ts';
+import { isTimestamp } from '../../../../checker/timestamps/transaction.ts';
 import { SqlError } from '../../../../cluster/shared/errors.ts';
 import type { TxnInfo } from '../../../../cluster/shared/session.ts';
 
@@ -60,8 +60,8 @@ export class TimestampQueries implements StatementListener {
   }
 }
 
-/** `JSON.parse` would round it. An autocommit point get has none, shown as 0 or as 2^64 − 1. */
+/** `JSON.parse` would round it. */
 function timestampIn(json: string | undefined, name: string): string | undefined {
   const digits = new RegExp(`"${name}":([1-9]\\d*)`).exec(json ?? '')?.[1];
-  return digits !== undefined && BigInt(digits) < NEVER - 1n ? digits : undefined;
+  return digits !== undefined && isTimestamp(digits) ? digits : undefined;
 }
