@@ -9,17 +9,17 @@ character_set_connection                     | both              | charset      
 character_set_results                        | both              | charset or empty           | utf8mb4 | settings/set-statement.ts
 collation_connection                         | both              | collation                  | utf8mb4_bin | settings/statement-settings.ts
 cte_max_recursion_depth                      | both              | int 0..4294967295          | 1000 | executor/cte/cte.ts
-error_count                                  | session read-only | text                       | 0 | session/session.ts
+error_count                                  | session read-only | text                       | 0 | session/state-variables.ts
 foreign_key_checks (8.5)                     | both              | bool                       | ON | sql/planner/dml.ts
 group_concat_max_len                         | both              | uint 4..18446744073709551615 | 1024 | executor/aggregate/states/group-concat.ts
-identity (5.5)                               | session           | text                       | 0 | session/session.ts
-identity (6.5)                               | session           | int 0..9223372036854775807 or empty | 0 | session/session.ts
-identity (8.5)                               | session           | uint 0..18446744073709551615 or empty | 0 | session/session.ts
+identity (5.5)                               | session           | text                       | 0 | session/state-variables.ts
+identity (6.5)                               | session           | int 0..9223372036854775807 or empty | 0 | session/state-variables.ts
+identity (8.5)                               | session           | uint 0..18446744073709551615 or empty | 0 | session/state-variables.ts
 innodb_lock_wait_timeout (5.5)               | both              | uint 1..1073741824         | 50 | settings/statement-settings.ts
 innodb_lock_wait_timeout (6.5-8.5)           | both              | uint 1..3600               | 50 | settings/statement-settings.ts
-last_insert_id (5.5)                         | session           | text                       | 0 | session/session.ts
-last_insert_id (6.5)                         | session           | int 0..9223372036854775807 or empty | 0 | session/session.ts
-last_insert_id (8.5)                         | session           | uint 0..18446744073709551615 or empty | 0 | session/session.ts
+last_insert_id (5.5)                         | session           | text                       | 0 | session/state-variables.ts
+last_insert_id (6.5)                         | session           | int 0..9223372036854775807 or empty | 0 | session/state-variables.ts
+last_insert_id (8.5)                         | session           | uint 0..18446744073709551615 or empty | 0 | session/state-variables.ts
 max_execution_time                           | both              | uint 0..2147483647         | 0 | session/session.ts
 sql_mode                                     | both              | sql-mode                   | ONLY_FULL_GROUP_BY,STRICT_TRANS_TABLES,NO_ZERO_IN_DATE,NO_ZERO_DATE,ERROR_FOR_DIVISION_BY_ZERO,NO_AUTO_CREATE_USER,NO_ENGINE_SUBSTITUTION | settings/sql-mode.ts
 sql_select_limit                             | both              | uint 0..18446744073709551615 | 18446744073709551615 | settings/statement-settings.ts
@@ -75,5 +75,5 @@ tx_isolation                                 | both              | isolation    
 tx_isolation_one_shot                        | session           | isolation or empty         |  | session/session-transaction.ts
 version                                      | none              | text                       |  | executor/expression/expression-function.ts
 wait_timeout                                 | both              | uint 0..31536000           | 28800 | session/session.ts
-warning_count                                | session read-only | text                       | 0 | session/session.ts
+warning_count                                | session read-only | text                       | 0 | session/state-variables.ts
 `;
