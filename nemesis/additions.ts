@@ -2,6 +2,7 @@
 
 import { SECOND_US } from '../base/time-units.ts';
 import type { FaultOfRound, NemesisEntry, Occasion } from './nemesis.ts';
+import { ROLLING_RESTART, ROLLING_RESTART_ENTRY } from './rolling-restart.ts';
 import {
   between,
   faultBetween,
@@ -160,6 +161,8 @@ export const ADDITIONS = {
       return { faults, untilUs: startUs + 30 * SECOND_US };
     },
   },
+
+  [ROLLING_RESTART]: ROLLING_RESTART_ENTRY,
 } satisfies Record<string, NemesisEntry>;
 
 function nodeWithDisk({ random, topology }: Occasion): string {

@@ -23,6 +23,7 @@ test.each([
   ['partition-pd-leader', /^partition pd-leader$/],
   ['partition-half', /^partition [^,]+(,[^,]+){3}$/],
   ['kill-kv', /^kill tikv-\d$/],
+  ['stop-kv', /^stop tikv-\d$/],
   ['pause-db', /^pause tidb-\d$/],
 ])('%s hits what its name says', (name, expected) => {
   expect(faultsOf(name).map(({ fault, target }) => `${fault} ${target}`)).toEqual([

@@ -3,8 +3,9 @@
  * Wavetank's durations. A soak does not choose among them, because the other nemeses cover them.
  */
 
+import type { FaultName } from './fault-kinds.ts';
 import type { Nemesis, NemesisEntry, Occasion } from './nemesis.ts';
-import { type FaultSpec, roundOf } from './round.ts';
+import { type FaultSpec, onOneNode, roundOf } from './round.ts';
 import { nodesOfKind, oneOf, someOf, type TargetKind } from './targets.ts';
 import { TIPOCKET_NEMESES } from './tipocket.ts';
 
@@ -35,6 +36,13 @@ const ENTRIES: Readonly<Record<string, NemesisEntry>> = {
   'kill-db': onComponent('kill', 'tidb', 'TiDB node'),
   'kill-kv': onComponent('kill', 'tikv', 'TiKV store'),
   'kill-pd': onComponent('kill', 'pd', 'PD member'),
+  stop: {
+    summary: 'stop one node with SIGTERM for 60 to 179 s',
+    generate: (occasion) => onOneNode(occasion, 'stop', {}),
+  },
+  'stop-db': onComponent('stop', 'tidb', 'TiDB node with SIGTERM'),
+  'stop-kv': onComponent('stop', 'tikv', 'TiKV store with SIGTERM'),
+  'stop-pd': onComponent('stop', 'pd', 'PD member with SIGTERM'),
   'pause-db': onComponent('pause', 'tidb', 'TiDB node'),
   'pause-kv': onComponent('pause', 'tikv', 'TiKV store'),
   'pause-pd': onComponent('pause', 'pd', 'PD member'),
@@ -68,7 +76,7 @@ function anyOf(entries: Readonly<Record<string, NemesisEntry>>): NemesisEntry {
   };
 }
 
-function onComponent(fault: 'kill' | 'pause', kind: TargetKind, noun: string): NemesisEntry {
+function onComponent(fault: FaultName, kind: TargetKind, noun: string): NemesisEntry {
   return {
     summary: `${fault} one ${noun} for 60 to 179 s`,
     generate(occasion) {

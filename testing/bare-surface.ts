@@ -105,6 +105,10 @@ export class BareSurface implements FaultSurface {
       operate: (operation, key): RegionOperationProgress | Refusal =>
         this.refusal ?? { description: `${operation} of ${key}`, status: () => 'finished' },
       request: () => this.refusal,
+      transferLeader: (member) => {
+        this.leader = member;
+      },
+      movableLeaders: () => 0,
       view: () => undefined,
     };
   }

@@ -26,7 +26,7 @@ export interface TableRow {
   readonly symptoms: readonly Symptom[];
 }
 
-const KILLS = ['kill', 'power_cut'] as const;
+export const KILLS = ['kill', 'power_cut', 'stop', 'restart'] as const;
 /** These also act on the connections of clients. */
 const ON_ALL_LINKS = ['pause', 'clog', 'loss', 'corrupt', 'reset', 'delay'] as const;
 const ON_LINKS = [...ON_ALL_LINKS, 'partition', 'bridge'] as const;

@@ -1,5 +1,6 @@
 import type { PlannedFault } from '../../nemesis/fault.ts';
 import type { Target, TargetKind } from '../../nemesis/targets.ts';
+import { KILLS } from './fault-table.ts';
 
 interface ActiveFault extends Pick<PlannedFault, 'fault' | 'parameters'> {
   readonly targets: readonly { readonly kind: TargetKind; readonly name?: string }[];
@@ -27,5 +28,5 @@ export function leavesQuorum(
 /** A node that is only slow, or that some still reach, can stay the leader and block the others. */
 function isolates({ fault, parameters: { direction = 'both', from } }: ActiveFault): boolean {
   if (fault === 'partition') return direction === 'both' && from === undefined;
-  return fault === 'kill' || fault === 'power_cut' || fault === 'pause' || fault === 'clog';
+  return [...KILLS, 'pause', 'clog'].includes(fault);
 }

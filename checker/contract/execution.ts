@@ -72,6 +72,8 @@ export interface Crash extends LoggedPanic {
   readonly node: string;
   /** One sentence, with how it ended and what it logged. */
   readonly description: string;
+  /** What it should have done, if not to keep running. */
+  readonly expected?: string;
 }
 
 /** A log entry of the table in `alarms.ts`, or a report of Go's race detector. */

@@ -90,7 +90,7 @@ export function crashViolation(crash: LoggedPanic | Crash): ContractViolation {
     ...(stack !== '' && { stack }),
   } as const;
   if ('node' in crash) {
-    const expected = `${crash.node} runs until a fault stops it`;
+    const { expected = `${crash.node} runs until a fault stops it` } = crash;
     return { ...facts, rule: 'servers.stayed-up', expected, observed: crash.description };
   }
   const observed = `the server died: ${[withoutAdvice(value), message].filter(Boolean).join('; ')}`;

@@ -1,5 +1,6 @@
 import type { AdminRequest } from '../pd/admin.ts';
 import type { Coordinator, PdMember, RegionHeartbeat } from '../pd/index.ts';
+import { leaderStore, voterStores } from '../pd/inventory/region-view.ts';
 import type {
   PdControl,
   PdView,
@@ -67,6 +68,17 @@ export class PdAdmin implements PdControl {
   request(request: AdminRequest): Refusal | undefined {
     const placement = this.leader()?.placement;
     return placement === undefined ? NO_LEADER : placement.addOperator(request);
+  }
+
+  transferLeader(member: number): void {
+    this.leader()?.transferLeader(member);
+  }
+
+  movableLeaders(store: number): number | undefined {
+    if (!this.leader()?.placement?.coordinator.isPrepared) return undefined;
+    const isMovable = (region: RegionHeartbeat): boolean =>
+      leaderStore(region) === store && voterStores(region).length > 1;
+    return this.view()?.regions.filter(isMovable).length;
   }
 
   view(): PdView | undefined {

@@ -3,12 +3,12 @@
  * that pass. Not simulated: labels, placement rules, pauses, and stores that report being busy,
  * slow or full. Source: PD `server/schedule/filter/filters.go`, `StoreStateFilter`.
  *
- * | | gone | removing | down | silent | limit | pending |
- * |---|---|---|---|---|---|---|
- * | leader source | no | | no | no | | |
- * | leader target | no | no | no | no | | |
- * | region source | | | | | remove | |
- * | region target | no | no | no | no | add | no |
+ * | | gone | removing | down | silent | limit | pending | evicted |
+ * |---|---|---|---|---|---|---|---|
+ * | leader source | no | | no | no | | | |
+ * | leader target | no | no | no | no | | | no |
+ * | region source | | | | | remove | | |
+ * | region target | no | no | no | no | add | no | |
  */
 
 import type { RegionHeartbeat } from './heartbeat.ts';
@@ -20,7 +20,11 @@ export function leaderSources({ cluster, nowUs }: ScheduleContext): StoreInfo[] 
   return cluster.stores.filter((store) => !store.isDown(nowUs) && !store.isDisconnected(nowUs));
 }
 
-export function leaderTargets({ cluster, nowUs }: ScheduleContext): StoreInfo[] {
+export function leaderTargets(context: ScheduleContext): StoreInfo[] {
+  return storesUp(context).filter((store) => !context.isEvicted(store));
+}
+
+function storesUp({ cluster, nowUs }: ScheduleContext): StoreInfo[] {
   return cluster.stores.filter((store) => store.state(nowUs) === 'up');
 }
 
@@ -30,7 +34,7 @@ export function regionSources({ cluster, nowUs }: ScheduleContext): StoreInfo[] 
 
 /** Only stores that have no peer of the region yet. */
 export function regionTargets(context: ScheduleContext, region: RegionHeartbeat): StoreInfo[] {
-  return leaderTargets(context).filter(
+  return storesUp(context).filter(
     ({ id, addLimit, pending }) =>
       addLimit.isAvailable(context.nowUs) &&
       pending.size <= context.config.maxPendingPeerCount &&

@@ -29,6 +29,7 @@ import {
   point,
 } from './imposed-faults.ts';
 import { armOnInstance, type InstanceSurface, notAnInstance } from './instance-faults.ts';
+import { restart, stop } from './simulated-restart.ts';
 
 export type { ArmedFault, FaultHost, NotNow } from './handler.ts';
 
@@ -37,6 +38,8 @@ const DISK: Hardware<DiskFault> = { name: 'disk', unit: 'sync', of: (host, id) =
 const HANDLERS: Readonly<Record<FaultName, FaultHandler>> = {
   kill: processFault('kill'),
   power_cut: processFault('powerCut'),
+  stop,
+  restart,
   pause: processFault('pause'),
   partition,
   bridge,

@@ -1,6 +1,6 @@
 import { SECOND_US } from '../../base/time-units.ts';
 import type { AppliedFault, FaultRecord, PlannedFault } from '../fault.ts';
-import { countsAsFault, isMild } from '../fault-kinds.ts';
+import { countsAsFault, FAULT_KINDS, isMild } from '../fault-kinds.ts';
 import type { FaultPlan } from '../plan.ts';
 import { pairOf } from '../sequences.ts';
 import { isAimed, REGION_LEADER } from '../trigger-events.ts';
@@ -11,6 +11,8 @@ import { Triggers } from './triggers.ts';
 const RETRY_US = SECOND_US;
 /** Timeout of a heal. It is long because a store that leaves must be drained first. */
 const HEAL_TIMEOUT_US = 600 * SECOND_US;
+/** How long after its planned end a queued fault may still begin. */
+const QUEUE_TIMEOUT_US = 1800 * SECOND_US;
 
 /** Polling interval for an effect that takes a moment to show. */
 const POLL_US = SECOND_US / 20;
@@ -54,6 +56,8 @@ export class Injector {
   private readonly actedPairs = new Set<string>();
   /** Those that are running or ending, in the order in which they began. */
   private readonly active = new Set<FaultState>();
+  /** The queued faults that are due and not over. Only the first may be injected. */
+  private readonly queue = new Set<FaultState>();
   /** Learns of each injected fault, and returns the function that learns of its heal. */
   onInjected: ((fault: AppliedFault) => () => void) | undefined = undefined;
   /** The faults that have ended, and that `countsAsFault`. */
@@ -143,7 +147,8 @@ export class Injector {
 
   private schedule(fault: FaultState, fromUs: number): void {
     this.site.at(fromUs + fault.planned.atUs, () => this.begin(fault));
-    this.site.at(fromUs + fault.planned.untilUs, () => this.end(fault));
+    const waitUs = isQueued(fault) ? QUEUE_TIMEOUT_US : 0;
+    this.site.at(fromUs + fault.planned.untilUs + waitUs, () => this.end(fault));
   }
 
   private scheduleOrWait(fault: FaultState): void {
@@ -173,6 +178,7 @@ export class Injector {
     if (fault.stage !== 'waiting') return;
     fault.stage = 'trying';
     this.begunCount++;
+    if (isQueued(fault)) this.queue.add(fault);
     fault.atUs = this.site.nowUs();
     this.tryToInject(fault);
   }
@@ -185,6 +191,7 @@ export class Injector {
       this.active.add(fault);
       this.reportDisturbed(fault);
       this.log(`${fault.planned.fault} of ${fault.armed?.hit} begins`);
+      if (isQueued(fault)) this.end(fault);
       return;
     }
     fault.note = refusal;
@@ -199,6 +206,9 @@ export class Injector {
 
   /** Injects a fault and verifies its effect, or returns why that is not possible now. */
   private inject(fault: FaultState): string | undefined {
+    const [first] = this.queue;
+    if (isQueued(fault) && fault !== first)
+      return `an earlier ${fault.planned.fault} had not ended`;
     const planned = { ...fault.planned, target: fault.target };
     const { target, nemesis, after, atUs } = planned;
     const from = after?.fromUs === undefined ? '' : ` from ${after.fromUs}`;
@@ -246,6 +256,7 @@ export class Injector {
       fault.stage = 'over';
       fault.untilUs = this.site.nowUs();
       fault.healed = true;
+      this.queue.delete(fault);
     } else if (fault.stage === 'running') {
       fault.stage = 'ending';
       noteEffect(fault);
@@ -280,6 +291,7 @@ export class Injector {
     if (fault.stage === 'over') return;
     fault.stage = 'over';
     this.active.delete(fault);
+    this.queue.delete(fault);
     this.reportDisturbed(fault);
     fault.untilUs = this.site.nowUs();
     if (fault.tookEffect) this.lastEndedUs = fault.untilUs;
@@ -320,6 +332,10 @@ function noteEffect(fault: FaultState): void {
   fault.effect = fault.armed?.effect?.() ?? '';
   // A fault that was never seen in place has failed, unless it was refused.
   fault.whyIdle = fault.tookEffect ? fault.armed?.whyIdle?.() : fault.armed?.whyRefused?.();
+}
+
+function isQueued({ planned }: FaultState): boolean {
+  return FAULT_KINDS[planned.fault].isQueued === true;
 }
 
 function disturbs({ planned: { fault, target } }: FaultState): boolean {

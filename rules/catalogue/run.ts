@@ -63,7 +63,7 @@ export const RUN_RULES = declareRules(
       unit: 'long outage',
     },
     'servers.stayed-up': {
-      text: 'no real server crashed or exited unless a fault stopped it',
+      text: 'no real server crashed or exited unless a fault stopped it, and a started one exits cleanly within 90 s of SIGTERM',
       unit: 'server',
       component: 'server',
     },

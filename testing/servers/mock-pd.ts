@@ -18,6 +18,7 @@ const STORES = [TIFLASH, ...[1, 2, 3, 4].map((id) => ({ id, state_name: 'Up' }))
 export class MockPd {
   readonly schedulers = new Set(['balance-leader-scheduler', 'balance-region-scheduler']);
   readonly operators: unknown[] = [];
+  readonly storeAddresses = new Map<number, string>();
   hasLeader = true;
   /** Its stores, the leader's first. */
   firstRegion = [1, 2, 3];
@@ -71,8 +72,14 @@ export class MockPd {
         return [200, { 'leader-schedule-limit': 4, 'max-snapshot-count': 64 }];
       case 'GET /regions/sibling/2':
         return [200, { count: 2, regions: [NO_REGION, region(8, [2, 3, 4])] }];
-      case 'GET /stores':
-        return [200, { stores: STORES.map((store) => ({ store })) }];
+      case 'GET /regions/key?key=&end_key=&limit=10240':
+        return [200, { regions: [region(2, this.firstRegion), region(8, [2, 3, 4])] }];
+      case 'GET /stores': {
+        const stores = STORES.map((store) => ({
+          store: { ...store, address: this.storeAddresses.get(store.id) ?? '' },
+        }));
+        return [200, { stores }];
+      }
       case 'GET /schedulers':
         return [200, [...this.schedulers]];
       case 'POST /schedulers':

@@ -52,7 +52,16 @@ beforeEach(() => {
   });
   let nextId = 1000;
   const allocId = (): number => nextId++;
-  context = { cluster, config, operators, bugs, allocId, rng: new Rng('1', 'test'), nowUs: 0 };
+  context = {
+    cluster,
+    config,
+    operators,
+    isEvicted: () => false,
+    bugs,
+    allocId,
+    rng: new Rng('1', 'test'),
+    nowUs: 0,
+  };
   for (const store of [1, 2, 3, 4]) {
     cluster.storeHeartbeat({ store, regionCount: 0, leaderCount: 0 }, 0);
   }

@@ -4,15 +4,18 @@
  * Five schedulers, under their names in PD. Three create churn (`shuffle-leader`, `shuffle-region`,
  * `random-merge`), and two balance the load (`balance-leader`, `balance-region`). Enabled together,
  * they work against each other, which is intended. A scheduler is one function, and one line here.
+ * A sixth, `evict-leader`, empties a store of its leaders before a planned restart.
  *
- * Left out: hot regions, labels and placement rules, evict-leader and grant-leader, scatter.
+ * Left out: hot regions, labels and placement rules, grant-leader, scatter.
  */
 
+import type { StoreInfo } from '../inventory/store-info.ts';
 import type { RegionOperator } from '../operators/operator.ts';
 import type { LimitedKind } from '../operators/operator-controller.ts';
 import { BUSY_INTERVAL_US, longerIntervalUs } from '../schedule-config.ts';
 import type { ScheduleContext } from '../schedule-context.ts';
 import { balanceLeader, balanceRegion, RetryQuota } from './balance.ts';
+import { EVICTION_PREFIX, evictLeader } from './evict-leader.ts';
 import { randomMerge, shuffleLeader, shuffleRegion } from './shuffle.ts';
 
 interface Scheduler {
@@ -29,6 +32,8 @@ export const SCHEDULERS: ReadonlyMap<string, Scheduler> = new Map<string, Schedu
   ['shuffle-leader-scheduler', { limit: 'leader', schedule: shuffleLeader }],
   ['shuffle-region-scheduler', { limit: 'region', schedule: shuffleRegion }],
 ]);
+
+const EVICTION: Scheduler = { limit: 'leader', schedule: evictLeader };
 
 /** Attempts in one run before the scheduler is considered idle. */
 const TRIES = 10;
@@ -50,7 +55,7 @@ export class SchedulerController {
 
   /** Adds a scheduler; false if the name is unknown or it is already running. */
   add(name: string, nowUs: number): boolean {
-    const scheduler = SCHEDULERS.get(name);
+    const scheduler = name.startsWith(EVICTION_PREFIX) ? EVICTION : SCHEDULERS.get(name);
     if (scheduler === undefined || this.timed.has(name)) return false;
     const pace = { intervalUs: BUSY_INTERVAL_US, dueUs: nowUs + BUSY_INTERVAL_US };
     this.timed.set(name, { ...scheduler, ...pace, quota: new RetryQuota() });
@@ -61,6 +66,8 @@ export class SchedulerController {
   remove(name: string): boolean {
     return this.timed.delete(name);
   }
+
+  readonly isEvicted = ({ id }: StoreInfo): boolean => this.timed.has(EVICTION_PREFIX + id);
 
   /** Names of those that run, in the order in which they were added. */
   names(): string[] {

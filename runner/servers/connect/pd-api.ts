@@ -47,6 +47,7 @@ export function votersOf({ peers = [] }: PdRegion): number[] {
 const MAX_REGIONS = 10_240;
 const TIMEOUT_MS = 5_000;
 const NOT_FOUND = 404;
+const EVICTION = 'evict-leader-scheduler';
 export const PD_ROOT = '/pd/api/v1';
 
 /** Records the schedulers that Wavetank has to remove, so that the next start can after a kill. */
@@ -73,6 +74,7 @@ export class PdApi {
   private readonly added = new Set<string>();
   private readonly preexisting = new Set<string>();
   private readonly additions = new Set<Promise<void>>();
+  private evictedStore = 0;
   /** Asked first, because a member that is paused or cut off costs a timeout. */
   private responsive: readonly string[] = [];
 
@@ -86,6 +88,11 @@ export class PdApi {
     const { leader } = await this.request<{ leader?: ListedMember }>('GET', '/members');
     if (leader === undefined) throw new Error('PD has no leader');
     return leader;
+  }
+
+  /** As `pd-ctl member leader resign` does. */
+  async resignLeader(): Promise<void> {
+    await this.request('POST', '/leader/resign');
   }
 
   async schedulers(): Promise<readonly string[]> {
@@ -107,10 +114,23 @@ export class PdApi {
   }
 
   /** Rejects for a scheduler that PD ran before: it is the user's, and must not be removed. */
-  async addScheduler(name: string): Promise<void> {
-    const addition = this.addUnlessPreexisting(name);
+  async addScheduler(name: string, settings: object = {}): Promise<void> {
+    const addition = this.addUnlessPreexisting(name, settings);
     this.additions.add(addition);
     await addition.finally(() => this.additions.delete(addition));
+  }
+
+  /** Moves all leaders off a store, and keeps them away until `removeEviction` or `restore`. */
+  async evictLeaders(store: number): Promise<void> {
+    this.evictedStore = store;
+    await this.addScheduler(EVICTION, { store_id: store });
+  }
+
+  async removeEviction(): Promise<void> {
+    if (!this.added.has(EVICTION)) return;
+    // This is TiUP's request. If it fails halfway, it leaves a scheduler without stores.
+    await this.request('DELETE', `/schedulers/${EVICTION}-${this.evictedStore}`).catch(() => {});
+    await this.removeScheduler(EVICTION);
   }
 
   /** Takes responsibility for a scheduler that a killed run added. */
@@ -128,6 +148,8 @@ export class PdApi {
       if (!(error instanceof PdError && error.status === NOT_FOUND)) throw error;
     }
     if ((await this.schedulers()).includes(name)) throw new Error(`PD still runs ${name}`);
+    if (name === EVICTION && (await this.hasSavedEviction()))
+      throw new Error(`PD has not loaded ${name} yet`);
     this.added.delete(name);
     await this.journal?.removed(name);
   }
@@ -227,11 +249,18 @@ export class PdApi {
     await this.request('DELETE', `/operators/${region}`);
   }
 
-  private async addUnlessPreexisting(name: string): Promise<void> {
+  /** A new leader neither lists nor removes a saved scheduler until it has loaded it. */
+  private async hasSavedEviction(): Promise<boolean> {
+    type Config = { 'schedulers-v2'?: { type: string }[] | null };
+    const config = await this.request<Config>('GET', '/config/schedule');
+    return (config['schedulers-v2'] ?? []).some(({ type }) => type === 'evict-leader');
+  }
+
+  private async addUnlessPreexisting(name: string, settings: object): Promise<void> {
     if ((await this.preexistingSchedulers()).has(name)) throw new Error(`PD already ran ${name}`);
     await this.journal?.adding(name);
     this.added.add(name);
-    const error = await this.request('POST', '/schedulers', { name }).then(
+    const error = await this.request('POST', '/schedulers', { name, ...settings }).then(
       () => new Error(`PD accepted ${name}, but does not list it`),
       (refusal: unknown) => refusal,
     );

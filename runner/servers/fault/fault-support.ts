@@ -25,6 +25,7 @@ export const SHARED_CLOCK = 'the processes of one machine share its clock';
 const NO_PACKETS =
   'it acts on single packets, and Wavetank sees only TCP streams: use delay or reset';
 const NO_DISK = 'Wavetank does not control their disks';
+const NO_SIGTERM = 'Wavetank stops no pod gracefully: use kill, or --target=local';
 const VIA_PD = 'only PD can do this: use pd-ctl';
 const BY_PD = { process: VIA_PD, command: VIA_PD, chaosMesh: VIA_PD, pd: true } as const;
 /** The run carries it out through SQL, on any TiDB. */
@@ -47,6 +48,13 @@ export const FAULT_SUPPORT = {
     process: 'writes that reached the kernel survive every signal: use kill',
     command: true,
     chaosMesh: 'it cannot drop writes that reached the kernel: use kill',
+    sample: {},
+  },
+  stop: { process: true, command: true, chaosMesh: NO_SIGTERM, sample: {} },
+  restart: {
+    process: true,
+    command: 'Wavetank restarts only servers that it has started: use stop, or --target=local',
+    chaosMesh: NO_SIGTERM,
     sample: {},
   },
   pause: {

@@ -1,4 +1,5 @@
 import { SECOND_US } from '../../../base/time-units.ts';
+import { ROLLING_RESTART } from '../../../nemesis/rolling-restart.ts';
 import type { Settings } from '../../settings/settings.ts';
 import { pick, type Swarm } from '../swarm.ts';
 import type { Streams } from './draws.ts';
@@ -33,6 +34,7 @@ export function generateFaults(
     name === FAULT_POINTS ||
     name === SEQUENCES ||
     name === LONG_WAITS ||
+    name === ROLLING_RESTART ||
     (runTimeUs > SCHEDULER_RUN_MAX_US && name.endsWith('-scheduler'));
   const others = nemeses.filter((name) => !isLeftOut(name));
   const rng = stream('faults');
@@ -42,7 +44,14 @@ export function generateFaults(
   const points = stream('points').chance(5, 6) && all.includes(FAULT_POINTS) ? [FAULT_POINTS] : [];
   const second = stream('sequences').chance(1, 2) && all.includes(SEQUENCES) ? [SEQUENCES] : [];
   const waits = getsLongWaits(stream, swarm) ? [LONG_WAITS] : [];
-  const background = [...shuffle, ...points, ...second, ...waits];
+  const restarts = stream('restart').chance(1, 10) && all.includes(ROLLING_RESTART);
+  const background = [
+    ...(restarts ? [ROLLING_RESTART] : []),
+    ...shuffle,
+    ...points,
+    ...second,
+    ...waits,
+  ];
   if (mix === 'none') return { nemeses: background };
   if (mix === 'others') return { nemeses: [...others, ...background] };
   const storm = { nemeses: ['storm', ...(mix === 'storm' ? [] : others), ...background] };

@@ -16,11 +16,21 @@ type ProcessFault = (
 
 /** The faults on one process. With a proxy, `network/` injects the last three instead. */
 export const PROCESS_FAULTS: Readonly<
-  Record<'kill' | 'pause' | 'partition' | 'clog' | 'delay', ProcessFault>
+  Record<'kill' | 'stop' | 'pause' | 'partition' | 'clog' | 'delay', ProcessFault>
 > = {
   kill: (server, restart) => ({
     ...recovery(server, restart),
     inject: () => void server.kill(),
+    isActive: () => server.pid === undefined,
+  }),
+  stop: (server, restart) => ({
+    ...recovery(server, restart),
+    inject() {
+      // A process that is paused or still starting cannot be expected to exit cleanly.
+      if (server.isPaused || !server.isServing) return `${server.name} is down`;
+      if (server.isTraced) return `the clock of ${server.name} is being set`;
+      return void server.terminate();
+    },
     isActive: () => server.pid === undefined,
   }),
   pause: (server, restart) => ({

@@ -1,6 +1,7 @@
 import type { PlannedFault } from '../../../../nemesis/fault.ts';
 import { integerParameter } from '../../../../nemesis/inject/handler.ts';
 import type { ArmedFault, NotNow } from '../../../../nemesis/inject/index.ts';
+import { plannedRestart } from '../../../../nemesis/inject/planned-restart.ts';
 import type { FaultPlan } from '../../../../nemesis/plan.ts';
 import { keepUpLimits } from '../../start/processes/cluster-file.ts';
 import type { ServerGroup } from '../../start/processes/server-group.ts';
@@ -12,6 +13,7 @@ import { ServerPoints } from '../failpoints/server-points.ts';
 import { keepUpRefusal } from '../keep-up.ts';
 import { armLinkFault, isLinkFault } from '../network/link-faults.ts';
 import { reactionTo } from '../network/reactions.ts';
+import { evictionOf } from '../pd/evictions.ts';
 import { armPdFault } from '../pd/pd-faults.ts';
 import { addressOfMember, PdRoles } from '../pd/pd-roles.ts';
 import { PROCESS_FAULTS } from './faults.ts';
@@ -91,8 +93,13 @@ export class GroupFaults {
     }
     const server = group.named(target);
     if (server === undefined || server.probe.isStopped) return `there is no ${target}`;
+    const launch = (): void => group.launch(server);
+    if (fault === 'restart') {
+      const stop = { ...PROCESS_FAULTS.stop(server, launch, planned), hit: target };
+      return plannedRestart(stop, evictionOf(server, pd), () => 1000 * performance.now());
+    }
     if (!(fault in PROCESS_FAULTS)) throw new Error(`${fault} should have been refused`);
     const arm = PROCESS_FAULTS[fault as keyof typeof PROCESS_FAULTS];
-    return { ...arm(server, () => group.launch(server), planned), hit: target };
+    return { ...arm(server, launch, planned), hit: target };
   }
 }

@@ -29,6 +29,8 @@ export function effectOnRegions(
   stores: ReadonlyMap<string, number>,
 ): Effect {
   if (fault === 'scheduler') return ofScheduler(hit, regions, [...stores.values()]);
+  // It counts the leaders that it evicts.
+  if (fault === 'restart') return {};
   const store = stores.get(hit);
   if (store === undefined || FAULT_KINDS[fault].impact !== 'down' || regions.size === 0) return {};
   const { leaders, regions: peers } = regions.shareOf(store);

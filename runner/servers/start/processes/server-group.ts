@@ -2,6 +2,7 @@ import { chmodSync } from 'node:fs';
 import { join } from 'node:path';
 import { groupBy } from '../../../../base/group-by.ts';
 import { UsageError } from '../../../../base/usage-error.ts';
+import type { TargetKind } from '../../../../nemesis/targets.ts';
 import { PdApi } from '../../connect/pd-api.ts';
 import { FAILPOINT_PORT } from '../../fault/failpoints/client-points.ts';
 import { ServerNetwork } from '../../fault/network/server-network.ts';
@@ -20,6 +21,14 @@ import { ServerProcess } from './server-process.ts';
 const START_TIMEOUT_US = 60_000_000;
 /** A server responds before its group has a leader again. */
 const ELECTION_MS = 20_000;
+
+/** The servers that one may wait for when it starts or exits. */
+const NEEDS: Readonly<Record<TargetKind, readonly TargetKind[]>> = {
+  pd: ['pd'],
+  tikv: ['pd'],
+  tidb: ['pd', 'tikv'],
+  server: ['server'],
+};
 
 /** The processes of a servers file, with their folders, their ports and their network. */
 export class ServerGroup {
@@ -128,8 +137,7 @@ export class ServerGroup {
       guard,
       component: targetKindOf(kindName),
       startTimeoutMs: (file['start-timeout'] ?? START_TIMEOUT_US) / 1000,
-      hadOutageSince: (ms) =>
-        this.hadOutageSince(ms, name, kindName === 'tidb' ? ['pd', 'tikv'] : ['pd']),
+      hadOutageSince: (ms) => this.hadOutageSince(ms, name, NEEDS[targetKindOf(kindName)]),
     });
     servers.push(server);
     return server;

@@ -26,6 +26,7 @@ import type { Guard } from './guard.ts';
 import { LastLines } from './last-lines.ts';
 import { WORK_FOLDER_VARIABLE } from './orphans.ts';
 import { LOOPBACK } from './reserve-ports.ts';
+import { Shutdown } from './shutdown.ts';
 import { signalGroup } from './signal-group.ts';
 import { StartProgress } from './start-progress.ts';
 import { overrideConfig } from './tidb-config.ts';
@@ -34,6 +35,7 @@ const NOTICE_MS = 10_000;
 const PREPARE_LIMIT_MS = 600_000;
 
 const POLL_MS = 50;
+const GROUP_POLL_MS = 250;
 const LINES_QUOTED = 5;
 /** Server programs are often only on root's PATH. */
 const { PATH = '' } = process.env;
@@ -58,7 +60,7 @@ export interface ServerSetup {
   hadOutageSince(ms: number): boolean;
 }
 
-/** A server that Wavetank started: it can be killed, paused and restarted. */
+/** A server that Wavetank started: it can be killed, stopped, paused and restarted. */
 export class ServerProcess {
   readonly name: string;
   readonly probe: HealthProbe;
@@ -72,10 +74,12 @@ export class ServerProcess {
   private last = new LastLines();
   /** The number of crashes that its earlier processes have logged. */
   private earlierReports = 0;
-  /** Every exit without a kill, except the postponed starts. */
+  /** Every exit without a kill, except the postponed starts and the clean shutdowns. */
   readonly crashes: Crash[] = [];
   /** Starts that failed during an outage of the servers that it needs. */
   postponedStarts = 0;
+  /** Whether a shutdown has timed out during such an outage. */
+  hadBlockedShutdown = false;
   /** How it first exited without being killed, if it did. */
   exit: string | undefined = undefined;
   /** Starts that ended in an exit since it was last healthy. */
@@ -87,6 +91,7 @@ export class ServerProcess {
   private readonly undrained: string[] = [];
   private configFlag: readonly string[] = [];
   private child: ChildProcess | undefined = undefined;
+  private shutdown: Shutdown | undefined = undefined;
   private shouldRun = false;
   private launchedMs = 0;
   /** Variables of its environment, besides those of its kind. */
@@ -194,8 +199,13 @@ export class ServerProcess {
       this.events.emit('launch', pid);
     }
     const onExit = (how: string): void => {
+      if (this.shutdown?.hasProcesses()) {
+        setTimeout(onExit, GROUP_POLL_MS, how);
+        return;
+      }
       if (pid !== undefined) guard.forget(pid);
       this.noteExit(how);
+      this.endShutdown();
       this.child = undefined;
     };
     const missing = `program ${command} not found: install it, or give its path`;
@@ -263,8 +273,18 @@ export class ServerProcess {
     session?.close();
   }
 
+  /** Sends SIGTERM to it and its children, and kills them if they do not exit in time. */
+  terminate(): void {
+    if (this.pid === undefined || this.isKilled) return;
+    this.shouldRun = false;
+    this.shutdown = new Shutdown(this.setup, this.pid);
+    this.probe.markDown('stopped');
+    this.signal('SIGTERM');
+  }
+
   /** Kills it and its children. */
   kill(): void {
+    this.endShutdown();
     this.shouldRun = false;
     this.probe.markDown('killed');
     this.signal('SIGKILL');
@@ -287,12 +307,23 @@ export class ServerProcess {
     for (const line of this.undrained.splice(0)) sink(line);
   }
 
+  private endShutdown(): void {
+    this.hadBlockedShutdown ||= this.shutdown?.state === 'blocked';
+    this.shutdown?.end();
+    this.shutdown = undefined;
+  }
+
   /** A server may give up its start while PD or the stores are down. The heal retries it. */
   private noteExit(how: string): void {
     const { component, hadOutageSince } = this.setup;
     const wasStarting = this.probe.healthyAtMs < this.launchedMs;
     this.log.flush();
-    const { report } = this;
+    const { report, shutdown } = this;
+    if (shutdown !== undefined) {
+      const failure = shutdown.judge(how, report, this.last.lines);
+      if (failure !== undefined) this.crashes.push(failure);
+      return;
+    }
     if (this.isKilled) {
       // The kill may have met a process that was already crashing.
       if (report !== undefined && !(wasStarting && namesOutage(FATAL_EXIT, report)))

@@ -155,6 +155,9 @@ export class StartedServers implements Servers {
 
   uptime(): ServersUptime {
     const crashes = this.group.servers.flatMap((server) => server.crashes);
+    const unchecked = this.servers
+      .filter(({ hadBlockedShutdown }) => hadBlockedShutdown)
+      .map(({ name }) => `not checked: a shutdown of ${name} timed out during another outage`);
     const note = this.servers
       .filter(({ postponedStarts }) => postponedStarts > 0)
       .map(
@@ -162,6 +165,7 @@ export class StartedServers implements Servers {
           `${name} had ${counted(postponedStarts, 'failed start')} during an outage of PD or TiKV`,
       )
       .concat(this.logs.flatMap(({ gap }) => gap ?? []))
+      .concat(unchecked)
       .join('; ');
     return { servers: this.servers.length, crashes, note };
   }
@@ -180,9 +184,15 @@ export class StartedServers implements Servers {
     return this.faults.arm(planned, regionId);
   }
 
+  /** A run that was aborted may have left a scheduler, such as the eviction of a restart. */
+  async restore(): Promise<void> {
+    await this.pd?.restore();
+  }
+
   async reset(): Promise<void> {
     const { initial, pd, servers } = this;
     if (!initial || !pd || this.isSupervised || servers.some(({ isServing }) => !isServing)) return;
+    if ((await pd.restore()).length > 0) return;
     this.isReset = await succeeds(this.inSession((session) => initial.restore(session, pd)));
   }
 
@@ -195,6 +205,7 @@ export class StartedServers implements Servers {
     if (this.points) this.points.interruptions = new InterruptionCounter();
     for (const server of this.servers) {
       server.postponedStarts = 0;
+      server.hadBlockedShutdown = false;
       server.log.forgetGap();
       server.probe.downtimes.length = 0;
     }

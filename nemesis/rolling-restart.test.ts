@@ -1,0 +1,33 @@
+import { expect, test } from 'vitest';
+import { SECOND_US } from '../base/time-units.ts';
+import { compose } from '../checker/checker.ts';
+import { UNWATCHED } from '../runner/phases/input-and-result.ts';
+import { runPhases } from '../runner/phases/run-phases.ts';
+import { drain } from '../runner/run/drain.ts';
+import { resolveOptions } from '../runner/settings/options.ts';
+import { assemble } from '../runner/simulation/assemble.ts';
+
+const SETTINGS = { nemeses: ['rolling_restart'], tidb: 2, tikv: 3, pd: 3, transfersPerSecond: 2 };
+
+async function restartFor(runTimeUs: number, pd = 3) {
+  const options = resolveOptions('bank', { ...SETTINGS, pd, runTimeUs }, () => '1');
+  const input = assemble(options, UNWATCHED, drain);
+  const { checks, faults } = await runPhases(input);
+  expect(compose(checks)).toMatchObject({ verdict: 'valid', cause: '' });
+  expect(input.cluster.pdControl.schedulers()?.join()).not.toContain('evict');
+  return faults;
+}
+
+test('a rolling restart takes one node at a time in the order of TiUP, and evicts its leaders', async () => {
+  const faults = await restartFor(120 * SECOND_US);
+  const order = 'pd-1 pd-2 pd-0 tikv-0 tikv-1 tikv-2 tidb-0 tidb-1';
+  expect(faults.flatMap(({ hit, tookEffect }) => (tookEffect ? hit : [])).join(' ')).toBe(order);
+  expect(faults.filter(({ atUs }, i) => atUs < (faults[i - 1]?.untilUs ?? 0))).toEqual([]);
+  for (const { effect } of faults.slice(2, 4)) expect(effect).toMatch(/^evicted \d+ leader/);
+});
+
+test('a run that ends midway completes the current restart, and records the others as left out', async () => {
+  const faults = await restartFor(10 * SECOND_US, 1);
+  expect(faults[1]).toMatchObject({ hit: 'tikv-0', tookEffect: true, healed: true });
+  expect(faults.at(-1)).toMatchObject({ tookEffect: false, crowdedOut: true });
+});

@@ -1,0 +1,34 @@
+/** The restart of `tiup cluster reload` and `upgrade`. Source: TiUP `operation/upgrade.go`. */
+import { SECOND_US } from '../base/time-units.ts';
+import type { NemesisEntry } from './nemesis.ts';
+import { type FaultSpec, faultBetween, withRest } from './round.ts';
+import { nodesOfKind, type Topology } from './targets.ts';
+
+export const ROLLING_RESTART = 'rolling_restart';
+
+/** Each restart waits for the one before it, so the planned times only give their order. */
+const STEP_US = SECOND_US;
+/** The time that a round allows for each node, before its rest. */
+const PER_NODE_US = { simulated: 15 * SECOND_US, real: 30 * SECOND_US };
+
+export const ROLLING_RESTART_ENTRY: NemesisEntry = {
+  summary:
+    'restart PD, TiKV and TiDB one node at a time, as TiUP does, with leader eviction and SIGTERM',
+  generate({ topology, startUs }) {
+    const faults = restartsOf(topology).map((spec, turn) =>
+      faultBetween(spec, startUs + turn * STEP_US, startUs + (turn + 1) * STEP_US),
+    );
+    const perNodeUs = topology.offers === undefined ? PER_NODE_US.simulated : PER_NODE_US.real;
+    return withRest({ faults, untilUs: startUs + faults.length * perNodeUs });
+  },
+};
+
+/** PD's leader comes after its followers, so that the leadership moves only once. */
+function restartsOf(topology: Topology): FaultSpec[] {
+  const members = nodesOfKind(topology, 'pd').map((_, pick, { length }) =>
+    pick < length - 1 ? { target: 'pd-follower', parameters: { pick } } : { target: 'pd-leader' },
+  );
+  const others = [...nodesOfKind(topology, 'tikv'), ...nodesOfKind(topology, 'tidb', 'server')];
+  const targets = [...members, ...others.map(({ name }) => ({ target: name }))];
+  return targets.map((target) => ({ fault: 'restart', ...target }));
+}
