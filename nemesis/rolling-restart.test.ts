@@ -23,7 +23,8 @@ test('a rolling restart takes one node at a time in the order of TiUP, and evict
   const order = 'pd-1 pd-2 pd-0 tikv-0 tikv-1 tikv-2 tidb-0 tidb-1';
   expect(faults.flatMap(({ hit, tookEffect }) => (tookEffect ? hit : [])).join(' ')).toBe(order);
   expect(faults.filter(({ atUs }, i) => atUs < (faults[i - 1]?.untilUs ?? 0))).toEqual([]);
-  for (const { effect } of faults.slice(2, 4)) expect(effect).toMatch(/^evicted \d+ leader/);
+  const evicted = faults.filter(({ effect }) => effect.startsWith('evicted'));
+  expect(evicted.map(({ hit }) => hit).join(' ')).toMatch(/^pd-0 tikv-/);
 });
 
 test('a run that ends midway completes the current restart, and records the others as left out', async () => {

@@ -361,7 +361,7 @@ test('the first seeds of a soak test transactions under the mix, and memory with
     ['ledger', 'mix'],
     ['bank', 'mix'],
     ['register', 'mix'],
-    ['list-append', 'mix'],
+    ['list-append', 'rolling_restart'],
     ['memory'],
   ]);
 });
