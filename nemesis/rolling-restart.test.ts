@@ -18,7 +18,7 @@ async function restartFor(runTimeUs: number, pd = 3) {
   return faults;
 }
 
-test('a rolling restart takes one node at a time in the order of TiUP, and evicts its leaders', async () => {
+test('a rolling restart evicts and restarts one node at a time, in the order of TiUP', async () => {
   const faults = await restartFor(120 * SECOND_US);
   const order = 'pd-1 pd-2 pd-0 tikv-0 tikv-1 tikv-2 tidb-0 tidb-1';
   expect(faults.flatMap(({ hit, tookEffect }) => (tookEffect ? hit : [])).join(' ')).toBe(order);
@@ -27,7 +27,7 @@ test('a rolling restart takes one node at a time in the order of TiUP, and evict
   expect(evicted.map(({ hit }) => hit).join(' ')).toMatch(/^pd-0 tikv-/);
 });
 
-test('a run that ends midway completes the current restart, and records the others as left out', async () => {
+test('a run that ends midway completes the current restart, and omits the others', async () => {
   const faults = await restartFor(10 * SECOND_US, 1);
   expect(faults[1]).toMatchObject({ hit: 'tikv-0', tookEffect: true, healed: true });
   expect(faults.at(-1)).toMatchObject({ tookEffect: false, crowdedOut: true });

@@ -160,6 +160,7 @@ describe('the plan of a soak', () => {
       'fault_sequences',
       'long_waits',
       'schema_changes',
+      'rolling_restart',
     ];
     const nemeses = NEMESES.map(({ name }) => name).filter((name) => !later.includes(name));
     const swarm = { pins: {}, nemeses, runTime: SHORT_RUNS };

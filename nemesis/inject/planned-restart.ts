@@ -8,7 +8,7 @@ import { SECOND_US } from '../../base/time-units.ts';
 import { span } from '../../base/virtual-time.ts';
 import type { ArmedFault } from './handler.ts';
 
-/** TiUP also stops a store whose eviction times out, but its ten minutes would outlast most runs. */
+/** TiUP also stops a store whose eviction times out, but its ten minutes outlast most runs. */
 const EVICTION_LIMIT_US = 60 * SECOND_US;
 
 /** Moves the leaders of a store's regions, or PD's leadership. Each method is called repeatedly. */

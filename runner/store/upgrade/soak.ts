@@ -27,6 +27,7 @@ const NEMESIS_VERSIONS: Readonly<Record<string, number>> = {
   fault_sequences: 4,
   long_waits: 6,
   schema_changes: 7,
+  rolling_restart: 8,
 };
 
 /** The plan that the release of `stored` would have made of the flags that gave `plan`. */

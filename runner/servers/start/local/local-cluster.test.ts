@@ -345,11 +345,11 @@ describe('the faults', () => {
   });
 });
 
-test('the first seeds of a soak test transactions under the mix, and memory without faults', () => {
+test('the first seeds of a soak test transactions under faults, and memory without them', () => {
   install('pd', 'tikv', 'tidb');
   const swarm: Swarm = {
     pins: { target: 'local' },
-    nemeses: ['random_kill', 'fault_points'],
+    nemeses: ['random_kill', 'fault_points', 'rolling_restart'],
     runTime: REAL_RUNS,
     product: 'TiDB',
     allowsMix: true,

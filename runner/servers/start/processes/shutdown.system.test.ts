@@ -83,7 +83,7 @@ async function duringEviction() {
   return { pd, servers, restart };
 }
 
-test('a store is stopped only when it leads nothing, and may lead again after its start', async () => {
+test('a store is stopped only when it leads nothing, and may lead again afterwards', async () => {
   const { pd, servers, restart } = await duringEviction();
   expect(servers.watch()[0]?.downtimes).toEqual([]);
   pd.firstRegion = [2, 1, 3];
