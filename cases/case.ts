@@ -2,6 +2,7 @@ import type { Excuse } from '../checker/causes/fault-periods.ts';
 import type { Symptom } from '../checker/causes/symptoms.ts';
 import type { HistoryChecker } from '../checker/checker.ts';
 import type { HistorySink } from '../checker/history.ts';
+import type { SteadyLoad } from '../checker/recovery/periods.ts';
 import type { CaseKeys } from '../checker/timestamps/of-run.ts';
 import type { CaseRandom } from './case-definition.ts';
 import type { Deadline } from './deadline.ts';
@@ -33,12 +34,26 @@ export interface CaseContext {
   readonly verificationQuotaBytes?: (() => number | undefined) | undefined;
   /** The indexes that schema changes have added to a table; absent in a run without any. */
   readonly newIndexesOf?: ((table: string) => readonly string[]) | undefined;
+  /** Only for a case with a `steadyLoad`, from the safety phase on. */
+  loadListener?(): LoadListener | undefined;
   /** The random stream with this label. Request each label only once. */
   rng(label: string): CaseRandom;
   /** Whether the run is being aborted; clients must then start no new operation. */
   stopping(): boolean;
   /** Prints a line for the person watching the run. */
   log(text: string): void;
+}
+
+/** Measures whether the load of the paced clients recovers from faults. */
+export interface LoadListener {
+  begun(): void;
+  /**
+   * @param error empty after a success
+   * @param idleSinceUs when the client's previous operation ended
+   */
+  ended(error: string, idleSinceUs: number): void;
+  /** Until when the load must go on after the heal; undefined if recovery is already decided. */
+  finalLoad(ctx: CaseContext): Deadline | undefined;
 }
 
 /** The SQL that only some simulated versions have. All support the rest of what cases generate. */
@@ -69,6 +84,8 @@ export interface Case {
   readonly keys?: CaseKeys | undefined;
   /** Present if its statements keep their meaning under schema changes of this table. */
   readonly table?: WorkloadTable | undefined;
+  /** Present if one period of its load can be compared with another. */
+  readonly steadyLoad?: SteadyLoad | undefined;
   /** Creates the schema and the initial rows, without faults. Rejects if that fails. */
   setup(ctx: CaseContext): Promise<void>;
   /**

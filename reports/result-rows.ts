@@ -10,6 +10,7 @@ import type { BreachCounts, Coverage } from './model/coverage.ts';
 import type { RunReport } from './model/run-report.ts';
 import type { SummaryFault } from './model/run-summary.ts';
 import { arePanicsExpected } from './panics.ts';
+import { recoveryRows } from './recovery-row.ts';
 import { failedVerdict } from './row-verdicts.ts';
 import { hasVirtualClock } from './run-clock.ts';
 import { hasEndedAtViolation } from './standing.ts';
@@ -117,6 +118,7 @@ export function rowsOfRun(report: Reported): ResultRow[] {
     remarks,
     codes: errors?.unexplained.map((one) => `${one.code}×${count(one.count)}`).join(', '),
   });
+  rows.push(...recoveryRows(coverage, summary.recovery));
   if (remarks?.loaded) rows.push(['loaded', remarks.loaded]);
   // The findings have a list of their own.
   const expected = expectedIn(checks).filter(

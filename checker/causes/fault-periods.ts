@@ -42,7 +42,7 @@ export class FaultPeriods {
   /** In the order of `untilUs`. */
   private readonly ended: FaultPeriod[] = [];
   /** The latest change that the cluster has to recover from. It may lie ahead. */
-  private changedUs = 0;
+  changedUs = 0;
 
   constructor(private readonly cluster: FaultedCluster) {}
 

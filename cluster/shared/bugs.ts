@@ -93,6 +93,10 @@ const OWN_BUGS = {
   'txn.lockWaitEndsEarly': 'a lock wait times out after its first second',
   'txn.sharedBackoffBudget': 'parallel requests to several regions spend one backoff budget',
   'txn.deadStoreRetried': 'a request is sent to the same store again after an RPC error',
+  'txn.slowAfterStoreReturns':
+    'once a store has been unreachable and is back, every response is delayed',
+  'txn.slowWhileStoreIsDown':
+    'while any store is unreachable, the responses of the others are delayed',
   'txn.lockOnlyKeysNotSent': 'a commit omits the keys that it has locked but not changed',
   'read.epochIgnored': 'a leader serves reads that name an old epoch',
   'read.scanDropsRow': 'the response to a scan omits its last row',

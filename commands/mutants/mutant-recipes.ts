@@ -28,6 +28,7 @@ const OF_PD = 'the golden tests of `cluster/pd`';
 const OF_COPR = '`cluster/tidb/copr/defects.test.ts`';
 const OF_RESPONSES = '`cluster/checks/responses/defects.test.ts`';
 const OF_CAUSES = '`checker/causes/causes.test.ts`';
+const OF_RECOVERY = '`checker/recovery/recovery.test.ts`';
 const OF_SOAK = '`runner/soak/defects.system.test.ts`';
 const OF_GC = '`cluster/tidb/txn/gc-worker.test.ts`';
 
@@ -75,6 +76,8 @@ export const WITHOUT_RECIPE: Readonly<Partial<Record<BugName, string>>> = {
   'txn.waitersNotWoken': OF_RESPONSES,
   'txn.lockWaitEndsEarly': OF_CAUSES,
   'txn.deadStoreRetried': OF_CAUSES,
+  'txn.slowAfterStoreReturns': OF_RECOVERY,
+  'txn.slowWhileStoreIsDown': OF_RECOVERY,
   'txn.lockNotRetried': OF_RESPONSES,
   'txn.lockOnlyKeysNotSent': OF_RESPONSES,
   'read.epochIgnored': OF_RESPONSES,

@@ -68,6 +68,7 @@ function pageOf(report: SoakReport, results: readonly SeedResult[]): SoakPageDat
     startedAt,
     extent: extentOf(report),
     rows: rowsOfSoak(report),
+    downtime: report.coverage?.downtime,
     failures: report.failures.map((group) => ({
       ...failureOf(report, group),
       ...adviceOf([group]),

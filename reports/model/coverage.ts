@@ -1,3 +1,5 @@
+import type { Downtime } from '../../checker/recovery/summary.ts';
+
 /** How much a run exercised. All counts can be added up over the runs of a soak. */
 export interface Coverage {
   /** Committed transfers of the ledger. */
@@ -18,6 +20,20 @@ export interface Coverage {
   readonly breaches: BreachCounts;
   /** Of those, the ledger's verifications that grew into their quota. The rest were provoked. */
   readonly verificationBreaches?: BreachCounts;
+  /** How long each kind of fault kept clients waiting, the worst first; absent without faults. */
+  readonly downtime?: readonly Downtime[];
+  /** The periods whose load was compared with an undisturbed one; absent if there were none. */
+  readonly recovery?: RecoveryCounts;
+}
+
+/** The periods of `progress.recovery`, by result. */
+export interface RecoveryCounts {
+  /** The load returned to its undisturbed level. */
+  readonly recovered: number;
+  /** It did not, and nothing harmless could explain that. */
+  readonly collapsed: number;
+  /** The others. */
+  readonly notChecked: number;
 }
 
 /** Statements that exceeded a memory limit. On real servers: those that a client could observe. */

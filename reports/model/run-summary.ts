@@ -1,6 +1,7 @@
 import type { ErrorSummary } from '../../checker/causes/error-summary.ts';
 import type { ExpectedViolation, VerdictKind } from '../../checker/checker.ts';
 import type { BriefFinding } from '../../checker/contract/finding.ts';
+import type { RecoveryPeriod } from '../../checker/recovery/summary.ts';
 import type { ClusterCounters } from '../../cluster/surface.ts';
 import type { RuleCounts } from '../../rules/collector.ts';
 import type { Evidence } from '../../rules/evidence.ts';
@@ -67,6 +68,8 @@ export interface RunSummary extends FailureAdvice {
   readonly memory?: MemorySummary;
   /** How much the run exercised. */
   readonly coverage?: Coverage;
+  /** The load in each rest, in each long outage of a minority, and after the heal. */
+  readonly recovery?: readonly RecoveryPeriod[];
   /** How often each requested style, schema change, table feature and switch was in effect. */
   readonly dimensions?: Readonly<Record<string, number>>;
   /** Likely mistakes of a user's case, such as reading a column that a row lacks. */

@@ -1,4 +1,5 @@
 import type { VerdictKind } from '../../checker/checker.ts';
+import type { Downtime } from '../../checker/recovery/summary.ts';
 import type { Running } from './run-report.ts';
 import type { FailureAdvice } from './run-summary.ts';
 
@@ -22,6 +23,7 @@ export interface SoakPageData {
   readonly failures: readonly PageFailure[];
   /** A sentence for each recent failure that has not recurred. */
   readonly notSeen: readonly string[];
+  readonly downtime?: readonly Downtime[] | undefined;
   readonly cases: readonly PageCase[];
   /** Those that did not pass first; a large soak omits the last. */
   readonly finished: readonly PageSeed[];

@@ -32,6 +32,7 @@ import { Faults } from './run/faults.tsx';
 import { LedgerResults } from './run/ledger-results.tsx';
 import { Logs } from './run/logs.tsx';
 import { hasClusterSection, RealCluster } from './run/real-cluster.tsx';
+import { hasRecoverySection, Recovery } from './run/recovery.tsx';
 import { Reproduce } from './run/reproduce.tsx';
 import { goToFailure, openRun, type Run, withAllEvents } from './run/run.ts';
 import { shortcutsOf } from './run/run-shortcuts.ts';
@@ -84,6 +85,7 @@ function Page(data: PageData): JSX.Element {
             {standingOf(report).isFinding && <Totals {...run} />}
             <Statements {...run} />
             <RunTimeline {...run} />
+            {hasRecoverySection(report) && <Recovery {...run} />}
             {hasClusterSection(report) && <RealCluster {...run} />}
             {hasMemorySection(report) && <Memory {...run} />}
             {run.log.logs.length > 0 && <Logs {...run} />}
@@ -124,6 +126,7 @@ function sectionsOf({ report, log }: Run): SectionLink[] {
     leadsWithCoverage(report) && coverage,
     (report.retraced?.steps.length ?? 0) > 0 && ['statements', 'Statements'],
     ['timeline', 'Timeline'],
+    hasRecoverySection(report) && ['downtime', 'Downtime'],
     hasClusterSection(report) && ['cluster', 'Cluster'],
     hasMemorySection(report) && ['memory', 'Memory'],
     log.logs.length > 0 && ['logs', 'Logs'],

@@ -7,6 +7,7 @@ import { Advice } from './parts/advice.tsx';
 import { Badge } from './parts/badge.tsx';
 import { Banner } from './parts/banner.tsx';
 import { CopyableCommand } from './parts/copyable-command.tsx';
+import { DOWNTIME_HINT, DowntimeTable } from './parts/downtime-table.tsx';
 import { mount } from './parts/mount.tsx';
 import { NoveltyBadge } from './parts/novelty-badge.tsx';
 import { ResultRows } from './parts/result-rows.tsx';
@@ -20,12 +21,13 @@ import { TopBar } from './parts/top-bar.tsx';
 import { Cases, FinishedSeeds } from './soak/seed-tables.tsx';
 
 function Page(soak: SoakPageData): JSX.Element {
-  const { verdict, cause, failures, running, extent, rows, resume, files } = soak;
+  const { verdict, cause, failures, running, extent, rows, resume, files, downtime } = soak;
   const started = `${soak.startedAt.slice(0, 16).replace('T', ' ')} UTC`;
   const sections: SectionLink[] = [
     ['summary', 'Summary'],
     ...(failures.length > 0 ? [['failures', 'Failures'] as const] : []),
     ...(running === undefined ? [] : [['seeds', 'Running'] as const]),
+    ...(downtime === undefined ? [] : [['downtime', 'Downtime'] as const]),
     ...(soak.cases.length > 0
       ? ([
           ['cases', 'Cases'],
@@ -59,6 +61,11 @@ function Page(soak: SoakPageData): JSX.Element {
         {running && (
           <Section id="seeds" title="Running seeds">
             <Table class="stack" columns={SEED_COLUMNS} rows={running.seeds} />
+          </Section>
+        )}
+        {downtime && (
+          <Section id="downtime" title="Downtime" hint={DOWNTIME_HINT}>
+            <DowntimeTable rows={downtime} />
           </Section>
         )}
         {soak.cases.length > 0 && [<Cases {...soak} />, <FinishedSeeds {...soak} />]}

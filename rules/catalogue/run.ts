@@ -62,6 +62,12 @@ export const RUN_RULES = declareRules(
       text: 'a write on a new connection commits within 60 s while the faults leave a quorum; on real servers, within the liveness bound',
       unit: 'long outage',
     },
+    'progress.recovery': {
+      text: 'throughput, latency and errors return to their undisturbed level after faults, and while only a minority is down',
+      unit: 'period',
+      skips: 'a slowdown could have had a harmless cause, or had no time to end',
+      ranksLast: true,
+    },
     'servers.stayed-up': {
       text: 'no real server crashed or exited unless a fault stopped it, and a started one exits cleanly within 90 s of SIGTERM',
       unit: 'server',

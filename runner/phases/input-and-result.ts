@@ -7,6 +7,8 @@ import type { BriefViolation, CheckResult } from '../../checker/checker.ts';
 import type { ContractSummary } from '../../checker/contract/run-contract.ts';
 import type { Op, Origin } from '../../checker/history.ts';
 import type { BreachesByOutcome, QuotaBreach } from '../../checker/quota/breaches.ts';
+import type { RecoveryPeriod } from '../../checker/recovery/summary.ts';
+import type { Waits } from '../../checker/recovery/waits.ts';
 import type { TimestampChecker } from '../../checker/timestamps/of-run.ts';
 import type { MemoryUsage } from '../../cluster/inspect/memory-record.ts';
 import type { Truth } from '../../cluster/inspect/truth.ts';
@@ -168,6 +170,8 @@ export interface PhasesResult {
   readonly endedEarly?: EarlyEnd | undefined;
   /** Only on real servers: the simulated cluster has no unplanned outages. */
   readonly outages?: readonly Outage[];
+  readonly waits?: Waits;
+  readonly recovery?: readonly RecoveryPeriod[] | undefined;
   readonly ofServers?: ServersOutcome | undefined;
   /** When the safety phase began: the plan's time 0. */
   readonly planStartUs: number;

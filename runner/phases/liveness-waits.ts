@@ -31,7 +31,14 @@ export async function untilHangsAreDecided(
  * Each new PD leader skips a window of 3 s, so many elections put the TSO ahead of the clock. No
  * lock expires until the clock has caught up, and that must not count as a failure to recover.
  */
-export async function untilTsoAdvances({ cluster, inspection }: PhasesInput): Promise<void> {
-  const leadUs = (inspection?.truth.timestampUs() ?? 0) - cluster.nowUs();
-  if (leadUs > COVERED_TSO_LEAD_US) await cluster.sleep(Math.min(leadUs, MAX_TSO_WAIT_US));
+export async function untilTsoAdvances(input: PhasesInput): Promise<void> {
+  if (isTsoAhead(input)) await input.cluster.sleep(Math.min(tsoLeadUs(input), MAX_TSO_WAIT_US));
+}
+
+export function isTsoAhead(input: PhasesInput): boolean {
+  return tsoLeadUs(input) > COVERED_TSO_LEAD_US;
+}
+
+function tsoLeadUs({ cluster, inspection }: PhasesInput): number {
+  return (inspection?.truth.timestampUs() ?? 0) - cluster.nowUs();
 }

@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest';
 import { SECOND_US } from '../../base/time-units.ts';
 import type { Op } from '../../checker/history.ts';
+import { Waits } from '../../checker/recovery/waits.ts';
 import type { FaultRecord } from '../../nemesis/fault.ts';
-import { describeOutages, explainOutages, Waits } from './outages.ts';
+import { describeOutages, explainOutages } from './outages.ts';
 
 const KILL: FaultRecord = {
   atUs: 10 * SECOND_US,

@@ -1,7 +1,7 @@
 import { counted } from '../../base/counted.ts';
 import { SECOND_US } from '../../base/time-units.ts';
 import { stopsServer } from '../../checker/causes/fault-table.ts';
-import type { Op } from '../../checker/history.ts';
+import type { Waits } from '../../checker/recovery/waits.ts';
 import type { FaultRecord } from '../../nemesis/fault.ts';
 import type { Outage } from '../../reports/model/run-report.ts';
 
@@ -68,36 +68,4 @@ export function describeOutages(outages: readonly Outage[]): string {
   if (unexplained > 0) return `${counted(unexplained, 'outage')} that no planned fault explains`;
   if (outages.length === 0) return 'no server had an outage';
   return 'all outages were caused by planned faults';
-}
-
-interface Wait {
-  readonly fromUs: number;
-  readonly untilUs: number;
-}
-
-/** Tracks periods without a successful operation: the longest one that ended in each second. */
-export class Waits {
-  private readonly longest = new Map<number, Wait>();
-  /** Start of the first operation that failed since the last success. */
-  private failingSinceUs = Number.POSITIVE_INFINITY;
-
-  add({ outcome, invokedAtUs, completedAtUs }: Op): void {
-    const fromUs = Math.min(this.failingSinceUs, invokedAtUs);
-    this.failingSinceUs = outcome === 'ok' ? Number.POSITIVE_INFINITY : fromUs;
-    if (outcome !== 'ok') return;
-    const second = Math.floor(completedAtUs / SECOND_US);
-    const known = this.longest.get(second);
-    if (known === undefined || completedAtUs - fromUs > known.untilUs - known.fromUs) {
-      this.longest.set(second, { fromUs, untilUs: completedAtUs });
-    }
-  }
-
-  /** The longest wait that overlaps an interval; µs. */
-  longestIn(fromUs: number, untilUs: number): number {
-    const open = { fromUs: this.failingSinceUs, untilUs: Math.max(untilUs, this.failingSinceUs) };
-    const overlapping = [...this.longest.values(), open].filter(
-      (wait) => wait.fromUs < untilUs && wait.untilUs > fromUs,
-    );
-    return Math.max(0, ...overlapping.map((wait) => wait.untilUs - wait.fromUs));
-  }
 }

@@ -45,6 +45,7 @@ import type { Collector } from '../../rules/collector.ts';
 import type { Violation } from '../../rules/violation.ts';
 import { withCircumstance } from './circumstance.ts';
 import type { PhasesInput } from './input-and-result.ts';
+import type { RecoveryWatch } from './recovery-watch.ts';
 
 const NEEDS_TRACKERS = 'needs the memory trackers of the simulated cluster';
 
@@ -80,6 +81,8 @@ export class RunChecker {
   private contract: RunContract | undefined;
   /** Only if the number of replicas is known. */
   readonly quorum: QuorumProgress | undefined;
+  /** Only of a steady load, once it has begun. */
+  recovery: RecoveryWatch | undefined = undefined;
 
   constructor(
     private readonly input: PhasesInput,
@@ -289,6 +292,7 @@ export class RunChecker {
       this.input.reports?.statements.result(),
       this.input.reports?.errors.result(),
       this.quorum && runCheck(QUORUM_CHECK, this.quorum),
+      this.recovery?.result(),
     ];
     return results.filter((result) => result !== undefined);
   }

@@ -7,6 +7,7 @@ import type { SchemaChanger } from '../../cases/schema-changes/index.ts';
 import { unjudgedSource } from '../../cases/statements/recorded-session.ts';
 import { messageOf } from '../../checker/error-message.ts';
 import type { Op, Origin } from '../../checker/history.ts';
+import { Waits } from '../../checker/recovery/waits.ts';
 import { violationIn } from '../../cluster/checks/index.ts';
 import { Injector } from '../../nemesis/inject/inject.ts';
 import { inOrder, PlanTooLarge } from '../../nemesis/plan.ts';
@@ -25,8 +26,9 @@ import {
   untilTsoAdvances,
   WIND_DOWN_US,
 } from './liveness-waits.ts';
-import { explainOutages, Waits } from './outages.ts';
+import { explainOutages } from './outages.ts';
 import { ProgressProbe } from './progress-probe.ts';
+import { RecoveryWatch } from './recovery-watch.ts';
 import { RunChecker } from './run-checker.ts';
 import { changerOf, withSchemaFaults } from './schema-faults.ts';
 import { bucketLengthUs, SeriesCollector, Tally } from './series.ts';
@@ -174,6 +176,8 @@ class Phases {
       faults,
       endedEarly: this.earlyEnd,
       ...(seen === undefined ? {} : { outages: explainOutages(seen, faults, this.waits) }),
+      waits: this.waits,
+      recovery: this.checker.recovery?.periods.judged,
       ofServers: this.input.ofServers?.(faults),
       planStartUs: this.safety()?.fromUs ?? simulatedUs,
       series: this.series.until(simulatedUs),
@@ -227,8 +231,11 @@ class Phases {
     if (this.input.generator !== undefined) this.injector.watchEvents();
     const deadline = new Deadline(this.context, startUs + runTimeUs);
     this.deadline = deadline;
+    this.checker.recovery =
+      workload.steadyLoad && new RecoveryWatch(this.input, injector, workload.steadyLoad);
     this.planAhead(0);
     const ran = await this.phase('safety', runTimeUs, () => workload.run(this.context, deadline));
+    this.checker.recovery?.endSafety(this.earlyEnd === undefined);
     if (ran.why !== undefined) return ran;
     this.injector.healAll();
     return this.phase('liveness', 0, async () => {
@@ -270,6 +277,7 @@ class Phases {
         box.ending = { why, crashed: true };
       }
       if (name === 'safety') this.probe?.step();
+      this.checker.recovery?.step();
       this.live.update(cluster.nowUs());
       const saving = observer.step(this.state(name));
       if (saving instanceof Promise) await saving;
@@ -381,6 +389,7 @@ class Phases {
       verificationQuotaBytes: this.input.verificationQuotaBytes,
       newIndexesOf:
         this.input.schemaChanges && ((table) => this.changer?.newIndexesOf(table) ?? []),
+      loadListener: () => this.checker.recovery,
       rng: random,
       // Does not call `observer.stopping()`: that can change in the middle of a step, which a
       // replay could not reproduce.
@@ -406,7 +415,7 @@ class Phases {
     }
     this.checker.observe(op);
     this.series.add(op);
-    if (this.input.cluster.outagesSeen !== undefined) this.waits.add(op);
+    if (this.tally.isLoad(op)) this.waits.add(op);
     this.tally.add(op);
   }
 

@@ -1,5 +1,6 @@
 import type { CheckResult } from '../../checker/checker.ts';
 import type { Sources, Uptime } from '../../checker/contract/contract-checker.ts';
+import type { MachineLoad } from '../../checker/recovery/other-causes.ts';
 import type { SessionSource } from '../../cluster/shared/session.ts';
 import type { FaultRecord } from '../../nemesis/fault.ts';
 import type { FaultHost } from '../../nemesis/inject/index.ts';
@@ -33,6 +34,8 @@ export interface World extends Pick<FaultHost, 'nowUs'> {
   lostControl?(): string | undefined;
   /** Periods in which a real server did not respond; absent in the simulated cluster. */
   outagesSeen?(): readonly SeenOutage[];
+  /** Only of real servers; undefined if Wavetank cannot see their machine. */
+  machineLoad?(fromUs: number, untilUs: number): MachineLoad | undefined;
   /** Only of real TiDB servers. */
   readonly contract?: ContractEvidence | undefined;
   /** Once the run is over: reports the remaining crashes, and says how well they could be seen. */

@@ -29,6 +29,7 @@ import { composeDimensions } from './compose-dimensions.ts';
 import { composeHeadline, rulesOf } from './compose-headline.ts';
 import { onIssueVersion } from './compose-ledger.ts';
 import { comparedResults, composeMemory, findCulprit, withSpillBlamed } from './compose-memory.ts';
+import { composeRecovery } from './compose-recovery.ts';
 import { composeRemarks, evidenceOfValid } from './compose-remarks.ts';
 import { composeSequence, memoryEvents, operationEvents } from './compose-sequence.ts';
 import { statementEvents, withServerLogs } from './compose-server-evidence.ts';
@@ -206,7 +207,10 @@ function summarize(input: ReportInput, headline: RunReport['headline']): RunSumm
     name,
     effect: BUGS[defectName(name) as BugName],
   }));
-  const coverage = composeCoverage(result, options.case);
+  const coverage = {
+    ...composeCoverage(result, options.case),
+    ...composeRecovery(result, options),
+  };
   const sqlCombinations = result.checks.find((check) => check.combinations)?.combinations;
   const dimensions = composeDimensions(options, result);
   const used = result.memory;
@@ -247,6 +251,7 @@ function summarize(input: ReportInput, headline: RunReport['headline']): RunSumm
     ...(memory === undefined ? {} : { memory }),
     ...(result.ofServers && { servers: result.ofServers.summary }),
     coverage,
+    ...(result.recovery?.length && { recovery: result.recovery }),
     ...(result.errors && { errors: result.errors }),
     ...(input.case.warnings?.size && { caseWarnings: [...input.case.warnings] }),
     ...(dimensions && { dimensions }),

@@ -3,6 +3,7 @@ import { UsageError } from '../../base/usage-error.ts';
 import { runChecks } from '../../checker/check.ts';
 import type { CheckResult } from '../../checker/checker.ts';
 import type { Uptime } from '../../checker/contract/contract-checker.ts';
+import type { MachineLoad } from '../../checker/recovery/other-causes.ts';
 import {
   type RefusedResolution,
   refusedResolutionIn,
@@ -25,6 +26,7 @@ import { RealContract } from './observe/contract/real-contract.ts';
 import type { HealthProbe } from './observe/health-probe.ts';
 import type { LogPositions } from './observe/log-positions.ts';
 import { lineAges } from './observe/logs/log-clock.ts';
+import { MACHINE_INTERVAL_US, MachineWatch } from './observe/machine-watch.ts';
 import { ServerFailures } from './observe/server-failures.ts';
 import { type FinalOutage, unplannedExits } from './observe/unplanned-exits.ts';
 import type { Servers } from './servers.ts';
@@ -58,6 +60,7 @@ export class RealWorld extends WallClock implements World, FaultSite {
   private readonly failures = new ServerFailures(this.reports);
   readonly watch: FaultSite['watch'];
   private finalOutages: readonly FinalOutage[] = [];
+  private readonly machine = new MachineWatch();
   private readonly probes: readonly HealthProbe[];
 
   constructor(
@@ -69,6 +72,7 @@ export class RealWorld extends WallClock implements World, FaultSite {
   ) {
     super();
     this.probes = servers.watch(source);
+    if (servers.own) this.every(MACHINE_INTERVAL_US, async () => this.machine.sample(this.nowUs()));
     const { points } = servers;
     this.watch =
       points &&
@@ -156,6 +160,10 @@ export class RealWorld extends WallClock implements World, FaultSite {
     return this.audit
       ? runChecks(SERVER_AUDIT_CHECKS, { ...this.audit, refusal: this.refusal })
       : [];
+  }
+
+  machineLoad(fromUs: number, untilUs: number): MachineLoad | undefined {
+    return this.machine.loadIn(fromUs, untilUs);
   }
 
   isGone(): boolean {

@@ -1,9 +1,10 @@
+import { mergedDowntime } from '../../checker/recovery/downtime.ts';
 import type { Coverage } from '../../reports/model/coverage.ts';
 import type { RunSummary } from '../../reports/model/run-summary.ts';
 import type { SeedResult } from './results-log.ts';
 
 /** Totals of the seeds that recorded their coverage. */
-export interface SoakCoverage {
+export interface SoakCoverage extends Pick<Coverage, 'downtime' | 'recovery'> {
   /** Seeds that recorded their coverage; `notExercised` is based on these. */
   readonly seeds: number;
   /** Those of them that passed; `totals` is based on these. */
@@ -52,7 +53,24 @@ export function coverageOfSoak(results: readonly SeedResult[]): SoakCoverage | u
     notExercised: [...namesIn(recorded, 'notExercised')]
       .filter((name) => !exercised.has(name))
       .sort(),
+    ...recoveryOf(recorded),
     ...(ledgers.length > 0 && { ledger: { seeds: ledgers.length, outgrewQuota } }),
+  };
+}
+
+/** Includes the seeds that failed, because they may have had the longest downtime. */
+function recoveryOf(results: readonly SeedResult[]): Pick<Coverage, 'downtime' | 'recovery'> {
+  const downtime = mergedDowntime(results.flatMap(({ coverage }) => coverage?.downtime ?? []));
+  const counts = results.flatMap(({ coverage }) => coverage?.recovery ?? []);
+  return {
+    ...(downtime.length > 0 && { downtime }),
+    ...(counts.length > 0 && {
+      recovery: counts.reduce((a, b) => ({
+        recovered: a.recovered + b.recovered,
+        collapsed: a.collapsed + b.collapsed,
+        notChecked: a.notChecked + b.notChecked,
+      })),
+    }),
   };
 }
 

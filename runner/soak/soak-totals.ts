@@ -1,6 +1,7 @@
 import { count, counted } from '../../base/counted.ts';
 import { span } from '../../base/virtual-time.ts';
 import { describeCoverage } from '../../reports/coverage.ts';
+import { recoveryRows } from '../../reports/recovery-row.ts';
 import {
   countRows,
   describeUnexercised,
@@ -118,6 +119,7 @@ function totalRows(report: SoakReport): ResultRow[] {
       memory: verdictOn('memory', report),
       isSimulated: target.startsWith(SIMULATED_TIDB) && Object.keys(expected).length === 0,
     }),
+    ...recoveryRows(coverage),
     notCheckedRow([
       describeUnexercised(notExercised),
       ledger?.outgrewQuota === 0 && VERIFICATION_BREACH,

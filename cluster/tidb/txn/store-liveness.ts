@@ -1,3 +1,4 @@
+import type { Bugs } from '../../shared/bugs.ts';
 import { HEALTH_CHECK } from '../../shared/health-check.ts';
 import { isRpcError, type Process, sleep, type Wait } from '../../sim/index.ts';
 
@@ -13,12 +14,19 @@ const INTERVAL_US = 1_000_000;
  * `internal/locate/store_cache.go`, as of TiDB v8.5.0.
  */
 export class StoreLiveness {
+  private hasStoreReturned = false;
   private readonly unreachable = new Set<number>();
 
   constructor(private readonly process: Process) {}
 
   isReachable(store: number): boolean {
     return !this.unreachable.has(store);
+  }
+
+  /** Whether a seeded defect delays the next response. */
+  delaysResponses(bugs: Bugs): boolean {
+    if (this.unreachable.size > 0) return bugs.has('txn.slowWhileStoreIsDown');
+    return this.hasStoreReturned && bugs.has('txn.slowAfterStoreReturns');
   }
 
   /** Called after an RPC error, which may have affected only one request. */
@@ -32,6 +40,7 @@ export class StoreLiveness {
     do yield* sleep(this.process, INTERVAL_US);
     while (!(yield* this.responds(store)));
     this.unreachable.delete(store);
+    this.hasStoreReturned = true;
   }
 
   private *responds(store: number): Wait<boolean> {

@@ -95,6 +95,8 @@ export function generateLoad(
   if (searchesMemory) Object.assign(generated, generateMemorySearch(stream, generated));
   if (targetOf(pins).isSimulated)
     Object.assign(generated, generateRareSettings(stream, generated, features, pins));
+  // Longer pauses would hide a slowdown.
+  if (outage) generated.thinkUs = Math.min(generated.thinkUs ?? 0, 20 * MS_US);
   const least = minQuotaBytes({ ...generated, ...pins });
   const quota = generated.memQuotaBytes ?? 2 ** 30 / (generated.scaleDenominator ?? 1);
   if (verifiesTransfers && quota < least) generated.memQuotaBytes = least;

@@ -9,6 +9,8 @@ const NEMESES = ['kill_tikv_1node_5min', 'kill_tikv_1node_5min', 'kill_pd_leader
 
 /** The fault begins after 10 s, and must last longer than the bound of 60 s. */
 const RUN_TIME_US = 80 * SECOND_US;
+/** A collapse must last for two minutes. */
+const WITH_RECOVERY_US = 150 * SECOND_US;
 
 /**
  * `progress.with-quorum` examines only a long outage without other faults, which the other seeds
@@ -22,5 +24,6 @@ export function generateMinorityOutage(stream: Streams, swarm: Swarm): Generated
   const isAllowed =
     pins.nemeses === undefined && nemeses.includes(nemesis) && runTime.toUs >= RUN_TIME_US;
   if (!isAllowed || !rng.chance(1, 8)) return undefined;
-  return { nemeses: [nemesis], pd: 3, runTimeUs: Math.max(runTime.fromUs, RUN_TIME_US) };
+  const runTimeUs = Math.max(runTime.fromUs, Math.min(runTime.toUs, WITH_RECOVERY_US));
+  return { nemeses: [nemesis], pd: 3, runTimeUs };
 }

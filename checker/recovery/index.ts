@@ -1,0 +1,43 @@
+/**
+ * # Throughput, latency and errors must recover
+ *
+ * A run is compared only with itself, so no threshold depends on the hardware:
+ *
+ *     operations/s   ███████ ▁▁▂▁▃▁ ▅██████████ ▁▁▁▂▁ ▂▂▂▂▂▂▂▂▂▂▂▂▂▂▂▂
+ *                    before  faults rest        kill  rest
+ *                    the baseline   recovered,        collapsed after that kill
+ *                                   and joins it
+ *
+ * - `load-sample.ts`: what the clients have done in an interval, and when that is a collapse.
+ * - `periods.ts`: divides the run into rests and outages of a minority, and judges each.
+ * - `other-causes.ts`: a growing table and a busy neighbour, which are no defect.
+ * - `waits.ts` and `downtime.ts`: how long each fault kept clients waiting. That is only reported.
+ */
+import { span } from '../../base/virtual-time.ts';
+import { say } from '../../rules/message.ts';
+import { type Check, defineCheck } from '../check.ts';
+import { symptom } from '../evidence-parts.ts';
+import { describeLoad } from './load-sample.ts';
+import type { RecoveryPeriods } from './periods.ts';
+
+const SUBJECTS = { throughput: 'throughput', latency: 'latency', errors: 'the error rate' };
+
+export const RECOVERY_CHECK: Check<RecoveryPeriods> = defineCheck(
+  'progress.recovery',
+  (collector, { judged, collapses }) => {
+    for (const { measure, fromUs, untilUs, after, period } of collapses) {
+      const [before, since] = [describeLoad(period.baseline), describeLoad(period.load)];
+      const quorum = period.kind === 'minority outage' ? ', although a quorum was left' : '';
+      const failure = `${SUBJECTS[measure]} did not recover for ${span(untilUs - fromUs)}`;
+      collector.add(fromUs, {
+        variant: measure,
+        message: say`${failure} after ${after}${quorum}: ${since}; undisturbed: ${before}`,
+        evidence: symptom(before, since),
+      });
+    }
+    const undecided = judged.filter(({ result }) => result === 'not checked');
+    collector.skipped['progress.recovery'] += undecided.length;
+    collector.note = undecided.at(-1)?.reason;
+    return judged.length - undecided.length;
+  },
+);

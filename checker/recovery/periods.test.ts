@@ -1,0 +1,94 @@
+import { expect, test } from 'vitest';
+import { SECOND_US } from '../../base/time-units.ts';
+import { mergedDowntime } from './downtime.ts';
+import type { MachineLoad } from './other-causes.ts';
+import { type Condition, RecoveryPeriods, type RecoverySite } from './periods.ts';
+
+interface Load {
+  readonly perSecond: number;
+  readonly ms: number;
+  readonly errorShare?: number;
+}
+
+type Step = readonly [condition: Condition, seconds: number, load: Load];
+
+const USUAL: Load = { perSecond: 20, ms: 100 };
+const SLOW: Load = { perSecond: 2, ms: 1000 };
+const FAILING: Load = { ...USUAL, errorShare: 0.8 };
+const QUIET: MachineLoad = { cores: 2, servers: 1, others: 0.1, ioWait: 0 };
+
+/** The outcome of the last period, after a minute of the usual load and a short fault. */
+function outcomeOf(steps: readonly Step[], machineLoad?: RecoverySite['machineLoad']): unknown {
+  const site = { faults: () => [], machineLoad };
+  const periods = new RecoveryPeriods({ loadedRows: 0, thinkUs: 0 }, site, 0);
+  const all: Step[] = [['start', 60, USUAL], ['disturbed', 5, SLOW], ...steps];
+  let nowUs = 0;
+  for (const [condition, seconds, { perSecond, ms, errorShare = 0 }] of all) {
+    if (condition !== periods.condition) periods.change(condition, nowUs);
+    for (let second = 0; second < seconds; second++) {
+      const { window } = periods;
+      window.lengthUs += SECOND_US;
+      window.busyUs += perSecond * ms * 1000;
+      window.ended += perSecond;
+      window.unserved += perSecond * errorShare;
+      window.succeeded += perSecond * (1 - errorShare);
+      nowUs += SECOND_US;
+      periods.update(nowUs);
+    }
+  }
+  periods.change('disturbed', nowUs);
+  const last = periods.judged.at(-1);
+  return periods.collapses[0]?.measure ?? last?.reason ?? last?.result;
+}
+
+function rest(seconds: number, load: Load): Step {
+  return ['rest', seconds, load];
+}
+
+function becoming(later: Partial<MachineLoad>): RecoverySite['machineLoad'] {
+  return (fromUs) => (fromUs < 60 * SECOND_US ? QUIET : { ...QUIET, ...later });
+}
+
+test.each<[string, Step[], string]>([
+  ['a tenth of the throughput is a collapse', [rest(130, SLOW)], 'throughput'],
+  ['so is a fifth', [rest(130, { perSecond: 4, ms: 500 })], 'throughput'],
+  ['half of it is none', [rest(130, { perSecond: 10, ms: 200 })], 'recovered'],
+  ['a paced load shows it in its latency', [rest(130, { ...USUAL, ms: 1000 })], 'latency'],
+  ['errors must end', [rest(130, { ...USUAL, errorShare: 0.3 })], 'errors'],
+  ['a collapse may begin late in a rest', [rest(60, USUAL), rest(130, SLOW)], 'throughput'],
+  ['a recovery may take three minutes', [rest(180, SLOW), rest(30, USUAL)], 'recovered'],
+  ['but not six', [rest(360, SLOW), rest(30, USUAL)], 'throughput'],
+  ['a short rest proves no collapse', [rest(60, SLOW)], 'too soon'],
+])('%s', (_title, steps, outcome) => {
+  expect(outcomeOf(steps)).toContain(outcome);
+});
+
+test('latency that rises with the data is not checked', () => {
+  const minutes = Array.from({ length: 20 }, (_, at) => rest(60, { ...USUAL, ms: 200 * (at + 1) }));
+  expect(outcomeOf(minutes)).toContain('growth of the data');
+});
+
+test('a busy neighbour explains a slowdown only if no core is idle', () => {
+  const steps = [rest(130, SLOW)];
+  expect(outcomeOf(steps, becoming({}))).toBe('throughput');
+  expect(outcomeOf(steps, becoming({ others: 1 }))).toContain('other processes used 1.0 of 2');
+  expect(outcomeOf(steps, becoming({ others: 1, servers: 0.1 }))).toBe('throughput');
+  expect(outcomeOf(steps, becoming({ ioWait: 1 }))).toContain('disks');
+});
+
+test('a busy neighbour does not explain errors that arrive at once', () => {
+  expect(outcomeOf([rest(130, FAILING)], becoming({ others: 1 }))).toBe('errors');
+});
+
+test('on machines that Wavetank cannot see, nothing is decided', () => {
+  for (const load of [USUAL, FAILING])
+    expect(outcomeOf([rest(130, load)], () => undefined)).toContain('not visible');
+});
+
+test('the typical downtime of a soak is the median of all faults, not of its seeds', () => {
+  const seeds: Record<string, number>[] = [{ 100: 1 }, { 9: 3 }, { 200: 1 }];
+  const rows = seeds.map((histogram) => ({ fault: 'kill', overlapped: 1, histogram }));
+  expect(mergedDowntime(rows)).toMatchObject([
+    { count: 5, overlapped: 3, typicalSeconds: 0.9, worstSeconds: 20 },
+  ]);
+});

@@ -1,0 +1,231 @@
+import { SECOND_US } from '../../base/time-units.ts';
+import type { FaultRecord } from '../../nemesis/fault.ts';
+import {
+  collapseOf,
+  figuresOf,
+  type LoadSample,
+  latencyUsOf,
+  type Measure,
+  NO_LOAD,
+  sumOf,
+  THROUGHPUT_FACTOR,
+} from './load-sample.ts';
+import { busyNeighbour, DataGrowth, growthExplains, type MachineLoad } from './other-causes.ts';
+import type { RecoveryPeriod } from './summary.ts';
+import { faultBefore } from './suspects.ts';
+
+/** PingCAP's chaos tests allow two to five minutes. The first applies if no recovery follows. */
+export const LASTING_US = 120 * SECOND_US;
+const LONGEST_COLLAPSE_US = 300 * SECOND_US;
+/** A store gets its leaders back only after some time, so a shorter period shows too little. */
+export const SHORTEST_PERIOD_US = 30 * SECOND_US;
+/** The load is compared in windows of at least this size. */
+const WINDOW = { lengthUs: 10 * SECOND_US, operations: 10 };
+/** A window with fewer operations ends once clients have waited for so many usual latencies. */
+const STUCK_LATENCIES = 100;
+/** Generated plans leave 10 s before their first fault. */
+const FIRST_BASELINE = { lengthUs: 9 * SECOND_US, operations: 5 };
+/** Of a longer start only the end counts, when caches are warm. */
+const BASELINE_WINDOWS = 6;
+/** The baseline is the median of so many undisturbed periods, so that it follows slow growth. */
+const BASELINES_KEPT = 25;
+
+/** Clients that pause for longer inside their transactions hide any slowdown. */
+export const LONGEST_THINK_US = SECOND_US;
+
+/** The average pauses of an operation of eight statements, as a share of the longest pause. */
+const THINKING_SHARE = 1 / 4;
+
+export type Condition = RecoveryPeriod['kind'] | 'start' | 'disturbed';
+
+/** A load whose operations stay alike throughout a run. */
+export interface SteadyLoad {
+  readonly loadedRows: number;
+  /** Pauses are rare, so the baseline may have had none. */
+  readonly thinkUs: number;
+}
+
+export interface RecoverySite {
+  faults(): readonly FaultRecord[];
+  /** Absent in the simulation. Returns undefined if the servers' machines are not visible. */
+  readonly machineLoad?: ((fromUs: number, untilUs: number) => MachineLoad | undefined) | undefined;
+}
+
+interface Baseline {
+  readonly sample: LoadSample;
+  readonly machine: MachineLoad | undefined;
+}
+
+/** Consecutive windows that have all collapsed, or none. */
+interface Stretch {
+  readonly fromUs: number;
+  readonly isCollapsed: boolean;
+  /** The latency that the growth of the data could explain near its start. */
+  grownUs: number;
+  /** If growth is the cause, this window is near the start too, and has no fault's aftermath. */
+  fastest: LoadSample;
+  sample: LoadSample;
+}
+
+export interface Collapse {
+  readonly measure: Measure;
+  readonly fromUs: number;
+  readonly untilUs: number;
+  /** The fault after which it began. */
+  readonly after: string;
+  readonly period: RecoveryPeriod;
+}
+
+/** Judges the load of each period by its last stretch. It keeps nothing of single operations. */
+export class RecoveryPeriods {
+  readonly judged: RecoveryPeriod[] = [];
+  readonly collapses: Collapse[] = [];
+  /** The caller counts the load in here. */
+  window: LoadSample = { ...NO_LOAD };
+  condition: Condition = 'start';
+  private stretch: Stretch | undefined = undefined;
+  private ofStart: LoadSample[] = [];
+  private undisturbed: Baseline[] = [];
+  private baseline: Baseline | undefined = undefined;
+  private servedUntilUs = 0;
+  private isJudged = false;
+  private readonly growth: DataGrowth;
+
+  /** @param sinceUs when the condition began */
+  constructor(
+    private readonly load: SteadyLoad,
+    private readonly site: RecoverySite,
+    public sinceUs: number,
+  ) {
+    this.growth = new DataGrowth(load.loadedRows);
+  }
+
+  get hasBaseline(): boolean {
+    return this.baseline !== undefined;
+  }
+
+  /** Whether the period has gone on for long enough to be judged. */
+  get isDecidable(): boolean {
+    const { stretch, condition } = this;
+    if (stretch === undefined || condition === 'disturbed') return false;
+    if (stretch.isCollapsed) return stretch.sample.lengthUs >= LASTING_US;
+    return endOf(stretch) - this.sinceUs >= SHORTEST_PERIOD_US;
+  }
+
+  /** Called whenever the window has been counted up to the present. */
+  update(nowUs: number): void {
+    const { window, baseline } = this;
+    if (window.lengthUs < WINDOW.lengthUs) return;
+    const isStuck =
+      baseline !== undefined &&
+      window.busyUs > WINDOW.lengthUs + STUCK_LATENCIES * this.usualUs(baseline);
+    if (window.ended < WINDOW.operations && !isStuck) return;
+    this.takeWindow();
+    if (baseline !== undefined) this.compare(window, baseline, nowUs);
+  }
+
+  /** Ends the current period, and begins another. */
+  change(condition: Condition, nowUs: number): void {
+    this.takeWindow();
+    if (this.condition === 'start') this.endStart(nowUs);
+    else this.judge(nowUs);
+    this.condition = condition;
+    this.sinceUs = nowUs;
+    this.stretch = undefined;
+    this.isJudged = false;
+  }
+
+  private takeWindow(): void {
+    const { window } = this;
+    if (this.condition === 'start')
+      this.ofStart = [...this.ofStart, window].slice(-BASELINE_WINDOWS);
+    this.growth.add(window.succeeded);
+    this.window = { ...NO_LOAD };
+  }
+
+  private endStart(nowUs: number): void {
+    const sample = this.ofStart.reduce(sumOf);
+    const { lengthUs, operations } = FIRST_BASELINE;
+    if (sample.lengthUs < lengthUs || sample.succeeded < operations) return;
+    if (this.load.thinkUs > LONGEST_THINK_US) return;
+    this.addBaseline({ sample, machine: this.site.machineLoad?.(nowUs - sample.lengthUs, nowUs) });
+    const latest = this.ofStart.slice(-2).reduce(sumOf);
+    this.growth.measured(latest.succeeded, Math.max(this.usualUs({ sample }), latencyUsOf(latest)));
+  }
+
+  private addBaseline(baseline: Baseline): void {
+    this.undisturbed = [...this.undisturbed, baseline].slice(-BASELINES_KEPT);
+    const sorted = this.undisturbed.toSorted((a, b) => this.usualUs(a) - this.usualUs(b));
+    this.baseline = sorted[Math.floor(sorted.length / 2)];
+  }
+
+  private usualUs({ sample }: Pick<Baseline, 'sample'>): number {
+    return latencyUsOf(sample) + THINKING_SHARE * this.load.thinkUs;
+  }
+
+  private compare(window: LoadSample, baseline: Baseline, nowUs: number): void {
+    const usualUs = this.usualUs(baseline);
+    const isCollapsed = collapseOf(window, baseline.sample, usualUs) !== undefined;
+    if (!isCollapsed) this.servedUntilUs = nowUs;
+    if (window.succeeded > 0)
+      this.growth.measured(window.succeeded, Math.max(usualUs, latencyUsOf(window)));
+    const grownUs = Math.max(usualUs, this.growth.explainedLatencyUs);
+    if (this.stretch?.isCollapsed !== isCollapsed) {
+      const fromUs = nowUs - window.lengthUs;
+      this.stretch = { fromUs, isCollapsed, grownUs, fastest: window, sample: NO_LOAD };
+    }
+    const { stretch } = this;
+    if (stretch.sample.lengthUs < SHORTEST_PERIOD_US) stretch.grownUs = grownUs;
+    if (latencyUsOf(window) < latencyUsOf(stretch.fastest)) stretch.fastest = window;
+    stretch.sample = sumOf(stretch.sample, window);
+    if (isCollapsed && stretch.sample.lengthUs >= LONGEST_COLLAPSE_US) this.judge(nowUs);
+  }
+
+  private judge(nowUs: number): void {
+    const { condition: kind, stretch, baseline, sinceUs } = this;
+    if (kind === 'start' || kind === 'disturbed' || this.isJudged) return;
+    if (!stretch || !baseline || nowUs - sinceUs < SHORTEST_PERIOD_US) return;
+    this.isJudged = true;
+    const { sample, fromUs } = stretch;
+    const machine = this.site.machineLoad?.(fromUs, endOf(stretch));
+    const measure = collapseOf(sample, baseline.sample, this.usualUs(baseline));
+    const reason = this.whyUndecided(stretch, baseline, machine);
+    const decided = stretch.isCollapsed ? 'collapsed' : 'recovered';
+    const period: RecoveryPeriod = {
+      kind,
+      at: sinceUs / SECOND_US,
+      until: nowUs / SECOND_US,
+      load: figuresOf(sample),
+      baseline: figuresOf(baseline.sample),
+      ...(reason === undefined ? { result: decided } : { result: 'not checked', reason }),
+    };
+    this.judged.push(period);
+    if (kind === 'rest' && !stretch.isCollapsed) this.addBaseline({ sample, machine });
+    if (period.result !== 'collapsed' || measure === undefined) return;
+    const after = faultBefore(this.site.faults(), this.servedUntilUs, fromUs);
+    this.collapses.push({ measure, fromUs, untilUs: endOf(stretch), after, period });
+  }
+
+  private whyUndecided(
+    { sample, fastest, isCollapsed, grownUs }: Stretch,
+    baseline: Baseline,
+    machine: MachineLoad | undefined,
+  ): string | undefined {
+    if (this.site.machineLoad && !machine) return "the servers' machines are not visible";
+    if (!isCollapsed) return undefined;
+    if (sample.lengthUs < LASTING_US) return 'it ended slow, but too soon to call that lasting';
+    const usualUs = this.usualUs(baseline);
+    const measure = collapseOf(sample, baseline.sample, usualUs);
+    if (measure === undefined) return 'it was at the limit of a collapse';
+    // Overload causes errors only through timeouts.
+    const failsFast = sample.busyUs < sample.ended * THROUGHPUT_FACTOR * usualUs;
+    if (measure === 'errors' && failsFast) return undefined;
+    if (growthExplains(sample, fastest, baseline.sample, grownUs / usualUs))
+      return 'the growth of the data could explain the slowdown';
+    return machine && baseline.machine && busyNeighbour(machine, baseline.machine);
+  }
+}
+
+function endOf({ fromUs, sample }: Stretch): number {
+  return fromUs + sample.lengthUs;
+}

@@ -1,0 +1,26 @@
+import type { JSX } from 'preact';
+import { count } from '../../../base/counted.ts';
+import type { Downtime } from '../../../checker/recovery/summary.ts';
+import { describeDowntime } from '../../recovery-row.ts';
+import { ScrollBox } from './scroll-box.tsx';
+import { type Columns, Table } from './table.tsx';
+
+export const DOWNTIME_HINT =
+  'The longest that a client waited to be served after each fault. ' +
+  'Faults on servers that overlap share their waits.';
+
+const COLUMNS: Columns<Downtime> = [
+  ['fault', 'tight', ({ fault }) => fault],
+  ['typical', 'num tight', ({ typicalSeconds }) => describeDowntime(typicalSeconds)],
+  ['worst', 'num tight', ({ worstSeconds }) => describeDowntime(worstSeconds)],
+  ['faults', 'num', (row) => count(row.count)],
+  ['overlapped', 'num', ({ overlapped }) => count(overlapped)],
+];
+
+export function DowntimeTable({ rows }: { readonly rows: readonly Downtime[] }): JSX.Element {
+  return (
+    <ScrollBox label="Downtime by kind of fault" class="framed">
+      <Table columns={COLUMNS} rows={rows} />
+    </ScrollBox>
+  );
+}

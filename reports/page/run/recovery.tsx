@@ -1,0 +1,60 @@
+import type { JSX } from 'preact';
+import { counted } from '../../../base/counted.ts';
+import { SECOND_US } from '../../../base/time-units.ts';
+import { span } from '../../../base/virtual-time.ts';
+import type { LoadFigures, RecoveryPeriod } from '../../../checker/recovery/summary.ts';
+import { DOWNTIME_HINT, DowntimeTable } from '../parts/downtime-table.tsx';
+import { ScrollBox } from '../parts/scroll-box.tsx';
+import { Section } from '../parts/section.tsx';
+import { type Columns, Table } from '../parts/table.tsx';
+import { TimeLink } from '../time/time-link.tsx';
+import type { Run } from './run.ts';
+
+const STYLES = { recovered: '', collapsed: 'invalid', 'not checked': 'unknown' };
+
+export function hasRecoverySection({ summary }: Run['report']): boolean {
+  return (summary.coverage?.downtime ?? summary.recovery) !== undefined;
+}
+
+/** How long each kind of fault kept clients waiting, and whether their load came back. */
+export function Recovery({ report, view }: Run): JSX.Element {
+  const { coverage, recovery: periods } = report.summary;
+  const downtime = coverage?.downtime;
+  const columns: Columns<RecoveryPeriod> = [
+    ['at', 'num', ({ at }) => <TimeLink view={view} atUs={at * SECOND_US} />],
+    ['for', 'num tight', ({ at, until }) => span((until - at) * SECOND_US)],
+    ['period', 'tight', ({ kind }) => kind],
+    ['operations/s', 'num tight', compared(({ perSecond }) => String(perSecond))],
+    [
+      'latency',
+      'num tight',
+      compared(({ latencyMs }) => (latencyMs ? span(1000 * latencyMs) : '–')),
+    ],
+    ['errors', 'num tight', compared(({ errorShare }) => `${Math.round(100 * errorShare)} %`)],
+    ['result', 'wide', resultOf],
+  ];
+  return (
+    <Section id="downtime" class="screen-only" title="Downtime" hint={downtime && DOWNTIME_HINT}>
+      {downtime && <DowntimeTable rows={downtime} />}
+      {periods && (
+        <details open={periods.some(({ result }) => result === 'collapsed')}>
+          <summary>
+            Recovery in {counted(periods.length, 'period')}, with the undisturbed load in
+            parentheses
+          </summary>
+          <ScrollBox label="Recovery" class="framed">
+            <Table columns={columns} rows={periods} />
+          </ScrollBox>
+        </details>
+      )}
+    </Section>
+  );
+}
+
+function compared(textOf: (figures: LoadFigures) => string): (period: RecoveryPeriod) => string {
+  return ({ load, baseline }) => `${textOf(load)} (${textOf(baseline)})`;
+}
+
+function resultOf({ result, reason }: RecoveryPeriod): JSX.Element {
+  return <span class={STYLES[result]}>{reason ? `${result}: ${reason}` : result}</span>;
+}

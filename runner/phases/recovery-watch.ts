@@ -1,0 +1,136 @@
+import type { CaseContext, LoadListener } from '../../cases/case.ts';
+import { Deadline } from '../../cases/deadline.ts';
+import { symptomsOfError } from '../../checker/causes/symptoms.ts';
+import { notExercised, runCheck } from '../../checker/check.ts';
+import type { CheckResult } from '../../checker/checker.ts';
+import { RECOVERY_CHECK } from '../../checker/recovery/index.ts';
+import { isUnserved } from '../../checker/recovery/load-sample.ts';
+import {
+  type Condition,
+  LASTING_US,
+  RecoveryPeriods,
+  SHORTEST_PERIOD_US,
+  type SteadyLoad,
+} from '../../checker/recovery/periods.ts';
+import type { Injector } from '../../nemesis/inject/inject.ts';
+import type { PhasesInput } from './input-and-result.ts';
+import { isTsoAhead } from './liveness-waits.ts';
+
+/** A collapse may begin late, and its last window must end too. */
+const LONGEST_FINAL_LOAD_US = LASTING_US + 2 * SHORTEST_PERIOD_US;
+
+const NO_BASELINE = 'it needs 10 s of load before the first fault, and no long --think-time';
+
+/** Counts the clients' load for `progress.recovery`, and follows the faults for it. */
+export class RecoveryWatch implements LoadListener {
+  readonly periods: RecoveryPeriods;
+  private inFlight = 0;
+  private countedUs: number;
+  private faultsBegun = 0;
+  private stage: 'safety' | 'undecided' | 'final load' | 'over' = 'safety';
+  private finalDeadline: Deadline | undefined = undefined;
+
+  constructor(
+    private readonly input: PhasesInput,
+    private readonly injector: Injector,
+    load: SteadyLoad,
+  ) {
+    const { cluster } = input;
+    const site = {
+      faults: () => injector.records(cluster.nowUs()),
+      machineLoad: cluster.machineLoad?.bind(cluster),
+    };
+    this.countedUs = cluster.nowUs();
+    this.periods = new RecoveryPeriods(load, site, this.countedUs);
+  }
+
+  begun(): void {
+    this.countTime();
+    this.inFlight++;
+  }
+
+  ended(error: string, idleSinceUs: number): void {
+    this.countTime();
+    this.inFlight--;
+    const { window, sinceUs } = this.periods;
+    // A paced client may learn only minutes later that a fault has broken its connection.
+    if (idleSinceUs < sinceUs && symptomsOfError(error).includes('lost connection')) return;
+    window.ended++;
+    if (error === '') window.succeeded++;
+    else if (isUnserved(error)) window.unserved++;
+  }
+
+  /** Called at every step of the run. */
+  step(): void {
+    const { periods, injector, stage } = this;
+    if (stage !== 'safety' && stage !== 'final load') return;
+    const nowUs = this.countTime();
+    periods.update(nowUs);
+    // A fault may begin and end within one step.
+    const condition = injector.begun > this.faultsBegun ? 'disturbed' : this.condition(nowUs);
+    this.faultsBegun = injector.begun;
+    if (condition !== periods.condition) periods.change(condition, nowUs);
+    if (stage === 'safety') return;
+    if (periods.isDecidable || this.finalDeadline?.hasPassed || this.isAskedToEnd()) {
+      this.finalDeadline?.expire();
+      this.endPeriod('over');
+    }
+  }
+
+  /** @param mayGoOn false if the workload has ended early, and so must not be started again */
+  endSafety(mayGoOn: boolean): void {
+    const { condition, isDecidable, hasBaseline } = this.periods;
+    const isOpen = hasBaseline && !(condition === 'rest' && isDecidable);
+    this.endPeriod(mayGoOn && isOpen ? 'undecided' : 'over');
+  }
+
+  finalLoad(clock: CaseContext): Deadline | undefined {
+    if (this.stage !== 'undecided') return undefined;
+    this.stage = 'final load';
+    this.finalDeadline = new Deadline(clock, clock.nowUs() + LONGEST_FINAL_LOAD_US);
+    const nowUs = this.countTime();
+    this.periods.change(this.condition(nowUs), nowUs);
+    return this.finalDeadline;
+  }
+
+  /** A run without faults has nothing to recover from. */
+  result(): CheckResult | undefined {
+    if (this.injector.begun === 0) return undefined;
+    return this.periods.hasBaseline
+      ? runCheck(RECOVERY_CHECK, this.periods)
+      : notExercised(RECOVERY_CHECK, NO_BASELINE);
+  }
+
+  /** A simulation cannot follow the wall clock here, because its replay would differ. */
+  private isAskedToEnd(): boolean {
+    const { cluster, observer } = this.input;
+    return !cluster.isVirtual && observer.finishing?.() === 'interrupt';
+  }
+
+  private endPeriod(next: 'undecided' | 'over'): void {
+    this.stage = next;
+    this.periods.change('disturbed', this.countTime());
+  }
+
+  private condition(nowUs: number): Condition {
+    const { begun, running } = this.injector;
+    const faults = this.input.reports?.periods;
+    if (begun === 0) return 'start';
+    if (!faults || !this.periods.hasBaseline || nowUs < faults.changedUs) return 'disturbed';
+    if (isTsoAhead(this.input)) return 'disturbed';
+    if (running === 0) return this.stage === 'safety' ? 'rest' : 'after the heal';
+    // Even a mild fault beside the outage may cost throughput.
+    const isAlone = faults.quorumSinceUs !== undefined && faults.activeFaults.length === running;
+    return isAlone ? 'minority outage' : 'disturbed';
+  }
+
+  /** Returns the present time. */
+  private countTime(): number {
+    const nowUs = this.input.cluster.nowUs();
+    const { window } = this.periods;
+    window.lengthUs += nowUs - this.countedUs;
+    window.busyUs += this.inFlight * (nowUs - this.countedUs);
+    this.countedUs = nowUs;
+    return nowUs;
+  }
+}
