@@ -3,6 +3,7 @@
 import { say } from '../rules/message.ts';
 import { type Check, defineCheck, runCheck } from './check.ts';
 import type { CheckResult } from './checker.ts';
+import { codeOf } from './contract/errors.ts';
 import { symptom } from './evidence-parts.ts';
 
 interface SchemaViolation {
@@ -27,6 +28,8 @@ export interface SchemaLog {
   readonly indexes: SchemaComparisons;
   /** Absent until a column has been added, which the simulation never does. */
   columns?: SchemaComparisons;
+  /** Statements that failed with an internal error, and whether a fault explains it. */
+  readonly failures: (SchemaViolation & { readonly isExplained: boolean })[];
   /** A job that made no progress after the heal. */
   stuck?: SchemaViolation;
 }
@@ -66,6 +69,20 @@ const COLUMN_CHECK = comparisonCheck(
   'its default value in every row',
 );
 
+const ERROR_CHECK = defineCheck('schema.no-internal-error', (collector, log: SchemaLog) => {
+  const unexplained = log.failures.filter(({ isExplained }) => !isExplained);
+  for (const { atUs, sql, observed } of unexplained) {
+    collector.add(atUs, {
+      message: say`${sql} failed with an internal error that no fault explains: ${observed}`,
+      variant: String(codeOf(observed)),
+      evidence: symptom('a legal schema change succeeds', observed),
+    });
+  }
+  const skipped = log.failures.length - unexplained.length;
+  collector.skipped['schema.no-internal-error'] += skipped;
+  return log.statements - skipped;
+});
+
 const END_CHECK = defineCheck('schema.jobs-end', (collector, { stuck, statements }: SchemaLog) => {
   if (stuck === undefined) return statements;
   collector.add(stuck.atUs, () => ({
@@ -80,6 +97,7 @@ export function checkSchemaChanges(log: SchemaLog): CheckResult[] {
     runCheck(DEFINITION_CHECK, log.definition),
     runCheck(INDEX_CHECK, log.indexes),
     ...(log.columns ? [runCheck(COLUMN_CHECK, log.columns)] : []),
+    runCheck(ERROR_CHECK, log),
     runCheck(END_CHECK, log),
   ];
 }

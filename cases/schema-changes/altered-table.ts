@@ -1,6 +1,7 @@
 import { counted } from '../../base/counted.ts';
 import { ER } from '../../base/error-codes.ts';
 import { SECOND_US } from '../../base/time-units.ts';
+import { isInternalJobError, symptomsOfJobError } from '../../checker/causes/job-errors.ts';
 import { codeOf } from '../../checker/contract/errors.ts';
 import { isIndexMismatch } from '../../checker/ledger/ledger-ops.ts';
 import type { SchemaComparisons, SchemaLog } from '../../checker/schema-changes.ts';
@@ -47,10 +48,16 @@ export class AlteredTable {
 
   /** Resolves to the error with which TiDB has refused the change or rolled it back, if it has. */
   async alter([clause, ...part]: AlterStep): Promise<string | undefined> {
-    const { log } = this;
+    const { ctx, log } = this;
+    const sql = `ALTER TABLE ${this.table} ${clause}`;
+    const fromUs = ctx.nowUs();
     log.statements++;
     const end = this.expected?.begin(...part);
-    const { error, hasLostAttempt } = await this.persist(`ALTER TABLE ${this.table} ${clause}`);
+    const { error, hasLostAttempt } = await this.persist(sql);
+    if (error !== undefined && isInternalJobError(error)) {
+      const isExplained = symptomsOfJobError(error).some((one) => ctx.excuseFor?.(one, fromUs));
+      log.failures.push({ atUs: ctx.nowUs(), sql, observed: error, isExplained });
+    }
     const isAlreadyDone = error !== undefined && ALREADY_DONE.includes(codeOf(error));
     const isApplied = error === undefined || (isAlreadyDone && hasLostAttempt);
     end?.({ isApplied, hasLostAttempt });

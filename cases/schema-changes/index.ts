@@ -63,6 +63,7 @@ export interface ChangerOptions {
 export class SchemaChanger {
   readonly log: SchemaLog = {
     statements: 0,
+    failures: [],
     definition: { examined: 0, skipped: 0 },
     indexes: { examined: 0, skipped: 0 },
   };

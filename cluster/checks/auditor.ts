@@ -9,6 +9,7 @@
  */
 
 import { SECOND_US } from '../../base/time-units.ts';
+import type { SnapshotObserver } from '../inspect/pd-snapshot.ts';
 import type { TxnClient } from '../tidb/index.ts';
 import type { PeerStorage } from '../tikv/index.ts';
 import type { RegionInfo } from '../tikv/request.ts';
@@ -154,8 +155,8 @@ export class Auditor implements Audit {
   }
 
   /** Runs the final audit through a client of its own. Throws if an invariant is violated. */
-  finish(client: TxnClient): void {
-    new FinalAudit(this, client, () => this.audit(true)).run();
+  finish(client: TxnClient, healing?: SnapshotObserver): void {
+    new FinalAudit(this, client, () => this.audit(true)).run(healing);
     for (const replicas of regionsOf(this.cluster).current) auditData(this.log, replicas);
   }
 }

@@ -14,6 +14,7 @@
 import type { RuleDeclaration } from '../rule.ts';
 import { APPLICATION_RULES } from './application.ts';
 import { GENERATED_SQL_RULES } from './generated-sql.ts';
+import { HEALING_RULES } from './healing.ts';
 import { LEDGER_RULES } from './ledger.ts';
 import { LIVENESS_RULES } from './liveness.ts';
 import { CLIENT_QUOTA_RULES, QUOTA_RULES } from './memory.ts';
@@ -42,7 +43,7 @@ export const INVARIANTS = {
 export const AUDIT_RULES = { ...STATE_RULES, ...LIVENESS_RULES };
 
 /** Rules that do not depend on the case, apart from the invariants. */
-export const COMMON_RULES = { ...RUN_RULES, ...AUDIT_RULES };
+export const COMMON_RULES = { ...RUN_RULES, ...AUDIT_RULES, ...HEALING_RULES };
 
 /** Rules that only some cases have. */
 export const CASE_RULES = {

@@ -93,6 +93,11 @@ export const RUN_RULES = declareRules(
       unit: 'column',
       skips: 'columns whose query failed or was empty',
     },
+    'schema.no-internal-error': {
+      text: 'no legal schema change fails with an internal error, unless a fault explains that error',
+      unit: 'statement',
+      skips: 'a fault explained its error',
+    },
     'schema.jobs-end': {
       text: 'after the heal, every schema change makes progress until it ends',
       unit: 'statement',

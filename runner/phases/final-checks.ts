@@ -1,5 +1,6 @@
 /** The checks that depend on the verdicts of all others. */
 import type { CheckResult } from '../../checker/checker.ts';
+import { HealingJudge } from '../../checker/healing/judge.ts';
 import { violationIn } from '../../cluster/checks/index.ts';
 import type { EarlyEnd } from '../../reports/model/run-summary.ts';
 import type { Violation } from '../../rules/violation.ts';
@@ -22,8 +23,9 @@ export function withFinalAudit(
   if (!inspection || !auditing || hasStopped || !areValid(soFar))
     return { ...result, checks: soFar };
   let violation: Violation | undefined;
+  const healing = new HealingJudge();
   try {
-    auditing.finalAudit();
+    auditing.finalAudit(healing.observe);
   } catch (error) {
     violation = violationIn(error, cluster.nowUs());
     if (violation === undefined) throw error;
@@ -32,6 +34,7 @@ export function withFinalAudit(
   const checks = checker.accept([
     ...result.checks.map((check) => (check.name === invariants.name ? invariants : check)),
     ...checker.audits(),
+    healing.result(),
   ]);
   if (areValid(checks)) return { ...result, checks };
   const untilUs = cluster.nowUs();

@@ -55,6 +55,7 @@ export class RealWorld extends WallClock implements World, FaultSite {
   replicas: number | undefined = undefined;
   /** Only of a disposable cluster, once its final reads are over. */
   audit: ServerAudit | undefined = undefined;
+  healing: CheckResult | undefined = undefined;
   private refusal: RefusedResolution | undefined = undefined;
   readonly reports: ClientReports = new ClientReports(this);
   private readonly failures = new ServerFailures(this.reports);
@@ -157,9 +158,10 @@ export class RealWorld extends WallClock implements World, FaultSite {
   }
 
   auditResults(): readonly CheckResult[] {
-    return this.audit
+    const ofData = this.audit
       ? runChecks(SERVER_AUDIT_CHECKS, { ...this.audit, refusal: this.refusal })
       : [];
+    return this.healing ? [this.healing, ...ofData] : ofData;
   }
 
   machineLoad(fromUs: number, untilUs: number): MachineLoad | undefined {

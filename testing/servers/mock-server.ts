@@ -1,5 +1,6 @@
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
+import type { PdRegion } from '../../runner/servers/connect/pd-api.ts';
 import { serveFailpoints, serveSql } from './mock-tidb.ts';
 import { recorded, recordedOfPd, recordedRegions } from './recordings.ts';
 import { configProblems } from './release-configs.ts';
@@ -10,6 +11,7 @@ const flag = (name: string): string | undefined =>
 
 const schedulers = new Set<string>();
 let isShuffled = false;
+let isAudited = false;
 /** By region, after a leader transfer. */
 const leaders = new Map<number, object>();
 
@@ -27,14 +29,26 @@ function respond(method: string, path: string, body: string): unknown {
   if (route === 'members')
     return { leader: { name: flag('--name'), client_urls: [flag('--advertise-client-urls')] } };
   if (route === 'operators') {
+    if (method === 'GET') return [];
     const { region_id: region, to_store_id: store } = JSON.parse(body);
     leaders.set(region, { store_id: store });
   }
+  if (route === 'config') isAudited = JSON.parse(body)['merge-schedule-limit'] === 0;
   if (route !== 'regions/key') return recordedOfPd(route) ?? {};
   const regions = recordedRegions(isShuffled ? 'regions, shuffled' : route);
   return {
-    regions: regions.map((each) => ({ ...each, leader: leaders.get(each.id) ?? each.leader })),
+    regions: regions.map((each) => ({
+      ...each,
+      ...(isAudited && repaired(each)),
+      leader: leaders.get(each.id) ?? each.leader,
+    })),
   };
+}
+
+/** The regions were recorded while peers moved. */
+function repaired({ peers = [] }: PdRegion): Partial<PdRegion> {
+  const kept = peers.filter(({ role_name: role }) => role === 'Voter' || role === 'IncomingVoter');
+  return { peers: kept.map((peer) => ({ ...peer, role_name: 'Voter' })), pending_peers: [] };
 }
 
 const RELEASE = 'v8.5.5';

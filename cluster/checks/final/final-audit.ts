@@ -7,10 +7,16 @@
 
 import { SECOND_US } from '../../../base/time-units.ts';
 import { say } from '../../../rules/message.ts';
+import { type PdSnapshot, type SnapshotObserver, snapshotOf } from '../../inspect/pd-snapshot.ts';
 import { SAVE_INTERVAL_MS } from '../../pd/tso.ts';
 import type { TxnClient } from '../../tidb/index.ts';
 import type { AuditLog } from '../state/audit-log.ts';
-import { type Audit, type AuditedCluster, regionsOf } from '../state/audited-cluster.ts';
+import {
+  type Audit,
+  type AuditedCluster,
+  pdLeaderOf,
+  regionsOf,
+} from '../state/audited-cluster.ts';
 import { AbandonedTransactions } from './abandoned-transactions.ts';
 import { REGION_KEYS } from './audit-keys.ts';
 import { commandProbe } from './command-walk.ts';
@@ -73,7 +79,7 @@ export class FinalAudit implements Probing {
     this.log = log;
   }
 
-  run(): void {
+  run(healing?: SnapshotObserver): void {
     // The violations so far are expected, and must not hide those that the probes find.
     this.log.hasViolation = false;
     // The cluster's own GC must not overtake the transactions of the probes.
@@ -81,6 +87,7 @@ export class FinalAudit implements Probing {
     this.complete([sessionProbe(this), followerProbe(this), ...this.writeProbes()]);
     this.audit();
     const wokenUs = this.cluster.world.nowUs;
+    if (healing) this.waitWhile(wokenUs, () => healing(this.snapshot(), this.cluster.world.nowUs));
     if (hasExercises(this.cluster.world)) this.exercise();
     else {
       for (const rule of EXERCISED) this.log.skipped[rule]++;
@@ -135,10 +142,26 @@ export class FinalAudit implements Probing {
 
   /** PD's balancers may start new work forever, so only the states of that time are awaited. */
   private awaitTransients(sinceUs: number): void {
+    this.waitWhile(sinceUs, () => {
+      this.audit();
+      return this.log.hasTransientFrom(sinceUs);
+    });
+  }
+
+  private snapshot(): PdSnapshot | string {
+    const { cluster } = this;
+    const coordinator = pdLeaderOf(cluster)?.coordinator;
+    if (coordinator === undefined) return 'PD has no leader';
+    if (coordinator.cluster.regionCount < regionsOf(cluster).current.length)
+      return 'PD does not know every region';
+    return snapshotOf(coordinator, cluster.invariants.nameOf, cluster.world.nowUs);
+  }
+
+  /** @param sinceUs when every region last had a write */
+  private waitWhile(sinceUs: number, isPending: () => boolean): void {
     const { world } = this.cluster;
     let wokenUs = sinceUs;
-    this.audit();
-    for (let pauseUs = SECOND_US / 4; !this.hasViolation && this.log.hasTransientFrom(sinceUs); ) {
+    for (let pauseUs = SECOND_US / 4; isPending() && !this.hasViolation; ) {
       if (world.nowUs - wokenUs > WAKE_US) {
         this.complete(this.writeProbes());
         wokenUs = world.nowUs;
@@ -146,7 +169,6 @@ export class FinalAudit implements Probing {
       expediteOperators(this.cluster);
       this.advance(pauseUs);
       pauseUs = Math.min(2 * pauseUs, MAX_PAUSE_US);
-      this.audit();
     }
   }
 

@@ -54,7 +54,8 @@ export class RetryQuota {
  * the fewest. The source must have over ten leaders more than the target.
  */
 export function balanceLeader(context: ScheduleContext, quota: RetryQuota): RegionOperator[] {
-  const { cluster, operators, rng } = context;
+  const { cluster, operators, rng, bugs } = context;
+  if (bugs.has('pd.leadersNotBalanced')) return [];
   const influence = Influence.of(operators.operators());
   const found: RegionOperator[] = [];
   const underWay = (store: StoreInfo): number => influence.on(store.id).leaderCount;
@@ -107,7 +108,8 @@ export function balanceLeader(context: ScheduleContext, quota: RetryQuota): Regi
  * the total size of its regions; PD adjusts that for nearly full disks, which are not simulated.
  */
 export function balanceRegion(context: ScheduleContext, quota: RetryQuota): RegionOperator[] {
-  const { cluster, operators } = context;
+  const { cluster, operators, bugs } = context;
+  if (bugs.has('pd.peersNotBalanced')) return [];
   const influence = Influence.of(operators.operators());
   const underWay = (store: StoreInfo): number => influence.on(store.id).regionBytes;
   const score = (store: StoreInfo): number => store.regionBytes + underWay(store);

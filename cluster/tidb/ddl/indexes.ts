@@ -69,7 +69,9 @@ function* fillAndPublish(
   table: TableInfo,
   index: IndexInfo,
 ): Wait<void> {
-  const { storage, shared, process } = node.parts;
+  const { storage, shared, process, bugs } = node.parts;
+  if (index.unique && bugs.has('sql.uniqueBackfillFails'))
+    throw new SqlError(ER.UNKNOWN_ERROR, 'the backfill has lost its checkpoint');
   yield* inOwnTransaction(storage, (txn) => backfill(txn, table, index, process));
   const filled = { ...index, filledTs: yield* storage.currentTs() };
   shared.schema.put({ ...table, indexes: table.indexes.with(-1, filled) });

@@ -16,6 +16,9 @@ export interface PdRegion {
   /** Without a store while the region has no leader. */
   readonly leader?: Peer;
   readonly pending_peers?: readonly Peer[];
+  readonly down_peers?: readonly unknown[];
+  /** MiB. */
+  readonly approximate_size?: number;
   /** Between its last two heartbeats. */
   readonly read_bytes?: number;
 }
@@ -28,12 +31,23 @@ export interface PdStore {
   readonly version?: string;
   readonly last_heartbeat_ts?: string;
   readonly region_count?: number;
+  readonly region_size?: number;
+  readonly region_score?: number;
+  readonly leader_count?: number;
+  readonly leader_score?: number;
+  readonly is_busy?: boolean;
   readonly labels?: readonly { readonly key: string; readonly value: string }[];
 }
 
 export interface ListedMember {
   readonly name: string;
   readonly client_urls?: readonly string[];
+}
+
+/** The table `[schedule]` of PD's configuration. */
+export interface PdSchedule {
+  readonly [name: string]: unknown;
+  readonly 'schedulers-v2'?: readonly { readonly type: string; readonly disable: boolean }[];
 }
 
 export type HexRange = readonly [start: string, end: string];
@@ -226,17 +240,22 @@ export class PdApi {
     await this.request('DELETE', `/store/${id}`);
   }
 
-  /** Such as `leader-schedule-limit`. */
-  async scheduleLimits(): Promise<Record<string, number>> {
-    const config = await this.request<Record<string, number>>('GET', '/config/schedule');
-    return Object.fromEntries(
-      Object.entries(config).filter(([name]) => name.endsWith('-schedule-limit')),
-    );
+  schedule(): Promise<PdSchedule> {
+    return this.request('GET', '/config/schedule');
   }
 
   /** As `pd-ctl config set` does. */
-  async configure(values: Readonly<Record<string, number>>): Promise<void> {
+  async configure(values: Readonly<Record<string, unknown>>): Promise<void> {
     await this.request('POST', '/config', values);
+  }
+
+  async pausedSchedulers(): Promise<readonly string[]> {
+    return (await this.request<string[] | null>('GET', '/schedulers?status=paused')) ?? [];
+  }
+
+  /** The running ones, as `pd-ctl operator show` prints them. */
+  async operators(): Promise<readonly string[]> {
+    return (await this.request<string[] | null>('GET', '/operators')) ?? [];
   }
 
   /** As `pd-ctl operator add` does. */

@@ -2,7 +2,7 @@ import { capabilitiesOf } from '../../../cases/index.ts';
 import type { PhasesInput } from '../../phases/input-and-result.ts';
 import type { RunOptions } from '../../settings/options.ts';
 import type { RunTarget } from '../../settings/target.ts';
-import { DataAudit } from '../audit/data-audit.ts';
+import { auditServers } from '../audit/final-audit.ts';
 import { sessionsOfCase } from '../connect/case-sessions.ts';
 import { observedShortfalls } from '../fault/fault-shortfalls.ts';
 import type { RealWorld } from '../real-world.ts';
@@ -68,17 +68,7 @@ export function observersOf(
     },
     async afterFinalReads() {
       await timestamps?.finish();
-      const { servers, source } = world;
-      if (cluster === undefined || servers.pd === undefined || !isDisposable) return;
-      cluster.freeze();
-      let node = 0;
-      world.audit = await new DataAudit({
-        pd: servers.pd,
-        connect: () => source.connect(node++),
-        nodeAt: (address) => servers.nodeAt?.(address),
-        hasCrashed: (name) => servers.uptime?.().crashes.some((one) => one.node === name) ?? false,
-        ...waiting,
-      }).run();
+      if (cluster && isDisposable) await auditServers(world, cluster, waiting);
     },
     ofServers(faults) {
       const shortfalls = [

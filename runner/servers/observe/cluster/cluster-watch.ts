@@ -25,6 +25,8 @@ const PARTS = { least: 4, most: 8 };
 export class ClusterWatch {
   readonly samples = new EvenSample<ClusterSample>();
   readonly journal = new RegionJournal();
+  /** The latest fault of each kind and target. */
+  readonly faults = new Map<string, { planned: PlannedFault; armed: ArmedFault }>();
   /** Why the tables are not split, until they have been once. */
   splitFailure: string | undefined = undefined;
   private readonly regions = new WorkloadRegions();
@@ -52,7 +54,9 @@ export class ClusterWatch {
     await this.sample();
     world.every(REGIONS_US, () => this.readRegions());
     world.every(SAMPLE_US, () => this.sample());
-    world.every(SPLIT_US, () => this.tendTables().catch(ignoreFailure));
+    world.every(SPLIT_US, async () => {
+      if (!this.isFrozen) await this.tendTables().catch(ignoreFailure);
+    });
   }
 
   /** The bytes that each region of the workload has lately served; undefined without a view. */
@@ -67,6 +71,7 @@ export class ClusterWatch {
 
   /** Adds its effect on the workload's regions to a fault. */
   observe(planned: PlannedFault, armed: ArmedFault): void {
+    this.faults.set(`${planned.fault} ${planned.target}`, { planned, armed });
     Object.assign(armed, effectOnRegions(planned, armed.hit, this.regions, this.stores));
   }
 
@@ -121,8 +126,7 @@ export class ClusterWatch {
   }
 
   /** The nodes take turns, because one may be down for minutes. */
-  private async tendTables(): Promise<void> {
-    if (this.isFrozen) return;
+  async tendTables(): Promise<void> {
     const session = await this.world.source.connect(this.node++);
     try {
       await this.findTables(session);

@@ -1,4 +1,5 @@
 import type { Session } from '../../../../cluster/shared/session.ts';
+import { PREDICTABLE_BALANCE } from '../../audit/pd-snapshot.ts';
 import type { PdApi } from '../../connect/pd-api.ts';
 import { DEFAULT_DATABASE } from '../../connect/test-database.ts';
 
@@ -9,16 +10,19 @@ const VOLATILE = /^tidb_(?:config|gc_|last_|current_)/;
 export class InitialState {
   private constructor(
     private readonly variables: ReadonlyMap<string, string>,
-    private readonly limits: Readonly<Record<string, number>>,
+    private readonly schedule: Readonly<Record<string, unknown>>,
   ) {}
 
   static async read(session: Session, pd: PdApi): Promise<InitialState> {
-    return new InitialState(await globalVariables(session), await pd.scheduleLimits());
+    const ofAudit = Object.entries(await pd.schedule()).filter(
+      ([name]) => name.endsWith('-schedule-limit') || name in PREDICTABLE_BALANCE,
+    );
+    return new InitialState(await globalVariables(session), Object.fromEntries(ofAudit));
   }
 
   /** `DEFAULT` would not do: a new cluster does not have the default of every variable. */
   async restore(session: Session, pd: PdApi): Promise<void> {
-    await pd.configure(this.limits);
+    await pd.configure(this.schedule);
     for (const [name, value] of await globalVariables(session)) {
       const initial = this.variables.get(name) ?? value;
       if (initial === value) continue;

@@ -1,0 +1,133 @@
+/**
+ * # The cluster heals itself
+ *
+ * After the heal, the judge is given snapshots of PD's view, on any target. It takes one rule at a
+ * time, because PD balances only healthy regions:
+ *
+ *     operators ─▶ replicas ─▶ peers ─▶ leaders
+ *     └─── repairs.ts ────┘    └─ balance.ts ─┘
+ *
+ * PD may start new work forever, so a rule waits only for the deficits of its first snapshot. A
+ * cluster that has already healed therefore costs one snapshot.
+ */
+
+import { span } from '../../base/virtual-time.ts';
+import type { SnapshotObserver } from '../../cluster/inspect/pd-snapshot.ts';
+import { Collector } from '../../rules/collector.ts';
+import { say } from '../../rules/message.ts';
+import { render } from '../../rules/render.ts';
+import { defineCheck, runCheck } from '../check.ts';
+import type { CheckResult } from '../checker.ts';
+import { assessLeaders, assessPeers } from './balance.ts';
+import { type Assessment, type Deficit, OPERATORS_US, START_US } from './deficit.ts';
+import { assessOperators, assessReplicas } from './repairs.ts';
+
+const ASSESSMENTS = {
+  operators: assessOperators,
+  replicas: assessReplicas,
+  peers: assessPeers,
+  leaders: assessLeaders,
+} as const;
+
+export type HealingRule = keyof typeof ASSESSMENTS;
+
+/** For an election, and then for the regions to report. */
+const NO_VIEW_US = 2 * START_US;
+
+interface Waiting {
+  readonly sinceUs: number;
+  /** Since when PD has had no excuse. */
+  readonly dueUs: number;
+  readonly deficit: Deficit;
+}
+
+export class HealingJudge {
+  private readonly collector = new Collector();
+  private readonly rules = Object.keys(ASSESSMENTS) as HealingRule[];
+  private readonly unchecked = new Set<string>();
+  /** By identity; undefined until the current rule has had a snapshot. */
+  private open: ReadonlyMap<unknown, Waiting> | undefined = undefined;
+  private noViewSinceUs: number | undefined = undefined;
+  private undecided: string | undefined = undefined;
+
+  readonly observe: SnapshotObserver = (snapshot, nowUs) => {
+    if (typeof snapshot === 'string') {
+      this.noViewSinceUs ??= nowUs;
+      if (nowUs - this.noViewSinceUs > NO_VIEW_US) this.undecided = snapshot;
+      return !this.hasFailed;
+    }
+    for (let [rule] = this.rules; rule !== undefined; [rule] = this.rules) {
+      this.open = this.stillOpen(rule, ASSESSMENTS[rule](snapshot), nowUs);
+      if (this.open.size > 0) break;
+      this.open = undefined;
+      this.rules.shift();
+    }
+    this.noViewSinceUs = undefined;
+    return this.rules.length > 0 && !this.hasFailed;
+  };
+
+  get hasFailed(): boolean {
+    return this.undecided !== undefined || this.collector.violations.length > 0;
+  }
+
+  /** What it waits for, as a sentence. */
+  get awaited(): string | undefined {
+    const [first] = this.open?.values() ?? [];
+    return first && render(first.deficit.message, {});
+  }
+
+  /** Applies a rule again, after the caller has changed the cluster. */
+  repeat(rule: HealingRule): void {
+    this.rules.push(rule);
+  }
+
+  leaveUnchecked(what: string, why: string): void {
+    this.unchecked.add(`${what} not checked: ${why}`);
+  }
+
+  result(): CheckResult {
+    const check = defineCheck('cluster.healing', (collector) => {
+      if (this.undecided) collector.inconclusive(`PD's view could not be read: ${this.undecided}`);
+      collector.note = [...this.unchecked].join('; ');
+      collector.adopt(this.collector);
+      return collector.examined['cluster.healing.replicas'];
+    });
+    return runCheck(check, undefined);
+  }
+
+  private stillOpen(rule: HealingRule, found: Assessment, nowUs: number): Map<unknown, Waiting> {
+    if (this.open === undefined) this.count(rule, found);
+    if (found.whyExempt) this.leaveUnchecked(rule, found.whyExempt);
+    const open = new Map<unknown, Waiting>();
+    for (const deficit of found.deficits) {
+      const { identity, progress, excusedUs, boundUs } = deficit;
+      const before = this.open
+        ? this.open.get(identity)
+        : { sinceUs: nowUs, dueUs: nowUs, deficit };
+      if (before === undefined) continue;
+      const { sinceUs } = before;
+      // A gap in the view may have been a change of PD's leader, which begins again.
+      const hasChanged = progress !== before.deficit.progress || this.noViewSinceUs !== undefined;
+      const dueUs =
+        nowUs - sinceUs < (hasChanged ? OPERATORS_US : excusedUs) ? nowUs : before.dueUs;
+      open.set(identity, { sinceUs, dueUs, deficit });
+      if (nowUs - dueUs > boundUs) this.report(rule, deficit, nowUs - sinceUs, nowUs);
+    }
+    return open;
+  }
+
+  private count(rule: HealingRule, { examined, skipped }: Assessment): void {
+    this.collector.examined[`cluster.healing.${rule}`] += examined;
+    if (rule !== 'replicas') this.collector.skipped[`cluster.healing.${rule}`] += skipped;
+  }
+
+  private report(rule: HealingRule, deficit: Deficit, lastedUs: number, nowUs: number): void {
+    const { facts, boundUs } = deficit;
+    const message = say`${deficit.message} for ${span(lastedUs)} after the heal`;
+    const expected = `${facts.expected} within ${span(boundUs)}`;
+    this.collector.report(`cluster.healing.${rule}`, nowUs, {
+      message,
+      evidence: { kind: 'symptom', ...facts, expected, observed: render(message, {}) },
+    });
+  }
+}

@@ -1,0 +1,132 @@
+/**
+ * Shows PD's view to the judge in `checker/healing/`, first as the run has left it. With so few
+ * regions, the faults leave an imbalance only by chance, and a scale-out removes its stores again.
+ * So it then creates those situations itself.
+ */
+
+import { SECOND_US } from '../../../base/time-units.ts';
+import type { CheckResult } from '../../../checker/checker.ts';
+import { messageOf } from '../../../checker/error-message.ts';
+import { HealingJudge, type HealingRule } from '../../../checker/healing/judge.ts';
+import type { PdSnapshot } from '../../../cluster/inspect/pd-snapshot.ts';
+import type { ArmedFault } from '../../../nemesis/inject/index.ts';
+import { type PdApi, PdError } from '../connect/pd-api.ts';
+import type { AuditedServers } from './data-audit.ts';
+import { PREDICTABLE_BALANCE, readSnapshot, type ViewedPd } from './pd-snapshot.ts';
+
+const POLL_US = SECOND_US / 2;
+const TRANSFERS_US = 15 * SECOND_US;
+const SCALING_US = 180 * SECOND_US;
+const NOT_FOUND = 404;
+
+export interface HealingServers extends Pick<AuditedServers, 'nodeAt' | 'nowUs' | 'sleep' | 'say'> {
+  readonly pd: ViewedPd & Pick<PdApi, 'configure' | 'addOperator'>;
+  readonly hadFaults: boolean;
+  /** A further scale-out, if the stores of an earlier one got no peer. */
+  readonly scaleOut: ArmedFault | undefined;
+  /** A store or PD member that has crashed. Nothing restarts it, and it is a finding already. */
+  crashedNode(): string | undefined;
+  /** Splits the tables again, if PD has merged their regions. */
+  splitTables(): Promise<void>;
+}
+
+export class HealingAudit {
+  private readonly judge = new HealingJudge();
+  /** The settings that PD has yet to get. */
+  private settings: Readonly<Record<string, unknown>> | undefined = PREDICTABLE_BALANCE;
+
+  constructor(private readonly cluster: HealingServers) {}
+
+  async run(): Promise<CheckResult> {
+    const { cluster, judge } = this;
+    try {
+      await this.untilDecided();
+      if (cluster.hadFaults && !judge.hasFailed) await this.testLeaders();
+      if (cluster.scaleOut && !judge.hasFailed) await this.testNewStore(cluster.scaleOut);
+    } catch (thrown) {
+      judge.leaveUnchecked('the remaining rules', messageOf(thrown));
+    }
+    return judge.result();
+  }
+
+  private async untilDecided(repeated?: HealingRule): Promise<void> {
+    const { cluster, judge } = this;
+    if (repeated) judge.repeat(repeated);
+    for (let said: string | undefined; ; await cluster.sleep(POLL_US)) {
+      const crashed = cluster.crashedNode();
+      if (crashed !== undefined) throw new Error(`${crashed} has crashed`);
+      const snapshot = await this.snapshot().catch((thrown: unknown) => {
+        if (thrown instanceof PdError && thrown.status === NOT_FOUND) throw thrown;
+        return messageOf(thrown);
+      });
+      if (!judge.observe(snapshot, cluster.nowUs())) return;
+      const awaited = typeof snapshot === 'string' ? snapshot : judge.awaited;
+      if (awaited !== said) cluster.say(`final audit: waiting, because ${awaited}`);
+      said = awaited;
+    }
+  }
+
+  private async snapshot(): Promise<PdSnapshot> {
+    const { pd, nodeAt } = this.cluster;
+    if (this.settings) await pd.configure(this.settings);
+    this.settings = undefined;
+    return readSnapshot(pd, nodeAt);
+  }
+
+  /** Gives the store with the most regions all their leaders, which PD must spread again. */
+  private async testLeaders(): Promise<void> {
+    const { cluster } = this;
+    await cluster.splitTables();
+    const { stores, regions, balancers } = await this.snapshot();
+    const peersOn = (id: number): number =>
+      regions.filter(({ voters }) => voters.includes(id)).length;
+    const leadersOn = (id: number): number => regions.filter(({ leader }) => leader === id).length;
+    const [fullest] = stores
+      .filter(({ isBusy }) => !isBusy)
+      .sort((a, b) => peersOn(b.id) - peersOn(a.id) || leadersOn(b.id) - leadersOn(a.id));
+    if (fullest === undefined || balancers.leaders.whyExempt) return;
+    cluster.say(`final audit: moving leaders to ${fullest.name}, for PD to balance`);
+    const limit = (await cluster.pd.schedule())['leader-schedule-limit'];
+    await cluster.pd.configure({ 'leader-schedule-limit': 0 });
+    // The judge needs no particular outcome, so a transfer may fail.
+    await this.within(TRANSFERS_US, () => this.gatherLeaders(fullest.id).catch(() => false));
+    this.settings = { 'leader-schedule-limit': limit };
+    await this.untilDecided('leaders');
+  }
+
+  /** Resolves to whether the store leads all its regions. Otherwise asks for that. */
+  private async gatherLeaders(store: number): Promise<boolean> {
+    const { regions, operators } = await this.snapshot();
+    const others = regions.filter(
+      ({ voters, leader }) => voters.includes(store) && leader !== store,
+    );
+    for (const { id } of others) {
+      if (operators.some(({ region }) => region === id)) continue;
+      await this.cluster.pd.addOperator({
+        name: 'transfer-leader',
+        region_id: id,
+        to_store_id: store,
+      });
+    }
+    return others.length === 0;
+  }
+
+  private async testNewStore(scaleOut: ArmedFault): Promise<void> {
+    this.cluster.say('final audit: adding a store, because PD gave an earlier one no peer');
+    scaleOut.inject();
+    if (!(await this.within(SCALING_US, () => scaleOut.isActive())))
+      throw new Error('the new store did not start');
+    await this.untilDecided('peers');
+    await this.within(SCALING_US, () => {
+      scaleOut.heal();
+      return scaleOut.isOver();
+    });
+  }
+
+  private async within(us: number, isDone: () => boolean | Promise<boolean>): Promise<boolean> {
+    const { cluster } = this;
+    for (const untilUs = cluster.nowUs() + us; !(await isDone()); await cluster.sleep(POLL_US))
+      if (cluster.nowUs() > untilUs) return false;
+    return true;
+  }
+}
