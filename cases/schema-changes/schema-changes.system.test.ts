@@ -63,6 +63,12 @@ test('an index that stays after its DROP fails the comparison of the definition'
   expect(verdict.cause).toMatch(/wrong definition after .* DROP INDEX .* expected nothing, found/);
 });
 
+test('an index that cannot be added because of an internal error makes the run invalid', async () => {
+  const settings: Settings = { ...SETTINGS, bugs: ['sql.uniqueBackfillFails'] };
+  const { verdict } = await runInMemory(settings, drain, undefined, undefined, 'bank');
+  expect([verdict.verdict, verdict.check]).toEqual(['invalid', 'schema.no-internal-error']);
+});
+
 class StuckSession extends WrappedSession {
   override execute(sql: string): Promise<QueryResult> {
     return sql.startsWith('ALTER')

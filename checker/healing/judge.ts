@@ -29,7 +29,7 @@ const ASSESSMENTS = {
   leaders: assessLeaders,
 } as const;
 
-export type HealingRule = keyof typeof ASSESSMENTS;
+type HealingRule = keyof typeof ASSESSMENTS;
 
 /** For an election, and then for the regions to report. */
 const NO_VIEW_US = 2 * START_US;

@@ -61,7 +61,7 @@ const OWN_BUGS = {
   'pd.leadersNotBalanced': 'the scheduler that balances leaders creates no operator',
   'pd.peersNotBalanced': 'the scheduler that balances regions creates no operator',
   'pd.orphanLearnerStays': 'the learner of a cancelled operator is never removed',
-  'pd.operatorOutlivesRegion': 'an operator stays after its region has been merged into another',
+  'pd.finishedOperatorStays': 'an operator that has finished is not removed',
   'pd.deposedLeaderSchedules': 'a PD member keeps scheduling after it has lost the leadership',
   'gc.dropsNewerVersions': 'GC also drops versions that are hidden only above the safe point',
   'split.keepsItsKeys': 'a region keeps its old key range after a split',

@@ -66,7 +66,7 @@ export const WITHOUT_RECIPE: Readonly<Partial<Record<BugName, string>>> = {
   'pd.leadersNotBalanced': '`checker/healing/judge.system.test.ts`',
   'pd.peersNotBalanced': '`checker/healing/judge.system.test.ts`',
   'pd.orphanLearnerStays': '`checker/healing/judge.system.test.ts`',
-  'pd.operatorOutlivesRegion': '`checker/healing/judge.system.test.ts`',
+  'pd.finishedOperatorStays': '`checker/healing/judge.system.test.ts`',
   'sql.uniqueBackfillFails': '`cases/schema-changes/schema-changes.system.test.ts`',
   'pd.mergeLimitIgnored': OF_PD,
   'pd.mergeOpHalfCancelled': OF_PD,

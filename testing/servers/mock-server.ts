@@ -33,6 +33,7 @@ function respond(method: string, path: string, body: string): unknown {
     const { region_id: region, to_store_id: store } = JSON.parse(body);
     leaders.set(region, { store_id: store });
   }
+  if (route === 'config/region-label/rules') return [];
   if (route === 'config') isAudited = JSON.parse(body)['merge-schedule-limit'] === 0;
   if (route !== 'regions/key') return recordedOfPd(route) ?? {};
   const regions = recordedRegions(isShuffled ? 'regions, shuffled' : route);

@@ -7,7 +7,7 @@
 import { SECOND_US } from '../../../base/time-units.ts';
 import type { CheckResult } from '../../../checker/checker.ts';
 import { messageOf } from '../../../checker/error-message.ts';
-import { HealingJudge, type HealingRule } from '../../../checker/healing/judge.ts';
+import { HealingJudge } from '../../../checker/healing/judge.ts';
 import type { PdSnapshot } from '../../../cluster/inspect/pd-snapshot.ts';
 import type { ArmedFault } from '../../../nemesis/inject/index.ts';
 import { type PdApi, PdError } from '../connect/pd-api.ts';
@@ -49,9 +49,8 @@ export class HealingAudit {
     return judge.result();
   }
 
-  private async untilDecided(repeated?: HealingRule): Promise<void> {
+  private async untilDecided(): Promise<void> {
     const { cluster, judge } = this;
-    if (repeated) judge.repeat(repeated);
     for (let said: string | undefined; ; await cluster.sleep(POLL_US)) {
       const crashed = cluster.crashedNode();
       if (crashed !== undefined) throw new Error(`${crashed} has crashed`);
@@ -75,7 +74,7 @@ export class HealingAudit {
 
   /** Gives the store with the most regions all their leaders, which PD must spread again. */
   private async testLeaders(): Promise<void> {
-    const { cluster } = this;
+    const { cluster, judge } = this;
     await cluster.splitTables();
     const { stores, regions, balancers } = await this.snapshot();
     const peersOn = (id: number): number =>
@@ -90,8 +89,11 @@ export class HealingAudit {
     await cluster.pd.configure({ 'leader-schedule-limit': 0 });
     // The judge needs no particular outcome, so a transfer may fail.
     await this.within(TRANSFERS_US, () => this.gatherLeaders(fullest.id).catch(() => false));
+    judge.repeat('leaders');
+    // PD may balance within milliseconds, so the judge sees the imbalance before PD may act.
+    judge.observe({ ...(await this.snapshot()), balancers }, cluster.nowUs());
     this.settings = { 'leader-schedule-limit': limit };
-    await this.untilDecided('leaders');
+    await this.untilDecided();
   }
 
   /** Resolves to whether the store leads all its regions. Otherwise asks for that. */
@@ -116,7 +118,8 @@ export class HealingAudit {
     scaleOut.inject();
     if (!(await this.within(SCALING_US, () => scaleOut.isActive())))
       throw new Error('the new store did not start');
-    await this.untilDecided('peers');
+    this.judge.repeat('peers');
+    await this.untilDecided();
     await this.within(SCALING_US, () => {
       scaleOut.heal();
       return scaleOut.isOver();

@@ -31,7 +31,7 @@ export type ViewedPd = Pick<
   PdApi,
   | 'schedule'
   | 'schedulers'
-  | 'pausedSchedulers'
+  | 'pausedSchedulers' | 'hasPausedRange'
   | 'maxReplicas'
   | 'stores'
   | 'regionsIn'
@@ -42,6 +42,7 @@ interface Scheduling {
   readonly config: PdSchedule;
   readonly running: readonly string[];
   readonly paused: readonly string[];
+  readonly hasPausedRange: boolean;
   readonly stores: readonly PdStore[];
 }
 
@@ -49,19 +50,21 @@ export async function readSnapshot(
   pd: ViewedPd,
   nodeAt: (address: string) => string | undefined,
 ): Promise<PdSnapshot> {
-  const [config, running, paused, maxReplicas, listed, regions, operators] = await Promise.all([
+  const [config, running, paused, hasPausedRange, maxReplicas, listed, regions, operators] = await Promise.all([
     pd.schedule(),
     pd.schedulers(),
     pd.pausedSchedulers(),
+    pd.hasPausedRange(),
     pd.maxReplicas(),
     pd.stores(),
     pd.regionsIn(['', '']),
     pd.operators(),
   ]);
-  const stores = listed.filter(({ state_name: state }) => state !== 'Tombstone');
+  // PD lists them in another order each time.
+  const stores = listed.filter(({ state_name: state }) => state !== 'Tombstone').sort((a, b) => a.id - b.id);
   const balancer = (kind: keyof typeof RIVALS): BalancerSnapshot => ({
     hasStarted: running.includes(`balance-${kind}-scheduler`),
-    whyExempt: whyExempt(kind, { config, running, paused, stores }),
+    whyExempt: whyExempt(kind, { config, running, paused, hasPausedRange, stores }),
   });
   return {
     maxReplicas,
@@ -80,7 +83,7 @@ export async function readSnapshot(
 
 function whyExempt(
   kind: keyof typeof RIVALS,
-  { config, running, paused, stores }: Scheduling,
+  { config, running, paused, hasPausedRange, stores }: Scheduling,
 ): string | undefined {
   const name = `balance-${kind}-scheduler`;
   const isEnabled =
@@ -88,6 +91,7 @@ function whyExempt(
     config[`${kind}-schedule-limit`] !== 0;
   if (!isEnabled) return `${name} is disabled`;
   if (paused.includes(name) || config['halt-scheduling'] === 'true') return `${name} is paused`;
+  if (hasPausedRange) return 'the scheduling of a key range is paused';
   const rival = running.find((other) => RIVALS[kind].test(other));
   if (rival !== undefined) return `PD also runs ${rival}`;
   if (stores.some(({ labels = [] }) => labels.length > 0)) return 'the stores have labels';

@@ -253,6 +253,13 @@ export class PdApi {
     return (await this.request<string[] | null>('GET', '/schedulers?status=paused')) ?? [];
   }
 
+  /** ADD INDEX pauses the scheduling of a key range, which outlasts a TiDB node that is killed. */
+  async hasPausedRange(): Promise<boolean> {
+    const path = '/config/region-label/rules';
+    const rules = (await this.request<Pick<PdStore, 'labels'>[] | null>('GET', path)) ?? [];
+    return rules.some(({ labels }) => labels?.some(({ key }) => key === 'schedule'));
+  }
+
   /** The running ones, as `pd-ctl operator show` prints them. */
   async operators(): Promise<readonly string[]> {
     return (await this.request<string[] | null>('GET', '/operators')) ?? [];
