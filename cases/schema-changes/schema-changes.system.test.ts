@@ -63,7 +63,7 @@ test('an index that stays after its DROP fails the comparison of the definition'
   expect(verdict.cause).toMatch(/wrong definition after .* DROP INDEX .* expected nothing, found/);
 });
 
-test('an index that cannot be added because of an internal error makes the run invalid', async () => {
+test('a new index that fails with an internal error makes the run invalid', async () => {
   const settings: Settings = { ...SETTINGS, bugs: ['sql.uniqueBackfillFails'] };
   const { verdict } = await runInMemory(settings, drain, undefined, undefined, 'bank');
   expect([verdict.verdict, verdict.check]).toEqual(['invalid', 'schema.no-internal-error']);

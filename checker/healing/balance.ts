@@ -8,11 +8,11 @@ import { counted } from '../../base/counted.ts';
 import { SECOND_US } from '../../base/time-units.ts';
 import type {
   PdSnapshot,
-  RegionSnapshot,
+  ReportedRegion,
   StoreSnapshot,
 } from '../../cluster/inspect/pd-snapshot.ts';
 import { say } from '../../rules/message.ts';
-import { type Assessment, type Deficit, OPERATORS_US, START_US } from './deficit.ts';
+import { type Deficit, type HealingState, OPERATORS_US, START_US } from './deficit.ts';
 import { flawOf } from './repairs.ts';
 
 const LEADER_TOLERANCE = 5;
@@ -32,11 +32,11 @@ const SEARCH_US = 12 * SECOND_US;
 /** What a balancer spreads over the stores. */
 interface Resource {
   readonly noun: 'leader' | 'peer';
-  holders(region: RegionSnapshot): readonly (number | undefined)[];
-  weight(region: RegionSnapshot): number;
-  tolerance(region: RegionSnapshot): number;
+  holders(region: ReportedRegion): readonly (number | undefined)[];
+  weight(region: ReportedRegion): number;
+  tolerance(region: ReportedRegion): number;
   /** The stores from which the balancer could move it to the target. */
-  sources(region: RegionSnapshot, target: number): readonly (number | undefined)[];
+  sources(region: ReportedRegion, target: number): readonly (number | undefined)[];
   identity(store: number, count: number): unknown;
 }
 
@@ -46,7 +46,7 @@ interface Share {
   readonly score: number;
 }
 
-export function assessLeaders(snapshot: PdSnapshot): Assessment {
+export function assessLeaders(snapshot: PdSnapshot): HealingState {
   return assess(snapshot, {
     noun: 'leader',
     holders: ({ leader }) => [leader],
@@ -58,7 +58,7 @@ export function assessLeaders(snapshot: PdSnapshot): Assessment {
   });
 }
 
-export function assessPeers(snapshot: PdSnapshot): Assessment {
+export function assessPeers(snapshot: PdSnapshot): HealingState {
   const { regions, tolerance } = snapshot;
   const average = regions.reduce((sum, { size }) => sum + size, 0) / regions.length;
   const ratio = tolerance || Math.max(1, regions.length / REGIONS_PER_TOLERANCE);
@@ -77,7 +77,7 @@ export function assessPeers(snapshot: PdSnapshot): Assessment {
   });
 }
 
-function assess(snapshot: PdSnapshot, resource: Resource): Assessment {
+function assess(snapshot: PdSnapshot, resource: Resource): HealingState {
   const { stores, regions, balancers } = snapshot;
   const { whyExempt } = balancers[`${resource.noun}s`];
   if (whyExempt) return { deficits: [], examined: 0, skipped: stores.length, whyExempt };

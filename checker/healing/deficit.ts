@@ -24,7 +24,7 @@ export interface Deficit {
 }
 
 /** What one rule finds in a snapshot. */
-export interface Assessment {
+export interface HealingState {
   readonly deficits: readonly Deficit[];
   readonly examined: number;
   readonly skipped: number;

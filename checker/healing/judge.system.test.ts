@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest';
-import { drain } from '../../runner/run/drain.ts';
 import { UNWATCHED } from '../../runner/phases/input-and-result.ts';
 import { runPhasesOnNode } from '../../runner/phases/run-phases-on-node.ts';
+import { drain } from '../../runner/run/drain.ts';
 import { assemble } from '../../runner/simulation/assemble.ts';
 import { optionsOfPlainSeed } from '../../runner/soak/plain-soak.ts';
 
 /** The search goes on from a seed that is known to do, in case the seeds of a soak change. */
 test.each([
-  ['pd.finishedOperatorStays', 'operators', 5],
+  ['pd.finishedOperatorStays', 'operators', 6],
   ['pd.orphanLearnerStays', 'replicas', 25],
   ['pd.peersNotBalanced', 'peers', 6],
   ['pd.leadersNotBalanced', 'leaders', 7],

@@ -19,7 +19,7 @@ import { render } from '../../rules/render.ts';
 import { defineCheck, runCheck } from '../check.ts';
 import type { CheckResult } from '../checker.ts';
 import { assessLeaders, assessPeers } from './balance.ts';
-import { type Assessment, type Deficit, OPERATORS_US, START_US } from './deficit.ts';
+import { type Deficit, type HealingState, OPERATORS_US, START_US } from './deficit.ts';
 import { assessOperators, assessReplicas } from './repairs.ts';
 
 const ASSESSMENTS = {
@@ -95,7 +95,7 @@ export class HealingJudge {
     return runCheck(check, undefined);
   }
 
-  private stillOpen(rule: HealingRule, found: Assessment, nowUs: number): Map<unknown, Waiting> {
+  private stillOpen(rule: HealingRule, found: HealingState, nowUs: number): Map<unknown, Waiting> {
     if (this.open === undefined) this.count(rule, found);
     if (found.whyExempt) this.leaveUnchecked(rule, found.whyExempt);
     const open = new Map<unknown, Waiting>();
@@ -116,7 +116,7 @@ export class HealingJudge {
     return open;
   }
 
-  private count(rule: HealingRule, { examined, skipped }: Assessment): void {
+  private count(rule: HealingRule, { examined, skipped }: HealingState): void {
     this.collector.examined[`cluster.healing.${rule}`] += examined;
     if (rule !== 'replicas') this.collector.skipped[`cluster.healing.${rule}`] += skipped;
   }

@@ -2,9 +2,9 @@
 
 import { counted } from '../../base/counted.ts';
 import { SECOND_US } from '../../base/time-units.ts';
-import type { PdSnapshot, RegionSnapshot } from '../../cluster/inspect/pd-snapshot.ts';
+import type { PdSnapshot, ReportedRegion } from '../../cluster/inspect/pd-snapshot.ts';
 import { say } from '../../rules/message.ts';
-import { type Assessment, type Deficit, OPERATORS_US, START_US } from './deficit.ts';
+import { type Deficit, type HealingState, OPERATORS_US, START_US } from './deficit.ts';
 
 /** PD checks an operator about every 5 s. */
 const TIMEOUT_GRACE_US = 60 * SECOND_US;
@@ -12,7 +12,7 @@ const TIMEOUT_GRACE_US = 60 * SECOND_US;
 /** After PD has prepared, a hibernating leader may take 5 min more to contact its peers. */
 const REPAIR_US = START_US + 330 * SECOND_US;
 
-export function assessOperators({ operators }: PdSnapshot): Assessment {
+export function assessOperators({ operators }: PdSnapshot): HealingState {
   const deficits = operators.flatMap(
     ({ identity, description, region, timeoutUs }): Deficit | [] => {
       if (timeoutUs === undefined) return [];
@@ -28,7 +28,7 @@ export function assessOperators({ operators }: PdSnapshot): Assessment {
   return { deficits, examined: deficits.length, skipped: operators.length - deficits.length };
 }
 
-export function assessReplicas(snapshot: PdSnapshot): Assessment {
+export function assessReplicas(snapshot: PdSnapshot): HealingState {
   const { regions, operators } = snapshot;
   const deficits = regions.flatMap((region): Deficit | [] => {
     const { id } = region;
@@ -47,7 +47,7 @@ export function assessReplicas(snapshot: PdSnapshot): Assessment {
 
 /** A down peer counts only through its store, because a hibernating leader hears from no peer. */
 export function flawOf(
-  { leader, voters, changing, pending }: RegionSnapshot,
+  { leader, voters, changing, pending }: ReportedRegion,
   { stores, maxReplicas }: PdSnapshot,
 ): string | undefined {
   if (leader === undefined) return 'no leader';

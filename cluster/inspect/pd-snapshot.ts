@@ -12,7 +12,7 @@ export interface StoreSnapshot {
 }
 
 /** Each peer is given by the id of its store. */
-export interface RegionSnapshot {
+export interface ReportedRegion {
   readonly id: number;
   readonly leader: number | undefined;
   readonly voters: readonly number[];
@@ -47,7 +47,7 @@ export interface PdSnapshot {
   readonly balancers: Readonly<Record<'leaders' | 'peers', BalancerSnapshot>>;
   /** Without those that were removed. */
   readonly stores: readonly StoreSnapshot[];
-  readonly regions: readonly RegionSnapshot[];
+  readonly regions: readonly ReportedRegion[];
   readonly operators: readonly OperatorSnapshot[];
 }
 

@@ -24,8 +24,17 @@ const OPERATOR =
 
 /** A PD with four regions on three stores, whose leaders are balanced. It never moves a peer. */
 async function audit(behaviour: Behaviour): Promise<CheckResult & { seconds: number }> {
-  const { balancesAt = 5, preparedAt = 0, busyUntil = 0, pendingUntil = 0, operatorUntil = 0 } = behaviour;
-  const config = { 'schedulers-v2': BALANCERS.map((type) => ({ type, disable: false })), 'leader-schedule-limit': 4 };
+  const {
+    balancesAt = 5,
+    preparedAt = 0,
+    busyUntil = 0,
+    pendingUntil = 0,
+    operatorUntil = 0,
+  } = behaviour;
+  const config = {
+    'schedulers-v2': BALANCERS.map((type) => ({ type, disable: false })),
+    'leader-schedule-limit': 4,
+  };
   const stores = [1, 2, 3];
   const peers = stores.map((id) => ({ store_id: id, role_name: 'Voter' }));
   let leaders = [1, 2, 3, 1];
@@ -33,18 +42,38 @@ async function audit(behaviour: Behaviour): Promise<CheckResult & { seconds: num
   const pd: HealingServers['pd'] = {
     configure: async (values) => void Object.assign(config, values),
     schedule: async () => config,
-    schedulers: async () => (seconds < preparedAt ? [] : BALANCERS.map((one) => `${one}-scheduler`)),
+    schedulers: async () =>
+      seconds < preparedAt ? [] : BALANCERS.map((one) => `${one}-scheduler`),
     pausedSchedulers: async () => behaviour.paused ?? [],
     hasPausedRange: async () => behaviour.hasPausedRange ?? false,
     maxReplicas: async () => 3,
-    stores: async () => (seconds % 1 === 0 ? stores : stores.toReversed()).map((id) => ({ id, address: `tikv-${id}`, state_name: 'Up', is_busy: id === 3 && seconds < busyUntil })),
-    regionsIn: async () => leaders.map((store, id) => ({ id, peers, leader: { store_id: store }, pending_peers: seconds < pendingUntil ? [{ store_id: 3 }] : [], approximate_size: 1 })),
+    stores: async () =>
+      (seconds % 1 === 0 ? stores : stores.toReversed()).map((id) => ({
+        id,
+        address: `tikv-${id}`,
+        state_name: 'Up',
+        is_busy: id === 3 && seconds < busyUntil,
+      })),
+    regionsIn: async () =>
+      leaders.map((store, id) => ({
+        id,
+        peers,
+        leader: { store_id: store },
+        pending_peers: seconds < pendingUntil ? [{ store_id: 3 }] : [],
+        approximate_size: 1,
+      })),
     operators: async () => (seconds < operatorUntil ? [OPERATOR] : []),
     async addOperator(operator: { region_id: number; to_store_id: number }) {
       leaders[operator.region_id] = operator.to_store_id;
     },
   };
-  const scaleOut = { hit: 'tikv', inject: () => void stores.push(4), heal: () => void stores.pop(), isActive: () => true, isOver: () => true };
+  const scaleOut = {
+    hit: 'tikv',
+    inject: () => void stores.push(4),
+    heal: () => void stores.pop(),
+    isActive: () => true,
+    isOver: () => true,
+  };
   const result = await new HealingAudit({
     pd,
     hadFaults: true,

@@ -5,7 +5,7 @@ import type {
   BalancerSnapshot,
   OperatorSnapshot,
   PdSnapshot,
-  RegionSnapshot,
+  ReportedRegion,
 } from '../../../cluster/inspect/pd-snapshot.ts';
 import type { PdApi, PdRegion, PdSchedule, PdStore } from '../connect/pd-api.ts';
 
@@ -31,7 +31,8 @@ export type ViewedPd = Pick<
   PdApi,
   | 'schedule'
   | 'schedulers'
-  | 'pausedSchedulers' | 'hasPausedRange'
+  | 'pausedSchedulers'
+  | 'hasPausedRange'
   | 'maxReplicas'
   | 'stores'
   | 'regionsIn'
@@ -50,18 +51,21 @@ export async function readSnapshot(
   pd: ViewedPd,
   nodeAt: (address: string) => string | undefined,
 ): Promise<PdSnapshot> {
-  const [config, running, paused, hasPausedRange, maxReplicas, listed, regions, operators] = await Promise.all([
-    pd.schedule(),
-    pd.schedulers(),
-    pd.pausedSchedulers(),
-    pd.hasPausedRange(),
-    pd.maxReplicas(),
-    pd.stores(),
-    pd.regionsIn(['', '']),
-    pd.operators(),
-  ]);
+  const [config, running, paused, hasPausedRange, maxReplicas, listed, regions, operators] =
+    await Promise.all([
+      pd.schedule(),
+      pd.schedulers(),
+      pd.pausedSchedulers(),
+      pd.hasPausedRange(),
+      pd.maxReplicas(),
+      pd.stores(),
+      pd.regionsIn(['', '']),
+      pd.operators(),
+    ]);
   // PD lists them in another order each time.
-  const stores = listed.filter(({ state_name: state }) => state !== 'Tombstone').sort((a, b) => a.id - b.id);
+  const stores = listed
+    .filter(({ state_name: state }) => state !== 'Tombstone')
+    .sort((a, b) => a.id - b.id);
   const balancer = (kind: keyof typeof RIVALS): BalancerSnapshot => ({
     hasStarted: running.includes(`balance-${kind}-scheduler`),
     whyExempt: whyExempt(kind, { config, running, paused, hasPausedRange, stores }),
@@ -101,7 +105,7 @@ function whyExempt(
     : "weights, a policy or a full disk change the stores' scores";
 }
 
-function regionOf(region: PdRegion): RegionSnapshot {
+function regionOf(region: PdRegion): ReportedRegion {
   const { id, leader, peers = [], pending_peers: pending = [], down_peers: down = [] } = region;
   const storesOf = (some: typeof peers): number[] => some.flatMap((peer) => peer.store_id ?? []);
   return {
