@@ -98,6 +98,7 @@ describe('a simulation', () => {
       'truth.replicas valid',
       'truth.at-rest valid',
       ...AUDIT_CHECKS.map(({ name }) => `${name} valid`),
+      'cluster.healing valid',
     ]);
     expect([result.tally.operations.ok, result.tally.operations.fail]).toEqual([2, 8]);
     expect(result.planStartUs).toBe(2 * SECOND_US);
