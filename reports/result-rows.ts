@@ -6,6 +6,7 @@ import { clock } from '../base/virtual-time.ts';
 import { isNotExercised } from './check-counts.ts';
 import { describeOutcomes, provokedBreaches } from './coverage.ts';
 import { expectedIn } from './expected.ts';
+import { growthLines } from './growth-lines.ts';
 import type { BreachCounts, Coverage } from './model/coverage.ts';
 import type { RunReport } from './model/run-report.ts';
 import type { SummaryFault } from './model/run-summary.ts';
@@ -120,6 +121,8 @@ export function rowsOfRun(report: Reported): ResultRow[] {
   });
   rows.push(...recoveryRows(coverage, summary.recovery));
   if (remarks?.loaded) rows.push(['loaded', remarks.loaded]);
+  const growth = listed(growthLines(summary.servers?.growth));
+  if (growth) rows.push(['growth', growth]);
   // The findings have a list of their own.
   const expected = expectedIn(checks).filter(
     (one) => !summary.findings?.some(({ signature }) => signature === one),

@@ -54,6 +54,8 @@ export interface Evidence {
   readonly wait?: readonly WaitLink[];
   /** The last lines that an instance of an application has written. */
   readonly output?: readonly string[];
+  /** The lines of the stack in which leaked goroutines wait. */
+  readonly stack?: readonly string[];
   /** The statements, timestamps and stored versions, on a real TiDB. */
   readonly servers?: ServerEvidence;
 }

@@ -67,6 +67,10 @@ export class FaultPeriods {
     return [...this.active].some(({ fault }) => stopsServer(fault));
   }
 
+  get endedCount(): number {
+    return this.ended.length;
+  }
+
   /** The faults that are active, and can explain something. */
   get activeFaults(): string[] {
     return [...this.active].map(nameOf);

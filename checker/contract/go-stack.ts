@@ -9,6 +9,11 @@ const CLUSTER_FUNCTION = /^(?:github\.com\/tikv|go\.etcd\.io)\/(?!.*logutil\.)/;
 const PLUMBING =
   /^util(?:\/(?:memory|sqlkiller|channel|syncutil))?\.|^executor\/internal\/exec\.|^parser\/terror\.|PanicOnExceed/;
 
+/** The stacks of a connection that executes a client's command, and of any part of a statement. */
+export const IN_COMMAND = /\.\(\*clientConn\)\.dispatch(?:\(|$)/m;
+export const IN_EXECUTOR =
+  /pingcap\/tidb\/(?:pkg\/)?(?:executor|distsql|store\/copr|util\/chunk)[\w/]*\.(?!go:)/;
+
 const PANIC_FRAME = /^(?:runtime\.gopanic|panic)$/;
 
 const BLOCKED_HEADER = /^goroutine .*\[(?!running)/;

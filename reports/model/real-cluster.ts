@@ -1,8 +1,18 @@
-/** The state of real TiDB servers during a run, as far as it shows from outside. */
+import type { ServerGrowth, ServerResource } from '../../rules/growth.ts';
+
+/** The state of real servers during a run, as far as it shows from outside. */
 export interface RealClusterReport {
   readonly samples: readonly ClusterSample[];
   /** The ledger's verifications of the whole table. A long run keeps an even sample. */
   readonly verifications: readonly VerificationUsage[];
+  /** Only of servers that Wavetank has started. A long run keeps an even sample. */
+  readonly resources?: readonly ResourceSample[];
+}
+
+export interface ResourceSample {
+  readonly atUs: number;
+  /** Without the servers that were down, and the resources that could not be read. */
+  readonly servers: Readonly<Record<string, Partial<Record<ServerResource, number>>>>;
 }
 
 /** Totals of a run on real servers. */
@@ -15,6 +25,8 @@ export interface ServersSummary {
   readonly commits?: CommitCounts;
   /** Commits of clients that fault points have interrupted; absent without failpoints. */
   readonly interruptedCommits?: InterruptedCommits;
+  /** What kept growing in servers that Wavetank has started; absent if nothing did. */
+  readonly growth?: readonly ServerGrowth[];
   /** Limits of what the run has tested, each with its remedy, such as a fault that was dropped. */
   readonly shortfalls: readonly string[];
   /** Where the servers' data is after an invalid run on `--target=local`, or why it is not kept. */

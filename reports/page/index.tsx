@@ -34,6 +34,7 @@ import { Logs } from './run/logs.tsx';
 import { hasClusterSection, RealCluster } from './run/real-cluster.tsx';
 import { hasRecoverySection, Recovery } from './run/recovery.tsx';
 import { Reproduce } from './run/reproduce.tsx';
+import { hasResourcesSection, leadsWithResources, Resources } from './run/resources.tsx';
 import { goToFailure, openRun, type Run, withAllEvents } from './run/run.ts';
 import { shortcutsOf } from './run/run-shortcuts.ts';
 import { RunTimeline } from './run/run-timeline.tsx';
@@ -60,6 +61,7 @@ function Page(data: PageData): JSX.Element {
       <FindingCards {...contract} />
     </Section>
   );
+  const resources = hasResourcesSection(report) && <Resources {...run} />;
   const isSearch = leadsWithCoverage(report);
   return (
     <>
@@ -81,12 +83,14 @@ function Page(data: PageData): JSX.Element {
         <div class="workspace">
           <EvidenceCard {...run} />
           <div class="views">
+            {leadsWithResources(report) && resources}
             <Pictures {...run} />
             {standingOf(report).isFinding && <Totals {...run} />}
             <Statements {...run} />
             <RunTimeline {...run} />
             {hasRecoverySection(report) && <Recovery {...run} />}
             {hasClusterSection(report) && <RealCluster {...run} />}
+            {!leadsWithResources(report) && resources}
             {hasMemorySection(report) && <Memory {...run} />}
             {run.log.logs.length > 0 && <Logs {...run} />}
           </div>
@@ -120,14 +124,17 @@ function sectionsOf({ report, log }: Run): SectionLink[] {
     'coverage',
     'Coverage',
   ];
+  const resources: SectionLink | false = hasResourcesSection(report) && ['resources', 'Resources'];
   const sections: (SectionLink | false)[] = [
     ['summary', 'Summary'],
     hasFindings && leadsWithFindings(report) && ['findings', 'Findings'],
     leadsWithCoverage(report) && coverage,
+    leadsWithResources(report) && resources,
     (report.retraced?.steps.length ?? 0) > 0 && ['statements', 'Statements'],
     ['timeline', 'Timeline'],
     hasRecoverySection(report) && ['downtime', 'Downtime'],
     hasClusterSection(report) && ['cluster', 'Cluster'],
+    !leadsWithResources(report) && resources,
     hasMemorySection(report) && ['memory', 'Memory'],
     log.logs.length > 0 && ['logs', 'Logs'],
     hasFindings && !leadsWithFindings(report) && ['findings', 'Findings'],

@@ -60,6 +60,7 @@ export function evidenceLines(evidence: Evidence): string[] {
     ['statement', statement === undefined ? [] : [shortened(oneLine(statement.sql))]],
     ['wait', wait.map(describeWait)],
     ['output', evidence.output ?? []],
+    ['stack', evidence.stack ?? []],
     ['rows', rows === undefined ? [] : rowLines(rows)],
     ['script', scriptLines(evidence)],
   ];

@@ -78,6 +78,18 @@ export const RUN_RULES = declareRules(
       unit: 'server',
       component: 'server',
     },
+    'servers.no-goroutine-leak': {
+      text: 'no started TiDB or PD keeps gaining goroutines with one stack that remain after the load',
+      unit: 'server',
+      skips: 'its last process had less than 2 min of load, or could not be read',
+      component: 'server',
+    },
+    'servers.no-socket-leak': {
+      text: 'no started server keeps gaining sockets that remain after the load',
+      unit: 'server',
+      skips: 'its last process had less than 2 min of load, or could not be read',
+      component: 'server',
+    },
     'schema.definition': {
       text: 'a table has the columns, indexes and partitions that its schema changes have left',
       unit: 'comparison',

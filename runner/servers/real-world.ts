@@ -1,4 +1,5 @@
 import { setImmediate } from 'node:timers/promises';
+import { GrowthWatch } from './observe/growth/growth-watch.ts';
 import { UsageError } from '../../base/usage-error.ts';
 import { runChecks } from '../../checker/check.ts';
 import type { CheckResult } from '../../checker/checker.ts';
@@ -59,6 +60,8 @@ export class RealWorld extends WallClock implements World, FaultSite {
   private refusal: RefusedResolution | undefined = undefined;
   readonly reports: ClientReports = new ClientReports(this);
   private readonly failures = new ServerFailures(this.reports);
+  /** Only of started servers. */
+  readonly growth: GrowthWatch | undefined;
   readonly watch: FaultSite['watch'];
   private finalOutages: readonly FinalOutage[] = [];
   private readonly machine = new MachineWatch();
@@ -74,7 +77,8 @@ export class RealWorld extends WallClock implements World, FaultSite {
     super();
     this.probes = servers.watch(source);
     if (servers.own) this.every(MACHINE_INTERVAL_US, async () => this.machine.sample(this.nowUs()));
-    const { points } = servers;
+    const { points, processes } = servers;
+    this.growth = processes && new GrowthWatch(processes, this, this.reports.periods);
     this.watch =
       points &&
       ((listener) => {
@@ -161,7 +165,7 @@ export class RealWorld extends WallClock implements World, FaultSite {
     const ofData = this.audit
       ? runChecks(SERVER_AUDIT_CHECKS, { ...this.audit, refusal: this.refusal })
       : [];
-    return this.healing ? [this.healing, ...ofData] : ofData;
+    return [this.healing ?? [], ofData, this.growth?.results() ?? []].flat();
   }
 
   machineLoad(fromUs: number, untilUs: number): MachineLoad | undefined {

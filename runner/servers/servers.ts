@@ -14,8 +14,8 @@ import type { HealthProbe } from './observe/health-probe.ts';
 import type { ServerLog } from './observe/logs/server-log.ts';
 import type { ServerHistory } from './observe/unplanned-exits.ts';
 import type { Diagnosis } from './start/diagnosis.ts';
-
 import type { ClusterKeeper } from './start/processes/cluster-keeper.ts';
+import type { ServerProcess } from './start/processes/server-process.ts';
 
 /** The faults that the servers have to be ready for. */
 export interface Intent {
@@ -77,6 +77,8 @@ export interface Servers {
   readonly pd?: PdApi | undefined;
   /** Only of started TiDB nodes with failpoints. */
   readonly points?: ServerPoints | undefined;
+  /** Only if Wavetank has started them. It includes those that faults add. */
+  readonly processes?: readonly ServerProcess[];
   /** The node with an address that PD lists. */
   nodeAt?(address: string): string | undefined;
   /** One sample of each kind of fault that they support, for `wavetank preflight`. */

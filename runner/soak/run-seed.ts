@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { countsAsFault } from '../../nemesis/fault-kinds.ts';
+import { growthLines } from '../../reports/growth-lines.ts';
 import type { RunSummary } from '../../reports/model/run-summary.ts';
 import { targetName } from '../../reports/target-name.ts';
 import { stoppedAt } from '../phases/early-end.ts';
@@ -90,6 +91,8 @@ export async function runSeed(
   // A worker that was replaced after this seed has already closed its cluster, and judged that.
   const late = first.outcome === 'valid' && summary?.servers && (await recoverFinding(out));
   if (late) return late;
+  // A seed that passes leaves no report.
+  for (const text of growthLines(summary?.servers?.growth)) warn(`seed ${seed}: ${text}`);
   if (first.outcome !== 'valid')
     for (const text of summary?.warnings ?? []) warn(`seed ${seed}: ${text}`);
   if (

@@ -53,3 +53,14 @@ export const FORMATTERS: Readonly<Record<ChartSpec['kind'], (value: number) => s
 
 /** Default height of a chart in pixels. */
 export const CHART_HEIGHT = 150;
+
+const COLOURS = ['--blue', '--vermilion', '--green', '--purple', '--soft'];
+
+/** Tells apart lines whose colours have no meaning. */
+export function inColours(lines: readonly Omit<ChartLine, 'colour'>[]): ChartLine[] {
+  return lines.map((line, i) => ({
+    ...line,
+    colour: COLOURS[i % COLOURS.length] as string,
+    dashed: i >= COLOURS.length,
+  }));
+}

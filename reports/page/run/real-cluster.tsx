@@ -4,12 +4,10 @@ import { commitLines, type SampledLine, storeLines } from '../../drawing/cluster
 import type { ClusterSample } from '../../model/real-cluster.ts';
 import { clusterFacts } from '../../real-cluster.ts';
 import { Chart } from '../charts/chart.tsx';
-import type { ChartSpec } from '../charts/chart-spec.ts';
+import { type ChartSpec, inColours } from '../charts/chart-spec.ts';
 import { verificationChart } from '../memory/memory-charts.ts';
 import { Section } from '../parts/section.tsx';
 import type { Run } from './run.ts';
-
-const COLOURS = ['--blue', '--vermilion', '--green', '--purple', '--soft'];
 
 export function hasClusterSection({ summary, realCluster }: Run['report']): boolean {
   return clusterFacts(summary.servers).length > 0 || Boolean(realCluster?.verifications.length);
@@ -45,11 +43,7 @@ function chartsOf(samples: readonly ClusterSample[]): ChartSpec[] {
     kind: 'count',
     atUs: samples.map(({ atUs }) => atUs),
     stepped: true,
-    lines: lines.map((line, i) => ({
-      ...line,
-      colour: COLOURS[i % COLOURS.length] as string,
-      dashed: i >= COLOURS.length,
-    })),
+    lines: inColours(lines),
   });
   return [
     chart('Leaders of the workload’s regions on each store', storeLines(samples, 'leaders')),

@@ -21,6 +21,7 @@ type RunObservers = Pick<
   | 'watchTimestamps'
   | 'afterHeal'
   | 'afterFinalReads'
+  | 'atRest'
   | 'ofServers'
 >;
 
@@ -61,8 +62,10 @@ export function observersOf(
     async afterSetup() {
       await cluster?.start();
       if (verification) verification.startUs = world.nowUs();
+      world.growth?.startLoad(options.runTimeUs);
     },
     afterHeal() {
+      world.growth?.endLoad();
       if (cluster === undefined || world.servers.pd === undefined) return;
       world.source.scanProgress = { ...waiting, readFlow: () => cluster.readFlow() };
     },
@@ -70,6 +73,7 @@ export function observersOf(
       await timestamps?.finish();
       if (cluster && isDisposable) await auditServers(world, cluster, waiting);
     },
+    atRest: async () => world.growth?.finish(say),
     ofServers(faults) {
       const shortfalls = [
         ...foreseen,
@@ -81,10 +85,17 @@ export function observersOf(
       const series = {
         samples: cluster?.samples.items ?? [],
         verifications: verification?.usages.items ?? [],
+        ...(world.growth && { resources: world.growth.samples.items }),
       };
+      const growth = world.growth?.growth ?? [];
       return {
-        summary: { versions, ...cluster?.summary(), shortfalls },
-        cluster: isTidb ? series : undefined,
+        summary: {
+          versions,
+          ...cluster?.summary(),
+          shortfalls,
+          ...(growth.length > 0 && { growth }),
+        },
+        cluster: isTidb || world.growth ? series : undefined,
       };
     },
   };

@@ -1,6 +1,5 @@
 /** Linux shows in `/proc` which process has a socket, also to a user without privileges. */
-import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
-import { unlessGone } from '../../start/processes/unless-gone.ts';
+import { filesOf, procText } from '../../start/processes/proc-files.ts';
 
 export interface OpenSocket {
   readonly localPort: number;
@@ -13,12 +12,12 @@ export interface OpenSocket {
 
 /** An established connection. gRPC reaches IPv4 addresses through IPv6 sockets. */
 const ROW = /^ *\d+: \w+:(\w+) (\w+):(\w+) 01(?: +\S+){5} +(\d+)/gm;
-const TABLES = ['/proc/net/tcp', '/proc/net/tcp6'];
+const TABLES = ['net/tcp', 'net/tcp6'];
 const LOOPBACK_IN_TABLE = '0100007F';
 
 /** @param processes the id of each, by its name */
 export function openSockets(processes: ReadonlyMap<string, number>): OpenSocket[] {
-  const rows = TABLES.flatMap((path) => [...textOf(path).matchAll(ROW)]);
+  const rows = TABLES.flatMap((path) => [...procText(path).matchAll(ROW)]);
   const owners = new Map<string, string>();
   for (const [name, pid] of processes) for (const file of filesOf(pid)) owners.set(file, name);
   return rows.map(([, local = '', host = '', remote = '', inode]) => ({
@@ -27,18 +26,4 @@ export function openSockets(processes: ReadonlyMap<string, number>): OpenSocket[
     isDirect: host.endsWith(LOOPBACK_IN_TABLE),
     owner: owners.get(`socket:[${inode}]`),
   }));
-}
-
-/** With those of its children, because a script may have started the server. */
-function filesOf(pid: number): string[] {
-  const folder = `/proc/${pid}/fd`;
-  const own = (unlessGone(() => readdirSync(folder)) ?? []).flatMap(
-    (descriptor) => unlessGone(() => readlinkSync(`${folder}/${descriptor}`)) ?? [],
-  );
-  const children = textOf(`/proc/${pid}/task/${pid}/children`).match(/\d+/g) ?? [];
-  return [...own, ...children.flatMap((child) => filesOf(Number(child)))];
-}
-
-function textOf(path: string): string {
-  return unlessGone(() => readFileSync(path, 'latin1')) ?? '';
 }

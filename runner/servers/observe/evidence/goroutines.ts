@@ -4,6 +4,8 @@ import { groupBy } from '../../../../base/group-by.ts';
 import {
   callsOperator,
   functionsOf,
+  IN_COMMAND,
+  IN_EXECUTOR,
   isPassiveWorker,
   tidbFrames,
   topFrame,
@@ -21,9 +23,6 @@ export interface Goroutine {
   readonly stack: string;
 }
 
-const IN_COMMAND = '.(*clientConn).dispatch(';
-const IN_EXECUTOR =
-  /pingcap\/tidb\/(?:pkg\/)?(?:executor|distsql|store\/copr|util\/chunk)[\w/]*\.(?!go:)/;
 /** The loops that these packages start with the server. After a restart they have new ids. */
 const BACKGROUND = /^created by \S+\(\*MPP(?:FailedStoreProber|CoordinatorManager)\)\.Run\b/m;
 /** The root of a statement, whichever package has begun it. No worker has it in its stack. */
@@ -42,16 +41,14 @@ const RUNTIME = /^(?:runtime|sync|internal)\b/;
 export function statementGoroutines(dump: string): Goroutine[] {
   return dump
     .split('\n\n')
-    .filter((text) => text.includes(IN_COMMAND) || IN_EXECUTOR.test(text))
+    .filter((text) => IN_COMMAND.test(text) || IN_EXECUTOR.test(text))
     .filter((text) => !BACKGROUND.test(text))
     .map(parse);
 }
 
 function parse(text: string): Goroutine {
   const [, id = '', state = ''] = /^goroutine (\d+) .*?\[([^,\]]+)/.exec(text) ?? [];
-  const frames = text
-    .slice(text.indexOf('\n') + 1)
-    .replaceAll(/\([^()\n]*\)$| \+0x[\da-f]+$| in goroutine \d+$/gm, '');
+  const frames = framesOf(text);
   // A wait in the client library or in unistore ends with a response or a timeout.
   const waiter = functionsOf(frames).find((name) => !RUNTIME.test(name)) ?? '';
   const isInTidb = waiter.includes('pingcap/tidb/') && !waiter.includes('unistore');
@@ -60,10 +57,17 @@ function parse(text: string): Goroutine {
   return {
     id,
     parent: / in goroutine (\d+)$/m.exec(text)?.[1],
-    role: text.includes(IN_COMMAND) ? 'connection' : isInternal ? 'internal' : 'worker',
+    role: IN_COMMAND.test(text) ? 'connection' : isInternal ? 'internal' : 'worker',
     isBlocked: BLOCKED.test(state) && (isInTidb || isThrottled),
     stack: `goroutine [${state}]:\n${frames.trimEnd()}`,
   };
+}
+
+/** One goroutine of a dump, without its header, arguments and addresses. */
+export function framesOf(text: string): string {
+  return text
+    .slice(text.indexOf('\n') + 1)
+    .replaceAll(/\([^()\n]*\)$| \+0x[\da-f]+$| in goroutine \d+$/gm, '');
 }
 
 /** A worker may itself call the session, as it does to lock a row. Only its callers count. */

@@ -1,4 +1,4 @@
-/** The memory of statements in the profiles of `/debug/pprof/heap`. */
+/** The memory in the profiles of `/debug/pprof/heap`. */
 import { gunzipSync } from 'node:zlib';
 import { Profile } from 'pprof-format';
 import { cached } from '../../../../base/cached.ts';
@@ -12,7 +12,7 @@ interface Site {
   allocated: number;
 }
 
-/** The allocations of executors, by their stacks. */
+/** Allocations, by their stacks. */
 export type HeapProfile = ReadonlyMap<string, Site>;
 
 /** The positions of a sample's values. Source: Go `runtime/pprof/protomem.go`. */
@@ -22,7 +22,12 @@ const INUSE_SPACE = 3;
 /** Enough frames to reach the operator, and few enough to be the same under any parent. */
 const FRAMES = 12;
 
-export function parseHeapProfile(compressed: Uint8Array): HeapProfile {
+/** Unistore's caches would be in TiKV's process. */
+function isOfStatement(stack: string): boolean {
+  return !stack.includes('unistore') && (stack.includes('/executor') || keepsParameter(stack));
+}
+
+export function parseHeapProfile(compressed: Uint8Array, isWanted = isOfStatement): HeapProfile {
   const profile = Profile.decode(gunzipSync(compressed));
   const { strings } = profile.stringTable;
   const functions = new Map(
@@ -43,9 +48,7 @@ export function parseHeapProfile(compressed: Uint8Array): HeapProfile {
       .slice(0, FRAMES)
       .map((id) => locations.get(id))
       .join('\n');
-    // Unistore's caches would be in TiKV's process.
-    if (stack.includes('unistore')) continue;
-    if (!stack.includes('/executor') && !keepsParameter(stack)) continue;
+    if (!isWanted(stack)) continue;
     const site = cached(sites, stack, () => ({ live: 0, allocated: 0 }));
     site.live += Number(value[INUSE_SPACE]);
     site.allocated += Number(value[ALLOC_SPACE]);
@@ -73,6 +76,15 @@ export function peakHeld(profiles: readonly HeapProfile[]): LiveMemory | undefin
     };
   });
   return largest(held);
+}
+
+/** The stacks that hold more memory than before, with their gains, the largest first. */
+export function heapGains(before: Uint8Array, after: Uint8Array): LiveMemory[] {
+  const earlier = parseHeapProfile(before, () => true);
+  return [...parseHeapProfile(after, () => true)]
+    .map(([stack, { live }]) => ({ stack, bytes: live - (earlier.get(stack)?.live ?? 0) }))
+    .filter(({ bytes }) => bytes > 0)
+    .sort((a, b) => b.bytes - a.bytes);
 }
 
 function largest(all: readonly LiveMemory[]): LiveMemory | undefined {

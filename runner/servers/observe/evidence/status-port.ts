@@ -4,7 +4,7 @@ import { type Goroutine, statementGoroutines } from './goroutines.ts';
 
 const RESPONSE_MS = 10_000;
 
-/** The HTTP status port of a TiDB server. A request that fails gives undefined. */
+/** The status port of TiDB, or the client port of PD. A request that fails gives undefined. */
 export class StatusPort {
   private lastOutcome = '';
 
@@ -30,6 +30,11 @@ export class StatusPort {
   async goroutines(): Promise<Goroutine[] | undefined> {
     const dump = await this.get('/debug/pprof/goroutine?debug=2');
     return dump === undefined ? undefined : statementGoroutines(dump.toString());
+  }
+
+  /** All goroutines, grouped by stack. Unlike a dump, it stays small however many there are. */
+  async goroutineProfile(): Promise<string | undefined> {
+    return (await this.get('/debug/pprof/goroutine?debug=1'))?.toString();
   }
 
   /** A compressed profile, for which the server collects its garbage first. */

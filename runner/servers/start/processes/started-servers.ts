@@ -145,6 +145,10 @@ export class StartedServers implements Servers {
     return this.servers.map(({ probe }) => probe);
   }
 
+  get processes(): readonly ServerProcess[] {
+    return this.group.servers;
+  }
+
   get logs(): readonly ServerLog[] {
     return this.group.servers.map(({ log }) => log);
   }
