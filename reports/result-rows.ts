@@ -6,7 +6,7 @@ import { clock } from '../base/virtual-time.ts';
 import { isNotExercised } from './check-counts.ts';
 import { describeOutcomes, provokedBreaches } from './coverage.ts';
 import { expectedIn } from './expected.ts';
-import { growthLines } from './growth-lines.ts';
+import { growthLines, uncheckedLeaks } from './growth-lines.ts';
 import type { BreachCounts, Coverage } from './model/coverage.ts';
 import type { RunReport } from './model/run-report.ts';
 import type { SummaryFault } from './model/run-summary.ts';
@@ -149,6 +149,7 @@ function gapsOf({ summary, checks }: Reported): (string | false)[] {
     cutShort > 0 && `an expected violation left ${counted(cutShort, 'check')} undecided`,
     describeUnexercised(unexercised.map(({ name }) => name)),
     summary.coverage?.verificationBreaches?.total === 0 && VERIFICATION_BREACH,
+    uncheckedLeaks(checks),
     !hasVirtualClock(summary) && 'server internals are not visible',
   ];
 }

@@ -1,4 +1,5 @@
 import { describeGrowth, type ServerGrowth } from '../../rules/growth.ts';
+import { count } from '../../base/counted.ts';
 import { say } from '../../rules/message.ts';
 import { defineCheck, runCheck } from '../check.ts';
 import type { CheckResult } from '../checker.ts';
@@ -43,7 +44,7 @@ function checkResource(
         evidence: {
           kind: 'symptom',
           expected: `the ${resource} level off under load, or are released after it`,
-          observed: `${to - from} more ${part}`,
+          observed: `${count(to - from)} more ${part}`,
           nodes: [node],
           ...(stacks[0] && { stack: stacks[0].split('\n') }),
         },

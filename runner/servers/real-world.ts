@@ -1,5 +1,4 @@
 import { setImmediate } from 'node:timers/promises';
-import { GrowthWatch } from './observe/growth/growth-watch.ts';
 import { UsageError } from '../../base/usage-error.ts';
 import { runChecks } from '../../checker/check.ts';
 import type { CheckResult } from '../../checker/checker.ts';
@@ -24,6 +23,7 @@ import type { ServerVersion } from './connect/server-info.ts';
 import type { SqlNode } from './connect/sql-node.ts';
 import type { Cleanup, TestDatabase } from './connect/test-database.ts';
 import { RealContract } from './observe/contract/real-contract.ts';
+import { GrowthWatch } from './observe/growth/growth-watch.ts';
 import type { HealthProbe } from './observe/health-probe.ts';
 import type { LogPositions } from './observe/log-positions.ts';
 import { lineAges } from './observe/logs/log-clock.ts';

@@ -2,7 +2,7 @@ import type { JSX } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
 import { groupBy } from '../../../base/group-by.ts';
 import type { ServerGrowth, ServerResource } from '../../../rules/growth.ts';
-import { growthLine } from '../../growth-lines.ts';
+import { growthLine, isLeakCheck } from '../../growth-lines.ts';
 import type { ResourceSample } from '../../model/real-cluster.ts';
 import { asSentence } from '../../wording.ts';
 import { Chart } from '../charts/chart.tsx';
@@ -29,7 +29,7 @@ export function hasResourcesSection({ realCluster }: Run['report']): boolean {
 
 /** Whether the section is the evidence of the verdict. */
 export function leadsWithResources({ summary }: Run['report']): boolean {
-  return /^servers\.no-\w+-leak$/.test(summary.check);
+  return isLeakCheck(summary.check);
 }
 
 /** What has grown, and the usage of one kind of server, which the reader chooses. */
