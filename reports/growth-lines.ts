@@ -1,7 +1,7 @@
-import { groupBy } from '../base/group-by.ts';
 import { counted } from '../base/counted.ts';
-import type { ReportedCheck } from './model/run-report.ts';
+import { groupBy } from '../base/group-by.ts';
 import { describeGrowth, type ServerGrowth } from '../rules/growth.ts';
+import type { ReportedCheck } from './model/run-report.ts';
 
 /** One leaked connection has goroutines with a dozen stacks. */
 const PARTS_NAMED = 2;

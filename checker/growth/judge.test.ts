@@ -96,7 +96,12 @@ test.each<[string, Circumstances]>([
 
 test('the goroutines of connections are a leak only if they outlive them', () => {
   const stack = 'net/http.(*persistConn).writeLoop';
-  expect(verdictOf(goroutines(steps, () => 2), { stack })).toBe('goroutines leak');
+  expect(
+    verdictOf(
+      goroutines(steps, () => 2),
+      { stack },
+    ),
+  ).toBe('goroutines leak');
   expect(verdictOf(goroutines(steps, steps), { stack })).toBe('goroutines named, sockets named');
 });
 

@@ -1,5 +1,5 @@
-import { describeGrowth, type ServerGrowth } from '../../rules/growth.ts';
 import { count } from '../../base/counted.ts';
+import { describeGrowth, type ServerGrowth } from '../../rules/growth.ts';
 import { say } from '../../rules/message.ts';
 import { defineCheck, runCheck } from '../check.ts';
 import type { CheckResult } from '../checker.ts';

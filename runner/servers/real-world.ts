@@ -23,7 +23,7 @@ import type { ServerVersion } from './connect/server-info.ts';
 import type { SqlNode } from './connect/sql-node.ts';
 import type { Cleanup, TestDatabase } from './connect/test-database.ts';
 import { RealContract } from './observe/contract/real-contract.ts';
-import { GrowthWatch } from './observe/growth/growth-watch.ts';
+import { ResourceWatch } from './observe/growth/resource-watch.ts';
 import type { HealthProbe } from './observe/health-probe.ts';
 import type { LogPositions } from './observe/log-positions.ts';
 import { lineAges } from './observe/logs/log-clock.ts';
@@ -61,7 +61,7 @@ export class RealWorld extends WallClock implements World, FaultSite {
   readonly reports: ClientReports = new ClientReports(this);
   private readonly failures = new ServerFailures(this.reports);
   /** Only of started servers. */
-  readonly growth: GrowthWatch | undefined;
+  readonly growth: ResourceWatch | undefined;
   readonly watch: FaultSite['watch'];
   private finalOutages: readonly FinalOutage[] = [];
   private readonly machine = new MachineWatch();
@@ -78,7 +78,7 @@ export class RealWorld extends WallClock implements World, FaultSite {
     this.probes = servers.watch(source);
     if (servers.own) this.every(MACHINE_INTERVAL_US, async () => this.machine.sample(this.nowUs()));
     const { points, processes } = servers;
-    this.growth = processes && new GrowthWatch(processes, this, this.reports.periods);
+    this.growth = processes && new ResourceWatch(processes, this, this.reports.periods);
     this.watch =
       points &&
       ((listener) => {

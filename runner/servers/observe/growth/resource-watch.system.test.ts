@@ -4,7 +4,7 @@ import { SECOND_US } from '../../../../base/time-units.ts';
 import { httpRequest } from '../../connect/http-request.ts';
 import type { ServerProcess } from '../../start/processes/server-process.ts';
 import { StartedServers } from '../../start/processes/started-servers.ts';
-import { GrowthWatch } from './growth-watch.ts';
+import { ResourceWatch } from './resource-watch.ts';
 
 const STEP_US = 10 * SECOND_US;
 
@@ -26,7 +26,7 @@ async function run(
   server: ServerProcess,
   steps: number,
   resting?: () => Promise<unknown>,
-): Promise<GrowthWatch> {
+): Promise<ResourceWatch> {
   let nowUs = 0;
   let sample = async (): Promise<unknown> => undefined;
   const clock = {
@@ -39,7 +39,7 @@ async function run(
       await resting?.();
     },
   };
-  const watch = new GrowthWatch([server], clock, { hasOutage: false, endedCount: 0 });
+  const watch = new ResourceWatch([server], clock, { hasOutage: false, endedCount: 0 });
   watch.startLoad(steps * STEP_US);
   for (; nowUs < steps * STEP_US; nowUs += STEP_US) await request(server, '/leak').then(sample);
   await watch.finish(() => {});
@@ -73,7 +73,7 @@ test('what a server releases at rest is no leak', async () => {
   expect(watch.growth).toEqual([]);
 });
 
-test('the growth of a process that was killed is named, and its successor starts again', async () => {
+test('the growth of a killed process is named, and its successor starts again', async () => {
   const server = await startMock();
   let restarted: Promise<unknown> | undefined;
   const restart = async (): Promise<void> => {

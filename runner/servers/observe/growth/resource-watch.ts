@@ -26,7 +26,7 @@ const LONG_REST_US = 100 * SECOND_US;
 /** A soak keeps its servers over seeds, each of which may be too short to show a leak. */
 const RECORDS = new WeakMap<ServerProcess, ProcessRecord>();
 
-export class GrowthWatch {
+export class ResourceWatch {
   readonly samples = new EvenSample<ResourceSample>(SAMPLES_CHARTED);
   /** Empty until the servers have been seen at rest. */
   private judged: readonly ProcessRecord[] = [];
