@@ -23,7 +23,7 @@ export const NO_LOAD: Readonly<LoadSample> = {
   unserved: 0,
 };
 
-export type Measure = 'throughput' | 'latency' | 'errors';
+export type LoadMeasure = 'throughput' | 'latency' | 'errors';
 
 /** A healthy cluster can lose half: to more regions in each commit, or with a store less. */
 export const THROUGHPUT_FACTOR = 3;
@@ -75,7 +75,7 @@ export function collapseOf(
   sample: LoadSample,
   baseline: LoadSample,
   usualUs: number,
-): Measure | undefined {
+): LoadMeasure | undefined {
   if (errorShareOf(sample) > 2 * errorShareOf(baseline) + ERROR_SHARE_MARGIN) return 'errors';
   const latencyUs = latencyUsOf(sample);
   const isSlow = latencyUs > THROUGHPUT_FACTOR * usualUs && isWaiting(sample);

@@ -3,9 +3,9 @@ import type { FaultRecord } from '../../nemesis/fault.ts';
 import {
   collapseOf,
   figuresOf,
+  type LoadMeasure,
   type LoadSample,
   latencyUsOf,
-  type Measure,
   NO_LOAD,
   sumOf,
   THROUGHPUT_FACTOR,
@@ -68,7 +68,7 @@ interface Stretch {
 }
 
 export interface Collapse {
-  readonly measure: Measure;
+  readonly measure: LoadMeasure;
   readonly fromUs: number;
   readonly untilUs: number;
   /** The fault after which it began. */
