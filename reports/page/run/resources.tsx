@@ -29,7 +29,7 @@ export function hasResourcesSection({ realCluster }: Run['report']): boolean {
 
 /** Whether the section is the evidence of the verdict. */
 export function leadsWithResources({ summary }: Run['report']): boolean {
-  return isLeakCheck(summary.check);
+  return isLeakCheck(summary.check ?? '');
 }
 
 /** What has grown, and the usage of one kind of server, which the reader chooses. */
