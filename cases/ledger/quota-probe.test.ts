@@ -45,6 +45,7 @@ describe('a default ledger run on v8.5.0', () => {
     const idle = run.result.checks.filter(({ examined }) => examined === 0);
     expect(idle.map(({ name }) => name)).toEqual([
       'progress.with-quorum',
+      'progress.recovery',
       'quota.tmp-storage',
       'quota.server-limit',
       // The search begins after a minute.

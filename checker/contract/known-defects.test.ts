@@ -24,15 +24,6 @@ test('a finding with the signature and the trigger of a listed defect gets its i
   ]);
 });
 
-test.each([
-  [`${MISSING} or HashJoin with variance`, 70596],
-  [`${MISSING} or HashJoin or CTE with variance`, 70596],
-  [`${MISSING} or HashJoin with variance and GROUP_CONCAT`, undefined],
-  ['wrong result: missing rows in HashJoin or CTE with variance', undefined],
-])('among several suspects, "%s" has the issue %s', (signature, issue) => {
-  expect(issueOf(finding(signature))).toBe(issue);
-});
-
 test('a full storage that the reduced script does not need is no trigger', () => {
   const issues = [{}, { tmpStorageQuotaBytes: 1 }].map((server) => {
     const scenario = { setup: [], settings: [], past: [], sql: VARIANCE, quotaBytes: 1, server };

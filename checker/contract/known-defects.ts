@@ -2,7 +2,7 @@
 
 import { fixOf, isAffected } from '../../base/releases.ts';
 import { type ContractFinding, KNOWN_DEFECTS, worstFirst } from './finding.ts';
-import { withAnyTriggers, withEachSuspect } from './signature.ts';
+import { withAnyTriggers } from './signature.ts';
 import { TIDB_DEFECTS, type TidbDefect } from './tidb-defects.ts';
 import { signatureOfScript, triggerOf } from './triggers.ts';
 
@@ -90,10 +90,8 @@ function defectsLike(finding: ContractFinding): TidbDefect[] {
 }
 
 /** A signature with triggers is a defect's only if each of them is one of the defect. */
-export function isNamed(signature: string, defect: TidbDefect): boolean {
-  const { signatures, triggers = [], allowsOtherSuspects } = defect;
-  const names = [signature, ...(allowsOtherSuspects ? withEachSuspect(signature) : [])];
-  return signatures.some((one) => withAnyTriggers(one, triggers).some((it) => names.includes(it)));
+export function isNamed(signature: string, { signatures, triggers = [] }: TidbDefect): boolean {
+  return signatures.some((one) => withAnyTriggers(one, triggers).includes(signature));
 }
 
 export function hasNeeds(finding: DefectExample, { needs = {} }: TidbDefect): boolean {

@@ -44,12 +44,6 @@ export function withAnyTriggers(signature: string, triggers: readonly string[]):
   return subsetsOf(triggers).map((subset) => withTriggers(signature, subset));
 }
 
-/** A signature with each of its suspects alone; none unless it has a trigger. */
-export function withEachSuspect(signature: string): string[] {
-  const [, symptom, suspects, triggers] = /^(.+ in )(.+?)( with .+)$/.exec(signature) ?? [];
-  return suspects?.split(' or ').map((suspect) => `${symptom}${suspect}${triggers}`) ?? [];
-}
-
 function withTriggers(signature: string, triggers: readonly string[]): string {
   return triggers.length > 0 ? `${signature} with ${triggers.join(' and ')}` : signature;
 }

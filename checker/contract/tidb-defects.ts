@@ -14,8 +14,6 @@ export interface TidbDefect extends KnownDefect, AffectedReleases {
   readonly signatures: readonly [string, ...string[]];
   /** The triggers that may follow, in the order of a signature. */
   readonly triggers?: readonly string[];
-  /** A trigger identifies it, even if the statement has further operators that can spill. */
-  readonly allowsOtherSuspects?: true;
   /** Its script in `examples/tidb-defects/`. */
   readonly script?: string;
   /** Present if nobody has looked for a public report. */
@@ -59,7 +57,6 @@ export const TIDB_DEFECTS: readonly TidbDefect[] = [
     description:
       'Variances and APPROX_… functions return no rows once a parallel aggregation spills. After another function they panic.',
     triggers: ['variance', 'APPROX'],
-    allowsOtherSuspects: true,
     script: 'stddev-no-rows.sql',
     issue: 70596,
     remark: 'for APPROX_PERCENTILE',

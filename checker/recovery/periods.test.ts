@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { SECOND_US } from '../../base/time-units.ts';
-import { mergedDowntime } from './downtime.ts';
+import { mergedDowntime } from './merged-downtime.ts';
 import type { MachineLoad } from './other-causes.ts';
 import { type Condition, RecoveryPeriods, type RecoverySite } from './periods.ts';
 

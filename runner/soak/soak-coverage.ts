@@ -1,4 +1,4 @@
-import { mergedDowntime } from '../../checker/recovery/downtime.ts';
+import { mergedDowntime } from '../../checker/recovery/merged-downtime.ts';
 import type { Coverage } from '../../reports/model/coverage.ts';
 import type { RunSummary } from '../../reports/model/run-summary.ts';
 import type { SeedResult } from './results-log.ts';
