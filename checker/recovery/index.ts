@@ -10,6 +10,7 @@
  *
  * - `load-sample.ts`: what the clients have done in an interval, and when that is a collapse.
  * - `periods.ts`: divides the run into rests and outages of a minority, and judges each.
+ * - `stretches.ts`: when a collapse begins and ends. `suspects.ts`: the fault before it.
  * - `other-causes.ts`: a growing table and a busy neighbour, which are no defect.
  * - `waits.ts` and `downtime.ts`: how long each fault kept clients waiting. That is only reported.
  */

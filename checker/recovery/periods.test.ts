@@ -57,10 +57,20 @@ test.each<[string, Step[], string]>([
   ['errors must end', [rest(130, { ...USUAL, errorShare: 0.3 })], 'errors'],
   ['a collapse may begin late in a rest', [rest(60, USUAL), rest(130, SLOW)], 'throughput'],
   ['a recovery may take three minutes', [rest(180, SLOW), rest(30, USUAL)], 'recovered'],
-  ['but not six', [rest(360, SLOW), rest(30, USUAL)], 'throughput'],
+  [
+    'a brief relief is no recovery',
+    [rest(70, SLOW), rest(10, USUAL), rest(70, SLOW)],
+    'throughput',
+  ],
+  ['a recovery may not take six minutes', [rest(360, SLOW), rest(30, USUAL)], 'throughput'],
   ['a short rest proves no collapse', [rest(60, SLOW)], 'too soon'],
 ])('%s', (_title, steps, outcome) => {
   expect(outcomeOf(steps)).toContain(outcome);
+});
+
+test('a load that is slow only half of the time has not collapsed', () => {
+  const turns = Array.from({ length: 41 }, (_, at) => rest(10, at % 2 ? USUAL : SLOW));
+  expect(outcomeOf(turns)).toContain('too soon');
 });
 
 test('latency that rises with the data is not checked', () => {

@@ -11,14 +11,13 @@ import {
   THROUGHPUT_FACTOR,
 } from './load-sample.ts';
 import { busyNeighbour, DataGrowth, growthExplains, type MachineLoad } from './other-causes.ts';
+import { STABLE_US, type Stretch, Stretches } from './stretches.ts';
 import type { RecoveryPeriod } from './summary.ts';
 import { faultBefore } from './suspects.ts';
 
 /** PingCAP's chaos tests allow two to five minutes. The first applies if no recovery follows. */
 export const LASTING_US = 120 * SECOND_US;
 const LONGEST_COLLAPSE_US = 300 * SECOND_US;
-/** A store gets its leaders back only after some time, so a shorter period shows too little. */
-export const SHORTEST_PERIOD_US = 30 * SECOND_US;
 /** The load is compared in windows of at least this size. */
 const WINDOW = { lengthUs: 10 * SECOND_US, operations: 10 };
 /** A window with fewer operations ends once clients have waited for so many usual latencies. */
@@ -56,17 +55,6 @@ interface Baseline {
   readonly machine: MachineLoad | undefined;
 }
 
-/** Consecutive windows that have all collapsed, or none. */
-interface Stretch {
-  readonly fromUs: number;
-  readonly isCollapsed: boolean;
-  /** The latency that the growth of the data could explain near its start. */
-  grownUs: number;
-  /** If growth is the cause, this window is near the start too, and has no fault's aftermath. */
-  fastest: LoadSample;
-  sample: LoadSample;
-}
-
 export interface Collapse {
   readonly measure: LoadMeasure;
   readonly fromUs: number;
@@ -83,11 +71,10 @@ export class RecoveryPeriods {
   /** The caller counts the load in here. */
   window: LoadSample = { ...NO_LOAD };
   condition: Condition = 'start';
-  private stretch: Stretch | undefined = undefined;
+  private readonly stretches = new Stretches();
   private ofStart: LoadSample[] = [];
   private undisturbed: Baseline[] = [];
   private baseline: Baseline | undefined = undefined;
-  private servedUntilUs = 0;
   private isJudged = false;
   private readonly growth: DataGrowth;
 
@@ -106,10 +93,9 @@ export class RecoveryPeriods {
 
   /** Whether the period has gone on for long enough to be judged. */
   get isDecidable(): boolean {
-    const { stretch, condition } = this;
-    if (stretch === undefined || condition === 'disturbed') return false;
-    if (stretch.isCollapsed) return stretch.sample.lengthUs >= LASTING_US;
-    return endOf(stretch) - this.sinceUs >= SHORTEST_PERIOD_US;
+    const { latest } = this.stretches;
+    if (latest === undefined || this.condition === 'disturbed') return false;
+    return latest.sample.lengthUs >= (latest.isCollapsed ? LASTING_US : STABLE_US);
   }
 
   /** Called whenever the window has been counted up to the present. */
@@ -131,7 +117,7 @@ export class RecoveryPeriods {
     else this.judge(nowUs);
     this.condition = condition;
     this.sinceUs = nowUs;
-    this.stretch = undefined;
+    this.stretches.clear();
     this.isJudged = false;
   }
 
@@ -166,28 +152,21 @@ export class RecoveryPeriods {
   private compare(window: LoadSample, baseline: Baseline, nowUs: number): void {
     const usualUs = this.usualUs(baseline);
     const isCollapsed = collapseOf(window, baseline.sample, usualUs) !== undefined;
-    if (!isCollapsed) this.servedUntilUs = nowUs;
     if (window.succeeded > 0)
       this.growth.measured(window.succeeded, Math.max(usualUs, latencyUsOf(window)));
     const grownUs = Math.max(usualUs, this.growth.explainedLatencyUs);
-    if (this.stretch?.isCollapsed !== isCollapsed) {
-      const fromUs = nowUs - window.lengthUs;
-      this.stretch = { fromUs, isCollapsed, grownUs, fastest: window, sample: NO_LOAD };
-    }
-    const { stretch } = this;
-    if (stretch.sample.lengthUs < SHORTEST_PERIOD_US) stretch.grownUs = grownUs;
-    if (latencyUsOf(window) < latencyUsOf(stretch.fastest)) stretch.fastest = window;
-    stretch.sample = sumOf(stretch.sample, window);
+    const stretch = this.stretches.add(window, isCollapsed, nowUs, grownUs);
     if (isCollapsed && stretch.sample.lengthUs >= LONGEST_COLLAPSE_US) this.judge(nowUs);
   }
 
   private judge(nowUs: number): void {
-    const { condition: kind, stretch, baseline, sinceUs } = this;
+    const { condition: kind, baseline, sinceUs } = this;
+    const stretch = this.stretches.latest;
     if (kind === 'start' || kind === 'disturbed' || this.isJudged) return;
-    if (!stretch || !baseline || nowUs - sinceUs < SHORTEST_PERIOD_US) return;
+    if (!stretch || !baseline || nowUs - sinceUs < STABLE_US) return;
     this.isJudged = true;
-    const { sample, fromUs } = stretch;
-    const machine = this.site.machineLoad?.(fromUs, endOf(stretch));
+    const { sample, fromUs, untilUs, servedUntilUs } = stretch;
+    const machine = this.site.machineLoad?.(fromUs, untilUs);
     const measure = collapseOf(sample, baseline.sample, this.usualUs(baseline));
     const reason = this.whyUndecided(stretch, baseline, machine);
     const decided = stretch.isCollapsed ? 'collapsed' : 'recovered';
@@ -200,10 +179,11 @@ export class RecoveryPeriods {
       ...(reason === undefined ? { result: decided } : { result: 'not checked', reason }),
     };
     this.judged.push(period);
-    if (kind === 'rest' && !stretch.isCollapsed) this.addBaseline({ sample, machine });
+    if (kind === 'rest' && !stretch.isCollapsed && !this.stretches.interrupted)
+      this.addBaseline({ sample, machine });
     if (period.result !== 'collapsed' || measure === undefined) return;
-    const after = faultBefore(this.site.faults(), this.servedUntilUs, fromUs);
-    this.collapses.push({ measure, fromUs, untilUs: endOf(stretch), after, period });
+    const after = faultBefore(this.site.faults(), servedUntilUs, fromUs);
+    this.collapses.push({ measure, fromUs, untilUs, after, period });
   }
 
   private whyUndecided(
@@ -212,6 +192,7 @@ export class RecoveryPeriods {
     machine: MachineLoad | undefined,
   ): string | undefined {
     if (this.site.machineLoad && !machine) return "the servers' machines are not visible";
+    if (this.stretches.interrupted) return 'it ended too soon after a slowdown';
     if (!isCollapsed) return undefined;
     if (sample.lengthUs < LASTING_US) return 'it ended slow, but too soon to call that lasting';
     const usualUs = this.usualUs(baseline);
@@ -224,8 +205,4 @@ export class RecoveryPeriods {
       return 'the growth of the data could explain the slowdown';
     return machine && baseline.machine && busyNeighbour(machine, baseline.machine);
   }
-}
-
-function endOf({ fromUs, sample }: Stretch): number {
-  return fromUs + sample.lengthUs;
 }

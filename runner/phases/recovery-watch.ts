@@ -9,15 +9,14 @@ import {
   type Condition,
   LASTING_US,
   RecoveryPeriods,
-  SHORTEST_PERIOD_US,
   type SteadyLoad,
 } from '../../checker/recovery/periods.ts';
 import type { Injector } from '../../nemesis/inject/inject.ts';
 import type { PhasesInput } from './input-and-result.ts';
 import { isTsoAhead } from './liveness-waits.ts';
 
-/** A collapse may begin late, and its last window must end too. */
-const LONGEST_FINAL_LOAD_US = LASTING_US + 2 * SHORTEST_PERIOD_US;
+/** A collapse may begin late, and be interrupted. */
+const LONGEST_FINAL_LOAD_US = 2 * LASTING_US;
 
 const NO_BASELINE = 'it needs 10 s of load before the first fault, and no long --think-time';
 

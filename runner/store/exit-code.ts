@@ -9,7 +9,7 @@ export const EXIT = {
   usage: 2,
   /** Unknown: a check could not decide, or the run was interrupted. */
   unknown: 3,
-  /** No progress: a client did not succeed again after all faults were healed. */
+  /** No progress: a client did not succeed again after the heal, or the load did not recover. */
   noProgress: 4,
   /** Wavetank itself failed, or could not write its files. */
   crashed: 5,

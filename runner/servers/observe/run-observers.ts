@@ -3,6 +3,7 @@ import type { PhasesInput } from '../../phases/input-and-result.ts';
 import type { RunOptions } from '../../settings/options.ts';
 import type { RunTarget } from '../../settings/target.ts';
 import { auditServers } from '../audit/final-audit.ts';
+import { PREDICTABLE_BALANCE } from '../audit/pd-snapshot.ts';
 import { sessionsOfCase } from '../connect/case-sessions.ts';
 import { observedShortfalls } from '../fault/fault-shortfalls.ts';
 import type { RealWorld } from '../real-world.ts';
@@ -67,6 +68,8 @@ export function observersOf(
     afterHeal() {
       world.growth?.endLoad();
       if (cluster === undefined || world.servers.pd === undefined) return;
+      // A restarted store must lead again, or the final load would not test it. The audit retries.
+      if (isDisposable) world.servers.pd.configure(PREDICTABLE_BALANCE).catch(() => {});
       world.source.scanProgress = { ...waiting, readFlow: () => cluster.readFlow() };
     },
     async afterFinalReads() {
