@@ -46,7 +46,8 @@ export interface CaseContext {
 
 /** Measures whether the load of the paced clients recovers from faults. */
 export interface LoadListener {
-  begun(): void;
+  /** A client begins (1) or ceases (-1) to wait for an operation, or for a refused connection. */
+  waiting(change: 1 | -1): void;
   /**
    * @param error empty after a success
    * @param idleSinceUs when the client's previous operation ended

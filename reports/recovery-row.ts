@@ -10,13 +10,12 @@ export function describeDowntime(seconds: number): string {
 }
 
 /** The row of the result on recovery and the worst downtime; none if neither was measured. */
-export function recoveryRows(
-  { downtime: [worst] = [], recovery }: Pick<Coverage, 'downtime' | 'recovery'>,
-  periods: readonly RecoveryPeriod[] = [],
-): [name: string, value: string][] {
+export function recoveryRows({
+  downtime: [worst] = [],
+  recovery,
+}: Pick<Coverage, 'downtime' | 'recovery'>): [name: string, value: string][] {
   const parts = [
     recovery && describeDecided(recovery),
-    recovery && describeUndecided(recovery, periods),
     worst && `worst downtime ${describeDowntime(worst.worstSeconds)} (${worst.fault})`,
   ].filter(Boolean);
   return parts.length === 0 ? [] : [['recovery', parts.join('; ')]];
@@ -28,12 +27,13 @@ function describeDecided({ recovered, collapsed }: RecoveryCounts): string {
   return recovered === 0 ? '' : signed('valid', `recovered in ${periods}`);
 }
 
-function describeUndecided(
-  { notChecked }: RecoveryCounts,
-  periods: readonly RecoveryPeriod[],
+/** The part of the row `not checked`; empty if every period was decided. */
+export function recoveryGap(
+  counts: RecoveryCounts | undefined,
+  periods: readonly RecoveryPeriod[] = [],
 ): string {
-  if (notChecked === 0) return '';
-  const undecided = `${counted(notChecked, 'period')} not checked`;
+  if (!counts?.notChecked) return '';
+  const undecided = `recovery in ${counted(counts.notChecked, 'period')}`;
   const last = periods.findLast(({ reason }) => reason !== undefined);
   if (last === undefined) return undecided;
   const rates = `${last.load.perSecond} operations/s, undisturbed ${last.baseline.perSecond}`;

@@ -11,7 +11,7 @@ import type { BreachCounts, Coverage } from './model/coverage.ts';
 import type { RunReport } from './model/run-report.ts';
 import type { SummaryFault } from './model/run-summary.ts';
 import { arePanicsExpected } from './panics.ts';
-import { recoveryRows } from './recovery-row.ts';
+import { recoveryGap, recoveryRows } from './recovery-row.ts';
 import { failedVerdict } from './row-verdicts.ts';
 import { hasVirtualClock } from './run-clock.ts';
 import { hasEndedAtViolation } from './standing.ts';
@@ -119,7 +119,7 @@ export function rowsOfRun(report: Reported): ResultRow[] {
     remarks,
     codes: errors?.unexplained.map((one) => `${one.code}×${count(one.count)}`).join(', '),
   });
-  rows.push(...recoveryRows(coverage, summary.recovery));
+  rows.push(...recoveryRows(coverage));
   if (remarks?.loaded) rows.push(['loaded', remarks.loaded]);
   const growth = listed(growthLines(summary.servers?.growth));
   if (growth) rows.push(['growth', growth]);
@@ -148,6 +148,7 @@ function gapsOf({ summary, checks }: Reported): (string | false)[] {
   return [
     cutShort > 0 && `an expected violation left ${counted(cutShort, 'check')} undecided`,
     describeUnexercised(unexercised.map(({ name }) => name)),
+    recoveryGap(summary.coverage?.recovery, summary.recovery),
     summary.coverage?.verificationBreaches?.total === 0 && VERIFICATION_BREACH,
     uncheckedLeaks(checks),
     !hasVirtualClock(summary) && 'server internals are not visible',

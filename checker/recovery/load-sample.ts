@@ -7,7 +7,7 @@ import type { LoadFigures } from './summary.ts';
 /** Counters over an interval. */
 export interface LoadSample {
   lengthUs: number;
-  /** The time that all clients together have spent in operations, unfinished ones included. */
+  /** The time that all clients together have waited, also for operations that have not ended. */
   busyUs: number;
   ended: number;
   succeeded: number;

@@ -1,5 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { SECOND_US } from '../../base/time-units.ts';
+import { unjudgedSource } from '../../cases/statements/recorded-session.ts';
+import { ConnectionLost } from '../../cluster/shared/errors.ts';
+import type { Session } from '../../cluster/shared/session.ts';
 import { fault } from '../../commands/mutants/mutant-recipe.ts';
 import type { PlannedFault } from '../../nemesis/fault.ts';
 import { UNWATCHED } from '../../runner/phases/input-and-result.ts';
@@ -54,6 +57,31 @@ test('a workload that was ended early is not resumed', async () => {
   const options = { ...resolveOptions('ledger', SMALL, () => '1'), plan: { faults } };
   const input = assemble({ ...options, stopAtUs: 30 * SECOND_US }, UNWATCHED, drain);
   expect((await runPhases(input)).recovery).toEqual([]);
+});
+
+test('a server that refuses connections for minutes after its restart has not recovered', async () => {
+  const options = resolveOptions(
+    'ledger',
+    { ...SMALL, tidb: 1, runTimeUs: 170 * SECOND_US },
+    () => '1',
+  );
+  const plan = { faults: [fault('kill', 'tidb-0', [15, 16])] };
+  const input = assemble({ ...options, plan }, UNWATCHED, drain);
+  const { cluster } = input;
+  let startUs = Number.POSITIVE_INFINITY;
+  const connect = (): Promise<Session> => {
+    const second = (cluster.nowUs() - startUs) / SECOND_US;
+    const isRefused = second > 15 && second < 170;
+    return isRefused ? Promise.reject(new ConnectionLost('refused')) : cluster.source.connect(0);
+  };
+  const { recovery } = await runPhases({
+    ...input,
+    source: unjudgedSource({ nodeCount: 1, connect }, cluster),
+    safetyBegins(atUs) {
+      startUs = atUs;
+    },
+  });
+  expect(recovery).toMatchObject([{ kind: 'rest', result: 'collapsed' }]);
 });
 
 test('connections that an earlier kill has broken are no errors of the rest', async () => {

@@ -23,7 +23,7 @@ const NO_BASELINE = 'it needs 10 s of load before the first fault, and no long -
 /** Counts the clients' load for `progress.recovery`, and follows the faults for it. */
 export class RecoveryWatch implements LoadListener {
   readonly periods: RecoveryPeriods;
-  private inFlight = 0;
+  private waitingClients = 0;
   private countedUs: number;
   private faultsBegun = 0;
   private stage: 'safety' | 'undecided' | 'final load' | 'over' = 'safety';
@@ -43,14 +43,12 @@ export class RecoveryWatch implements LoadListener {
     this.periods = new RecoveryPeriods(load, site, this.countedUs);
   }
 
-  begun(): void {
+  waiting(change: 1 | -1): void {
     this.countTime();
-    this.inFlight++;
+    this.waitingClients += change;
   }
 
   ended(error: string, idleSinceUs: number): void {
-    this.countTime();
-    this.inFlight--;
     const { window, sinceUs } = this.periods;
     // A paced client may learn only minutes later that a fault has broken its connection.
     if (idleSinceUs < sinceUs && symptomsOfError(error).includes('lost connection')) return;
@@ -128,7 +126,7 @@ export class RecoveryWatch implements LoadListener {
     const nowUs = this.input.cluster.nowUs();
     const { window } = this.periods;
     window.lengthUs += nowUs - this.countedUs;
-    window.busyUs += this.inFlight * (nowUs - this.countedUs);
+    window.busyUs += this.waitingClients * (nowUs - this.countedUs);
     this.countedUs = nowUs;
     return nowUs;
   }

@@ -1,7 +1,7 @@
 import { count, counted } from '../../base/counted.ts';
 import { span } from '../../base/virtual-time.ts';
 import { describeCoverage } from '../../reports/coverage.ts';
-import { recoveryRows } from '../../reports/recovery-row.ts';
+import { recoveryGap, recoveryRows } from '../../reports/recovery-row.ts';
 import {
   countRows,
   describeUnexercised,
@@ -122,6 +122,7 @@ function totalRows(report: SoakReport): ResultRow[] {
     ...recoveryRows(coverage),
     notCheckedRow([
       describeUnexercised(notExercised),
+      recoveryGap(coverage.recovery),
       ledger?.outgrewQuota === 0 && VERIFICATION_BREACH,
     ]),
   ];
