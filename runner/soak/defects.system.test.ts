@@ -20,6 +20,8 @@ test.each([
   ['txn.primaryNeverWritten', 12, 'txn.decision'],
   ['mem.emptiedNeverSpills', 17, 'quota.audit'],
   ['mem.hintIgnoredByWrites', 23, 'quota.audit'],
+  ['txn.slowAfterStoreReturns', 105, 'progress.recovery'],
+  ['txn.slowWhileStoreIsDown', 105, 'progress.recovery'],
 ])('a plain soak finds %s with seed %s, which passes without it', async (bug, seed, rule) => {
   expect(await violatedBy(seed, [bug])).toEqual([rule]);
   expect(await violatedBy(seed, [])).toEqual([]);
