@@ -59,7 +59,7 @@ test('a workload that was ended early is not resumed', async () => {
   expect((await runPhases(input)).recovery).toEqual([]);
 });
 
-test('a server that refuses connections for minutes after its restart has not recovered', async () => {
+test('a server that refuses connections after its restart has not recovered', async () => {
   const options = resolveOptions(
     'ledger',
     { ...SMALL, tidb: 1, runTimeUs: 170 * SECOND_US },

@@ -1,5 +1,5 @@
 import { capabilitiesOf } from '../../../cases/index.ts';
-import type { PhasesInput } from '../../phases/input-and-result.ts';
+import type { PhasesInput, ServersOutcome } from '../../phases/input-and-result.ts';
 import type { RunOptions } from '../../settings/options.ts';
 import type { RunTarget } from '../../settings/target.ts';
 import { auditServers } from '../audit/final-audit.ts';
@@ -38,7 +38,7 @@ export function observersOf(
   foreseen: readonly string[],
   say: (text: string) => void,
 ): RunObservers {
-  const { product, name, hasEmbeddedStore } = world.version;
+  const { product, hasEmbeddedStore } = world.version;
   const { ownsRegions, verifiesTransfers } = capabilitiesOf(options.case);
   const isTidb = product === 'TiDB';
   const cluster = isTidb && !hasEmbeddedStore ? new ClusterWatch(world, !ownsRegions) : undefined;
@@ -84,22 +84,32 @@ export function observersOf(
         cluster?.splitFailure && `the tables were not split into regions: ${cluster.splitFailure}`,
         verification?.shortfall(),
       ].filter((line) => line !== undefined);
-      const versions = hasEmbeddedStore ? [name, 'its embedded storage (unistore)'] : [name];
-      const series = {
-        samples: cluster?.samples.items ?? [],
-        verifications: verification?.usages.items ?? [],
-        ...(world.growth && { resources: world.growth.samples.items }),
-      };
-      const growth = world.growth?.growth ?? [];
-      return {
-        summary: {
-          versions,
-          ...cluster?.summary(),
-          shortfalls,
-          ...(growth.length > 0 && { growth }),
-        },
-        cluster: isTidb || world.growth ? series : undefined,
-      };
+      return outcomeOf(world, cluster, verification, shortfalls);
     },
+  };
+}
+
+function outcomeOf(
+  world: RealWorld,
+  cluster: ClusterWatch | undefined,
+  verification: VerificationWatch | undefined,
+  shortfalls: readonly string[],
+): ServersOutcome {
+  const { product, name, hasEmbeddedStore } = world.version;
+  const versions = hasEmbeddedStore ? [name, 'its embedded storage (unistore)'] : [name];
+  const series = {
+    samples: cluster?.samples.items ?? [],
+    verifications: verification?.usages.items ?? [],
+    ...(world.growth && { resources: world.growth.samples.items }),
+  };
+  const growth = world.growth?.growth ?? [];
+  return {
+    summary: {
+      versions,
+      ...cluster?.summary(),
+      shortfalls,
+      ...(growth.length > 0 && { growth }),
+    },
+    cluster: product === 'TiDB' || world.growth ? series : undefined,
   };
 }
