@@ -116,6 +116,7 @@ test.each<[string, DrawnRun, RegExp]>([
     },
     /^valid/,
   ],
+  ['stores that are down between heartbeats', { case: 'bank', maxStoreDownTimeUs: '1s' }, /^valid/],
   ['a quota of one byte', { case: 'bank', memQuotaBytes: '1' }, /^unknown.* raise --mem-quota/],
   ['a level that TiDB lacks', { case: 'list-append', isolation: 'serializable' }, /^--isolation: /],
   [

@@ -11,6 +11,7 @@
  * cluster that has already healed therefore costs one snapshot.
  */
 
+import { SECOND_US } from '../../base/time-units.ts';
 import { span } from '../../base/virtual-time.ts';
 import type { SnapshotObserver } from '../../cluster/inspect/pd-snapshot.ts';
 import { Collector } from '../../rules/collector.ts';
@@ -34,6 +35,9 @@ type HealingRule = keyof typeof ASSESSMENTS;
 /** For an election, and then for the regions to report. */
 const NO_VIEW_US = 2 * START_US;
 
+/** Two store heartbeats. With a lower limit, PD can take a healthy store for down at any time. */
+const DISCONNECTED_US = 20 * SECOND_US;
+
 interface Waiting {
   readonly sinceUs: number;
   /** Since when PD has had no excuse. */
@@ -55,6 +59,10 @@ export class HealingJudge {
       this.noViewSinceUs ??= nowUs;
       if (nowUs - this.noViewSinceUs > NO_VIEW_US) this.undecided = snapshot;
       return !this.hasFailed;
+    }
+    if (snapshot.maxStoreDownTimeUs < DISCONNECTED_US) {
+      this.leaveUnchecked('healing', `max-store-down-time is below ${span(DISCONNECTED_US)}`);
+      return false;
     }
     for (let [rule] = this.rules; rule !== undefined; [rule] = this.rules) {
       this.open = this.stillOpen(rule, ASSESSMENTS[rule](snapshot), nowUs);

@@ -42,6 +42,7 @@ export interface BalancerSnapshot {
 
 export interface PdSnapshot {
   readonly maxReplicas: number;
+  readonly maxStoreDownTimeUs: number;
   /** `tolerant-size-ratio`; with 0, PD chooses. */
   readonly tolerance: number;
   readonly balancers: Readonly<Record<'leaders' | 'peers', BalancerSnapshot>>;
@@ -59,13 +60,14 @@ export function snapshotOf(
   nameOf: (store: number) => string,
   nowUs: number,
 ): PdSnapshot {
-  const { maxReplicas, megabyteBytes } = cluster.config;
+  const { maxReplicas, maxStoreDownTimeUs, megabyteBytes } = cluster.config;
   const balancer = (name: string): BalancerSnapshot => ({
     hasStarted: isPrepared,
     whyExempt: scheduling.names().includes(name) ? undefined : `${name} is disabled`,
   });
   return {
     maxReplicas,
+    maxStoreDownTimeUs,
     tolerance: 0,
     balancers: {
       leaders: balancer('balance-leader-scheduler'),

@@ -72,6 +72,7 @@ export async function readSnapshot(
   });
   return {
     maxReplicas,
+    maxStoreDownTimeUs: 1000 * (parseDuration(String(config['max-store-down-time'])) ?? Infinity),
     tolerance: Number(config['tolerant-size-ratio']),
     balancers: { leaders: balancer('leader'), peers: balancer('region') },
     stores: stores.map(({ id, address, state_name: state, is_busy: isBusy = false }) => ({
