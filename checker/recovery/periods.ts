@@ -168,7 +168,7 @@ export class RecoveryPeriods {
     const { sample, fromUs, untilUs, servedUntilUs } = stretch;
     const machine = this.site.machineLoad?.(fromUs, untilUs);
     const measure = collapseOf(sample, baseline.sample, this.usualUs(baseline));
-    const reason = this.whyUndecided(stretch, baseline, machine);
+    const reason = this.whyUndecided(stretch, measure, baseline, machine);
     const decided = stretch.isCollapsed ? 'collapsed' : 'recovered';
     const period: RecoveryPeriod = {
       kind,
@@ -188,6 +188,7 @@ export class RecoveryPeriods {
 
   private whyUndecided(
     { sample, fastest, isCollapsed, grownUs }: Stretch,
+    measure: LoadMeasure | undefined,
     baseline: Baseline,
     machine: MachineLoad | undefined,
   ): string | undefined {
@@ -196,7 +197,6 @@ export class RecoveryPeriods {
     if (!isCollapsed) return undefined;
     if (sample.lengthUs < LASTING_US) return 'it ended slow, but too soon to call that lasting';
     const usualUs = this.usualUs(baseline);
-    const measure = collapseOf(sample, baseline.sample, usualUs);
     if (measure === undefined) return 'it was at the limit of a collapse';
     // Overload causes errors only through timeouts.
     const failsFast = sample.busyUs < sample.ended * THROUGHPUT_FACTOR * usualUs;

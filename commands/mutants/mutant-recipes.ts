@@ -29,6 +29,7 @@ const OF_COPR = '`cluster/tidb/copr/defects.test.ts`';
 const OF_RESPONSES = '`cluster/checks/responses/defects.test.ts`';
 const OF_CAUSES = '`checker/causes/causes.test.ts`';
 const OF_RECOVERY = '`checker/recovery/recovery.test.ts`';
+const OF_HEALING = '`checker/healing/judge.system.test.ts`';
 const OF_SOAK = '`runner/soak/defects.system.test.ts`';
 const OF_GC = '`cluster/tidb/txn/gc-worker.test.ts`';
 
@@ -63,10 +64,10 @@ export const WITHOUT_RECIPE: Readonly<Partial<Record<BugName, string>>> = {
   'mem.rateLimit.suspendAll': OF_COPR,
   'mem.rateLimit.tokenNotReturned': OF_COPR,
   'read.resolvedTsIgnoresLocks': OF_STALE_READ,
-  'pd.leadersNotBalanced': '`checker/healing/judge.system.test.ts`',
-  'pd.peersNotBalanced': '`checker/healing/judge.system.test.ts`',
-  'pd.orphanLearnerStays': '`checker/healing/judge.system.test.ts`',
-  'pd.finishedOperatorStays': '`checker/healing/judge.system.test.ts`',
+  'pd.leadersNotBalanced': OF_HEALING,
+  'pd.peersNotBalanced': OF_HEALING,
+  'pd.orphanLearnerStays': OF_HEALING,
+  'pd.finishedOperatorStays': OF_HEALING,
   'sql.uniqueBackfillFails': '`cases/schema-changes/schema-changes.system.test.ts`',
   'pd.mergeLimitIgnored': OF_PD,
   'pd.mergeOpHalfCancelled': OF_PD,

@@ -89,10 +89,8 @@ export interface PhasesInput {
   readonly afterSetup?: () => Promise<void>;
   /** Called when all faults are healed. */
   readonly afterHeal?: () => void;
-  /** Audits real servers. */
+  /** The last step of the liveness phase on real servers. */
   readonly afterFinalReads?: () => Promise<void>;
-  /** The last step of the liveness phase on real servers, which have no more work. */
-  readonly atRest?: () => Promise<void>;
   /** Only on real servers: what they have shown so far. */
   readonly ofServers?: (faults: readonly FaultRecord[]) => ServersOutcome;
   /** Returns the random stream with a label. */

@@ -245,7 +245,6 @@ class Phases {
       await workload.finish(this.context);
       await untilHangsAreDecided(this.input, this.probe);
       await this.input.afterFinalReads?.();
-      if (this.input.atRest) await this.input.atRest();
       // A worker of a cancelled statement may still be in an RPC or a backoff.
       if (this.input.inspection?.truth.stranded() !== undefined) await cluster.sleep(WIND_DOWN_US);
     });

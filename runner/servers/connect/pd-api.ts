@@ -277,8 +277,7 @@ export class PdApi {
 
   /** A new leader neither lists nor removes a saved scheduler until it has loaded it. */
   private async hasSavedEviction(): Promise<boolean> {
-    type Config = { 'schedulers-v2'?: { type: string }[] | null };
-    const config = await this.request<Config>('GET', '/config/schedule');
+    const config = await this.schedule();
     return (config['schedulers-v2'] ?? []).some(({ type }) => type === 'evict-leader');
   }
 

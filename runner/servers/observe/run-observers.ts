@@ -22,7 +22,6 @@ type RunObservers = Pick<
   | 'watchTimestamps'
   | 'afterHeal'
   | 'afterFinalReads'
-  | 'atRest'
   | 'ofServers'
 >;
 
@@ -75,8 +74,8 @@ export function observersOf(
     async afterFinalReads() {
       await timestamps?.finish();
       if (cluster && isDisposable) await auditServers(world, cluster, waiting);
+      await world.growth?.finish(say);
     },
-    atRest: async () => world.growth?.finish(say),
     ofServers(faults) {
       const shortfalls = [
         ...foreseen,
