@@ -8,6 +8,7 @@ import type { CaseRandom } from './case-definition.ts';
 import type { Deadline } from './deadline.ts';
 import type { LivenessClock } from './liveness-clock.ts';
 import type { ServerAccess } from './memory/server-access.ts';
+import type { SharedSchedule } from './shared-schedule.ts';
 import type { RecordedSource } from './statements/recorded-session.ts';
 import type { WorkloadTable } from './workload-table.ts';
 
@@ -32,6 +33,8 @@ export interface CaseContext {
   excuseFor?(symptom: Symptom, fromUs: number): Excuse | undefined;
   /** The quota of the ledger's next verification, where the runner scales it. */
   readonly verificationQuotaBytes?: (() => number | undefined) | undefined;
+  /** Paces the ledger's transfers, where the runner adjusts their rate. */
+  readonly schedule?: SharedSchedule | undefined;
   /** The indexes that schema changes have added to a table; absent in a run without any. */
   readonly newIndexesOf?: ((table: string) => readonly string[]) | undefined;
   /** Only for a case with a `steadyLoad`, from the safety phase on. */

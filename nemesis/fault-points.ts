@@ -4,6 +4,7 @@ import {
   FAULT_POINTS,
   type FaultPoint,
   type FaultPointName,
+  isFaultPoint,
 } from '../cluster/shared/fault-points.ts';
 import { type CommitInterruption, HOLD_US, interrupting, interruptionsOf } from './held-commits.ts';
 import type { FaultOfRound, Nemesis, Occasion, RandomSource } from './nemesis.ts';
@@ -79,13 +80,27 @@ function onRealServers(
   for (let fromUs = startUs; fromUs < endUs; fromUs += REAL_TURN_US) {
     const untilUs = Math.min(endUs, fromUs + REAL_TURN_US - HOLD_US);
     const selected = offered.filter((name) => random.nextInt(10) < tenthsOf(name));
-    for (const name of selected.length > 0 ? selected : [oneOf(random, offered)])
-      faults.push(faultBetween(pointFault(name, random, HOLD_US), fromUs, untilUs));
+    const turn = (selected.length > 0 ? selected : [oneOf(random, offered)]).map((name) =>
+      faultBetween(pointFault(name, random, HOLD_US), fromUs, untilUs),
+    );
     if (pending.length === 0) pending.push(...interruptionsOf(random, topology));
     if (untilUs + HOLD_US <= endUs)
-      faults.push(...interrupting(pending.pop() as CommitInterruption, untilUs));
+      turn.push(...interrupting(pending.pop() as CommitInterruption, untilUs));
+    const pick = Math.floor(fromUs / REAL_TURN_US);
+    faults.push(...turn.map((fault) => onOneTidb(fault, pick)));
   }
   return faults;
+}
+
+/**
+ * A point that holds or aborts transactions acts on one node at a time. The clients of the others
+ * keep committing, and meet its locks. A lost response only makes TiDB repeat the request.
+ */
+function onOneTidb(fault: FaultOfRound, pick: number): FaultOfRound {
+  const { target, parameters } = fault;
+  const holds =
+    isFaultPoint(target) && (FAULT_POINTS[target].delayUs > 0 || target === 'txn.no-retry');
+  return holds ? { ...fault, parameters: { ...parameters, pick } } : fault;
 }
 
 /** The chance that a point is selected. */

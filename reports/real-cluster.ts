@@ -3,6 +3,7 @@ import type {
   CommitCounts,
   InterruptedCommits,
   RegionChanges,
+  RateStep,
   ServersSummary,
 } from './model/real-cluster.ts';
 
@@ -38,11 +39,18 @@ function describeResolved({ resolvedForward, resolvedBack }: CommitCounts): stri
   return `${counted(resolvedForward, 'transaction')} resolved forward, ${count(resolvedBack)} back`;
 }
 
+function describeRate(steps: readonly RateStep[]): string {
+  const [first, last] = [steps[0], steps.at(-1)];
+  if (first === undefined || last === undefined) return '';
+  return `raised from ${count(first.from)} to ${count(last.to)} transfers per second within ${last.at} s`;
+}
+
 /** The facts of a real cluster, for the terminal and the page. */
 export function clusterFacts(servers: ServersSummary | undefined): [name: string, text: string][] {
   const { versions = [], commits, interruptedCommits, regionChanges, data } = servers ?? {};
   const facts: [string, string][] = [
     ['servers', versions.length > 1 ? versions.join(', ') : ''],
+    ['rate', describeRate(servers?.rateSteps ?? [])],
     ['commits', commits ? describeCommits(commits) : ''],
     ['interrupted', interruptedCommits ? describeInterrupted(interruptedCommits) : ''],
     ['locks', commits ? describeResolved(commits) : ''],

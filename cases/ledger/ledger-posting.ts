@@ -61,7 +61,7 @@ export class LedgerWorker extends PacedClient {
         sharedAccount = () => ctx.rng(`ledger-shared/${turn()}`).nextInt(accounts) + 1;
       }
     }
-    super(`worker-${process}`, client, schedule);
+    super(`worker-${process}`, client, ctx.schedule ?? schedule);
     this.random = random;
     this.sharedAccount = sharedAccount;
     this.mixesModes = options.txnMode === 'mixed' && client.ctx.source.dialect !== 'mysql';

@@ -91,6 +91,16 @@ export class RecoveryPeriods {
     return this.baseline !== undefined;
   }
 
+  get baselineLoad(): LoadSample | undefined {
+    return this.baseline?.sample;
+  }
+
+  /** After a change of the rate, earlier periods are no longer comparable. */
+  replaceBaseline(sample: LoadSample, nowUs: number): void {
+    this.undisturbed = [];
+    this.addBaseline({ sample, machine: this.site.machineLoad?.(nowUs - sample.lengthUs, nowUs) });
+  }
+
   /** Whether the period has gone on for long enough to be judged. */
   get isDecidable(): boolean {
     const { latest } = this.stretches;
@@ -134,7 +144,7 @@ export class RecoveryPeriods {
     const { lengthUs, operations } = FIRST_BASELINE;
     if (sample.lengthUs < lengthUs || sample.succeeded < operations) return;
     if (this.load.thinkUs > LONGEST_THINK_US) return;
-    this.addBaseline({ sample, machine: this.site.machineLoad?.(nowUs - sample.lengthUs, nowUs) });
+    this.replaceBaseline(sample, nowUs);
     const latest = this.ofStart.slice(-2).reduce(sumOf);
     this.growth.measured(latest.succeeded, Math.max(this.usualUs({ sample }), latencyUsOf(latest)));
   }

@@ -62,6 +62,7 @@ import {
   RUN_TIME_RANGE,
 } from '../../runner/soak/swarm-run-time.ts';
 import { MAX_UNKNOWN } from '../../runner/soak/tolerance.ts';
+import { availableParallelism } from 'node:os';
 import { asStored, storedDefaultCase } from '../../runner/store/upgrade/soak.ts';
 import { confirmPressure } from '../shared/confirm.ts';
 import { withGivenFaults } from './given-faults.ts';
@@ -302,7 +303,7 @@ async function realServers(
   nemeses: readonly string[],
   flags: SoakFlags,
   { say, out }: Opening,
-): Promise<Pick<Swarm, 'nemeses' | 'product' | 'version' | 'allowsMix' | 'notInMix'>> {
+): Promise<Pick<Swarm, 'nemeses' | 'product' | 'version' | 'cores' | 'allowsMix' | 'notInMix'>> {
   const simulated = (['queue', 'checkDeterminism'] as const).find((flag) => flags[flag]);
   if (simulated !== undefined) {
     const flag = simulated === 'queue' ? simulated : 'check-determinism';
@@ -342,6 +343,7 @@ async function realServers(
     nemeses: possible,
     product: world.version.product,
     ...(version && { version }),
+    ...(target.topology === 'flags' && { cores: availableParallelism() }),
     ...(target.topology === 'flags' &&
       canMix(possible) && { allowsMix: true, ...(notInMix && { notInMix }) }),
   };

@@ -25,6 +25,8 @@ export interface ServersSummary {
   readonly commits?: CommitCounts;
   /** Commits of clients that fault points have interrupted; absent without failpoints. */
   readonly interruptedCommits?: InterruptedCommits;
+  /** How the first rests raised the ledger's rate; absent unless Wavetank may adjust it. */
+  readonly rateSteps?: readonly RateStep[];
   /** What kept growing in servers that Wavetank has started; absent if nothing did. */
   readonly growth?: readonly ServerGrowth[];
   /** Limits of what the run has tested, each with its remedy, such as a fault that was dropped. */
@@ -35,6 +37,16 @@ export interface ServersSummary {
   readonly earlierSeeds?: readonly string[];
   /** Present if the run was valid, and a server of its soak failed before another seed began. */
   readonly failedAfterRun?: true;
+}
+
+/** A change of the transfers per second. */
+export interface RateStep {
+  /** When it was made, in seconds from the start of the run. */
+  readonly at: number;
+  /** The rate before it. */
+  readonly from: number;
+  /** The rate after it. */
+  readonly to: number;
 }
 
 /** Regions are polled once a second, so these are lower bounds. */

@@ -29,6 +29,7 @@ import type {
 import type { EarlyEnd, EarlyEndReason } from '../../reports/model/run-summary.ts';
 import type { ClientReports } from './client-reports.ts';
 import type { Embedding } from './embedding.ts';
+import type { RateSearch } from './rate-search.ts';
 import type { Tally } from './series.ts';
 import type { World } from './world.ts';
 
@@ -48,6 +49,8 @@ export interface PhasesInput {
   readonly reports?: ClientReports | undefined;
   /** See `CaseContext`. */
   readonly verificationQuotaBytes?: () => number | undefined;
+  /** Present if the rate of the load may be adjusted. */
+  readonly rate?: RateSearch | undefined;
   /** Why the run has not tested the quota that it was meant to, if that is so. */
   readonly whyUnbreached?: () => string | undefined;
   /** The TiDB version, simulated or real. */

@@ -4,7 +4,7 @@ import { symptomsOfError } from '../../checker/causes/symptoms.ts';
 import { notExercised, runCheck } from '../../checker/check.ts';
 import type { CheckResult } from '../../checker/checker.ts';
 import { RECOVERY_CHECK } from '../../checker/recovery/index.ts';
-import { isUnserved } from '../../checker/recovery/load-sample.ts';
+import { isUnserved, type LoadSample } from '../../checker/recovery/load-sample.ts';
 import {
   type Condition,
   LASTING_US,
@@ -23,6 +23,7 @@ const NO_BASELINE = 'it needs 10 s of load before the first fault, and no long -
 /** Counts the clients' load for `progress.recovery`, and follows the faults for it. */
 export class RecoveryWatch implements LoadListener {
   readonly periods: RecoveryPeriods;
+  private readonly counters: readonly { readonly window: LoadSample }[];
   private waitingClients = 0;
   private countedUs: number;
   private faultsBegun = 0;
@@ -41,6 +42,7 @@ export class RecoveryWatch implements LoadListener {
     };
     this.countedUs = cluster.nowUs();
     this.periods = new RecoveryPeriods(load, site, this.countedUs);
+    this.counters = input.rate ? [this.periods, input.rate] : [this.periods];
   }
 
   waiting(change: 1 | -1): void {
@@ -49,12 +51,14 @@ export class RecoveryWatch implements LoadListener {
   }
 
   ended(error: string, idleSinceUs: number): void {
-    const { window, sinceUs } = this.periods;
+    const { sinceUs } = this.periods;
     // A paced client may learn only minutes later that a fault has broken its connection.
     if (idleSinceUs < sinceUs && symptomsOfError(error).includes('lost connection')) return;
-    window.ended++;
-    if (error === '') window.succeeded++;
-    else if (isUnserved(error)) window.unserved++;
+    for (const { window } of this.counters) {
+      window.ended++;
+      if (error === '') window.succeeded++;
+      else if (isUnserved(error)) window.unserved++;
+    }
   }
 
   /** Called at every step of the run. */
@@ -63,6 +67,7 @@ export class RecoveryWatch implements LoadListener {
     if (stage !== 'safety' && stage !== 'final load') return;
     const nowUs = this.countTime();
     periods.update(nowUs);
+    if (stage === 'safety') this.searchRate(nowUs);
     // A fault may begin and end within one step.
     const condition = injector.begun > this.faultsBegun ? 'disturbed' : this.condition(nowUs);
     this.faultsBegun = injector.begun;
@@ -76,6 +81,7 @@ export class RecoveryWatch implements LoadListener {
 
   /** @param mayGoOn false if the workload has ended early, and so must not be started again */
   endSafety(mayGoOn: boolean): void {
+    this.input.rate?.interrupt();
     const { condition, isDecidable, hasBaseline } = this.periods;
     const isOpen = hasBaseline && !(condition === 'rest' && isDecidable);
     this.endPeriod(mayGoOn && isOpen ? 'undecided' : 'over');
@@ -98,6 +104,17 @@ export class RecoveryWatch implements LoadListener {
       : notExercised(RECOVERY_CHECK, NO_BASELINE);
   }
 
+  private searchRate(nowUs: number): void {
+    const { rate } = this.input;
+    const { baselineLoad } = this.periods;
+    if (rate === undefined) return;
+    if (this.injector.running > 0 || baselineLoad === undefined) rate.interrupt();
+    else {
+      const raised = rate.rest(nowUs, baselineLoad);
+      if (raised) this.periods.replaceBaseline(raised, nowUs);
+    }
+  }
+
   /** A simulation cannot follow the wall clock here, because its replay would differ. */
   private isAskedToEnd(): boolean {
     const { cluster, observer } = this.input;
@@ -114,7 +131,7 @@ export class RecoveryWatch implements LoadListener {
     const faults = this.input.reports?.periods;
     if (begun === 0) return 'start';
     if (!faults || !this.periods.hasBaseline || nowUs < faults.changedUs) return 'disturbed';
-    if (isTsoAhead(this.input)) return 'disturbed';
+    if (isTsoAhead(this.input) || this.input.rate?.isTrying) return 'disturbed';
     if (running === 0) return this.stage === 'safety' ? 'rest' : 'after the heal';
     // Even a mild fault beside the outage may cost throughput.
     const isAlone = faults.quorumSinceUs !== undefined && faults.activeFaults.length === running;
@@ -124,9 +141,10 @@ export class RecoveryWatch implements LoadListener {
   /** Returns the present time. */
   private countTime(): number {
     const nowUs = this.input.cluster.nowUs();
-    const { window } = this.periods;
-    window.lengthUs += nowUs - this.countedUs;
-    window.busyUs += this.waitingClients * (nowUs - this.countedUs);
+    for (const { window } of this.counters) {
+      window.lengthUs += nowUs - this.countedUs;
+      window.busyUs += this.waitingClients * (nowUs - this.countedUs);
+    }
     this.countedUs = nowUs;
     return nowUs;
   }

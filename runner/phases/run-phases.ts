@@ -7,6 +7,7 @@ import type { SchemaChanger } from '../../cases/schema-changes/index.ts';
 import { unjudgedSource } from '../../cases/statements/recorded-session.ts';
 import { messageOf } from '../../checker/error-message.ts';
 import type { Op, Origin } from '../../checker/history.ts';
+import { SharedSchedule } from '../../cases/shared-schedule.ts';
 import { Waits } from '../../checker/recovery/waits.ts';
 import { violationIn } from '../../cluster/checks/index.ts';
 import { Injector } from '../../nemesis/inject/inject.ts';
@@ -389,6 +390,7 @@ class Phases {
       verificationQuotaBytes: this.input.verificationQuotaBytes,
       newIndexesOf:
         this.input.schemaChanges && ((table) => this.changer?.newIndexesOf(table) ?? []),
+      schedule: this.input.rate && new SharedSchedule(this.input.rate, () => cluster.nowUs()),
       loadListener: () => this.checker.recovery,
       rng: random,
       // Does not call `observer.stopping()`: that can change in the middle of a step, which a

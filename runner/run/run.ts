@@ -106,6 +106,10 @@ async function runInFolder(request: NodeRunRequest, started: Started): Promise<R
   const result = await execute((...late) =>
     saveLate(request, { ...started, record }, input, ...late),
   );
+  if (input.rate) {
+    const caseOverrides = { ...options.caseOverrides, transfersPerSecond: input.rate.settled };
+    record = { ...record, options: { ...record.options, caseOverrides } };
+  }
   const write = tolerantWriter(compose(result.checks).verdict, request);
   await write(() => observer.close());
   if (observer.hasFailed) record = { ...record, partialHistory: true };

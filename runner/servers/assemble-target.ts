@@ -67,7 +67,7 @@ export async function assembleTarget(
     say,
     stopping: () => observer.stopping() || observer.finishing?.() === 'interrupt',
   });
-  const fitted = await withFittedLoad(requested, world.source, say).catch(
+  const { fitted, rate } = await withFittedLoad(requested, world.source, say).catch(
     async (error: unknown) => {
       await world.stop();
       throw error;
@@ -87,7 +87,8 @@ export async function assembleTarget(
     faults: world,
     version: world.version.name,
     build: world.version.build,
-    ...observersOf(world, target, options, foreseen, say),
+    ...observersOf(world, target, options, foreseen, say, rate),
+    rate,
     ...panicPolicyOf(options),
     server: accessFor(workload, world, target, options),
     expectedFindings: options.expectedFindings,

@@ -69,6 +69,8 @@ export interface Swarm {
   readonly product?: ServerVersion['product'];
   /** Their TiDB version, if they report one. */
   readonly version?: string;
+  /** The cores of the machine on which a local soak began. */
+  readonly cores?: number;
   /** Only of an application, whose seeds are those of `explore`: nothing else is generated. */
   readonly application?: Deployment;
   /** The faults of `--plan`, which replace the nemeses. */

@@ -1,5 +1,6 @@
 import { capabilitiesOf } from '../../../cases/index.ts';
 import type { PhasesInput, ServersOutcome } from '../../phases/input-and-result.ts';
+import type { RateSearch } from '../../phases/rate-search.ts';
 import type { RunOptions } from '../../settings/options.ts';
 import type { RunTarget } from '../../settings/target.ts';
 import { auditServers } from '../audit/final-audit.ts';
@@ -36,6 +37,7 @@ export function observersOf(
   options: RunOptions,
   foreseen: readonly string[],
   say: (text: string) => void,
+  rate?: RateSearch,
 ): RunObservers {
   const { product, hasEmbeddedStore } = world.version;
   const { ownsRegions, verifiesTransfers } = capabilitiesOf(options.case);
@@ -83,7 +85,7 @@ export function observersOf(
         cluster?.splitFailure && `the tables were not split into regions: ${cluster.splitFailure}`,
         verification?.shortfall(),
       ].filter((line) => line !== undefined);
-      return outcomeOf(world, cluster, verification, shortfalls);
+      return outcomeOf(world, cluster, verification, { shortfalls, ...(rate && { rateSteps: rate.steps }) });
     },
   };
 }
@@ -92,7 +94,7 @@ function outcomeOf(
   world: RealWorld,
   cluster: ClusterWatch | undefined,
   verification: VerificationWatch | undefined,
-  shortfalls: readonly string[],
+  ofRun: Pick<ServersOutcome['summary'], 'shortfalls' | 'rateSteps'>,
 ): ServersOutcome {
   const { product, name, hasEmbeddedStore } = world.version;
   const versions = hasEmbeddedStore ? [name, 'its embedded storage (unistore)'] : [name];
@@ -106,7 +108,7 @@ function outcomeOf(
     summary: {
       versions,
       ...cluster?.summary(),
-      shortfalls,
+      ...ofRun,
       ...(growth.length > 0 && { growth }),
     },
     cluster: product === 'TiDB' || world.growth ? series : undefined,

@@ -11,12 +11,12 @@ function optionsOf(settings: Settings = {}): RunOptions {
   return resolveOptions('ledger', { target: 'local', runTimeUs: 600e6, ...settings }, () => '1');
 }
 
-test('a faster cluster gets more of everything, up to the load of the issue', () => {
+test('a faster cluster gets more of everything, up to the clients of the issue', () => {
   const [small, large] = [fittedLoad(SMALL, optionsOf()), fittedLoad(LARGE, optionsOf())];
   expect(small.transfersPerSecond).toBeLessThan(SMALL.transfers / 2);
   expect(small.concurrency).toBeLessThan(50);
   expect(large.accounts).toBeGreaterThan(10 * small.accounts);
-  expect(large).toMatchObject({ concurrency: 200, transfersPerSecond: 226 });
+  expect(large).toMatchObject({ concurrency: 200, transfersPerSecond: 500 });
 });
 
 test('a long run gets a lower rate, so that its table can still be verified at the end', () => {

@@ -25,29 +25,29 @@ export type LedgerLoad = Readonly<
 >;
 
 /** With fewer accounts the verification has too few chunks to spill. */
-const LEAST: LedgerLoad = { accounts: 2000, concurrency: 8, transfersPerSecond: 1 };
-const FULL_SIZE = LEDGER_PRESETS.oom(1);
+const LEAST: LedgerLoad = { accounts: 2000, concurrency: 16, transfersPerSecond: 1 };
+const FULL_SIZE = { ...LEDGER_PRESETS.oom(1), transfersPerSecond: Infinity };
 
 /** Whether the options leave a part of the ledger's load to be chosen. */
 export function needsFitting(options: RunOptions): boolean {
   return isFitted(options) && Object.keys(LEAST).some((name) => !(name in options.caseOverrides));
 }
 
-/** Explicit settings stay. No choice exceeds the run of TiDB issue 32624. */
+/** Explicit settings stay. Only the rate may exceed that of TiDB issue 32624. */
 export function fittedLoad(
   capacity: ClusterCapacity,
-  { caseOverrides, runTimeUs }: Pick<RunOptions, 'caseOverrides' | 'runTimeUs'>,
+  options: RunOptions,
 ): LedgerLoad {
+  const { caseOverrides } = options;
   const choose = (name: keyof LedgerLoad, ...limits: number[]): number => {
-    const most = Math.min(FULL_SIZE[name] ?? Infinity, ...limits.map(rounded));
+    const most = Math.min(FULL_SIZE[name], ...limits.map(rounded));
     return caseOverrides[name] ?? Math.max(LEAST[name], most);
   };
   const { insertedRows, verifiedRows, transfers } = capacity;
-  const mostTransfers = (verifiedRows * VERIFICATION_SECONDS.last) / ROWS_PER_TRANSFER;
   const transfersPerSecond = choose(
     'transfersPerSecond',
     transfers * TRANSFER_SHARE,
-    mostTransfers / ((runTimeUs + (caseOverrides.ledgerAgeUs ?? 0)) / SECOND_US),
+    highestRate(capacity, options),
   );
   return {
     accounts: choose(
@@ -58,6 +58,15 @@ export function fittedLoad(
     concurrency: choose('concurrency', transfersPerSecond * PERIOD_SECONDS),
     transfersPerSecond,
   };
+}
+
+/** At a higher rate, the table could not be verified in time at the end of the run. */
+export function highestRate(
+  { verifiedRows }: ClusterCapacity,
+  { caseOverrides: { ledgerAgeUs = 0 }, runTimeUs }: RunOptions,
+): number {
+  const transfers = (verifiedRows * VERIFICATION_SECONDS.last) / ROWS_PER_TRANSFER;
+  return rounded(transfers / ((runTimeUs + ledgerAgeUs) / SECOND_US));
 }
 
 export function describeLoad(

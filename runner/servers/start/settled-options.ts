@@ -4,18 +4,24 @@ import { UsageError } from '../../../base/usage-error.ts';
 import { failureText } from '../../../cases/responses.ts';
 import { cancelsWithoutPanic } from '../../../checker/quota/quota-evidence.ts';
 import type { SessionSource } from '../../../cluster/shared/session.ts';
+import { RateSearch } from '../../phases/rate-search.ts';
 import type { RunOptions } from '../../settings/options.ts';
 import type { ServerVersion } from '../connect/server-info.ts';
-import { describeLoad, fittedLoad, needsFitting } from './fitted-load.ts';
+import { describeLoad, fittedLoad, highestRate, needsFitting } from './fitted-load.ts';
 import { measureCapacity } from './measure-capacity.ts';
+
+interface FittedRun {
+  readonly fitted: RunOptions;
+  readonly rate?: RateSearch;
+}
 
 /** Throws a `UsageError` if the cluster fails while it is measured. */
 export async function withFittedLoad(
   options: RunOptions,
   source: SessionSource,
   say: (text: string) => void,
-): Promise<RunOptions> {
-  if (!needsFitting(options)) return options;
+): Promise<FittedRun> {
+  if (!needsFitting(options)) return { fitted: options };
   say('measuring the cluster');
   const capacity = await measureCapacity(source).catch((error: unknown) => {
     throw new UsageError(
@@ -24,7 +30,12 @@ export async function withFittedLoad(
   });
   const load = fittedLoad(capacity, options);
   for (const line of describeLoad(capacity, load)) say(line);
-  return { ...options, caseOverrides: { ...options.caseOverrides, ...load } };
+  const { caseOverrides } = options;
+  const fitted = { ...options, caseOverrides: { ...caseOverrides, ...load } };
+  // The rate of an aged ledger also decides its past.
+  if (caseOverrides.transfersPerSecond !== undefined || caseOverrides.ledgerAgeUs) return { fitted };
+  const most = highestRate(capacity, options);
+  return { fitted, rate: new RateSearch(load.transfersPerSecond, most, say) };
 }
 
 /** Before v7.6 every cancellation is a panic, so every seed of a soak would fail for it. */

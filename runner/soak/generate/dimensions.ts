@@ -1,7 +1,6 @@
 /** Draws the transaction styles, the table, TiDB's switches and the schema changes of a seed. */
 
 import { hasFeature } from '../../../base/releases.ts';
-import { SECOND_US } from '../../../base/time-units.ts';
 import { capabilitiesOf } from '../../../cases/index.ts';
 import { TXN_STYLES, type TxnStyle } from '../../../cases/styles/index.ts';
 import { TABLE_FEATURES } from '../../../cases/workload-table.ts';
@@ -21,13 +20,14 @@ import type { Swarm } from '../swarm.ts';
 import { avoidsCorruption, changesSchema } from './corrupting-upsert.ts';
 import { type Generated, streamsOf, withPins } from './draws.ts';
 import { REGION_SHUFFLE } from './faults.ts';
+import { localClients } from './local-cluster.ts';
 import { pinsBreaches } from './memory.ts';
 
 /** On real servers, each dimension is in two of any block of so many seeds. */
 const BLOCK = 3n;
 
 /** On a saturated local cluster, a backfill keeps conflicting with the writers for minutes. */
-const BESIDE_BACKFILLS: Settings = { concurrency: 4, thinkUs: SECOND_US / 5 };
+const SHARE_BESIDE_BACKFILLS = 1 / 2;
 
 /** Adds them to the other settings of a seed. */
 export function withDimensions(
@@ -83,7 +83,7 @@ export function withDimensions(
 function withSchemaChanges({ nemeses = [] }: Settings, swarm: Swarm): Generated {
   if (targetOf(swarm.pins) !== LOCAL) return { nemeses: [...nemeses, SCHEMA_NEMESIS.name] };
   return {
-    ...BESIDE_BACKFILLS,
+    concurrency: SHARE_BESIDE_BACKFILLS * localClients(swarm),
     nemeses: [...swarm.nemeses.filter((name) => name === REGION_SHUFFLE), SCHEMA_NEMESIS.name],
     excludedNemeses: undefined,
   };

@@ -8,8 +8,10 @@ import type { Generated } from './draws.ts';
 
 /** With a spare store, peers move by snapshots. */
 export const LOCAL_STORES = 4;
-/** Fewer seldom conflict, and more only queue, because all servers share one machine. */
-const CLIENTS = { least: 8, most: 16 };
+/** At any time, most clients wait: for a held commit, a lock, or the age of a stale read. */
+const CLIENTS = { perCore: 16, most: 256 };
+/** With fewer keys for each client, one held transaction soon stops all the others. */
+const LEAST_PER_CLIENT = { keys: 1, accounts: 4 };
 /** A longer pause is there to outlast a TTL, which the point `txn.short-ttl` does sooner. */
 const MAX_THINK_US = SECOND_US / 10;
 /** One in so many seeds keeps its own nemeses, whose faults are few but last minutes. */
@@ -17,9 +19,14 @@ const OWN_NEMESES_IN = 5n;
 /** A whole rolling restart needs a seed of its own. These seeds draw no schema changes. */
 const RESTARTS = { oneIn: 8n, first: 4n };
 
+export function localClients({ cores = 1 }: Swarm): number {
+  return Math.min(CLIENTS.most, CLIENTS.perCore * cores);
+}
+
 export function generateLocal(seed: string, base: Settings, swarm: Swarm): Generated {
   const { pins, notInMix } = swarm;
-  const { concurrency = CLIENTS.most, thinkUs = 0, nemeses = [] } = base;
+  const { keyCount = 0, accounts = 0, thinkUs = 0, nemeses = [] } = base;
+  const concurrency = pins.concurrency ?? localClients(swarm);
   const keepsNemeses =
     pins.nemeses !== undefined || (nemeses.length > 0 && BigInt(seed) % OWN_NEMESES_IN === 0n);
   const restarts =
@@ -28,7 +35,9 @@ export function generateLocal(seed: string, base: Settings, swarm: Swarm): Gener
     ...base,
     preset: 'hot',
     tikv: LOCAL_STORES,
-    concurrency: Math.min(CLIENTS.most, Math.max(CLIENTS.least, concurrency)),
+    concurrency,
+    keyCount: Math.max(keyCount, LEAST_PER_CLIENT.keys * concurrency),
+    accounts: Math.max(accounts, LEAST_PER_CLIENT.accounts * concurrency),
     thinkUs: Math.min(MAX_THINK_US, thinkUs),
     ...(!keepsNemeses && {
       nemeses: [restarts ? ROLLING_RESTART : MIX_NEMESIS.name],

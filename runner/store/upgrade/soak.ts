@@ -13,6 +13,7 @@ interface StoredSwarm {
   readonly notInMix?: readonly string[];
   readonly product?: string;
   readonly version?: string;
+  readonly cores?: number;
   readonly runTime: { readonly fromUs: number; readonly toUs: number };
   readonly draws?: number;
 }
@@ -35,7 +36,8 @@ export function asStored<Plan extends { readonly swarm: StoredSwarm }>(
   plan: Plan,
   { swarm: stored }: Plan,
 ): Plan {
-  const current = withStoredServers(withStoredSupport(plan.swarm, stored), stored);
+  const sized = withStoredCores(plan.swarm, stored);
+  const current = withStoredServers(withStoredSupport(sized, stored), stored);
   const { draws } = stored;
   // Release 0.4.0 used no `mix` if a nemesis was excluded.
   const lacksMix = current.notInMix !== undefined && stored.allowsMix === undefined;
@@ -44,6 +46,12 @@ export function asStored<Plan extends { readonly swarm: StoredSwarm }>(
   const swarm = (draws ?? 1) >= 6 && !lacksMix ? current : unmixed;
   const nemeses = swarm.nemeses.filter((name) => (NEMESIS_VERSIONS[name] ?? 1) <= (draws ?? 1));
   return { ...plan, swarm: { ...swarm, nemeses, ...(draws === undefined ? {} : { draws }) } };
+}
+
+/** A soak may resume on another machine. */
+function withStoredCores(swarm: StoredSwarm, { cores }: StoredSwarm): StoredSwarm {
+  const { cores: _, ...unsized } = swarm;
+  return cores === undefined ? unsized : { ...swarm, cores };
 }
 
 /** Real servers supported fewer nemeses in earlier releases. */

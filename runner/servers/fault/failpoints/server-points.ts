@@ -18,11 +18,17 @@ const HOLD: FaultPointName = 'txn.commit.delay';
 
 type Terms = ReturnType<typeof termsOf>;
 
+interface LivePort {
+  readonly port: FailpointPort;
+  readonly wanted: Map<string, string>;
+}
+
 /** The fault points of all started TiDB nodes. Their firings are the events of a real cluster. */
 export class ServerPoints {
   interruptions = new InterruptionCounter();
   listener: EventListener | undefined = undefined;
-  private readonly active = new Set<Terms>();
+  /** With the nodes on which they are on. */
+  private readonly active = new Map<Terms, readonly ServerProcess[]>();
   private readonly firings = new Map<string, number>();
   /** By process id. */
   private readonly ports = new Map<number, FailpointPort>();
@@ -45,19 +51,21 @@ export class ServerPoints {
     const terms = termsOf(target, percent, integerParameter(planned, 'delayUs', 0));
     const before = this.firings.get(target) ?? 0;
     const fired = (): number => (this.firings.get(target) ?? 0) - before;
-    const isCurrent = (port: FailpointPort): boolean =>
-      terms.every(([failpoint]) => port.termOf(failpoint) === this.wanted().get(failpoint));
+    const nodes = this.nodesOf(planned);
+    const ports = (): LivePort[] => this.livePorts(nodes);
+    const isCurrent = ({ port, wanted }: LivePort): boolean =>
+      terms.every(([failpoint]) => port.termOf(failpoint) === wanted.get(failpoint));
     return {
       hit: target,
       needsCluster: true,
       inject: () => {
-        this.active.add(terms);
+        this.active.set(terms, nodes);
         return void this.update();
       },
       heal: () => void this.active.delete(terms),
-      isActive: () => fired() > 0 || (this.active.has(terms) && this.livePorts().some(isCurrent)),
-      isOver: () => !this.active.has(terms) && this.livePorts().every(isCurrent),
-      trouble: () => this.livePorts()[0]?.error ?? 'no TiDB node was up',
+      isActive: () => fired() > 0 || (this.active.has(terms) && ports().some(isCurrent)),
+      isOver: () => !this.active.has(terms) && ports().every(isCurrent),
+      trouble: () => ports()[0]?.port.error ?? 'no TiDB node was up',
       effect: () => (fired() > 0 ? `fired at least ${counted(fired(), 'time')}` : ''),
       whyIdle: () => (fired() === 0 ? 'TiDB logged no firing' : undefined),
     };
@@ -66,7 +74,7 @@ export class ServerPoints {
   /** Holds commits, so that a fault can begin inside one, until the result is called. */
   holdCommits(): () => void {
     const terms = termsOf(HOLD, 100, 0);
-    this.active.add(terms);
+    this.active.set(terms, this.servers);
     return () => void this.active.delete(terms);
   }
 
@@ -74,26 +82,34 @@ export class ServerPoints {
     clearInterval(this.timer);
   }
 
+  private nodesOf({ parameters: { pick } }: PlannedFault): readonly ServerProcess[] {
+    const serving = this.servers.filter(({ isServing }) => isServing);
+    const picked = typeof pick === 'number' ? serving[pick % serving.length] : undefined;
+    return picked ? [picked] : this.servers;
+  }
+
   /** Points that share a failpoint become one chain of terms. */
-  private wanted(): Map<string, string> {
-    const groups = groupBy([...this.active].flat(), ([failpoint]) => failpoint);
+  private wantedOn(server: ServerProcess): Map<string, string> {
+    const own = [...this.active].flatMap(([terms, nodes]) => (nodes.includes(server) ? terms : []));
+    const groups = groupBy(own, ([failpoint]) => failpoint);
     return new Map(
       [...groups].map(([name, all]) => [name, all.map(([, term]) => term).join('->')]),
     );
   }
 
   /** A node that is still starting gets no points: it would exit on the first error. */
-  private livePorts(): FailpointPort[] {
-    return this.servers.flatMap(({ pid, isServing, setup }) => {
+  private livePorts(servers: readonly ServerProcess[]): LivePort[] {
+    return servers.flatMap((server) => {
+      const { pid, isServing, setup } = server;
       if (pid === undefined || !(isServing || this.ports.has(pid))) return [];
       const address = `${LOOPBACK}:${setup.values.get(FAILPOINT_PORT)}`;
-      return cached(this.ports, pid, () => new FailpointPort(address));
+      const port = cached(this.ports, pid, () => new FailpointPort(address));
+      return { port, wanted: this.wantedOn(server) };
     });
   }
 
   private update(): void {
-    const wanted = this.wanted();
-    for (const port of this.livePorts()) port.update(wanted);
+    for (const { port, wanted } of this.livePorts(this.servers)) port.update(wanted);
   }
 
   private read(node: string, line: string): void {

@@ -88,9 +88,9 @@ function pdKind(binary: ServerBinary, settings: LocalSettings): object {
   };
 }
 
-function tikvKind(binary: ServerBinary, { tikv }: LocalSettings): object {
+function tikvKind(binary: ServerBinary, settings: LocalSettings): object {
   return {
-    count: tikv,
+    count: settings.tikv,
     ports: ['server', 'status'],
     ...commandOf(
       binary,
@@ -102,7 +102,7 @@ function tikvKind(binary: ServerBinary, { tikv }: LocalSettings): object {
         '--pd-endpoints={pd.client}',
         '--data-dir={data}/db',
       ],
-      tikvConfig(binary),
+      tikvConfig(binary, settings),
     ),
   };
 }

@@ -18,6 +18,13 @@ const LOG_LIMITS = { file: { 'max-size': 32, 'max-backups': 1 } };
 /** PD's default of an hour would allow no merge in most runs. */
 const SPLIT_MERGE_INTERVAL_US = 60 * SECOND_US;
 
+/**
+ * Production's GC is a compaction filter, which removes little of so little data. Some blocks of
+ * seeds have it: a change starts a new cluster, in which GC removes nothing for ten minutes.
+ */
+const FILTERED_GC = { block: 12n, oneIn: 3n };
+const FREQUENT_COMPACTION = { 'write-buffer-size': '1MB', 'level0-file-num-compaction-trigger': 2 };
+
 export function pdConfig({
   tikv,
   maxReplicas = MAX_REPLICAS,
@@ -50,14 +57,17 @@ export function pdConfig({
 }
 
 /** By default, a store sizes itself for a machine of its own, and for months of operation. */
-export function tikvConfig({ version }: ServerBinary): string {
+export function tikvConfig({ version }: ServerBinary, { seed = '1' }: LocalSettings): string {
+  const hasFilter = (BigInt(seed) / FILTERED_GC.block) % FILTERED_GC.oneIn === 1n;
   return stringify({
+    // TiKV would derive 213 MiB from the small block cache, and reject Raft appends near that.
+    'memory-usage-limit': '1GB',
     log: LOG_LIMITS,
     rocksdb: {
       'max-open-files': 256,
       'max-total-wal-size': '64MB',
       defaultcf: { 'write-buffer-size': '16MB' },
-      writecf: { 'write-buffer-size': '16MB' },
+      writecf: hasFilter ? FREQUENT_COMPACTION : { 'write-buffer-size': '16MB' },
       lockcf: { 'write-buffer-size': '8MB' },
     },
     raftdb: { 'max-open-files': 256 },
@@ -85,8 +95,7 @@ export function tikvConfig({ version }: ServerBinary): string {
     },
     // With the default of 20 s, a follower would seldom serve a stale read of the last seconds.
     'resolved-ts': { 'advance-ts-interval': '5s' },
-    // So little data is seldom compacted, and GC would remove nothing.
-    gc: { 'enable-compaction-filter': false },
+    gc: { 'enable-compaction-filter': hasFilter },
   });
 }
 
