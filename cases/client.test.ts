@@ -41,6 +41,20 @@ describe('a client', () => {
     expect(attempts.map(({ node }) => node)).toEqual([0]);
   });
 
+  it('returns to its first node 5 s after a failover on real servers', async () => {
+    const { database, attempts } = refusing(1);
+    const client = new Client({ ...database.context, isVirtual: false }, OPTIONS);
+    const nodesAfter = async (us: number): Promise<number[]> => {
+      await database.during(database.context.sleepUs(us));
+      client.rebalance();
+      await database.during(client.open(60_000_000));
+      return attempts.map(({ node }) => node);
+    };
+    expect(await nodesAfter(0)).toEqual([0, 1]);
+    expect(await nodesAfter(4_000_000)).toEqual([0, 1]);
+    expect(await nodesAfter(1_000_000)).toEqual([0, 1, 0]);
+  });
+
   it('gives up at the deadline', async () => {
     const { database } = refusing(1000);
     const client = new Client(database.context, OPTIONS);

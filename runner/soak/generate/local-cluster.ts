@@ -1,5 +1,6 @@
 /** A seed on a local cluster costs a start and minutes of wall time, so none may be idle. */
 import { SECOND_US } from '../../../base/time-units.ts';
+import { capabilitiesOf } from '../../../cases/index.ts';
 import { MIX_NEMESIS } from '../../../nemesis/mix.ts';
 import { ROLLING_RESTART } from '../../../nemesis/rolling-restart.ts';
 import type { Settings } from '../../settings/settings.ts';
@@ -10,6 +11,8 @@ import type { Generated } from './draws.ts';
 export const LOCAL_STORES = 4;
 /** At any time, most clients wait: for a held commit, a lock, or the age of a stale read. */
 const CLIENTS = { perCore: 16, most: 256 };
+/** Their tables are created one at a time. */
+const SHARE_WITH_OWN_TABLES = 1 / 4;
 /** With fewer keys for each client, one held transaction soon stops all the others. */
 const LEAST_PER_CLIENT = { keys: 1, accounts: 4 };
 /** A longer pause is there to outlast a TTL, which the point `txn.short-ttl` does sooner. */
@@ -19,14 +22,15 @@ const OWN_NEMESES_IN = 5n;
 /** A whole rolling restart needs a seed of its own. These seeds draw no schema changes. */
 const RESTARTS = { oneIn: 8n, first: 4n };
 
-export function localClients({ cores = 1 }: Swarm): number {
+export function localClients({ cores = 2 }: Swarm): number {
   return Math.min(CLIENTS.most, CLIENTS.perCore * cores);
 }
 
-export function generateLocal(seed: string, base: Settings, swarm: Swarm): Generated {
+export function generateLocal(seed: string, name: string, base: Settings, swarm: Swarm): Generated {
   const { pins, notInMix } = swarm;
   const { keyCount = 0, accounts = 0, thinkUs = 0, nemeses = [] } = base;
-  const concurrency = pins.concurrency ?? localClients(swarm);
+  const share = capabilitiesOf(name).ownsRegions ? SHARE_WITH_OWN_TABLES : 1;
+  const concurrency = pins.concurrency ?? share * localClients(swarm);
   const keepsNemeses =
     pins.nemeses !== undefined || (nemeses.length > 0 && BigInt(seed) % OWN_NEMESES_IN === 0n);
   const restarts =

@@ -364,4 +364,9 @@ test('the first seeds of a soak test transactions under faults, and memory witho
     ['list-append', 'rolling_restart'],
     ['memory'],
   ]);
+  const clients = [2, 8, 64].map((cores) => {
+    const plan = { case: ALL_CASES, swarm: { ...swarm, cores }, checkDeterminism: false };
+    return optionsOfSeed('1', plan).caseOverrides.concurrency;
+  });
+  expect(clients).toEqual([32, 128, 256]);
 });
