@@ -31,6 +31,8 @@ const SHORT_TTL: Step = { 'txn.short-ttl': 100 };
 
 export interface CommitInterruption {
   readonly step: Step;
+  /** Its locks stay alive, so a reader must wait for them, or push their min_commit_ts. */
+  readonly keepsTtl?: true;
   /** Its times count from the first transaction that is held. */
   readonly second?: FaultOfRound;
 }
@@ -60,6 +62,7 @@ export function interruptionsOf(random: RandomSource, topology: Topology): Commi
   const moveLocks = lasting(0, 14, { fault: 'scheduler', target: 'pd', parameters: { scheduler } });
   const all: CommitInterruption[] = [
     { step: LOCKED },
+    { step: { ...PREWRITTEN, ...PARTLY_PREWRITTEN }, keepsTtl: true },
     { step: PARTLY_PREWRITTEN, second: killTidb },
     { step: IN_PREWRITE, second: isolateLeader },
     { step: random.nextInt(2) === 0 ? IN_PREWRITE : IN_COMMIT, second: killLeader },
@@ -71,9 +74,10 @@ export function interruptionsOf(random: RandomSource, topology: Topology): Commi
   return someOf(random, offered, offered.length);
 }
 
-export function interrupting({ step, second }: CommitInterruption, fromUs: number): FaultOfRound[] {
+export function interrupting({ step, keepsTtl, second }: CommitInterruption, fromUs: number): FaultOfRound[] {
   const untilUs = fromUs + HOLD_US;
-  const points = Object.entries({ ...step, ...SHORT_TTL }).map(([target, percent]) => {
+  const rates = keepsTtl ? step : { ...step, ...SHORT_TTL };
+  const points = Object.entries(rates).map(([target, percent]) => {
     const delayUs = FAULT_POINTS[target as FaultPointName].delayUs > 0 ? DELAY_US : undefined;
     return faultBetween(
       { fault: 'point', target, parameters: { percent, delayUs } },
