@@ -16,7 +16,7 @@ test('on real servers, transactions are held on one TiDB node at a time', () => 
     const delays = faults.filter(
       ({ target, atUs, untilUs }) => target.endsWith('.delay') && atUs <= us && us < untilUs,
     );
-    return [...new Set(delays.map(({ parameters }) => parameters?.['pick']))];
+    return [...new Set(delays.map(({ parameters: { pick } = {} }) => pick))];
   };
   expect([1, 10, 16, 25].map(picksAt)).toEqual([[0], [0], [1], [1]]);
 });

@@ -74,7 +74,10 @@ export function interruptionsOf(random: RandomSource, topology: Topology): Commi
   return someOf(random, offered, offered.length);
 }
 
-export function interrupting({ step, keepsTtl, second }: CommitInterruption, fromUs: number): FaultOfRound[] {
+export function interrupting(
+  { step, keepsTtl, second }: CommitInterruption,
+  fromUs: number,
+): FaultOfRound[] {
   const untilUs = fromUs + HOLD_US;
   const rates = keepsTtl ? step : { ...step, ...SHORT_TTL };
   const points = Object.entries(rates).map(([target, percent]) => {

@@ -2,8 +2,8 @@ import { count, counted } from '../base/counted.ts';
 import type {
   CommitCounts,
   InterruptedCommits,
-  RegionChanges,
   RateStep,
+  RegionChanges,
   ServersSummary,
 } from './model/real-cluster.ts';
 

@@ -1,3 +1,4 @@
+import { availableParallelism } from 'node:os';
 import { resolve as resolvePath } from 'node:path';
 import { UsageError } from '../../base/usage-error.ts';
 import { capabilitiesOf } from '../../cases/index.ts';
@@ -62,7 +63,6 @@ import {
   RUN_TIME_RANGE,
 } from '../../runner/soak/swarm-run-time.ts';
 import { MAX_UNKNOWN } from '../../runner/soak/tolerance.ts';
-import { availableParallelism } from 'node:os';
 import { asStored, storedDefaultCase } from '../../runner/store/upgrade/soak.ts';
 import { confirmPressure } from '../shared/confirm.ts';
 import { withGivenFaults } from './given-faults.ts';

@@ -38,7 +38,9 @@ export function onTarget(
   );
   const supported: Settings = Object.fromEntries(settings);
   const isDense = swarm.allowsMix && !capabilitiesOf(generated.case).searchesMemory;
-  const chosen = isDense ? withPins(generateLocal(seed, generated.case, supported, swarm), pins) : supported;
+  const chosen = isDense
+    ? withPins(generateLocal(seed, generated.case, supported, swarm), pins)
+    : supported;
   const options = resolveOptions(
     generated.case,
     withDimensions(seed, generated.case, chosen, swarm),

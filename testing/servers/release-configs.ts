@@ -28,10 +28,11 @@ const KEYS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     'schedule.schedulers': 'type disable',
   },
   tikv: {
+    '': 'memory-usage-limit',
     'log.file': 'max-size max-backups',
     rocksdb: 'max-open-files max-total-wal-size',
     'rocksdb.defaultcf': 'write-buffer-size',
-    'rocksdb.writecf': 'write-buffer-size',
+    'rocksdb.writecf': 'write-buffer-size level0-file-num-compaction-trigger',
     'rocksdb.lockcf': 'write-buffer-size',
     raftdb: 'max-open-files',
     'raft-engine': 'target-file-size purge-threshold',

@@ -85,7 +85,10 @@ export function observersOf(
         cluster?.splitFailure && `the tables were not split into regions: ${cluster.splitFailure}`,
         verification?.shortfall(),
       ].filter((line) => line !== undefined);
-      return outcomeOf(world, cluster, verification, { shortfalls, ...(rate && { rateSteps: rate.steps }) });
+      return outcomeOf(world, cluster, verification, {
+        shortfalls,
+        ...(rate && { rateSteps: rate.steps }),
+      });
     },
   };
 }

@@ -34,10 +34,7 @@ export function needsFitting(options: RunOptions): boolean {
 }
 
 /** Explicit settings stay. Only the rate may exceed that of TiDB issue 32624. */
-export function fittedLoad(
-  capacity: ClusterCapacity,
-  options: RunOptions,
-): LedgerLoad {
+export function fittedLoad(capacity: ClusterCapacity, options: RunOptions): LedgerLoad {
   const { caseOverrides } = options;
   const choose = (name: keyof LedgerLoad, ...limits: number[]): number => {
     const most = Math.min(FULL_SIZE[name], ...limits.map(rounded));

@@ -33,7 +33,8 @@ export async function withFittedLoad(
   const { caseOverrides } = options;
   const fitted = { ...options, caseOverrides: { ...caseOverrides, ...load } };
   // The rate of an aged ledger also decides its past.
-  if (caseOverrides.transfersPerSecond !== undefined || caseOverrides.ledgerAgeUs) return { fitted };
+  if (caseOverrides.transfersPerSecond !== undefined || caseOverrides.ledgerAgeUs)
+    return { fitted };
   const most = highestRate(capacity, options);
   return { fitted, rate: new RateSearch(load.transfersPerSecond, most, say) };
 }

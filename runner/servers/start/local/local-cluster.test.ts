@@ -160,10 +160,21 @@ describe('the binaries', () => {
   });
 });
 
+test("blocks of seeds use production's GC", () => {
+  install('pd', 'tikv', 'tidb');
+  const hasFilter = (seed: string): boolean =>
+    JSON.stringify(fileOf({ seed })).includes('enable-compaction-filter = true');
+  expect(['1', '11', '12', '23', '24', '48'].filter(hasFilter)).toEqual(['12', '23', '48']);
+});
+
 describe('the releases', () => {
   test.each(RELEASES)('%s accepts the syntax and every key of its files', (version) => {
     install(`pd=${version}`, `tikv=${version}`, `tidb=${version}`);
-    const { servers } = fileOf({ tmpStorageQuotaBytes: 1024, maxStoreDownTimeUs: 60e6 });
+    const { servers } = fileOf({
+      seed: '12',
+      tmpStorageQuotaBytes: 1024,
+      maxStoreDownTimeUs: 60e6,
+    });
     const problems = Object.entries(servers).map(([component, { files }]) =>
       configProblems(component, version, String(files['config.toml'])),
     );
