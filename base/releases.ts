@@ -10,6 +10,10 @@ type ReleaseLine = readonly [major: number, minor: number];
 const SINCE = {
   'typed cancellation': [7, 6],
   savepoints: [6, 2],
+  'paused jobs': [7, 5],
+  'altered jobs': [8, 5],
+  'global indexes': [8, 4],
+  tidb_enable_prepared_plan_cache: [6, 1],
   tidb_constraint_check_in_place: [3, 0],
   tidb_enable_mutation_checker: [6, 0],
   tidb_rc_write_check_ts: [6, 3],

@@ -28,6 +28,8 @@ export interface SchemaLog {
   readonly indexes: SchemaComparisons;
   /** Absent until a column has been added, which the simulation never does. */
   columns?: SchemaComparisons;
+  /** Absent until a scratch table has been changed. */
+  rows?: SchemaComparisons;
   /** Statements that failed with an internal error, and whether a fault explains it. */
   readonly failures: (SchemaViolation & { readonly isExplained: boolean })[];
   /** A job that made no progress after the heal. */
@@ -35,7 +37,7 @@ export interface SchemaLog {
 }
 
 function comparisonCheck(
-  rule: 'schema.definition' | 'schema.indexes' | 'schema.columns',
+  rule: 'schema.definition' | 'schema.indexes' | 'schema.columns' | 'schema.rows',
   summary: string,
   expected: string,
 ): Check<SchemaComparisons> {
@@ -69,6 +71,12 @@ const COLUMN_CHECK = comparisonCheck(
   'its default value in every row',
 );
 
+const ROW_CHECK = comparisonCheck(
+  'schema.rows',
+  'a table has the wrong rows',
+  'those that its writer has left, outside dropped partitions',
+);
+
 const ERROR_CHECK = defineCheck('schema.no-internal-error', (collector, log: SchemaLog) => {
   const unexplained = log.failures.filter(({ isExplained }) => !isExplained);
   for (const { atUs, sql, observed } of unexplained) {
@@ -97,6 +105,7 @@ export function checkSchemaChanges(log: SchemaLog): CheckResult[] {
     runCheck(DEFINITION_CHECK, log.definition),
     runCheck(INDEX_CHECK, log.indexes),
     ...(log.columns ? [runCheck(COLUMN_CHECK, log.columns)] : []),
+    ...(log.rows ? [runCheck(ROW_CHECK, log.rows)] : []),
     runCheck(ERROR_CHECK, log),
     runCheck(END_CHECK, log),
   ];

@@ -15,6 +15,9 @@ const SIMULATED_TURN = {
   longestOutageUs: 20 * SECOND_US,
 };
 
+/** Its jobs wait for none on the case's table, so it lasts for the whole round. */
+const ON_OTHER_TABLES = 'scratch-tables';
+
 const ON_OWNER: readonly FaultSpec[] = [
   { fault: 'kill', target: DDL_OWNER },
   { fault: 'pause', target: DDL_OWNER },
@@ -48,7 +51,8 @@ interface ChangeTurn extends Occasion {
 }
 
 function realRound(occasion: Occasion): Round {
-  return roundOf(occasion, SCHEMA_CHANGES, REAL_TURN_US, (turn) => {
+  const inTurns = SCHEMA_CHANGES.filter((change) => change !== ON_OTHER_TABLES);
+  const { faults, untilUs } = roundOf(occasion, inTurns, REAL_TURN_US, (turn) => {
     const { random, startUs, change, onOwner } = turn;
     if (onOwner.length > 0) return [inTurn(oneOf(random, onOwner), startUs, 'owner')];
     if (SIMULATED_CHANGES.includes(change)) return storageOutages(turn);
@@ -57,6 +61,8 @@ function realRound(occasion: Occasion): Round {
     // A real owner runs the jobs of a table in turn, so more pairs would crowd out later changes.
     return change === 'add-column' ? occasionalIndex(turn) : [];
   });
+  const beside = faultBetween(specOf(ON_OTHER_TABLES), occasion.startUs, untilUs);
+  return { faults: [...faults, beside], untilUs };
 }
 
 function simulatedRound(occasion: Occasion): Round {
@@ -101,9 +107,12 @@ function roundOf(
   return { faults, untilUs: startUs + changes.length * lengthUs };
 }
 
+function specOf(change: string): FaultSpec {
+  return { fault: 'schema_change', target: 'table', parameters: { change } };
+}
+
 function changeIn({ startUs, lengthUs }: ChangeTurn, change: string, laterUs = 0): FaultOfRound {
-  const spec: FaultSpec = { fault: 'schema_change', target: 'table', parameters: { change } };
-  return faultBetween(spec, startUs + laterUs, startUs + Math.round(lengthUs * 0.8));
+  return faultBetween(specOf(change), startUs + laterUs, startUs + Math.round(lengthUs * 0.8));
 }
 
 function occasionalIndex(turn: ChangeTurn): FaultOfRound[] {

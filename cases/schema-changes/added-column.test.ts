@@ -9,7 +9,12 @@ import { SchemaChanger } from './index.ts';
 /** @param groups each value of the added column, with its number of rows */
 async function addColumn(groups: ScriptedResponse) {
   const database = new ScriptedDatabase((sql) => (sql.startsWith('SELECT added_0') ? groups : []));
-  const options = { isDisposable: false, hasOutage: () => false, isHealing: () => false };
+  const options = {
+    isDisposable: false,
+    has: () => true,
+    hasOutage: () => false,
+    isHealing: () => false,
+  };
   const changer = new SchemaChanger(database.context, LEDGER_TABLE, options);
   changer.begin('add-column', { effect: '', whyIdle: undefined, isOver: false, isEnding: true });
   await database.during(database.context.sleepUs(10 * SECOND_US));

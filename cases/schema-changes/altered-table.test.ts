@@ -21,7 +21,7 @@ test.each([
   const none = { examined: 0, skipped: 0 };
   const log: SchemaLog = { statements: 0, failures: [], definition: none, indexes: none };
   const table = new AlteredTable(ctx, 't', log, async () => ({ error, hasLostAttempt: false }));
-  await table.alter(['ADD INDEX i (a)', 'index i', '(a)']);
+  await table.alter([['ADD INDEX i (a)', 'index i', '(a)']]);
   const check = checkSchemaChanges(log).find(({ name }) => name === 'schema.no-internal-error');
   expect(check?.verdict).toBe(verdict);
 });

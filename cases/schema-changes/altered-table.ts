@@ -7,7 +7,7 @@ import { isIndexMismatch } from '../../checker/ledger/ledger-ops.ts';
 import type { SchemaComparisons, SchemaLog } from '../../checker/schema-changes.ts';
 import type { QueryResult } from '../../cluster/shared/session.ts';
 import type { CaseContext } from '../case.ts';
-import { ADDED_DEFAULT, type AlterStep } from './changes.ts';
+import { ADDED_DEFAULT, type AlterStep, clauseOf } from './changes.ts';
 import { ExpectedDefinition, partsOfTable, type TableParts } from './definition.ts';
 
 /** The table has the part that a statement adds, or lacks the one that it drops. */
@@ -25,46 +25,59 @@ export interface FinalResponse {
   readonly hasLostAttempt: boolean;
 }
 
+/** Repeats a statement until it has a result, or an error that no fault can cause. */
+export type Persist = (sql: string, failsWith?: number) => Promise<FinalResponse>;
+
 /** Whether a fault can have kept a node from loading the latest schema. */
 export function mayLag(ctx: CaseContext): boolean {
   return !ctx.isVirtual && ctx.excuseFor?.('long wait', ctx.nowUs()) !== undefined;
 }
 
-/** Alters a table, and compares its definition, indexes and added columns with the expected. */
+/** Alters a table, and compares its definition, indexes and content with the expected. */
 export class AlteredTable {
+  /** Whether an attempt to alter it has ended with an unknown outcome. */
+  hasLostAttempt = false;
+  private isAltered = false;
   private expected: ExpectedDefinition | undefined = undefined;
 
   constructor(
     private readonly ctx: CaseContext,
     private readonly table: string,
     private readonly log: SchemaLog,
-    private readonly persist: (sql: string) => Promise<FinalResponse>,
+    private readonly persist: Persist,
   ) {}
 
   get hasMismatch(): boolean {
-    const { definition, indexes, columns } = this.log;
-    return [definition, indexes, columns].some((comparisons) => comparisons?.mismatch);
+    const { definition, indexes, columns, rows } = this.log;
+    return [definition, indexes, columns, rows].some((comparisons) => comparisons?.mismatch);
   }
 
-  /** Resolves to the error with which TiDB has refused the change or rolled it back, if it has. */
-  async alter([clause, ...part]: AlterStep): Promise<string | undefined> {
+  /**
+   * Resolves to the error with which TiDB has refused the change or rolled it back, if it has.
+   *
+   * @param failsWith the code of an error that is required, and so counts as none
+   */
+  async alter(steps: readonly AlterStep[], failsWith?: number): Promise<string | undefined> {
     const { ctx, log } = this;
+    const clause = clauseOf(steps);
     const sql = `ALTER TABLE ${this.table} ${clause}`;
     const fromUs = ctx.nowUs();
     log.statements++;
-    const end = this.expected?.begin(...part);
-    const { error, hasLostAttempt } = await this.persist(sql);
+    this.isAltered = true;
+    const ends = steps.map(([, ...part]) => this.expected?.begin(...part));
+    const { error, hasLostAttempt } = await this.persist(sql, failsWith);
+    this.hasLostAttempt ||= hasLostAttempt;
     if (error !== undefined && isInternalJobError(error)) {
       const isExplained = symptomsOfJobError(error).some((one) => ctx.excuseFor?.(one, fromUs));
       log.failures.push({ atUs: ctx.nowUs(), sql, observed: error, isExplained });
     }
     const isAlreadyDone = error !== undefined && ALREADY_DONE.includes(codeOf(error));
     const isApplied = error === undefined || (isAlreadyDone && hasLostAttempt);
-    end?.({ isApplied, hasLostAttempt });
+    for (const end of ends) end?.({ isApplied, hasLostAttempt });
     await this.compareDefinition(clause);
-    if (isApplied) return undefined;
+    if (isApplied || codeOf(error) === failsWith) return undefined;
     if (isAlreadyDone) this.noteMismatch(log.definition, clause, error);
-    // Every unique index includes the primary key, so it has no duplicates.
+    // No other unique index has duplicates.
     if (codeOf(error) === ER.DUP_ENTRY || isIndexMismatch(error))
       this.noteMismatch(log.indexes, clause, error);
     return error;
@@ -82,7 +95,7 @@ export class AlteredTable {
       const step = this.expected?.step ?? 0;
       const { result } = await this.persist(`SHOW CREATE TABLE ${this.table}`);
       const parts = partsOfTable(String(result?.rows[0]?.[1]));
-      if (parts && log.statements === 0) this.expected = new ExpectedDefinition(parts);
+      if (parts && !this.isAltered) this.expected = new ExpectedDefinition(parts);
       else if (parts && this.expected) {
         const difference = this.expected.differenceIn(parts, step);
         if (difference === undefined) log.definition.examined++;
@@ -95,12 +108,27 @@ export class AlteredTable {
     }
   }
 
-  async compareIndexes(clause: string): Promise<void> {
+  /** Resolves to whether they are known to agree. */
+  async compareIndexes(clause: string): Promise<boolean> {
     const { indexes } = this.log;
     const { error } = await this.persist(`ADMIN CHECK TABLE ${this.table}`);
     if (error === undefined) indexes.examined++;
     else if (isIndexMismatch(error)) this.noteMismatch(indexes, clause, error);
     else indexes.skipped++;
+    return error === undefined;
+  }
+
+  /** Resolves to whether they could be read. */
+  async compareRows(
+    clause: string,
+    differenceIn: (rows: QueryResult['rows']) => string | undefined,
+  ): Promise<boolean> {
+    this.log.rows ??= { examined: 0, skipped: 0 };
+    const { result } = await this.persist(`SELECT * FROM ${this.table} USE INDEX ()`);
+    const difference = result && differenceIn(result.rows);
+    if (difference !== undefined) this.noteMismatch(this.log.rows, clause, difference);
+    else this.log.rows[result ? 'examined' : 'skipped']++;
+    return result !== undefined;
   }
 
   /** The client compares, because the optimizer may assume that the column holds no NULL. */

@@ -6,6 +6,11 @@ const BACKFILL_SECONDS = 6;
 /** An entry for each of three replicas. */
 const BYTES_PER_ROW = 3 * 48;
 const LEAST_ROWS = 16;
+/** Jobs take turns with these numbers of workers. */
+const WORKERS = [4, 2, 8, 1];
+/** Each batch is a transaction, and more of them would keep later changes waiting. */
+const BATCHES = 16;
+const BATCH_ROWS = { least: 32, most: 1024 };
 /** A job keeps the speed of its submission, and may wait this long for its backfill. */
 const QUEUE_US = 120 * SECOND_US;
 
@@ -15,6 +20,7 @@ const QUEUE_US = 120 * SECOND_US;
  */
 export class BackfillThrottle {
   private first: { readonly rows: number; readonly atUs: number } | undefined = undefined;
+  private jobs = 0;
 
   constructor(private readonly table: string) {}
 
@@ -28,8 +34,10 @@ export class BackfillThrottle {
     const speed = Math.ceil(
       (Math.max(LEAST_ROWS, rows + growth) * BYTES_PER_ROW) / BACKFILL_SECONDS,
     );
+    const batch = Math.min(BATCH_ROWS.most, Math.max(BATCH_ROWS.least, Math.ceil(rows / BATCHES)));
+    const workers = WORKERS[this.jobs++ % WORKERS.length];
     await session.execute(
-      'SET GLOBAL tidb_ddl_reorg_batch_size = 32, GLOBAL tidb_ddl_reorg_worker_cnt = 1',
+      `SET GLOBAL tidb_ddl_reorg_batch_size = ${batch}, GLOBAL tidb_ddl_reorg_worker_cnt = ${workers}`,
     );
     await session.execute(`SET GLOBAL tidb_ddl_reorg_max_write_speed = '${speed}'`);
   }

@@ -6,7 +6,7 @@ import {
 } from '../workload-table.ts';
 import { MISSING, PARTITIONS, partOf } from './definition.ts';
 
-/** Begins the name of every index and column that a schema change adds. */
+/** Begins the name of every index, column and table that a schema change adds. */
 export const ADDED_PREFIX = 'added_';
 
 /** No client writes an added column, so this is its only right value. */
@@ -14,6 +14,11 @@ export const ADDED_DEFAULT = '7';
 
 /** A clause of ALTER TABLE, with the part of the table that it changes and its new definition. */
 export type AlterStep = readonly [clause: string, part: string, definition: string];
+
+/** A step without a clause names a further part that the one before it changes. */
+export function clauseOf(steps: readonly AlterStep[]): string {
+  return steps.flatMap(([clause]) => clause || []).join(', ');
+}
 
 /** A schema change that keeps the meaning of a case. */
 export interface Alteration {

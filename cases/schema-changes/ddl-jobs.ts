@@ -1,8 +1,10 @@
 import type { Session } from '../../cluster/shared/session.ts';
+import { ADDED_PREFIX } from './changes.ts';
 
 /** A job in the queue of TiDB's DDL owner. */
 export interface DdlJob {
   readonly id: string;
+  readonly table: string;
   /** Such as `add index`. */
   readonly type: string;
   /** Such as `write reorganization`. */
@@ -10,6 +12,8 @@ export interface DdlJob {
   /** Such as `running`. */
   readonly state: string;
   readonly rows: string;
+  /** From v8.5, its kind of backfill, such as `ingest, DXF`. */
+  readonly comments: string;
 }
 
 /** Source: TiDB `model.JobState`. A job that is `done` still waits for all nodes. */
@@ -23,22 +27,25 @@ export function describeJob({ id, type, state, schemaState, rows }: DdlJob): str
   return `job ${id} (${type}) is ${state} in the schema state ${schemaState}, after ${rows} rows`;
 }
 
-/** Of a table in the session's database. */
+/** Of a table in the session's database, and of the scratch tables. */
 export async function unfinishedJobs(session: Session, table: string): Promise<DdlJob[]> {
   const { columns, rows } = await session.execute(
-    `ADMIN SHOW DDL JOBS 1 WHERE db_name = DATABASE() AND table_name = '${table}'`,
+    'ADMIN SHOW DDL JOBS 1 WHERE db_name = DATABASE() AND ' +
+      `(table_name = '${table}' OR table_name LIKE '${ADDED_PREFIX}%')`,
   );
   const jobs = rows.map((row): DdlJob => {
     const field = (name: string): string => String(row[columns.indexOf(name)]);
     return {
       id: field('JOB_ID'),
+      table: field('TABLE_NAME'),
       type: field('JOB_TYPE'),
       schemaState: field('SCHEMA_STATE'),
       state: field('STATE'),
       rows: field('ROW_COUNT'),
+      comments: field('COMMENTS'),
     };
   });
-  return jobs.filter(({ state }) => !ENDED.includes(state));
+  return jobs.filter(({ state, type }) => !ENDED.includes(state) && !type.includes('subjob'));
 }
 
 export async function isDdlOwner(session: Session): Promise<boolean> {

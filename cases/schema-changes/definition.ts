@@ -10,7 +10,8 @@ export type TableParts = ReadonlyMap<string, string>;
 
 /** What SHOW CREATE TABLE adds to the text of ALTER TABLE, or leaves out of it. */
 const SPELLINGS: readonly (readonly [RegExp, string])[] = [
-  [/\/\*.*?\*\/|[`'"]| default null| (?:character set|collate) \w+/g, ''],
+  [/\/\*!\d+ (invisible) \*\//, '$1'],
+  [/\/\*.*?\*\/|[`'"]| default null| global$| (?:character set|collate) \w+/g, ''],
   [/(?<=int)\(\d+\)|(?<=decimal\(\d+),0|(?<=,) /g, ''],
   [/^((?:unique |primary )?)key /, '$1index '],
   [/[\s,]+$/, ''],

@@ -8,7 +8,7 @@ const POLL_US = SECOND_US;
 /** A paused node must not keep the others from being asked. */
 const RESPONSE_US = 5 * SECOND_US;
 
-/** Follows the DDL jobs of one table on real servers, asking their nodes in turn. */
+/** Follows the DDL jobs of the altered tables on real servers, asking their nodes in turn. */
 export class JobWatch {
   jobs: readonly DdlJob[] = [];
   /** When a job last advanced. */
@@ -23,6 +23,10 @@ export class JobWatch {
     private readonly ctx: CaseContext,
     private readonly table: string,
   ) {}
+
+  jobsOf(table: string): DdlJob[] {
+    return this.jobs.filter((job) => job.table === table);
+  }
 
   /** @param onPoll gets each new view, with the session that has read it */
   async run(isNeeded: () => boolean, onPoll: (session: Session) => Promise<void>): Promise<void> {

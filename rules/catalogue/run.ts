@@ -105,6 +105,11 @@ export const RUN_RULES = declareRules(
       unit: 'column',
       skips: 'columns whose query failed or was empty',
     },
+    'schema.rows': {
+      text: 'schema changes and GC leave a scratch table exactly the rows that its writer has left',
+      unit: 'comparison',
+      skips: 'the rows could not be read',
+    },
     'schema.no-internal-error': {
       text: 'no legal schema change fails with an internal error, unless a fault explains that error',
       unit: 'statement',

@@ -1,5 +1,10 @@
+import { hasFeature, type ReleaseFeature } from '../../base/releases.ts';
 import type { CaseContext } from '../../cases/case.ts';
-import { type RunningChange, SchemaChanger } from '../../cases/schema-changes/index.ts';
+import {
+  type RunningChange,
+  SCRATCH_TABLES,
+  SchemaChanger,
+} from '../../cases/schema-changes/index.ts';
 import type { PlannedFault } from '../../nemesis/fault.ts';
 import type { SCHEMA_CHANGES } from '../../nemesis/fault-kinds.ts';
 import { type ArmedFault, type NotNow, stringParameter } from '../../nemesis/inject/handler.ts';
@@ -12,13 +17,15 @@ const MAX_CHANGES = 3;
 
 /** Undefined for a run without schema changes. */
 export function changerOf(
-  { schemaChanges, case: { table }, reports }: PhasesInput,
+  { schemaChanges, case: { table }, reports, version }: PhasesInput,
   ctx: CaseContext,
   isHealing: () => boolean,
 ): SchemaChanger | undefined {
   if (schemaChanges === undefined || table === undefined) return undefined;
   const hasOutage = (): boolean => reports?.periods.hasOutage === true;
-  const changer = new SchemaChanger(ctx, table, { ...schemaChanges, hasOutage, isHealing });
+  const has = (feature: ReleaseFeature): boolean =>
+    version.startsWith('TiDB') && hasFeature(version, feature);
+  const changer = new SchemaChanger(ctx, table, { ...schemaChanges, has, hasOutage, isHealing });
   if (reports) reports.schemaChangesSince = (fromUs) => changer.changesSince(fromUs);
   return changer;
 }
@@ -49,22 +56,30 @@ export function withSchemaFaults(
   };
 }
 
+function mustWait(changer: SchemaChanger, name: string): boolean {
+  if (name === SCRATCH_TABLES) return changer.scratchChange !== undefined;
+  const running = [...changer.running.values()];
+  // The reversal of a change of partitions assumes that they are as it has left them. It comes
+  // last in a round, so on a slow cluster the limit would always keep it out.
+  return name === 'change-partitions' ? running.includes(name) : running.length >= MAX_CHANGES;
+}
+
 function armChange(changer: SchemaChanger, planned: PlannedFault): ArmedFault | NotNow {
   const name = stringParameter(planned, 'change') as (typeof SCHEMA_CHANGES)[number];
-  const running = [...changer.running.values()];
-  // The reversal of a change of partitions assumes that they are as it has left them.
-  if (running.length >= MAX_CHANGES || (name === 'change-partitions' && running.includes(name)))
-    return 'earlier schema changes had not ended';
+  if (mustWait(changer, name)) return 'earlier schema changes had not ended';
   const change: RunningChange = { effect: '', whyIdle: undefined, isOver: false, isEnding: false };
   return {
-    hit: changer.table.name,
+    hit: name === SCRATCH_TABLES ? 'scratch tables' : changer.table.name,
     needsCluster: true,
     hasOwnTimeout: true,
-    inject: () => void changer.begin(name, change),
+    inject: () =>
+      void (name === SCRATCH_TABLES
+        ? changer.changeScratchTables(change)
+        : changer.begin(name, change)),
     heal() {
       change.isEnding = true;
     },
-    isActive: () => changer.running.has(change),
+    isActive: () => changer.running.has(change) || changer.scratchChange === change,
     isOver: () => change.isOver,
     effect: () => change.effect,
     whyIdle: () => change.whyIdle,

@@ -15,6 +15,7 @@ export const TIDB_SWITCHES = [
   'tidb_enable_mutation_checker',
   'tidb_rc_write_check_ts',
   'tidb_pessimistic_txn_fair_locking',
+  'tidb_enable_prepared_plan_cache',
   'tidb_enable_non_prepared_plan_cache',
   'tidb_enable_metadata_lock',
   'tidb_ddl_enable_fast_reorg',

@@ -3,7 +3,14 @@ import type { RunSummary } from '../../reports/model/run-summary.ts';
 import { schemaDimensions } from '../report/compose-dimensions.ts';
 import { splitList } from '../settings/settings.ts';
 import { targetOf } from '../settings/target.ts';
-import { avoidsCorruption, changesSchema, UPSERT_LEFT_OUT } from './generate/corrupting-upsert.ts';
+import {
+  avoidsCorruption,
+  avoidsStalePlans,
+  changesSchema,
+  NO_PREPARED_CACHE,
+  PLAN_CACHE_LEFT_OUT,
+  UPSERT_LEFT_OUT,
+} from './generate/avoided-defects.ts';
 import { mayChangeSchema, possibleStyles, possibleSwitches } from './generate/dimensions.ts';
 import type { SeedResult } from './results-log.ts';
 import type { SoakPlan } from './soak-folder.ts';
@@ -39,7 +46,7 @@ export function dimensionsOfSoak(
   return counts;
 }
 
-/** The combination that a soak has avoided on purpose; undefined if there is none. */
+/** The combinations that a soak has avoided on purpose; undefined if there is none. */
 export function leftOutOfSoak(
   { swarm }: SoakPlan,
   results: readonly Pick<SeedResult, 'dimensions'>[],
@@ -49,5 +56,10 @@ export function leftOutOfSoak(
   const hasRun = drawn.some((names) => names.includes('upsert') && names.includes('-column'));
   const isPossible =
     drawn.length > 0 && (mayChangeSchema(swarm) || changesSchema(swarm.pins, swarm));
-  return isPossible && avoidsCorruption(swarm) && !hasRun ? UPSERT_LEFT_OUT : undefined;
+  const hadNoCache = drawn.some((names) => names.includes(NO_PREPARED_CACHE));
+  const leftOut = [
+    ...(isPossible && avoidsCorruption(swarm) && !hasRun ? [UPSERT_LEFT_OUT] : []),
+    ...(hadNoCache && avoidsStalePlans(swarm) ? [PLAN_CACHE_LEFT_OUT] : []),
+  ];
+  return leftOut.join('; ') || undefined;
 }

@@ -1,3 +1,4 @@
+import { ADDED_PREFIX } from '../../../cases/schema-changes/changes.ts';
 import type { Session } from '../../../cluster/shared/session.ts';
 import { PROBE_TABLE } from '../../phases/progress-probe.ts';
 import { rangeOfTable } from '../observe/cluster/workload-regions.ts';
@@ -25,7 +26,8 @@ export async function tablesOfCase(session: Session): Promise<CaseTable[]> {
 export async function partitionRanges(session: Session): Promise<HexRange[]> {
   const rows = await rowsOrNone(
     session,
-    'SELECT tidb_partition_id FROM information_schema.partitions WHERE table_schema = DATABASE()',
+    'SELECT tidb_partition_id FROM information_schema.partitions ' +
+      `WHERE table_schema = DATABASE() AND table_name NOT LIKE '${ADDED_PREFIX}%'`,
   );
   return rows.flatMap(([id]) => (id ? [rangeOfTable(BigInt(String(id)))] : []));
 }

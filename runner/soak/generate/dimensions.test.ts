@@ -3,14 +3,13 @@ import { TXN_STYLES } from '../../../cases/styles/index.ts';
 import { TABLE_FEATURES } from '../../../cases/workload-table.ts';
 import type { Template } from '../../../nemesis/fault.ts';
 import { neverRan } from '../../../reports/run-warnings.ts';
-import { TIDB_SWITCHES } from '../../settings/dimensions.ts';
 import type { Settings } from '../../settings/settings.ts';
 import { dimensionsOfSoak, leftOutOfSoak } from '../soak-dimensions.ts';
 import type { SoakReport } from '../soak-report.ts';
 import { rowsOfSoak } from '../soak-totals.ts';
 import { GENERATOR_VERSION, type Swarm } from '../swarm.ts';
 import { LOCAL_RUNS } from '../swarm-run-time.ts';
-import { withDimensions } from './dimensions.ts';
+import { possibleSwitches, withDimensions } from './dimensions.ts';
 
 const SWARM: Swarm = {
   pins: { target: 'local' },
@@ -28,7 +27,7 @@ function drawnIn(seeds: readonly number[], swarm: Swarm): Set<unknown> {
 }
 
 test.each([1, 4, 3001])('the three local seeds from %i have every dimension', (first) => {
-  const switches = TIDB_SWITCHES.flatMap((name) => [`${name}=on`, `${name}=off`]);
+  const switches = possibleSwitches(SWARM).flatMap((name) => [`${name}=on`, `${name}=off`]);
   const all = [
     ...TXN_STYLES,
     ...TABLE_FEATURES,
@@ -41,6 +40,16 @@ test.each([1, 4, 3001])('the three local seeds from %i have every dimension', (f
   const drawn = drawnIn([first, first + 1, first + 2], SWARM);
   expect(all.filter((name) => !drawn.has(name))).toEqual([]);
 });
+
+test.each([[[2, 3, 6]], [[3, 6, 7]], [[7, 10, 11]], [[11, 14, 15]]])(
+  'the seeds %j, which change the schema, have all three kinds of backfill',
+  (seeds) => {
+    const kinds = seeds.map((seed) =>
+      [...drawnIn([seed], SWARM)].filter((each) => /reorg|dist_task/.test(`${each}`)).join(),
+    );
+    expect(new Set(kinds).size).toBe(3);
+  },
+);
 
 test('a seed gets nothing that its release lacks, and existing servers no schema changes', () => {
   const old = drawnIn([1, 2, 3], { ...SWARM, version: 'v6.1.0' });
@@ -106,6 +115,20 @@ describe('a soak that expects the known defects', () => {
       expect(combinationsOf(swarm)).toContain('upsert,schema_changes');
       expect(resultOf(swarm)).toBe('');
     }
+  });
+
+  test('turns off both plan caches where the metadata lock is off, and says so', () => {
+    const swarm = withPins(KNOWN);
+    const unlocked = (of: Swarm): Settings[] =>
+      seedsOf(of).filter(({ tidbSwitches }) => `${tidbSwitches}`.includes('metadata_lock=off'));
+    for (const { tidbSwitches, nemeses } of unlocked(swarm)) {
+      expect(`${tidbSwitches}`.match(/plan_cache=off/g)).toHaveLength(2);
+      expect(nemeses).toContain('schema_changes');
+      expect(resultOf(swarm, `${tidbSwitches}`)).toContain('cached plans without');
+    }
+    expect(unlocked(swarm).flatMap(({ txnStyles }) => txnStyles)).toContain('prepared');
+    for (const other of [SWARM, { ...swarm, version: 'v8.1.2' }])
+      expect(JSON.stringify(unlocked(other))).not.toContain('enable_prepared_plan_cache');
   });
 
   test('does not claim to have left out what ran before it was resumed', () => {

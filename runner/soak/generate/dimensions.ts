@@ -17,7 +17,12 @@ import { simulatedProfile } from '../../settings/tidb-version.ts';
 import { recordsVersion } from '../../store/upgrade/soak.ts';
 import { LONG_RUN_US } from '../long-runs.ts';
 import type { Swarm } from '../swarm.ts';
-import { avoidsCorruption, changesSchema } from './corrupting-upsert.ts';
+import {
+  avoidsCorruption,
+  avoidsStalePlans,
+  changesSchema,
+  NO_PREPARED_CACHE,
+} from './avoided-defects.ts';
 import { type Generated, streamsOf, withPins } from './draws.ts';
 import { REGION_SHUFFLE } from './faults.ts';
 import { localClients } from './local-cluster.ts';
@@ -67,7 +72,7 @@ export function withDimensions(
     ...settings,
     txnStyles: some(styles),
     tableFeatures: some(TABLE_FEATURES),
-    tidbSwitches: drawSwitches(swarm, has),
+    tidbSwitches: drawSwitches(seed, swarm, has, drawsChanges || changesSchema(pins, swarm)),
     ...(!keepsKey && { primaryKey: has('clustered') ? 'clustered' : 'nonclustered' }),
     // Without locking reads, a pessimistic transaction may lose an update.
     ...(has('mixed') && readLock !== 'none' && { txnMode: 'mixed' }),
@@ -107,16 +112,41 @@ export function possibleStyles({ pins, version }: Swarm, profile: string | undef
 }
 
 export function possibleSwitches({ pins, version }: Swarm): TidbSwitch[] {
-  return targetOf(pins) === LOCAL ? TIDB_SWITCHES.filter((name) => hasFeature(version, name)) : [];
+  // Statements that are not prepared already run without that cache.
+  const drawn = TIDB_SWITCHES.filter((name) => name !== 'tidb_enable_prepared_plan_cache');
+  return targetOf(pins) === LOCAL ? drawn.filter((name) => hasFeature(version, name)) : [];
 }
 
 type Draw = (dimension: string) => boolean;
 
-function drawSwitches(swarm: Swarm, has: Draw): string[] | undefined {
-  // TiDB refuses a distributed backfill without fast reorganization.
-  const isOn = (name: TidbSwitch): boolean =>
-    has(name) && (name !== 'tidb_enable_dist_task' || has('tidb_ddl_enable_fast_reorg'));
-  const switches = possibleSwitches(swarm).map((name) => `${name}=${isOn(name) ? 'on' : 'off'}`);
+/**
+ * A backfill by ingestion (i), distributed (d) or in transactions (t), by the seed's remainder.
+ * Each block has all three, and so have any three consecutive seeds with schema changes.
+ */
+const BACKFILLS = 'itididtidtdt';
+
+function drawSwitches(
+  seed: string,
+  swarm: Swarm,
+  has: Draw,
+  hasChanges: boolean,
+): string[] | undefined {
+  const backfill = BACKFILLS[Number(BigInt(seed) % BigInt(BACKFILLS.length))];
+  const isCautious = avoidsStalePlans(swarm);
+  // The lock matters only beside schema changes, so the other seeds keep their caches instead.
+  const hasLock =
+    has('tidb_enable_metadata_lock') || (isCautious && !hasChanges && mayChangeSchema(swarm));
+  const mayCache = hasLock || !isCautious;
+  const decided: Partial<Record<TidbSwitch, boolean>> = {
+    tidb_ddl_enable_fast_reorg: backfill !== 't',
+    tidb_enable_dist_task: backfill === 'd',
+    tidb_enable_metadata_lock: hasLock,
+    ...(!mayCache && { tidb_enable_non_prepared_plan_cache: false }),
+  };
+  const switches = possibleSwitches(swarm).map(
+    (name) => `${name}=${(decided[name] ?? has(name)) ? 'on' : 'off'}`,
+  );
+  if (!mayCache && switches.length > 0) switches.push(NO_PREPARED_CACHE);
   return switches.length > 0 ? switches : undefined;
 }
 

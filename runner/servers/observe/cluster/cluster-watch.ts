@@ -1,5 +1,6 @@
 import { SECOND_US } from '../../../../base/time-units.ts';
 import { failureText, ignoreFailure } from '../../../../cases/responses.ts';
+import { ADDED_PREFIX } from '../../../../cases/schema-changes/changes.ts';
 import type { Session } from '../../../../cluster/shared/session.ts';
 import type { PlannedFault } from '../../../../nemesis/fault.ts';
 import type { ArmedFault } from '../../../../nemesis/inject/index.ts';
@@ -139,7 +140,10 @@ export class ClusterWatch {
   }
 
   private async findTables(session: Session): Promise<void> {
-    const tables = await tablesOfCase(session);
+    // Scratch tables come and go, and are no part of the workload.
+    const tables = (await tablesOfCase(session)).filter(
+      ({ name }) => !name.startsWith(ADDED_PREFIX),
+    );
     // A change of partitions gives a table other ids.
     this.ranges = [...tables.map(({ range }) => range), ...(await partitionRanges(session))];
     const parts = Math.min(PARTS.most, Math.max(PARTS.least, this.stores.size));

@@ -1,4 +1,6 @@
 /** The servers file of `--target=local`. A run parses the same text that it saves. */
+
+import { availableParallelism } from 'node:os';
 import { stringify } from 'yaml';
 import { hasFeature } from '../../../../base/releases.ts';
 import { parseSwitches } from '../../../settings/dimensions.ts';
@@ -22,6 +24,9 @@ const ENVIRONMENT = { TMPDIR: '{data}', no_proxy: '{host}', no_grpc_proxy: '{hos
 
 /** In seconds. With the default of 60, DDL would seldom have an owner between two kills. */
 const OWNER_LEASE = { tidb_manager_ttl: '15' };
+
+/** TiDB runs one backfill at a time for every four processors, and two must be able to overlap. */
+const PROCESSORS = availableParallelism() < 8 ? { GOMAXPROCS: '8' } : {};
 
 /** The system variable allows no less than 10m, but the GC worker reads this row. */
 const FREQUENT_GC =
@@ -125,7 +130,9 @@ function tidbKind(binary: ServerBinary, settings: LocalSettings, hasStores: bool
       ],
       tidbConfig(binary, settings),
     ),
-    ...(hasStores && { environment: { ...ENVIRONMENT, ...FAILPOINT_ENVIRONMENT, ...OWNER_LEASE } }),
+    ...(hasStores && {
+      environment: { ...ENVIRONMENT, ...FAILPOINT_ENVIRONMENT, ...OWNER_LEASE, ...PROCESSORS },
+    }),
   };
 }
 
