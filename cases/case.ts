@@ -37,6 +37,8 @@ export interface CaseContext {
   readonly schedule?: SharedSchedule | undefined;
   /** The indexes that schema changes have added to a table; absent in a run without any. */
   readonly newIndexesOf?: ((table: string) => readonly string[]) | undefined;
+  /** Whether a transaction must use its table at once after BEGIN, without any think time. */
+  readonly hurriesAfterBegin?: boolean;
   /** Only for a case with a `steadyLoad`, from the safety phase on. */
   loadListener?(): LoadListener | undefined;
   /** The random stream with this label. Request each label only once. */

@@ -26,6 +26,20 @@ describe('a client', () => {
     expect(attempts.map(({ node }) => node)).toEqual([0, 1, 0, 1, 0, 1, 0, 1]);
   });
 
+  it('can leave out the think time between BEGIN and the first use of a table', async () => {
+    const { database } = refusing(0);
+    const ctx = { ...database.context, hurriesAfterBegin: true };
+    const client = new Client(ctx, { ...OPTIONS, thinkUs: 1_000 });
+    client.thinksUntil = { hasPassed: false } as Client['thinksUntil'];
+    const session = await database.during(client.open(60_000_000));
+    const thinksAfter = async (sql: string): Promise<boolean> => {
+      await database.during(Promise.resolve(session?.execute(sql)));
+      return Array.from({ length: 200 }).some(() => session?.think?.() !== undefined);
+    };
+    expect(await thinksAfter('BEGIN')).toBe(false);
+    expect(await thinksAfter('SELECT a FROM t')).toBe(true);
+  });
+
   it('does not fail over unless `spread` is set', async () => {
     const { database, attempts } = refusing(3);
     const client = new Client(database.context, { ...OPTIONS, spread: false });

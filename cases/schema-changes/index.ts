@@ -286,10 +286,7 @@ export class SchemaChanger {
       if (request !== undefined && job.type.startsWith('add index') && this.isUnderWay(job)) {
         await session.execute(`ADMIN CANCEL DDL JOBS ${job.id}`);
         this.cancelling.delete(request);
-      } else {
-        const command = this.control?.commandFor(job, this.ctx.nowUs());
-        if (command !== undefined) await session.execute(command);
-      }
+      } else await this.control?.steer(session, job, this.ctx.nowUs());
     }
   }
 

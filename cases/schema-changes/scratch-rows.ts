@@ -16,8 +16,8 @@ function rowOf(serial: number, moves: number): (number | string | null)[] {
 }
 
 /**
- * The rows that a scratch table must have. A write negates the `id` of a row, so its unique values
- * pass to another row key and partition: the hardest case for a backfill and its merge.
+ * The rows that a scratch table must have. A write negates the `id` of a row, which moves it to
+ * another row key and partition, behind or ahead of a backfill.
  */
 export class ScratchRows {
   private readonly moves = new Map(

@@ -29,18 +29,20 @@ function below(...bounds: readonly number[]): string {
   return `(${bounds.map((bound) => `PARTITION p${bound} VALUES LESS THAN (${bound})`).join()})`;
 }
 
+// Unique indexes include `moves`. A fast backfill reads each range at another timestamp, and takes
+// a value that has passed to another row key meanwhile for a duplicate.
 const OF_INDEXES: ScratchScript = {
   primaryKey: 'id',
   changes: [
     {
       steps: [
-        add('UNIQUE INDEX by_serial (serial_no)'),
+        add('UNIQUE INDEX by_serial (serial_no, moves)'),
         add('INDEX by_prefix (label(5), moves)'),
         add('INDEX by_sum ((moves + serial_no))'),
         add('INDEX by_member ((CAST(JSON_ARRAY(moves, serial_no) AS SIGNED ARRAY)))'),
       ],
     },
-    failing('UNIQUE INDEX by_twin (twin)', ER.DUP_ENTRY),
+    failing('UNIQUE INDEX by_twin (twin, moves)', ER.DUP_ENTRY),
     {
       steps: [
         ['RENAME INDEX by_sum TO renamed', 'index by_sum', MISSING],
@@ -67,8 +69,13 @@ const OF_PARTITIONS: ScratchScript = {
   primaryKey: 'label, id',
   partitions: `PARTITION BY RANGE (id) ${below(0, 100, 200, 300)}`,
   changes: [
-    { steps: [add('UNIQUE INDEX by_serial (serial_no) GLOBAL'), add('INDEX by_moves (moves)')] },
-    failing('UNIQUE INDEX by_twin (twin) GLOBAL', ER.DUP_ENTRY),
+    {
+      steps: [
+        add('UNIQUE INDEX by_serial (serial_no, moves) GLOBAL'),
+        add('INDEX by_moves (moves)'),
+      ],
+    },
+    failing('UNIQUE INDEX by_twin (twin, moves) GLOBAL', ER.DUP_ENTRY),
     { steps: [['TRUNCATE PARTITION p300', PARTITIONS, '4']], removesFrom: 200 },
     { steps: [['DROP PARTITION p200, p300', PARTITIONS, '2']], removesFrom: 100 },
     { steps: [[`REORGANIZE PARTITION p100 INTO ${below(20, 100)}`, PARTITIONS, '3']] },

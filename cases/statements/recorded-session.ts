@@ -13,6 +13,7 @@ import { failureText } from '../responses.ts';
 import { WrappedSession } from '../wrapped-session.ts';
 
 const BEGINS = /^\s*(?:BEGIN|START TRANSACTION)\b[^;]*;?\s*$/i;
+const USES_TABLE = /\b(?:FROM|INTO|UPDATE) /i;
 const ENDS = /^\s*(?:COMMIT|ROLLBACK)\s*;?\s*$/i;
 
 /** The declaration of a statement that affects no row, and that is never rejected. */
@@ -85,6 +86,11 @@ export class RecordedSession extends WrappedSession implements CaseSession {
 
   get countsFoundRows(): boolean {
     return this.site.countsFoundRows === true;
+  }
+
+  /** Whether a transaction is open, and its latest statement has used no table. */
+  get mayLackTable(): boolean {
+    return this.open?.isAutocommit === false && !USES_TABLE.test(this.latestStatement?.sql ?? '');
   }
 
   override get txnInfo(): TxnInfo | undefined {

@@ -31,7 +31,7 @@ import { explainOutages } from './outages.ts';
 import { ProgressProbe } from './progress-probe.ts';
 import { RecoveryWatch } from './recovery-watch.ts';
 import { RunChecker } from './run-checker.ts';
-import { changerOf, withSchemaFaults } from './schema-faults.ts';
+import { avoidsIncompleteIndex, changerOf, withSchemaFaults } from './schema-faults.ts';
 import { bucketLengthUs, SeriesCollector, Tally } from './series.ts';
 
 /** Virtual time between two progress polls. Polling does not affect the trace. */
@@ -391,6 +391,7 @@ class Phases {
       newIndexesOf:
         this.input.schemaChanges && ((table) => this.changer?.newIndexesOf(table) ?? []),
       schedule: this.input.rate && new SharedSchedule(this.input.rate, () => cluster.nowUs()),
+      hurriesAfterBegin: avoidsIncompleteIndex(this.input),
       loadListener: () => this.checker.recovery,
       rng: random,
       // Does not call `observer.stopping()`: that can change in the middle of a step, which a
