@@ -24,7 +24,7 @@ function afterRests(capacities: readonly number[], { most = 1000, seconds = 15 }
   return search;
 }
 
-test('a rate that is far too low rises in the first rest, and stays below half of the capacity', () => {
+test('a low rate rises in the first rest, and stays below half of the capacity', () => {
   expect(afterRests([40, 40, 40, 40]).steps).toEqual([
     { at: 7, from: 1, to: 9 },
     { at: 13, from: 9, to: 18 },
