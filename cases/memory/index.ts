@@ -24,6 +24,9 @@
  * 32 KB, and profiles the heap for each read, write, ANALYZE and long parameter. Other rounds
  * profile only the queries that multiply their rows.
  *
+ * On a real server, random statements share the time with `rotation.ts`, which takes each variant
+ * of the joins, aggregations and sorts in turn.
+ *
  * On the simulation, a table has up to 12 regions, so that an operator gets its input in several
  * chunks. A statement that has spilled runs again with a storage that is at least one byte too
  * small. There are two more events:

@@ -11,6 +11,8 @@ const AT_THE_EDGE_FIRST = 2;
 /** From 1 % of the need to all of it, each doubling is equally likely. */
 const DOUBLINGS = [10, 20, 40, 80, 160, 320, 500];
 
+const FALLING_PERCENTS = [56, 26, 10];
+
 /** TiDB raises a lower quota to this. */
 const LEAST_QUOTA_BYTES = 128;
 
@@ -67,6 +69,19 @@ export class PressureSteps {
   /** A quota under which an operator spills most of its input, if it can. */
   forSpill(): Pressure {
     return this.varied({ quotaBytes: this.percentOf(this.reference.needBytes, 35, 80) });
+  }
+
+  /** Falling quotas. Under the later ones, a restored partition has to spill again. */
+  falling(): Pressure[] {
+    return FALLING_PERCENTS.map((least) => ({
+      quotaBytes: LEAST_QUOTA_BYTES + this.percentOf(this.reference.needBytes, least, 1.5 * least),
+    }));
+  }
+
+  /** KILL at any point of an execution that would complete, after a spill if it can. */
+  forKill(): Pressure {
+    const { quotaBytes } = (this.spilled ?? this.reference).record;
+    return { ...this.quotaFor('KILL'), quotaBytes };
   }
 
   /**

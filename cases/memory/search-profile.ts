@@ -1,7 +1,8 @@
 import type { Session } from '../../cluster/shared/session.ts';
+import { SECOND_US } from '../../base/time-units.ts';
 import type { Choices } from '../choices.ts';
 import { withForeignKey } from './generate/foreign-keys.ts';
-import { generateTables, generateWideTables, type Tables } from './generate/tables.ts';
+import { generateTables, generateWideTables, type Tables, withVariantTable } from './generate/tables.ts';
 
 /** Values of `--search`. */
 export const SEARCHES = ['full', 'basic'] as const;
@@ -30,8 +31,11 @@ export interface SearchProfile {
   readonly isBasic: boolean;
   /** Some statements also run under EXPLAIN ANALYZE. */
   readonly analyzes?: boolean;
-  /** A round has its own tables and server settings. */
+  /** A round has its own server settings. It ends after so many random statements, or that time. */
   readonly statementsPerRound: number;
+  readonly roundUs?: number;
+  /** Whether a round has the tables of the previous one; absent: never. */
+  keepsTables?(round: number): boolean;
   /** The wait before the first statement, and after one that a fault has prevented. */
   readonly delayUs?: number;
   readonly retryUs?: number;
@@ -53,10 +57,13 @@ const ON_REAL_SERVER: SearchProfile = {
   isSmall: false,
   isBasic: false,
   statementsPerRound: 30,
+  roundUs: 90 * SECOND_US,
+  // On a slow cluster, filling them takes half as long as a round.
+  keepsTables: (round) => round % 4 > 0 && !hasWideRows(round - 1),
   tables: (choices, _execute, round) =>
     hasWideRows(round)
       ? generateWideTables(choices)
-      : withForeignKey(choices, generateTables(choices, choices.pick(ROWS))),
+      : withVariantTable(choices, withForeignKey(choices, generateTables(choices, choices.pick(ROWS)))),
   effortIn(round) {
     if (hasWideRows(round)) return { candidates: 2, executions: 1, afterSpill: 0, withoutEvent: 2 };
     return round === 0

@@ -1,7 +1,9 @@
 import { SECOND_US } from '../../base/time-units.ts';
+import { Rotation } from './rotation.ts';
 import {
   EXECUTION,
   type ExecutionRecord,
+  hasResult,
   isBreaching,
   wroteToDisk,
 } from '../../checker/contract/execution.ts';
@@ -18,6 +20,7 @@ import { ignoreFailure } from '../responses.ts';
 import { Attributor } from './execute/attributor.ts';
 import { Damage } from './execute/damage.ts';
 import {
+  comparePlans,
   type ExecutedScenario,
   type ExplainedScenario,
   type Pressure,
@@ -55,10 +58,14 @@ export class MemorySearch extends CaseClient {
   private readonly choices: Choices;
   private readonly runner: ScenarioRunner;
   private readonly steering: Steering;
+  private readonly rotation: Rotation;
   private readonly attributor: Attributor;
   private damage = new Damage();
   private offers: ServerOffers | undefined = undefined;
   private round: Round | undefined = undefined;
+  private keptTables: Tables | undefined = undefined;
+  private roundNumber = 0;
+  /** The random statements of this round. */
   private statements = 0;
   private hasBreached = false;
 
@@ -75,6 +82,7 @@ export class MemorySearch extends CaseClient {
     this.attributor = new Attributor(this.runner, STATEMENT_LIMIT_US / 2, (record) =>
       this.report(record, this.ctx.nowUs()),
     );
+    this.rotation = new Rotation(this.choices);
     this.steering = new Steering(new Choices(this.ctx.rng('memory-steering')));
   }
 
@@ -103,6 +111,7 @@ export class MemorySearch extends CaseClient {
   protected async loop(deadline: Deadline): Promise<void> {
     const isOver = (): boolean => deadline.hasPassed || this.ctx.stopping();
     let pauseUs = this.profile.delayUs ?? 0;
+    let roundFromUs = this.ctx.nowUs();
     while (await this.pause(pauseUs, deadline)) {
       pauseUs = (await this.searchStatement(isOver))
         ? this.pauseUs
@@ -118,13 +127,15 @@ export class MemorySearch extends CaseClient {
         });
         return;
       }
-      if (++this.statements % this.profile.statementsPerRound === 0 || excess !== undefined)
+      const { statementsPerRound, roundUs = Number.POSITIVE_INFINITY, keepsTables } = this.profile;
+      if (this.statements >= statementsPerRound || this.ctx.nowUs() - roundFromUs > roundUs) {
+        this.roundNumber++;
+        this.keptTables = keepsTables?.(this.roundNumber) ? this.round?.tables : undefined;
+        this.statements = 0;
         this.round = undefined;
+        roundFromUs = this.ctx.nowUs();
+      } else if (excess !== undefined) this.round = undefined;
     }
-  }
-
-  private get roundNumber(): number {
-    return Math.floor(this.statements / this.profile.statementsPerRound);
   }
 
   private query(sql: string): Promise<QueryResult> {
@@ -137,7 +148,7 @@ export class MemorySearch extends CaseClient {
 
   private async newRound(): Promise<Round> {
     const { choices } = this;
-    const tables = await this.profile.tables(choices, (sql) => this.query(sql), this.roundNumber);
+    const tables = this.keptTables ?? (await this.profile.tables(choices, (sql) => this.query(sql), this.roundNumber));
     if (this.server.configure === undefined) return { tables, server: {} };
     this.runner.tables.reset();
     this.damage = new Damage();
@@ -168,6 +179,8 @@ export class MemorySearch extends CaseClient {
         tmpStorageQuotaBytes && !isBasic && !this.server.resizesStorage && !choices.oneIn(3);
       const input = isSliced ? { ...tables, large: sliceOf(tables) } : tables;
       const generator = { choices, tables: input, hasFullSql, lacksSavepoints, isSmall, isBasic };
+      if (!isBasic) scenario = this.rotation.next(generator, this.offers.variables, server);
+      if (scenario !== undefined) return await this.searchVariant(scenario, isOver);
       while (candidates.length < this.profile.effortIn(this.roundNumber).candidates) {
         scenario = generateScenario(generator, this.offers.variables, server);
         candidates.push(await runner.explain(scenario));
@@ -191,7 +204,38 @@ export class MemorySearch extends CaseClient {
       if (aftermath.crash !== undefined) runner.tables.reset();
       this.report({ ...seen, ...(scenario && { scenario }), ...aftermath }, invokedAtUs);
       return false;
+    } finally {
+      const isVariant = scenario?.referenceSql !== undefined;
+      this.rotation.spend(Math.min(ctx.nowUs() - invokedAtUs, STATEMENT_LIMIT_US), isVariant);
+      if (!isVariant) this.statements++;
     }
+  }
+
+  /** Compares a query with an equivalent one, and then with itself under falling quotas. */
+  private async searchVariant(variant: Scenario, isOver: () => boolean): Promise<boolean> {
+    const { ctx } = this;
+    const { referenceSql = variant.sql, ...scenario } = variant;
+    let invokedAtUs = ctx.nowUs();
+    const other = await this.referenceOf({ ...scenario, sql: referenceSql });
+    this.report(other.record, invokedAtUs);
+    invokedAtUs = ctx.nowUs();
+    const reference = await this.referenceOf(scenario);
+    this.report(comparePlans(reference, other), invokedAtUs);
+    if (reference.observed.result === undefined) return false;
+    const steps = this.stepsFor(reference);
+    for (const pressure of steps.falling()) {
+      if (isOver()) return true;
+      const executed = await this.execute(reference, pressure);
+      if (executed.record.ending === 'hung') return true;
+      if (!hasResult(executed.record)) break;
+      steps.learn(executed);
+    }
+    await this.execute(reference, steps.forKill());
+    return true;
+  }
+
+  private async referenceOf(scenario: Scenario): Promise<ReferenceExecution> {
+    return this.runner.reference(await this.runner.explain(scenario), STATEMENT_LIMIT_US / 2);
   }
 
   private stepsFor(reference: ReferenceExecution): PressureSteps {
@@ -248,7 +292,7 @@ export class MemorySearch extends CaseClient {
     edge: StorageEdge,
     isOver: () => boolean,
   ): Promise<void> {
-    const { ctx, runner } = this;
+    const { ctx } = this;
     const untilUs = ctx.nowUs() + STATEMENT_LIMIT_US;
     let reference = whole;
     for (let done = 0; done < STORAGE_STEPS && ctx.nowUs() < untilUs && !isOver(); done++) {
@@ -256,8 +300,7 @@ export class MemorySearch extends CaseClient {
       const sql = withLargeRows(whole.scenario.sql, edge.rows);
       if (sql !== reference.scenario.sql) {
         const invokedAtUs = ctx.nowUs();
-        const explained = await runner.explain({ ...whole.scenario, sql });
-        reference = await runner.reference(explained, STATEMENT_LIMIT_US / 2);
+        reference = await this.referenceOf({ ...whole.scenario, sql });
         this.report(reference.record, invokedAtUs);
         if (reference.observed.result === undefined) return;
       }

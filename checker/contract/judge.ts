@@ -92,12 +92,21 @@ function wrongResult(record: ExecutionRecord): ContractViolation | undefined {
     rows === referenceRows
       ? `the same number of rows (${rows}), with other values`
       : `${counted(rows, 'row')} instead of ${counted(referenceRows, 'row')}`;
+  const facts = { kind: 'wrong result', rule: 'quota.same-answer' } as const;
+  if (record.scenario?.referenceSql !== undefined) {
+    return {
+      ...facts,
+      symptom: 'plans disagree',
+      suspects: suspectsOf(record),
+      expected: 'the same result as the equivalent query before it',
+      observed: `the statement and an equivalent query returned different results: ${difference}`,
+    };
+  }
   const symptomOf = (losesRows: boolean): string => (losesRows ? MISSING_ROWS : DIFFERENT_ROWS);
   const former = { symptom: symptomOf(rows < referenceRows), suspects: suspectsOf(record) };
   const suspects = attribution?.operators ?? former.suspects;
   return {
-    kind: 'wrong result',
-    rule: 'quota.same-answer',
+    ...facts,
     symptom: symptomOf(attribution?.losesRows ?? rows < referenceRows),
     suspects,
     triggers: triggersOf(record, suspects),

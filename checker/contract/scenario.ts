@@ -40,6 +40,8 @@ export interface Scenario {
   readonly past: readonly string[];
   /** The statement under pressure. It may mark values as parameters (`scenario-sql.ts`). */
   readonly sql: string;
+  /** An equivalent query with another plan, if that gives the expected result. */
+  readonly referenceSql?: string;
   /** Whether the order of its rows is part of the result. */
   readonly isOrdered?: boolean;
   /** A query for a checksum of the rows that its transaction has written. */
@@ -64,6 +66,11 @@ export interface Scenario {
 export function withOnlyQuota(scenario: Scenario): Scenario {
   const { event: _a, eventAt: _b, quotaSource: _c, executions: _d, ...rest } = scenario;
   return rest;
+}
+
+/** The scenario with the statement that gives its expected result. */
+export function asReference({ referenceSql, ...scenario }: Scenario): Scenario {
+  return { ...scenario, sql: referenceSql ?? scenario.sql };
 }
 
 /** Whether a SQL client can repeat it alone. */

@@ -94,6 +94,13 @@ const PRODUCER = stackOf('executor/sortexec.(*parallelSortSpillHelper).spillImpl
 const REORG = 'ddl.(*worker).runReorgJob';
 const BREACH = { memoryBytes: 2 * MIB };
 const NO_BREACH = { memoryBytes: 1024 };
+const OUTER_JOIN: Seen = {
+  operators: ['HashJoin'],
+  spilledBy: ['HashJoin'],
+  plan: 'HashJoin left outer join',
+  result: 'different',
+  referenceRows: 1,
+};
 const CURSOR_PANIC = {
   message: 'connection running loop panic',
   value: 'Out Of Quota For Local Temporary Space!',
@@ -127,6 +134,22 @@ test.each<[string, Seen, Seen]>([
       ...BREACH,
     },
     NO_BREACH,
+  ],
+  ['the lost rows of a join need an outer join', OUTER_JOIN, { plan: 'HashJoin inner join' }],
+  ['the lost rows of a join need the new hash join', OUTER_JOIN, { spilledBy: ['RowContainer'] }],
+  [
+    'the lost rows of a join need the outer side to probe',
+    OUTER_JOIN,
+    { sql: 'SELECT /*+ HASH_JOIN_BUILD(t) */ a FROM t LEFT JOIN u ON a = b' },
+  ],
+  [
+    'the repeated rows of NOT IN need a filter of the outer side',
+    {
+      ...OUTER_JOIN,
+      scenario: { ...STEPS, referenceSql: 'SELECT 1' },
+      plan: 'Null-aware anti semi join, left cond:[a]',
+    },
+    { plan: 'Null-aware anti semi join' },
   ],
   [
     'the panic of a backfill needs partitions',

@@ -37,6 +37,10 @@ export interface DefectNeeds {
 
 const LOST_BY_SPILL = /\b(?:STD|STDDEV\w*|VAR_POP|VAR_SAMP|VARIANCE|APPROX_\w+)\b/i;
 
+/** A plan does not say which side is the outer one, so only a hint rules that out. */
+const MAY_PROBE_OUTER_SIDE =
+  /^(?!SELECT \/\*\+ HASH_JOIN_BUILD\(t\)(?!.* JOIN .* JOIN ).* (?:t LEFT|u RIGHT) JOIN )/;
+
 export const CORRUPTING_UPSERT: TidbDefect = {
   signatures: ['worker panic: types.MyDecimal.Round'],
   description:
@@ -84,6 +88,22 @@ export const TIDB_DEFECTS: readonly TidbDefect[] = [
       'A merge join ignores that its spill failed when the temporary storage is full, and loses rows or dereferences nil.',
     triggers: ['full storage'],
     needs: { plan: /MergeJoin/, hasFullStorage: true, circumstance: 'possible spill' },
+  },
+  {
+    signatures: ['wrong result: missing rows in HashJoin'],
+    description:
+      'Once the optimized hash join has spilled all partitions, an outer join that probes with its outer side loses the rows with a NULL key or a false filter (v8.5.3).',
+    triggers: ['full storage', 'KILL', 'slow reader', 'server limit'],
+    isNotSearched: true,
+    since: 'v8.4.0',
+    needs: { sql: MAY_PROBE_OUTER_SIDE, plan: /HashJoin.*outer join/, circumstance: 'partitioned join spill' },
+  },
+  {
+    signatures: ['wrong result: plans disagree in HashJoin'],
+    description:
+      'NOT IN returns a row twice if its subquery has a condition on only that row, which is false. It needs no quota (v8.5.3).',
+    isNotSearched: true,
+    needs: { plan: /Null-aware anti.*left cond:/ },
   },
   {
     signatures: ['wrong result: different rows in HashAgg'],
@@ -312,9 +332,9 @@ export const TIDB_DEFECTS: readonly TidbDefect[] = [
   {
     signatures: ['wrong error: 1105 context canceled'],
     description:
-      'An index hash join that exceeds its quota can give error 1105 instead of 8175 (v8.5.3 on TiKV).',
+      'An index hash join or index merge join that exceeds its quota can give error 1105 instead of 8175 (v8.5.3 on TiKV).',
     isNotSearched: true,
-    needs: { plan: /IndexHashJoin/, isKilled: false, circumstance: 'memory limit' },
+    needs: { plan: /Index(?:Hash|Merge)Join/, isKilled: false, circumstance: 'memory limit' },
   },
   {
     signatures: ['wrong error: killing the query closed its connection'],

@@ -4,7 +4,7 @@
  * added here is therefore in all three.
  */
 import type { ContractFinding, FindingKind } from '../../checker/contract/finding.ts';
-import type { Scenario } from '../../checker/contract/scenario.ts';
+import { asReference, type Scenario } from '../../checker/contract/scenario.ts';
 import { isAnalyze, quotaSteps } from '../../checker/contract/scenario-sql.ts';
 
 /** The parts of a finding from which its steps follow. */
@@ -54,7 +54,7 @@ function referenceSteps(repro: Repro): ReproStep[] {
   if (kind !== 'wrong result') return [];
   return [
     ...contentsSteps(repro),
-    { sql: statementOf(repro), role: 'reference' },
+    { sql: statementOf({ ...repro, scenario: asReference(scenario) }), role: 'reference' },
     ...rowCountSteps(repro, 'expected_rows'),
     ...contentsSteps(repro),
     ...inSession(scenario.past.length > 0 ? ['ROLLBACK', ...scenario.past] : []),

@@ -129,7 +129,7 @@ export const CLIENT_QUOTA_RULES = declareRules(
       unit: 'execution',
     },
     'quota.same-answer': {
-      text: 'a statement has the same result under every quota, and one that fails changes nothing',
+      text: 'a statement has the same result under every quota and plan, and one that fails changes nothing',
       unit: 'result',
     },
     'quota.enforced': {

@@ -37,6 +37,8 @@ export interface Tables {
   readonly savedRows?: readonly string[];
   /** See `foreign-keys.ts`. */
   readonly hasForeignKey?: true;
+  /** The table of `../rotation.ts`. */
+  readonly ofVariants?: QueryRelation;
 }
 
 export const DIGITS = 'digit';
@@ -103,6 +105,19 @@ export function generateTables(choices: Choices, rows: number, isSplit = false):
     ...create(SMALL, Math.ceil(rows / SMALL_SHARE)),
   ];
   return { setup, large: relationOf(LARGE, defined), small: relationOf(SMALL, defined), rows };
+}
+
+const OF_VARIANTS = { table: 't5', rows: 3000 };
+
+/** Adds a table that is quick to read, and whose layout allows every join algorithm. */
+export function withVariantTable(choices: Choices, tables: Tables): Tables {
+  const { table, rows } = OF_VARIANTS;
+  const defined = definitions(choices, rows);
+  const create =
+    `CREATE TABLE ${table} (id INT PRIMARY KEY CLUSTERED, ${columnsOf(defined)}, ` +
+    'KEY k (k, n), KEY skew (skew), KEY label (label(3)))';
+  const setup = [...tables.setup, create, ...fill(table, defined, numbers(rows))];
+  return { ...tables, setup, ofVariants: relationOf(table, defined) };
 }
 
 /** Together 64 MB, which is twice what the contract allows a statement not to track. */
@@ -181,8 +196,18 @@ function createTable(
 ): string[] {
   return [
     `CREATE TABLE ${table} (id INT PRIMARY KEY ${choices.pick(['CLUSTERED', 'NONCLUSTERED'])}, ` +
-      `${defined.map(([name, , type]) => `${name} ${type}`).join(', ')}, ` +
+      `${columnsOf(defined)}, ` +
       `KEY k (k), KEY skew (skew), KEY label (label))${choices.oneIn(4) ? ' PARTITION BY HASH (id) PARTITIONS 4' : ''}`,
+    ...fill(table, defined, from),
+  ];
+}
+
+function columnsOf(defined: readonly ColumnFormula[]): string {
+  return defined.map(([name, , type]) => `${name} ${type}`).join(', ');
+}
+
+function fill(table: string, defined: readonly ColumnFormula[], from: string): string[] {
+  return [
     `INSERT INTO ${table} SELECT i, ${defined.map(([, , , value]) => value).join(', ')} FROM ${from}`,
     `ANALYZE TABLE ${table}`,
   ];

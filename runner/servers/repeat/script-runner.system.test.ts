@@ -62,6 +62,23 @@ test('a repetition is the whole script in one session, and a checksum counts row
 });
 
 test.each([
+  ['SELECT a FROM t WHERE a > 0', 0],
+  ['SELECT a FROM t WHERE a > 1', 20],
+])('a script with the reference %s fails %i times', async (referenceSql, failed) => {
+  const { port } = await server([], 'v8.5.0', 'SELECT 1');
+  const finding = findingWith(
+    { referenceSql, quotaBytes: 2 ** 30 },
+    { signature: 'wrong result: plans disagree', kind: 'wrong result' },
+  );
+  const where = { target: `mysql://root@127.0.0.1:${port}/test` };
+  const { rate } = await FindingRepeater.using(where, { say() {}, stopping: () => false }, (one) =>
+    one.repeat(finding),
+  );
+  expect(statementsOf(finding)).toContain(`${referenceSql};`);
+  expect(rate.failed).toBe(failed);
+});
+
+test.each([
   [{ protocol: 'prepared' }, /^3 rows, checksum/],
   [{ event: 'slow reader', eventAt: 10, sql: "SELECT a, 'é\\n' FROM t" }, /^3 rows, checksum/],
   [{ event: 'KILL', eventAt: 300, sql: 'SELECT a FROM t WHERE slow' }, /ERROR: .*interrupted/],

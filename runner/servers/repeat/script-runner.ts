@@ -22,7 +22,7 @@ import { areEqual, digestOf, type ResultDigest } from '../../../cases/pressure/r
 import { ASSUMED_NEED_BYTES, isCancellation } from '../../../cases/pressure/session-quota.ts';
 import { ignoreFailure } from '../../../cases/responses.ts';
 import type { ExecutionRecord } from '../../../checker/contract/execution.ts';
-import { withOnlyQuota } from '../../../checker/contract/scenario.ts';
+import { asReference, withOnlyQuota } from '../../../checker/contract/scenario.ts';
 import { ConnectionLost } from '../../../cluster/shared/errors.ts';
 import {
   isWrite,
@@ -118,7 +118,7 @@ export class ScriptRunner {
   }
 
   private withoutPressure({ scenario, output }: Repro): ReturnType<ScriptRunner['pass']> {
-    const ample = { ...withOnlyQuota(scenario), quotaBytes: AMPLE_QUOTA_BYTES };
+    const ample = { ...withOnlyQuota(asReference(scenario)), quotaBytes: AMPLE_QUOTA_BYTES };
     const repro = { scenario: ample, ...(output && { output }) };
     return this.pass({ repro, limitUs: REFERENCE_LIMIT_US, needBytes: 0, isWhole: false });
   }

@@ -115,6 +115,8 @@ function shorterPast(scenario: Scenario): Scenario[] {
 }
 
 function shorterStatement(scenario: Scenario): Scenario[] {
+  // After a cut, the two queries would no longer be equivalent.
+  if (scenario.referenceSql !== undefined) return [];
   // A subquery has no order of its own.
   const order = scenario.sql.slice(scenario.sql.lastIndexOf('ORDER BY'));
   return smallerStatements(scenario.sql).map((sql) => ({
