@@ -11,7 +11,8 @@ const AT_THE_EDGE_FIRST = 2;
 /** From 1 % of the need to all of it, each doubling is equally likely. */
 const DOUBLINGS = [10, 20, 40, 80, 160, 320, 500];
 
-const FALLING_PERCENTS = [56, 26, 10];
+/** Of the need; a quota is up to a quarter higher. */
+const FALLING_PERCENTS = [68, 32, 16];
 
 /** TiDB raises a lower quota to this. */
 const LEAST_QUOTA_BYTES = 128;
@@ -74,7 +75,7 @@ export class PressureSteps {
   /** Falling quotas. Under the later ones, a restored partition has to spill again. */
   falling(): Pressure[] {
     return FALLING_PERCENTS.map((least) => ({
-      quotaBytes: LEAST_QUOTA_BYTES + this.percentOf(this.reference.needBytes, least, 1.5 * least),
+      quotaBytes: LEAST_QUOTA_BYTES + this.percentOf(this.reference.needBytes, least, 1.25 * least),
     }));
   }
 

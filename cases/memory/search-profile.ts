@@ -1,8 +1,13 @@
-import type { Session } from '../../cluster/shared/session.ts';
 import { SECOND_US } from '../../base/time-units.ts';
+import type { Session } from '../../cluster/shared/session.ts';
 import type { Choices } from '../choices.ts';
 import { withForeignKey } from './generate/foreign-keys.ts';
-import { generateTables, generateWideTables, type Tables, withVariantTable } from './generate/tables.ts';
+import {
+  generateTables,
+  generateWideTables,
+  type Tables,
+  withVariantTable,
+} from './generate/tables.ts';
 
 /** Values of `--search`. */
 export const SEARCHES = ['full', 'basic'] as const;
@@ -63,7 +68,10 @@ const ON_REAL_SERVER: SearchProfile = {
   tables: (choices, _execute, round) =>
     hasWideRows(round)
       ? generateWideTables(choices)
-      : withVariantTable(choices, withForeignKey(choices, generateTables(choices, choices.pick(ROWS)))),
+      : withVariantTable(
+          choices,
+          withForeignKey(choices, generateTables(choices, choices.pick(ROWS))),
+        ),
   effortIn(round) {
     if (hasWideRows(round)) return { candidates: 2, executions: 1, afterSpill: 0, withoutEvent: 2 };
     return round === 0

@@ -1,5 +1,4 @@
 import { SECOND_US } from '../../base/time-units.ts';
-import { Rotation } from './rotation.ts';
 import {
   EXECUTION,
   type ExecutionRecord,
@@ -31,6 +30,7 @@ import { isMultiplied } from './generate/joins.ts';
 import { ARBITRATOR_MODE, generateScenario, generateServerSettings } from './generate/scenarios.ts';
 import { sliceOf, type Tables, withLargeRows } from './generate/tables.ts';
 import { PressureSteps } from './pressure.ts';
+import { Rotation } from './rotation.ts';
 import type { SearchProfile } from './search-profile.ts';
 import type { ServerAccess } from './server-access.ts';
 import { readOffers, type ServerOffers } from './server-offers.ts';
@@ -148,7 +148,9 @@ export class MemorySearch extends CaseClient {
 
   private async newRound(): Promise<Round> {
     const { choices } = this;
-    const tables = this.keptTables ?? (await this.profile.tables(choices, (sql) => this.query(sql), this.roundNumber));
+    const tables =
+      this.keptTables ??
+      (await this.profile.tables(choices, (sql) => this.query(sql), this.roundNumber));
     if (this.server.configure === undefined) return { tables, server: {} };
     this.runner.tables.reset();
     this.damage = new Damage();

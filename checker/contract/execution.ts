@@ -137,7 +137,11 @@ export function enforcementOf({
 }
 
 /** What has happened to an execution, besides its violation. */
-export type Circumstance = 'memory limit' | 'possible spill' | 'partitioned join spill' | 'cancellation';
+export type Circumstance =
+  | 'memory limit'
+  | 'possible spill'
+  | 'partitioned join spill'
+  | 'cancellation';
 
 /** An execution under pressure, with all that is known about it. */
 export interface ExecutionRecord extends Observation, Aftermath {

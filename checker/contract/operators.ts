@@ -11,7 +11,12 @@ export const MEMORY_OPERATORS = [
 ] as const;
 
 /** They keep rows or keys too, but only some searches generate them. */
-const RARE_OPERATORS = ['IndexMergeJoin', 'Batch_Point_Get', 'Foreign_Key_Check', 'Foreign_Key_Cascade'];
+const RARE_OPERATORS = [
+  'IndexMergeJoin',
+  'Batch_Point_Get',
+  'Foreign_Key_Check',
+  'Foreign_Key_Cascade',
+];
 
 /** A cursor is in no plan, but keeps its result as they keep their rows. */
 export const CURSOR = 'Cursor';

@@ -96,7 +96,11 @@ export const TIDB_DEFECTS: readonly TidbDefect[] = [
     triggers: ['full storage', 'KILL', 'slow reader', 'server limit'],
     isNotSearched: true,
     since: 'v8.4.0',
-    needs: { sql: MAY_PROBE_OUTER_SIDE, plan: /HashJoin.*outer join/, circumstance: 'partitioned join spill' },
+    needs: {
+      sql: MAY_PROBE_OUTER_SIDE,
+      plan: /HashJoin.*outer join/,
+      circumstance: 'partitioned join spill',
+    },
   },
   {
     signatures: ['wrong result: plans disagree in HashJoin'],
@@ -253,6 +257,18 @@ export const TIDB_DEFECTS: readonly TidbDefect[] = [
     needs: { observed: /close of closed channel/, circumstance: 'cancellation' },
   },
   {
+    signatures: ['worker panic: executor.ProjectionExec.Close'],
+    description:
+      'A recursive CTE that is cancelled between two iterations closes its recursive part twice (v8.5.3).',
+    isNotSearched: true,
+    needs: {
+      plan: /Recursive CTE/,
+      observed: /close of closed channel/,
+      stack: /cteProducer\)\.closeProducer/,
+      circumstance: 'cancellation',
+    },
+  },
+  {
     signatures: ['worker panic: serialization.SerializeInterface'],
     description: 'JSON aggregates panic when they spill a NULL.',
     script: 'json-aggregate-null.sql',
@@ -305,6 +321,29 @@ export const TIDB_DEFECTS: readonly TidbDefect[] = [
     since: 'v8.0.0',
     fixedIn: ['v8.5.4'],
     needs: { hasFullStorage: true },
+  },
+  {
+    signatures: ['leak: temporary files in TopN'],
+    description: 'A TopN that is cancelled during a spill leaves the file that it writes (v8.5.3).',
+    isNotSearched: true,
+    since: 'v8.2.0',
+    needs: { circumstance: 'cancellation' },
+  },
+  {
+    signatures: ['excess memory: not cancelled in HashJoin'],
+    description:
+      'The optimized hash join counts up to 1,024 rows of each worker and partition only later, so wide rows are far above the quota before they spill (v8.5.3).',
+    isNotSearched: true,
+    since: 'v8.4.0',
+    needs: { circumstance: 'partitioned join spill' },
+  },
+  {
+    signatures: ['excess memory: not cancelled in TopN'],
+    description:
+      'A TopN that is due to spill passes no breach on, so others in its statement grow far above the quota (v8.5.3).',
+    isNotSearched: true,
+    since: 'v8.2.0',
+    needs: { plan: /TopN\S* +\S+ +root[\s\S]*TopN\S* +\S+ +root/ },
   },
   {
     signatures: ['excess memory: untracked in Window'],

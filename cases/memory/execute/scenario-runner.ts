@@ -224,18 +224,18 @@ export class ScenarioRunner {
   }
 }
 
-  /** The record of an execution without pressure, compared with that of an equivalent query. */
+/** The record of an execution without pressure, compared with that of an equivalent query. */
 export function comparePlans(own: ReferenceExecution, other: ReferenceExecution): ExecutionRecord {
-    const { result } = own.observed;
-    const { result: expected } = other.observed;
-    if (result === undefined || expected === undefined) return own.record;
-    return {
-      ...own.record,
-      scenario: { ...own.scenario, referenceSql: other.scenario.sql },
-      result: areEqual(result, expected, own.scenario.isOrdered) ? 'same' : 'different',
-      referenceRows: expected.rows,
-    };
-  }
+  const { result } = own.observed;
+  const { result: expected } = other.observed;
+  if (result === undefined || expected === undefined) return own.record;
+  return {
+    ...own.record,
+    scenario: { ...own.scenario, referenceSql: other.scenario.sql },
+    result: areEqual(result, expected, own.scenario.isOrdered) ? 'same' : 'different',
+    referenceRows: expected.rows,
+  };
+}
 
 /** @param tookUs its time without pressure */
 export function limitUnderPressureUs(tookUs: number): number {

@@ -64,6 +64,8 @@ const APPLY: Algorithm = { ...INDEX, rows: 20, innerHint: ' NO_DECORRELATE()' };
 const INDEX_MERGE: Algorithm = {
   ...INDEX,
   hint: ['HASH', 'MERGE', 'INDEX', 'INDEX_HASH'].map((name) => `NO_${name}_JOIN(t, u)`).join(' '),
+  // It cannot use a prefix index.
+  keys: INDEXED_KEYS.filter((key) => !key.includes('label')),
   settings: { tidb_enable_index_merge_join: 'ON' },
 };
 
@@ -79,7 +81,9 @@ const IS_MATCHED: SqlTerm = { sql: 'u.id IS NOT NULL', kind: 'small' };
 function join(algorithms: readonly Algorithm[], type: string, condition: string): OperatorVariant {
   return ({ choices, table, rotate }) => {
     const { hint, keys, settings, rows, build, isOrdered = false } = rotate(algorithms);
-    const sides = (type === 'RIGHT JOIN' ? ['u', 't'] : ['t', 'u']).map((alias) => `${alias === build ? padded(table.sql) : table.sql} ${alias}`);
+    const sides = (type === 'RIGHT JOIN' ? ['u', 't'] : ['t', 'u']).map(
+      (alias) => `${alias === build ? padded(table.sql) : table.sql} ${alias}`,
+    );
     const inner = isOrdered ? [IS_MATCHED] : payload(choices, table, 'u');
     const terms = [...payload(choices, table), ...inner];
     if (build) terms.push({ sql: `CRC32(${build}.pad)`, kind: 'other' });
@@ -172,7 +176,7 @@ export const SPILLING_JOINS: readonly OperatorVariant[] = [
     ['t.n', 'u.skew'],
   ),
   // A merge join keeps only the rows of one key.
-  join([{ ...MERGE, keys: ['t.id = u.id DIV 1500'], rows: 9 }], 'LEFT JOIN', ''),
+  join([{ ...MERGE, keys: ['t.id = u.id DIV 1500'], rows: 9, build: 'u' }], 'LEFT JOIN', ''),
 ];
 
 export const OTHER_JOINS: readonly OperatorVariant[] = [
@@ -182,7 +186,11 @@ export const OTHER_JOINS: readonly OperatorVariant[] = [
     ...[[HASH], [INDEX_HASH], OF_SUBQUERIES].map((algorithms) => semiJoin(algorithms, form)),
     // Only NOT IN has an algorithm of its own.
     ...MEMBERSHIPS.slice(0, form.not ? undefined : 1).map((sides) =>
-      semiJoin([NULL_AWARE], { ...form, condition: form.condition.replace(OUTER_FILTER, '') }, sides),
+      semiJoin(
+        [NULL_AWARE],
+        { ...form, condition: form.condition.replace(OUTER_FILTER, '') },
+        sides,
+      ),
     ),
   ]),
   // This filter meets a known defect, which would hide others in all variants of NOT IN.
