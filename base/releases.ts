@@ -9,6 +9,7 @@ type ReleaseLine = readonly [major: number, minor: number];
 /** The first release with each behaviour, system variable and configuration key, by its source. */
 const SINCE = {
   'typed cancellation': [7, 6],
+  'prefer-leader': [6, 6],
   savepoints: [6, 2],
   'paused jobs': [7, 5],
   'altered jobs': [8, 5],
@@ -16,6 +17,7 @@ const SINCE = {
   tidb_enable_prepared_plan_cache: [6, 1],
   tidb_constraint_check_in_place: [3, 0],
   tidb_enable_mutation_checker: [6, 0],
+  tidb_rc_read_check_ts: [6, 0],
   tidb_rc_write_check_ts: [6, 3],
   tidb_enable_metadata_lock: [6, 3],
   tidb_ddl_enable_fast_reorg: [6, 3],

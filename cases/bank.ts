@@ -33,8 +33,8 @@ export interface BankOptions extends TransactionOptions {
 interface BankSchema {
   readonly name: string;
   readonly summary: string;
-  /** Columns and indexes in addition to `id` and `balance`, with a leading comma. */
-  readonly extraDefinitions?: string;
+  /** The name of an index on the balance. */
+  readonly ownIndex?: string;
   /** Statements that recreate additional tables, with one row per account. */
   tables?(accounts: number): readonly SetupStatement[];
   /** Alternative queries that each return the id and balance of all accounts. */
@@ -73,7 +73,7 @@ export const BANK2 = bankWith({
 export const PBANK = bankWith({
   name: 'pbank',
   summary: 'a bank whose total must be the same through the index and through the table',
-  extraDefinitions: ', KEY by_balance (balance)',
+  ownIndex: 'by_balance',
   readQueries: [
     'SELECT id, balance FROM pbank IGNORE INDEX (by_balance)',
     'SELECT id, balance FROM pbank FORCE INDEX (by_balance)',
@@ -81,7 +81,7 @@ export const PBANK = bankWith({
 });
 
 function bankWith(schema: BankSchema): Workload<BankOptions> {
-  const { name, summary, extraDefinitions = '', readQueries } = schema;
+  const { name, summary, ownIndex, readQueries } = schema;
   const balances = integersIn(name, {
     id: 'INT',
     value: 'balance',
@@ -89,7 +89,8 @@ function bankWith(schema: BankSchema): Workload<BankOptions> {
   });
   const table: KeyedTable = {
     ...balances,
-    columns: (key) => balances.columns(key) + extraDefinitions,
+    columns: (key) => balances.columns(key) + (ownIndex ? `, KEY ${ownIndex} (balance)` : ''),
+    ownIndex,
   };
   return {
     name,
@@ -97,7 +98,7 @@ function bankWith(schema: BankSchema): Workload<BankOptions> {
     checkedAs: 'bank',
     table,
     // After a lost update, a sum over another table is not the value of any write.
-    rows: { initial: FIRST_BALANCE, needsReadLocks: schema.tables !== undefined },
+    rows: { count: ({ accounts }) => accounts, initial: FIRST_BALANCE, needsReadLocks: schema.tables !== undefined },
     hints: ({ accounts }) => ({ total: accounts * FIRST_BALANCE }),
     defaults: { accounts: 8 },
     tables: ({ accounts }) => [
@@ -147,6 +148,7 @@ function transfer(
     f: 'transfer',
     value,
     locksItsReads: lock !== '',
+    rows: () => [{ id: from }, { id: to }],
     async perform(txn) {
       const balanceOf = async (account: number): Promise<number> => {
         const sql = `SELECT balance FROM ${name} WHERE id = ${account}${lock}`;

@@ -1,4 +1,5 @@
 import type { Excuse } from '../checker/causes/fault-periods.ts';
+import type { ReadTable } from './reads/index.ts';
 import type { Symptom } from '../checker/causes/symptoms.ts';
 import type { HistoryChecker } from '../checker/checker.ts';
 import type { HistorySink } from '../checker/history.ts';
@@ -90,6 +91,8 @@ export interface Case {
   readonly keys?: CaseKeys | undefined;
   /** Present if its statements keep their meaning under schema changes of this table. */
   readonly table?: WorkloadTable | undefined;
+  /** Present if the timestamps can judge any read of that table. */
+  readonly readTable?: ReadTable | undefined;
   /** Present if one period of its load can be compared with another. */
   readonly steadyLoad?: SteadyLoad | undefined;
   /** Creates the schema and the initial rows, without faults. Rejects if that fails. */

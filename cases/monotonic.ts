@@ -16,7 +16,7 @@ export const MONOTONIC: Workload = {
   summary: 'counters that are incremented and read; no counter may decrease',
   checkedAs: 'monotonic',
   table: TABLE,
-  rows: { initial: 0 },
+  rows: { count: () => COUNTERS, initial: 0 },
   defaults: {},
   tables: () => [firstRows(TABLE.name, COUNTERS, 0)],
   start: () => ({
@@ -37,6 +37,7 @@ function increment(id: number): WorkloadOperation {
   return {
     f: 'inc',
     locksItsReads: true,
+    rows: () => [{ id }],
     value: { [id]: null },
     async perform(txn) {
       const change = 'val = val + 1';

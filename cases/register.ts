@@ -52,6 +52,7 @@ function nextOperation(pool: KeyPool, random: CaseRandom): WorkloadOperation {
   return {
     f: 'cas',
     locksItsReads: true,
+    rows: () => [{ id: key }],
     value,
     async perform(txn) {
       const found = await read(txn, key, ' FOR UPDATE');

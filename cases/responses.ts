@@ -97,3 +97,11 @@ export function ignoreFailure(error: unknown): undefined {
   failureText(error);
   return undefined;
 }
+
+/** A handler that gives undefined for an error with one of these codes, and rethrows any other. */
+export function ifDeclared(codes: readonly number[]): (error: unknown) => undefined {
+  return (error) => {
+    if (error instanceof SqlError && codes.includes(error.code)) return undefined;
+    throw error;
+  };
+}

@@ -29,6 +29,8 @@ export interface WorkloadTable {
   readonly key: readonly string[];
   /** The leading columns of an added index. They include the one that writes change. */
   readonly indexed: readonly string[];
+  /** A secondary index that it always has, on the first of those. */
+  readonly ownIndex?: string | undefined;
   /** The definition of a column, and one that holds more values. */
   readonly widened?: readonly [narrow: string, wide: string];
   /** A row with another key, which the case's checks would notice if it were committed. */
@@ -47,6 +49,14 @@ export function indexOn({ indexed, key }: WorkloadTable, name: string, isUnique:
   const whole = indexed.filter((column) => !column.includes('('));
   const columns = isUnique ? [...new Set([...whole, ...key])] : indexed;
   return `${isUnique ? 'UNIQUE ' : ''}INDEX ${name} (${columns.join(', ')})`;
+}
+
+const INDEX_NAMES = { index: 'by_value', 'unique-index': 'by_value_and_key' } as const;
+
+/** The secondary indexes that a table is created with. */
+export function indexesOf({ ownIndex }: WorkloadTable, { tableFeatures }: TableOptions): string[] {
+  const added = tableFeatures.flatMap((each) => (each === 'partitions' ? [] : INDEX_NAMES[each]));
+  return ownIndex === undefined ? added : [ownIndex, ...added];
 }
 
 export const FIRST_PARTITIONS = 2;
@@ -74,8 +84,8 @@ export function clausesOf(
   return {
     clustering: isClusteringSet ? ` ${primaryKey.toUpperCase()}` : '',
     indexes:
-      when('index', `, ${indexOn(table, 'by_value', false)}`) +
-      when('unique-index', `, ${indexOn(table, 'by_value_and_key', true)}${scope}`),
+      when('index', `, ${indexOn(table, INDEX_NAMES.index, false)}`) +
+      when('unique-index', `, ${indexOn(table, INDEX_NAMES['unique-index'], true)}${scope}`),
     partitions: when('partitions', ` ${partitioningOf(table)}`),
   };
 }

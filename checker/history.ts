@@ -5,7 +5,7 @@
  */
 
 import type { TxnInfo } from '../cluster/shared/session.ts';
-import type { KeyAccess } from './timestamps/transaction.ts';
+import type { FurtherRead, KeyAccess } from './timestamps/transaction.ts';
 
 /** One completed operation. */
 export interface Op {
@@ -33,6 +33,10 @@ export interface Op {
   readonly styles?: readonly string[];
   /** The reads and writes of its statements, if they show more than its value does. */
   readonly accesses?: readonly KeyAccess[];
+  /** The queries of the style `further-reads`, or of an aimed read. */
+  readonly reads?: readonly FurtherRead[];
+  /** The timestamp in the past that an aimed read has asked for. */
+  readonly readTs?: string;
   /** Every writing operation that was invoked before this time is in the history by now; µs. */
   readonly completeUntilUs?: number;
 }

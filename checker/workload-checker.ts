@@ -1,4 +1,5 @@
 import { isRuleId, type RuleId } from '../rules/catalogue/index.ts';
+import { AIMED_READ } from './timestamps/transaction.ts';
 import { type Message, say } from '../rules/message.ts';
 import type { StatedViolation } from '../rules/violation.ts';
 import { type CheckCollector, defineCheck, runCheck } from './check.ts';
@@ -81,6 +82,7 @@ export class WorkloadChecker implements HistoryChecker {
   }
 
   observe(op: Op): void {
+    if (op.f === AIMED_READ) return;
     if (op.outcome !== 'ok') this.latestError = op.error ?? '';
     if (op.f === SETUP) this.dialect = (op.value as SetupValue).dialect;
     else if (op.f === LEDGER_F.progress) this.progress.push(op);

@@ -45,6 +45,13 @@ function describeRate(steps: readonly RateStep[]): string {
   return `raised from ${count(first.from)} to ${count(last.to)} transfers per second within ${last.at} s`;
 }
 
+function describeAimed(bySituation: ServersSummary['aimedReads'] = {}): string {
+  const all = Object.entries(bySituation);
+  const parts = all.map(([name, { met, answered }]) => `${name} ${count(met)} of ${count(answered)}`);
+  const repeated = all.reduce((sum, [, counts]) => sum + counts.repeated, 0);
+  return all.length > 0 ? `in time: ${parts.join(', ')}; ${count(repeated)} repeated` : '';
+}
+
 /** The facts of a real cluster, for the terminal and the page. */
 export function clusterFacts(servers: ServersSummary | undefined): [name: string, text: string][] {
   const { versions = [], commits, interruptedCommits, regionChanges, data } = servers ?? {};
@@ -55,6 +62,7 @@ export function clusterFacts(servers: ServersSummary | undefined): [name: string
     ['interrupted', interruptedCommits ? describeInterrupted(interruptedCommits) : ''],
     ['locks', commits ? describeResolved(commits) : ''],
     ['regions', regionChanges ? describeChanges(regionChanges) : ''],
+    ['aimed reads', describeAimed(servers?.aimedReads)],
     ['server data', data ?? ''],
   ];
   return facts.filter(([, text]) => text !== '');

@@ -28,6 +28,9 @@ const SETTINGS: Settings = {
   nemeses: [],
 };
 
+/** Further reads are of too many kinds. Their own test spoils them. */
+export const SPOILED_STYLES = TXN_STYLES.filter((style) => style !== 'further-reads');
+
 /** The load ends this many statements after the last one that matters. */
 const AFTERMATH = 30;
 /** One of the first so many responses of each kind is spoiled. */
@@ -155,7 +158,7 @@ async function runWith(
   // The settings refuse stale reads, whose BEGIN the simulation lacks. A plain one replaces it.
   const options = {
     ...resolved,
-    caseOverrides: { ...resolved.caseOverrides, txnStyles: TXN_STYLES },
+    caseOverrides: { ...resolved.caseOverrides, txnStyles: SPOILED_STYLES },
   };
   const finishing = () => (position > lastPosition ? ('stop-at' as const) : undefined);
   // A violation is final, so the rest of the run would only take time.

@@ -27,6 +27,7 @@ export const LEDGER_TABLE: WorkloadTable = {
   name: 'ledger_accounts',
   key: ['account_id', 'posting_group_id'],
   indexed: ['posting_group_id', 'balance'],
+  ownIndex: 'posting_group_id',
   widened: ['transaction_id VARCHAR(32)', 'transaction_id CHAR(64)'],
   strayOf: ({ posting_group_id: group = 0, ...row }) => ({
     ...row,

@@ -8,9 +8,10 @@
  * - `styled-transaction.ts` sends the statements of such a transaction.
  * - `write-forms.ts` expresses one write by different statements.
  * - `undone-work.ts` adds statements that must leave no trace.
- * - `prepared.ts` and `stale-read.ts` have one style each.
+ * - `prepared.ts` and `stale-read.ts` have one style each, and so has `../reads/further-reads.ts`.
  */
 import type { Choices } from '../choices.ts';
+import type { SqlRow } from '../workload-table.ts';
 
 export const WRITE_FORMS = ['update', 'upsert', 'replace', 'delete-insert'] as const;
 export const UNDONE_WORKS = ['savepoint', 'duplicate-key', 'lock-timeout', 'quota-cancel'] as const;
@@ -24,6 +25,7 @@ export const TXN_STYLES = [
   'stale-read',
   ...WRITE_FORMS,
   ...UNDONE_WORKS,
+  'further-reads',
 ] as const;
 
 export type TxnStyle = (typeof TXN_STYLES)[number];
@@ -40,6 +42,8 @@ export interface TxnTraits {
   readonly allowsAutocommit?: boolean;
   /** It locks every row that it reads, and those rows exist. */
   readonly locksItsReads?: boolean;
+  /** The primary keys that it is going to use, so that they can be read before it locks them. */
+  rows?(): readonly SqlRow[];
 }
 
 export const SINGLE_READ: TxnTraits = { isReadOnly: true, allowsAutocommit: true };

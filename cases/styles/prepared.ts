@@ -1,7 +1,7 @@
 import { type Parameter, toInt } from '../../cluster/shared/datum.ts';
 
 /** The built-in cases have no escapes in their strings. A LIMIT stays, as in most applications. */
-const TOKEN = /--\s[^\n]*|LIMIT \d+|'([^']*)'|"([^"]*)"|\b(\d+)\b/g;
+const TOKEN = /--\s[^\n]*|\/\*.*?\*\/|LIMIT \d+|TSO\(\d+|'([^']*)'|"([^"]*)"|\b(\d+)\b/g;
 
 /** A statement of a built-in case with a marker in place of each literal, and their values. */
 export function withMarkers(sql: string): [text: string, parameters: Parameter[]] {

@@ -2,7 +2,7 @@ import type { Session } from '../../cluster/shared/session.ts';
 import { currentTs } from '../pressure/session-quota.ts';
 
 /** A timestamp has this many logical bits below its milliseconds. */
-const LOGICAL_BITS = 18n;
+export const LOGICAL_BITS = 18n;
 
 /**
  * Begins a stale read at a time after this call, so that rules about real time hold for it too.
@@ -18,12 +18,16 @@ export async function beginStaleRead(
   await wait();
   if ((await oracleMs(session)) <= readMs) return false;
   await session.execute(
-    `START TRANSACTION READ ONLY AS OF TIMESTAMP TIDB_PARSE_TSO(${readMs << LOGICAL_BITS})`,
+    `START TRANSACTION READ ONLY ${asOf(readMs << LOGICAL_BITS)}`,
   );
   return true;
 }
 
-async function oracleMs(session: Session): Promise<bigint> {
+export function asOf(ts: bigint): string {
+  return `AS OF TIMESTAMP TIDB_PARSE_TSO(${ts})`;
+}
+
+export async function oracleMs(session: Session): Promise<bigint> {
   await session.execute('BEGIN');
   const ts = BigInt(await currentTs(session));
   await session.execute('ROLLBACK');

@@ -1,4 +1,7 @@
 import { ER } from '../../base/error-codes.ts';
+import { FurtherReads } from '../reads/further-reads.ts';
+import type { ReadTable } from '../reads/index.ts';
+import { ifDeclared } from '../responses.ts';
 import { SECOND_US } from '../../base/time-units.ts';
 import type {
   PossibleResponses,
@@ -53,12 +56,15 @@ export interface StyledClient {
   readonly changed: Map<string, string>;
   /** Whether a plain BEGIN is optimistic. */
   readonly isOptimistic: boolean;
+  /** Absent if nothing reads beside the workload. */
+  readonly readTable: ReadTable | undefined;
 }
 
 /** A transaction that varies the statements of its case by the styles that it has drawn. */
 export class StyledTransaction extends PlainTransaction {
   /** The styles that have been carried out. */
   readonly used = new Set<TxnStyle | typeof NEW_INDEX_READ>();
+  readonly further: FurtherReads | undefined;
   private isPessimistic = true;
   private readonly written: SqlRow[] = [];
 
@@ -69,25 +75,22 @@ export class StyledTransaction extends PlainTransaction {
     private readonly drawn: Set<TxnStyle>,
   ) {
     super(session);
+    this.further = client.readTable && new FurtherReads(this, client, client.readTable, traits);
   }
 
   override async query(sql: string, rows: PossibleRows): Promise<readonly ReturnedRow[]> {
     const byNewIndex = this.throughNewIndex(sql);
-    if (byNewIndex !== undefined) {
-      // The schema of its snapshot or of its node may not have the index.
-      const errors: number[] = [ER.KEY_DOES_NOT_EXITS];
-      try {
-        const result = await this.send(byNewIndex, { rows, errors });
-        this.used.add(NEW_INDEX_READ);
-        return result.rows;
-      } catch (error) {
-        if (!(error instanceof SqlError && errors.includes(error.code))) throw error;
-      }
-    }
-    return super.query(sql, rows);
+    // The schema of its snapshot or of its node may not have the index.
+    const errors = [ER.KEY_DOES_NOT_EXITS];
+    const result = byNewIndex && (await this.send(byNewIndex, { rows, errors }).catch(ifDeclared(errors)));
+    if (result) this.used.add(NEW_INDEX_READ);
+    const returned = result ? result.rows : await super.query(sql, rows);
+    if (this.further) await this.further.maybeRead();
+    return returned;
   }
 
   override async commit(): Promise<void> {
+    if (this.further) await this.further.maybeRead(true);
     if (this.used.has('autocommit')) this.session.endAutocommit();
     else await super.commit();
   }
@@ -105,6 +108,7 @@ export class StyledTransaction extends PlainTransaction {
     // Before the write, undone work leaves locks and flags on the keys that the write then uses.
     if (!autocommits && choices.oneIn(3)) await this.undoWork(write);
     this.hasSentCommit = autocommits;
+    this.further?.writing(write);
     const send: SendWrite = (statement) => this.sendWrite(statement);
     await (form === undefined ? send(write) : writeAs(form, send, write));
     if (form !== undefined) this.used.add(form);
@@ -114,6 +118,7 @@ export class StyledTransaction extends PlainTransaction {
       const affectedRows = countsOf(this.session, 'upsert', ['equal']);
       await this.send(upsertFromJoin(write.table, write.rows[0]), { affectedRows });
     }
+    if (this.further) await this.further.maybeRead();
     if (choices.oneIn(2)) await this.undoWork({ ...write, before: PRESENT });
   }
 
@@ -136,6 +141,9 @@ export class StyledTransaction extends PlainTransaction {
       session.beginAutocommit();
     } else if (isStale && (await beginStaleRead(session, wait))) used.add('stale-read');
     else await super.begin(sql);
+    // Under autocommit, an operation has the timestamp of only one statement.
+    const readsFurther = drawn.has('further-reads') && !autocommits;
+    if (this.further) await this.further.begin(readsFurther, this.isPessimistic && !used.has('stale-read'));
   }
 
   private async setVariables(): Promise<void> {
@@ -179,6 +187,7 @@ export class StyledTransaction extends PlainTransaction {
       if (!this.drawn.delete(work) || (work === 'lock-timeout' && !this.isPessimistic)) continue;
       await UNDONE_WORK[work](request);
       this.used.add(work);
+      if (this.further) await this.further.maybeRead();
     }
   }
 }

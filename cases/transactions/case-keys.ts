@@ -1,4 +1,7 @@
 import { LEDGER_F } from '../../checker/ledger/ledger-ops.ts';
+import type { RowLayout } from '../../checker/timestamps/selection.ts';
+import { ReadTable } from '../reads/index.ts';
+import { indexesOf, integerKeyOf } from '../workload-table.ts';
 import { KEYED_WORKLOADS, type ReadModes } from '../../checker/timestamps/accesses.ts';
 import type { CaseKeys } from '../../checker/timestamps/of-run.ts';
 import { isWrite, underReadCommitted } from '../../checker/timestamps/transaction.ts';
@@ -8,19 +11,22 @@ import type { TransactionOptions, Workload } from './workload.ts';
 /** Undefined if the reads of the workload do not identify their writes. */
 export function keysOf(
   { checkedAs, rows, table: stored }: Pick<Workload, 'checkedAs' | 'rows' | 'table'>,
-  { isolation, readLock }: TransactionOptions,
+  options: TransactionOptions,
 ): CaseKeys | undefined {
+  const { isolation, readLock, primaryKey } = options;
   const keyed = typeof checkedAs === 'string' ? KEYED_WORKLOADS[checkedAs] : undefined;
   if (keyed === undefined || rows === undefined || stored === undefined) return undefined;
   if (rows.needsReadLocks && readLock === 'none') return undefined;
   const table = stored.name;
   const { initial = null } = rows;
+  const count = rows.count?.(options) ?? 0;
   const readOnly = isolation === 'read-committed' ? 'statement' : 'snapshot';
   const beforeWrite = readLock === 'none' ? readOnly : 'locked';
   const modes: ReadModes = { readOnly, beforeWrite, inUpdate: 'locked' };
   return {
     ...keyed,
-    initial: () => initial,
+    hasRowIds: primaryKey === 'nonclustered' && keyed.holds !== 'set',
+    initial: (key) => (Number(key) >= 0 && Number(key) < count ? initial : null),
     nameOf: (key) => `${table}(${key})`,
     rowOf: ({ key, value = null }) => ({
       table,
@@ -35,4 +41,24 @@ export function keysOf(
       return readOnly === 'statement' ? accesses.map(underReadCommitted) : accesses;
     },
   };
+}
+
+export function readTableOf(
+  { table, rows }: Pick<Workload, 'table' | 'rows'>,
+  { holds }: CaseKeys,
+  options: TransactionOptions,
+): ReadTable | undefined {
+  if (table === undefined) return undefined;
+  const { key, value = integerKeyOf(table) } = table;
+  // A table with fixed rows is read as a whole, into an object whose keys are strings.
+  const asKey = rows?.count ? String : Number;
+  const layout: RowLayout = {
+    holds,
+    key,
+    values: holds === 'set' ? [] : [value],
+    integer: holds === 'list' ? undefined : value,
+    keyOf: (row) => asKey(row[key[0] as string]),
+    valueIn: (row) => (holds === 'list' ? String(row[value]).split(',').map(Number) : Number(row[value])),
+  };
+  return new ReadTable(table, layout, indexesOf(table, options));
 }

@@ -11,6 +11,8 @@ import {
 
 /** The table of a transaction case. */
 export interface KeyedTable extends WorkloadTable {
+  /** Its column outside the primary key, if it has one. */
+  readonly value?: string;
   /** Its definitions, with the clause that follows PRIMARY KEY. */
   columns(clustering: string): string;
 }
@@ -38,6 +40,7 @@ export function integersIn(
     name,
     columns: (clustering) => `id ${idType} PRIMARY KEY${clustering}, ${column}`,
     key: ['id'],
+    value,
     indexed: [value],
     widened: [column, `${value} DECIMAL(30) NOT NULL`],
     strayOf: (row) => ({ id: strayKeyOf(row), [value]: -1 }),

@@ -168,6 +168,7 @@ function transaction(
     f: 'txn',
     value: accesses,
     isReadOnly,
+    rows: () => accesses.map(([, id]) => ({ id })),
     allowsAutocommit: accesses.length === 1,
     async perform(txn) {
       const done: Access[] = [];

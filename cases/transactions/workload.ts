@@ -90,7 +90,9 @@ export interface Workload<Options extends TransactionOptions = TransactionOption
   readonly table?: KeyedTable;
   /** Present if the reads of that table identify their writes. */
   readonly rows?: {
-    /** The value of every key after the setup; default: it has no row. */
+    /** The number of rows after the setup, with ids from 0; default: none. */
+    count?(options: Options): number;
+    /** The value of each. */
     readonly initial?: number;
     /** Whether that holds only if no update is lost. */
     readonly needsReadLocks?: boolean;

@@ -26,7 +26,7 @@ export interface FaultedCluster {
   readonly isVirtual?: boolean;
 }
 
-interface FaultPeriod extends AppliedFault {
+export interface FaultPeriod extends AppliedFault {
   /** A target without a name stands for any node of its kind. */
   readonly targets: readonly { readonly kind: TargetKind; readonly name?: string }[];
   readonly fromUs: number;
@@ -76,6 +76,12 @@ export class FaultPeriods {
     return [...this.active].map(nameOf);
   }
 
+  /** The faults that are active, or have acted since that time. */
+  since(timeUs: number): FaultPeriod[] {
+    const first = this.ended.findLastIndex(({ untilUs }) => untilUs < timeUs) + 1;
+    return [...this.active, ...this.ended.slice(first)];
+  }
+
   /** The latest fault that has had this effect on one of these targets. */
   faultBehind({ effect, targets, atUs }: Disruption): string | undefined {
     const isBehind = (period: FaultPeriod): boolean =>
@@ -100,11 +106,10 @@ export class FaultPeriods {
     // A real cluster may have too few servers left for its load.
     const hasRecovered = this.cluster.isVirtual && (this.quorumSinceUs ?? Infinity) < sinceUs;
     if (hasRecovered) return undefined;
-    const first = this.ended.findLastIndex(({ untilUs }) => untilUs < sinceUs) + 1;
     // Of several, one that was active and that stops a server is the likeliest cause.
     const rankOf = ({ fault, untilUs }: FaultPeriod): number =>
       (untilUs < fromUs ? 2 : 0) + (stopsServer(fault) ? 0 : 1);
-    const [period] = [...this.active, ...this.ended.slice(first)]
+    const [period] = this.since(sinceUs)
       .filter((each) => this.symptomsOf(each, node).includes(symptom))
       .sort((a, b) => rankOf(a) - rankOf(b));
     return period && { symptom, fault: nameOf(period) };

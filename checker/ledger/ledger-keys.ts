@@ -1,4 +1,5 @@
 import { read } from '../timestamps/accesses.ts';
+import type { RowLayout } from '../timestamps/selection.ts';
 import type { CaseKeys } from '../timestamps/of-run.ts';
 import type { KeyAccess, RowAddress } from '../timestamps/transaction.ts';
 import { LEDGER_F, type RecentValue, type TransferValue } from './ledger-ops.ts';
@@ -28,6 +29,17 @@ export const LEDGER_KEYS: CaseKeys = {
       ...readsOf(transfers, byKey, 'by primary key'),
       ...readsOf(transfers, byIndex, 'by index'),
     ];
+  },
+};
+
+export const LEDGER_LAYOUT: RowLayout = {
+  holds: 'register',
+  key: ['account_id', 'posting_group_id'],
+  values: ['causality_id', 'amount', 'balance'],
+  keyOf: ({ account_id: account, posting_group_id: group }) => listOf([account, group]),
+  valueIn({ causality_id: cid, amount, balance }) {
+    const value = listOf([cid, amount, balance]);
+    return value === listOf([0, 0, 0]) ? undefined : value;
   },
 };
 
@@ -84,6 +96,6 @@ function readsOf(
   return [...found].map(([key, value]) => ({ kind: 'snapshot', key, value, path }));
 }
 
-function listOf(columns: readonly (string | number)[]): string {
+function listOf(columns: readonly unknown[]): string {
   return columns.join(', ');
 }

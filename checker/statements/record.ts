@@ -64,6 +64,7 @@ export interface SentTransaction {
   readonly statements: ServerStatement[];
   /** Its operation, once that is in the history. */
   operation?: Pick<Op, 'f' | 'process' | 'outcome' | 'invokedAtUs'>;
+  endedAtUs?: number;
 }
 
 /** A statement with its response. Times are in µs. */

@@ -5,7 +5,7 @@ import { drain } from '../../runner/run/drain.ts';
 import { hasDimensions } from '../../runner/settings/dimensions.ts';
 import type { Settings } from '../../runner/settings/settings.ts';
 import { runInMemory } from '../../testing/run-in-memory.ts';
-import { responsesToSpoil, runSpoiled } from '../../testing/spoiled-run.ts';
+import { responsesToSpoil, runSpoiled, SPOILED_STYLES } from '../../testing/spoiled-run.ts';
 
 const { SPOIL_SEED = '1' } = process.env;
 
@@ -34,7 +34,7 @@ test('at least 95 % of the runs with one spoiled response are invalid', async ({
     }
   }
   await annotate(`${runs - passed.length} of ${runs} spoiled runs are invalid`);
-  expect(styles).toEqual(new Set(TXN_STYLES));
+  expect(styles).toEqual(new Set(SPOILED_STYLES));
   expect(passed.filter((kind) => !MAY_PASS.some((legal) => legal.test(kind)))).toEqual([]);
   expect(passed.length / runs).toBeLessThanOrEqual(0.05);
 }, 900_000);

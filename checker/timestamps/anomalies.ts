@@ -2,9 +2,11 @@
 
 import { counted } from '../../base/counted.ts';
 import type { CountAt, WrongCount } from './counts.ts';
+import type { ResultFlaw } from './further-reads.ts';
 import type { ReadAt, WrongRead } from './reads.ts';
 import {
   type Cell,
+  type FurtherRead,
   isAutocommit,
   type KeyModel,
   type KeyRead,
@@ -27,6 +29,8 @@ export interface TimestampAnomaly {
   readonly key?: Cell;
   /** The timestamp whose data the first party should have read. */
   readonly readTs?: bigint;
+  /** The further read that was wrong, if it was one. */
+  readonly query?: FurtherRead | undefined;
   /** Of a wrong read: who wrote the version that it should have returned, and the one it did. */
   readonly writers?: Partial<Record<'expected' | 'observed', TimedTransaction | undefined>>;
 }
@@ -34,12 +38,12 @@ export interface TimestampAnomaly {
 /** @param source the transaction that wrote the value that should not have been read */
 export function wrongRead(
   model: KeyModel,
-  { reader, read, ts, own }: ReadAt,
+  { reader, read, ts, own, query }: ReadAt,
   { expected, missed }: WrongRead,
   source: TimedTransaction | undefined,
 ): TimestampAnomaly {
   const key = model.nameOf(read.key);
-  const when = timeOfRead(reader, ts);
+  const when = query && read.kind === 'statement' ? `at ${ts} or later` : timeOfRead(reader, ts);
   const name = model.valueName?.(read.key);
   const [due, observed] = [textOf(expected, name), textOf(read.value, name)];
   const isPremature = source !== undefined && (source.commitTs ?? source.maxCommitTs ?? NEVER) > ts;
@@ -57,7 +61,8 @@ export function wrongRead(
   if (source && source !== missed?.writer) parties.push([source, 'wrote what was read']);
   const text = `${nameOf(reader)}, reading ${read.path ? `${read.path} ` : ''}${when}, ${fault} ${key}${other}`;
   return {
-    text,
+    text: query ? `${text}: ${query.sql}` : text,
+    query,
     expected: due,
     observed,
     parties,
@@ -67,9 +72,34 @@ export function wrongRead(
   };
 }
 
+const FLAWS: Readonly<Record<ResultFlaw, readonly [got: string, expected: string]>> = {
+  'wrong order': ['rows in the wrong order', 'the order of its ORDER BY'],
+  'unwanted row': ['a row that it had not selected', 'only rows within its condition and limit'],
+  'duplicate row': ['a row twice', 'each row once'],
+  'mixed snapshots': ['rows that never existed together', 'the rows of one timestamp'],
+};
+
+export function wrongResult(
+  model: KeyModel,
+  reader: TimedTransaction,
+  query: FurtherRead,
+  flaw: ResultFlaw,
+): TimestampAnomaly {
+  const [got, expected] = FLAWS[flaw];
+  const rows = query.found.map(({ key, value }) => `${model.nameOf(key)}: ${textOf(value)}`);
+  return {
+    text: `${nameOf(reader)}, reading ${query.path}, got ${got}: ${query.sql}`,
+    expected,
+    observed: rows.join('; '),
+    parties: [[reader, `got ${got}`]],
+    query,
+    ...(query.kind === 'snapshot' && reader.startTs !== undefined && { readTs: reader.startTs }),
+  };
+}
+
 function timeOfRead(reader: TimedTransaction, ts: bigint): string {
   const { startTs, commitTs } = reader;
-  if (isAutocommit(reader)) return `under autocommit${startTs === undefined ? '' : ` at ${ts}`}`;
+  if (isAutocommit(reader) || startTs === undefined) return `under autocommit${startTs === undefined ? '' : ` at ${ts}`}`;
   return ts === startTs ? `at start_ts ${ts}` : `under a lock until commit_ts ${commitTs}`;
 }
 

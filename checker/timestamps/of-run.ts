@@ -8,6 +8,7 @@ import { symptom } from '../evidence-parts.ts';
 import type { Op } from '../history.ts';
 import { type FoundAnomaly, TimestampReplay } from './replay.ts';
 import {
+  AIMED_READ,
   type KeyAccess,
   type KeyModel,
   type KeyWrite,
@@ -46,7 +47,7 @@ export class TimestampChecker implements HistoryChecker {
     const { replay } = this;
     if (replay.isOff || this.unreadable !== undefined) return;
     try {
-      const accesses = this.keys.accessesOf(op);
+      const accesses = op.f === AIMED_READ ? [] : this.keys.accessesOf(op);
       if (accesses !== undefined) {
         const transaction = transactionOf(op, accesses);
         replay.add(transaction);
@@ -80,7 +81,7 @@ export class TimestampChecker implements HistoryChecker {
     const { text, expected, observed, parties, key, readTs } = found.first;
     const servers = this.servers.get(found);
     const isOfRead = found.rule === 'read' || readTs !== undefined;
-    const origin = servers && isOfRead ? originOf(servers) : undefined;
+    const origin = servers && isOfRead ? originOf(servers, found.first) : undefined;
     return {
       // A soak shows only the start of a long cause.
       message: origin ? [{ detail: [`${origin}: `] }, text] : [text],
@@ -99,7 +100,7 @@ export class TimestampChecker implements HistoryChecker {
 }
 
 function transactionOf(op: Op, accesses: readonly KeyAccess[]): TimedTransaction {
-  const { index, process, f, outcome, txn, styles } = op;
+  const { index, process, f, outcome, txn, styles, reads, readTs } = op;
   return {
     index,
     process,
@@ -107,11 +108,13 @@ function transactionOf(op: Op, accesses: readonly KeyAccess[]): TimedTransaction
     outcome,
     invokedAt: op.invokedAtUs,
     completedAt: op.completedAtUs,
-    startTs: txn && BigInt(txn.startTs),
+    startTs: readTs === undefined ? txn && BigInt(txn.startTs) : BigInt(readTs),
     commitTs: txn?.commitTs === undefined ? undefined : BigInt(txn.commitTs),
     maxCommitTs: txn?.maxCommitTs === undefined ? undefined : BigInt(txn.maxCommitTs),
     isOptimistic: txn?.isOptimistic === true,
     styles,
+    reads,
+    isHistorical: readTs !== undefined,
     accesses: styles?.includes('read-committed') ? accesses.map(underReadCommitted) : accesses,
   };
 }

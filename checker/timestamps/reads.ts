@@ -1,9 +1,11 @@
 /** Compares one read with the versions of its key. */
 import {
   type Cell,
+  type FurtherRead,
   type KeyModel,
   type KeyRead,
   NEVER,
+  type SeenKey,
   type TimedTransaction,
 } from './transaction.ts';
 import {
@@ -22,6 +24,8 @@ export interface ReadAt {
   /** What the reader has written to the key before. */
   readonly own: readonly (Cell | undefined)[];
   readonly ts: bigint;
+  /** Its query, if that is a further read. */
+  readonly query?: FurtherRead | undefined;
 }
 
 /** What a read shows of a transaction with an unknown commit_ts. */
@@ -47,7 +51,33 @@ const RIGHT: ReadResult = { kind: 'right', sightings: [] };
 const UNCHECKED: ReadResult = { kind: 'unchecked', sightings: [] };
 
 export function compareRead(model: KeyModel, at: ReadAt): ReadResult {
+  // An increment that has failed does not tell its result.
+  if (at.own.includes(undefined)) return UNCHECKED;
+  if (at.read.within) return comparePresence(model, at);
   return model.holds === 'register' ? compareRegister(model, at) : compareElements(model, at);
+}
+
+export function isWithin({ within = [] }: SeenKey, value: Cell | undefined): boolean {
+  const [least = -Infinity, most = Infinity] = within;
+  return value !== null && !(Number(value) < least || Number(value) > most);
+}
+
+function comparePresence(model: KeyModel, at: ReadAt): ReadResult {
+  const { read, own } = at;
+  const fits = (value: Cell | undefined): boolean =>
+    value === undefined || isWithin(read, value) === (read.value !== null);
+  if (own.length > 0) return fits(own.at(-1)) ? RIGHT : { kind: 'wrong', expected: own.at(-1) };
+  const history = { ...at.history };
+  // The elements of a set are separate rows.
+  if (model.holds === 'set') {
+    history.versions = history.versions.filter(({ value }) => isWithin(read, value));
+    history.unknown = history.unknown.filter(({ value }) => isWithin(read, value));
+  }
+  const { latest, possible } = visibleWrites({ ...at, history });
+  if (isTooOld(at, latest) || (latest === undefined && history.hasOlder !== 'no')) return UNCHECKED;
+  const expected = latest ? latest.value : (history.base ?? model.initial(read.key));
+  const isRight = fits(expected) || possible.some(({ value }) => fits(value));
+  return isRight ? RIGHT : { kind: 'wrong', expected, missed: latest };
 }
 
 function compareRegister(model: KeyModel, at: ReadAt): ReadResult {
@@ -164,4 +194,14 @@ function compareElements(model: KeyModel, { reader, read, history, own, ts }: Re
 
 function mayPrecede({ writer }: UnknownCommit, reader: TimedTransaction): boolean {
   return writer !== reader && writer.invokedAt <= reader.completedAt;
+}
+
+/** A statement without a timestamp sees at least the writes that were acknowledged before it. */
+export function dueTsOf(sentAt: number, { versions, unknown }: KeyHistory): bigint {
+  let dueTs = versions.findLast(({ writer }) => writer.completedAt < sentAt)?.commitTs ?? 0n;
+  for (const { commit } of unknown) {
+    const { completedAt, maxCommitTs = 0n } = commit.writer;
+    if (completedAt < sentAt && maxCommitTs > dueTs) dueTs = maxCommitTs;
+  }
+  return dueTs;
 }

@@ -25,11 +25,15 @@ import {
   wrongCount,
   wrongOutcome,
   wrongRead,
+  wrongResult,
 } from './anomalies.ts';
 import { compareCount } from './counts.ts';
-import { compareRead, lockedTsOf, type ReadAt, type Sighting, versionsDuring } from './reads.ts';
+import { flawOf, keyReadsOf } from './further-reads.ts';
+import { compareRead, dueTsOf, lockedTsOf, type ReadAt, type Sighting, versionsDuring } from './reads.ts';
 import {
+  AIMED_READ,
   type Cell,
+  type FurtherRead,
   isAutocommit,
   isWrite,
   type KeyCount,
@@ -142,9 +146,9 @@ export class TimestampReplay {
 
   /** Its reads are judged whatever its outcome. */
   private judge(transaction: TimedTransaction): void {
-    const { startTs, accesses } = transaction;
+    const { f, startTs, accesses, reads, isHistorical } = transaction;
     const canBePlaced =
-      startTs === undefined ? isAutocommit(transaction) : this.judgeOrder(transaction, startTs);
+      startTs === undefined ? isAutocommit(transaction) || f === AIMED_READ : isHistorical || this.judgeOrder(transaction, startTs);
     if (!canBePlaced || !hasResults(transaction)) return;
     this.counts.examined['history.timestamps']++;
     const written = new Map<Cell, ReadAt['own']>();
@@ -157,12 +161,23 @@ export class TimestampReplay {
         written.set(access.key, [...own, access.value]);
       }
     }
+    if (reads) for (const query of reads) this.judgeQuery(transaction, query);
+  }
+
+  private judgeQuery(reader: TimedTransaction, query: FurtherRead): void {
+    const reads = keyReadsOf(this.model, this.versions, reader, query);
+    const flaw = flawOf(this.model, reader, query, reads);
+    if (flaw === undefined) for (const at of reads) this.judgeRead(reader, at.read, at.own, at);
+    else
+      this.report('read', `${flaw} in ${query.kind} read ${query.path}`, () =>
+        wrongResult(this.model, reader, query, flaw),
+      );
   }
 
   /** Under autocommit, the start_ts is only that of the operation's last statement. */
   private judgeCount(reader: TimedTransaction, count: KeyCount, own: ReadAt['own']): void {
     const history = this.versions.of(count.key);
-    const ts = (isAutocommit(reader) ? undefined : reader.startTs) ?? dueTsOf(reader, history);
+    const ts = (isAutocommit(reader) ? undefined : reader.startTs) ?? dueTsOf(reader.invokedAt, history);
     const at = { reader, count, history, own, ts };
     const result = compareCount(this.model, at);
     this.counts[result === 'unchecked' ? 'skipped' : 'examined']['history.timestamps.count']++;
@@ -202,13 +217,14 @@ export class TimestampReplay {
       );
   }
 
-  private judgeRead(reader: TimedTransaction, read: KeyRead, own: ReadAt['own']): void {
+  /** @param further has the lowest timestamp that a further read can have had */
+  private judgeRead(reader: TimedTransaction, read: KeyRead, own: ReadAt['own'], further?: ReadAt): void {
     const { model, counts } = this;
     const history = this.versions.of(read.key);
     const kind = visibilityOf(reader, read, own);
     const ts =
-      kind === 'locked' ? lockedTsOf(reader) : (reader.startTs ?? dueTsOf(reader, history));
-    const at = { reader, read, history, own, ts };
+      kind === 'locked' ? lockedTsOf(reader) : (further?.ts ?? reader.startTs ?? dueTsOf(reader.invokedAt, history));
+    const at = { reader, read, history, own, ts, query: further?.query };
     const result = compareRead(model, at);
     if (result.kind === 'unchecked') counts.skipped['history.timestamps.read']++;
     else counts.examined['history.timestamps.read']++;
@@ -233,7 +249,7 @@ export class TimestampReplay {
     const isDue =
       reader &&
       writer.outcome === 'ok' &&
-      (writer.completedAt < reader.invokedAt || ts >= (writer.maxCommitTs ?? NEVER));
+      ((writer.completedAt < reader.invokedAt && !reader.isHistorical) || ts >= (writer.maxCommitTs ?? NEVER));
     if (isDue && !isPresent && !this.model.hasIdleWrites)
       this.report('outcome', 'lost commit', () => lostCommit(writer, reader, ts));
     if (isPresent && ts < commit.presentAt.ts) commit.presentAt = bound;
@@ -274,8 +290,8 @@ function lastTsOf({ startTs = 0n, commitTs = startTs }: TimedTransaction): bigin
   return commitTs;
 }
 
-function hasResults({ outcome, accesses }: TimedTransaction): boolean {
-  return outcome === 'ok' || !accesses.every(isWrite);
+function hasResults({ outcome, accesses, reads }: TimedTransaction): boolean {
+  return outcome === 'ok' || reads !== undefined || !accesses.every(isWrite);
 }
 
 /** A write that changes nothing may have no commit at all. */
@@ -295,14 +311,4 @@ function visibilityOf(reader: TimedTransaction, read: KeyRead, own: ReadAt['own'
   const kind = own.length > 0 ? 'locked' : read.kind;
   if (kind === 'snapshot' || reader.commitTs !== undefined) return kind;
   return reader.isOptimistic ? 'snapshot' : 'statement';
-}
-
-/** A statement without a timestamp sees at least the writes that were acknowledged before it. */
-function dueTsOf({ invokedAt }: TimedTransaction, { versions, unknown }: KeyHistory): bigint {
-  let dueTs = versions.findLast(({ writer }) => writer.completedAt < invokedAt)?.commitTs ?? 0n;
-  for (const { commit } of unknown) {
-    const { completedAt, maxCommitTs = 0n } = commit.writer;
-    if (completedAt < invokedAt && maxCommitTs > dueTs) dueTs = maxCommitTs;
-  }
-  return dueTs;
 }

@@ -23,7 +23,35 @@ export interface KeyRead {
   readonly value: Cell | readonly Cell[];
   /** `by index`, if its transaction reads the key in several ways. */
   readonly path?: string;
+  /** If present, the read shows only whether the key has a value or element within these bounds. */
+  readonly within?: readonly [least?: number, most?: number];
 }
+
+/** What a query shows of one key. */
+export type SeenKey = Pick<KeyRead, 'key' | 'value' | 'within'>;
+
+/** A query that is no part of its workload, so that only the timestamps can judge it. */
+export interface FurtherRead {
+  /** Its text, with the values of its parameters. */
+  readonly sql: string;
+  /** Such as `by range of an index`. */
+  readonly path: string;
+  /** The versions that it may return. */
+  readonly kind: Exclude<Visibility, 'either'>;
+  /** It was not sent before this time; µs. */
+  readonly sentAtUs: number;
+  /** The key of each earlier write of its transaction. */
+  readonly written: readonly Cell[];
+  /** The rows that it returned, in their order. */
+  readonly found: readonly SeenKey[];
+  /** The keys that it covered without returning them. */
+  readonly absent: readonly SeenKey[];
+  /** What is wrong with its result, whatever the table holds. */
+  readonly flaw?: 'wrong order' | 'unwanted row' | undefined;
+}
+
+/** The operation of a reader that follows the faults. It has only further reads. */
+export const AIMED_READ = 'aimed-read';
 
 /** A row of a table. */
 export interface RowAddress {
@@ -78,6 +106,9 @@ export interface TimedTransaction {
   readonly styles?: readonly string[] | undefined;
   /** In the order of its statements. It has only the reads that got a response. */
   readonly accesses: readonly KeyAccess[];
+  readonly reads?: readonly FurtherRead[] | undefined;
+  /** Whether its client has chosen a start_ts in the past. */
+  readonly isHistorical?: boolean;
 }
 
 /** What the keys of a workload hold. No workload deletes a key. */
@@ -88,6 +119,8 @@ export interface KeyModel {
   readonly repeatsValues?: boolean;
   /** Whether a write can store the present value. TiDB skips it, so it need not conflict. */
   readonly hasIdleWrites?: boolean;
+  /** Whether a row gets another hidden row id when it is deleted and inserted again. */
+  readonly hasRowIds?: boolean;
   /** The value of a register before its first write; undefined if that is unknown. */
   initial(key: Cell): Cell | undefined;
   /** Whether a key is read again however long it has been idle, so that its value must be kept. */

@@ -1,8 +1,9 @@
 /** Tells apart the defects that violate one rule of `history.timestamps`. */
 import { isOfTimestamps } from '../../rules/catalogue/timestamps.ts';
-import type { ServerEvidence } from '../../rules/server-evidence.ts';
+import type { ServerEvidence, ServerStatement } from '../../rules/server-evidence.ts';
+import type { TimestampAnomaly } from './anomalies.ts';
 import type { ReadAt, WrongRead } from './reads.ts';
-import { isAutocommit } from './transaction.ts';
+import { AIMED_READ, type FurtherRead, isAutocommit } from './transaction.ts';
 
 const NOT_READ_AGAIN = 'not read again';
 
@@ -23,14 +24,29 @@ function symptomOf({ read, history, ts }: ReadAt, { missed, extra }: WrongRead):
 }
 
 /** Whether the stored data is wrong or only the read was, by a second read at its timestamp. */
-export function originOf({ reread, transactions: [reader] }: ServerEvidence): string {
+export function originOf({ reread, transactions: [reader] }: ServerEvidence, anomaly: TimestampAnomaly): string {
   if (reread === undefined) return NOT_READ_AGAIN;
   if (reread.queries.some(([, first, second]) => first !== second)) return 'wrong read';
   // The wrong result may be that of a query which could not be repeated.
-  const queries = reader?.statements.filter(
+  const queries = suspectQueries(anomaly, reader?.statements ?? []);
+  return reread.queries.length < queries.length ? NOT_READ_AGAIN : 'wrong data';
+}
+
+/** The statements of a reader that may have had the wrong result. */
+export function suspectQueries(
+  { query, parties }: TimestampAnomaly,
+  statements: readonly ServerStatement[],
+): ServerStatement[] {
+  const queries = statements.filter(
     ({ sql, outcome }) => outcome === 'ok' && /^\s*SELECT\b.*\bFROM\b/is.test(sql),
   );
-  return reread.queries.length < (queries?.length ?? 0) ? NOT_READ_AGAIN : 'wrong data';
+  const statementOf = ({ sentAtUs }: FurtherRead): ServerStatement[] =>
+    queries.filter(({ fromUs }) => fromUs >= sentAtUs).slice(0, 1);
+  if (query) return statementOf(query);
+  const [reader] = parties[0] ?? [];
+  // In a transaction of the workload, further reads may have had other timestamps.
+  const further = reader?.f === AIMED_READ ? [] : reader?.reads?.flatMap(statementOf);
+  return queries.filter((each) => !further?.includes(each));
 }
 
 /** Whether a signature leaves open if the data or only the read was wrong. */

@@ -27,6 +27,8 @@ export interface ServersSummary {
   readonly interruptedCommits?: InterruptedCommits;
   /** How the first rests raised the ledger's rate; absent unless Wavetank may adjust it. */
   readonly rateSteps?: readonly RateStep[];
+  /** By situation, such as `held commit`; absent unless Wavetank has started the cluster. */
+  readonly aimedReads?: Readonly<Record<string, AimedReadCounts>>;
   /** What kept growing in servers that Wavetank has started; absent if nothing did. */
   readonly growth?: readonly ServerGrowth[];
   /** Limits of what the run has tested, each with its remedy, such as a fault that was dropped. */
@@ -47,6 +49,16 @@ export interface RateStep {
   readonly from: number;
   /** The rate after it. */
   readonly to: number;
+}
+
+/** The reads that were aimed at one kind of situation. */
+export interface AimedReadCounts {
+  /** Those that got a result. */
+  readonly answered: number;
+  /** Those of them that were sent while the situation lasted. */
+  readonly met: number;
+  /** Those that another session has repeated at their timestamp afterwards. */
+  readonly repeated: number;
 }
 
 /** Regions are polled once a second, so these are lower bounds. */

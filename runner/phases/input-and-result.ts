@@ -1,4 +1,4 @@
-import type { Case, SqlSupport } from '../../cases/case.ts';
+import type { Case, CaseContext, SqlSupport } from '../../cases/case.ts';
 import type { CaseRandom } from '../../cases/case-definition.ts';
 import type { ServerAccess } from '../../cases/memory/server-access.ts';
 import type { RecordedSource } from '../../cases/statements/recorded-session.ts';
@@ -89,7 +89,7 @@ export interface PhasesInput {
   /** Lets real servers add what their stores hold to the check of timestamps. */
   readonly watchTimestamps?: (checker: TimestampChecker) => void;
   /** Prepares the loaded tables, as the last step of the setup phase. */
-  readonly afterSetup?: () => Promise<void>;
+  readonly afterSetup?: (ctx: CaseContext, workload: Case) => Promise<void>;
   /** Called when all faults are healed. */
   readonly afterHeal?: () => void;
   /** The last step of the liveness phase on real servers. */

@@ -218,7 +218,7 @@ class Phases {
     const set = await this.phase('setup', 0, async () => {
       await workload.setup(this.context);
       await this.probe?.prepare(plan);
-      await afterSetup?.();
+      await afterSetup?.(this.context, workload);
     });
     // A setup failure is not a crash of the harness.
     if (set.why !== undefined) return { why: set.why, crashed: false };

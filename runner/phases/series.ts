@@ -1,4 +1,5 @@
 import { cached } from '../../base/cached.ts';
+import { AIMED_READ } from '../../checker/timestamps/transaction.ts';
 import { SECOND_US } from '../../base/time-units.ts';
 import { capabilitiesOf } from '../../cases/index.ts';
 import { CHECK_RECORDS } from '../../checker/application/records.ts';
@@ -121,7 +122,7 @@ export class SeriesCollector {
 }
 
 /** Setup and liveness operations of any case, which do not count as load. */
-const HOUSEKEEPING: readonly string[] = ['setup', 'progress', ...CHECK_RECORDS];
+const HOUSEKEEPING: readonly string[] = ['setup', 'progress', AIMED_READ, ...CHECK_RECORDS];
 /** The operation that verifies the database while the workload runs. */
 const VERIFICATION = 'verify';
 

@@ -13,6 +13,7 @@ import { type Scalar, SWITCH } from './scalar.ts';
 export const TIDB_SWITCHES = [
   'tidb_constraint_check_in_place',
   'tidb_enable_mutation_checker',
+  'tidb_rc_read_check_ts',
   'tidb_rc_write_check_ts',
   'tidb_pessimistic_txn_fair_locking',
   'tidb_enable_prepared_plan_cache',

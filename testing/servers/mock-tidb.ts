@@ -1,5 +1,6 @@
 /** What the mock of `tidb-server` has beyond a served simulation. */
 import { spawn } from 'node:child_process';
+import { OWNER_TABLE } from '../../runner/servers/connect/test-database.ts';
 import { appendFileSync } from 'node:fs';
 import { createServer as createHttpServer } from 'node:http';
 import { connect, createServer } from 'node:net';
@@ -11,8 +12,13 @@ const HEADER_BYTES = 4;
 
 /** Statements that the simulation lacks, and others with a result of the same form. */
 const REWRITES: readonly (readonly [RegExp, string])[] = [
-  [/REPLACE INTO mysql\.tidb .*/, 'SELECT 1'],
+  [/(?:REPLACE|INSERT IGNORE) INTO mysql\.tidb .*/, 'SELECT 1'],
   [/ADMIN CHECKSUM TABLE `(\w+)`.*/, "SELECT DATABASE(), '$1', 0, COUNT(*) FROM $1"],
+  [/'(?:prefer-leader|closest-\w+)'/, "'follower'"],
+  [/START TRANSACTION WITH .*/, 'BEGIN'],
+  // A read at a given timestamp fails, as if its snapshot were unavailable.
+  [/(?:SET tidb_snapshot|(?:SET|START) TRANSACTION READ ONLY) .*/, `SELECT 1 FROM ${OWNER_TABLE} AS OF TIMESTAMP NULL`],
+  [/TIDB_PARSE_TSO\(\d+\)/, 'NULL'],
 ];
 
 const failpoints = new Map<string, string>();

@@ -13,6 +13,7 @@ interface Behaviour {
   readonly paused?: readonly string[];
   readonly hasPausedRange?: boolean;
   readonly scalesOut?: boolean;
+  readonly zone?: string;
   readonly crashed?: string;
 }
 
@@ -52,6 +53,7 @@ async function audit(behaviour: Behaviour): Promise<CheckResult & { seconds: num
         id,
         address: `tikv-${id}`,
         state_name: 'Up',
+        labels: [{ key: 'zone', value: behaviour.zone ?? `tikv-${id}` }],
         is_busy: id === 3 && seconds < busyUntil,
       })),
     regionsIn: async () =>
@@ -115,6 +117,7 @@ test.each<[string, string, Behaviour]>([
 test.each<[string, Behaviour]>([
   ['balance-leader-scheduler is paused', { paused: ['balance-leader-scheduler'] }],
   ['the scheduling of a key range is paused', { hasPausedRange: true }],
+  ['the stores have labels', { zone: 'east' }],
   ['tikv-3 has crashed', { crashed: 'tikv-3' }],
 ])('if %s, the result says what was not checked', async (why, behaviour) => {
   const note = expect.stringContaining(`not checked: ${why}`);

@@ -7,7 +7,7 @@ import type {
   PdSnapshot,
   ReportedRegion,
 } from '../../../cluster/inspect/pd-snapshot.ts';
-import type { PdApi, PdRegion, PdSchedule, PdStore } from '../connect/pd-api.ts';
+import { isOwnZone, type PdApi, type PdRegion, type PdSchedule, type PdStore } from '../connect/pd-api.ts';
 
 /** Under these settings, a snapshot tells which moves PD owes, even with a few regions. */
 export const PREDICTABLE_BALANCE = {
@@ -65,6 +65,7 @@ export async function readSnapshot(
   // PD lists them in another order each time.
   const stores = listed
     .filter(({ state_name: state }) => state !== 'Tombstone')
+    .map((store) => (isOwnZone(store, nodeAt(store.address)) ? { ...store, labels: [] } : store))
     .sort((a, b) => a.id - b.id);
   const balancer = (kind: keyof typeof RIVALS): BalancerSnapshot => ({
     hasStarted: running.includes(`balance-${kind}-scheduler`),

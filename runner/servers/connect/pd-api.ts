@@ -52,6 +52,11 @@ export interface PdSchedule {
 
 export type HexRange = readonly [start: string, end: string];
 
+/** Whether its only label is a zone named after its node, which restricts no placement. */
+export function isOwnZone({ labels = [] }: PdStore, node: string | undefined): boolean {
+  return labels.length === 1 && labels[0]?.key === 'zone' && labels[0].value === node;
+}
+
 /** The stores of a region's voters. A peer that is being added is still a learner. */
 export function votersOf({ peers = [] }: PdRegion): number[] {
   return peers.flatMap((peer) => (peer.role_name === 'Learner' ? [] : (peer.store_id ?? [])));

@@ -1,4 +1,5 @@
 import { capabilitiesOf } from '../../../cases/index.ts';
+import { AimedReads } from './aimed-reads/aimed-reads.ts';
 import type { PhasesInput, ServersOutcome } from '../../phases/input-and-result.ts';
 import type { RateSearch } from '../../phases/rate-search.ts';
 import type { RunOptions } from '../../settings/options.ts';
@@ -47,6 +48,7 @@ export function observersOf(
     isTidb && verifiesTransfers ? new VerificationWatch(world, options, isDisposable) : undefined;
   const journal = new TransactionJournal(() => world.nowUs());
   let timestamps: TimestampWatch | undefined;
+  let aimed: AimedReads | undefined;
   const waiting = { nowUs: () => world.nowUs(), sleep: (us: number) => world.sleep(us), say };
   world.watcher = cluster;
   if (cluster) world.reports.regionsLostLocks = cluster.journal.hasChanged;
@@ -61,19 +63,23 @@ export function observersOf(
     watchTimestamps(checker) {
       if (isTidb) timestamps = watchTimestamps(world, checker, journal, cluster?.journal);
     },
-    async afterSetup() {
+    async afterSetup(ctx, { readTable }) {
       await cluster?.start();
+      if (isDisposable && cluster && timestamps && readTable)
+ aimed = new AimedReads(world, ctx, readTable, cluster, timestamps.mvcc);
       if (verification) verification.startUs = world.nowUs();
       world.growth?.startLoad(options.runTimeUs);
     },
     afterHeal() {
       world.growth?.endLoad();
+      if (aimed) aimed.isHealed = true;
       if (cluster === undefined || world.servers.pd === undefined) return;
       // A restarted store must lead again, or the final load would not test it. The audit retries.
       if (isDisposable) world.servers.pd.configure(PREDICTABLE_BALANCE).catch(() => {});
       world.source.scanProgress = { ...waiting, readFlow: () => cluster.readFlow() };
     },
     async afterFinalReads() {
+      await aimed?.finish();
       await timestamps?.finish();
       if (cluster && isDisposable) await auditServers(world, cluster, waiting);
       await world.growth?.finish(say);
@@ -87,6 +93,7 @@ export function observersOf(
       ].filter((line) => line !== undefined);
       return outcomeOf(world, cluster, verification, {
         shortfalls,
+        ...aimed?.summary,
         ...(rate && { rateSteps: rate.steps }),
       });
     },
@@ -97,7 +104,7 @@ function outcomeOf(
   world: RealWorld,
   cluster: ClusterWatch | undefined,
   verification: VerificationWatch | undefined,
-  ofRun: Pick<ServersOutcome['summary'], 'shortfalls' | 'rateSteps'>,
+  ofRun: Pick<ServersOutcome['summary'], 'shortfalls' | 'rateSteps' | 'aimedReads'>,
 ): ServersOutcome {
   const { product, name, hasEmbeddedStore } = world.version;
   const versions = hasEmbeddedStore ? [name, 'its embedded storage (unistore)'] : [name];

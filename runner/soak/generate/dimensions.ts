@@ -105,7 +105,8 @@ export function possibleStyles({ pins, version }: Swarm, profile: string | undef
   const { isSimulated } = targetOf(pins);
   const release = isSimulated ? simulatedProfile(profile) : version;
   const mayCancel = hasFeature(release, 'typed cancellation') || !pinsBreaches(pins);
-  return TXN_STYLES.filter(
+  // The simulation audits every read of its stores, so further ones would only cost time.
+  return TXN_STYLES.filter((style) => !isSimulated || style !== 'further-reads').filter(
     (style) =>
       !styleProblem(style, release, isSimulated) && (mayCancel || style !== 'quota-cancel'),
   );
@@ -165,6 +166,8 @@ function byTurns(seed: string): Draw {
   return (dimension) => {
     // The other half has the faults inside commits.
     if (dimension === SCHEMA_NEMESIS.name) return BigInt(seed) % 4n >= 2n;
+    // Most transactions of a seed do not draw it anyway.
+    if (dimension === 'further-reads') return true;
     const isItsTurn =
       stream(`dimension/${dimension}`).nextInt(Number(BLOCK)) === Number(position % BLOCK);
     // TiDB cannot widen a column of a partitioned table, so most tables have no partitions.

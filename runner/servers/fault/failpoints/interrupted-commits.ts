@@ -5,6 +5,10 @@ import type { InterruptedCommits } from '../../../../reports/model/real-cluster.
 /** A line is read up to this long after it was written. */
 const LOG_LAG_MS = 200;
 
+export function startTsIn(line: string): string | undefined {
+  return /(?:txnStartTS=|start_version:)(\d+)/.exec(line)?.[1];
+}
+
 /** Counts the transactions of clients whose commit a fault point has interrupted, each once. */
 export class InterruptionCounter {
   private readonly lostResponse = new Set<string>();
@@ -18,7 +22,7 @@ export class InterruptionCounter {
 
   /** @param line in which TiDB has logged the firing */
   fired(point: FaultPointName, node: string, line: string, nowMs: number): void {
-    const startTs = /(?:txnStartTS=|start_version:)(\d+)/.exec(line)?.[1];
+    const startTs = startTsIn(line);
     if (startTs === undefined) return;
     if (point === 'txn.commit.delay') {
       const delayMs = parseDuration(/\[duration=([^\]]+)/.exec(line)?.[1] ?? '') ?? 0;

@@ -9,7 +9,7 @@ import { LOOPBACK } from '../../start/processes/reserve-ports.ts';
 import type { ServerProcess } from '../../start/processes/server-process.ts';
 import { FAILPOINT_PORT, firedIn, termsOf } from './client-points.ts';
 import { FailpointPort } from './failpoint-port.ts';
-import { InterruptionCounter } from './interrupted-commits.ts';
+import { InterruptionCounter, startTsIn } from './interrupted-commits.ts';
 
 const UPDATE_MS = 100;
 
@@ -26,6 +26,7 @@ interface LivePort {
 /** The fault points of all started TiDB nodes. Their firings are the events of a real cluster. */
 export class ServerPoints {
   interruptions = new InterruptionCounter();
+  onFired?: (point: FaultPointName, node: string, startTs: string | undefined) => void;
   listener: EventListener | undefined = undefined;
   /** With the nodes on which they are on. */
   private readonly active = new Map<Terms, readonly ServerProcess[]>();
@@ -117,6 +118,7 @@ export class ServerPoints {
     if (point === undefined) return;
     this.firings.set(point, (this.firings.get(point) ?? 0) + 1);
     this.interruptions.fired(point, node, line, performance.now());
+    this.onFired?.(point, node, startTsIn(line));
     const store = this.storeNamed(Number(/store_id:(\d+)/.exec(line)?.[1]));
     const place = { node, regionLeader: store ?? node, key: /region_id:(\d+)/.exec(line)?.[1] };
     this.listener?.(point, () => place);

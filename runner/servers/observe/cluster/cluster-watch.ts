@@ -6,7 +6,7 @@ import type { PlannedFault } from '../../../../nemesis/fault.ts';
 import type { ArmedFault } from '../../../../nemesis/inject/index.ts';
 import type { ClusterSample, ServersSummary } from '../../../../reports/model/real-cluster.ts';
 import { partitionRanges, tablesOfCase } from '../../connect/case-tables.ts';
-import type { HexRange, PdRegion } from '../../connect/pd-api.ts';
+import { type HexRange, isOwnZone, type PdRegion } from '../../connect/pd-api.ts';
 import type { RealWorld } from '../../real-world.ts';
 import { RegionJournal } from '../timestamps/region-journal.ts';
 import { CommitMetrics } from './commit-metrics.ts';
@@ -26,6 +26,8 @@ const PARTS = { least: 4, most: 8 };
 export class ClusterWatch {
   readonly samples = new EvenSample<ClusterSample>();
   readonly journal = new RegionJournal();
+  /** The stores that are a zone of their own. */
+  readonly zones = new Set<string>();
   /** The latest fault of each kind and target. */
   readonly faults = new Map<string, { planned: PlannedFault; armed: ArmedFault }>();
   /** Why the tables are not split, until they have been once. */
@@ -90,8 +92,11 @@ export class ClusterWatch {
   private async readStores(): Promise<void> {
     const { servers } = this.world;
     if (servers.pd === undefined) return;
-    for (const { id, address, status_address: status = '', version } of await servers.pd.stores()) {
-      this.stores.set(servers.nodeAt?.(address) ?? servers.nodeAt?.(status) ?? address, id);
+    for (const store of await servers.pd.stores()) {
+      const { id, address, status_address: status = '', version } = store;
+      const name = servers.nodeAt?.(address) ?? servers.nodeAt?.(status) ?? address;
+      this.stores.set(name, id);
+      if (isOwnZone(store, name)) this.zones.add(name);
       if (version) this.versions.add(`TiKV v${version.replace(/^v/, '')}`);
     }
     this.versions.add(`PD ${await servers.pd.version()}`);

@@ -16,7 +16,7 @@ export class StatusPort {
    * TiDB encodes its addresses. Another server's goroutines would confirm nothing.
    */
   async assertBelongsTo(tmpStoragePath: string | undefined): Promise<void> {
-    const settings = (await this.get('/settings'))?.toString();
+    const settings = (await this.request('/settings'))?.toString();
     const remedy = 'name the host and status-port of the server in --target';
     if (settings?.includes('"tmp-storage-path"') !== true) {
       throw new UsageError(
@@ -28,30 +28,36 @@ export class StatusPort {
   }
 
   async goroutines(): Promise<Goroutine[] | undefined> {
-    const dump = await this.get('/debug/pprof/goroutine?debug=2');
+    const dump = await this.request('/debug/pprof/goroutine?debug=2');
     return dump === undefined ? undefined : statementGoroutines(dump.toString());
   }
 
   /** All goroutines, grouped by stack. Unlike a dump, it stays small however many there are. */
   async goroutineProfile(): Promise<string | undefined> {
-    return (await this.get('/debug/pprof/goroutine?debug=1'))?.toString();
+    return (await this.request('/debug/pprof/goroutine?debug=1'))?.toString();
   }
 
   /** A compressed profile, for which the server collects its garbage first. */
   heap(): Promise<Buffer | undefined> {
-    return this.get('/debug/pprof/heap?gc=1');
+    return this.request('/debug/pprof/heap?gc=1');
   }
 
   /** In the text format of Prometheus. */
   async metrics(): Promise<string | undefined> {
-    return (await this.get('/metrics'))?.toString();
+    return (await this.request('/metrics'))?.toString();
   }
 
-  private async get(path: string): Promise<Buffer | undefined> {
+  /** Reads from the closest replica then go to the stores of this zone, until TiDB restarts. */
+  async setZone(zone: string): Promise<boolean> {
+    return (await this.request('/labels', 'POST', JSON.stringify({ zone }))) !== undefined;
+  }
+
+  private async request(path: string, method?: string, sent?: string): Promise<Buffer | undefined> {
     try {
       const { isOk, status, body } = await httpRequest(
         `http://${this.address}${path}`,
         RESPONSE_MS,
+method, sent,
       );
       this.lastOutcome = `status ${status}`;
       return isOk ? body : undefined;

@@ -1,4 +1,5 @@
 import { messageOf } from '../../../../checker/error-message.ts';
+import { suspectQueries } from '../../../../checker/timestamps/variant.ts';
 import type { TimestampAnomaly } from '../../../../checker/timestamps/anomalies.ts';
 import type { CaseKeys } from '../../../../checker/timestamps/of-run.ts';
 import { isWrite, nameOf, type RowAddress } from '../../../../checker/timestamps/transaction.ts';
@@ -17,6 +18,7 @@ import { resultText, type TransactionJournal } from './transaction-journal.ts';
 const LIMIT_MS = 15_000;
 const ROWS_MAX = 6;
 const QUERIES_MAX = 6;
+const OTHER_TIMESTAMP = / FOR UPDATE(?: NOWAIT)?$| AS OF TIMESTAMP \S+/;
 /** Records that are shown on each side of a timestamp of the violation. */
 const NEIGHBOURS = 2;
 
@@ -75,7 +77,7 @@ export async function askServers(
     .slice(0, ROWS_MAX)
     .flatMap((row) => [mvcc.byPrimaryKey(row), mvcc.byRowId(row)]);
   const [reread, ...stored] = await Promise.all([
-    attempt('the second read', readAgain(tidb, reader, anomaly.readTs)),
+    attempt('the second read', readAgain(tidb, reader, anomaly)),
     ...lookups.map((lookup) => attempt('versions and locks', lookup)),
   ]);
   return {
@@ -102,14 +104,18 @@ async function lockedRow(
 async function readAgain(
   tidb: TidbAccess,
   reader: ServerTransaction | undefined,
-  ts: bigint | undefined,
+  anomaly: TimestampAnomaly,
 ): Promise<Reread | undefined> {
+  const ts = anomaly.readTs;
   if (reader === undefined || ts === undefined) return undefined;
   const queries: [string, string, string][] = [];
-  for (const { sql, outcome, result } of reader.statements.slice(0, 1 + QUERIES_MAX)) {
-    if (/^(?:BEGIN|START)/.test(sql) || outcome !== 'ok') continue;
-    if (!/^\s*SELECT/i.test(sql)) break;
-    const again = await tidb.query(`SET tidb_snapshot = '${ts}'`, sql.replace(/ FOR UPDATE$/, ''));
+  const { statements } = reader;
+  const firstWrite = statements.findIndex(
+    ({ sql, outcome }) => outcome === 'ok' && !/^\s*(?:BEGIN|START|SET|SELECT)/i.test(sql),
+  );
+  const before = firstWrite < 0 ? statements : statements.slice(0, firstWrite);
+  for (const { sql, result } of suspectQueries(anomaly, before).slice(0, QUERIES_MAX)) {
+    const again = await tidb.query(`SET tidb_snapshot = '${ts}'`, sql.replace(OTHER_TIMESTAMP, ''));
     queries.push([sql, result, resultText(again)]);
   }
   return queries.length === 0 ? undefined : { ts: `${ts}`, queries };

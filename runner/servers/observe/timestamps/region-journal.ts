@@ -12,12 +12,14 @@ const SHOWN = { before: 4, after: 1 };
 export class RegionJournal {
   private regions = new Map<number, readonly SeenRegionChange[]>();
   private changedUs = 0;
+  private firstUs: number | undefined = undefined;
   private seenUs: number | undefined = undefined;
 
   /** @param stores the id of each node */
   update(view: readonly PdRegion[], stores: ReadonlyMap<string, number>, atUs: number): void {
     const names = new Map([...stores].map(([name, id]) => [id, name]));
     const nameOf = (id?: number): string => (id ? (names.get(id) ?? `store ${id}`) : 'none');
+    this.firstUs ??= atUs;
     this.seenUs = atUs;
     const before = this.regions;
     this.regions = new Map();
@@ -41,6 +43,12 @@ export class RegionJournal {
     if (this.changedUs >= exposedSinceUs) return 'yes';
     return this.seenUs > untilUs + REPORT_US ? 'no' : 'not yet known';
   };
+
+  /** The first view is no change. */
+  changedSince(timeUs: number): number[] {
+    const fromUs = Math.max(timeUs, this.firstUs ?? 0);
+    return [...this.regions].flatMap(([id, all]) => (all.some(({ atUs }) => atUs > fromUs) ? id : []));
+  }
 
   around(region: number, atUs: number): SeenRegionChange[] {
     const changes = this.regions.get(region) ?? [];

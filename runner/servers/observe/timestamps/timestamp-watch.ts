@@ -54,7 +54,7 @@ export function watchTimestamps(
 }
 
 export class TimestampWatch {
-  private readonly mvcc: MvccPort;
+  readonly mvcc: MvccPort;
   private readonly outcomes: StoredOutcomes | undefined;
   private readonly writers = new RecordWriters();
   private readonly attempts = new Map<FoundAnomaly, Attempts>();

@@ -220,6 +220,7 @@ describe('the settings', () => {
     expect(kinds.map(({ count }) => count)).toEqual([1, 5, 2]);
     expect(file['set-up']).toEqual([
       expect.stringContaining('tikv_gc_run_interval'),
+      expect.stringContaining('tikv_gc_safe_point'),
       "SET GLOBAL tidb_txn_assertion_level = 'STRICT'",
       'SET GLOBAL tidb_executor_concurrency = 2',
       "SET GLOBAL tidb_enable_1pc = 'off'",

@@ -32,6 +32,11 @@ const PROCESSORS = availableParallelism() < 8 ? { GOMAXPROCS: '8' } : {};
 const FREQUENT_GC =
   "REPLACE INTO mysql.tidb (variable_name, variable_value) VALUES ('tikv_gc_run_interval', '1m')";
 
+/** TiDB refuses `tidb_snapshot` without this row, which its first GC would write only later. */
+const FIRST_SAFE_POINT =
+  'INSERT IGNORE INTO mysql.tidb (variable_name, variable_value) ' +
+  "VALUES ('tikv_gc_safe_point', '20200101-00:00:00 +0000')";
+
 /** One in so many seeds keeps TiDB's own level of assertions. */
 const DEFAULT_ASSERTIONS_IN = 7n;
 
@@ -39,7 +44,7 @@ export function localFileText({ tidb, storage }: Binaries, settings: LocalSettin
   const file = {
     ...(storage && { 'pd-api': '{pd.client}', proxy: process.platform === 'linux' }),
     'set-up': [
-      ...(storage ? [FREQUENT_GC, ...strictAssertions(tidb, settings)] : []),
+      ...(storage ? [FREQUENT_GC, FIRST_SAFE_POINT, ...strictAssertions(tidb, settings)] : []),
       ...globalVariables(settings).map(([name, value]) => `SET GLOBAL ${name} = ${value}`),
     ],
     servers: {
@@ -104,6 +109,8 @@ function tikvKind(binary: ServerBinary, settings: LocalSettings): object {
         '--status-addr=127.0.0.1:{status}',
         '--advertise-addr={host}:{server}',
         '--advertise-status-addr={host}:{status}',
+        // A TiDB node can then be told to read from this store.
+        '--labels=zone={name}',
         '--pd-endpoints={pd.client}',
         '--data-dir={data}/db',
       ],

@@ -52,6 +52,7 @@ test('faults count as they were observed, and the result says which did not act'
   expect(faults.find(({ fault }) => fault === 'skew')?.effect).toMatch(
     /^measured an offset of -\d{4} to -\d{4} ms$/,
   );
+  expect(summary.servers?.aimedReads?.['lagging replica']?.answered).toBeGreaterThan(0);
   expect(outages).toMatchObject([{ node: 'tikv-1', fault: 'pause tikv-1' }]);
   const remedy = /injects no clock skew on pd-0: .*operation not permitted.*setcap cap_sys_ptrace/;
   expect(run.stderr()).toMatch(remedy);

@@ -1,0 +1,36 @@
+/** The ways in which a new session can read at a timestamp. */
+import { asOf } from '../styles/stale-read.ts';
+
+export interface ReadWay {
+  /** The statements before the query. */
+  readonly before: readonly string[];
+  /** The clause after the query's table. */
+  readonly asOf?: string;
+  /** The timestamp that it asks for; absent if TiDB takes a new one. */
+  readonly ts?: bigint;
+}
+
+export const AT_PRESENT: readonly ReadWay[] = [
+  // A point get then takes no timestamp, and treats locks differently.
+  { before: [] },
+  { before: ['BEGIN PESSIMISTIC'] },
+  { before: ['BEGIN OPTIMISTIC'] },
+  { before: ['START TRANSACTION WITH CAUSAL CONSISTENCY ONLY'] },
+];
+
+export function snapshotsAt(ts: bigint): ReadWay[] {
+  const set = `SET tidb_snapshot = '${ts}'`;
+  return [[set], ['BEGIN PESSIMISTIC', set]].map((before) => ({ before, ts }));
+}
+
+/** @param ts without a logical part, which AS OF would drop */
+export function staleReadsAt(ts: bigint): ReadWay[] {
+  const clause = asOf(ts);
+  const set = `SET TRANSACTION READ ONLY ${clause}`;
+  return [
+    { before: [], asOf: clause, ts },
+    { before: [`START TRANSACTION READ ONLY ${clause}`], ts },
+    { before: [set], ts },
+    { before: [set, 'BEGIN'], ts },
+  ];
+}
