@@ -16,11 +16,13 @@ export const AT_PRESENT: readonly ReadWay[] = [
   { before: ['BEGIN PESSIMISTIC'] },
   { before: ['BEGIN OPTIMISTIC'] },
   { before: ['START TRANSACTION WITH CAUSAL CONSISTENCY ONLY'] },
+  // TiDB gives this level a snapshot too, by other code.
+  { before: ["SET tidb_skip_isolation_level_check = 1, transaction_isolation = 'SERIALIZABLE'", 'BEGIN PESSIMISTIC'] },
 ];
 
 export function snapshotsAt(ts: bigint): ReadWay[] {
   const set = `SET tidb_snapshot = '${ts}'`;
-  return [[set], ['BEGIN PESSIMISTIC', set]].map((before) => ({ before, ts }));
+  return [[set], [set, 'BEGIN OPTIMISTIC'], ['BEGIN PESSIMISTIC', set]].map((before) => ({ before, ts }));
 }
 
 /** @param ts without a logical part, which AS OF would drop */
@@ -29,6 +31,7 @@ export function staleReadsAt(ts: bigint): ReadWay[] {
   const set = `SET TRANSACTION READ ONLY ${clause}`;
   return [
     { before: [], asOf: clause, ts },
+    { before: ['SET autocommit = 0'], asOf: clause, ts },
     { before: [`START TRANSACTION READ ONLY ${clause}`], ts },
     { before: [set], ts },
     { before: [set, 'BEGIN'], ts },

@@ -15,6 +15,7 @@ const REWRITES: readonly (readonly [RegExp, string])[] = [
   [/(?:REPLACE|INSERT IGNORE) INTO mysql\.tidb .*/, 'SELECT 1'],
   [/ADMIN CHECKSUM TABLE `(\w+)`.*/, "SELECT DATABASE(), '$1', 0, COUNT(*) FROM $1"],
   [/'(?:prefer-leader|closest-\w+)'/, "'follower'"],
+  [/SET tidb_skip_isolation.*/, 'SELECT 1'],
   [/START TRANSACTION WITH .*/, 'BEGIN'],
   // A read at a given timestamp fails, as if its snapshot were unavailable.
   [/(?:SET tidb_snapshot|(?:SET|START) TRANSACTION READ ONLY) .*/, `SELECT 1 FROM ${OWNER_TABLE} AS OF TIMESTAMP NULL`],
