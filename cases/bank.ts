@@ -98,7 +98,11 @@ function bankWith(schema: BankSchema): Workload<BankOptions> {
     checkedAs: 'bank',
     table,
     // After a lost update, a sum over another table is not the value of any write.
-    rows: { count: ({ accounts }) => accounts, initial: FIRST_BALANCE, needsReadLocks: schema.tables !== undefined },
+    rows: {
+      count: ({ accounts }) => accounts,
+      initial: FIRST_BALANCE,
+      needsReadLocks: schema.tables !== undefined,
+    },
     hints: ({ accounts }) => ({ total: accounts * FIRST_BALANCE }),
     defaults: { accounts: 8 },
     tables: ({ accounts }) => [

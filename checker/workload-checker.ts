@@ -1,5 +1,4 @@
 import { isRuleId, type RuleId } from '../rules/catalogue/index.ts';
-import { AIMED_READ } from './timestamps/transaction.ts';
 import { type Message, say } from '../rules/message.ts';
 import type { StatedViolation } from '../rules/violation.ts';
 import { type CheckCollector, defineCheck, runCheck } from './check.ts';
@@ -12,6 +11,7 @@ import { PROGRESS_CHECK } from './progress.ts';
 import type { HistoryAnomaly } from './recorded/anomaly.ts';
 import { OpFeed, type RecordedChecker } from './recorded/checker.ts';
 import { Scalars } from './recorded/scalars.ts';
+import { AIMED_READ } from './timestamps/transaction.ts';
 import { BankLosses } from './workload/bank-losses.ts';
 import { type HistoryHints, WORKLOADS, type WorkloadName } from './workloads.ts';
 

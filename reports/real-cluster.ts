@@ -47,7 +47,9 @@ function describeRate(steps: readonly RateStep[]): string {
 
 function describeAimed(bySituation: ServersSummary['aimedReads'] = {}): string {
   const all = Object.entries(bySituation);
-  const parts = all.map(([name, { met, answered }]) => `${name} ${count(met)} of ${count(answered)}`);
+  const parts = all.map(
+    ([name, { met, answered }]) => `${name} ${count(met)} of ${count(answered)}`,
+  );
   const repeated = all.reduce((sum, [, counts]) => sum + counts.repeated, 0);
   return all.length > 0 ? `in time: ${parts.join(', ')}; ${count(repeated)} repeated` : '';
 }

@@ -88,7 +88,9 @@ export class LedgerWorker extends PacedClient {
     const transfer = { group, a, b };
     this.reader?.note(transfer);
     const styled = client.inStyle(session, {
-locksItsReads: true, rows: () => [a, b].map((id) => ({ account_id: `"acc${id}"`, posting_group_id: group })) });
+      locksItsReads: true,
+      rows: () => [a, b].map((id) => ({ account_id: `"acc${id}"`, posting_group_id: group })),
+    });
     const end = await performPosting(styled, posting, hasEmbeddedStore, begin);
     this.reader?.note(transfer, end.outcome === 'info');
     return this.complete(begun, end);

@@ -68,7 +68,9 @@ export class AimedReader {
   async read(aim: ReadAim): Promise<void> {
     const drawn = drawQuery(this, this.table, aim.rows);
     const query = aim.isPinned ? { ...drawn, hint: READ_TIMEOUT } : drawn;
-    const answered = await this.visit({ aim, query }, aim.node, (session) => this.firstWay(session));
+    const answered = await this.visit({ aim, query }, aim.node, (session) =>
+      this.firstWay(session),
+    );
     if (answered === undefined) return;
     this.countsOf(aim).answered++;
     this.uncounted.add(answered);
@@ -123,7 +125,8 @@ export class AimedReader {
     const session = await ctx.source.connect(node).catch(ignoreFailure);
     if (session === undefined) return undefined;
     session.byDefault = SUCCEEDS;
-    const replica = aim.isPinned && !isRepetition ? 'closest-replicas' : this.choices.pick(this.replicas);
+    const replica =
+      aim.isPinned && !isRepetition ? 'closest-replicas' : this.choices.pick(this.replicas);
     const invokedAtUs = ctx.nowUs();
     const reads: FurtherRead[] = [];
     let way: ReadWay | undefined;

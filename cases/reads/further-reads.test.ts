@@ -25,29 +25,48 @@ type Defect = (sql: string, query: (sql: string) => Promise<Rows>) => Promise<Ro
 
 /** The defect acts only on the queries that the workloads themselves never send. */
 async function causeOf(name: CaseName, settings: Settings, defect?: Defect): Promise<string> {
-  const { verdict } = await runInMemory({ ...SHORT, ...settings }, drain, undefined, (source) => ({
-    nodeCount: 1,
-    async connect() {
-      const session = await source.connect();
-      const execute: Session['execute'] = async (sql, params) => {
-        const result = await session.execute(sql, params);
-        if (!defect || !/^SELECT (?:id|chain|account_id).* WHERE .*= \d/.test(sql)) return result;
-        return { ...result, rows: await defect(sql, async (text) => (await session.execute(text)).rows) };
-      };
-      return Object.assign(new WrappedSession(session), { execute });
-    },
-  }), name);
+  const { verdict } = await runInMemory(
+    { ...SHORT, ...settings },
+    drain,
+    undefined,
+    (source) => ({
+      nodeCount: 1,
+      async connect() {
+        const session = await source.connect();
+        const execute: Session['execute'] = async (sql, params) => {
+          const result = await session.execute(sql, params);
+          if (!defect || !/^SELECT (?:id|chain|account_id).* WHERE .*= \d/.test(sql)) return result;
+          return {
+            ...result,
+            rows: await defect(sql, async (text) => (await session.execute(text)).rows),
+          };
+        };
+        return Object.assign(new WrappedSession(session), { execute });
+      },
+    }),
+    name,
+  );
   return verdict.cause;
 }
 
-const rewriting = (from: RegExp, to: string): Defect => (sql, query) => query(sql.replace(from, to));
-const losesRow: Defect = async (sql, query) => (await query(sql)).slice(sql.includes('DESC') ? 1 : 0);
+const rewriting =
+  (from: RegExp, to: string): Defect =>
+  (sql, query) =>
+    query(sql.replace(from, to));
+const losesRow: Defect = async (sql, query) =>
+  (await query(sql)).slice(sql.includes('DESC') ? 1 : 0);
 
 test.each<[string, CaseName, Defect, RegExp]>([
   ['ignores DESC', 'bank', rewriting(/ DESC$/, ''), /rows in the wrong order/],
   ['passes its bound', 'bank', rewriting(/id <= /, 'id <= 1 + '), /a row that it had not selected/],
   ['omits its bound', 'bank', rewriting(/balance <=/, 'balance <'), /by range of an index/],
-  ['repeats its rows', 'register', async (sql, query) => (await query(sql)).flatMap((row) => (sql.includes('LIMIT') ? [row] : [row, row])), /a row twice/],
+  [
+    'repeats its rows',
+    'register',
+    async (sql, query) =>
+      (await query(sql)).flatMap((row) => (sql.includes('LIMIT') ? [row] : [row, row])),
+    /a row twice/,
+  ],
   ['loses a row', 'ledger', losesRow, /missed .* DESC/],
   ['loses a row', 'list-append', losesRow, /missed .* DESC/],
   ['loses a row', 'sequential', losesRow, /missed .* DESC/],

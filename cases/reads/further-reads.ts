@@ -63,11 +63,15 @@ export class FurtherReads {
     if (query === undefined) return;
     // A cached plan would miss the transaction's own writes (TiDB issue 64351).
     const hint = table.lacksMetadataLock && written.length > 0 ? 'IGNORE_PLAN_CACHE()' : query.hint;
-    const read = await table.read((sql, possible) => txn.send(sql, possible), { ...query, hint }, {
-      kind: query.lock && this.isPessimistic ? 'locked' : kind,
-      sentAtUs: client.ctx.nowUs(),
-      written: [...written],
-    });
+    const read = await table.read(
+      (sql, possible) => txn.send(sql, possible),
+      { ...query, hint },
+      {
+        kind: query.lock && this.isPessimistic ? 'locked' : kind,
+        sentAtUs: client.ctx.nowUs(),
+        written: [...written],
+      },
+    );
     if (read) this.done.push(read);
   }
 
@@ -96,7 +100,9 @@ export class FurtherReads {
 
   private async variable(name: string): Promise<string> {
     const errors = [ER.UNKNOWN_SYSTEM_VARIABLE];
-    const result = await this.txn.session.ask(`SELECT @@${name}`, { errors }).catch(ifDeclared(errors));
+    const result = await this.txn.session
+      .ask(`SELECT @@${name}`, { errors })
+      .catch(ifDeclared(errors));
     return String(result?.rows[0]?.[0]);
   }
 }

@@ -56,7 +56,9 @@ export function drawQuery(
 ): RowQuery {
   const { definition, layout } = table;
   const added = ctx.newIndexesOf?.(definition.name) ?? [];
-  const secondary = choices.oneIn(2) ? choices.some([...table.indexes, ...added], 1, 1)[0] : undefined;
+  const secondary = choices.oneIn(2)
+    ? choices.some([...table.indexes, ...added], 1, 1)[0]
+    : undefined;
   const isRange = mayExceed && choices.between(1, 5) <= 2;
   // The simulated planner would scan the table for a list of pairs.
   const isSingle = choices.oneIn(2) || (ctx.isVirtual && layout.key.length > 1);
@@ -70,7 +72,11 @@ export function drawQuery(
   const isDescending = choices.oneIn(2) && !ctx.source.hasEmbeddedStore;
   const condition = isRange
     ? rangeAround(choices, table, rows, byValue, isOpen ? { isDescending } : undefined)
-    : { anyOf: rows.map((row) => cellsOf(row, [...byValue, ...layout.key])), ranges: {}, nearby: rows };
+    : {
+        anyOf: rows.map((row) => cellsOf(row, [...byValue, ...layout.key])),
+        ranges: {},
+        nearby: rows,
+      };
   const hasValues = isOpen || byValue.length > 0 || !choices.oneIn(4);
   const isOrdered = isRange ? isOpen || !choices.oneIn(4) : rows.length > 1 && choices.oneIn(3);
   const column = (secondary && hasValues && layout.integer) || integerKeyOf(definition);
@@ -99,15 +105,22 @@ function rangeAround(
   const column = integerKeyOf(definition);
   const middle = BigInt(row[column] ?? 0);
   const below = choices.between(0, SPAN);
-  const [least, most] = [middle - BigInt(below), middle + BigInt(choices.between(below > 0 ? 0 : 1, SPAN))];
+  const [least, most] = [
+    middle - BigInt(below),
+    middle + BigInt(choices.between(below > 0 ? 0 : 1, SPAN)),
+  ];
   const values = byValue.includes(integer) ? rows.map((each) => Number(each[integer])) : [];
   return {
     anyOf: [cellsOf(row, key.slice(0, -1))],
     ranges: {
-      ...(values.length > 0 && choices.oneIn(2) && {
-        [integer]: [BigInt(Math.min(...values)), BigInt(Math.max(...values))],
-      }),
-      [column]: [open?.isDescending ? undefined : least, open?.isDescending === false ? undefined : most],
+      ...(values.length > 0 &&
+        choices.oneIn(2) && {
+          [integer]: [BigInt(Math.min(...values)), BigInt(Math.max(...values))],
+        }),
+      [column]: [
+        open?.isDescending ? undefined : least,
+        open?.isDescending === false ? undefined : most,
+      ],
     },
     nearby: Array.from({ length: 2 * SPAN + 1 }, (_, at) => ({
       ...row,

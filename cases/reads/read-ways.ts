@@ -17,12 +17,20 @@ export const AT_PRESENT: readonly ReadWay[] = [
   { before: ['BEGIN OPTIMISTIC'] },
   { before: ['START TRANSACTION WITH CAUSAL CONSISTENCY ONLY'] },
   // TiDB gives this level a snapshot too, by other code.
-  { before: ["SET tidb_skip_isolation_level_check = 1, transaction_isolation = 'SERIALIZABLE'", 'BEGIN PESSIMISTIC'] },
+  {
+    before: [
+      "SET tidb_skip_isolation_level_check = 1, transaction_isolation = 'SERIALIZABLE'",
+      'BEGIN PESSIMISTIC',
+    ],
+  },
 ];
 
 export function snapshotsAt(ts: bigint): ReadWay[] {
   const set = `SET tidb_snapshot = '${ts}'`;
-  return [[set], [set, 'BEGIN OPTIMISTIC'], ['BEGIN PESSIMISTIC', set]].map((before) => ({ before, ts }));
+  return [[set], [set, 'BEGIN OPTIMISTIC'], ['BEGIN PESSIMISTIC', set]].map((before) => ({
+    before,
+    ts,
+  }));
 }
 
 /** @param ts without a logical part, which AS OF would drop */

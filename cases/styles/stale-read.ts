@@ -17,9 +17,7 @@ export async function beginStaleRead(
   const readMs = (await oracleMs(session)) + 1n;
   await wait();
   if ((await oracleMs(session)) <= readMs) return false;
-  await session.execute(
-    `START TRANSACTION READ ONLY ${asOf(readMs << LOGICAL_BITS)}`,
-  );
+  await session.execute(`START TRANSACTION READ ONLY ${asOf(readMs << LOGICAL_BITS)}`);
   return true;
 }
 

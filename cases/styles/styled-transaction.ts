@@ -1,17 +1,16 @@
 import { ER } from '../../base/error-codes.ts';
-import { FurtherReads } from '../reads/further-reads.ts';
-import type { ReadTable } from '../reads/index.ts';
-import { ifDeclared } from '../responses.ts';
 import { SECOND_US } from '../../base/time-units.ts';
 import type {
   PossibleResponses,
   PossibleRows,
   ReturnedRow,
 } from '../../checker/statements/record.ts';
-import { SqlError } from '../../cluster/shared/errors.ts';
 import type { QueryResult } from '../../cluster/shared/session.ts';
 import type { CaseContext } from '../case.ts';
 import type { Choices } from '../choices.ts';
+import { FurtherReads } from '../reads/further-reads.ts';
+import type { ReadTable } from '../reads/index.ts';
+import { ifDeclared } from '../responses.ts';
 import { countsOf, PRESENT } from '../statements/affected-rows.ts';
 import { PlainTransaction } from '../statements/plain-transaction.ts';
 import type { RecordedSession } from '../statements/recorded-session.ts';
@@ -82,7 +81,8 @@ export class StyledTransaction extends PlainTransaction {
     const byNewIndex = this.throughNewIndex(sql);
     // The schema of its snapshot or of its node may not have the index.
     const errors = [ER.KEY_DOES_NOT_EXITS];
-    const result = byNewIndex && (await this.send(byNewIndex, { rows, errors }).catch(ifDeclared(errors)));
+    const result =
+      byNewIndex && (await this.send(byNewIndex, { rows, errors }).catch(ifDeclared(errors)));
     if (result) this.used.add(NEW_INDEX_READ);
     const returned = result ? result.rows : await super.query(sql, rows);
     if (this.further) await this.further.maybeRead();
@@ -143,7 +143,8 @@ export class StyledTransaction extends PlainTransaction {
     else await super.begin(sql);
     // Under autocommit, an operation has the timestamp of only one statement.
     const readsFurther = drawn.has('further-reads') && !autocommits;
-    if (this.further) await this.further.begin(readsFurther, this.isPessimistic && !used.has('stale-read'));
+    if (this.further)
+      await this.further.begin(readsFurther, this.isPessimistic && !used.has('stale-read'));
   }
 
   private async setVariables(): Promise<void> {

@@ -1,11 +1,11 @@
 import { LEDGER_F } from '../../checker/ledger/ledger-ops.ts';
-import type { RowLayout } from '../../checker/timestamps/selection.ts';
-import { ReadTable } from '../reads/index.ts';
-import { indexesOf, integerKeyOf } from '../workload-table.ts';
 import { KEYED_WORKLOADS, type ReadModes } from '../../checker/timestamps/accesses.ts';
 import type { CaseKeys } from '../../checker/timestamps/of-run.ts';
+import type { RowLayout } from '../../checker/timestamps/selection.ts';
 import { isWrite, underReadCommitted } from '../../checker/timestamps/transaction.ts';
 import { SETUP } from '../../checker/workload-checker.ts';
+import { ReadTable } from '../reads/index.ts';
+import { indexesOf, integerKeyOf } from '../workload-table.ts';
 import type { TransactionOptions, Workload } from './workload.ts';
 
 /** Undefined if the reads of the workload do not identify their writes. */
@@ -58,7 +58,8 @@ export function readTableOf(
     values: holds === 'set' ? [] : [value],
     integer: holds === 'list' ? undefined : value,
     keyOf: (row) => asKey(row[key[0] as string]),
-    valueIn: (row) => (holds === 'list' ? String(row[value]).split(',').map(Number) : Number(row[value])),
+    valueIn: (row) =>
+      holds === 'list' ? String(row[value]).split(',').map(Number) : Number(row[value]),
   };
   return new ReadTable(table, layout, indexesOf(table, options));
 }

@@ -1,6 +1,6 @@
 import { read } from '../timestamps/accesses.ts';
-import type { RowLayout } from '../timestamps/selection.ts';
 import type { CaseKeys } from '../timestamps/of-run.ts';
+import type { RowLayout } from '../timestamps/selection.ts';
 import type { KeyAccess, RowAddress } from '../timestamps/transaction.ts';
 import { LEDGER_F, type RecentValue, type TransferValue } from './ledger-ops.ts';
 import type { LoadedLedger } from './loaded-ledger.ts';

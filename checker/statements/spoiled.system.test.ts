@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest';
 import { CASES, type CaseName } from '../../cases/index.ts';
-import { TXN_STYLES } from '../../cases/styles/index.ts';
 import { drain } from '../../runner/run/drain.ts';
 import { hasDimensions } from '../../runner/settings/dimensions.ts';
 import type { Settings } from '../../runner/settings/settings.ts';

@@ -99,7 +99,8 @@ export function wrongResult(
 
 function timeOfRead(reader: TimedTransaction, ts: bigint): string {
   const { startTs, commitTs } = reader;
-  if (isAutocommit(reader) || startTs === undefined) return `under autocommit${startTs === undefined ? '' : ` at ${ts}`}`;
+  if (isAutocommit(reader) || startTs === undefined)
+    return `under autocommit${startTs === undefined ? '' : ` at ${ts}`}`;
   return ts === startTs ? `at start_ts ${ts}` : `under a lock until commit_ts ${commitTs}`;
 }
 

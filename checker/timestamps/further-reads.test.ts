@@ -19,11 +19,25 @@ const WRITER: TimedTransaction = {
 
 /** The kinds of violation of a transaction from 2 to 9, whose query returns rows such as `x1`. */
 function check(rows: string, query: Partial<FurtherRead>, own?: number, styles?: string[]): string {
-  const replay = new TimestampReplay({ holds: 'register', hasRowIds: true, initial: () => 0, nameOf: String });
+  const replay = new TimestampReplay({
+    holds: 'register',
+    hasRowIds: true,
+    initial: () => 0,
+    nameOf: String,
+  });
   const found = rows.split(' ').map(([key = '', value]) => ({ key, value: Number(value) }));
   const accesses = own === undefined ? [] : [write('x', own)];
   const written = accesses.map(({ key }) => key);
-  const read: FurtherRead = { sql: '', path: 'by range', kind: 'snapshot', sentAtUs: 7, written, found, absent: [], ...query };
+  const read: FurtherRead = {
+    sql: '',
+    path: 'by range',
+    kind: 'snapshot',
+    sentAtUs: 7,
+    written,
+    found,
+    absent: [],
+    ...query,
+  };
   replay.add({ ...WRITER, styles });
   replay.add({ ...WRITER, startTs: 2n, commitTs: 9n, completedAt: 9, accesses, reads: [read] });
   replay.completeUntil(Infinity);

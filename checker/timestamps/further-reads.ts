@@ -32,9 +32,9 @@ export function keyReadsOf(
   const { startTs = 0n, commitTs } = reader;
   const all = [...query.found, ...query.absent];
   const sentAt = reader.startTs === undefined ? reader.invokedAt : query.sentAtUs;
-  const dueTs = all
-    .map(({ key }) => dueTsOf(sentAt, versions.of(key)))
-    .reduce((highest, ts) => (ts > highest ? ts : highest), startTs);
+  let dueTs = startTs;
+  for (const ts of all.map(({ key }) => dueTsOf(sentAt, versions.of(key))))
+    if (ts > dueTs) dueTs = ts;
   // TiDB answers from its cache of locked rows, and only a commit proves that no lock was lost.
   const isFresh =
     reader.startTs === undefined ||
@@ -42,7 +42,8 @@ export function keyReadsOf(
     (query.kind === 'locked' && commitTs !== undefined);
   return all.map((seen, position) => {
     // A scan locks only the rows that it returns.
-    const kind = query.kind === 'locked' && position >= query.found.length ? 'statement' : query.kind;
+    const kind =
+      query.kind === 'locked' && position >= query.found.length ? 'statement' : query.kind;
     const own = ownWrites(model, reader, query, seen);
     const read = { ...seen, kind, path: query.path };
     const ts = isFresh && own.length === 0 ? dueTs : startTs;
@@ -77,8 +78,7 @@ function besideOwnWrite(model: KeyModel, at: ReadAt): PlacedRead {
   const isIdle = [latest, ...concurrent].some((one) => own.every((value) => value === one?.value));
   const mayBeDoubled =
     model.hasRowIds === true && concurrent.some(({ writer }) => !isSnapshot || mayReinsert(writer));
-  const isOfOther =
-    (isIdle || (mayBeDoubled && read.value !== null)) && !fitsSomeTime(model, [at]);
+  const isOfOther = (isIdle || (mayBeDoubled && read.value !== null)) && !fitsSomeTime(model, [at]);
   return { ...at, own: isOfOther ? [] : own, mayBeDoubled };
 }
 
@@ -101,11 +101,14 @@ export function flawOf(
   if (new Set(single.map(({ read }) => `${read.key} ${read.within}`)).size < single.length)
     return 'duplicate row';
   const ofOthers = reads.filter(({ read }) => !written.includes(read.key));
-  if (kind !== 'statement' || ofOthers.length < 2 || fitsSomeTime(model, ofOthers)) return undefined;
+  if (kind !== 'statement' || ofOthers.length < 2 || fitsSomeTime(model, ofOthers))
+    return undefined;
   return ofOthers.every((at) => fitsSomeTime(model, [at])) ? 'mixed snapshots' : undefined;
 }
 
 function fitsSomeTime(model: KeyModel, reads: readonly ReadAt[]): boolean {
   const times = reads.flatMap((at) => [at.ts, ...versionsDuring(at).map((one) => one.commitTs)]);
-  return times.some((ts) => reads.every((at) => compareRead(model, { ...at, ts }).kind !== 'wrong'));
+  return times.some((ts) =>
+    reads.every((at) => compareRead(model, { ...at, ts }).kind !== 'wrong'),
+  );
 }

@@ -29,7 +29,14 @@ import {
 } from './anomalies.ts';
 import { compareCount } from './counts.ts';
 import { flawOf, keyReadsOf } from './further-reads.ts';
-import { compareRead, dueTsOf, lockedTsOf, type ReadAt, type Sighting, versionsDuring } from './reads.ts';
+import {
+  compareRead,
+  dueTsOf,
+  lockedTsOf,
+  type ReadAt,
+  type Sighting,
+  versionsDuring,
+} from './reads.ts';
 import {
   AIMED_READ,
   type Cell,
@@ -44,7 +51,7 @@ import {
   type Visibility,
 } from './transaction.ts';
 import { kindOfRead } from './variant.ts';
-import { type CommitBound, countUpTo, type KeyHistory, RecentWrites } from './versions.ts';
+import { type CommitBound, countUpTo, RecentWrites } from './versions.ts';
 
 const TRANSACTIONS_KEPT = 8192;
 /** A history has no timestamps if this many successes at its start have none. */
@@ -148,7 +155,9 @@ export class TimestampReplay {
   private judge(transaction: TimedTransaction): void {
     const { f, startTs, accesses, reads, isHistorical } = transaction;
     const canBePlaced =
-      startTs === undefined ? isAutocommit(transaction) || f === AIMED_READ : isHistorical || this.judgeOrder(transaction, startTs);
+      startTs === undefined
+        ? isAutocommit(transaction) || f === AIMED_READ
+        : isHistorical || this.judgeOrder(transaction, startTs);
     if (!canBePlaced || !hasResults(transaction)) return;
     this.counts.examined['history.timestamps']++;
     const written = new Map<Cell, ReadAt['own']>();
@@ -177,7 +186,8 @@ export class TimestampReplay {
   /** Under autocommit, the start_ts is only that of the operation's last statement. */
   private judgeCount(reader: TimedTransaction, count: KeyCount, own: ReadAt['own']): void {
     const history = this.versions.of(count.key);
-    const ts = (isAutocommit(reader) ? undefined : reader.startTs) ?? dueTsOf(reader.invokedAt, history);
+    const ts =
+      (isAutocommit(reader) ? undefined : reader.startTs) ?? dueTsOf(reader.invokedAt, history);
     const at = { reader, count, history, own, ts };
     const result = compareCount(this.model, at);
     this.counts[result === 'unchecked' ? 'skipped' : 'examined']['history.timestamps.count']++;
@@ -218,12 +228,19 @@ export class TimestampReplay {
   }
 
   /** @param further has the lowest timestamp that a further read can have had */
-  private judgeRead(reader: TimedTransaction, read: KeyRead, own: ReadAt['own'], further?: ReadAt): void {
+  private judgeRead(
+    reader: TimedTransaction,
+    read: KeyRead,
+    own: ReadAt['own'],
+    further?: ReadAt,
+  ): void {
     const { model, counts } = this;
     const history = this.versions.of(read.key);
     const kind = visibilityOf(reader, read, own);
     const ts =
-      kind === 'locked' ? lockedTsOf(reader) : (further?.ts ?? reader.startTs ?? dueTsOf(reader.invokedAt, history));
+      kind === 'locked'
+        ? lockedTsOf(reader)
+        : (further?.ts ?? reader.startTs ?? dueTsOf(reader.invokedAt, history));
     const at = { reader, read, history, own, ts, query: further?.query };
     const result = compareRead(model, at);
     if (result.kind === 'unchecked') counts.skipped['history.timestamps.read']++;
@@ -249,7 +266,8 @@ export class TimestampReplay {
     const isDue =
       reader &&
       writer.outcome === 'ok' &&
-      ((writer.completedAt < reader.invokedAt && !reader.isHistorical) || ts >= (writer.maxCommitTs ?? NEVER));
+      ((writer.completedAt < reader.invokedAt && !reader.isHistorical) ||
+        ts >= (writer.maxCommitTs ?? NEVER));
     if (isDue && !isPresent && !this.model.hasIdleWrites)
       this.report('outcome', 'lost commit', () => lostCommit(writer, reader, ts));
     if (isPresent && ts < commit.presentAt.ts) commit.presentAt = bound;

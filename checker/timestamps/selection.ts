@@ -49,7 +49,8 @@ export function shownBy(
     const match = matchOf(covered, row, layout.key);
     if (match === undefined) continue;
     const asked = { ...match, ...cellsOf(row, layout.key) };
-    if (matchOf(covered, asked, Object.keys(asked))) missing.set(identityOf(layout, row), absenceOf(layout, covered, asked));
+    if (matchOf(covered, asked, Object.keys(asked)))
+      missing.set(identityOf(layout, row), absenceOf(layout, covered, asked));
   }
   for (const row of rows) missing.delete(identityOf(layout, row));
   const hasValues = selection.columns.length > layout.key.length;

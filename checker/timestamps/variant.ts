@@ -24,7 +24,10 @@ function symptomOf({ read, history, ts }: ReadAt, { missed, extra }: WrongRead):
 }
 
 /** Whether the stored data is wrong or only the read was, by a second read at its timestamp. */
-export function originOf({ reread, transactions: [reader] }: ServerEvidence, anomaly: TimestampAnomaly): string {
+export function originOf(
+  { reread, transactions: [reader] }: ServerEvidence,
+  anomaly: TimestampAnomaly,
+): string {
   if (reread === undefined) return NOT_READ_AGAIN;
   if (reread.queries.some(([, first, second]) => first !== second)) return 'wrong read';
   // The wrong result may be that of a query which could not be repeated.

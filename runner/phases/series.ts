@@ -1,9 +1,9 @@
 import { cached } from '../../base/cached.ts';
-import { AIMED_READ } from '../../checker/timestamps/transaction.ts';
 import { SECOND_US } from '../../base/time-units.ts';
 import { capabilitiesOf } from '../../cases/index.ts';
 import { CHECK_RECORDS } from '../../checker/application/records.ts';
 import type { Op } from '../../checker/history.ts';
+import { AIMED_READ } from '../../checker/timestamps/transaction.ts';
 import type { OperationSeries, Series } from '../../reports/model/run-report.ts';
 
 /** Maximum number of buckets for a run of any length; a chart has no more pixels than that. */

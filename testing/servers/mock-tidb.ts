@@ -1,9 +1,9 @@
 /** What the mock of `tidb-server` has beyond a served simulation. */
 import { spawn } from 'node:child_process';
-import { OWNER_TABLE } from '../../runner/servers/connect/test-database.ts';
 import { appendFileSync } from 'node:fs';
 import { createServer as createHttpServer } from 'node:http';
 import { connect, createServer } from 'node:net';
+import { OWNER_TABLE } from '../../runner/servers/connect/test-database.ts';
 import { PROGRAM } from '../program.ts';
 import { freePorts } from './free-ports.ts';
 import { recordedFiring } from './recordings.ts';
@@ -18,7 +18,10 @@ const REWRITES: readonly (readonly [RegExp, string])[] = [
   [/SET tidb_skip_isolation.*/, 'SELECT 1'],
   [/START TRANSACTION WITH .*/, 'BEGIN'],
   // A read at a given timestamp fails, as if its snapshot were unavailable.
-  [/(?:SET tidb_snapshot|(?:SET|START) TRANSACTION READ ONLY) .*/, `SELECT 1 FROM ${OWNER_TABLE} AS OF TIMESTAMP NULL`],
+  [
+    /(?:SET tidb_snapshot|(?:SET|START) TRANSACTION READ ONLY) .*/,
+    `SELECT 1 FROM ${OWNER_TABLE} AS OF TIMESTAMP NULL`,
+  ],
   [/TIDB_PARSE_TSO\(\d+\)/, 'NULL'],
 ];
 

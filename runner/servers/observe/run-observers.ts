@@ -1,5 +1,4 @@
 import { capabilitiesOf } from '../../../cases/index.ts';
-import { AimedReads } from './aimed-reads/aimed-reads.ts';
 import type { PhasesInput, ServersOutcome } from '../../phases/input-and-result.ts';
 import type { RateSearch } from '../../phases/rate-search.ts';
 import type { RunOptions } from '../../settings/options.ts';
@@ -9,6 +8,7 @@ import { PREDICTABLE_BALANCE } from '../audit/pd-snapshot.ts';
 import { sessionsOfCase } from '../connect/case-sessions.ts';
 import { observedShortfalls } from '../fault/fault-shortfalls.ts';
 import type { RealWorld } from '../real-world.ts';
+import { AimedReads } from './aimed-reads/aimed-reads.ts';
 import { ClusterWatch } from './cluster/cluster-watch.ts';
 import { VerificationWatch } from './ledger/verification-watch.ts';
 import { type TimestampWatch, watchTimestamps } from './timestamps/timestamp-watch.ts';
@@ -66,7 +66,7 @@ export function observersOf(
     async afterSetup(ctx, { readTable }) {
       await cluster?.start();
       if (isDisposable && cluster && timestamps && readTable)
- aimed = new AimedReads(world, ctx, readTable, cluster, timestamps.mvcc);
+        aimed = new AimedReads(world, ctx, readTable, cluster, timestamps.mvcc);
       if (verification) verification.startUs = world.nowUs();
       world.growth?.startLoad(options.runTimeUs);
     },

@@ -27,7 +27,10 @@ class MockCluster {
   readonly nodes = ['tidb-0', 'tidb-1'];
   readonly zones: (string | undefined)[] = [];
   changed: number[] = [];
-  readonly periods = new FaultPeriods({ nowUs: this.nowUs, nodes: () => [{ name: 'tikv-2', kind: 'tikv' }] });
+  readonly periods = new FaultPeriods({
+    nowUs: this.nowUs,
+    nodes: () => [{ name: 'tikv-2', kind: 'tikv' }],
+  });
   readonly table = readTableOf(REGISTER, KEYS, TRANSACTION_DEFAULTS) as ReadTable;
   readonly situations: Situations = new Situations(this, this.table);
   readonly writer: SentTransaction = { node: 'tidb-0', info: { startTs: '5' }, statements: [] };
@@ -78,7 +81,13 @@ class MockCluster {
       if (sql.includes('@@')) return [[sql.includes('info') ? `"start_ts":${READ_TS}` : READ_TS]];
       return sql.startsWith('SELECT') && this.hasRow(store) ? [[7, 3]] : [];
     };
-    const execute = async (sql: string): Promise<QueryResult> => ({ columns: [], rows: rowsOf(sql), affectedRows: 0, lastInsertId: 0, warnings: 0 });
+    const execute = async (sql: string): Promise<QueryResult> => ({
+      columns: [],
+      rows: rowsOf(sql),
+      affectedRows: 0,
+      lastInsertId: 0,
+      warnings: 0,
+    });
     const session = new RecordedSession({ id: 1, execute, close() {} }, this);
     session.listeners.push(new TimestampQueries(session));
     return session;
@@ -119,7 +128,12 @@ test('a read that is sent after the commit has not met it', async () => {
 
 test('a partitioned store is asked for the latest commits, until it has caught up', async () => {
   const cluster = new MockCluster();
-  const heal = cluster.periods.begin({ fault: 'partition', hit: 'tikv-2', parameters: {}, isMild: false });
+  const heal = cluster.periods.begin({
+    fault: 'partition',
+    hit: 'tikv-2',
+    parameters: {},
+    isMild: false,
+  });
   cluster.commit(6);
   cluster.hasRow = (store) => store !== 'tikv-2';
   await cluster.reader.read((await cluster.situations.laggingReplica()) as ReadAim);

@@ -105,7 +105,9 @@ export class Situations {
       .some(({ fault }) => fault === 'scheduler' || fault === 'region_operation');
     if (changed.length === 0 && !isDue) return undefined;
     const { table } = this;
-    const latest = new Map(table.latestRows(LATEST_ROWS).map((row) => [identityOf(table.layout, row), row]));
+    const latest = new Map(
+      table.latestRows(LATEST_ROWS).map((row) => [identityOf(table.layout, row), row]),
+    );
     const rows = [...latest.values()].slice(-LOCATED_ROWS);
     const regions = await Promise.all(rows.map(async (row) => (await cluster.regionOf(row)) ?? 0));
     const region = regions.find((id) => changed.includes(id)) ?? regions.at(-1) ?? 0;
@@ -130,7 +132,9 @@ export class Situations {
     const isPinned = await cluster.pin(node, name);
     if (isPinned) this.pinned.add(node);
     const fromUs = (): number => (FAULT_KINDS[period.fault].impact === 'down' ? period.untilUs : 0);
-    const committed = this.table.writes.filter((one) => one.transaction?.operation?.outcome === 'ok');
+    const committed = this.table.writes.filter(
+      (one) => one.transaction?.operation?.outcome === 'ok',
+    );
     return {
       situation: 'lagging replica',
       rows: committed.slice(-LATEST_ROWS).map(({ row }) => row),
@@ -180,12 +184,17 @@ export class Situations {
   }
 
   /** Those that last, or have ended within that time. */
-  private outages(kind: TargetKind, withinUs: number): { name: string | undefined; period: FaultPeriod }[] {
+  private outages(
+    kind: TargetKind,
+    withinUs: number,
+  ): { name: string | undefined; period: FaultPeriod }[] {
     return this.cluster.periods
       .since(this.cluster.nowUs() - withinUs)
       .filter(({ fault }) => stopsServer(fault))
       .flatMap((period) =>
-        period.targets.filter((target) => target.kind === kind).map(({ name }) => ({ name, period })),
+        period.targets
+          .filter((target) => target.kind === kind)
+          .map(({ name }) => ({ name, period })),
       );
   }
 }

@@ -57,7 +57,8 @@ export class StatusPort {
       const { isOk, status, body } = await httpRequest(
         `http://${this.address}${path}`,
         RESPONSE_MS,
-method, sent,
+        method,
+        sent,
       );
       this.lastOutcome = `status ${status}`;
       return isOk ? body : undefined;

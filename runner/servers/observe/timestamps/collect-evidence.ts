@@ -1,8 +1,8 @@
 import { messageOf } from '../../../../checker/error-message.ts';
-import { suspectQueries } from '../../../../checker/timestamps/variant.ts';
 import type { TimestampAnomaly } from '../../../../checker/timestamps/anomalies.ts';
 import type { CaseKeys } from '../../../../checker/timestamps/of-run.ts';
 import { isWrite, nameOf, type RowAddress } from '../../../../checker/timestamps/transaction.ts';
+import { suspectQueries } from '../../../../checker/timestamps/variant.ts';
 import type {
   Reread,
   ServerEvidence,

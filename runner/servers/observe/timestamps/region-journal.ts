@@ -47,7 +47,9 @@ export class RegionJournal {
   /** The first view is no change. */
   changedSince(timeUs: number): number[] {
     const fromUs = Math.max(timeUs, this.firstUs ?? 0);
-    return [...this.regions].flatMap(([id, all]) => (all.some(({ atUs }) => atUs > fromUs) ? id : []));
+    return [...this.regions].flatMap(([id, all]) =>
+      all.some(({ atUs }) => atUs > fromUs) ? id : [],
+    );
   }
 
   around(region: number, atUs: number): SeenRegionChange[] {
