@@ -51,13 +51,7 @@ export function indexOn({ indexed, key }: WorkloadTable, name: string, isUnique:
   return `${isUnique ? 'UNIQUE ' : ''}INDEX ${name} (${columns.join(', ')})`;
 }
 
-const INDEX_NAMES = { index: 'by_value', 'unique-index': 'by_value_and_key' } as const;
-
-/** The secondary indexes that a table is created with. */
-export function indexesOf({ ownIndex }: WorkloadTable, { tableFeatures }: TableOptions): string[] {
-  const added = tableFeatures.flatMap((each) => (each === 'partitions' ? [] : INDEX_NAMES[each]));
-  return ownIndex === undefined ? added : [ownIndex, ...added];
-}
+export const INDEX_NAMES = { index: 'by_value', 'unique-index': 'by_value_and_key' } as const;
 
 export const FIRST_PARTITIONS = 2;
 

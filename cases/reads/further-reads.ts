@@ -62,10 +62,10 @@ export class FurtherReads {
     const query = this.nextQuery(isLast);
     if (query === undefined) return;
     // A cached plan would miss the transaction's own writes (TiDB issue 64351).
-    const hint = table.lacksMetadataLock && written.length > 0 ? 'IGNORE_PLAN_CACHE()' : query.hint;
+    const isUncached = query.isUncached || (table.lacksMetadataLock === true && written.length > 0);
     const read = await table.read(
       (sql, possible) => txn.send(sql, possible),
-      { ...query, hint },
+      { ...query, isUncached },
       {
         kind: query.lock && this.isPessimistic ? 'locked' : kind,
         sentAtUs: client.ctx.nowUs(),

@@ -15,7 +15,7 @@ import { type RowCells, type RowLayout, shownBy } from '../../checker/timestamps
 import type { FurtherRead } from '../../checker/timestamps/transaction.ts';
 import type { QueryResult } from '../../cluster/shared/session.ts';
 import { asInteger, ifDeclared } from '../responses.ts';
-import type { SqlRow, WorkloadTable } from '../workload-table.ts';
+import { INDEX_NAMES, type SqlRow, type TableOptions, type WorkloadTable } from '../workload-table.ts';
 import { type QueriedTable, type RowQuery, textOfQuery } from './queries.ts';
 
 /** A scan of the ledger's sparse keys is known to lack a row only if that is among these. */
@@ -30,6 +30,8 @@ export type SendQuery = (sql: string, possible: PossibleResponses) => Promise<Qu
 
 /** The table of a run, shared by its clients. */
 export class ReadTable implements QueriedTable {
+  readonly indexes: readonly string[];
+  readonly globalIndex: string | undefined;
   /** Oldest first. They are noted before they are sent, and may never commit. */
   readonly writes: RecentWrite[] = [];
   /** Undefined until a client has asked the server. */
@@ -38,8 +40,13 @@ export class ReadTable implements QueriedTable {
   constructor(
     readonly definition: WorkloadTable,
     readonly layout: RowLayout,
-    readonly indexes: readonly string[],
-  ) {}
+    { tableFeatures }: TableOptions,
+  ) {
+    const added = tableFeatures.flatMap((each) => (each === 'partitions' ? [] : INDEX_NAMES[each]));
+    this.indexes = [definition.ownIndex ?? [], added].flat();
+    const unique = added.find((name) => name === INDEX_NAMES['unique-index']);
+    this.globalIndex = tableFeatures.includes('partitions') ? unique : undefined;
+  }
 
   note(row: RowCells, transaction: SentTransaction | undefined): void {
     if (this.writes.push({ row, transaction }) > WRITES_KEPT) this.writes.shift();

@@ -29,6 +29,7 @@ export interface QueriedTable {
   readonly layout: RowLayout;
   /** The secondary indexes that it is created with. */
   readonly indexes: readonly string[];
+  readonly globalIndex: string | undefined;
 }
 
 export interface RowQuery extends RowSelection {
@@ -38,6 +39,8 @@ export interface RowQuery extends RowSelection {
   readonly index: string | undefined;
   readonly isOfNewIndex: boolean;
   readonly hint: string | undefined;
+  /** Whether a known defect of TiDB's plan cache would make its result wrong. */
+  readonly isUncached: boolean;
   readonly asOf?: string | undefined;
   readonly lock?: 'FOR UPDATE' | 'FOR UPDATE NOWAIT' | undefined;
 }
@@ -54,7 +57,7 @@ export function drawQuery(
   candidates: readonly RowCells[],
   mayExceed = true,
 ): RowQuery {
-  const { definition, layout } = table;
+  const { definition, layout, globalIndex } = table;
   const added = ctx.newIndexesOf?.(definition.name) ?? [];
   const secondary = choices.oneIn(2)
     ? choices.some([...table.indexes, ...added], 1, 1)[0]
@@ -80,6 +83,7 @@ export function drawQuery(
   const hasValues = isOpen || byValue.length > 0 || !choices.oneIn(4);
   const isOrdered = isRange ? isOpen || !choices.oneIn(4) : rows.length > 1 && choices.oneIn(3);
   const column = (secondary && hasValues && layout.integer) || integerKeyOf(definition);
+  const index = secondary ?? (isOpen || choices.oneIn(2) ? 'PRIMARY' : undefined);
   const shape = rows.length > 1 ? 'batch' : 'point';
   return {
     ...condition,
@@ -87,7 +91,9 @@ export function drawQuery(
     order: isOrdered ? { column, isDescending } : undefined,
     limit: isOpen || (isOrdered && choices.oneIn(2)) ? choices.between(1, SPAN) : undefined,
     path: `by ${isRange ? 'range' : shape}${secondary ? ' of an index' : ''}`,
-    index: secondary ?? (isOpen || choices.oneIn(2) ? 'PRIMARY' : undefined),
+    index,
+    // A cached scan of a global index keeps the partitions of its first parameters.
+    isUncached: !ctx.isVirtual && globalIndex !== undefined && (index ?? globalIndex) === globalIndex,
     isOfNewIndex: added.some((name) => name === secondary),
     hint: !ctx.isVirtual && choices.oneIn(3) ? choices.pick(HINTS) : undefined,
   };
@@ -130,11 +136,12 @@ function rangeAround(
 }
 
 export function textOfQuery(table: string, query: RowQuery): string {
-  const { hint, columns, asOf, index, anyOf, ranges, order, limit, lock } = query;
+  const { columns, asOf, index, anyOf, ranges, order, limit, lock } = query;
   const bounds = Object.entries(ranges).flatMap(([column, [least, most]]) => [
     ...(least === undefined ? [] : [`${column} >= ${least}`]),
     ...(most === undefined ? [] : [`${column} <= ${most}`]),
   ]);
+  const hint = [query.isUncached && 'IGNORE_PLAN_CACHE()', query.hint].filter(Boolean).join(' ');
   const clauses = [
     'SELECT',
     hint && `/*+ ${hint} */`,

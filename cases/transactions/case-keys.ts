@@ -5,7 +5,7 @@ import type { RowLayout } from '../../checker/timestamps/selection.ts';
 import { isWrite, underReadCommitted } from '../../checker/timestamps/transaction.ts';
 import { SETUP } from '../../checker/workload-checker.ts';
 import { ReadTable } from '../reads/index.ts';
-import { indexesOf, integerKeyOf } from '../workload-table.ts';
+import { integerKeyOf } from '../workload-table.ts';
 import type { TransactionOptions, Workload } from './workload.ts';
 
 /** Undefined if the reads of the workload do not identify their writes. */
@@ -61,5 +61,5 @@ export function readTableOf(
     valueIn: (row) =>
       holds === 'list' ? String(row[value]).split(',').map(Number) : Number(row[value]),
   };
-  return new ReadTable(table, layout, indexesOf(table, options));
+  return new ReadTable(table, layout, options);
 }
