@@ -87,7 +87,10 @@ export class FurtherReads {
       (row) => (!isReadOnly && own.get(identityOf(table.layout, row))) || row,
     );
     if (rows.length === 0) return undefined;
-    const query = drawQuery(client, table, rows, mayExceed);
+    let query = drawQuery(client, table, rows, mayExceed);
+    // Beside a write buffer, TiDB reverses the ranges of such a scan while it is sending them.
+    if (!isReadOnly && query.order && query.anyOf.length > 1)
+      query = { ...query, order: { ...query.order, isDescending: false } };
     if (!locks) return query;
     const isHeld = query.nearby.every((row) => this.written.includes(table.layout.keyOf(row)));
     return { ...query, lock: isHeld || !isPessimistic ? 'FOR UPDATE' : 'FOR UPDATE NOWAIT' };
