@@ -56,16 +56,16 @@ export class ReadTable implements QueriedTable {
     return this.writes.slice(-count).map(({ row }) => row);
   }
 
-  /** Undefined if another transaction has a lock that it needs, or its schema lacks a new index. */
+  /** Undefined if another transaction has a lock that it needs, or its schema lacks its index. */
   async read(
     send: SendQuery,
     query: RowQuery,
     moment: Pick<FurtherRead, 'kind' | 'sentAtUs' | 'written'>,
   ): Promise<FurtherRead | undefined> {
-    const { columns, path, nearby, lock, isOfNewIndex } = query;
+    const { columns, path, nearby, lock, mayLackIndex } = query;
     const sql = textOfQuery(this.definition.name, query);
     const errors = [
-      ...(isOfNewIndex ? [ER.KEY_DOES_NOT_EXITS] : []),
+      ...(mayLackIndex ? [ER.KEY_DOES_NOT_EXITS] : []),
       ...(lock?.endsWith('NOWAIT') ? [ER.LOCK_NOWAIT] : []),
     ];
     const result = await send(sql, { errors }).catch(ifDeclared(errors));

@@ -37,7 +37,7 @@ export interface RowQuery extends RowSelection {
   /** The rows that it may cover, even if no transaction has written them lately. */
   readonly nearby: readonly RowCells[];
   readonly index: string | undefined;
-  readonly isOfNewIndex: boolean;
+  readonly mayLackIndex: boolean;
   readonly hint: string | undefined;
   /** Whether a known defect of TiDB's plan cache would make its result wrong. */
   readonly isUncached: boolean;
@@ -94,7 +94,8 @@ export function drawQuery(
     index,
     // A cached scan of a global index keeps the partitions of its first parameters.
     isUncached: !ctx.isVirtual && globalIndex !== undefined && (index ?? globalIndex) === globalIndex,
-    isOfNewIndex: added.some((name) => name === secondary),
+    // A change of a column or of the partitions replaces old indexes too.
+    mayLackIndex: index !== undefined && ctx.newIndexesOf !== undefined,
     hint: !ctx.isVirtual && choices.oneIn(3) ? choices.pick(HINTS) : undefined,
   };
 }
