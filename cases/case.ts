@@ -1,5 +1,4 @@
 import type { Excuse } from '../checker/causes/fault-periods.ts';
-import type { ReadTable } from './reads/index.ts';
 import type { Symptom } from '../checker/causes/symptoms.ts';
 import type { HistoryChecker } from '../checker/checker.ts';
 import type { HistorySink } from '../checker/history.ts';
@@ -9,6 +8,7 @@ import type { CaseRandom } from './case-definition.ts';
 import type { Deadline } from './deadline.ts';
 import type { LivenessClock } from './liveness-clock.ts';
 import type { ServerAccess } from './memory/server-access.ts';
+import type { ReadTable } from './reads/index.ts';
 import type { SharedSchedule } from './shared-schedule.ts';
 import type { RecordedSource } from './statements/recorded-session.ts';
 import type { WorkloadTable } from './workload-table.ts';

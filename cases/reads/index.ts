@@ -15,7 +15,12 @@ import { type RowCells, type RowLayout, shownBy } from '../../checker/timestamps
 import type { FurtherRead } from '../../checker/timestamps/transaction.ts';
 import type { QueryResult } from '../../cluster/shared/session.ts';
 import { asInteger, ifDeclared } from '../responses.ts';
-import { INDEX_NAMES, type SqlRow, type TableOptions, type WorkloadTable } from '../workload-table.ts';
+import {
+  INDEX_NAMES,
+  type SqlRow,
+  type TableOptions,
+  type WorkloadTable,
+} from '../workload-table.ts';
 import { type QueriedTable, type RowQuery, textOfQuery } from './queries.ts';
 
 /** A scan of the ledger's sparse keys is known to lack a row only if that is among these. */

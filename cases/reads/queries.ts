@@ -93,7 +93,8 @@ export function drawQuery(
     path: `by ${isRange ? 'range' : shape}${secondary ? ' of an index' : ''}`,
     index,
     // A cached scan of a global index keeps the partitions of its first parameters.
-    isUncached: !ctx.isVirtual && globalIndex !== undefined && (index ?? globalIndex) === globalIndex,
+    isUncached:
+      !ctx.isVirtual && globalIndex !== undefined && (index ?? globalIndex) === globalIndex,
     // A change of a column or of the partitions replaces old indexes too.
     mayLackIndex: index !== undefined && ctx.newIndexesOf !== undefined,
     hint: !ctx.isVirtual && choices.oneIn(3) ? choices.pick(HINTS) : undefined,
