@@ -4,7 +4,7 @@ import {
   identityOf,
   type RowCells,
   type RowLayout,
-  type RowSelection,
+  type SelectedRows,
 } from '../../checker/timestamps/selection.ts';
 import type { CaseContext } from '../case.ts';
 import type { Choices } from '../choices.ts';
@@ -32,7 +32,7 @@ export interface QueriedTable {
   readonly globalIndex: string | undefined;
 }
 
-export interface RowQuery extends RowSelection {
+export interface RowQuery extends SelectedRows {
   readonly path: string;
   /** The rows that it may cover, even if no transaction has written them lately. */
   readonly nearby: readonly RowCells[];

@@ -6,7 +6,7 @@ export type RowCells = Readonly<Record<string, bigint | string>>;
 
 type Bounds = readonly [least: bigint | undefined, most: bigint | undefined];
 
-export interface RowSelection {
+export interface SelectedRows {
   readonly columns: readonly string[];
   /** A row must equal one of these, which all have the same columns. */
   readonly anyOf: readonly RowCells[];
@@ -39,7 +39,7 @@ export function identityOf({ key }: RowLayout, row: RowCells): string {
 /** @param known rows that may exist; those that the query covers and lacks count as absent */
 export function shownBy(
   layout: RowLayout,
-  selection: RowSelection,
+  selection: SelectedRows,
   rows: readonly RowCells[],
   known: readonly RowCells[],
 ): Pick<FurtherRead, 'found' | 'absent' | 'flaw'> {
@@ -63,7 +63,7 @@ export function shownBy(
 }
 
 /** Under a condition on its value, a row that is not returned may have another value. */
-function absenceOf(layout: RowLayout, { ranges }: RowSelection, asked: RowCells): SeenKey {
+function absenceOf(layout: RowLayout, { ranges }: SelectedRows, asked: RowCells): SeenKey {
   const { integer = '', holds } = layout;
   const key = layout.keyOf(asked);
   const bounds = integer in asked ? [asked[integer], asked[integer]] : ranges[integer];
@@ -72,8 +72,8 @@ function absenceOf(layout: RowLayout, { ranges }: RowSelection, asked: RowCells)
   return { key, value: null, within: [Number(least), Number(most)] };
 }
 
-/** A result that has reached its limit says nothing of the rows that tie with its last or follow. */
-function upToLimit(selection: RowSelection, rows: readonly RowCells[]): RowSelection {
+/** A result at its limit says nothing of the rows that tie with its last or follow. */
+function upToLimit(selection: SelectedRows, rows: readonly RowCells[]): SelectedRows {
   const { order, limit, ranges } = selection;
   const last = order && rows.at(-1)?.[order.column];
   if (order === undefined || rows.length !== limit || typeof last !== 'bigint') return selection;
@@ -84,7 +84,7 @@ function upToLimit(selection: RowSelection, rows: readonly RowCells[]): RowSelec
 
 /** The member of `anyOf` that selects a row, as far as these columns tell. */
 function matchOf(
-  { anyOf, ranges }: RowSelection,
+  { anyOf, ranges }: SelectedRows,
   row: RowCells,
   columns: readonly string[],
 ): RowCells | undefined {
@@ -97,7 +97,7 @@ function matchOf(
   );
 }
 
-function flawIn(selection: RowSelection, rows: readonly RowCells[]): FurtherRead['flaw'] {
+function flawIn(selection: SelectedRows, rows: readonly RowCells[]): FurtherRead['flaw'] {
   const { columns, order, limit = Infinity } = selection;
   if (rows.length > limit || !rows.every((row) => matchOf(selection, row, columns)))
     return 'unwanted row';

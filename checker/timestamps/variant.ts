@@ -41,7 +41,7 @@ export function suspectQueries(
   statements: readonly ServerStatement[],
 ): ServerStatement[] {
   const queries = statements.filter(
-    ({ sql, outcome }) => outcome === 'ok' && /^\s*SELECT\b.*\bFROM\b/is.test(sql),
+    ({ sql, outcome }) => outcome === 'ok' && /^\s*SELECT\s(?!@@)/i.test(sql),
   );
   const statementOf = ({ sentAtUs }: FurtherRead): ServerStatement[] =>
     queries.filter(({ fromUs }) => fromUs >= sentAtUs).slice(0, 1);
