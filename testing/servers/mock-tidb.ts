@@ -15,6 +15,7 @@ const REWRITES: readonly (readonly [RegExp, string])[] = [
   [/(?:REPLACE|INSERT IGNORE) INTO mysql\.tidb .*/, 'SELECT 1'],
   [/ADMIN CHECKSUM TABLE `(\w+)`.*/, "SELECT DATABASE(), '$1', 0, COUNT(*) FROM $1"],
   [/'(?:prefer-leader|closest-\w+)'/, "'follower'"],
+  [/(?<=SELECT )\/\*\+ [^*]*(?:SET_VAR\(ti(?:kv|db_\w+_paging)|IGNORE_PLAN).*?\*\//, ''],
   [/SET tidb_skip_isolation.*/, 'SELECT 1'],
   [/START TRANSACTION WITH .*/, 'BEGIN'],
   // A read at a given timestamp fails, as if its snapshot were unavailable.
@@ -53,9 +54,9 @@ export function serveFailpoints(address: string): void {
 
 function rewritten(packet: Buffer): Buffer {
   const text = packet.toString('latin1');
-  const rewrite = REWRITES.find(([pattern]) => pattern.test(text));
-  if (rewrite === undefined) return packet;
-  const changed = Buffer.from(text.replace(...rewrite), 'latin1');
+  const result = REWRITES.reduce((sql, rewrite) => sql.replace(...rewrite), text);
+  if (result === text) return packet;
+  const changed = Buffer.from(result, 'latin1');
   changed.writeUIntLE(changed.length - HEADER_BYTES, 0, 3);
   return changed;
 }
