@@ -9,7 +9,8 @@
  * Every such client has tables of its own, so that the model knows their contents. Beside them,
  * as many clients compete for the unique keys of one shared table (`contention/`). The first
  * mismatch ends the safety phase. Probes (`generate/probes/`) give each operator its edge cases,
- * and `probe.ts` measures which of them it has met.
+ * and `probe.ts` measures which of them it has met. On a real TiDB, `generate/paths/` adds a table
+ * that is read by every access path, and written by pipelined DML.
  *
  * Unlike other cases it checks each response at once, because the next statement depends on the
  * model's state. The history records those comparisons. The model shares no code with the simulated
@@ -95,6 +96,7 @@ export class GeneratedSqlCase implements Case {
     if (session === undefined) return;
     const server = {
       ...(await featuresOf(session, dialect, ctx.simulatedSql)),
+      canDefer: dialect === 'tidb' && !ctx.source.hasEmbeddedStore,
       supportsAll: ctx.simulatedSql !== undefined,
       countsFoundRows: ctx.simulatedSql === undefined,
       isOptimistic: dialect === 'tidb' && txnMode === 'optimistic',
@@ -105,7 +107,7 @@ export class GeneratedSqlCase implements Case {
     this.clients = Array.from({ length: concurrency }, (_, at) => this.sqlClient(ctx, server, at));
     this.contenders = concurrency > 1 ? this.makeContenders(ctx, server) : [];
     // The first operation creates the tables, so that the first faults already meet writes.
-    await Promise.all(this.clients.map((each) => each.attempt(ctx.nowUs() + BOUND_US)));
+    await Promise.all(this.clients.map((each) => each.setUp(BOUND_US)));
     for (let left = OPENING_PROBES; left > 0 && this.failure === undefined; left--) {
       await this.clients[0]?.probe(ctx.nowUs() + BOUND_US);
     }

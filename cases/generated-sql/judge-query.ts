@@ -2,6 +2,7 @@
 
 import { ER } from '../../base/error-codes.ts';
 import { operatorsIn } from '../../checker/contract/operators.ts';
+import { LOST_BY_SPILL } from '../../checker/contract/tidb-defects.ts';
 import type { SqlCheck } from '../../checker/generated-sql/records.ts';
 import { OF_STATEMENT, SERVER_DEFECTS } from '../../checker/statements/error-kinds.ts';
 import { SqlError } from '../../cluster/shared/errors.ts';
@@ -49,7 +50,7 @@ export class QueryJudge {
 
   /** Throws `MismatchFound`, `Undecidable` before it has sent anything, or a database error. */
   async run(database: ModelDatabase, hasUnchangedRows: boolean): Promise<void> {
-    const { select, isModelled, isLarge = false, variants, probe } = this.step;
+    const { select, isModelled, isLarge = false, variants, probe, path = AS_WRITTEN } = this.step;
     const mayFail = !isModelled && !isLarge;
     const start = startOf(database);
     // Without a model, the evaluation still bounds the cost of the query.
@@ -57,9 +58,10 @@ export class QueryJudge {
     const edges = probe === undefined ? [] : edgeCasesOf(probe, database, hasUnchangedRows);
     const meet = (how: Rewrite): void =>
       this.transcript.meet(probe ? combinationsOf(probe, edges, this.plans.get(how)) : []);
-    const plain = await this.rowsOf(AS_WRITTEN, 'results', mayFail);
+    const plain = await this.rowsOf(path, 'results', mayFail);
     if (plain === undefined) return;
     if (isModelled) this.compare('results', modelRows(predicted), plain);
+    if (this.step.isAnalyzed) await this.compareRowCount(path, plain);
     for (const variant of variants) {
       if (variant.check === 'quota') {
         const maySpill = isLarge || start.evaluation.visited >= SPILLING_ROWS;
@@ -77,6 +79,16 @@ export class QueryJudge {
       }
     }
     meet(AS_WRITTEN);
+  }
+
+  private async compareRowCount(how: Rewrite, { length }: TextRows): Promise<void> {
+    const { transcript } = this;
+    const plan = await transcript.execute(`EXPLAIN ANALYZE ${selectSql(this.step.select, how)}`);
+    const rows = numberOf(plan.rows[0]?.[plan.columns.indexOf('actRows')]);
+    transcript.count('results');
+    if (rows === length) return;
+    const [expected, observed] = [`actRows ${length}`, `actRows ${rows}`];
+    throw transcript.mismatch({ check: 'results', expected, observed });
   }
 
   /** Undefined if the server rejects a query that it may reject. */
@@ -162,7 +174,10 @@ export class QueryJudge {
   /** Halves the quota until the query spills. */
   private async underQuota(variant: QuotaVariant, plain: TextRows): Promise<void> {
     const { transcript } = this;
-    const { percent, concurrency, hint } = variant;
+    const { percent, hint } = variant;
+    // A known defect of a real TiDB's parallel aggregation, which the case `memory` reports.
+    const losesRows = !this.server.supportsAll && LOST_BY_SPILL.test(selectSql(this.step.select));
+    const concurrency = losesRows ? 1 : variant.concurrency;
     await transcript.execute(`SET tidb_executor_concurrency = ${concurrency}`);
     // Without a limit, only the hint or the concurrency could change the result, or cause an error.
     const unlimited = await this.resultOf({ hint }, 'quota', false, { mayFailWith: () => true });

@@ -5,7 +5,13 @@ import { SqlError } from '../../cluster/shared/errors.ts';
 import type { QueryResult } from '../../cluster/shared/session.ts';
 import type { QueryPressure } from '../pressure/case-query.ts';
 import { isCancellation } from '../pressure/session-quota.ts';
-import { failureText, isErrorOf, numberOf, throwIfInvalidStatement } from '../responses.ts';
+import {
+  asInteger,
+  failureText,
+  isErrorOf,
+  numberOf,
+  throwIfInvalidStatement,
+} from '../responses.ts';
 import { compareResponse } from './compare-response.ts';
 import { QueryJudge } from './judge-query.ts';
 import { applyWrite, type Effect } from './model/apply-write.ts';
@@ -13,7 +19,7 @@ import { ERROR, type ModelDatabase, Undecidable } from './model/tables.ts';
 import { isDdl, isDelete, writeSql } from './model/write.ts';
 import { combinationsOf, edgeCasesOf, hasSameRows } from './probe.ts';
 import { firstDifference, scanTables } from './scan-tables.ts';
-import { beginSql, type ServerTraits } from './server.ts';
+import { beginSql, DEFERRED_CHECKS, type ServerTraits } from './server.ts';
 import type { Control, ReadStep, SplitStep, Step, WriteStep } from './step.ts';
 import type { Transcript } from './transcript.ts';
 
@@ -27,7 +33,11 @@ export class Judge {
   /** The state as the open transaction sees it. */
   private uncommitted: ModelDatabase | undefined = undefined;
   private savepoint: ModelDatabase | undefined = undefined;
-  /** An optimistic transaction has written a duplicate key, so its COMMIT must fail. */
+  /** Undoes the latest `set` step. */
+  private restore: string | undefined = undefined;
+  /** Like an optimistic transaction, a pessimistic one may find duplicates only at COMMIT. */
+  private defersChecks = false;
+  /** Such a transaction has written a duplicate key, so its COMMIT must fail. */
   private isDoomed = false;
   /** A probe of the open transaction has written rows with their own values. */
   private hasUnchangedRows = false;
@@ -50,6 +60,7 @@ export class Judge {
     try {
       if (step.kind === 'write') await this.write(step, database, transcript);
       else if (step.kind === 'split') await this.split(step, transcript);
+      else if (step.kind === 'set') await this.set(step.settings, transcript);
       else if (step.kind === 'read') await this.read(step, database, transcript);
       else if (step.kind !== 'query') await this.control(step.kind, transcript);
       else {
@@ -69,6 +80,7 @@ export class Judge {
   endTransaction(): void {
     this.uncommitted = undefined;
     this.savepoint = undefined;
+    this.defersChecks = false;
     this.isDoomed = false;
     this.hasUnchangedRows = false;
   }
@@ -96,6 +108,18 @@ export class Judge {
     }
   }
 
+  private async set(settings: readonly string[], transcript: Transcript): Promise<void> {
+    if (this.restore !== undefined) await transcript.execute(this.restore);
+    this.restore = undefined;
+    this.defersChecks = settings.includes(DEFERRED_CHECKS);
+    if (settings.length === 0) return;
+    const names = settings.map((setting) => setting.split(' ')[0]);
+    const [usual = []] = (await transcript.executeAside(`SELECT @@${names.join(', @@')}`)).rows;
+    const literals = usual.map((value) => asInteger(value) ?? `'${String(value)}'`);
+    this.restore = `SET ${names.map((name, at) => `${name} = ${literals[at]}`).join(', ')}`;
+    await transcript.execute(`SET ${settings.join(', ')}`);
+  }
+
   /** A split changes no result, so a server may also reject it. */
   private async split({ table, sql }: SplitStep, transcript: Transcript): Promise<void> {
     if (this.uncommitted === undefined && this.committed.has(table))
@@ -118,8 +142,8 @@ export class Judge {
       : responseTo(sql, transcript));
     // The transaction goes on without any effect of the statement, as later reads will check.
     if (response === undefined) return transcript.count('cancelledWrites');
-    const mayDefer = this.server.isOptimistic && effect.error === ERROR.duplicate;
-    this.isDoomed = mayDefer && !(response instanceof SqlError);
+    const mayDefer = this.server.isOptimistic || this.defersChecks;
+    this.isDoomed = mayDefer && effect.error === ERROR.duplicate && !(response instanceof SqlError);
     if (!this.isDoomed) compareResponse(effect, response, transcript, this.server);
     this.uncommitted = effect.database;
     if (step.probe === undefined || effect.error !== undefined) return;

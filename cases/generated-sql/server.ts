@@ -1,5 +1,6 @@
 /** The differences between servers that the generated statements depend on. */
 
+import { hasFeature } from '../../base/releases.ts';
 import type { Dialect, Session } from '../../cluster/shared/session.ts';
 import type { SqlSupport } from '../case.ts';
 import { isErrorOf, numberOf } from '../responses.ts';
@@ -10,6 +11,10 @@ export interface Features {
   readonly savepoints: boolean;
   /** A TiDB cluster that was created before v6.0 compares all strings as bytes by default. */
   readonly collations: boolean;
+  /** A real TiDB with all that `generate/paths/` uses. */
+  readonly hasAllPaths?: boolean;
+  /** Unistore omits `DEFERRED_CHECKS` (`prewritePessimistic` in `unistore/tikv/mvcc.go`). */
+  readonly canDefer?: boolean;
 }
 
 export interface ServerTraits extends Features {
@@ -29,6 +34,11 @@ const SESSION_SETTINGS = [
     'group_concat_max_len = 1000000, autocommit = 1',
   'SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ',
 ];
+
+/** Pessimistic transactions check unique keys only when they commit. */
+export const DEFERRED_CHECKS = 'tidb_constraint_check_in_place_pessimistic = OFF';
+/** Autocommit writes flush their locks while they run. Checks in place would prevent that. */
+export const PIPELINED_DML = ["tidb_dml_type = 'bulk'", 'tidb_constraint_check_in_place = OFF'];
 
 /** Optimizations with which MariaDB 10.11 returns wrong results. */
 const DISABLED_IN_MARIADB = [
@@ -68,5 +78,13 @@ export async function featuresOf(
   );
   await session.execute('ROLLBACK');
   const collations = simulated !== undefined || numberOf(rows[0]?.[0]) === 1;
-  return { dialect, savepoints: simulated?.savepoints ?? savepoints, collations };
+  const hasAllPaths = dialect === 'tidb' && !simulated && (await isRecentBuild(session));
+  return { dialect, savepoints: simulated?.savepoints ?? savepoints, collations, hasAllPaths };
+}
+
+/** The simulated TiDB of `wavetank serve` reports a release, but no build. */
+async function isRecentBuild(session: Session): Promise<boolean> {
+  const build = String((await session.execute('SELECT tidb_version()')).rows[0]?.[0]);
+  const release = /^Release Version: (v?\d\S*)/.exec(build)?.[1];
+  return build.includes('GoVersion') && hasFeature(release, 'global indexes');
 }

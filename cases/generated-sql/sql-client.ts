@@ -4,8 +4,10 @@ import type { Session } from '../../cluster/shared/session.ts';
 import type { Choices } from '../choices.ts';
 import type { Client } from '../client.ts';
 import { type ArrivalSchedule, PacedClient } from '../pacing.ts';
-import { COMMITTED, giveUp, type TransactionEnd } from '../responses.ts';
+import { COMMITTED, giveUp, ignoreFailure, type TransactionEnd } from '../responses.ts';
 import { OperationGenerator } from './generate/operations.ts';
+import { OPENING_TURNS, PathGenerator } from './generate/paths/operations.ts';
+import { PATH_TABLE } from './generate/paths/table.ts';
 import { Judge } from './judge.ts';
 import { type ServerTraits, sessionSettings } from './server.ts';
 import type { SqlOperation, Step } from './step.ts';
@@ -13,6 +15,8 @@ import { MismatchFound, Transcript } from './transcript.ts';
 
 /** Operations on one set of tables. This bounds the script that has to be reduced. */
 const ROUND_LENGTH = 80;
+/** On a real TiDB under faults, new tables take minutes. */
+const LONG_ROUND_LENGTH = 240;
 
 /** A mismatch, and the steps that led to it. */
 export interface FailedScript {
@@ -69,6 +73,14 @@ export class SqlClient extends PacedClient {
     if (this.round) this.round.unread = [...this.round.judge.committed.keys()];
   }
 
+  /** Creates the tables, and takes the opening turns of the access paths, each with its read. */
+  async setUp(boundUs: number): Promise<void> {
+    let left = this.options.server.hasAllPaths ? 2 * (1 + OPENING_TURNS) : 1;
+    while (left-- > 0 && (await this.attempt(this.ctx.nowUs() + boundUs))) {
+      if (this.ctx.stopping()) return;
+    }
+  }
+
   /** Runs a probe, unless the tables must first be created, or read after an unknown outcome. */
   probe(untilUs: number): Promise<boolean> {
     return this.perform(untilUs, (round) =>
@@ -106,6 +118,11 @@ export class SqlClient extends PacedClient {
         this.options.found({ mismatch, steps: [...round.changes, ...done] });
         this.round = undefined;
         end = { ...COMMITTED, sessionUsable: false };
+      } else if (done.at(-1)?.kind === 'set' && round.judge.commits > commits) {
+        // It has committed, and only failed to restore its settings.
+        ignoreFailure(error);
+        this.succeeded(round, operation);
+        end = { ...COMMITTED, sessionUsable: false };
       } else end = await this.failed(round, operation, session, error);
     }
     this.hasOvercount ||= transcript.counts.overcounted !== undefined;
@@ -119,11 +136,14 @@ export class SqlClient extends PacedClient {
     const { round } = this;
     // Unlike TiDB's nodes, a MySQL replica may lag behind the server that was written to.
     const mayLag = server.dialect === 'mysql' && round?.server !== this.client.server;
-    const isOver = round?.unread.length === 0 && round.operations >= ROUND_LENGTH;
+    const length = server.hasAllPaths ? LONG_ROUND_LENGTH : ROUND_LENGTH;
+    const isOver = round?.unread.length === 0 && round.operations >= length;
     if (round !== undefined && !mayLag && !isOver) return round;
+    const layout = number + this.rounds;
+    const paths = server.hasAllPaths ? new PathGenerator(choices, server, layout) : undefined;
     this.round = {
       prefix: `g${number}r${this.rounds++}_`,
-      generator: new OperationGenerator(choices, server, maxTxnLength),
+      generator: new OperationGenerator(choices, server, maxTxnLength, paths),
       judge: new Judge(server),
       server: this.client.server,
       changes: [],
@@ -141,16 +161,32 @@ export class SqlClient extends PacedClient {
       this.prepared = transcript.session;
     }
     if (newRound === undefined) return;
-    const own = newRound.generator.tables.map(({ name }) => transcript.named(name));
+    const { tables, paths } = newRound.generator;
+    const own = tables.concat(paths?.table ?? []).map(({ name }) => transcript.named(name));
     // An earlier run may have left tables with the new names.
     await transcript.executeAside(`DROP TABLE IF EXISTS ${[...this.tables, ...own].join(', ')}`);
     this.tables = own;
   }
 
   private succeeded(round: Round, { steps }: SqlOperation): void {
+    const { unread } = round;
     round.unread = tablesWrittenBy(steps);
     if (round.unread.length > 0) round.changes.push(...steps);
-    if (round.judge.inDoubt !== undefined) this.round = undefined;
+    if (round.judge.inDoubt !== undefined) this.abandonTables(round, unread);
+  }
+
+  /**
+   * The table of the access paths and the others are independent. So when the state of either is
+   * no longer known, the round goes on with the rest.
+   */
+  private abandonTables(round: Round, unknown: readonly string[]): void {
+    const isKnown = (name: string): boolean =>
+      name === PATH_TABLE ? !unknown.includes(name) : unknown.join() === PATH_TABLE;
+    const kept = [...round.judge.committed].filter(([name]) => isKnown(name));
+    round.judge.committed = new Map(kept);
+    round.judge.inDoubt = undefined;
+    round.unread = [];
+    if (kept.length === 0) this.round = undefined;
   }
 
   private async failed(
@@ -166,7 +202,8 @@ export class SqlClient extends PacedClient {
     if (outcome === 'info') round.changes.push(...steps);
     else if (f !== 'read') judge.inDoubt = undefined;
     // DDL may go on in the background after any error.
-    if (f === 'create' || f === 'alter') this.round = undefined;
+    if (f === 'create') this.round = undefined;
+    else if (f === 'alter') this.abandonTables(round, round.unread);
     // The session may be left with the settings of a variant.
     return { ...(await giveUp(session, error, outcome)), sessionUsable: false };
   }

@@ -27,6 +27,10 @@ export interface QueryStep {
   readonly isLarge?: boolean;
   readonly variants: readonly Variant[];
   readonly probe?: Probe;
+  /** The hints with which it is compared with the model. */
+  readonly path?: Rewrite;
+  /** Whether the row count of its EXPLAIN ANALYZE is compared too. */
+  readonly isAnalyzed?: boolean;
 }
 
 /** Reads whole tables. */
@@ -52,9 +56,21 @@ export interface SplitStep {
   readonly sql: string;
 }
 
+/** Assigns session variables, which change no result, and restores those of the last such step. */
+interface SetStep {
+  readonly kind: 'set';
+  readonly settings: readonly string[];
+}
+
 export type Control = 'begin' | 'commit' | 'rollback' | 'savepoint' | 'rollback-to';
 
-export type Step = QueryStep | WriteStep | SplitStep | ReadStep | { readonly kind: Control };
+export type Step =
+  | QueryStep
+  | WriteStep
+  | SplitStep
+  | ReadStep
+  | SetStep
+  | { readonly kind: Control };
 
 /** One operation of the history. It commits at most once, unless it creates the tables. */
 export interface SqlOperation {

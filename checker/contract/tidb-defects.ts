@@ -35,7 +35,7 @@ export interface DefectNeeds {
   readonly isKilled?: boolean;
 }
 
-const LOST_BY_SPILL = /\b(?:STD|STDDEV\w*|VAR_POP|VAR_SAMP|VARIANCE|APPROX_\w+)\b/i;
+export const LOST_BY_SPILL = /\b(?:STD|STDDEV\w*|VAR_POP|VAR_SAMP|VARIANCE|APPROX_\w+)\b/i;
 
 /** A plan does not say which side is the outer one, so only a hint rules that out. */
 const MAY_PROBE_OUTER_SIDE =

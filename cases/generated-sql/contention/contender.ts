@@ -7,7 +7,13 @@ import type { Client } from '../../client.ts';
 import { type ArrivalSchedule, PacedClient } from '../../pacing.ts';
 import { COMMITTED, failureText, giveUp, isErrorOf, numberOf } from '../../responses.ts';
 import { NAME_PREFIX } from '../model/tables.ts';
-import { beginSql, type ServerTraits, sessionSettings } from '../server.ts';
+import {
+  beginSql,
+  DEFERRED_CHECKS,
+  PIPELINED_DML,
+  type ServerTraits,
+  sessionSettings,
+} from '../server.ts';
 import { MismatchFound, Transcript } from '../transcript.ts';
 import type { Conflict, SharedRow, SharedRows } from './shared-rows.ts';
 
@@ -102,17 +108,17 @@ export class Contender extends PacedClient {
   }
 
   /**
-   * Every second client defers the uniqueness checks of pessimistic transactions to the commit.
-   * Unistore omits those (`prewritePessimistic` in `unistore/tikv/mvcc.go`).
+   * Every third client defers the uniqueness checks of pessimistic transactions to the commit.
+   * Every second one pipelines its autocommit writes, whose flushes then meet locks.
    */
   private async prepare(transcript: Transcript): Promise<void> {
     const { number, server } = this.options;
     if (this.prepared === transcript.session) return;
     for (const sql of sessionSettings(server.dialect)) await transcript.executeAside(sql);
     try {
-      if (server.dialect === 'tidb' && number % 2 === 1 && !this.ctx.source.hasEmbeddedStore) {
-        await transcript.execute('SET tidb_constraint_check_in_place_pessimistic = OFF');
-      }
+      if (number % 3 === 1 && server.canDefer) await transcript.execute(`SET ${DEFERRED_CHECKS}`);
+      if (number % 2 === 0 && server.hasAllPaths)
+        await transcript.execute(`SET ${PIPELINED_DML.join(', ')}`);
     } catch (error) {
       if (!(error instanceof SqlError && error.code === ER.UNKNOWN_SYSTEM_VARIABLE)) throw error;
     }

@@ -9,12 +9,15 @@ import { type Contents, contentsOf, type ModelDatabase, type Table } from '../mo
 import type { Features } from '../server.ts';
 import type { SqlOperation, Step, WriteStep } from '../step.ts';
 import { libraryQuery } from './library.ts';
+import { OPENING_TURNS, type PathGenerator } from './paths/operations.ts';
+import { PATH_TABLE } from './paths/table.ts';
 import { probeSteps } from './probes/probes.ts';
 import { largeQuery, randomQuery } from './queries.ts';
 import { NARROW, PROBED_TABLE, randomIndex, randomTables } from './schema.ts';
 import { StatementState } from './scope.ts';
 import { randomSplit } from './splits.ts';
 import { randomVariants } from './variants.ts';
+import { inSafeOrder } from './workarounds.ts';
 import { initialRows, probedRows, randomWrite, transientRow } from './writes.ts';
 
 /** In one round of three, the first table is large enough for operators to spill. */
@@ -32,6 +35,7 @@ export class OperationGenerator {
     private readonly choices: Choices,
     private readonly features: Features,
     private readonly maxTxnLength: number,
+    readonly paths?: PathGenerator,
   ) {
     this.tables = randomTables(choices, features.collations);
     this.largeRows = choices.oneIn(3) ? choices.between(LARGE_ROWS.least, LARGE_ROWS.most) : 0;
@@ -55,10 +59,15 @@ export class OperationGenerator {
         ...(this.isForTidb && choices.oneIn(2) ? [randomSplit(choices, table, spread)] : []),
       ];
     });
-    return { f: 'create', steps };
+    return { f: 'create', steps: [...steps, ...(this.paths?.first() ?? [])] };
   }
 
   next(database: ModelDatabase): SqlOperation {
+    const { paths } = this;
+    if (paths && database.has(PATH_TABLE)) {
+      const isDue = paths.turns < OPENING_TURNS || database.size === 1;
+      if (isDue || this.choices.oneIn(4)) return paths.next(database);
+    }
     return this.choices.weighted<SqlOperation>([
       [12, () => ({ f: 'query', steps: [this.query(database, false)] })],
       [this.largeRows > 0 ? 4 : 0, () => ({ f: 'query', steps: [this.largeQuery(database)] })],
@@ -72,6 +81,7 @@ export class OperationGenerator {
 
   /** Probes the operators in random order. */
   probe(database: ModelDatabase): SqlOperation {
+    if (database.size === 1) return this.next(database);
     const { length } = SQL_OPERATOR_NAMES;
     if (this.unprobed.length === 0)
       this.unprobed = this.choices.some(SQL_OPERATOR_NAMES, length, length);
@@ -127,7 +137,8 @@ export class OperationGenerator {
 
   private query(database: ModelDatabase, inTransaction: boolean): Step {
     const statement = this.statement(database);
-    const query = randomQuery(statement);
+    const random = randomQuery(statement);
+    const query = inTransaction && this.features.hasAllPaths ? inSafeOrder(random) : random;
     const canLock = !picksAmongEquals(query) && query.from.every(({ relation }) => relation.table);
     const select = { ...query, forUpdate: inTransaction && canLock && this.choices.oneIn(2) };
     return { kind: 'query', select, isModelled: true, variants: randomVariants(statement, select) };
@@ -175,6 +186,7 @@ export class OperationGenerator {
   }
 }
 
+/** Without the table of the access paths, which stays independent of the others. */
 function tablesOf(database: ModelDatabase): Table[] {
-  return [...database.values()].map(({ table }) => table);
+  return [...database.values()].flatMap(({ table }) => (table.name === PATH_TABLE ? [] : table));
 }

@@ -26,7 +26,9 @@ function decimal(digits: bigint): ModelColumnType {
   };
 }
 
-const INT = integer('INT', 'int', 32n);
+export const INT = integer('INT', 'int', 32n);
+export const UNSIGNED = integer('BIGINT UNSIGNED', 'unsigned', 64n);
+export const ID: ModelColumn = { name: 'id', type: INT, nullable: false, defaultValue: null };
 
 const TYPES: readonly ModelColumnType[] = [
   INT,
@@ -34,7 +36,7 @@ const TYPES: readonly ModelColumnType[] = [
   integer('TINYINT', 'int', 8n),
   integer('SMALLINT', 'int', 16n),
   integer('BIGINT', 'bigint', 64n),
-  integer('BIGINT UNSIGNED', 'unsigned', 64n),
+  UNSIGNED,
   decimal(6n),
   decimal(24n),
   { sql: 'DOUBLE', kind: 'double' },
@@ -118,15 +120,11 @@ export const PROBED_INDEX = 'probed';
 
 /** Two or three tables. They draw on a few types, so that they have columns to join on. */
 export function randomTables(choices: Choices, hasCollations: boolean): Table[] {
-  const possible = TYPES.filter(
-    ({ kind }) => hasCollations || !(COLLATED.includes(kind) || kind === 'enum'),
-  );
-  const types = [INT, ...choices.some(possible, 3, 6)];
+  const types = [INT, ...choices.some(typesWith(hasCollations), 3, 6)];
   return choices.list(2, 3, (n) => {
-    const id: ModelColumn = { name: 'id', type: INT, nullable: false, defaultValue: null };
     const others = choices.list(2, 5, (at) => randomColumn(choices, at + 1, choices.pick(types)));
     const isProbed = (at: number): boolean => n === PROBED_TABLE && at === PROBED_COLUMN;
-    const columns = [id, ...others].map((each, at) =>
+    const columns = [ID, ...others].map((each, at) =>
       isProbed(at) ? { ...each, nullable: true } : each,
     );
     const secondary = choices.list(0, 3, (at) => randomIndex(choices, columns, `k${at + 1}`));
@@ -137,9 +135,17 @@ export function randomTables(choices: Choices, hasCollations: boolean): Table[] 
   });
 }
 
-function randomColumn(choices: Choices, at: number, type: ModelColumnType): ModelColumn {
+export function typesWith(hasCollations: boolean): ModelColumnType[] {
+  return TYPES.filter(({ kind }) => hasCollations || !(COLLATED.includes(kind) || kind === 'enum'));
+}
+
+export function randomColumn(
+  choices: Choices,
+  at: number,
+  type: ModelColumnType,
   // MariaDB stores the current time for a NULL in a TIMESTAMP that is NOT NULL.
-  const nullable = !choices.oneIn(4) || type.sql === 'TIMESTAMP';
+  nullable = !choices.oneIn(4) || type.sql === 'TIMESTAMP',
+): ModelColumn {
   const column = { name: `c${at}`, type, nullable, defaultValue: null };
   if (column.nullable && !choices.oneIn(4)) return column;
   return { ...column, defaultValue: validValue(choices, column, NARROW) };

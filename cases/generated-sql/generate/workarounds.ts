@@ -1,10 +1,11 @@
 /**
  * Keeps generated SQL clear of known wrong results of MariaDB and MySQL, which would end every run
  * on them within minutes. Where possible, an expression is replaced by an equivalent one, so that
- * the server still checks the model. TiDB gets every expression unchanged.
+ * the server still checks the model. TiDB gets every expression unchanged, but not every order.
  */
 import type { ModelExpression } from '../model/expression.ts';
-import { NUMERIC } from '../model/values.ts';
+import type { ModelSelect, Relation } from '../model/select.ts';
+import { COLLATED, NUMERIC } from '../model/values.ts';
 import type { ColumnScope } from './scope.ts';
 
 /** Hides an expression from the optimizer's rewrites and index lookups, and makes it nullable. */
@@ -26,4 +27,19 @@ export function widened({ statement }: ColumnScope, expression: ModelExpression)
 export function withSafeLiterals({ statement }: ColumnScope, sql: string): string {
   if (statement.dialect === 'tidb') return sql;
   return sql.replaceAll('$[last]', '$[1]').replace(/\bx'(\w+)'/g, "UNHEX('$1')");
+}
+
+/** TiDB merges its write buffer with such a table in the collation of another column. */
+export function hasCollatedHandle({ table, columns }: Relation): boolean {
+  const handle = table?.indexes.find(({ kind }) => kind === 'CLUSTERED')?.columns ?? [];
+  return columns.some(({ kind }, at) => handle.includes(at) && COLLATED.includes(kind));
+}
+
+/** For a transaction on a real TiDB, which also confuses the ranges of a descending index read. */
+export function inSafeOrder(select: ModelSelect): ModelSelect {
+  const { from, where, orderBy } = select;
+  if (from.some(({ relation }) => hasCollatedHandle(relation)))
+    return { ...select, orderBy: undefined, limit: undefined };
+  const ascending = orderBy?.map(({ at }) => ({ at, descending: false }));
+  return where ? { ...select, orderBy: ascending } : select;
 }

@@ -134,7 +134,7 @@ function modifiedRows(
   few: boolean,
 ): UpdateOrDelete {
   const { choices } = statement;
-  if (choices.oneIn(6)) {
+  if (statement.tables.length > 0 && choices.oneIn(6)) {
     const [own, other] = [statement.scope([target]), statement.source()];
     const on = joinCondition(own, statement.scope([other]));
     const from = [target, { ...other, join: choices.pick(['JOIN', 'LEFT JOIN']), on }];

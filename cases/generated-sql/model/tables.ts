@@ -38,7 +38,14 @@ export interface Table {
   readonly indexes: readonly Index[];
   /** It also has a unique AUTO_INCREMENT column, whose values the model does not know. */
   readonly hasSerial: boolean;
+  /** Number of its partitions by a hash of `id`. */
+  readonly partitions?: number | undefined;
+  /** It also has an indexed virtual column: the negation of the column at this position. */
+  readonly negatedColumn?: number | undefined;
 }
+
+/** The name of that column, and of its index. */
+export const VIRTUAL = 'negated';
 
 export interface Contents {
   readonly table: Table;
@@ -98,12 +105,17 @@ export function createTableSql(table: Table): string {
   });
   const serial = table.hasSerial ? ['auto_id BIGINT NOT NULL AUTO_INCREMENT UNIQUE'] : [];
   const indexes = table.indexes.map((index) => indexSql(table, index));
-  return `CREATE TABLE ${table.name} (${[...columns, ...serial, ...indexes].join(', ')})`;
+  const negated = table.columns[table.negatedColumn ?? -1];
+  const virtual = negated ? [`${VIRTUAL} BIGINT AS (-${negated.name})`, `KEY (${VIRTUAL})`] : [];
+  const parts = [...columns, ...serial, ...virtual, ...indexes].join(', ');
+  const layout = table.partitions ? ` PARTITION BY HASH (id) PARTITIONS ${table.partitions}` : '';
+  return `CREATE TABLE ${table.name} (${parts})${layout}`;
 }
 
 /** MySQL and MariaDB read TiDB's clause as a comment. */
 export function indexSql(table: Table, { name, columns, kind }: Index): string {
   const names = columns.map((at) => table.columns[at]?.name).join(', ');
-  if (kind === 'KEY' || kind === 'UNIQUE KEY') return `${kind} ${name} (${names})`;
+  const scope = table.partitions && kind !== 'KEY' && !columns.includes(0) ? ' GLOBAL' : '';
+  if (kind === 'KEY' || kind === 'UNIQUE KEY') return `${kind} ${name} (${names})${scope}`;
   return `PRIMARY KEY (${names}) /*T![clustered_index] ${kind} */`;
 }

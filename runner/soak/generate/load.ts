@@ -2,7 +2,7 @@ import { SECOND_US } from '../../../base/time-units.ts';
 import { capabilitiesOf, PRIMARY_KEYS, VERIFY_FROM } from '../../../cases/index.ts';
 import type { Rng } from '../../../cluster/sim/rng.ts';
 import { TIMERS_US } from '../../../nemesis/long-waits.ts';
-import { targetOf } from '../../settings/target.ts';
+import { LOCAL, targetOf } from '../../settings/target.ts';
 import { generateSettings, pick, type Swarm } from '../swarm.ts';
 import type { RunTimeRange } from '../swarm-run-time.ts';
 import { type Generated, logUniform, type Streams } from './draws.ts';
@@ -92,6 +92,8 @@ export function generateLoad(
     Object.assign(generated, { memoryMix: undefined, serverMemoryLimit: undefined, quotaProbe });
   }
   if (name === 'generated-sql') Object.assign(generated, generateSqlLoad(stream, runTimeUs));
+  // A local hour has a single seed of this case.
+  if (name === 'generated-sql' && targetOf(pins) === LOCAL) generated.txnMode = 'mixed';
   if (searchesMemory) Object.assign(generated, generateMemorySearch(stream, generated));
   if (targetOf(pins).isSimulated)
     Object.assign(generated, generateRareSettings(stream, generated, features, pins));

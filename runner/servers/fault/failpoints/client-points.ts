@@ -11,10 +11,14 @@ import type { FaultPointName } from '../../../../cluster/shared/fault-points.ts'
 /** The name of the port of `GO_FAILPOINTS_HTTP` in a servers file. */
 export const FAILPOINT_PORT = 'failpoints';
 
+/** Pipelined DML then flushes after each row, as it otherwise does only after many megabytes. */
+const EARLY_FLUSHES = ['pipelinedMemDBMinFlushSize', 'pipelinedMemDBForceFlushSizeThreshold'];
+
 /** Before v7.5 the name of the switch has no `pkg/`. */
 export const FAILPOINT_ENVIRONMENT = {
   GO_FAILPOINTS: ['pkg/server', 'server']
     .map((path) => `github.com/pingcap/tidb/${path}/enableTestAPI=return`)
+    .concat(EARLY_FLUSHES.map((name) => `tikvclient/${name}=return(1)`))
     .join(';'),
   GO_FAILPOINTS_HTTP: `127.0.0.1:{${FAILPOINT_PORT}}`,
 };
