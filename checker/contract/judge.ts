@@ -63,10 +63,13 @@ export function judge(
   const causes = panics.filter((panic) => !isExpected(panic));
   const isLossExplained =
     panics.some(closesConnection) || causes.some(({ kind }) => kind === 'session panic');
+  // An operator that panics while it closes never closes its input, even if that is expected.
+  const isLeakExplained =
+    causes.length > 0 || panics.some(({ symptom }) => symptom.endsWith('Exec.Close'));
   const ofLiveServer = (): (ContractViolation | undefined)[] => [
     lostSession(record, isLossExplained),
     hang(record) ?? stall(record),
-    ...(causes.length === 0 ? leaks(record) : []),
+    ...(isLeakExplained ? [] : leaks(record)),
     unenforcedQuota(record),
     untrackedMemory(record),
     causes.length === 0 ? (wrongError(record) ?? earlyCancellation(record)) : undefined,

@@ -21,6 +21,11 @@ function nilIn(...frames: string[]): Seen {
   return { panics: [{ message: 'recovered', value, stack: stackOf(...frames) }] };
 }
 
+function closedTwiceBy(caller: string): Seen {
+  const stack = stackOf('executor.(*ProjectionExec).Close', caller);
+  return { panics: [{ message: 'recovered', value: 'close of closed channel', stack }] };
+}
+
 function leakIn(operator: string): Seen {
   const worker = stackOf('store/copr.(*copIteratorWorker).sendToRespCh');
   const leakedGoroutines = [`${worker}\ncreated by ${stackOf('store/copr.(*copIterator).open')}`];
@@ -150,6 +155,14 @@ test.each<[string, Seen, Seen]>([
       plan: 'Null-aware anti semi join, left cond:[a]',
     },
     { plan: 'Null-aware anti semi join' },
+  ],
+  [
+    'the panic of a projection, with the leak of its input, needs a second opening',
+    {
+      ...leakIn('HashJoin'),
+      ...closedTwiceBy('executor/join.(*NestedLoopApplyExec).fetchAllInners'),
+    },
+    closedTwiceBy('executor.(*recordSet).Finish'),
   ],
   [
     'the panic of a backfill needs partitions',

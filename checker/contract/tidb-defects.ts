@@ -259,12 +259,11 @@ export const TIDB_DEFECTS: readonly TidbDefect[] = [
   {
     signatures: ['worker panic: executor.ProjectionExec.Close'],
     description:
-      'A recursive CTE that is cancelled between two iterations closes its recursive part twice (v8.5.3).',
+      'A projection that is cancelled while a recursive CTE or Apply opens it again is closed twice, and leaves its input open (v8.5.3).',
     isNotSearched: true,
     needs: {
-      plan: /Recursive CTE/,
       observed: /close of closed channel/,
-      stack: /cteProducer\)\.closeProducer/,
+      stack: /cteProducer\)\.closeProducer|ApplyExec\)\.fetchAllInners/,
       circumstance: 'cancellation',
     },
   },
