@@ -16,6 +16,7 @@ const SHORT: Settings = {
   runTimeUs: 1.5e6,
   nemeses: [],
   quotaProbe: 'off',
+  txnMode: 'mixed',
   txnStyles: ['further-reads'],
   tableFeatures: ['index', 'unique-index'],
 };

@@ -60,19 +60,28 @@ export class FurtherReads {
     const { client, table, txn, written, kind } = this;
     if (kind === undefined || this.done.length >= READS_MAX || client.choices.oneIn(2)) return;
     const query = this.nextQuery(isLast);
-    if (query === undefined) return;
+    const visibility = query?.lock && this.isPessimistic ? 'locked' : kind;
+    if (query === undefined || !this.isSupported(visibility)) return;
     // A cached plan would miss the transaction's own writes (TiDB issue 64351).
     const isUncached = query.isUncached || (table.lacksMetadataLock === true && written.length > 0);
     const read = await table.read(
       (sql, possible) => txn.send(sql, possible),
       { ...query, isUncached },
       {
-        kind: query.lock && this.isPessimistic ? 'locked' : kind,
+        kind: visibility,
         sentAtUs: client.ctx.nowUs(),
         written: [...written],
       },
     );
     if (read) this.done.push(read);
+  }
+
+  private isSupported(kind: FurtherRead['kind']): boolean {
+    const { isVirtual, newIndexesOf } = this.client.ctx;
+    // The simulation cannot merge the index entries of a snapshot with a write to a newer row.
+    if (isVirtual) return !this.isPessimistic || this.written.length === 0;
+    // TiDB would read newer rows by the transaction's old columns and partitions.
+    return kind === 'snapshot' || !(this.table.lacksMetadataLock && newIndexesOf);
   }
 
   private nextQuery(isLast: boolean): RowQuery | undefined {
