@@ -25,6 +25,7 @@ export class FurtherReads {
   /** Of its reads without a lock; undefined unless it has the style. */
   private kind: FurtherRead['kind'] | undefined = undefined;
   private isPessimistic = false;
+  private isStale = false;
 
   constructor(
     private readonly txn: PlainTransaction,
@@ -33,12 +34,13 @@ export class FurtherReads {
     private readonly traits: TxnTraits,
   ) {}
 
-  async begin(hasStyle: boolean, isPessimistic: boolean): Promise<void> {
+  async begin(hasStyle: boolean, isPessimistic: boolean, isStale: boolean): Promise<void> {
     for (const row of this.traits.rows?.() ?? []) this.note(evaluated(row));
     if (!hasStyle) return;
-    this.isPessimistic = isPessimistic;
+    this.isStale = isStale;
+    this.isPessimistic = isPessimistic && !isStale;
     // A style, an option or the server's default may have set it.
-    const isolation = isPessimistic && (await this.variable('transaction_isolation'));
+    const isolation = this.isPessimistic && (await this.variable('transaction_isolation'));
     this.kind = isolation === 'READ-COMMITTED' ? 'statement' : 'snapshot';
     this.table.lacksMetadataLock ??=
       !this.client.ctx.isVirtual && (await this.variable('tidb_enable_metadata_lock')) === '0';
@@ -62,8 +64,9 @@ export class FurtherReads {
     const query = this.nextQuery(isLast);
     const visibility = query?.lock && this.isPessimistic ? 'locked' : kind;
     if (query === undefined || !this.isSupported(visibility)) return;
-    // A cached plan would miss the transaction's own writes (TiDB issue 64351).
-    const isUncached = query.isUncached || (table.lacksMetadataLock === true && written.length > 0);
+    // A plan that is cached without a metadata lock misses own writes (TiDB issue 64351).
+    const isUncached =
+      query.isUncached || this.isStale || (table.lacksMetadataLock === true && written.length > 0);
     const read = await table.read(
       (sql, possible) => txn.send(sql, possible),
       { ...query, isUncached },

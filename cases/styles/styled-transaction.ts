@@ -144,7 +144,7 @@ export class StyledTransaction extends PlainTransaction {
     // Under autocommit, an operation has the timestamp of only one statement.
     const readsFurther = drawn.has('further-reads') && !autocommits;
     if (this.further)
-      await this.further.begin(readsFurther, this.isPessimistic && !used.has('stale-read'));
+      await this.further.begin(readsFurther, this.isPessimistic, used.has('stale-read'));
   }
 
   private async setVariables(): Promise<void> {
