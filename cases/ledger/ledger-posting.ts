@@ -89,6 +89,7 @@ export class LedgerWorker extends PacedClient {
     this.reader?.note(transfer);
     const styled = client.inStyle(session, {
       locksItsReads: true,
+      updatesLocked: hasEmbeddedStore,
       rows: () => [a, b].map((id) => ({ account_id: `"acc${id}"`, posting_group_id: group })),
     });
     const end = await performPosting(styled, posting, hasEmbeddedStore, begin);

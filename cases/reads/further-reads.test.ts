@@ -13,10 +13,9 @@ const SHORT: Settings = {
   concurrency: 4,
   accounts: 8,
   transfersPerSecond: 100,
-  runTimeUs: 1.5e6,
+  runTimeUs: 3e6,
   nemeses: [],
   quotaProbe: 'off',
-  txnMode: 'mixed',
   txnStyles: ['further-reads'],
   tableFeatures: ['index', 'unique-index'],
 };
@@ -76,7 +75,7 @@ test.each<[string, CaseName, Defect, RegExp]>([
 });
 
 test('only further reads show a bank that a point get misses its own writes', async () => {
-  const bugs = ['sql.ownWritesUnseen'];
-  expect(await causeOf('bank', { bugs, txnStyles: [] })).toBe('');
-  expect(await causeOf('bank', { bugs })).toContain('missed its own write');
+  const seeded: Settings = { bugs: ['sql.ownWritesUnseen'], txnMode: 'optimistic', concurrency: 1 };
+  expect(await causeOf('bank', { ...seeded, txnStyles: [] })).toBe('');
+  expect(await causeOf('bank', seeded)).toContain('missed its own write');
 });

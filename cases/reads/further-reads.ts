@@ -83,8 +83,9 @@ export class FurtherReads {
     const { isVirtual, newIndexesOf } = this.client.ctx;
     // The simulation cannot merge the index entries of a snapshot with a write to a newer row.
     if (isVirtual) return !this.isPessimistic || this.written.length === 0;
+    if (kind === 'snapshot') return !(this.traits.updatesLocked && this.isPessimistic);
     // TiDB would read newer rows by the transaction's old columns and partitions.
-    return kind === 'snapshot' || !(this.table.lacksMetadataLock && newIndexesOf);
+    return !(this.table.lacksMetadataLock && newIndexesOf);
   }
 
   private nextQuery(isLast: boolean): RowQuery | undefined {

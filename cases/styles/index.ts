@@ -42,6 +42,8 @@ export interface TxnTraits {
   readonly allowsAutocommit?: boolean;
   /** It locks every row that it reads, and those rows exist. */
   readonly locksItsReads?: boolean;
+  /** It also changes the rows that it locks, which then replace those of its snapshot. */
+  readonly updatesLocked?: boolean | undefined;
   /** The primary keys that it is going to use, so that they can be read before it locks them. */
   rows?(): readonly SqlRow[];
 }
