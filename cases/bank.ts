@@ -128,6 +128,7 @@ function readOperation(sql: string, accounts: number): WorkloadOperation {
     f: 'read',
     value: null,
     ...SINGLE_READ,
+    scansTable: true,
     async perform(txn) {
       const rows = await txn.query(sql, possible);
       return Object.fromEntries(rows.map(([id, balance]) => [String(id), numberOf(balance)]));

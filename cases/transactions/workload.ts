@@ -57,6 +57,8 @@ export const TRANSACTION_DEFAULTS: TransactionOptions = {
 };
 
 export interface WorkloadOperation extends Pick<Operation, 'f' | 'value'>, TxnTraits {
+  /** It reads every row, and its client also has other operations. */
+  readonly scansTable?: true;
   /**
    * Runs the statements between BEGIN and COMMIT, and returns the value to record.
    *

@@ -32,7 +32,7 @@ import { pinsBreaches } from './memory.ts';
 const BLOCK = 3n;
 
 /** On a saturated local cluster, a backfill keeps conflicting with the writers for minutes. */
-const SHARE_BESIDE_BACKFILLS = 1 / 2;
+const SHARE_BESIDE_BACKFILLS = 1 / 4;
 
 /** Adds them to the other settings of a seed. */
 export function withDimensions(
