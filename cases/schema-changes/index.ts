@@ -169,7 +169,9 @@ export class SchemaChanger {
         this.count(SCRATCH_TABLES);
       }
       change.whyIdle = change.effect ? undefined : error;
-      await ctx.sleepUs(RETRY_US);
+      // On a slow cluster, they would delay the changes of the case's table beyond its workload.
+      do await ctx.sleepUs(RETRY_US);
+      while (this.running.size > 1 && !this.mustEnd(change));
     }
     await this.scratch.compareAll();
     this.scratchChange = undefined;
