@@ -1,6 +1,6 @@
 /** A seed on a local cluster costs a start and minutes of wall time, so none may be idle. */
 import { SECOND_US } from '../../../base/time-units.ts';
-import { capabilitiesOf } from '../../../cases/index.ts';
+import { capabilitiesOf, kindNamed } from '../../../cases/index.ts';
 import { MIX_NEMESIS } from '../../../nemesis/mix.ts';
 import { ROLLING_RESTART } from '../../../nemesis/rolling-restart.ts';
 import type { Settings } from '../../settings/settings.ts';
@@ -13,8 +13,8 @@ export const LOCAL_STORES = 4;
 const CLIENTS = { perCore: 16, most: 256 };
 /** Their tables are created one at a time. */
 const SHARE_WITH_OWN_TABLES = 1 / 4;
-/** With fewer keys for each client, one held transaction soon stops all the others. */
-const LEAST_PER_CLIENT = { keys: 1, accounts: 4 };
+/** With fewer, one held transaction soon stops all the others. */
+const ACCOUNTS_PER_CLIENT = 4;
 /** A longer pause is there to outlast a TTL, which the point `txn.short-ttl` does sooner. */
 const MAX_THINK_US = SECOND_US / 10;
 /** One in so many seeds keeps its own nemeses, whose faults are few but last minutes. */
@@ -40,8 +40,8 @@ export function generateLocal(seed: string, name: string, base: Settings, swarm:
     preset: 'hot',
     tikv: LOCAL_STORES,
     concurrency,
-    keyCount: Math.max(keyCount, LEAST_PER_CLIENT.keys * concurrency),
-    accounts: Math.max(accounts, LEAST_PER_CLIENT.accounts * concurrency),
+    keyCount: Math.max(keyCount, keysOfTransaction(name, base) * concurrency),
+    accounts: Math.max(accounts, ACCOUNTS_PER_CLIENT * concurrency),
     thinkUs: Math.min(MAX_THINK_US, thinkUs),
     ...(!keepsNemeses && {
       nemeses: [restarts ? ROLLING_RESTART : MIX_NEMESIS.name],
@@ -49,4 +49,9 @@ export function generateLocal(seed: string, name: string, base: Settings, swarm:
       excludedNemeses: restarts ? undefined : notInMix,
     }),
   };
+}
+
+/** With fewer keys than all clients may lock at once, most transactions end in a deadlock. */
+function keysOfTransaction(name: string, { maxTxnLength = 1 }: Settings): number {
+  return kindNamed(name)?.takes.includes('maxTxnLength') ? maxTxnLength : 1;
 }
