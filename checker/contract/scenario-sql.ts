@@ -133,3 +133,8 @@ export function preparedForm(sql: string): { text: string; parameters: Statement
 export function withoutParameters(sql: string): string {
   return sql.replaceAll(PARAMETER, '$1');
 }
+
+/** The scenario with the statement that gives its expected result. */
+export function asReference({ referenceSql, ...scenario }: Scenario): Scenario {
+  return { ...scenario, sql: referenceSql ?? scenario.sql };
+}

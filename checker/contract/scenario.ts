@@ -68,11 +68,6 @@ export function withOnlyQuota(scenario: Scenario): Scenario {
   return rest;
 }
 
-/** The scenario with the statement that gives its expected result. */
-export function asReference({ referenceSql, ...scenario }: Scenario): Scenario {
-  return { ...scenario, sql: referenceSql ?? scenario.sql };
-}
-
 /** Whether a SQL client can repeat it alone. */
 export function isPlainSql({ event, protocol }: Scenario): boolean {
   const isSetting = event === undefined || event === 'full storage' || event === 'time limit';

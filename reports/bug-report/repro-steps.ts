@@ -4,8 +4,8 @@
  * added here is therefore in all three.
  */
 import type { ContractFinding, FindingKind } from '../../checker/contract/finding.ts';
-import { asReference, type Scenario } from '../../checker/contract/scenario.ts';
-import { isAnalyze, quotaSteps } from '../../checker/contract/scenario-sql.ts';
+import type { Scenario } from '../../checker/contract/scenario.ts';
+import { asReference, isAnalyze, quotaSteps } from '../../checker/contract/scenario-sql.ts';
 
 /** The parts of a finding from which its steps follow. */
 export interface Repro extends Pick<ContractFinding, 'output'> {

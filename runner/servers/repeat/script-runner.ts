@@ -22,7 +22,8 @@ import { areEqual, digestOf, type ResultDigest } from '../../../cases/pressure/r
 import { ASSUMED_NEED_BYTES, isCancellation } from '../../../cases/pressure/session-quota.ts';
 import { ignoreFailure } from '../../../cases/responses.ts';
 import type { ExecutionRecord } from '../../../checker/contract/execution.ts';
-import { asReference, withOnlyQuota } from '../../../checker/contract/scenario.ts';
+import { withOnlyQuota } from '../../../checker/contract/scenario.ts';
+import { asReference } from '../../../checker/contract/scenario-sql.ts';
 import { ConnectionLost } from '../../../cluster/shared/errors.ts';
 import {
   isWrite,
