@@ -9,6 +9,7 @@ import { targetOf } from '../settings/target.ts';
 import { withDimensions } from './generate/dimensions.ts';
 import { withPins } from './generate/draws.ts';
 import { generateLocal } from './generate/local-cluster.ts';
+import { withLocalLoad } from './generate/local-load.ts';
 import type { Swarm } from './swarm.ts';
 
 /** Generated settings that only limit the cost of a simulated run or select its isolation check. */
@@ -38,14 +39,12 @@ export function onTarget(
   );
   const supported: Settings = Object.fromEntries(settings);
   const isDense = swarm.allowsMix && !capabilitiesOf(generated.case).searchesMemory;
+  const faulted = isDense ? withPins(generateLocal(seed, supported, swarm), pins) : supported;
+  const varied = withDimensions(seed, generated.case, faulted, swarm);
   const chosen = isDense
-    ? withPins(generateLocal(seed, generated.case, supported, swarm), pins)
-    : supported;
-  const options = resolveOptions(
-    generated.case,
-    withDimensions(seed, generated.case, chosen, swarm),
-    () => seed,
-  );
+    ? withPins(withLocalLoad(seed, generated.case, varied, swarm), pins)
+    : varied;
+  const options = resolveOptions(generated.case, chosen, () => seed);
   return withNodesOf(realTarget(options), options);
 }
 

@@ -25,14 +25,10 @@ import {
 } from './avoided-defects.ts';
 import { type Generated, streamsOf, withPins } from './draws.ts';
 import { REGION_SHUFFLE } from './faults.ts';
-import { localClients } from './local-cluster.ts';
 import { pinsBreaches } from './memory.ts';
 
 /** On real servers, each dimension is in two of any block of so many seeds. */
 const BLOCK = 3n;
-
-/** On a saturated local cluster, a backfill keeps conflicting with the writers for minutes. */
-const SHARE_BESIDE_BACKFILLS = 1 / 4;
 
 /** Adds them to the other settings of a seed. */
 export function withDimensions(
@@ -88,7 +84,6 @@ export function withDimensions(
 function withSchemaChanges({ nemeses = [] }: Settings, swarm: Swarm): Generated {
   if (targetOf(swarm.pins) !== LOCAL) return { nemeses: [...nemeses, SCHEMA_NEMESIS.name] };
   return {
-    concurrency: SHARE_BESIDE_BACKFILLS * localClients(swarm),
     nemeses: [...swarm.nemeses.filter((name) => name === REGION_SHUFFLE), SCHEMA_NEMESIS.name],
     excludedNemeses: undefined,
   };

@@ -381,4 +381,5 @@ test('the first seeds of a soak test transactions under faults, and memory witho
     return optionsOfSeed('1', plan).caseOverrides.concurrency;
   });
   expect(clients).toEqual([32, 128, 256]);
+  expect(runs[2]?.caseOverrides).toMatchObject({ concurrency: 8, keyCount: 2 });
 });
