@@ -1,4 +1,4 @@
-import type { CaseRandom } from '../cases/case-definition.ts';
+import type { CaseRandom } from '../cases/shared/case-definition.ts';
 import type { Op } from '../checker/history.ts';
 import type { Breach } from '../checker/rule.ts';
 

@@ -32,13 +32,13 @@
  *
  * Only the exports of this file are public.
  */
-import type { Application } from '../cases/case-definition.ts';
+import type { Application } from '../cases/shared/case-definition.ts';
 import type { AppDefinition, Host } from './definition.ts';
 import { callerFile } from './node/source-positions.ts';
 import { problemOfApp } from './validate-definition.ts';
 import { kindOfApp } from './workload/app-case.ts';
 
-export type { Application, CaseRandom } from '../cases/case-definition.ts';
+export type { Application, CaseRandom } from '../cases/shared/case-definition.ts';
 export type { Breach } from '../checker/rule.ts';
 export { DATABASE_URL } from './database-url.ts';
 export type {

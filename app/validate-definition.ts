@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { problemOfCase } from '../cases/case-definition.ts';
+import { problemOfCase } from '../cases/shared/case-definition.ts';
 import { unknownName } from '../runner/settings/suggest.ts';
 import type { AppDefinition, SkippableCheck } from './definition.ts';
 

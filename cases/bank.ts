@@ -2,13 +2,13 @@ import { ONE_ROW } from '../checker/statements/deviation.ts';
 import type { PossibleRows } from '../checker/statements/record.ts';
 import { write } from '../checker/timestamps/accesses.ts';
 import type { BankTransfer } from '../checker/workload/bank-losses.ts';
-import type { CaseRandom } from './case-definition.ts';
-import { numberOf, UnexpectedAnswer } from './responses.ts';
-import { PRESENT } from './statements/affected-rows.ts';
-import { INTEGERS, NON_NEGATIVE } from './statements/domains.ts';
-import type { SetupStatement } from './statements/setup.ts';
-import { SINGLE_READ } from './styles/index.ts';
-import type { RowWrite } from './styles/write-forms.ts';
+import type { CaseRandom } from './shared/case-definition.ts';
+import { numberOf, UnexpectedAnswer } from './shared/client/responses.ts';
+import { PRESENT } from './shared/statements/affected-rows.ts';
+import { INTEGERS, NON_NEGATIVE } from './shared/statements/domains.ts';
+import type { SetupStatement } from './shared/statements/setup.ts';
+import { SINGLE_READ } from './shared/styles/index.ts';
+import type { RowWrite } from './shared/styles/write-forms.ts';
 import {
   allRows,
   BEYOND_ALL_KEYS,
@@ -16,8 +16,8 @@ import {
   integersIn,
   type KeyedTable,
   newTable,
-} from './transactions/keyed-table.ts';
-import type { TransactionOptions, Workload, WorkloadOperation } from './transactions/workload.ts';
+} from './shared/transactions/keyed-table.ts';
+import type { TransactionOptions, Workload, WorkloadOperation } from './shared/transactions/workload.ts';
 
 const FIRST_BALANCE = 100;
 /** Amounts range from 1 to this. */

@@ -15,10 +15,10 @@ import {
   GENERATED_SQL_CAPABILITIES,
   LEDGER_CAPABILITIES,
   MEMORY_CAPABILITIES,
-} from './capabilities.ts';
-import type { Case, CaseContext } from './case.ts';
-import type { Application, CaseDefinition, Deployment } from './case-definition.ts';
-import { workloadOf } from './defined-workload.ts';
+} from './shared/capabilities.ts';
+import type { Case, CaseContext } from './shared/case.ts';
+import type { Application, CaseDefinition, Deployment } from './shared/case-definition.ts';
+import { workloadOf } from './user-defined/defined-workload.ts';
 import { GENERATED_SQL_DEFAULTS, GeneratedSqlCase } from './generated-sql/index.ts';
 import { LedgerCase } from './ledger/ledger.ts';
 import {
@@ -32,16 +32,16 @@ import { MemoryCase } from './memory/index.ts';
 import { MONOTONIC } from './monotonic.ts';
 import { REGISTER } from './register.ts';
 import { SEQUENTIAL } from './sequential.ts';
-import { TransactionCase } from './transactions/transaction-case.ts';
-import { type AccessOptions, LIST_APPEND, RW_REGISTER } from './transactions/transactions.ts';
+import { TransactionCase } from './shared/transactions/transaction-case.ts';
+import { type AccessOptions, LIST_APPEND, RW_REGISTER } from './elle.ts';
 import {
   TRANSACTION_DEFAULTS,
   type TransactionOptions,
   type Workload,
-} from './transactions/workload.ts';
+} from './shared/transactions/workload.ts';
 
-export type { Case, CaseContext } from './case.ts';
-export type { CaseRandom } from './case-definition.ts';
+export type { Case, CaseContext } from './shared/case.ts';
+export type { CaseRandom } from './shared/case-definition.ts';
 export {
   LEDGER_DEFAULTS,
   LEDGER_PRESETS,
@@ -54,9 +54,9 @@ export { formatMemoryMix, type MemoryMix, parseMemoryMix } from './ledger/memory
 export {
   ISOLATION_LEVELS,
   READ_LOCKS,
-} from './transactions/workload.ts';
+} from './shared/transactions/workload.ts';
 
-export { PRIMARY_KEYS } from './workload-table.ts';
+export { PRIMARY_KEYS } from './shared/workload-table.ts';
 
 /** Options of all cases that `wavetank check` has a checker for. */
 export interface WorkloadSettings extends BankOptions, AccessOptions {}

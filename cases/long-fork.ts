@@ -1,9 +1,9 @@
 import { write } from '../checker/timestamps/accesses.ts';
-import { integersFrom } from './statements/domains.ts';
-import { SINGLE_READ } from './styles/index.ts';
-import { insertionOf } from './styles/write-forms.ts';
-import { integersIn } from './transactions/keyed-table.ts';
-import { type Workload, type WorkloadOperation, writeOperation } from './transactions/workload.ts';
+import { integersFrom } from './shared/statements/domains.ts';
+import { SINGLE_READ } from './shared/styles/index.ts';
+import { insertionOf } from './shared/styles/write-forms.ts';
+import { integersIn } from './shared/transactions/keyed-table.ts';
+import { type Workload, type WorkloadOperation, writeOperation } from './shared/transactions/workload.ts';
 
 /** Keys that are read together. */
 const GROUP = 3;

@@ -1,11 +1,11 @@
 import { ONE_ROW } from '../checker/statements/deviation.ts';
 import type { PossibleRows } from '../checker/statements/record.ts';
-import { numberOf } from './responses.ts';
-import { integersFrom, NON_NEGATIVE } from './statements/domains.ts';
-import type { PlainTransaction } from './statements/plain-transaction.ts';
-import { SINGLE_READ } from './styles/index.ts';
-import { allRows, BEYOND_ALL_KEYS, firstRows, integersIn } from './transactions/keyed-table.ts';
-import type { Workload, WorkloadOperation } from './transactions/workload.ts';
+import { numberOf } from './shared/client/responses.ts';
+import { integersFrom, NON_NEGATIVE } from './shared/statements/domains.ts';
+import type { PlainTransaction } from './shared/statements/plain-transaction.ts';
+import { SINGLE_READ } from './shared/styles/index.ts';
+import { allRows, BEYOND_ALL_KEYS, firstRows, integersIn } from './shared/transactions/keyed-table.ts';
+import type { Workload, WorkloadOperation } from './shared/transactions/workload.ts';
 
 const COUNTERS = 8;
 const TABLE = integersIn('counters', { id: 'INT', strayDistance: BEYOND_ALL_KEYS });

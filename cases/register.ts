@@ -1,13 +1,13 @@
-import type { CaseRandom } from './case-definition.ts';
-import { UnexpectedAnswer } from './responses.ts';
-import { SINGLE_READ } from './styles/index.ts';
-import { type KeyOptions, KeyPool, registersIn } from './transactions/transactions.ts';
+import type { CaseRandom } from './shared/case-definition.ts';
+import { UnexpectedAnswer } from './shared/client/responses.ts';
+import { SINGLE_READ } from './shared/styles/index.ts';
+import { type KeyOptions, KeyPool, registersIn } from './elle.ts';
 import {
   type TransactionOptions,
   type Workload,
   type WorkloadOperation,
   writeOperation,
-} from './transactions/workload.ts';
+} from './shared/transactions/workload.ts';
 
 export type RegisterOptions = TransactionOptions & KeyOptions;
 

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { WrappedSession } from '../cases/wrapped-session.ts';
+import { WrappedSession } from '../cases/shared/client/wrapped-session.ts';
 import type { RunSummary } from '../reports/model/run-summary.ts';
 import { readStoredReport } from '../runner/report/stored-report.ts';
 import { drain } from '../runner/run/drain.ts';

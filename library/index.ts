@@ -7,7 +7,7 @@
  *
  * Only the exports of this file are public.
  */
-import { type CaseDefinition, problemOfCase } from '../cases/case-definition.ts';
+import { type CaseDefinition, problemOfCase } from '../cases/shared/case-definition.ts';
 import { type Nemesis, type NemesisDefinition, problemOfNemesis } from '../nemesis/nemesis.ts';
 
 export { UsageError } from '../base/usage-error.ts';
@@ -17,8 +17,8 @@ export type {
   CaseRandom,
   NamedSession,
   Operation,
-} from '../cases/case-definition.ts';
-export { integerOf, UnexpectedAnswer } from '../cases/responses.ts';
+} from '../cases/shared/case-definition.ts';
+export { integerOf, UnexpectedAnswer } from '../cases/shared/client/responses.ts';
 export type { Op } from '../checker/history.ts';
 export type { Breach, Rule } from '../checker/rule.ts';
 export type { Datum, Decimal, Parameter, Real } from '../cluster/shared/datum.ts';

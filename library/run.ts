@@ -1,4 +1,4 @@
-import type { Application, CaseDefinition } from '../cases/case-definition.ts';
+import type { Application, CaseDefinition } from '../cases/shared/case-definition.ts';
 import { compose } from '../checker/checker.ts';
 import type { Op } from '../checker/history.ts';
 import type { PlannedFault } from '../nemesis/fault.ts';

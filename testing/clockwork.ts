@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
 import { SECOND_US } from '../base/time-units.ts';
-import type { Case, CaseContext } from '../cases/case.ts';
-import type { Deadline } from '../cases/deadline.ts';
+import type { Case, CaseContext } from '../cases/shared/case.ts';
+import type { Deadline } from '../cases/shared/client/deadline.ts';
 import { MemoryRecord, type MemoryUsage } from '../cluster/inspect/memory-record.ts';
 import type { Truth } from '../cluster/inspect/truth.ts';
 import { NO_DURATIONS } from '../cluster/shared/durations.ts';

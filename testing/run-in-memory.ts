@@ -1,4 +1,4 @@
-import type { Case } from '../cases/case.ts';
+import type { Case } from '../cases/shared/case.ts';
 import type { CaseName } from '../cases/index.ts';
 import { compose, type Verdict } from '../checker/checker.ts';
 import type { Op } from '../checker/history.ts';

@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
-import type { CaseContext } from '../cases/case.ts';
-import { LivenessClock } from '../cases/liveness-clock.ts';
-import { RecordedSession } from '../cases/statements/recorded-session.ts';
+import type { CaseContext } from '../cases/shared/case.ts';
+import { LivenessClock } from '../cases/shared/client/liveness-clock.ts';
+import { RecordedSession } from '../cases/shared/statements/recorded-session.ts';
 import type { Op } from '../checker/history.ts';
 import type { Datum } from '../cluster/shared/datum.ts';
 import type { QueryResult, Session } from '../cluster/shared/session.ts';

@@ -3,7 +3,7 @@
  */
 import { setImmediate } from 'node:timers/promises';
 import { SECOND_US } from '../base/time-units.ts';
-import { ignoreFailure } from '../cases/responses.ts';
+import { ignoreFailure } from '../cases/shared/client/responses.ts';
 import { type Symptom, symptomsOfError } from '../checker/causes/symptoms.ts';
 import { createCluster } from '../cluster/cluster.ts';
 import type { LoadableCluster } from '../cluster/surface.ts';

@@ -1,8 +1,8 @@
 /** Runs of a case without faults, in which one response of the database is spoiled. */
 import { groupBy } from '../base/group-by.ts';
 import type { CaseName } from '../cases/index.ts';
-import { TXN_STYLES } from '../cases/styles/index.ts';
-import { WrappedSession } from '../cases/wrapped-session.ts';
+import { TXN_STYLES } from '../cases/shared/styles/index.ts';
+import { WrappedSession } from '../cases/shared/client/wrapped-session.ts';
 import type { Datum } from '../cluster/shared/datum.ts';
 import { SqlError } from '../cluster/shared/errors.ts';
 import type { QueryResult, Session, SessionSource } from '../cluster/shared/session.ts';

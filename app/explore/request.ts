@@ -1,4 +1,4 @@
-import type { Application } from '../../cases/case-definition.ts';
+import type { Application } from '../../cases/shared/case-definition.ts';
 import type { RunRequest } from '../../library/run.ts';
 
 /** One fault of a plan, as in a plan file. */

@@ -1,4 +1,4 @@
-import type { CaseRandom } from '../../cases/case-definition.ts';
+import type { CaseRandom } from '../../cases/shared/case-definition.ts';
 import { VIRTUAL_EPOCH_US } from '../../cluster/shared/calendar.ts';
 import type { Kernel } from './kernel.ts';
 import type { Loop } from './loop.ts';

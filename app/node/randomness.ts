@@ -1,4 +1,4 @@
-import type { CaseRandom } from '../../cases/case-definition.ts';
+import type { CaseRandom } from '../../cases/shared/case-definition.ts';
 import type { Callback, InterceptedCall, Patches, Realm } from './patches.ts';
 import type { AsyncScope } from './scope.ts';
 

@@ -1,4 +1,4 @@
-import type { CaseRandom } from '../../cases/case-definition.ts';
+import type { CaseRandom } from '../../cases/shared/case-definition.ts';
 import type { Profile } from '../../cluster/shared/profiles.ts';
 import { hashText } from '../../cluster/sim/rng.ts';
 import { EVENT_HARNESS } from '../../cluster/sim/scheduler.ts';

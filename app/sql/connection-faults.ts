@@ -1,4 +1,4 @@
-import type { CaseRandom } from '../../cases/case-definition.ts';
+import type { CaseRandom } from '../../cases/shared/case-definition.ts';
 import { type Faulty, withFault, withoutFault } from '../../cluster/sim/faulty.ts';
 import type { ConnectionFault } from '../../nemesis/inject/instance-faults.ts';
 import type { Machine } from '../runtime/machine.ts';

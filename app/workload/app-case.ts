@@ -1,5 +1,5 @@
 import { dirname, resolve } from 'node:path';
-import type { Deadline } from '../../cases/deadline.ts';
+import type { Deadline } from '../../cases/shared/client/deadline.ts';
 import type { CaseContext, CaseKind, CaseRandom } from '../../cases/index.ts';
 import { ApplicationChecker } from '../../checker/application/checks.ts';
 import type { HistoryChecker } from '../../checker/checker.ts';

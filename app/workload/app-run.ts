@@ -1,5 +1,5 @@
 import { SECOND_US } from '../../base/time-units.ts';
-import type { Deadline } from '../../cases/deadline.ts';
+import type { Deadline } from '../../cases/shared/client/deadline.ts';
 import type { CaseContext, CaseRandom } from '../../cases/index.ts';
 import type { ExaminedRecord } from '../../checker/application/records.ts';
 import type { Profile } from '../../cluster/shared/profiles.ts';

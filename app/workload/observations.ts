@@ -1,4 +1,4 @@
-import type { CaseContext } from '../../cases/case.ts';
+import type { CaseContext } from '../../cases/shared/case.ts';
 import {
   type ApplicationCheck,
   EXAMINED,

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { Rng } from '../../cluster/sim/rng.ts';
-import { Choices } from '../choices.ts';
+import { Choices } from '../shared/choices.ts';
 import { operandOf, type RowSubset } from './generate/probes/operand.ts';
 import { NARROW, PROBED_TABLE, randomTables } from './generate/schema.ts';
 import { StatementState } from './generate/scope.ts';

@@ -3,9 +3,9 @@
  * after the faults are healed, and keeps each one that ends in the same kind of mismatch.
  */
 import type { Mismatch, ScriptValue } from '../../checker/generated-sql/records.ts';
-import type { Client } from '../client.ts';
-import { fewestParts } from '../fewest-parts.ts';
-import { failureText } from '../responses.ts';
+import type { Client } from '../shared/client/client.ts';
+import { fewestParts } from '../shared/fewest-parts.ts';
+import { failureText } from '../shared/client/responses.ts';
 import { Judge } from './judge.ts';
 import type { ModelSelect } from './model/select.ts';
 import { NAME_PREFIX } from './model/tables.ts';

@@ -2,8 +2,8 @@
 
 import { hasFeature } from '../../base/releases.ts';
 import type { Dialect, Session } from '../../cluster/shared/session.ts';
-import type { SqlSupport } from '../case.ts';
-import { isErrorOf, numberOf } from '../responses.ts';
+import type { SqlSupport } from '../shared/case.ts';
+import { isErrorOf, numberOf } from '../shared/client/responses.ts';
 
 export interface Features {
   readonly dialect: Dialect;

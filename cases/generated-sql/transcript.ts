@@ -4,7 +4,7 @@ import {
   type MeasuredResult,
   type QueryPressure,
   queryUnderPressure,
-} from '../pressure/case-query.ts';
+} from '../shared/pressure/case-query.ts';
 import { NAME_PREFIX } from './model/tables.ts';
 
 /** Longer statements are shortened in the history. */

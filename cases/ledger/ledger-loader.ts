@@ -2,10 +2,10 @@ import { count } from '../../base/counted.ts';
 import { span } from '../../base/virtual-time.ts';
 import { LEDGER_F, type LoadValue } from '../../checker/ledger/ledger-ops.ts';
 import type { LoadedLedger } from '../../checker/ledger/loaded-ledger.ts';
-import type { CaseContext } from '../case.ts';
-import type { Client } from '../client.ts';
-import { executeWithRetry } from '../statements/setup.ts';
-import { modeOf } from '../txn-mode.ts';
+import type { CaseContext } from '../shared/case.ts';
+import type { Client } from '../shared/client/client.ts';
+import { executeWithRetry } from '../shared/statements/setup.ts';
+import { modeOf } from '../shared/txn-mode.ts';
 import type { LedgerOptions } from './ledger-options.ts';
 import { createLedger, DROP_TABLE, insertLoaded, setTxnMode } from './ledger-sql.ts';
 

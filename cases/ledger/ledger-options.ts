@@ -1,8 +1,8 @@
 import { SECOND_US } from '../../base/time-units.ts';
 import type { SearchKind } from '../memory/search-profile.ts';
-import type { TxnStyle } from '../styles/index.ts';
-import type { TxnMode } from '../txn-mode.ts';
-import type { TableOptions } from '../workload-table.ts';
+import type { TxnStyle } from '../shared/styles/index.ts';
+import type { TxnMode } from '../shared/txn-mode.ts';
+import type { TableOptions } from '../shared/workload-table.ts';
 import { formatMemoryMix, type MemoryMix } from './memory-mix.ts';
 
 /** Replicas that may serve a verification: `tidb_replica_read`, or any replica for a stale read. */

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { ConnectionLost, SqlError } from '../../cluster/shared/errors.ts';
 import { ScriptedDatabase, type ScriptedResponse } from '../../testing/scripted-database.ts';
-import { PlainTransaction } from '../statements/plain-transaction.ts';
+import { PlainTransaction } from '../shared/statements/plain-transaction.ts';
 import { type Posting, performPosting } from './ledger-posting.ts';
 
 /** Returns one row for each of the two reads of a posting, and OK for everything else. */

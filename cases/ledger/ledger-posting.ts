@@ -1,16 +1,16 @@
 import { AMOUNTS, LEDGER_F, type TransferValue } from '../../checker/ledger/ledger-ops.ts';
 import { classifyFailure } from '../../cluster/shared/errors.ts';
-import type { CaseRandom } from '../case-definition.ts';
-import type { Client } from '../client.ts';
-import { ArrivalSchedule, PacedClient, periodOf } from '../pacing.ts';
+import type { CaseRandom } from '../shared/case-definition.ts';
+import type { Client } from '../shared/client/client.ts';
+import { ArrivalSchedule, PacedClient, periodOf } from '../shared/client/pacing.ts';
 import {
   COMMITTED,
   giveUp,
   integerOf,
   type TransactionEnd,
   UnexpectedAnswer,
-} from '../responses.ts';
-import type { PlainTransaction } from '../statements/plain-transaction.ts';
+} from '../shared/client/responses.ts';
+import type { PlainTransaction } from '../shared/statements/plain-transaction.ts';
 import type { LedgerOptions } from './ledger-options.ts';
 import {
   LAST_ROW,

@@ -8,9 +8,9 @@ import type { LoadValue, RecentValue } from '../../checker/ledger/ledger-ops.ts'
 import type { LoadedLedger } from '../../checker/ledger/loaded-ledger.ts';
 import { ONE_ROW } from '../../checker/statements/deviation.ts';
 import type { PossibleRows } from '../../checker/statements/record.ts';
-import { ABSENT } from '../statements/affected-rows.ts';
-import { INTEGERS, NON_NEGATIVE, stringsLike } from '../statements/domains.ts';
-import type { RowWrite } from '../styles/write-forms.ts';
+import { ABSENT } from '../shared/statements/affected-rows.ts';
+import { INTEGERS, NON_NEGATIVE, stringsLike } from '../shared/statements/domains.ts';
+import type { RowWrite } from '../shared/styles/write-forms.ts';
 import {
   clausesOf,
   type PrimaryKey,
@@ -19,7 +19,7 @@ import {
   type TableOptions,
   type TableTarget,
   type WorkloadTable,
-} from '../workload-table.ts';
+} from '../shared/workload-table.ts';
 import type { VerifyFrom } from './ledger-options.ts';
 
 /** The probe compares the results of queries on the other columns, so their types must stay. */

@@ -8,7 +8,7 @@ import {
   type ScriptedResponse,
   type Seen,
 } from '../../testing/scripted-database.ts';
-import { Deadline } from '../deadline.ts';
+import { Deadline } from '../shared/client/deadline.ts';
 import {
   formatMemoryMix,
   LEDGER_DEFAULTS,

@@ -9,10 +9,10 @@
 
 import { SECOND_US } from '../../base/time-units.ts';
 import type { Session } from '../../cluster/shared/session.ts';
-import type { Choices } from '../choices.ts';
+import type { Choices } from '../shared/choices.ts';
 import { type ColumnFormula, tablesOver } from '../memory/generate/tables.ts';
 import { type SearchProfile, smallSearch } from '../memory/search-profile.ts';
-import { numberOf } from '../responses.ts';
+import { numberOf } from '../shared/client/responses.ts';
 import type { LedgerOptions } from './ledger-options.ts';
 
 /** Rows of a slice, however large the table has grown. */

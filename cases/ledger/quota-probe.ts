@@ -13,18 +13,18 @@
 import { SECOND_US } from '../../base/time-units.ts';
 import { LEDGER_F, type ProbeValue } from '../../checker/ledger/ledger-ops.ts';
 import type { Session } from '../../cluster/shared/session.ts';
-import { CaseClient } from '../case-client.ts';
-import type { CaseRandom } from '../case-definition.ts';
-import type { Client } from '../client.ts';
-import type { Deadline } from '../deadline.ts';
-import { queryUnderPressure, tryUnderPressure } from '../pressure/case-query.ts';
+import { CaseClient } from '../shared/client/case-client.ts';
+import type { CaseRandom } from '../shared/case-definition.ts';
+import type { Client } from '../shared/client/client.ts';
+import type { Deadline } from '../shared/client/deadline.ts';
+import { queryUnderPressure, tryUnderPressure } from '../shared/pressure/case-query.ts';
 import {
   ASSUMED_NEED_BYTES,
   isCancellation,
   NO_QUOTA,
   setQuota,
-} from '../pressure/session-quota.ts';
-import { failureText, rollBack } from '../responses.ts';
+} from '../shared/pressure/session-quota.ts';
+import { failureText, rollBack } from '../shared/client/responses.ts';
 import { compareResults, type DigestedResult, digested } from './compare-results.ts';
 import type { LedgerOptions } from './ledger-options.ts';
 import { beginSnapshot } from './ledger-table-scan.ts';

@@ -39,11 +39,11 @@
 import { SECOND_US } from '../../base/time-units.ts';
 import type { HistoryChecker } from '../../checker/checker.ts';
 import { MemoryChecker } from '../../checker/memory/memory-checker.ts';
-import type { Case, CaseContext } from '../case.ts';
-import { proveProgress } from '../case-client.ts';
-import { Client } from '../client.ts';
-import type { Deadline } from '../deadline.ts';
-import { executeWithRetry } from '../statements/setup.ts';
+import type { Case, CaseContext } from '../shared/case.ts';
+import { proveProgress } from '../shared/client/case-client.ts';
+import { Client } from '../shared/client/client.ts';
+import type { Deadline } from '../shared/client/deadline.ts';
+import { executeWithRetry } from '../shared/statements/setup.ts';
 import { MemorySearch } from './search.ts';
 import { largeSearch, type SearchKind, smallSearch } from './search-profile.ts';
 

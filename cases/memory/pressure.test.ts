@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { QuotaSource, Scenario } from '../../checker/contract/scenario.ts';
 import { Rng } from '../../cluster/sim/rng.ts';
-import { Choices } from '../choices.ts';
+import { Choices } from '../shared/choices.ts';
 import type { ExecutedScenario, Pressure, ReferenceExecution } from './execute/scenario-runner.ts';
 import { PressureSteps } from './pressure.ts';
 

@@ -1,7 +1,7 @@
 import { hasResult } from '../../checker/contract/execution.ts';
 import type { QuotaSource, SecondEvent } from '../../checker/contract/scenario.ts';
 import { takesHint } from '../../checker/contract/scenario-sql.ts';
-import type { Choices } from '../choices.ts';
+import type { Choices } from '../shared/choices.ts';
 import type { ExecutedScenario, Pressure, ReferenceExecution } from './execute/scenario-runner.ts';
 
 /** Hangs and leaks mostly need quotas far below the edge. */

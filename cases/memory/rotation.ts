@@ -1,6 +1,6 @@
 import { cached } from '../../base/cached.ts';
 import type { Scenario, ServerSettings } from '../../checker/contract/scenario.ts';
-import type { Choices } from '../choices.ts';
+import type { Choices } from '../shared/choices.ts';
 import { AMPLE_QUOTA_BYTES } from './execute/ample-quota.ts';
 import { OTHER_JOINS, SPILLING_JOINS } from './generate/join-variants.ts';
 import type { Generator } from './generate/query.ts';

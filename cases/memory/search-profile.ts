@@ -1,6 +1,6 @@
 import { SECOND_US } from '../../base/time-units.ts';
 import type { Session } from '../../cluster/shared/session.ts';
-import type { Choices } from '../choices.ts';
+import type { Choices } from '../shared/choices.ts';
 import { withForeignKey } from './generate/foreign-keys.ts';
 import {
   generateTables,

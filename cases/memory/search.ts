@@ -11,11 +11,11 @@ import { judge } from '../../checker/contract/judge.ts';
 import type { Scenario, ServerSettings } from '../../checker/contract/scenario.ts';
 import { EXHAUSTED, SKIPPED } from '../../checker/memory/search-log.ts';
 import type { QueryResult } from '../../cluster/shared/session.ts';
-import { CaseClient } from '../case-client.ts';
-import { Choices } from '../choices.ts';
-import type { Client } from '../client.ts';
-import type { Deadline } from '../deadline.ts';
-import { ignoreFailure } from '../responses.ts';
+import { CaseClient } from '../shared/client/case-client.ts';
+import { Choices } from '../shared/choices.ts';
+import type { Client } from '../shared/client/client.ts';
+import type { Deadline } from '../shared/client/deadline.ts';
+import { ignoreFailure } from '../shared/client/responses.ts';
 import { Attributor } from './execute/attributor.ts';
 import { Damage } from './execute/damage.ts';
 import {

@@ -1,7 +1,7 @@
 import type { Aftermath, ExecutionRecord } from '../../checker/contract/execution.ts';
 import type { Protocol, SecondEvent, ServerSettings } from '../../checker/contract/scenario.ts';
-import type { SupervisedSession } from '../pressure/connection.ts';
-import type { ResultDigest } from '../pressure/result-digest.ts';
+import type { SupervisedSession } from '../shared/pressure/connection.ts';
+import type { ResultDigest } from '../shared/pressure/result-digest.ts';
 
 export interface PressureSession extends SupervisedSession {
   /**

@@ -4,7 +4,7 @@ import type { ContractViolation } from '../../checker/contract/finding.ts';
 import type { SecondEvent } from '../../checker/contract/scenario.ts';
 import { isAnalyze } from '../../checker/contract/scenario-sql.ts';
 import { signatureOf } from '../../checker/contract/signature.ts';
-import type { Choices } from '../choices.ts';
+import type { Choices } from '../shared/choices.ts';
 import type { ExplainedScenario } from './execute/scenario-runner.ts';
 
 /** After so many executions with a signature, its report has a good example. */

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { ExecutionRecord } from '../../checker/contract/execution.ts';
 import { Rng } from '../../cluster/sim/rng.ts';
-import { Choices } from '../choices.ts';
+import { Choices } from '../shared/choices.ts';
 import { StorageEdge } from './storage-edge.ts';
 
 const STORAGE_BYTES = 200_000;

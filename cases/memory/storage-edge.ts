@@ -1,5 +1,5 @@
 import { type ExecutionRecord, hasResult } from '../../checker/contract/execution.ts';
-import type { Choices } from '../choices.ts';
+import type { Choices } from '../shared/choices.ts';
 
 /** Between two numbers of rows that differ by less, the storage fills in the last writes. */
 const CLOSE_ENOUGH = 1.05;

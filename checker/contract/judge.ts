@@ -3,7 +3,7 @@
  *
  * Every statement under memory pressure becomes one record, and one function judges it:
  *
- *     the executor (`cases/pressure/`)     ─┐
+ *     the executor (`cases/shared/pressure/`)     ─┐
  *     other statements on a real server    ─┼─▶ ExecutionRecord ─▶ judge ─▶ violations ─▶ findings
  *     the simulated nodes' own reports     ─┘   execution.ts      this file            by signature
  *

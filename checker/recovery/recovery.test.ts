@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { SECOND_US } from '../../base/time-units.ts';
-import { unjudgedSource } from '../../cases/statements/recorded-session.ts';
+import { unjudgedSource } from '../../cases/shared/statements/recorded-session.ts';
 import { ConnectionLost } from '../../cluster/shared/errors.ts';
 import type { Session } from '../../cluster/shared/session.ts';
 import { fault } from '../../commands/mutants/mutant-recipe.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { CaseName } from '../../cases/index.ts';
-import { WrappedSession } from '../../cases/wrapped-session.ts';
+import { WrappedSession } from '../../cases/shared/client/wrapped-session.ts';
 import type { QueryResult } from '../../cluster/shared/session.ts';
 import { drain } from '../../runner/run/drain.ts';
 import type { Settings } from '../../runner/settings/settings.ts';

@@ -6,7 +6,7 @@
  */
 import * as fc from 'fast-check';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { Choices } from '../../cases/choices.ts';
+import { Choices } from '../../cases/shared/choices.ts';
 import { GeneratedOnBoth } from '../../testing/sql/generated-on-both.ts';
 import { changeArbitrary } from '../../testing/sql/sql-change.ts';
 import { type OracleResult, SqlOracle, verdictOn } from '../../testing/sql/sql-oracle.ts';

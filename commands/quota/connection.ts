@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
-import type { SupervisedSession } from '../../cases/pressure/connection.ts';
-import type { Overdue, TimeLimits } from '../../cases/pressure/supervisor.ts';
-import { KILLED_AT_LIMIT } from '../../cases/pressure/supervisor.ts';
+import type { SupervisedSession } from '../../cases/shared/pressure/connection.ts';
+import type { Overdue, TimeLimits } from '../../cases/shared/pressure/supervisor.ts';
+import { KILLED_AT_LIMIT } from '../../cases/shared/pressure/supervisor.ts';
 import type { Session } from '../../cluster/shared/session.ts';
 import {
   MysqlSession,

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import type { ResultDigest } from '../../cases/pressure/result-digest.ts';
+import type { ResultDigest } from '../../cases/shared/pressure/result-digest.ts';
 import { DigestSink } from './digest-sink.ts';
 
 type Rows = readonly (readonly (string | null)[])[];

@@ -3,7 +3,7 @@ import {
   Hash64,
   NULL_WORD,
   ResultDigest,
-} from '../../cases/pressure/result-digest.ts';
+} from '../../cases/shared/pressure/result-digest.ts';
 import type { RowSink } from '../../runner/servers/connect/mysql-session.ts';
 
 /** FLOAT and DOUBLE in the MySQL protocol. */

@@ -1,5 +1,5 @@
 /** Chooses the quotas of a sweep, from the executions so far. */
-import { SERVER_LIMIT_EXCEEDED } from '../../cases/pressure/session-quota.ts';
+import { SERVER_LIMIT_EXCEEDED } from '../../cases/shared/pressure/session-quota.ts';
 import { type Aftermath, type Execution, hasResult } from '../../checker/contract/execution.ts';
 import { panicViolation } from '../../checker/contract/panics.ts';
 import type { SweepSettings } from './sweep-settings.ts';

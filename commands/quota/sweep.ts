@@ -6,7 +6,7 @@
  * times out: the server is the user's, and each hung statement would stay on it.
  */
 
-import { locateByRows } from '../../cases/pressure/row-experiment.ts';
+import { locateByRows } from '../../cases/shared/pressure/row-experiment.ts';
 import {
   type Attribution,
   type Execution,

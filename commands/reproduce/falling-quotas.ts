@@ -6,7 +6,7 @@
 import { SECOND_US } from '../../base/time-units.ts';
 import { UsageError } from '../../base/usage-error.ts';
 import { VERIFY } from '../../cases/ledger/ledger-sql.ts';
-import { failureText } from '../../cases/responses.ts';
+import { failureText } from '../../cases/shared/client/responses.ts';
 import { quotaEnding } from '../../checker/contract/errors.ts';
 import { SqlError } from '../../cluster/shared/errors.ts';
 import type { LineRun } from '../../reports/model/reproduction.ts';

@@ -3,7 +3,7 @@ import {
   type RecordedSession,
   type RecordedSource,
   unjudgedSource,
-} from '../../cases/statements/recorded-session.ts';
+} from '../../cases/shared/statements/recorded-session.ts';
 import { serverVersion } from '../../cluster/shared/profiles.ts';
 import { renderCause } from '../../rules/render.ts';
 import type { Violation } from '../../rules/violation.ts';

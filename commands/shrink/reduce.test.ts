@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { SECOND_US } from '../../base/time-units.ts';
-import { fewestParts } from '../../cases/fewest-parts.ts';
+import { fewestParts } from '../../cases/shared/fewest-parts.ts';
 import type { PlannedFault } from '../../nemesis/fault.ts';
 import { resolveOptions } from '../../runner/settings/options.ts';
 import { SHORTEST_RUN_US } from '../../runner/settings/settings.ts';

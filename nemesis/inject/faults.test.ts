@@ -154,7 +154,7 @@ describe('every nemesis', () => {
   const HOUR_US = 3600 * SECOND_US;
   const topology = topologyOf({ tidb: 2, tikv: 3, pd: 3 });
 
-  // `cases/schema-changes/` tests the one that needs a case.
+  // `cases/shared/schema-changes/` tests the one that needs a case.
   test.each(NEMESES.map(({ name }) => name).filter((name) => name !== 'schema_changes'))(
     '%s takes effect and leaves nothing behind',
     (name) => {

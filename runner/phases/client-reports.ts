@@ -1,5 +1,5 @@
 import { SECOND_US } from '../../base/time-units.ts';
-import type { StatementListener } from '../../cases/statements/recorded-session.ts';
+import type { StatementListener } from '../../cases/shared/statements/recorded-session.ts';
 import { ErrorCauses } from '../../checker/causes/error-causes.ts';
 import { type FaultedCluster, FaultPeriods } from '../../checker/causes/fault-periods.ts';
 import { type ExecutionRecord, UNATTRIBUTED } from '../../checker/contract/execution.ts';

@@ -1,7 +1,7 @@
-import type { Case, CaseContext, SqlSupport } from '../../cases/case.ts';
-import type { CaseRandom } from '../../cases/case-definition.ts';
+import type { Case, CaseContext, SqlSupport } from '../../cases/shared/case.ts';
+import type { CaseRandom } from '../../cases/shared/case-definition.ts';
 import type { ServerAccess } from '../../cases/memory/server-access.ts';
-import type { RecordedSource } from '../../cases/statements/recorded-session.ts';
+import type { RecordedSource } from '../../cases/shared/statements/recorded-session.ts';
 import type { ErrorSummary } from '../../checker/causes/error-summary.ts';
 import type { BriefViolation, CheckResult } from '../../checker/checker.ts';
 import type { ContractSummary } from '../../checker/contract/run-contract.ts';

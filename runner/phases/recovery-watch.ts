@@ -1,5 +1,5 @@
-import type { CaseContext, LoadListener } from '../../cases/case.ts';
-import { Deadline } from '../../cases/deadline.ts';
+import type { CaseContext, LoadListener } from '../../cases/shared/case.ts';
+import { Deadline } from '../../cases/shared/client/deadline.ts';
 import { symptomsOfError } from '../../checker/causes/symptoms.ts';
 import { notExercised, runCheck } from '../../checker/check.ts';
 import type { CheckResult } from '../../checker/checker.ts';

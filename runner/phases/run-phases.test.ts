@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { SECOND_US } from '../../base/time-units.ts';
-import type { Case } from '../../cases/case.ts';
+import type { Case } from '../../cases/shared/case.ts';
 import { symptom } from '../../checker/evidence-parts.ts';
 import type { Op } from '../../checker/history.ts';
 import { AUDIT_CHECKS } from '../../checker/truth/audit-checks.ts';

@@ -1,11 +1,11 @@
 import { SECOND_US } from '../../base/time-units.ts';
 import { clockMs } from '../../base/virtual-time.ts';
-import type { CaseContext } from '../../cases/case.ts';
-import { Deadline } from '../../cases/deadline.ts';
-import { LivenessClock } from '../../cases/liveness-clock.ts';
-import type { SchemaChanger } from '../../cases/schema-changes/index.ts';
-import { SharedSchedule } from '../../cases/shared-schedule.ts';
-import { unjudgedSource } from '../../cases/statements/recorded-session.ts';
+import type { CaseContext } from '../../cases/shared/case.ts';
+import { Deadline } from '../../cases/shared/client/deadline.ts';
+import { LivenessClock } from '../../cases/shared/client/liveness-clock.ts';
+import type { SchemaChanger } from '../../cases/shared/schema-changes/index.ts';
+import { SharedSchedule } from '../../cases/shared/client/shared-schedule.ts';
+import { unjudgedSource } from '../../cases/shared/statements/recorded-session.ts';
 import { messageOf } from '../../checker/error-message.ts';
 import type { Op, Origin } from '../../checker/history.ts';
 import { Waits } from '../../checker/recovery/waits.ts';

@@ -1,10 +1,10 @@
 import { hasFeature, type ReleaseFeature } from '../../base/releases.ts';
-import type { CaseContext } from '../../cases/case.ts';
+import type { CaseContext } from '../../cases/shared/case.ts';
 import {
   type RunningChange,
   SCRATCH_TABLES,
   SchemaChanger,
-} from '../../cases/schema-changes/index.ts';
+} from '../../cases/shared/schema-changes/index.ts';
 import { KNOWN_DEFECTS } from '../../checker/contract/finding.ts';
 import type { PlannedFault } from '../../nemesis/fault.ts';
 import type { SCHEMA_CHANGES } from '../../nemesis/fault-kinds.ts';

@@ -1,5 +1,5 @@
-import { BACKFILL_UNDER_FAULT, TWO_JOBS } from '../../cases/schema-changes/index.ts';
-import { NEW_INDEX_READ } from '../../cases/styles/index.ts';
+import { BACKFILL_UNDER_FAULT, TWO_JOBS } from '../../cases/shared/schema-changes/index.ts';
+import { NEW_INDEX_READ } from '../../cases/shared/styles/index.ts';
 import { SCHEMA_CHANGES, SIMULATED_CHANGES } from '../../nemesis/fault-kinds.ts';
 import { DDL_OWNER } from '../../nemesis/targets.ts';
 import type { RunSummary } from '../../reports/model/run-summary.ts';

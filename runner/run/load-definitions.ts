@@ -6,7 +6,7 @@ import {
   type CaseDefinition,
   type Deployment,
   problemOfCase,
-} from '../../cases/case-definition.ts';
+} from '../../cases/shared/case-definition.ts';
 import { type CaseKind, kindNamed, kindOfDefinition } from '../../cases/index.ts';
 import { messageOf } from '../../checker/error-message.ts';
 import { findNemesis } from '../../nemesis/index.ts';

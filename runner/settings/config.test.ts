@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { UsageError } from '../../base/usage-error.ts';
-import { TXN_STYLES } from '../../cases/styles/index.ts';
+import { TXN_STYLES } from '../../cases/shared/styles/index.ts';
 import { parseConfig } from './config.ts';
 import { DEFAULTS } from './defaults.ts';
 import { resolveOptions } from './options.ts';

@@ -1,5 +1,5 @@
 import { SECOND_US } from '../../base/time-units.ts';
-import type { Deployment } from '../../cases/case-definition.ts';
+import type { Deployment } from '../../cases/shared/case-definition.ts';
 import { capabilitiesOf } from '../../cases/index.ts';
 import type { Settings } from './settings.ts';
 import { targetOf } from './target.ts';

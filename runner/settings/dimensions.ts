@@ -3,7 +3,7 @@
 import { firstReleaseWith, hasFeature, type ReleaseFeature } from '../../base/releases.ts';
 import { UsageError } from '../../base/usage-error.ts';
 import { CASES, kindNamed } from '../../cases/index.ts';
-import { TXN_STYLES, type TxnStyle } from '../../cases/styles/index.ts';
+import { TXN_STYLES, type TxnStyle } from '../../cases/shared/styles/index.ts';
 import { SIMULATED_CHANGES } from '../../nemesis/fault-kinds.ts';
 import type { FaultPlan } from '../../nemesis/plan.ts';
 import { needsSchemaClient, SCHEMA_NEMESIS } from '../../nemesis/schema-changes.ts';

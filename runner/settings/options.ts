@@ -1,6 +1,6 @@
 import { SECOND_US } from '../../base/time-units.ts';
 import { UsageError } from '../../base/usage-error.ts';
-import type { Deployment } from '../../cases/case-definition.ts';
+import type { Deployment } from '../../cases/shared/case-definition.ts';
 import {
   CASES,
   capabilitiesOf,

@@ -1,9 +1,9 @@
 import { SECOND_US } from '../../base/time-units.ts';
 import { ISOLATION_LEVELS, PRIMARY_KEYS, READ_LOCKS, VERIFY_FROM } from '../../cases/index.ts';
 import { SEARCHES } from '../../cases/memory/search-profile.ts';
-import { TXN_STYLES } from '../../cases/styles/index.ts';
-import { TXN_MODES } from '../../cases/txn-mode.ts';
-import { TABLE_FEATURES } from '../../cases/workload-table.ts';
+import { TXN_STYLES } from '../../cases/shared/styles/index.ts';
+import { TXN_MODES } from '../../cases/shared/txn-mode.ts';
+import { TABLE_FEATURES } from '../../cases/shared/workload-table.ts';
 import { FINDING_KINDS, KNOWN_DEFECTS } from '../../checker/contract/finding.ts';
 import { isSignature } from '../../checker/expected-violations.ts';
 import { NEMESIS_MODES } from '../../nemesis/plan.ts';

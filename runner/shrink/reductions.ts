@@ -1,5 +1,5 @@
 import { SECOND_US } from '../../base/time-units.ts';
-import { fewestParts } from '../../cases/fewest-parts.ts';
+import { fewestParts } from '../../cases/shared/fewest-parts.ts';
 import { defectName } from '../settings/seeded-defects.ts';
 import { type FailingRun, type PlannedOptions, type Reduction, simplest } from './failing-run.ts';
 import { fewerClientsAndRows, fewerOperations, rateOf, withLoad } from './reduce-load.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { SECOND_US } from '../../base/time-units.ts';
-import { Choices } from '../../cases/choices.ts';
+import { Choices } from '../../cases/shared/choices.ts';
 import { generateServerSettings } from '../../cases/memory/generate/scenarios.ts';
 import { SECOND_EVENTS } from '../../checker/contract/scenario.ts';
 import { SKIPPED } from '../../checker/memory/search-log.ts';

@@ -5,7 +5,7 @@ import {
   type ServerAccess,
   TMP_STORAGE_QUOTA,
 } from '../../cases/memory/server-access.ts';
-import { digestOf } from '../../cases/pressure/result-digest.ts';
+import { digestOf } from '../../cases/shared/pressure/result-digest.ts';
 import type { Aftermath } from '../../checker/contract/execution.ts';
 import type { SecondEvent, ServerSettings } from '../../checker/contract/scenario.ts';
 import { preparedForm } from '../../checker/contract/scenario-sql.ts';

@@ -4,9 +4,9 @@ import {
   type MeasuredStatement,
   type ObservedConnection,
   type StatementFigures,
-} from '../../cases/pressure/connection.ts';
-import { ignoreFailure } from '../../cases/responses.ts';
-import { RecordedSession, type RecordedSource } from '../../cases/statements/recorded-session.ts';
+} from '../../cases/shared/pressure/connection.ts';
+import { ignoreFailure } from '../../cases/shared/client/responses.ts';
+import { RecordedSession, type RecordedSource } from '../../cases/shared/statements/recorded-session.ts';
 import type { Excuse } from '../../checker/causes/fault-periods.ts';
 import type { Symptom } from '../../checker/causes/symptoms.ts';
 import { type ExecutionRecord, enforcementOf } from '../../checker/contract/execution.ts';

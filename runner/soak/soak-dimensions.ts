@@ -1,4 +1,4 @@
-import { TABLE_FEATURES } from '../../cases/workload-table.ts';
+import { TABLE_FEATURES } from '../../cases/shared/workload-table.ts';
 import type { RunSummary } from '../../reports/model/run-summary.ts';
 import { schemaDimensions } from '../report/compose-dimensions.ts';
 import { splitList } from '../settings/settings.ts';

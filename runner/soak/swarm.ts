@@ -1,5 +1,5 @@
 import { SECOND_US } from '../../base/time-units.ts';
-import type { Deployment } from '../../cases/case-definition.ts';
+import type { Deployment } from '../../cases/shared/case-definition.ts';
 import { LEDGER_PRESETS, type MemoryMix, PRESET_SCALES } from '../../cases/index.ts';
 import { Rng } from '../../cluster/sim/rng.ts';
 import type { Template } from '../../nemesis/fault.ts';

@@ -5,7 +5,7 @@
  * numbers of fractional digits, truncates fractions of a second instead of rounding them, accepts
  * invalid dates, and holds JSON as text.
  */
-import type { Choices } from '../../cases/choices.ts';
+import type { Choices } from '../../cases/shared/choices.ts';
 import { OperationGenerator } from '../../cases/generated-sql/generate/operations.ts';
 import { Judge } from '../../cases/generated-sql/judge.ts';
 import { comparisonOf, differenceOf, serverRows } from '../../cases/generated-sql/results.ts';

@@ -1,6 +1,6 @@
 import { performance } from 'node:perf_hooks';
 import { createLedger, READ_FROM_TIKV, VERIFY } from '../../cases/ledger/ledger-sql.ts';
-import type { PrimaryKey } from '../../cases/workload-table.ts';
+import type { PrimaryKey } from '../../cases/shared/workload-table.ts';
 import { createCluster } from '../../cluster/cluster.ts';
 import type { Column } from '../../cluster/shared/columns/column.ts';
 import type { Session } from '../../cluster/shared/session.ts';

@@ -1,6 +1,6 @@
 import { performance } from 'node:perf_hooks';
 import { SECOND_US } from '../../base/time-units.ts';
-import type { Case } from '../../cases/case.ts';
+import type { Case } from '../../cases/shared/case.ts';
 import { ledgerOptions } from '../../cases/index.ts';
 import { SimWorld, sleep, type Wait } from '../../cluster/sim/index.ts';
 import { ISSUE_RUN } from '../../commands/reproduce/issue-32624.ts';

@@ -2,10 +2,10 @@ import { ER } from '../../../base/error-codes.ts';
 import { SERVER_DEFECTS } from '../../../checker/statements/error-kinds.ts';
 import { classifyFailure, SqlError } from '../../../cluster/shared/errors.ts';
 import type { Session } from '../../../cluster/shared/session.ts';
-import type { Choices } from '../../choices.ts';
-import type { Client } from '../../client.ts';
-import { type ArrivalSchedule, PacedClient } from '../../pacing.ts';
-import { COMMITTED, failureText, giveUp, isErrorOf, numberOf } from '../../responses.ts';
+import type { Choices } from '../../shared/choices.ts';
+import type { Client } from '../../shared/client/client.ts';
+import { type ArrivalSchedule, PacedClient } from '../../shared/client/pacing.ts';
+import { COMMITTED, failureText, giveUp, isErrorOf, numberOf } from '../../shared/client/responses.ts';
 import { NAME_PREFIX } from '../model/tables.ts';
 import {
   beginSql,

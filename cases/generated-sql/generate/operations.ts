@@ -3,7 +3,7 @@ import {
   SQL_OPERATOR_NAMES,
   type SqlOperator,
 } from '../../../checker/generated-sql/combinations.ts';
-import type { Choices } from '../../choices.ts';
+import type { Choices } from '../../shared/choices.ts';
 import { picksAmongEquals } from '../model/select.ts';
 import { type Contents, contentsOf, type ModelDatabase, type Table } from '../model/tables.ts';
 import type { Features } from '../server.ts';

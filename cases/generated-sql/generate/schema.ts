@@ -1,6 +1,6 @@
 /** Generates tables and their values. */
 
-import type { Choices } from '../../choices.ts';
+import type { Choices } from '../../shared/choices.ts';
 import {
   type Index,
   type ModelColumn,

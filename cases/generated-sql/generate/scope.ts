@@ -1,5 +1,5 @@
 import type { Dialect } from '../../../cluster/shared/session.ts';
-import type { Choices } from '../../choices.ts';
+import type { Choices } from '../../shared/choices.ts';
 import { constant, type ModelExpression } from '../model/expression.ts';
 import { columnsOf, type FromItem, type Relation, tableRelation } from '../model/select.ts';
 import type { Table } from '../model/tables.ts';

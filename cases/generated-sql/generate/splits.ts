@@ -1,4 +1,4 @@
-import type { Choices } from '../../choices.ts';
+import type { Choices } from '../../shared/choices.ts';
 import type { Table } from '../model/tables.ts';
 import { literalOf } from '../model/values.ts';
 import type { SplitStep } from '../step.ts';

@@ -1,6 +1,6 @@
 /** Generates other ways to run a query, all of which must return the same rows. */
 
-import type { Choices } from '../../choices.ts';
+import type { Choices } from '../../shared/choices.ts';
 import type { FromItem, ModelSelect } from '../model/select.ts';
 import type { Variant } from '../step.ts';
 import { randomCondition } from './expressions.ts';

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { Dialect } from '../../../cluster/shared/session.ts';
 import { Rng } from '../../../cluster/sim/rng.ts';
 import { type MariaDb, startMariaDb } from '../../../testing/servers/mariadb.ts';
-import { Choices } from '../../choices.ts';
+import { Choices } from '../../shared/choices.ts';
 import { constant, type ModelExpression } from '../model/expression.ts';
 import { selectSql } from '../model/select.ts';
 import { sessionSettings } from '../server.ts';

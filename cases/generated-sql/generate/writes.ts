@@ -1,6 +1,6 @@
 /** Generates INSERT, REPLACE, UPDATE and DELETE statements. Some of them violate a constraint. */
 
-import type { Choices } from '../../choices.ts';
+import type { Choices } from '../../shared/choices.ts';
 import { columnAt, constant, type ModelExpression, strictCall } from '../model/expression.ts';
 import { columnsOf, type FromItem, tableRelation } from '../model/select.ts';
 import type { Contents, ModelColumn, Table } from '../model/tables.ts';

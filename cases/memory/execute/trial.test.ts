@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { ExecutionRecord } from '../../../checker/contract/execution.ts';
 import type { Scenario } from '../../../checker/contract/scenario.ts';
-import { digestOf } from '../../pressure/result-digest.ts';
+import { digestOf } from '../../shared/pressure/result-digest.ts';
 import { mayBeCancelled, untilFlawed } from './trial.ts';
 
 const SCENARIO: Scenario = { setup: [], settings: [], past: [], sql: '', quotaBytes: 128 };

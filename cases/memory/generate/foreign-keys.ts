@@ -1,6 +1,6 @@
 /** Writes that check a foreign key, or that cascade along it. */
 import type { Scenario } from '../../../checker/contract/scenario.ts';
-import type { Choices } from '../../choices.ts';
+import type { Choices } from '../../shared/choices.ts';
 import type { Generator } from './query.ts';
 import { SMALL_SHARE, type Tables } from './tables.ts';
 

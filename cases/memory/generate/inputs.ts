@@ -1,5 +1,5 @@
 /** Inputs that differ from a plain table: in their values, their rows, or how they are read. */
-import type { Choices } from '../../choices.ts';
+import type { Choices } from '../../shared/choices.ts';
 import type { Generator } from './query.ts';
 import type { QueryRelation, RelationColumn, ValueKind } from './tables.ts';
 

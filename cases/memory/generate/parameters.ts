@@ -1,6 +1,6 @@
 /** The parameters of prepared statements. */
 import { asParameter } from '../../../checker/contract/scenario-sql.ts';
-import type { Choices } from '../../choices.ts';
+import type { Choices } from '../../shared/choices.ts';
 
 /** As parameters, bounds and limits leave the types of the result as they are. */
 const BOUND = /(?<=[<>] |LIMIT |LIMIT \d+, )\d+\b/g;

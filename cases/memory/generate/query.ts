@@ -1,5 +1,5 @@
 /** The parts from which queries are built. Any query can be the input of another. */
-import type { Choices } from '../../choices.ts';
+import type { Choices } from '../../shared/choices.ts';
 import type { QueryRelation, RelationColumn, Tables, ValueKind } from './tables.ts';
 
 export interface Generator {

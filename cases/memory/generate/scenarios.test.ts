@@ -7,7 +7,7 @@ import {
   takesHint,
 } from '../../../checker/contract/scenario-sql.ts';
 import { Rng } from '../../../cluster/sim/rng.ts';
-import { Choices } from '../../choices.ts';
+import { Choices } from '../../shared/choices.ts';
 import { withForeignKey } from './foreign-keys.ts';
 import type { Generator } from './query.ts';
 import { generateScenario, generateServerSettings } from './scenarios.ts';

@@ -1,6 +1,6 @@
 import type { Scenario, ServerSettings } from '../../../checker/contract/scenario.ts';
 import { ANALYZE_QUOTA } from '../../../checker/contract/scenario-sql.ts';
-import type { Choices } from '../../choices.ts';
+import type { Choices } from '../../shared/choices.ts';
 import { AMPLE_QUOTA_BYTES } from '../execute/ample-quota.ts';
 import { TMP_STORAGE_QUOTA } from '../server-access.ts';
 import { generateForeignKeyWrite } from './foreign-keys.ts';

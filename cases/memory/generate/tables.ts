@@ -1,4 +1,4 @@
-import type { Choices } from '../../choices.ts';
+import type { Choices } from '../../shared/choices.ts';
 
 /** `other` can only be compared, grouped and passed on. `small` is an integer below 100. */
 export type ValueKind =

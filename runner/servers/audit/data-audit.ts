@@ -5,7 +5,7 @@
  * also meets every stuck lock.
  */
 import { SECOND_US } from '../../../base/time-units.ts';
-import { failureText } from '../../../cases/responses.ts';
+import { failureText } from '../../../cases/shared/client/responses.ts';
 import { symptomsOfError } from '../../../checker/causes/symptoms.ts';
 import { messageOf } from '../../../checker/error-message.ts';
 import type { ServerAudit, StoreChecksums, TableScan } from '../../../checker/server-audit.ts';

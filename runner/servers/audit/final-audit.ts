@@ -1,4 +1,4 @@
-import { ignoreFailure } from '../../../cases/responses.ts';
+import { ignoreFailure } from '../../../cases/shared/client/responses.ts';
 import type { ArmedFault } from '../../../nemesis/inject/index.ts';
 import type { ClusterWatch } from '../observe/cluster/cluster-watch.ts';
 import type { RealWorld } from '../real-world.ts';

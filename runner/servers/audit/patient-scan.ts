@@ -5,7 +5,7 @@
 
 import { SECOND_US } from '../../../base/time-units.ts';
 import { span } from '../../../base/virtual-time.ts';
-import { STATEMENT_LIMIT_US } from '../../../cases/pressure/case-query.ts';
+import { STATEMENT_LIMIT_US } from '../../../cases/shared/pressure/case-query.ts';
 import { NO_RESPONSE } from '../../../checker/causes/symptoms.ts';
 import { ConnectionLost } from '../../../cluster/shared/errors.ts';
 

@@ -1,5 +1,5 @@
-import { setQuota } from '../../../cases/pressure/session-quota.ts';
-import type { RecordedSource } from '../../../cases/statements/recorded-session.ts';
+import { setQuota } from '../../../cases/shared/pressure/session-quota.ts';
+import type { RecordedSource } from '../../../cases/shared/statements/recorded-session.ts';
 import { TimestampQueries } from '../observe/timestamps/timestamp-queries.ts';
 import type { TransactionJournal } from '../observe/timestamps/transaction-journal.ts';
 import type { RealWorld } from '../real-world.ts';

@@ -1,4 +1,4 @@
-import { ADDED_PREFIX } from '../../../cases/schema-changes/changes.ts';
+import { ADDED_PREFIX } from '../../../cases/shared/schema-changes/changes.ts';
 import type { Session } from '../../../cluster/shared/session.ts';
 import { PROBE_TABLE } from '../../phases/progress-probe.ts';
 import { rangeOfTable } from '../observe/cluster/workload-regions.ts';

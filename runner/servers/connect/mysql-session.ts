@@ -7,7 +7,7 @@ import {
   type QueryError,
   type ResultSetHeader,
 } from 'mysql2';
-import type { ResultDigest } from '../../../cases/pressure/result-digest.ts';
+import type { ResultDigest } from '../../../cases/shared/pressure/result-digest.ts';
 import { NO_RESPONSE } from '../../../checker/causes/symptoms.ts';
 import type { Protocol } from '../../../checker/contract/scenario.ts';
 import { type Datum, type Parameter, toInt } from '../../../cluster/shared/datum.ts';

@@ -1,5 +1,5 @@
 import { connect, isIP, type Socket } from 'node:net';
-import { STATEMENT_LIMIT_US } from '../../../cases/pressure/case-query.ts';
+import { STATEMENT_LIMIT_US } from '../../../cases/shared/pressure/case-query.ts';
 import type { Parameter } from '../../../cluster/shared/datum.ts';
 import { ConnectionLost, SqlError } from '../../../cluster/shared/errors.ts';
 import type { QueryResult, Session, SessionSource } from '../../../cluster/shared/session.ts';

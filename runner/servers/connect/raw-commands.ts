@@ -5,7 +5,7 @@
 
 import { crc32 } from 'node:zlib';
 import type { Connection } from 'mysql2';
-import { ResultDigest } from '../../../cases/pressure/result-digest.ts';
+import { ResultDigest } from '../../../cases/shared/pressure/result-digest.ts';
 import type { Protocol } from '../../../checker/contract/scenario.ts';
 import { preparedForm, type StatementParameter } from '../../../checker/contract/scenario-sql.ts';
 import { ConnectionLost, SqlError } from '../../../cluster/shared/errors.ts';

@@ -1,5 +1,5 @@
-import { failureText } from '../../../cases/responses.ts';
-import { RecordedSession } from '../../../cases/statements/recorded-session.ts';
+import { failureText } from '../../../cases/shared/client/responses.ts';
+import { RecordedSession } from '../../../cases/shared/statements/recorded-session.ts';
 import type { ClientReports } from '../../phases/client-reports.ts';
 import type { RealSession } from './mysql-source.ts';
 import { withValues } from './parameters.ts';

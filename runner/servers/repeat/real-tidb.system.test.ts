@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { Choices } from '../../../cases/choices.ts';
+import { Choices } from '../../../cases/shared/choices.ts';
 import { generateTables } from '../../../cases/memory/generate/tables.ts';
 import type { ContractFinding } from '../../../checker/contract/finding.ts';
 import type { Scenario } from '../../../checker/contract/scenario.ts';

@@ -1,6 +1,6 @@
 import { SECOND_US } from '../../../base/time-units.ts';
 import { Damage } from '../../../cases/memory/execute/damage.ts';
-import { failureText, ignoreFailure } from '../../../cases/responses.ts';
+import { failureText, ignoreFailure } from '../../../cases/shared/client/responses.ts';
 import type { ExecutionRecord } from '../../../checker/contract/execution.ts';
 import type {
   ContractFinding,

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { Choices } from '../../../cases/choices.ts';
+import { Choices } from '../../../cases/shared/choices.ts';
 import { generateTables } from '../../../cases/memory/generate/tables.ts';
 import type { ContractFinding, Rate } from '../../../checker/contract/finding.ts';
 import type { Scenario } from '../../../checker/contract/scenario.ts';

@@ -7,8 +7,8 @@ import {
   insertAccounts,
   VERIFY,
 } from '../../../cases/ledger/ledger-sql.ts';
-import { PlainTransaction } from '../../../cases/statements/plain-transaction.ts';
-import { RecordedSession } from '../../../cases/statements/recorded-session.ts';
+import { PlainTransaction } from '../../../cases/shared/statements/plain-transaction.ts';
+import { RecordedSession } from '../../../cases/shared/statements/recorded-session.ts';
 import type { Session, SessionSource } from '../../../cluster/shared/session.ts';
 
 const SESSIONS = 8;

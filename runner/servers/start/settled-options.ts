@@ -1,7 +1,7 @@
 /** The options that only the open servers can decide. A run saves them like explicit ones. */
 
 import { UsageError } from '../../../base/usage-error.ts';
-import { failureText } from '../../../cases/responses.ts';
+import { failureText } from '../../../cases/shared/client/responses.ts';
 import { cancelsWithoutPanic } from '../../../checker/quota/quota-evidence.ts';
 import type { SessionSource } from '../../../cluster/shared/session.ts';
 import { RateSearch } from '../../phases/rate-search.ts';

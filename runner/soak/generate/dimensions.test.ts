@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { TXN_STYLES } from '../../../cases/styles/index.ts';
-import { TABLE_FEATURES } from '../../../cases/workload-table.ts';
+import { TXN_STYLES } from '../../../cases/shared/styles/index.ts';
+import { TABLE_FEATURES } from '../../../cases/shared/workload-table.ts';
 import type { Template } from '../../../nemesis/fault.ts';
 import { neverRan } from '../../../reports/run-warnings.ts';
 import type { Settings } from '../../settings/settings.ts';

@@ -2,8 +2,8 @@
 
 import { hasFeature } from '../../../base/releases.ts';
 import { capabilitiesOf } from '../../../cases/index.ts';
-import { TXN_STYLES, type TxnStyle } from '../../../cases/styles/index.ts';
-import { TABLE_FEATURES } from '../../../cases/workload-table.ts';
+import { TXN_STYLES, type TxnStyle } from '../../../cases/shared/styles/index.ts';
+import { TABLE_FEATURES } from '../../../cases/shared/workload-table.ts';
 import { SCHEMA_NEMESIS } from '../../../nemesis/schema-changes.ts';
 import {
   hasDimensions,

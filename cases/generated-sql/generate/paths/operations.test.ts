@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Session } from '../../../../cluster/shared/session.ts';
 import { Rng } from '../../../../cluster/sim/rng.ts';
-import { Choices } from '../../../choices.ts';
+import { Choices } from '../../../shared/choices.ts';
 import { Judge } from '../../judge.ts';
 import { applyWrite } from '../../model/apply-write.ts';
 import { contentsOf } from '../../model/tables.ts';

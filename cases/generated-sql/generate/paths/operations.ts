@@ -2,7 +2,7 @@
  * Operations for what only a real TiDB has: a reader of the write buffer for each access path, and
  * pipelined DML. They take turns, because a client under faults completes few operations.
  */
-import type { Choices } from '../../../choices.ts';
+import type { Choices } from '../../../shared/choices.ts';
 import { columnAt, constant, type ModelExpression, strictCall } from '../../model/expression.ts';
 import { tableRelation } from '../../model/select.ts';
 import { type Contents, contentsOf, type ModelDatabase, type Table } from '../../model/tables.ts';

@@ -1,5 +1,5 @@
 /** One query for each way in which TiDB can read a table. */
-import type { Choices } from '../../../choices.ts';
+import type { Choices } from '../../../shared/choices.ts';
 import { constant, type ModelExpression } from '../../model/expression.ts';
 import { columnsOf, type FromItem, type Relation, tableRelation } from '../../model/select.ts';
 import { type Contents, type Index, type Table, VIRTUAL } from '../../model/tables.ts';

@@ -1,5 +1,5 @@
 /** The table on which a real TiDB's access paths are probed. */
-import type { Choices } from '../../../choices.ts';
+import type { Choices } from '../../../shared/choices.ts';
 import { type Index, type ModelColumn, NAME_PREFIX, type Table } from '../../model/tables.ts';
 import { ID, INT, randomColumn, typesWith, UNSIGNED } from '../schema.ts';
 

@@ -1,9 +1,9 @@
 /** Runs the aimed reads on servers that Wavetank has started. */
 import { hasFeature } from '../../../../base/releases.ts';
 import { SECOND_US } from '../../../../base/time-units.ts';
-import type { CaseContext } from '../../../../cases/case.ts';
-import { AimedReader, type ReadAim } from '../../../../cases/reads/aimed-reader.ts';
-import type { ReadTable } from '../../../../cases/reads/index.ts';
+import type { CaseContext } from '../../../../cases/shared/case.ts';
+import { AimedReader, type ReadAim } from '../../../../cases/shared/reads/aimed-reader.ts';
+import type { ReadTable } from '../../../../cases/shared/reads/index.ts';
 import type { ServersSummary } from '../../../../reports/model/real-cluster.ts';
 import { releaseOf } from '../../connect/server-info.ts';
 import type { RealWorld } from '../../real-world.ts';

@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
 import { SECOND_US } from '../../../../base/time-units.ts';
-import type { CaseContext } from '../../../../cases/case.ts';
-import { AimedReader, type ReadAim } from '../../../../cases/reads/aimed-reader.ts';
-import type { ReadTable } from '../../../../cases/reads/index.ts';
+import type { CaseContext } from '../../../../cases/shared/case.ts';
+import { AimedReader, type ReadAim } from '../../../../cases/shared/reads/aimed-reader.ts';
+import type { ReadTable } from '../../../../cases/shared/reads/index.ts';
 import { REGISTER } from '../../../../cases/register.ts';
-import { RecordedSession } from '../../../../cases/statements/recorded-session.ts';
-import { keysOf, readTableOf } from '../../../../cases/transactions/case-keys.ts';
-import { TRANSACTION_DEFAULTS } from '../../../../cases/transactions/workload.ts';
+import { RecordedSession } from '../../../../cases/shared/statements/recorded-session.ts';
+import { keysOf, readTableOf } from '../../../../cases/shared/transactions/case-keys.ts';
+import { TRANSACTION_DEFAULTS } from '../../../../cases/shared/transactions/workload.ts';
 import { FaultPeriods } from '../../../../checker/causes/fault-periods.ts';
 import type { Op } from '../../../../checker/history.ts';
 import type { SentTransaction } from '../../../../checker/statements/record.ts';

@@ -1,7 +1,7 @@
 /** Finds the rows that the faults of a run have put in trouble. */
 import { SECOND_US } from '../../../../base/time-units.ts';
-import type { ReadAim } from '../../../../cases/reads/aimed-reader.ts';
-import type { ReadTable } from '../../../../cases/reads/index.ts';
+import type { ReadAim } from '../../../../cases/shared/reads/aimed-reader.ts';
+import type { ReadTable } from '../../../../cases/shared/reads/index.ts';
 import type { FaultPeriod, FaultPeriods } from '../../../../checker/causes/fault-periods.ts';
 import { stopsServer } from '../../../../checker/causes/fault-table.ts';
 import { identityOf, type RowCells } from '../../../../checker/timestamps/selection.ts';

@@ -1,6 +1,6 @@
 import { SECOND_US } from '../../../../base/time-units.ts';
-import { failureText, ignoreFailure } from '../../../../cases/responses.ts';
-import { ADDED_PREFIX } from '../../../../cases/schema-changes/changes.ts';
+import { failureText, ignoreFailure } from '../../../../cases/shared/client/responses.ts';
+import { ADDED_PREFIX } from '../../../../cases/shared/schema-changes/changes.ts';
 import type { Session } from '../../../../cluster/shared/session.ts';
 import type { PlannedFault } from '../../../../nemesis/fault.ts';
 import type { ArmedFault } from '../../../../nemesis/inject/index.ts';

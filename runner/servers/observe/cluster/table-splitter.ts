@@ -4,7 +4,7 @@
  */
 
 import { groupBy } from '../../../../base/group-by.ts';
-import { ADDED_PREFIX } from '../../../../cases/schema-changes/changes.ts';
+import { ADDED_PREFIX } from '../../../../cases/shared/schema-changes/changes.ts';
 import type { Session } from '../../../../cluster/shared/session.ts';
 import { quoted } from '../../connect/case-tables.ts';
 

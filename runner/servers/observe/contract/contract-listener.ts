@@ -1,10 +1,10 @@
 import type { PressureSession } from '../../../../cases/memory/server-access.ts';
-import { STATEMENT_LIMIT_US } from '../../../../cases/pressure/case-query.ts';
-import { endingOf, examineSession, withExcuse } from '../../../../cases/pressure/executor.ts';
+import { STATEMENT_LIMIT_US } from '../../../../cases/shared/pressure/case-query.ts';
+import { endingOf, examineSession, withExcuse } from '../../../../cases/shared/pressure/executor.ts';
 import type {
   RecordedSession,
   StatementListener,
-} from '../../../../cases/statements/recorded-session.ts';
+} from '../../../../cases/shared/statements/recorded-session.ts';
 import { NO_RESPONSE } from '../../../../checker/causes/symptoms.ts';
 import type { ExecutionRecord } from '../../../../checker/contract/execution.ts';
 import type { StatementFailure, StatementRecord } from '../../../../checker/statements/record.ts';

@@ -43,7 +43,7 @@ function once(act: Misbehaviour['act']): Misbehaviour['act'] {
   return (...statement) => (times++ === 0 ? act(...statement) : undefined);
 }
 
-// A hang takes three minutes of wall time. `cases/pressure/` tests it on virtual time.
+// A hang takes three minutes of wall time. `cases/shared/pressure/` tests it on virtual time.
 test.each(MISBEHAVIOURS.filter(({ check }) => check !== 'quota.ends'))(
   'the verification behind --target is invalid on a server that $name',
   async ({ act, check = 'ledger.total-zero' }) => {

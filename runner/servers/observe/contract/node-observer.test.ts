@@ -2,7 +2,7 @@ import { appendFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { ignoreFailure } from '../../../../cases/responses.ts';
+import { ignoreFailure } from '../../../../cases/shared/client/responses.ts';
 import { ContractChecker } from '../../../../checker/contract/contract-checker.ts';
 import type { ExecutionRecord } from '../../../../checker/contract/execution.ts';
 import { ConnectionLost, SqlError } from '../../../../cluster/shared/errors.ts';

@@ -4,8 +4,8 @@ import {
   type MeasuredStatement,
   type ObservedConnection,
   type StatementFigures,
-} from '../../../../cases/pressure/connection.ts';
-import { ignoreFailure } from '../../../../cases/responses.ts';
+} from '../../../../cases/shared/pressure/connection.ts';
+import { ignoreFailure } from '../../../../cases/shared/client/responses.ts';
 import type { Excuse } from '../../../../checker/causes/fault-periods.ts';
 import type { Symptom } from '../../../../checker/causes/symptoms.ts';
 import { type ExecutionRecord, enforcementOf } from '../../../../checker/contract/execution.ts';

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ignoreFailure } from '../../../../cases/responses.ts';
+import { ignoreFailure } from '../../../../cases/shared/client/responses.ts';
 import { PROFILE_NAMES } from '../../../../cluster/shared/profiles.ts';
 import type { Session } from '../../../../cluster/shared/session.ts';
 import { sqlDigest } from '../../../../cluster/tidb/language.ts';

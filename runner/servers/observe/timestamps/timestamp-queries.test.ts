@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { RecordedSession } from '../../../../cases/statements/recorded-session.ts';
+import { RecordedSession } from '../../../../cases/shared/statements/recorded-session.ts';
 import { ConnectionLost } from '../../../../cluster/shared/errors.ts';
 import type { SessionSource } from '../../../../cluster/shared/session.ts';
 import { runInMemory } from '../../../../testing/run-in-memory.ts';

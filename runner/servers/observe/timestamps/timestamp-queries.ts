@@ -1,9 +1,9 @@
 import { ER } from '../../../../base/error-codes.ts';
-import { ignoreFailure } from '../../../../cases/responses.ts';
+import { ignoreFailure } from '../../../../cases/shared/client/responses.ts';
 import type {
   RecordedSession,
   StatementListener,
-} from '../../../../cases/statements/recorded-session.ts';
+} from '../../../../cases/shared/statements/recorded-session.ts';
 import { type StatementRecord, verbOf } from '../../../../checker/statements/record.ts';
 import { isTimestamp } from '../../../../checker/timestamps/transaction.ts';
 import { SqlError } from '../../../../cluster/shared/errors.ts';

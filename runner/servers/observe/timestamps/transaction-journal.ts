@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { counted } from '../../../../base/counted.ts';
-import type { StatementListener } from '../../../../cases/statements/recorded-session.ts';
+import type { StatementListener } from '../../../../cases/shared/statements/recorded-session.ts';
 import type { SentTransaction, StatementRecord } from '../../../../checker/statements/record.ts';
 import type { TimedTransaction } from '../../../../checker/timestamps/transaction.ts';
 import type { QueryResult } from '../../../../cluster/shared/session.ts';

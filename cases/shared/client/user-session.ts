@@ -1,0 +1,140 @@
+import { ER } from '../../../base/error-codes.ts';
+import { SECOND_US } from '../../../base/time-units.ts';
+import type { Parameter } from '../../../cluster/shared/datum.ts';
+import { SqlError } from '../../../cluster/shared/errors.ts';
+import type { Session } from '../../../cluster/shared/session.ts';
+import type { CaseContext } from '../case.ts';
+import type { NamedResult, NamedSession } from '../case-definition.ts';
+import { type ColumnWatch, withNamedRows } from './named-rows.ts';
+import { WrappedSession } from './wrapped-session.ts';
+
+/** A single statement that leaves its transaction open, unless it fails. */
+const ON_ROWS = /^\s*(select|insert|update|delete|replace)\b[^;]*;?\s*$/i;
+/** Statements that can commit a transaction, explicitly or implicitly. */
+const COMMITS =
+  /^(commit|begin|start|create|drop|alter|truncate|rename|analyze|lock|grant|execute|call|set\b.*\bautocommit)\b/is;
+const SLEEP = /\bsleep\s*\(((?:[^()]|\([^()]*\))*)\)/gi;
+const ROLLS_BACK = /^rollback\b(?!\s+(work\s+)?to\b)/i;
+const STRINGS_AND_COMMENTS =
+  /'(?:[^'\\]|\\.)*'|"(?:[^"\\]|\\.)*"|\/\*(?!!).*?\*\/|\/\*!\d*|(?:--\s|#)[^\n]*/gs;
+
+/**
+ * The session passed to a user's operation. It detects one that does not await a statement, or
+ * that awaits anything else: virtual time does not pause for timers or file I/O.
+ */
+export class UserSession extends WrappedSession implements NamedSession {
+  /** Whether part of the operation may have been committed before it ended. */
+  mayHaveCommitted = false;
+  /** Whether it has done anything that can end its transaction, or undo its writes. */
+  private mayHaveEnded = false;
+  /** From then on, statements autocommit. */
+  private isRolledBack = false;
+  private sleepUs = 0;
+  private inFlight = 0;
+  private isOver = false;
+  /** When the operation last received a response. */
+  private respondedAtUs: number;
+
+  constructor(
+    session: Session,
+    private readonly ctx: CaseContext,
+    /** Name of the operation. */
+    private readonly f: string,
+    private readonly watch: ColumnWatch,
+  ) {
+    super(session);
+    this.respondedAtUs = ctx.nowUs();
+  }
+
+  override async execute(sql: string, params?: readonly Parameter[]): Promise<NamedResult> {
+    this.assertNoOtherWait();
+    if (this.isRolledBack || !ON_ROWS.test(sql)) this.noteControl(sql);
+    const bound = this.ctx.isVirtual ? params?.map(parameterOf) : params;
+    if (/sleep/i.test(sql)) this.noteSleep(sql, params);
+    this.inFlight++;
+    try {
+      return withNamedRows(await super.execute(sql, bound), this.watch);
+    } catch (error) {
+      const isDeadlock = error instanceof SqlError && error.code === ER.LOCK_DEADLOCK;
+      this.isRolledBack ||= isDeadlock || this.state?.inTransaction === false;
+      this.mayHaveCommitted ||= this.isRolledBack && this.inFlight > 1;
+      this.mayHaveEnded = true;
+      throw error;
+    } finally {
+      this.inFlight--;
+      this.respondedAtUs = this.ctx.nowUs();
+    }
+  }
+
+  /** Whether a COMMIT would now confirm the latest transaction that had something to commit. */
+  get isCommittable(): boolean {
+    return !this.mayHaveEnded || this.state?.transaction !== undefined;
+  }
+
+  /** Awaits the operation. Throws if it leaves a statement in flight, or awaited anything else. */
+  async during<T>(work: Promise<T>): Promise<T> {
+    try {
+      const value = await work;
+      if (this.inFlight > 0) {
+        throw new Error(
+          `"${this.f}" returned before its statement finished; use await session.execute(…)`,
+        );
+      }
+      this.assertNoOtherWait();
+      return value;
+    } finally {
+      this.isOver = true;
+    }
+  }
+
+  /** Called on a timeout. Throws if the operation is waiting for anything but the database. */
+  abandon(): void {
+    if (!this.isOver && this.inFlight === 0) throw this.waitedForOther();
+  }
+
+  /** A computed duration is estimated by the largest number in it. */
+  private noteSleep(sql: string, params: readonly Parameter[] = []): void {
+    let next = 0;
+    const filled = sql.replaceAll('?', () => String(Number(params[next++])));
+    for (const [, duration = ''] of filled.matchAll(SLEEP)) {
+      const seconds = Math.max(0, ...(duration.match(/\d*\.?\d+/g) ?? []).map(Number));
+      this.sleepUs += Math.round(seconds * SECOND_US);
+    }
+    this.ctx.liveness.allowSleep(this.sleepUs);
+  }
+
+  private noteControl(sql: string): void {
+    this.mayHaveEnded = true;
+    const statements = sql.replace(STRINGS_AND_COMMENTS, ' ').split(';');
+    for (const statement of statements.map((text) => text.trim())) {
+      if (ROLLS_BACK.test(statement)) this.isRolledBack = true;
+      else if (statement !== '')
+        this.mayHaveCommitted ||= this.isRolledBack || COMMITS.test(statement);
+    }
+  }
+
+  private assertNoOtherWait(): void {
+    const { ctx, inFlight, respondedAtUs } = this;
+    const isLate = ctx.isVirtual && inFlight === 0 && ctx.nowUs() !== respondedAtUs;
+    if (isLate) throw this.waitedForOther();
+  }
+
+  private waitedForOther(): Error {
+    return new Error(
+      `"${this.f}" waited for something other than its session, such as a timer or a file; ` +
+        'to pause, execute SELECT SLEEP(0.1)',
+    );
+  }
+}
+
+/** Converts the values that plain JavaScript passes, as a driver would. */
+function parameterOf(value: unknown): Parameter {
+  if (value === undefined || value === null) return null;
+  if (typeof value === 'string' || typeof value === 'bigint') return value;
+  if (typeof value === 'boolean' || Number.isSafeInteger(value)) return Number(value);
+  if (Number.isFinite(value)) return { kind: 'real', value: Number(value) };
+  if (typeof value === 'object' && ('kind' in value || 'hex' in value)) return value as Parameter;
+  throw new Error(
+    `cannot bind ${String(value)} to a "?": pass a string, a finite number, a bigint or null`,
+  );
+}
