@@ -4,9 +4,10 @@
  * A case is a few ordinary async functions that use SQL sessions. It cannot see what is behind a
  * session (the simulated cluster or real servers), and uses only the clock and the random streams
  * that it is given. It reports nothing directly: it records a history of operations, which its
- * checker reads during the run or later. See `case.ts` for the phases of a run.
+ * checker reads during the run or later. See `shared/case.ts` for the phases of a run.
  *
- * To add a case, add a file here and a line in {@link CASES}.
+ * Each file and folder here is a case, except `shared/`: the client and the parts that cases have
+ * in common. To add a case, add a file here and a line in {@link CASES}.
  */
 
 import { BANK, BANK2, type BankOptions, PBANK } from './bank.ts';
@@ -33,7 +34,9 @@ import { MONOTONIC } from './monotonic.ts';
 import { REGISTER } from './register.ts';
 import { SEQUENTIAL } from './sequential.ts';
 import { TransactionCase } from './shared/transactions/transaction-case.ts';
-import { type AccessOptions, LIST_APPEND, RW_REGISTER } from './elle.ts';
+import { LIST_APPEND } from './list-append.ts';
+import { RW_REGISTER } from './rw-register.ts';
+import type { AccessOptions } from './shared/transactions/micro-operations.ts';
 import {
   TRANSACTION_DEFAULTS,
   type TransactionOptions,
