@@ -93,13 +93,16 @@ function compareRegister(model: KeyModel, at: ReadAt): ReadResult {
   const expected = isInitial ? initial : latest?.value;
   if (expected === observed && unknown.length === 0) return RIGHT;
   if (expected === undefined) {
+    // The right value is unknown, so only one that belongs to another write can be shown wrong.
     const isOfOtherWrite = [...versions, ...unknown].some(({ value }) => value === observed);
     if (model.repeatsValues || !isOfOtherWrite) return UNCHECKED;
   }
+  // An increment with an unknown outcome has no value, and may be the source of any higher one.
   const isIncreased = typeof expected !== 'number' || Number(observed) > expected;
   const sources = possible.filter(({ value }) =>
     value === undefined ? isIncreased : value === observed,
   );
+  // With several possible sources, the read is right but shows the outcome of none.
   if (sources.length + (expected === observed ? 1 : 0) > 1) return RIGHT;
   const [source] = sources;
   if (source) return { kind: 'right', sightings: [{ commit: source.commit, isPresent: true }] };

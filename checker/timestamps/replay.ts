@@ -5,8 +5,25 @@
  * checkers search for is given, and each read has one right result. Source: Chronos and Aion
  * (arXiv 2504.01477).
  *
- *     of-run.ts, of-file.ts ─▶ accesses.ts ─▶ this file ─▶ reads.ts ─▶ anomalies.ts
- *     operations               reads, writes   versions.ts
+ * Here one key begins at 0. A bar runs from start_ts to commit_ts, and C's COMMIT got no response:
+ *
+ *     timestamp   10    20    30    40    50    60    70    80
+ *     A writes 1  ├─────┤
+ *     B writes 2              ├───────────┤
+ *     C writes 3                                ├╌╌╌╌╌╌╌╌╌╌╌╌╌╌ ?
+ *     reads                         R1                R2    R3
+ *
+ * R1 must return 1, the newest version committed at or before 40. With 0 it has missed A, and with
+ * 2 it has seen B too early. Both violate the rule `read`.
+ *
+ * R2 may return 2 or 3, because C's outcome is unknown. But if it returns 3, then C has committed
+ * by 70, and R3 must return 3 as well (`outcome`).
+ *
+ * If B had started at 15 and taken no lock, it would overlap A, and only one of them could commit
+ * (`conflict`). If R1 was invoked after B was acknowledged, its start_ts is too low (`order`).
+ *
+ * `accesses.ts` turns operations into reads and writes, `versions.ts` keeps the writes of each key,
+ * `reads.ts` compares a read with them, and `anomalies.ts` describes what is wrong.
  *
  * Transactions arrive in order of completion, and their writes are sorted in at once. One is judged
  * when all that overlap it have arrived, so a violation is final, without Aion's timeout. Memory is
