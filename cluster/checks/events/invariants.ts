@@ -337,7 +337,7 @@ export class Invariants extends RegionCounters implements StoreObserver {
   override decided(region: RegionInfo, decision: Decision): void {
     super.decided(region, decision);
     this.responses.decided(region.id, decision);
-    this.ownCauses.decided(decision);
+    this.ownCauses.decided(decision, this.garbage.safePoint);
     if (this.garbage.isForgotten(decision.body)) {
       this.rules.skipped['txn.decision']++;
       return;
