@@ -2,11 +2,15 @@ import { setImmediate } from 'node:timers/promises';
 import { SECOND_US } from '../base/time-units.ts';
 import type { Case, CaseContext } from '../cases/shared/case.ts';
 import type { Deadline } from '../cases/shared/client/deadline.ts';
+import { unjudgedSource } from '../cases/shared/statements/recorded-session.ts';
 import { MemoryRecord, type MemoryUsage } from '../cluster/inspect/memory-record.ts';
 import type { Truth } from '../cluster/inspect/truth.ts';
 import { NO_DURATIONS } from '../cluster/shared/durations.ts';
 import type { ClusterCounters, SimulatedCluster } from '../cluster/surface.ts';
+import { simulatedSite } from '../nemesis/inject/index.ts';
 import { Collector } from '../rules/collector.ts';
+import type { PhasesInput } from '../runner/phases/input-and-result.ts';
+import { simulatedPhases } from '../runner/simulation/simulated-phases.ts';
 import { BareSurface } from './bare-surface.ts';
 import { valid } from './check-results.ts';
 
@@ -104,6 +108,19 @@ export class EmptyWorld extends BareSurface implements SimulatedCluster {
   stop(): void {
     this.stopped = true;
   }
+}
+
+/** The parts of a run's input that its cluster decides. */
+export function simulated(
+  cluster: EmptyWorld,
+): Pick<PhasesInput, 'cluster' | 'target' | 'faults' | 'source' | 'context'> {
+  return {
+    cluster,
+    target: simulatedPhases(cluster, true),
+    faults: simulatedSite(cluster),
+    source: unjudgedSource(cluster.source, cluster),
+    context: { isVirtual: true },
+  };
 }
 
 /** A case that records when its phases start, and completes one operation per second. */

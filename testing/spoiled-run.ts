@@ -1,8 +1,8 @@
 /** Runs of a case without faults, in which one response of the database is spoiled. */
 import { groupBy } from '../base/group-by.ts';
 import type { CaseName } from '../cases/index.ts';
-import { TXN_STYLES } from '../cases/shared/styles/index.ts';
 import { WrappedSession } from '../cases/shared/client/wrapped-session.ts';
+import { TXN_STYLES } from '../cases/shared/styles/index.ts';
 import type { Datum } from '../cluster/shared/datum.ts';
 import { SqlError } from '../cluster/shared/errors.ts';
 import type { QueryResult, Session, SessionSource } from '../cluster/shared/session.ts';
@@ -15,6 +15,7 @@ import { resolveOptions } from '../runner/settings/options.ts';
 import type { Settings } from '../runner/settings/settings.ts';
 import { assemble } from '../runner/simulation/assemble.ts';
 import { observedSource } from '../runner/simulation/simulated-connection.ts';
+import { simulatedPhases } from '../runner/simulation/simulated-phases.ts';
 
 const SETTINGS: Settings = {
   tidb: 1,
@@ -185,7 +186,7 @@ async function runWith(
   const { checks, tally } = await runPhases({
     ...input,
     source,
-    auditing: undefined,
+    target: simulatedPhases(cluster, false),
     server: undefined,
   });
   const ofRealServers = new RegExp(`^(?:${name}|history|statements)\\.`);

@@ -77,8 +77,11 @@ test('a server that refuses connections after its restart has not recovered', as
   const { recovery } = await runPhases({
     ...input,
     source: unjudgedSource({ nodeCount: 1, connect }, cluster),
-    safetyBegins(atUs) {
-      startUs = atUs;
+    observer: {
+      ...UNWATCHED,
+      safetyBegins(atUs) {
+        startUs = atUs;
+      },
     },
   });
   expect(recovery).toMatchObject([{ kind: 'rest', result: 'collapsed' }]);

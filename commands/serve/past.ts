@@ -1,14 +1,14 @@
 import { UsageError } from '../../base/usage-error.ts';
-import {
-  type RecordedSession,
-  type RecordedSource,
-  unjudgedSource,
+import type {
+  RecordedSession,
+  RecordedSource,
 } from '../../cases/shared/statements/recorded-session.ts';
 import { serverVersion } from '../../cluster/shared/profiles.ts';
 import { renderCause } from '../../rules/render.ts';
 import type { Violation } from '../../rules/violation.ts';
+import { Halted } from '../../runner/phases/active-run.ts';
 import { UNWATCHED } from '../../runner/phases/input-and-result.ts';
-import { Halted, runPhases } from '../../runner/phases/run-phases.ts';
+import { runPhases } from '../../runner/phases/run-phases.ts';
 import { drain } from '../../runner/run/drain.ts';
 import { loadDefinitions } from '../../runner/run/load-definitions.ts';
 import type { Progress } from '../../runner/run/progress.ts';
@@ -64,10 +64,10 @@ export async function pastOf(
   const loaded = await loadDefinitions(options);
   const input = assemble(loaded.options, observer, drain, loaded.kind);
   let isPaused = false;
-  const { cluster, source: ofCase = unjudgedSource(cluster.source, cluster) } = input;
-  const source = pausable(ofCase, () => isPaused);
+  const { cluster } = input;
+  const source = pausable(input.source, () => isPaused);
   try {
-    const { simulatedUs } = await runPhases({ ...input, source, haltUs: untilUs });
+    const { simulatedUs } = await runPhases({ ...input, source }, { haltUs: untilUs });
     const end = formatDuration(simulatedUs);
     throw new UsageError(`--at: the run ends at ${end}, before ${formatDuration(untilUs)}`);
   } catch (error) {

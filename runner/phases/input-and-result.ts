@@ -1,6 +1,6 @@
-import type { Case, CaseContext, SqlSupport } from '../../cases/shared/case.ts';
-import type { CaseRandom } from '../../cases/shared/case-definition.ts';
 import type { ServerAccess } from '../../cases/memory/server-access.ts';
+import type { Case, CaseContext } from '../../cases/shared/case.ts';
+import type { CaseRandom } from '../../cases/shared/case-definition.ts';
 import type { RecordedSource } from '../../cases/shared/statements/recorded-session.ts';
 import type { ErrorSummary } from '../../checker/causes/error-summary.ts';
 import type { BriefViolation, CheckResult } from '../../checker/checker.ts';
@@ -9,10 +9,10 @@ import type { Op, Origin } from '../../checker/history.ts';
 import type { BreachesByOutcome, QuotaBreach } from '../../checker/quota/breaches.ts';
 import type { RecoveryPeriod } from '../../checker/recovery/summary.ts';
 import type { Waits } from '../../checker/recovery/waits.ts';
-import type { TimestampChecker } from '../../checker/timestamps/of-run.ts';
 import type { MemoryUsage } from '../../cluster/inspect/memory-record.ts';
 import type { Truth } from '../../cluster/inspect/truth.ts';
-import type { Auditing, ClusterCounters, Inspection } from '../../cluster/surface.ts';
+import type { Checkpoint } from '../../cluster/sim/trace.ts';
+import type { ClusterCounters } from '../../cluster/surface.ts';
 import type { FaultRecord } from '../../nemesis/fault.ts';
 import type { FaultSite } from '../../nemesis/inject/index.ts';
 import type { FaultPlan, FaultSource } from '../../nemesis/plan.ts';
@@ -31,74 +31,61 @@ import type { ClientReports } from './client-reports.ts';
 import type { Embedding } from './embedding.ts';
 import type { RateSearch } from './rate-search.ts';
 import type { Tally } from './series.ts';
+import type { TargetPhases } from './target-phases.ts';
 import type { World } from './world.ts';
 
+/** A run, as `simulation/assemble.ts` or `servers/assemble-target.ts` has built it. */
 export interface PhasesInput {
   readonly cluster: World;
+  readonly target: TargetPhases;
   /** Where the planned faults are injected. */
   readonly faults: FaultSite;
-  /**
-   * Internal state of the cluster. Absent on real servers, where checks that need it are skipped.
-   */
-  readonly inspection?: Inspection;
-  /** Absent on real servers, and for an application, whose run tests only the application. */
-  readonly auditing?: Auditing | undefined;
-  /** Source of the case's sessions; defaults to that of the cluster. */
-  readonly source?: RecordedSource;
-  /** Absent for an application, whose run tests only the application. */
-  readonly reports?: ClientReports | undefined;
-  /** See `CaseContext`. */
-  readonly verificationQuotaBytes?: () => number | undefined;
-  /** Present if the rate of the load may be adjusted. */
-  readonly rate?: RateSearch | undefined;
-  /** Why the run has not tested the quota that it was meant to, if that is so. */
-  readonly whyUnbreached?: () => string | undefined;
   /** The TiDB version, simulated or real. */
   readonly version: string;
-  /** The output of `tidb_version()` on a real server. */
-  readonly build?: string | undefined;
-  readonly simulatedSql?: SqlSupport;
   readonly case: Case;
-  /** Only for a case that searches for memory defects. */
-  readonly server?: ServerAccess | undefined;
-  readonly expectedFindings?: readonly string[] | undefined;
+  /** Source of the case's sessions. */
+  readonly source: RecordedSource;
+  /** What the target tells the case about itself. */
+  readonly context: Pick<
+    CaseContext,
+    'isVirtual' | 'simulatedSql' | 'verificationQuotaBytes' | 'hurriesAfterBegin'
+  >;
+  readonly plan: FaultPlan;
+  /** Length of the safety phase in µs. */
+  readonly runTimeUs: number;
+  /** Returns the random stream with a label. */
+  readonly random: (label: string) => CaseRandom;
+  readonly observer: Observer;
+  /** Absent for an application, whose run tests only the application. */
+  readonly reports?: ClientReports | undefined;
   /** Only of an application. */
   readonly embedding?: Embedding;
-  readonly plan: FaultPlan;
+  /** Present if the rate of the load may be adjusted. */
+  readonly rate?: RateSearch | undefined;
+  /** Only for a case that searches for memory defects. */
+  readonly server?: ServerAccess | undefined;
   /** Present if a fault of the run needs the client that changes the schema. */
   readonly schemaChanges?: SchemaAccess | undefined;
   /** Adds faults to the plan as an open-ended run goes on. */
   readonly generator?: FaultSource | undefined;
-  /** Length of the safety phase in µs. */
-  readonly runTimeUs: number;
   /** Ends the safety phase early, this long after it began; µs. */
   readonly stopAtUs?: number | undefined;
-  /** Why the run that is being repeated ended there; default `stop-at`. */
-  readonly stopReason?: EarlyEndReason | undefined;
   /** The first session panic ends the safety phase early. */
   readonly finishesOnPanic?: boolean;
   /** The quota panic of TiDB before v7.6 is counted, and is not a violation. */
   readonly expectsKnownPanic?: boolean;
+  readonly expectedFindings?: readonly string[] | undefined;
+}
+
+/** How the caller of `runPhases` ends a run. */
+export interface PhasesControl {
+  /** Why the run that is being repeated ended at `stopAtUs`; default `stop-at`. */
+  readonly stopReason?: EarlyEndReason | undefined;
   /**
    * Halts the simulation at this time, or at an earlier invariant violation, without healing any
    * fault. Virtual µs from the start of the run; absent: the run continues to its end.
    */
   readonly haltUs?: number;
-  /** Called when the safety phase begins; virtual µs. */
-  readonly safetyBegins?: (atUs: number) => void;
-  /** Lets real servers add what their stores hold to the check of timestamps. */
-  readonly watchTimestamps?: (checker: TimestampChecker) => void;
-  /** Prepares the loaded tables, as the last step of the setup phase. */
-  readonly afterSetup?: (ctx: CaseContext, workload: Case) => Promise<void>;
-  /** Called when all faults are healed. */
-  readonly afterHeal?: () => void;
-  /** The last step of the liveness phase on real servers. */
-  readonly afterFinalReads?: () => Promise<void>;
-  /** Only on real servers: what they have shown so far. */
-  readonly ofServers?: (faults: readonly FaultRecord[]) => ServersOutcome;
-  /** Returns the random stream with a label. */
-  readonly random: (label: string) => CaseRandom;
-  readonly observer: Observer;
   /** Returns the first unhandled rejection, if there was one. */
   readonly stray?: () => { readonly error: unknown } | undefined;
 }
@@ -120,6 +107,7 @@ export interface Observer {
   log(line: LogLine): void;
   /** A message from the case to the user. */
   say(text: string): void;
+  safetyBegins?(atUs: number): void;
   /** Called after every step of virtual time. The run waits for a promise that it returns. */
   step(state: RunState): unknown;
   /** Whether the run should be aborted now, without its final reads. */
@@ -176,6 +164,8 @@ export interface PhasesResult {
   readonly waits?: Waits;
   readonly recovery?: readonly RecoveryPeriod[] | undefined;
   readonly ofServers?: ServersOutcome | undefined;
+  /** The output of `tidb_version()` on a real server. */
+  readonly build?: string | undefined;
   /** When the safety phase began: the plan's time 0. */
   readonly planStartUs: number;
   readonly series: Series;
@@ -202,6 +192,7 @@ export interface PhasesResult {
   readonly events: number;
   /** Trace hash; empty on real servers. */
   readonly hash: string;
+  readonly checkpoints?: readonly Checkpoint[];
   readonly simulatedUs: number;
   /** Whether the run ended because the code of the case threw. */
   readonly crashed: boolean;

@@ -18,12 +18,14 @@ test('each rule of a check is listed once, when it is first violated', () => {
     return rules.length;
   });
   const checker = {
+    startPoll: () => true,
     settle() {},
+    pinEvidence() {},
     contractSummary: () => undefined,
     breachCounts: () => countByOutcome([]),
     soFar: () => [runCheck(check, violated)],
   };
-  const live = new LiveChecks(checker, undefined);
+  const live = new LiveChecks(checker);
   const rules = ['no-action', 'no-action', 'cancel-last', 'cancel-last'] as const;
   for (const [second, rule] of rules.entries()) {
     violated.push(`quota.order.${rule}`);

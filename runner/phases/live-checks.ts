@@ -1,15 +1,8 @@
-import { SECOND_US } from '../../base/time-units.ts';
 import { runCheck } from '../../checker/check.ts';
 import type { BriefViolation, CheckResult } from '../../checker/checker.ts';
 import { type BreachesByOutcome, countByOutcome } from '../../checker/quota/breaches.ts';
 import { COMPLETE_CHECK, STILL_GOING } from '../../checker/run-checks.ts';
-import type { Inspection } from '../../cluster/surface.ts';
 import type { RunChecker } from './run-checker.ts';
-
-/** The checks are evaluated after this many events, which take a fraction of a wall second. */
-const POLL_EVENTS = 16_384;
-/** On real servers, after this much time. */
-const POLL_US = SECOND_US;
 
 /**
  * The checks of a run that is still going. Reading them changes no result and no trace. They keep
@@ -21,27 +14,18 @@ export class LiveChecks {
   breaches: BreachesByOutcome = countByOutcome([]);
   findings = 0;
   expectedChecks: readonly string[] = [];
-  private polledEvents = 0;
-  private polledUs = 0;
 
-  /** @param inspection undefined on real servers */
   constructor(
     private readonly checker: Pick<
       RunChecker,
-      'settle' | 'breachCounts' | 'soFar' | 'contractSummary'
+      'startPoll' | 'settle' | 'breachCounts' | 'soFar' | 'contractSummary' | 'pinEvidence'
     >,
-    private readonly inspection: Inspection | undefined,
   ) {}
 
   /** Called after every step. */
   update(nowUs: number): void {
-    const { checker, inspection } = this;
-    const isDue = inspection
-      ? inspection.events - this.polledEvents >= POLL_EVENTS
-      : nowUs - this.polledUs >= POLL_US;
-    if (!isDue) return;
-    this.polledEvents = inspection?.events ?? 0;
-    this.polledUs = nowUs;
+    const { checker } = this;
+    if (!checker.startPoll(nowUs)) return;
     checker.settle(nowUs);
     this.breaches = checker.breachCounts();
     const findings = checker.contractSummary()?.findings ?? [];
@@ -50,7 +34,7 @@ export class LiveChecks {
       const isNew = !isExpected && !this.violations.some(({ cause }) => cause === signature);
       if (!isNew) continue;
       this.violations = [...this.violations, { rule, cause: signature, atUs: firstAtUs }];
-      inspection?.memory().pinLatest();
+      checker.pinEvidence();
     }
     const checks = checker.soFar();
     this.expectedChecks = checks.filter(({ expected }) => expected).map(({ name }) => name);
@@ -65,7 +49,7 @@ export class LiveChecks {
   private add(violation: Required<BriefViolation>): void {
     if (this.violations.some(({ rule }) => rule === violation.rule)) return;
     this.violations = [...this.violations, violation];
-    this.inspection?.memory().pinLatest();
+    this.checker.pinEvidence();
   }
 
   /** The checks for a report of the run so far: a violation, or else undecided. */

@@ -13,7 +13,6 @@ import {
 } from '../../checker/recovery/periods.ts';
 import type { Injector } from '../../nemesis/inject/inject.ts';
 import type { PhasesInput } from './input-and-result.ts';
-import { isTsoAhead } from './liveness-waits.ts';
 
 /** A collapse may begin late, and be interrupted. */
 const LONGEST_FINAL_LOAD_US = 2 * LASTING_US;
@@ -117,8 +116,8 @@ export class RecoveryWatch implements LoadListener {
 
   /** A simulation cannot follow the wall clock here, because its replay would differ. */
   private isAskedToEnd(): boolean {
-    const { cluster, observer } = this.input;
-    return !cluster.isVirtual && observer.finishing?.() === 'interrupt';
+    const { context, observer } = this.input;
+    return !context.isVirtual && observer.finishing?.() === 'interrupt';
   }
 
   private endPeriod(next: 'undecided' | 'over'): void {
@@ -131,7 +130,7 @@ export class RecoveryWatch implements LoadListener {
     const faults = this.input.reports?.periods;
     if (begun === 0) return 'start';
     if (!faults || !this.periods.hasBaseline || nowUs < faults.changedUs) return 'disturbed';
-    if (isTsoAhead(this.input) || this.input.rate?.isTrying) return 'disturbed';
+    if (this.input.target.isTsoAhead() || this.input.rate?.isTrying) return 'disturbed';
     if (running === 0) return this.stage === 'safety' ? 'rest' : 'after the heal';
     // Even a mild fault beside the outage may cost throughput.
     const isAlone = faults.quorumSinceUs !== undefined && faults.activeFaults.length === running;

@@ -6,10 +6,9 @@ import type { Op } from '../../checker/history.ts';
 import { AUDIT_CHECKS } from '../../checker/truth/audit-checks.ts';
 import { InvariantError } from '../../cluster/checks/index.ts';
 import { violationOf } from '../../rules/violation.ts';
-import { Clockwork, EmptyWorld } from '../../testing/clockwork.ts';
+import { Clockwork, EmptyWorld, simulated } from '../../testing/clockwork.ts';
 import { runInMemory } from '../../testing/run-in-memory.ts';
 import { drain } from '../run/drain.ts';
-import { simulated } from '../simulation/simulated-world.ts';
 import type { PhasesResult, RunState } from './input-and-result.ts';
 import { runPhases } from './run-phases.ts';
 
@@ -24,16 +23,16 @@ async function watched(
   workload: Case,
   stopWhen: (state: RunState) => boolean = () => false,
   refuse = false,
+  obstacle: () => string | undefined = () => undefined,
 ): Promise<Watch> {
   const ops: Op[] = [];
   const phases = new Set<string>();
   let stop = false;
   const kill = { nemesis: 'hand', fault: 'kill' as const, target: 'tikv-0', parameters: {} };
-  // Only real servers can be gone, and they cannot be inspected.
-  const { inspection, auditing, ...outside } = simulated(world);
+  const input = simulated(world);
   const result = await runPhases({
-    ...outside,
-    ...('isGone' in world ? {} : { inspection, auditing }),
+    ...input,
+    target: { ...input.target, obstacle },
     version: 'v8.5.0',
     case: workload,
     plan: { faults: [{ ...kill, atUs: 3 * SECOND_US, untilUs: 60 * SECOND_US }] },
@@ -106,11 +105,10 @@ describe('a simulation', () => {
   });
 
   test('ends when no server is left', async () => {
-    const world = Object.assign(new EmptyWorld(), {
-      isVirtual: false as boolean,
-      isGone: (): boolean => world.nowUs() > 5 * SECOND_US,
-    });
-    const { result } = await watched(world, new Clockwork(world));
+    const world = new EmptyWorld();
+    const obstacle = (): string | undefined =>
+      world.nowUs() > 5 * SECOND_US ? 'no server was left' : undefined;
+    const { result } = await watched(world, new Clockwork(world), undefined, false, obstacle);
     const cause = 'no server was left in the safety phase, at 0:00:05.100';
     expect(result.checks[0]).toMatchObject({ cause });
   });

@@ -2,10 +2,9 @@ import { hasFeature, type ReleaseFeature } from '../../base/releases.ts';
 import type { CaseContext } from '../../cases/shared/case.ts';
 import {
   type RunningChange,
-  SCRATCH_TABLES,
   SchemaChanger,
+  SCRATCH_TABLES,
 } from '../../cases/shared/schema-changes/index.ts';
-import { KNOWN_DEFECTS } from '../../checker/contract/finding.ts';
 import type { PlannedFault } from '../../nemesis/fault.ts';
 import type { SCHEMA_CHANGES } from '../../nemesis/fault-kinds.ts';
 import { type ArmedFault, type NotNow, stringParameter } from '../../nemesis/inject/handler.ts';
@@ -29,16 +28,6 @@ export function changerOf(
   const changer = new SchemaChanger(ctx, table, { ...schemaChanges, has, hasOutage, isHealing });
   if (reports) reports.schemaChangesSince = (fromUs) => changer.changesSince(fromUs);
   return changer;
-}
-
-/**
- * A transaction that begins during a backfill, and takes its metadata lock after it, reads the
- * incomplete index. Its wrong results look like those of any other defect, so none can be expected.
- */
-export function avoidsIncompleteIndex(input: PhasesInput): boolean {
-  const { schemaChanges, expectedFindings = [], version, inspection } = input;
-  const isAffected = !inspection && hasFeature(version, 'tidb_enable_metadata_lock');
-  return isAffected && schemaChanges !== undefined && expectedFindings.includes(KNOWN_DEFECTS);
 }
 
 /** Adds the faults that need a SQL client to those of the cluster. */

@@ -94,7 +94,6 @@ export interface ReportInput {
   readonly case: Case;
   /** Profile of the simulated nodes, or product and version of real servers. */
   readonly version: string;
-  readonly build?: string | undefined;
   readonly result: PhasesResult;
   readonly wallSeconds: number;
   readonly peakMemoryBytes: number;
@@ -124,7 +123,7 @@ export async function composeReport(input: ReportInput): Promise<RunReport> {
   const replay = replayCommand(withEnd(options, reachedUs), paths.plan);
   const origin = {
     version: input.version,
-    build: input.build ?? '',
+    build: result.build ?? '',
     ...(targetOf(options).isSimulated && { isSimulated: true as const }),
     quotedFolder: quoted(paths.folder),
     command: replay,

@@ -52,7 +52,7 @@ export async function openRun(
       if (await keeper?.close()) return open();
       throw error;
     });
-    const { fileText } = input.target;
+    const { fileText } = input;
     if (fileText !== undefined && keeper !== undefined)
       return {
         input,
@@ -80,7 +80,7 @@ async function execute(
   try {
     folder.write(FILES.plan, writePlan(input.plan));
     if (real) folder.writeRecord({ ...folder.readRecord(), options: real.options });
-    if (real?.target.fileText) folder.write(FILES.servers, real.target.fileText);
+    if (real?.fileText) folder.write(FILES.servers, real.fileText);
     return await runPhasesOnNode(input);
   } catch (error) {
     await input.cluster.stop();

@@ -148,7 +148,7 @@ async function repeat(
   };
   const { options, kind } = await loadDefinitions(saved.options);
   const input = assemble(options, observer, drain, kind);
-  const result = await runPhasesOnNode({ ...input, stopReason: stopReasonOf(saved.summary) });
+  const result = await runPhasesOnNode(input, { stopReason: stopReasonOf(saved.summary) });
   await history.close();
   progress.done();
   const { hash, events } = atReport ?? result;

@@ -39,7 +39,7 @@ export async function rerun(
   const observer = { ...UNWATCHED, step: progress.update.bind(progress), stopping };
   const input = assemble(options, observer, drain, kind);
   const stopReason = stopReasonOf(saved.summary);
-  const { checks, hash, events } = await runPhasesOnNode({ ...input, stopReason });
+  const { checks, hash, events } = await runPhasesOnNode(input, { stopReason });
   progress.done();
   const times = failuresIn(checks, 0).flatMap(({ atUs }) => atUs ?? []);
   return {

@@ -124,7 +124,7 @@ async function runInFolder(request: NodeRunRequest, started: Started): Promise<R
     return withExistingPage(folder, report);
   }
   await write(() => {
-    if (input.inspection !== undefined) folder.writeCheckpoints(input.inspection.checkpoints);
+    if (result.checkpoints !== undefined) folder.writeCheckpoints(result.checkpoints);
     folder.writeJson(FILES.metrics, report.series);
   });
   const save = async (draft: RunReport): Promise<RunReport> =>
@@ -149,7 +149,6 @@ function reportIn(
     logs,
     case: input.case,
     version: input.version,
-    build: input.build,
     versions: record.versions,
     wallSeconds: (performance.now() - startedMs) / 1000,
     peakMemoryBytes: observer.peakMemoryBytes(),

@@ -76,6 +76,11 @@ function branching(
 ): PhasesInput {
   const { cluster } = input;
   const streams: Rng[] = [];
+  const safetyBegins = (startUs: number): void =>
+    cluster.at(startUs + atUs, () => {
+      cluster.reseedNetwork(salt);
+      for (const stream of streams) stream.reseed(salt);
+    });
   return {
     ...input,
     random(label) {
@@ -83,10 +88,6 @@ function branching(
       streams.push(stream);
       return stream;
     },
-    safetyBegins: (startUs) =>
-      cluster.at(startUs + atUs, () => {
-        cluster.reseedNetwork(salt);
-        for (const stream of streams) stream.reseed(salt);
-      }),
+    observer: { ...input.observer, safetyBegins },
   };
 }

@@ -1,6 +1,8 @@
+import { hasFeature } from '../../base/releases.ts';
 import { UsageError } from '../../base/usage-error.ts';
-import { type Case, type CaseKind, capabilitiesOf } from '../../cases/index.ts';
+import { capabilitiesOf, type Case, type CaseKind } from '../../cases/index.ts';
 import type { ServerAccess } from '../../cases/memory/server-access.ts';
+import { KNOWN_DEFECTS } from '../../checker/contract/finding.ts';
 import { Rng } from '../../cluster/sim/rng.ts';
 import { caseFor } from '../phases/case-for.ts';
 import type { Observer, PhasesInput } from '../phases/input-and-result.ts';
@@ -10,17 +12,18 @@ import { changesSchema, rejectMissingStyles } from '../settings/dimensions.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { EVIDENCE_SETTINGS } from '../settings/setting-groups.ts';
 import { SETTINGS, type Settings } from '../settings/settings.ts';
+import { sessionsOfCase } from './connect/case-sessions.ts';
 import {
   assertHasQuota,
-  RESERVED_CONNECTIONS,
   releaseOf,
+  RESERVED_CONNECTIONS,
   type ServerVersion,
   TIDB_ONLY,
 } from './connect/server-info.ts';
 import { type CarriedPlan, carryOver } from './fault/carry-over.ts';
 import { foreseenShortfalls } from './fault/fault-shortfalls.ts';
-import { observersOf } from './observe/run-observers.ts';
 import { openWorld, type WorldRequest } from './open-world.ts';
+import { RealPhases } from './real-phases.ts';
 import { type RealTarget, realTarget, withNodesOf } from './real-target.ts';
 import type { RealWorld } from './real-world.ts';
 import { withFittedLoad, withKnownPanic } from './start/settled-options.ts';
@@ -29,7 +32,7 @@ import { withFittedLoad, withKnownPanic } from './start/settled-options.ts';
 const MIN_CLIENTS = 2;
 
 export interface RealInput extends PhasesInput {
-  readonly target: RealTarget;
+  readonly fileText: RealTarget['fileText'];
   readonly cluster: RealWorld;
   /** With the choices that depend on the servers. */
   readonly options: RunOptions;
@@ -80,14 +83,21 @@ export async function assembleTarget(
   const foreseen = [...losses, ...foreseenShortfalls(options, plan, world.omitted)];
   for (const line of foreseen) observer.say(`warning: ${line}`);
   const omitted = new Set(world.omitted.map(({ fault }) => fault));
+  const phases = new RealPhases(world, target.isDisposable, options, foreseen, say, rate);
   return {
-    target,
+    fileText: target.fileText,
     options,
     cluster: world,
     faults: world,
     version: world.version.name,
-    build: world.version.build,
-    ...observersOf(world, target, options, foreseen, say, rate),
+    target: phases,
+    source: sessionsOfCase(world, options.memory.memQuotaBytes, phases.journal),
+    reports: world.reports,
+    context: {
+      isVirtual: false,
+      verificationQuotaBytes: () => phases.verification?.nextQuotaBytes,
+      hurriesAfterBegin: schemaChanges !== undefined && avoidsIncompleteIndex(options, world),
+    },
     rate,
     ...panicPolicyOf(options),
     server: accessFor(workload, world, target, options),
@@ -99,6 +109,15 @@ export async function assembleTarget(
     random: (label) => new Rng(options.seed, label),
     observer,
   };
+}
+
+/**
+ * A transaction that begins during a backfill, and takes its metadata lock after it, reads the
+ * incomplete index. Its wrong results look like those of any other defect, so none can be expected.
+ */
+function avoidsIncompleteIndex(options: RunOptions, { version }: RealWorld): boolean {
+  const isAffected = hasFeature(version.name, 'tidb_enable_metadata_lock');
+  return isAffected && options.expectedFindings?.includes(KNOWN_DEFECTS) === true;
 }
 
 /** Only a cluster that the flags describe has the nodes of a simulated run. */

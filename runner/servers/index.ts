@@ -16,8 +16,8 @@
  * - `audit/`: locks, indexes and replicas after the final reads.
  * - `repeat/`: a finding is reduced, measured and replayed.
  *
- * Read `real-target.ts` (what `--target` names), `open-world.ts` (start and connect), and then
- * `assemble-target.ts` (the case, plan and observers of a run).
+ * Read `real-target.ts` (what `--target` names), `open-world.ts` (start and connect),
+ * `assemble-target.ts` (the case and plan of a run), and then `real-phases.ts` (its observers).
  *
  * A fault that cannot be healed ends the run as *unknown*.
  */

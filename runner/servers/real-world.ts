@@ -42,6 +42,7 @@ const LEAK_INTERVAL_US = 1_000_000;
 export class RealWorld extends WallClock implements World, FaultSite {
   /** Failure detectors and cloud APIs take a while to show the effect of a fault. */
   readonly settleUs = 60_000_000;
+  readonly events = 0;
   /** Only on TiDB, after `observeContract`. */
   contract: RealContract | undefined = undefined;
   /** The faults of the plan for which the machine lacks a tool. */
@@ -154,6 +155,7 @@ export class RealWorld extends WallClock implements World, FaultSite {
     if (down) throw new UsageError(`--target: ${down.name} does not respond: ${down.lastError}`);
   }
 
+  /** Once the run is over: reports the remaining crashes, and says how well they could be seen. */
   uptime(faults: readonly FaultRecord[]): Uptime | undefined {
     const exits = unplannedExits(this.finalOutages, faults);
     const uptime = this.servers.uptime?.({ faults, exits });
@@ -170,14 +172,6 @@ export class RealWorld extends WallClock implements World, FaultSite {
 
   machineLoad(fromUs: number, untilUs: number): MachineLoad | undefined {
     return this.machine.loadIn(fromUs, untilUs);
-  }
-
-  isGone(): boolean {
-    return this.servers.isGone(this.source);
-  }
-
-  lostControl(): string | undefined {
-    return this.servers.lostControl?.();
   }
 
   arm(...fault: Parameters<FaultSite['arm']>): ReturnType<FaultSite['arm']> {

@@ -1,11 +1,13 @@
 import { UsageError } from '../../base/usage-error.ts';
-import { type Case, type CaseKind, capabilitiesOf, ledgerOptions } from '../../cases/index.ts';
+import { capabilitiesOf, type Case, type CaseKind, ledgerOptions } from '../../cases/index.ts';
 import { LedgerCase } from '../../cases/ledger/ledger.ts';
 import { loadedRows } from '../../cases/ledger/ledger-options.ts';
+import { unjudgedSource } from '../../cases/shared/statements/recorded-session.ts';
 import { createCluster } from '../../cluster/cluster.ts';
 import { PROFILES } from '../../cluster/shared/profiles.ts';
 import { Rng } from '../../cluster/sim/rng.ts';
 import type { ClusterOptions, LoadableCluster } from '../../cluster/surface.ts';
+import { simulatedSite } from '../../nemesis/inject/index.ts';
 import { caseFor, requestFor } from '../phases/case-for.ts';
 import { ClientReports } from '../phases/client-reports.ts';
 import { type Embedding, isEmbedded } from '../phases/embedding.ts';
@@ -13,15 +15,14 @@ import type { Observer, PhasesInput } from '../phases/input-and-result.ts';
 import { panicPolicyOf } from '../phases/panic-policy.ts';
 import { decidePlan, generatorOf } from '../settings/decide-plan.ts';
 import { changesSchema } from '../settings/dimensions.ts';
-import type { RunOptions } from '../settings/options.ts';
-import { systemVariables } from '../settings/options.ts';
+import { type RunOptions, systemVariables } from '../settings/options.ts';
 import { parseDefect } from '../settings/seeded-defects.ts';
 import { targetOf } from '../settings/target.ts';
 import { IMPORTED_ROWS, importLedger } from './import-ledger.ts';
 import { expectedInSimulation } from './own-defects.ts';
 import { SimulatedAccess } from './simulated-access.ts';
 import { observedSource, tidbNames } from './simulated-connection.ts';
-import { simulated } from './simulated-world.ts';
+import { simulatedPhases } from './simulated-phases.ts';
 
 /**
  * Builds the input of a simulation from its options. It uses neither files nor the clock, so a
@@ -75,10 +76,13 @@ export function assemble(
 
   if (embedding === undefined) cluster.watchFailures((failure) => reports.errors.add(failure));
   return {
-    ...simulated(cluster, embedding?.instances),
-    ...(embedding ? { embedding } : { reports, source: observedSource(cluster, reports) }),
+    cluster,
+    target: simulatedPhases(cluster, embedding === undefined),
+    faults: simulatedSite(cluster, embedding?.instances),
+    ...(embedding ? { embedding } : { reports }),
+    source: embedding ? unjudgedSource(cluster.source, cluster) : observedSource(cluster, reports),
     version: profile,
-    simulatedSql: PROFILES[profile].sql,
+    context: { isVirtual: true, simulatedSql: PROFILES[profile].sql },
     case: workload,
     server: workload.usesServer ? new SimulatedAccess(cluster, reports, options) : undefined,
     plan: decidePlan(options),

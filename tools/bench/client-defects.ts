@@ -7,6 +7,7 @@ import { UNWATCHED } from '../../runner/phases/input-and-result.ts';
 import { runPhases } from '../../runner/phases/run-phases.ts';
 import { drain } from '../../runner/run/drain.ts';
 import { assemble } from '../../runner/simulation/assemble.ts';
+import { simulatedPhases } from '../../runner/simulation/simulated-phases.ts';
 import type { Figures } from './figures.ts';
 
 const PANIC = 'servers.stayed-up';
@@ -46,7 +47,7 @@ function asPanic(error: unknown): string[] {
 async function failedChecks(recipe: MutantRecipe): Promise<string[]> {
   const input = assemble(optionsOf(recipe, recipe.seeds[0], recipe.bugs), UNWATCHED, drain);
 
-  const { checks } = await runPhases({ ...input, auditing: undefined });
+  const { checks } = await runPhases({ ...input, target: simulatedPhases(input.cluster, false) });
   return checks.filter(({ verdict }) => verdict === 'invalid').map(({ name }) => name);
 }
 

@@ -12,7 +12,8 @@ import { drain } from '../../../runner/run/drain.ts';
 import { resolveOptions } from '../../../runner/settings/options.ts';
 import type { Settings } from '../../../runner/settings/settings.ts';
 import { assemble } from '../../../runner/simulation/assemble.ts';
-import { MISBEHAVIOURS, type Misbehaviour, spoil } from '../../../testing/misbehaviours.ts';
+import { simulatedPhases } from '../../../runner/simulation/simulated-phases.ts';
+import { type Misbehaviour, MISBEHAVIOURS, spoil } from '../../../testing/misbehaviours.ts';
 import type { CaseName } from '../../index.ts';
 import { MemoryCase } from '../../memory/index.ts';
 
@@ -124,7 +125,11 @@ async function checksOf(
   const safetyBegins = (atUs: number): void => {
     endUs = atUs + RUN_US;
   };
-  const { checks } = await runPhases({ ...input, auditing: undefined, safetyBegins });
+  const { checks } = await runPhases({
+    ...input,
+    target: simulatedPhases(cluster, false),
+    observer: { ...input.observer, safetyBegins },
+  });
   expect(spoiled.times).toBeGreaterThan(0);
   return checks;
 }

@@ -36,9 +36,10 @@ import type { Evidence } from '../../../rules/evidence.ts';
 import { type Message, say } from '../../../rules/message.ts';
 import { render } from '../../../rules/render.ts';
 import type { Violation } from '../../../rules/violation.ts';
+import { Halted } from '../../phases/active-run.ts';
 import { withCircumstance } from '../../phases/circumstance.ts';
 import { UNWATCHED } from '../../phases/input-and-result.ts';
-import { Halted, runPhases } from '../../phases/run-phases.ts';
+import { runPhases } from '../../phases/run-phases.ts';
 import { isForeign } from '../../settings/case-name.ts';
 import type { RunOptions } from '../../settings/options.ts';
 import { assemble } from '../../simulation/assemble.ts';
@@ -130,7 +131,7 @@ export async function retrace(
   };
   tracer?.attachIfDue();
   const observer = { ...UNWATCHED, operation, step, stopping };
-  await runPhases({ ...input, cluster, observer, haltUs }).catch((error) => {
+  await runPhases({ ...input, cluster, observer }, { haltUs }).catch((error) => {
     if (!(error instanceof Halted)) throw error;
   });
   if (stopping() || hasDiverged) return undefined;

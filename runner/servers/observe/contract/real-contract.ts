@@ -2,7 +2,6 @@ import type { Sources } from '../../../../checker/contract/contract-checker.ts';
 import type { ExecutionRecord } from '../../../../checker/contract/execution.ts';
 import type { TimedRecord } from '../../../phases/client-reports.ts';
 import { pinnedSettings } from '../../../phases/pinned-settings.ts';
-import type { ContractEvidence } from '../../../phases/world.ts';
 import type { NamedEvidence, RunOptions } from '../../../settings/options.ts';
 import type { MysqlSource } from '../../connect/mysql-source.ts';
 import type { SqlNode } from '../../connect/sql-node.ts';
@@ -29,7 +28,7 @@ interface WatchedServer {
 }
 
 /** Observes the TiDB servers of a run, for the quota contract. */
-export class RealContract implements ContractEvidence {
+export class RealContract {
   private readonly journal = new TableJournal();
   private access: RealAccess | undefined = undefined;
   private hasCollectedLog = false;
@@ -114,11 +113,13 @@ export class RealContract implements ContractEvidence {
       });
   }
 
+  /** Returns whether a record of the search must wait for the log. `collect` then reports it. */
   defer(ofSearch: TimedRecord): boolean {
     const { observer } = this.watched.at(this.access ? 0 : -1) as WatchedServer;
     return observer.claims.defer(ofSearch);
   }
 
+  /** @param isLast whether the servers have stopped, so that no more evidence will come */
   collect(isLast: boolean): void {
     for (const observer of this.observers) observer.collect(isLast);
   }

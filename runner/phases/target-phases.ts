@@ -1,0 +1,31 @@
+import type { Case, CaseContext } from '../../cases/shared/case.ts';
+import type { Waits } from '../../checker/recovery/waits.ts';
+import type { SchemaLog } from '../../checker/schema-changes.ts';
+import type { FaultRecord } from '../../nemesis/fault.ts';
+import type { Injector } from '../../nemesis/inject/inject.ts';
+import type { PhasesInput, PhasesResult } from './input-and-result.ts';
+import type { RunChecker } from './run-checker.ts';
+
+/** What a target adds to the phases of a run, in the order in which `run-phases.ts` needs it. */
+export interface TargetPhases {
+  checker(input: PhasesInput, schemaLog: SchemaLog | undefined): RunChecker;
+  /** Prepares the loaded tables, as the last step of the setup phase. */
+  afterSetup(ctx: CaseContext, workload: Case): Promise<void>;
+  /** Called whenever time has advanced. Throws if an invariant is violated. */
+  afterStep(): void;
+  /** Why the run cannot go on, if it cannot. Clients that fail from then on prove nothing. */
+  obstacle(injector: Injector | undefined): string | undefined;
+  /** Whether the TSO is known to be so far ahead of the clock that no lock expires in time. */
+  isTsoAhead(): boolean;
+  /** Called when all faults are healed, before the final reads. */
+  afterHeal(): Promise<void>;
+  /** The last step of the liveness phase. */
+  afterFinalReads(): Promise<void>;
+  /** Its part of the result so far. */
+  outcome(faults: readonly FaultRecord[], waits: Waits, pairs: readonly string[]): TargetOutcome;
+}
+
+export type TargetOutcome = Pick<
+  PhasesResult,
+  'hash' | 'counters' | 'memory' | 'truth' | 'build' | 'outages' | 'ofServers'
+>;

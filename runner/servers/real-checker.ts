@@ -1,0 +1,135 @@
+import { SECOND_US } from '../../base/time-units.ts';
+import { RECOVERY_US } from '../../checker/causes/fault-table.ts';
+import { notExercised, runCheck, runChecks } from '../../checker/check.ts';
+import type { CheckResult } from '../../checker/checker.ts';
+import type { Uptime } from '../../checker/contract/contract-checker.ts';
+import { EXECUTION } from '../../checker/contract/execution.ts';
+import { comparisonIn } from '../../checker/contract/from-history.ts';
+import { type ContractSummary, RunContract } from '../../checker/contract/run-contract.ts';
+import type { Op } from '../../checker/history.ts';
+import type { QuotaBreach } from '../../checker/quota/breaches.ts';
+import { QUOTA_CHECKS } from '../../checker/quota/quota.ts';
+import { COMPLETE_CHECK, FAULT_CHECKS } from '../../checker/run-checks.ts';
+import type { SchemaLog } from '../../checker/schema-changes.ts';
+import { isOfTimestamps } from '../../rules/catalogue/timestamps.ts';
+import type { PhasesInput, PhasesResult } from '../phases/input-and-result.ts';
+import { type PhasesEnd, RunChecker } from '../phases/run-checker.ts';
+import type { VerificationWatch } from './observe/ledger/verification-watch.ts';
+import type { RealWorld } from './real-world.ts';
+
+const NEEDS_TRACKERS = 'needs the memory trackers of the simulated cluster';
+const POLL_US = SECOND_US;
+
+/** Adds the checks of what real servers show in their logs, files and status ports. */
+export class RealChecker extends RunChecker {
+  protected contract: RunContract;
+  private polledUs = 0;
+
+  constructor(
+    input: PhasesInput,
+    schemaLog: SchemaLog | undefined,
+    private readonly world: RealWorld,
+    private readonly verification: VerificationWatch | undefined,
+  ) {
+    super(input, schemaLog, Math.max(2 * RECOVERY_US, input.case.livenessBoundUs ?? 0));
+    this.contract = new RunContract(input);
+  }
+
+  override observe(op: Op): void {
+    const { invokedAtUs: fromUs, completedAtUs: untilUs } = op;
+    const record = this.world.contract && comparisonIn(this.input.case.name, op);
+    if (record && op.f !== EXECUTION) this.contract.compare(record, untilUs);
+    else if (record && !this.world.contract?.defer({ record, fromUs, untilUs }))
+      this.contract.observe(record, fromUs, untilUs);
+    super.observe(op);
+  }
+
+  get hasNewPanic(): boolean {
+    return this.contract.hasPanicked;
+  }
+
+  startPoll(nowUs: number): boolean {
+    if (nowUs - this.polledUs < POLL_US) return false;
+    this.polledUs = nowUs;
+    return true;
+  }
+
+  settle(): void {
+    this.world.contract?.collect(false);
+    this.judgeRecords();
+  }
+
+  soFar(): CheckResult[] {
+    // The servers' evidence completes such a signature, and may take minutes to collect.
+    const mayBeExpected = this.input.expectedFindings?.some(isOfTimestamps);
+    return this.accept([
+      ...this.serverChecks({ servers: 0 }),
+      ...this.quotaChecks(),
+      ...(this.history.soFar?.() ?? []),
+      ...(mayBeExpected ? [] : (this.timestamps?.conclude() ?? [])),
+      ...this.clientChecks(),
+    ]);
+  }
+
+  breaches(): readonly QuotaBreach[] {
+    return this.contract.breaches;
+  }
+
+  contractSummary(): ContractSummary | undefined {
+    const summary = this.contract.summary(this.world.contract?.sources());
+    // Another database has no quota contract, but its crashes are findings too.
+    return this.world.contract || summary.findings.length > 0 ? summary : undefined;
+  }
+
+  conclude(end: PhasesEnd): CheckResult[] {
+    const uptime = this.judgeLastEvidence(end.faults);
+    const unbreached = this.verification?.whyUnbreached();
+    if (unbreached !== undefined) this.contract.leaveUndecided('quota.enforced', unbreached);
+    return [
+      runCheck(COMPLETE_CHECK, end),
+      ...runChecks(FAULT_CHECKS, end.faults),
+      ...this.serverChecks(uptime),
+      ...this.world.auditResults(),
+      ...this.clientChecks(),
+      ...this.quotaChecks(),
+      ...this.concludeHistory(),
+    ];
+  }
+
+  finalResult(result: PhasesResult): PhasesResult {
+    const decided = this.decided({ ...result, checks: this.accept(result.checks) });
+    return { ...decided, recheck: () => this.recheck(decided) };
+  }
+
+  /** What changes if the servers crash or log something after the conclusion. */
+  private recheck(earlier: PhasesResult): Partial<PhasesResult> {
+    const uptime = this.judgeLastEvidence(earlier.faults);
+    const latest = [...this.serverChecks(uptime), ...this.quotaChecks()];
+    const failed = latest.filter(({ verdict }) => verdict === 'invalid');
+    const checks = earlier.checks.map((old) => failed.find(({ name }) => name === old.name) ?? old);
+    return { checks, contract: this.contractSummary(), unexpected: this.unexpectedIn(checks) };
+  }
+
+  private judgeLastEvidence(faults: PhasesEnd['faults']): Uptime | undefined {
+    const uptime = this.world.uptime(faults);
+    this.world.contract?.collect(true);
+    this.judgeRecords();
+    this.contract.conclude();
+    return uptime;
+  }
+
+  private serverChecks(uptime: Uptime | undefined): CheckResult[] {
+    const results = [
+      uptime && this.contract.uptimeResult(uptime),
+      this.world.contract && this.contract.alarmResult(this.world.nodes().length),
+    ];
+    return results.filter((result) => result !== undefined);
+  }
+
+  private quotaChecks(): CheckResult[] {
+    if (this.world.contract === undefined) return [];
+    const hidden = QUOTA_CHECKS.map((check) => notExercised(check, NEEDS_TRACKERS));
+    const results = [...hidden, ...this.contract.results(this.world.contract.sources())];
+    return [...new Map(results.map((result) => [result.name, result])).values()];
+  }
+}

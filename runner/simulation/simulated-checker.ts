@@ -1,0 +1,219 @@
+import { capabilitiesOf } from '../../cases/index.ts';
+import { RECOVERY_US } from '../../checker/causes/fault-table.ts';
+import { runCheck, runChecks } from '../../checker/check.ts';
+import { type CheckResult, worst } from '../../checker/checker.ts';
+import { EXECUTION } from '../../checker/contract/execution.ts';
+import { comparisonIn } from '../../checker/contract/from-history.ts';
+import { type ContractSummary, RunContract } from '../../checker/contract/run-contract.ts';
+import { violationsOf } from '../../checker/expected-violations.ts';
+import { HealingJudge } from '../../checker/healing/judge.ts';
+import type { Op } from '../../checker/history.ts';
+import type { BreachesByOutcome, QuotaBreach } from '../../checker/quota/breaches.ts';
+import { isSessionPanic } from '../../checker/quota/quota.ts';
+import { QuotaChecker } from '../../checker/quota/quota-checker.ts';
+import { COMPLETE_CHECK, FAULT_CHECKS, INVARIANT_CHECK } from '../../checker/run-checks.ts';
+import type { SchemaLog } from '../../checker/schema-changes.ts';
+import {
+  AcknowledgedOutcomes,
+  OUTCOME_CHECK,
+  OUTCOME_CHECK_SO_FAR,
+} from '../../checker/truth/acknowledged-outcomes.ts';
+import { AUDIT_CHECKS } from '../../checker/truth/audit-checks.ts';
+import { AT_REST_CHECK, ORDER_CHECK, REPLICA_CHECK } from '../../checker/truth/cluster-state.ts';
+import { ROWS_CHECK, RowsRead } from '../../checker/truth/rows-read.ts';
+import { violationIn } from '../../cluster/checks/index.ts';
+import type { SimulatedCluster } from '../../cluster/surface.ts';
+import type { Collector } from '../../rules/collector.ts';
+import type { Violation } from '../../rules/violation.ts';
+import { withCircumstance } from '../phases/circumstance.ts';
+import type { PhasesInput, PhasesResult } from '../phases/input-and-result.ts';
+import { type PhasesEnd, RunChecker } from '../phases/run-checker.ts';
+import { composeScene } from './compose-scene.ts';
+
+/** The checks are evaluated after this many events, which take a fraction of a wall second. */
+const POLL_EVENTS = 16_384;
+
+/** Adds the checks that see inside the simulated cluster. */
+export class SimulatedChecker extends RunChecker {
+  /** For a search, or from the first execution on. */
+  protected contract: RunContract | undefined;
+  private readonly outcomes: AcknowledgedOutcomes;
+  private readonly rows: RowsRead;
+  private readonly quota: QuotaChecker;
+  private polledEvents = 0;
+
+  constructor(
+    input: PhasesInput,
+    schemaLog: SchemaLog | undefined,
+    private readonly cluster: SimulatedCluster,
+    private readonly isAudited: boolean,
+  ) {
+    super(input, schemaLog, RECOVERY_US);
+    const { version, expectsKnownPanic } = input;
+    this.outcomes = new AcknowledgedOutcomes(cluster.truth);
+    this.rows = new RowsRead(cluster.truth);
+    this.quota = new QuotaChecker({ version, expectsKnownPanic });
+    cluster.memory().copyEventsTo(this.quota.pending);
+    this.contract = input.server && new RunContract(input);
+  }
+
+  override observe(op: Op): void {
+    this.outcomes.add(op);
+    this.rows.add(op);
+    // The case's own check judges its comparisons, and shows the rows that differ.
+    const record = op.f === EXECUTION && comparisonIn(this.input.case.name, op);
+    if (record) this.contract?.observe(record, op.invokedAtUs, op.completedAtUs);
+    super.observe(op);
+  }
+
+  get hasNewPanic(): boolean {
+    return this.quota.pending.panics.some(isSessionPanic);
+  }
+
+  startPoll(): boolean {
+    if (this.cluster.events - this.polledEvents < POLL_EVENTS) return false;
+    this.polledEvents = this.cluster.events;
+    return true;
+  }
+
+  settle(nowUs: number): void {
+    this.quota.settle(nowUs);
+    this.judgeRecords();
+  }
+
+  soFar(): CheckResult[] {
+    const ofTimestamps = this.timestamps?.conclude() ?? [];
+    const ofHistory = [...(this.history.soFar?.() ?? []), ...ofTimestamps];
+    return this.accept([
+      ...this.quotaChecks(),
+      ...ofHistory,
+      runCheck(OUTCOME_CHECK_SO_FAR, this.outcomes),
+      runCheck(ORDER_CHECK, this.cluster.truth),
+      ...this.audits(),
+      ...this.clientChecks(),
+    ]);
+  }
+
+  override pinEvidence(): void {
+    this.cluster.memory().pinLatest();
+  }
+
+  breaches(): readonly QuotaBreach[] {
+    return this.quota.breaches(this.cluster.memory());
+  }
+
+  override breachCounts(): BreachesByOutcome {
+    return this.quota.counts(this.cluster.memory());
+  }
+
+  contractSummary(): ContractSummary | undefined {
+    const summary = this.contract?.summary(undefined);
+    if (summary === undefined || this.input.server === undefined) return undefined;
+    // For other statements than the search's, the seed repeats more than a script could.
+    return { ...summary, findings: summary.findings.filter(({ scenario }) => scenario) };
+  }
+
+  override compareWithCluster(atRest: boolean): CheckResult[] {
+    const { cluster, outcomes, rows } = this;
+    const { truth } = cluster;
+    const results = [runCheck(OUTCOME_CHECK, { outcomes, atRest })];
+    if (rows.isComplete) results.push(runCheck(ROWS_CHECK, rows));
+    results.push(runCheck(ORDER_CHECK, truth));
+    if (!atRest) return results;
+    // `truth.rows` compares the replicas, too.
+    if (!rows.isComplete) results.push(runCheck(REPLICA_CHECK, truth));
+    results.push(runCheck(AT_REST_CHECK, { truth, statements: cluster.memory().measured }));
+    return results;
+  }
+
+  conclude(end: PhasesEnd): CheckResult[] {
+    this.judgeRecords();
+    this.contract?.conclude();
+    return [
+      runCheck(COMPLETE_CHECK, end),
+      checkInvariants(end, this.cluster.collector),
+      ...runChecks(FAULT_CHECKS, end.faults),
+      ...this.clientChecks(),
+      ...this.quotaChecks(),
+      ...this.concludeHistory(),
+    ];
+  }
+
+  finalResult(result: PhasesResult): PhasesResult {
+    const audited = this.decided(this.withFinalAudit(result));
+    const scene = composeScene(audited.checks, this.cluster);
+    return { ...audited, scene, checkpoints: this.cluster.checkpoints };
+  }
+
+  /**
+   * Only a run that is complete and valid so far gets the final audit, which changes the cluster's
+   * data. Its time is not part of the run, unless it finds something.
+   */
+  private withFinalAudit(result: PhasesResult): PhasesResult {
+    const { cluster } = this;
+    const soFar = this.accept([...result.checks, ...this.audits()]);
+    const hasStopped = soFar.some(({ isCutShort }) => isCutShort);
+    if (!this.isAudited || hasStopped || !areValid(soFar)) return { ...result, checks: soFar };
+    let violation: Violation | undefined;
+    const healing = new HealingJudge();
+    try {
+      cluster.finalAudit(healing.observe);
+    } catch (error) {
+      violation = violationIn(error, cluster.nowUs());
+      if (violation === undefined) throw error;
+    }
+    const invariants = checkInvariants({ ...result, violation }, cluster.collector);
+    const checks = this.accept([
+      ...result.checks.map((check) => (check.name === invariants.name ? invariants : check)),
+      ...this.audits(),
+      healing.result(),
+    ]);
+    if (areValid(checks)) return { ...result, checks };
+    const untilUs = cluster.nowUs();
+    const phases = result.phases.map((one) =>
+      one.name === 'liveness' ? { ...one, untilUs } : one,
+    );
+    return { ...result, checks, phases, simulatedUs: untilUs };
+  }
+
+  private audits(): CheckResult[] {
+    return this.isAudited ? runChecks(AUDIT_CHECKS, this.cluster.collector) : [];
+  }
+
+  /** A check that both the nodes and the client have evidence for gets the worse result. */
+  private quotaChecks(): CheckResult[] {
+    const memory = this.cluster.memory();
+    const isChecked = capabilitiesOf(this.input.case.name).requiresQuota || memory.measured > 0;
+    const ofNodes = isChecked ? this.quota.results(memory) : [];
+    if (this.contract === undefined) return ofNodes;
+    const results = new Map(ofNodes.map((result) => [result.name, result]));
+    for (const result of this.contract.results(undefined)) {
+      const known = results.get(result.name);
+      results.set(result.name, known ? worseOf(known, result) : result);
+    }
+    return [...results.values()];
+  }
+}
+
+/** The worse result keeps what the other has found, in case its own violations are expected. */
+function worseOf(a: CheckResult, b: CheckResult): CheckResult {
+  const [worse, other] = worst(a.verdict, b.verdict) === a.verdict ? [a, b] : [b, a];
+  if (worse.verdict !== 'invalid' || other.verdict === 'valid') return worse;
+  if (other.verdict === 'unknown') return { undecided: other.cause, ...worse };
+  return { ...worse, alsoViolated: [...(worse.alsoViolated ?? []), ...violationsOf(other)] };
+}
+
+function checkInvariants(
+  { violation, faults, events }: Pick<PhasesEnd, 'violation' | 'faults' | 'events'>,
+  collector: Collector,
+): CheckResult {
+  const explained = violation && {
+    ...violation,
+    message: withCircumstance(violation.message, faults, violation.atUs ?? 0, violation.evidence),
+  };
+  return runCheck(INVARIANT_CHECK, { violation: explained, events, collector });
+}
+
+function areValid(checks: readonly CheckResult[]): boolean {
+  return checks.every(({ verdict }) => verdict === 'valid');
+}

@@ -1,0 +1,42 @@
+import { SECOND_US } from '../../base/time-units.ts';
+import type { SimulatedCluster } from '../../cluster/surface.ts';
+import type { TargetPhases } from '../phases/target-phases.ts';
+import { SimulatedChecker } from './simulated-checker.ts';
+
+/** Longer than any RPC timeout. */
+const WIND_DOWN_US = 120 * SECOND_US;
+/** The liveness bound covers a TSO that is this far ahead of the clock. */
+const COVERED_TSO_LEAD_US = 30 * SECOND_US;
+const MAX_TSO_WAIT_US = 1800 * SECOND_US;
+
+/** @param isAudited false for an application, whose run tests only the application */
+export function simulatedPhases(cluster: SimulatedCluster, isAudited: boolean): TargetPhases {
+  const tsoLeadUs = (): number => cluster.truth.timestampUs() - cluster.nowUs();
+  const isTsoAhead = (): boolean => tsoLeadUs() > COVERED_TSO_LEAD_US;
+  return {
+    checker: (input, schemaLog) => new SimulatedChecker(input, schemaLog, cluster, isAudited),
+    async afterSetup() {},
+    afterStep() {
+      if (isAudited) cluster.auditIfDue();
+    },
+    obstacle: () => undefined,
+    isTsoAhead,
+    async afterHeal() {
+      // Each new PD leader skips a window of 3 s, so many elections put the TSO ahead of the clock.
+      // No lock expires until the clock has caught up, which is not a failure to recover.
+      if (isTsoAhead()) await cluster.sleep(Math.min(tsoLeadUs(), MAX_TSO_WAIT_US));
+    },
+    async afterFinalReads() {
+      // Clients that are ready set their timers first. That order is part of the trace.
+      await Promise.resolve();
+      // A worker of a cancelled statement may still be in an RPC or a backoff.
+      if (cluster.truth.stranded() !== undefined) await cluster.sleep(WIND_DOWN_US);
+    },
+    outcome: (_faults, _waits, faultPairs) => ({
+      counters: { ...cluster.counters(), faultPairs },
+      memory: cluster.memory(),
+      truth: cluster.truth,
+      hash: cluster.hash(),
+    }),
+  };
+}
