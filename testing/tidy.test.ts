@@ -47,6 +47,19 @@ test('only runner/store/ names a release of Wavetank', () => {
   expect(naming.filter((path) => !path.startsWith('runner/store/'))).toEqual([]);
 });
 
+test('no more lines outside the two targets ask which one runs', () => {
+  const shared = /^(cases|checker|commands|library|nemesis|reports|runner)\/.*(?<!\.test)\.tsx?$/;
+  const ofTarget = /^runner\/(simulation\/|servers\/|settings\/target\.ts)/;
+  const question =
+    /\b(isSimulated|isVirtual|isReal|hasVirtualClock)\b|[!=]== LOCAL\b|offers [!=]== undefined/;
+  const asking = files
+    .filter((path) => shared.test(path) && !ofTarget.test(path))
+    .flatMap((path) => repositoryText(path).split('\n'))
+    .filter((line) => question.test(line) && !line.startsWith('import '));
+  // A new difference belongs in `TargetPhases` or `RunTarget`. Lower the limit when one moves.
+  expect(asking.length).toBeLessThanOrEqual(161);
+});
+
 describe('documents', () => {
   test.each(['ARCHITECTURE.md', 'README.md'])('every path named in %s exists', (path) => {
     const document = readSource(path, repositoryText(path));

@@ -5,11 +5,11 @@ import { DDL_OWNER } from '../../nemesis/targets.ts';
 import type { RunSummary } from '../../reports/model/run-summary.ts';
 import type { PhasesResult } from '../phases/input-and-result.ts';
 import type { RunOptions } from '../settings/options.ts';
-import { targetOf } from '../settings/target.ts';
+import { type RunTarget, targetOf } from '../settings/target.ts';
 
 /** The names under which a run with schema changes counts what they did. */
-export function schemaDimensions(isSimulated: boolean): string[] {
-  const changes = isSimulated
+export function schemaDimensions(target: RunTarget): string[] {
+  const changes = target.isSimulated
     ? SIMULATED_CHANGES
     : [...SCHEMA_CHANGES, TWO_JOBS, BACKFILL_UNDER_FAULT];
   return [...changes, NEW_INDEX_READ, DDL_OWNER];
@@ -30,7 +30,7 @@ export function composeDimensions(
     ...(txnMode === 'mixed' ? [txnMode] : []),
   ];
   // A plan has its own choice of changes.
-  const ofSchema = schemaChanges && !plan ? schemaDimensions(targetOf(options).isSimulated) : [];
+  const ofSchema = schemaChanges && !plan ? schemaDimensions(targetOf(options)) : [];
   const onOwner = faults.filter(({ target, tookEffect }) => tookEffect && target === DDL_OWNER);
   const counts = {
     ...Object.fromEntries([...txnStyles, ...ofSchema].map((name) => [name, 0])),

@@ -8,16 +8,13 @@ import type { RunOptions } from '../settings/options.ts';
 import { targetOf } from '../settings/target.ts';
 import { memoryForRun } from './resources.ts';
 
-/** At the peak, in the final checks. The rows of real servers are only in the checker. */
-const ROW_BYTES = { simulated: 400, real: 150 };
-
 /** Throws a `UsageError` for a `--ledger-age` whose table the run could not hold. */
 export function rejectOversizedLedger(options: RunOptions, freeBytes?: number): void {
   const { ledgerAgeUs } = options.caseOverrides;
   if (!ledgerAgeUs) return;
   const ledger = ledgerOptions(options);
   const rows = loadedRows(ledger);
-  const rowBytes = targetOf(options).isSimulated ? ROW_BYTES.simulated : ROW_BYTES.real;
+  const { rowBytes } = targetOf(options);
   const roomBytes = freeBytes ?? memoryForRun();
   if (rows * rowBytes <= roomBytes) return;
   const share = (roomBytes / rowBytes - ledger.accounts) / (rows - ledger.accounts);

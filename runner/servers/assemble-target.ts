@@ -52,7 +52,7 @@ export async function assembleTarget(
   const { checksTable, onEmbeddedStore } = capabilitiesOf(caseFor(requested, kind).name);
   const target = realTarget(requested);
   const { passwordFile, runTimeUs } = requested;
-  const schemaChanges = changesSchema(requested, false)
+  const schemaChanges = changesSchema(requested)
     ? { isDisposable: target.isDisposable, nodeAt: (index: number) => world.sqlNode(index).name }
     : undefined;
   const { plan, losses } = planOn(target, requested);

@@ -1,8 +1,8 @@
 import { SECOND_US } from '../../base/time-units.ts';
-import type { Deployment } from '../../cases/shared/case-definition.ts';
 import { capabilitiesOf } from '../../cases/index.ts';
+import type { Deployment } from '../../cases/shared/case-definition.ts';
 import type { Settings } from './settings.ts';
-import { targetOf } from './target.ts';
+import { LOCAL, targetOf } from './target.ts';
 import { DEFAULT_PROFILE } from './tidb-version.ts';
 
 /** Defaults of all settings but the seed, which is random unless it is given. */
@@ -56,11 +56,9 @@ type Defaults = Omit<typeof DEFAULTS, 'nemeses' | 'preset'> &
 
 export function defaultsFor(run: RunSubject): Defaults {
   if (run.application !== undefined) return APPLICATION_DEFAULTS;
-  const { faults, isSimulated, ledgerPreset, topology } = targetOf(run);
+  const { faults, isSimulated, preset, topology } = targetOf(run);
   if (topology === 'flags' && capabilitiesOf(run.case).verifiesTransfers)
     return OWN_LEDGER_DEFAULTS;
-  // The other cases are paced only to save simulated events.
-  const preset = isSimulated || capabilitiesOf(run.case).verifiesTransfers ? ledgerPreset : 'hot';
   // Seen from outside, a fault would hide the defects that a search looks for.
   const isBlindSearch = !isSimulated && capabilitiesOf(run.case).searchesMemory;
   const hasNoFaults = faults === 'none' || faults === 'on request' || isBlindSearch;
@@ -69,7 +67,6 @@ export function defaultsFor(run: RunSubject): Defaults {
 
 /** Whether the ledger's load follows from a measurement of its cluster, unless flags give it. */
 export function isFitted(run: RunSubject & Pick<Defaults, 'preset'>): boolean {
-  const { isSimulated, topology } = targetOf(run);
   const isScaleModel = capabilitiesOf(run.case).verifiesTransfers === true && run.preset === 'oom';
-  return isScaleModel && !isSimulated && topology === 'flags';
+  return isScaleModel && targetOf(run) === LOCAL;
 }

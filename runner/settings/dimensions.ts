@@ -4,7 +4,6 @@ import { firstReleaseWith, hasFeature, type ReleaseFeature } from '../../base/re
 import { UsageError } from '../../base/usage-error.ts';
 import { CASES, kindNamed } from '../../cases/index.ts';
 import { TXN_STYLES, type TxnStyle } from '../../cases/shared/styles/index.ts';
-import { SIMULATED_CHANGES } from '../../nemesis/fault-kinds.ts';
 import type { FaultPlan } from '../../nemesis/plan.ts';
 import { needsSchemaClient, SCHEMA_NEMESIS } from '../../nemesis/schema-changes.ts';
 import { type Scalar, SWITCH } from './scalar.ts';
@@ -46,32 +45,31 @@ export function hasDimensions(caseName: string): boolean {
 }
 
 /** Why a TiDB lacks a style, with the remedy; undefined if it has it. */
-export function styleProblem(
-  style: TxnStyle,
-  version: string | undefined,
-  isSimulated: boolean,
-): string | undefined {
-  if (style === 'stale-read' && isSimulated)
-    return 'stale-read needs real servers: add --target, or for the ledger use --verify-from=stale';
+export function styleProblem(style: TxnStyle, version: string | undefined): string | undefined {
   if (style === 'savepoint' && !hasFeature(version, 'savepoints'))
     return `savepoint needs TiDB ${firstReleaseWith('savepoints')} or later: leave it out`;
   return undefined;
 }
 
+function simulatedStyleProblem(style: TxnStyle, profile: string | undefined): string | undefined {
+  if (style !== 'stale-read') return styleProblem(style, profile);
+  return 'stale-read needs real servers: add --target, or for the ledger use --verify-from=stale';
+}
+
 export function rejectMissingStyles(
   styles: readonly TxnStyle[] = [],
   version?: string,
-  isSimulated = false,
+  problemOf = styleProblem,
 ): void {
-  const problem = styles.map((style) => styleProblem(style, version, isSimulated)).find(Boolean);
+  const problem = styles.map((style) => problemOf(style, version)).find(Boolean);
   if (problem !== undefined) throw new UsageError(`--txn-styles: ${problem}`);
 }
 
 /** `all` means those that the simulated version has. Of a selection, a missing one is refused. */
 export function simulatedStyles(styles: readonly TxnStyle[], profile: string): readonly TxnStyle[] {
   if (TXN_STYLES.every((style) => styles.includes(style)))
-    return styles.filter((style) => !styleProblem(style, profile, true));
-  rejectMissingStyles(styles, profile, true);
+    return styles.filter((style) => !simulatedStyleProblem(style, profile));
+  rejectMissingStyles(styles, profile, simulatedStyleProblem);
   return styles;
 }
 
@@ -82,21 +80,11 @@ interface PlannedRun {
 }
 
 /** Whether a run needs the client that changes the schema. May throw a `UsageError`. */
-export function changesSchema(
-  { case: name, nemeses, plan }: PlannedRun,
-  isSimulated: boolean,
-): boolean {
+export function changesSchema({ case: name, nemeses, plan }: PlannedRun): boolean {
   const planned = plan && [...plan.faults, ...(plan.repeated ?? [])].filter(needsSchemaClient);
   if (planned ? planned.length === 0 : !nemeses.includes(SCHEMA_NEMESIS.name)) return false;
-  if (!hasDimensions(name)) {
-    throw new UsageError(
-      `schema changes would alter the meaning of this case: leave them out, or run one of ${Object.keys(CASES).filter(hasDimensions).join(', ')}`,
-    );
-  }
-  const changes = planned?.flatMap(({ parameters: { change = [] } }) => change) ?? [];
-  const missing = changes.find((change) => isSimulated && !SIMULATED_CHANGES.includes(`${change}`));
-  if (missing === undefined) return true;
+  if (hasDimensions(name)) return true;
   throw new UsageError(
-    `--plan: ${missing} needs real servers: add --target=local, or use ${SIMULATED_CHANGES.join(' or ')}`,
+    `schema changes would alter the meaning of this case: leave them out, or run one of ${Object.keys(CASES).filter(hasDimensions).join(', ')}`,
   );
 }

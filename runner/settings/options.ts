@@ -171,7 +171,7 @@ export function resolveOptions(
   const { profile, ...installed } = versionOn(target, settings);
   const txnStyles =
     target.isSimulated && settings.txnStyles && simulatedStyles(settings.txnStyles, profile);
-  changesSchema({ case: caseName, nemeses }, target.isSimulated);
+  changesSchema({ case: caseName, nemeses });
   const commit = setAmong(COMMIT_SETTINGS, settings);
   const background = setAmong(BACKGROUND_SETTINGS, settings);
   return {

@@ -1,7 +1,7 @@
 /**
  * The value of `--target`, and what it offers. Only this file parses the text, and
  * `runner/servers/real-target.ts` opens its kind. Other code asks for a capability, except where a
- * soak sizes its seeds for `LOCAL`.
+ * load is sized for `LOCAL`.
  */
 
 import { UsageError } from '../../base/usage-error.ts';
@@ -27,8 +27,13 @@ interface TargetCapabilities {
   readonly refusedSettings: readonly SettingName[];
   /** Whether it exists only for the run. A servers file is not, until `realTarget` has read it. */
   readonly isDisposable: boolean;
-  /** The default. A scale model tests nothing unless the memory quota is scaled with it. */
-  readonly ledgerPreset: LedgerPreset;
+  /**
+   * The default, except for a ledger on Wavetank's own cluster. A scale model tests nothing unless
+   * the memory quota is scaled with it, and other cases are paced only to save simulated events.
+   */
+  readonly preset: LedgerPreset;
+  /** Wavetank's peak memory for a row of the ledger. Real rows are only in the checker. */
+  readonly rowBytes: number;
 }
 
 type Place =
@@ -52,14 +57,16 @@ const SIMULATION: RunTarget = {
   faults: 'internal',
   refusedSettings: [...EVIDENCE_SETTINGS, 'tidbSwitches'],
   isDisposable: true,
-  ledgerPreset: 'oom',
+  preset: 'oom',
+  rowBytes: 400,
 };
 
 const REAL = {
   isSimulated: false,
   refusedSettings: CLUSTER_SETTINGS,
   isDisposable: false,
-  ledgerPreset: 'hot',
+  preset: 'hot',
+  rowBytes: 150,
 } as const;
 
 export const LOCAL: RunTarget = {
@@ -70,7 +77,6 @@ export const LOCAL: RunTarget = {
   faults: 'external',
   refusedSettings: ['bugs', 'passwordFile', ...EVIDENCE_SETTINGS],
   isDisposable: true,
-  ledgerPreset: 'oom',
 };
 
 const FILE_PREFIX = 'processes:';

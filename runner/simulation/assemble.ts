@@ -7,11 +7,13 @@ import { createCluster } from '../../cluster/cluster.ts';
 import { PROFILES } from '../../cluster/shared/profiles.ts';
 import { Rng } from '../../cluster/sim/rng.ts';
 import type { ClusterOptions, LoadableCluster } from '../../cluster/surface.ts';
+import { SIMULATED_CHANGES } from '../../nemesis/fault-kinds.ts';
 import { simulatedSite } from '../../nemesis/inject/index.ts';
+import { needsSchemaClient } from '../../nemesis/schema-changes.ts';
 import { caseFor, requestFor } from '../phases/case-for.ts';
 import { ClientReports } from '../phases/client-reports.ts';
 import { type Embedding, isEmbedded } from '../phases/embedding.ts';
-import type { Observer, PhasesInput } from '../phases/input-and-result.ts';
+import type { Observer, PhasesInput, SchemaAccess } from '../phases/input-and-result.ts';
 import { panicPolicyOf } from '../phases/panic-policy.ts';
 import { decidePlan, generatorOf } from '../settings/decide-plan.ts';
 import { changesSchema } from '../settings/dimensions.ts';
@@ -71,9 +73,6 @@ export function assemble(
     ? workload.embed(cluster, profile, random)
     : undefined;
   const reports = new ClientReports(cluster);
-  // A node that a scale-out adds is no target: it may be removed before the heal.
-  const initialTidbs = tidbNames(cluster);
-
   if (embedding === undefined) cluster.watchFailures((failure) => reports.errors.add(failure));
   return {
     cluster,
@@ -87,9 +86,7 @@ export function assemble(
     server: workload.usesServer ? new SimulatedAccess(cluster, reports, options) : undefined,
     plan: decidePlan(options),
     generator: generatorOf(options),
-    schemaChanges: changesSchema(options, true)
-      ? { isDisposable: true, nodeAt: (index) => initialTidbs[index] }
-      : undefined,
+    schemaChanges: changesSchema(options) ? schemaAccess(options, cluster) : undefined,
     runTimeUs,
     stopAtUs: options.stopAtUs,
     ...panicPolicyOf(options),
@@ -97,6 +94,21 @@ export function assemble(
     random,
     observer,
   };
+}
+
+/** Throws a `UsageError` if the plan has a change that is not simulated. */
+function schemaAccess({ plan }: RunOptions, cluster: LoadableCluster): SchemaAccess {
+  const planned = plan && [...plan.faults, ...(plan.repeated ?? [])].filter(needsSchemaClient);
+  const changes = planned?.flatMap(({ parameters: { change = [] } }) => change) ?? [];
+  const missing = changes.find((change) => !SIMULATED_CHANGES.includes(`${change}`));
+  if (missing !== undefined) {
+    throw new UsageError(
+      `--plan: ${missing} needs real servers: add --target=local, or use ${SIMULATED_CHANGES.join(' or ')}`,
+    );
+  }
+  // A node that a scale-out adds is no target: it may be removed before the heal.
+  const initialTidbs = tidbNames(cluster);
+  return { isDisposable: true, nodeAt: (index) => initialTidbs[index] };
 }
 
 /** Like `caseFor`, but a large ledger uses the bulk import of the simulated cluster. */

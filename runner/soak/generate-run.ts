@@ -59,22 +59,19 @@ function generatedOptions(seed: string, { case: name, swarm }: SoakPlan): RunOpt
     const { runTimeUs = 0 } = generateSettings(seed, swarm);
     return resolveOptions(name, { ...pins, runTimeUs }, () => seed, application);
   }
-  const { isSimulated } = targetOf(pins);
   const chosen = name === ALL_CASES && targetOf(pins) === LOCAL ? localCaseOfSeed(seed) : name;
-  if (!isSimulated && capabilitiesOf(chosen).searchesMemory) {
-    // The case varies its settings itself, and a fault would hide what it looks for.
-    const { runTimeUs = 0 } = generateSettings(seed, swarm);
-    return onTarget(seed, { case: chosen, settings: { ...pins, runTimeUs } }, swarm);
+  const generate = (): GeneratedRun =>
+    generatesLoad(name)
+      ? generateAnyCase(seed, swarm, chosen === ALL_CASES ? undefined : (chosen as CaseName))
+      : { case: name, settings: generateForCase(seed, swarm, name) };
+  if (targetOf(pins).isSimulated) {
+    const { case: drawn, settings } = generate();
+    return resolveOptions(drawn, withDimensions(seed, drawn, settings, swarm), () => seed);
   }
-  const generated = generatesLoad(name)
-    ? generateAnyCase(seed, swarm, chosen === ALL_CASES ? undefined : (chosen as CaseName))
-    : { case: name, settings: generateForCase(seed, swarm, name) };
-  if (!isSimulated) return onTarget(seed, generated, swarm);
-  return resolveOptions(
-    generated.case,
-    withDimensions(seed, generated.case, generated.settings, swarm),
-    () => seed,
-  );
+  if (!capabilitiesOf(chosen).searchesMemory) return onTarget(seed, generate(), swarm);
+  // The case varies its settings itself, and a fault would hide what it looks for.
+  const { runTimeUs = 0 } = generateSettings(seed, swarm);
+  return onTarget(seed, { case: chosen, settings: { ...pins, runTimeUs } }, swarm);
 }
 
 function generateAnyCase(seed: string, swarm: Swarm, named?: CaseName): GeneratedRun {

@@ -38,7 +38,7 @@ export function dimensionsOfSoak(
     ...(pins.tableFeatures ?? TABLE_FEATURES),
     ...(pins.tidbSwitches ??
       possibleSwitches(swarm).flatMap((name) => [`${name}=on`, `${name}=off`])),
-    ...(mayChangeSchema(swarm) ? schemaDimensions(targetOf(pins).isSimulated) : []),
+    ...(mayChangeSchema(swarm) ? schemaDimensions(targetOf(pins)) : []),
   ];
   const counts: Record<string, number> = Object.fromEntries(possible.map((name) => [name, 0]));
   for (const { dimensions = '' } of results)

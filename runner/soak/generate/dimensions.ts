@@ -7,6 +7,7 @@ import { TABLE_FEATURES } from '../../../cases/shared/workload-table.ts';
 import { SCHEMA_NEMESIS } from '../../../nemesis/schema-changes.ts';
 import {
   hasDimensions,
+  simulatedStyles,
   styleProblem,
   TIDB_SWITCHES,
   type TidbSwitch,
@@ -97,14 +98,13 @@ export function mayChangeSchema({ pins, nemeses, faults }: Swarm): boolean {
 
 /** @param profile the version of a simulated seed */
 export function possibleStyles({ pins, version }: Swarm, profile: string | undefined): TxnStyle[] {
-  const { isSimulated } = targetOf(pins);
-  const release = isSimulated ? simulatedProfile(profile) : version;
-  const mayCancel = hasFeature(release, 'typed cancellation') || !pinsBreaches(pins);
+  const simulated = targetOf(pins).isSimulated ? simulatedProfile(profile) : undefined;
   // The simulation audits every read of its stores, so further ones would only cost time.
-  return TXN_STYLES.filter((style) => !isSimulated || style !== 'further-reads').filter(
-    (style) =>
-      !styleProblem(style, release, isSimulated) && (mayCancel || style !== 'quota-cancel'),
-  );
+  const styles: readonly TxnStyle[] = simulated
+    ? simulatedStyles(TXN_STYLES, simulated).filter((style) => style !== 'further-reads')
+    : TXN_STYLES.filter((style) => !styleProblem(style, version));
+  const mayCancel = hasFeature(simulated ?? version, 'typed cancellation') || !pinsBreaches(pins);
+  return styles.filter((style) => mayCancel || style !== 'quota-cancel');
 }
 
 export function possibleSwitches({ pins, version }: Swarm): TidbSwitch[] {
