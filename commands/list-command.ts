@@ -97,7 +97,7 @@ async function nemesisRows(flags: OutFlags): Promise<Row[]> {
   const settings = { ...setAmong(['target'], file), ...parseSettings(flags) };
   if (targetOf(settings).faults === 'internal') return ALL_NEMESES.map(nemesisRow);
   const { realTarget, withNodesOf } = await import('../runner/servers/real-target.ts');
-  const { nemesisProblem } = await import('../runner/servers/fault/nemesis-support.ts');
+  const { nemesisProblem } = await import('../runner/servers/nemesis-support.ts');
   const given = resolveOptions(DEFAULT_CASE, settings, () => '1');
   const target = realTarget({ ...given, isOnlyListed: true });
   const options = withNodesOf(target, given);

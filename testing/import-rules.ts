@@ -133,17 +133,33 @@ const LAYERS: readonly string[] = [
   'tools',
 ];
 
-const LAYER_RULES: readonly IForbiddenRuleType[] = LAYERS.slice(0, -1).map((layer, at) => ({
-  name: 'a-layer-imports-only-lower-layers',
-  severity: 'error',
-  from: { path: `^${layer}/`, pathNot: TESTS },
-  to: { path: LAYERS.slice(at + 1).map((higher) => `^${higher}/`) },
-}));
+/** The layers inside `runner/servers/`. Its own files assemble a run. */
+const SERVER_LAYERS: readonly string[] = [
+  'connect/',
+  'logs/',
+  'process/',
+  'fault/',
+  'start/',
+  'observe/',
+  'audit/',
+  '[^/]+$',
+  'repeat/',
+];
+
+function layerRules(patterns: readonly string[]): IForbiddenRuleType[] {
+  return patterns.slice(0, -1).map((path, at) => ({
+    name: 'a-layer-imports-only-lower-layers',
+    severity: 'error',
+    from: { path, pathNot: TESTS },
+    to: { path: patterns.slice(at + 1) },
+  }));
+}
 
 /** All rules: those from the table, and those that apply everywhere. */
 export const IMPORT_RULES: readonly IForbiddenRuleType[] = [
   ...Object.entries(DIRECTIONS).flatMap(([name, direction]) => directionRules(name, direction)),
-  ...LAYER_RULES,
+  ...layerRules(LAYERS.map((layer) => `^${layer}/`)),
+  ...layerRules(SERVER_LAYERS.map((layer) => `^runner/servers/${layer}`)),
   {
     name: 'the-core-imports-no-node-builtin',
     severity: 'error',

@@ -1,7 +1,7 @@
 import type { LoggedAlarm } from '../../checker/contract/execution.ts';
 import { racingAccesses } from '../../checker/contract/go-stack.ts';
 import { shortened } from '../../reports/text/terminal.ts';
-import type { LogEntry } from '../../runner/servers/observe/logs/log-entry.ts';
+import type { LogEntry } from '../../runner/servers/logs/log-entry.ts';
 import type { Incident } from './incident.ts';
 
 const TEXT_CHARS = 400;

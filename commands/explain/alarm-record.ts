@@ -1,7 +1,7 @@
 import { counted } from '../../base/counted.ts';
 import { span } from '../../base/virtual-time.ts';
 import { bytes } from '../../reports/wording.ts';
-import { parseBytes } from '../../runner/servers/observe/logs/log-entry.ts';
+import { parseBytes } from '../../runner/servers/logs/log-entry.ts';
 import type { Incident } from './incident.ts';
 
 /** The file `running_sql` that TiDB writes at a memory alarm: its statements, the largest first. */

@@ -2,7 +2,7 @@ import { count, counted } from '../../base/counted.ts';
 import { span } from '../../base/virtual-time.ts';
 import { shortened } from '../../reports/text/terminal.ts';
 import { bytes } from '../../reports/wording.ts';
-import { parseBytes } from '../../runner/servers/observe/logs/log-entry.ts';
+import { parseBytes } from '../../runner/servers/logs/log-entry.ts';
 import type { LoggedBreach } from './breach.ts';
 import type { EntryKind } from './entry-kind.ts';
 import type { Incident } from './incident.ts';

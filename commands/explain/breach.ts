@@ -1,5 +1,5 @@
 import type { LoggedPanic } from '../../checker/contract/execution.ts';
-import { type LogEntry, withoutSpaces } from '../../runner/servers/observe/logs/log-entry.ts';
+import { type LogEntry, withoutSpaces } from '../../runner/servers/logs/log-entry.ts';
 import type { EntryKind } from './entry-kind.ts';
 import type { LimitError } from './limit-error.ts';
 

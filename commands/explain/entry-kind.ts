@@ -1,4 +1,4 @@
-import { withoutSpaces } from '../../runner/servers/observe/logs/log-entry.ts';
+import { withoutSpaces } from '../../runner/servers/logs/log-entry.ts';
 
 /**
  * The log messages of TiDB v4 to v9 that concern memory. Sources: `util/memory`,

@@ -3,7 +3,7 @@
  * connection and time. Only figures and outcomes that the log contains are reported.
  */
 import { UsageError } from '../../base/usage-error.ts';
-import { withoutRotationTime } from '../../runner/servers/observe/logs/log-time.ts';
+import { withoutRotationTime } from '../../runner/servers/logs/log-time.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
 import { linesIn } from '../../runner/store/lines-in.ts';
 import { fileChunks } from '../check/history-files.ts';

@@ -2,7 +2,7 @@ import { type ContractViolation, worstFirst } from '../../checker/contract/findi
 import { signatureOf } from '../../checker/contract/signature.ts';
 import { sqlDigest } from '../../cluster/tidb/language.ts';
 import { shortened } from '../../reports/text/terminal.ts';
-import type { LogEntry } from '../../runner/servers/observe/logs/log-entry.ts';
+import type { LogEntry } from '../../runner/servers/logs/log-entry.ts';
 import type { LoggedBreach } from './breach.ts';
 import { breachIncident, endingOf } from './breach-incident.ts';
 import { type EntryKind, kindOfMessage } from './entry-kind.ts';

@@ -9,7 +9,7 @@ import {
   type JsonFields,
   jsonOf,
   ownLine,
-} from '../../runner/servers/observe/logs/json-entry.ts';
+} from '../../runner/servers/logs/json-entry.ts';
 import { parseLimitError } from './limit-error.ts';
 
 export interface JsonRecord {

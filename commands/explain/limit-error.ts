@@ -3,7 +3,7 @@ import {
   ERROR_FIELDS,
   type LogEntry,
   withoutSpaces,
-} from '../../runner/servers/observe/logs/log-entry.ts';
+} from '../../runner/servers/logs/log-entry.ts';
 
 /** The limit that a statement reached. `spill`: its temporary file could not be used. */
 export type ReachedLimit =

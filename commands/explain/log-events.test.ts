@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { UNATTRIBUTED } from '../../checker/contract/execution.ts';
 import { RunContract } from '../../checker/contract/run-contract.ts';
-import { ServerLog } from '../../runner/servers/observe/logs/server-log.ts';
+import { ServerLog } from '../../runner/servers/logs/server-log.ts';
 import {
   entryLine,
   logOf,

@@ -1,7 +1,7 @@
 import { count } from '../../base/counted.ts';
 import { UsageError } from '../../base/usage-error.ts';
-import type { LogEntry } from '../../runner/servers/observe/logs/log-entry.ts';
-import { timeAt } from '../../runner/servers/observe/logs/log-time.ts';
+import type { LogEntry } from '../../runner/servers/logs/log-entry.ts';
+import { timeAt } from '../../runner/servers/logs/log-time.ts';
 
 /** This many changes of the timestamp determine the direction of a log. */
 const SAMPLE_STEPS = 1000;

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { LogEntry } from '../../runner/servers/observe/logs/log-entry.ts';
+import type { LogEntry } from '../../runner/servers/logs/log-entry.ts';
 import { LogReader } from './log-reader.ts';
 
 function readerTo(entry: (entry: LogEntry) => void): LogReader {

@@ -1,7 +1,7 @@
 import { stripVTControlCharacters } from 'node:util';
 import { UsageError } from '../../base/usage-error.ts';
-import { jsonOf } from '../../runner/servers/observe/logs/json-entry.ts';
-import { type LogEntry, unescaped } from '../../runner/servers/observe/logs/log-entry.ts';
+import { jsonOf } from '../../runner/servers/logs/json-entry.ts';
+import { type LogEntry, unescaped } from '../../runner/servers/logs/log-entry.ts';
 import { alarmRecordIncident, hasStatement, isAlarmRecord } from './alarm-record.ts';
 import type { Incident } from './incident.ts';
 import { recordsOf } from './json-records.ts';

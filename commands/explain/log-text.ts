@@ -1,11 +1,11 @@
-import { LogEntry } from '../../runner/servers/observe/logs/log-entry.ts';
-import { eventsIn, MAY_HAVE_EVENT } from '../../runner/servers/observe/logs/log-events.ts';
-import { timeAt, withoutRotationTime } from '../../runner/servers/observe/logs/log-time.ts';
+import { LogEntry } from '../../runner/servers/logs/log-entry.ts';
+import { eventsIn, MAY_HAVE_EVENT } from '../../runner/servers/logs/log-events.ts';
+import { timeAt, withoutRotationTime } from '../../runner/servers/logs/log-time.ts';
 import {
   RACE_RULE,
   REPORT_START,
   RuntimeReport,
-} from '../../runner/servers/observe/logs/runtime-report.ts';
+} from '../../runner/servers/logs/runtime-report.ts';
 import type { LogExtent } from './incident.ts';
 import { parseLimitError } from './limit-error.ts';
 import { openAfter, unquoted, unwrapped } from './line-repair.ts';

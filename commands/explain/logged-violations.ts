@@ -5,8 +5,8 @@ import type { LoggedPanic } from '../../checker/contract/execution.ts';
 import type { ContractViolation } from '../../checker/contract/finding.ts';
 import { judge } from '../../checker/contract/judge.ts';
 import { closesConnection, panicViolation } from '../../checker/contract/panics.ts';
-import { crashIn } from '../../runner/servers/observe/logs/crashes.ts';
-import type { LogEntry } from '../../runner/servers/observe/logs/log-entry.ts';
+import { crashIn } from '../../runner/servers/logs/crashes.ts';
+import type { LogEntry } from '../../runner/servers/logs/log-entry.ts';
 import type { LoggedBreach } from './breach.ts';
 import { parseLimitError } from './limit-error.ts';
 

@@ -1,4 +1,4 @@
-import type { LogEntry } from '../../runner/servers/observe/logs/log-entry.ts';
+import type { LogEntry } from '../../runner/servers/logs/log-entry.ts';
 import { errorsIn } from './limit-error.ts';
 
 /**

@@ -1,7 +1,7 @@
 import type { ContractViolation } from '../../checker/contract/finding.ts';
 import { crashViolation } from '../../checker/contract/panics.ts';
 import { bytes } from '../../reports/wording.ts';
-import { systemTimeIn } from '../../runner/servers/observe/logs/log-time.ts';
+import { systemTimeIn } from '../../runner/servers/logs/log-time.ts';
 import type { Incident } from './incident.ts';
 
 /** The lines of one kill, in the order in which they are logged. Each may be missing. */

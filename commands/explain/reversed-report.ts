@@ -1,4 +1,4 @@
-import { REPORT_START, STACK_HEADING } from '../../runner/servers/observe/logs/runtime-report.ts';
+import { REPORT_START, STACK_HEADING } from '../../runner/servers/logs/runtime-report.ts';
 
 /** The last line of a stack, and so the first of one that is upside down. */
 const SOURCE_LINE = /\.(?:go|s):\d+(?: \+0x\w+)?(?: \w\w=0x\w+)*\s*$/;

@@ -1,7 +1,7 @@
 import { span } from '../../base/virtual-time.ts';
 import { shortened } from '../../reports/text/terminal.ts';
 import { bytes } from '../../reports/wording.ts';
-import { ERROR_FIELDS, type LogEntry } from '../../runner/servers/observe/logs/log-entry.ts';
+import { ERROR_FIELDS, type LogEntry } from '../../runner/servers/logs/log-entry.ts';
 import type { Incident } from './incident.ts';
 
 const CAUSE_CHARS = 400;

@@ -2,10 +2,10 @@ import { type LoggedPanic, UNATTRIBUTED } from '../../checker/contract/execution
 import type { ContractViolation } from '../../checker/contract/finding.ts';
 import { judge } from '../../checker/contract/judge.ts';
 import { crashViolation } from '../../checker/contract/panics.ts';
-import { crashIn } from '../../runner/servers/observe/logs/crashes.ts';
-import type { LogEntry } from '../../runner/servers/observe/logs/log-entry.ts';
-import { CONNECTION_FIELDS } from '../../runner/servers/observe/logs/log-entry.ts';
-import { eventsIn } from '../../runner/servers/observe/logs/log-events.ts';
+import { crashIn } from '../../runner/servers/logs/crashes.ts';
+import type { LogEntry } from '../../runner/servers/logs/log-entry.ts';
+import { CONNECTION_FIELDS } from '../../runner/servers/logs/log-entry.ts';
+import { eventsIn } from '../../runner/servers/logs/log-events.ts';
 import { alarmIncident } from './alarm-incident.ts';
 import {
   LARGE_STATEMENT_BYTES,

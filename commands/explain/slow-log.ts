@@ -2,7 +2,7 @@ import { counted } from '../../base/counted.ts';
 import { span } from '../../base/virtual-time.ts';
 import { shortened } from '../../reports/text/terminal.ts';
 import { bytes } from '../../reports/wording.ts';
-import { epochMsIn, timeIn } from '../../runner/servers/observe/logs/log-time.ts';
+import { epochMsIn, timeIn } from '../../runner/servers/logs/log-time.ts';
 import { LARGE_STATEMENT_BYTES } from './breach.ts';
 import type { Incident } from './incident.ts';
 

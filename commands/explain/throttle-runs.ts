@@ -1,4 +1,4 @@
-import { LogEntry } from '../../runner/servers/observe/logs/log-entry.ts';
+import { LogEntry } from '../../runner/servers/logs/log-entry.ts';
 
 const THROTTLE = /destroy one token now\."\] \[consumed=(\d+)\].* token count"=(\d+)\]$/;
 /** Length of a timestamp up to its seconds. */

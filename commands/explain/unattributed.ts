@@ -1,4 +1,4 @@
-import type { LogEntry } from '../../runner/servers/observe/logs/log-entry.ts';
+import type { LogEntry } from '../../runner/servers/logs/log-entry.ts';
 import { LoggedBreach } from './breach.ts';
 import type { EntryKind } from './entry-kind.ts';
 import type { LimitError } from './limit-error.ts';

@@ -1,6 +1,6 @@
 import type { LoggedPanic } from '../../checker/contract/execution.ts';
 import { topFrame } from '../../checker/contract/go-stack.ts';
-import type { LogEntry } from '../../runner/servers/observe/logs/log-entry.ts';
+import type { LogEntry } from '../../runner/servers/logs/log-entry.ts';
 import { LoggedBreach } from './breach.ts';
 
 /** Workers may log their panic this long before or after the session logs the error. */

@@ -5,7 +5,7 @@ import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { packageRoot } from '../../package-root.ts';
-import { findProgram } from '../../runner/servers/start/find-program.ts';
+import { findProgram } from '../../runner/servers/process/find-program.ts';
 import { wavetankIn } from '../../testing/command-line.ts';
 import { PROGRAM } from '../../testing/program.ts';
 import { LocalMachine } from '../../testing/servers/local-machine.ts';

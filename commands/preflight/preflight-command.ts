@@ -6,7 +6,7 @@ import type { RunCommandFlags } from '../../runner/request/common-flags.ts';
 import { resolve } from '../../runner/request/resolve.ts';
 import { loadDefinitions } from '../../runner/run/load-definitions.ts';
 import { realTarget, withNodesOf } from '../../runner/servers/real-target.ts';
-import type { Diagnosis } from '../../runner/servers/start/diagnosis.ts';
+import type { Diagnosis } from '../../runner/servers/fault/diagnosis.ts';
 import { decidePlan } from '../../runner/settings/decide-plan.ts';
 import { targetOf } from '../../runner/settings/target.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';

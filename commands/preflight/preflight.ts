@@ -19,10 +19,10 @@ import {
   type ServerVersion,
 } from '../../runner/servers/connect/server-info.ts';
 import type { TestDatabase } from '../../runner/servers/connect/test-database.ts';
-import type { HealthProbe } from '../../runner/servers/observe/health-probe.ts';
+import type { HealthProbe } from '../../runner/servers/connect/health-probe.ts';
 import { acquireDatabase } from '../../runner/servers/open-world.ts';
 import type { RealTarget } from '../../runner/servers/real-target.ts';
-import type { Servers } from '../../runner/servers/servers.ts';
+import type { Servers } from '../../runner/servers/start/servers.ts';
 import { connectToAll } from '../../runner/servers/start/addressed-servers.ts';
 import {
   type Diagnosis,
@@ -31,7 +31,7 @@ import {
   skipped,
   subjectOf,
   warning,
-} from '../../runner/servers/start/diagnosis.ts';
+} from '../../runner/servers/fault/diagnosis.ts';
 import { undoLeftovers } from '../../runner/servers/start/existing/undo-journal.ts';
 import { tryFault } from './try-fault.ts';
 

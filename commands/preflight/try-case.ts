@@ -4,7 +4,7 @@ import { UNWATCHED } from '../../runner/phases/input-and-result.ts';
 import { runPhases } from '../../runner/phases/run-phases.ts';
 import type { Loaded } from '../../runner/run/load-definitions.ts';
 import { assembleTarget } from '../../runner/servers/assemble-target.ts';
-import { type Diagnosis, failed, ok } from '../../runner/servers/start/diagnosis.ts';
+import { type Diagnosis, failed, ok } from '../../runner/servers/fault/diagnosis.ts';
 
 const RUN_TIME_US = 2 * SECOND_US;
 const LIMIT_MS = 30_000;

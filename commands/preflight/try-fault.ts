@@ -1,14 +1,14 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { PlannedFault } from '../../nemesis/fault.ts';
 import type { ArmedFault } from '../../nemesis/inject/index.ts';
-import type { Servers } from '../../runner/servers/servers.ts';
+import type { Servers } from '../../runner/servers/start/servers.ts';
 import {
   type Diagnosis,
   failed,
   ok,
   skipped,
   subjectOf,
-} from '../../runner/servers/start/diagnosis.ts';
+} from '../../runner/servers/fault/diagnosis.ts';
 
 const POLL_MS = 50;
 /** The interval at which the injector repeats a request, too. */

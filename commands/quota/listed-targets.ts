@@ -1,6 +1,6 @@
 import { parseSettings } from '../../runner/request/parse-flags.ts';
 import { assertOneForEach } from '../../runner/servers/observe/evidence/open-evidence.ts';
-import type { ServerOptions } from '../../runner/servers/servers.ts';
+import type { ServerOptions } from '../../runner/servers/start/servers.ts';
 import { formatAddress, parseAddress } from '../../runner/settings/address.ts';
 import { DEFAULTS } from '../../runner/settings/defaults.ts';
 import { EVIDENCE_SETTINGS } from '../../runner/settings/setting-groups.ts';

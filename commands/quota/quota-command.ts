@@ -18,7 +18,7 @@ import { readPassword } from '../../runner/servers/connect/password.ts';
 import { isServerFailure } from '../../runner/servers/connect/server-queries.ts';
 import { realTarget } from '../../runner/servers/real-target.ts';
 import { shrinkNewFindings } from '../../runner/servers/repeat/shrink-new-findings.ts';
-import type { ServerOptions, Servers } from '../../runner/servers/servers.ts';
+import type { ServerOptions, Servers } from '../../runner/servers/start/servers.ts';
 import { targetOf } from '../../runner/settings/target.ts';
 import { simulatedProfile } from '../../runner/settings/tidb-version.ts';
 import { Interrupt } from '../shared/interrupt.ts';

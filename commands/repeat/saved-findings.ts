@@ -8,7 +8,7 @@ import { render, withFindings } from '../../runner/report/render.ts';
 import { readStoredReport } from '../../runner/report/stored-report.ts';
 import { parseSettings } from '../../runner/request/parse-flags.ts';
 import type { OutFlags } from '../../runner/request/resolve.ts';
-import type { ServerOptions } from '../../runner/servers/servers.ts';
+import type { ServerOptions } from '../../runner/servers/start/servers.ts';
 import { TARGET_SETTINGS } from '../../runner/settings/setting-groups.ts';
 import { SETTINGS, setAmong } from '../../runner/settings/settings.ts';
 import { serverOptionsOf, targetOf } from '../../runner/settings/target.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { VERIFY } from '../../cases/ledger/ledger-sql.ts';
 import { SqlError } from '../../cluster/shared/errors.ts';
-import type { RealWorld } from '../../runner/servers/real-world.ts';
+import type { RealWorld } from '../../runner/servers/observe/real-world.ts';
 import { outcomeWords, verifyUnderFallingQuotas } from './falling-quotas.ts';
 
 const MIB = 2 ** 20;

@@ -11,7 +11,7 @@ import { quotaEnding } from '../../checker/contract/errors.ts';
 import { SqlError } from '../../cluster/shared/errors.ts';
 import type { LineRun } from '../../reports/model/reproduction.ts';
 import { bytes } from '../../reports/wording.ts';
-import type { RealWorld } from '../../runner/servers/real-world.ts';
+import type { RealWorld } from '../../runner/servers/observe/real-world.ts';
 import type { Incident, IncidentEnding } from '../explain/incident.ts';
 import { incidentsIn } from '../explain/incidents.ts';
 import { missingKinds } from './issue-log.ts';

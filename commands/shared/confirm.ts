@@ -2,7 +2,7 @@ import { createInterface } from 'node:readline/promises';
 import { UsageError } from '../../base/usage-error.ts';
 import { printable } from '../../reports/text/printable.ts';
 import { wrap } from '../../reports/text/wrap.ts';
-import type { ServerOptions } from '../../runner/servers/servers.ts';
+import type { ServerOptions } from '../../runner/servers/start/servers.ts';
 import { targetOf } from '../../runner/settings/target.ts';
 
 export interface ConfirmFlags {

@@ -10,7 +10,7 @@ import { camelCased, parseFlag, parseSettings, wallMs } from '../../runner/reque
 import { folderAt, locate, located, outOf, readConfig } from '../../runner/request/resolve.ts';
 import { rejectOversizedLedger } from '../../runner/run/ledger-size.ts';
 import { deploymentOf, loadDefinitions } from '../../runner/run/load-definitions.ts';
-import type { Opening } from '../../runner/servers/servers.ts';
+import type { Opening } from '../../runner/servers/start/servers.ts';
 import { decidePlan } from '../../runner/settings/decide-plan.ts';
 import { DEFAULTS } from '../../runner/settings/defaults.ts';
 import {

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { openSession } from '../../runner/servers/observe/health-checks.ts';
+import { openSession } from '../../runner/servers/connect/health-checks.ts';
 import { wavetankIn } from '../../testing/command-line.ts';
 import { PROGRAM } from '../../testing/program.ts';
 import {

@@ -6,7 +6,7 @@ import type { SequenceEvent, SequenceNote } from '../../reports/model/sequence.t
 import { PANIC } from '../../reports/panics.ts';
 import { bytes } from '../../reports/wording.ts';
 import type { InvolvedStatement } from '../../rules/evidence.ts';
-import { CONNECTION_FIELDS, LogEntry } from '../servers/observe/logs/log-entry.ts';
+import { CONNECTION_FIELDS, LogEntry } from '../servers/logs/log-entry.ts';
 import type { LogStore } from '../store/log-files.ts';
 import { kindOf } from './memory-line-kinds.ts';
 

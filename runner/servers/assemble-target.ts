@@ -12,7 +12,7 @@ import { changesSchema, rejectMissingStyles } from '../settings/dimensions.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { EVIDENCE_SETTINGS } from '../settings/setting-groups.ts';
 import { SETTINGS, type Settings } from '../settings/settings.ts';
-import { sessionsOfCase } from './connect/case-sessions.ts';
+import { sessionsOfCase } from './observe/case-sessions.ts';
 import {
   assertHasQuota,
   releaseOf,
@@ -25,7 +25,7 @@ import { foreseenShortfalls } from './fault/fault-shortfalls.ts';
 import { openWorld, type WorldRequest } from './open-world.ts';
 import { RealPhases } from './real-phases.ts';
 import { type RealTarget, realTarget, withNodesOf } from './real-target.ts';
-import type { RealWorld } from './real-world.ts';
+import type { RealWorld } from './observe/real-world.ts';
 import { withFittedLoad, withKnownPanic } from './start/settled-options.ts';
 
 /** A single client has nobody to conflict with. */

@@ -1,19 +1,22 @@
 /**
  * A run on real servers. They implement the same `World` as the simulated cluster, on the wall
- * clock and through mysql2. The folders follow what happens to a server:
+ * clock and through mysql2. The folders are layers, and each imports only those before it:
  *
- * - `start/`: Wavetank starts it (`processes/`), or finds it running (`existing/`, `kubernetes/`).
+ * - `connect/`: sessions, health probes, the test database, PD's API.
+ * - `logs/`: reads a server's log, and finds its crashes.
+ * - `process/`: one process of a servers file, from its ports to its shutdown.
+ * - `fault/`: the mechanisms. `network/` is a TCP proxy, because network namespaces need privileges
+ *   on many systems. `failpoints/` maps fault points to the failpoints of TiDB's client, and reads
+ *   their firings from its log. The topology lists the faults on offer (`nemesis/offers.ts`), so a
+ *   plan remains a function of the options.
+ * - `start/`: Wavetank starts a cluster (`processes/`), or finds one (`existing/`, `kubernetes/`).
  *   Each kind implements `servers.ts`, whose diagnoses a run enforces and `preflight` prints.
  *   `local/` only generates a servers file, so there is one way to start a process.
- * - `connect/`: sessions, the test database, PD's API.
- * - `fault/`: `processes/group-faults.ts` passes each fault to its mechanism. `network/` is a TCP
- *   proxy, because network namespaces need privileges on many systems. `failpoints/` maps fault
- *   points to the failpoints of TiDB's client, and reads their firings from its log. The topology
- *   lists the faults on offer (`nemesis/offers.ts`), so a plan remains a function of the options.
- * - `observe/`: health, logs, memory and regions during the workload. Cases know nothing of
+ * - `observe/`: `real-world.ts`, and its memory, timestamps and regions. Cases know nothing of
  *   regions: `cluster/` splits their tables, follows them through PD, and decides whether a fault
  *   met them. `server-failures.ts` hands crashes and alarms to the judge, as findings.
  * - `audit/`: locks, indexes and replicas after the final reads.
+ * - The files of this folder assemble a run.
  * - `repeat/`: a finding is reduced, measured and replayed.
  *
  * Read `real-target.ts` (what `--target` names), `open-world.ts` (start and connect),

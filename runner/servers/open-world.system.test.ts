@@ -17,14 +17,14 @@ import { parseAddress } from '../settings/address.ts';
 import { resolveOptions } from '../settings/options.ts';
 import { assembleTarget } from './assemble-target.ts';
 import { MysqlSource } from './connect/mysql-source.ts';
-import { openSession } from './observe/health-checks.ts';
+import { openSession } from './connect/health-checks.ts';
 import { openWorld } from './open-world.ts';
 import { realTarget } from './real-target.ts';
 import {
   type ClusterFile,
   readClusterFile,
   type ServerKind,
-} from './start/processes/cluster-file.ts';
+} from './process/cluster-file.ts';
 import { StartedServers } from './start/processes/started-servers.ts';
 
 const EXAMPLE = fileURLToPath(new URL('../../examples/mariadb.yaml', import.meta.url));

@@ -11,10 +11,10 @@ import { assertAdminCheck } from './connect/privileges.ts';
 import { freeConnections, readServerVersion, type ServerVersion } from './connect/server-info.ts';
 import { DEFAULT_DATABASE, TestDatabase } from './connect/test-database.ts';
 import type { RealTarget } from './real-target.ts';
-import { RealWorld } from './real-world.ts';
-import type { Opening, Servers } from './servers.ts';
+import { RealWorld } from './observe/real-world.ts';
+import type { Opening, Servers } from './start/servers.ts';
 import { connectToAll, nameOf } from './start/addressed-servers.ts';
-import { cannotInject, enforce } from './start/diagnosis.ts';
+import { cannotInject, enforce } from './fault/diagnosis.ts';
 import { undoLeftovers } from './start/existing/undo-journal.ts';
 
 /** Time for the first response of a server that is up, and of one that may be restarting. */

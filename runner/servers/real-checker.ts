@@ -15,7 +15,7 @@ import { isOfTimestamps } from '../../rules/catalogue/timestamps.ts';
 import type { PhasesInput, PhasesResult } from '../phases/input-and-result.ts';
 import { type PhasesEnd, RunChecker } from '../phases/run-checker.ts';
 import type { VerificationWatch } from './observe/ledger/verification-watch.ts';
-import type { RealWorld } from './real-world.ts';
+import type { RealWorld } from './observe/real-world.ts';
 
 const NEEDS_TRACKERS = 'needs the memory trackers of the simulated cluster';
 const POLL_US = SECOND_US;

@@ -11,7 +11,7 @@ import type { TargetOutcome, TargetPhases } from '../phases/target-phases.ts';
 import type { RunOptions } from '../settings/options.ts';
 import type { AuditedServers } from './audit/data-audit.ts';
 import { auditServers } from './audit/final-audit.ts';
-import { PREDICTABLE_BALANCE } from './audit/pd-snapshot.ts';
+import { PREDICTABLE_BALANCE } from './connect/pd-snapshot.ts';
 import { observedShortfalls } from './fault/fault-shortfalls.ts';
 import { AimedReads } from './observe/aimed-reads/aimed-reads.ts';
 import { ClusterWatch } from './observe/cluster/cluster-watch.ts';
@@ -19,7 +19,7 @@ import { VerificationWatch } from './observe/ledger/verification-watch.ts';
 import { type TimestampWatch, watchTimestamps } from './observe/timestamps/timestamp-watch.ts';
 import { TransactionJournal } from './observe/timestamps/transaction-journal.ts';
 import { RealChecker } from './real-checker.ts';
-import type { RealWorld } from './real-world.ts';
+import type { RealWorld } from './observe/real-world.ts';
 
 /** Connects the observers that the servers and the case allow to the phases of a run. */
 export class RealPhases implements TargetPhases {

@@ -1,6 +1,6 @@
 import { capabilitiesOf } from '../../cases/index.ts';
 import { TIDB_ONLY } from '../servers/connect/server-info.ts';
-import { nemesisProblem } from '../servers/fault/nemesis-support.ts';
+import { nemesisProblem } from '../servers/nemesis-support.ts';
 import { realTarget, withNodesOf } from '../servers/real-target.ts';
 import { type RunOptions, resolveOptions, settingsFor } from '../settings/options.ts';
 import { CLUSTER_SETTINGS, COMMIT_SETTINGS, MEMORY_SETTINGS } from '../settings/setting-groups.ts';

@@ -12,7 +12,7 @@ import {
 import { type ContractSummary, RunContract } from '../../checker/contract/run-contract.ts';
 import { sampleResult } from '../../testing/samples/sample-soak.ts';
 import { logOf } from '../../testing/servers/sample-logs.ts';
-import { describeCrash } from '../servers/observe/logs/crashes.ts';
+import { describeCrash } from '../servers/logs/crashes.ts';
 import { groupFailures } from './group-failures.ts';
 import { withHistory } from './soak-history.ts';
 import type { SoakReport } from './soak-report.ts';

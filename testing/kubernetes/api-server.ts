@@ -12,7 +12,7 @@ import {
   type V1PolicyRule,
   type V1SelfSubjectAccessReview,
 } from '@kubernetes/client-node';
-import { Guard } from '../../runner/servers/start/processes/guard.ts';
+import { Guard } from '../../runner/servers/process/guard.ts';
 import { freePorts } from '../servers/free-ports.ts';
 import { findProgram, missingProgram } from '../servers/system-package.ts';
 import type { Certificate } from './kubelet.ts';

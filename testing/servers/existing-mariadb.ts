@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { stringify } from 'yaml';
-import { openSession } from '../../runner/servers/observe/health-checks.ts';
+import { openSession } from '../../runner/servers/connect/health-checks.ts';
 import { freePorts } from './free-ports.ts';
 import { newMariaDb } from './mariadb-data.ts';
 

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { vi } from 'vitest';
-import { portCheck } from '../../runner/servers/observe/health-checks.ts';
+import { portCheck } from '../../runner/servers/connect/health-checks.ts';
 import { freePorts } from './free-ports.ts';
 import { systemProgram } from './system-package.ts';
 

@@ -1,5 +1,5 @@
 /** Entries with the messages and fields of TiDB v8.5.3, its client-go, and TiKV v8.5.5. */
-import { ServerLog } from '../../runner/servers/observe/logs/server-log.ts';
+import { ServerLog } from '../../runner/servers/logs/server-log.ts';
 
 export function logOf(lines: readonly string[]): ServerLog {
   const log = new ServerLog('tidb-0');

@@ -1,5 +1,5 @@
 import { delimiter } from 'node:path';
-import { findProgram as findOnPath } from '../../runner/servers/start/find-program.ts';
+import { findProgram as findOnPath } from '../../runner/servers/process/find-program.ts';
 
 /** Debian installs servers outside an ordinary user's PATH. */
 const SERVER_FOLDERS = ['/usr/sbin', '/usr/local/sbin'];

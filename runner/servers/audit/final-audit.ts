@@ -1,7 +1,7 @@
 import { ignoreFailure } from '../../../cases/shared/client/responses.ts';
 import type { ArmedFault } from '../../../nemesis/inject/index.ts';
 import type { ClusterWatch } from '../observe/cluster/cluster-watch.ts';
-import type { RealWorld } from '../real-world.ts';
+import type { RealWorld } from '../observe/real-world.ts';
 import { type AuditedServers, DataAudit } from './data-audit.ts';
 import { HealingAudit } from './healing-audit.ts';
 

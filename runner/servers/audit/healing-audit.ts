@@ -12,7 +12,7 @@ import type { PdSnapshot } from '../../../cluster/inspect/pd-snapshot.ts';
 import type { ArmedFault } from '../../../nemesis/inject/index.ts';
 import { type PdApi, PdError } from '../connect/pd-api.ts';
 import type { AuditedServers } from './data-audit.ts';
-import { PREDICTABLE_BALANCE, readSnapshot, type ViewedPd } from './pd-snapshot.ts';
+import { PREDICTABLE_BALANCE, readSnapshot, type ViewedPd } from '../connect/pd-snapshot.ts';
 
 const POLL_US = SECOND_US / 2;
 const TRANSFERS_US = 15 * SECOND_US;

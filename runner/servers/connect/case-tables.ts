@@ -1,7 +1,6 @@
 import { ADDED_PREFIX } from '../../../cases/shared/schema-changes/changes.ts';
 import type { Session } from '../../../cluster/shared/session.ts';
 import { PROBE_TABLE } from '../../phases/progress-probe.ts';
-import { rangeOfTable } from '../observe/cluster/workload-regions.ts';
 import type { HexRange } from './pd-api.ts';
 import { rowsOrNone } from './server-queries.ts';
 import { OWNER_TABLE } from './test-database.ts';
@@ -30,6 +29,17 @@ export async function partitionRanges(session: Session): Promise<HexRange[]> {
       `WHERE table_schema = DATABASE() AND table_name NOT LIKE '${ADDED_PREFIX}%'`,
   );
   return rows.flatMap(([id]) => (id ? [rangeOfTable(BigInt(String(id)))] : []));
+}
+
+/** The keys of a table and its indexes, as PD has them. */
+export function rangeOfTable(id: bigint): HexRange {
+  return [tablePrefix(id), tablePrefix(id + 1n)];
+}
+
+/** `t` and the id with its sign bit flipped, in groups of eight bytes with a marker after each. */
+function tablePrefix(id: bigint): string {
+  const key = `74${(id + 2n ** 63n).toString(16).toUpperCase()}`;
+  return `${key.slice(0, 16)}FF${key.slice(16).padEnd(16, '0')}F8`;
 }
 
 export function quoted(name: string): string {

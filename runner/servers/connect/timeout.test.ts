@@ -3,7 +3,7 @@ import { createServer as createHttpServer } from 'node:http';
 import { type AddressInfo, createServer, type Server } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
 import { quotaCommand } from '../../../testing/quota-command.ts';
-import { openSession, portCheck } from '../observe/health-checks.ts';
+import { openSession, portCheck } from './health-checks.ts';
 import { httpRequest } from './http-request.ts';
 
 const LIMIT_MS = 1000;

@@ -6,7 +6,7 @@ import { findNemesis } from '../../../nemesis/index.ts';
 import type { FaultPlan } from '../../../nemesis/plan.ts';
 import { nounOfFault } from '../../../reports/fault-words.ts';
 import type { RunOptions } from '../../settings/options.ts';
-import type { Diagnosis } from '../start/diagnosis.ts';
+import type { Diagnosis } from './diagnosis.ts';
 
 /** Those that are known before the run. */
 export function foreseenShortfalls(

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { decidePlan } from '../../settings/decide-plan.ts';
 import { resolveOptions } from '../../settings/options.ts';
-import { keepUpLimits, readClusterFile } from '../start/processes/cluster-file.ts';
+import { keepUpLimits, readClusterFile } from '../process/cluster-file.ts';
 import { observedShortfalls } from './fault-shortfalls.ts';
 import { sampleFault } from './fault-support.ts';
 import { inspectKeepUp, keepUpRefusal } from './keep-up.ts';

@@ -2,13 +2,8 @@ import { counted } from '../../../base/counted.ts';
 import type { PlannedFault } from '../../../nemesis/fault.ts';
 import { FAULT_KINDS } from '../../../nemesis/fault-kinds.ts';
 import type { FaultPlan } from '../../../nemesis/plan.ts';
-import { type Diagnosis, warning } from '../start/diagnosis.ts';
-
-/** One `keep-up` of a servers file: that of the whole file, or that of a kind. */
-export interface KeepUpLimit {
-  readonly servers: readonly string[];
-  readonly least: number;
-}
+import type { KeepUpLimit } from '../process/cluster-file.ts';
+import { type Diagnosis, warning } from './diagnosis.ts';
 
 const REMEDY = 'lower keep-up in the servers file';
 

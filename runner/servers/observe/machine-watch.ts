@@ -3,7 +3,7 @@ import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { SECOND_US } from '../../../base/time-units.ts';
 import type { MachineLoad } from '../../../checker/recovery/other-causes.ts';
-import { unlessGone } from '../start/processes/unless-gone.ts';
+import { unlessGone } from '../process/unless-gone.ts';
 
 export const MACHINE_INTERVAL_US = 3 * SECOND_US;
 /** `USER_HZ` is 100 on every architecture that Node supports. */

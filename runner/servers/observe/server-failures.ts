@@ -4,8 +4,8 @@ import {
   UNATTRIBUTED,
 } from '../../../checker/contract/execution.ts';
 import type { ClientReports } from '../../phases/client-reports.ts';
-import type { ServerLog } from './logs/server-log.ts';
-import type { UnplannedExit } from './unplanned-exits.ts';
+import type { ServerLog } from '../logs/server-log.ts';
+import type { UnplannedExit } from '../logs/unplanned-exits.ts';
 
 /** Passes the crashes and the logged alarms of all servers to the judge, each once. */
 export class ServerFailures {

@@ -5,9 +5,9 @@ import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { execa } from 'execa';
 import { replaceFile } from '../../../store/replace-file.ts';
-import { findProgram } from '../../start/find-program.ts';
-import { fillIn } from '../../start/processes/cluster-file.ts';
-import type { ServerProcess } from '../../start/processes/server-process.ts';
+import { findProgram } from '../../process/find-program.ts';
+import { fillIn } from '../../process/cluster-file.ts';
+import type { ServerProcess } from '../../process/server-process.ts';
 
 /** Sets the offset of a server's clock. Rejects with the reason if that fails. */
 export type ClockSetter = (offsetUs: number) => Promise<void>;

@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { counted } from '../../../../base/counted.ts';
 import type { ArmedFault } from '../../../../nemesis/inject/index.ts';
-import { LOOPBACK } from '../../start/processes/reserve-ports.ts';
-import type { ServerProcess } from '../../start/processes/server-process.ts';
+import { LOOPBACK } from '../../process/reserve-ports.ts';
+import type { ServerProcess } from '../../process/server-process.ts';
 import { datesAt, measureOffset, type OffsetBounds, TIKV_DATE_CACHE_MS } from './clock-offset.ts';
 import type { ClockSetter } from './clock-tools.ts';
 

@@ -5,8 +5,8 @@ import type { FaultPointName } from '../../../../cluster/shared/fault-points.ts'
 import type { PlannedFault } from '../../../../nemesis/fault.ts';
 import { integerParameter } from '../../../../nemesis/inject/handler.ts';
 import type { ArmedFault, EventListener } from '../../../../nemesis/inject/index.ts';
-import { LOOPBACK } from '../../start/processes/reserve-ports.ts';
-import type { ServerProcess } from '../../start/processes/server-process.ts';
+import { LOOPBACK } from '../../process/reserve-ports.ts';
+import type { ServerProcess } from '../../process/server-process.ts';
 import { FAILPOINT_PORT, firedIn, termsOf } from './client-points.ts';
 import { FailpointPort } from './failpoint-port.ts';
 import { InterruptionCounter, startTsIn } from './interrupted-commits.ts';

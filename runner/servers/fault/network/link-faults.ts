@@ -3,8 +3,8 @@ import type { PlannedFault } from '../../../../nemesis/fault.ts';
 import { type FaultName, parametersOf } from '../../../../nemesis/fault-kinds.ts';
 import type { ArmedFault } from '../../../../nemesis/inject/index.ts';
 import { RetriedRequest } from '../pd/retried-request.ts';
-import type { ClientLink } from '../processes/client-link.ts';
-import { type Delay, NO_DELAY } from './ordered-delivery.ts';
+import type { ClientLink } from '../../connect/client-link.ts';
+import { type Delay, NO_DELAY } from '../../connect/ordered-delivery.ts';
 import type { LinkAction, ServerLink } from './proxy.ts';
 import type { ServerNetwork } from './server-network.ts';
 

@@ -5,9 +5,9 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { PdApi } from '../../connect/pd-api.ts';
-import { openSession, PATIENT_MS } from '../../observe/health-checks.ts';
-import { LOOPBACK } from '../../start/processes/reserve-ports.ts';
-import { NEEDS_TABLE, type ServerProcess } from '../../start/processes/server-process.ts';
+import { openSession, PATIENT_MS } from '../../connect/health-checks.ts';
+import { LOOPBACK } from '../../process/reserve-ports.ts';
+import { NEEDS_TABLE, type ServerProcess } from '../../process/server-process.ts';
 
 /** Longer than the default interval of a store's heartbeats. */
 const SILENCE_MS = 11_000;

@@ -1,8 +1,8 @@
 /** TiUP's requests to PD around a restart. Source: its `PreRestart` and `PostRestart`. */
 import { type Eviction, NO_EVICTION } from '../../../../nemesis/inject/planned-restart.ts';
 import { PdApi, type PdRegion, votersOf } from '../../connect/pd-api.ts';
-import { LOOPBACK } from '../../start/processes/reserve-ports.ts';
-import type { ServerProcess } from '../../start/processes/server-process.ts';
+import { LOOPBACK } from '../../process/reserve-ports.ts';
+import type { ServerProcess } from '../../process/server-process.ts';
 import { addressOfMember } from './pd-roles.ts';
 import { RetriedRequest } from './retried-request.ts';
 

@@ -3,7 +3,7 @@ import { stringParameter } from '../../../../nemesis/inject/handler.ts';
 import type { ArmedFault } from '../../../../nemesis/inject/index.ts';
 import type { FaultPlan } from '../../../../nemesis/plan.ts';
 import type { PdApi } from '../../connect/pd-api.ts';
-import { cannotInject, type Diagnosis, ok, subjectOf, warning } from '../../start/diagnosis.ts';
+import { cannotInject, type Diagnosis, ok, subjectOf, warning } from '../diagnosis.ts';
 import {
   faultsSupportedBy,
   isSupportedBy,

@@ -1,12 +1,12 @@
 import type { PlannedFault } from '../../../../nemesis/fault.ts';
 import { REGION_LEADER, THERE } from '../../../../nemesis/trigger-events.ts';
-import { HTTP_ENDPOINTS } from '../../observe/components.ts';
+import { HTTP_ENDPOINTS } from '../../connect/components.ts';
 import {
   type ClusterFile,
   type ServerKind,
   serversIn,
   targetKindOf,
-} from '../../start/processes/cluster-file.ts';
+} from '../../process/cluster-file.ts';
 import { FAILPOINT_PORT } from '../failpoints/client-points.ts';
 import { pointProblem } from '../failpoints/point-problem.ts';
 import { FAULT_SUPPORT, isSupportedBy, SHARED_CLOCK, simulatedOnly } from '../fault-support.ts';

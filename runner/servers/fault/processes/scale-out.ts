@@ -2,7 +2,7 @@ import { counted } from '../../../../base/counted.ts';
 import type { PlannedFault } from '../../../../nemesis/fault.ts';
 import { type ArmedFault, integerParameter } from '../../../../nemesis/inject/handler.ts';
 import type { PdApi, PdStore } from '../../connect/pd-api.ts';
-import type { ServerProcess } from '../../start/processes/server-process.ts';
+import type { ServerProcess } from '../../process/server-process.ts';
 import { RetriedRequest } from '../pd/retried-request.ts';
 import { MAX_FAILED_STARTS } from './faults.ts';
 

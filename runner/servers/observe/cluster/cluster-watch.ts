@@ -7,7 +7,7 @@ import type { ArmedFault } from '../../../../nemesis/inject/index.ts';
 import type { ClusterSample, ServersSummary } from '../../../../reports/model/real-cluster.ts';
 import { partitionRanges, tablesOfCase } from '../../connect/case-tables.ts';
 import { type HexRange, isOwnZone, type PdRegion } from '../../connect/pd-api.ts';
-import type { RealWorld } from '../../real-world.ts';
+import type { RealWorld } from '../real-world.ts';
 import { RegionJournal } from '../timestamps/region-journal.ts';
 import { CommitMetrics } from './commit-metrics.ts';
 import { EvenSample } from './even-sample.ts';

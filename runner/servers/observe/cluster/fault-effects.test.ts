@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest';
 import { recordedRegions } from '../../../../testing/servers/recordings.ts';
+import { rangeOfTable } from '../../connect/case-tables.ts';
 import { sampleFault } from '../../fault/fault-support.ts';
 import { effectOnRegions } from './fault-effects.ts';
-import { rangeOfTable, WorkloadRegions } from './workload-regions.ts';
+import { WorkloadRegions } from './workload-regions.ts';
 
 const STORES = new Map([
   ['tikv-0', 1],

@@ -1,16 +1,5 @@
 import type { RegionChanges, StoreShare } from '../../../../reports/model/real-cluster.ts';
-import { type HexRange, type PdRegion, votersOf } from '../../connect/pd-api.ts';
-
-/** The keys of a table and its indexes, as PD has them. */
-export function rangeOfTable(id: bigint): HexRange {
-  return [tablePrefix(id), tablePrefix(id + 1n)];
-}
-
-/** `t` and the id with its sign bit flipped, in groups of eight bytes with a marker after each. */
-function tablePrefix(id: bigint): string {
-  const key = `74${(id + 2n ** 63n).toString(16).toUpperCase()}`;
-  return `${key.slice(0, 16)}FF${key.slice(16).padEnd(16, '0')}F8`;
-}
+import { type PdRegion, votersOf } from '../../connect/pd-api.ts';
 
 const NO_CHANGES: RegionChanges = { leaderChanges: 0, peerMoves: 0, splits: 0, merges: 0 };
 

@@ -10,7 +10,7 @@ import { ClientReports } from '../../../phases/client-reports.ts';
 import type { RealSession } from '../../connect/mysql-source.ts';
 import { ServerMonitor } from '../evidence/server-monitor.ts';
 import { SpillWatch } from '../evidence/spill-watch.ts';
-import { ServerLog } from '../logs/server-log.ts';
+import { ServerLog } from '../../logs/server-log.ts';
 import { openObserved } from './contract-listener.ts';
 import { NodeObserver } from './node-observer.ts';
 import { TableJournal } from './table-journal.ts';

@@ -5,7 +5,7 @@ import { pinnedSettings } from '../../../phases/pinned-settings.ts';
 import type { RunOptions } from '../../../settings/options.ts';
 import { rowsOrNone } from '../../connect/server-queries.ts';
 import type { SqlNode } from '../../connect/sql-node.ts';
-import type { OwnServer } from '../../servers.ts';
+import type { OwnServer } from '../../start/servers.ts';
 import type { NodeObserver } from './node-observer.ts';
 import { RealAccess, SESSION_EVENTS } from './real-access.ts';
 

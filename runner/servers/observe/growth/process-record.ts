@@ -3,8 +3,8 @@ import { growthOf, type ProcessUsage, type UsageSample } from '../../../../check
 import type { JudgedProcess, LeakableResource } from '../../../../checker/growth/leak-checks.ts';
 import { isLongEnough } from '../../../../checker/growth/trend.ts';
 import type { ServerGrowth } from '../../../../rules/growth.ts';
-import { LOOPBACK } from '../../start/processes/reserve-ports.ts';
-import type { ServerProcess } from '../../start/processes/server-process.ts';
+import { LOOPBACK } from '../../process/reserve-ports.ts';
+import type { ServerProcess } from '../../process/server-process.ts';
 import { EvenSample } from '../cluster/even-sample.ts';
 import { heapGains } from '../evidence/heap-profile.ts';
 import { StatusPort } from '../evidence/status-port.ts';

@@ -5,8 +5,8 @@ import {
   UNCONNECTED,
   WHOLE,
 } from '../../../../checker/growth/judge.ts';
-import type { OpenSocket } from '../../fault/network/open-sockets.ts';
-import { familyOf, filesOf, procText } from '../../start/processes/proc-files.ts';
+import type { OpenSocket } from '../../process/open-sockets.ts';
+import { familyOf, filesOf, procText } from '../../process/proc-files.ts';
 
 /**
  * The memory, threads, files and sockets of a server; empty without Linux's `/proc`.

@@ -2,7 +2,7 @@ import { resolve } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { SECOND_US } from '../../../../base/time-units.ts';
 import { httpRequest } from '../../connect/http-request.ts';
-import type { ServerProcess } from '../../start/processes/server-process.ts';
+import type { ServerProcess } from '../../process/server-process.ts';
 import { StartedServers } from '../../start/processes/started-servers.ts';
 import { ResourceWatch } from './resource-watch.ts';
 

@@ -3,7 +3,7 @@ import { VERIFY } from '../../../../cases/ledger/ledger-sql.ts';
 import type { ExecutionEnding, ExecutionRecord } from '../../../../checker/contract/execution.ts';
 import type { VerificationUsage } from '../../../../reports/model/real-cluster.ts';
 import type { RunOptions } from '../../../settings/options.ts';
-import type { RealWorld } from '../../real-world.ts';
+import type { RealWorld } from '../real-world.ts';
 import { EvenSample } from '../cluster/even-sample.ts';
 import { ScaledQuota } from './scaled-quota.ts';
 

@@ -14,7 +14,7 @@ import type { TimestampChecker } from '../../../../checker/timestamps/of-run.ts'
 import type { FoundAnomaly } from '../../../../checker/timestamps/replay.ts';
 import type { SessionSource } from '../../../../cluster/shared/session.ts';
 import { withTimeout } from '../../connect/timeout.ts';
-import type { RealWorld } from '../../real-world.ts';
+import type { RealWorld } from '../real-world.ts';
 import { askServers, excerptOf, readOf, transactionsOf } from './collect-evidence.ts';
 import { MvccPort, type TidbAccess } from './mvcc-port.ts';
 import { RecordWriters } from './record-writers.ts';

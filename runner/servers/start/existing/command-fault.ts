@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { FAULT_KINDS, type FaultKind, type FaultName } from '../../../../nemesis/fault-kinds.ts';
 import type { ArmedFault, NotNow } from '../../../../nemesis/inject/index.ts';
-import type { HealthProbe } from '../../observe/health-probe.ts';
+import type { HealthProbe } from '../../connect/health-probe.ts';
 import { type CommandResult, runCommand, type UserCommand } from './run-command.ts';
 import type { UndoCommand, UndoJournal } from './undo-journal.ts';
 

@@ -1,8 +1,8 @@
 import { randomUUID } from 'node:crypto';
 import { appendFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import type { LogEnd } from '../../observe/log-positions.ts';
-import { LogTail } from '../../observe/logs/log-tail.ts';
+import type { LogEnd } from '../../logs/log-positions.ts';
+import { LogTail } from '../../logs/log-tail.ts';
 import { runToFile, type UserCommand } from './run-command.ts';
 
 /** The end of the earlier log is recognised by this many lines. */

@@ -3,29 +3,30 @@ import type { PlannedFault } from '../../../../nemesis/fault.ts';
 import { parametersOf } from '../../../../nemesis/fault-kinds.ts';
 import type { ArmedFault, NotNow } from '../../../../nemesis/inject/index.ts';
 import { type Address, parseAddress } from '../../../settings/address.ts';
+import { HTTP_ENDPOINTS, HTTP_PROBE_MS } from '../../connect/components.ts';
+import { httpCheck, portCheck } from '../../connect/health-checks.ts';
+import { HealthProbe } from '../../connect/health-probe.ts';
 import type { MysqlSource } from '../../connect/mysql-source.ts';
 import { PD_ROOT, PdApi, type SchedulerJournal } from '../../connect/pd-api.ts';
+import { cannotInject, type Diagnosis, subjectOf } from '../../fault/diagnosis.ts';
 import { faultsSupportedBy, sampleFault } from '../../fault/fault-support.ts';
-import { inspectKeepUp, type KeepUpLimit, keepUpRefusal } from '../../fault/keep-up.ts';
+import { inspectKeepUp, keepUpRefusal } from '../../fault/keep-up.ts';
 import { armPdFault, inspectPd, samplePdFaults } from '../../fault/pd/pd-faults.ts';
 import { addressOfMember, PdRoles } from '../../fault/pd/pd-roles.ts';
-import { HTTP_ENDPOINTS, HTTP_PROBE_MS } from '../../observe/components.ts';
-import { httpCheck, portCheck } from '../../observe/health-checks.ts';
-import { HealthProbe } from '../../observe/health-probe.ts';
-import type { LogPositions } from '../../observe/log-positions.ts';
-import type { ServerLog } from '../../observe/logs/server-log.ts';
-import type { ServerHistory } from '../../observe/unplanned-exits.ts';
-import type { Intent, Servers, ServersUptime } from '../../servers.ts';
+import type { LogPositions } from '../../logs/log-positions.ts';
+import type { ServerLog } from '../../logs/server-log.ts';
+import type { ServerHistory } from '../../logs/unplanned-exits.ts';
+import type { KeepUpLimit } from '../../process/cluster-file.ts';
 import { nameOf } from '../addressed-servers.ts';
-import { cannotInject, type Diagnosis, subjectOf } from '../diagnosis.ts';
+import type { Intent, Servers, ServersUptime } from '../servers.ts';
 import { CommandFault } from './command-fault.ts';
 import { LogCollector } from './log-collector.ts';
 import { isInstalled, runCommand } from './run-command.ts';
 import {
   commandFor,
   commandProblem,
-  type ExistingServer,
   existingNodes,
+  type ExistingServer,
   existingServers,
   type ServersFile,
 } from './servers-file.ts';

@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { signalGroup } from '../processes/signal-group.ts';
+import { signalGroup } from '../../process/signal-group.ts';
 
 /** Time that processes get to exit after each signal. */
 const GRACE_MS = 1000;

@@ -3,7 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { closeSync, fstatSync, openSync, readSync, rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { findProgram } from '../find-program.ts';
+import { findProgram } from '../../process/find-program.ts';
 import { killProcessTree, killProcessTreeNow } from './process-tree.ts';
 
 /** Lines of output that an error message quotes. */

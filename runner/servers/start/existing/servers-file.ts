@@ -13,7 +13,7 @@ import { durationOf, wholeNumber } from '../../../settings/scalar.ts';
 import { faultsSupportedBy, isSupportedBy, simulatedOnly } from '../../fault/fault-support.ts';
 import { keepUpProblem } from '../../fault/keep-up.ts';
 import { pdProblem } from '../../fault/pd/pd-faults.ts';
-import { fillIn, IDENTIFIER, STRING, targetKindOf, wordsOf } from '../processes/cluster-file.ts';
+import { fillIn, IDENTIFIER, STRING, targetKindOf, wordsOf } from '../../process/cluster-file.ts';
 import type { UserCommand } from './run-command.ts';
 
 /**

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { lives, thisPlace } from '../../../store/live-process.ts';
 import { replaceFile } from '../../../store/replace-file.ts';
-import { createWorkFolder, ownerOf } from '../processes/orphans.ts';
+import { createWorkFolder, ownerOf } from '../../process/orphans.ts';
 import { killRunningCommands, runAtExit, runCommand, type UserCommand } from './run-command.ts';
 
 export interface UndoCommand extends UserCommand {

@@ -3,7 +3,7 @@ import type { FaultPlan } from '../../../../nemesis/plan.ts';
 import { isRole } from '../../../../nemesis/targets.ts';
 import type { PdApi } from '../../connect/pd-api.ts';
 import { isSupportedBy, simulatedOnly } from '../../fault/fault-support.ts';
-import { cannotInject, type Diagnosis, failed, ok } from '../diagnosis.ts';
+import { cannotInject, type Diagnosis, failed, ok } from '../../fault/diagnosis.ts';
 import { type ApiServer, reasonOf } from './api-server.ts';
 import { chaosFor } from './chaos-object.ts';
 import { experimentFor } from './experiment.ts';

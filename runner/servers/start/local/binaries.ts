@@ -5,7 +5,7 @@ import { isSameReleaseLine } from '../../../../base/releases.ts';
 import { UsageError } from '../../../../base/usage-error.ts';
 import type { NodeKind } from '../../../../cluster/shared/node-kind.ts';
 import { foldersIn } from '../../../store/run-folder.ts';
-import { findProgram } from '../find-program.ts';
+import { findProgram } from '../../process/find-program.ts';
 import { reportedVersion } from './reported-version.ts';
 
 const COMPONENTS: readonly NodeKind[] = ['pd', 'tikv', 'tidb'];

@@ -27,7 +27,7 @@ import { REAL_RUNS } from '../../../soak/swarm-run-time.ts';
 import { carryOver } from '../../fault/carry-over.ts';
 import { processProblem } from '../../fault/processes/process-problem.ts';
 import { realTarget, withNodesOf } from '../../real-target.ts';
-import { type ClusterFile, readClusterFile } from '../processes/cluster-file.ts';
+import { type ClusterFile, readClusterFile } from '../../process/cluster-file.ts';
 import { withKnownPanic } from '../settled-options.ts';
 import { localCluster } from './local-cluster.ts';
 

@@ -8,7 +8,7 @@ import { systemProgram } from '../../../../testing/servers/system-package.ts';
 import { readResultsLog } from '../../../soak/results-log.ts';
 import { SOAK_FILES } from '../../../soak/soak-folder.ts';
 import { RunFolder } from '../../../store/run-folder.ts';
-import { readClusterFile, serversIn } from '../processes/cluster-file.ts';
+import { readClusterFile, serversIn } from '../../process/cluster-file.ts';
 
 const POLLING = { timeout: 120_000, interval: 50 };
 const NODES = ['--pd-replicas=1', '--tikv-replicas=2', '--tidb-replicas=1'];

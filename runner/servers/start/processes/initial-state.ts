@@ -1,5 +1,5 @@
 import type { Session } from '../../../../cluster/shared/session.ts';
-import { PREDICTABLE_BALANCE } from '../../audit/pd-snapshot.ts';
+import { PREDICTABLE_BALANCE } from '../../connect/pd-snapshot.ts';
 import type { PdApi } from '../../connect/pd-api.ts';
 import { DEFAULT_DATABASE } from '../../connect/test-database.ts';
 

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { messageOf } from '../../../../checker/error-message.ts';
 import { makeFolder } from '../../../store/make-folder.ts';
-import type { ServerProcess } from './server-process.ts';
+import type { ServerProcess } from '../../process/server-process.ts';
 
 /** Copies the logs of a failed start, and returns a line that says where to, or why not. */
 export function keepLogs(

@@ -12,11 +12,11 @@ import {
   type ServerKind,
   serversIn,
   targetKindOf,
-} from './cluster-file.ts';
-import { Guard } from './guard.ts';
-import { createWorkFolder } from './orphans.ts';
-import { LOOPBACK, PROXY_HOST, type ReservedPorts, reservePorts } from './reserve-ports.ts';
-import { ServerProcess } from './server-process.ts';
+} from '../../process/cluster-file.ts';
+import { Guard } from '../../process/guard.ts';
+import { createWorkFolder } from '../../process/orphans.ts';
+import { LOOPBACK, PROXY_HOST, type ReservedPorts, reservePorts } from '../../process/reserve-ports.ts';
+import { ServerProcess } from '../../process/server-process.ts';
 
 const START_TIMEOUT_US = 60_000_000;
 /** A server responds before its group has a leader again. */

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { groupBy } from '../../../../base/group-by.ts';
 import { UsageError } from '../../../../base/usage-error.ts';
 import { type PdApi, votersOf } from '../../connect/pd-api.ts';
-import type { ServerProcess } from './server-process.ts';
+import type { ServerProcess } from '../../process/server-process.ts';
 
 const LIMIT_MS = 120_000;
 const POLL_MS = 500;

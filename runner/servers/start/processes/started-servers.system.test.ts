@@ -2,8 +2,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, onTestFinished, test } from 'vitest';
 import type { ArmedFault } from '../../../../nemesis/inject/index.ts';
 import { sampleFault } from '../../fault/fault-support.ts';
-import type { ClusterFile } from './cluster-file.ts';
-import { readClusterFile } from './cluster-file.ts';
+import type { ClusterFile } from '../../process/cluster-file.ts';
+import { readClusterFile } from '../../process/cluster-file.ts';
 import { StartedServers } from './started-servers.ts';
 
 /** A file with one server that is started by a command, and reached at a port. */

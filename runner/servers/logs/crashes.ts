@@ -1,6 +1,6 @@
 /** The reports that servers log when they crash, and the crashes that they describe. */
 
-import type { Crash, LoggedPanic } from '../../../../checker/contract/execution.ts';
+import type { Crash, LoggedPanic } from '../../../checker/contract/execution.ts';
 import { clipped } from './crash-line.ts';
 import type { LogEntry } from './log-entry.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { logOf } from '../../../../testing/servers/sample-logs.ts';
+import { logOf } from '../../../testing/servers/sample-logs.ts';
 
 const TIME = '[2026/01/01 00:00:00.000 +00:00]';
 

@@ -1,21 +1,21 @@
-import type { Uptime } from '../../checker/contract/contract-checker.ts';
-import type { Crash } from '../../checker/contract/execution.ts';
-import type { PlannedFault } from '../../nemesis/fault.ts';
-import type { FaultSite } from '../../nemesis/inject/index.ts';
-import type { FaultPlan } from '../../nemesis/plan.ts';
-import type { Target } from '../../nemesis/targets.ts';
-import type { World } from '../phases/world.ts';
-import type { Address } from '../settings/address.ts';
-import type { RunOptions } from '../settings/options.ts';
-import type { MysqlSource } from './connect/mysql-source.ts';
-import type { PdApi } from './connect/pd-api.ts';
-import type { ServerPoints } from './fault/failpoints/server-points.ts';
-import type { HealthProbe } from './observe/health-probe.ts';
-import type { ServerLog } from './observe/logs/server-log.ts';
-import type { ServerHistory } from './observe/unplanned-exits.ts';
-import type { Diagnosis } from './start/diagnosis.ts';
-import type { ClusterKeeper } from './start/processes/cluster-keeper.ts';
-import type { ServerProcess } from './start/processes/server-process.ts';
+import type { Uptime } from '../../../checker/contract/contract-checker.ts';
+import type { Crash } from '../../../checker/contract/execution.ts';
+import type { PlannedFault } from '../../../nemesis/fault.ts';
+import type { FaultSite } from '../../../nemesis/inject/index.ts';
+import type { FaultPlan } from '../../../nemesis/plan.ts';
+import type { Target } from '../../../nemesis/targets.ts';
+import type { World } from '../../phases/world.ts';
+import type { Address } from '../../settings/address.ts';
+import type { RunOptions } from '../../settings/options.ts';
+import type { MysqlSource } from '../connect/mysql-source.ts';
+import type { PdApi } from '../connect/pd-api.ts';
+import type { ServerPoints } from '../fault/failpoints/server-points.ts';
+import type { HealthProbe } from '../connect/health-probe.ts';
+import type { ServerLog } from '../logs/server-log.ts';
+import type { ServerHistory } from '../logs/unplanned-exits.ts';
+import type { Diagnosis } from '../fault/diagnosis.ts';
+import type { ClusterKeeper } from './processes/cluster-keeper.ts';
+import type { ServerProcess } from '../process/server-process.ts';
 
 /** The faults that the servers have to be ready for. */
 export interface Intent {

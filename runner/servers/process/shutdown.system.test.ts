@@ -1,12 +1,12 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { crashViolation } from '../../../../checker/contract/panics.ts';
-import type { ArmedFault } from '../../../../nemesis/inject/index.ts';
-import { MockPd } from '../../../../testing/servers/mock-pd.ts';
-import { sampleFault } from '../../fault/fault-support.ts';
+import { crashViolation } from '../../../checker/contract/panics.ts';
+import type { ArmedFault } from '../../../nemesis/inject/index.ts';
+import { MockPd } from '../../../testing/servers/mock-pd.ts';
+import { sampleFault } from '../fault/fault-support.ts';
 import { readClusterFile } from './cluster-file.ts';
 import { EXIT_LIMIT_MS } from './shutdown.ts';
-import { StartedServers } from './started-servers.ts';
+import { StartedServers } from '../start/processes/started-servers.ts';
 
 const EVICTION = 'evict-leader-scheduler';
 

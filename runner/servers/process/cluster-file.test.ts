@@ -3,13 +3,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import type { PlannedFault } from '../../../../nemesis/fault.ts';
-import { nemesisOf } from '../../../../nemesis/index.ts';
-import type { Target } from '../../../../nemesis/targets.ts';
-import { processProblem } from '../../fault/processes/process-problem.ts';
+import type { PlannedFault } from '../../../nemesis/fault.ts';
+import { nemesisOf } from '../../../nemesis/index.ts';
+import type { Target } from '../../../nemesis/targets.ts';
+import { processProblem } from '../fault/processes/process-problem.ts';
 import { readClusterFile, topologyOf } from './cluster-file.ts';
 
-const EXAMPLES = fileURLToPath(new URL('../../../../examples/', import.meta.url));
+const EXAMPLES = fileURLToPath(new URL('../../../examples/', import.meta.url));
 
 let folder = '';
 beforeAll(() => {

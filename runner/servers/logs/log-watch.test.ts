@@ -2,7 +2,7 @@ import { appendFileSync, mkdtempSync, renameSync, rmSync, writeFileSync } from '
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { panicViolation } from '../../../../checker/contract/panics.ts';
+import { panicViolation } from '../../../checker/contract/panics.ts';
 import { LogWatch } from './log-watch.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'wavetank-log-watch-'));

@@ -9,8 +9,8 @@
  * An event waits until somebody takes it, so none is lost between two runs, or reported twice.
  */
 import { EventEmitter } from 'node:events';
-import { cached } from '../../../../base/cached.ts';
-import type { LoggedPanic } from '../../../../checker/contract/execution.ts';
+import { cached } from '../../../base/cached.ts';
+import type { LoggedPanic } from '../../../checker/contract/execution.ts';
 import { EntryStream } from './entry-stream.ts';
 import type { LogEntry } from './log-entry.ts';
 import { eventsIn, type LogEvents } from './log-events.ts';

@@ -5,7 +5,7 @@
  */
 import { randomInt } from 'node:crypto';
 import { createServer, type Server } from 'node:net';
-import { UsageError } from '../../../../base/usage-error.ts';
+import { UsageError } from '../../../base/usage-error.ts';
 
 export const LOOPBACK = '127.0.0.1';
 /** On Linux, all of 127.0.0.0/8 is loopback. */

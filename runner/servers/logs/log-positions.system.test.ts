@@ -10,7 +10,7 @@ import {
   readServersFile,
   type ServersFile,
 } from '../start/existing/servers-file.ts';
-import { openEvidence } from './evidence/open-evidence.ts';
+import { openEvidence } from '../observe/evidence/open-evidence.ts';
 import { LogPositions } from './log-positions.ts';
 
 /** Runs a seed without any entry, and counts its alarms and crashes. */

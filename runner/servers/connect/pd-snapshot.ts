@@ -13,7 +13,7 @@ import {
   type PdRegion,
   type PdSchedule,
   type PdStore,
-} from '../connect/pd-api.ts';
+} from './pd-api.ts';
 
 /** Under these settings, a snapshot tells which moves PD owes, even with a few regions. */
 export const PREDICTABLE_BALANCE = {

@@ -1,4 +1,4 @@
-import type { LogWatch } from './evidence/log-watch.ts';
+import type { LogWatch } from './log-watch.ts';
 
 /** The end of a log that a command has printed. */
 export interface LogEnd {

@@ -1,11 +1,10 @@
 import * as z from 'zod';
-import { SECOND_US } from '../../../../base/time-units.ts';
-import { UsageError } from '../../../../base/usage-error.ts';
-import type { Target, TargetKind } from '../../../../nemesis/targets.ts';
-import { readCheckedYaml, scalarSchema } from '../../../settings/checked-yaml.ts';
-import { readText } from '../../../settings/read-text.ts';
-import { durationOf, wholeNumber } from '../../../settings/scalar.ts';
-import type { KeepUpLimit } from '../../fault/keep-up.ts';
+import { SECOND_US } from '../../../base/time-units.ts';
+import { UsageError } from '../../../base/usage-error.ts';
+import type { Target, TargetKind } from '../../../nemesis/targets.ts';
+import { readCheckedYaml, scalarSchema } from '../../settings/checked-yaml.ts';
+import { readText } from '../../settings/read-text.ts';
+import { durationOf, wholeNumber } from '../../settings/scalar.ts';
 
 /**
  * The file behind `--target=processes:<file>`: which servers to start, and how. In commands, files
@@ -90,6 +89,12 @@ export function serversIn({ servers }: ClusterFile) {
   return Object.entries(servers).flatMap(([kind, settings]) =>
     Array.from({ length: settings.count }, (_, i) => ({ name: `${kind}-${i}`, kind, settings })),
   );
+}
+
+/** One `keep-up` of a servers file: that of the whole file, or that of a kind. */
+export interface KeepUpLimit {
+  readonly servers: readonly string[];
+  readonly least: number;
 }
 
 export function keepUpLimits(file: ClusterFile): KeepUpLimit[] {

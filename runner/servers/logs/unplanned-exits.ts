@@ -5,7 +5,7 @@ import { stopsServer } from '../../../checker/causes/fault-table.ts';
 import type { Crash } from '../../../checker/contract/execution.ts';
 import type { FaultRecord } from '../../../nemesis/fault.ts';
 import type { SeenOutage } from '../../phases/outages.ts';
-import { silentCrash } from './logs/crashes.ts';
+import { silentCrash } from './crashes.ts';
 
 export interface FinalOutage extends SeenOutage {
   /** Whether the server was still down when the run ended. */

@@ -1,12 +1,12 @@
-import type { PlannedFault } from '../../../nemesis/fault.ts';
-import { findNemesis } from '../../../nemesis/index.ts';
-import type { FaultPlan } from '../../../nemesis/plan.ts';
-import { ANY_SIZE, nodesOfKind } from '../../../nemesis/targets.ts';
-import { decidePlan } from '../../settings/decide-plan.ts';
-import { DEFAULTS } from '../../settings/defaults.ts';
-import { type RunOptions, topologyFor } from '../../settings/options.ts';
-import { besidesSchema, type RealTarget } from '../real-target.ts';
-import { FAULT_SUPPORT, isSupportedBy, simulatedOnly } from './fault-support.ts';
+import type { PlannedFault } from '../../nemesis/fault.ts';
+import { findNemesis } from '../../nemesis/index.ts';
+import type { FaultPlan } from '../../nemesis/plan.ts';
+import { ANY_SIZE, nodesOfKind } from '../../nemesis/targets.ts';
+import { decidePlan } from '../settings/decide-plan.ts';
+import { DEFAULTS } from '../settings/defaults.ts';
+import { type RunOptions, topologyFor } from '../settings/options.ts';
+import { besidesSchema, type RealTarget } from './real-target.ts';
+import { FAULT_SUPPORT, isSupportedBy, simulatedOnly } from './fault/fault-support.ts';
 
 const NO_TARGET = 'it has no target among these servers';
 

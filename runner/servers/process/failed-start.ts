@@ -1,5 +1,5 @@
-import type { LoggedPanic } from '../../../../checker/contract/execution.ts';
-import { isPanicking } from '../../../../checker/contract/go-stack.ts';
+import type { LoggedPanic } from '../../../checker/contract/execution.ts';
+import { isPanicking } from '../../../checker/contract/go-stack.ts';
 
 /** After a FATAL entry, and after any panic of TiKV or PD. Other Go panics have the code 2. */
 export const FATAL_EXIT = 'exit code 1';

@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
-import type { Crash, LoggedPanic } from '../../../../checker/contract/execution.ts';
-import { clipped } from '../../observe/logs/crash-line.ts';
-import { describeCrash, silentCrash } from '../../observe/logs/crashes.ts';
+import type { Crash, LoggedPanic } from '../../../checker/contract/execution.ts';
+import { clipped } from '../logs/crash-line.ts';
+import { describeCrash, silentCrash } from '../logs/crashes.ts';
 import { signalGroup } from './signal-group.ts';
 
 /** The default of systemd, which then kills a server that TiUP has deployed. */

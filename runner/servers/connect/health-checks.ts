@@ -3,8 +3,8 @@ import { connect } from 'node:net';
 import { ER } from '../../../base/error-codes.ts';
 import { SqlError } from '../../../cluster/shared/errors.ts';
 import type { HostAndPort } from '../../settings/address.ts';
-import { MysqlSession, type SessionOptions } from '../connect/mysql-session.ts';
-import { withTimeout } from '../connect/timeout.ts';
+import { MysqlSession, type SessionOptions } from './mysql-session.ts';
+import { withTimeout } from './timeout.ts';
 import { type HealthCheck, SlowServer } from './health-probe.ts';
 
 const TIMEOUT_MS = 1000;

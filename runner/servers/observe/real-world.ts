@@ -1,39 +1,39 @@
 import { setImmediate } from 'node:timers/promises';
-import { UsageError } from '../../base/usage-error.ts';
-import { runChecks } from '../../checker/check.ts';
-import type { CheckResult } from '../../checker/checker.ts';
-import type { Uptime } from '../../checker/contract/contract-checker.ts';
-import type { MachineLoad } from '../../checker/recovery/other-causes.ts';
+import { UsageError } from '../../../base/usage-error.ts';
+import { runChecks } from '../../../checker/check.ts';
+import type { CheckResult } from '../../../checker/checker.ts';
+import type { Uptime } from '../../../checker/contract/contract-checker.ts';
+import type { MachineLoad } from '../../../checker/recovery/other-causes.ts';
 import {
   type RefusedResolution,
   refusedResolutionIn,
   SERVER_AUDIT_CHECKS,
   type ServerAudit,
-} from '../../checker/server-audit.ts';
-import type { FaultRecord, PlannedFault } from '../../nemesis/fault.ts';
-import { FAULT_KINDS, type WorkInFlight } from '../../nemesis/fault-kinds.ts';
-import type { ArmedFault, FaultSite } from '../../nemesis/inject/index.ts';
-import type { Target } from '../../nemesis/targets.ts';
-import { ClientReports } from '../phases/client-reports.ts';
-import type { SeenOutage } from '../phases/outages.ts';
-import type { World } from '../phases/world.ts';
-import type { NamedEvidence } from '../settings/options.ts';
-import type { MysqlSource } from './connect/mysql-source.ts';
-import type { ServerVersion } from './connect/server-info.ts';
-import type { SqlNode } from './connect/sql-node.ts';
-import type { Cleanup, TestDatabase } from './connect/test-database.ts';
-import { RealContract } from './observe/contract/real-contract.ts';
-import { ResourceWatch } from './observe/growth/resource-watch.ts';
-import type { HealthProbe } from './observe/health-probe.ts';
-import type { LogPositions } from './observe/log-positions.ts';
-import { lineAges } from './observe/logs/log-clock.ts';
-import { MACHINE_INTERVAL_US, MachineWatch } from './observe/machine-watch.ts';
-import { ServerFailures } from './observe/server-failures.ts';
-import { type FinalOutage, unplannedExits } from './observe/unplanned-exits.ts';
-import type { Servers } from './servers.ts';
-import { nameOf } from './start/addressed-servers.ts';
-import type { Diagnosis } from './start/diagnosis.ts';
-import { keepData } from './start/processes/keep-data.ts';
+} from '../../../checker/server-audit.ts';
+import type { FaultRecord, PlannedFault } from '../../../nemesis/fault.ts';
+import { FAULT_KINDS, type WorkInFlight } from '../../../nemesis/fault-kinds.ts';
+import type { ArmedFault, FaultSite } from '../../../nemesis/inject/index.ts';
+import type { Target } from '../../../nemesis/targets.ts';
+import { ClientReports } from '../../phases/client-reports.ts';
+import type { SeenOutage } from '../../phases/outages.ts';
+import type { World } from '../../phases/world.ts';
+import type { NamedEvidence } from '../../settings/options.ts';
+import type { MysqlSource } from '../connect/mysql-source.ts';
+import type { ServerVersion } from '../connect/server-info.ts';
+import type { SqlNode } from '../connect/sql-node.ts';
+import type { Cleanup, TestDatabase } from '../connect/test-database.ts';
+import { RealContract } from './contract/real-contract.ts';
+import { ResourceWatch } from './growth/resource-watch.ts';
+import type { HealthProbe } from '../connect/health-probe.ts';
+import type { LogPositions } from '../logs/log-positions.ts';
+import { lineAges } from '../logs/log-clock.ts';
+import { MACHINE_INTERVAL_US, MachineWatch } from './machine-watch.ts';
+import { ServerFailures } from './server-failures.ts';
+import { type FinalOutage, unplannedExits } from '../logs/unplanned-exits.ts';
+import type { Servers } from '../start/servers.ts';
+import { nameOf } from '../start/addressed-servers.ts';
+import type { Diagnosis } from '../fault/diagnosis.ts';
+import { keepData } from '../start/processes/keep-data.ts';
 import { WallClock } from './wall-clock.ts';
 
 const LEAK_INTERVAL_US = 1_000_000;

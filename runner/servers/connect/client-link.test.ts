@@ -3,7 +3,7 @@ import { type AddressInfo, createServer } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
-import { NO_DELAY } from '../network/ordered-delivery.ts';
+import { NO_DELAY } from './ordered-delivery.ts';
 import { ClientLink } from './client-link.ts';
 
 /** A server that echoes its input. */

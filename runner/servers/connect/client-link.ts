@@ -1,6 +1,6 @@
 import { connect } from 'node:net';
 import { Duplex } from 'node:stream';
-import { NO_DELAY, OrderedDelivery } from '../network/ordered-delivery.ts';
+import { NO_DELAY, OrderedDelivery } from './ordered-delivery.ts';
 
 /** The network between the clients and one server. It can hold data and delay responses. */
 export class ClientLink {

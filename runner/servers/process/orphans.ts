@@ -1,7 +1,7 @@
 import { mkdtempSync, readdirSync, readFileSync, readlinkSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
-import { lives } from '../../../store/live-process.ts';
+import { lives } from '../../store/live-process.ts';
 import { unlessGone } from './unless-gone.ts';
 
 const PREFIX = 'wavetank-servers-';

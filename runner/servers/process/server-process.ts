@@ -4,11 +4,11 @@ import { chownSync, closeSync, mkdirSync, openSync, rmSync, writeFileSync } from
 import { delimiter, dirname, join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { execa, execaSync } from 'execa';
-import { UsageError } from '../../../../base/usage-error.ts';
-import type { Crash, LoggedPanic } from '../../../../checker/contract/execution.ts';
-import type { TargetKind } from '../../../../nemesis/targets.ts';
-import { ClientLink } from '../../fault/processes/client-link.ts';
-import { HTTP_ENDPOINTS, HTTP_PROBE_MS } from '../../observe/components.ts';
+import { UsageError } from '../../../base/usage-error.ts';
+import type { Crash, LoggedPanic } from '../../../checker/contract/execution.ts';
+import type { TargetKind } from '../../../nemesis/targets.ts';
+import { ClientLink } from '../connect/client-link.ts';
+import { HTTP_ENDPOINTS, HTTP_PROBE_MS } from '../connect/components.ts';
 import {
   httpCheck,
   localOptions,
@@ -16,10 +16,10 @@ import {
   PATIENT_MS,
   portCheck,
   sqlCheck,
-} from '../../observe/health-checks.ts';
-import { type HealthCheck, HealthProbe } from '../../observe/health-probe.ts';
-import { describeCrash } from '../../observe/logs/crashes.ts';
-import { ServerLog } from '../../observe/logs/server-log.ts';
+} from '../connect/health-checks.ts';
+import { type HealthCheck, HealthProbe } from '../connect/health-probe.ts';
+import { describeCrash } from '../logs/crashes.ts';
+import { ServerLog } from '../logs/server-log.ts';
 import { fillIn, type ServerKind } from './cluster-file.ts';
 import { FATAL_EXIT, namesOutage } from './failed-start.ts';
 import type { Guard } from './guard.ts';

@@ -1,8 +1,8 @@
 import { accessSync, constants, statSync } from 'node:fs';
-import { UsageError } from '../../../../base/usage-error.ts';
-import type { EvidenceSource } from '../../../../checker/contract/contract-checker.ts';
-import { whyUnread } from '../../../settings/read-text.ts';
-import { ServerLog } from '../logs/server-log.ts';
+import { UsageError } from '../../../base/usage-error.ts';
+import type { EvidenceSource } from '../../../checker/contract/contract-checker.ts';
+import { whyUnread } from '../../settings/read-text.ts';
+import { ServerLog } from './server-log.ts';
 
 /** Tells whether the file that `--log` names is the server's. */
 export class LogWatch {

@@ -2,7 +2,7 @@
  * The lines that a language's runtime prints outside the log's format, as a collector stores them:
  * a crash of Go or Rust, or a data race of Go.
  */
-import { RACING_ACCESS } from '../../../../checker/contract/go-stack.ts';
+import { RACING_ACCESS } from '../../../checker/contract/go-stack.ts';
 import { LogEntry } from './log-entry.ts';
 
 export const RACE_START = /WARNING: DATA RACE\s*$/;

@@ -1,5 +1,5 @@
 /** Linux shows in `/proc` which process has a socket, also to a user without privileges. */
-import { filesOf, procText } from '../../start/processes/proc-files.ts';
+import { filesOf, procText } from './proc-files.ts';
 
 export interface OpenSocket {
   readonly localPort: number;
