@@ -52,20 +52,13 @@ export async function openRun(
       if (await keeper?.close()) return open();
       throw error;
     });
-    const { fileText } = input;
-    if (fileText !== undefined && keeper !== undefined)
-      return {
-        input,
-        options: input.options,
-        execute: (saveLate) => keepingCluster(input, folder, keeper, saveLate),
-      };
-    // The failing seeds of one night would fill the disk.
-    const keepsData = fileText !== undefined && !isUnattended;
-    return {
-      input,
-      options: input.options,
-      execute: () => (keepsData ? keepingData(input, folder) : execute(input, folder, input)),
+    const executeOnServers = (saveLate: SaveLate): Promise<PhasesResult> => {
+      if (input.fileText === undefined) return execute(input, folder, input);
+      if (keeper !== undefined) return keepingCluster(input, folder, keeper, saveLate);
+      // The failing seeds of one night would fill the disk.
+      return isUnattended ? execute(input, folder, input) : keepingData(input, folder);
     };
+    return { input, options: input.options, execute: executeOnServers };
   } catch (error) {
     folder.discard();
     throw error;

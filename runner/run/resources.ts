@@ -2,6 +2,7 @@ import { statfsSync } from 'node:fs';
 import { freemem, totalmem } from 'node:os';
 import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
+import { ifPossible } from '../../base/if-possible.ts';
 
 const MIB = 2 ** 20;
 /** The final reads, the checks and the report need the rest of the heap. */
@@ -100,12 +101,8 @@ function freeMemory(resident: number): number {
 
 /** Unlimited if the file system does not say. */
 function freeDisk(folder: string): number {
-  try {
-    const { bavail, blocks, bsize } = statfsSync(folder);
-    return blocks === 0 ? Number.POSITIVE_INFINITY : bavail * bsize;
-  } catch {
-    return Number.POSITIVE_INFINITY;
-  }
+  const stats = ifPossible(() => statfsSync(folder));
+  return stats?.blocks ? stats.bavail * stats.bsize : Number.POSITIVE_INFINITY;
 }
 
 function mib(bytes: number): string {

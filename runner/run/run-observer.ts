@@ -18,12 +18,8 @@ const FLUSH_MS = 100;
 const MEASURE_MS = 500;
 
 /** How a caller watches and ends a run. */
-export interface RunControl {
+export interface RunControl extends Pick<Observer, 'stopping' | 'finishing'> {
   readonly progress: Progress;
-  /** Whether to abort the run now, without its final reads. */
-  stopping(): boolean;
-  /** Why the workload should end now, if it should. The run then heals and checks as usual. */
-  finishing?(): EarlyEndReason | undefined;
   /** The workload ends once it has run for this wall time, in ms. */
   readonly wallLimitMs?: number | undefined;
 }

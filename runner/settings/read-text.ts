@@ -1,4 +1,5 @@
 import { closeSync, lstatSync, openSync, readSync } from 'node:fs';
+import { ifPossible } from '../../base/if-possible.ts';
 import { UsageError } from '../../base/usage-error.ts';
 
 const KIB = 1024;
@@ -77,12 +78,7 @@ export function whyUnread(file: string, error: unknown): string {
 
 /** Whether the path exists, even as a dangling link. */
 export function isThere(path: string): boolean {
-  try {
-    lstatSync(path);
-    return true;
-  } catch {
-    return false;
-  }
+  return ifPossible(() => lstatSync(path)) !== undefined;
 }
 
 /** The text starts with an ASCII character, so a zero byte reveals UTF-16 without a BOM. */

@@ -1,6 +1,7 @@
 /** Finds saved runs by what users call them, among the runs of a store and those of its soaks. */
 import { existsSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import { ifPossible } from '../../base/if-possible.ts';
 import { UsageError } from '../../base/usage-error.ts';
 import { FILES, foldersIn, isSeed, RunFolder, runsIn } from '../store/run-folder.ts';
 import { peekResultsLog } from './results-log.ts';
@@ -52,14 +53,12 @@ function adviceOn(seed: string, soaks: readonly string[]): string {
 
 /** Undefined also if the soak is damaged. Of earlier nights, CI restores only the summaries. */
 function commandOf(seed: string, path: string): string | undefined {
-  try {
+  return ifPossible(() => {
     const soak = SoakFolder.open(path);
     const failure = readSummary(soak)?.failures.find(({ seeds }) => seeds[0] === seed);
     if (failure !== undefined) return failure.command;
     return peekResultsLog(soak.file(SOAK_FILES.results)).find((one) => one.seed === seed)?.command;
-  } catch {
-    return undefined;
-  }
+  });
 }
 
 /** The soaks of a store. Without a store, those of the working directory: a download from CI. */

@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { setTimeout } from 'node:timers/promises';
+import { ifPossible } from '../../base/if-possible.ts';
 import { UsageError } from '../../base/usage-error.ts';
 import { createFile } from '../store/create-file.ts';
 import { lives, thisPlace } from '../store/live-process.ts';
@@ -105,23 +106,15 @@ function remove(path: string, text: string): void {
     if (read(aside) === text) rmSync(aside);
     else renameSync(aside, path);
   } catch (error) {
-    if (!hasCode(error, 'ENOENT')) throw new StoreError(path, error);
+    if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw new StoreError(path, error);
   }
 }
 
 /** Returns an empty string if the file does not exist. */
 function read(path: string): string {
-  try {
-    return readFileSync(path, 'utf8');
-  } catch {
-    return '';
-  }
+  return ifPossible(() => readFileSync(path, 'utf8')) ?? '';
 }
 
 function isAlive(pid: number, me: FolderOwner): boolean {
   return Number.isSafeInteger(pid) && pid > 0 && pid !== me.pid && lives(pid);
-}
-
-function hasCode(error: unknown, code: string): boolean {
-  return error instanceof Error && 'code' in error && error.code === code;
 }

@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
+import { ifPossible } from '../../base/if-possible.ts';
 import { linkTo } from '../../reports/link.ts';
 import type {
   Indexed,
@@ -31,7 +32,7 @@ const UNFINISHED = 'not finished';
  */
 export function readStore(out: string, elsewhere: readonly string[] = []): StoreIndex {
   const paths = new Set([...SoakFolder.all(out), ...elsewhere].map((path) => resolve(path)));
-  const soaks = [...paths].flatMap((path) => readable(() => SoakFolder.open(path)));
+  const soaks = [...paths].flatMap((path) => ifPossible(() => SoakFolder.open(path)) ?? []);
   const kept = soaks.flatMap((soak) =>
     soak.savedRunFolders().flatMap((path) => indexRun(out, path, basename(soak.path))),
   );
@@ -45,17 +46,8 @@ export function readStore(out: string, elsewhere: readonly string[] = []): Store
 /** The readable soaks of a store, newest first, without reading their runs. */
 export function readSoaks(out: string): IndexedSoak[] {
   return SoakFolder.all(out)
-    .flatMap((path) => readable(() => indexSoak(out, SoakFolder.open(path))))
+    .flatMap((path) => ifPossible(() => indexSoak(out, SoakFolder.open(path))) ?? [])
     .sort(newestFirst);
-}
-
-/** The value as a one-element array, or an empty array if reading throws. */
-function readable<T>(read: () => T): [T] | [] {
-  try {
-    return [read()];
-  } catch {
-    return [];
-  }
 }
 
 function newestFirst(a: Indexed, b: Indexed): number {
@@ -65,31 +57,32 @@ function newestFirst(a: Indexed, b: Indexed): number {
 
 /** The index row of a run; empty if its record cannot be read. */
 export function indexRun(out: string, path: string, soak: string): IndexedRun[] {
-  return readable(() => readRunStatus(new RunFolder(path))).map((status) => {
-    const { options, startedAt, summary, versions, state, verdict, cause } = status;
-    // With an explicit plan or a short run, the nemeses that ran differ from those requested.
-    const ran = new Set(summary?.faults.map(({ nemesis }) => nemesis) ?? options.nemeses);
-    const defects = summary?.seededDefects?.map(({ name }) => name).join(', ');
-    const nemeses = ran.size === 0 ? 'no nemesis' : [...ran].join(', ');
-    return {
-      name: basename(path),
-      startedAt,
-      soak,
-      case: labelOfRun(options),
-      ...(summary && { tested: testedByRun(summary) }),
-      seed: options.seed,
-      verdict,
-      cause: state !== 'finished' && verdict === 'invalid' ? `(${state}) ${cause}` : cause,
-      simulatedSeconds: summary?.simulatedSeconds ?? 0,
-      wallSeconds: summary?.wallSeconds ?? 0,
-      configuration: `${options.preset}, ${nemeses}`,
-      commit: versions.commit?.slice(0, COMMIT_CHARS) ?? '',
-      ...(summary === undefined ? { signature: '' } : signaturesOf(summary)),
-      ...(defects === undefined ? {} : { defects }),
-      report: existsSync(join(path, FILES.html)) ? linkTo(join(path, FILES.html), out) : '',
-      folder: linkTo(path, out),
-    };
-  });
+  const status = ifPossible(() => readRunStatus(new RunFolder(path)));
+  if (status === undefined) return [];
+  const { options, startedAt, summary, versions, state, verdict, cause } = status;
+  // With an explicit plan or a short run, the nemeses that ran differ from those requested.
+  const ran = new Set(summary?.faults.map(({ nemesis }) => nemesis) ?? options.nemeses);
+  const defects = summary?.seededDefects?.map(({ name }) => name).join(', ');
+  const nemeses = ran.size === 0 ? 'no nemesis' : [...ran].join(', ');
+  const row: IndexedRun = {
+    name: basename(path),
+    startedAt,
+    soak,
+    case: labelOfRun(options),
+    ...(summary && { tested: testedByRun(summary) }),
+    seed: options.seed,
+    verdict,
+    cause: state !== 'finished' && verdict === 'invalid' ? `(${state}) ${cause}` : cause,
+    simulatedSeconds: summary?.simulatedSeconds ?? 0,
+    wallSeconds: summary?.wallSeconds ?? 0,
+    configuration: `${options.preset}, ${nemeses}`,
+    commit: versions.commit?.slice(0, COMMIT_CHARS) ?? '',
+    ...(summary === undefined ? { signature: '' } : signaturesOf(summary)),
+    ...(defects === undefined ? {} : { defects }),
+    report: existsSync(join(path, FILES.html)) ? linkTo(join(path, FILES.html), out) : '',
+    folder: linkTo(path, out),
+  };
+  return [row];
 }
 
 function indexSoak(out: string, soak: SoakFolder): IndexedSoak {

@@ -1,6 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { gunzipSync } from 'node:zlib';
+import { ifPossible } from '../../base/if-possible.ts';
 import { escapeHtml, pack } from '../../reports/template.ts';
 import { quoted } from '../settings/replay-command.ts';
 import { replaceFile } from '../store/replace-file.ts';
@@ -91,9 +92,5 @@ function replacePaths(text: string, renames: Renames): string {
 
 /** Undefined for a file that a killed worker left incomplete. */
 function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
+  return ifPossible((): unknown => JSON.parse(text));
 }

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
+import { ifPossible } from '../../base/if-possible.ts';
 import { entryOfSignature, isListed } from '../../checker/expected-violations.ts';
 import { lacksEvidence } from '../../checker/timestamps/variant.ts';
 import { countNovelties, NEW } from '../../reports/novelty.ts';
@@ -181,23 +182,17 @@ function nightOf({ startedAt, commit }: KnownSince): string {
 
 /** The summary of a soak; undefined if it has not ended, or if the file is damaged. */
 export function readSummary(folder: SoakFolder): SoakReport | undefined {
-  try {
+  return ifPossible(() => {
     const report = JSON.parse(readFileSync(folder.file(SOAK_FILES.summary), 'utf8')) as SoakReport;
     const { target = targetOfSoak(folder.record.plan) } = report;
     return Array.isArray(report.failures) ? withNewFirst({ ...report, target }) : undefined;
-  } catch {
-    return undefined;
-  }
+  });
 }
 
 function summarised(path: string): (readonly [SoakFolder, SoakReport])[] {
-  try {
-    const folder = SoakFolder.open(path);
-    const report = readSummary(folder);
-    return report === undefined ? [] : [[folder, report]];
-  } catch {
-    return [];
-  }
+  const folder = ifPossible(() => SoakFolder.open(path));
+  const report = folder && readSummary(folder);
+  return folder && report ? [[folder, report]] : [];
 }
 
 function signaturesIn({ signature, also = [] }: FailureGroup | EarlierFailure): string[] {

@@ -1,5 +1,6 @@
 /** A file that names the process of a run for as long as the run goes on. */
 import { appendFileSync, readFileSync, rmSync, truncateSync } from 'node:fs';
+import { ifPossible } from '../../base/if-possible.ts';
 import { lives, thisPlace } from './live-process.ts';
 import type { RunFolder } from './run-folder.ts';
 
@@ -22,6 +23,7 @@ export class RunMarker {
     }
   }
 
+  /** The folder may have been deleted or made read-only, which the run's own writes report. */
   releaseSpace(): void {
     ifPossible(() => truncateSync(this.path, Buffer.byteLength(this.text)));
   }
@@ -38,13 +40,4 @@ export function processOf(folder: RunFolder): 'alive' | 'gone' | 'elsewhere' {
   const [pid, place] = text.split('\n');
   if (place !== thisPlace()) return 'elsewhere';
   return lives(Number(pid)) ? 'alive' : 'gone';
-}
-
-/** The folder may have been deleted or made read-only, which the run's own writes report. */
-function ifPossible<T>(action: () => T): T | undefined {
-  try {
-    return action();
-  } catch {
-    return undefined;
-  }
 }

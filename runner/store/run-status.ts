@@ -5,6 +5,7 @@
  * `report.json`, which is written as soon as a violation is found.
  */
 import { readFileSync } from 'node:fs';
+import { ifPossible } from '../../base/if-possible.ts';
 import { SECOND_US } from '../../base/time-units.ts';
 import type { VerdictKind } from '../../checker/checker.ts';
 import { STILL_GOING } from '../../checker/run-checks.ts';
@@ -93,14 +94,12 @@ function inState<T>(saved: T, state: keyof typeof UNDECIDED): T {
   return JSON.parse(JSON.stringify(saved), reword) as T;
 }
 
+/** A run that is killed early has none. */
 export function latestReport(folder: RunFolder): RunReport | undefined {
-  try {
+  return ifPossible(() => {
     const report = JSON.parse(readFileSync(folder.file(FILES.report), 'utf8')) as RunReport;
     return report.summary.schema === 'wavetank.run/1' ? upgradedReport(report) : undefined;
-  } catch {
-    // A run that is killed early has none.
-    return undefined;
-  }
+  });
 }
 
 /** The options and the faults that repeat a run up to its latest report. */

@@ -1,7 +1,8 @@
+import { ifPossible } from '../../base/if-possible.ts';
 import type { RunSummary } from '../../reports/model/run-summary.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { RunFolder, runsIn } from '../store/run-folder.ts';
-import { type RunStatus, readRunStatus } from '../store/run-status.ts';
+import { readRunStatus } from '../store/run-status.ts';
 
 /** The latest violation that a dead process left in `out`, in its record, report or history. */
 export async function findingOnDisk(
@@ -11,7 +12,7 @@ export async function findingOnDisk(
   const wanted = options === undefined ? undefined : textOf(options);
   for (const path of runsIn(out).reverse()) {
     const folder = new RunFolder(path);
-    const record = recordOf(folder);
+    const record = ifPossible(() => readRunStatus(folder));
     if (record === undefined || record.startedAt < since) continue;
     if (wanted !== undefined && textOf(record.options) !== wanted) continue;
     const isDecided = record.state === 'finished' || record.verdict === 'invalid';
@@ -30,12 +31,4 @@ function textOf({ stopAtUs: _, ...options }: RunOptions): string {
 async function checkHistory(folder: RunFolder): Promise<RunSummary | undefined> {
   const { checkPartialRun } = await import('../run/check-partial-run.ts');
   return (await checkPartialRun(folder))?.summary;
-}
-
-function recordOf(folder: RunFolder): RunStatus | undefined {
-  try {
-    return readRunStatus(folder);
-  } catch {
-    return undefined;
-  }
 }

@@ -39,7 +39,7 @@ async function audited(defect: Defect): Promise<string[]> {
         if (!hasOperator) throw new Error('operator not found');
         hasOperator = false;
       },
-      async addOperator({ to_store_id: to = 0 }: { to_store_id?: number }) {
+      async moveLeader(_region: number, to: number) {
         if (hasOperator) throw new Error('failed to add operator, maybe already have one');
         if (to === cannotLead && nowUs < busyUntilUs) throw new Error('leader is not allowed');
         leader = to;

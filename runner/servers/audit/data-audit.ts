@@ -30,7 +30,7 @@ const NO_SCHEDULING = {
 };
 
 export interface AuditedServers {
-  readonly pd: Pick<PdApi, 'configure' | 'stores' | 'regionsIn' | 'addOperator' | 'removeOperator'>;
+  readonly pd: Pick<PdApi, 'configure' | 'stores' | 'regionsIn' | 'moveLeader' | 'removeOperator'>;
   connect(): Promise<Session>;
   nodeAt(address: string): string | undefined;
   hasCrashed(node: string): boolean;
@@ -126,13 +126,7 @@ export class DataAudit {
     const others = own.filter(({ leader }) => leader?.store_id !== id);
     if (others.length === 0) return own.length;
     const [first] = await Promise.allSettled(
-      others.map((region) =>
-        this.cluster.pd.addOperator({
-          name: 'transfer-leader',
-          region_id: region.id,
-          to_store_id: id,
-        }),
-      ),
+      others.map((region) => this.cluster.pd.moveLeader(region.id, id)),
     );
     const why = first?.status === 'rejected' ? `: ${messageOf(first.reason)}` : '';
     throw new Error(`${store} did not become the leader of region ${others[0]?.id}${why}`);

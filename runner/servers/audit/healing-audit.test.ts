@@ -65,8 +65,8 @@ async function audit(behaviour: Behaviour): Promise<CheckResult & { seconds: num
         approximate_size: 1,
       })),
     operators: async () => (seconds < operatorUntil ? [OPERATOR] : []),
-    async addOperator(operator: { region_id: number; to_store_id: number }) {
-      leaders[operator.region_id] = operator.to_store_id;
+    async moveLeader(region: number, store: number) {
+      leaders[region] = store;
     },
   };
   const scaleOut = {

@@ -20,7 +20,7 @@ const SCALING_US = 180 * SECOND_US;
 const NOT_FOUND = 404;
 
 export interface HealingServers extends Pick<AuditedServers, 'nodeAt' | 'nowUs' | 'sleep' | 'say'> {
-  readonly pd: ViewedPd & Pick<PdApi, 'configure' | 'addOperator'>;
+  readonly pd: ViewedPd & Pick<PdApi, 'configure' | 'moveLeader'>;
   readonly hadFaults: boolean;
   /** A further scale-out, if the stores of an earlier one got no peer. */
   readonly scaleOut: ArmedFault | undefined;
@@ -104,11 +104,7 @@ export class HealingAudit {
     );
     for (const { id } of others) {
       if (operators.some(({ region }) => region === id)) continue;
-      await this.cluster.pd.addOperator({
-        name: 'transfer-leader',
-        region_id: id,
-        to_store_id: store,
-      });
+      await this.cluster.pd.moveLeader(id, store);
     }
     return others.length === 0;
   }

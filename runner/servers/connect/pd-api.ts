@@ -275,6 +275,10 @@ export class PdApi {
     await this.request('POST', '/operators', operator);
   }
 
+  moveLeader(region: number, store: number): Promise<void> {
+    return this.addOperator({ name: 'transfer-leader', region_id: region, to_store_id: store });
+  }
+
   /** As `pd-ctl operator remove` does. Rejects if the region has none. */
   async removeOperator(region: number): Promise<void> {
     await this.request('DELETE', `/operators/${region}`);

@@ -7,13 +7,7 @@ import type {
   PdSnapshot,
   ReportedRegion,
 } from '../../../cluster/inspect/pd-snapshot.ts';
-import {
-  isOwnZone,
-  type PdApi,
-  type PdRegion,
-  type PdSchedule,
-  type PdStore,
-} from './pd-api.ts';
+import { isOwnZone, type PdApi, type PdRegion, type PdSchedule, type PdStore } from './pd-api.ts';
 
 /** Under these settings, a snapshot tells which moves PD owes, even with a few regions. */
 export const PREDICTABLE_BALANCE = {

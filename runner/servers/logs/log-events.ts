@@ -1,15 +1,7 @@
 /** The meaning of a log's entries, for runs, soaks, sweeps and `explain`. */
 import { ER } from '../../../base/error-codes.ts';
-import {
-  alarmOfError,
-  alarmOfMessage,
-  MAY_HAVE_ALARM,
-} from '../../../checker/contract/alarms.ts';
-import {
-  isRuntimeError,
-  logsQuotaPanic,
-  RUNTIME_ERROR,
-} from '../../../checker/contract/errors.ts';
+import { alarmOfError, alarmOfMessage, MAY_HAVE_ALARM } from '../../../checker/contract/alarms.ts';
+import { isRuntimeError, logsQuotaPanic, RUNTIME_ERROR } from '../../../checker/contract/errors.ts';
 import type { LoggedAlarm, LoggedPanic } from '../../../checker/contract/execution.ts';
 import { isPanicking, racingAccesses } from '../../../checker/contract/go-stack.ts';
 import { ROW_CONTAINER } from '../../../checker/contract/operators.ts';

@@ -1,9 +1,8 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
-import { join } from 'node:path';
 import { SECOND_US } from '../../../base/time-units.ts';
 import type { MachineLoad } from '../../../checker/recovery/other-causes.ts';
-import { unlessGone } from '../process/unless-gone.ts';
+import { procText } from '../process/proc-files.ts';
 
 export const MACHINE_INTERVAL_US = 3 * SECOND_US;
 /** `USER_HZ` is 100 on every architecture that Node supports. */
@@ -30,8 +29,8 @@ export class MachineWatch {
   constructor(private readonly procfs = '/proc') {}
 
   sample(atUs: number): void {
-    const [total] = this.read('stat')?.split('\n') ?? [];
-    if (total === undefined) return;
+    const [total] = procText('stat', this.procfs).split('\n');
+    if (!total) return;
     const ticks = total.split(/ +/).slice(1).map(Number);
     const [user = 0, nice = 0, system = 0, , ioWait = 0, irq = 0, softIrq = 0, steal = 0] = ticks;
     const busy = user + nice + system + irq + softIrq + steal;
@@ -57,7 +56,7 @@ export class MachineWatch {
     const earlier = this.processes;
     this.processes = new Map();
     for (const pid of readdirSync(this.procfs).filter((name) => /^\d+$/.test(name))) {
-      const stat = this.read(join(pid, 'stat')) ?? '';
+      const stat = procText(`${pid}/stat`, this.procfs);
       // The fields of proc_pid_stat(5) from the third on. The second may contain spaces.
       const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
       const [parent, ticks] = [fields[1], Number(fields[11]) + Number(fields[12])];
@@ -72,9 +71,5 @@ export class MachineWatch {
   private isDescendant(pid: string): boolean {
     const parent = this.processes.get(pid)?.parent;
     return parent !== undefined && (parent === String(process.pid) || this.isDescendant(parent));
-  }
-
-  private read(path: string): string | undefined {
-    return unlessGone(() => readFileSync(join(this.procfs, path), 'utf8'));
   }
 }

@@ -2,7 +2,7 @@ import { mkdtempSync, readdirSync, readFileSync, readlinkSync, rmSync } from 'no
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { lives } from '../../store/live-process.ts';
-import { unlessGone } from './unless-gone.ts';
+import { ifPossible } from '../../../base/if-possible.ts';
 
 const PREFIX = 'wavetank-servers-';
 /** Marks the processes that Wavetank has started. Its value is their work folder. */
@@ -23,7 +23,7 @@ export function killOrphans(): number {
   for (const pid of ours === undefined ? [] : readdirSync('/proc')) {
     const root = /^\d+$/.test(pid) && namespaceOf(pid) === ours ? orphanedRoot(pid) : undefined;
     if (root === undefined) continue;
-    unlessGone(() => process.kill(Number(pid), 'SIGKILL'));
+    ifPossible(() => process.kill(Number(pid), 'SIGKILL'));
     roots.push(root);
   }
   for (const root of new Set(roots)) {
@@ -35,7 +35,7 @@ export function killOrphans(): number {
 /** The work folder that a process was started for, if the Wavetank that created it is gone. */
 function orphanedRoot(pid: string): string | undefined {
   const start = `${WORK_FOLDER_VARIABLE}=`;
-  const variables = unlessGone(() => readFileSync(`/proc/${pid}/environ`, 'utf8'))?.split('\0');
+  const variables = ifPossible(() => readFileSync(`/proc/${pid}/environ`, 'utf8'))?.split('\0');
   const root = variables?.find((variable) => variable.startsWith(start))?.slice(start.length);
   if (root === undefined || root !== join(tmpdir(), basename(root))) return undefined;
   const owner = ownerOf(basename(root));
@@ -44,7 +44,7 @@ function orphanedRoot(pid: string): string | undefined {
 
 /** Processes in a container have their own IDs and folders. */
 function namespaceOf(pid: string): string | undefined {
-  return unlessGone(() => readlinkSync(`/proc/${pid}/ns/pid`));
+  return ifPossible(() => readlinkSync(`/proc/${pid}/ns/pid`));
 }
 
 /** The ID of the process that created a work folder. */

@@ -1,6 +1,6 @@
 /** What Linux shows of a process in `/proc`, also to a user without privileges. */
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
-import { unlessGone } from './unless-gone.ts';
+import { ifPossible } from '../../../base/if-possible.ts';
 
 /** A process and its descendants, because a script may have started the server. */
 export function familyOf(pid: number): number[] {
@@ -12,13 +12,13 @@ export function familyOf(pid: number): number[] {
 export function filesOf(pid: number): string[] {
   return familyOf(pid).flatMap((member) => {
     const folder = `/proc/${member}/fd`;
-    return (unlessGone(() => readdirSync(folder)) ?? []).flatMap(
-      (descriptor) => unlessGone(() => readlinkSync(`${folder}/${descriptor}`)) ?? [],
+    return (ifPossible(() => readdirSync(folder)) ?? []).flatMap(
+      (descriptor) => ifPossible(() => readlinkSync(`${folder}/${descriptor}`)) ?? [],
     );
   });
 }
 
 /** Empty if there is no such file. */
-export function procText(path: string): string {
-  return unlessGone(() => readFileSync(`/proc/${path}`, 'latin1')) ?? '';
+export function procText(path: string, procfs = '/proc'): string {
+  return ifPossible(() => readFileSync(`${procfs}/${path}`, 'latin1')) ?? '';
 }

@@ -1,5 +1,6 @@
 import { SECOND_US } from '../../../base/time-units.ts';
-import { type Generated, logUniform, type Streams } from './draws.ts';
+import { logUniform } from '../../../nemesis/round.ts';
+import type { Generated, Streams } from './draws.ts';
 
 /** A stale read looks 5 s back and may take longer than that, and GC does not wait for it. */
 const STALE_READ_SECONDS = 60;

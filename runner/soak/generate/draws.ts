@@ -16,11 +16,3 @@ export function withPins(generated: Generated, pins: Settings): Settings {
   const set = Object.entries({ ...generated, ...pins }).filter(([, value]) => value !== undefined);
   return Object.fromEntries(set);
 }
-
-/** An integer in the range, with each doubling equally likely. */
-export function logUniform(rng: Rng, from: number, to: number): number {
-  let doublings = 0;
-  while (from * 2 ** (doublings + 1) <= to) doublings++;
-  const least = from * 2 ** rng.nextInt(doublings + 1);
-  return Math.min(to, least + rng.nextInt(least));
-}

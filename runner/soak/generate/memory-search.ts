@@ -1,6 +1,7 @@
 import { SECOND_US } from '../../../base/time-units.ts';
+import { logUniform } from '../../../nemesis/round.ts';
 import { pick } from '../swarm.ts';
-import { type Generated, logUniform, type Streams } from './draws.ts';
+import type { Generated, Streams } from './draws.ts';
 
 /** Statements before the heal; one more follows it. Each is executed six to twelve times. */
 const STATEMENTS = { least: 3, most: 6 };

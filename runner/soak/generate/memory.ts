@@ -1,10 +1,11 @@
 import { SECOND_US } from '../../../base/time-units.ts';
-import { PROFILES, type ProfileName } from '../../../cluster/shared/profiles.ts';
+import { type ProfileName, PROFILES } from '../../../cluster/shared/profiles.ts';
+import { logUniform } from '../../../nemesis/round.ts';
 import { hasSetting, versionOn } from '../../settings/options.ts';
 import type { SettingName, Settings } from '../../settings/settings.ts';
 import { targetOf } from '../../settings/target.ts';
 import { MEBIBYTE, pick } from '../swarm.ts';
-import { type Generated, logUniform, type Streams } from './draws.ts';
+import type { Generated, Streams } from './draws.ts';
 
 /**
  * Whether the user has asked for quota breaches, or for their panic to fail a run. The soak then

@@ -1,5 +1,6 @@
 import { type Dirent, existsSync, readdirSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { ifPossible } from '../../../../base/if-possible.ts';
 import { UsageError } from '../../../../base/usage-error.ts';
 
 /** TiDB keeps this file in the folder that it spills to. */
@@ -55,9 +56,5 @@ function storageFoldersIn(folder: string, levels: number): string[] {
 
 /** None if the folder is missing or belongs to another user. */
 function entriesOf(folder: string): Dirent[] {
-  try {
-    return readdirSync(folder, { withFileTypes: true });
-  } catch {
-    return [];
-  }
+  return ifPossible(() => readdirSync(folder, { withFileTypes: true })) ?? [];
 }

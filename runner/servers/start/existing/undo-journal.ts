@@ -1,6 +1,7 @@
 import { lstatSync, readdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { ifPossible } from '../../../../base/if-possible.ts';
 import { lives, thisPlace } from '../../../store/live-process.ts';
 import { replaceFile } from '../../../store/replace-file.ts';
 import { createWorkFolder, ownerOf } from '../../process/orphans.ts';
@@ -95,12 +96,10 @@ export async function undoLeftovers(say: (text: string) => void): Promise<number
 /** The commands of a process that is gone. Those of other users are never run. */
 function abandonedIn(folder: string, owner: number | undefined) {
   if (owner === undefined) return undefined;
-  try {
+  return ifPossible(() => {
     const { uid } = lstatSync(folder);
     if (uid !== process.getuid?.()) return undefined;
     const { place, owed } = JSON.parse(readFileSync(join(folder, FILE), 'utf8')) as JournalFile;
     return place === thisPlace() && lives(owner) ? undefined : owed;
-  } catch {
-    return undefined;
-  }
+  });
 }

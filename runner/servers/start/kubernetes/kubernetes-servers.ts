@@ -146,12 +146,12 @@ export class KubernetesServers implements Servers {
     for (const log of this.podLogs) void log.follow(this.positions?.pods.get(log.member.name));
   }
 
-  /** TiDB is probed by SQL, the other components by the status of their pods. */
   /** A store advertises the DNS name of its pod. */
   nodeAt(address: string): string | undefined {
     return this.membersOf('tikv').find(({ pod }) => address.startsWith(`${pod}.`))?.name;
   }
 
+  /** TiDB is probed by SQL, the other components by the status of their pods. */
   watch(source: MysqlSource): readonly HealthProbe[] {
     return this.nodes.map((member) => {
       const { name } = member;

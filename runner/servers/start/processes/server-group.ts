@@ -15,7 +15,12 @@ import {
 } from '../../process/cluster-file.ts';
 import { Guard } from '../../process/guard.ts';
 import { createWorkFolder } from '../../process/orphans.ts';
-import { LOOPBACK, PROXY_HOST, type ReservedPorts, reservePorts } from '../../process/reserve-ports.ts';
+import {
+  LOOPBACK,
+  PROXY_HOST,
+  type ReservedPorts,
+  reservePorts,
+} from '../../process/reserve-ports.ts';
 import { ServerProcess } from '../../process/server-process.ts';
 
 const START_TIMEOUT_US = 60_000_000;
