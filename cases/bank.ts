@@ -17,7 +17,11 @@ import {
   type KeyedTable,
   newTable,
 } from './shared/transactions/keyed-table.ts';
-import type { TransactionOptions, Workload, WorkloadOperation } from './shared/transactions/workload.ts';
+import type {
+  TransactionOptions,
+  Workload,
+  WorkloadOperation,
+} from './shared/transactions/workload.ts';
 
 const FIRST_BALANCE = 100;
 /** Amounts range from 1 to this. */

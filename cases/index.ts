@@ -11,15 +11,6 @@
  */
 
 import { BANK, BANK2, type BankOptions, PBANK } from './bank.ts';
-import {
-  type Capabilities,
-  GENERATED_SQL_CAPABILITIES,
-  LEDGER_CAPABILITIES,
-  MEMORY_CAPABILITIES,
-} from './shared/capabilities.ts';
-import type { Case, CaseContext } from './shared/case.ts';
-import type { Application, CaseDefinition, Deployment } from './shared/case-definition.ts';
-import { workloadOf } from './user-defined/defined-workload.ts';
 import { GENERATED_SQL_DEFAULTS, GeneratedSqlCase } from './generated-sql/index.ts';
 import { LedgerCase } from './ledger/ledger.ts';
 import {
@@ -28,23 +19,30 @@ import {
   type LedgerOptions,
   type LedgerPreset,
 } from './ledger/ledger-options.ts';
+import { LIST_APPEND } from './list-append.ts';
 import { LONG_FORK } from './long-fork.ts';
 import { MemoryCase } from './memory/index.ts';
 import { MONOTONIC } from './monotonic.ts';
 import { REGISTER } from './register.ts';
-import { SEQUENTIAL } from './sequential.ts';
-import { TransactionCase } from './shared/transactions/transaction-case.ts';
-import { LIST_APPEND } from './list-append.ts';
 import { RW_REGISTER } from './rw-register.ts';
+import { SEQUENTIAL } from './sequential.ts';
+import {
+  type Capabilities,
+  GENERATED_SQL_CAPABILITIES,
+  LEDGER_CAPABILITIES,
+  MEMORY_CAPABILITIES,
+} from './shared/capabilities.ts';
+import type { Case, CaseContext } from './shared/case.ts';
+import type { Application, CaseDefinition, Deployment } from './shared/case-definition.ts';
 import type { AccessOptions } from './shared/transactions/micro-operations.ts';
+import { TransactionCase } from './shared/transactions/transaction-case.ts';
 import {
   TRANSACTION_DEFAULTS,
   type TransactionOptions,
   type Workload,
 } from './shared/transactions/workload.ts';
+import { workloadOf } from './user-defined/defined-workload.ts';
 
-export type { Case, CaseContext } from './shared/case.ts';
-export type { CaseRandom } from './shared/case-definition.ts';
 export {
   LEDGER_DEFAULTS,
   LEDGER_PRESETS,
@@ -54,6 +52,8 @@ export {
   VERIFY_FROM,
 } from './ledger/ledger-options.ts';
 export { formatMemoryMix, type MemoryMix, parseMemoryMix } from './ledger/memory-mix.ts';
+export type { Case, CaseContext } from './shared/case.ts';
+export type { CaseRandom } from './shared/case-definition.ts';
 export {
   ISOLATION_LEVELS,
   READ_LOCKS,

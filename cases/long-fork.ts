@@ -3,7 +3,11 @@ import { integersFrom } from './shared/statements/domains.ts';
 import { SINGLE_READ } from './shared/styles/index.ts';
 import { insertionOf } from './shared/styles/write-forms.ts';
 import { integersIn } from './shared/transactions/keyed-table.ts';
-import { type Workload, type WorkloadOperation, writeOperation } from './shared/transactions/workload.ts';
+import {
+  type Workload,
+  type WorkloadOperation,
+  writeOperation,
+} from './shared/transactions/workload.ts';
 
 /** Keys that are read together. */
 const GROUP = 3;

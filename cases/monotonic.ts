@@ -4,7 +4,12 @@ import { numberOf } from './shared/client/responses.ts';
 import { integersFrom, NON_NEGATIVE } from './shared/statements/domains.ts';
 import type { PlainTransaction } from './shared/statements/plain-transaction.ts';
 import { SINGLE_READ } from './shared/styles/index.ts';
-import { allRows, BEYOND_ALL_KEYS, firstRows, integersIn } from './shared/transactions/keyed-table.ts';
+import {
+  allRows,
+  BEYOND_ALL_KEYS,
+  firstRows,
+  integersIn,
+} from './shared/transactions/keyed-table.ts';
 import type { Workload, WorkloadOperation } from './shared/transactions/workload.ts';
 
 const COUNTERS = 8;

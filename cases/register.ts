@@ -1,7 +1,7 @@
+import { registersIn } from './rw-register.ts';
 import type { CaseRandom } from './shared/case-definition.ts';
 import { UnexpectedAnswer } from './shared/client/responses.ts';
 import { SINGLE_READ } from './shared/styles/index.ts';
-import { registersIn } from './rw-register.ts';
 import { type KeyOptions, KeyPool } from './shared/transactions/key-pool.ts';
 import {
   type TransactionOptions,

@@ -1,13 +1,16 @@
 import type { PossibleRows } from '../checker/statements/record.ts';
 import { write } from '../checker/timestamps/accesses.ts';
-import type { CaseRandom } from './shared/case-definition.ts';
 import { numberOf } from './shared/client/responses.ts';
 import { ANY_STATE } from './shared/statements/affected-rows.ts';
-import { NON_NEGATIVE, stringsLike } from './shared/statements/domains.ts';
-import type { PlainTransaction } from './shared/statements/plain-transaction.ts';
-import { into, type RowWrite } from './shared/styles/write-forms.ts';
-import { integersIn, type KeyedTable } from './shared/transactions/keyed-table.ts';
-import { ACCESS_DEFAULTS, type AccessOptions, type AccessStore, accessLoad } from './shared/transactions/micro-operations.ts';
+import { NON_NEGATIVE } from './shared/statements/domains.ts';
+import { into } from './shared/styles/write-forms.ts';
+import { integersIn } from './shared/transactions/keyed-table.ts';
+import {
+  ACCESS_DEFAULTS,
+  type AccessOptions,
+  type AccessStore,
+  accessLoad,
+} from './shared/transactions/micro-operations.ts';
 import type { Workload } from './shared/transactions/workload.ts';
 
 const REGISTER_ROW: PossibleRows = { least: 0, most: 1, columns: [NON_NEGATIVE] };

@@ -3,7 +3,11 @@ import { integersFrom } from './shared/statements/domains.ts';
 import { SINGLE_READ } from './shared/styles/index.ts';
 import { insertionOf } from './shared/styles/write-forms.ts';
 import type { KeyedTable } from './shared/transactions/keyed-table.ts';
-import { type Workload, type WorkloadOperation, writeOperation } from './shared/transactions/workload.ts';
+import {
+  type Workload,
+  type WorkloadOperation,
+  writeOperation,
+} from './shared/transactions/workload.ts';
 
 /** Length of a chain, after which its client starts a new one. */
 const LENGTH = 20;

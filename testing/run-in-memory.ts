@@ -1,5 +1,5 @@
-import type { Case } from '../cases/shared/case.ts';
 import type { CaseName } from '../cases/index.ts';
+import type { Case } from '../cases/shared/case.ts';
 import { compose, type Verdict } from '../checker/checker.ts';
 import type { Op } from '../checker/history.ts';
 import type { ProtocolSource, SessionSource } from '../cluster/shared/session.ts';

@@ -1,6 +1,6 @@
 import { dirname, resolve } from 'node:path';
-import type { Deadline } from '../../cases/shared/client/deadline.ts';
 import type { CaseContext, CaseKind, CaseRandom } from '../../cases/index.ts';
+import type { Deadline } from '../../cases/shared/client/deadline.ts';
 import { ApplicationChecker } from '../../checker/application/checks.ts';
 import type { HistoryChecker } from '../../checker/checker.ts';
 import { type ProfileName, profileFor } from '../../cluster/shared/profiles.ts';

@@ -1,6 +1,6 @@
 import { SECOND_US } from '../../base/time-units.ts';
-import type { Deadline } from '../../cases/shared/client/deadline.ts';
 import type { CaseContext, CaseRandom } from '../../cases/index.ts';
+import type { Deadline } from '../../cases/shared/client/deadline.ts';
 import type { ExaminedRecord } from '../../checker/application/records.ts';
 import type { Profile } from '../../cluster/shared/profiles.ts';
 import type { SimulatedCluster } from '../../cluster/surface.ts';

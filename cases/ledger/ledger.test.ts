@@ -8,7 +8,6 @@ import {
   type ScriptedResponse,
   type Seen,
 } from '../../testing/scripted-database.ts';
-import { Deadline } from '../shared/client/deadline.ts';
 import {
   formatMemoryMix,
   LEDGER_DEFAULTS,
@@ -17,6 +16,7 @@ import {
   type MemoryMix,
   parseMemoryMix,
 } from '../index.ts';
+import { Deadline } from '../shared/client/deadline.ts';
 import { resultDigest } from './compare-results.ts';
 import { LedgerCase } from './ledger.ts';
 import { VERIFY } from './ledger-sql.ts';

@@ -9,9 +9,9 @@
 
 import { SECOND_US } from '../../base/time-units.ts';
 import type { Session } from '../../cluster/shared/session.ts';
-import type { Choices } from '../shared/choices.ts';
 import { type ColumnFormula, tablesOver } from '../memory/generate/tables.ts';
 import { type SearchProfile, smallSearch } from '../memory/search-profile.ts';
+import type { Choices } from '../shared/choices.ts';
 import { numberOf } from '../shared/client/responses.ts';
 import type { LedgerOptions } from './ledger-options.ts';
 

@@ -1,8 +1,8 @@
 import { SECOND_US } from '../../base/time-units.ts';
 import { LEDGER_F, type RecentValue } from '../../checker/ledger/ledger-ops.ts';
 import type { LoadedLedger } from '../../checker/ledger/loaded-ledger.ts';
-import { CaseClient } from '../shared/client/case-client.ts';
 import type { CaseRandom } from '../shared/case-definition.ts';
+import { CaseClient } from '../shared/client/case-client.ts';
 import type { Client } from '../shared/client/client.ts';
 import type { Deadline } from '../shared/client/deadline.ts';
 import { isCancellation } from '../shared/pressure/session-quota.ts';

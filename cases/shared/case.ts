@@ -4,12 +4,12 @@ import type { HistoryChecker } from '../../checker/checker.ts';
 import type { HistorySink } from '../../checker/history.ts';
 import type { SteadyLoad } from '../../checker/recovery/periods.ts';
 import type { CaseKeys } from '../../checker/timestamps/of-run.ts';
+import type { ServerAccess } from '../memory/server-access.ts';
 import type { CaseRandom } from './case-definition.ts';
 import type { Deadline } from './client/deadline.ts';
 import type { LivenessClock } from './client/liveness-clock.ts';
-import type { ServerAccess } from '../memory/server-access.ts';
-import type { ReadTable } from './reads/index.ts';
 import type { SharedSchedule } from './client/shared-schedule.ts';
+import type { ReadTable } from './reads/index.ts';
 import type { RecordedSource } from './statements/recorded-session.ts';
 import type { WorkloadTable } from './workload-table.ts';
 

@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest';
 import { ScriptedDatabase } from '../../testing/scripted-database.ts';
 import { type CaseDefinition, type CaseRandom, problemOfCase } from '../shared/case-definition.ts';
-import { workloadOf } from './defined-workload.ts';
+import { UserSession } from '../shared/client/user-session.ts';
 import { PlainTransaction } from '../shared/statements/plain-transaction.ts';
 import { RecordedSession } from '../shared/statements/recorded-session.ts';
 import { TRANSACTION_DEFAULTS } from '../shared/transactions/workload.ts';
-import { UserSession } from '../shared/client/user-session.ts';
+import { workloadOf } from './defined-workload.ts';
 
 const GOOD: CaseDefinition = {
   name: 'sums',

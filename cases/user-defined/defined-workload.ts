@@ -3,9 +3,9 @@ import { LEDGER_F } from '../../checker/ledger/ledger-ops.ts';
 import { RuleChecker } from '../../checker/rule-checker.ts';
 import { SETUP } from '../../checker/workload-checker.ts';
 import type { CaseDefinition, NamedSession, Operation } from '../shared/case-definition.ts';
-import { jsonValue } from './json-value.ts';
 import { UnexpectedAnswer } from '../shared/client/responses.ts';
 import type { Workload, WorkloadOperation } from '../shared/transactions/workload.ts';
+import { jsonValue } from './json-value.ts';
 
 export function workloadOf(definition: CaseDefinition): Workload {
   const { name, summary, tables, rules, concurrency, finalReads = [] } = definition;

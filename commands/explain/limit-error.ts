@@ -1,9 +1,5 @@
 import { logsQuotaPanic } from '../../checker/contract/errors.ts';
-import {
-  ERROR_FIELDS,
-  type LogEntry,
-  withoutSpaces,
-} from '../../runner/servers/logs/log-entry.ts';
+import { ERROR_FIELDS, type LogEntry, withoutSpaces } from '../../runner/servers/logs/log-entry.ts';
 
 /** The limit that a statement reached. `spill`: its temporary file could not be used. */
 export type ReachedLimit =

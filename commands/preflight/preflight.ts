@@ -6,6 +6,7 @@ import type { PlannedFault } from '../../nemesis/fault.ts';
 import type { FaultPlan } from '../../nemesis/plan.ts';
 import type { Loaded } from '../../runner/run/load-definitions.ts';
 import { caseOnServer } from '../../runner/servers/assemble-target.ts';
+import type { HealthProbe } from '../../runner/servers/connect/health-probe.ts';
 import { MysqlSource } from '../../runner/servers/connect/mysql-source.ts';
 import { passwordFor } from '../../runner/servers/connect/password.ts';
 import {
@@ -19,11 +20,6 @@ import {
   type ServerVersion,
 } from '../../runner/servers/connect/server-info.ts';
 import type { TestDatabase } from '../../runner/servers/connect/test-database.ts';
-import type { HealthProbe } from '../../runner/servers/connect/health-probe.ts';
-import { acquireDatabase } from '../../runner/servers/open-world.ts';
-import type { RealTarget } from '../../runner/servers/real-target.ts';
-import type { Servers } from '../../runner/servers/start/servers.ts';
-import { connectToAll } from '../../runner/servers/start/addressed-servers.ts';
 import {
   type Diagnosis,
   failed,
@@ -32,7 +28,11 @@ import {
   subjectOf,
   warning,
 } from '../../runner/servers/fault/diagnosis.ts';
+import { acquireDatabase } from '../../runner/servers/open-world.ts';
+import type { RealTarget } from '../../runner/servers/real-target.ts';
+import { connectToAll } from '../../runner/servers/start/addressed-servers.ts';
 import { undoLeftovers } from '../../runner/servers/start/existing/undo-journal.ts';
+import type { Servers } from '../../runner/servers/start/servers.ts';
 import { tryFault } from './try-fault.ts';
 
 /** Time for a server's first response, and for all of them to be healthy again after a fault. */

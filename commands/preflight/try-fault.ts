@@ -1,7 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { PlannedFault } from '../../nemesis/fault.ts';
 import type { ArmedFault } from '../../nemesis/inject/index.ts';
-import type { Servers } from '../../runner/servers/start/servers.ts';
 import {
   type Diagnosis,
   failed,
@@ -9,6 +8,7 @@ import {
   skipped,
   subjectOf,
 } from '../../runner/servers/fault/diagnosis.ts';
+import type { Servers } from '../../runner/servers/start/servers.ts';
 
 const POLL_MS = 50;
 /** The interval at which the injector repeats a request, too. */

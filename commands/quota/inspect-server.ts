@@ -12,8 +12,8 @@ import { NodeObserver } from '../../runner/servers/observe/contract/node-observe
 import { readEnforcement } from '../../runner/servers/observe/contract/server-enforcement.ts';
 import { openEvidence } from '../../runner/servers/observe/evidence/open-evidence.ts';
 import { ServerMonitor } from '../../runner/servers/observe/evidence/server-monitor.ts';
-import type { ServerOptions, Servers } from '../../runner/servers/start/servers.ts';
 import { nameOf } from '../../runner/servers/start/addressed-servers.ts';
+import type { ServerOptions, Servers } from '../../runner/servers/start/servers.ts';
 import { targetOf } from '../../runner/settings/target.ts';
 import { nondeterminismOf } from './guard/nondeterminism.ts';
 import type { QueryFile } from './guard/query-file.ts';

@@ -1,11 +1,11 @@
 import { ER } from '../../base/error-codes.ts';
 import { span } from '../../base/virtual-time.ts';
 import { planOf } from '../../cases/memory/execute/scenario-runner.ts';
+import { ignoreFailure } from '../../cases/shared/client/responses.ts';
 import { executeUnderPressure } from '../../cases/shared/pressure/executor.ts';
 import type { ResultDigest } from '../../cases/shared/pressure/result-digest.ts';
 import { NO_QUOTA, setQuota } from '../../cases/shared/pressure/session-quota.ts';
 import { Supervisor } from '../../cases/shared/pressure/supervisor.ts';
-import { ignoreFailure } from '../../cases/shared/client/responses.ts';
 import {
   type Execution,
   type ExecutionRecord,

@@ -1,8 +1,8 @@
 import { randomUUID } from 'node:crypto';
 import { SECOND_US } from '../../base/time-units.ts';
 import type { ProfileName } from '../../cluster/shared/profiles.ts';
-import type { Servers } from '../../runner/servers/start/servers.ts';
 import { serversAt } from '../../runner/servers/start/addressed-servers.ts';
+import type { Servers } from '../../runner/servers/start/servers.ts';
 import { liveWorld, serve } from '../serve/serve.ts';
 import { SERVE_DEFAULTS } from '../serve/serve-options.ts';
 

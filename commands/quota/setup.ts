@@ -1,6 +1,6 @@
 import { UsageError } from '../../base/usage-error.ts';
-import { Supervisor } from '../../cases/shared/pressure/supervisor.ts';
 import { failureText } from '../../cases/shared/client/responses.ts';
+import { Supervisor } from '../../cases/shared/pressure/supervisor.ts';
 import { Interrupted } from '../../runner/phases/interrupted.ts';
 import { warn } from '../../runner/run/warn.ts';
 import { withMarks } from '../../runner/servers/connect/table-marks.ts';

@@ -3,9 +3,9 @@ import { createLedger, DROP_TABLE, insertAccounts } from '../../cases/ledger/led
 import { cancelsWithoutPanic } from '../../checker/quota/quota-evidence.ts';
 import type { Session } from '../../cluster/shared/session.ts';
 import type { LineRun, Reproduction } from '../../reports/model/reproduction.ts';
+import type { RealWorld } from '../../runner/servers/observe/real-world.ts';
 import { openWorld } from '../../runner/servers/open-world.ts';
 import type { RealTarget } from '../../runner/servers/real-target.ts';
-import type { RealWorld } from '../../runner/servers/observe/real-world.ts';
 import type { Incident, IncidentEnding } from '../explain/incident.ts';
 import { type QuotaTrial, verifyUnderFallingQuotas } from './falling-quotas.ts';
 import { comparedWithIssue, missingKinds } from './issue-log.ts';

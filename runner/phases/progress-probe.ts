@@ -1,5 +1,5 @@
-import { NO_QUOTA, setQuota } from '../../cases/shared/pressure/session-quota.ts';
 import { failureText, ignoreFailure } from '../../cases/shared/client/responses.ts';
+import { NO_QUOTA, setQuota } from '../../cases/shared/pressure/session-quota.ts';
 import type { QuorumProgress } from '../../checker/causes/quorum-progress.ts';
 import type { Session } from '../../cluster/shared/session.ts';
 import type { FaultPlan } from '../../nemesis/plan.ts';

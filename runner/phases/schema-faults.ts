@@ -2,8 +2,8 @@ import { hasFeature, type ReleaseFeature } from '../../base/releases.ts';
 import type { CaseContext } from '../../cases/shared/case.ts';
 import {
   type RunningChange,
-  SchemaChanger,
   SCRATCH_TABLES,
+  SchemaChanger,
 } from '../../cases/shared/schema-changes/index.ts';
 import type { PlannedFault } from '../../nemesis/fault.ts';
 import type { SCHEMA_CHANGES } from '../../nemesis/fault-kinds.ts';

@@ -1,13 +1,13 @@
 import { spawnSync } from 'node:child_process';
 import { pathToFileURL } from 'node:url';
 import { UsageError } from '../../base/usage-error.ts';
+import { type CaseKind, kindNamed, kindOfDefinition } from '../../cases/index.ts';
 import {
   type Application,
   type CaseDefinition,
   type Deployment,
   problemOfCase,
 } from '../../cases/shared/case-definition.ts';
-import { type CaseKind, kindNamed, kindOfDefinition } from '../../cases/index.ts';
 import { messageOf } from '../../checker/error-message.ts';
 import { findNemesis } from '../../nemesis/index.ts';
 import { type Nemesis, problemOfNemesis } from '../../nemesis/nemesis.ts';

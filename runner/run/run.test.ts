@@ -5,7 +5,7 @@ import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import type { RunReport } from '../../reports/model/run-report.ts';
 import { Clockwork, EmptyWorld, simulated } from '../../testing/clockwork.ts';
 import type { Observer, PhasesInput } from '../phases/input-and-result.ts';
-import { resolveOptions, type RunOptions } from '../settings/options.ts';
+import { type RunOptions, resolveOptions } from '../settings/options.ts';
 import { RunFolder } from '../store/run-folder.ts';
 import { SILENT } from './progress.ts';
 import { replay } from './replay.ts';

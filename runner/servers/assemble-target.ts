@@ -1,6 +1,6 @@
 import { hasFeature } from '../../base/releases.ts';
 import { UsageError } from '../../base/usage-error.ts';
-import { capabilitiesOf, type Case, type CaseKind } from '../../cases/index.ts';
+import { type Case, type CaseKind, capabilitiesOf } from '../../cases/index.ts';
 import type { ServerAccess } from '../../cases/memory/server-access.ts';
 import { KNOWN_DEFECTS } from '../../checker/contract/finding.ts';
 import { Rng } from '../../cluster/sim/rng.ts';
@@ -12,20 +12,20 @@ import { changesSchema, rejectMissingStyles } from '../settings/dimensions.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { EVIDENCE_SETTINGS } from '../settings/setting-groups.ts';
 import { SETTINGS, type Settings } from '../settings/settings.ts';
-import { sessionsOfCase } from './observe/case-sessions.ts';
 import {
   assertHasQuota,
-  releaseOf,
   RESERVED_CONNECTIONS,
+  releaseOf,
   type ServerVersion,
   TIDB_ONLY,
 } from './connect/server-info.ts';
 import { type CarriedPlan, carryOver } from './fault/carry-over.ts';
 import { foreseenShortfalls } from './fault/fault-shortfalls.ts';
+import { sessionsOfCase } from './observe/case-sessions.ts';
+import type { RealWorld } from './observe/real-world.ts';
 import { openWorld, type WorldRequest } from './open-world.ts';
 import { RealPhases } from './real-phases.ts';
 import { type RealTarget, realTarget, withNodesOf } from './real-target.ts';
-import type { RealWorld } from './observe/real-world.ts';
 import { withFittedLoad, withKnownPanic } from './start/settled-options.ts';
 
 /** A single client has nobody to conflict with. */

@@ -5,8 +5,8 @@ import { ANY_SIZE, nodesOfKind } from '../../nemesis/targets.ts';
 import { decidePlan } from '../settings/decide-plan.ts';
 import { DEFAULTS } from '../settings/defaults.ts';
 import { type RunOptions, topologyFor } from '../settings/options.ts';
-import { besidesSchema, type RealTarget } from './real-target.ts';
 import { FAULT_SUPPORT, isSupportedBy, simulatedOnly } from './fault/fault-support.ts';
+import { besidesSchema, type RealTarget } from './real-target.ts';
 
 const NO_TARGET = 'it has no target among these servers';
 

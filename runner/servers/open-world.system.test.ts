@@ -16,15 +16,11 @@ import { runPhases } from '../phases/run-phases.ts';
 import { parseAddress } from '../settings/address.ts';
 import { resolveOptions } from '../settings/options.ts';
 import { assembleTarget } from './assemble-target.ts';
-import { MysqlSource } from './connect/mysql-source.ts';
 import { openSession } from './connect/health-checks.ts';
+import { MysqlSource } from './connect/mysql-source.ts';
 import { openWorld } from './open-world.ts';
+import { type ClusterFile, readClusterFile, type ServerKind } from './process/cluster-file.ts';
 import { realTarget } from './real-target.ts';
-import {
-  type ClusterFile,
-  readClusterFile,
-  type ServerKind,
-} from './process/cluster-file.ts';
 import { StartedServers } from './start/processes/started-servers.ts';
 
 const EXAMPLE = fileURLToPath(new URL('../../examples/mariadb.yaml', import.meta.url));

@@ -10,12 +10,12 @@ import { passwordFor } from './connect/password.ts';
 import { assertAdminCheck } from './connect/privileges.ts';
 import { freeConnections, readServerVersion, type ServerVersion } from './connect/server-info.ts';
 import { DEFAULT_DATABASE, TestDatabase } from './connect/test-database.ts';
-import type { RealTarget } from './real-target.ts';
-import { RealWorld } from './observe/real-world.ts';
-import type { Opening, Servers } from './start/servers.ts';
-import { connectToAll, nameOf } from './start/addressed-servers.ts';
 import { cannotInject, enforce } from './fault/diagnosis.ts';
+import { RealWorld } from './observe/real-world.ts';
+import type { RealTarget } from './real-target.ts';
+import { connectToAll, nameOf } from './start/addressed-servers.ts';
 import { undoLeftovers } from './start/existing/undo-journal.ts';
+import type { Opening, Servers } from './start/servers.ts';
 
 /** Time for the first response of a server that is up, and of one that may be restarting. */
 const RESPONSE_MS = 6_000;

@@ -16,10 +16,10 @@ import { observedShortfalls } from './fault/fault-shortfalls.ts';
 import { AimedReads } from './observe/aimed-reads/aimed-reads.ts';
 import { ClusterWatch } from './observe/cluster/cluster-watch.ts';
 import { VerificationWatch } from './observe/ledger/verification-watch.ts';
+import type { RealWorld } from './observe/real-world.ts';
 import { type TimestampWatch, watchTimestamps } from './observe/timestamps/timestamp-watch.ts';
 import { TransactionJournal } from './observe/timestamps/transaction-journal.ts';
 import { RealChecker } from './real-checker.ts';
-import type { RealWorld } from './observe/real-world.ts';
 
 /** Connects the observers that the servers and the case allow to the phases of a run. */
 export class RealPhases implements TargetPhases {

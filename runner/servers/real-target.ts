@@ -8,7 +8,7 @@ import { type RunTarget, targetOf } from '../settings/target.ts';
 import { FILES } from '../store/run-folder.ts';
 import { withOffers } from './fault/offered-faults.ts';
 import { processProblem } from './fault/processes/process-problem.ts';
-import type { Opening, ServerOptions, Servers } from './start/servers.ts';
+import { type ClusterFile, readClusterFile, topologyOf } from './process/cluster-file.ts';
 import { NO_COMMANDS, serversAt } from './start/addressed-servers.ts';
 import { ExistingServers } from './start/existing/existing-servers.ts';
 import {
@@ -18,8 +18,8 @@ import {
   type ServersFile,
 } from './start/existing/servers-file.ts';
 import { localCluster } from './start/local/local-cluster.ts';
-import { type ClusterFile, readClusterFile, topologyOf } from './process/cluster-file.ts';
 import { StartedServers } from './start/processes/started-servers.ts';
+import type { Opening, ServerOptions, Servers } from './start/servers.ts';
 
 /** A target with real servers, including the capabilities that only its file shows. */
 export interface RealTarget extends RunTarget {

@@ -1,6 +1,5 @@
 import { SECOND_US } from '../../base/time-units.ts';
 import { UsageError } from '../../base/usage-error.ts';
-import type { Deployment } from '../../cases/shared/case-definition.ts';
 import {
   CASES,
   capabilitiesOf,
@@ -11,6 +10,7 @@ import {
   PRESET_SCALES,
 } from '../../cases/index.ts';
 import { STALENESS_SECONDS } from '../../cases/ledger/ledger-sql.ts';
+import type { Deployment } from '../../cases/shared/case-definition.ts';
 import type { BackgroundWork } from '../../cluster/shared/background-work.ts';
 import { PROFILES, type ProfileName } from '../../cluster/shared/profiles.ts';
 import { MAX_REPLICAS } from '../../cluster/shared/replicas.ts';

@@ -1,5 +1,5 @@
 import { UsageError } from '../../base/usage-error.ts';
-import { capabilitiesOf, type Case, type CaseKind, ledgerOptions } from '../../cases/index.ts';
+import { type Case, type CaseKind, capabilitiesOf, ledgerOptions } from '../../cases/index.ts';
 import { LedgerCase } from '../../cases/ledger/ledger.ts';
 import { loadedRows } from '../../cases/ledger/ledger-options.ts';
 import { unjudgedSource } from '../../cases/shared/statements/recorded-session.ts';

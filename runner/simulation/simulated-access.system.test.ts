@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { SECOND_US } from '../../base/time-units.ts';
-import { Choices } from '../../cases/shared/choices.ts';
 import { generateServerSettings } from '../../cases/memory/generate/scenarios.ts';
+import { Choices } from '../../cases/shared/choices.ts';
 import { SECOND_EVENTS } from '../../checker/contract/scenario.ts';
 import { SKIPPED } from '../../checker/memory/search-log.ts';
 import { Rng } from '../../cluster/sim/rng.ts';

@@ -1,12 +1,15 @@
 import { SECOND_US } from '../../base/time-units.ts';
+import { ignoreFailure } from '../../cases/shared/client/responses.ts';
 import {
   isListed,
   type MeasuredStatement,
   type ObservedConnection,
   type StatementFigures,
 } from '../../cases/shared/pressure/connection.ts';
-import { ignoreFailure } from '../../cases/shared/client/responses.ts';
-import { RecordedSession, type RecordedSource } from '../../cases/shared/statements/recorded-session.ts';
+import {
+  RecordedSession,
+  type RecordedSource,
+} from '../../cases/shared/statements/recorded-session.ts';
 import type { Excuse } from '../../checker/causes/fault-periods.ts';
 import type { Symptom } from '../../checker/causes/symptoms.ts';
 import { type ExecutionRecord, enforcementOf } from '../../checker/contract/execution.ts';

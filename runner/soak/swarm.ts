@@ -1,6 +1,6 @@
 import { SECOND_US } from '../../base/time-units.ts';
-import type { Deployment } from '../../cases/shared/case-definition.ts';
 import { LEDGER_PRESETS, type MemoryMix, PRESET_SCALES } from '../../cases/index.ts';
+import type { Deployment } from '../../cases/shared/case-definition.ts';
 import { Rng } from '../../cluster/sim/rng.ts';
 import type { Template } from '../../nemesis/fault.ts';
 import { findNemesis } from '../../nemesis/index.ts';

@@ -5,13 +5,14 @@
  * numbers of fractional digits, truncates fractions of a second instead of rounding them, accepts
  * invalid dates, and holds JSON as text.
  */
-import type { Choices } from '../../cases/shared/choices.ts';
+
 import { OperationGenerator } from '../../cases/generated-sql/generate/operations.ts';
 import { Judge } from '../../cases/generated-sql/judge.ts';
 import { comparisonOf, differenceOf, serverRows } from '../../cases/generated-sql/results.ts';
 import { sessionSettings } from '../../cases/generated-sql/server.ts';
 import type { Step } from '../../cases/generated-sql/step.ts';
 import { Transcript } from '../../cases/generated-sql/transcript.ts';
+import type { Choices } from '../../cases/shared/choices.ts';
 import { type OracleResult, queryResultOf, type SqlOracle, sessionOver } from './sql-oracle.ts';
 
 const SERVER = {

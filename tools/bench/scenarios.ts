@@ -1,7 +1,7 @@
 import { performance } from 'node:perf_hooks';
 import { SECOND_US } from '../../base/time-units.ts';
-import type { Case } from '../../cases/shared/case.ts';
 import { ledgerOptions } from '../../cases/index.ts';
+import type { Case } from '../../cases/shared/case.ts';
 import { SimWorld, sleep, type Wait } from '../../cluster/sim/index.ts';
 import { ISSUE_RUN } from '../../commands/reproduce/issue-32624.ts';
 import { builtFile } from '../../package-root.ts';

@@ -6,9 +6,9 @@ import { type Scenario, withOnlyQuota } from '../../../checker/contract/scenario
 import { appliedQuotaBytes } from '../../../checker/contract/scenario-sql.ts';
 import type { QueryResult, Session } from '../../../cluster/shared/session.ts';
 import type { CaseContext } from '../../shared/case.ts';
+import { failureText } from '../../shared/client/responses.ts';
 import { areEqual } from '../../shared/pressure/result-digest.ts';
 import { ASSUMED_NEED_BYTES } from '../../shared/pressure/session-quota.ts';
-import { failureText } from '../../shared/client/responses.ts';
 import type { PressureSession, ServerAccess } from '../server-access.ts';
 import { AMPLE_QUOTA_BYTES } from './ample-quota.ts';
 import { ScenarioTables } from './scenario-tables.ts';

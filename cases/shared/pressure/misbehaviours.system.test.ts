@@ -13,7 +13,7 @@ import { resolveOptions } from '../../../runner/settings/options.ts';
 import type { Settings } from '../../../runner/settings/settings.ts';
 import { assemble } from '../../../runner/simulation/assemble.ts';
 import { simulatedPhases } from '../../../runner/simulation/simulated-phases.ts';
-import { type Misbehaviour, MISBEHAVIOURS, spoil } from '../../../testing/misbehaviours.ts';
+import { MISBEHAVIOURS, type Misbehaviour, spoil } from '../../../testing/misbehaviours.ts';
 import type { CaseName } from '../../index.ts';
 import { MemoryCase } from '../../memory/index.ts';
 

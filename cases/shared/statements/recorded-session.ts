@@ -7,10 +7,15 @@ import type {
 import type { Parameter } from '../../../cluster/shared/datum.ts';
 import { ConnectionLost, SqlError } from '../../../cluster/shared/errors.ts';
 import { mayCommit } from '../../../cluster/shared/failed-request.ts';
-import type { QueryResult, Session, SessionSource, TxnInfo } from '../../../cluster/shared/session.ts';
-import type { CaseSession, ObservedConnection } from '../pressure/connection.ts';
+import type {
+  QueryResult,
+  Session,
+  SessionSource,
+  TxnInfo,
+} from '../../../cluster/shared/session.ts';
 import { failureText } from '../client/responses.ts';
 import { WrappedSession } from '../client/wrapped-session.ts';
+import type { CaseSession, ObservedConnection } from '../pressure/connection.ts';
 
 const BEGINS = /^\s*(?:BEGIN|START TRANSACTION)\b[^;]*;?\s*$/i;
 const USES_TABLE = /\b(?:FROM|INTO|UPDATE) /i;

@@ -8,9 +8,9 @@ import type {
 import type { QueryResult } from '../../../cluster/shared/session.ts';
 import type { CaseContext } from '../case.ts';
 import type { Choices } from '../choices.ts';
+import { ifDeclared } from '../client/responses.ts';
 import { FurtherReads } from '../reads/further-reads.ts';
 import type { ReadTable } from '../reads/index.ts';
-import { ifDeclared } from '../client/responses.ts';
 import { countsOf, PRESENT } from '../statements/affected-rows.ts';
 import { PlainTransaction } from '../statements/plain-transaction.ts';
 import type { RecordedSession } from '../statements/recorded-session.ts';

@@ -18,9 +18,9 @@ import {
   throwIfInvalidStatement,
   UnexpectedAnswer,
 } from '../client/responses.ts';
+import { UserSession } from '../client/user-session.ts';
 import { executeWithRetry } from '../statements/setup.ts';
 import { modeOf } from '../txn-mode.ts';
-import { UserSession } from '../client/user-session.ts';
 import { keysOf, readTableOf } from './case-keys.ts';
 import { createKeyed } from './keyed-table.ts';
 import { LoadExtension } from './load-extension.ts';

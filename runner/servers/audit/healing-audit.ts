@@ -11,8 +11,8 @@ import { HealingJudge } from '../../../checker/healing/judge.ts';
 import type { PdSnapshot } from '../../../cluster/inspect/pd-snapshot.ts';
 import type { ArmedFault } from '../../../nemesis/inject/index.ts';
 import { type PdApi, PdError } from '../connect/pd-api.ts';
-import type { AuditedServers } from './data-audit.ts';
 import { PREDICTABLE_BALANCE, readSnapshot, type ViewedPd } from '../connect/pd-snapshot.ts';
+import type { AuditedServers } from './data-audit.ts';
 
 const POLL_US = SECOND_US / 2;
 const TRANSFERS_US = 15 * SECOND_US;

@@ -3,8 +3,8 @@ import { type AddressInfo, createServer } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
-import { NO_DELAY } from './ordered-delivery.ts';
 import { ClientLink } from './client-link.ts';
+import { NO_DELAY } from './ordered-delivery.ts';
 
 /** A server that echoes its input. */
 const server = createServer((socket) => void socket.on('error', () => {}).pipe(socket));

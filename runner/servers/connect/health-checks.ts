@@ -3,9 +3,9 @@ import { connect } from 'node:net';
 import { ER } from '../../../base/error-codes.ts';
 import { SqlError } from '../../../cluster/shared/errors.ts';
 import type { HostAndPort } from '../../settings/address.ts';
+import { type HealthCheck, SlowServer } from './health-probe.ts';
 import { MysqlSession, type SessionOptions } from './mysql-session.ts';
 import { withTimeout } from './timeout.ts';
-import { type HealthCheck, SlowServer } from './health-probe.ts';
 
 const TIMEOUT_MS = 1000;
 

@@ -4,13 +4,13 @@ import { expect, test } from 'vitest';
 import type { Session } from '../../../cluster/shared/session.ts';
 import { entryLine, RACE } from '../../../testing/servers/sample-logs.ts';
 import { temporaryFolder } from '../../../testing/temporary-folder.ts';
+import { openEvidence } from '../observe/evidence/open-evidence.ts';
 import { LogCollector } from '../start/existing/log-collector.ts';
 import {
   existingServers,
   readServersFile,
   type ServersFile,
 } from '../start/existing/servers-file.ts';
-import { openEvidence } from '../observe/evidence/open-evidence.ts';
 import { LogPositions } from './log-positions.ts';
 
 /** Runs a seed without any entry, and counts its alarms and crashes. */

@@ -1,10 +1,10 @@
 import { setQuota } from '../../../cases/shared/pressure/session-quota.ts';
 import type { RecordedSource } from '../../../cases/shared/statements/recorded-session.ts';
+import { connectTo, judgedSession } from '../connect/sql-node.ts';
+import { nameOf } from '../start/addressed-servers.ts';
+import type { RealWorld } from './real-world.ts';
 import { TimestampQueries } from './timestamps/timestamp-queries.ts';
 import type { TransactionJournal } from './timestamps/transaction-journal.ts';
-import type { RealWorld } from './real-world.ts';
-import { nameOf } from '../start/addressed-servers.ts';
-import { connectTo, judgedSession } from '../connect/sql-node.ts';
 
 /**
  * The sessions of a case. On TiDB they are observed for the quota contract. Each gets

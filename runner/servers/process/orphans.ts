@@ -1,8 +1,8 @@
 import { mkdtempSync, readdirSync, readFileSync, readlinkSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
-import { lives } from '../../store/live-process.ts';
 import { ifPossible } from '../../../base/if-possible.ts';
+import { lives } from '../../store/live-process.ts';
 
 const PREFIX = 'wavetank-servers-';
 /** Marks the processes that Wavetank has started. Its value is their work folder. */

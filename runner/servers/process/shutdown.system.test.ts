@@ -4,9 +4,9 @@ import { crashViolation } from '../../../checker/contract/panics.ts';
 import type { ArmedFault } from '../../../nemesis/inject/index.ts';
 import { MockPd } from '../../../testing/servers/mock-pd.ts';
 import { sampleFault } from '../fault/fault-support.ts';
+import { StartedServers } from '../start/processes/started-servers.ts';
 import { readClusterFile } from './cluster-file.ts';
 import { EXIT_LIMIT_MS } from './shutdown.ts';
-import { StartedServers } from '../start/processes/started-servers.ts';
 
 const EVICTION = 'evict-leader-scheduler';
 

@@ -17,10 +17,20 @@ import {
   untilFlawed,
 } from '../../../cases/memory/execute/trial.ts';
 import type { PressureSession, ServerAccess } from '../../../cases/memory/server-access.ts';
-import { executeUnderPressure, type PressureOutcome } from '../../../cases/shared/pressure/executor.ts';
-import { areEqual, digestOf, type ResultDigest } from '../../../cases/shared/pressure/result-digest.ts';
-import { ASSUMED_NEED_BYTES, isCancellation } from '../../../cases/shared/pressure/session-quota.ts';
 import { ignoreFailure } from '../../../cases/shared/client/responses.ts';
+import {
+  executeUnderPressure,
+  type PressureOutcome,
+} from '../../../cases/shared/pressure/executor.ts';
+import {
+  areEqual,
+  digestOf,
+  type ResultDigest,
+} from '../../../cases/shared/pressure/result-digest.ts';
+import {
+  ASSUMED_NEED_BYTES,
+  isCancellation,
+} from '../../../cases/shared/pressure/session-quota.ts';
 import type { ExecutionRecord } from '../../../checker/contract/execution.ts';
 import { withOnlyQuota } from '../../../checker/contract/scenario.ts';
 import { asReference } from '../../../checker/contract/scenario-sql.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { Choices } from '../../../cases/shared/choices.ts';
 import { generateTables } from '../../../cases/memory/generate/tables.ts';
+import { Choices } from '../../../cases/shared/choices.ts';
 import type { ContractFinding, Rate } from '../../../checker/contract/finding.ts';
 import type { Scenario } from '../../../checker/contract/scenario.ts';
 import { Rng } from '../../../cluster/sim/rng.ts';

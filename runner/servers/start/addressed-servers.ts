@@ -4,8 +4,8 @@ import { SqlError } from '../../../cluster/shared/errors.ts';
 import type { Session } from '../../../cluster/shared/session.ts';
 import type { Address, ServerAddress } from '../../settings/address.ts';
 import type { MysqlSource } from '../connect/mysql-source.ts';
-import type { Servers } from './servers.ts';
 import { cannotInject } from '../fault/diagnosis.ts';
+import type { Servers } from './servers.ts';
 
 const RETRY_MS = 200;
 

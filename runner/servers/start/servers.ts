@@ -7,15 +7,15 @@ import type { Target } from '../../../nemesis/targets.ts';
 import type { World } from '../../phases/world.ts';
 import type { Address } from '../../settings/address.ts';
 import type { RunOptions } from '../../settings/options.ts';
+import type { HealthProbe } from '../connect/health-probe.ts';
 import type { MysqlSource } from '../connect/mysql-source.ts';
 import type { PdApi } from '../connect/pd-api.ts';
+import type { Diagnosis } from '../fault/diagnosis.ts';
 import type { ServerPoints } from '../fault/failpoints/server-points.ts';
-import type { HealthProbe } from '../connect/health-probe.ts';
 import type { ServerLog } from '../logs/server-log.ts';
 import type { ServerHistory } from '../logs/unplanned-exits.ts';
-import type { Diagnosis } from '../fault/diagnosis.ts';
-import type { ClusterKeeper } from './processes/cluster-keeper.ts';
 import type { ServerProcess } from '../process/server-process.ts';
+import type { ClusterKeeper } from './processes/cluster-keeper.ts';
 
 /** The faults that the servers have to be ready for. */
 export interface Intent {

@@ -1,5 +1,5 @@
 import { SECOND_US } from '../../../base/time-units.ts';
-import { type ProfileName, PROFILES } from '../../../cluster/shared/profiles.ts';
+import { PROFILES, type ProfileName } from '../../../cluster/shared/profiles.ts';
 import { logUniform } from '../../../nemesis/round.ts';
 import { hasSetting, versionOn } from '../../settings/options.ts';
 import type { SettingName, Settings } from '../../settings/settings.ts';

@@ -5,8 +5,8 @@ import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { execa } from 'execa';
 import { replaceFile } from '../../../store/replace-file.ts';
-import { findProgram } from '../../process/find-program.ts';
 import { fillIn } from '../../process/cluster-file.ts';
+import { findProgram } from '../../process/find-program.ts';
 import type { ServerProcess } from '../../process/server-process.ts';
 
 /** Sets the offset of a server's clock. Rejects with the reason if that fails. */

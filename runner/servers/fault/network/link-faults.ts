@@ -2,9 +2,9 @@ import { counted } from '../../../../base/counted.ts';
 import type { PlannedFault } from '../../../../nemesis/fault.ts';
 import { type FaultName, parametersOf } from '../../../../nemesis/fault-kinds.ts';
 import type { ArmedFault } from '../../../../nemesis/inject/index.ts';
-import { RetriedRequest } from '../pd/retried-request.ts';
 import type { ClientLink } from '../../connect/client-link.ts';
 import { type Delay, NO_DELAY } from '../../connect/ordered-delivery.ts';
+import { RetriedRequest } from '../pd/retried-request.ts';
 import type { LinkAction, ServerLink } from './proxy.ts';
 import type { ServerNetwork } from './server-network.ts';
 

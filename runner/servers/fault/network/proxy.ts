@@ -8,9 +8,9 @@
  */
 import { once } from 'node:events';
 import { connect, createServer, type Socket } from 'node:net';
-import { LOOPBACK, PROXY_HOST } from '../../process/reserve-ports.ts';
-import { openSockets } from '../../process/open-sockets.ts';
 import { type Delay, OrderedDelivery } from '../../connect/ordered-delivery.ts';
+import { openSockets } from '../../process/open-sockets.ts';
+import { LOOPBACK, PROXY_HOST } from '../../process/reserve-ports.ts';
 
 export type ServerLink = readonly [sender: string, receiver: string];
 

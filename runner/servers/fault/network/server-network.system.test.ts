@@ -4,9 +4,9 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { PlannedFault } from '../../../../nemesis/fault.ts';
 import type { ArmedFault } from '../../../../nemesis/inject/index.ts';
 import { freePorts } from '../../../../testing/servers/free-ports.ts';
+import { ClientLink } from '../../connect/client-link.ts';
 import { LOOPBACK, PROXY_HOST } from '../../process/reserve-ports.ts';
 import { sampleFault } from '../fault-support.ts';
-import { ClientLink } from '../../connect/client-link.ts';
 import { armLinkFault } from './link-faults.ts';
 import { ServerNetwork } from './server-network.ts';
 

@@ -1,9 +1,9 @@
 import { spawnSync } from 'node:child_process';
 import type { PlannedFault } from '../../../../nemesis/fault.ts';
 import type { ArmedFault } from '../../../../nemesis/inject/index.ts';
+import { NO_DELAY } from '../../connect/ordered-delivery.ts';
 import type { ServerProcess } from '../../process/server-process.ts';
 import { delayOf } from '../network/link-faults.ts';
-import { NO_DELAY } from '../../connect/ordered-delivery.ts';
 
 /** A server is given up after so many failed starts in a row. */
 export const MAX_FAILED_STARTS = 30;

@@ -6,8 +6,8 @@ import { AimedReader, type ReadAim } from '../../../../cases/shared/reads/aimed-
 import type { ReadTable } from '../../../../cases/shared/reads/index.ts';
 import type { ServersSummary } from '../../../../reports/model/real-cluster.ts';
 import { releaseOf } from '../../connect/server-info.ts';
-import type { RealWorld } from '../real-world.ts';
 import type { ClusterWatch } from '../cluster/cluster-watch.ts';
+import type { RealWorld } from '../real-world.ts';
 import type { MvccPort } from '../timestamps/mvcc-port.ts';
 import { type AimedCluster, Situations } from './situations.ts';
 

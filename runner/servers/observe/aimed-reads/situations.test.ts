@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { SECOND_US } from '../../../../base/time-units.ts';
+import { REGISTER } from '../../../../cases/register.ts';
 import type { CaseContext } from '../../../../cases/shared/case.ts';
 import { AimedReader, type ReadAim } from '../../../../cases/shared/reads/aimed-reader.ts';
 import type { ReadTable } from '../../../../cases/shared/reads/index.ts';
-import { REGISTER } from '../../../../cases/register.ts';
 import { RecordedSession } from '../../../../cases/shared/statements/recorded-session.ts';
 import { keysOf, readTableOf } from '../../../../cases/shared/transactions/case-keys.ts';
 import { TRANSACTION_DEFAULTS } from '../../../../cases/shared/transactions/workload.ts';

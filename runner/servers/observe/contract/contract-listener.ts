@@ -1,6 +1,10 @@
 import type { PressureSession } from '../../../../cases/memory/server-access.ts';
 import { STATEMENT_LIMIT_US } from '../../../../cases/shared/pressure/case-query.ts';
-import { endingOf, examineSession, withExcuse } from '../../../../cases/shared/pressure/executor.ts';
+import {
+  endingOf,
+  examineSession,
+  withExcuse,
+} from '../../../../cases/shared/pressure/executor.ts';
 import type {
   RecordedSession,
   StatementListener,

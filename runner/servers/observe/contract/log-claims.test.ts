@@ -7,8 +7,8 @@ import { ContractChecker } from '../../../../checker/contract/contract-checker.t
 import type { ExecutionRecord } from '../../../../checker/contract/execution.ts';
 import { ClientReports } from '../../../phases/client-reports.ts';
 import type { MysqlSource, RealSession } from '../../connect/mysql-source.ts';
-import type { Servers } from '../../start/servers.ts';
 import { ServerLog } from '../../logs/server-log.ts';
+import type { Servers } from '../../start/servers.ts';
 import { RealContract } from './real-contract.ts';
 
 /** Issue 63052, as a real server has logged it. */

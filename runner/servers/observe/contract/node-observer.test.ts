@@ -8,9 +8,9 @@ import type { ExecutionRecord } from '../../../../checker/contract/execution.ts'
 import { ConnectionLost, SqlError } from '../../../../cluster/shared/errors.ts';
 import { ClientReports } from '../../../phases/client-reports.ts';
 import type { RealSession } from '../../connect/mysql-source.ts';
+import { ServerLog } from '../../logs/server-log.ts';
 import { ServerMonitor } from '../evidence/server-monitor.ts';
 import { SpillWatch } from '../evidence/spill-watch.ts';
-import { ServerLog } from '../../logs/server-log.ts';
 import { openObserved } from './contract-listener.ts';
 import { NodeObserver } from './node-observer.ts';
 import { TableJournal } from './table-journal.ts';

@@ -4,9 +4,9 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { SECOND_US } from '../../../../base/time-units.ts';
+import { ignoreFailure } from '../../../../cases/shared/client/responses.ts';
 import type { ObservedConnection } from '../../../../cases/shared/pressure/connection.ts';
 import { Supervisor } from '../../../../cases/shared/pressure/supervisor.ts';
-import { ignoreFailure } from '../../../../cases/shared/client/responses.ts';
 import { circumstancesOf } from '../../../../checker/contract/circumstances.ts';
 import {
   type Aftermath,

@@ -1,11 +1,11 @@
 import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
+import { ignoreFailure } from '../../../../cases/shared/client/responses.ts';
 import {
   isListed,
   type MeasuredStatement,
   type ObservedConnection,
   type StatementFigures,
 } from '../../../../cases/shared/pressure/connection.ts';
-import { ignoreFailure } from '../../../../cases/shared/client/responses.ts';
 import type { Excuse } from '../../../../checker/causes/fault-periods.ts';
 import type { Symptom } from '../../../../checker/causes/symptoms.ts';
 import { type ExecutionRecord, enforcementOf } from '../../../../checker/contract/execution.ts';

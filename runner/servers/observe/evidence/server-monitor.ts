@@ -3,10 +3,10 @@ import { cached } from '../../../../base/cached.ts';
 import type { EvidenceSource, Sources } from '../../../../checker/contract/contract-checker.ts';
 import type { Aftermath, LiveMemory } from '../../../../checker/contract/execution.ts';
 import { fromOperator, topFrame } from '../../../../checker/contract/go-stack.ts';
+import type { LogWatch } from '../../logs/log-watch.ts';
 import type { ServerLog } from '../../logs/server-log.ts';
 import { distinctStacks, type Goroutine } from './goroutines.ts';
 import { parseHeapProfile, peakHeld } from './heap-profile.ts';
-import type { LogWatch } from '../../logs/log-watch.ts';
 import type { SpillWatch } from './spill-watch.ts';
 import type { StatusPort } from './status-port.ts';
 

@@ -11,8 +11,8 @@ import type { ResourceSample } from '../../../../reports/model/real-cluster.ts';
 import type { ServerGrowth } from '../../../../rules/growth.ts';
 import { openSockets } from '../../process/open-sockets.ts';
 import type { ServerProcess } from '../../process/server-process.ts';
-import type { WallClock } from '../wall-clock.ts';
 import { EvenSample } from '../cluster/even-sample.ts';
+import type { WallClock } from '../wall-clock.ts';
 import { ProcessRecord } from './process-record.ts';
 import { processUsage } from './process-usage.ts';
 

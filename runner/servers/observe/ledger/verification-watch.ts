@@ -3,8 +3,8 @@ import { VERIFY } from '../../../../cases/ledger/ledger-sql.ts';
 import type { ExecutionEnding, ExecutionRecord } from '../../../../checker/contract/execution.ts';
 import type { VerificationUsage } from '../../../../reports/model/real-cluster.ts';
 import type { RunOptions } from '../../../settings/options.ts';
-import type { RealWorld } from '../real-world.ts';
 import { EvenSample } from '../cluster/even-sample.ts';
+import type { RealWorld } from '../real-world.ts';
 import { ScaledQuota } from './scaled-quota.ts';
 
 /** Below the need of the scale model's table at its start. */

@@ -25,8 +25,8 @@ import { isInstalled, runCommand } from './run-command.ts';
 import {
   commandFor,
   commandProblem,
-  existingNodes,
   type ExistingServer,
+  existingNodes,
   existingServers,
   type ServersFile,
 } from './servers-file.ts';

@@ -1,10 +1,10 @@
 import type { Crash } from '../../../../checker/contract/execution.ts';
-import type { LogPositions } from '../../logs/log-positions.ts';
+import { type Diagnosis, failed, ok, skipped } from '../../fault/diagnosis.ts';
 import { describeCrash, silentCrash } from '../../logs/crashes.ts';
+import type { LogPositions } from '../../logs/log-positions.ts';
 import { ServerLog } from '../../logs/server-log.ts';
 import { mayStop, type ServerHistory } from '../../logs/unplanned-exits.ts';
 import type { ServersUptime } from '../servers.ts';
-import { type Diagnosis, failed, ok, skipped } from '../../fault/diagnosis.ts';
 import { CommandLog, type NewLines } from './command-log.ts';
 import { commandFor, type ExistingServer } from './servers-file.ts';
 

@@ -2,8 +2,8 @@ import { groupBy } from '../../../../base/group-by.ts';
 import { SECOND_US } from '../../../../base/time-units.ts';
 import type { PlannedFault } from '../../../../nemesis/fault.ts';
 import { FAULT_KINDS } from '../../../../nemesis/fault-kinds.ts';
-import type { Intent } from '../servers.ts';
 import { type Diagnosis, failed, ok, warning } from '../../fault/diagnosis.ts';
+import type { Intent } from '../servers.ts';
 import { type ApiServer, type Resource, reasonOf } from './api-server.ts';
 import { COMPONENTS, componentOf, type OperatedCluster, type PodComponent } from './operators.ts';
 

@@ -26,8 +26,8 @@ import type { Swarm } from '../../../soak/swarm.ts';
 import { REAL_RUNS } from '../../../soak/swarm-run-time.ts';
 import { carryOver } from '../../fault/carry-over.ts';
 import { processProblem } from '../../fault/processes/process-problem.ts';
-import { realTarget, withNodesOf } from '../../real-target.ts';
 import { type ClusterFile, readClusterFile } from '../../process/cluster-file.ts';
+import { realTarget, withNodesOf } from '../../real-target.ts';
 import { withKnownPanic } from '../settled-options.ts';
 import { localCluster } from './local-cluster.ts';
 

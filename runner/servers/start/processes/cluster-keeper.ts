@@ -1,6 +1,6 @@
 import { LogPositions } from '../../logs/log-positions.ts';
-import type { Opening } from '../servers.ts';
 import type { ClusterFile } from '../../process/cluster-file.ts';
+import type { Opening } from '../servers.ts';
 import type { StartedServers } from './started-servers.ts';
 
 /** Judges what a cluster has shown since its last seed, and resolves to whether that failed. */

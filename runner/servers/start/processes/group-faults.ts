@@ -3,9 +3,6 @@ import { integerParameter } from '../../../../nemesis/inject/handler.ts';
 import type { ArmedFault, NotNow } from '../../../../nemesis/inject/index.ts';
 import { plannedRestart } from '../../../../nemesis/inject/planned-restart.ts';
 import type { FaultPlan } from '../../../../nemesis/plan.ts';
-import { keepUpLimits } from '../../process/cluster-file.ts';
-import type { ServerGroup } from './server-group.ts';
-import type { ServerProcess } from '../../process/server-process.ts';
 import { clockSetterOf } from '../../fault/clocks/clock-tools.ts';
 import { ServerClock } from '../../fault/clocks/server-clock.ts';
 import { FAILPOINT_PORT } from '../../fault/failpoints/client-points.ts';
@@ -18,6 +15,9 @@ import { armPdFault } from '../../fault/pd/pd-faults.ts';
 import { addressOfMember, PdRoles } from '../../fault/pd/pd-roles.ts';
 import { PROCESS_FAULTS } from '../../fault/processes/faults.ts';
 import { scaleOut } from '../../fault/processes/scale-out.ts';
+import { keepUpLimits } from '../../process/cluster-file.ts';
+import type { ServerProcess } from '../../process/server-process.ts';
+import type { ServerGroup } from './server-group.ts';
 
 export function isOnClock({ fault }: PlannedFault): boolean {
   return fault === 'skew' || fault === 'strobe';

@@ -1,6 +1,6 @@
 import type { Session } from '../../../../cluster/shared/session.ts';
-import { PREDICTABLE_BALANCE } from '../../connect/pd-snapshot.ts';
 import type { PdApi } from '../../connect/pd-api.ts';
+import { PREDICTABLE_BALANCE } from '../../connect/pd-snapshot.ts';
 import { DEFAULT_DATABASE } from '../../connect/test-database.ts';
 
 /** The servers change these themselves. */
