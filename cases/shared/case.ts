@@ -40,6 +40,8 @@ export interface CaseContext {
   readonly newIndexesOf?: ((table: string) => readonly string[]) | undefined;
   /** Whether a transaction must use its table at once after BEGIN, without any think time. */
   readonly hurriesAfterBegin?: boolean;
+  /** Whether to leave out the statements with which a known defect of TiDB corrupts data. */
+  readonly avoidsCorruption?: boolean;
   /** Only for a case with a `steadyLoad`, from the safety phase on. */
   loadListener?(): LoadListener | undefined;
   /** The random stream with this label. Request each label only once. */

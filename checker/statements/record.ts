@@ -4,8 +4,8 @@
  * A built-in statement declares the responses that a correct server can give, and any other is a
  * violation, whatever the client does next. The model is TigerBeetle's `auditor.zig`.
  *
- *     a case ─▶ cases/shared/statements/recorded-session.ts ─▶ this record ─▶ judge.ts ─▶ ../causes/
- *     declares                                                         deviation.ts, error-kinds.ts
+ *     a case ─▶ recorded-session.ts ─▶ this record ─▶ judge.ts ─▶ ../causes/
+ *     declares                                        deviation.ts, error-kinds.ts
  *
  * A declaration holds what the client knows when it sends the statement: that an account has one
  * row, but not its balance. What depends on other transactions is judged by `../timestamps/`.

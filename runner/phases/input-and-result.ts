@@ -48,7 +48,11 @@ export interface PhasesInput {
   /** What the target tells the case about itself. */
   readonly context: Pick<
     CaseContext,
-    'isVirtual' | 'simulatedSql' | 'verificationQuotaBytes' | 'hurriesAfterBegin'
+    | 'isVirtual'
+    | 'simulatedSql'
+    | 'verificationQuotaBytes'
+    | 'hurriesAfterBegin'
+    | 'avoidsCorruption'
   >;
   readonly plan: FaultPlan;
   /** Length of the safety phase in µs. */

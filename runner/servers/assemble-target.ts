@@ -97,6 +97,7 @@ export async function assembleTarget(
       isVirtual: false,
       verificationQuotaBytes: () => phases.verification?.nextQuotaBytes,
       hurriesAfterBegin: schemaChanges !== undefined && avoidsIncompleteIndex(options, world),
+      avoidsCorruption: expectsKnownDefects(options),
     },
     rate,
     ...panicPolicyOf(options),
@@ -117,7 +118,11 @@ export async function assembleTarget(
  */
 function avoidsIncompleteIndex(options: RunOptions, { version }: RealWorld): boolean {
   const isAffected = hasFeature(version.name, 'tidb_enable_metadata_lock');
-  return isAffected && options.expectedFindings?.includes(KNOWN_DEFECTS) === true;
+  return isAffected && expectsKnownDefects(options);
+}
+
+function expectsKnownDefects({ expectedFindings = [] }: RunOptions): boolean {
+  return expectedFindings.includes(KNOWN_DEFECTS);
 }
 
 /** Only a cluster that the flags describe has the nodes of a simulated run. */

@@ -5,8 +5,10 @@ import { splitList } from '../settings/settings.ts';
 import { targetOf } from '../settings/target.ts';
 import {
   avoidsCorruption,
+  avoidsMissedDuplicates,
   avoidsStalePlans,
   changesSchema,
+  DEFERRED_CHECK_LEFT_OUT,
   NO_PREPARED_CACHE,
   PLAN_CACHE_LEFT_OUT,
   UPSERT_LEFT_OUT,
@@ -49,7 +51,7 @@ export function dimensionsOfSoak(
 /** The combinations that a soak has avoided on purpose; undefined if there is none. */
 export function leftOutOfSoak(
   { swarm }: SoakPlan,
-  results: readonly Pick<SeedResult, 'dimensions'>[],
+  results: readonly Pick<SeedResult, 'dimensions' | 'exercised'>[],
 ): string | undefined {
   const drawn = results.flatMap(({ dimensions }) => dimensions ?? []);
   // A resumed soak may have had it in its first seeds.
@@ -57,9 +59,13 @@ export function leftOutOfSoak(
   const isPossible =
     drawn.length > 0 && (mayChangeSchema(swarm) || changesSchema(swarm.pins, swarm));
   const hadNoCache = drawn.some((names) => names.includes(NO_PREPARED_CACHE));
+  const hadConflicts = results.some(({ exercised }) =>
+    exercised?.includes('generated-sql.conflicts'),
+  );
   const leftOut = [
     ...(isPossible && avoidsCorruption(swarm) && !hasRun ? [UPSERT_LEFT_OUT] : []),
     ...(hadNoCache && avoidsStalePlans(swarm) ? [PLAN_CACHE_LEFT_OUT] : []),
+    ...(hadConflicts && avoidsMissedDuplicates(swarm) ? [DEFERRED_CHECK_LEFT_OUT] : []),
   ];
   return leftOut.join('; ') || undefined;
 }

@@ -49,6 +49,8 @@ export interface ContenderOptions {
 interface Changes {
   inserts?: number | undefined;
   deletes?: number | undefined;
+  /** Whether it may have locked a key that it has not written. */
+  hasOnlyLocked?: boolean;
   isCommitSent: boolean;
 }
 
@@ -113,16 +115,19 @@ export class Contender extends PacedClient {
     if (!autocommits) await transcript.execute('COMMIT');
   }
 
-  /**
-   * Every third client defers the uniqueness checks of pessimistic transactions to the commit.
-   * Every second one pipelines its autocommit writes, whose flushes then meet locks.
-   */
+  /** Every third client defers the uniqueness checks of pessimistic transactions to the commit. */
+  private get defersChecks(): boolean {
+    const { number, server } = this.options;
+    return number % 3 === 1 && server.canDefer === true;
+  }
+
+  /** Every second client pipelines its autocommit writes, whose flushes then meet locks. */
   private async prepare(transcript: Transcript): Promise<void> {
     const { number, server } = this.options;
     if (this.prepared === transcript.session) return;
     for (const sql of sessionSettings(server.dialect)) await transcript.executeAside(sql);
     try {
-      if (number % 3 === 1 && server.canDefer) await transcript.execute(`SET ${DEFERRED_CHECKS}`);
+      if (this.defersChecks) await transcript.execute(`SET ${DEFERRED_CHECKS}`);
       if (number % 2 === 0 && server.hasAllPaths)
         await transcript.execute(`SET ${PIPELINED_DML.join(', ')}`);
     } catch (error) {
@@ -157,6 +162,7 @@ export class Contender extends PacedClient {
     if (choices.oneIn(4)) {
       const set = `${choices.pick(['id', 'code'])} = ${choices.between(1, KEYS)}`;
       await transcript.execute(`UPDATE ${TABLE} SET ${set} ${where}`);
+      changes.hasOnlyLocked = true;
       return;
     }
     rows.deleting(row.token);
@@ -164,12 +170,16 @@ export class Contender extends PacedClient {
     if ((await transcript.execute(`DELETE FROM ${TABLE} ${where}`)).affectedRows > 0) return;
     rows.notDeleted(row.token);
     changes.deletes = undefined;
+    changes.hasOnlyLocked = true;
   }
 
   private async insert(transcript: Transcript, changes: Changes): Promise<void> {
-    const { choices, rows } = this.options;
+    const { choices, rows, server } = this.options;
     const token = rows.newToken();
-    const verb = choices.oneIn(4) ? 'INSERT IGNORE' : 'INSERT';
+    // TiDB omits the deferred check of a key that is already locked. INSERT IGNORE checks at once.
+    const mayCorrupt = changes.hasOnlyLocked && this.defersChecks && !server.isOptimistic;
+    const ignores = choices.oneIn(4) || (mayCorrupt && this.ctx.avoidsCorruption);
+    const verb = ignores ? 'INSERT IGNORE' : 'INSERT';
     const values = [choices.between(1, KEYS), choices.between(1, KEYS), token].join(', ');
     changes.inserts = token;
     if ((await transcript.execute(`${verb} INTO ${TABLE} VALUES (${values})`)).affectedRows > 0)

@@ -16,6 +16,9 @@ export const UPSERT_LEFT_OUT =
 export const PLAN_CACHE_LEFT_OUT =
   'cached plans without the metadata lock, which miss writes by a known defect of this TiDB';
 
+export const DEFERRED_CHECK_LEFT_OUT =
+  'deferred uniqueness checks of locked keys, which miss duplicates by a known defect of this TiDB';
+
 export const NO_PREPARED_CACHE = 'tidb_enable_prepared_plan_cache=off';
 
 function avoids({ pins, version }: Swarm, defect: AffectedReleases): boolean {
@@ -29,6 +32,11 @@ function avoids({ pins, version }: Swarm, defect: AffectedReleases): boolean {
 /** TiDB issue 64351. Whoever has set the switches gets them. */
 export function avoidsStalePlans(swarm: Swarm): boolean {
   return swarm.pins.tidbSwitches === undefined && avoids(swarm, { since: 'v8.3.0' });
+}
+
+/** The clients of `generated-sql` do that themselves. */
+export function avoidsMissedDuplicates(swarm: Swarm): boolean {
+  return swarm.product === 'TiDB' && avoids(swarm, { since: 'v6.3.0' });
 }
 
 /** Whoever has asked for both upserts and schema changes gets them. */

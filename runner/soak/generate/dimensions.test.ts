@@ -88,9 +88,9 @@ describe('a soak that expects the known defects', () => {
     );
     return new Set(all.filter(Boolean));
   };
-  const resultOf = (swarm: Swarm, dimensions = 'prepared'): string => {
+  const resultOf = (swarm: Swarm, dimensions = 'prepared', exercised = ''): string => {
     const leftOut = leftOutOfSoak({ case: 'all', swarm, checkDeterminism: false }, [
-      { dimensions },
+      { dimensions, exercised },
     ]);
     return rowsOfSoak({ leftOut } as SoakReport).join();
   };
@@ -103,6 +103,12 @@ describe('a soak that expects the known defects', () => {
     const swarm = withPins({ ...KNOWN, ...pins });
     expect(combinationsOf(swarm)).toEqual(new Set(drawn));
     expect(resultOf(swarm)).toContain('left out,upsert beside schema changes');
+  });
+
+  test('says that generated SQL has left out the deferred checks of locked keys', () => {
+    expect(resultOf(withPins(KNOWN), '', 'generated-sql.conflicts')).toContain('deferred');
+    expect(resultOf(withPins(KNOWN))).not.toContain('deferred');
+    expect(resultOf(SWARM, '', 'generated-sql.conflicts')).toBe('');
   });
 
   test('draws no upsert beside the schema changes of a plan', () => {
