@@ -1,11 +1,11 @@
 /**
  * # The quota contract
  *
- * Every statement under memory pressure becomes one record, and one function judges it:
+ * Every statement under memory pressure becomes one `ExecutionRecord`, and this file judges it:
  *
- *     the executor (`cases/shared/pressure/`)     ─┐
- *     other statements on a real server    ─┼─▶ ExecutionRecord ─▶ judge ─▶ violations ─▶ findings
- *     the simulated nodes' own reports     ─┘   execution.ts      this file            by signature
+ *     the executor (`cases/shared/pressure/`) ─┐
+ *     other statements on a real server       ─┼─▶ record ─▶ judge ─▶ violations ─▶ findings
+ *     the simulated nodes' own reports        ─┘                                    by signature
  *
  * A crash or an alarm of any real server is a record too, so every failure takes this one path.
  * Those on the left only observe. A record leaves out what its observer could not see, and the

@@ -4,6 +4,7 @@ import { firstReleaseWith, hasFeature, type ReleaseFeature } from '../../base/re
 import { UsageError } from '../../base/usage-error.ts';
 import { CASES, kindNamed } from '../../cases/index.ts';
 import { TXN_STYLES, type TxnStyle } from '../../cases/shared/styles/index.ts';
+import type { PlannedFault } from '../../nemesis/fault.ts';
 import type { FaultPlan } from '../../nemesis/plan.ts';
 import { needsSchemaClient, SCHEMA_NEMESIS } from '../../nemesis/schema-changes.ts';
 import { type Scalar, SWITCH } from './scalar.ts';
@@ -79,9 +80,13 @@ interface PlannedRun {
   readonly plan?: FaultPlan;
 }
 
+export function schemaFaultsOf({ faults, repeated = [] }: FaultPlan): PlannedFault[] {
+  return [...faults, ...repeated].filter(needsSchemaClient);
+}
+
 /** Whether a run needs the client that changes the schema. May throw a `UsageError`. */
 export function changesSchema({ case: name, nemeses, plan }: PlannedRun): boolean {
-  const planned = plan && [...plan.faults, ...(plan.repeated ?? [])].filter(needsSchemaClient);
+  const planned = plan && schemaFaultsOf(plan);
   if (planned ? planned.length === 0 : !nemeses.includes(SCHEMA_NEMESIS.name)) return false;
   if (hasDimensions(name)) return true;
   throw new UsageError(

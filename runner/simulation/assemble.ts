@@ -9,14 +9,13 @@ import { Rng } from '../../cluster/sim/rng.ts';
 import type { ClusterOptions, LoadableCluster } from '../../cluster/surface.ts';
 import { SIMULATED_CHANGES } from '../../nemesis/fault-kinds.ts';
 import { simulatedSite } from '../../nemesis/inject/index.ts';
-import { needsSchemaClient } from '../../nemesis/schema-changes.ts';
 import { caseFor, requestFor } from '../phases/case-for.ts';
 import { ClientReports } from '../phases/client-reports.ts';
 import { type Embedding, isEmbedded } from '../phases/embedding.ts';
 import type { Observer, PhasesInput, SchemaAccess } from '../phases/input-and-result.ts';
 import { panicPolicyOf } from '../phases/panic-policy.ts';
 import { decidePlan, generatorOf } from '../settings/decide-plan.ts';
-import { changesSchema } from '../settings/dimensions.ts';
+import { changesSchema, schemaFaultsOf } from '../settings/dimensions.ts';
 import { type RunOptions, systemVariables } from '../settings/options.ts';
 import { parseDefect } from '../settings/seeded-defects.ts';
 import { targetOf } from '../settings/target.ts';
@@ -98,7 +97,7 @@ export function assemble(
 
 /** Throws a `UsageError` if the plan has a change that is not simulated. */
 function schemaAccess({ plan }: RunOptions, cluster: LoadableCluster): SchemaAccess {
-  const planned = plan && [...plan.faults, ...(plan.repeated ?? [])].filter(needsSchemaClient);
+  const planned = plan && schemaFaultsOf(plan);
   const changes = planned?.flatMap(({ parameters: { change = [] } }) => change) ?? [];
   const missing = changes.find((change) => !SIMULATED_CHANGES.includes(`${change}`));
   if (missing !== undefined) {

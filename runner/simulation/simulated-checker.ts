@@ -107,8 +107,8 @@ export class SimulatedChecker extends RunChecker {
   }
 
   contractSummary(): ContractSummary | undefined {
-    const summary = this.contract?.summary(undefined);
-    if (summary === undefined || this.input.server === undefined) return undefined;
+    if (this.contract === undefined || this.input.server === undefined) return undefined;
+    const summary = this.contract.summary(undefined);
     // For other statements than the search's, the seed repeats more than a script could.
     return { ...summary, findings: summary.findings.filter(({ scenario }) => scenario) };
   }
