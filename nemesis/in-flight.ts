@@ -4,6 +4,7 @@
  */
 import { MAX_WAIT_US } from './fault-kinds.ts';
 import type { FaultOfRound, Nemesis, Occasion, Round } from './nemesis.ts';
+import { paceOf } from './pace.ts';
 import { nodesOfKind } from './targets.ts';
 
 /** Half of the rounds land inside a commit, and a quarter inside a spill. */
@@ -29,8 +30,7 @@ export function timedRound(round: Round, occasion: Occasion): Round {
     faults.every(({ target }) => target === name),
   );
   const during = isOnTidb ? 'commit' : SHARES[random.nextInt(SHARES.length)];
-  // Real servers report no spill while it is under way.
-  if (during === undefined || (during === 'spill' && topology.offers !== undefined)) return round;
+  if (during === undefined || !paceOf(topology).visibleWork.includes(during)) return round;
   const untilUs = round.untilUs + MAX_WAIT_US[during];
   return untilUs > endUs
     ? round

@@ -6,23 +6,16 @@ import { SECOND_US } from '../base/time-units.ts';
 import { type EntryName, nemesisOf } from './entries.ts';
 import { FAULT_POINT_NEMESIS } from './fault-points.ts';
 import { timedRound } from './in-flight.ts';
-import { outageInRest, quietRound } from './long-outage.ts';
 import type { FaultOfRound, Nemesis, Occasion } from './nemesis.ts';
 import { isOffered } from './offers.ts';
+import { paceOf } from './pace.ts';
 import { repeatedTooEarly } from './plan-problems.ts';
 import { awaitingWithin, compressed, faultBetween, logUniform, roundOf } from './round.ts';
 import { SEQUENCE_NEMESIS } from './sequences.ts';
 import { nodesOfKind, oneOf, type TargetKind, type Topology } from './targets.ts';
 
-const ACTIVE_US = 80 * SECOND_US;
-const ROUND_US = 300 * SECOND_US;
-
-/** On real servers a rest costs wall time, and a fault takes seconds to act. */
-const REAL_ROUND_US = 120 * SECOND_US;
-const REAL_ACTIVE_US = 105 * SECOND_US;
-const REAL_LEAST_US = 12 * SECOND_US;
-/** Outages stop the commits that fault points need, so they get only the end of that period. */
-const REAL_OUTAGES_US = 35 * SECOND_US;
+/** The durations of the ingredients are for an active period of this length. */
+const USUAL_SPAN_US = 80 * SECOND_US;
 
 /**
  * From this time on the rests grow, so that a run of a thousand hours stays within `MAX_FAULTS`.
@@ -128,7 +121,6 @@ const MERGES = {
   target: 'pd',
   parameters: { scheduler: 'random-merge-scheduler' },
 };
-const MERGING = { afterUs: 20 * SECOND_US, untilUs: 24 * SECOND_US };
 
 export const MIX_NEMESIS: Nemesis = mixWithout([]);
 
@@ -155,11 +147,10 @@ function roundWithout(
   occasion: Occasion,
 ): ReturnType<Source['generate']> {
   const { random, topology, startUs, endUs = Number.POSITIVE_INFINITY } = occasion;
-  const isReal = topology.offers !== undefined;
+  const { roundUs, activeUs, outagesUs, merging, outageInRest, quietRound } = paceOf(topology);
   const mayKill = !excluded.includes('random_kill');
-  const quiet = isReal && quietRound(occasion, mayKill);
+  const quiet = quietRound?.(occasion, mayKill);
   if (quiet) return quiet;
-  const activeUs = isReal ? REAL_ACTIVE_US : ACTIVE_US;
   const active = { ...occasion, endUs: Math.min(endUs, startUs + activeUs) };
   const isUsed = ({ name }: Source): boolean => !excluded.includes(name);
   const throughout = (source: Source): readonly FaultOfRound[] =>
@@ -173,33 +164,27 @@ function roundWithout(
     }))
     .filter(({ sources }) => sources.length > 0);
   const calmUs =
-    isReal && isUsed(FAULT_POINT_NEMESIS) && fits(FAULT_POINT_NEMESIS, topology)
-      ? Math.floor((active.endUs - startUs) * (1 - REAL_OUTAGES_US / activeUs))
+    isUsed(FAULT_POINT_NEMESIS) && fits(FAULT_POINT_NEMESIS, topology)
+      ? Math.floor((active.endUs - startUs) * (1 - outagesUs / activeUs))
       : 0;
-  const merges = faultBetween(
-    MERGES,
-    active.endUs + MERGING.afterUs,
-    active.endUs + MERGING.untilUs,
-  );
+  const merges =
+    merging && !excluded.includes(MERGES.parameters.scheduler)
+      ? [faultBetween(MERGES, active.endUs + merging.afterUs, active.endUs + merging.untilUs)]
+      : [];
   const faults = [
     ...drawn.flatMap((ingredient) =>
       faultsOf(ingredient, { ...active, startUs: startUs + calmUs }),
     ),
-    ...(isReal || excluded.includes(MERGES.parameters.scheduler) ? [] : [merges]),
+    ...merges,
     ...throughout(FAULT_POINT_NEMESIS),
     ...throughout(SEQUENCE_NEMESIS).map((fault) => awaitingWithin(fault, startUs, active.endUs)),
-    ...(mayKill && !isReal ? outageInRest(occasion) : []),
+    ...(mayKill && outageInRest ? outageInRest(occasion) : []),
   ];
   const early = repeatedTooEarly(faults);
   const slowdown = Math.max(1, startUs / FULL_RATE_US);
   return {
     faults: faults.filter((fault) => !early.has(fault)),
-    untilUs:
-      startUs +
-      Math.min(
-        LONGEST_ROUND_US,
-        Math.round((isReal ? REAL_ROUND_US : ROUND_US) * slowdown * slowdown),
-      ),
+    untilUs: startUs + Math.min(LONGEST_ROUND_US, Math.round(roundUs * slowdown * slowdown)),
   };
 }
 
@@ -220,8 +205,8 @@ function faultsOf(
   const { random, topology } = active;
   const spanUs = active.endUs - active.startUs;
   const drawnUs = logUniform(random, least * SECOND_US, most * SECOND_US);
-  const leastUs = topology.offers === undefined ? 0 : Math.min(REAL_LEAST_US, spanUs);
-  const lengthUs = Math.max(leastUs, Math.ceil(drawnUs * (spanUs / ACTIVE_US)));
+  const leastUs = Math.min(paceOf(topology).shortestFaultUs, spanUs);
+  const lengthUs = Math.max(leastUs, Math.ceil(drawnUs * (spanUs / USUAL_SPAN_US)));
   const startUs = active.startUs + random.nextInt(Math.max(1, spanUs - lengthUs));
   const whole = oneOf(random, sources).generate({ random, topology, startUs: 0 }).faults;
   const faults = whole

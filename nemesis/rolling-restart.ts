@@ -1,6 +1,7 @@
 /** The restart of `tiup cluster reload` and `upgrade`. Source: TiUP `operation/upgrade.go`. */
 import { SECOND_US } from '../base/time-units.ts';
 import type { NemesisEntry } from './nemesis.ts';
+import { paceOf } from './pace.ts';
 import { type FaultSpec, faultBetween, withRest } from './round.ts';
 import { nodesOfKind, type Topology } from './targets.ts';
 
@@ -8,8 +9,6 @@ export const ROLLING_RESTART = 'rolling_restart';
 
 /** Each restart waits for the one before it, so the planned times only give their order. */
 const STEP_US = SECOND_US;
-/** The time that a round allows for each node, before its rest. */
-const PER_NODE_US = { simulated: 15 * SECOND_US, real: 30 * SECOND_US };
 
 export const ROLLING_RESTART_ENTRY: NemesisEntry = {
   summary:
@@ -18,8 +17,7 @@ export const ROLLING_RESTART_ENTRY: NemesisEntry = {
     const faults = restartsOf(topology).map((spec, turn) =>
       faultBetween(spec, startUs + turn * STEP_US, startUs + (turn + 1) * STEP_US),
     );
-    const perNodeUs = topology.offers === undefined ? PER_NODE_US.simulated : PER_NODE_US.real;
-    return withRest({ faults, untilUs: startUs + faults.length * perNodeUs });
+    return withRest({ faults, untilUs: startUs + faults.length * paceOf(topology).restartUs });
   },
 };
 
