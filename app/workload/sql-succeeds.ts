@@ -75,7 +75,7 @@ function isDefect(
   { starts }: Workload,
 ): boolean {
   const wrong = errors.filter((each) => failureOf(each) === 'statement');
-  if (wrong.length > starts || wrong.some((each) => isOfRequest(each) && !changesSchema(each)))
+  if (wrong.length > starts || wrong.some((each) => isOfRequest(each) && !isBesideDdl(each)))
     return true;
   const allowed = REJECTIONS_MAX + (errors.some(isOfRequest) ? 0 : starts);
   if (errors.length <= allowed) return false;
@@ -94,7 +94,7 @@ function actionOf(statement: AppStatement): string {
 }
 
 /** Whether its request also creates something, probably what it found missing. */
-function changesSchema({ activity }: AppStatement): boolean {
+function isBesideDdl({ activity }: AppStatement): boolean {
   return activity.statements.some(({ sql }) => /^\s*(?:create|alter)\b/i.test(sql));
 }
 
