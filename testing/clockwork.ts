@@ -1,4 +1,5 @@
 import { setImmediate } from 'node:timers/promises';
+import { SIMULATED_CONTEXT } from '../runner/simulation/simulated-context.ts';
 import { SECOND_US } from '../base/time-units.ts';
 import type { Case, CaseContext } from '../cases/shared/case.ts';
 import type { Deadline } from '../cases/shared/client/deadline.ts';
@@ -119,7 +120,7 @@ export function simulated(
     target: simulatedPhases(cluster, true),
     faults: simulatedSite(cluster),
     source: unjudgedSource(cluster.source, cluster),
-    context: { isVirtual: true },
+    context: SIMULATED_CONTEXT,
   };
 }
 

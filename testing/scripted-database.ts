@@ -1,4 +1,5 @@
 import { setImmediate } from 'node:timers/promises';
+import { SIMULATED_CONTEXT } from '../runner/simulation/simulated-context.ts';
 import type { CaseContext } from '../cases/shared/case.ts';
 import { LivenessClock } from '../cases/shared/client/liveness-clock.ts';
 import { RecordedSession } from '../cases/shared/statements/recorded-session.ts';
@@ -45,6 +46,7 @@ export class ScriptedDatabase {
     this.answer = answer;
     const nodeCount = (): number => this.nodeCount;
     this.context = {
+      ...SIMULATED_CONTEXT,
       source: {
         get nodeCount() {
           return nodeCount();
@@ -56,7 +58,6 @@ export class ScriptedDatabase {
       sleepUs: (us) => this.sleep(us),
       nowUs: () => this.nowUs,
       liveness: new LivenessClock(),
-      isVirtual: true,
       rng: (label) => new Rng('scripted', label),
       stopping: () => this.stopping,
       log: () => {},

@@ -2,7 +2,7 @@
 
 import { hasFeature } from '../../base/releases.ts';
 import type { Dialect, Session } from '../../cluster/shared/session.ts';
-import type { SqlSupport } from '../shared/case.ts';
+import type { SqlSupport } from '../shared/target-context.ts';
 import { isErrorOf, numberOf } from '../shared/client/responses.ts';
 
 export interface Features {

@@ -11,7 +11,6 @@ import { createLedger, DROP_TABLE, insertLoaded, setTxnMode } from './ledger-sql
 
 /** Even, so that the two rows of a transfer are in one batch. */
 const BATCH = 100;
-const PROGRESS_US = 15_000_000;
 /** How long tipocket waits for SET GLOBAL to reach every node. */
 const SETTLE_US = 5_000_000;
 
@@ -22,7 +21,7 @@ export type LoadLedger = typeof insertLedger;
 export async function createTable(client: Client, options: LedgerOptions): Promise<void> {
   const { primaryKey, tableFeatures } = options;
   const txnMode = modeOf(options.txnMode, 0);
-  const { source, isVirtual } = client.ctx;
+  const { source, missingSql } = client.ctx;
   const { dialect } = source;
   if (dialect !== 'mysql' && source.beginWith !== undefined) {
     source.beginWith(setTxnMode(txnMode, 'session'));
@@ -32,7 +31,7 @@ export async function createTable(client: Client, options: LedgerOptions): Promi
     await client.ctx.sleepUs(SETTLE_US);
   }
   await executeWithRetry(client, DROP_TABLE);
-  await executeWithRetry(client, createLedger(primaryKey, { dialect, isVirtual }, tableFeatures));
+  await executeWithRetry(client, createLedger(primaryKey, { dialect, missingSql }, tableFeatures));
   client.close();
 }
 
@@ -61,14 +60,14 @@ export async function insertLedger(
   await Promise.all(clients.map(work));
 }
 
-/** Says now and then how far the load of real servers has come. */
+/** Says now and then how far the load has come. */
 function progressOf(ctx: CaseContext, total: number): (rows: number) => void {
   const fromUs = ctx.nowUs();
   let saidUs = fromUs;
   let done = 0;
   return (rows) => {
     done += rows;
-    if (ctx.isVirtual || ctx.nowUs() - saidUs < PROGRESS_US) return;
+    if (ctx.nowUs() - saidUs < (ctx.loadProgressUs ?? Infinity)) return;
     saidUs = ctx.nowUs();
     const leftUs = ((saidUs - fromUs) * (total - done)) / done;
     ctx.log(`loaded ${count(done)} of ${count(total)} rows; ${span(leftUs)} left`);

@@ -45,7 +45,7 @@ import { Client } from '../shared/client/client.ts';
 import type { Deadline } from '../shared/client/deadline.ts';
 import { executeWithRetry } from '../shared/statements/setup.ts';
 import { MemorySearch } from './search.ts';
-import { largeSearch, type SearchKind, smallSearch } from './search-profile.ts';
+import type { SearchKind } from './search-profile.ts';
 
 export interface MemoryOptions {
   /** Statements that are generated per second; undefined: one right after the other. */
@@ -73,13 +73,8 @@ export class MemoryCase implements Case {
     // Waits until the cluster serves requests.
     await executeWithRetry(client, 'BEGIN');
     client.close();
-    const profile = ctx.isVirtual ? smallSearch(search) : largeSearch(search);
-    this.search = new MemorySearch(
-      client,
-      ctx.server,
-      profile,
-      rate ? Math.ceil(SECOND_US / rate) : 0,
-    );
+    const pauseUs = rate ? Math.ceil(SECOND_US / rate) : 0;
+    this.search = new MemorySearch(client, ctx.server, ctx.searchProfile(search), pauseUs);
     await this.search.setup();
   }
 
@@ -87,10 +82,10 @@ export class MemoryCase implements Case {
     await Promise.race([this.search?.start(deadline), deadline.reached()]);
   }
 
-  async finish(ctx: CaseContext): Promise<void> {
+  async finish(): Promise<void> {
     const { search } = this;
     if (search === undefined || !(await proveProgress(search, LIVENESS_BOUND_US))) return;
-    if (ctx.isVirtual) await search.continueUntilBreach();
+    await search.continueUntilBreach();
     await search.cleanUp();
   }
 

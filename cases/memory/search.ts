@@ -45,9 +45,6 @@ const RETRY_US = SECOND_US / 2;
 /** Executions of a statement that approaches a full storage. */
 const STORAGE_STEPS = 7;
 
-/** The most statements that a search adds at its end in order to exceed a quota. */
-const EXTRA_STATEMENTS = 5;
-
 interface Round {
   readonly tables: Tables;
   readonly server: ServerSettings;
@@ -95,12 +92,12 @@ export class MemorySearch extends CaseClient {
 
   /** After the heal, the server must complete a statement without pressure. */
   attempt(): Promise<boolean> {
-    return this.searchStatement(() => !this.ctx.isVirtual);
+    return this.searchStatement(() => this.profile.extraStatements === 0);
   }
 
   /** The few statements of a short run may all track no memory, like point gets and SHOW. */
   async continueUntilBreach(): Promise<void> {
-    for (let left = EXTRA_STATEMENTS; left > 0 && !this.hasBreached; left--)
+    for (let left = this.profile.extraStatements; left > 0 && !this.hasBreached; left--)
       await this.searchStatement(() => false);
   }
 

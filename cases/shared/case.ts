@@ -11,10 +11,11 @@ import type { LivenessClock } from './client/liveness-clock.ts';
 import type { SharedSchedule } from './client/shared-schedule.ts';
 import type { ReadTable } from './reads/index.ts';
 import type { RecordedSource } from './statements/recorded-session.ts';
+import type { TargetContext } from './target-context.ts';
 import type { WorkloadTable } from './workload-table.ts';
 
 /** Everything that a case may use: sessions, time, randomness and the history. */
-export interface CaseContext {
+export interface CaseContext extends TargetContext {
   readonly source: RecordedSource;
   /** Receives every operation that the case completes. */
   readonly history: HistorySink;
@@ -24,24 +25,14 @@ export interface CaseContext {
   nowUs(): number;
   /** Shared by all clients of the run. */
   readonly liveness: LivenessClock;
-  /** Whether time is simulated rather than wall-clock time. */
-  readonly isVirtual: boolean;
-  /** Absent on real servers. */
-  readonly simulatedSql?: SqlSupport | undefined;
   /** A TiDB node with its evidence, for a case that searches for memory defects. */
   readonly server?: ServerAccess | undefined;
   /** The fault that explains a symptom on any node since that time. */
   excuseFor?(symptom: Symptom, fromUs: number): Excuse | undefined;
-  /** The quota of the ledger's next verification, where the runner scales it. */
-  readonly verificationQuotaBytes?: (() => number | undefined) | undefined;
   /** Paces the ledger's transfers, where the runner adjusts their rate. */
   readonly schedule?: SharedSchedule | undefined;
   /** The indexes that schema changes have added to a table; absent in a run without any. */
   readonly newIndexesOf?: ((table: string) => readonly string[]) | undefined;
-  /** Whether a transaction must use its table at once after BEGIN, without any think time. */
-  readonly hurriesAfterBegin?: boolean;
-  /** Whether to leave out the statements with which a known defect of TiDB corrupts data. */
-  readonly avoidsCorruption?: boolean;
   /** Only for a case with a `steadyLoad`, from the safety phase on. */
   loadListener?(): LoadListener | undefined;
   /** The random stream with this label. Request each label only once. */
@@ -63,11 +54,6 @@ export interface LoadListener {
   ended(error: string, idleSinceUs: number): void;
   /** Until when the load must go on after the heal; undefined if recovery is already decided. */
   finalLoad(ctx: CaseContext): Deadline | undefined;
-}
-
-/** The SQL that only some simulated versions have. All support the rest of what cases generate. */
-export interface SqlSupport {
-  readonly savepoints: boolean;
 }
 
 /**

@@ -1,4 +1,5 @@
 import type { Dialect } from '../../cluster/shared/session.ts';
+import { supports, type TargetContext } from './target-context.ts';
 
 /** Values of `--primary-key`. */
 export const PRIMARY_KEYS = ['default', 'clustered', 'nonclustered'] as const;
@@ -59,22 +60,22 @@ export function partitioningOf(table: WorkloadTable): string {
   return `PARTITION BY HASH (${integerKeyOf(table)}) PARTITIONS ${FIRST_PARTITIONS}`;
 }
 
-export interface TableTarget {
+export interface TableTarget extends Pick<TargetContext, 'missingSql'> {
   readonly dialect?: Dialect | undefined;
-  readonly isVirtual?: boolean;
 }
 
 /** What the options add to CREATE TABLE; each is empty, or begins with its separator. */
 export function clausesOf(
   table: WorkloadTable,
   { primaryKey, tableFeatures }: TableOptions,
-  { dialect = 'tidb', isVirtual = false }: TableTarget,
+  target: TableTarget,
 ): Record<'clustering' | 'indexes' | 'partitions', string> {
   const when = (feature: TableFeature, clause: string): string =>
     tableFeatures.includes(feature) ? clause : '';
-  const isClusteringSet = primaryKey !== 'default' && dialect === 'tidb';
+  const isClusteringSet = primaryKey !== 'default' && target.dialect !== 'mysql';
+  const isGlobal = tableFeatures.includes('partitions') && supports(target, 'global indexes');
   // A release without global indexes reads this as a comment.
-  const scope = isVirtual ? '' : when('partitions', ' /*T![global_index] GLOBAL */');
+  const scope = isGlobal ? ' /*T![global_index] GLOBAL */' : '';
   return {
     clustering: isClusteringSet ? ` ${primaryKey.toUpperCase()}` : '',
     indexes:

@@ -1,7 +1,8 @@
 import type { ServerAccess } from '../../cases/memory/server-access.ts';
-import type { Case, CaseContext } from '../../cases/shared/case.ts';
+import type { Case } from '../../cases/shared/case.ts';
 import type { CaseRandom } from '../../cases/shared/case-definition.ts';
 import type { RecordedSource } from '../../cases/shared/statements/recorded-session.ts';
+import type { TargetContext } from '../../cases/shared/target-context.ts';
 import type { ErrorSummary } from '../../checker/causes/error-summary.ts';
 import type { BriefViolation, CheckResult } from '../../checker/checker.ts';
 import type { ContractSummary } from '../../checker/contract/run-contract.ts';
@@ -46,14 +47,7 @@ export interface PhasesInput {
   /** Source of the case's sessions. */
   readonly source: RecordedSource;
   /** What the target tells the case about itself. */
-  readonly context: Pick<
-    CaseContext,
-    | 'isVirtual'
-    | 'simulatedSql'
-    | 'verificationQuotaBytes'
-    | 'hurriesAfterBegin'
-    | 'avoidsCorruption'
-  >;
+  readonly context: TargetContext;
   readonly plan: FaultPlan;
   /** Length of the safety phase in µs. */
   readonly runTimeUs: number;

@@ -1,4 +1,7 @@
 import { hasFeature } from '../../base/releases.ts';
+import { SECOND_US } from '../../base/time-units.ts';
+import { largeSearch } from '../../cases/memory/search-profile.ts';
+import type { AvoidedDefect, TargetContext } from '../../cases/shared/target-context.ts';
 import { UsageError } from '../../base/usage-error.ts';
 import { type Case, type CaseKind, capabilitiesOf } from '../../cases/index.ts';
 import type { ServerAccess } from '../../cases/memory/server-access.ts';
@@ -30,6 +33,14 @@ import { withFittedLoad, withKnownPanic } from './start/settled-options.ts';
 
 /** A single client has nobody to conflict with. */
 const MIN_CLIENTS = 2;
+
+const REAL_CONTEXT: TargetContext = {
+  isVirtual: false,
+  failbackUs: 5 * SECOND_US,
+  loadProgressUs: 15 * SECOND_US,
+  maxScans: (clients) => Math.max(2, Math.floor(clients / 8)),
+  searchProfile: largeSearch,
+};
 
 export interface RealInput extends PhasesInput {
   readonly fileText: RealTarget['fileText'];
@@ -94,10 +105,9 @@ export async function assembleTarget(
     source: sessionsOfCase(world, options.memory.memQuotaBytes, phases.journal),
     reports: world.reports,
     context: {
-      isVirtual: false,
+      ...REAL_CONTEXT,
       verificationQuotaBytes: () => phases.verification?.nextQuotaBytes,
-      hurriesAfterBegin: schemaChanges !== undefined && avoidsIncompleteIndex(options, world),
-      avoidsCorruption: expectsKnownDefects(options),
+      avoidedDefects: defectsToAvoid(options, world.version, schemaChanges !== undefined),
     },
     rate,
     ...panicPolicyOf(options),
@@ -114,15 +124,16 @@ export async function assembleTarget(
 
 /**
  * A transaction that begins during a backfill, and takes its metadata lock after it, reads the
- * incomplete index. Its wrong results look like those of any other defect, so none can be expected.
+ * incomplete index. Clients avoid that by using their table at once after BEGIN.
  */
-function avoidsIncompleteIndex(options: RunOptions, { version }: RealWorld): boolean {
-  const isAffected = hasFeature(version.name, 'tidb_enable_metadata_lock');
-  return isAffected && expectsKnownDefects(options);
-}
-
-function expectsKnownDefects({ expectedFindings = [] }: RunOptions): boolean {
-  return expectedFindings.includes(KNOWN_DEFECTS);
+function defectsToAvoid(
+  { expectedFindings = [] }: RunOptions,
+  version: ServerVersion,
+  hasBackfills: boolean,
+): AvoidedDefect[] {
+  if (!expectedFindings.includes(KNOWN_DEFECTS)) return [];
+  const isAffected = hasBackfills && hasFeature(version.name, 'tidb_enable_metadata_lock');
+  return isAffected ? ['missed duplicate', 'incomplete index'] : ['missed duplicate'];
 }
 
 /** Only a cluster that the flags describe has the nodes of a simulated run. */

@@ -23,6 +23,7 @@ import { IMPORTED_ROWS, importLedger } from './import-ledger.ts';
 import { expectedInSimulation } from './own-defects.ts';
 import { SimulatedAccess } from './simulated-access.ts';
 import { observedSource, tidbNames } from './simulated-connection.ts';
+import { SIMULATED_CONTEXT } from './simulated-context.ts';
 import { simulatedPhases } from './simulated-phases.ts';
 
 /**
@@ -80,7 +81,7 @@ export function assemble(
     ...(embedding ? { embedding } : { reports }),
     source: embedding ? unjudgedSource(cluster.source, cluster) : observedSource(cluster, reports),
     version: profile,
-    context: { isVirtual: true, simulatedSql: PROFILES[profile].sql },
+    context: { ...SIMULATED_CONTEXT, simulatedSql: PROFILES[profile].sql },
     case: workload,
     server: workload.usesServer ? new SimulatedAccess(cluster, reports, options) : undefined,
     plan: decidePlan(options),

@@ -17,7 +17,8 @@ test.each([
     const row = [1, 1, rows.newToken()];
     // No write affects a row.
     const database = new ScriptedDatabase((sql) => (sql.startsWith('SELECT id') ? [row] : []));
-    const ctx = { ...database.context, avoidsCorruption };
+    const avoidedDefects = avoidsCorruption ? (['missed duplicate'] as const) : [];
+    const ctx = { ...database.context, avoidedDefects };
     const client = new Client(ctx, { process: 0, processes: 1, node: 0, spread: false });
     const contender = new Contender(client, {
       number,

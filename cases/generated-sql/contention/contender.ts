@@ -178,7 +178,8 @@ export class Contender extends PacedClient {
     const token = rows.newToken();
     // TiDB omits the deferred check of a key that is already locked. INSERT IGNORE checks at once.
     const mayCorrupt = changes.hasOnlyLocked && this.defersChecks && !server.isOptimistic;
-    const ignores = choices.oneIn(4) || (mayCorrupt && this.ctx.avoidsCorruption);
+    const isAvoided = mayCorrupt && this.ctx.avoidedDefects?.includes('missed duplicate');
+    const ignores = choices.oneIn(4) || isAvoided;
     const verb = ignores ? 'INSERT IGNORE' : 'INSERT';
     const values = [choices.between(1, KEYS), choices.between(1, KEYS), token].join(', ');
     changes.inserts = token;

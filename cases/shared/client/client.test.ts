@@ -28,7 +28,7 @@ describe('a client', () => {
 
   it('can leave out the think time between BEGIN and the first use of a table', async () => {
     const { database } = refusing(0);
-    const ctx = { ...database.context, hurriesAfterBegin: true };
+    const ctx = { ...database.context, avoidedDefects: ['incomplete index'] as const };
     const client = new Client(ctx, { ...OPTIONS, thinkUs: 1_000 });
     client.thinksUntil = { hasPassed: false } as Client['thinksUntil'];
     const session = await database.during(client.open(60_000_000));
@@ -55,9 +55,9 @@ describe('a client', () => {
     expect(attempts.map(({ node }) => node)).toEqual([0]);
   });
 
-  it('returns to its first node 5 s after a failover on real servers', async () => {
+  it('returns to its first node at the target's time after a failover', async () => {
     const { database, attempts } = refusing(1);
-    const client = new Client({ ...database.context, isVirtual: false }, OPTIONS);
+    const client = new Client({ ...database.context, failbackUs: 5_000_000 }, OPTIONS);
     const nodesAfter = async (us: number): Promise<number[]> => {
       await database.during(database.context.sleepUs(us));
       client.rebalance();

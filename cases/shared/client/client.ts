@@ -15,7 +15,6 @@ import { failureText } from './responses.ts';
 const FIRST_BACK_OFF_US = 100_000;
 const LONGEST_BACK_OFF_US = 2_000_000;
 const THINKS_ONE_IN = 16;
-const FAILOVER_US = 5_000_000;
 
 export interface ClientOptions {
   /** Process number in the history, below `processes`. */
@@ -82,8 +81,8 @@ export class Client {
       try {
         // The cluster may have been scaled in since the node was chosen.
         const session = await this.ctx.source.connect(this.server);
-        session.think = () =>
-          this.ctx.hurriesAfterBegin && session.mayLackTable ? undefined : this.think();
+        const hurries = this.ctx.avoidedDefects?.includes('incomplete index');
+        session.think = () => (hurries && session.mayLackTable ? undefined : this.think());
         if (this.declaresResponses) session.byDefault = SUCCEEDS;
         this.session = session;
         this.changed = new Map();
@@ -181,11 +180,11 @@ export class Client {
 
   /**
    * Returns to its first node some time after a failover. Otherwise one kill would gather all
-   * clients on one node, and the next fault there would stop them all. Virtual time is not scarce.
+   * clients on one node, and the next fault there would stop them all.
    */
   rebalance(): void {
     const { ctx } = this;
-    if (ctx.isVirtual || ctx.nowUs() < this.failedOverUs + FAILOVER_US) return;
+    if (ctx.nowUs() < this.failedOverUs + (ctx.failbackUs ?? Infinity)) return;
     const first = this.options.node % ctx.source.nodeCount;
     if (this.server === first || this.session === undefined) return;
     this.close();

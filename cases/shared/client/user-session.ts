@@ -49,7 +49,8 @@ export class UserSession extends WrappedSession implements NamedSession {
   override async execute(sql: string, params?: readonly Parameter[]): Promise<NamedResult> {
     this.assertNoOtherWait();
     if (this.isRolledBack || !ON_ROWS.test(sql)) this.noteControl(sql);
-    const bound = this.ctx.isVirtual ? params?.map(parameterOf) : params;
+    const { parameterOf } = this.ctx;
+    const bound = parameterOf ? params?.map(parameterOf) : params;
     if (/sleep/i.test(sql)) this.noteSleep(sql, params);
     this.inFlight++;
     try {
@@ -125,16 +126,4 @@ export class UserSession extends WrappedSession implements NamedSession {
         'to pause, execute SELECT SLEEP(0.1)',
     );
   }
-}
-
-/** Converts the values that plain JavaScript passes, as a driver would. */
-function parameterOf(value: unknown): Parameter {
-  if (value === undefined || value === null) return null;
-  if (typeof value === 'string' || typeof value === 'bigint') return value;
-  if (typeof value === 'boolean' || Number.isSafeInteger(value)) return Number(value);
-  if (Number.isFinite(value)) return { kind: 'real', value: Number(value) };
-  if (typeof value === 'object' && ('kind' in value || 'hex' in value)) return value as Parameter;
-  throw new Error(
-    `cannot bind ${String(value)} to a "?": pass a string, a finite number, a bigint or null`,
-  );
 }

@@ -1,4 +1,5 @@
 import { ER } from '../../../base/error-codes.ts';
+import { supports } from '../target-context.ts';
 import { cellsOf, identityOf, type RowCells } from '../../../checker/timestamps/selection.ts';
 import type { Cell, FurtherRead } from '../../../checker/timestamps/transaction.ts';
 import type { CaseContext } from '../case.ts';
@@ -43,7 +44,8 @@ export class FurtherReads {
     const isolation = this.isPessimistic && (await this.variable('transaction_isolation'));
     this.kind = isolation === 'READ-COMMITTED' ? 'statement' : 'snapshot';
     this.table.lacksMetadataLock ??=
-      !this.client.ctx.isVirtual && (await this.variable('tidb_enable_metadata_lock')) === '0';
+      supports(this.client.ctx, 'metadata lock') &&
+      (await this.variable('tidb_enable_metadata_lock')) === '0';
     await this.maybeRead();
   }
 
@@ -80,12 +82,12 @@ export class FurtherReads {
   }
 
   private isSupported(kind: FurtherRead['kind']): boolean {
-    const { isVirtual, newIndexesOf } = this.client.ctx;
-    // The simulation cannot merge the index entries of a snapshot with a write to a newer row.
-    if (isVirtual) return !this.isPessimistic || this.written.length === 0;
+    const { ctx } = this.client;
+    const followsWrite = this.isPessimistic && this.written.length > 0;
+    if (followsWrite && !supports(ctx, 'reads after pessimistic writes')) return false;
     if (kind === 'snapshot') return !(this.traits.updatesLocked && this.isPessimistic);
     // TiDB would read newer rows by the transaction's old columns and partitions.
-    return !(this.table.lacksMetadataLock && newIndexesOf);
+    return !(this.table.lacksMetadataLock && ctx.newIndexesOf);
   }
 
   private nextQuery(isLast: boolean): RowQuery | undefined {

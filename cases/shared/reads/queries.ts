@@ -6,6 +6,7 @@ import {
   type RowLayout,
   type SelectedRows,
 } from '../../../checker/timestamps/selection.ts';
+import { supports } from '../target-context.ts';
 import type { CaseContext } from '../case.ts';
 import type { Choices } from '../choices.ts';
 import { integerKeyOf, type WorkloadTable } from '../workload-table.ts';
@@ -57,14 +58,15 @@ export function drawQuery(
   candidates: readonly RowCells[],
   mayExceed = true,
 ): RowQuery {
-  const { definition, layout, globalIndex } = table;
+  const { definition, layout } = table;
+  const globalIndex = supports(ctx, 'global indexes') ? table.globalIndex : undefined;
   const added = ctx.newIndexesOf?.(definition.name) ?? [];
   const secondary = choices.oneIn(2)
     ? choices.some([...table.indexes, ...added], 1, 1)[0]
     : undefined;
   const isRange = mayExceed && choices.between(1, 5) <= 2;
-  // The simulated planner would scan the table for a list of pairs.
-  const isSingle = choices.oneIn(2) || (ctx.isVirtual && layout.key.length > 1);
+  const canBatch = layout.key.length === 1 || supports(ctx, 'lookups by pairs');
+  const isSingle = choices.oneIn(2) || !canBatch;
   const picked = choices.some(candidates, isSingle ? 1 : 2, isSingle ? 1 : SPAN);
   const rows = [...new Map(picked.map((row) => [identityOf(layout, row), row])).values()];
   const byValue = definition.indexed.filter(
@@ -93,11 +95,10 @@ export function drawQuery(
     path: `by ${isRange ? 'range' : shape}${secondary ? ' of an index' : ''}`,
     index,
     // A cached scan of a global index keeps the partitions of its first parameters.
-    isUncached:
-      !ctx.isVirtual && globalIndex !== undefined && (index ?? globalIndex) === globalIndex,
+    isUncached: globalIndex !== undefined && (index ?? globalIndex) === globalIndex,
     // A change of a column or of the partitions replaces old indexes too.
     mayLackIndex: index !== undefined && ctx.newIndexesOf !== undefined,
-    hint: !ctx.isVirtual && choices.oneIn(3) ? choices.pick(HINTS) : undefined,
+    hint: supports(ctx, 'read hints') && choices.oneIn(3) ? choices.pick(HINTS) : undefined,
   };
 }
 

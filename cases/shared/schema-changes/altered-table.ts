@@ -1,4 +1,5 @@
 import { counted } from '../../../base/counted.ts';
+import { supports } from '../target-context.ts';
 import { ER } from '../../../base/error-codes.ts';
 import { SECOND_US } from '../../../base/time-units.ts';
 import { isInternalJobError, symptomsOfJobError } from '../../../checker/causes/job-errors.ts';
@@ -30,7 +31,7 @@ export type Persist = (sql: string, failsWith?: number) => Promise<FinalResponse
 
 /** Whether a fault can have kept a node from loading the latest schema. */
 export function mayLag(ctx: CaseContext): boolean {
-  return !ctx.isVirtual && ctx.excuseFor?.('long wait', ctx.nowUs()) !== undefined;
+  return supports(ctx, 'DDL jobs') && ctx.excuseFor?.('long wait', ctx.nowUs()) !== undefined;
 }
 
 /** Alters a table, and compares its definition, indexes and content with the expected. */

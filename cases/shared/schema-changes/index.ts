@@ -13,6 +13,7 @@
  */
 
 import { ER } from '../../../base/error-codes.ts';
+import { supports } from '../target-context.ts';
 import type { ReleaseFeature } from '../../../base/releases.ts';
 import { SECOND_US } from '../../../base/time-units.ts';
 import { codeOf } from '../../../checker/contract/errors.ts';
@@ -86,7 +87,6 @@ export class SchemaChanger {
   /** When each kind of change was last in progress. */
   private readonly endedUs = new Map<AlterationName, number>();
   private readonly newIndexes = new Set<string>();
-  /** A simulated node executes a change itself, so it has no jobs. */
   private readonly watch: JobWatch | undefined;
   private readonly throttle: BackfillThrottle | undefined;
   private readonly control: JobControl | undefined;
@@ -103,7 +103,7 @@ export class SchemaChanger {
     private readonly options: ChangerOptions,
   ) {
     this.altered = new AlteredTable(ctx, table.name, this.log, (sql) => this.persist(sql));
-    this.watch = ctx.isVirtual ? undefined : new JobWatch(ctx, table.name);
+    this.watch = supports(ctx, 'DDL jobs') ? new JobWatch(ctx, table.name) : undefined;
     this.throttle =
       this.watch && options.isDisposable ? new BackfillThrottle(table.name) : undefined;
     // An interrupted run could leave a job paused.

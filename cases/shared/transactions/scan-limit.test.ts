@@ -12,7 +12,7 @@ function alternating(): NextOperation {
 }
 
 test('a client writes instead while two others scan, and scans once they have finished', () => {
-  const limit = new ScanLimit(3);
+  const limit = new ScanLimit(2);
   const clients = [1, 2, 3].map(() => limit.limited(alternating()));
   const round = (): string[] => clients.map((next) => next().f);
   expect(round()).toEqual(['scan', 'scan', 'write']);

@@ -1,18 +1,13 @@
 import type { NextOperation } from './workload.ts';
 
-const SCANS = { least: 2, clientsForEach: 8 };
-
 /**
  * A scan of the whole table waits for every lock in it, so on a busy cluster most clients end up
  * in one. A few at a time observe as much, and leave the other clients to write.
  */
 export class ScanLimit {
   private readonly scanning = new Set<NextOperation>();
-  private readonly most: number;
 
-  constructor(clients: number) {
-    this.most = Math.max(SCANS.least, Math.floor(clients / SCANS.clientsForEach));
-  }
+  constructor(private readonly most: number) {}
 
   /** The operations of one client, without the scans that would exceed the limit. */
   limited(next: NextOperation): NextOperation {

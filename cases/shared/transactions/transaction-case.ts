@@ -200,7 +200,7 @@ export class TransactionCase<Options extends TransactionOptions> implements Case
     const invokedAtUs = ctx.nowUs();
     const { table } = this.workload;
     const created = table
-      ? createKeyed(table, this.options, { dialect, isVirtual: ctx.isVirtual })
+      ? createKeyed(table, this.options, { dialect, missingSql: ctx.missingSql })
       : [];
     const others = this.workload.tables?.(this.options) ?? [];
     for (const sql of [setIsolation(isolation), ...created, ...others]) {
@@ -212,10 +212,9 @@ export class TransactionCase<Options extends TransactionOptions> implements Case
   }
 
   async run(ctx: CaseContext, deadline: Deadline): Promise<void> {
-    const scans = new ScanLimit(this.options.concurrency);
+    const scans = new ScanLimit(ctx.maxScans(this.options.concurrency));
     this.clients = Array.from({ length: this.options.concurrency }, (_, i) => {
-      const drawn = this.load.client(ctx.rng(`${this.name}-client-${i}`), i);
-      const next = ctx.isVirtual ? drawn : scans.limited(drawn);
+      const next = scans.limited(this.load.client(ctx.rng(`${this.name}-client-${i}`), i));
       const isProbing = this.options.quotaProbe === 'on';
       const quotas = isProbing ? new SmallQuotas(ctx.rng(`small-quotas-${i}`)) : undefined;
       const { clientOptions: options, extension } = this;
