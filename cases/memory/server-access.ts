@@ -22,6 +22,8 @@ export interface ServerAccess {
   readonly fixed?: ReadonlySet<string>;
   /** Whether `tmp-storage-quota` may differ for each statement. A real server needs a restart. */
   readonly resizesStorage?: boolean;
+  /** No statement gets a shorter time limit. */
+  readonly leastLimitUs?: number;
   connect(): Promise<PressureSession>;
   /**
    * Gives the server these settings, and resolves to whether that restarted it without its tables.

@@ -31,6 +31,8 @@ export class SimulatedAccess implements ServerAccess {
   readonly events: readonly SecondEvent[];
   readonly fixed: ReadonlySet<string>;
   readonly resizesStorage: boolean;
+  /** Virtual time is cheap, and only a long wait tells a stalled statement from a slow one. */
+  readonly leastLimitUs = 90 * SECOND_US;
   private readonly rng: Rng;
   private node = 0;
   private leakedWorkers = 0;

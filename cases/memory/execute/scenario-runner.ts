@@ -19,13 +19,10 @@ import { type Observed, runTrial, type TrialLimits } from './trial.ts';
  */
 const SLOWDOWN = { factor: 10, leastUs: 5 * SECOND_US };
 
-/** Virtual time is cheap, and only a long wait tells a stalled statement from a slow one. */
-const SIMULATED_LIMIT_US = 90 * SECOND_US;
-
 /** The operators of the statements that EXPLAIN does not take. */
 const UNPLANNED = ['Show', 'Analyze'];
 
-export interface RunnerContext extends Pick<CaseContext, 'isVirtual' | 'nowUs' | 'excuseFor'> {
+export interface RunnerContext extends Pick<CaseContext, 'nowUs' | 'excuseFor'> {
   readonly server: ServerAccess;
 }
 
@@ -189,7 +186,7 @@ export class ScenarioRunner {
     const asked = { ...withOnlyQuota(given), ...pressure };
     const scenario = { ...asked, quotaBytes: appliedQuotaBytes(asked) };
     await tables.prepare(scenario);
-    const limitUs = Math.max(limits.limitUs, around.isVirtual ? SIMULATED_LIMIT_US : 0);
+    const limitUs = Math.max(limits.limitUs, around.server.leastLimitUs ?? 0);
     const { connection, observed } = await this.observe(scenario, { ...limits, limitUs });
     const { needBytes } = limits;
     const seen = { ...observed.record, sql: scenario.sql, quotaBytes: scenario.quotaBytes };
