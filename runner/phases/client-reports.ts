@@ -23,7 +23,7 @@ export class ClientReports implements StatementListener, RunConditions {
   readonly periods: FaultPeriods;
   readonly errors: ErrorCauses;
   readonly statements: StatementJudge = new StatementJudge(this);
-  server: JudgedServer;
+  server: JudgedServer = { isTidb: true, mayLag: false, hasOnlyKnownErrors: false };
   /** Whether a region change can have lost a lock. Without regions, none can. */
   regionsLostLocks: RunConditions['couldLoseLock'] = () => 'no';
   /** Executions that the judge has not seen yet. */
@@ -40,7 +40,6 @@ export class ClientReports implements StatementListener, RunConditions {
   constructor(readonly cluster: FaultedCluster) {
     this.periods = new FaultPeriods(cluster);
     this.errors = new ErrorCauses(this.periods, cluster.isVirtual === true);
-    this.server = { isTidb: true, mayLag: false, hasOnlyKnownErrors: cluster.isVirtual === true };
   }
 
   ended(record: StatementRecord): void {

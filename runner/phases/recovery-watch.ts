@@ -72,7 +72,8 @@ export class RecoveryWatch implements LoadListener {
     this.faultsBegun = injector.begun;
     if (condition !== periods.condition) periods.change(condition, nowUs);
     if (stage === 'safety') return;
-    if (periods.isDecidable || this.finalDeadline?.hasPassed || this.isAskedToEnd()) {
+    const { target, observer } = this.input;
+    if (periods.isDecidable || this.finalDeadline?.hasPassed || target.endsFinalLoad(observer)) {
       this.finalDeadline?.expire();
       this.endPeriod('over');
     }
@@ -112,12 +113,6 @@ export class RecoveryWatch implements LoadListener {
       const raised = rate.rest(nowUs, baselineLoad);
       if (raised) this.periods.replaceBaseline(raised, nowUs);
     }
-  }
-
-  /** A simulation cannot follow the wall clock here, because its replay would differ. */
-  private isAskedToEnd(): boolean {
-    const { context, observer } = this.input;
-    return !context.isVirtual && observer.finishing?.() === 'interrupt';
   }
 
   private endPeriod(next: 'undecided' | 'over'): void {

@@ -3,7 +3,7 @@ import type { Waits } from '../../checker/recovery/waits.ts';
 import type { SchemaLog } from '../../checker/schema-changes.ts';
 import type { FaultRecord } from '../../nemesis/fault.ts';
 import type { Injector } from '../../nemesis/inject/inject.ts';
-import type { PhasesInput, PhasesResult } from './input-and-result.ts';
+import type { Observer, PhasesInput, PhasesResult } from './input-and-result.ts';
 import type { RunChecker } from './run-checker.ts';
 
 /** What a target adds to the phases of a run, in the order in which `run-phases.ts` needs it. */
@@ -19,6 +19,8 @@ export interface TargetPhases {
   isTsoAhead(): boolean;
   /** Called when all faults are healed, before the final reads. */
   afterHeal(): Promise<void>;
+  /** Whether the load after the heal must end now, although its recovery is undecided. */
+  endsFinalLoad(observer: Observer): boolean;
   /** The last step of the liveness phase. */
   afterFinalReads(): Promise<void>;
   /** Its part of the result so far. */

@@ -4,7 +4,7 @@ import type { Waits } from '../../checker/recovery/waits.ts';
 import type { SchemaLog } from '../../checker/schema-changes.ts';
 import type { FaultRecord } from '../../nemesis/fault.ts';
 import type { Injector } from '../../nemesis/inject/inject.ts';
-import type { PhasesInput, ServersOutcome } from '../phases/input-and-result.ts';
+import type { Observer, PhasesInput, ServersOutcome } from '../phases/input-and-result.ts';
 import { explainOutages } from '../phases/outages.ts';
 import type { RateSearch } from '../phases/rate-search.ts';
 import type { TargetOutcome, TargetPhases } from '../phases/target-phases.ts';
@@ -92,6 +92,10 @@ export class RealPhases implements TargetPhases {
     // A restarted store must lead again, or the final load would not test it. The audit retries.
     if (this.isDisposable) world.servers.pd.configure(PREDICTABLE_BALANCE).catch(() => {});
     world.source.scanProgress = { ...this.waiting, readFlow: () => cluster.readFlow() };
+  }
+
+  endsFinalLoad(observer: Observer): boolean {
+    return observer.finishing?.() === 'interrupt';
   }
 
   async afterFinalReads(): Promise<void> {

@@ -124,6 +124,7 @@ export function observedSource(
   reports: ClientReports,
   source: SessionSource = cluster.source,
 ): RecordedSource {
+  reports.server = { ...reports.server, hasOnlyKnownErrors: true };
   reports.regionsLostLocks = ({ exposedSinceUs }) =>
     cluster.mayHaveLostLocks(exposedSinceUs) ? 'yes' : 'no';
   return {

@@ -26,6 +26,8 @@ export function simulatedPhases(cluster: SimulatedCluster, isAudited: boolean): 
       // No lock expires until the clock has caught up, which is not a failure to recover.
       if (isTsoAhead()) await cluster.sleep(Math.min(tsoLeadUs(), MAX_TSO_WAIT_US));
     },
+    // An interrupt comes by the wall clock, so the replay would differ.
+    endsFinalLoad: () => false,
     async afterFinalReads() {
       // Clients that are ready set their timers first. That order is part of the trace.
       await Promise.resolve();
