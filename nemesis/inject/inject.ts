@@ -62,7 +62,7 @@ export class Injector {
   onInjected: ((fault: AppliedFault) => () => void) | undefined = undefined;
   /** The faults that have ended, and that `countsAsFault`. */
   acted = 0;
-  private begunCount = 0;
+  begun = 0;
   /** When the last fault that took effect ended. */
   private lastEndedUs = Number.NEGATIVE_INFINITY;
 
@@ -119,10 +119,6 @@ export class Injector {
     return this.active.size;
   }
 
-  get begun(): number {
-    return this.begunCount;
-  }
-
   /** Ends every active fault, and cancels those that have not begun. */
   healAll(): void {
     const begun = this.faults.filter(({ stage }) => stage !== 'waiting');
@@ -177,7 +173,7 @@ export class Injector {
   private begin(fault: FaultState): void {
     if (fault.stage !== 'waiting') return;
     fault.stage = 'trying';
-    this.begunCount++;
+    this.begun++;
     if (isQueued(fault)) this.queue.add(fault);
     fault.atUs = this.site.nowUs();
     this.tryToInject(fault);
@@ -224,7 +220,7 @@ export class Injector {
       return 'the previous fault has not been healed yet';
     }
     const already = armed.isActive();
-    if (already && !this.isMaintainedByOther(armed, fault)) {
+    if (already && !this.isMaintainedByOther(armed)) {
       fault.note = `${armed.hit} was already in that state`;
     } else {
       const refusal = already ? undefined : armed.inject();
@@ -316,8 +312,8 @@ export class Injector {
   }
 
   /** Whether another running fault causes the same state. */
-  private isMaintainedByOther(armed: ArmedFault, self?: FaultState): boolean {
-    return this.sharing(armed, 'running').some((fault) => fault !== self);
+  private isMaintainedByOther(armed: ArmedFault): boolean {
+    return this.sharing(armed, 'running').length > 0;
   }
 
   private sharing({ state }: ArmedFault, stage: FaultState['stage']): FaultState[] {
