@@ -34,7 +34,6 @@ export interface SqlSupport {
 type SqlFeature =
   | 'DDL jobs'
   | 'global indexes'
-  | 'metadata lock'
   | 'read hints'
   | 'lookups by pairs'
   | 'reads after pessimistic writes';

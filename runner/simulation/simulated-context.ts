@@ -9,7 +9,6 @@ export const SIMULATED_CONTEXT: TargetContext = {
     // A node executes a schema change itself, and all nodes see it at once.
     'DDL jobs',
     'global indexes',
-    'metadata lock',
     'read hints',
     // The planner would scan the table for a list of pairs.
     'lookups by pairs',

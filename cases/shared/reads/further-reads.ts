@@ -44,7 +44,7 @@ export class FurtherReads {
     const isolation = this.isPessimistic && (await this.variable('transaction_isolation'));
     this.kind = isolation === 'READ-COMMITTED' ? 'statement' : 'snapshot';
     this.table.lacksMetadataLock ??=
-      supports(this.client.ctx, 'metadata lock') &&
+      supports(this.client.ctx, 'DDL jobs') &&
       (await this.variable('tidb_enable_metadata_lock')) === '0';
     await this.maybeRead();
   }
