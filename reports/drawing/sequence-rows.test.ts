@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { SequenceEvent } from '../model/sequence.ts';
-import { sequenceRows, violatingRow } from './sequence-rows.ts';
+import { briefRequest, sequenceRows, violatingRow } from './sequence-rows.ts';
 
 const LANES = ['a', 'b', 'c'].map((name) => ({ name, kind: 'client' as const }));
 
@@ -60,4 +60,9 @@ describe('the rows of a sequence diagram', () => {
     const rows = rowsOf({ ...call('x', 'ab', 0, 9), violating: true }, call('y', 'bc', 1, 2));
     expect(rows[violatingRow(rows)]).toMatchObject({ part: 'response', atUs: 9 });
   });
+});
+
+it('a response names its request by the first word, but never by an article alone', () => {
+  const requests = ['SELECT 1', ' prewrite of the primary', 'the statement'];
+  expect(requests.map(briefRequest)).toEqual(['SELECT', 'prewrite', 'the statement']);
 });

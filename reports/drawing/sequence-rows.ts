@@ -76,6 +76,11 @@ function inOrder(events: readonly SequenceEvent[]): Placed[] {
   return rows;
 }
 
+/** The first word, with its article, is enough to tell which request a response belongs to. */
+export function briefRequest(text: string): string {
+  return /(?:the )?\S+/.exec(text)?.[0] ?? '';
+}
+
 /** When the last thing in a row happened. */
 export function endOf({ event, part, atUs }: Placed): number {
   return part === 'exchange' && isArrow(event) ? (event.response?.atUs ?? atUs) : atUs;

@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
 import { count } from '../../../base/counted.ts';
 import { clockMs } from '../../../base/virtual-time.ts';
-import { isArrow, type SequenceRow } from '../../drawing/sequence-rows.ts';
+import { briefRequest, isArrow, type SequenceRow } from '../../drawing/sequence-rows.ts';
 import type { SequenceLane, SequenceNote } from '../../model/sequence.ts';
 import { short } from '../../wording.ts';
 import { share } from '../parts/share.ts';
@@ -101,9 +101,8 @@ function labelOf({ event, part }: SequenceRow): JSX.Element {
   const isNamed = event.text.startsWith(`${transaction} `);
   const text = event.text.slice(isNamed ? transaction?.length : 0);
   const response = isArrow(event) && part !== 'request' ? event.response : undefined;
-  // The first word is enough to tell which request a response belongs to.
   const isAbbreviated = part === 'response' && !event.violating;
-  const request = isAbbreviated ? (text.trim().split(/\s/)[0] ?? '') : short(text);
+  const request = isAbbreviated ? briefRequest(text) : short(text);
   return (
     <>
       <span class={request.length <= BRIEF ? 'text brief' : 'text'}>{request}</span>
