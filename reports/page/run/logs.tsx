@@ -1,7 +1,8 @@
 import type { JSX } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
 import { count, counted } from '../../../base/counted.ts';
-import { clock, clockMs } from '../../../base/virtual-time.ts';
+import { clockMs } from '../../../base/virtual-time.ts';
+import { describeLogExtent } from '../../log-extent.ts';
 import type { LogLine } from '../../model/run-report.ts';
 import { isRecoveredPanic, RECOVERED_PANIC } from '../../recovered-panic.ts';
 import { hasWords } from '../../wording.ts';
@@ -42,23 +43,12 @@ export function Logs(run: Run): JSX.Element {
     <Section id="logs" class="screen-only" title="Logs" tools={tools}>
       <Lines {...run} lines={found} />
       <p class="footnote">
-        {extentOf(run, found.length)}{' '}
+        {found.length < logs.length && `${count(found.length)} of `}
+        {describeLogExtent(run.log, run.report.firstViolation)}{' '}
         {logs.some(({ line }) => isRecoveredPanic(line)) && RECOVERED_PANIC}
       </p>
     </Section>
   );
-}
-
-function extentOf({ report: { firstViolation: first }, log }: Run, found: number): string {
-  const { logs, logsOmitted } = log;
-  const matching = found < logs.length ? `${count(found)} of ` : '';
-  const sampled = logsOmitted > 0 ? ', with frequent messages sampled' : '';
-  const time = first
-    ? `from ${clock(first.fromUs)} to ${clock(first.untilUs)}`
-    : `of the whole run${sampled}`;
-  const rest =
-    logsOmitted > 0 ? ` The run folder has ${count(logsOmitted)} more of that time.` : '';
-  return `${matching}${counted(logs.length, 'line')} ${time}.${rest}`;
 }
 
 function Lines({ report, view, lines }: Run & { lines: readonly LogLine[] }): JSX.Element {
