@@ -42,6 +42,9 @@ export function signatureOfCheck({ name, cause, rule, variant }: ViolatedCheck):
   const violated = isInvariant(rule) || isSubRule(rule) ? rule : name;
   if (variant === undefined) return violated;
   if (SAME_ANSWER.includes(rule) && namesFinding(variant)) return `quota.same-answer: ${variant}`;
+  // The same error is a finding too, and one entry must accept both.
+  if (rule.startsWith('generated-sql.') && variant.startsWith('inconsistency-'))
+    return `servers.no-alarm: ${variant}`;
   // A single word is a name or a code, whose digits matter.
   return /\s/.test(variant) ? signatureOfText(violated, variant) : `${violated}: ${variant}`;
 }

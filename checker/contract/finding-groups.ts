@@ -279,6 +279,8 @@ function difficultiesOf({ violation, record, hits, isKnown }: Example): number[]
     // A known defect must not hide another one with its signature.
     Number(isKnown),
     Number(scenario === undefined),
+    // The log has the same alarm as the client's error, but without its statement.
+    Number(violation.kind === 'inconsistency' && sql === ''),
     Number(violation.kind === 'excess memory' && isMarginalExcess(record)),
     -Math.min(hits, RELIABLE_HITS - 1),
     Number(scenario !== undefined && !isPlainSql(scenario)),

@@ -7,7 +7,9 @@ import { say } from '../../rules/message.ts';
 import type { StatedViolation } from '../../rules/violation.ts';
 import { type Check, defineCheck, runCheck, runChecks } from '../check.ts';
 import type { CheckResult, HistoryChecker } from '../checker.ts';
+import { alarmViolation } from '../contract/alarms.ts';
 import { variantOf } from '../contract/contract-checker.ts';
+import { folderNameOf, signatureOf } from '../contract/signature.ts';
 import type { Op } from '../history.ts';
 import { LEDGER_F } from '../ledger/ledger-ops.ts';
 import { PROGRESS_CHECK } from '../progress.ts';
@@ -116,11 +118,13 @@ function violationOf(op: Op, mismatch: Mismatch, script: ScriptValue | undefined
   const { violation, compared } = WORDING[check];
   const lines = script?.lines;
   const wrong = wrongUnderQuota(mismatch);
+  const alarm = alarmViolation({ error: /^error (.*)/s.exec(observed)?.[1] ?? '' });
   const remark = script && !lines ? '; it did not recur when its statements were repeated' : '';
   return {
     message: say`${violation}: expected ${{ value: expected }}, got ${{ value: observed }}${remark}`,
     ...(code !== undefined && { variant: String(code) }),
     ...(wrong && variantOf(wrong)),
+    ...(alarm && { variant: folderNameOf(signatureOf(alarm)) }),
     ops: [op.index],
     evidence: {
       kind: 'symptom',

@@ -27,7 +27,9 @@ export function serverNeedOf({ scenario }: ContractFinding): string | undefined 
 }
 
 /** Why its steps do not repeat it on an empty database, as a sentence; undefined if they do. */
-export function missingPartOf({ scenario }: ContractFinding): string | undefined {
+export function missingPartOf({ scenario, kind, sql }: ContractFinding): string | undefined {
+  if (scenario === undefined && kind === 'inconsistency' && sql !== '')
+    return 'No script is known: the error may need other clients, a fault or a schema change.';
   if (scenario === undefined)
     return 'No script is known: its statement is unknown, it met a schema change, or its tables are too large.';
   return scenario.lacksRows && 'The rows were not saved: fill the tables first.';
