@@ -6,7 +6,7 @@ import type { ContractFinding } from '../../checker/contract/finding.ts';
 import type { Scenario } from '../../checker/contract/scenario.ts';
 import { preparedForm } from '../../checker/contract/scenario-sql.ts';
 import type { FindingOrigin } from '../model/finding-origin.ts';
-import { extraStepOf, missingPartOf } from './finding-words.ts';
+import { extraStepOf, missingPartOf, serverNeedOf, whereToLook } from './finding-words.ts';
 import { PROGRAM_COMMAND } from './repro-commands.ts';
 import { headingOf } from './repro-heading.ts';
 import { type ReproStep, stepsOf } from './repro-steps.ts';
@@ -30,11 +30,12 @@ const RUN = `
 
 /** `Repro.java`; undefined if the SQL script shows the defect, or no program can. */
 export function reproProgram(finding: ContractFinding, origin: FindingOrigin): string | undefined {
-  const code = origin.isSimulated ? undefined : programCodeOf(finding);
+  const code = programCodeOf(finding);
   if (code === undefined) return undefined;
-  const howToRun = [missingPartOf(finding), `Run it on an empty database: ${PROGRAM_COMMAND}`];
+  const run = `Run it on an empty database: ${PROGRAM_COMMAND}`;
+  const howToRun = [serverNeedOf(finding), missingPartOf(finding), run];
   // Java decodes Unicode escapes even in a comment, where one could begin a line of code.
-  const comments = headingOf(finding, origin, howToRun).map(
+  const comments = headingOf(finding, origin, howToRun, whereToLook(finding)).map(
     (text) => `// ${inAscii(text.replaceAll('\\', '\\\\'))}`,
   );
   return `${[...comments, code].join('\n')}\n`;

@@ -2,9 +2,8 @@ import type { JSX } from 'preact';
 import { counted } from '../../../base/counted.ts';
 import type { ContractFinding } from '../../../checker/contract/finding.ts';
 import { describeRate } from '../../bug-report/finding-words.ts';
-import { issueText } from '../../bug-report/issue-text.ts';
+import { bugReportOf } from '../../bug-report/issue-text.ts';
 import { repeatCommand } from '../../bug-report/repro-commands.ts';
-import { reproProgram } from '../../bug-report/repro-program.ts';
 import { reproScript } from '../../bug-report/repro-script.ts';
 import { triggerOf } from '../../bug-report/trigger.ts';
 import type { FindingOrigin } from '../../model/finding-origin.ts';
@@ -12,20 +11,13 @@ import { Card } from '../parts/card.tsx';
 import { CopyButton } from '../parts/copy-button.tsx';
 import { ScrollBox } from '../parts/scroll-box.tsx';
 import { type Term, Terms } from '../parts/terms.tsx';
-import { FindingsTable } from './findings-table.tsx';
-
-interface FindingCardsProps {
-  readonly findings: readonly ContractFinding[];
-  readonly origin: FindingOrigin;
-}
+import { type FindingsProps, FindingsTable } from './findings-table.tsx';
 
 /** The findings of the quota contract: a table, then a card from which each can be filed. */
-export function FindingCards({ findings, origin }: FindingCardsProps): JSX.Element {
+export function FindingCards({ findings, origin }: FindingsProps): JSX.Element {
   return (
     <div class="finding-cards">
-      {findings.length > 0 && (
-        <FindingsTable findings={findings} isSimulated={origin.isSimulated === true} />
-      )}
+      {findings.length > 0 && <FindingsTable findings={findings} origin={origin} />}
       {findings.map((finding, at) => (
         <FindingCard key={finding.name} finding={finding} origin={origin} number={at + 1} />
       ))}
@@ -43,7 +35,7 @@ function FindingCard({ finding, origin, number }: FindingCardProps): JSX.Element
   const { signature, name, count, rate, isExpected, expected, observed, sql, knownDefect } =
     finding;
   const script = reproScript(finding, origin);
-  const program = reproProgram(finding, origin);
+  const { issue, program } = bugReportOf(finding, origin);
   const trigger = triggerOf(finding);
   const hints = [
     isExpected && 'expected',
@@ -52,13 +44,7 @@ function FindingCard({ finding, origin, number }: FindingCardProps): JSX.Element
   ];
   const tools = (
     <>
-      {!origin.isSimulated && (
-        <CopyButton
-          label="Copy bug report"
-          purpose={signature}
-          text={() => issueText(finding, origin)}
-        />
-      )}
+      {issue && <CopyButton label="Copy bug report" purpose={signature} text={() => issue} />}
       {program !== undefined ? (
         <CopyButton label="Copy program" purpose={signature} text={() => program} />
       ) : (

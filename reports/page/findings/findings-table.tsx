@@ -4,29 +4,33 @@ import type { ContractFinding } from '../../../checker/contract/finding.ts';
 import { issueUrl } from '../../bug-report/finding-words.ts';
 import { describeKnown } from '../../bug-report/findings-text.ts';
 import { triggerOf } from '../../bug-report/trigger.ts';
+import type { FindingOrigin } from '../../model/finding-origin.ts';
 import { ScrollBox } from '../parts/scroll-box.tsx';
 import { goToSection } from '../parts/sections.ts';
 import { type Columns, Table } from '../parts/table.tsx';
 
-interface FindingsTableProps {
+export interface FindingsProps {
   readonly findings: readonly ContractFinding[];
-  /** The simulation has none of TiDB's defects, and measures no rate. */
-  readonly isSimulated: boolean;
+  readonly origin: FindingOrigin;
 }
 
+const REPEATS = [
+  'repeats',
+  'num tight',
+  ({ rate }: ContractFinding) => rate && `${rate.failed} of ${rate.of}`,
+] as const;
+const STATUS = ['status', 'tight', (finding: ContractFinding) => <Status {...finding} />] as const;
+
 /** A row for each finding, with its trigger and a link to its card. */
-export function FindingsTable({ findings, isSimulated }: FindingsTableProps): JSX.Element {
+export function FindingsTable({ findings, origin }: FindingsProps): JSX.Element {
+  const hasExpected = findings.some(({ isExpected }) => isExpected);
   const columns: Columns<ContractFinding> = [
     ['#', 'num', (finding) => findings.indexOf(finding) + 1],
     ['finding', 'signature', (finding) => <CardLink {...finding} />],
     ['trigger', 'trigger', (finding) => triggerOf(finding) ?? 'unknown'],
     ['seen', 'num', (finding) => count(finding.count)],
-    !isSimulated && ['repeats', 'num tight', ({ rate }) => rate && `${rate.failed} of ${rate.of}`],
-    (!isSimulated || findings.some(({ isExpected }) => isExpected)) && [
-      'status',
-      'tight',
-      (finding) => <Status {...finding} />,
-    ],
+    // The simulation has none of TiDB's defects, and measures no rate.
+    ...(origin.isSimulated ? [hasExpected && STATUS] : [REPEATS, STATUS]),
   ];
   return (
     <ScrollBox label="Findings and their triggers">
