@@ -5,6 +5,7 @@ import {
   type KnownDefect,
 } from '../../checker/contract/finding.ts';
 import { checkOf } from '../../rules/catalogue/index.ts';
+import type { FindingOrigin } from '../model/finding-origin.ts';
 import type { RunSummary } from '../model/run-summary.ts';
 import { oneLine } from '../text/terminal.ts';
 
@@ -34,6 +35,11 @@ export function findingsLines(findings: readonly BriefFinding[] = []): string[] 
     },
   );
   return [`${findingsHeading(findings)}:`, ...lines];
+}
+
+/** The line that points to the files of the findings. */
+export function findingsFolderLine(folder: string, origin: FindingOrigin | undefined): string {
+  return `${origin?.isSimulated ? 'scripts' : 'bug reports'}: ${folder}`;
 }
 
 export function describeKnown({ issue }: KnownDefect): string {

@@ -1,5 +1,5 @@
 import { counted } from '../../base/counted.ts';
-import { findingsLines } from '../bug-report/findings-text.ts';
+import { findingsFolderLine, findingsLines } from '../bug-report/findings-text.ts';
 import { checkCounts, isNotExercised, whyNotExercised } from '../check-counts.ts';
 import type { QuotaReport, TargetSweep } from '../model/quota-sweep.ts';
 import {
@@ -19,13 +19,12 @@ import { wrap } from './wrap.ts';
 /** The table of quotas, the conclusions and findings of each target, and the verdict. */
 export function renderQuotaText(report: QuotaReport, options: TextOptions): string {
   const { verdict, targets, isEstimate } = report;
-  const saved = targets.every(({ origin }) => origin?.isSimulated) ? 'scripts' : 'bug reports';
   const last = [
     painted(options, verdict, signed(verdict, verdictLabel(report))),
     wrap(oneLine(report.cause)),
     report.report !== '' &&
       targets.some((target) => target.findings?.length) &&
-      `${saved}: ${report.report.replace(/report\.html$/, 'findings')}`,
+      findingsFolderLine(report.report.replace(/report\.html$/, 'findings'), targets[0]?.origin),
     report.report !== '' && `report: ${report.report}`,
   ];
   const parts = [

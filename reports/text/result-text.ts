@@ -1,15 +1,16 @@
-import { clock, clockMs, span } from '../../base/virtual-time.ts';
+import { clockMs } from '../../base/virtual-time.ts';
 import { withSides } from '../bridges.ts';
 import {
   EXPECT_KNOWN_DEFECTS,
   failsOnlyForKnownDefects,
+  findingsFolderLine,
   findingsLines,
 } from '../bug-report/findings-text.ts';
 import { acceptLines, WAVETANK_DEFECT } from '../expected.ts';
 import type { NextCommand, RunReport } from '../model/run-report.ts';
 import { isKnownIssue, KNOWN_ISSUE, panicLine } from '../panics.ts';
 import { rowsOfRun } from '../result-rows.ts';
-import { hasVirtualClock } from '../run-clock.ts';
+import { lengthOfRun } from '../run-clock.ts';
 import { warningsOf } from '../run-warnings.ts';
 import { earlyEndOf, NO_VIOLATION, pendingTrace, standingOf } from '../standing.ts';
 import { targetName } from '../target-name.ts';
@@ -40,7 +41,7 @@ export function resultLines(report: RunReport, options: TextOptions): string {
   const context = [
     earlyEndOf(report),
     seededDefects(summary),
-    extentOf(report),
+    `${summary.case}, seed ${summary.seed}: ${lengthOfRun(summary).withWallTime}.`,
     ...warningsOf(summary).map((text) => `warning: ${text}`),
   ];
   const next = isRunning ? [] : options.verbose === true ? commands : nextCommand(report);
@@ -58,7 +59,7 @@ export function resultLines(report: RunReport, options: TextOptions): string {
     ...gapsOf(report).map((text) => prose(`not examined: ${text}`)),
     Boolean(summary.findings?.length) &&
       !isRunning &&
-      `${report.contract?.origin.isSimulated ? 'scripts' : 'bug reports'}: ${summary.runDir}/findings`,
+      findingsFolderLine(`${summary.runDir}/findings`, report.contract?.origin),
     summary.servers?.data && `server data: ${summary.servers.data}`,
     summary.report !== '' && `report: ${summary.report}`,
     ...steps.map(({ purpose, command }) => `${purpose}: ${command}`),
@@ -70,15 +71,6 @@ function gapsOf({ summary, contract }: RunReport): readonly string[] {
   const { notExamined = [], unreachedOperators = [] } = contract ?? {};
   if (summary.case !== 'memory' || unreachedOperators.length === 0) return notExamined;
   return [...notExamined, `operators that were in no plan: ${unreachedOperators.join(', ')}`];
-}
-
-/** `ledger, seed 2: 0:21:22 of virtual time in 15 s.` */
-function extentOf({ summary }: RunReport): string {
-  const length = clock(summary.simulatedSeconds * 1e6);
-  const wall = hasVirtualClock(summary)
-    ? ` of virtual time in ${span(summary.wallSeconds * 1e6)}`
-    : '';
-  return `${summary.case}, seed ${summary.seed}: ${length}${wall}.`;
 }
 
 function findingLines(report: RunReport): string[] {

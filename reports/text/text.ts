@@ -1,5 +1,5 @@
 import { count } from '../../base/counted.ts';
-import { clock, clockMs, span } from '../../base/virtual-time.ts';
+import { clockMs } from '../../base/virtual-time.ts';
 import type { FaultRecord } from '../../nemesis/fault.ts';
 import { countsAsFault } from '../../nemesis/fault-kinds.ts';
 import { checkCounts, isNotExercised } from '../check-counts.ts';
@@ -9,14 +9,13 @@ import type { RunSummary } from '../model/run-summary.ts';
 import { actionCounts } from '../panics.ts';
 import { clusterFacts } from '../real-cluster.ts';
 import { describeLeaderWaits, describeTsoOutages } from '../recovery.ts';
-import { hasVirtualClock } from '../run-clock.ts';
+import { lengthOfRun } from '../run-clock.ts';
 import { describeLastNew } from '../search-progress.ts';
 import {
   bytes,
   type CheckLine,
   failedLines,
   nameOfLine,
-  speedUp,
   VERDICT_SIGN,
   verificationRows,
 } from '../wording.ts';
@@ -62,7 +61,7 @@ function counters(report: RunReport): string {
   const rows: [string, string][] = [
     ['run', `${summary.case}, ${summary.profile}, scale ${summary.scale}, ${summary.preset}`],
     ['seed', summary.hash === '' ? summary.seed : `${summary.seed} (hash ${summary.hash})`],
-    ['time', times(summary)],
+    ['time', lengthOfRun(summary).verbose],
     ['operations', `${count(ok)} ok, ${count(fail)} fail, ${count(info)} info`],
     ...verificationRows(summary),
     ['faults', faults(report.faults.filter(countsAsFault))],
@@ -99,13 +98,6 @@ function inRows(label: string, names: readonly string[]): [string, string][] {
     rows.push([at === 0 ? label : '', names.slice(at, at + NAMES_PER_ROW).join(', ')]);
   }
   return rows;
-}
-
-function times(summary: RunSummary): string {
-  const simulated = clock(summary.simulatedSeconds * 1e6);
-  if (!hasVirtualClock(summary)) return `${simulated} wall-clock time`;
-  const wall = span(summary.wallSeconds * 1e6);
-  return `${simulated} simulated in ${wall} (${speedUp(summary)}), ${count(summary.events)} events`;
 }
 
 function faults(records: readonly FaultRecord[]): string {

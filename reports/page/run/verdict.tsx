@@ -1,9 +1,8 @@
 import type { JSX } from 'preact';
-import { clock } from '../../../base/virtual-time.ts';
 import { githubNoteOfRun } from '../../ci/github.ts';
 import { isKnownIssue, KNOWN_ISSUE, panickedStatement, panicLine } from '../../panics.ts';
 import { rowsOfRun } from '../../result-rows.ts';
-import { hasVirtualClock } from '../../run-clock.ts';
+import { lengthOfRun } from '../../run-clock.ts';
 import { warningsOf } from '../../run-warnings.ts';
 import { earlyEndOf, pendingTrace, standingOf } from '../../standing.ts';
 import { targetName } from '../../target-name.ts';
@@ -23,8 +22,7 @@ import { ShrunkLink } from './smallest.tsx';
 export function Verdict({ report, view, shrunk }: Run): JSX.Element {
   const { summary, headline, faults, firstViolation: first } = report;
   const { verdict, sentence, isFinding } = standingOf(report);
-  const length = clock(summary.simulatedSeconds * 1e6);
-  const time = hasVirtualClock(summary) ? `${length} of virtual time` : length;
+  const time = lengthOfRun(summary).brief;
   const context = `${summary.case} on ${targetName(summary)} · seed ${summary.seed} · ${time}`;
   const pending = pendingTrace(report);
   // Without this note, a reader would search for a defect that was enabled on purpose.
