@@ -8,7 +8,6 @@ import type { PhasesResult } from '../phases/input-and-result.ts';
 import { formatDuration } from '../settings/duration.ts';
 import { hasSetting, type RunOptions } from '../settings/options.ts';
 import { replayCommand, shownSettings } from '../settings/replay-command.ts';
-import { targetOf } from '../settings/target.ts';
 
 /** The part of the table that no client of the run wrote; undefined for a new ledger. */
 export function describeLoaded(options: RunOptions, { phases }: PhasesResult): string | undefined {
@@ -19,7 +18,7 @@ export function describeLoaded(options: RunOptions, { phases }: PhasesResult): s
   return `${count(loadedRows(ledger))} rows: ${count(ledger.accounts)} accounts and ${transfers} (${formatDuration(ledgerAgeUs)})`;
 }
 
-/** The same run on the version of the issue, if the quota has cancelled a verification. */
+/** A simulated run on the version of the issue, if the quota has cancelled a verification. */
 export function onIssueVersion(
   options: RunOptions,
   { breaches }: PhasesResult,
@@ -27,7 +26,7 @@ export function onIssueVersion(
 ): NextCommand[] {
   const { version: profile, onItsVersion: purpose } = KNOWN_ISSUE;
   const wasCancelled = breaches.some((one) => one.isOfVerification && one.outcome === 'cancelled');
-  if (!wasCancelled || !targetOf(options).isSimulated || options.profile === profile) return [];
+  if (!wasCancelled || options.profile === profile) return [];
   // That version also lacks some of the styles.
   const hasAll = shownSettings(options).every(
     ({ name }) => hasSetting(profile, name) && name !== 'txnStyles',

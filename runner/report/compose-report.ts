@@ -107,10 +107,11 @@ export interface ReportInput {
 /** Builds the report that every output format is rendered from. */
 export async function composeReport(input: ReportInput): Promise<RunReport> {
   const { options, result, versions, paths } = input;
-  const deciding = decidingCheck(contenders(input));
+  const { findings, contenders } = rankingOf(input);
+  const deciding = decidingCheck(contenders);
   const operations = await keyOperations(input, deciding);
-  const violation = firstViolation(input, operations);
-  const headline = composeHeadline(contenders(input).map((one) => withServerLogs(one, input.logs)));
+  const violation = firstViolation(input, deciding, operations);
+  const headline = composeHeadline(contenders.map((one) => withServerLogs(one, input.logs)));
   const suspects = await input.find(deciding?.ops ?? []);
   const culprit = result.memory && deciding && findCulprit(result.memory, deciding);
   const answers = culprit && comparedResults(suspects);
@@ -129,7 +130,7 @@ export async function composeReport(input: ReportInput): Promise<RunReport> {
     command: replay,
   };
   return markPanics({
-    summary: summarize(input, headline),
+    summary: summarize(input, { findings, contenders }, headline),
     configuration: configuration(input),
     versions,
     nodes: result.nodes,
@@ -143,34 +144,41 @@ export async function composeReport(input: ReportInput): Promise<RunReport> {
     ...(result.ofServers?.cluster && { realCluster: result.ofServers.cluster }),
     series: result.series,
     ...(memory === undefined ? {} : { memory }),
-    ...(result.contract && {
-      contract: { ...result.contract, findings: findingsOf(input), origin },
-    }),
+    ...(result.contract && { contract: { ...result.contract, findings, origin } }),
     checks: result.checks.map((check) => withSpillBlamed(check, result.memory)),
     ...(headline === undefined ? {} : { headline }),
     rules: rulesOf(result.checks),
     ...(violation ? { firstViolation: violation } : { logSample: sampleLogs(input.logs.sample) }),
     ...(sequence && { sequence }),
-    ...(violation && gainsByReplay(options, headline) && { awaitsReplay: true }),
     keyOperations: operations,
     remarks: composeRemarks(input),
     notChecked: notChecked(input),
     replayCommand: replay,
-    ...(canRunInPage(input) ? { options: withWholePlan(input) } : {}),
+    ...replayPartsOf(input, headline, violation !== undefined),
     commands: nextCommands(input, replay, violation !== undefined),
   });
 }
 
-/**
- * An application records its statements as it runs, and a mismatch of generated SQL has a script.
- */
-function gainsByReplay(options: RunOptions, headline: RunReport['headline']): boolean {
-  if (headline?.evidence === undefined || options.application !== undefined) return false;
+/** What a second run of the same trace can add to the report. */
+function replayPartsOf(
+  { options, result }: ReportInput,
+  headline: RunReport['headline'],
+  hasFailure: boolean,
+): Pick<RunReport, 'awaitsReplay' | 'options'> {
+  if (headline === undefined || !targetOf(options).isSimulated) return {};
+  const { plan } = result;
+  // An application records its statements as it runs, and a mismatch of generated SQL has a script.
   const isOwnCheck = headline.violated.startsWith(`${options.case}.`);
-  return (
-    targetOf(options).isSimulated &&
-    !(isOwnCheck && capabilitiesOf(options.case).explainsMismatches)
-  );
+  const isExplained =
+    options.application !== undefined ||
+    (isOwnCheck && capabilitiesOf(options.case).explainsMismatches);
+  // The page can repeat a failed run without some faults, but it bundles only the built-in cases.
+  const canRunInPage = kindNamed(options.case) !== undefined && plan.faults.length > 0;
+  return {
+    ...(hasFailure && headline.evidence && !isExplained && { awaitsReplay: true }),
+    // It omits faults by their position in the plan, which an open-ended run lacks at first.
+    ...(canRunInPage && { options: isOpenEnded(options) ? { ...options, plan } : options }),
+  };
 }
 
 /** The diagram of what the run itself recorded. A replay replaces it with a detailed one. */
@@ -188,20 +196,13 @@ function sequenceOf(
   return composeSequence({ nodes, faults, evidence, atUs, events: statements ?? events });
 }
 
-/** The page omits faults by their position in the plan, which an open-ended run lacks at first. */
-function withWholePlan({ options, result }: ReportInput): RunOptions {
-  return isOpenEnded(options) ? { ...options, plan: result.plan } : options;
-}
-
-/** The page can repeat a failed run without some faults, but it bundles only the built-in cases. */
-function canRunInPage({ result, options }: ReportInput): boolean {
-  const isBundled = targetOf(options).isSimulated && kindNamed(options.case) !== undefined;
-  return isBundled && result.plan.faults.length > 0 && compose(result.checks).verdict !== 'valid';
-}
-
-function summarize(input: ReportInput, headline: RunReport['headline']): RunSummary {
+function summarize(
+  input: ReportInput,
+  { findings, contenders }: Ranking,
+  headline: RunReport['headline'],
+): RunSummary {
   const { options, result, paths } = input;
-  const { verdict, cause, check } = compose(contenders(input));
+  const { verdict, cause, check } = compose(contenders);
   const seededDefects = options.bugs.map((name) => ({
     name,
     effect: BUGS[defectName(name) as BugName],
@@ -255,25 +256,26 @@ function summarize(input: ReportInput, headline: RunReport['headline']): RunSumm
     ...(input.case.warnings?.size && { caseWarnings: [...input.case.warnings] }),
     ...(dimensions && { dimensions }),
     ...(sqlCombinations && { sqlCombinations }),
-    ...(result.contract && { findings: findingsOf(input).map(briefFinding) }),
+    ...(result.contract && { findings: findings.map(briefFinding) }),
     checks: result.checks.map(summaryOfCheck),
     runDir: paths.folder,
     report: paths.html,
   };
 }
 
-/** Those of the simulation are no defects of TiDB. */
-function findingsOf({ options, result }: ReportInput): readonly ContractFinding[] {
-  const findings = result.contract?.findings ?? [];
-  return targetOf(options).isSimulated ? findings : markKnownDefects(findings);
+interface Ranking {
+  readonly findings: readonly ContractFinding[];
+  /** The checks that may give the headline. */
+  readonly contenders: readonly CheckResult[];
 }
 
-/** The checks that may give the headline. A replay of the simulation starts at the earliest. */
-function contenders(input: ReportInput): readonly CheckResult[] {
-  const { options, result } = input;
-  return targetOf(options).isSimulated
-    ? result.checks.map((check) => withSpillBlamed(check, result.memory))
-    : withoutLesserFindings(result.checks, findingsOf(input));
+/** The simulation has no known defects of TiDB, and its replay starts at the earliest violation. */
+function rankingOf({ options, result: { contract, checks, memory } }: ReportInput): Ranking {
+  const findings = contract?.findings ?? [];
+  if (targetOf(options).isSimulated)
+    return { findings, contenders: checks.map((check) => withSpillBlamed(check, memory)) };
+  const marked = markKnownDefects(findings);
+  return { findings: marked, contenders: withoutLesserFindings(checks, marked) };
 }
 
 function summaryOfCheck(check: CheckResult): SummaryCheck {
@@ -316,10 +318,11 @@ function configuration({ options, case: workload }: ReportInput): RunReport['con
 /** The earliest violation that any check found, with the log lines around it. */
 function firstViolation(
   input: ReportInput,
+  deciding: CheckResult | undefined,
   operations: KeyOperation[],
 ): ViolationWindow | undefined {
   const { scene } = input.result;
-  const { name: check = '', verdict, atUs } = decidingCheck(contenders(input)) ?? {};
+  const { name: check = '', verdict, atUs } = deciding ?? {};
   if (verdict !== 'invalid' || atUs === undefined) return undefined;
   const fromUs = Math.max(0, atUs - LOG_BEFORE_US);
   const untilUs = atUs + LOG_AFTER_US;
