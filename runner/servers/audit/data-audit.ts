@@ -5,6 +5,7 @@
  * also meets every stuck lock.
  */
 import { SECOND_US } from '../../../base/time-units.ts';
+import { inSession } from '../connect/server-queries.ts';
 import { failureText } from '../../../cases/shared/client/responses.ts';
 import { symptomsOfError } from '../../../checker/causes/symptoms.ts';
 import { messageOf } from '../../../checker/error-message.ts';
@@ -52,7 +53,7 @@ export class DataAudit {
   async run(): Promise<ServerAudit> {
     const atUs = this.cluster.nowUs();
     try {
-      this.tables = await this.retried(() => this.inSession(tablesOfCase));
+      this.tables = await this.retried(() => inSession(this.cluster.connect(), tablesOfCase));
     } catch (thrown) {
       const error = failureText(thrown);
       return {
@@ -67,7 +68,9 @@ export class DataAudit {
     // The other steps would wait for the same lock or region.
     if (scans.some(({ error }) => error)) return { atUs, scans, indexChecks: [], stores: [] };
     const indexChecks = await this.onEachTable('ADMIN CHECK TABLE');
-    const comparison = this.retried(() => this.inSession((session) => this.readStores(session)));
+    const comparison = this.retried(() =>
+      inSession(this.cluster.connect(), (session) => this.readStores(session)),
+    );
     return { atUs, scans, indexChecks, stores: await comparison.catch(messageOf) };
   }
 
@@ -76,8 +79,9 @@ export class DataAudit {
     const isTransient = (thrown: unknown): boolean =>
       symptomsOfError(failureText(thrown)).length > 0;
     for (const { name } of this.tables) {
+      const sql = `${statement} ${quoted(name)}`;
       const attempt = (): Promise<unknown> =>
-        this.inSession((session) => session.execute(`${statement} ${quoted(name)}`));
+        inSession(this.cluster.connect(), (session) => session.execute(sql));
       const error = await this.retried(attempt, { isTransient }).then(() => undefined, failureText);
       results.push({ table: name, error });
       if (error !== undefined) break;
@@ -136,11 +140,6 @@ export class DataAudit {
   private regions(): Promise<readonly PdRegion[]> {
     const [first = ''] = this.tables.map(({ range: [start] }) => start).sort();
     return this.cluster.pd.regionsIn([first, '']);
-  }
-
-  private async inSession<T>(work: (session: Session) => Promise<T>): Promise<T> {
-    const session = await this.cluster.connect();
-    return work(session).finally(() => session.close());
   }
 
   private async retried<T>(

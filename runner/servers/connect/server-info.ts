@@ -1,5 +1,5 @@
 import { UsageError } from '../../../base/usage-error.ts';
-import { SqlError } from '../../../cluster/shared/errors.ts';
+import { textOf } from './server-queries.ts';
 import type { Session } from '../../../cluster/shared/session.ts';
 
 /** Connections besides those of the concurrent clients: verifier, readers, probe and heartbeat. */
@@ -70,16 +70,6 @@ export async function readServerVersion(session: Session): Promise<ServerVersion
 async function storeOf(session: Session, build: string): Promise<string | undefined> {
   const named = /^Store: (\w+)/m.exec(build)?.[1];
   return named ?? /"store": ?"(\w+)/.exec(await textOf(session, 'SELECT @@tidb_config'))?.[1];
-}
-
-/** Empty if the server refuses the query. */
-async function textOf(session: Session, sql: string): Promise<string> {
-  try {
-    return String((await session.execute(sql)).rows[0]?.[0] ?? '');
-  } catch (error) {
-    if (error instanceof SqlError) return '';
-    throw error;
-  }
 }
 
 /** Such as `v8.5.0`; undefined for a build without a version, and for another database. */

@@ -15,7 +15,28 @@ export async function rowsOrNone(session: Session, sql: string) {
   }
 }
 
+/** The first value of a query's result; empty if it is refused. */
+export async function textOf(session: Session, sql: string): Promise<string> {
+  return String((await rowsOrNone(session, sql))[0]?.[0] ?? '');
+}
+
 /** The value of a system variable; empty if the server lacks or hides it. */
-export async function variableOf(session: Session, name: string): Promise<string> {
-  return String((await rowsOrNone(session, `SELECT @@${name}`))[0]?.[0] ?? '');
+export function variableOf(session: Session, name: string): Promise<string> {
+  return textOf(session, `SELECT @@${name}`);
+}
+
+/** Closes the session once the work has ended. */
+export async function inSession<T>(
+  opening: Promise<Session>,
+  work: (session: Session) => Promise<T>,
+): Promise<T> {
+  const session = await opening;
+  return work(session).finally(() => session.close());
+}
+
+export function succeeds(work: Promise<unknown>): Promise<boolean> {
+  return work.then(
+    () => true,
+    () => false,
+  );
 }

@@ -4,6 +4,7 @@
  * counts as noticed if a server gives up a connection that the proxy holds.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
+import { inSession, succeeds } from '../../connect/server-queries.ts';
 import { openSession, PATIENT_MS } from '../../connect/health-checks.ts';
 import { PdApi } from '../../connect/pd-api.ts';
 import { LOOPBACK } from '../../process/reserve-ports.ts';
@@ -23,10 +24,10 @@ export async function reactionTo(server: ServerProcess, pd: PdApi | undefined): 
 async function signOf(server: ServerProcess, pd: PdApi | undefined): Promise<string | false> {
   const { component, port, user, name } = server.setup;
   if (user !== undefined)
-    return (await fails(readTable(port, user))) && `${name} could read no table`;
+    return !(await succeeds(readTable(port, user))) && `${name} could read no table`;
   if (component === 'pd') {
     const member = new PdApi(`${LOOPBACK}:${server.http?.port}`);
-    return (await fails(member.maxReplicas())) && `${name} reached no leader`;
+    return !(await succeeds(member.maxReplicas())) && `${name} reached no leader`;
   }
   const heartbeat = async (): Promise<string | undefined> =>
     (await pd?.stores())?.find(({ address }) => server.hasAddress(address))?.last_heartbeat_ts;
@@ -37,13 +38,5 @@ async function signOf(server: ServerProcess, pd: PdApi | undefined): Promise<str
 
 async function readTable(port: number, user: string): Promise<void> {
   const limits = { connectTimeout: PATIENT_MS, statementTimeout: PATIENT_MS };
-  const session = await openSession(port, user, limits);
-  await session.execute(NEEDS_TABLE).finally(() => session.close());
-}
-
-function fails(request: Promise<unknown>): Promise<boolean> {
-  return request.then(
-    () => false,
-    () => true,
-  );
+  await inSession(openSession(port, user, limits), (session) => session.execute(NEEDS_TABLE));
 }

@@ -1,4 +1,5 @@
 import { SECOND_US } from '../../../../base/time-units.ts';
+import { inSession } from '../../connect/server-queries.ts';
 import { failureText, ignoreFailure } from '../../../../cases/shared/client/responses.ts';
 import { ADDED_PREFIX } from '../../../../cases/shared/schema-changes/changes.ts';
 import type { Session } from '../../../../cluster/shared/session.ts';
@@ -133,15 +134,12 @@ export class ClusterWatch {
 
   /** The nodes take turns, because one may be down for minutes. */
   async tendTables(): Promise<void> {
-    const session = await this.world.source.connect(this.node++);
-    try {
+    await inSession(this.world.source.connect(this.node++), async (session) => {
       await this.findTables(session);
       await session.execute(`SET tidb_wait_split_region_timeout = ${(2 * SPLIT_US) / SECOND_US}`);
       for (const splitter of this.splitters ?? []) await splitter.ensureSplit(session);
       this.splitFailure = undefined;
-    } finally {
-      session.close();
-    }
+    });
   }
 
   private async findTables(session: Session): Promise<void> {

@@ -3,7 +3,7 @@ import type { Aftermath, ExecutionRecord } from '../../../../checker/contract/ex
 import type { SecondEvent, ServerSettings } from '../../../../checker/contract/scenario.ts';
 import { pinnedSettings } from '../../../phases/pinned-settings.ts';
 import type { RunOptions } from '../../../settings/options.ts';
-import { rowsOrNone } from '../../connect/server-queries.ts';
+import { inSession, rowsOrNone } from '../../connect/server-queries.ts';
 import type { SqlNode } from '../../connect/sql-node.ts';
 import type { OwnServer } from '../../start/servers.ts';
 import type { NodeObserver } from './node-observer.ts';
@@ -86,15 +86,12 @@ export class OwnAccess extends RealAccess {
 
   /** The memory arbitrator cancels every query until it has seen that there is room again. */
   private async awaitRecovery(): Promise<void> {
-    const session = await this.node.connect();
-    try {
+    await inSession(this.node.connect(), async (session) => {
       for (let tries = 0; tries < RECOVERY.tries; tries++) {
         if ((await rowsOrNone(session, MEMORY_IN_USE)).length > 0) return;
         await sleep(RECOVERY.pauseMs);
       }
-    } finally {
-      session.close();
-    }
+    });
   }
 
   override async aftermath(connection: string, record: ExecutionRecord): Promise<Aftermath> {
@@ -116,11 +113,8 @@ export class OwnAccess extends RealAccess {
 
   /** An older version may lack a variable. */
   private async setGlobals(...assignments: readonly string[]): Promise<void> {
-    const session = await this.node.connect();
-    try {
+    await inSession(this.node.connect(), async (session) => {
       for (const assignment of assignments) await rowsOrNone(session, `SET GLOBAL ${assignment}`);
-    } finally {
-      session.close();
-    }
+    });
   }
 }

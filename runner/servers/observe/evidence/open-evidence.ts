@@ -10,7 +10,12 @@ import { hostAndPort } from '../../../settings/address.ts';
 import type { NamedEvidence } from '../../../settings/options.ts';
 import { EVIDENCE_SETTINGS } from '../../../settings/setting-groups.ts';
 import { SETTINGS } from '../../../settings/settings.ts';
-import { isServerFailure, rowsOrNone, variableOf } from '../../connect/server-queries.ts';
+import {
+  inSession,
+  isServerFailure,
+  rowsOrNone,
+  variableOf,
+} from '../../connect/server-queries.ts';
 import type { LogPositions } from '../../logs/log-positions.ts';
 import { LogWatch } from '../../logs/log-watch.ts';
 import type { OwnServer } from '../../start/servers.ts';
@@ -49,8 +54,7 @@ export async function openEvidence({
   index,
   positions,
 }: EvidenceRequest): Promise<EvidenceSources> {
-  const session = await connect();
-  const config = await variableOf(session, 'tidb_config').finally(() => session.close());
+  const config = await inSession(connect(), (session) => variableOf(session, 'tidb_config'));
   const tmpStoragePath = configured(config, 'tmp-storage-path');
   if (own !== undefined) return evidenceOfOwn(own, config, tmpStoragePath);
   const [log, folder, address] = EVIDENCE_SETTINGS.map((name) => named[name]?.[index]);
@@ -100,19 +104,12 @@ function evidenceOfOwn(
  * that hangs in one of Wavetank's databases creates no more files.
  */
 async function othersMayBeSpilling(connect: () => Promise<Session>): Promise<boolean> {
-  let session: Session | undefined;
+  const sql = `SELECT 1 FROM information_schema.processlist WHERE disk > 0 AND info NOT LIKE '/* wavetank quota %'
+       AND NOT IFNULL(db = DATABASE() OR (db LIKE 'wavetank%' AND time > 10), FALSE)`;
   try {
-    session = await connect();
-    const rows = await rowsOrNone(
-      session,
-      `SELECT 1 FROM information_schema.processlist WHERE disk > 0 AND info NOT LIKE '/* wavetank quota %'
-       AND NOT IFNULL(db = DATABASE() OR (db LIKE 'wavetank%' AND time > 10), FALSE)`,
-    );
-    return rows.length > 0;
+    return (await inSession(connect(), (session) => rowsOrNone(session, sql))).length > 0;
   } catch (error) {
     if (isServerFailure(error)) return true;
     throw error;
-  } finally {
-    session?.close();
   }
 }

@@ -9,6 +9,7 @@
  */
 
 import { cached } from '../../../../base/cached.ts';
+import { inSession } from '../../connect/server-queries.ts';
 import { SECOND_US } from '../../../../base/time-units.ts';
 import type { TimestampChecker } from '../../../../checker/timestamps/of-run.ts';
 import type { FoundAnomaly } from '../../../../checker/timestamps/replay.ts';
@@ -144,14 +145,11 @@ function queriesOn(source: SessionSource): TidbAccess['query'] {
   return async (...statements) => {
     const used = node;
     try {
-      const session = await source.connect(used);
-      const execute = (sql = '') => withTimeout(session.execute(sql), QUERY_MS);
-      try {
+      return await inSession(source.connect(used), async (session) => {
+        const execute = (sql = '') => withTimeout(session.execute(sql), QUERY_MS);
         for (const sql of statements.slice(0, -1)) await execute(sql);
-        return await execute(statements.at(-1));
-      } finally {
-        session.close();
-      }
+        return execute(statements.at(-1));
+      });
     } catch (error) {
       node = (used + 1) % source.nodeCount;
       throw error;

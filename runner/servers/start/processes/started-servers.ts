@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { inSession, succeeds } from '../../connect/server-queries.ts';
 import { counted } from '../../../../base/counted.ts';
 import { UsageError } from '../../../../base/usage-error.ts';
 import { ConnectionLost } from '../../../../cluster/shared/errors.ts';
@@ -196,7 +197,8 @@ export class StartedServers implements Servers {
     const { initial, pd, servers } = this;
     if (!initial || !pd || this.isSupervised || servers.some(({ isServing }) => !isServing)) return;
     if ((await pd.restore()).length > 0) return;
-    this.isReset = await succeeds(this.inSession((session) => initial.restore(session, pd)));
+    const restored = inSession(this.connect(), (session) => initial.restore(session, pd));
+    this.isReset = await succeeds(restored);
   }
 
   /** Prepares servers that were reset for the run of another file; resolves to whether it could. */
@@ -254,35 +256,24 @@ export class StartedServers implements Servers {
     const { pd, address } = this;
     if (address.servers.length === 0) return;
     if (opening.keeper && pd)
-      this.initial = await this.inSession((session) => InitialState.read(session, pd)).catch(
-        () => undefined,
-      );
+      this.initial = await inSession(this.connect(), (session) =>
+        InitialState.read(session, pd),
+      ).catch(() => undefined);
     await this.executeAll(this.file['set-up']).catch((error: Error) => {
       throw new UsageError(`--target: set-up: ${error.message}`);
     });
   }
 
   private executeAll(statements: readonly string[], port?: number): Promise<void> {
-    return this.inSession(async (session) => {
+    return inSession(this.connect(port), async (session) => {
       for (const sql of statements) await session.execute(sql);
-    }, port);
+    });
   }
 
-  private async inSession<T>(
-    work: (session: Session) => Promise<T>,
-    port = this.address.servers[0]?.port ?? 0,
-  ): Promise<T> {
+  private connect(port = this.address.servers[0]?.port ?? 0): Promise<Session> {
     const limits = { connectTimeout: SET_UP_LIMIT_MS, statementTimeout: SET_UP_LIMIT_MS };
-    const session = await openSession(port, this.file.user, limits);
-    return work(session).finally(() => session.close());
+    return openSession(port, this.file.user, limits);
   }
-}
-
-function succeeds(work: Promise<unknown>): Promise<boolean> {
-  return work.then(
-    () => true,
-    () => false,
-  );
 }
 
 /** Rejects when the user interrupts the start; resolves when the start is over. */
