@@ -85,6 +85,11 @@ export class PdError extends Error {
   }
 }
 
+function ignoreNotFound(error: unknown): undefined {
+  if (error instanceof PdError && error.status === NOT_FOUND) return undefined;
+  throw error;
+}
+
 /** A client of PD's HTTP API. Any member will do: followers forward requests to the leader. */
 export class PdApi {
   /** By id, of the stores that PD has listed so far. */
@@ -161,11 +166,7 @@ export class PdApi {
   /** Does nothing unless Wavetank added the scheduler. */
   async removeScheduler(name: string): Promise<void> {
     if (!this.added.has(name)) return;
-    try {
-      await this.request('DELETE', `/schedulers/${encodeURIComponent(name)}`);
-    } catch (error) {
-      if (!(error instanceof PdError && error.status === NOT_FOUND)) throw error;
-    }
+    await this.request('DELETE', `/schedulers/${encodeURIComponent(name)}`).catch(ignoreNotFound);
     if ((await this.schedulers()).includes(name)) throw new Error(`PD still runs ${name}`);
     if (name === EVICTION && (await this.hasSavedEviction()))
       throw new Error(`PD has not loaded ${name} yet`);
@@ -195,13 +196,9 @@ export class PdApi {
 
   /** Undefined once it has been merged into another. */
   async regionById(id: number): Promise<PdRegion | undefined> {
-    try {
-      const region = await this.request<PdRegion | null>('GET', `/region/id/${id}`);
-      return region?.id ? region : undefined;
-    } catch (error) {
-      if (error instanceof PdError && error.status === NOT_FOUND) return undefined;
-      throw error;
-    }
+    const path = `/region/id/${id}`;
+    const region = await this.request<PdRegion | null>('GET', path).catch(ignoreNotFound);
+    return region?.id ? region : undefined;
   }
 
   /** The regions that overlap a range of hexadecimal keys. */

@@ -21,9 +21,8 @@ export function smallerStatements(sql: string): string[] {
     if (lexeme.startsWith('/*+')) return [replaced([at, at + 2])];
     if (/^(?:WHERE|HAVING)$/i.test(lexeme)) return [replaced([at, endOf(lexemes, at + 1, CLAUSE)])];
     if (lexeme === 'FLOOR') return withoutRounding(lexemes, at).map((cut) => replaced(...cut));
-    if (/^SELECT$/i.test(lexeme))
-      return cutsOfList(lexemes, at).map((range) => replaced(range, ' '));
-    if (/^BY$/i.test(lexeme) && /^GROUP$/i.test(lexemes[at - 2] ?? ''))
+    const isGrouping = /^BY$/i.test(lexeme) && /^GROUP$/i.test(lexemes[at - 2] ?? '');
+    if (isGrouping || /^SELECT$/i.test(lexeme))
       return cutsOfList(lexemes, at).map((range) => replaced(range, ' '));
     if (/^IN$/i.test(lexeme) && /^[\d(]/.test(lexemes[at + 3] ?? ''))
       return secondHalfOfList(lexemes, at + 2).map((range) => replaced(range));

@@ -209,25 +209,22 @@ export class ServerMonitor<Origin> {
    * @param wasKilled a place that blocks a statement until its KILL need not block it afterwards
    */
   async blockedStacks(wasKilled: boolean): Promise<string[] | undefined> {
+    const kind = wasKilled ? 'hang' : 'stall';
     let stuck = await this.newGoroutines();
     const fromMs = performance.now();
     let lookedMs = fromMs;
     for (let dumps = 1; ; dumps++) {
-      const connections = stuck.filter(({ role, isBlocked }) => role === 'connection' && isBlocked);
+      const blocked = stuck.filter(({ isBlocked }) => isBlocked);
       const isMoving = stuck.some(({ role, isBlocked }) => role === 'worker' && !isBlocked);
-      if (connections.length === 0 || isMoving) return undefined;
-      const places = stuck
-        .filter(({ isBlocked }) => isBlocked)
-        .map(({ stack }) => `${wasKilled ? 'hang' : 'stall'} ${topFrame(stack)}`);
+      if (isMoving || !blocked.some(({ role }) => role === 'connection')) return undefined;
+      const places = blocked.map(({ stack }) => `${kind} ${topFrame(stack)}`);
       const waitMs = this.patienceWith(places);
       if (dumps >= 3 && lookedMs - fromMs >= waitMs) {
         this.confirm(places);
-        return distinctStacks(stuck.filter(({ isBlocked }) => isBlocked));
+        return distinctStacks(blocked);
       }
       await sleep(Math.min(waitMs, dumps * this.patience.againMs) / 3);
-      const stacks = new Map(
-        stuck.filter(({ isBlocked }) => isBlocked).map(({ id, stack }) => [id, stack]),
-      );
+      const stacks = new Map(blocked.map(({ id, stack }) => [id, stack]));
       lookedMs = performance.now();
       stuck = (await this.newGoroutines()).filter(
         ({ id, parent = '' }) => stacks.has(id) || stacks.has(parent),

@@ -39,16 +39,12 @@ export class TransactionJournal implements StatementListener {
     if (this.isOn) this.ring[this.added++ % TRANSACTIONS_KEPT] = transaction;
   }
 
-  find(startTs: string | undefined): SentTransaction | undefined {
-    return this.ring.find(({ info }) => info !== undefined && info.startTs === startTs);
-  }
-
   /** By its operation if it has no start_ts, as a point get under autocommit. */
   of({ startTs, process, invokedAt }: TimedTransaction): SentTransaction | undefined {
     return (
       this.ring.find(
         ({ operation }) => operation?.process === process && operation.invokedAtUs === invokedAt,
-      ) ?? this.find(startTs?.toString())
+      ) ?? this.ring.find(({ info }) => info !== undefined && info.startTs === startTs?.toString())
     );
   }
 }
