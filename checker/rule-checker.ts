@@ -1,4 +1,3 @@
-import { cached } from '../base/cached.ts';
 import { groupBy } from '../base/group-by.ts';
 import { describeAssertion, hasFailedAssertion, isFailedAssertion } from './assertion.ts';
 import { type Check, type CheckCollector, defineCheck, runCheck, runChecks } from './check.ts';
@@ -78,9 +77,8 @@ function withJepsenType(op: Op): Op {
 
 /** The end of a sentence; empty without an error. Errors that have a code are counted by it. */
 function mostFrequentError(ops: History): string {
-  const byCode = new Map<string, string[]>();
-  for (const { error } of ops)
-    if (error) cached(byCode, /^\d+/.exec(error)?.[0] ?? error, () => []).push(error);
+  const errors = ops.flatMap(({ error }) => error || []);
+  const byCode = groupBy(errors, (error) => /^\d+/.exec(error)?.[0] ?? error);
   const [most] = [...byCode.values()].sort((a, b) => b.length - a.length);
   return most === undefined ? '' : `; the most frequent error was: ${most.at(-1)}`;
 }
@@ -172,8 +170,7 @@ const FAILURES_MAX = 10;
 export const EACH_OPERATION_CHECK: Check<History> = defineCheck(
   'progress.each-operation',
   (collector, history) => {
-    const kinds = new Map<string, Op[]>();
-    for (const op of history) cached(kinds, op.f, () => []).push(op);
+    const kinds = groupBy(history, ({ f }) => f);
     const frequent = [...kinds].filter(([, ops]) => ops.length >= FAILURES_MAX);
     collector.skipped['progress.each-operation'] += kinds.size - frequent.length;
     for (const [f, ops] of frequent) {

@@ -1,13 +1,7 @@
 import { NO_SPACE, quotaEnding } from '../contract/errors.ts';
 import { isVerification } from '../ledger/ledger-ops.ts';
 import { isSessionPanic } from './quota.ts';
-import {
-  type Episode,
-  episodesOf,
-  isBreach,
-  nameOf,
-  type QuotaEvidence,
-} from './quota-evidence.ts';
+import { type Episode, type Episodes, isBreach, nameOf } from './quota-evidence.ts';
 
 /** A statement that exceeded a memory limit. Times in µs. */
 export interface QuotaBreach {
@@ -27,10 +21,9 @@ export interface QuotaBreach {
 export type BreachesByOutcome = Readonly<Record<QuotaBreach['outcome'], number>>;
 
 /** The breaches of a simulated run. A statement that spilled and was then cancelled counts once. */
-export function breachesIn(evidence: QuotaEvidence): QuotaBreach[] {
-  const panicked = new Set(evidence.panics.filter(isSessionPanic).map(nameOf));
-  const breaches = episodesOf(evidence).statements.filter(isBreach);
-  return breaches.map((statement) => ({
+export function breachesIn({ panics, statements }: Episodes): QuotaBreach[] {
+  const panicked = new Set(panics.filter(isSessionPanic).map(nameOf));
+  return statements.filter(isBreach).map((statement) => ({
     fromUs: statement.beganUs,
     untilUs: statement.endedUs,
     outcome: panicked.has(nameOf(statement)) ? 'panicked' : outcomeOf(statement),

@@ -9,7 +9,13 @@ import {
   type QuotaBreach,
 } from './breaches.ts';
 import { QUOTA_CHECKS } from './quota.ts';
-import { episodesOf, nameOf, type QuotaEvidence, type StatementName } from './quota-evidence.ts';
+import {
+  type Episodes,
+  episodesOf,
+  nameOf,
+  type QuotaEvidence,
+  type StatementName,
+} from './quota-evidence.ts';
 
 /** A worker may outlive its statement by an RPC timeout, and still report an action or a panic. */
 const LATE_EVENTS_US = 120_000_000;
@@ -36,10 +42,9 @@ export class QuotaChecker {
   /** Checks and drops the events of the statements that ended long enough before `nowUs`. */
   settle(nowUs: number): void {
     const events = this.takeBefore(this.cutoffUs(nowUs - LATE_EVENTS_US));
-    const evidence = { ...this.version, ...events, measured: 0, audit: undefined };
-    const episodes = episodesOf(evidence);
+    const episodes = episodesOf({ ...this.version, ...events, measured: 0, audit: undefined });
     for (const check of this.checks) check.add(episodes);
-    const breaches = breachesIn(evidence);
+    const breaches = breachesIn(episodes);
     for (const breach of breaches) this.settledBreaches.push(breach);
     this.settledCounts = countByOutcome(breaches, this.settledCounts);
   }
@@ -47,21 +52,21 @@ export class QuotaChecker {
   /** The results for all events so far. Never throws. */
   results(totals: Totals): CheckResult[] {
     if (totals.measured === 0) return runChecks(QUOTA_CHECKS, 'no statement used any memory');
-    const episodes = episodesOf(this.evidence(totals));
+    const episodes = this.episodes(totals);
     return this.checks.map((check) => check.resultWith(episodes));
   }
 
   breaches(totals: Totals): QuotaBreach[] {
-    return [...this.settledBreaches, ...breachesIn(this.evidence(totals))];
+    return [...this.settledBreaches, ...breachesIn(this.episodes(totals))];
   }
 
   /** The number of breaches by outcome. */
   counts(totals: Totals): BreachesByOutcome {
-    return countByOutcome(breachesIn(this.evidence(totals)), this.settledCounts);
+    return countByOutcome(breachesIn(this.episodes(totals)), this.settledCounts);
   }
 
-  private evidence({ measured, audit }: Totals): QuotaEvidence {
-    return { ...this.version, ...this.pending, measured, audit };
+  private episodes({ measured, audit }: Totals): Episodes {
+    return episodesOf({ ...this.version, ...this.pending, measured, audit });
   }
 
   /** A victim of the server memory limit is compared with the next, so it waits for that one. */

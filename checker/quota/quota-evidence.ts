@@ -1,4 +1,4 @@
-import { cached } from '../../base/cached.ts';
+import { groupBy } from '../../base/group-by.ts';
 import { hasFeature } from '../../base/releases.ts';
 import type { MemoryUsage } from '../../cluster/inspect/memory-record.ts';
 import type {
@@ -53,10 +53,9 @@ export interface Episodes extends QuotaEvidence {
  * out: their outcome is unknown.
  */
 export function episodesOf(evidence: QuotaEvidence): Episodes {
-  const byStatement = new Map<string, ActionEvent[]>();
-  for (const one of evidence.actions) cached(byStatement, nameOf(one), () => []).push(one);
+  const byStatement = groupBy(evidence.actions, nameOf);
   const statements = evidence.statements.map((statement) => {
-    const steps = byStatement.get(nameOf(statement)) ?? [];
+    const steps: readonly ActionEvent[] = byStatement.get(nameOf(statement)) ?? [];
     const cancel = steps.find(({ action, forServer }) => action === 'cancel' && !forServer);
     return { ...statement, steps, cancel };
   });
