@@ -96,6 +96,11 @@ export function runCheck<Input>(check: Check<Input>, input: Input): CheckResult 
   return new BatchedCheck(check).resultWith(input);
 }
 
+/** Runs a check that has its input already. */
+export function checkRule(rule: RuleId, run: (collector: CheckCollector) => number): CheckResult {
+  return runCheck(defineCheck(rule, run), undefined);
+}
+
 /** A check whose cases are independent, so that a long run can pass them in batches. */
 export class BatchedCheck<Input> {
   private readonly collector: CheckCollector;

@@ -1,7 +1,7 @@
 /** Judges the schema changes of a run. */
 
 import { say } from '../rules/message.ts';
-import { type Check, defineCheck, runCheck } from './check.ts';
+import { checkRule, defineCheck, runCheck } from './check.ts';
 import type { CheckResult } from './checker.ts';
 import { codeOf } from './contract/errors.ts';
 import { symptom } from './evidence-parts.ts';
@@ -36,46 +36,39 @@ export interface SchemaLog {
   stuck?: SchemaViolation;
 }
 
-function comparisonCheck(
-  rule: 'schema.definition' | 'schema.indexes' | 'schema.columns' | 'schema.rows',
-  summary: string,
-  expected: string,
-): Check<SchemaComparisons> {
-  return defineCheck(rule, (collector, { examined, skipped, mismatch }: SchemaComparisons) => {
-    collector.skipped[rule] += skipped;
-    if (mismatch === undefined) return examined;
-    const { atUs, sql, observed } = mismatch;
-    collector.add(atUs, () => ({
-      message: say`${summary} after ${sql}${{ detail: say`: ${observed}` }}`,
-      evidence: symptom(expected, observed),
-    }));
-    return examined;
+/** For each comparison, its violation and what it expects. */
+const COMPARISONS = [
+  [
+    'definition',
+    'a table has the wrong definition',
+    'the result of its acknowledged schema changes',
+  ],
+  ['indexes', 'a table and its index differ', 'one entry in each index for each row'],
+  ['columns', 'a column has a value that no client wrote', 'its default value in every row'],
+  [
+    'rows',
+    'a table has the wrong rows',
+    'those that its writer has left, outside dropped partitions',
+  ],
+] as const;
+
+function checkComparisons(log: SchemaLog): CheckResult[] {
+  return COMPARISONS.flatMap(([subject, summary, expected]) => {
+    const comparisons = log[subject];
+    if (comparisons === undefined) return [];
+    const { examined, skipped, mismatch } = comparisons;
+    return checkRule(`schema.${subject}`, (collector) => {
+      collector.skipped[`schema.${subject}`] += skipped;
+      if (mismatch === undefined) return examined;
+      const { atUs, sql, observed } = mismatch;
+      collector.add(atUs, () => ({
+        message: say`${summary} after ${sql}${{ detail: say`: ${observed}` }}`,
+        evidence: symptom(expected, observed),
+      }));
+      return examined;
+    });
   });
 }
-
-const DEFINITION_CHECK = comparisonCheck(
-  'schema.definition',
-  'a table has the wrong definition',
-  'the result of its acknowledged schema changes',
-);
-
-const INDEX_CHECK = comparisonCheck(
-  'schema.indexes',
-  'a table and its index differ',
-  'one entry in each index for each row',
-);
-
-const COLUMN_CHECK = comparisonCheck(
-  'schema.columns',
-  'a column has a value that no client wrote',
-  'its default value in every row',
-);
-
-const ROW_CHECK = comparisonCheck(
-  'schema.rows',
-  'a table has the wrong rows',
-  'those that its writer has left, outside dropped partitions',
-);
 
 const ERROR_CHECK = defineCheck('schema.no-internal-error', (collector, log: SchemaLog) => {
   const unexplained = log.failures.filter(({ isExplained }) => !isExplained);
@@ -101,12 +94,5 @@ const END_CHECK = defineCheck('schema.jobs-end', (collector, { stuck, statements
 });
 
 export function checkSchemaChanges(log: SchemaLog): CheckResult[] {
-  return [
-    runCheck(DEFINITION_CHECK, log.definition),
-    runCheck(INDEX_CHECK, log.indexes),
-    ...(log.columns ? [runCheck(COLUMN_CHECK, log.columns)] : []),
-    ...(log.rows ? [runCheck(ROW_CHECK, log.rows)] : []),
-    runCheck(ERROR_CHECK, log),
-    runCheck(END_CHECK, log),
-  ];
+  return [...checkComparisons(log), runCheck(ERROR_CHECK, log), runCheck(END_CHECK, log)];
 }

@@ -1,7 +1,7 @@
 import { count } from '../../base/counted.ts';
 import { describeGrowth, type ServerGrowth } from '../../rules/growth.ts';
 import { say } from '../../rules/message.ts';
-import { defineCheck, runCheck } from '../check.ts';
+import { checkRule } from '../check.ts';
 import type { CheckResult } from '../checker.ts';
 import { isLeak } from './judge.ts';
 
@@ -34,7 +34,7 @@ function checkResource(
   atUs: number,
 ): CheckResult {
   const rule = RULE_OF[resource];
-  const check = defineCheck(rule, (collector) => {
+  return checkRule(rule, (collector) => {
     const leaks = servers.flatMap(({ growth }) => growth).filter(isLeak);
     for (const leak of leaks.filter((one) => one.resource === resource)) {
       const { node, part = '', from, to, stacks } = leak;
@@ -55,5 +55,4 @@ function checkResource(
     collector.note = gaps.join('; ');
     return servers.length - gaps.length;
   });
-  return runCheck(check, undefined);
 }

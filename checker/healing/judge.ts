@@ -17,7 +17,7 @@ import type { SnapshotObserver } from '../../cluster/inspect/pd-snapshot.ts';
 import { Collector } from '../../rules/collector.ts';
 import { say } from '../../rules/message.ts';
 import { render } from '../../rules/render.ts';
-import { defineCheck, runCheck } from '../check.ts';
+import { checkRule } from '../check.ts';
 import type { CheckResult } from '../checker.ts';
 import { assessLeaders, assessPeers } from './balance.ts';
 import { type Deficit, type HealingState, OPERATORS_US, START_US } from './deficit.ts';
@@ -94,13 +94,12 @@ export class HealingJudge {
   }
 
   result(): CheckResult {
-    const check = defineCheck('cluster.healing', (collector) => {
+    return checkRule('cluster.healing', (collector) => {
       if (this.undecided) collector.inconclusive(`PD's view could not be read: ${this.undecided}`);
       collector.note = [...this.unchecked].join('; ');
       collector.adopt(this.collector);
       return collector.examined['cluster.healing.replicas'];
     });
-    return runCheck(check, undefined);
   }
 
   private stillOpen(rule: HealingRule, found: HealingState, nowUs: number): Map<unknown, Waiting> {

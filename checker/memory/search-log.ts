@@ -1,5 +1,5 @@
 import { counted } from '../../base/counted.ts';
-import { type CheckCollector, defineCheck, runCheck } from '../check.ts';
+import { type CheckCollector, checkRule } from '../check.ts';
 import type { CheckResult } from '../checker.ts';
 import { isPartlyDecided } from '../contract/contract-checker.ts';
 import { quotaEnding } from '../contract/errors.ts';
@@ -45,10 +45,7 @@ export class SearchLog {
   }
 
   result(): CheckResult {
-    return runCheck(
-      defineCheck('memory.searched', (collector) => this.check(collector)),
-      undefined,
-    );
+    return checkRule('memory.searched', (collector) => this.check(collector));
   }
 
   private executed(record: ExecutionRecord): void {
