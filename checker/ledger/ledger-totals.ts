@@ -77,10 +77,6 @@ function reportFailures(collector: CheckCollector, text: string, { ops, error }:
   collector.inconclusive(error ? `${text}; the latest error was: ${error}` : text, ops);
 }
 
-function isOk({ outcome }: Op): boolean {
-  return outcome === 'ok';
-}
-
 /** A wrong total can come from wrong data or from a wrong query result. The scan shows which. */
 function compareWithScan({ total, scanTotal }: VerifyValue): string {
   if (scanTotal === undefined) return '';
@@ -147,7 +143,7 @@ export function checkIndexMatchesRecord(collector: CheckCollector, log: LedgerLo
     collector.inconclusive('ADMIN CHECK TABLE was not run');
     return 0;
   }
-  if (isOk(last)) return 1;
+  if (last.outcome === 'ok') return 1;
   const { index, error = '', completedAtUs: atUs } = last;
   if (isIndexMismatch(error)) {
     collector.add(atUs, () => ({

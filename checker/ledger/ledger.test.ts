@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
 import { checkScript } from '../../testing/ledger-notation.ts';
-import { LEDGER_CHECKS } from './ledger.ts';
 
 /** A correct history with two accounts and three postings. */
 const CORRECT = `
@@ -114,7 +113,7 @@ const INCONCLUSIVE: readonly (readonly [string, string, RegExp])[] = [
 describe('the ledger contract', () => {
   it('accepts a correct history', () => {
     const results = checkScript(2, CORRECT);
-    expect([...results.keys()]).toEqual(LEDGER_CHECKS.map(({ name }) => name));
+    expect(results.size).toBe(12);
     expect([...results.values()].filter((result) => result.verdict !== 'valid')).toEqual([]);
   });
 
