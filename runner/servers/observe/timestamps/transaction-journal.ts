@@ -41,10 +41,11 @@ export class TransactionJournal implements StatementListener {
 
   /** By its operation if it has no start_ts, as a point get under autocommit. */
   of({ startTs, process, invokedAt }: TimedTransaction): SentTransaction | undefined {
+    const text = startTs?.toString();
     return (
       this.ring.find(
         ({ operation }) => operation?.process === process && operation.invokedAtUs === invokedAt,
-      ) ?? this.ring.find(({ info }) => info !== undefined && info.startTs === startTs?.toString())
+      ) ?? this.ring.find(({ info }) => info !== undefined && info.startTs === text)
     );
   }
 }
