@@ -70,7 +70,7 @@ export async function composeSweep(sweep: Sweep, flags: QuotaFlags): Promise<Tar
     ...(untriedRemedies.length > 0 && { untriedRemedies }),
     checks,
     findings,
-    ...(!isServed && !target.isSimulated && { expectedNext }),
+    ...(!target.isServed && { expectedNext }),
     ...originOf(sweep, version, flags),
     notExamined: gaps,
   };
@@ -87,37 +87,20 @@ function originOf(
   version: string,
   flags: QuotaFlags,
 ): Pick<TargetSweep, 'origin' | 'settings'> {
-  const settings = target.isSimulated
-    ? undefined
-    : {
-        ...target.opened,
-        target: target.isDisposable
-          ? target.name
-          : formatAddress({
-              ...target.address,
-              ...(target.database && { database: target.database }),
-            }),
-      };
-  const words = [
-    'npx',
-    'wavetank',
-    'quota',
-    request.file.name,
-    ...(settings ? [`--target=${settings.target}`] : []),
-    ...sweepFlags(flags),
-  ];
-  const command = words.map(quoted).join(' ');
+  const commandWith = (...where: string[]): string =>
+    ['npx', 'wavetank', 'quota', request.file.name, ...where, ...sweepFlags(flags)]
+      .map(quoted)
+      .join(' ');
+  // The simulation imitates the output of tidb_version().
+  const build = target.isServed ? '' : target.build;
+  const origin = { version, build, isSweep: true, quotedFolder: '' } as const;
+  if (target.isSimulated)
+    return { origin: { ...origin, command: commandWith(), isSimulated: true } };
+  const address = { ...target.address, ...(target.database && { database: target.database }) };
+  const name = target.isDisposable ? target.name : formatAddress(address);
   return {
-    origin: {
-      version,
-      // The simulation imitates the output of tidb_version().
-      build: target.isServed ? '' : target.build,
-      isSweep: true,
-      quotedFolder: '',
-      command,
-      ...(target.isSimulated && { isSimulated: true }),
-    },
-    ...(settings && { settings }),
+    origin: { ...origin, command: commandWith(`--target=${name}`) },
+    settings: { ...target.opened, target: name },
   };
 }
 
