@@ -16,7 +16,6 @@ import { DEFAULTS } from '../../runner/settings/defaults.ts';
 import {
   type RunOptions,
   resolveOptions,
-  SIZED_FOR_SIMULATION,
   settingsFor,
   without,
 } from '../../runner/settings/options.ts';
@@ -349,20 +348,11 @@ async function realServers(
   };
 }
 
-function withoutGenerated(
-  settings: Settings,
-  caseName: string,
-  { isSimulated }: RunTarget,
-): Settings {
+function withoutGenerated(settings: Settings, caseName: string, { ownSizes }: RunTarget): Settings {
   const generated = generatesLoad(caseName)
     ? SETTING_LIST.map(([name]) => name).filter(isGenerated)
     : SWARM_DIMENSIONS;
-  const kept = Object.entries(settings).filter(([name]) => !generated.some((one) => one === name));
-  // On real servers, no seed generates the version or these limits.
-  return {
-    ...Object.fromEntries(kept),
-    ...(!isSimulated && setAmong(SIZED_FOR_SIMULATION, settings)),
-  };
+  return { ...without(settings, generated), ...setAmong(ownSizes, settings) };
 }
 
 /** Keys of the configuration file with non-default values that the soak ignores. */

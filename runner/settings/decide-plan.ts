@@ -13,12 +13,10 @@ import {
   type FaultSource,
   inOrder,
   MAX_FAULTS,
-  makePlan,
   PlanGenerator,
   type PlanRequest,
   PlanTooLarge,
 } from '../../nemesis/plan.ts';
-import { planWithAllTurns } from '../../nemesis/short-turns.ts';
 import { expand, Repeater } from '../../nemesis/templates.ts';
 import { aimsAtWork } from './defaults.ts';
 import { formatDuration } from './duration.ts';
@@ -35,8 +33,7 @@ export function decidePlan(options: RunOptions, nemeses = builtInNemeses(options
   if (options.plan !== undefined) return options.plan;
   if (isOpenEnded(options)) return { faults: [] };
   try {
-    const request = requestOf(options, nemeses);
-    return !targetOf(options).isSimulated ? planWithAllTurns(request) : makePlan(request);
+    return targetOf(options).planOf(requestOf(options, nemeses));
   } catch (error) {
     if (!(error instanceof PlanTooLarge)) throw error;
     throw new UsageError(

@@ -56,11 +56,11 @@ type Defaults = Omit<typeof DEFAULTS, 'nemeses' | 'preset'> &
 
 export function defaultsFor(run: RunSubject): Defaults {
   if (run.application !== undefined) return APPLICATION_DEFAULTS;
-  const { faults, isSimulated, preset, topology } = targetOf(run);
+  const { faults, preset, topology } = targetOf(run);
   if (topology === 'flags' && capabilitiesOf(run.case).verifiesTransfers)
     return OWN_LEDGER_DEFAULTS;
   // Seen from outside, a fault would hide the defects that a search looks for.
-  const isBlindSearch = !isSimulated && capabilitiesOf(run.case).searchesMemory;
+  const isBlindSearch = faults === 'external' && capabilitiesOf(run.case).searchesMemory;
   const hasNoFaults = faults === 'none' || faults === 'on request' || isBlindSearch;
   return { ...DEFAULTS, preset, ...(hasNoFaults && { nemeses: [] }) };
 }

@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest';
+import { SMALLEST_LEDGER_SCALE } from './target.ts';
 import { SECOND_US } from '../../base/time-units.ts';
 import { reportInMemory } from '../../testing/failure-in-memory.ts';
 import { decidePlan } from './decide-plan.ts';
-import { resolveOptions, SMALLEST_LEDGER_SCALE } from './options.ts';
+import { resolveOptions } from './options.ts';
 import { replayCommand } from './replay-command.ts';
 import type { Settings } from './settings.ts';
 

@@ -20,7 +20,7 @@ import type { FaultPlan, NemesisMode } from '../../nemesis/plan.ts';
 import { ANY_SIZE, instanceNames, type Topology, topologyOf } from '../../nemesis/targets.ts';
 import { isCodeFile, isForeign } from './case-name.ts';
 import { DEFAULTS, defaultsFor, isFitted } from './defaults.ts';
-import { changesSchema, simulatedStyles } from './dimensions.ts';
+import { changesSchema } from './dimensions.ts';
 import { parseDefect } from './seeded-defects.ts';
 import {
   BACKGROUND_SETTINGS,
@@ -28,12 +28,10 @@ import {
   EVIDENCE_SETTINGS,
   MEMORY_SETTINGS,
   NODE_COUNTS,
-  TARGET_SETTINGS,
 } from './setting-groups.ts';
 import { SETTINGS, type SettingName, type Settings, setAmong } from './settings.ts';
 import { oneNamed, unknownName } from './suggest.ts';
 import { type RunTarget, rejectUnsupported, targetOf } from './target.ts';
-import { simulatedProfile } from './tidb-version.ts';
 
 /** Settings of cases; `cases/index.ts` lists which of them each case accepts. */
 export const CASE_SETTINGS = [
@@ -149,7 +147,7 @@ export function resolveOptions(
   if (application !== undefined) rejectForApplication(settings, application);
   rejectUnsupported(target, settings);
   if (target.topology === 'flags') rejectImpossible(caseName, merged);
-  if (target.isSimulated) rejectTinyScale(caseName, settings);
+  rejectTinyScale(caseName, settings, target);
   rejectAgeWithoutRate(caseName, merged);
   const { excludedNemeses = [] } = settings;
   for (const name of excludedNemeses) oneNamed('nemesis', name, NEMESIS_NAMES);
@@ -168,9 +166,8 @@ export function resolveOptions(
   for (const name of ours) requireTargets(name, merged.pd, application);
   for (const defect of bugs) parseDefect(defect);
   const { runTimeUs, nemesisMode, preset, tidb, tikv, pd } = merged;
-  const { profile, ...installed } = versionOn(target, settings);
-  const txnStyles =
-    target.isSimulated && settings.txnStyles && simulatedStyles(settings.txnStyles, profile);
+  const { profile, ...installed } = target.versionOf(settings.profile);
+  const txnStyles = settings.txnStyles && target.stylesOf(settings.txnStyles, profile);
   changesSchema({ case: caseName, nemeses });
   const commit = setAmong(COMMIT_SETTINGS, settings);
   const background = setAmong(BACKGROUND_SETTINGS, settings);
@@ -198,7 +195,7 @@ export function resolveOptions(
     memory: memoryOverridesOf(settings, profile),
     ...(Object.keys(commit).length === 0 ? {} : { commit }),
     ...(Object.keys(background).length === 0 ? {} : { background }),
-    ...(!target.isSimulated && setAmong(TARGET_SETTINGS, settings)),
+    ...setAmong(target.savedSettings, settings),
     ...(application && { application }),
   };
 }
@@ -210,15 +207,6 @@ function loadOfScale(caseName: string, settings: Settings & { preset: LedgerPres
   const { accounts, concurrency, transfersPerSecond = 0 } = LEDGER_PRESETS.oom(scaleDenominator);
   // The flag, which the printed command has, takes only so many decimals.
   return { accounts, concurrency, transfersPerSecond: Number(transfersPerSecond.toFixed(9)) };
-}
-
-/** `--tidb-version` selects the simulated behaviour, or else the binaries. */
-export function versionOn(
-  { isSimulated }: RunTarget,
-  { profile }: Settings,
-): Pick<RunOptions, 'profile' | 'tidbVersion'> {
-  if (isSimulated) return { profile: simulatedProfile(profile) };
-  return { profile: DEFAULTS.profile, ...(profile && { tidbVersion: profile }) };
 }
 
 /** Whether there is a store for each replica. As by default, a cluster may have fewer than 3. */
@@ -251,17 +239,14 @@ function rejectImpossible(caseName: string, settings: Settings): void {
   }
 }
 
-/** At this scale the default quota is 64 KiB. Under half of that, every transfer is cancelled. */
-export const SMALLEST_LEDGER_SCALE = 16_384;
-
-function rejectTinyScale(caseName: string, settings: Settings): void {
+function rejectTinyScale(caseName: string, settings: Settings, { smallestScale }: RunTarget): void {
   const { scaleDenominator = 1, memQuotaBytes, oomAction } = settings;
   const isCancelled = memQuotaBytes === undefined && oomAction !== 'log';
-  if (scaleDenominator <= SMALLEST_LEDGER_SCALE || !isCancelled) return;
+  if (scaleDenominator <= smallestScale || !isCancelled) return;
   if (!capabilitiesOf(caseName).verifiesTransfers) return;
   throw new UsageError(
     `--scale=1/${scaleDenominator}: no transfer fits the memory quota at this scale: ` +
-      `use --scale=1/${SMALLEST_LEDGER_SCALE} or larger`,
+      `use --scale=1/${smallestScale} or larger`,
   );
 }
 
@@ -321,24 +306,17 @@ function settingsOfCase(name: string): (keyof CaseOverrides)[] {
   return CASE_SETTINGS.filter((setting) => takes.some((each) => each === setting));
 }
 
-/** The values of a scale model, or of a simulated version, do not suit real servers. */
-export const SIZED_FOR_SIMULATION = [
-  'profile',
-  ...MEMORY_SETTINGS,
-  ...BACKGROUND_SETTINGS,
-] as const;
-
 /** The settings of a file that apply to a target: it may have been written for another. */
 export function settingsFor(target: RunTarget, file: Settings): Settings {
-  const { name, faults, refusedSettings, isSimulated, topology } = target;
+  const { name, faults, refusedSettings, ownSizes, topology } = target;
   const isForIt = file.target === name;
-  const hasOwnSizes = isForIt || isSimulated || (file.target === undefined && topology === 'flags');
+  const hasOwnSizes = isForIt || (file.target === undefined && topology === 'flags');
   // An existing cluster gets only the faults that were configured for it.
   const withoutFaults = faults === 'none' || (faults === 'on request' && !isForIt);
   return without(file, [
     ...refusedSettings,
     ...(topology === 'flags' ? [] : NODE_COUNTS),
-    ...(hasOwnSizes ? [] : SIZED_FOR_SIMULATION),
+    ...(hasOwnSizes ? [] : ownSizes),
     ...(isForIt || file.target === undefined ? [] : EVIDENCE_SETTINGS),
     ...(withoutFaults ? ['nemeses', 'nemesisMode'] : []),
   ]);

@@ -51,20 +51,19 @@ export function changedSettings(options: RunOptions) {
 
 /** Every setting that decides a run, as flag values, in the order of the help text. */
 export function shownSettings(options: RunOptions) {
-  const { caseOverrides, memory, commit, background, tidbVersion } = options;
-  const { refusedSettings, topology, isSimulated } = targetOf(options);
-  const values: Settings = {
+  const { caseOverrides, memory, commit, background } = options;
+  const { refusedSettings, topology, versionOption } = targetOf(options);
+  const values: Partial<Record<SettingName, unknown>> = {
     ...options,
     ...caseOverrides,
     ...memory,
     ...commit,
     ...background,
-    profile: tidbVersion ?? options.profile,
+    profile: options[versionOption],
   };
   const hidden: readonly string[] = [
     ...refusedSettings,
     ...(topology === 'flags' ? [] : NODE_COUNTS),
-    ...(isSimulated || tidbVersion ? [] : ['profile']),
     ...(isOpenEnded(options) ? ['runTimeUs'] : []),
   ];
   const set = SETTING_LIST.filter(([name]) => values[name] !== undefined && !hidden.includes(name));

@@ -43,3 +43,10 @@ export const CLUSTER_SETTINGS = [
   ...COMMIT_SETTINGS,
   ...BACKGROUND_SETTINGS,
 ] as const;
+
+/** The values of a scale model, or of a simulated version, do not suit real servers. */
+export const SIZED_FOR_SIMULATION = [
+  'profile',
+  ...MEMORY_SETTINGS,
+  ...BACKGROUND_SETTINGS,
+] as const;

@@ -5,11 +5,32 @@
  */
 
 import { UsageError } from '../../base/usage-error.ts';
+import type { TxnStyle } from '../../cases/shared/styles/index.ts';
+import type { ProfileName } from '../../cluster/shared/profiles.ts';
+import { type FaultPlan, makePlan, type PlanRequest } from '../../nemesis/plan.ts';
+import { planWithAllTurns } from '../../nemesis/short-turns.ts';
+import { SIMULATED_TIDB } from '../../reports/target-name.ts';
+import { simulatedStyles } from './dimensions.ts';
+import { DEFAULT_PROFILE, simulatedProfile } from './tidb-version.ts';
 import type { LedgerPreset } from '../../cases/index.ts';
 import { nodesOfKind, type Topology } from '../../nemesis/targets.ts';
 import { type Address, type ClusterAddress, parseAddress, parseClusterAddress } from './address.ts';
-import { CLUSTER_SETTINGS, EVIDENCE_SETTINGS, NODE_COUNTS } from './setting-groups.ts';
+import {
+  CLUSTER_SETTINGS,
+  EVIDENCE_SETTINGS,
+  NODE_COUNTS,
+  SIZED_FOR_SIMULATION,
+  TARGET_SETTINGS,
+} from './setting-groups.ts';
 import { SETTINGS, type SettingName, type Settings } from './settings.ts';
+
+/** At this scale the default quota is 64 KiB. Under half of that, every transfer is cancelled. */
+export const SMALLEST_LEDGER_SCALE = 16_384;
+
+interface VersionOptions {
+  readonly profile: ProfileName;
+  readonly tidbVersion?: string;
+}
 
 interface TargetCapabilities {
   /**
@@ -25,6 +46,10 @@ interface TargetCapabilities {
    */
   readonly faults: 'internal' | 'external' | 'on request' | 'none';
   readonly refusedSettings: readonly SettingName[];
+  /** The settings that a run saves to reach it again. */
+  readonly savedSettings: readonly (typeof TARGET_SETTINGS)[number][];
+  /** It takes these neither from the file of another target, nor from a soak's generator. */
+  readonly ownSizes: readonly SettingName[];
   /** Whether it exists only for the run. A servers file is not, until `realTarget` has read it. */
   readonly isDisposable: boolean;
   /**
@@ -34,6 +59,18 @@ interface TargetCapabilities {
   readonly preset: LedgerPreset;
   /** Wavetank's peak memory for a row of the ledger. Real rows are only in the checker. */
   readonly rowBytes: number;
+  /** N of the smallest scale 1/N at which a transfer fits the default quota. */
+  readonly smallestScale: number;
+  /** What results call it until its version is known. */
+  readonly product: string;
+  /** The command that gives a killed run its verdict. */
+  readonly recheckCommand: 'replay' | 'check';
+  /** `--tidb-version` selects the simulated behaviour, or else the binaries. */
+  readonly versionOption: keyof VersionOptions;
+  versionOf(given: string | undefined): VersionOptions;
+  /** The styles that a run gets. Real servers are asked once they are open. */
+  stylesOf(given: readonly TxnStyle[], profile: ProfileName): readonly TxnStyle[];
+  planOf(request: PlanRequest): FaultPlan;
 }
 
 type Place =
@@ -56,18 +93,36 @@ const SIMULATION: RunTarget = {
   topology: 'flags',
   faults: 'internal',
   refusedSettings: [...EVIDENCE_SETTINGS, 'tidbSwitches'],
+  savedSettings: [],
+  ownSizes: [],
   isDisposable: true,
   preset: 'oom',
   rowBytes: 400,
+  smallestScale: SMALLEST_LEDGER_SCALE,
+  product: SIMULATED_TIDB,
+  recheckCommand: 'replay',
+  versionOption: 'profile',
+  versionOf: (given) => ({ profile: simulatedProfile(given) }),
+  stylesOf: simulatedStyles,
+  planOf: makePlan,
 };
 
-const REAL = {
+const REAL: Omit<TargetCapabilities, 'topology' | 'faults'> = {
   isSimulated: false,
   refusedSettings: CLUSTER_SETTINGS,
+  savedSettings: TARGET_SETTINGS,
+  ownSizes: SIZED_FOR_SIMULATION,
   isDisposable: false,
   preset: 'hot',
   rowBytes: 150,
-} as const;
+  smallestScale: Number.POSITIVE_INFINITY,
+  product: 'real servers',
+  recheckCommand: 'check',
+  versionOption: 'tidbVersion',
+  versionOf: (given) => ({ profile: DEFAULT_PROFILE, ...(given && { tidbVersion: given }) }),
+  stylesOf: (given) => given,
+  planOf: planWithAllTurns,
+};
 
 export const LOCAL: RunTarget = {
   ...REAL,

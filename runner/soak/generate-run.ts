@@ -9,12 +9,7 @@ import { needsSchemaClient } from '../../nemesis/schema-changes.ts';
 import { planFrom } from '../settings/decide-plan.ts';
 import { aimsAtWork, DEFAULTS } from '../settings/defaults.ts';
 import { hasDimensions } from '../settings/dimensions.ts';
-import {
-  collectsStaleReads,
-  type RunOptions,
-  resolveOptions,
-  versionOn,
-} from '../settings/options.ts';
+import { collectsStaleReads, type RunOptions, resolveOptions } from '../settings/options.ts';
 import type { Settings } from '../settings/settings.ts';
 import { LOCAL, targetOf } from '../settings/target.ts';
 import { ALL_CASES } from './all-cases.ts';
@@ -84,7 +79,7 @@ function generateAnyCase(seed: string, swarm: Swarm, named?: CaseName): Generate
 /** Settings for a soak of one case. */
 function generateForCase(seed: string, swarm: Swarm, name: string): Settings {
   const { pins } = swarm;
-  const { profile } = versionOn(targetOf(pins), pins);
+  const { profile } = targetOf(pins).versionOf(pins.profile);
   const kind = kindNamed(name);
   // A user's case may not be prepared for cancelled statements or for a short GC lifetime.
   const isBuiltIn = kind !== undefined;

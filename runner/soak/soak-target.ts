@@ -1,4 +1,4 @@
-import { joinTargets, SIMULATED_TIDB } from '../../reports/target-name.ts';
+import { joinTargets } from '../../reports/target-name.ts';
 import { targetOf } from '../settings/target.ts';
 import type { SeedResult } from './results-log.ts';
 import type { SoakPlan } from './soak-folder.ts';
@@ -6,6 +6,5 @@ import type { SoakPlan } from './soak-folder.ts';
 /** What the seeds of a soak ran on. Until one has recorded that, the plan tells the product. */
 export function targetOfSoak({ swarm }: SoakPlan, results: readonly SeedResult[] = []): string {
   const recorded = joinTargets(results.flatMap(({ target }) => target ?? []));
-  if (recorded !== '') return recorded;
-  return targetOf(swarm.pins).isSimulated ? SIMULATED_TIDB : (swarm.product ?? 'real servers');
+  return recorded || (swarm.product ?? targetOf(swarm.pins).product);
 }

@@ -1,7 +1,6 @@
 import { type CaseName, capabilitiesOf } from '../../../cases/index.ts';
 import { cancelsWithoutPanic } from '../../../checker/quota/quota-evidence.ts';
 import type { ProfileName } from '../../../cluster/shared/profiles.ts';
-import { versionOn } from '../../settings/options.ts';
 import { targetOf } from '../../settings/target.ts';
 import { simulatedProfile } from '../../settings/tidb-version.ts';
 import { pick, type Swarm } from '../swarm.ts';
@@ -48,7 +47,7 @@ export function generateFeatures(
   const { requiresQuota = false, searchesMemory = false } = capabilitiesOf(name);
   const profiles = searchesMemory ? WEIGHTED_PROFILES.filter(mayBreachOn) : WEIGHTED_PROFILES;
   const profile = pins.profile
-    ? versionOn(targetOf(pins), pins).profile
+    ? targetOf(pins).versionOf(pins.profile).profile
     : pick(stream('profile'), profiles);
   const mayBreach = mayBreachOn(profile);
   const hasReaders =

@@ -1,7 +1,7 @@
 import { SECOND_US } from '../../../base/time-units.ts';
 import { PROFILES, type ProfileName } from '../../../cluster/shared/profiles.ts';
 import { logUniform } from '../../../nemesis/round.ts';
-import { hasSetting, versionOn } from '../../settings/options.ts';
+import { hasSetting } from '../../settings/options.ts';
 import type { SettingName, Settings } from '../../settings/settings.ts';
 import { targetOf } from '../../settings/target.ts';
 import { MEBIBYTE, pick } from '../swarm.ts';
@@ -46,8 +46,7 @@ export function generateReaders(
     executorConcurrency: pick(stream('executors'), [1, 2, 2, 5]),
     scaleDenominator: scale,
   };
-  const { serverLimit } =
-    PROFILES[versionOn(targetOf(pins), profile ? { profile } : {}).profile].memory;
+  const { serverLimit } = PROFILES[targetOf(pins).versionOf(profile).profile].memory;
   if (serverLimit !== 'none' && stream('limit').chance(2, 5)) {
     const isSerial = (pins.executorConcurrency ?? memory.executorConcurrency) === 1;
     return {
