@@ -11,7 +11,6 @@ import { signed } from '../reports/wording.ts';
 import type { RunState } from '../runner/phases/input-and-result.ts';
 import type { OutputFlags, RunCommandFlags } from '../runner/request/common-flags.ts';
 import { type OutFlags, resolve } from '../runner/request/resolve.ts';
-import { wallLimitMs } from '../runner/request/run-length-flags.ts';
 import { rejectOversizedLedger } from '../runner/run/ledger-size.ts';
 import { loadDefinitions } from '../runner/run/load-definitions.ts';
 import { type Progress, progressOn, SILENT } from '../runner/run/progress.ts';
@@ -46,7 +45,7 @@ export async function runCommand(
   caseName: string | undefined,
   flags: RunCommandFlags,
 ): Promise<number> {
-  const { options, out } = await resolve(caseName, flags);
+  const { options, out, wallLimitMs } = await resolve(caseName, flags);
   // A shrunk run, which has a plan, may fail in the checks after its workload.
   if (options.plan === undefined) rejectLateDefects(options.bugs, options.runTimeUs);
   if (capabilitiesOf(options.case).searchesMemory) await confirmPressure(options, flags);
@@ -55,9 +54,7 @@ export async function runCommand(
   const rows = ledgerAgeUs ? loadedRows(ledgerOptions(options)) : accounts;
   const isLarge = rows >= MANY_ROWS && targetOf(options).isSimulated;
   if (isLarge && !isSupervised()) return supervise();
-  // On real servers the run time is that limit.
-  const limitMs = targetOf(options).isSimulated ? wallLimitMs(flags) : undefined;
-  const shown = flags.quiet === true ? SILENT : progressOn(process.stderr, undefined, limitMs);
+  const shown = flags.quiet === true ? SILENT : progressOn(process.stderr, undefined, wallLimitMs);
   const progress = isLarge ? reportingToSupervisor(shown) : shown;
   progress.say(`${portable(options).case}, seed ${options.seed}`);
   if (isLarge) progress.say(`loading ${count(rows)} ${ledgerAgeUs ? 'rows' : 'accounts'}`);
@@ -92,7 +89,7 @@ export async function runCommand(
     out,
     progress: { ...progress, update },
     isLive: true,
-    wallLimitMs: limitMs,
+    wallLimitMs,
     stopping: () => false,
     finishing: () => (interrupt.asked ? 'interrupt' : undefined),
     onVerdict,

@@ -12,7 +12,6 @@ import type { TrialAnswer } from '../../runner/run/trial.ts';
 import { decidePlan } from '../../runner/settings/decide-plan.ts';
 import { DEFAULTS } from '../../runner/settings/defaults.ts';
 import { isOpenEnded, safetyLengthUs } from '../../runner/settings/run-length.ts';
-import { targetOf } from '../../runner/settings/target.ts';
 import type { FailingRun, FirstFailing } from '../../runner/shrink/failing-run.ts';
 import { reduce } from '../../runner/shrink/reduce.ts';
 import { sizeOfRun } from '../../runner/shrink/reduce-load.ts';
@@ -101,8 +100,8 @@ export interface NotReproduced {
 }
 
 /**
- * Shrinks a saved run and writes the result into its folder. Throws a `UsageError` for a run that
- * did not fail, or that cannot be run again.
+ * Shrinks a simulated run and writes the result into its folder. Throws a `UsageError` for a run
+ * that did not fail, or that cannot be run again.
  */
 export async function shrink(request: ShrinkRequest): Promise<ShrinkReport | NotReproduced> {
   const { folder, stop, smaller, warn } = request;
@@ -217,12 +216,6 @@ interface SavedFailure {
 async function failureIn(folder: RunFolder): Promise<SavedFailure> {
   const stored = await readStoredRun(folder);
   const { options, summary, traceChange } = stored;
-  if (!targetOf(options).isSimulated) {
-    throw new UsageError(
-      `${folder.path}: the run used real servers (${options.target}): ` +
-        'only runs of the simulated cluster can be shrunk',
-    );
-  }
   const failedCheck = summary && decidingFailure(summary);
   if (summary === undefined || failedCheck === undefined) {
     const ending = whyUnfinished(stored) ?? `the run ended ${stored.verdict}`;

@@ -30,6 +30,8 @@ export const DEFAULT_CONFIG = 'harness.config.yaml';
 export interface Resolved {
   readonly options: RunOptions;
   readonly out: string;
+  /** The value of `--for`, unless it has become the run time. */
+  readonly wallLimitMs?: number | undefined;
 }
 
 /** Flags over file over defaults. Throws a `UsageError` for a request that cannot be met. */
@@ -62,14 +64,15 @@ export async function resolve(
   const settings = located({ ...settingsFor(target, inFile), ...given });
   const drawSeed = (): string => randomBytes(8).readBigUInt64LE().toString();
   const resolved = resolveOptions(named, settings, drawSeed, application);
-  const options = await withTopology(withLength(resolved, flags, given.runTimeUs));
+  const limited = withLength(resolved, flags, given.runTimeUs);
+  const options = await withTopology(limited.options);
   assertCounts(given, options.topology);
   const out = folderAt('--out', settings.out ?? DEFAULTS.out);
-  if (flags.plan === undefined) return { options, out };
+  if (flags.plan === undefined) return { ...limited, options, out };
   const text = readText('--plan', flags.plan, FILE_LIMITS.plan);
   const { readPlan } = await import('../settings/plan-file.ts');
   const plan = readPlan(flags.plan, text, topologyFor(options), options.runTimeUs, options.seed);
-  return { options: { ...options, plan }, out };
+  return { ...limited, options: { ...options, plan }, out };
 }
 
 /** The absolute path of a file that defines a case or a nemesis; other names are unchanged. */

@@ -20,10 +20,6 @@ export function withRunLength(command: Command): Command {
   return command.option('--for <duration>', help.for).option('--stop-at <duration>', help.stopAt);
 }
 
-export function wallLimitMs(flags: RunLengthFlags): number | undefined {
-  return wallMs('for', flags.for);
-}
-
 /**
  * Applies the flags to a run. They replace a run time from a default or a file.
  *
@@ -33,14 +29,15 @@ export function withLength(
   options: RunOptions,
   flags: RunLengthFlags,
   givenUs = OPEN_ENDED_US,
-): RunOptions {
+): { readonly options: RunOptions; readonly wallLimitMs?: number | undefined } {
   const stopAtUs = parseFlag('stop-at', durationOf(SHORTEST_RUN_US), flags.stopAt);
-  const limitMs = wallLimitMs(flags);
-  if (stopAtUs === undefined && limitMs === undefined) return options;
+  const wallLimitMs = wallMs('for', flags.for);
+  if (stopAtUs === undefined && wallLimitMs === undefined) return { options };
   if (targetOf(options).isSimulated) {
-    return { ...options, runTimeUs: givenUs, ...(stopAtUs !== undefined && { stopAtUs }) };
+    const length = { runTimeUs: givenUs, ...(stopAtUs !== undefined && { stopAtUs }) };
+    return { options: { ...options, ...length }, wallLimitMs };
   }
   // Real servers run on the wall clock, and their faults are validated before the run.
-  const limitUs = limitMs === undefined ? givenUs : Math.round(limitMs * 1000);
-  return { ...options, runTimeUs: Math.min(givenUs, limitUs, stopAtUs ?? givenUs) };
+  const limitUs = wallLimitMs === undefined ? givenUs : Math.round(wallLimitMs * 1000);
+  return { options: { ...options, runTimeUs: Math.min(givenUs, limitUs, stopAtUs ?? givenUs) } };
 }

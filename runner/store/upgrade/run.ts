@@ -23,16 +23,18 @@ import { upgradedFinding } from './finding.ts';
 /** A run is repeated with the defaults of its trace version. */
 export function upgradedOptions(options: RunOptions, { trace = 1 }: Versions): RunOptions {
   const { verifiesTransfers: isLedger, searchesMemory } = capabilitiesOf(options.case);
-  const { isSimulated } = targetOf(options);
-  const hadOtherTable = isLedger && trace < 6 && options.preset === 'oom' && isSimulated;
+  const hadOtherTable = isLedger && trace < 6 && options.preset === 'oom';
   const hadBasicSearch = isLedger ? trace >= 4 && trace < 8 : searchesMemory && trace < 7;
   // 0.5.0 saved this in the runs that it shrank from older ones.
   const { hasBasicSearch = hadBasicSearch, ...known }: RunOptions & { hasBasicSearch?: boolean } =
     options;
+  const ofSimulation: CaseOverrides = {
+    ...(hadOtherTable && { primaryKey: 'default' }),
+    ...(hasBasicSearch && { search: 'basic' }),
+  };
   const defaults: CaseOverrides = {
     ...(isLedger && trace < 4 && { quotaProbe: 'off' }),
-    ...(hadOtherTable && { primaryKey: 'default' }),
-    ...(hasBasicSearch && isSimulated && { search: 'basic' }),
+    ...(targetOf(options).isSimulated && ofSimulation),
   };
   return { ...known, caseOverrides: { ...defaults, ...options.caseOverrides } };
 }
