@@ -2,7 +2,7 @@ import { capabilitiesOf } from '../../cases/index.ts';
 import { TIDB_ONLY } from '../servers/connect/server-info.ts';
 import { nemesisProblem } from '../servers/nemesis-support.ts';
 import { realTarget, withNodesOf } from '../servers/real-target.ts';
-import { type RunOptions, resolveOptions, settingsFor } from '../settings/options.ts';
+import { type RunOptions, resolveOptions, settingsFor, without } from '../settings/options.ts';
 import { CLUSTER_SETTINGS, COMMIT_SETTINGS, MEMORY_SETTINGS } from '../settings/setting-groups.ts';
 import type { SettingName, Settings } from '../settings/settings.ts';
 import { targetOf } from '../settings/target.ts';
@@ -29,22 +29,19 @@ const SIMULATED: readonly SettingName[] = [
 /** The options of a seed on real servers: its generated settings, minus the unsupported ones. */
 export function onTarget(
   seed: string,
-  generated: { readonly case: string; readonly settings: Settings },
+  name: string,
+  generated: Settings,
   swarm: Swarm,
 ): RunOptions {
   const { pins, product } = swarm;
-  const without = [...SIMULATED, ...(product === 'TiDB' ? [] : TIDB_ONLY)];
-  const settings = Object.entries(settingsFor(targetOf(pins), generated.settings)).filter(
-    ([name]) => name in pins || !without.some((one) => one === name),
-  );
-  const supported: Settings = Object.fromEntries(settings);
-  const isDense = swarm.allowsMix && !capabilitiesOf(generated.case).searchesMemory;
+  const unsupported = [...SIMULATED, ...(product === 'TiDB' ? [] : TIDB_ONLY)];
+  const dropped = unsupported.filter((setting) => !(setting in pins));
+  const supported = without(settingsFor(targetOf(pins), generated), dropped);
+  const isDense = swarm.allowsMix && !capabilitiesOf(name).searchesMemory;
   const faulted = isDense ? withPins(generateLocal(seed, supported, swarm), pins) : supported;
-  const varied = withDimensions(seed, generated.case, faulted, swarm);
-  const chosen = isDense
-    ? withPins(withLocalLoad(seed, generated.case, varied, swarm), pins)
-    : varied;
-  const options = resolveOptions(generated.case, chosen, () => seed);
+  const varied = withDimensions(seed, name, faulted, swarm);
+  const chosen = isDense ? withPins(withLocalLoad(seed, name, varied, swarm), pins) : varied;
+  const options = resolveOptions(name, chosen, () => seed);
   return withNodesOf(realTarget(options), options);
 }
 

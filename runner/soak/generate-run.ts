@@ -4,6 +4,7 @@
  */
 
 import { type CaseName, capabilitiesOf, kindNamed } from '../../cases/index.ts';
+import { drawsOf } from './generate/target-draws.ts';
 import { cancelsWithoutPanic } from '../../checker/quota/quota-evidence.ts';
 import { needsSchemaClient } from '../../nemesis/schema-changes.ts';
 import { planFrom } from '../settings/decide-plan.ts';
@@ -11,7 +12,7 @@ import { aimsAtWork, DEFAULTS } from '../settings/defaults.ts';
 import { hasDimensions } from '../settings/dimensions.ts';
 import { collectsStaleReads, type RunOptions, resolveOptions } from '../settings/options.ts';
 import type { Settings } from '../settings/settings.ts';
-import { LOCAL, targetOf } from '../settings/target.ts';
+import { targetOf } from '../settings/target.ts';
 import { ALL_CASES } from './all-cases.ts';
 import { generateBackground } from './generate/background.ts';
 import { withDimensions } from './generate/dimensions.ts';
@@ -21,7 +22,6 @@ import { generateFeatures } from './generate/features.ts';
 import { generateLoad } from './generate/load.ts';
 import { generateLongLedger } from './generate/long-ledger.ts';
 import { knownTo, pinsBreaches } from './generate/memory.ts';
-import { localCaseOfSeed } from './generate/rotation.ts';
 import { onTarget } from './generate-on-target.ts';
 import { LONG_RUN_US } from './long-runs.ts';
 import type { SoakPlan } from './soak-folder.ts';
@@ -29,11 +29,6 @@ import { generateSettings, pick, type Swarm } from './swarm.ts';
 
 /** The cases whose soak has the seeds of a soak of all cases. */
 const WITH_GENERATED_LOAD: readonly CaseName[] = ['generated-sql', 'memory'];
-
-interface GeneratedRun {
-  readonly case: string;
-  readonly settings: Settings;
-}
 
 /** Whether a soak of this name generates every setting, including the load. */
 export function generatesLoad(name: string): boolean {
@@ -54,26 +49,24 @@ function generatedOptions(seed: string, { case: name, swarm }: SoakPlan): RunOpt
     const { runTimeUs = 0 } = generateSettings(seed, swarm);
     return resolveOptions(name, { ...pins, runTimeUs }, () => seed, application);
   }
-  const chosen = name === ALL_CASES && targetOf(pins) === LOCAL ? localCaseOfSeed(seed) : name;
-  const generate = (): GeneratedRun =>
-    generatesLoad(name)
-      ? generateAnyCase(seed, swarm, chosen === ALL_CASES ? undefined : (chosen as CaseName))
-      : { case: name, settings: generateForCase(seed, swarm, name) };
+  const chosen = name === ALL_CASES ? drawsOf(swarm).caseOf(seed, pins) : name;
+  const generate = generatesLoad(name) ? generateWithLoad : generateForCase;
   if (targetOf(pins).isSimulated) {
-    const { case: drawn, settings } = generate();
-    return resolveOptions(drawn, withDimensions(seed, drawn, settings, swarm), () => seed);
+    const settings = withDimensions(seed, chosen, generate(seed, swarm, chosen), swarm);
+    return resolveOptions(chosen, settings, () => seed);
   }
-  if (!capabilitiesOf(chosen).searchesMemory) return onTarget(seed, generate(), swarm);
+  if (!capabilitiesOf(chosen).searchesMemory)
+    return onTarget(seed, chosen, generate(seed, swarm, chosen), swarm);
   // The case varies its settings itself, and a fault would hide what it looks for.
   const { runTimeUs = 0 } = generateSettings(seed, swarm);
-  return onTarget(seed, { case: chosen, settings: { ...pins, runTimeUs } }, swarm);
+  return onTarget(seed, chosen, { ...pins, runTimeUs }, swarm);
 }
 
-function generateAnyCase(seed: string, swarm: Swarm, named?: CaseName): GeneratedRun {
+function generateWithLoad(seed: string, swarm: Swarm, name: string): Settings {
   const stream = streamsOf(seed);
-  const features = generateFeatures(seed, stream, swarm, named);
+  const features = generateFeatures(stream, swarm, name as CaseName);
   const settings = withPins(generateLoad(seed, stream, swarm, features), swarm.pins);
-  return { case: features.case, settings: completed(seed, features.case, settings, swarm) };
+  return completed(seed, name, settings, swarm);
 }
 
 /** Settings for a soak of one case. */

@@ -1,9 +1,9 @@
 import { SECOND_US } from '../../../base/time-units.ts';
+import { drawsOf } from './target-draws.ts';
 import { capabilitiesOf, PRIMARY_KEYS, VERIFY_FROM } from '../../../cases/index.ts';
 import type { Rng } from '../../../cluster/sim/rng.ts';
 import { TIMERS_US } from '../../../nemesis/long-waits.ts';
 import { logUniform } from '../../../nemesis/round.ts';
-import { LOCAL, targetOf } from '../../settings/target.ts';
 import { generateSettings, pick, type Swarm } from '../swarm.ts';
 import type { RunTimeRange } from '../swarm-run-time.ts';
 import type { Generated, Streams } from './draws.ts';
@@ -11,8 +11,6 @@ import { generateFaults, getsLongWaits } from './faults.ts';
 import type { SeedFeatures } from './features.ts';
 import { generateReaders, knownTo, minQuotaBytes } from './memory.ts';
 import { generateMemorySearch } from './memory-search.ts';
-import { generateMinorityOutage } from './minority-outage.ts';
-import { generateRareSettings } from './rare-settings.ts';
 
 /** Approximate total of accounts read by all verifications of one ledger run. */
 const ACCOUNTS_READ = 20_000;
@@ -33,6 +31,8 @@ const THINK_TIMES = [0, 0, 20 * MS_US, 400 * MS_US];
 const THINK_TIMES_NEAR_LOCK_TTL = [10 * SECOND_US, 20 * SECOND_US, 30 * SECOND_US];
 const LONG_RUN_US = 120 * SECOND_US;
 
+/** The number of transactions in a run. */
+const TRANSACTIONS = { least: 64, most: 511 };
 /** An operation of generated SQL costs as much as several transfers. */
 const SQL_OPERATIONS = { least: 20, most: 79 };
 
@@ -47,12 +47,12 @@ export function generateLoad(
   const { pins } = swarm;
   const { verifiesTransfers, searchesMemory } = capabilitiesOf(name);
   const base = knownTo(profile, generateSettings(seed, swarm, mayBreach));
-  const outage = mayBeLong(features) ? generateMinorityOutage(stream, swarm) : undefined;
+  const outage = mayBeLong(features) ? drawsOf(swarm).outage?.(stream, swarm) : undefined;
   const runTimeUs = outage?.runTimeUs ?? generateLength(stream, swarm, features);
   const accounts = logUniform(stream('accounts'), 4, verifiesTransfers ? 1000 : 300);
   // Each posting reads the history of its accounts, which grows with every posting.
   const most = verifiesTransfers ? POSTINGS_PER_ACCOUNT * accounts : Number.POSITIVE_INFINITY;
-  const work = Math.min(most, logUniform(stream('work'), ...features.work));
+  const work = Math.min(most, logUniform(stream('work'), TRANSACTIONS.least, TRANSACTIONS.most));
   const scale = pick(stream('scale'), [1, 16, 64, 128, mayBreach ? 1024 : 128]);
   const longest = Math.min(runTimeUs / 8, 30 * SECOND_US);
   const generated: Generated = {
@@ -93,11 +93,8 @@ export function generateLoad(
     Object.assign(generated, { memoryMix: undefined, serverMemoryLimit: undefined, quotaProbe });
   }
   if (name === 'generated-sql') Object.assign(generated, generateSqlLoad(stream, runTimeUs));
-  // A local hour has a single seed of this case.
-  if (name === 'generated-sql' && targetOf(pins) === LOCAL) generated.txnMode = 'mixed';
   if (searchesMemory) Object.assign(generated, generateMemorySearch(stream, generated));
-  if (targetOf(pins).isSimulated)
-    Object.assign(generated, generateRareSettings(stream, generated, features, pins));
+  Object.assign(generated, drawsOf(swarm).load?.(stream, generated, features, pins));
   // Longer pauses would hide a slowdown.
   if (outage) generated.thinkUs = Math.min(generated.thinkUs ?? 0, 20 * MS_US);
   const least = minQuotaBytes({ ...generated, ...pins });

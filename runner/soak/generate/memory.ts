@@ -1,4 +1,5 @@
 import { SECOND_US } from '../../../base/time-units.ts';
+import { cancelsWithoutPanic } from '../../../checker/quota/quota-evidence.ts';
 import { PROFILES, type ProfileName } from '../../../cluster/shared/profiles.ts';
 import { logUniform } from '../../../nemesis/round.ts';
 import { hasSetting } from '../../settings/options.ts';
@@ -15,6 +16,11 @@ export function pinsBreaches(pins: Settings): boolean {
   const { memQuotaBytes, serverMemoryLimit, memoryMix, quotaProbe, knownPanic } = pins;
   if (knownPanic !== undefined) return knownPanic === 'fail';
   return (memQuotaBytes ?? serverMemoryLimit ?? memoryMix) !== undefined || quotaProbe === 'on';
+}
+
+/** Whether memory limits that some statements exceed may be generated. */
+export function mayBreachOn(profile: ProfileName, pins: Settings): boolean {
+  return cancelsWithoutPanic(profile) || !pinsBreaches(pins);
 }
 
 /** The settings without those that the version lacks. */

@@ -1,5 +1,4 @@
 import { SECOND_US } from '../../../base/time-units.ts';
-import { targetOf } from '../../settings/target.ts';
 import { pick, type Swarm } from '../swarm.ts';
 import type { Generated, Streams } from './draws.ts';
 import { getsLongWaits } from './faults.ts';
@@ -18,7 +17,7 @@ const WITH_RECOVERY_US = 150 * SECOND_US;
  */
 export function generateMinorityOutage(stream: Streams, swarm: Swarm): Generated | undefined {
   const { pins, nemeses, runTime } = swarm;
-  if (!targetOf(pins).isSimulated || getsLongWaits(stream, swarm)) return undefined;
+  if (getsLongWaits(stream, swarm)) return undefined;
   const rng = stream('minority-outage');
   const nemesis = pick(rng, NEMESES);
   const isAllowed =
