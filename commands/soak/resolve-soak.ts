@@ -1,17 +1,13 @@
-import { availableParallelism } from 'node:os';
+import { soakOn } from './target-soak.ts';
 import { resolve as resolvePath } from 'node:path';
 import { UsageError } from '../../base/usage-error.ts';
-import { capabilitiesOf } from '../../cases/index.ts';
 import { NEMESES } from '../../nemesis/index.ts';
-import { canMix } from '../../nemesis/mix.ts';
 import { DEFAULT_CASE } from '../../runner/request/common-flags.ts';
 import { configuredTarget } from '../../runner/request/configured-target.ts';
 import { camelCased, parseFlag, parseSettings, wallMs } from '../../runner/request/parse-flags.ts';
 import { folderAt, locate, located, outOf, readConfig } from '../../runner/request/resolve.ts';
 import { rejectOversizedLedger } from '../../runner/run/ledger-size.ts';
 import { deploymentOf, loadDefinitions } from '../../runner/run/load-definitions.ts';
-import type { Opening } from '../../runner/servers/start/servers.ts';
-import { decidePlan } from '../../runner/settings/decide-plan.ts';
 import { DEFAULTS } from '../../runner/settings/defaults.ts';
 import {
   type RunOptions,
@@ -28,17 +24,9 @@ import {
   setAmong,
 } from '../../runner/settings/settings.ts';
 import { oneNamed } from '../../runner/settings/suggest.ts';
-import {
-  absoluteName,
-  assertCounts,
-  LOCAL,
-  type RunTarget,
-  targetOf,
-} from '../../runner/settings/target.ts';
+import { absoluteName, type RunTarget, targetOf } from '../../runner/settings/target.ts';
 import { ALL_CASES } from '../../runner/soak/all-cases.ts';
-import { LOCAL_STORES } from '../../runner/soak/generate/local-cluster.ts';
 import { generatesLoad } from '../../runner/soak/generate-run.ts';
-import { forLongRuns } from '../../runner/soak/long-runs.ts';
 import { differenceOf, fromProject } from '../../runner/soak/plan-files.ts';
 import { SoakFolder, type SoakPlan } from '../../runner/soak/soak-folder.ts';
 import {
@@ -54,16 +42,9 @@ import {
   SWARM_DIMENSIONS,
   type Swarm,
 } from '../../runner/soak/swarm.ts';
-import {
-  ANY_RUNS,
-  LOCAL_RUNS,
-  REAL_RUNS,
-  REAL_SEARCHES,
-  RUN_TIME_RANGE,
-} from '../../runner/soak/swarm-run-time.ts';
+import { RUN_TIME_RANGE } from '../../runner/soak/swarm-run-time.ts';
 import { MAX_UNKNOWN } from '../../runner/soak/tolerance.ts';
 import { asStored, storedDefaultCase } from '../../runner/store/upgrade/soak.ts';
-import { confirmPressure } from '../shared/confirm.ts';
 import { withGivenFaults } from './given-faults.ts';
 import { REDIS_ADDRESS } from './queue/redis-address.ts';
 import { SOAK_DEFAULTS, type SoakFlags } from './soak-options.ts';
@@ -114,12 +95,10 @@ export async function resolveSoak(
   const seeds = seedsOf(part ?? folder.record.shard, given ?? SEED_RANGE.parse(range) ?? []);
   const { pins, runTime } = folder.record.plan.swarm;
   const target = targetOf(pins);
-  // A simulation is far faster than wall time, and real servers need all of it.
-  const runMs = runTime.toUs / 1000;
-  const { timeoutMs: leastMs } = SOAK_DEFAULTS;
-  const timeoutMs = limitMs ?? Math.max(leastMs, target.isSimulated ? runMs : 2 * runMs);
-  // Seeds on real servers would interfere with each other.
-  const jobs = workers ?? (target.isSimulated ? SOAK_DEFAULTS.jobs : 1);
+  const usual = soakOn(target);
+  const timeoutMs =
+    limitMs ?? Math.max(SOAK_DEFAULTS.timeoutMs, usual.timeoutFactor * (runTime.toUs / 1000));
+  const jobs = workers ?? usual.jobs;
   return {
     folder,
     seeds,
@@ -215,11 +194,11 @@ async function planOf(
   const target = targetOf(flagged);
   const inFile = configuredFor(target, file.settings);
   const ofFile = flags.config === undefined ? withoutGenerated(inFile, named, target) : inFile;
-  const isOnWallClock = !target.isSimulated;
+  const soak = soakOn(target);
   const settings = located({
     ...settingsFor(target, ofFile),
     ...flagged,
-    ...(isOnWallClock && { target: absoluteName(target, resolvePath) }),
+    ...(flagged.target !== undefined && { target: absoluteName(target, resolvePath) }),
   });
   // Validate every name and file once, instead of in every worker.
   const first = named === ALL_CASES ? DEFAULT_CASE : named;
@@ -228,37 +207,25 @@ async function planOf(
     resolveOptions(first, settings, () => '0', application),
   );
   const { out = DEFAULTS.out, seed: __, runTimeUs, excludedNemeses = [], ...given } = settings;
-  const isPaced =
-    first !== DEFAULT_CASE && !generatesLoad(named) && !isOnWallClock && application === undefined;
-  const pins = { ...(isPaced && SOAK_DEFAULTS.pacing), ...pinsOfAge(named, options), ...given };
+  const isPaced = first !== DEFAULT_CASE && !generatesLoad(named) && application === undefined;
+  const pins = { ...(isPaced && soak.pacing), ...pinsOfAge(named, options), ...given };
   const isFixed = runTimeUs !== undefined || application !== undefined;
   const fixed = isFixed ? { fromUs: options.runTimeUs, toUs: options.runTimeUs } : undefined;
 
   const range =
-    parseFlag('run-time', RUN_TIME_RANGE, runTime) ?? fixed ?? usualRunTime(named, target);
+    parseFlag('run-time', RUN_TIME_RANGE, runTime) ?? fixed ?? soak.runTime(named, target);
   rejectLateDefects(options.bugs, range.toUs);
   if (application !== undefined && excludedNemeses.length > 0) {
     throw new UsageError('--exclude-nemesis does not work with an application: use --nemesis');
   }
-  const all = eligibleNemeses(excludedNemeses, pins);
-  const onServers = isOnWallClock
-    ? await realServers(withStoresOfSeeds(options, pins), all, flags, { say, out })
-    : { nemeses: all };
   const generic: Swarm = {
     pins,
-    ...onServers,
+    nemeses: eligibleNemeses(excludedNemeses, pins),
     runTime: range,
     ...(application && { application }),
     draws: GENERATOR_VERSION,
   };
-  // In `--folder`, a soak that began without the restriction resumes without it.
-  const wasUnrestricted =
-    stored !== undefined &&
-    differenceOf(stored, asStored({ ...stored, swarm: generic }, stored)) === undefined;
-  const swarm =
-    capabilitiesOf(named).verifiesTransfers && !isOnWallClock && !wasUnrestricted
-      ? forLongRuns(generic)
-      : generic;
+  const swarm = await soak.restricted(generic, { name: named, options, flags, stored, say, out });
   const checkDeterminism = flags.checkDeterminism === true;
   const generated = flags.config === undefined ? overriddenKeys(file.settings, ofFile) : [];
   const plan = {
@@ -279,73 +246,9 @@ function pinsOfAge(name: string, options: RunOptions): Settings {
   return { preset: options.preset };
 }
 
-function usualRunTime(name: string, { isSimulated, topology }: RunTarget): Swarm['runTime'] {
-  if (isSimulated) return generatesLoad(name) ? ANY_RUNS : SOAK_DEFAULTS.runTime;
-  if (capabilitiesOf(name).searchesMemory) return REAL_SEARCHES;
-  return topology === 'flags' ? LOCAL_RUNS : REAL_RUNS;
-}
-
 /** The file says which cluster its settings describe. */
 function configuredFor(target: RunTarget, file: Settings): Settings {
   return without(target.topology === 'flags' ? settingsFor(target, file) : file, ['target']);
-}
-
-/** The sample of a soak's servers has as many stores as its seeds. A search needs none. */
-function withStoresOfSeeds(options: RunOptions, { tikv = LOCAL_STORES }: Settings): RunOptions {
-  const needsStores = targetOf(options) === LOCAL && !capabilitiesOf(options.case).searchesMemory;
-  return needsStores ? { ...options, tikv } : options;
-}
-
-/** Finds out what the servers support, so that a night is not spent on seeds that they reject. */
-async function realServers(
-  options: RunOptions,
-  nemeses: readonly string[],
-  flags: SoakFlags,
-  { say, out }: Opening,
-): Promise<Pick<Swarm, 'nemeses' | 'product' | 'version' | 'cores' | 'allowsMix' | 'notInMix'>> {
-  const simulated = (['queue', 'checkDeterminism'] as const).find((flag) => flags[flag]);
-  if (simulated !== undefined) {
-    const flag = simulated === 'queue' ? simulated : 'check-determinism';
-    throw new UsageError(`--${flag} needs the simulated cluster: leave out this flag or --target`);
-  }
-  const { possibleOn } = await import('../../runner/soak/generate-on-target.ts');
-  const { openWorld } = await import('../../runner/servers/open-world.ts');
-  const { realTarget, withNodesOf } = await import('../../runner/servers/real-target.ts');
-  const target = realTarget(options);
-  const { passwordFile } = options;
-  const { checksTable, searchesMemory } = capabilitiesOf(options.case);
-  if (searchesMemory) await confirmPressure(options, flags);
-  const { assertHasQuota, releaseOf } = await import('../../runner/servers/connect/server-info.ts');
-  // Starting the servers can take a minute.
-  say(`checking which faults ${target.name} supports`);
-  const onServers = withNodesOf(target, options);
-  assertCounts(parseSettings({ ...flags, runTime: undefined }), onServers.topology);
-  const possible = possibleOn(onServers, nemeses);
-  const world = await openWorld({
-    // The first seed drops the table that this leaves behind.
-    target,
-    passwordFile,
-    plan: decidePlan(
-      flags.nemesis === undefined ? { ...onServers, seed: '1', nemeses: possible } : onServers,
-    ),
-    isSample: true,
-    out,
-    checksTable,
-    evidence: options,
-    ...(searchesMemory && { checkServer: (version) => assertHasQuota(version) }),
-    say,
-  });
-  await world.stop();
-  const version = releaseOf(world.version);
-  const { excludedNemeses: notInMix } = options;
-  return {
-    nemeses: possible,
-    product: world.version.product,
-    ...(version && { version }),
-    ...(target.topology === 'flags' && { cores: availableParallelism() }),
-    ...(target.topology === 'flags' &&
-      canMix(possible) && { allowsMix: true, ...(notInMix && { notInMix }) }),
-  };
 }
 
 function withoutGenerated(settings: Settings, caseName: string, { ownSizes }: RunTarget): Settings {

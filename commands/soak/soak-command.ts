@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { soakOn } from './target-soak.ts';
 import { DEFAULT_CONFIG } from '../../runner/request/resolve.ts';
 import { warn } from '../../runner/run/warn.ts';
 import { quoted } from '../../runner/settings/replay-command.ts';
@@ -17,11 +18,6 @@ import { keepPageUpdated } from './live-page.ts';
 import { printSoakReport, saveSoakReport } from './report-soak.ts';
 import { type ResolvedSoak, resolveSoak } from './resolve-soak.ts';
 import type { SoakFlags } from './soak-options.ts';
-
-/** Time for a stopped run to heal its faults on real servers. */
-const HEAL_MS = 60_000;
-/** A seed on real servers is not cut short before this wall time (ms); a usual one ends sooner. */
-const LEAST_REAL_SEED_MS = 600_000;
 
 /** `wavetank soak`: runs many seeds in worker processes. The worst outcome sets the exit code. */
 export async function soakCommand(caseName: string | undefined, flags: SoakFlags): Promise<number> {
@@ -54,7 +50,7 @@ export async function soakCommand(caseName: string | undefined, flags: SoakFlags
     stop: stop.signal,
     kill: kill.signal,
     untilFailure: flags.untilFailure === true,
-    ...(!target.isSimulated && { graceMs: HEAL_MS, leastSeedMs: LEAST_REAL_SEED_MS }),
+    ...soakOn(target).limits,
   });
   if (!target.isDisposable) {
     const { undoLeftovers } = await import('../../runner/servers/start/existing/undo-journal.ts');

@@ -1,4 +1,3 @@
-import { availableParallelism } from 'node:os';
 import type { Command } from 'commander';
 import type { OutputFlags } from '../../runner/request/common-flags.ts';
 import type { RawFlags, Texts } from '../../runner/request/parse-flags.ts';
@@ -34,10 +33,8 @@ export type SoakFlags = RawFlags &
 
 export const SOAK_DEFAULTS = {
   seeds: '1..100',
-  runTime: SHORT_RUNS,
   /** For a named case other than the ledger; unpaced, one seed would cost as much as fifty. */
   pacing: { transfersPerSecond: 100 },
-  jobs: availableParallelism(),
   timeoutMs: 15 * 60 * 1000,
 } as const;
 

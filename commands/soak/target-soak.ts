@@ -1,0 +1,140 @@
+/** The defaults and limits of a soak on each target, and the faults that its seeds may draw. */
+
+import { availableParallelism } from 'node:os';
+import type { SoakRequest } from '../../runner/soak/soak.ts';
+import { assertHasQuota, releaseOf } from '../../runner/servers/connect/server-info.ts';
+import { realTarget, withNodesOf } from '../../runner/servers/real-target.ts';
+import { possibleOn } from '../../runner/soak/generate-on-target.ts';
+import { UsageError } from '../../base/usage-error.ts';
+import { capabilitiesOf } from '../../cases/index.ts';
+import { canMix } from '../../nemesis/mix.ts';
+import { parseSettings } from '../../runner/request/parse-flags.ts';
+import type { Opening } from '../../runner/servers/start/servers.ts';
+import { decidePlan } from '../../runner/settings/decide-plan.ts';
+import type { RunOptions } from '../../runner/settings/options.ts';
+import type { Settings } from '../../runner/settings/settings.ts';
+import { assertCounts, LOCAL, type RunTarget, targetOf } from '../../runner/settings/target.ts';
+import { LOCAL_STORES } from '../../runner/soak/generate/local-cluster.ts';
+import { generatesLoad } from '../../runner/soak/generate-run.ts';
+import { forLongRuns } from '../../runner/soak/long-runs.ts';
+import { differenceOf } from '../../runner/soak/plan-files.ts';
+import type { SoakPlan } from '../../runner/soak/soak-folder.ts';
+import type { Swarm } from '../../runner/soak/swarm.ts';
+import {
+  ANY_RUNS,
+  LOCAL_RUNS,
+  REAL_RUNS,
+  REAL_SEARCHES,
+  SHORT_RUNS,
+} from '../../runner/soak/swarm-run-time.ts';
+import { asStored } from '../../runner/store/upgrade/soak.ts';
+import { confirmPressure } from '../shared/confirm.ts';
+import { SOAK_DEFAULTS, type SoakFlags } from './soak-options.ts';
+
+interface SoakStart extends Pick<Opening, 'say' | 'out'> {
+  /** A case, or all of them. */
+  readonly name: string;
+  /** Of a run with the pinned settings. */
+  readonly options: RunOptions;
+  readonly flags: SoakFlags;
+  /** The plan in `--folder`, if that has one. */
+  readonly stored: SoakPlan | undefined;
+}
+
+interface TargetSoak {
+  readonly jobs: number;
+  /** The wall time limit of a seed, as a multiple of the longest run time. */
+  readonly timeoutFactor: number;
+  readonly limits?: Pick<SoakRequest, 'graceMs' | 'leastSeedMs'>;
+  readonly pacing?: Settings;
+  runTime(name: string, target: RunTarget): Swarm['runTime'];
+  restricted(swarm: Swarm, start: SoakStart): Swarm | Promise<Swarm>;
+}
+
+const ON_SIMULATION: TargetSoak = {
+  jobs: availableParallelism(),
+  timeoutFactor: 1,
+  pacing: SOAK_DEFAULTS.pacing,
+  runTime: (name) => (generatesLoad(name) ? ANY_RUNS : SHORT_RUNS),
+  restricted(swarm, { name, stored }) {
+    // A soak that began without the restriction resumes without it.
+    const wasUnrestricted =
+      stored !== undefined &&
+      differenceOf(stored, asStored({ ...stored, swarm }, stored)) === undefined;
+    return capabilitiesOf(name).verifiesTransfers && !wasUnrestricted ? forLongRuns(swarm) : swarm;
+  },
+};
+
+const ON_SERVERS: TargetSoak = {
+  // Seeds would interfere with each other.
+  jobs: 1,
+  // The workload alone takes all of the run time.
+  timeoutFactor: 2,
+  // A stopped run has to heal its faults, and a usual seed ends before it can be cut short.
+  limits: { graceMs: 60_000, leastSeedMs: 600_000 },
+  runTime(name, { topology }) {
+    if (capabilitiesOf(name).searchesMemory) return REAL_SEARCHES;
+    return topology === 'flags' ? LOCAL_RUNS : REAL_RUNS;
+  },
+  restricted: supportedByServers,
+};
+
+export function soakOn(target: RunTarget): TargetSoak {
+  return target.isSimulated ? ON_SIMULATION : ON_SERVERS;
+}
+
+/** The sample of a soak's servers has as many stores as its seeds. A search needs none. */
+function withStoresOfSeeds(options: RunOptions, { tikv = LOCAL_STORES }: Settings): RunOptions {
+  const needsStores = targetOf(options) === LOCAL && !capabilitiesOf(options.case).searchesMemory;
+  return needsStores ? { ...options, tikv } : options;
+}
+
+/** Finds out what the servers support, so that a night is not spent on seeds that they reject. */
+async function supportedByServers(
+  { pins, nemeses, ...rest }: Swarm,
+  { options: pinned, flags, say, out }: SoakStart,
+): Promise<Swarm> {
+  const options = withStoresOfSeeds(pinned, pins);
+  const simulated = (['queue', 'checkDeterminism'] as const).find((flag) => flags[flag]);
+  if (simulated !== undefined) {
+    const flag = simulated === 'queue' ? simulated : 'check-determinism';
+    throw new UsageError(`--${flag} needs the simulated cluster: leave out this flag or --target`);
+  }
+  const { openWorld } = await import('../../runner/servers/open-world.ts');
+  const target = realTarget(options);
+  const { passwordFile } = options;
+  const { checksTable, searchesMemory } = capabilitiesOf(options.case);
+  if (searchesMemory) await confirmPressure(options, flags);
+  // Starting the servers can take a minute.
+  say(`checking which faults ${target.name} supports`);
+  const onServers = withNodesOf(target, options);
+  assertCounts(parseSettings({ ...flags, runTime: undefined }), onServers.topology);
+  const possible = possibleOn(onServers, nemeses);
+  const world = await openWorld({
+    // The first seed drops the table that this leaves behind.
+    target,
+    passwordFile,
+    plan: decidePlan(
+      flags.nemesis === undefined ? { ...onServers, seed: '1', nemeses: possible } : onServers,
+    ),
+    isSample: true,
+    out,
+    checksTable,
+    evidence: options,
+    ...(searchesMemory && { checkServer: (version) => assertHasQuota(version) }),
+    say,
+  });
+  await world.stop();
+  const version = releaseOf(world.version);
+  const { excludedNemeses: notInMix } = options;
+  return {
+    pins,
+    nemeses: possible,
+    product: world.version.product,
+    ...(version && { version }),
+    ...(target.topology === 'flags' && { cores: availableParallelism() }),
+    ...(target.topology === 'flags' &&
+      canMix(possible) && { allowsMix: true, ...(notInMix && { notInMix }) }),
+    ...rest,
+  };
+}
