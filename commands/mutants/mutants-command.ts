@@ -4,10 +4,9 @@ import { counted } from '../../base/counted.ts';
 import { UsageError } from '../../base/usage-error.ts';
 import { BUGS } from '../../cluster/shared/bugs.ts';
 import { rejectConfiguredTarget } from '../../runner/request/configured-target.ts';
-import { parseFlag, wallMs } from '../../runner/request/parse-flags.ts';
+import { wallMs, parseJobs } from '../../runner/request/parse-flags.ts';
 import { outOf } from '../../runner/request/resolve.ts';
 import { readText } from '../../runner/settings/read-text.ts';
-import { wholeNumber } from '../../runner/settings/scalar.ts';
 import { oneNamed } from '../../runner/settings/suggest.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
 import { newFolder } from '../../runner/store/make-folder.ts';
@@ -38,7 +37,7 @@ export async function mutantsCommand(
   const recipes = chosen(names);
   // Naming a defect means that the user wants its report.
   const keep = names.length > 0;
-  const jobs = parseFlag('jobs', wholeNumber(1, 1024), flags.jobs) ?? MUTANTS_DEFAULTS.jobs;
+  const jobs = parseJobs(flags) ?? MUTANTS_DEFAULTS.jobs;
   const timeoutMs = wallMs('timeout', flags.timeout) ?? MUTANTS_DEFAULTS.timeoutMs;
   const folder = newFolder(join(await outOf(flags), 'mutants'), '', new Date().toISOString());
   const startedMs = performance.now();
@@ -109,7 +108,7 @@ function writeMarkdown(file: string, report: Parameters<typeof renderMutantsMark
 async function blindCommand(names: readonly string[], flags: MutantsFlags): Promise<number> {
   const defects = names.length === 0 ? Object.keys(BUGS) : names;
   for (const name of defects) oneNamed('defect', name, Object.keys(BUGS));
-  const jobs = parseFlag('jobs', wholeNumber(1, 1024), flags.jobs) ?? MUTANTS_DEFAULTS.jobs;
+  const jobs = parseJobs(flags) ?? MUTANTS_DEFAULTS.jobs;
   const cpuMs = wallMs('cpu', flags.cpu, 1000);
   const stop = new AbortController();
   const interrupt = new Interrupt(() => stop.abort(), flags.tied);

@@ -36,9 +36,6 @@ import {
  * a control run it once.
  */
 
-/** Time for a stopped worker to check and save its run; wall ms. */
-const GRACE_MS = 10_000;
-
 export interface MutantsRequest {
   readonly recipes: readonly MutantRecipe[];
   /** Number of worker processes. */
@@ -160,7 +157,7 @@ class MutantRuns {
     const { timeoutMs, stop, keep = false } = this.request;
     const options = optionsOf(recipe, seed, bugs);
     const command = replayCommand(options, writtenPlan(place, options.plan) ?? '');
-    const limits = { timeoutMs, graceMs: GRACE_MS, stop };
+    const limits = { timeoutMs, stop };
     const end = await runInWorker(this.pool, options, place, limits, { isBrief: !keep });
     const run = { seed, bugs, command, ...detectionIn(end) };
     const expected = bugs.length === recipe.bugs.length ? 'invalid' : 'valid';

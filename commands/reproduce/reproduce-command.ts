@@ -4,10 +4,9 @@ import { ISSUE_SUMMARY } from '../../reports/reproduction-outcome.ts';
 import { renderReproduction } from '../../reports/text/reproduce-text.ts';
 import { wrap } from '../../reports/text/wrap.ts';
 import { configuredTarget } from '../../runner/request/configured-target.ts';
-import { parseFlag, parseSettings, wallMs } from '../../runner/request/parse-flags.ts';
+import { parseSettings, wallMs, parseJobs } from '../../runner/request/parse-flags.ts';
 import { outOf } from '../../runner/request/resolve.ts';
 import { type RealTarget, realTarget } from '../../runner/servers/real-target.ts';
-import { wholeNumber } from '../../runner/settings/scalar.ts';
 import { oneNamed } from '../../runner/settings/suggest.ts';
 import { serverOptionsOf, targetOf } from '../../runner/settings/target.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
@@ -75,7 +74,7 @@ export async function reproduceCommand(issue: string, flags: ReproduceFlags): Pr
     throw new UsageError(
       '--tidb-version: the simulation compares its own versions: add --target=local',
     );
-  const jobs = parseFlag('jobs', wholeNumber(1, 1024), flags.jobs) ?? REPRODUCE_DEFAULTS.jobs;
+  const jobs = parseJobs(flags) ?? REPRODUCE_DEFAULTS.jobs;
   const timeoutMs = wallMs('timeout', flags.timeout) ?? REPRODUCE_DEFAULTS.timeoutMs;
   const out = await outOf(flags);
   const startedAt = new Date().toISOString();

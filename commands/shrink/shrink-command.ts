@@ -7,11 +7,10 @@ import { framed } from '../../reports/text/framed.ts';
 import { explainShrunk, formatRunSize } from '../../reports/text/shrink-text.ts';
 import { fitted, type TextOptions } from '../../reports/text/terminal.ts';
 import { contributionRows } from '../../runner/report/contribution-row.ts';
-import { parseFlag, wallMs } from '../../runner/request/parse-flags.ts';
+import { wallMs, parseJobs } from '../../runner/request/parse-flags.ts';
 import { failureName } from '../../runner/run/failed-check.ts';
 import { warn } from '../../runner/run/warn.ts';
 import { formatDuration } from '../../runner/settings/duration.ts';
-import { wholeNumber } from '../../runner/settings/scalar.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
 import { ownProgram } from '../../runner/worker/worker-process.ts';
 import { savedFindings } from '../repeat/saved-findings.ts';
@@ -27,7 +26,7 @@ const BUDGET_MIN_MS = 2000;
 /** `wavetank shrink`: the smallest run that still fails. Exit code 3 if it does not fail again. */
 export async function shrinkCommand(run: string | undefined, flags: ShrinkFlags): Promise<number> {
   let budgetMs = wallMs('budget', flags.budget, BUDGET_MIN_MS);
-  const jobs = parseFlag('jobs', wholeNumber(1, 1024), flags.jobs) ?? availableParallelism();
+  const jobs = parseJobs(flags) ?? availableParallelism();
   const saved = await savedFindings(run, flags);
   if (saved)
     return (await import('../repeat/shrink-findings.ts')).shrinkFindings(saved, flags, budgetMs);

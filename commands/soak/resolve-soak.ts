@@ -4,7 +4,13 @@ import { UsageError } from '../../base/usage-error.ts';
 import { NEMESES } from '../../nemesis/index.ts';
 import { DEFAULT_CASE } from '../../runner/request/common-flags.ts';
 import { configuredTarget } from '../../runner/request/configured-target.ts';
-import { camelCased, parseFlag, parseSettings, wallMs } from '../../runner/request/parse-flags.ts';
+import {
+  camelCased,
+  parseFlag,
+  parseSettings,
+  wallMs,
+  parseJobs,
+} from '../../runner/request/parse-flags.ts';
 import { folderAt, locate, located, outOf, readConfig } from '../../runner/request/resolve.ts';
 import { rejectOversizedLedger } from '../../runner/run/ledger-size.ts';
 import { deploymentOf, loadDefinitions } from '../../runner/run/load-definitions.ts';
@@ -15,7 +21,6 @@ import {
   settingsFor,
   without,
 } from '../../runner/settings/options.ts';
-import { wholeNumber } from '../../runner/settings/scalar.ts';
 import { rejectLateDefects } from '../../runner/settings/seeded-defects.ts';
 import {
   SETTING_LIST,
@@ -74,7 +79,7 @@ export async function resolveSoak(
   flags: SoakFlags,
   say: (text: string) => void = () => {},
 ): Promise<ResolvedSoak> {
-  const workers = parseFlag('jobs', wholeNumber(1, 1024), flags.jobs);
+  const workers = parseJobs(flags);
   const queue = parseFlag('queue', REDIS_ADDRESS, flags.queue);
   if (queue !== undefined && flags.jobs !== undefined) {
     throw new UsageError('--jobs does not work with --queue: pass it to each `wavetank worker`');

@@ -1,12 +1,12 @@
 import { UsageError } from '../../base/usage-error.ts';
-import { parseFlag } from '../../runner/request/parse-flags.ts';
-import { wholeNumber } from '../../runner/settings/scalar.ts';
+import { availableParallelism } from 'node:os';
+import { parseFlag, parseJobs } from '../../runner/request/parse-flags.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
 import { ownProgram } from '../../runner/worker/worker-process.ts';
 import { Interrupt } from '../shared/interrupt.ts';
 import { sayFor } from '../shared/output.ts';
 import { REDIS_ADDRESS } from './queue/redis-address.ts';
-import { WORKER_JOBS, type WorkerFlags } from './worker-options.ts';
+import type { WorkerFlags } from './worker-options.ts';
 
 /** Time for the last output to be written; wall ms. */
 const EXIT_DELAY_MS = 500;
@@ -29,7 +29,7 @@ export async function workerCommand(flags: WorkerFlags): Promise<number> {
 }
 
 async function takeFrom(url: string, flags: WorkerFlags): Promise<number> {
-  const jobs = parseFlag('jobs', wholeNumber(1, 1024), flags.jobs) ?? WORKER_JOBS;
+  const jobs = parseJobs(flags) ?? availableParallelism();
   const { serveQueue } = await import('./queue/serve-queue.ts');
   const say = sayFor(flags);
   const stop = new AbortController();

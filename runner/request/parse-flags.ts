@@ -5,6 +5,7 @@ import {
   readScalar,
   type Scalar,
   suggestionFor,
+  wholeNumber,
 } from '../settings/scalar.ts';
 import { hasPassword } from '../settings/secrets.ts';
 import { expandList, type Settings, settingsFrom, splitList } from '../settings/settings.ts';
@@ -25,6 +26,10 @@ export function parseFlag<T>(flag: string, scalar: Scalar<T>, text?: string): T 
 export function wallMs(flag: string, text: string | undefined, leastMs = 1): number | undefined {
   const us = parseFlag(flag, durationOf(leastMs * 1000), text);
   return us === undefined ? undefined : us / 1000;
+}
+
+export function parseJobs({ jobs }: Texts<'jobs'>): number | undefined {
+  return parseFlag('jobs', wholeNumber(1, 1024), jobs);
 }
 
 /** Flags as commander provides them: strings by camel-cased name. */

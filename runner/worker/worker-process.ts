@@ -34,13 +34,13 @@ export interface TaskLimits {
   /** Wall time until the worker is asked to stop, in ms, without the time in suspension. */
   readonly timeoutMs: number;
   /** Wall time between asking the worker to stop and killing it, in ms. */
-  readonly graceMs: number;
+  readonly graceMs?: number | undefined;
   /** When aborted, with a {@link FinishReason}, a run ends its workload, heals and checks. */
   readonly finish?: AbortSignal;
   /** When aborted, the worker is asked to stop. */
   readonly stop: AbortSignal;
   /** When aborted, the worker is killed. */
-  readonly kill?: AbortSignal;
+  readonly kill?: AbortSignal | undefined;
   /** Called repeatedly with the progress of the run, 0 to 1. */
   readonly reached?: (part: number, run?: RunSoFar) => void;
 }
@@ -57,6 +57,8 @@ export type TaskEnd =
     }
   | Stopped;
 
+/** Time for a stopped worker to check and save its run; wall ms. */
+const GRACE_MS = 10_000;
 /** Wall time that a run may take to heal and check once it was asked to finish, in ms. */
 const FINISH_MS = 15 * 60 * 1000;
 
@@ -91,7 +93,7 @@ export class WorkerProcess {
 
   /** Never rejects: a worker failure is a result. The process may have exited by then. */
   async perform(task: WorkerTask, limits: TaskLimits): Promise<TaskEnd> {
-    const { timeoutMs, graceMs, finish, stop, kill, reached } = limits;
+    const { timeoutMs, graceMs = GRACE_MS, finish, stop, kill, reached } = limits;
     this.tasks++;
     this.stderr = '';
     let late: string | undefined;

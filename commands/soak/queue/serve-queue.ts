@@ -17,8 +17,6 @@ import { connect, packFiles, ping, QUEUE, type SeedJob, type SeedResponse } from
 
 /** A worker that does not renew its lock for this long loses the seed to another; wall ms. */
 const LOCK_MS = 10_000;
-/** Time for a stopped worker to check and save its run; wall ms. */
-const GRACE_MS = 10_000;
 /** A seed is abandoned after losing this many workers, because it may be what crashes them. */
 const LOSSES_MAX = 3;
 
@@ -86,7 +84,7 @@ export async function serveQueue(service: QueueService): Promise<void> {
       leftMs,
     );
     try {
-      const limits = { timeoutMs, graceMs: GRACE_MS, stop, finish: finish.signal };
+      const limits = { timeoutMs, stop, finish: finish.signal };
       const end = await runSeed(seed, { plan, pool, limits, out, keepPassing });
       if (end === undefined) return undefined;
       service.done(seed, end.outcome);
