@@ -1,4 +1,5 @@
 import { existsSync, readFileSync } from 'node:fs';
+import { ifPossible } from '../../base/if-possible.ts';
 import { isAbsolute, normalize } from 'node:path';
 
 const INSTALL = 'npm install --save-dev ./wavetank-*.tgz';
@@ -31,20 +32,13 @@ function installationStep(): string | undefined {
 }
 
 function sourceOfWavetank(): string | undefined {
-  try {
-    const { dependencies, devDependencies } = JSON.parse(textOf('package.json'));
-    const source: unknown = devDependencies?.wavetank ?? dependencies?.wavetank;
-    return typeof source === 'string' ? source : undefined;
-  } catch {
-    return undefined;
-  }
+  const { dependencies, devDependencies } =
+    ifPossible(() => JSON.parse(textOf('package.json'))) ?? {};
+  const source: unknown = devDependencies?.wavetank ?? dependencies?.wavetank;
+  return typeof source === 'string' ? source : undefined;
 }
 
 /** Without a byte order mark; empty if the file cannot be read. */
 function textOf(path: string): string {
-  try {
-    return readFileSync(path, 'utf8').replace(/^\uFEFF/, '');
-  } catch {
-    return '';
-  }
+  return ifPossible(() => readFileSync(path, 'utf8').replace(/^\uFEFF/, '')) ?? '';
 }

@@ -2,7 +2,6 @@ import { SECOND_US } from '../../base/time-units.ts';
 import type { CaseName } from '../../cases/index.ts';
 import type { BugName } from '../../cluster/shared/bugs.ts';
 import type { PlannedFault } from '../../nemesis/fault.ts';
-import type { FaultPlan } from '../../nemesis/plan.ts';
 import { type RunOptions, resolveOptions } from '../../runner/settings/options.ts';
 import type { Settings } from '../../runner/settings/settings.ts';
 
@@ -56,13 +55,7 @@ export function optionsOf(recipe: MutantRecipe, seed: string, bugs: readonly str
     bugs,
   };
   const options = resolveOptions(recipe.case ?? 'ledger', settings, () => seed);
-  const plan = planOf(recipe);
-  return plan === undefined ? options : { ...options, plan };
-}
-
-/** The explicit plan of a recipe, if it has one. */
-export function planOf({ faults }: MutantRecipe): FaultPlan | undefined {
-  return faults === undefined ? undefined : { faults };
+  return recipe.faults === undefined ? options : { ...options, plan: { faults: recipe.faults } };
 }
 
 /** Describes the nemeses or the planned faults of a recipe. */

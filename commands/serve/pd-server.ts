@@ -1,4 +1,5 @@
 import { once } from 'node:events';
+import { ifPossible } from '../../base/if-possible.ts';
 import { createServer, type IncomingMessage } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { unescape as percentDecoded } from 'node:querystring';
@@ -81,12 +82,8 @@ async function respond(
 
 function parsed(text: string): Body | undefined {
   if (text === '') return {};
-  try {
-    const value: unknown = JSON.parse(text);
-    return typeof value === 'object' && value !== null ? { ...value } : undefined;
-  } catch {
-    return undefined;
-  }
+  const value = ifPossible((): unknown => JSON.parse(text));
+  return typeof value === 'object' && value !== null ? { ...value } : undefined;
 }
 
 type PdResponse = readonly [status: number, body: unknown];

@@ -22,10 +22,6 @@ export function printResult(
 /** The colours and the width of standard output. */
 export function terminal(): TextOptions {
   const { columns } = process.stdout;
-  return { colour: hasColour(), ...(columns > 0 && { columns }) };
-}
-
-/** Whether standard output is a terminal and `NO_COLOR` is unset. */
-export function hasColour(): boolean {
-  return process.stdout.isTTY === true && !('NO_COLOR' in process.env);
+  const colour = process.stdout.isTTY === true && !('NO_COLOR' in process.env);
+  return { colour, ...(columns > 0 && { columns }) };
 }

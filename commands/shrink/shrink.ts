@@ -66,11 +66,7 @@ const SHARE_BEFORE_TABLE = 0.85;
 /** Share of the budget that repeating a run of another trace version may take. */
 const SHARE_OF_FIRST_RUN = 0.2;
 /** The faults come from the plan. */
-const NO_NEMESES = {
-  nemeses: [],
-
-  nemesisMode: DEFAULTS.nemesisMode,
-} as const;
+const NO_NEMESES = { nemeses: [], nemesisMode: DEFAULTS.nemesisMode } as const;
 /** Time reserved for the workers to exit; wall ms. */
 const MARGIN_MS = 1000;
 

@@ -1,7 +1,8 @@
 import { existsSync } from 'node:fs';
+import type { EndedSoak } from './report-soak.ts';
 import { join } from 'node:path';
 import type { SoakSoFar } from '../../runner/soak/soak.ts';
-import { SOAK_FILES, type SoakFolder } from '../../runner/soak/soak-folder.ts';
+import { SOAK_FILES } from '../../runner/soak/soak-folder.ts';
 import { historyBefore, type SoakHistory, withHistory } from '../../runner/soak/soak-history.ts';
 import { composeSoakReport } from '../../runner/soak/soak-report.ts';
 import { INDEX } from '../../runner/soak/write-index.ts';
@@ -13,12 +14,7 @@ const INTERVAL = { leastMs: 5000, mostMs: 60_000 };
 const PAUSE_FACTOR = 20;
 
 /** The soak whose page is kept up to date. */
-export interface LiveSoak {
-  readonly folder: SoakFolder;
-  readonly out: string;
-  readonly range: string;
-  readonly maxUnknown: number | undefined;
-}
+export type LiveSoak = Omit<EndedSoak, 'end' | 'seeds'>;
 
 /** Rewrites the page of a running soak until the returned function is called. */
 export function keepPageUpdated(

@@ -4,10 +4,13 @@ import type { OutputFlags } from '../../runner/request/common-flags.ts';
 import { parseFlag } from '../../runner/request/parse-flags.ts';
 import { outOf } from '../../runner/request/resolve.ts';
 import { warn } from '../../runner/run/warn.ts';
-import type { SoakEnd } from '../../runner/soak/soak.ts';
 import { SOAK_FILES, type SoakFolder } from '../../runner/soak/soak-folder.ts';
 import { historyBefore, withHistory } from '../../runner/soak/soak-history.ts';
-import { composeSoakReport, type SoakReport } from '../../runner/soak/soak-report.ts';
+import {
+  composeSoakReport,
+  type SoakReport,
+  type SoakReportInput,
+} from '../../runner/soak/soak-report.ts';
 import { SEED_RANGE, type Shard } from '../../runner/soak/soak-seeds.ts';
 import { MAX_UNKNOWN } from '../../runner/soak/tolerance.ts';
 import { INDEX, writeIndex } from '../../runner/soak/write-index.ts';
@@ -21,17 +24,10 @@ import type { MergeFlags } from './soak-options.ts';
 import { renderSoakPage } from './soak-page.ts';
 import { renderSoakText } from './soak-text.ts';
 
-export interface EndedSoak {
+export interface EndedSoak extends Omit<SoakReportInput, 'index' | 'known'> {
   readonly folder: SoakFolder;
-  readonly end: SoakEnd;
-  readonly seeds: readonly string[];
-  /** The seeds as given on the command line. */
-  readonly range: string;
   /** The store. */
   readonly out: string;
-  /** Percentage of inconclusive seeds that is tolerated. */
-  readonly maxUnknown: number | undefined;
-  readonly forMs?: number | undefined;
 }
 
 /**

@@ -1,4 +1,5 @@
 import { compose } from '../../checker/checker.ts';
+import { drain } from './drain.ts';
 import type { ServersSummary } from '../../reports/model/real-cluster.ts';
 import type { LogLine } from '../../reports/model/run-report.ts';
 import type { Observer, PhasesInput, PhasesResult } from '../phases/input-and-result.ts';
@@ -36,7 +37,6 @@ export async function openRun(
   { options, kind }: Loaded,
   folder: RunFolder,
   observer: Observer,
-  drain: () => Promise<void>,
   { isUnattended = false, out, keeper }: RunPlacement,
 ): Promise<OpenRun> {
   try {

@@ -12,7 +12,6 @@ import { FILES, RunFolder, type RunRecord } from '../store/run-folder.ts';
 import { RunMarker } from '../store/run-marker.ts';
 import { StoreError } from '../store/store-error.ts';
 import { versions } from '../store/version.ts';
-import { drain } from './drain.ts';
 import { rejectOversizedLedger } from './ledger-size.ts';
 import { LiveReport } from './live-report.ts';
 import { type Given, type Loaded, loadDefinitions } from './load-definitions.ts';
@@ -94,7 +93,7 @@ async function runInFolder(request: NodeRunRequest, started: Started): Promise<R
   const { loaded, folder, marker } = started;
 
   const observer = new RunObserver(folder, request);
-  const { input, options, execute } = await openRun(loaded, folder, observer, drain, request);
+  const { input, options, execute } = await openRun(loaded, folder, observer, request);
   let record = { ...started.record, options };
   const reportOf = (result: PhasesResult): Promise<RunReport> =>
     reportIn({ ...started, record }, observer, input, result);

@@ -80,11 +80,7 @@ export function finalReport(report: RunReport, { state, summary }: RunStatus): R
   return { ...last, ...(headline && { headline }), checks, summary: current };
 }
 
-function withSummary<Saved extends RunRecord>(
-  record: Saved,
-  state: RunStatus['state'],
-  summary: RunSummary,
-): RunStatus {
+function withSummary(record: RunRecord, state: RunStatus['state'], summary: RunSummary): RunStatus {
   return { ...record, state, summary, verdict: summary.verdict, cause: summary.cause };
 }
 

@@ -4,7 +4,7 @@ import type { RunSummary } from '../../reports/model/run-summary.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { StoreError } from '../store/store-error.ts';
 import { findingOnDisk } from './finding-on-disk.ts';
-import { isRunSummary, type Reporting } from './task.ts';
+import type { Reporting } from './task.ts';
 import type { WorkerPool } from './worker-pool.ts';
 import type { TaskEnd, TaskLimits } from './worker-process.ts';
 
@@ -48,7 +48,8 @@ export async function runInWorker(
 
 function settle(end: Extract<TaskEnd, { readonly kind: 'answered' }>): RunEnd {
   const { answer, late } = end;
-  if (!isRunSummary(answer)) throw new Error(`unexpected response to a run: ${answer.schema}`);
+  if (answer.schema !== 'wavetank.run/1')
+    throw new Error(`unexpected response to a run: ${answer.schema}`);
   if (!wasInterrupted(answer) || passedUntilInterrupt(answer)) {
     return { kind: 'verdict', summary: answer };
   }

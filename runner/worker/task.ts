@@ -58,7 +58,3 @@ export interface Unwritable {
 export interface Stopped {
   readonly kind: 'stopped';
 }
-
-export function isRunSummary(answer: WorkerAnswer): answer is RunSummary {
-  return answer.schema === 'wavetank.run/1';
-}
