@@ -1,7 +1,5 @@
-import { existsSync, readFileSync } from 'node:fs';
 import { SECOND_US } from '../../base/time-units.ts';
 import { UsageError } from '../../base/usage-error.ts';
-import type { RunReport } from '../../reports/model/run-report.ts';
 import { parseDuration } from '../../runner/settings/duration.ts';
 import { findRun } from '../../runner/soak/find-run.ts';
 import { FILES, type RunFolder } from '../../runner/store/run-folder.ts';
@@ -46,9 +44,10 @@ function clockUs(text: string): number | undefined {
 }
 
 function failureUs(folder: RunFolder): number {
-  const path = folder.file(FILES.report);
-  if (!existsSync(path)) throw new UsageError(`--at: ${path} is missing: the run has no report`);
-  const { firstViolation, summary } = JSON.parse(readFileSync(path, 'utf8')) as RunReport;
+  const report = folder.readReport();
+  if (report === undefined)
+    throw new UsageError(`--at: ${folder.file(FILES.report)} is missing: the run has no report`);
+  const { firstViolation, summary } = report;
   if (firstViolation !== undefined) return firstViolation.atUs;
   throw new UsageError(
     `--at: ${folder.path} ended ${summary.verdict} and has no violation: give a time`,

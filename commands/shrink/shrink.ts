@@ -1,8 +1,6 @@
-import { existsSync, readFileSync } from 'node:fs';
 import { relative } from 'node:path';
 import { SECOND_US } from '../../base/time-units.ts';
 import { UsageError } from '../../base/usage-error.ts';
-import type { RunReport } from '../../reports/model/run-report.ts';
 import type { FailedCheck, ShrinkReport } from '../../reports/model/shrink-report.ts';
 import { pageOf, render } from '../../runner/report/render.ts';
 import { readStoredReport } from '../../runner/report/stored-report.ts';
@@ -169,7 +167,7 @@ export async function shrink(request: ShrinkRequest): Promise<ShrinkReport | Not
 
 /** Renders the run's page again, which then shows the shrunk run. A running run does so itself. */
 function addToPage(folder: RunFolder, warn: ShrinkRequest['warn']): void {
-  const original = reportOf(folder);
+  const original = folder.readReport();
   if (original === undefined) return;
   if (original.running === undefined) {
     for (const warning of render(folder, original).summary.warnings ?? []) warn(warning);
@@ -232,7 +230,7 @@ async function failureIn(folder: RunFolder): Promise<SavedFailure> {
       options.stopAtUs === undefined ? planned : endedAfter(planned, safetyLengthUs(options)),
     operations: ok + fail + info + (summary.unfinishedOperations ?? 0),
     ...(violationAtUs === undefined ? {} : { violationAtUs }),
-    setupUs: reportOf(folder)?.phases[0]?.untilUs,
+    setupUs: folder.readReport()?.phases[0]?.untilUs,
     ...(quotaBytes > 0 && { quotaBytes }),
   };
   const { wallSeconds, simulatedSeconds } = summary;
@@ -242,16 +240,10 @@ async function failureIn(folder: RunFolder): Promise<SavedFailure> {
 
 /** When a saved run failed, in virtual µs from the start of the safety phase. */
 function violationTime(folder: RunFolder, { check }: FailedCheck): number | undefined {
-  const { checks = [], phases = [] } = reportOf(folder) ?? {};
+  const { checks = [], phases = [] } = folder.readReport() ?? {};
   const atUs = checks.find(({ name }) => name === check)?.atUs;
   const safety = phases.find(({ name }) => name === 'safety');
   return atUs === undefined || safety === undefined ? undefined : atUs - safety.fromUs;
-}
-
-/** The report of a saved run; undefined if it wrote none. */
-function reportOf(folder: RunFolder): RunReport | undefined {
-  const file = folder.file(FILES.report);
-  return existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as RunReport) : undefined;
 }
 
 /** Signals that are aborted after a wall time, or as soon as `stop` is. */

@@ -4,7 +4,6 @@
  * A finished run has its summary in `run.json`. Until then the fallback is the latest
  * `report.json`, which is written as soon as a violation is found.
  */
-import { readFileSync } from 'node:fs';
 import { ifPossible } from '../../base/if-possible.ts';
 import { SECOND_US } from '../../base/time-units.ts';
 import type { VerdictKind } from '../../checker/checker.ts';
@@ -16,7 +15,7 @@ import type { RunOptions } from '../settings/options.ts';
 import { isOpenEnded } from '../settings/run-length.ts';
 import { SHORTEST_RUN_US } from '../settings/settings.ts';
 import { targetOf } from '../settings/target.ts';
-import { FILES, type RunFolder, type RunRecord } from './run-folder.ts';
+import type { RunFolder, RunRecord } from './run-folder.ts';
 import { processOf } from './run-marker.ts';
 import { upgradedReport } from './upgrade/run.ts';
 
@@ -93,8 +92,8 @@ function inState<T>(saved: T, state: keyof typeof UNDECIDED): T {
 /** A run that is killed early has none. */
 export function latestReport(folder: RunFolder): RunReport | undefined {
   return ifPossible(() => {
-    const report = JSON.parse(readFileSync(folder.file(FILES.report), 'utf8')) as RunReport;
-    return report.summary.schema === 'wavetank.run/1' ? upgradedReport(report) : undefined;
+    const report = folder.readReport();
+    return report?.summary.schema === 'wavetank.run/1' ? upgradedReport(report) : undefined;
   });
 }
 
