@@ -12,7 +12,6 @@ import { failureName } from '../../runner/run/failed-check.ts';
 import { warn } from '../../runner/run/warn.ts';
 import { formatDuration } from '../../runner/settings/duration.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
-import { ownProgram } from '../../runner/worker/worker-process.ts';
 import { savedFindings } from '../repeat/saved-findings.ts';
 import { LongWork } from '../shared/long-work.ts';
 import { printResult } from '../shared/output.ts';
@@ -42,7 +41,6 @@ export async function shrinkCommand(run: string | undefined, flags: ShrinkFlags)
     folder,
     budgetMs,
     jobs,
-    program: ownProgram(),
     stop,
     warn,
     watcher: progress,

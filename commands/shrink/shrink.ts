@@ -28,7 +28,7 @@ import {
   type TraceChange,
 } from '../../runner/store/stored-run.ts';
 import { setLongTimeout } from '../../runner/worker/long-timer.ts';
-import type { WorkerProgram } from '../../runner/worker/worker-process.ts';
+import { ownProgram } from '../../runner/worker/worker-process.ts';
 import { contributionsTo } from './contributions.ts';
 import { pointOfNoReturn } from './point-of-no-return.ts';
 import { defaultBudgetMs } from './shrink-options.ts';
@@ -74,7 +74,6 @@ interface ShrinkRequest {
   readonly budgetMs?: number | undefined;
   /** Number of worker processes. */
   readonly jobs: number;
-  readonly program: WorkerProgram;
   /** Aborted on interruption: the smallest run so far is saved. */
   readonly stop: AbortSignal;
   /** Called first, with the budget and the wall time of the saved run up to its failure, in ms. */
@@ -105,7 +104,7 @@ export async function shrink(request: ShrinkRequest): Promise<ShrinkReport | Not
   request.begin?.(budgetMs, trialMs);
   if (traceChange !== undefined) warn(describeTraceChange(traceChange));
   const timeoutMs = trialTimeoutMs(wallSeconds);
-  const trials = new Trials({ ...request, failedCheck, timeoutMs });
+  const trials = new Trials({ ...request, program: ownProgram(), failedCheck, timeoutMs });
   const time = budgetMs - MARGIN_MS;
   const limits = new TimeLimits(stop);
   const reducing = limits.after(time * SHARE_OF_REDUCTION);

@@ -89,13 +89,11 @@ export async function resolveSoak(
   const maxUnknown = parseFlag('max-unknown', MAX_UNKNOWN, flags.maxUnknown);
   const given = parseFlag('seeds', SEED_RANGE, flags.seeds);
   const part = parseFlag('shard', SHARD, flags.shard);
-  const {
-    folder,
-    out,
-    generated = [],
-  } = flags.resume === undefined
-    ? await fromFlags(caseName, flags, part, say)
-    : await resumed(flags.resume, caseName, flags);
+  const place =
+    flags.resume === undefined
+      ? await fromFlags(caseName, flags, part, say)
+      : await resumed(flags.resume, caseName, flags);
+  const { folder } = place;
   const range = flags.seeds ?? folder.record.seeds;
   const seeds = seedsOf(part ?? folder.record.shard, given ?? SEED_RANGE.parse(range) ?? []);
   const { pins, runTime } = folder.record.plan.swarm;
@@ -104,28 +102,12 @@ export async function resolveSoak(
   const timeoutMs =
     limitMs ?? Math.max(SOAK_DEFAULTS.timeoutMs, usual.timeoutFactor * (runTime.toUs / 1000));
   const jobs = workers ?? usual.jobs;
-  return {
-    folder,
-    seeds,
-    range,
-    jobs,
-    queue,
-    target,
-    timeoutMs,
-    forMs,
-    maxUnknown,
-    out,
-    generated,
-  };
+  return { ...place, seeds, range, jobs, queue, target, timeoutMs, forMs, maxUnknown };
 }
 
 const NEMESIS_NAMES = NEMESES.map(({ name }) => name);
 
-interface Place {
-  readonly folder: SoakFolder;
-  readonly out: string;
-  readonly generated?: readonly string[];
-}
+type Place = Pick<ResolvedSoak, 'folder' | 'out' | 'generated'>;
 
 /** A new soak, or the one in `--folder` if it has the same plan. */
 async function fromFlags(
@@ -146,7 +128,7 @@ async function fromFlags(
   const folder = SoakFolder.open(path);
   const { plan, out } = await planOf(caseName, flags, folder.record.plan, say);
   assertSamePlan(folder, asStored(plan, folder.record.plan));
-  return { folder, out };
+  return { folder, out, generated: [] };
 }
 
 function assertSamePlan({ path, record }: SoakFolder, plan: SoakPlan): void {
@@ -175,7 +157,7 @@ async function resumed(
   // Given a folder, the configuration file is not read, so a broken one does not matter.
   const folder = SoakFolder.find(SoakFolder.isOne(soak) ? '' : await outOf(flags), soak);
   for (const name of folder.record.plan.swarm.nemeses) oneNamed('nemesis', name, NEMESIS_NAMES);
-  return { folder, out: out ?? folder.store() ?? DEFAULTS.out };
+  return { folder, out: out ?? folder.store() ?? DEFAULTS.out, generated: [] };
 }
 
 /**

@@ -5,7 +5,6 @@ import type { SoakFolder } from '../../runner/soak/soak-folder.ts';
 import type { FailureGroup } from '../../runner/soak/soak-report.ts';
 import { RunFolder } from '../../runner/store/run-folder.ts';
 import { readShrinkReport } from '../../runner/store/shrunk-files.ts';
-import type { WorkerProgram } from '../../runner/worker/worker-process.ts';
 import { shrink } from '../shrink/shrink.ts';
 
 /** Wall time per failure. */
@@ -21,7 +20,6 @@ export interface ShrinkFailures {
   /** Wall time since the last seed, which went into replays. */
   readonly spentMs: number;
   readonly jobs: number;
-  readonly program: WorkerProgram;
   readonly stop: AbortSignal;
   readonly say: (text: string) => void;
 }
@@ -33,7 +31,7 @@ export interface ShrinkFailures {
 export async function shrinkFailures(request: ShrinkFailures): Promise<Map<string, string>> {
   const reasons = new Map<string, string>();
   const lastStartMs = performance.now() + (FAILURES_MAX - 1) * BUDGET_MS - request.spentMs;
-  const { folder, jobs, program, stop, say } = request;
+  const { folder, jobs, stop, say } = request;
   for (const { seeds, check, runDir, signature } of shrinkable(request)) {
     const [seed] = seeds;
     const path = join(folder.path, runDir);
@@ -43,7 +41,7 @@ export async function shrinkFailures(request: ShrinkFailures): Promise<Map<strin
       continue;
     }
     say(`shrinking seed ${seed} (${oneLine(check)}) for at most ${BUDGET_MS / 1000} s`);
-    const limits = { budgetMs: BUDGET_MS, jobs, program, stop };
+    const limits = { budgetMs: BUDGET_MS, jobs, stop };
     try {
       await shrink({ ...limits, folder: new RunFolder(path), smaller() {}, warn: say });
     } catch (error) {

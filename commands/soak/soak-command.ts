@@ -67,7 +67,7 @@ export async function soakCommand(caseName: string | undefined, flags: SoakFlags
     if (flags.shrink !== false && end.ending !== 'failed') {
       const { shrinkFailures } = await import('./shrink-failures.ts');
       const say = (text: string): void => progress.say(text);
-      const limits = { program: ownProgram(), jobs: resolved.jobs, stop: stop.signal };
+      const limits = { jobs: resolved.jobs, stop: stop.signal };
       const spentMs = performance.now() - endedMs;
       const notShrunk = await shrinkFailures({ ...limits, folder, failures, spentMs, say });
       report = saveSoakReport({ ...resolved, end }, notShrunk);

@@ -37,13 +37,12 @@ export function renderSoakPage(
   report: SoakReport,
   results: readonly SeedResult[],
   running?: readonly RunningSeed[],
-  template: string = readTemplate('soak'),
 ): string {
   const ended = pageOf(report, results);
   const data = running === undefined ? ended : whileRunning(ended, report, running);
   const state = running === undefined || data.verdict === 'invalid' ? data.verdict : 'running';
   const text = renderSoakText(report, { colour: false, verbose: true });
-  return fillPage(template, {
+  return fillPage(readTemplate('soak'), {
     title: `${state} · soak of ${data.case} · Wavetank`,
     plain: running === undefined ? text : `This soak is in progress: ${data.cause}\n`,
     data,
