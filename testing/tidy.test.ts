@@ -56,8 +56,8 @@ test('no more lines outside the two targets ask which one runs', () => {
     .filter((path) => shared.test(path) && !ofTarget.test(path))
     .flatMap((path) => repositoryText(path).split('\n'))
     .filter((line) => question.test(line) && !line.startsWith('import '));
-  // A new difference belongs in `TargetPhases` or `RunTarget`. Lower the limit when one moves.
-  expect(asking.length).toBeLessThanOrEqual(161);
+  // A new difference belongs in `TargetPhases`, `RunTarget` or `TargetContext`.
+  expect(asking.length).toBeLessThanOrEqual(75);
 });
 
 describe('documents', () => {

@@ -7,7 +7,7 @@ import {
   avoidsCorruption,
   avoidsMissedDuplicates,
   avoidsStalePlans,
-  changesSchema,
+  requestsSchemaChanges,
   DEFERRED_CHECK_LEFT_OUT,
   NO_PREPARED_CACHE,
   PLAN_CACHE_LEFT_OUT,
@@ -57,7 +57,7 @@ export function leftOutOfSoak(
   // A resumed soak may have had it in its first seeds.
   const hasRun = drawn.some((names) => names.includes('upsert') && names.includes('-column'));
   const isPossible =
-    drawn.length > 0 && (mayChangeSchema(swarm) || changesSchema(swarm.pins, swarm));
+    drawn.length > 0 && (mayChangeSchema(swarm) || requestsSchemaChanges(swarm.pins, swarm));
   const hadNoCache = drawn.some((names) => names.includes(NO_PREPARED_CACHE));
   const hadConflicts = results.some(({ exercised }) =>
     exercised?.includes('generated-sql.conflicts'),

@@ -83,7 +83,7 @@ export class ScriptRunner {
     private readonly server: ServerAccess,
     nowUs: () => number,
   ) {
-    this.scenarios = new ScenarioRunner({ server, isVirtual: false, nowUs });
+    this.scenarios = new ScenarioRunner({ server, nowUs });
     this.tables = this.scenarios.tables;
   }
 

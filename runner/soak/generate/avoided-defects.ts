@@ -45,11 +45,11 @@ export function avoidsCorruption(swarm: Swarm): boolean {
   return (
     avoids(swarm, CORRUPTING_UPSERT) &&
     (pins.txnStyles === undefined ||
-      (pins.txnStyles.includes('upsert') && !changesSchema(pins, swarm)))
+      (pins.txnStyles.includes('upsert') && !requestsSchemaChanges(pins, swarm)))
   );
 }
 
-export function changesSchema({ nemeses = [] }: Settings, { faults = [] }: Swarm): boolean {
+export function requestsSchemaChanges({ nemeses = [] }: Settings, { faults = [] }: Swarm): boolean {
   return (
     nemeses.includes(SCHEMA_NEMESIS.name) || faults.some(({ fault }) => fault === 'schema_change')
   );

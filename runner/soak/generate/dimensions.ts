@@ -14,7 +14,7 @@ import type { Swarm } from '../swarm.ts';
 import {
   avoidsCorruption,
   avoidsStalePlans,
-  changesSchema,
+  requestsSchemaChanges,
   NO_PREPARED_CACHE,
 } from './avoided-defects.ts';
 import { type Generated, withPins } from './draws.ts';
@@ -48,13 +48,13 @@ export function withDimensions(
   // Pinned styles stay, so then the schema changes give way.
   const drawsChanges =
     mayChangeSchema(swarm) && has(SCHEMA_NEMESIS.name) && !(isCautious && pins.txnStyles);
-  const allowsUpsert = !(isCautious && (drawsChanges || changesSchema(pins, swarm)));
+  const allowsUpsert = !(isCautious && (drawsChanges || requestsSchemaChanges(pins, swarm)));
   const styles = possibleStyles(swarm, profile).filter((each) => allowsUpsert || each !== 'upsert');
   const generated: Generated = {
     ...settings,
     txnStyles: some(styles),
     tableFeatures: some(TABLE_FEATURES),
-    tidbSwitches: drawSwitches(seed, swarm, has, drawsChanges || changesSchema(pins, swarm)),
+    tidbSwitches: drawSwitches(seed, swarm, has, drawsChanges || requestsSchemaChanges(pins, swarm)),
     primaryKey: has('clustered') ? 'clustered' : 'nonclustered',
     ...setAmong(draws.kept, settings),
     // Without locking reads, a pessimistic transaction may lose an update.

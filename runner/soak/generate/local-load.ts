@@ -3,7 +3,7 @@ import { SECOND_US } from '../../../base/time-units.ts';
 import { capabilitiesOf, kindNamed } from '../../../cases/index.ts';
 import type { Settings } from '../../settings/settings.ts';
 import type { Swarm } from '../swarm.ts';
-import { changesSchema } from './avoided-defects.ts';
+import { requestsSchemaChanges } from './avoided-defects.ts';
 import type { Generated } from './draws.ts';
 
 /** At any time, most clients wait: for a held commit, a lock, or the age of a stale read. */
@@ -26,7 +26,7 @@ export function withLocalLoad(seed: string, name: string, base: Settings, swarm:
   const paced = { ...base, thinkUs: Math.min(MAX_THINK_US, thinkUs) };
   if (BigInt(seed) % CONTENDED.oneIn === 0n) return { ...paced, concurrency: CONTENDED.clients };
 
-  const runsDdl = capabilitiesOf(name).ownsRegions || changesSchema(base, swarm);
+  const runsDdl = capabilitiesOf(name).ownsRegions || requestsSchemaChanges(base, swarm);
   const share = runsDdl ? SHARE_BESIDE_DDL : 1;
   const concurrency = pins.concurrency ?? share * Math.min(CLIENTS.most, CLIENTS.perCore * cores);
   return {
