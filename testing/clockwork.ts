@@ -1,5 +1,4 @@
 import { setImmediate } from 'node:timers/promises';
-import { SIMULATED_CONTEXT } from '../runner/simulation/simulated-context.ts';
 import { SECOND_US } from '../base/time-units.ts';
 import type { Case, CaseContext } from '../cases/shared/case.ts';
 import type { Deadline } from '../cases/shared/client/deadline.ts';
@@ -11,6 +10,7 @@ import type { ClusterCounters, SimulatedCluster } from '../cluster/surface.ts';
 import { simulatedSite } from '../nemesis/inject/index.ts';
 import { Collector } from '../rules/collector.ts';
 import type { PhasesInput } from '../runner/phases/input-and-result.ts';
+import { SIMULATED_CONTEXT } from '../runner/simulation/simulated-context.ts';
 import { simulatedPhases } from '../runner/simulation/simulated-phases.ts';
 import { BareSurface } from './bare-surface.ts';
 import { valid } from './check-results.ts';

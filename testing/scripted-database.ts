@@ -1,5 +1,4 @@
 import { setImmediate } from 'node:timers/promises';
-import { SIMULATED_CONTEXT } from '../runner/simulation/simulated-context.ts';
 import type { CaseContext } from '../cases/shared/case.ts';
 import { LivenessClock } from '../cases/shared/client/liveness-clock.ts';
 import { RecordedSession } from '../cases/shared/statements/recorded-session.ts';
@@ -7,6 +6,7 @@ import type { Op } from '../checker/history.ts';
 import type { Datum } from '../cluster/shared/datum.ts';
 import type { QueryResult, Session } from '../cluster/shared/session.ts';
 import { Rng } from '../cluster/sim/rng.ts';
+import { SIMULATED_CONTEXT } from '../runner/simulation/simulated-context.ts';
 
 /** A scripted server's response to a statement: rows, an error, or no response at all. */
 export type ScriptedResponse = readonly (readonly Datum[])[] | Error | 'silence';

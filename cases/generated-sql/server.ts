@@ -2,8 +2,8 @@
 
 import { hasFeature } from '../../base/releases.ts';
 import type { Dialect, Session } from '../../cluster/shared/session.ts';
-import type { SqlSupport } from '../shared/target-context.ts';
 import { isErrorOf, numberOf } from '../shared/client/responses.ts';
+import type { SqlSupport } from '../shared/target-context.ts';
 
 export interface Features {
   readonly dialect: Dialect;

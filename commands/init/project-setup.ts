@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
-import { ifPossible } from '../../base/if-possible.ts';
 import { isAbsolute, normalize } from 'node:path';
+import { ifPossible } from '../../base/if-possible.ts';
 
 const INSTALL = 'npm install --save-dev ./wavetank-*.tgz';
 

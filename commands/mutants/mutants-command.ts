@@ -4,7 +4,7 @@ import { counted } from '../../base/counted.ts';
 import { UsageError } from '../../base/usage-error.ts';
 import { BUGS } from '../../cluster/shared/bugs.ts';
 import { rejectConfiguredTarget } from '../../runner/request/configured-target.ts';
-import { wallMs, parseJobs } from '../../runner/request/parse-flags.ts';
+import { parseJobs, wallMs } from '../../runner/request/parse-flags.ts';
 import { outOf } from '../../runner/request/resolve.ts';
 import { readText } from '../../runner/settings/read-text.ts';
 import { oneNamed } from '../../runner/settings/suggest.ts';

@@ -4,7 +4,7 @@ import { ISSUE_SUMMARY } from '../../reports/reproduction-outcome.ts';
 import { renderReproduction } from '../../reports/text/reproduce-text.ts';
 import { wrap } from '../../reports/text/wrap.ts';
 import { configuredTarget } from '../../runner/request/configured-target.ts';
-import { parseSettings, wallMs, parseJobs } from '../../runner/request/parse-flags.ts';
+import { parseJobs, parseSettings, wallMs } from '../../runner/request/parse-flags.ts';
 import { outOf } from '../../runner/request/resolve.ts';
 import { type RealTarget, realTarget } from '../../runner/servers/real-target.ts';
 import { oneNamed } from '../../runner/settings/suggest.ts';

@@ -1,8 +1,8 @@
 import { once } from 'node:events';
-import { ifPossible } from '../../base/if-possible.ts';
 import { createServer, type IncomingMessage } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { unescape as percentDecoded } from 'node:querystring';
+import { ifPossible } from '../../base/if-possible.ts';
 import { UsageError } from '../../base/usage-error.ts';
 import type { AdminRequest } from '../../cluster/pd/admin.ts';
 import type { PdControl, PdView, SimulatedCluster } from '../../cluster/surface.ts';

@@ -7,7 +7,7 @@ import { framed } from '../../reports/text/framed.ts';
 import { explainShrunk, formatRunSize } from '../../reports/text/shrink-text.ts';
 import { fitted, type TextOptions } from '../../reports/text/terminal.ts';
 import { contributionRows } from '../../runner/report/contribution-row.ts';
-import { wallMs, parseJobs } from '../../runner/request/parse-flags.ts';
+import { parseJobs, wallMs } from '../../runner/request/parse-flags.ts';
 import { failureName } from '../../runner/run/failed-check.ts';
 import { warn } from '../../runner/run/warn.ts';
 import { formatDuration } from '../../runner/settings/duration.ts';

@@ -1,11 +1,11 @@
 import { existsSync } from 'node:fs';
-import type { EndedSoak } from './report-soak.ts';
 import { join } from 'node:path';
 import type { SoakSoFar } from '../../runner/soak/soak.ts';
 import { SOAK_FILES } from '../../runner/soak/soak-folder.ts';
 import { historyBefore, type SoakHistory, withHistory } from '../../runner/soak/soak-history.ts';
 import { composeSoakReport } from '../../runner/soak/soak-report.ts';
 import { INDEX } from '../../runner/soak/write-index.ts';
+import type { EndedSoak } from './report-soak.ts';
 import { renderSoakPage } from './soak-page.ts';
 
 /** Time between two updates; wall ms. The page looks abandoned after two minutes. */

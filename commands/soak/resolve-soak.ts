@@ -1,4 +1,3 @@
-import { soakOn } from './target-soak.ts';
 import { resolve as resolvePath } from 'node:path';
 import { UsageError } from '../../base/usage-error.ts';
 import { NEMESES } from '../../nemesis/index.ts';
@@ -7,9 +6,9 @@ import { configuredTarget } from '../../runner/request/configured-target.ts';
 import {
   camelCased,
   parseFlag,
+  parseJobs,
   parseSettings,
   wallMs,
-  parseJobs,
 } from '../../runner/request/parse-flags.ts';
 import { folderAt, locate, located, outOf, readConfig } from '../../runner/request/resolve.ts';
 import { rejectOversizedLedger } from '../../runner/run/ledger-size.ts';
@@ -53,6 +52,7 @@ import { asStored, storedDefaultCase } from '../../runner/store/upgrade/soak.ts'
 import { withGivenFaults } from './given-faults.ts';
 import { REDIS_ADDRESS } from './queue/redis-address.ts';
 import { SOAK_DEFAULTS, type SoakFlags } from './soak-options.ts';
+import { soakOn } from './target-soak.ts';
 
 export interface ResolvedSoak {
   readonly folder: SoakFolder;

@@ -1,5 +1,4 @@
 import { join } from 'node:path';
-import { soakOn } from './target-soak.ts';
 import { DEFAULT_CONFIG } from '../../runner/request/resolve.ts';
 import { warn } from '../../runner/run/warn.ts';
 import { quoted } from '../../runner/settings/replay-command.ts';
@@ -18,6 +17,7 @@ import { keepPageUpdated } from './live-page.ts';
 import { printSoakReport, saveSoakReport } from './report-soak.ts';
 import { type ResolvedSoak, resolveSoak } from './resolve-soak.ts';
 import type { SoakFlags } from './soak-options.ts';
+import { soakOn } from './target-soak.ts';
 
 /** `wavetank soak`: runs many seeds in worker processes. The worst outcome sets the exit code. */
 export async function soakCommand(caseName: string | undefined, flags: SoakFlags): Promise<number> {

@@ -1,23 +1,23 @@
 /** The defaults and limits of a soak on each target, and the faults that its seeds may draw. */
 
 import { availableParallelism } from 'node:os';
-import type { SoakRequest } from '../../runner/soak/soak.ts';
-import { assertHasQuota, releaseOf } from '../../runner/servers/connect/server-info.ts';
-import { realTarget, withNodesOf } from '../../runner/servers/real-target.ts';
-import { possibleOn } from '../../runner/soak/generate-on-target.ts';
 import { UsageError } from '../../base/usage-error.ts';
 import { capabilitiesOf } from '../../cases/index.ts';
 import { canMix } from '../../nemesis/mix.ts';
 import { parseSettings } from '../../runner/request/parse-flags.ts';
+import { assertHasQuota, releaseOf } from '../../runner/servers/connect/server-info.ts';
+import { realTarget, withNodesOf } from '../../runner/servers/real-target.ts';
 import type { Opening } from '../../runner/servers/start/servers.ts';
 import { decidePlan } from '../../runner/settings/decide-plan.ts';
 import type { RunOptions } from '../../runner/settings/options.ts';
 import type { Settings } from '../../runner/settings/settings.ts';
 import { assertCounts, LOCAL, type RunTarget, targetOf } from '../../runner/settings/target.ts';
 import { LOCAL_STORES } from '../../runner/soak/generate/local-cluster.ts';
+import { possibleOn } from '../../runner/soak/generate-on-target.ts';
 import { generatesLoad } from '../../runner/soak/generate-run.ts';
 import { forLongRuns } from '../../runner/soak/long-runs.ts';
 import { differenceOf } from '../../runner/soak/plan-files.ts';
+import type { SoakRequest } from '../../runner/soak/soak.ts';
 import type { SoakPlan } from '../../runner/soak/soak-folder.ts';
 import type { Swarm } from '../../runner/soak/swarm.ts';
 import {

@@ -1,5 +1,5 @@
-import { UsageError } from '../../base/usage-error.ts';
 import { availableParallelism } from 'node:os';
+import { UsageError } from '../../base/usage-error.ts';
 import { parseFlag, parseJobs } from '../../runner/request/parse-flags.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
 import { ownProgram } from '../../runner/worker/worker-process.ts';

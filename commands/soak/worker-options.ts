@@ -1,7 +1,7 @@
-import { jobsOption } from '../flags/setting-options.ts';
 import type { Command } from 'commander';
 import type { OutputFlags } from '../../runner/request/common-flags.ts';
 import type { Texts } from '../../runner/request/parse-flags.ts';
+import { jobsOption } from '../flags/setting-options.ts';
 
 export type WorkerFlags = Pick<OutputFlags, 'quiet'> & Texts<'queue' | 'jobs'>;
 

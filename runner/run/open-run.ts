@@ -1,5 +1,4 @@
 import { compose } from '../../checker/checker.ts';
-import { drain } from './drain.ts';
 import type { ServersSummary } from '../../reports/model/real-cluster.ts';
 import type { LogLine } from '../../reports/model/run-report.ts';
 import type { Observer, PhasesInput, PhasesResult } from '../phases/input-and-result.ts';
@@ -11,6 +10,7 @@ import { targetOf } from '../settings/target.ts';
 import { writePlan } from '../settings/write-yaml.ts';
 import { assemble } from '../simulation/assemble.ts';
 import { FILES, type RunFolder } from '../store/run-folder.ts';
+import { drain } from './drain.ts';
 import type { Loaded } from './load-definitions.ts';
 
 /** Saves the new result of a valid run whose servers have failed afterwards, with their logs. */

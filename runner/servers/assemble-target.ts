@@ -1,10 +1,10 @@
 import { hasFeature } from '../../base/releases.ts';
 import { SECOND_US } from '../../base/time-units.ts';
-import { largeSearch } from '../../cases/memory/search-profile.ts';
-import type { AvoidedDefect, TargetContext } from '../../cases/shared/target-context.ts';
 import { UsageError } from '../../base/usage-error.ts';
 import { type Case, type CaseKind, capabilitiesOf } from '../../cases/index.ts';
+import { largeSearch } from '../../cases/memory/search-profile.ts';
 import type { ServerAccess } from '../../cases/memory/server-access.ts';
+import type { AvoidedDefect, TargetContext } from '../../cases/shared/target-context.ts';
 import { KNOWN_DEFECTS } from '../../checker/contract/finding.ts';
 import { Rng } from '../../cluster/sim/rng.ts';
 import { caseFor } from '../phases/case-for.ts';

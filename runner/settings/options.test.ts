@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
-import { SMALLEST_LEDGER_SCALE } from './target.ts';
 import { SECOND_US } from '../../base/time-units.ts';
 import { reportInMemory } from '../../testing/failure-in-memory.ts';
 import { decidePlan } from './decide-plan.ts';
 import { resolveOptions } from './options.ts';
 import { replayCommand } from './replay-command.ts';
 import type { Settings } from './settings.ts';
+import { SMALLEST_LEDGER_SCALE } from './target.ts';
 
 const ledger = (settings: Settings) => resolveOptions('ledger', settings, () => '1');
 

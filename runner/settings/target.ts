@@ -5,16 +5,15 @@
  */
 
 import { UsageError } from '../../base/usage-error.ts';
+import type { LedgerPreset } from '../../cases/index.ts';
 import type { TxnStyle } from '../../cases/shared/styles/index.ts';
 import type { ProfileName } from '../../cluster/shared/profiles.ts';
 import { type FaultPlan, makePlan, type PlanRequest } from '../../nemesis/plan.ts';
 import { planWithAllTurns } from '../../nemesis/short-turns.ts';
-import { SIMULATED_TIDB } from '../../reports/target-name.ts';
-import { simulatedStyles } from './dimensions.ts';
-import { DEFAULT_PROFILE, simulatedProfile } from './tidb-version.ts';
-import type { LedgerPreset } from '../../cases/index.ts';
 import { nodesOfKind, type Topology } from '../../nemesis/targets.ts';
+import { SIMULATED_TIDB } from '../../reports/target-name.ts';
 import { type Address, type ClusterAddress, parseAddress, parseClusterAddress } from './address.ts';
+import { simulatedStyles } from './dimensions.ts';
 import {
   CLUSTER_SETTINGS,
   EVIDENCE_SETTINGS,
@@ -23,6 +22,7 @@ import {
   TARGET_SETTINGS,
 } from './setting-groups.ts';
 import { SETTINGS, type SettingName, type Settings } from './settings.ts';
+import { DEFAULT_PROFILE, simulatedProfile } from './tidb-version.ts';
 
 /** At this scale the default quota is 64 KiB. Under half of that, every transfer is cancelled. */
 export const SMALLEST_LEDGER_SCALE = 16_384;

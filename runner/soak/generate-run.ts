@@ -4,7 +4,6 @@
  */
 
 import { type CaseName, capabilitiesOf, kindNamed } from '../../cases/index.ts';
-import { drawsOf } from './generate/target-draws.ts';
 import { cancelsWithoutPanic } from '../../checker/quota/quota-evidence.ts';
 import { needsSchemaClient } from '../../nemesis/schema-changes.ts';
 import { planFrom } from '../settings/decide-plan.ts';
@@ -22,6 +21,7 @@ import { generateFeatures } from './generate/features.ts';
 import { generateLoad } from './generate/load.ts';
 import { generateLongLedger } from './generate/long-ledger.ts';
 import { knownTo, pinsBreaches } from './generate/memory.ts';
+import { drawsOf } from './generate/target-draws.ts';
 import { onTarget } from './generate-on-target.ts';
 import { LONG_RUN_US } from './long-runs.ts';
 import type { SoakPlan } from './soak-folder.ts';

@@ -7,10 +7,10 @@ import {
   avoidsCorruption,
   avoidsMissedDuplicates,
   avoidsStalePlans,
-  requestsSchemaChanges,
   DEFERRED_CHECK_LEFT_OUT,
   NO_PREPARED_CACHE,
   PLAN_CACHE_LEFT_OUT,
+  requestsSchemaChanges,
   UPSERT_LEFT_OUT,
 } from './generate/avoided-defects.ts';
 import { mayChangeSchema, possibleStyles, possibleSwitches } from './generate/dimensions.ts';

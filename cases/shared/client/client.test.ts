@@ -55,7 +55,7 @@ describe('a client', () => {
     expect(attempts.map(({ node }) => node)).toEqual([0]);
   });
 
-  it('returns to its first node at the target's time after a failover', async () => {
+  it('returns to its first node at the failback time after a failover', async () => {
     const { database, attempts } = refusing(1);
     const client = new Client({ ...database.context, failbackUs: 5_000_000 }, OPTIONS);
     const nodesAfter = async (us: number): Promise<number[]> => {

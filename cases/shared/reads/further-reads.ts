@@ -1,5 +1,4 @@
 import { ER } from '../../../base/error-codes.ts';
-import { supports } from '../target-context.ts';
 import { cellsOf, identityOf, type RowCells } from '../../../checker/timestamps/selection.ts';
 import type { Cell, FurtherRead } from '../../../checker/timestamps/transaction.ts';
 import type { CaseContext } from '../case.ts';
@@ -8,6 +7,7 @@ import { ifDeclared } from '../client/responses.ts';
 import type { PlainTransaction } from '../statements/plain-transaction.ts';
 import type { TxnTraits } from '../styles/index.ts';
 import type { RowWrite } from '../styles/write-forms.ts';
+import { supports } from '../target-context.ts';
 import { evaluated, type ReadTable } from './index.ts';
 import { drawQuery, type RowQuery } from './queries.ts';
 

@@ -6,9 +6,9 @@ import {
   type RowLayout,
   type SelectedRows,
 } from '../../../checker/timestamps/selection.ts';
-import { supports } from '../target-context.ts';
 import type { CaseContext } from '../case.ts';
 import type { Choices } from '../choices.ts';
+import { supports } from '../target-context.ts';
 import { integerKeyOf, type WorkloadTable } from '../workload-table.ts';
 
 /** The most rows of a batch or under a LIMIT, and the most keys on each side in a range. */

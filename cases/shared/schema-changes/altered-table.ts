@@ -1,5 +1,4 @@
 import { counted } from '../../../base/counted.ts';
-import { supports } from '../target-context.ts';
 import { ER } from '../../../base/error-codes.ts';
 import { SECOND_US } from '../../../base/time-units.ts';
 import { isInternalJobError, symptomsOfJobError } from '../../../checker/causes/job-errors.ts';
@@ -8,6 +7,7 @@ import { isIndexMismatch } from '../../../checker/ledger/ledger-ops.ts';
 import type { SchemaComparisons, SchemaLog } from '../../../checker/schema-changes.ts';
 import type { QueryResult } from '../../../cluster/shared/session.ts';
 import type { CaseContext } from '../case.ts';
+import { supports } from '../target-context.ts';
 import { ADDED_DEFAULT, type AlterStep, clauseOf } from './changes.ts';
 import { ExpectedDefinition, partsOfTable, type TableParts } from './definition.ts';
 

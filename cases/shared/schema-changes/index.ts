@@ -13,7 +13,6 @@
  */
 
 import { ER } from '../../../base/error-codes.ts';
-import { supports } from '../target-context.ts';
 import type { ReleaseFeature } from '../../../base/releases.ts';
 import { SECOND_US } from '../../../base/time-units.ts';
 import { codeOf } from '../../../checker/contract/errors.ts';
@@ -23,6 +22,7 @@ import type { QueryResult, Session } from '../../../cluster/shared/session.ts';
 import type { CaseContext } from '../case.ts';
 import { failureText, ignoreFailure } from '../client/responses.ts';
 import type { RecordedSession } from '../statements/recorded-session.ts';
+import { supports } from '../target-context.ts';
 import type { WorkloadTable } from '../workload-table.ts';
 import { AlteredTable, type FinalResponse, mayLag } from './altered-table.ts';
 import { BackfillThrottle } from './backfill-throttle.ts';

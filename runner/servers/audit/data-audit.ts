@@ -5,7 +5,6 @@
  * also meets every stuck lock.
  */
 import { SECOND_US } from '../../../base/time-units.ts';
-import { inSession } from '../connect/server-queries.ts';
 import { failureText } from '../../../cases/shared/client/responses.ts';
 import { symptomsOfError } from '../../../checker/causes/symptoms.ts';
 import { messageOf } from '../../../checker/error-message.ts';
@@ -13,6 +12,7 @@ import type { ServerAudit, StoreChecksums, TableScan } from '../../../checker/se
 import type { Session } from '../../../cluster/shared/session.ts';
 import { type CaseTable, quoted, tablesOfCase } from '../connect/case-tables.ts';
 import { type PdApi, type PdRegion, votersOf } from '../connect/pd-api.ts';
+import { inSession } from '../connect/server-queries.ts';
 
 /** For each step. Several times the TTL of a lock, and the time of an election. */
 const PATIENCE_US = 120 * SECOND_US;

@@ -1,6 +1,6 @@
 import { UsageError } from '../../../base/usage-error.ts';
-import { textOf } from './server-queries.ts';
 import type { Session } from '../../../cluster/shared/session.ts';
+import { textOf } from './server-queries.ts';
 
 /** Connections besides those of the concurrent clients: verifier, readers, probe and heartbeat. */
 export const RESERVED_CONNECTIONS = 6;

@@ -1,7 +1,6 @@
 /** Draws the transaction styles, the table, TiDB's switches and the schema changes of a seed. */
 
 import { hasFeature } from '../../../base/releases.ts';
-import { drawsOf, type HasDimension } from './target-draws.ts';
 import { capabilitiesOf } from '../../../cases/index.ts';
 import type { TxnStyle } from '../../../cases/shared/styles/index.ts';
 import { TABLE_FEATURES } from '../../../cases/shared/workload-table.ts';
@@ -14,11 +13,12 @@ import type { Swarm } from '../swarm.ts';
 import {
   avoidsCorruption,
   avoidsStalePlans,
-  requestsSchemaChanges,
   NO_PREPARED_CACHE,
+  requestsSchemaChanges,
 } from './avoided-defects.ts';
 import { type Generated, withPins } from './draws.ts';
 import { pinsBreaches } from './memory.ts';
+import { drawsOf, type HasDimension } from './target-draws.ts';
 
 /** Adds them to the other settings of a seed. */
 export function withDimensions(
@@ -54,7 +54,12 @@ export function withDimensions(
     ...settings,
     txnStyles: some(styles),
     tableFeatures: some(TABLE_FEATURES),
-    tidbSwitches: drawSwitches(seed, swarm, has, drawsChanges || requestsSchemaChanges(pins, swarm)),
+    tidbSwitches: drawSwitches(
+      seed,
+      swarm,
+      has,
+      drawsChanges || requestsSchemaChanges(pins, swarm),
+    ),
     primaryKey: has('clustered') ? 'clustered' : 'nonclustered',
     ...setAmong(draws.kept, settings),
     // Without locking reads, a pessimistic transaction may lose an update.

@@ -1,5 +1,4 @@
 import { SECOND_US } from '../../../base/time-units.ts';
-import { drawsOf } from './target-draws.ts';
 import { capabilitiesOf, PRIMARY_KEYS, VERIFY_FROM } from '../../../cases/index.ts';
 import type { Rng } from '../../../cluster/sim/rng.ts';
 import { TIMERS_US } from '../../../nemesis/long-waits.ts';
@@ -11,6 +10,7 @@ import { generateFaults, getsLongWaits } from './faults.ts';
 import type { SeedFeatures } from './features.ts';
 import { generateReaders, knownTo, minQuotaBytes } from './memory.ts';
 import { generateMemorySearch } from './memory-search.ts';
+import { drawsOf } from './target-draws.ts';
 
 /** Approximate total of accounts read by all verifications of one ledger run. */
 const ACCOUNTS_READ = 20_000;

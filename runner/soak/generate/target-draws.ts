@@ -1,8 +1,5 @@
 /** The draws of a seed that depend on its target. */
 
-import { generateMinorityOutage } from './minority-outage.ts';
-import { generateRareSettings } from './rare-settings.ts';
-import { caseOfSeed, localCaseOfSeed } from './rotation.ts';
 import type { CaseName } from '../../../cases/index.ts';
 import { TXN_STYLES, type TxnStyle } from '../../../cases/shared/styles/index.ts';
 import { SCHEMA_NEMESIS } from '../../../nemesis/schema-changes.ts';
@@ -12,14 +9,17 @@ import {
   TIDB_SWITCHES,
   type TidbSwitch,
 } from '../../settings/dimensions.ts';
-import type { Settings, SettingName } from '../../settings/settings.ts';
+import type { SettingName, Settings } from '../../settings/settings.ts';
 import { LOCAL, targetOf } from '../../settings/target.ts';
-import { simulatedProfile, DEFAULT_PROFILE } from '../../settings/tidb-version.ts';
+import { DEFAULT_PROFILE, simulatedProfile } from '../../settings/tidb-version.ts';
 import { recordsVersion } from '../../store/upgrade/soak.ts';
 import type { Swarm } from '../swarm.ts';
 import { type Generated, streamsOf } from './draws.ts';
 import { REGION_SHUFFLE } from './faults.ts';
 import { mayBreachOn } from './memory.ts';
+import { generateMinorityOutage } from './minority-outage.ts';
+import { generateRareSettings } from './rare-settings.ts';
+import { caseOfSeed, localCaseOfSeed } from './rotation.ts';
 
 /** Whether a seed has a dimension. */
 export type HasDimension = (dimension: string) => boolean;

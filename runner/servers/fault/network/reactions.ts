@@ -4,9 +4,9 @@
  * counts as noticed if a server gives up a connection that the proxy holds.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { inSession, succeeds } from '../../connect/server-queries.ts';
 import { openSession, PATIENT_MS } from '../../connect/health-checks.ts';
 import { PdApi } from '../../connect/pd-api.ts';
+import { inSession, succeeds } from '../../connect/server-queries.ts';
 import { LOOPBACK } from '../../process/reserve-ports.ts';
 import { NEEDS_TABLE, type ServerProcess } from '../../process/server-process.ts';
 

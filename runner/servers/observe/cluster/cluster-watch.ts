@@ -1,5 +1,4 @@
 import { SECOND_US } from '../../../../base/time-units.ts';
-import { inSession } from '../../connect/server-queries.ts';
 import { failureText, ignoreFailure } from '../../../../cases/shared/client/responses.ts';
 import { ADDED_PREFIX } from '../../../../cases/shared/schema-changes/changes.ts';
 import type { Session } from '../../../../cluster/shared/session.ts';
@@ -8,6 +7,7 @@ import type { ArmedFault } from '../../../../nemesis/inject/index.ts';
 import type { ClusterSample, ServersSummary } from '../../../../reports/model/real-cluster.ts';
 import { partitionRanges, tablesOfCase } from '../../connect/case-tables.ts';
 import { type HexRange, isOwnZone, type PdRegion } from '../../connect/pd-api.ts';
+import { inSession } from '../../connect/server-queries.ts';
 import type { RealWorld } from '../real-world.ts';
 import { RegionJournal } from '../timestamps/region-journal.ts';
 import { CommitMetrics } from './commit-metrics.ts';

@@ -9,11 +9,11 @@
  */
 
 import { cached } from '../../../../base/cached.ts';
-import { inSession } from '../../connect/server-queries.ts';
 import { SECOND_US } from '../../../../base/time-units.ts';
 import type { TimestampChecker } from '../../../../checker/timestamps/of-run.ts';
 import type { FoundAnomaly } from '../../../../checker/timestamps/replay.ts';
 import type { SessionSource } from '../../../../cluster/shared/session.ts';
+import { inSession } from '../../connect/server-queries.ts';
 import { withTimeout } from '../../connect/timeout.ts';
 import type { RealWorld } from '../real-world.ts';
 import { askServers, excerptOf, readOf, transactionsOf } from './collect-evidence.ts';

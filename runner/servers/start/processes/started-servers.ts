@@ -1,5 +1,4 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { inSession, succeeds } from '../../connect/server-queries.ts';
 import { counted } from '../../../../base/counted.ts';
 import { UsageError } from '../../../../base/usage-error.ts';
 import { ConnectionLost } from '../../../../cluster/shared/errors.ts';
@@ -11,6 +10,7 @@ import type { Address } from '../../../settings/address.ts';
 import { openSession } from '../../connect/health-checks.ts';
 import type { HealthProbe } from '../../connect/health-probe.ts';
 import type { PdApi } from '../../connect/pd-api.ts';
+import { inSession, succeeds } from '../../connect/server-queries.ts';
 import { cannotInject, type Diagnosis, omitted } from '../../fault/diagnosis.ts';
 import { InterruptionCounter } from '../../fault/failpoints/interrupted-commits.ts';
 import { sampleFault } from '../../fault/fault-support.ts';
