@@ -98,3 +98,8 @@ function isFrom(version: string, first: string): boolean {
   if (!isSameReleaseLine(version, first)) return atLeast(version, releaseLineOf(first));
   return Number(PATCH.exec(version)?.[1]) >= Number(PATCH.exec(first)?.[1]);
 }
+
+/** From v7.6 a quota ends a statement with a typed error instead of a session panic. */
+export function cancelsWithoutPanic(version: string): boolean {
+  return hasFeature(version, 'typed cancellation');
+}

@@ -1,5 +1,4 @@
 import { groupBy } from '../../base/group-by.ts';
-import { hasFeature } from '../../base/releases.ts';
 import type { MemoryUsage } from '../../cluster/inspect/memory-record.ts';
 import type {
   ActionEvent,
@@ -65,11 +64,6 @@ export function episodesOf(evidence: QuotaEvidence): Episodes {
 /** Whether a statement reached its quota, or triggered an action at its soft or server limit. */
 export function isBreach({ quota, maxConsumed, actions, picked }: StatementEvent): boolean {
   return actions > 0 || picked || (quota > 0 && maxConsumed >= quota);
-}
-
-/** From v7.6 a quota ends a statement with a typed error instead of a session panic. */
-export function cancelsWithoutPanic(version: string): boolean {
-  return hasFeature(version, 'typed cancellation');
 }
 
 /** `118 %`, rounded down. */

@@ -4,6 +4,7 @@
  */
 
 import { counted } from '../../base/counted.ts';
+import { cancelsWithoutPanic } from '../../base/releases.ts';
 import type { PanicEvent, StatementEvent } from '../../cluster/tidb/index.ts';
 import { say } from '../../rules/message.ts';
 import { type StatementViolation, sqlDetail } from '../../rules/statement-violation.ts';
@@ -11,13 +12,7 @@ import { type Check, type CheckCollector, defineCheck } from '../check.ts';
 import { isPanicError, NO_SPACE } from '../contract/errors.ts';
 import { checkAudit, checkOvershoot } from './quota-audit.ts';
 import { checkCleanCancel, checkNoNeedlessCancel, checkOrder, OLD } from './quota-cancel.ts';
-import {
-  cancelsWithoutPanic,
-  type Episode,
-  type Episodes,
-  isBreach,
-  nameOf,
-} from './quota-evidence.ts';
+import { type Episode, type Episodes, isBreach, nameOf } from './quota-evidence.ts';
 import { blame } from './quota-violation.ts';
 import { checkServerLimit } from './server-limit.ts';
 import { objectionTo, recordOfPanic, recordOfStatement } from './simulated-record.ts';

@@ -1,11 +1,11 @@
-import { atLeast } from '../../base/releases.ts';
+import { atLeast, cancelsWithoutPanic } from '../../base/releases.ts';
 import type { PickEvent, StatementEvent, UnattendedEvent } from '../../cluster/tidb/index.ts';
 import { type Message, say } from '../../rules/message.ts';
 import type { StatementViolation } from '../../rules/statement-violation.ts';
 import type { StatedViolation } from '../../rules/violation.ts';
 import type { CheckCollector } from '../check.ts';
 import { cancelViolation, KEY_ERRORS } from './quota-cancel.ts';
-import { cancelsWithoutPanic, type Episode, type Episodes, nameOf } from './quota-evidence.ts';
+import { type Episode, type Episodes, nameOf } from './quota-evidence.ts';
 import { blame } from './quota-violation.ts';
 
 /** The server limit is checked every 100 ms, against statistics that may be 300 ms old. */

@@ -1,6 +1,6 @@
+import { cancelsWithoutPanic } from '../../base/releases.ts';
 import { UsageError } from '../../base/usage-error.ts';
 import { createLedger, DROP_TABLE, insertAccounts } from '../../cases/ledger/ledger-sql.ts';
-import { cancelsWithoutPanic } from '../../checker/quota/quota-evidence.ts';
 import type { Session } from '../../cluster/shared/session.ts';
 import type { LineRun, Reproduction } from '../../reports/model/reproduction.ts';
 import type { RealWorld } from '../../runner/servers/observe/real-world.ts';

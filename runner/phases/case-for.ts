@@ -1,6 +1,6 @@
+import { cancelsWithoutPanic } from '../../base/releases.ts';
 import { UsageError } from '../../base/usage-error.ts';
 import { type Case, type CaseRequest, capabilitiesOf, kindNamed } from '../../cases/index.ts';
-import { cancelsWithoutPanic } from '../../checker/quota/quota-evidence.ts';
 import { Rng } from '../../cluster/sim/rng.ts';
 import type { RunOptions } from '../settings/options.ts';
 

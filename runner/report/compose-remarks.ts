@@ -1,5 +1,5 @@
+import { cancelsWithoutPanic } from '../../base/releases.ts';
 import type { Case } from '../../cases/index.ts';
-import { cancelsWithoutPanic } from '../../checker/quota/quota-evidence.ts';
 import { describeCoverage } from '../../reports/coverage.ts';
 import { expectedIn } from '../../reports/expected.ts';
 import type { Coverage } from '../../reports/model/coverage.ts';

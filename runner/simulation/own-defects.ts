@@ -1,11 +1,12 @@
 /** Tells the failures that the simulation has on purpose from the defects of Wavetank. */
+
+import { cancelsWithoutPanic } from '../../base/releases.ts';
 import { kindNamed } from '../../cases/index.ts';
 import type { CheckResult } from '../../checker/checker.ts';
 import { KNOWN_DEFECTS } from '../../checker/contract/finding.ts';
 import { UNTYPED_CANCELLATION } from '../../checker/contract/panics.ts';
 import { signatureOf } from '../../checker/contract/signature.ts';
 import { entryOf, isListed } from '../../checker/expected-violations.ts';
-import { cancelsWithoutPanic } from '../../checker/quota/quota-evidence.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { targetOf } from '../settings/target.ts';
 

@@ -3,8 +3,8 @@
  * generates raises `GENERATOR_VERSION`, so that a resumed soak can say that its seeds differ.
  */
 
+import { cancelsWithoutPanic } from '../../base/releases.ts';
 import { type CaseName, capabilitiesOf, kindNamed } from '../../cases/index.ts';
-import { cancelsWithoutPanic } from '../../checker/quota/quota-evidence.ts';
 import { needsSchemaClient } from '../../nemesis/schema-changes.ts';
 import { planFrom } from '../settings/decide-plan.ts';
 import { aimsAtWork, DEFAULTS } from '../settings/defaults.ts';

@@ -1,8 +1,8 @@
 /** The options that only the open servers can decide. A run saves them like explicit ones. */
 
+import { cancelsWithoutPanic } from '../../../base/releases.ts';
 import { UsageError } from '../../../base/usage-error.ts';
 import { failureText } from '../../../cases/shared/client/responses.ts';
-import { cancelsWithoutPanic } from '../../../checker/quota/quota-evidence.ts';
 import type { SessionSource } from '../../../cluster/shared/session.ts';
 import { RateSearch } from '../../phases/rate-search.ts';
 import type { RunOptions } from '../../settings/options.ts';

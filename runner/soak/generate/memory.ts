@@ -1,5 +1,5 @@
+import { cancelsWithoutPanic } from '../../../base/releases.ts';
 import { SECOND_US } from '../../../base/time-units.ts';
-import { cancelsWithoutPanic } from '../../../checker/quota/quota-evidence.ts';
 import { PROFILES, type ProfileName } from '../../../cluster/shared/profiles.ts';
 import { logUniform } from '../../../nemesis/round.ts';
 import { hasSetting } from '../../settings/options.ts';
