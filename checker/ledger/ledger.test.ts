@@ -113,7 +113,20 @@ const INCONCLUSIVE: readonly (readonly [string, string, RegExp])[] = [
 describe('the ledger contract', () => {
   it('accepts a correct history', () => {
     const results = checkScript(2, CORRECT);
-    expect(results.size).toBe(12);
+    expect([...results.keys()]).toEqual([
+      'ledger.total-zero',
+      'ledger.verification-rate',
+      'ledger.index-matches-record',
+      'progress.after-heal',
+      'ledger.final-total',
+      'ledger.causality-unique',
+      'ledger.causality-contiguous',
+      'ledger.balance-chain',
+      'ledger.posting-pairs',
+      'ledger.acked-present',
+      'ledger.no-phantom',
+      'ledger.same-answer',
+    ]);
     expect([...results.values()].filter((result) => result.verdict !== 'valid')).toEqual([]);
   });
 

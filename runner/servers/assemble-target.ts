@@ -34,7 +34,7 @@ import { withFittedLoad, withKnownPanic } from './start/settled-options.ts';
 /** A single client has nobody to conflict with. */
 const MIN_CLIENTS = 2;
 
-const REAL_CONTEXT: TargetContext = {
+export const REAL_CONTEXT: TargetContext = {
   isVirtual: false,
   failbackUs: 5 * SECOND_US,
   loadProgressUs: 15 * SECOND_US,
