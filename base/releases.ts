@@ -100,6 +100,6 @@ function isFrom(version: string, first: string): boolean {
 }
 
 /** From v7.6 a quota ends a statement with a typed error instead of a session panic. */
-export function cancelsWithoutPanic(version: string): boolean {
+export function cancelsWithoutPanic(version: string | undefined): boolean {
   return hasFeature(version, 'typed cancellation');
 }

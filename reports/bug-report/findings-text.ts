@@ -38,8 +38,11 @@ export function findingsLines(findings: readonly BriefFinding[] = []): string[] 
 }
 
 /** The line that points to the files of the findings. */
-export function findingsFolderLine(folder: string, origin: FindingOrigin | undefined): string {
-  return `${origin?.isSimulated ? 'scripts' : 'bug reports'}: ${folder}`;
+export function findingsFolderLine(
+  folder: string,
+  ...origins: readonly (FindingOrigin | undefined)[]
+): string {
+  return `${origins.every((origin) => origin?.isSimulated) ? 'scripts' : 'bug reports'}: ${folder}`;
 }
 
 export function describeKnown({ issue }: KnownDefect): string {

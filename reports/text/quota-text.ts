@@ -24,7 +24,10 @@ export function renderQuotaText(report: QuotaReport, options: TextOptions): stri
     wrap(oneLine(report.cause)),
     report.report !== '' &&
       targets.some((target) => target.findings?.length) &&
-      findingsFolderLine(report.report.replace(/report\.html$/, 'findings'), targets[0]?.origin),
+      findingsFolderLine(
+        report.report.replace(/report\.html$/, 'findings'),
+        ...targets.map(({ origin }) => origin),
+      ),
     report.report !== '' && `report: ${report.report}`,
   ];
   const parts = [

@@ -1,6 +1,6 @@
 /** Draws the transaction styles, the table, TiDB's switches and the schema changes of a seed. */
 
-import { hasFeature } from '../../../base/releases.ts';
+import { cancelsWithoutPanic, hasFeature } from '../../../base/releases.ts';
 import { capabilitiesOf } from '../../../cases/index.ts';
 import type { TxnStyle } from '../../../cases/shared/styles/index.ts';
 import { TABLE_FEATURES } from '../../../cases/shared/workload-table.ts';
@@ -79,7 +79,7 @@ export function mayChangeSchema({ pins, nemeses, faults }: Swarm): boolean {
 export function possibleStyles(swarm: Swarm, profile: string | undefined): TxnStyle[] {
   const draws = drawsOf(swarm);
   const version = draws.version(swarm, profile);
-  const mayCancel = hasFeature(version, 'typed cancellation') || !pinsBreaches(swarm.pins);
+  const mayCancel = cancelsWithoutPanic(version) || !pinsBreaches(swarm.pins);
   return draws.styles(version).filter((style) => mayCancel || style !== 'quota-cancel');
 }
 
