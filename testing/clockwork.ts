@@ -21,6 +21,7 @@ export const NOTHING_KNOWN: Truth = {
   commitTsOf: () => undefined,
   undecided: () => new Set(),
   unanswered: () => new Set(),
+  prewriteBlockedUntilUs: () => 0,
   commitsOrdered: () => 0,
   misorder: () => undefined,
   stranded: () => undefined,

@@ -51,7 +51,7 @@ export interface LoadListener {
    * @param error empty after a success
    * @param idleSinceUs when the client's previous operation ended
    */
-  ended(error: string, idleSinceUs: number): void;
+  ended(error: string, idleSinceUs: number, invokedAtUs: number): void;
   /** Until when the load must go on after the heal; undefined if recovery is already decided. */
   finalLoad(ctx: CaseContext): Deadline | undefined;
 }

@@ -11,7 +11,7 @@
  * - `load-sample.ts`: what the clients have done in an interval, and when that is a collapse.
  * - `periods.ts`: divides the run into rests and outages of a minority, and judges each.
  * - `stretches.ts`: when a collapse begins and ends. `suspects.ts`: the fault before it.
- * - `other-causes.ts`: a growing table and a busy neighbour, which are no defect.
+ * - `other-causes.ts`: what is no defect, such as a growing table or a busy neighbour.
  * - `waits.ts` and `downtime.ts`: how long each fault kept clients waiting. That is only reported.
  */
 import { span } from '../../base/virtual-time.ts';

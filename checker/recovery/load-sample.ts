@@ -9,18 +9,26 @@ export interface LoadSample {
   lengthUs: number;
   /** The time that all clients together have waited, also for operations that have not ended. */
   busyUs: number;
+  /** The part of it during which a prewrite waited for another transaction. */
+  contendedUs: number;
   ended: number;
   succeeded: number;
   /** Operations that ended with an error for which `isUnserved` holds. */
   unserved: number;
+  /** Operations that ended after more than `collapsedLatencyUs`, and their time. */
+  slow: number;
+  slowUs: number;
 }
 
 export const NO_LOAD: Readonly<LoadSample> = {
   lengthUs: 0,
   busyUs: 0,
+  contendedUs: 0,
   ended: 0,
   succeeded: 0,
   unserved: 0,
+  slow: 0,
+  slowUs: 0,
 };
 
 export type LoadMeasure = 'throughput' | 'latency' | 'errors';
@@ -42,9 +50,12 @@ export function sumOf(a: LoadSample, b: LoadSample): LoadSample {
   return {
     lengthUs: a.lengthUs + b.lengthUs,
     busyUs: a.busyUs + b.busyUs,
+    contendedUs: a.contendedUs + b.contendedUs,
     ended: a.ended + b.ended,
     succeeded: a.succeeded + b.succeeded,
     unserved: a.unserved + b.unserved,
+    slow: a.slow + b.slow,
+    slowUs: a.slowUs + b.slowUs,
   };
 }
 
@@ -80,7 +91,11 @@ export function collapseOf(
   const latencyUs = latencyUsOf(sample);
   const isSlow = latencyUs > THROUGHPUT_FACTOR * usualUs && isWaiting(sample);
   if (isSlow && THROUGHPUT_FACTOR * rateOf(sample) < rateOf(baseline)) return 'throughput';
-  return latencyUs > LATENCY.factor * usualUs + LATENCY.marginUs ? 'latency' : undefined;
+  return latencyUs > collapsedLatencyUs(usualUs) ? 'latency' : undefined;
+}
+
+export function collapsedLatencyUs(usualUs: number): number {
+  return LATENCY.factor * usualUs + LATENCY.marginUs;
 }
 
 export function figuresOf(sample: LoadSample): LoadFigures {

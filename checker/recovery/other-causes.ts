@@ -1,5 +1,5 @@
 /** What can slow a cluster down without being a defect. */
-import { isWaiting, type LoadSample, latencyUsOf, rateOf } from './load-sample.ts';
+import { collapseOf, isWaiting, type LoadSample, latencyUsOf, rateOf } from './load-sample.ts';
 
 /** The average use of the servers' machine in an interval, in cores. */
 export interface MachineLoad {
@@ -24,6 +24,33 @@ export function busyNeighbour(now: MachineLoad, before: MachineLoad): string | u
   if (!hasTaken) return undefined;
   const [used, usual] = [others.toFixed(1), before.others.toFixed(1)];
   return `other processes used ${used} of ${cores} cores, up from ${usual}`;
+}
+
+/**
+ * The deadlock detector does not see a prewrite's wait, so a cycle with one lasts until a lock's
+ * TTL expires, and other clients queue behind it. A short baseline may have had no such cycle.
+ */
+export function contentionExplains({ contendedUs, busyUs }: LoadSample): boolean {
+  return contendedUs > busyUs / 2;
+}
+
+/** Of independent events that are expected this often, none occurs in one sample of a thousand. */
+const SURELY_SEEN = 7;
+
+/**
+ * Whether the slowdown is that of a few operations, which the undisturbed load may have lacked by
+ * chance. For example, one transaction in 24 waits a second for the style `lock-timeout`.
+ */
+export function chanceExplains(
+  sample: LoadSample,
+  undisturbed: LoadSample,
+  usualUs: number,
+): boolean {
+  const slowShare = sample.slow / Math.max(1, sample.ended);
+  if (slowShare >= 1 / 2 || slowShare * undisturbed.ended >= SURELY_SEEN) return false;
+  // The time of a client that hangs remains.
+  const others = { ...sample, busyUs: sample.busyUs - sample.slowUs };
+  return collapseOf(others, undisturbed, usualUs) === undefined;
 }
 
 /** A transfer writes two rows. */

@@ -8,6 +8,7 @@ interface Load {
   readonly perSecond: number;
   readonly ms: number;
   readonly errorShare?: number;
+  readonly contendedShare?: number;
 }
 
 type Step = readonly [condition: Condition, seconds: number, load: Load];
@@ -23,12 +24,13 @@ function outcomeOf(steps: readonly Step[], machineLoad?: RecoverySite['machineLo
   const periods = new RecoveryPeriods({ loadedRows: 0, thinkUs: 0 }, site, 0);
   const all: Step[] = [['start', 60, USUAL], ['disturbed', 5, SLOW], ...steps];
   let nowUs = 0;
-  for (const [condition, seconds, { perSecond, ms, errorShare = 0 }] of all) {
+  for (const [condition, seconds, { perSecond, ms, errorShare = 0, contendedShare = 0 }] of all) {
     if (condition !== periods.condition) periods.change(condition, nowUs);
     for (let second = 0; second < seconds; second++) {
       const { window } = periods;
       window.lengthUs += SECOND_US;
       window.busyUs += perSecond * ms * 1000;
+      window.contendedUs += contendedShare * perSecond * ms * 1000;
       window.ended += perSecond;
       window.unserved += perSecond * errorShare;
       window.succeeded += perSecond * (1 - errorShare);
@@ -76,6 +78,12 @@ test('a load that is slow only half of the time has not collapsed', () => {
 test('latency that rises with the data is not checked', () => {
   const minutes = Array.from({ length: 20 }, (_, at) => rest(60, { ...USUAL, ms: 200 * (at + 1) }));
   expect(outcomeOf(minutes)).toContain('growth of the data');
+});
+
+test('conflicting commits explain a slowdown only if they take most of its time', () => {
+  expect(outcomeOf([rest(130, { ...SLOW, contendedShare: 0.8 })])).toContain('conflicting commits');
+  expect(outcomeOf([rest(130, { ...SLOW, contendedShare: 0.3 })])).toBe('throughput');
+  expect(outcomeOf([rest(130, { ...FAILING, contendedShare: 1 })])).toBe('errors');
 });
 
 test('a busy neighbour explains a slowdown only if no core is idle', () => {

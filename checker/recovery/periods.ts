@@ -1,6 +1,7 @@
 import { SECOND_US } from '../../base/time-units.ts';
 import type { FaultRecord } from '../../nemesis/fault.ts';
 import {
+  collapsedLatencyUs,
   collapseOf,
   figuresOf,
   type LoadMeasure,
@@ -10,7 +11,14 @@ import {
   sumOf,
   THROUGHPUT_FACTOR,
 } from './load-sample.ts';
-import { busyNeighbour, DataGrowth, growthExplains, type MachineLoad } from './other-causes.ts';
+import {
+  busyNeighbour,
+  chanceExplains,
+  contentionExplains,
+  DataGrowth,
+  growthExplains,
+  type MachineLoad,
+} from './other-causes.ts';
 import { STABLE_US, type Stretch, Stretches } from './stretches.ts';
 import type { RecoveryPeriod } from './summary.ts';
 import { faultBefore } from './suspects.ts';
@@ -106,6 +114,14 @@ export class RecoveryPeriods {
     const { latest } = this.stretches;
     if (latest === undefined || this.condition === 'disturbed') return false;
     return latest.sample.lengthUs >= (latest.isCollapsed ? LASTING_US : STABLE_US);
+  }
+
+  /** Called for each operation that has ended. */
+  countIfSlow(latencyUs: number): void {
+    const { window, baseline } = this;
+    if (baseline === undefined || latencyUs <= collapsedLatencyUs(this.usualUs(baseline))) return;
+    window.slow++;
+    window.slowUs += latencyUs;
   }
 
   /** Called whenever the window has been counted up to the present. */
@@ -213,6 +229,10 @@ export class RecoveryPeriods {
     if (measure === 'errors' && failsFast) return undefined;
     if (growthExplains(sample, fastest, baseline.sample, grownUs / usualUs))
       return 'the growth of the data could explain the slowdown';
+    if (contentionExplains(sample)) return 'conflicting commits could explain the slowdown';
+    const undisturbed = this.undisturbed.map((each) => each.sample).reduce(sumOf);
+    if (chanceExplains(sample, undisturbed, usualUs))
+      return 'the baseline was too short to have such rare slow operations';
     return machine && baseline.machine && busyNeighbour(machine, baseline.machine);
   }
 }

@@ -28,6 +28,8 @@ export interface Truth {
   stranded(): { readonly node: string; readonly workers: number } | undefined;
   /** The newest timestamp's physical time, as virtual µs. */
   timestampUs(): number;
+  /** When the last backoff of a prewrite for a live transaction's lock ends. */
+  prewriteBlockedUntilUs(): number;
   /** Start timestamps of transactions whose COMMIT got no response. */
   unanswered(): ReadonlySet<number>;
   /** The first transaction whose commit_ts was issued before it requested the commit. */
@@ -72,6 +74,10 @@ export class ClusterTruth implements Truth {
 
   timestampUs(): number {
     return virtualUs(this.invariants.newestTs);
+  }
+
+  prewriteBlockedUntilUs(): number {
+    return this.invariants.prewriteBlockedUntilUs;
   }
 
   stranded(): ReturnType<Truth['stranded']> {

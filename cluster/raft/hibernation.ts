@@ -3,8 +3,8 @@
  * heartbeats: its leader sends a hibernate message, and its peers stop ticking. A peer wakes when
  * it receives a message, and a leader that wakes wakes the others.
  *
- * The drawback: followers of a hibernating group do not notice that their leader died until a
- * request wakes them.
+ * The drawback: followers of a hibernating group do not notice that their leader died until their
+ * driver wakes them, for a request or a lost connection.
  */
 
 import { broadcastHeartbeats } from './heartbeat.ts';

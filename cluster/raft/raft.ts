@@ -6,7 +6,7 @@ import { hibernate, wakeGroup } from './hibernation.ts';
 import type { RaftLog } from './log.ts';
 import type { ConfChange, ConfState } from './membership.ts';
 import type { RaftMessage, Snapshot } from './message.ts';
-import { begin, broken, progressOf, RaftNode, type RaftRole, send } from './node.ts';
+import { begin, broken, commitTo, progressOf, RaftNode, type RaftRole, send } from './node.ts';
 import type { FollowerProgress } from './progress.ts';
 import { readIndex } from './reads.ts';
 import { type Ready, ReadyCollector } from './ready.ts';
@@ -157,6 +157,14 @@ export class Raft<P> {
   readIndex(context: number): boolean {
     this.wake(0);
     return readIndex(this.node, context);
+  }
+
+  /**
+   * The driver has learned that this entry is committed. An entry of the same index and term has
+   * the same log before it. Source: raft-rs `maybe_commit`, on `MsgReadIndexResp`.
+   */
+  maybeCommit(index: number, term: number): void {
+    if (this.node.log.term(index) === term) commitTo(this.node, index);
   }
 
   /** Transfers leadership to a voter; a follower forwards the request to its leader. */

@@ -56,7 +56,7 @@ export type { Disruption } from './disruption.ts';
 export type { Faulty } from './faulty.ts';
 export type { LinkFault } from './link-fault.ts';
 export { Mutex } from './mutex.ts';
-export { Delivery } from './network.ts';
+export { Delivery, KEEPALIVE_US } from './network.ts';
 export type { ActivePoint } from './points.ts';
 export { type Handler, Process } from './process.ts';
 export { hashText, Rng } from './rng.ts';

@@ -320,6 +320,8 @@ export interface IngestReply {
 export interface ReadIndexReply {
   readonly kind: 'read-index';
   readonly index: number;
+  /** The term of the entry at `index`. */
+  readonly term: number;
   readonly locked?: Lock;
 }
 

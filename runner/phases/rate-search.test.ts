@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest';
 import { SECOND_US } from '../../base/time-units.ts';
-import { type LoadSample, sumOf } from '../../checker/recovery/load-sample.ts';
+import { type LoadSample, NO_LOAD, sumOf } from '../../checker/recovery/load-sample.ts';
 import { RateSearch } from './rate-search.ts';
 
 /** A second of a queue (M/M/1) that begins to wait at four operations in flight. */
 function secondOf(rate: number, capacity: number): LoadSample {
   const succeeded = Math.min(rate, 0.95 * capacity);
   const busyUs = (4 * SECOND_US * succeeded) / (capacity - succeeded);
-  return { lengthUs: SECOND_US, busyUs, ended: succeeded, succeeded, unserved: 0 };
+  return { ...NO_LOAD, lengthUs: SECOND_US, busyUs, ended: succeeded, succeeded };
 }
 
 /** Rests that are two minutes apart, with the capacity in each. It was 40 before the first. */

@@ -49,7 +49,7 @@ export class RecoveryWatch implements LoadListener {
     this.waitingClients += change;
   }
 
-  ended(error: string, idleSinceUs: number): void {
+  ended(error: string, idleSinceUs: number, invokedAtUs: number): void {
     const { sinceUs } = this.periods;
     // A paced client may learn only minutes later that a fault has broken its connection.
     if (idleSinceUs < sinceUs && symptomsOfError(error).includes('lost connection')) return;
@@ -58,6 +58,7 @@ export class RecoveryWatch implements LoadListener {
       if (error === '') window.succeeded++;
       else if (isUnserved(error)) window.unserved++;
     }
+    this.periods.countIfSlow(this.input.cluster.nowUs() - Math.max(sinceUs, invokedAtUs));
   }
 
   /** Called at every step of the run. */
@@ -135,9 +136,12 @@ export class RecoveryWatch implements LoadListener {
   /** Returns the present time. */
   private countTime(): number {
     const nowUs = this.input.cluster.nowUs();
+    const busyUs = this.waitingClients * (nowUs - this.countedUs);
+    const isContended = this.input.target.wasPrewriteBlocked(this.countedUs);
     for (const { window } of this.counters) {
       window.lengthUs += nowUs - this.countedUs;
-      window.busyUs += this.waitingClients * (nowUs - this.countedUs);
+      window.busyUs += busyUs;
+      if (isContended) window.contendedUs += busyUs;
     }
     this.countedUs = nowUs;
     return nowUs;

@@ -17,6 +17,8 @@ export interface TargetPhases {
   obstacle(injector: Injector | undefined): string | undefined;
   /** Whether the TSO is known to be so far ahead of the clock that no lock expires in time. */
   isTsoAhead(): boolean;
+  /** Whether a prewrite is known to have waited for a live transaction since that time. */
+  wasPrewriteBlocked(sinceUs: number): boolean;
   /** Called when all faults are healed, before the final reads. */
   afterHeal(): Promise<void>;
   /** Whether the load after the heal must end now, although its recovery is undecided. */

@@ -84,6 +84,10 @@ export class RealPhases implements TargetPhases {
     return false;
   }
 
+  wasPrewriteBlocked(): boolean {
+    return false;
+  }
+
   async afterHeal(): Promise<void> {
     const { world, cluster } = this;
     world.growth?.endLoad();

@@ -21,6 +21,7 @@ export function simulatedPhases(cluster: SimulatedCluster, isAudited: boolean): 
     },
     obstacle: () => undefined,
     isTsoAhead,
+    wasPrewriteBlocked: (sinceUs) => cluster.truth.prewriteBlockedUntilUs() > sinceUs,
     async afterHeal() {
       // Each new PD leader skips a window of 3 s, so many elections put the TSO ahead of the clock.
       // No lock expires until the clock has caught up, which is not a failure to recover.

@@ -79,7 +79,7 @@ export abstract class PacedClient extends CaseClient {
     this.ctx.history.inFlight?.(-1, ended.invokedAtUs);
     const listener = this.ctx.loadListener?.();
     listener?.waiting(-1);
-    listener?.ended(error, this.idleSinceUs);
+    listener?.ended(error, this.idleSinceUs, ended.invokedAtUs);
     this.idleSinceUs = this.ctx.nowUs();
     const { f, invokedAtUs } = ended;
     this.record({ f, outcome, value: ended.value(), invokedAtUs, error });

@@ -108,6 +108,7 @@ export class Invariants extends RegionCounters implements StoreObserver {
   private readonly changedRegions: number[] = [];
   /** The region of the event that is being checked. */
   private activeRegion = 0;
+  prewriteBlockedUntilUs = 0;
 
   /** @param activeNode the node on which the current event happens; by default the violator */
   constructor(
@@ -377,6 +378,9 @@ export class Invariants extends RegionCounters implements StoreObserver {
       refused: this.ownCauses.refused,
       heartbeatSent: () => this.onChange({ kind: 'lock-heartbeat' }),
       heartbeatBegan: (startTs) => this.commands.ttls.heartbeatBegan(startTs),
+      prewriteBlocked: (untilUs) => {
+        this.prewriteBlockedUntilUs = Math.max(this.prewriteBlockedUntilUs, untilUs);
+      },
     });
   }
 

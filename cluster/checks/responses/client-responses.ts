@@ -25,7 +25,8 @@ import { type LoggedRequest, TransactionLog } from './transaction-log.ts';
 import { checkTransaction } from './transaction-specification.ts';
 
 /** The other checks that follow a transaction client. */
-interface ClientListeners extends Pick<ClientObserver, 'heartbeatBegan' | 'causeOf'> {
+interface ClientListeners
+  extends Pick<ClientObserver, 'heartbeatBegan' | 'causeOf' | 'prewriteBlocked'> {
   readonly refused: TransactionLog['onRefusal'];
   heartbeatSent(): void;
 }
@@ -102,6 +103,10 @@ export class ClientResponses implements ClientObserver {
 
   backingOff(chargedMs: number, sinceUs: number): void {
     checkBackoff(this.context, chargedMs, sinceUs);
+  }
+
+  prewriteBlocked(untilUs: number): void {
+    this.listeners?.prewriteBlocked(untilUs);
   }
 
   causeOf(attempt: UnservedRequest): FailedAttempt['cause'] {

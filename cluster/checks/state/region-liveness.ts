@@ -38,7 +38,7 @@ export function watchRegion({ cluster, log }: Audit, replicas: Replicas): void {
 
 /** Every new leader applies an entry, so the applied index identifies one period without any. */
 function watchElection(log: AuditLog, replicas: Replicas): void {
-  // The followers of a hibernating region miss their leader only when a request wakes them.
+  // The followers of a hibernating region miss their leader only once they are woken.
   if (replicas.some(({ peer }) => peer?.raft.hibernated === true)) return;
   const { region, applied } = replicas[0].storage;
   const nodes = replicas.map(({ name }) => name);

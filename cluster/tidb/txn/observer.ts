@@ -52,6 +52,8 @@ export interface ClientObserver extends AttemptObserver {
   heartbeatBegan(startTs: number): (hasGivenUp: boolean) => void;
   /** A budget has been charged this much so far, and its first wait began at that time. */
   backingOff(chargedMs: number, sinceUs: number): void;
+  /** A prewrite backs off until that time, for a lock of a live transaction. */
+  prewriteBlocked(untilUs: number): void;
   safePointPublished(safePoint: number, lifeMs: number): void;
   /** A request leaves for a region's leader. Its reply is undefined after an RPC error. */
   sent(body: KvRequestBody): { ended(reply: KvReply | undefined): void } | undefined;

@@ -67,6 +67,15 @@ test('a follower read sees all earlier commits, for every kind of read', () => {
   ]);
 });
 
+test('a follower read just after a commit does not wait for the next heartbeat', () => {
+  const { cluster } = replicated();
+  cluster.run(write(cluster, 1, 'a'));
+  const txn = snapshot(cluster, 'follower');
+  const read = cluster.start(txn.get(keyOf('a'), txn.startTs));
+  cluster.pass(20_000);
+  expect(read).toEqual({ done: true, value: [1] });
+});
+
 test('leader and follower take turns', () => {
   const { cluster, tap } = replicated();
   cluster.run(write(cluster, 1, 'a'));

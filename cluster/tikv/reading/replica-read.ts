@@ -3,6 +3,7 @@ import type { Bugs } from '../../shared/bugs.ts';
 import type { Call } from '../../sim/index.ts';
 import { decodeBound } from '../columns/bound.ts';
 import type { ConcurrencyManager } from '../locks/concurrency-manager.ts';
+import type { PeerStorage } from '../peer-storage.ts';
 import type {
   BatchGetRequest,
   CopRequest,
@@ -47,7 +48,7 @@ export function readOnFollower(store: Store, call: Call, request: KvRequest): vo
     const known = reply.body as ReadIndexReply | undefined;
     if (known === undefined) call.respond({ regionError: NOT_READY }, 1);
     else if (known.locked !== undefined) call.respond({ body: lockedReply(body, known.locked) }, 1);
-    else readAt(store, call, request, { index: known.index, requestedUs });
+    else readAt(store, call, request, known, requestedUs);
   });
 }
 
@@ -65,12 +66,18 @@ function readAt(
   store: Store,
   call: Call,
   request: KvRequest,
-  { index, requestedUs }: { readonly index: number; readonly requestedUs: number },
+  { index, term }: ReadIndexReply,
+  requestedUs: number,
 ): void {
   const peer = store.raft.peers.get(request.region);
   if (peer === undefined) {
     call.respond({ regionError: { kind: 'RegionNotFound' } }, 1);
     return;
+  }
+  if (peer.raft.commit < index) {
+    // Only the next append or heartbeat would bring the commit index, up to 2 s later.
+    peer.raft.maybeCommit(index, term);
+    store.raft.notify(peer);
   }
   peer.whenApplied(index, requestedUs, (reason) => {
     const error = reason ?? checkFollower(store, request);
@@ -102,12 +109,12 @@ function lockedReply(body: ReplicaReadBody, locked: Lock): KvReplyBody {
 /** The leader's side: records the read, and returns its applied index. */
 export function serveReadIndex(
   concurrency: ConcurrencyManager,
-  applied: number,
+  { applied, appliedTerm }: PeerStorage,
   request: ReadIndexRequest,
   bugs: Bugs,
 ): ReadIndexReply {
   const { readTs, bypass } = request;
-  const reply: ReadIndexReply = { kind: 'read-index', index: applied };
+  const reply: ReadIndexReply = { kind: 'read-index', index: applied, term: appliedTerm };
   if (bugs.has('read.followerTellsNobody')) return reply;
   concurrency.willRead(readTs);
   const locked = firstLock(concurrency, request, readTs, bypass);
