@@ -38,19 +38,15 @@ export function contentionExplains({ contendedUs, busyUs }: LoadSample): boolean
 const SURELY_SEEN = 7;
 
 /**
- * Whether the slowdown is that of a few operations, which the undisturbed load may have lacked by
+ * Whether the slowdown is that of a few operations, which the healthy load may have lacked by
  * chance. For example, one transaction in 24 waits a second for the style `lock-timeout`.
  */
-export function chanceExplains(
-  sample: LoadSample,
-  undisturbed: LoadSample,
-  usualUs: number,
-): boolean {
+export function chanceExplains(sample: LoadSample, healthy: LoadSample, usualUs: number): boolean {
   const slowShare = sample.slow / Math.max(1, sample.ended);
-  if (slowShare >= 1 / 2 || slowShare * undisturbed.ended >= SURELY_SEEN) return false;
+  if (slowShare >= 1 / 2 || slowShare * healthy.ended >= SURELY_SEEN) return false;
   // The time of a client that hangs remains.
   const others = { ...sample, busyUs: sample.busyUs - sample.slowUs };
-  return collapseOf(others, undisturbed, usualUs) === undefined;
+  return collapseOf(others, healthy, usualUs) === undefined;
 }
 
 /** A transfer writes two rows. */

@@ -83,6 +83,8 @@ export class RecoveryPeriods {
   private ofStart: LoadSample[] = [];
   private undisturbed: Baseline[] = [];
   private baseline: Baseline | undefined = undefined;
+  /** The load of the start, and of every period that has recovered. */
+  private healthy: LoadSample = NO_LOAD;
   private isJudged = false;
   private readonly growth: DataGrowth;
 
@@ -106,6 +108,7 @@ export class RecoveryPeriods {
   /** After a change of the rate, earlier periods are no longer comparable. */
   replaceBaseline(sample: LoadSample, nowUs: number): void {
     this.undisturbed = [];
+    this.healthy = sample;
     this.addBaseline({ sample, machine: this.site.machineLoad?.(nowUs - sample.lengthUs, nowUs) });
   }
 
@@ -205,6 +208,7 @@ export class RecoveryPeriods {
       ...(reason === undefined ? { result: decided } : { result: 'not checked', reason }),
     };
     this.judged.push(period);
+    if (period.result === 'recovered') this.healthy = sumOf(this.healthy, sample);
     if (kind === 'rest' && !stretch.isCollapsed && !this.stretches.interrupted)
       this.addBaseline({ sample, machine });
     if (period.result !== 'collapsed' || measure === undefined) return;
@@ -230,8 +234,7 @@ export class RecoveryPeriods {
     if (growthExplains(sample, fastest, baseline.sample, grownUs / usualUs))
       return 'the growth of the data could explain the slowdown';
     if (contentionExplains(sample)) return 'conflicting commits could explain the slowdown';
-    const undisturbed = this.undisturbed.map((each) => each.sample).reduce(sumOf);
-    if (chanceExplains(sample, undisturbed, usualUs))
+    if (chanceExplains(sample, this.healthy, usualUs))
       return 'the baseline was too short to have such rare slow operations';
     return machine && baseline.machine && busyNeighbour(machine, baseline.machine);
   }
