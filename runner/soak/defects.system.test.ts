@@ -39,6 +39,7 @@ test.each([
   ['the timers of PD do not multiply while it waits for ids', 25_000_002],
   ['a stale read is planned without an index that was added after it', 31_000_260],
   ['an optimistic UPDATE finds a duplicate in a nonclustered key at once', 290],
+  ['a DELETE of an own row finds no duplicate after its lock was lost', 63_002_323],
 ])('%s', async (_title, seed) => {
   const { verdict } = await trial(optionsOfPlainSeed(seed), () => false);
   expect(verdict).toBe('valid');

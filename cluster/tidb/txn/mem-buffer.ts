@@ -41,13 +41,13 @@ export class TxnMemBuffer implements MemBuffer {
   }
 
   put(key: Key, values: readonly Stored[], presumeNotExists: boolean): void {
-    this.set({ key, values, presumeNotExists });
+    this.set(key, values, presumeNotExists);
   }
 
   /** Deleting a key keeps its presumeNotExists flag, because the check is still due. */
   delete(key: Key): void {
     const before = this.entries.get(key);
-    this.set({ key, values: undefined, presumeNotExists: before?.presumeNotExists === true });
+    this.set(key, undefined, before?.presumeNotExists === true);
   }
 
   putUntouched(key: Key, handle: readonly Stored[], record: Key): void {
@@ -102,9 +102,10 @@ export class TxnMemBuffer implements MemBuffer {
     return this.entries.values();
   }
 
-  private set(entry: Buffered): void {
-    const { key } = entry;
+  private set(key: Key, values: Buffered['values'], presumeNotExists: boolean): void {
+    const entry = { key, values, presumeNotExists, isRewrite: false };
     const before = this.entries.set(key, entry);
+    entry.isRewrite = before !== undefined;
     this.undo.push({ key, before, bytes: this.bytes });
     this.cancelled += Number(isCancelled(entry)) - Number(isCancelled(before));
     // Values are appended: a key written twice holds both until the transaction ends.

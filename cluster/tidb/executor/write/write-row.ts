@@ -58,7 +58,7 @@ export function* lockWritten(
   // The commit does not check a key that the transaction has locked, so that cannot be deferred.
   const isDue = (key: Key): boolean => !isPresumedAbsent(txn, key) || txn.holds(key);
   const now = txn.checksInPlace || checked ? keys : keys.filter(isDue);
-  const held = checked ? [] : now.filter((key) => txn.holds(key) && isPresumedAbsent(txn, key));
+  const held = checked ? [] : now.filter((key) => txn.holds(key) && isJustInserted(txn, key));
   if (held.length > 0) {
     const found = yield* txn.batchGet(held, forUpdateTs);
     const taken = held.find((_, i) => found[i] !== undefined);
@@ -162,6 +162,15 @@ export function replaceRow(
 /** Whether a key is presumed not to exist. Rewriting the key must preserve the flag. */
 function isPresumedAbsent(txn: Transaction, key: Key): boolean {
   return txn.buffer.get(key)?.presumeNotExists === true;
+}
+
+/**
+ * A locked key is checked only once, as client-go remembers whether it existed. After a lost lock,
+ * a second read could find another transaction's row, and fail even a DELETE with 1062.
+ */
+function isJustInserted(txn: Transaction, key: Key): boolean {
+  const own = txn.buffer.get(key);
+  return own?.presumeNotExists === true && !own.isRewrite;
 }
 
 /** Row header: version, flags, two column counts. Each column then has an id and an end offset. */
