@@ -12,6 +12,7 @@ test.each<[title: string, seed: number, caseName: string, outcome: string]>([
   ['the deadlock detector moves away from a dead store', 62002006, 'rw-register', 'recovered'],
   ['commits may block each other until a TTL expires', 62001859, 'register', 'conflicting commits'],
   ['a short baseline may lack a costly style', 62002034, 'ledger', 'rare slow operations'],
+  ['one lucky window does not limit what growth explains', 63002455, 'monotonic', 'growth'],
 ])('%s', async (_title, seed, caseName, outcome) => {
   const options = optionsOfPlainSeed(seed);
   // Another generator would give the seed other settings.

@@ -1,5 +1,6 @@
 /** What can slow a cluster down without being a defect. */
 import { collapseOf, isWaiting, type LoadSample, latencyUsOf, rateOf } from './load-sample.ts';
+import type { Stretch } from './stretches.ts';
 
 /** The average use of the servers' machine in an interval, in cores. */
 export interface MachineLoad {
@@ -83,23 +84,23 @@ const GROWTH_MARGIN = 2;
 const LEVEL = { rateShare: 0.9, latencyFactor: 1.25 };
 
 /**
- * Whether a slowdown could follow from each operation costing `growth` times as much.
+ * Whether a slowdown could follow from each operation costing `grownUs`.
  *
- * @param fastest the best part of the sample
+ * @param pausesUs the clients' think time in an operation, which does not grow
  */
 export function growthExplains(
-  sample: LoadSample,
-  fastest: LoadSample,
+  { sample, fastest, grownUs }: Stretch,
   baseline: LoadSample,
-  growth: number,
+  pausesUs: number,
 ): boolean {
+  const growth = grownUs / latencyUsOf(baseline);
   const hasLostMore = GROWTH_MARGIN * growth * rateOf(fastest) < rateOf(baseline);
   if (hasLostMore && isWaiting(fastest)) return false;
   const isLevel =
     rateOf(sample) >= LEVEL.rateShare * rateOf(baseline) &&
     latencyUsOf(sample) <= LEVEL.latencyFactor * latencyUsOf(fastest);
   const slowdown = isLevel ? growth : withQueueing(baseline, growth);
-  return latencyUsOf(fastest) <= GROWTH_MARGIN * slowdown * latencyUsOf(baseline);
+  return latencyUsOf(fastest) <= GROWTH_MARGIN * slowdown * latencyUsOf(baseline) + pausesUs;
 }
 
 /** A paced load queues ever longer as it nears the capacity. The model is one queue (M/M/1). */

@@ -19,9 +19,13 @@ const FAILING: Load = { ...USUAL, errorShare: 0.8 };
 const QUIET: MachineLoad = { cores: 2, servers: 1, others: 0.1, ioWait: 0 };
 
 /** The outcome of the last period, after a minute of the usual load and a short fault. */
-function outcomeOf(steps: readonly Step[], machineLoad?: RecoverySite['machineLoad']): unknown {
+function outcomeOf(
+  steps: readonly Step[],
+  machineLoad?: RecoverySite['machineLoad'],
+  thinkUs = 0,
+): unknown {
   const site = { faults: () => [], machineLoad };
-  const periods = new RecoveryPeriods({ loadedRows: 0, thinkUs: 0 }, site, 0);
+  const periods = new RecoveryPeriods({ loadedRows: 0, thinkUs }, site, 0);
   const all: Step[] = [['start', 60, USUAL], ['disturbed', 5, SLOW], ...steps];
   let nowUs = 0;
   for (const [condition, seconds, { perSecond, ms, errorShare = 0, contendedShare = 0 }] of all) {
@@ -78,6 +82,11 @@ test('a load that is slow only half of the time has not collapsed', () => {
 test('latency that rises with the data is not checked', () => {
   const minutes = Array.from({ length: 20 }, (_, at) => rest(60, { ...USUAL, ms: 200 * (at + 1) }));
   expect(outcomeOf(minutes)).toContain('growth of the data');
+});
+
+test('pauses that the baseline lacked do not reduce what growth explains', () => {
+  const minutes = Array.from({ length: 40 }, (_, at) => rest(60, { ...USUAL, ms: 100 * (at + 1) }));
+  expect(outcomeOf(minutes, undefined, SECOND_US)).toContain('growth of the data');
 });
 
 test('conflicting commits explain a slowdown only if they take most of its time', () => {

@@ -34,6 +34,8 @@ const STUCK_LATENCIES = 100;
 const FIRST_BASELINE = { lengthUs: 9 * SECOND_US, operations: 5 };
 /** Of a longer start only the end counts, when caches are warm. */
 const BASELINE_WINDOWS = 6;
+/** A single window may have mostly cheap operations, which growth does not slow down. */
+const GROWTH_WINDOWS = 3;
 /** The baseline is the median of so many undisturbed periods, so that it follows slow growth. */
 const BASELINES_KEPT = 25;
 
@@ -80,7 +82,7 @@ export class RecoveryPeriods {
   window: LoadSample = { ...NO_LOAD };
   condition: Condition = 'start';
   private readonly stretches = new Stretches();
-  private ofStart: LoadSample[] = [];
+  private latestWindows: LoadSample[] = [];
   private undisturbed: Baseline[] = [];
   private baseline: Baseline | undefined = undefined;
   /** The load of the start, and of every period that has recovered. */
@@ -152,20 +154,24 @@ export class RecoveryPeriods {
 
   private takeWindow(): void {
     const { window } = this;
-    if (this.condition === 'start')
-      this.ofStart = [...this.ofStart, window].slice(-BASELINE_WINDOWS);
+    this.latestWindows = [...this.latestWindows, window].slice(-BASELINE_WINDOWS);
     this.growth.add(window.succeeded);
     this.window = { ...NO_LOAD };
   }
 
   private endStart(nowUs: number): void {
-    const sample = this.ofStart.reduce(sumOf);
+    const sample = this.latestWindows.reduce(sumOf);
     const { lengthUs, operations } = FIRST_BASELINE;
     if (sample.lengthUs < lengthUs || sample.succeeded < operations) return;
     if (this.load.thinkUs > LONGEST_THINK_US) return;
     this.replaceBaseline(sample, nowUs);
-    const latest = this.ofStart.slice(-2).reduce(sumOf);
-    this.growth.measured(latest.succeeded, Math.max(this.usualUs({ sample }), latencyUsOf(latest)));
+    this.measureGrowth(latencyUsOf(sample));
+  }
+
+  private measureGrowth(baselineUs: number): void {
+    const latest = this.latestWindows.slice(-GROWTH_WINDOWS).reduce(sumOf);
+    if (latest.succeeded > 0)
+      this.growth.measured(latest.succeeded, Math.max(baselineUs, latencyUsOf(latest)));
   }
 
   private addBaseline(baseline: Baseline): void {
@@ -174,16 +180,20 @@ export class RecoveryPeriods {
     this.baseline = sorted[Math.floor(sorted.length / 2)];
   }
 
-  private usualUs({ sample }: Pick<Baseline, 'sample'>): number {
-    return latencyUsOf(sample) + THINKING_SHARE * this.load.thinkUs;
+  private usualUs({ sample }: Baseline): number {
+    return latencyUsOf(sample) + this.pausesUs;
+  }
+
+  private get pausesUs(): number {
+    return THINKING_SHARE * this.load.thinkUs;
   }
 
   private compare(window: LoadSample, baseline: Baseline, nowUs: number): void {
     const usualUs = this.usualUs(baseline);
     const isCollapsed = collapseOf(window, baseline.sample, usualUs) !== undefined;
-    if (window.succeeded > 0)
-      this.growth.measured(window.succeeded, Math.max(usualUs, latencyUsOf(window)));
-    const grownUs = Math.max(usualUs, this.growth.explainedLatencyUs);
+    const baselineUs = latencyUsOf(baseline.sample);
+    this.measureGrowth(baselineUs);
+    const grownUs = Math.max(baselineUs, this.growth.explainedLatencyUs);
     const stretch = this.stretches.add(window, isCollapsed, nowUs, grownUs);
     if (isCollapsed && stretch.sample.lengthUs >= LONGEST_COLLAPSE_US) this.judge(nowUs);
   }
@@ -217,11 +227,12 @@ export class RecoveryPeriods {
   }
 
   private whyUndecided(
-    { sample, fastest, isCollapsed, grownUs }: Stretch,
+    stretch: Stretch,
     measure: LoadMeasure | undefined,
     baseline: Baseline,
     machine: MachineLoad | undefined,
   ): string | undefined {
+    const { sample, isCollapsed } = stretch;
     if (this.site.machineLoad && !machine) return "the servers' machines are not visible";
     if (this.stretches.interrupted) return 'it ended too soon after a slowdown';
     if (!isCollapsed) return undefined;
@@ -231,9 +242,9 @@ export class RecoveryPeriods {
     // Overload causes errors only through timeouts.
     const failsFast = sample.busyUs < sample.ended * THROUGHPUT_FACTOR * usualUs;
     if (measure === 'errors' && failsFast) return undefined;
-    if (growthExplains(sample, fastest, baseline.sample, grownUs / usualUs))
-      return 'the growth of the data could explain the slowdown';
     if (contentionExplains(sample)) return 'conflicting commits could explain the slowdown';
+    if (growthExplains(stretch, baseline.sample, this.pausesUs))
+      return 'the growth of the data could explain the slowdown';
     if (chanceExplains(sample, this.healthy, usualUs))
       return 'the baseline was too short to have such rare slow operations';
     return machine && baseline.machine && busyNeighbour(machine, baseline.machine);
