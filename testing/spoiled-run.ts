@@ -73,10 +73,12 @@ const SPOILS: Readonly<Record<string, Spoil>> = {
     const { affectedRows } = response;
     return { ...response, affectedRows: Math.abs(affectedRows + 2 * random.nextInt(2) - 1) };
   },
-  fail: (response, _, random) =>
-    response instanceof SqlError
-      ? undefined
-      : IMPOSSIBLE_ERRORS[random.nextInt(IMPOSSIBLE_ERRORS.length)],
+  fail: (response, sql, random) => {
+    if (response instanceof SqlError) return undefined;
+    // A server may lack ADMIN CHECK, so its syntax error is a possible response.
+    const errors = IMPOSSIBLE_ERRORS.filter(({ code }) => code !== 1064 || !/^ADMIN /.test(sql));
+    return errors[random.nextInt(errors.length)];
+  },
   succeed: (response, sql) => {
     if (!(response instanceof SqlError && [1062, 1205].includes(response.code))) return undefined;
     const affectedRows = sql.split('), (').length;
