@@ -126,7 +126,7 @@ export class RecoveryWatch implements LoadListener {
     const faults = this.input.reports?.periods;
     if (begun === 0) return 'start';
     if (!faults || !this.periods.hasBaseline || nowUs < faults.changedUs) return 'disturbed';
-    if (this.input.target.isTsoAhead() || this.input.rate?.isTrying) return 'disturbed';
+    if (this.input.target.tsoLeadUs() > 0 || this.input.rate?.isTrying) return 'disturbed';
     if (running === 0) return this.stage === 'safety' ? 'rest' : 'after the heal';
     // Even a mild fault beside the outage may cost throughput.
     const isAlone = faults.quorumSinceUs !== undefined && faults.activeFaults.length === running;

@@ -1,7 +1,7 @@
 import { ActiveRun, type PhaseEnding } from './active-run.ts';
 import { noteOf } from './early-end.ts';
 import type { PhasesControl, PhasesInput, PhasesResult } from './input-and-result.ts';
-import { untilHangsAreDecided, untilHealed } from './liveness-waits.ts';
+import { tsoWaitUs, untilHangsAreDecided, untilHealed } from './liveness-waits.ts';
 
 /**
  * The core of a run. It uses no files, clock or terminal, so it also runs in a browser:
@@ -43,8 +43,8 @@ async function allPhases(run: ActiveRun): Promise<PhaseEnding> {
   if (safety.why !== undefined) return safety;
 
   injector.healAll();
-  return run.phase('liveness', 0, async () => {
-    await untilHealed(input, injector);
+  return run.phase('liveness', tsoWaitUs(target), async () => {
+    await untilHealed(input, injector, context.liveness);
     await target.afterHeal();
     await workload.finish(context);
     await untilHangsAreDecided(input, probe);

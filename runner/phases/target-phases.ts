@@ -15,8 +15,8 @@ export interface TargetPhases {
   afterStep(): void;
   /** Why the run cannot go on, if it cannot. Clients that fail from then on prove nothing. */
   obstacle(injector: Injector | undefined): string | undefined;
-  /** Whether the TSO is known to be so far ahead of the clock that no lock expires in time. */
-  isTsoAhead(): boolean;
+  /** How far the TSO is known to be ahead of the clock; 0 if locks still expire in time. */
+  tsoLeadUs(): number;
   /** Whether a prewrite is known to have waited for a live transaction since that time. */
   wasPrewriteBlocked(sinceUs: number): boolean;
   /** Called when all faults are healed, before the final reads. */

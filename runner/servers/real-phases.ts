@@ -80,8 +80,8 @@ export class RealPhases implements TargetPhases {
     return failure ?? (isGone ? 'no server was left' : undefined);
   }
 
-  isTsoAhead(): boolean {
-    return false;
+  tsoLeadUs(): number {
+    return 0;
   }
 
   wasPrewriteBlocked(): boolean {

@@ -7,12 +7,9 @@ import { SimulatedChecker } from './simulated-checker.ts';
 const WIND_DOWN_US = 120 * SECOND_US;
 /** The liveness bound covers a TSO that is this far ahead of the clock. */
 const COVERED_TSO_LEAD_US = 30 * SECOND_US;
-const MAX_TSO_WAIT_US = 1800 * SECOND_US;
 
 /** @param isAudited false for an application, whose run tests only the application */
 export function simulatedPhases(cluster: SimulatedCluster, isAudited: boolean): TargetPhases {
-  const tsoLeadUs = (): number => cluster.truth.timestampUs() - cluster.nowUs();
-  const isTsoAhead = (): boolean => tsoLeadUs() > COVERED_TSO_LEAD_US;
   return {
     checker: (input, schemaLog) => new SimulatedChecker(input, schemaLog, cluster, isAudited),
     async afterSetup() {},
@@ -20,13 +17,12 @@ export function simulatedPhases(cluster: SimulatedCluster, isAudited: boolean): 
       if (isAudited) cluster.auditIfDue();
     },
     obstacle: () => undefined,
-    isTsoAhead,
-    wasPrewriteBlocked: (sinceUs) => cluster.truth.prewriteBlockedUntilUs() > sinceUs,
-    async afterHeal() {
-      // Each new PD leader skips a window of 3 s, so many elections put the TSO ahead of the clock.
-      // No lock expires until the clock has caught up, which is not a failure to recover.
-      if (isTsoAhead()) await cluster.sleep(Math.min(tsoLeadUs(), MAX_TSO_WAIT_US));
+    tsoLeadUs() {
+      const leadUs = cluster.truth.timestampUs() - cluster.nowUs();
+      return leadUs > COVERED_TSO_LEAD_US ? leadUs : 0;
     },
+    wasPrewriteBlocked: (sinceUs) => cluster.truth.prewriteBlockedUntilUs() > sinceUs,
+    async afterHeal() {},
     // An interrupt comes by the wall clock, so the replay would differ.
     endsFinalLoad: () => false,
     async afterFinalReads() {
