@@ -52,9 +52,18 @@ export class Raft<P> {
     return this.node.leader;
   }
 
-  /** The target of a leader transfer in progress; 0 is none. Leases are invalid meanwhile. */
+  /** The target of a leader transfer in progress; 0 is none. */
   get transferee(): number {
     return this.node.transferee;
+  }
+
+  /**
+   * Whether a successor may be elected at any moment, so that no lease is valid. That outlasts a
+   * transfer that times out, because its `timeout-now` or its vote requests may still arrive.
+   * TiKV renews the lease then, and so assumes that they do not.
+   */
+  get mayBeSucceeded(): boolean {
+    return this.node.transferee !== 0 || this.node.hasSentTimeoutNow;
   }
 
   get commit(): number {

@@ -133,6 +133,7 @@ export function handleAppendResponse<P>(node: RaftNode<P>, message: RaftMessage<
 export function sendTimeoutNowIfReady<P>(node: RaftNode<P>, peer: FollowerProgress): void {
   if (peer.match === node.log.lastIndex) {
     send(node, begin(node, 'timeout-now', peer.id));
+    node.hasSentTimeoutNow = true;
     return;
   }
   peer.due = true;
