@@ -106,32 +106,3 @@ test('foreign keys are checked under EXPLAIN ANALYZE, and undone rows are tracke
   for (const statement of statements) await sql.execute(session, statement);
   expect(compose(checker.results(sql.memory))).toMatchObject({ verdict: 'valid', cause: '' });
 });
-
-test('GC removes a commit record while a lock resolver waits for its region', async () => {
-  const settings: Settings = {
-    seed: '51000082',
-    runTimeUs: 23 * SECOND_US,
-    nemeses: ['region-shuffle', 'fault_points', 'fault_sequences'],
-    nemesisMode: 'overlap',
-    tidb: 2,
-    tikv: 3,
-    pd: 1,
-    scaleDenominator: 128,
-    accounts: 4,
-    concurrency: 14,
-    txnMode: 'pessimistic',
-    primaryKey: 'default',
-    transfersPerSecond: 5,
-    thinkUs: 0,
-    memQuotaBytes: 5712 * 1024,
-    oomAction: 'log',
-    rateLimitAction: 'off',
-    executorConcurrency: 16,
-    asyncCommit: 'on',
-    onePhaseCommit: 'on',
-    gcLifeTimeUs: 7 * SECOND_US,
-  };
-  const { ops, verdict } = await runInMemory(settings, drain, undefined, undefined, 'pbank');
-  expect(ops.map(({ error }) => error).join()).toContain('commit TS mismatch');
-  expect(verdict).toMatchObject({ verdict: 'valid', cause: '' });
-});

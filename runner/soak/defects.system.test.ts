@@ -41,6 +41,7 @@ test.each([
   ['an optimistic UPDATE finds a duplicate in a nonclustered key at once', 290],
   ['a DELETE of an own row finds no duplicate after its lock was lost', 63_002_323],
   ['a schema change may wait for a lock while the TSO is 46 minutes ahead', 64_001_628],
+  ['GC may overtake the lock resolver of ADMIN CHECK TABLE', 64_002_976],
 ])('%s', async (_title, seed) => {
   const { verdict } = await trial(optionsOfPlainSeed(seed), () => false);
   expect(verdict).toBe('valid');

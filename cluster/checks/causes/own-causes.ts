@@ -36,9 +36,6 @@ const HAS_OWN_TRANSACTION = /^\W*(?:CREATE|ALTER|DROP|TRUNCATE)\b|GET_LOCK/i;
 
 export const LOST_LOCK = /LockNotFound|LockRolledBack/;
 
-/** One secondary key of an async commit is committed at this timestamp, and another is not. */
-const MIXED_OUTCOMES = /^commit TS mismatch in async commit recovery: (?:0 and (\d+)|(\d+) and 0)$/;
-
 /** Far more transactions than can be in flight. */
 const KEPT = 10_000;
 
@@ -50,8 +47,6 @@ export class OwnCauses {
   /** By start timestamp: when it last received each kind of refusal. */
   private refusals = new Map<number, RefusalTimes>();
   private older = this.refusals;
-  /** The latest check of secondary locks whose transaction was already below the GC safe point. */
-  private lateCheck = { atUs: -1, safePoint: 0 };
 
   constructor(
     private readonly nowUs: () => number,
@@ -75,9 +70,7 @@ export class OwnCauses {
     return this.timesOf(startTs).beganUs ?? 0;
   }
 
-  decided({ body, executed: { reply } }: Decision, safePoint: number): void {
-    if (body.kind === 'check-secondary-locks' && body.startTs < safePoint)
-      this.lateCheck = { atUs: this.nowUs(), safePoint };
+  decided({ body, executed: { reply } }: Decision): void {
     if (body.kind !== 'check-txn-status' || reply.kind !== body.kind || !reply.status) return;
     if (physicalMs(body.lockTs) + reply.status.lockTtlMs < physicalMs(body.currentTs))
       this.timesOf(body.lockTs).Expired = this.nowUs();
@@ -91,20 +84,9 @@ export class OwnCauses {
       return timeLimitUs > 0 && tookUs >= timeLimitUs ? 'limit' : undefined;
     if (error.code === ER.LOCK_WAIT_TIMEOUT && tookUs < lockWaitOf(statement)) return undefined;
     if (LOST_LOCK.test(error.message)) return this.whyLockWasLost(statement);
-    if (this.wasOvertakenByGc(statement)) return 'limit';
     if (this.wasRefused(statement, JUSTIFIED_BY.get(error.code) ?? [])) return 'conflict';
     return hasReachedMemoryLimit(statement) ? 'limit' : BELIEVED.get(error.code);
   };
-
-  /**
-   * While a lock resolver waits for a region, GC may resolve the same transaction and remove some
-   * of its commit records. Those keys then seem rolled back, and client-go fails the statement.
-   */
-  private wasOvertakenByGc({ error, fromUs }: FailedStatement): boolean {
-    if (this.lateCheck.atUs < fromUs) return false;
-    const match = MIXED_OUTCOMES.exec(error.message);
-    return match !== null && Number(match[1] ?? match[2]) <= this.lateCheck.safePoint;
-  }
 
   /** A commit that waits for another transaction may outlast its own TTL. */
   private whyLockWasLost(statement: FailedStatement): OwnCause | undefined {

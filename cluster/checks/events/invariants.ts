@@ -338,7 +338,7 @@ export class Invariants extends RegionCounters implements StoreObserver {
   override decided(region: RegionInfo, decision: Decision): void {
     super.decided(region, decision);
     this.responses.decided(region.id, decision);
-    this.ownCauses.decided(decision, this.garbage.safePoint);
+    this.ownCauses.decided(decision);
     if (this.garbage.isForgotten(decision.body)) {
       this.rules.skipped['txn.decision']++;
       return;
