@@ -106,3 +106,13 @@ test('foreign keys are checked under EXPLAIN ANALYZE, and undone rows are tracke
   for (const statement of statements) await sql.execute(session, statement);
   expect(compose(checker.results(sql.memory))).toMatchObject({ verdict: 'valid', cause: '' });
 });
+
+test('the wait for a TSO that is hours ahead does not time out the liveness phase', async () => {
+  const load = { accounts: 10, transfersPerSecond: 4, runTimeUs: 6 * SECOND_US };
+  const parameters = { offsetUs: 7500 * SECOND_US };
+  const period = { atUs: SECOND_US, untilUs: 5 * SECOND_US, nemesis: 'test' };
+  const faults = [{ ...period, fault: 'skew' as const, target: 'pd-leader', parameters }];
+  const { ops, verdict } = await runInMemory(load, drain, { faults }, undefined, 'bank');
+  expect(ops.at(-1)?.completedAtUs).toBeGreaterThan(parameters.offsetUs);
+  expect(verdict).toMatchObject({ verdict: 'valid', cause: '' });
+});
