@@ -37,6 +37,7 @@ function statement(changes: Partial<StatementEvent> = {}): StatementEvent {
       answers: 2,
       largestAnswer: MIB,
       operators: 4,
+      workers: 1,
       largestCharge: MIB / 4,
     },
     lateWrites: 0,
@@ -477,6 +478,14 @@ describe('the server memory limit', () => {
     expect(checkLimit({ statements: [victim({ maxConsumed: 18 * MIB })] })).toContain(
       'kept growing',
     );
+  });
+
+  it('allows one allocation for each parallel worker, and no more', () => {
+    const inFlight = { answers: 0, largestAnswer: 0, operators: 4, workers: 7, largestCharge: MIB };
+    const grownBy = (bytes: number): string =>
+      checkLimit({ statements: [victim({ inFlight, maxConsumed: pick().consumed + bytes })] });
+    expect(grownBy(7 * MIB)).toBe('valid');
+    expect(grownBy(7 * MIB + 1)).toContain('kept growing');
   });
 
   it('does not take a peak from before the kill for growth', () => {

@@ -132,9 +132,10 @@ function victimOutcomeViolations(
 
 /**
  * Bytes that may still be tracked after a statement should have stopped: one response for each
- * request in flight, at the size of the largest so far, and one allocation per operator.
+ * request in flight, at the size of the largest so far, and one allocation per operator. Each
+ * worker of a parallel operator notices the kill only at its own next allocation.
  */
 function unstoppable({ inFlight }: StatementEvent): number {
-  const { answers, largestAnswer, operators, largestCharge } = inFlight;
-  return answers * largestAnswer + operators * largestCharge;
+  const { answers, largestAnswer, operators, workers, largestCharge } = inFlight;
+  return answers * largestAnswer + Math.max(operators, workers) * largestCharge;
 }

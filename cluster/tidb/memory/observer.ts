@@ -75,7 +75,8 @@ export interface InFlight {
   readonly largestAnswer: number;
   /** Number of operators that track memory. */
   readonly operators: number;
-
+  /** Number of tasks that allocated after the kill. */
+  readonly workers: number;
   /** The largest single allocation, bytes. */
   readonly largestCharge: number;
 }

@@ -1,0 +1,30 @@
+import { expect, test } from 'vitest';
+import { UNWATCHED } from '../../runner/phases/input-and-result.ts';
+import { runPhases } from '../../runner/phases/run-phases.ts';
+import { drain } from '../../runner/run/drain.ts';
+import { assemble } from '../../runner/simulation/assemble.ts';
+import { optionsOfSeed } from '../../runner/soak/generate-run.ts';
+import { plainSoak } from '../../runner/soak/plain-soak.ts';
+
+const RUN_TIME_US = 1_200_000_000;
+
+test('each worker of a killed parallel aggregation may allocate once', async () => {
+  // The plan of `soak ledger --run-time 20m`.
+  const plan = plainSoak('ledger', {
+    preset: 'oom',
+    nemesisMode: 'round-robin',
+    tidb: 2,
+    pd: 3,
+    profile: 'v8.5.0',
+  });
+  const runTime = { fromUs: RUN_TIME_US, toUs: RUN_TIME_US };
+  const swarm = { ...plan.swarm, runTime, allowsMix: true } as const;
+  const options = optionsOfSeed('18900000', { ...plan, swarm });
+  // Another generator would give the seed other settings.
+  expect(options.memory).toMatchObject({ executorConcurrency: 8 });
+
+  const { checks } = await runPhases(assemble(options, UNWATCHED, drain));
+  const check = checks.find(({ name }) => name === 'quota.server-limit');
+  expect(check).toMatchObject({ verdict: 'valid' });
+  expect(check?.examined).toBeGreaterThan(0);
+});
