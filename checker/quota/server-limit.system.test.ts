@@ -4,21 +4,16 @@ import { runPhases } from '../../runner/phases/run-phases.ts';
 import { drain } from '../../runner/run/drain.ts';
 import { assemble } from '../../runner/simulation/assemble.ts';
 import { optionsOfSeed } from '../../runner/soak/generate-run.ts';
+import { forLongRuns } from '../../runner/soak/long-runs.ts';
 import { plainSoak } from '../../runner/soak/plain-soak.ts';
 
 const RUN_TIME_US = 1_200_000_000;
 
 test('each worker of a killed parallel aggregation may allocate once', async () => {
   // The plan of `soak ledger --run-time 20m`.
-  const plan = plainSoak('ledger', {
-    preset: 'oom',
-    nemesisMode: 'round-robin',
-    tidb: 2,
-    pd: 3,
-    profile: 'v8.5.0',
-  });
+  const plan = plainSoak('ledger', { profile: 'v8.5.0' });
   const runTime = { fromUs: RUN_TIME_US, toUs: RUN_TIME_US };
-  const swarm = { ...plan.swarm, runTime, allowsMix: true } as const;
+  const swarm = forLongRuns({ ...plan.swarm, runTime });
   const options = optionsOfSeed('18900000', { ...plan, swarm });
   // Another generator would give the seed other settings.
   expect(options.memory).toMatchObject({ executorConcurrency: 8 });
