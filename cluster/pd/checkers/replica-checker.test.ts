@@ -11,13 +11,18 @@ function coordinator(): Coordinator {
 }
 
 /** Stores 1 to 3 have a voter; any other has a learner. */
-function reportRegion(pd: Coordinator, stores: readonly number[], downPeers: number[]): void {
+function reportRegion(
+  pd: Coordinator,
+  stores: readonly number[],
+  downPeers: number[],
+  pendingPeers: number[] = [],
+): void {
   const peers = stores.map(
     (id) => ({ id, store: id, role: id < 4 ? 'voter' : 'learner' }) as const,
   );
   const region = { id: 10, startKey: '', endKey: '', epoch: { version: 1, confVer: 2 }, peers };
   const sizes = { approximateSizeBytes: 0, approximateKeys: 0 };
-  pd.regionHeartbeat({ region, leader: 1, term: 6, downPeers, pendingPeers: [], ...sizes }, 0);
+  pd.regionHeartbeat({ region, leader: 1, term: 6, downPeers, pendingPeers, ...sizes }, 0);
 }
 
 /** The operator for a region with an orphan learner, whose leader reports all others as down. */
@@ -41,7 +46,11 @@ test('a voter on a store that is being removed does not count as down', () => {
   expect(operatorWith([1, 2, 3, 4], 3)).toBe('remove-orphan-peer');
 });
 
-test('a voter that is reported after its store became a tombstone is replaced', () => {
+/** The operator for a region that is first reported after store 3 became a tombstone. */
+function operatorAfterTombstone(
+  stores: readonly number[],
+  pendingPeers: number[],
+): string | undefined {
   const pd = coordinator();
   const nowUs = 60 * SECOND_US;
   const report = (store: number): void =>
@@ -51,7 +60,17 @@ test('a voter that is reported after its store became a tombstone is replaced', 
   report(3);
   expect(pd.cluster.store(3)?.isTombstone).toBe(true);
 
-  reportRegion(pd, [1, 2, 3], []);
+  reportRegion(pd, stores, [], pendingPeers);
   pd.tick(nowUs);
-  expect(pd.operators.operatorOf(10)?.description).toBe('replace-offline-replica');
+  return pd.operators.operatorOf(10)?.description;
+}
+
+test('a voter that is reported after its store became a tombstone is replaced', () => {
+  expect(operatorAfterTombstone([1, 2, 3], [])).toBe('replace-offline-replica');
+  expect(operatorAfterTombstone([1, 2, 3], [3])).toBe('replace-offline-replica');
+});
+
+test('a pending voter delays the removal of an orphan learner, unless it is on a tombstone', () => {
+  expect(operatorAfterTombstone([1, 2, 3, 4], [2])).toBeUndefined();
+  expect(operatorAfterTombstone([1, 2, 3, 4], [3])).toBe('remove-orphan-peer');
 });
