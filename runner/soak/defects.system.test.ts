@@ -42,6 +42,8 @@ test.each([
   ['a DELETE of an own row finds no duplicate after its lock was lost', 63_002_323],
   ['a schema change may wait for a lock while the TSO is 46 minutes ahead', 64_001_628],
   ['GC may overtake the lock resolver of ADMIN CHECK TABLE', 64_002_976],
+  ['PD replaces a voter on a tombstone store in a region with an orphan learner', 64_011_403],
+  ['a stale wait-for edge expires before a statement has used all its retries', 64_011_407],
 ])('%s', async (_title, seed) => {
   const { verdict } = await trial(optionsOfPlainSeed(seed), () => false);
   expect(verdict).toBe('valid');
