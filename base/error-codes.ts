@@ -290,3 +290,12 @@ export const ER = {
   TIFLASH_SERVER_TIMEOUT: 9012,
   TIFLASH_SERVER_BUSY: 9013,
 } as const;
+
+/**
+ * A pessimistic statement fails with error 1105 after `max-retry-count` retries for lock conflicts.
+ * Source: TiDB `executor/adapter.go`, `handlePessimisticLockError`.
+ */
+export const LOCK_RETRY_LIMIT = {
+  retries: 256,
+  message: 'pessimistic lock retry limit reached',
+} as const;

@@ -1,4 +1,4 @@
-import { ER } from '../../base/error-codes.ts';
+import { ER, LOCK_RETRY_LIMIT } from '../../base/error-codes.ts';
 import { atLeast, cancelsWithoutPanic } from '../../base/releases.ts';
 import type { ActionEvent, StatementEvent } from '../../cluster/tidb/index.ts';
 import { type Message, say } from '../../rules/message.ts';
@@ -44,14 +44,18 @@ const OTHERS: ReadonlySet<number> = new Set([
   ER.TIFLASH_SERVER_BUSY,
 ]);
 
-/** The errors with which a store refuses a key. Other rules check that each has its cause. */
-export const KEY_ERRORS: ReadonlySet<number | undefined> = new Set([
+const KEY_ERRORS: ReadonlySet<number | undefined> = new Set([
   ER.DUP_ENTRY,
   ER.LOCK_DEADLOCK,
   ER.LOCK_NOWAIT,
   ER.LOCK_WAIT_TIMEOUT,
   ER.WRITE_CONFLICT,
 ]);
+
+/** Whether it failed because a store refused a key. Other rules check the cause of the refusal. */
+export function endedInKeyError({ errorCode, errorText }: StatementEvent): boolean {
+  return KEY_ERRORS.has(errorCode) || errorText === LOCK_RETRY_LIMIT.message;
+}
 
 /**
  * A cancelled statement fails with the error of its version, which names its connection. Its
@@ -89,7 +93,7 @@ export function cancelViolation(
     return { rule, text: `cancelled, but no error was sent: ${observed}`, expected, observed };
   }
   // A worker was cancelled while it read ahead, and the statement failed on an earlier row.
-  if (KEY_ERRORS.has(errorCode) && statement.isCancellationUnread) return undefined;
+  if (endedInKeyError(statement) && statement.isCancellationUnread) return undefined;
   const ended = objectionTo(recordOfStatement(statement), rule);
   if (ended !== undefined) return ended;
   // A KILL or a time limit that came first decides the error.

@@ -4,7 +4,7 @@ import { type Message, say } from '../../rules/message.ts';
 import type { StatementViolation } from '../../rules/statement-violation.ts';
 import type { StatedViolation } from '../../rules/violation.ts';
 import type { CheckCollector } from '../check.ts';
-import { cancelViolation, KEY_ERRORS } from './quota-cancel.ts';
+import { cancelViolation, endedInKeyError } from './quota-cancel.ts';
 import { type Episode, type Episodes, nameOf } from './quota-evidence.ts';
 import { blame } from './quota-violation.ts';
 
@@ -96,7 +96,7 @@ function wasOnlyLogged({ steps }: Episode, version: string): boolean {
 
 /** The response to a request in flight may end a victim before it notices the kill. */
 function wasRefusedFirst(victim: Episode, version: string): boolean {
-  return KEY_ERRORS.has(victim.errorCode) && (!victim.grewPicked || wasOnlyLogged(victim, version));
+  return endedInKeyError(victim) && (!victim.grewPicked || wasOnlyLogged(victim, version));
 }
 
 /** Violations in how a victim ended. */

@@ -1,5 +1,5 @@
 /** The one classification of the errors that a client can receive. */
-import { ER } from '../../base/error-codes.ts';
+import { ER, LOCK_RETRY_LIMIT } from '../../base/error-codes.ts';
 import { symptomsOfError } from '../causes/symptoms.ts';
 import { alarmOfError } from '../contract/alarms.ts';
 import { codeOf, isRuntimeError, quotaEnding, unwrapped } from '../contract/errors.ts';
@@ -80,6 +80,7 @@ export function errorKindOf(error: string, sqlState = ''): ErrorKind {
   if (alarmOfError(error)) return 'alarm';
   const kind = KIND_OF_CODE.get(codeOf(error));
   if (kind !== undefined) return kind;
+  if (error.endsWith(LOCK_RETRY_LIMIT.message)) return 'lock conflict';
   if (OF_WRONG_STATEMENT.test(sqlState)) return 'wrong statement';
   if (OF_TRANSACTION_STATE.test(sqlState)) return 'wrong setting';
   if (codeOf(unwrapped(error)) === ER.UNKNOWN_ERROR && INTERNAL_MESSAGE.test(error))

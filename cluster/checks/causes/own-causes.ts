@@ -1,5 +1,5 @@
 import { cached } from '../../../base/cached.ts';
-import { ER } from '../../../base/error-codes.ts';
+import { ER, LOCK_RETRY_LIMIT } from '../../../base/error-codes.ts';
 import { SECOND_US } from '../../../base/time-units.ts';
 import type { KeyError } from '../../mvcc/request.ts';
 import type { OwnCause } from '../../shared/failed-request.ts';
@@ -14,7 +14,14 @@ import type { LoggedRequest, TransactionLog } from '../responses/transaction-log
  */
 type RefusalKind = KeyError['kind'] | 'Evicted' | 'Expired';
 
-type RefusalTimes = Partial<Record<RefusalKind, number>> & { beganUs?: number };
+type RefusalTimes = Partial<Record<RefusalKind, number>> & {
+  beganUs?: number;
+  /** How many responses had a refusal of `RETRIED`. */
+  conflicts?: number;
+};
+
+/** The refusals after which a pessimistic statement is retried. */
+const RETRIED: readonly RefusalKind[] = ['WriteConflict', 'Deadlock'];
 
 /** The responses of a store that justify each error. A waiter that is woken gets WriteConflict. */
 const JUSTIFIED_BY: ReadonlyMap<number, readonly RefusalKind[]> = new Map([
@@ -57,9 +64,12 @@ export class OwnCauses {
     { startTs, beganUs }: Pick<TransactionLog, 'startTs' | 'beganUs'>,
     { body, errors }: Pick<LoggedRequest, 'body' | 'errors'>,
   ): void => {
-    this.timesOf(startTs).beganUs = beganUs;
+    const times = this.timesOf(startTs);
+    times.beganUs = beganUs;
+    if (errors.some(({ kind }) => RETRIED.includes(kind)))
+      times.conflicts = (times.conflicts ?? 0) + 1;
     for (const error of errors) {
-      this.timesOf(startTs)[kindOf(error, body)] = this.nowUs();
+      times[kindOf(error, body)] = this.nowUs();
       if (error.kind === 'KeyIsLocked' && error.lock.ttlMs === 0)
         this.timesOf(error.lock.startTs).Evicted = this.nowUs();
     }
@@ -84,9 +94,16 @@ export class OwnCauses {
       return timeLimitUs > 0 && tookUs >= timeLimitUs ? 'limit' : undefined;
     if (error.code === ER.LOCK_WAIT_TIMEOUT && tookUs < lockWaitOf(statement)) return undefined;
     if (LOST_LOCK.test(error.message)) return this.whyLockWasLost(statement);
+    if (error.message.endsWith(LOCK_RETRY_LIMIT.message))
+      return this.hasUsedAllRetries(statement) ? 'conflict' : undefined;
     if (this.wasRefused(statement, JUSTIFIED_BY.get(error.code) ?? [])) return 'conflict';
     return hasReachedMemoryLimit(statement) ? 'limit' : BELIEVED.get(error.code);
   };
+
+  private hasUsedAllRetries(statement: FailedStatement): boolean {
+    const { conflicts = 0 } = this.timesOf(statement.startTs);
+    return conflicts > LOCK_RETRY_LIMIT.retries && this.wasRefused(statement, RETRIED);
+  }
 
   /** A commit that waits for another transaction may outlast its own TTL. */
   private whyLockWasLost(statement: FailedStatement): OwnCause | undefined {
