@@ -460,7 +460,9 @@ describe('the server memory limit', () => {
   it('lets a victim reach the lock retry limit only if it has not allocated since', () => {
     const refused = { errorCode: 1105, errorText: 'pessimistic lock retry limit reached' };
     expect(checkLimit({ statements: [victim(refused)] })).toBe('valid');
-    expect(checkLimit({ statements: [victim({ ...refused, grewPicked: true })] })).toContain('1105');
+    expect(checkLimit({ statements: [victim({ ...refused, grewPicked: true })] })).toContain(
+      '1105',
+    );
   });
 
   it('may kill a session that has shrunk, before v8', () => {
