@@ -13,8 +13,8 @@ import type { SummaryFault } from './model/run-summary.ts';
 import { arePanicsExpected } from './panics.ts';
 import { recoveryGap, recoveryRows } from './recovery-row.ts';
 import { failedVerdict } from './row-verdicts.ts';
-import { hasVirtualClock } from './run-clock.ts';
 import { hasEndedAtViolation } from './standing.ts';
+import { wordingOf } from './target-wording.ts';
 import { signed } from './wording.ts';
 
 export type ResultRow = readonly [name: string, value: string];
@@ -33,8 +33,8 @@ interface Qualifiers {
   /** Replaces `no panic`. */
   readonly memory?: string | undefined;
   readonly hasUnexpectedPanics?: boolean;
-  /** Without expected findings, a simulation accepts no other panic than that of old versions. */
-  readonly isSimulated?: boolean;
+  /** Replaces `panicked as expected`. */
+  readonly expectedPanics?: string | undefined;
   /** All that were injected, including fault points. */
   readonly injected?: readonly SummaryFault[];
   readonly remarks?: RunReport['remarks'];
@@ -58,10 +58,10 @@ export function countRows(coverage: Coverage, qualifiers: Qualifiers = {}): Resu
 }
 
 function memoryOf(coverage: Coverage, qualifiers: Qualifiers): string {
-  const { memory: verdict, hasUnexpectedPanics, isSimulated, remarks } = qualifiers;
+  const { memory: verdict, hasUnexpectedPanics, remarks } = qualifiers;
   const { breaches, verificationBreaches: own } = coverage;
   if (breaches.total === 0) return listed([verdict, 'no quota breach']);
-  const expected = `panicked as expected${isSimulated ? ' before TiDB v7.6' : ''}`;
+  const expected = qualifiers.expectedPanics ?? 'panicked as expected';
   const outcomes = (some: BreachCounts): string =>
     `(${describeOutcomes(some, hasUnexpectedPanics ? undefined : expected)})`;
   const all = counted(breaches.total, 'quota breach');
@@ -114,7 +114,7 @@ export function rowsOfRun(report: Reported): ResultRow[] {
     money: failedVerdict('money', report),
     memory: failedVerdict('memory', report),
     hasUnexpectedPanics: !arePanicsExpected(summary),
-    isSimulated: hasVirtualClock(summary) && expectedIn(checks).length === 0,
+    expectedPanics: expectedIn(checks).length === 0 ? wordingOf(summary).expectedPanics : undefined,
     injected: summary.faults,
     remarks,
     codes: errors?.unexplained.map((one) => `${one.code}×${count(one.count)}`).join(', '),
@@ -142,7 +142,7 @@ function undecidedRows(checks: Reported['checks']): ResultRow[] {
   return [['undecided', listed([names.slice(0, UNDECIDED_NAMED).join(', '), more], ' and ')]];
 }
 
-function gapsOf({ summary, checks }: Reported): (string | false)[] {
+function gapsOf({ summary, checks }: Reported): (string | false | undefined)[] {
   const unexercised = checks.filter((check) => isNotExercised(check) && !check.isCutShort);
   const { length: cutShort } = checks.filter(({ isCutShort }) => isCutShort);
   return [
@@ -151,7 +151,7 @@ function gapsOf({ summary, checks }: Reported): (string | false)[] {
     recoveryGap(summary.coverage?.recovery, summary.recovery),
     summary.coverage?.verificationBreaches?.total === 0 && VERIFICATION_BREACH,
     uncheckedLeaks(checks),
-    !hasVirtualClock(summary) && 'server internals are not visible',
+    wordingOf(summary).gap,
   ];
 }
 

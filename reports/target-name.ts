@@ -1,14 +1,10 @@
 /** What a verdict is about. Every output names it, because a model is not the product. */
 import type { RunSummary } from './model/run-summary.ts';
-import { hasVirtualClock } from './run-clock.ts';
-
-export const SIMULATED_TIDB = 'simulated TiDB';
+import { SIMULATED_TIDB, wordingOf } from './target-wording.ts';
 
 /** `simulated TiDB v8.5.0`, or `TiDB v8.5.3, TiKV v8.5.5, PD v8.5.5`. */
 export function targetName(summary: RunSummary): string {
-  const { profile, servers, simulatesMysql } = summary;
-  if (!hasVirtualClock(summary)) return servers?.versions.join(', ') || profile;
-  return simulatesMysql ? 'simulated MySQL' : `${SIMULATED_TIDB} ${profile}`;
+  return wordingOf(summary).name(summary);
 }
 
 /** The names of the targets of several runs as one: `simulated TiDB v6.5.0, v8.5.0`. */

@@ -34,7 +34,6 @@ export const NOTHING_KNOWN: Truth = {
 /** A cluster of one idle node, in which only time passes. */
 export class EmptyWorld extends BareSurface implements SimulatedCluster {
   readonly database = 'tidb';
-  readonly isVirtual = true;
   readonly collector = new Collector();
   readonly source = { nodeCount: 1, connect: () => Promise.reject(new Error('no server')) };
   readonly checkpoints = [];

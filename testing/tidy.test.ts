@@ -47,17 +47,22 @@ test('only runner/store/ names a release of Wavetank', () => {
   expect(naming.filter((path) => !path.startsWith('runner/store/'))).toEqual([]);
 });
 
-test('no more lines outside the two targets ask which one runs', () => {
+test('at most 40 lines outside the two targets ask which one runs', () => {
   const shared = /^(cases|checker|commands|library|nemesis|reports|runner)\/.*(?<!\.test)\.tsx?$/;
   const ofTarget = /^runner\/(simulation\/|servers\/|settings\/target\.ts)/;
-  const question =
-    /\b(isSimulated|isVirtual|isReal|hasVirtualClock)\b|[!=]== LOCAL\b|offers [!=]== undefined/;
+  const questions = [
+    /\b(isSimulated|isVirtual|isReal)\b/,
+    /[!=]== LOCAL\b/,
+    /offers [!=]== undefined/,
+    /\bhash === '' \?/,
+    /startsWith\(SIMULATED_TIDB/,
+  ];
   const asking = files
     .filter((path) => shared.test(path) && !ofTarget.test(path))
     .flatMap((path) => repositoryText(path).split('\n'))
-    .filter((line) => question.test(line) && !line.startsWith('import '));
-  // A new difference belongs in `TargetPhases`, `RunTarget` or `TargetContext`.
-  expect(asking.length).toBeLessThanOrEqual(75);
+    .filter((line) => questions.some((one) => one.test(line)) && !line.startsWith('import '));
+  // A new difference belongs in `TargetPhases`, `RunTarget`, `TargetContext` or `TargetReport`.
+  expect(asking.length).toBeLessThanOrEqual(40);
 });
 
 describe('documents', () => {

@@ -13,6 +13,12 @@ export interface TargetContext {
   readonly failbackUs?: number;
   /** How often the loading of a table reports its progress; absent: never. */
   readonly loadProgressUs?: number;
+  /** Whether it aims reads at its faults, also without the style `further-reads`. */
+  readonly aimsReads?: boolean;
+  /** Whether each statement has a time limit, so that a long read needs none as a whole. */
+  readonly limitsStatements?: boolean;
+  /** Whether a finding of the ledger's search saves its rows, because no seed can repeat them. */
+  readonly savesRows?: boolean;
   /** How many of so many clients may scan their table at the same time. */
   maxScans(clients: number): number;
   searchProfile(kind: SearchKind): SearchProfile;

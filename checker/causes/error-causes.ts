@@ -51,7 +51,7 @@ export class ErrorCauses {
   /** @param knowsCauses whether each failure comes with its own cause, if it has one */
   constructor(
     private readonly periods: FaultPeriods,
-    private readonly knowsCauses: boolean,
+    readonly knowsCauses: boolean,
   ) {}
 
   add(failure: FailedRequest): void {

@@ -23,7 +23,19 @@ export interface FaultedCluster {
   nodes(): readonly Target[];
   /** Replicas of each region; absent if that is not known. */
   readonly replicas?: number | undefined;
-  readonly isVirtual?: boolean;
+}
+
+/** What a target guarantees about its errors. Real servers guarantee nothing. */
+export interface ErrorGuarantees {
+  /** It reports each failed request itself, together with its true cause. */
+  readonly knowsCauses?: boolean;
+  /** A quorum can carry the whole load. A real cluster may have too few servers left for that. */
+  readonly quorumSuffices?: boolean;
+  /**
+   * An outage spares the links between a TiDB and its clients. A user's command or Chaos Mesh may
+   * cut those too.
+   */
+  readonly sparesClientLinks?: boolean;
 }
 
 export interface FaultPeriod extends AppliedFault {
@@ -44,7 +56,10 @@ export class FaultPeriods {
   /** The latest change that the cluster has to recover from. It may lie ahead. */
   changedUs = 0;
 
-  constructor(private readonly cluster: FaultedCluster) {}
+  constructor(
+    private readonly cluster: FaultedCluster,
+    private readonly guarantees: ErrorGuarantees = {},
+  ) {}
 
   /** Returns the function to call when the fault has been healed. */
   begin(fault: AppliedFault): () => void {
@@ -103,8 +118,8 @@ export class FaultPeriods {
    */
   excuseFor(symptom: Symptom, node: string | undefined, fromUs: number): Excuse | undefined {
     const sinceUs = fromUs - AFTERMATH_US[symptom];
-    // A real cluster may have too few servers left for its load.
-    const hasRecovered = this.cluster.isVirtual && (this.quorumSinceUs ?? Infinity) < sinceUs;
+    const hasRecovered =
+      this.guarantees.quorumSuffices && (this.quorumSinceUs ?? Infinity) < sinceUs;
     if (hasRecovered) return undefined;
     // Of several, one that was active and that stops a server is the likeliest cause.
     const rankOf = ({ fault, untilUs }: FaultPeriod): number =>
@@ -119,8 +134,8 @@ export class FaultPeriods {
     return targets.flatMap(({ kind, name }) => {
       const isOwn = name === undefined || node === undefined || name === node;
       const symptoms = placesOf(kind, isOwn).flatMap((place) => explainedBy(fault, place));
-      // A user's command or Chaos Mesh may cut a server off from its clients, too.
-      const isCutOff = !this.cluster.isVirtual && stopsServer(fault) && kind === 'tidb' && isOwn;
+      const isCutOff =
+        !this.guarantees.sparesClientLinks && stopsServer(fault) && kind === 'tidb' && isOwn;
       return isCutOff ? [...symptoms, 'lost connection'] : symptoms;
     });
   }

@@ -1,4 +1,3 @@
-import { join } from 'node:path';
 import { DEFAULT_CONFIG } from '../../runner/request/resolve.ts';
 import { warn } from '../../runner/run/warn.ts';
 import { quoted } from '../../runner/settings/replay-command.ts';
@@ -58,20 +57,18 @@ export async function soakCommand(caseName: string | undefined, flags: SoakFlags
   }
   // Save the results before shrinking, which can fail or be interrupted.
   let report = saveSoakReport({ ...resolved, end });
-  if (report.failures.length > 0 && target.isSimulated) {
-    const { failures } = report;
-    const endedMs = performance.now();
-    const { traceRuns } = await import('../shared/trace-runs.ts');
-    const runs = failures.flatMap(({ runDir }) => (runDir === '' ? [] : join(folder.path, runDir)));
-    await traceRuns(runs, () => stop.signal.aborted, flags.quiet);
-    if (flags.shrink !== false && end.ending !== 'failed') {
-      const { shrinkFailures } = await import('./shrink-failures.ts');
-      const say = (text: string): void => progress.say(text);
-      const limits = { jobs: resolved.jobs, stop: stop.signal };
-      const spentMs = performance.now() - endedMs;
-      const notShrunk = await shrinkFailures({ ...limits, folder, failures, spentMs, say });
-      report = saveSoakReport({ ...resolved, end }, notShrunk);
-    }
+  const { examineFailures } = soakOn(target);
+  if (report.failures.length > 0 && examineFailures !== undefined) {
+    const notShrunk = await examineFailures({
+      folder,
+      failures: report.failures,
+      jobs: resolved.jobs,
+      stop: stop.signal,
+      say: (text) => progress.say(text),
+      isQuiet: flags.quiet,
+      shrinks: flags.shrink !== false && end.ending !== 'failed',
+    });
+    if (notShrunk !== undefined) report = saveSoakReport({ ...resolved, end }, notShrunk);
   }
   interrupt.dispose();
   return printSoakReport(report, flags, folder.record.shard);

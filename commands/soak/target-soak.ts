@@ -11,7 +11,7 @@ import type { Opening } from '../../runner/servers/start/servers.ts';
 import { decidePlan } from '../../runner/settings/decide-plan.ts';
 import type { RunOptions } from '../../runner/settings/options.ts';
 import type { Settings } from '../../runner/settings/settings.ts';
-import { assertCounts, LOCAL, type RunTarget, targetOf } from '../../runner/settings/target.ts';
+import { assertCounts, type RunTarget, targetOf } from '../../runner/settings/target.ts';
 import { LOCAL_STORES } from '../../runner/soak/generate/local-cluster.ts';
 import { possibleOn } from '../../runner/soak/generate-on-target.ts';
 import { generatesLoad } from '../../runner/soak/generate-run.ts';
@@ -29,6 +29,7 @@ import {
 } from '../../runner/soak/swarm-run-time.ts';
 import { asStored } from '../../runner/store/upgrade/soak.ts';
 import { confirmPressure } from '../shared/confirm.ts';
+import { examineFailures } from './examine-failures.ts';
 import { SOAK_DEFAULTS, type SoakFlags } from './soak-options.ts';
 
 interface SoakStart extends Pick<Opening, 'say' | 'out'> {
@@ -49,6 +50,8 @@ interface TargetSoak {
   readonly pacing?: Settings;
   runTime(name: string, target: RunTarget): Swarm['runTime'];
   restricted(swarm: Swarm, start: SoakStart): Swarm | Promise<Swarm>;
+  /** Runs after the last seed. Absent if a seed cannot be repeated. */
+  readonly examineFailures?: typeof examineFailures;
 }
 
 const ON_SIMULATION: TargetSoak = {
@@ -63,6 +66,7 @@ const ON_SIMULATION: TargetSoak = {
       differenceOf(stored, asStored({ ...stored, swarm }, stored)) === undefined;
     return capabilitiesOf(name).verifiesTransfers && !wasUnrestricted ? forLongRuns(swarm) : swarm;
   },
+  examineFailures,
 };
 
 const ON_SERVERS: TargetSoak = {
@@ -85,7 +89,8 @@ export function soakOn(target: RunTarget): TargetSoak {
 
 /** The sample of a soak's servers has as many stores as its seeds. A search needs none. */
 function withStoresOfSeeds(options: RunOptions, { tikv = LOCAL_STORES }: Settings): RunOptions {
-  const needsStores = targetOf(options) === LOCAL && !capabilitiesOf(options.case).searchesMemory;
+  const needsStores =
+    targetOf(options).topology === 'flags' && !capabilitiesOf(options.case).searchesMemory;
   return needsStores ? { ...options, tikv } : options;
 }
 

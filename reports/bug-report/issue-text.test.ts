@@ -2,10 +2,14 @@ import { expect, test } from 'vitest';
 import type { ContractFinding } from '../../checker/contract/finding.ts';
 import type { Scenario } from '../../checker/contract/scenario.ts';
 import { upgradedFinding } from '../../runner/store/upgrade/finding.ts';
+import { textsOf } from './finding-texts.ts';
 import { issueText } from './issue-text.ts';
 import { reproProgram } from './repro-program.ts';
-import { reproScript } from './repro-script.ts';
 import { triggerOf } from './trigger.ts';
+
+function reproScript(...given: Parameters<typeof textsOf>): string {
+  return textsOf(...given).script;
+}
 
 const ORIGIN = {
   version: 'TiDB v8.5.0',

@@ -11,18 +11,9 @@ import {
   whereToLook,
 } from './finding-words.ts';
 import { clientCommand, PROGRAM_COMMAND, PROGRAM_FILE, repeatCommand } from './repro-commands.ts';
-import { programCodeOf, reproProgram } from './repro-program.ts';
+import { programCodeOf } from './repro-program.ts';
 import { statementsOf } from './repro-script.ts';
 import { titleOf } from './trigger.ts';
-
-/** The texts for TiDB's developers. A finding of the simulation has none. */
-export function bugReportOf(
-  finding: ContractFinding,
-  origin: FindingOrigin,
-): { readonly issue?: string; readonly program?: string | undefined } {
-  if (origin.isSimulated) return {};
-  return { issue: issueText(finding, origin), program: reproProgram(finding, origin) };
-}
 
 /** `issue.md`: a finding in the four parts of TiDB's template for bug reports. */
 export function issueText(finding: ContractFinding, origin: FindingOrigin): string {

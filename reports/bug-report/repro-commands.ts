@@ -15,10 +15,8 @@ export function clientCommand(finding: ContractFinding): string {
   return printsManyRows(finding) ? `${CLIENT_COMMAND} | tail -n 3` : CLIENT_COMMAND;
 }
 
+/** Repeats the finding of a real server. */
 export function repeatCommand(finding: ContractFinding, origin: FindingOrigin): string {
-  if (origin.isSimulated) {
-    return origin.isSweep ? origin.command : `npx wavetank replay ${origin.quotedFolder}`;
-  }
   return isRepeatable(finding)
     ? `npx wavetank replay ${origin.quotedFolder}/findings/${finding.name}`
     : origin.command;

@@ -8,7 +8,7 @@ import { useMemo } from 'preact/hooks';
 import type { ColumnResult } from '../model/reproduction.ts';
 import type { ReproductionPageData, ReproductionPicture } from '../page-data.ts';
 import { costOf, ISSUE_SUMMARY, outcomeOf } from '../reproduction-outcome.ts';
-import { SIMULATED_TIDB } from '../target-name.ts';
+import { SIMULATED_TIDB } from '../target-wording.ts';
 import { MemoryCloseUp } from './memory/memory-close-up.tsx';
 import { Banner } from './parts/banner.tsx';
 import { CopyableCommand } from './parts/copyable-command.tsx';

@@ -3,7 +3,7 @@ import type { ColumnResult, Reproduction } from '../model/reproduction.ts';
 import type { RunSummary } from '../model/run-summary.ts';
 import { actionCounts, describePanics } from '../panics.ts';
 import { costOf, formatLineRun, logNotes, logTable, outcomeOf } from '../reproduction-outcome.ts';
-import { SIMULATED_TIDB } from '../target-name.ts';
+import { SIMULATED_TIDB } from '../target-wording.ts';
 import { bytes, describeVerifications, signed } from '../wording.ts';
 import { framed } from './framed.ts';
 import { joined, oneLine, painted, type TextOptions } from './terminal.ts';

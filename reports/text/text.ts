@@ -9,8 +9,8 @@ import type { RunSummary } from '../model/run-summary.ts';
 import { actionCounts } from '../panics.ts';
 import { clusterFacts } from '../real-cluster.ts';
 import { describeLeaderWaits, describeTsoOutages } from '../recovery.ts';
-import { lengthOfRun } from '../run-clock.ts';
 import { describeLastNew } from '../search-progress.ts';
+import { lengthOfRun, wordingOf } from '../target-wording.ts';
 import {
   bytes,
   type CheckLine,
@@ -60,7 +60,7 @@ function counters(report: RunReport): string {
   const { ok, fail, info } = summary.operations;
   const rows: [string, string][] = [
     ['run', `${summary.case}, ${summary.profile}, scale ${summary.scale}, ${summary.preset}`],
-    ['seed', summary.hash === '' ? summary.seed : `${summary.seed} (hash ${summary.hash})`],
+    ['seed', wordingOf(summary).seed(summary)],
     ['time', lengthOfRun(summary).verbose],
     ['operations', `${count(ok)} ok, ${count(fail)} fail, ${count(info)} info`],
     ...verificationRows(summary),

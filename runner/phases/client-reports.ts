@@ -1,7 +1,11 @@
 import { SECOND_US } from '../../base/time-units.ts';
 import type { StatementListener } from '../../cases/shared/statements/recorded-session.ts';
 import { ErrorCauses } from '../../checker/causes/error-causes.ts';
-import { type FaultedCluster, FaultPeriods } from '../../checker/causes/fault-periods.ts';
+import {
+  type ErrorGuarantees,
+  type FaultedCluster,
+  FaultPeriods,
+} from '../../checker/causes/fault-periods.ts';
 import { type ExecutionRecord, UNATTRIBUTED } from '../../checker/contract/execution.ts';
 import type { JudgedServer } from '../../checker/statements/deviation.ts';
 import { errorKindOf } from '../../checker/statements/error-kinds.ts';
@@ -37,9 +41,12 @@ export class ClientReports implements StatementListener, RunConditions {
   /** Only of a run with schema changes. */
   schemaChangesSince: ((fromUs: number) => readonly string[]) | undefined = undefined;
 
-  constructor(readonly cluster: FaultedCluster) {
-    this.periods = new FaultPeriods(cluster);
-    this.errors = new ErrorCauses(this.periods, cluster.isVirtual === true);
+  constructor(
+    readonly cluster: FaultedCluster,
+    guarantees: ErrorGuarantees = {},
+  ) {
+    this.periods = new FaultPeriods(cluster, guarantees);
+    this.errors = new ErrorCauses(this.periods, guarantees.knowsCauses === true);
   }
 
   ended(record: StatementRecord): void {
@@ -47,7 +54,7 @@ export class ClientReports implements StatementListener, RunConditions {
     const verdict = this.statements.judge(record, this.server);
     const { failure, node, connection, sql, fromUs, untilUs, exposedSinceUs } = record;
     // The simulation reports a failure itself, together with its true cause.
-    if (failure === undefined || verdict === 'possible' || this.cluster.isVirtual) return;
+    if (failure === undefined || verdict === 'possible' || this.errors.knowsCauses) return;
     const { error, mayCommit } = failure;
     this.failed({ node, connection, sql, error, mayCommit, fromUs, untilUs, exposedSinceUs });
   }

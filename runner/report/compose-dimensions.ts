@@ -1,6 +1,4 @@
-import { BACKFILL_UNDER_FAULT, TWO_JOBS } from '../../cases/shared/schema-changes/index.ts';
 import { NEW_INDEX_READ } from '../../cases/shared/styles/index.ts';
-import { SCHEMA_CHANGES, SIMULATED_CHANGES } from '../../nemesis/fault-kinds.ts';
 import { DDL_OWNER } from '../../nemesis/targets.ts';
 import type { RunSummary } from '../../reports/model/run-summary.ts';
 import type { PhasesResult } from '../phases/input-and-result.ts';
@@ -9,10 +7,7 @@ import { type RunTarget, targetOf } from '../settings/target.ts';
 
 /** The names under which a run with schema changes counts what they did. */
 export function schemaDimensions(target: RunTarget): string[] {
-  const changes = target.isSimulated
-    ? SIMULATED_CHANGES
-    : [...SCHEMA_CHANGES, TWO_JOBS, BACKFILL_UNDER_FAULT];
-  return [...changes, NEW_INDEX_READ, DDL_OWNER];
+  return [...target.schemaChanges, NEW_INDEX_READ, DDL_OWNER];
 }
 
 /** Undefined for a run that varies nothing. A setting counts the successful operations. */

@@ -1,23 +1,15 @@
 import { cancelsWithoutPanic } from '../../base/releases.ts';
-import type { Case } from '../../cases/index.ts';
 import { describeCoverage } from '../../reports/coverage.ts';
 import { expectedIn } from '../../reports/expected.ts';
 import type { Coverage } from '../../reports/model/coverage.ts';
 import type { Remarks } from '../../reports/model/run-report.ts';
 import type { PhasesResult } from '../phases/input-and-result.ts';
 import { describeOutages } from '../phases/outages.ts';
-import type { RunOptions } from '../settings/options.ts';
-import { targetOf } from '../settings/target.ts';
 import { describeLoaded } from './compose-ledger.ts';
+import type { ReportInput } from './report-input.ts';
+import { reportOn } from './target-report.ts';
 
-interface FinishedRun {
-  readonly options: RunOptions;
-  readonly case: Case;
-  readonly version: string;
-  readonly result: PhasesResult;
-}
-
-export function composeRemarks(run: FinishedRun): Remarks {
+export function composeRemarks(run: ReportInput): Remarks {
   const { outages, faults, breaches, ofServers } = run.result;
   const idle = faults.find(({ fault, wasIdle }) => fault === 'scheduler' && wasIdle);
   const memory = breaches.length === 0 && probeHint(run);
@@ -47,12 +39,11 @@ export function evidenceOfValid(
 }
 
 /** How to exercise the quota, if the ledger ran on TiDB without the quota probe. */
-function probeHint({ case: workload, options, version }: FinishedRun): string | undefined {
+function probeHint({ case: workload, options, version }: ReportInput): string | undefined {
   const isOff = workload.settings.some(
     ([name, value]) => name === 'quota-probe' && value === 'off',
   );
-  const isTidb = targetOf(options).isSimulated || version.startsWith('TiDB');
-  if (!isOff || !isTidb) return undefined;
+  if (!isOff || !reportOn(options).isTidb(version)) return undefined;
   return cancelsWithoutPanic(version)
     ? '--quota-probe=on causes some'
     : `--quota-probe=on causes some; on ${version} each ends in the known panic`;

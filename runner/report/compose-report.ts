@@ -1,42 +1,40 @@
 import { SECOND_US } from '../../base/time-units.ts';
-import { type Case, capabilitiesOf, kindNamed } from '../../cases/index.ts';
+import { capabilitiesOf } from '../../cases/index.ts';
 import { type CheckResult, compose, decidingCheck } from '../../checker/checker.ts';
-import { briefFinding, type ContractFinding } from '../../checker/contract/finding.ts';
-import { markKnownDefects } from '../../checker/contract/known-defects.ts';
-import { isRepeatable } from '../../checker/contract/scenario-sql.ts';
+import { briefFinding } from '../../checker/contract/finding.ts';
 import type { Op } from '../../checker/history.ts';
 import { BUGS, type BugName } from '../../cluster/shared/bugs.ts';
 import { isNotExercised } from '../../reports/check-counts.ts';
 import type { WorstStatement } from '../../reports/model/memory-report.ts';
-import type { KeyOperation, RunReport, ViolationWindow } from '../../reports/model/run-report.ts';
+import type {
+  KeyOperation,
+  NextCommand,
+  RunReport,
+  ViolationWindow,
+} from '../../reports/model/run-report.ts';
 import type { RunSummary, SummaryCheck } from '../../reports/model/run-summary.ts';
-import { skippedCases } from '../../reports/rule-counts.ts';
 import { asSentence } from '../../reports/wording.ts';
-import type { PhasesResult } from '../phases/input-and-result.ts';
 import { isInProgram, labelOfRun } from '../settings/case-name.ts';
-import type { RunOptions } from '../settings/options.ts';
 import { quoted, replayCommand, shownSettings } from '../settings/replay-command.ts';
-import { isOpenEnded, withEnd } from '../settings/run-length.ts';
+import { withEnd } from '../settings/run-length.ts';
 import { formatScale } from '../settings/scalar.ts';
 import { defectName } from '../settings/seeded-defects.ts';
-import { targetOf } from '../settings/target.ts';
 import { isWavetankDefect } from '../simulation/own-defects.ts';
 import { EXIT, exitCodeOf } from '../store/exit-code.ts';
-import type { LogStore } from '../store/log-files.ts';
 import { composeApplicationSequence } from './compose-application-sequence.ts';
 import { composeCoverage } from './compose-coverage.ts';
 import { composeDimensions } from './compose-dimensions.ts';
 import { composeHeadline, rulesOf } from './compose-headline.ts';
-import { onIssueVersion } from './compose-ledger.ts';
 import { comparedResults, composeMemory, findCulprit, withSpillBlamed } from './compose-memory.ts';
 import { composeRecovery } from './compose-recovery.ts';
 import { composeRemarks, evidenceOfValid } from './compose-remarks.ts';
 import { composeSequence, memoryEvents, operationEvents } from './compose-sequence.ts';
 import { statementEvents, withServerLogs } from './compose-server-evidence.ts';
-import { withoutLesserFindings } from './lesser-findings.ts';
 import { loggedMemoryEvents } from './logged-memory-events.ts';
 import { markPanics } from './mark-panics.ts';
+import type { ReportInput } from './report-input.ts';
 import { sampleLogs } from './sample-logs.ts';
+import { type Ranking, reportOn } from './target-report.ts';
 
 /** Where a command works, by the paths in it. */
 function scopeOf(command: string): string {
@@ -44,35 +42,12 @@ function scopeOf(command: string): string {
   return /(?:[ =,]|processes:)'?\//.test(command) ? 'in any folder' : 'on any machine';
 }
 
-/**
- * Commands for investigating a run. Of a run on real servers, only the findings can be replayed.
- *
- * @param replay command that repeats the run from its options, without its folder
- */
-function nextCommands(
-  { options, paths, result }: ReportInput,
-  replay: string,
-  hasFailure: boolean,
-) {
+/** @param replay command that repeats the run from its options, without its folder */
+function nextCommands(input: ReportInput, replay: string, hasFailure: boolean): NextCommand[] {
   // Only the program that defined such a case can run it again.
-  if (isInProgram(options.case)) return [];
+  if (isInProgram(input.options.case)) return [];
   const again = { purpose: `Run it ${scopeOf(replay)}`, command: replay };
-  const step = (purpose: string, words: string) => ({ purpose, command: `npx wavetank ${words}` });
-  const folder = quoted(paths.folder);
-  if (!targetOf(options).isSimulated) {
-    if (!result.contract?.findings.some(isRepeatable)) return [again];
-    return [
-      step('Repeat the findings', `replay ${folder}`),
-      step('Find smaller scripts', `shrink ${folder}`),
-      again,
-    ];
-  }
-  const closer = [
-    step('Open a SQL prompt at the failure', `serve --at ${quoted(`${paths.folder}@failure`)}`),
-    step('Find a smaller run that fails', `shrink ${folder}`),
-  ];
-  const next = hasFailure ? closer : onIssueVersion(options, result, paths.plan);
-  return [step('Run it again', `replay ${folder}`), ...next, again];
+  return [...reportOn(input.options).commands(input, hasFailure), again];
 }
 
 /** Log lines shown before and after the first violation; virtual µs. */
@@ -83,31 +58,11 @@ const LOG_LINES = 400;
 /** Maximum number of operations shown. */
 const KEY_OPERATIONS = 20;
 
-const SERVER_INTERNALS =
-  'Server internals: real servers have no trace, and their Raft, PD and transaction invariants ' +
-  'and memory trackers are not checked.';
-const LOGS_NOT_SCANNED =
-  'Logs: panics are detected at the recover sites; the logs are not scanned.';
-
-export interface ReportInput {
-  readonly options: RunOptions;
-  readonly case: Case;
-  /** Profile of the simulated nodes, or product and version of real servers. */
-  readonly version: string;
-  readonly result: PhasesResult;
-  readonly wallSeconds: number;
-  readonly peakMemoryBytes: number;
-  readonly versions: RunReport['versions'];
-  readonly logs: LogStore;
-  readonly find: (indices: readonly number[]) => Promise<Op[]>;
-  /** Paths as they are printed. */
-  readonly paths: { readonly folder: string; readonly html: string; readonly plan: string };
-}
-
 /** Builds the report that every output format is rendered from. */
 export async function composeReport(input: ReportInput): Promise<RunReport> {
   const { options, result, versions, paths } = input;
-  const { findings, contenders } = rankingOf(input);
+  const target = reportOn(options);
+  const { findings, contenders } = target.ranking(result);
   const deciding = decidingCheck(contenders);
   const operations = await keyOperations(input, deciding);
   const violation = firstViolation(input, deciding, operations);
@@ -125,7 +80,7 @@ export async function composeReport(input: ReportInput): Promise<RunReport> {
   const origin = {
     version: input.version,
     build: result.build ?? '',
-    ...(targetOf(options).isSimulated && { isSimulated: true as const }),
+    ...target.origin,
     quotedFolder: quoted(paths.folder),
     command: replay,
   };
@@ -154,31 +109,9 @@ export async function composeReport(input: ReportInput): Promise<RunReport> {
     remarks: composeRemarks(input),
     notChecked: notChecked(input),
     replayCommand: replay,
-    ...replayPartsOf(input, headline, violation !== undefined),
+    ...(headline && target.replayParts?.(input, headline, violation !== undefined)),
     commands: nextCommands(input, replay, violation !== undefined),
   });
-}
-
-/** What a second run of the same trace can add to the report. */
-function replayPartsOf(
-  { options, result }: ReportInput,
-  headline: RunReport['headline'],
-  hasFailure: boolean,
-): Pick<RunReport, 'awaitsReplay' | 'options'> {
-  if (headline === undefined || !targetOf(options).isSimulated) return {};
-  const { plan } = result;
-  // An application records its statements as it runs, and a mismatch of generated SQL has a script.
-  const isOwnCheck = headline.violated.startsWith(`${options.case}.`);
-  const isExplained =
-    options.application !== undefined ||
-    (isOwnCheck && capabilitiesOf(options.case).explainsMismatches);
-  // The page can repeat a failed run without some faults, but it bundles only the built-in cases.
-  const canRunInPage = kindNamed(options.case) !== undefined && plan.faults.length > 0;
-  return {
-    ...(hasFailure && headline.evidence && !isExplained && { awaitsReplay: true }),
-    // It omits faults by their position in the plan, which an open-ended run lacks at first.
-    ...(canRunInPage && { options: isOpenEnded(options) ? { ...options, plan } : options }),
-  };
 }
 
 /** The diagram of what the run itself recorded. A replay replaces it with a detailed one. */
@@ -263,21 +196,6 @@ function summarize(
   };
 }
 
-interface Ranking {
-  readonly findings: readonly ContractFinding[];
-  /** The checks that may give the headline. */
-  readonly contenders: readonly CheckResult[];
-}
-
-/** The simulation has no known defects of TiDB, and its replay starts at the earliest violation. */
-function rankingOf({ options, result: { contract, checks, memory } }: ReportInput): Ranking {
-  const findings = contract?.findings ?? [];
-  if (targetOf(options).isSimulated)
-    return { findings, contenders: checks.map((check) => withSpillBlamed(check, memory)) };
-  const marked = markKnownDefects(findings);
-  return { findings: marked, contenders: withoutLesserFindings(checks, marked) };
-}
-
 function summaryOfCheck(check: CheckResult): SummaryCheck {
   const { name, verdict, cause, examined, unit, skipped, rules, rule, variant, expected } = check;
   const others = new Set(check.alsoViolated?.map((one) => one.rule).filter((id) => id !== rule));
@@ -300,10 +218,7 @@ function summaryOfCheck(check: CheckResult): SummaryCheck {
 
 /** Gaps that no check of this run covers. Unexercised checks are listed separately. */
 function notChecked({ result, options }: ReportInput): string[] {
-  const gaps =
-    result.memory === undefined
-      ? [SERVER_INTERNALS]
-      : [LOGS_NOT_SCANNED, ...skippedCases(result.checks)];
+  const gaps = reportOn(options).gaps(result);
   const unseen = (result.contract?.notExamined ?? []).map((text) => `${asSentence(text)}.`);
   return [...gaps, ...unseen, ...(capabilitiesOf(options.case).notChecked ?? [])];
 }

@@ -34,7 +34,7 @@ const NO_LOGS: LogStore = { add() {}, sample: new LogSample(), window: () => win
  * simulated run is repeated instead, which a run on real servers cannot be.
  */
 export function isConclusive(checker: HistoryChecker, options: RunOptions): boolean {
-  return checker.needsWholeHistory !== true || !targetOf(options).isSimulated;
+  return checker.needsWholeHistory !== true || targetOf(options).recheckCommand === 'check';
 }
 
 /**

@@ -11,6 +11,7 @@ import { writePlan } from '../settings/write-yaml.ts';
 import { assemble } from '../simulation/assemble.ts';
 import { FILES, type RunFolder } from '../store/run-folder.ts';
 import { drain } from './drain.ts';
+import { type ExplainFailure, explainByReplay, explainByScripts } from './explain-failure.ts';
 import type { Loaded } from './load-definitions.ts';
 
 /** Saves the new result of a valid run whose servers have failed afterwards, with their logs. */
@@ -22,6 +23,7 @@ interface OpenRun {
   readonly options: RunOptions;
   /** Runs the phases. However they end, the cluster is stopped. */
   execute(saveLate: SaveLate): Promise<PhasesResult>;
+  readonly explain: ExplainFailure;
 }
 
 export interface RunPlacement {
@@ -42,7 +44,7 @@ export async function openRun(
   try {
     if (targetOf(options).isSimulated) {
       const input = assemble(options, observer, drain, kind);
-      return { input, options, execute: () => execute(input, folder) };
+      return { input, options, execute: () => execute(input, folder), explain: explainByReplay };
     }
     const { assembleTarget } = await import('../servers/index.ts');
     const open = (): Promise<RealInput> =>
@@ -58,7 +60,7 @@ export async function openRun(
       // The failing seeds of one night would fill the disk.
       return isUnattended ? execute(input, folder, input) : keepingData(input, folder);
     };
-    return { input, options: input.options, execute: executeOnServers };
+    return { input, options: input.options, execute: executeOnServers, explain: explainByScripts };
   } catch (error) {
     folder.discard();
     throw error;

@@ -4,20 +4,19 @@ import type { RunSummary } from '../../reports/model/run-summary.ts';
 import { stoppedAt } from '../phases/early-end.ts';
 import type { PhasesInput, PhasesResult } from '../phases/input-and-result.ts';
 import { composeReport } from '../report/compose-report.ts';
-import { render, withExistingPage, withFindings } from '../report/render.ts';
+import { render, withExistingPage } from '../report/render.ts';
 import type { RunOptions } from '../settings/options.ts';
-import { targetOf } from '../settings/target.ts';
 import { writePlan } from '../settings/write-yaml.ts';
 import { FILES, RunFolder, type RunRecord } from '../store/run-folder.ts';
 import { RunMarker } from '../store/run-marker.ts';
 import { StoreError } from '../store/store-error.ts';
 import { versions } from '../store/version.ts';
+import type { ExplainRequest } from './explain-failure.ts';
 import { rejectOversizedLedger } from './ledger-size.ts';
 import { LiveReport } from './live-report.ts';
-import { type Given, type Loaded, loadDefinitions } from './load-definitions.ts';
+import { type Loaded, loadDefinitions } from './load-definitions.ts';
 import { openRun, type RunPlacement } from './open-run.ts';
-import { type RunControl, RunObserver } from './run-observer.ts';
-import { replayMsOf, withTrace } from './trace-failure.ts';
+import { RunObserver } from './run-observer.ts';
 
 /**
  * The runner brings a case, a nemesis and a cluster together.
@@ -38,24 +37,15 @@ import { replayMsOf, withTrace } from './trace-failure.ts';
  * 5. `replay.ts` repeats a run without saving anything, and compares the two.
  */
 
-/** A result waits for a replay of up to this wall time. */
-const QUICK_REPLAY_MS = 20_000;
-
 /** A run on Node: its options, its folder and its listeners. */
-export interface NodeRunRequest extends RunControl, RunPlacement {
+export interface NodeRunRequest extends ExplainRequest, RunPlacement {
   readonly options: RunOptions;
-  /** A case and nemeses that a program defines, instead of names or files in the options. */
-  readonly given?: Given;
   /** Rewrites the report every few seconds while the run goes on, not only after a violation. */
   readonly isLive?: boolean;
-  /** Skips the step-by-step trace of a failure, for a report that nobody will read. */
-  readonly isBrief?: boolean;
   /** Writes no report if the run is valid, for a caller that then deletes the folder. */
   readonly discardsValid?: boolean;
   /** Called once the verdict is on disk, before the report is rendered. */
   onVerdict?(summary: RunSummary): void;
-  /** Called with the saved report of a failure whose replay will take a while. */
-  beforeSlowReplay?(report: RunReport): void;
   /** Called with a write error that is not thrown because the run is invalid. */
   unwritable?(error: StoreError): void;
 }
@@ -93,7 +83,7 @@ async function runInFolder(request: NodeRunRequest, started: Started): Promise<R
   const { loaded, folder, marker } = started;
 
   const observer = new RunObserver(folder, request);
-  const { input, options, execute } = await openRun(loaded, folder, observer, request);
+  const { input, options, execute, explain } = await openRun(loaded, folder, observer, request);
   let record = { ...started.record, options };
   const reportOf = (result: PhasesResult): Promise<RunReport> =>
     reportIn({ ...started, record }, observer, input, result);
@@ -129,7 +119,7 @@ async function runInFolder(request: NodeRunRequest, started: Started): Promise<R
   const save = async (draft: RunReport): Promise<RunReport> =>
     (await write(() => render(folder, draft))) ?? withExistingPage(folder, draft);
   const saved = await save(report);
-  const explained = await explain(report, { ...loaded, options: record.options }, request);
+  const explained = await explain(report, record.options, request);
   if (explained === undefined) return saved;
   await write(() => folder.writeRecord({ ...folder.readRecord(), summary: explained.summary }));
   return save(explained);
@@ -173,35 +163,6 @@ async function saveLate(
   folder.write(FILES.plan, writePlan(input.plan));
   folder.writeRecord({ ...record, summary: report.summary });
   await render(folder, report);
-}
-
-/**
- * Adds what only repeating a failure shows: its steps on the simulation, a script on real servers.
- */
-async function explain(
-  report: RunReport,
-  loaded: Loaded,
-  request: NodeRunRequest,
-): Promise<RunReport | undefined> {
-  if (targetOf(loaded.options).isSimulated) {
-    if (request.isBrief || !report.awaitsReplay || isInterrupted(request)) return undefined;
-    // A soak replays one late failure of each cause at its end, outside the time limits of seeds.
-    const isSlow = replayMsOf(report) > QUICK_REPLAY_MS;
-    if (isSlow && request.isUnattended) return undefined;
-    if (isSlow) request.beforeSlowReplay?.(report);
-    const control = { progress: request.progress, stopping: () => isInterrupted(request) };
-    return withTrace(report, loaded.options, control, request.given?.definition);
-  }
-  // The seeds of a soak find the same defects again and again, and have a time limit.
-  if (!report.contract?.findings.length || request.isUnattended) return undefined;
-  const { shrinkNewFindings } = await import('../servers/repeat/shrink-new-findings.ts');
-  const control = { say: request.progress.say, stopping: () => isInterrupted(request) };
-  const findings = await shrinkNewFindings(report.contract.findings, loaded.options, control);
-  return withFindings(report, findings);
-}
-
-function isInterrupted(request: NodeRunRequest): boolean {
-  return request.stopping() || request.finishing?.() === 'interrupt';
 }
 
 /** Wraps the writes of a finished run. For an invalid run, the first error is only reported. */

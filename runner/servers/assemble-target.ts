@@ -38,6 +38,9 @@ export const REAL_CONTEXT: TargetContext = {
   isVirtual: false,
   failbackUs: 5 * SECOND_US,
   loadProgressUs: 15 * SECOND_US,
+  aimsReads: true,
+  limitsStatements: true,
+  savesRows: true,
   maxScans: (clients) => Math.max(2, Math.floor(clients / 8)),
   searchProfile: largeSearch,
 };

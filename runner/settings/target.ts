@@ -6,12 +6,14 @@
 
 import { UsageError } from '../../base/usage-error.ts';
 import type { LedgerPreset } from '../../cases/index.ts';
+import { BACKFILL_UNDER_FAULT, TWO_JOBS } from '../../cases/shared/schema-changes/index.ts';
 import type { TxnStyle } from '../../cases/shared/styles/index.ts';
 import type { ProfileName } from '../../cluster/shared/profiles.ts';
+import { SCHEMA_CHANGES, SIMULATED_CHANGES } from '../../nemesis/fault-kinds.ts';
 import { type FaultPlan, makePlan, type PlanRequest } from '../../nemesis/plan.ts';
 import { planWithAllTurns } from '../../nemesis/short-turns.ts';
 import { nodesOfKind, type Topology } from '../../nemesis/targets.ts';
-import { SIMULATED_TIDB } from '../../reports/target-name.ts';
+import { SIMULATED_TIDB } from '../../reports/target-wording.ts';
 import { type Address, type ClusterAddress, parseAddress, parseClusterAddress } from './address.ts';
 import { simulatedStyles } from './dimensions.ts';
 import {
@@ -30,6 +32,13 @@ export const SMALLEST_LEDGER_SCALE = 16_384;
 interface VersionOptions {
   readonly profile: ProfileName;
   readonly tidbVersion?: string;
+}
+
+/** `--run-time`, `--stop-at` and `--for`. */
+interface RunLimits {
+  readonly runTimeUs: number;
+  readonly stopAtUs?: number;
+  readonly wallLimitMs?: number | undefined;
 }
 
 interface TargetCapabilities {
@@ -70,7 +79,11 @@ interface TargetCapabilities {
   versionOf(given: string | undefined): VersionOptions;
   /** The styles that a run gets. Real servers are asked once they are open. */
   stylesOf(given: readonly TxnStyle[], profile: ProfileName): readonly TxnStyle[];
+  /** The schema changes that its runs can make, by the names under which they are counted. */
+  readonly schemaChanges: readonly string[];
   planOf(request: PlanRequest): FaultPlan;
+  /** The limits that a run gets for those that its flags ask for. */
+  limitsOf(asked: RunLimits): RunLimits;
 }
 
 type Place =
@@ -104,7 +117,9 @@ const SIMULATION: RunTarget = {
   versionOption: 'profile',
   versionOf: (given) => ({ profile: simulatedProfile(given) }),
   stylesOf: simulatedStyles,
+  schemaChanges: SIMULATED_CHANGES,
   planOf: makePlan,
+  limitsOf: (asked) => asked,
 };
 
 const REAL: Omit<TargetCapabilities, 'topology' | 'faults'> = {
@@ -121,7 +136,12 @@ const REAL: Omit<TargetCapabilities, 'topology' | 'faults'> = {
   versionOption: 'tidbVersion',
   versionOf: (given) => ({ profile: DEFAULT_PROFILE, ...(given && { tidbVersion: given }) }),
   stylesOf: (given) => given,
+  schemaChanges: [...SCHEMA_CHANGES, TWO_JOBS, BACKFILL_UNDER_FAULT],
   planOf: planWithAllTurns,
+  // They run on the wall clock, and their faults are validated before the run.
+  limitsOf: ({ runTimeUs, stopAtUs = runTimeUs, wallLimitMs = Number.POSITIVE_INFINITY }) => ({
+    runTimeUs: Math.min(runTimeUs, stopAtUs, Math.round(wallLimitMs * 1000)),
+  }),
 };
 
 export const LOCAL: RunTarget = {

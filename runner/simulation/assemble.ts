@@ -23,7 +23,7 @@ import { IMPORTED_ROWS, importLedger } from './import-ledger.ts';
 import { expectedInSimulation } from './own-defects.ts';
 import { SimulatedAccess } from './simulated-access.ts';
 import { observedSource, tidbNames } from './simulated-connection.ts';
-import { SIMULATED_CONTEXT } from './simulated-context.ts';
+import { SIMULATED_CONTEXT, SIMULATED_GUARANTEES } from './simulated-context.ts';
 import { simulatedPhases } from './simulated-phases.ts';
 
 /**
@@ -72,7 +72,7 @@ export function assemble(
   const embedding: Embedding | undefined = isEmbedded(workload)
     ? workload.embed(cluster, profile, random)
     : undefined;
-  const reports = new ClientReports(cluster);
+  const reports = new ClientReports(cluster, SIMULATED_GUARANTEES);
   if (embedding === undefined) cluster.watchFailures((failure) => reports.errors.add(failure));
   return {
     cluster,

@@ -6,7 +6,7 @@ import { SECOND_EVENTS } from '../../checker/contract/scenario.ts';
 import { SKIPPED } from '../../checker/memory/search-log.ts';
 import { Rng } from '../../cluster/sim/rng.ts';
 import type { LoadableCluster } from '../../cluster/surface.ts';
-import { reproScript } from '../../reports/bug-report/repro-script.ts';
+import { textsOf } from '../../reports/bug-report/finding-texts.ts';
 import { reportInMemory } from '../../testing/failure-in-memory.ts';
 import { runInMemory } from '../../testing/run-in-memory.ts';
 import { UNWATCHED } from '../phases/input-and-result.ts';
@@ -56,7 +56,7 @@ test.each([
   const options = optionsWith({ bugs: [bug], rateLimitAction: 'on', runTimeUs: 9 * SECOND_US });
   const { summary, contract } = await reportInMemory(options);
   expect(summary.cause).toMatch(cause);
-  const [script] = contract?.findings.map((one) => reproScript(one, contract.origin)) ?? [];
+  const [script] = contract?.findings.map((one) => textsOf(one, contract.origin).script) ?? [];
   expect(script).toContain('This repeats it: npx wavetank replay run\n');
   expect(script).not.toMatch(/mysql|pprof/);
 });

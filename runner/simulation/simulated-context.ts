@@ -1,5 +1,6 @@
 import { smallSearch } from '../../cases/memory/search-profile.ts';
 import type { TargetContext } from '../../cases/shared/target-context.ts';
+import type { ErrorGuarantees } from '../../checker/causes/fault-periods.ts';
 import type { Parameter } from '../../cluster/shared/datum.ts';
 
 /** Virtual time is not scarce, so clients may gather on one node, or all wait in scans. */
@@ -18,6 +19,12 @@ export const SIMULATED_CONTEXT: TargetContext = {
   maxScans: (clients) => clients,
   searchProfile: smallSearch,
   parameterOf,
+};
+
+export const SIMULATED_GUARANTEES: ErrorGuarantees = {
+  knowsCauses: true,
+  quorumSuffices: true,
+  sparesClientLinks: true,
 };
 
 /** Converts the values that plain JavaScript passes, as a driver would. */

@@ -11,7 +11,8 @@ import {
 } from '../../reports/result-rows.ts';
 import { type RowSubject, subjectOf } from '../../reports/row-verdicts.ts';
 import { neverRan } from '../../reports/run-warnings.ts';
-import { SIMULATED_TIDB, withDefects } from '../../reports/target-name.ts';
+import { withDefects } from '../../reports/target-name.ts';
+import { SIMULATED_PANICS, SIMULATED_TIDB } from '../../reports/target-wording.ts';
 import { joined } from '../../reports/text/terminal.ts';
 import { factor, signed } from '../../reports/wording.ts';
 import { ALL_CASES } from './all-cases.ts';
@@ -112,12 +113,14 @@ function totalRows(report: SoakReport): ResultRow[] {
     'counted',
     `only the ${counted(passedSeeds, 'valid seed')} of ${count(seeds.done)}`,
   ];
+  const expectsOnlyOldPanics =
+    target.startsWith(SIMULATED_TIDB) && Object.keys(expected).length === 0;
   return [
     ...(passedSeeds < seeds.done ? [scope] : []),
     ...countRows(totals, {
       money: verdictOn('money', report),
       memory: verdictOn('memory', report),
-      isSimulated: target.startsWith(SIMULATED_TIDB) && Object.keys(expected).length === 0,
+      expectedPanics: expectsOnlyOldPanics ? SIMULATED_PANICS : undefined,
     }),
     ...recoveryRows(coverage),
     notCheckedRow([

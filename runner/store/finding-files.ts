@@ -2,9 +2,8 @@ import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ContractFinding } from '../../checker/contract/finding.ts';
 import { folderNameOf } from '../../checker/contract/signature.ts';
-import { bugReportOf } from '../../reports/bug-report/issue-text.ts';
+import { textsOf } from '../../reports/bug-report/finding-texts.ts';
 import { PROGRAM_FILE } from '../../reports/bug-report/repro-commands.ts';
-import { reproScript } from '../../reports/bug-report/repro-script.ts';
 import type { FindingOrigin } from '../../reports/model/finding-origin.ts';
 import { replaceFile } from './replace-file.ts';
 import { FILES } from './run-folder.ts';
@@ -20,8 +19,8 @@ export function writeFindings(
     // The name comes from a saved report, which may have been edited.
     const path = join(folder, FILES.findings, folderNameOf(finding.name));
     StoreError.guard(path, () => mkdirSync(path, { recursive: true }));
-    replaceFile(join(path, 'repro.sql'), reproScript(finding, origin));
-    const { issue, program } = bugReportOf(finding, origin);
+    const { script, issue, program } = textsOf(finding, origin);
+    replaceFile(join(path, 'repro.sql'), script);
     if (issue !== undefined) replaceFile(join(path, 'issue.md'), issue);
     const programPath = join(path, PROGRAM_FILE);
     if (program !== undefined) replaceFile(programPath, program);

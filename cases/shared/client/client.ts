@@ -105,8 +105,7 @@ export class Client {
     const choices = this.styleChoices;
     const drawn = drawStyles(choices, this.thinksUntil?.hasPassed === false ? txnStyles : []);
     const isOptimistic = txnMode === 'optimistic';
-    // Only real servers have aimed reads.
-    const isRead = !ctx.isVirtual || txnStyles.includes('further-reads');
+    const isRead = ctx.aimsReads || txnStyles.includes('further-reads');
     const readTable = isRead ? this.options.readTable : undefined;
     const client = {
       ctx,

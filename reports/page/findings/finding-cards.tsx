@@ -1,10 +1,8 @@
 import type { JSX } from 'preact';
 import { counted } from '../../../base/counted.ts';
 import type { ContractFinding } from '../../../checker/contract/finding.ts';
+import { textsOf } from '../../bug-report/finding-texts.ts';
 import { describeRate } from '../../bug-report/finding-words.ts';
-import { bugReportOf } from '../../bug-report/issue-text.ts';
-import { repeatCommand } from '../../bug-report/repro-commands.ts';
-import { reproScript } from '../../bug-report/repro-script.ts';
 import { triggerOf } from '../../bug-report/trigger.ts';
 import type { FindingOrigin } from '../../model/finding-origin.ts';
 import { Card } from '../parts/card.tsx';
@@ -34,8 +32,7 @@ interface FindingCardProps {
 function FindingCard({ finding, origin, number }: FindingCardProps): JSX.Element {
   const { signature, name, count, rate, isExpected, expected, observed, sql, knownDefect } =
     finding;
-  const script = reproScript(finding, origin);
-  const { issue, program } = bugReportOf(finding, origin);
+  const { repeat, script, issue, program } = textsOf(finding, origin);
   const trigger = triggerOf(finding);
   const hints = [
     isExpected && 'expected',
@@ -58,7 +55,7 @@ function FindingCard({ finding, origin, number }: FindingCardProps): JSX.Element
     sql !== '' && ['statement', <code>{sql}</code>],
     trigger !== undefined && ['trigger', trigger],
     knownDefect !== undefined && ['known as', knownDefect.description],
-    ['repeat', <code>{repeatCommand(finding, origin)}</code>],
+    ['repeat', <code>{repeat}</code>],
   ];
   const texts = {
     Script: finding.scenario && script,

@@ -1,9 +1,8 @@
 import type { JSX } from 'preact';
 import { count } from '../../../base/counted.ts';
-import { clock, span } from '../../../base/virtual-time.ts';
 import { describeLeaderWaits, describeTsoOutages } from '../../recovery.ts';
-import { hasVirtualClock } from '../../run-clock.ts';
-import { bytes, speedUp, verificationRows } from '../../wording.ts';
+import { wordingOf } from '../../target-wording.ts';
+import { bytes, verificationRows } from '../../wording.ts';
 import { Card } from '../parts/card.tsx';
 import { Section } from '../parts/section.tsx';
 import { type Term, Terms } from '../parts/terms.tsx';
@@ -16,6 +15,7 @@ type Report = Run['report'];
 export function Details({ report, files }: Run): JSX.Element {
   const { versions, summary, configuration } = report;
   const settings = configuration.map(({ name, value }): Term => [name, value]);
+  const { clockNote } = wordingOf(summary);
   return (
     <Section id="details" title="Details">
       <div class="results screen-only">
@@ -36,31 +36,19 @@ export function Details({ report, files }: Run): JSX.Element {
         <Terms class="settings" terms={settings} />
       </details>
       <footer>
-        Run by Wavetank {versions.wavetank} on Node {versions.node}.{' '}
-        {hasVirtualClock(summary) && 'Times are virtual. '}
+        Run by Wavetank {versions.wavetank} on Node {versions.node}. {clockNote && `${clockNote} `}
         The other files of this run are in <code>{summary.runDir}</code>.
       </footer>
     </Section>
   );
 }
 
-/** Real servers have no scale, and run on wall-clock time. */
 function runFacts({ summary }: Report): Term[] {
   const { ok, fail, info } = summary.operations;
-  const length = clock(summary.simulatedSeconds * 1e6);
-  const terms: Term[] = [['seed', summary.seed]];
-  if (!hasVirtualClock(summary)) terms.push(['preset', summary.preset], ['duration', length]);
-  else {
-    terms.push(
-      ['trace hash', summary.hash],
-      ['scale, preset', `${summary.scale}, ${summary.preset}`],
-      ['simulated time', `${length}, ${count(summary.events)} events`],
-      ['wall time', `${span(summary.wallSeconds * 1e6)} (${speedUp(summary)})`],
-    );
-  }
   const outcomes = `${count(fail)} fail (not applied), ${count(info)} info (outcome unknown)`;
   return [
-    ...terms,
+    ['seed', summary.seed],
+    ...wordingOf(summary).facts(summary),
     ['workload', `${count(ok)} ok, ${outcomes}`],
     ...verificationRows(summary),
     ['harness memory', bytes(summary.peakMemoryBytes)],

@@ -1,7 +1,9 @@
 /** The draws of a seed that depend on its target. */
 
+import { type AffectedReleases, isAffected } from '../../../base/releases.ts';
 import type { CaseName } from '../../../cases/index.ts';
 import { TXN_STYLES, type TxnStyle } from '../../../cases/shared/styles/index.ts';
+import { KNOWN_DEFECTS } from '../../../checker/contract/finding.ts';
 import { SCHEMA_NEMESIS } from '../../../nemesis/schema-changes.ts';
 import {
   simulatedStyles,
@@ -36,6 +38,8 @@ interface TargetDraws {
   /** The settings of the load that no dimension replaces. */
   readonly kept: readonly SettingName[];
   readonly switches: readonly TidbSwitch[];
+  /** Whether the seeds leave out what meets this known defect of TiDB. */
+  avoids(swarm: Swarm, defect: AffectedReleases): boolean;
   version(swarm: Swarm, profile: string | undefined): string | undefined;
   styles(version: string | undefined): TxnStyle[];
   withSchemaChanges(settings: Settings, swarm: Swarm): Generated;
@@ -47,6 +51,8 @@ const ON_SERVERS: TargetDraws = {
   dimensions: (seed, swarm) => (recordsVersion(swarm) ? byTurns(seed) : undefined),
   kept: [],
   switches: [],
+  avoids: ({ pins, version }, defect) =>
+    pins.expectedFindings?.includes(KNOWN_DEFECTS) === true && isAffected(version, defect),
   version: ({ version }) => version,
   styles: (version) => TXN_STYLES.filter((style) => !styleProblem(style, version)),
   withSchemaChanges: ({ nemeses = [] }) => ({ nemeses: [...nemeses, SCHEMA_NEMESIS.name] }),
@@ -75,6 +81,7 @@ const ON_SIMULATION: TargetDraws = {
   // A ledger has drawn its key with the size of its table.
   kept: ['primaryKey'],
   switches: [],
+  avoids: () => false,
   version: (_swarm, profile) => simulatedProfile(profile),
   // Every read of a store is audited, so further ones would only cost time.
   styles: (version = DEFAULT_PROFILE) =>
