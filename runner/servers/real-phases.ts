@@ -84,8 +84,8 @@ export class RealPhases implements TargetPhases {
     return 0;
   }
 
-  wasPrewriteBlocked(): boolean {
-    return false;
+  wasPrewriteBlocked(sinceUs: number): boolean {
+    return (this.cluster?.blockedPrewrites.untilUs ?? 0) > sinceUs;
   }
 
   async afterHeal(): Promise<void> {

@@ -10,6 +10,7 @@ import { type HexRange, isOwnZone, type PdRegion } from '../../connect/pd-api.ts
 import { inSession } from '../../connect/server-queries.ts';
 import type { RealWorld } from '../real-world.ts';
 import { RegionJournal } from '../timestamps/region-journal.ts';
+import { BlockedPrewrites } from './blocked-prewrites.ts';
 import { CommitMetrics } from './commit-metrics.ts';
 import { EvenSample } from './even-sample.ts';
 import { effectOnRegions } from './fault-effects.ts';
@@ -27,6 +28,7 @@ const PARTS = { least: 4, most: 8 };
 export class ClusterWatch {
   readonly samples = new EvenSample<ClusterSample>();
   readonly journal = new RegionJournal();
+  readonly blockedPrewrites = new BlockedPrewrites(SAMPLE_US);
   /** The stores that are a zone of their own. */
   readonly zones = new Set<string>();
   /** The latest fault of each kind and target. */
@@ -121,7 +123,9 @@ export class ClusterWatch {
   private async sample(): Promise<void> {
     const { world, regions, commits } = this;
     for (const [node, port] of (world.contract?.statusPorts ?? []).entries()) {
-      commits.add(node, (await port.metrics()) ?? '');
+      const metrics = (await port.metrics()) ?? '';
+      commits.add(node, metrics);
+      this.blockedPrewrites.add(node, metrics, world.nowUs());
     }
     const shares = [...this.stores].map(([name, id]) => [name, regions.shareOf(id)] as const);
     this.samples.add({
