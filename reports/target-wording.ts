@@ -20,7 +20,7 @@ interface TargetWording {
   readonly clockNote?: string;
   /** Names the panics that a run accepts without expected findings. */
   readonly expectedPanics?: string;
-  /** What no run on this target checks. */
+  /** What such a run has not checked. */
   readonly gap?: string;
 }
 
@@ -47,6 +47,21 @@ const OF_SIMULATION: TargetWording = {
   expectedPanics: SIMULATED_PANICS,
 };
 
+/** Its hash, its events and its wall time were lost with its process. */
+const OF_KILLED_SIMULATION: TargetWording = {
+  ...OF_SIMULATION,
+  seed: ({ seed }) => seed,
+  length(summary) {
+    const length = `${clockOf(summary)} of virtual time`;
+    return { brief: length, withWallTime: length, verbose: length };
+  },
+  facts: (summary) => [
+    ['scale, preset', `${summary.scale}, ${summary.preset}`],
+    ['simulated time', clockOf(summary)],
+  ],
+  gap: 'server internals, because the process died',
+};
+
 /** Real servers have no scale, and run on wall-clock time. */
 const OF_SERVERS: TargetWording = {
   name: ({ profile, servers }) => servers?.versions.join(', ') || profile,
@@ -62,7 +77,8 @@ const OF_SERVERS: TargetWording = {
   gap: 'server internals are not visible',
 };
 
-export function wordingOf({ hash }: RunSummary): TargetWording {
+export function wordingOf({ hash, lostTrace }: RunSummary): TargetWording {
+  if (lostTrace) return OF_KILLED_SIMULATION;
   // In every release, only a simulated run has a trace hash.
   return hash === '' ? OF_SERVERS : OF_SIMULATION;
 }

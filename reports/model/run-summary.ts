@@ -36,8 +36,10 @@ export interface RunSummary extends FailureAdvice {
   readonly seededDefects?: readonly SeededDefect[];
   /** The main result with its evidence; absent if the run is valid. */
   readonly headline?: Headline;
-  /** Trace hash at the end of the run: 16 hexadecimal digits; empty on real servers. */
+  /** Trace hash at the end of the run: 16 hexadecimal digits; empty without a trace. */
   readonly hash: string;
+  /** Present if the process of a simulated run died, so that only its history was checked. */
+  readonly lostTrace?: true;
   /** Duration of the run in virtual time; wall time on real servers. */
   readonly simulatedSeconds: number;
   /** Present if the workload ended before the run time was over. */

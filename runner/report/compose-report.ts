@@ -165,6 +165,7 @@ function summarize(
     ...(isWavetankDefect(options, result.checks) && { isWavetankDefect: true }),
     ...(result.unexpected?.length && { unexpected: result.unexpected }),
     hash: result.hash,
+    ...reportOn(options).summary?.(result),
     simulatedSeconds: result.simulatedUs / SECOND_US,
     ...(result.endedEarly && { endedEarly: result.endedEarly }),
     ...(result.interrupted && { interrupted: true }),

@@ -6,6 +6,7 @@ import { markKnownDefects } from '../../checker/contract/known-defects.ts';
 import { isRepeatable } from '../../checker/contract/scenario-sql.ts';
 import type { FindingOrigin } from '../../reports/model/finding-origin.ts';
 import type { NextCommand, RunReport } from '../../reports/model/run-report.ts';
+import type { RunSummary } from '../../reports/model/run-summary.ts';
 import { skippedCases } from '../../reports/rule-counts.ts';
 import type { PhasesResult } from '../phases/input-and-result.ts';
 import type { RunOptions } from '../settings/options.ts';
@@ -25,7 +26,10 @@ export interface Ranking {
 
 interface TargetReport {
   readonly origin?: Partial<FindingOrigin>;
+  /** All that its options say about the version. */
+  versionIn(options: RunOptions): string;
   isTidb(version: string): boolean;
+  summary?(result: PhasesResult): Pick<RunSummary, 'lostTrace'>;
   ranking(result: PhasesResult): Ranking;
   /** What no check of the run covers. */
   gaps(result: PhasesResult): string[];
@@ -36,18 +40,20 @@ interface TargetReport {
 
 const ON_SIMULATION: TargetReport = {
   origin: { isSimulated: true },
+  versionIn: ({ profile }) => profile,
   isTidb: () => true,
+  summary: (result) => (hasLostTrace(result) ? { lostTrace: true } : {}),
   // It has no known defects of TiDB, and its replay starts at the earliest violation.
   ranking: ({ contract, checks, memory }) => ({
     findings: contract?.findings ?? [],
     contenders: checks.map((check) => withSpillBlamed(check, memory)),
   }),
-  gaps: ({ checks, memory }) =>
-    memory === undefined
+  gaps: (result) =>
+    hasLostTrace(result)
       ? ['Server internals: their checks were lost with the process of the run.']
       : [
           'Logs: panics are detected at the recover sites; the logs are not scanned.',
-          ...skippedCases(checks),
+          ...skippedCases(result.checks),
         ],
   commands({ options, paths, result }, hasFailure) {
     const folder = quoted(paths.folder);
@@ -62,6 +68,7 @@ const ON_SIMULATION: TargetReport = {
 };
 
 const ON_SERVERS: TargetReport = {
+  versionIn: (options) => targetOf(options).product,
   isTidb: (version) => version.startsWith('TiDB'),
   ranking({ contract, checks }) {
     const findings = markKnownDefects(contract?.findings ?? []);
@@ -84,6 +91,11 @@ const ON_SERVERS: TargetReport = {
 
 export function reportOn(options: RunOptions): TargetReport {
   return targetOf(options).isSimulated ? ON_SIMULATION : ON_SERVERS;
+}
+
+/** Only the history is left of a run whose process has died. */
+function hasLostTrace({ hash }: PhasesResult): boolean {
+  return hash === '';
 }
 
 function step(purpose: string, words: string): NextCommand {

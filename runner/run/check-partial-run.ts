@@ -13,6 +13,7 @@ import type { PhasesResult } from '../phases/input-and-result.ts';
 import { bucketLengthUs, SeriesCollector, Tally } from '../phases/series.ts';
 import { composeReport } from '../report/compose-report.ts';
 import { render, withExistingPage } from '../report/render.ts';
+import { reportOn } from '../report/target-report.ts';
 import { planUntil } from '../settings/decide-plan.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { isOpenEnded, withEnd } from '../settings/run-length.ts';
@@ -57,7 +58,7 @@ export async function checkPartialRun(folder: RunFolder): Promise<RunReport | un
     logs: NO_LOGS,
     wallSeconds: 0,
     peakMemoryBytes: 0,
-    version: options.profile,
+    version: latestReport(folder)?.summary.profile ?? reportOn(options).versionIn(options),
     find: (indices) => operations(folder, new Set(indices)),
     paths: { folder: folder.path, html: folder.file(FILES.html), plan: folder.file(FILES.plan) },
   });
