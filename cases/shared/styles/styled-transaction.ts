@@ -116,7 +116,9 @@ export class StyledTransaction extends PlainTransaction {
     this.written.push(...write.rows);
     if (form === 'upsert' && choices.oneIn(4)) {
       const affectedRows = countsOf(this.session, 'upsert', ['equal']);
-      await this.send(upsertFromJoin(write.table, write.rows[0]), { affectedRows });
+      // After a lost lock, the join copies another transaction's new row into the cached one.
+      const possible = { affectedRows, affectedAfterLostLock: 2, isContended: true };
+      await this.send(upsertFromJoin(write.table, write.rows[0]), possible);
     }
     if (this.further) await this.further.maybeRead();
     if (choices.oneIn(2)) await this.undoWork({ ...write, before: PRESENT });
