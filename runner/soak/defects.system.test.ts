@@ -45,6 +45,7 @@ test.each([
   ['PD replaces a voter on a tombstone store in a region with an orphan learner', 64_011_403],
   ['a stale wait-for edge expires before a statement has used all its retries', 64_011_407],
   ['an upsert from a join may change its row after the lock was lost', 65_002_596],
+  ['a new leader may refuse reads for as long as all its appends are lost', 65_005_576],
 ])('%s', async (_title, seed) => {
   const { verdict } = await trial(optionsOfPlainSeed(seed), () => false);
   expect(verdict).toBe('valid');

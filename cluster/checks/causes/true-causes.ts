@@ -1,3 +1,4 @@
+import { SECOND_US } from '../../../base/time-units.ts';
 import type { FailedAttempt } from '../../shared/failed-request.ts';
 import { disruptionBy, FAULT_POINT_NAMES, FAULT_POINTS } from '../../shared/fault-points.ts';
 import { type Disk, type Disruption, isRpcError } from '../../sim/index.ts';
@@ -13,6 +14,9 @@ const DISRUPTIVE_POINTS = FAULT_POINT_NAMES.filter((name) => !FAULT_POINTS[name]
 const POINTS_OF_STORES = DISRUPTIVE_POINTS.filter((name) => /^(?:tikv|raft)\./.test(name));
 const POINTS_OF_PD = DISRUPTIVE_POINTS.filter((name) => name.startsWith('pd.'));
 const POINTS_THAT_LOSE_LOCKS = ['tikv.lose-lock', 'tikv.drop-proposal'];
+
+/** A leader repeats a lost append after each heartbeat, which TiKV sends every two ticks. */
+const APPEND_RETRY_US = 2 * SECOND_US;
 
 /**
  * Finds the cause of a failure in the cluster's state at that moment. A fault counts only if it is
@@ -71,6 +75,11 @@ export class TrueCauses {
     const { error, server } = attempt;
     if (error.kind === 'MaxTimestampNotSynced')
       return this.atPd({ ...attempt, client: leader, server: pdLeaderOf(cluster)?.node });
+    // A new leader refuses a read at once, for as long as the entry of its term is not committed.
+    const lostAppend =
+      error.kind === 'ReadIndexNotReady' &&
+      this.pointAmong(['raft.append.drop'], attempt.sentUs - APPEND_RETRY_US);
+    if (lostAppend) return lostAppend;
     if (error.kind === 'ProposalInMergingMode')
       return cluster.world.disruption('recovery', [...cluster.stores.keys()]);
     const hasTimedOut = isRpcError(error) && error.reason === 'DeadlineExceeded';
