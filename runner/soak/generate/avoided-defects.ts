@@ -1,3 +1,7 @@
+/**
+ * Corrupt rows fail whichever check meets them next, so no list can excuse them afterwards. A soak
+ * that expects the known defects of TiDB avoids those that corrupt rows instead.
+ */
 import { CORRUPTING_UPSERT } from '../../../checker/contract/tidb-defects.ts';
 import { SCHEMA_NEMESIS } from '../../../nemesis/schema-changes.ts';
 import type { Settings } from '../../settings/settings.ts';
