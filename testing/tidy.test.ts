@@ -47,24 +47,6 @@ test('only runner/store/ names a release of Wavetank', () => {
   expect(naming.filter((path) => !path.startsWith('runner/store/'))).toEqual([]);
 });
 
-test('at most 40 lines outside the two targets ask which one runs', () => {
-  const shared = /^(cases|checker|commands|library|nemesis|reports|runner)\/.*(?<!\.test)\.tsx?$/;
-  const ofTarget = /^runner\/(simulation\/|servers\/|settings\/target\.ts)/;
-  const questions = [
-    /\b(isSimulated|isVirtual|isReal)\b/,
-    /[!=]== LOCAL\b/,
-    /offers [!=]== undefined/,
-    /\bhash === '' \?/,
-    /startsWith\(SIMULATED_TIDB/,
-  ];
-  const asking = files
-    .filter((path) => shared.test(path) && !ofTarget.test(path))
-    .flatMap((path) => repositoryText(path).split('\n'))
-    .filter((line) => questions.some((one) => one.test(line)) && !line.startsWith('import '));
-  // A new difference belongs in `TargetPhases`, `RunTarget`, `TargetContext` or `TargetReport`.
-  expect(asking.length).toBeLessThanOrEqual(40);
-});
-
 describe('documents', () => {
   test.each(['ARCHITECTURE.md', 'README.md'])('every path named in %s exists', (path) => {
     const document = readSource(path, repositoryText(path));

@@ -64,7 +64,7 @@ function runPage(folder: string, notify: Notify): string {
 function describeKilled(folder: string, status: RunStatus): string {
   const { verdict, cause, options } = status;
   if (verdict === 'invalid') return `${whyUnfinished(status)}; it is invalid: ${oneLine(cause)}`;
-  const command = targetOf(options).recheckCommand;
+  const command = targetOf(options).isSimulated ? 'replay' : 'check';
   return `${cause}. To check the part that ran: npx wavetank ${command} ${quoted(folder)}`;
 }
 

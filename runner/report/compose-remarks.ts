@@ -5,9 +5,9 @@ import type { Coverage } from '../../reports/model/coverage.ts';
 import type { Remarks } from '../../reports/model/run-report.ts';
 import type { PhasesResult } from '../phases/input-and-result.ts';
 import { describeOutages } from '../phases/outages.ts';
+import { targetOf } from '../settings/target.ts';
 import { describeLoaded } from './compose-ledger.ts';
 import type { ReportInput } from './report-input.ts';
-import { reportOn } from './target-report.ts';
 
 export function composeRemarks(run: ReportInput): Remarks {
   const { outages, faults, breaches, ofServers } = run.result;
@@ -43,7 +43,8 @@ function probeHint({ case: workload, options, version }: ReportInput): string | 
   const isOff = workload.settings.some(
     ([name, value]) => name === 'quota-probe' && value === 'off',
   );
-  if (!isOff || !reportOn(options).isTidb(version)) return undefined;
+  const isTidb = targetOf(options).isSimulated || version.startsWith('TiDB');
+  if (!isOff || !isTidb) return undefined;
   return cancelsWithoutPanic(version)
     ? '--quota-probe=on causes some'
     : `--quota-probe=on causes some; on ${version} each ends in the known panic`;

@@ -19,22 +19,25 @@ import { quoted, replayCommand, shownSettings } from '../settings/replay-command
 import { withEnd } from '../settings/run-length.ts';
 import { formatScale } from '../settings/scalar.ts';
 import { defectName } from '../settings/seeded-defects.ts';
+import { targetOf } from '../settings/target.ts';
 import { isWavetankDefect } from '../simulation/own-defects.ts';
 import { EXIT, exitCodeOf } from '../store/exit-code.ts';
 import { composeApplicationSequence } from './compose-application-sequence.ts';
 import { composeCoverage } from './compose-coverage.ts';
 import { composeDimensions } from './compose-dimensions.ts';
+import { composeGaps, hasLostTrace } from './compose-gaps.ts';
 import { composeHeadline, rulesOf } from './compose-headline.ts';
 import { comparedResults, composeMemory, findCulprit, withSpillBlamed } from './compose-memory.ts';
+import { composeRanking, type Ranking } from './compose-ranking.ts';
 import { composeRecovery } from './compose-recovery.ts';
 import { composeRemarks, evidenceOfValid } from './compose-remarks.ts';
+import { folderCommands, replayPartsOf } from './compose-repetition.ts';
 import { composeSequence, memoryEvents, operationEvents } from './compose-sequence.ts';
 import { statementEvents, withServerLogs } from './compose-server-evidence.ts';
 import { loggedMemoryEvents } from './logged-memory-events.ts';
 import { markPanics } from './mark-panics.ts';
 import type { ReportInput } from './report-input.ts';
 import { sampleLogs } from './sample-logs.ts';
-import { type Ranking, reportOn } from './target-report.ts';
 
 /** Where a command works, by the paths in it. */
 function scopeOf(command: string): string {
@@ -47,7 +50,7 @@ function nextCommands(input: ReportInput, replay: string, hasFailure: boolean): 
   // Only the program that defined such a case can run it again.
   if (isInProgram(input.options.case)) return [];
   const again = { purpose: `Run it ${scopeOf(replay)}`, command: replay };
-  return [...reportOn(input.options).commands(input, hasFailure), again];
+  return [...folderCommands(input, hasFailure), again];
 }
 
 /** Log lines shown before and after the first violation; virtual µs. */
@@ -61,8 +64,8 @@ const KEY_OPERATIONS = 20;
 /** Builds the report that every output format is rendered from. */
 export async function composeReport(input: ReportInput): Promise<RunReport> {
   const { options, result, versions, paths } = input;
-  const target = reportOn(options);
-  const { findings, contenders } = target.ranking(result);
+  const target = targetOf(options);
+  const { findings, contenders } = composeRanking(result, target);
   const deciding = decidingCheck(contenders);
   const operations = await keyOperations(input, deciding);
   const violation = firstViolation(input, deciding, operations);
@@ -80,7 +83,7 @@ export async function composeReport(input: ReportInput): Promise<RunReport> {
   const origin = {
     version: input.version,
     build: result.build ?? '',
-    ...target.origin,
+    ...(target.isSimulated && { isSimulated: true as const }),
     quotedFolder: quoted(paths.folder),
     command: replay,
   };
@@ -109,7 +112,7 @@ export async function composeReport(input: ReportInput): Promise<RunReport> {
     remarks: composeRemarks(input),
     notChecked: notChecked(input),
     replayCommand: replay,
-    ...(headline && target.replayParts?.(input, headline, violation !== undefined)),
+    ...(headline && target.isSimulated && replayPartsOf(input, headline, violation !== undefined)),
     commands: nextCommands(input, replay, violation !== undefined),
   });
 }
@@ -165,7 +168,7 @@ function summarize(
     ...(isWavetankDefect(options, result.checks) && { isWavetankDefect: true }),
     ...(result.unexpected?.length && { unexpected: result.unexpected }),
     hash: result.hash,
-    ...reportOn(options).summary?.(result),
+    ...(hasLostTrace(result, targetOf(options)) && { lostTrace: true }),
     simulatedSeconds: result.simulatedUs / SECOND_US,
     ...(result.endedEarly && { endedEarly: result.endedEarly }),
     ...(result.interrupted && { interrupted: true }),
@@ -219,7 +222,7 @@ function summaryOfCheck(check: CheckResult): SummaryCheck {
 
 /** Gaps that no check of this run covers. Unexercised checks are listed separately. */
 function notChecked({ result, options }: ReportInput): string[] {
-  const gaps = reportOn(options).gaps(result);
+  const gaps = composeGaps(result, targetOf(options));
   const unseen = (result.contract?.notExamined ?? []).map((text) => `${asSentence(text)}.`);
   return [...gaps, ...unseen, ...(capabilitiesOf(options.case).notChecked ?? [])];
 }

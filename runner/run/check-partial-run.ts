@@ -13,7 +13,6 @@ import type { PhasesResult } from '../phases/input-and-result.ts';
 import { bucketLengthUs, SeriesCollector, Tally } from '../phases/series.ts';
 import { composeReport } from '../report/compose-report.ts';
 import { render, withExistingPage } from '../report/render.ts';
-import { reportOn } from '../report/target-report.ts';
 import { planUntil } from '../settings/decide-plan.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { isOpenEnded, withEnd } from '../settings/run-length.ts';
@@ -35,7 +34,7 @@ const NO_LOGS: LogStore = { add() {}, sample: new LogSample(), window: () => win
  * simulated run is repeated instead, which a run on real servers cannot be.
  */
 export function isConclusive(checker: HistoryChecker, options: RunOptions): boolean {
-  return checker.needsWholeHistory !== true || targetOf(options).recheckCommand === 'check';
+  return checker.needsWholeHistory !== true || !targetOf(options).isSimulated;
 }
 
 /**
@@ -50,6 +49,7 @@ export async function checkPartialRun(folder: RunFolder): Promise<RunReport | un
   const result = await checkHistory(folder, workload, options);
   if (compose(result.checks).verdict !== 'invalid') return undefined;
   const plan = planUntil(options, result.simulatedUs);
+  const { isSimulated, product } = targetOf(options);
   const report = await composeReport({
     options,
     result: { ...result, plan },
@@ -58,7 +58,7 @@ export async function checkPartialRun(folder: RunFolder): Promise<RunReport | un
     logs: NO_LOGS,
     wallSeconds: 0,
     peakMemoryBytes: 0,
-    version: latestReport(folder)?.summary.profile ?? reportOn(options).versionIn(options),
+    version: latestReport(folder)?.summary.profile ?? (isSimulated ? options.profile : product),
     find: (indices) => operations(folder, new Set(indices)),
     paths: { folder: folder.path, html: folder.file(FILES.html), plan: folder.file(FILES.plan) },
   });

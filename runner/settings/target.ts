@@ -72,8 +72,8 @@ interface TargetCapabilities {
   readonly smallestScale: number;
   /** What results call it until its version is known. */
   readonly product: string;
-  /** The command that gives a killed run its verdict. */
-  readonly recheckCommand: 'replay' | 'check';
+  /** What no run on it checks, as a sentence of its report. */
+  readonly notChecked: string;
   /** `--tidb-version` selects the simulated behaviour, or else the binaries. */
   readonly versionOption: keyof VersionOptions;
   versionOf(given: string | undefined): VersionOptions;
@@ -113,7 +113,7 @@ const SIMULATION: RunTarget = {
   rowBytes: 400,
   smallestScale: SMALLEST_LEDGER_SCALE,
   product: SIMULATED_TIDB,
-  recheckCommand: 'replay',
+  notChecked: 'Logs: panics are detected at the recover sites; the logs are not scanned.',
   versionOption: 'profile',
   versionOf: (given) => ({ profile: simulatedProfile(given) }),
   stylesOf: simulatedStyles,
@@ -132,7 +132,9 @@ const REAL: Omit<TargetCapabilities, 'topology' | 'faults'> = {
   rowBytes: 150,
   smallestScale: Number.POSITIVE_INFINITY,
   product: 'real servers',
-  recheckCommand: 'check',
+  notChecked:
+    'Server internals: real servers have no trace, and their Raft, PD and transaction invariants ' +
+    'and memory trackers are not checked.',
   versionOption: 'tidbVersion',
   versionOf: (given) => ({ profile: DEFAULT_PROFILE, ...(given && { tidbVersion: given }) }),
   stylesOf: (given) => given,

@@ -1,0 +1,63 @@
+/** How a run can be repeated from its folder: by a command, by a replay, or in its page. */
+import { capabilitiesOf, kindNamed } from '../../cases/index.ts';
+import { isRepeatable } from '../../checker/contract/scenario-sql.ts';
+import type { NextCommand, RunReport } from '../../reports/model/run-report.ts';
+import { quoted } from '../settings/replay-command.ts';
+import { isOpenEnded } from '../settings/run-length.ts';
+import { targetOf } from '../settings/target.ts';
+import { onIssueVersion } from './compose-ledger.ts';
+import type { ReportInput } from './report-input.ts';
+
+/** Commands for investigating the run from its folder. */
+export function folderCommands(input: ReportInput, hasFailure: boolean): NextCommand[] {
+  return targetOf(input.options).isSimulated
+    ? traceCommands(input, hasFailure)
+    : findingCommands(input);
+}
+
+function traceCommands(
+  { options, paths, result }: ReportInput,
+  hasFailure: boolean,
+): NextCommand[] {
+  const folder = quoted(paths.folder);
+  const closer = [
+    step('Open a SQL prompt at the failure', `serve --at ${quoted(`${paths.folder}@failure`)}`),
+    step('Find a smaller run that fails', `shrink ${folder}`),
+  ];
+  const next = hasFailure ? closer : onIssueVersion(options, result, paths.plan);
+  return [step('Run it again', `replay ${folder}`), ...next];
+}
+
+/** Without a trace, only the findings can be replayed. */
+function findingCommands({ paths, result }: ReportInput): NextCommand[] {
+  if (!result.contract?.findings.some(isRepeatable)) return [];
+  const folder = quoted(paths.folder);
+  return [
+    step('Repeat the findings', `replay ${folder}`),
+    step('Find smaller scripts', `shrink ${folder}`),
+  ];
+}
+
+function step(purpose: string, words: string): NextCommand {
+  return { purpose, command: `npx wavetank ${words}` };
+}
+
+/** What a second run of a simulation can add to the report. */
+export function replayPartsOf(
+  { options, result: { plan } }: ReportInput,
+  headline: NonNullable<RunReport['headline']>,
+  hasFailure: boolean,
+): Pick<RunReport, 'awaitsReplay' | 'options'> {
+  // An application records its statements as it runs, and a mismatch of generated SQL has a script.
+  const isOwnCheck = headline.violated.startsWith(`${options.case}.`);
+  const isExplained =
+    options.application !== undefined ||
+    (isOwnCheck && capabilitiesOf(options.case).explainsMismatches);
+  // The page can repeat a failed run without some faults, but it bundles only the built-in cases.
+  const canRunInPage = kindNamed(options.case) !== undefined && plan.faults.length > 0;
+  return {
+    ...(hasFailure && headline.evidence && !isExplained && { awaitsReplay: true }),
+    // It omits faults by their position in the plan, which an open-ended run lacks at first.
+    ...(canRunInPage && { options: isOpenEnded(options) ? { ...options, plan } : options }),
+  };
+}
