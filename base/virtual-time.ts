@@ -31,3 +31,23 @@ export function span(us: number): string {
   if (minutes < 60) return `${minutes} min ${two(seconds % 60)} s`;
   return `${Math.floor(minutes / 60)} h ${two(minutes % 60)} min`;
 }
+
+const UNITS: readonly (readonly [name: string, us: number])[] = [
+  ['h', 3600 * SECOND_US],
+  ['m', 60 * SECOND_US],
+  ['s', SECOND_US],
+  ['ms', 1000],
+  ['us', 1],
+];
+
+/** A duration as a flag takes it, without rounding: `1h30m`, `1m37s`, `0s`. */
+export function formatDuration(us: number): string {
+  let rest = us;
+  let text = '';
+  for (const [name, size] of UNITS) {
+    const count = Math.floor(rest / size);
+    rest -= count * size;
+    if (count > 0) text += `${count}${name}`;
+  }
+  return text === '' ? '0s' : text;
+}

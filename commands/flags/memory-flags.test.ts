@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { formatByteSize } from '../../cluster/shared/byte-size.ts';
+import { formatByteSize } from '../../base/size.ts';
 import { parseSettings } from '../../runner/request/parse-flags.ts';
 import { parseConfig } from '../../runner/settings/config.ts';
 import { resolveOptions, systemVariables } from '../../runner/settings/options.ts';

@@ -1,6 +1,6 @@
 import parse from 'parse-duration';
 
-import { SECOND_US } from '../../base/time-units.ts';
+export { formatDuration } from '../../base/virtual-time.ts';
 
 const UNIT = [
   'd|days?',
@@ -26,24 +26,4 @@ export function parseDuration(text: string): number | undefined {
   const us = parse(text.replaceAll('μ', 'µ'), 'us') ?? 0;
   const whole = Math.round(us);
   return Number.isSafeInteger(whole) ? whole : undefined;
-}
-
-const UNITS: readonly (readonly [name: string, us: number])[] = [
-  ['h', 3600 * SECOND_US],
-  ['m', 60 * SECOND_US],
-  ['s', SECOND_US],
-  ['ms', 1000],
-  ['us', 1],
-];
-
-/** The inverse of {@link parseDuration}, without rounding: `1h30m`, `1m37s`, `0s`. */
-export function formatDuration(us: number): string {
-  let rest = us;
-  let text = '';
-  for (const [name, size] of UNITS) {
-    const count = Math.floor(rest / size);
-    rest -= count * size;
-    if (count > 0) text += `${count}${name}`;
-  }
-  return text === '' ? '0s' : text;
 }

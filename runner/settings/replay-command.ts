@@ -1,6 +1,7 @@
 import { resolve } from 'node:path';
+import { type Flags, formatCommand } from '../../base/format-command.ts';
+import { formatByteSize } from '../../base/size.ts';
 import { formatMemoryMix, type MemoryMix, PRESET_SCALES } from '../../cases/index.ts';
-import { formatByteSize } from '../../cluster/shared/byte-size.ts';
 import { defaultsFor } from './defaults.ts';
 import { formatDuration } from './duration.ts';
 import type { RunOptions } from './options.ts';
@@ -11,6 +12,8 @@ import { NODE_COUNTS } from './setting-groups.ts';
 import { SETTING_LIST, SETTINGS, type SettingName, type Settings } from './settings.ts';
 import { absoluteName, targetOf } from './target.ts';
 
+export { quoted } from '../../base/format-command.ts';
+
 /**
  * The shell command that repeats a run in any checkout of the project: the seed, every option that
  * is not at its default, and no configuration file.
@@ -19,14 +22,16 @@ import { absoluteName, targetOf } from './target.ts';
  */
 export function replayCommand(given: RunOptions, planFile: string): string {
   const options = portable(given);
-  const flags = changedSettings(options).map(
-    ({ name, flag, value }) => `--${flag}=${inAnyFolder(name, value)}`,
+  const settings: Flags<'run'> = Object.fromEntries(
+    changedSettings(options).map(({ name, flag, value }) => [flag, inAnyFolder(name, value)]),
   );
-  const { stopAtUs } = options;
-  if (stopAtUs !== undefined) flags.push(`--stop-at=${formatDuration(stopAtUs)}`);
-  const plan = options.plan === undefined ? [] : [`--plan=${portablePath(planFile)}`];
-  const words = ['npx', 'wavetank', 'run', options.case, ...flags, ...plan, '--no-config'];
-  return words.map(quoted).join(' ');
+  const { stopAtUs, plan } = options;
+  return formatCommand('run', [options.case], {
+    ...settings,
+    'stop-at': stopAtUs === undefined ? undefined : { us: stopAtUs },
+    plan: plan === undefined ? undefined : portablePath(planFile),
+    'no-config': true,
+  });
 }
 
 /** Makes the path in a setting absolute. */
@@ -83,9 +88,4 @@ export function printed(name: SettingName, value: unknown): string {
   if (!Array.isArray(value)) return String(value);
   const isNone = value.length === 0 && SETTINGS[name].scalar.parse('none') !== undefined;
   return isNone ? 'none' : value.join(',');
-}
-
-/** Quotes a word for a shell if it needs it. */
-export function quoted(word: string): string {
-  return /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
 }

@@ -1,5 +1,5 @@
+import { BYTE_UNITS, formatByteSize } from '../../base/size.ts';
 import { type MemoryMix, parseMemoryMix } from '../../cases/index.ts';
-import { BYTE_UNITS, formatByteSize } from '../../cluster/shared/byte-size.ts';
 import { DURATION_EXPECTED, formatDuration, parseDuration } from './duration.ts';
 import { nearMatches } from './suggest.ts';
 

@@ -1,5 +1,5 @@
 import { ER } from '../../../base/error-codes.ts';
-import { BYTE_UNITS, formatByteSize } from '../../shared/byte-size.ts';
+import { BYTE_UNITS, formatByteSize } from '../../../base/size.ts';
 import type { Costs } from '../../shared/costs.ts';
 import { SqlError } from '../../shared/errors.ts';
 import type { Profile } from '../../shared/profiles.ts';
