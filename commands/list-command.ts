@@ -95,7 +95,7 @@ function runRows(out: string): Row[] {
 async function nemesisRows(flags: OutFlags): Promise<Row[]> {
   const { settings: file } = await readConfig(flags.config);
   const settings = { ...setAmong(['target'], file), ...parseSettings(flags) };
-  if (targetOf(settings).faults === 'internal') return ALL_NEMESES.map(nemesisRow);
+  if (targetOf(settings).isSimulated) return ALL_NEMESES.map(nemesisRow);
   const { realTarget, withNodesOf } = await import('../runner/servers/real-target.ts');
   const { nemesisProblem } = await import('../runner/servers/nemesis-support.ts');
   const given = resolveOptions(DEFAULT_CASE, settings, () => '1');

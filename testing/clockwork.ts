@@ -10,8 +10,8 @@ import type { ClusterCounters, SimulatedCluster } from '../cluster/surface.ts';
 import { simulatedSite } from '../nemesis/inject/index.ts';
 import { Collector } from '../rules/collector.ts';
 import type { PhasesInput } from '../runner/phases/input-and-result.ts';
-import { SIMULATED_CONTEXT } from '../runner/simulation/simulated-context.ts';
 import { simulatedPhases } from '../runner/simulation/simulated-phases.ts';
+import { SIMULATION } from '../runner/simulation/target.ts';
 import { BareSurface } from './bare-surface.ts';
 import { valid } from './check-results.ts';
 
@@ -120,7 +120,7 @@ export function simulated(
     target: simulatedPhases(cluster, true),
     faults: simulatedSite(cluster),
     source: unjudgedSource(cluster.source, cluster),
-    context: SIMULATED_CONTEXT,
+    context: SIMULATION.context,
   };
 }
 

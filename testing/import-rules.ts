@@ -112,25 +112,26 @@ function directionRules(name: string, direction: Direction): IForbiddenRuleType[
 
 /** Folders in layers, lowest first. A folder imports only lower ones, and that includes types. */
 const LAYERS: readonly string[] = [
-  'reports/model',
-  'reports(?!/model)',
-  'runner/settings',
-  'runner/store',
-  'runner/phases',
-  'runner/simulation',
-  'runner/servers',
-  'runner/report',
-  'runner/run',
-  'runner/worker',
-  'runner/request',
-  'runner/shrink',
-  'runner/soak',
-  'commands/flags',
-  'commands/shared',
-  'commands(?!/flags|/shared)',
-  'library',
-  'app',
-  'tools',
+  'reports/model/',
+  'reports(?!/model)/',
+  // Settings depend on the value of each target, which must not load the code that runs it.
+  'runner/(?:settings/|(?:simulation|servers)/target\\.ts$)',
+  'runner/store/',
+  'runner/phases/',
+  'runner/simulation/(?!target\\.ts$)',
+  'runner/servers/(?!target\\.ts$)',
+  'runner/report/',
+  'runner/run/',
+  'runner/worker/',
+  'runner/request/',
+  'runner/shrink/',
+  'runner/soak/',
+  'commands/flags/',
+  'commands/shared/',
+  'commands(?!/flags|/shared)/',
+  'library/',
+  'app/',
+  'tools/',
 ];
 
 /** The layers inside `runner/servers/`. Its own files assemble a run. */
@@ -142,7 +143,7 @@ const SERVER_LAYERS: readonly string[] = [
   'start/',
   'observe/',
   'audit/',
-  '[^/]+$',
+  '(?!target\\.ts$)[^/]+$',
   'repeat/',
 ];
 
@@ -158,7 +159,7 @@ function layerRules(patterns: readonly string[]): IForbiddenRuleType[] {
 /** All rules: those from the table, and those that apply everywhere. */
 export const IMPORT_RULES: readonly IForbiddenRuleType[] = [
   ...Object.entries(DIRECTIONS).flatMap(([name, direction]) => directionRules(name, direction)),
-  ...layerRules(LAYERS.map((layer) => `^${layer}/`)),
+  ...layerRules(LAYERS.map((layer) => `^${layer}`)),
   ...layerRules(SERVER_LAYERS.map((layer) => `^runner/servers/${layer}`)),
   {
     name: 'the-core-imports-no-node-builtin',

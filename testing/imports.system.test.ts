@@ -76,6 +76,18 @@ test.each([
   ['a case that sees the cluster', 'cases/a.ts', 'cluster/cluster.ts', 'cases-imports'],
   ['a report that uses the runner', 'reports/a.ts', 'runner/b.ts', 'reports-imports'],
   ['a target that uses a run', 'runner/servers/a.ts', 'runner/run/b.ts', 'a-layer-imports'],
+  [
+    'a description that loads its servers',
+    'runner/servers/target.ts',
+    'runner/servers/b.ts',
+    'a-layer',
+  ],
+  [
+    'a setting that loads the simulation',
+    'runner/settings/a.ts',
+    'runner/simulation/b.ts',
+    'a-layer',
+  ],
   ['a fault that uses a world', 'runner/servers/fault/a.ts', 'runner/servers/b.ts', 'a-layer'],
   ['a run that uses a worker', 'runner/run/a.ts', 'runner/worker/b.ts', 'a-layer-imports'],
   ['a runner that uses a command', 'runner/run/a.ts', 'commands/soak/b.ts', 'a-layer-imports'],

@@ -6,7 +6,7 @@ import type { Op } from '../checker/history.ts';
 import type { Datum } from '../cluster/shared/datum.ts';
 import type { QueryResult, Session } from '../cluster/shared/session.ts';
 import { Rng } from '../cluster/sim/rng.ts';
-import { SIMULATED_CONTEXT } from '../runner/simulation/simulated-context.ts';
+import { SIMULATION } from '../runner/simulation/target.ts';
 
 /** A scripted server's response to a statement: rows, an error, or no response at all. */
 export type ScriptedResponse = readonly (readonly Datum[])[] | Error | 'silence';
@@ -46,7 +46,7 @@ export class ScriptedDatabase {
     this.answer = answer;
     const nodeCount = (): number => this.nodeCount;
     this.context = {
-      ...SIMULATED_CONTEXT,
+      ...SIMULATION.context,
       source: {
         get nodeCount() {
           return nodeCount();

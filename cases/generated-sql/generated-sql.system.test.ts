@@ -9,7 +9,7 @@ import { ClientReports } from '../../runner/phases/client-reports.ts';
 import { drain } from '../../runner/run/drain.ts';
 import type { Settings } from '../../runner/settings/settings.ts';
 import { SimulatedConnection } from '../../runner/simulation/simulated-connection.ts';
-import { SIMULATED_GUARANTEES } from '../../runner/simulation/simulated-context.ts';
+import { SIMULATION } from '../../runner/simulation/target.ts';
 import { runInMemory } from '../../testing/run-in-memory.ts';
 import { SimulatedSql } from '../../testing/sql/simulated-sql.ts';
 import { Choices } from '../shared/choices.ts';
@@ -146,7 +146,7 @@ describe('each other check detects a seeded defect on its own', () => {
   ])('%s: %s', async (check, bug, seed) => {
     const cluster = new SimulatedSql('v8.5.0', 64, 1, [bug]);
     const plain = await cluster.connect();
-    const reports = new ClientReports(cluster.cluster, SIMULATED_GUARANTEES);
+    const reports = new ClientReports(cluster.cluster, SIMULATION.guarantees);
     const session = Object.assign(new WrappedSession(plain), {
       observed: new SimulatedConnection(cluster.cluster, reports, plain, 'tidb-0'),
     });

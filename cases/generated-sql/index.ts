@@ -97,8 +97,8 @@ export class GeneratedSqlCase implements Case {
     const server = {
       ...(await featuresOf(session, dialect, ctx.simulatedSql)),
       canDefer: dialect === 'tidb' && !ctx.source.hasEmbeddedStore,
-      supportsAll: ctx.simulatedSql !== undefined,
-      countsFoundRows: ctx.simulatedSql === undefined,
+      supportsAll: ctx.isVirtual,
+      countsFoundRows: !ctx.isVirtual,
       isOptimistic: dialect === 'tidb' && txnMode === 'optimistic',
       limitsMemory: dialect === 'mysql' || quotaProbe === 'on',
     };

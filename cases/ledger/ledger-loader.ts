@@ -1,4 +1,5 @@
 import { count } from '../../base/counted.ts';
+import { SECOND_US } from '../../base/time-units.ts';
 import { span } from '../../base/virtual-time.ts';
 import { LEDGER_F, type LoadValue } from '../../checker/ledger/ledger-ops.ts';
 import type { LoadedLedger } from '../../checker/ledger/loaded-ledger.ts';
@@ -60,14 +61,16 @@ export async function insertLedger(
   await Promise.all(clients.map(work));
 }
 
-/** Says now and then how far the load has come. */
+const PROGRESS_US = 15 * SECOND_US;
+
+/** Says now and then how far the load of real servers has come. */
 function progressOf(ctx: CaseContext, total: number): (rows: number) => void {
   const fromUs = ctx.nowUs();
   let saidUs = fromUs;
   let done = 0;
   return (rows) => {
     done += rows;
-    if (ctx.nowUs() - saidUs < (ctx.loadProgressUs ?? Infinity)) return;
+    if (ctx.isVirtual || ctx.nowUs() - saidUs < PROGRESS_US) return;
     saidUs = ctx.nowUs();
     const leftUs = ((saidUs - fromUs) * (total - done)) / done;
     ctx.log(`loaded ${count(done)} of ${count(total)} rows; ${span(leftUs)} left`);

@@ -82,10 +82,10 @@ export class MemoryCase implements Case {
     await Promise.race([this.search?.start(deadline), deadline.reached()]);
   }
 
-  async finish(): Promise<void> {
+  async finish(ctx: CaseContext): Promise<void> {
     const { search } = this;
     if (search === undefined || !(await proveProgress(search, LIVENESS_BOUND_US))) return;
-    await search.continueUntilBreach();
+    if (ctx.isVirtual) await search.continueUntilBreach();
     await search.cleanUp();
   }
 

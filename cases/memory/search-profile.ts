@@ -39,8 +39,6 @@ export interface SearchProfile {
   /** A round has its own server settings. It ends after so many random statements, or that time. */
   readonly statementsPerRound: number;
   readonly roundUs?: number;
-  /** The most statements that are added to exceed a quota. With 0, pressure ends at the heal. */
-  readonly extraStatements: number;
   /** Whether a round has the tables of the previous one; absent: never. */
   keepsTables?(round: number): boolean;
   /** The wait before the first statement, and after one that a fault has prevented. */
@@ -65,7 +63,6 @@ const ON_REAL_SERVER: SearchProfile = {
   isBasic: false,
   statementsPerRound: 30,
   roundUs: 90 * SECOND_US,
-  extraStatements: 0,
   // On a slow cluster, filling them takes half as long as a round.
   keepsTables: (round) => round % 4 > 0 && !hasWideRows(round - 1),
   tables: (choices, _execute, round) =>
@@ -96,7 +93,6 @@ const BASIC_SEARCH: SearchProfile = {
   isSmall: true,
   isBasic: true,
   statementsPerRound: 30,
-  extraStatements: 5,
   tables: smallTables,
   effortIn: () => ({ candidates: 2, executions: 4, afterSpill: 3, withoutEvent: 1 }),
 };

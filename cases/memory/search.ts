@@ -42,6 +42,9 @@ const STATEMENT_LIMIT_US = 10 * SECOND_US;
 
 const RETRY_US = SECOND_US / 2;
 
+/** The most statements that a search adds at its end in order to exceed a quota. */
+const EXTRA_STATEMENTS = 5;
+
 /** Executions of a statement that approaches a full storage. */
 const STORAGE_STEPS = 7;
 
@@ -90,14 +93,14 @@ export class MemorySearch extends CaseClient {
     this.offers = await this.readOffers();
   }
 
-  /** After the heal, the server must complete a statement without pressure. */
+  /** After the heal, the server must complete a statement. A real one gets no more pressure. */
   attempt(): Promise<boolean> {
-    return this.searchStatement(() => this.profile.extraStatements === 0);
+    return this.searchStatement(() => !this.ctx.isVirtual);
   }
 
   /** The few statements of a short run may all track no memory, like point gets and SHOW. */
   async continueUntilBreach(): Promise<void> {
-    for (let left = this.profile.extraStatements; left > 0 && !this.hasBreached; left--)
+    for (let left = EXTRA_STATEMENTS; left > 0 && !this.hasBreached; left--)
       await this.searchStatement(() => false);
   }
 
@@ -170,7 +173,7 @@ export class MemorySearch extends CaseClient {
       this.round ??= await this.newRound();
       this.offers ??= await this.readOffers();
       const { tables, server } = this.round;
-      const hasFullSql = ctx.simulatedSql === undefined;
+      const hasFullSql = !ctx.isVirtual;
       const lacksSavepoints = ctx.simulatedSql?.savepoints === false;
       const { isSmall, isBasic } = this.profile;
       const { tmpStorageQuotaBytes } = server;

@@ -11,14 +11,6 @@ export interface TargetContext {
   readonly avoidedDefects?: readonly AvoidedDefect[];
   /** How long after a failover a client returns to its first node; absent: never. */
   readonly failbackUs?: number;
-  /** How often the loading of a table reports its progress; absent: never. */
-  readonly loadProgressUs?: number;
-  /** Whether it aims reads at its faults, also without the style `further-reads`. */
-  readonly aimsReads?: boolean;
-  /** Whether each statement has a time limit, so that a long read needs none as a whole. */
-  readonly limitsStatements?: boolean;
-  /** Whether a finding of the ledger's search saves its rows, because no seed can repeat them. */
-  readonly savesRows?: boolean;
   /** How many of so many clients may scan their table at the same time. */
   maxScans(clients: number): number;
   searchProfile(kind: SearchKind): SearchProfile;
@@ -28,8 +20,12 @@ export interface TargetContext {
   readonly verificationQuotaBytes?: (() => number | undefined) | undefined;
 }
 
-/** A known defect of TiDB that clients avoid, because its effects look like those of any other. */
-export type AvoidedDefect = 'incomplete index' | 'missed duplicate';
+/** A known defect of TiDB that is avoided, because its effects look like those of any other. */
+export type AvoidedDefect =
+  | 'corrupting upsert'
+  | 'stale plan'
+  | 'missed duplicate'
+  | 'incomplete index';
 
 /** The SQL that only some simulated versions have. All support the rest of what cases generate. */
 export interface SqlSupport {

@@ -6,7 +6,7 @@ import type { FaultName } from '../../nemesis/fault-kinds.ts';
 import { topologyOf } from '../../nemesis/targets.ts';
 import { drain } from '../../runner/run/drain.ts';
 import type { Settings } from '../../runner/settings/settings.ts';
-import { SIMULATED_GUARANTEES } from '../../runner/simulation/simulated-context.ts';
+import { SIMULATION } from '../../runner/simulation/target.ts';
 import { runInMemory } from '../../testing/run-in-memory.ts';
 import { ErrorCauses } from './error-causes.ts';
 import { FaultPeriods } from './fault-periods.ts';
@@ -24,7 +24,7 @@ function causesOf(
   let nowUs = 0;
   const { nodes } = topologyOf({ tidb: 2, tikv: 3, pd: 3 });
   const cluster = { nowUs: () => nowUs, nodes: () => nodes, replicas: 3 };
-  const periods = new FaultPeriods(cluster, isVirtual ? SIMULATED_GUARANTEES : {});
+  const periods = new FaultPeriods(cluster, isVirtual ? SIMULATION.guarantees : {});
   const heals = faults.split(', ').map((text) => {
     const [fault, hit] = text.split(' ') as [FaultName, string];
     return periods.begin({ fault, hit, parameters: {}, isMild: hit === 'txn.tiny-batch' });

@@ -10,6 +10,7 @@ import { panicViolation } from '../../checker/contract/panics.ts';
 import { checkSweep } from '../../checker/quota/sweep-checks.ts';
 import type { TargetSweep } from '../../reports/model/quota-sweep.ts';
 import { shortened } from '../../reports/text/terminal.ts';
+import { formatAddress } from '../../runner/settings/address.ts';
 import { quoted } from '../../runner/settings/replay-command.ts';
 import type { SweepRecord } from './query-runner.ts';
 import type { QuotaFlags } from './quota-options.ts';
@@ -17,6 +18,8 @@ import { quotaWithoutSpill, sufficientQuota } from './quota-steps.ts';
 import type { Sweep } from './sweep.ts';
 import { scenarioOf } from './sweep-scenario.ts';
 
+const SIMULATED = { state: 'not given', remark: 'that needs a real server' } as const;
+const NO_SOURCES = { log: SIMULATED, tmpStorage: SIMULATED, statusPort: SIMULATED };
 const NO_USAGE =
   'the statement summary is disabled, or has other executions of the same query mixed in; ' +
   '"completed" may hide a spill';
@@ -29,7 +32,7 @@ export async function composeSweep(sweep: Sweep, flags: QuotaFlags): Promise<Tar
   const hasSpilled = executions.some(
     ({ diskBytes = 0, leakedFiles = 0 }) => diskBytes + leakedFiles > 0,
   );
-  const sources = target.kind.sources(target, hasSpilled);
+  const sources = target.isSimulated ? NO_SOURCES : target.observer.monitor.sources(hasSpilled);
   const { checks, findings, expectedNext } = checkSweep({
     executions: records,
     alarms: loggedAlarms(sweep),
@@ -50,15 +53,14 @@ export async function composeSweep(sweep: Sweep, flags: QuotaFlags): Promise<Tar
     lacksUsage && `memory and disk usage of some executions: ${NO_USAGE}`,
     target.onlyLogs && 'cancellation: the OOM action of the server is LOG, so it cancels nothing',
   ].filter((text) => text !== false);
-  const commandWith = (...where: string[]): string =>
-    ['npx', 'wavetank', 'quota', request.file.name, ...where, ...sweepFlags(flags)]
-      .map(quoted)
-      .join(' ');
+  const isServed = target.isServed && !target.isSimulated;
+  const version = isServed ? `simulated ${target.version}` : target.version;
   const sufficientQuotaBytes = sufficientQuota(sweep.steps);
   const inMemoryQuotaBytes = quotaWithoutSpill(sweep.steps);
   return {
     server: target.name,
-    ...target.kind.identity(target, commandWith),
+    version,
+    ...(isServed && { isServed }),
     verdict: compose(checks).verdict,
     executions,
     ...(sufficientQuotaBytes !== undefined && { sufficientQuotaBytes }),
@@ -69,6 +71,7 @@ export async function composeSweep(sweep: Sweep, flags: QuotaFlags): Promise<Tar
     checks,
     findings,
     ...(!target.isServed && { expectedNext }),
+    ...originOf(sweep, version, flags),
     notExamined: gaps,
   };
 }
@@ -76,6 +79,29 @@ export async function composeSweep(sweep: Sweep, flags: QuotaFlags): Promise<Tar
 function loggedAlarms({ target: { observer } }: Sweep): ExecutionRecord[] {
   observer.collect(true);
   return observer.node.reports.records.flatMap(({ record }) => (record.alarm ? record : []));
+}
+
+/** The things that a bug report and `replay` need to know about the server. */
+function originOf(
+  { target, request }: Sweep,
+  version: string,
+  flags: QuotaFlags,
+): Pick<TargetSweep, 'origin' | 'settings'> {
+  const commandWith = (...where: string[]): string =>
+    ['npx', 'wavetank', 'quota', request.file.name, ...where, ...sweepFlags(flags)]
+      .map(quoted)
+      .join(' ');
+  // The simulation imitates the output of tidb_version().
+  const build = target.isServed ? '' : target.build;
+  const origin = { version, build, isSweep: true, quotedFolder: '' } as const;
+  if (target.isSimulated)
+    return { origin: { ...origin, command: commandWith(), isSimulated: true } };
+  const address = { ...target.address, ...(target.database && { database: target.database }) };
+  const name = target.isDisposable ? target.name : formatAddress(address);
+  return {
+    origin: { ...origin, command: commandWith(`--target=${name}`) },
+    settings: { ...target.opened, target: name },
+  };
 }
 
 /** The flags that decide which executions a sweep makes, and how they are judged. */

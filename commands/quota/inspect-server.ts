@@ -18,7 +18,6 @@ import { targetOf } from '../../runner/settings/target.ts';
 import { nondeterminismOf } from './guard/nondeterminism.ts';
 import type { QueryFile } from './guard/query-file.ts';
 import { guardedViews } from './guard/views.ts';
-import type { SweepKind } from './sweep-kinds.ts';
 
 /** The database of setup statements, unless the address names another of Wavetank's. */
 const SETUP_DATABASE = `${DEFAULT_DATABASE}_quota`;
@@ -31,13 +30,12 @@ export type SweepTarget = Awaited<ReturnType<typeof inspectTarget>>;
 
 /** Connects once, only to read. Throws a `UsageError` if the sweep cannot run there. */
 export async function inspectTarget(
-  kind: SweepKind,
   opened: ServerOptions,
   servers: Servers,
   password: string,
   file: QueryFile,
 ) {
-  const { isDisposable, place } = targetOf(opened);
+  const { isSimulated, isDisposable, place } = targetOf(opened);
   const address = { ...servers.address, servers: servers.address.servers.slice(0, 1) };
   const name = isDisposable ? place.kind : address.servers.map(nameOf).join();
   const source = new MysqlSource(address, password);
@@ -69,7 +67,7 @@ export async function inspectTarget(
       name,
       address,
       opened,
-      kind,
+      isSimulated,
       isDisposable,
       source,
       options,

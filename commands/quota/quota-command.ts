@@ -34,7 +34,6 @@ import { composeQuotaReport, saveQuotaReport } from './quota-report.ts';
 import { readQueryFile } from './read-query-file.ts';
 import { withSetup } from './setup.ts';
 import { Sweep, type SweepRequest } from './sweep.ts';
-import { ESTIMATE, MEASUREMENT } from './sweep-kinds.ts';
 import { type SweepSettings, sweepSettingsOf, timeLimitMs } from './sweep-settings.ts';
 
 /** `wavetank quota`: runs a query under falling memory quotas, and checks how it degrades. */
@@ -80,7 +79,7 @@ async function measure(
         .open({ plan: { faults: [] }, say, stopping: () => interrupt.asked })
         .finally(() => interrupt.dispose());
       opened.push(servers);
-      targets.push(await inspectTarget(MEASUREMENT, options, servers, password, file));
+      targets.push(await inspectTarget(options, servers, password, file));
     }
     if (!isDisposable) await confirmSweep(targets, file, flags);
     return await sweepAll(targets, file, settings, flags);
@@ -108,10 +107,9 @@ async function estimate(
   const { withServedSimulation } = await import('./served-simulation.ts');
   // The simulation agrees with real servers on remedies no more often than chance.
   const withoutRemedies = { ...settings, triesRemedies: false };
-  return withServedSimulation(simulatedProfile(options.tidbVersion), async (servers, password) => {
-    const target = await inspectTarget(ESTIMATE, options, servers, password, file);
-    return sweepAll([target], file, withoutRemedies, flags);
-  });
+  return withServedSimulation(simulatedProfile(options.tidbVersion), async (servers, password) =>
+    sweepAll([await inspectTarget(options, servers, password, file)], file, withoutRemedies, flags),
+  );
 }
 
 /** One target after the other, so that only one statement runs at a time. */

@@ -9,6 +9,9 @@ import { Connection, type Limits, timeLimitsOf, withAdvice } from './connection.
 import type { LocatedStatement } from './guard/query-file.ts';
 import type { SweepTarget } from './inspect-server.ts';
 
+/** The error of the simulation for SQL that it lacks. */
+const NOT_SIMULATED = /^1235 /;
+
 /** Runs the setup statements in Wavetank's own database, then `work`, and drops the tables. */
 export async function withSetup(
   target: SweepTarget,
@@ -67,7 +70,7 @@ export function failureOf(
   { place }: LocatedStatement,
   error: string,
 ): UsageError {
-  const failure = `${place}: failed on ${target.name}: ${error}`;
-  const remedy = target.kind.remedyFor?.(error);
-  return new UsageError(remedy === undefined ? failure : `${failure}: ${remedy}`);
+  const isLacking = target.isSimulated && NOT_SIMULATED.test(error);
+  const remedy = isLacking ? ': add --target=mysql://… to use a real TiDB' : '';
+  return new UsageError(`${place}: failed on ${target.name}: ${error}${remedy}`);
 }

@@ -16,7 +16,7 @@ export async function withGivenFaults(
 ): Promise<Swarm> {
   const { plan: file, nemesis, excludeNemesis } = flags;
   if (file === undefined) return swarm;
-  if ((nemesis ?? excludeNemesis) !== undefined || targetOf(options).faults !== 'internal') {
+  if ((nemesis ?? excludeNemesis) !== undefined || !targetOf(options).isSimulated) {
     throw new UsageError(
       'in a soak, --plan cannot be combined with --nemesis, --exclude-nemesis or --target: remove one',
     );

@@ -1,5 +1,7 @@
+import { availableParallelism } from 'node:os';
 import { resolve as resolvePath } from 'node:path';
 import { UsageError } from '../../base/usage-error.ts';
+import { capabilitiesOf } from '../../cases/index.ts';
 import { NEMESES } from '../../nemesis/index.ts';
 import { DEFAULT_CASE } from '../../runner/request/common-flags.ts';
 import { configuredTarget } from '../../runner/request/configured-target.ts';
@@ -46,13 +48,20 @@ import {
   SWARM_DIMENSIONS,
   type Swarm,
 } from '../../runner/soak/swarm.ts';
-import { RUN_TIME_RANGE } from '../../runner/soak/swarm-run-time.ts';
+import {
+  ANY_RUNS,
+  LOCAL_RUNS,
+  REAL_RUNS,
+  REAL_SEARCHES,
+  RUN_TIME_RANGE,
+  SHORT_RUNS,
+} from '../../runner/soak/swarm-run-time.ts';
 import { MAX_UNKNOWN } from '../../runner/soak/tolerance.ts';
 import { asStored, storedDefaultCase } from '../../runner/store/upgrade/soak.ts';
 import { withGivenFaults } from './given-faults.ts';
 import { REDIS_ADDRESS } from './queue/redis-address.ts';
+import { restrictSwarm } from './restrict-swarm.ts';
 import { SOAK_DEFAULTS, type SoakFlags } from './soak-options.ts';
-import { soakOn } from './target-soak.ts';
 
 export interface ResolvedSoak {
   readonly folder: SoakFolder;
@@ -98,10 +107,10 @@ export async function resolveSoak(
   const seeds = seedsOf(part ?? folder.record.shard, given ?? SEED_RANGE.parse(range) ?? []);
   const { pins, runTime } = folder.record.plan.swarm;
   const target = targetOf(pins);
-  const usual = soakOn(target);
   const timeoutMs =
-    limitMs ?? Math.max(SOAK_DEFAULTS.timeoutMs, usual.timeoutFactor * (runTime.toUs / 1000));
-  const jobs = workers ?? usual.jobs;
+    limitMs ?? Math.max(SOAK_DEFAULTS.timeoutMs, target.soak.timeoutFactor * (runTime.toUs / 1000));
+  // Seeds on real servers would interfere with each other.
+  const jobs = workers ?? (target.isSimulated ? availableParallelism() : 1);
   return { ...place, seeds, range, jobs, queue, target, timeoutMs, forMs, maxUnknown };
 }
 
@@ -181,7 +190,6 @@ async function planOf(
   const target = targetOf(flagged);
   const inFile = configuredFor(target, file.settings);
   const ofFile = flags.config === undefined ? withoutGenerated(inFile, named, target) : inFile;
-  const soak = soakOn(target);
   const settings = located({
     ...settingsFor(target, ofFile),
     ...flagged,
@@ -195,12 +203,16 @@ async function planOf(
   );
   const { out = DEFAULTS.out, seed: __, runTimeUs, excludedNemeses = [], ...given } = settings;
   const isPaced = first !== DEFAULT_CASE && !generatesLoad(named) && application === undefined;
-  const pins = { ...(isPaced && soak.pacing), ...pinsOfAge(named, options), ...given };
+  const pins = {
+    ...(isPaced && target.isSimulated && SOAK_DEFAULTS.pacing),
+    ...pinsOfAge(named, options),
+    ...given,
+  };
   const isFixed = runTimeUs !== undefined || application !== undefined;
   const fixed = isFixed ? { fromUs: options.runTimeUs, toUs: options.runTimeUs } : undefined;
 
   const range =
-    parseFlag('run-time', RUN_TIME_RANGE, runTime) ?? fixed ?? soak.runTime(named, target);
+    parseFlag('run-time', RUN_TIME_RANGE, runTime) ?? fixed ?? defaultRunTime(named, target);
   rejectLateDefects(options.bugs, range.toUs);
   if (application !== undefined && excludedNemeses.length > 0) {
     throw new UsageError('--exclude-nemesis does not work with an application: use --nemesis');
@@ -212,7 +224,7 @@ async function planOf(
     ...(application && { application }),
     draws: GENERATOR_VERSION,
   };
-  const swarm = await soak.restricted(generic, { name: named, options, flags, stored, say, out });
+  const swarm = await restrictSwarm(generic, { name: named, options, flags, stored, say, out });
   const checkDeterminism = flags.checkDeterminism === true;
   const generated = flags.config === undefined ? overriddenKeys(file.settings, ofFile) : [];
   const plan = {
@@ -221,6 +233,12 @@ async function planOf(
     checkDeterminism,
   };
   return { plan: fromProject(plan, process.cwd()), out, generated };
+}
+
+function defaultRunTime(name: string, { isSimulated, place }: RunTarget): Swarm['runTime'] {
+  if (isSimulated) return generatesLoad(name) ? ANY_RUNS : SHORT_RUNS;
+  if (capabilitiesOf(name).searchesMemory) return REAL_SEARCHES;
+  return place.kind === 'local' ? LOCAL_RUNS : REAL_RUNS;
 }
 
 /** The size of an aged table follows from the preset's rate, so seeds must not draw another. */

@@ -12,11 +12,11 @@ import { ownProgram } from '../../runner/worker/worker-process.ts';
 import { withPasteable } from '../flags/pasteable.ts';
 import { Interrupt } from '../shared/interrupt.ts';
 import { sayFor } from '../shared/output.ts';
+import { examineFailures } from './examine-failures.ts';
 import { keepPageUpdated } from './live-page.ts';
 import { printSoakReport, saveSoakReport } from './report-soak.ts';
 import { type ResolvedSoak, resolveSoak } from './resolve-soak.ts';
 import type { SoakFlags } from './soak-options.ts';
-import { soakOn } from './target-soak.ts';
 
 /** `wavetank soak`: runs many seeds in worker processes. The worst outcome sets the exit code. */
 export async function soakCommand(caseName: string | undefined, flags: SoakFlags): Promise<number> {
@@ -49,7 +49,7 @@ export async function soakCommand(caseName: string | undefined, flags: SoakFlags
     stop: stop.signal,
     kill: kill.signal,
     untilFailure: flags.untilFailure === true,
-    ...soakOn(target).limits,
+    ...target.soak.limits,
   });
   if (!target.isDisposable) {
     const { undoLeftovers } = await import('../../runner/servers/start/existing/undo-journal.ts');
@@ -57,8 +57,7 @@ export async function soakCommand(caseName: string | undefined, flags: SoakFlags
   }
   // Save the results before shrinking, which can fail or be interrupted.
   let report = saveSoakReport({ ...resolved, end });
-  const { examineFailures } = soakOn(target);
-  if (report.failures.length > 0 && examineFailures !== undefined) {
+  if (report.failures.length > 0 && target.isSimulated) {
     const notShrunk = await examineFailures({
       folder,
       failures: report.failures,

@@ -33,7 +33,11 @@ export function withLength(
   const stopAtUs = parseFlag('stop-at', durationOf(SHORTEST_RUN_US), flags.stopAt);
   const wallLimitMs = wallMs('for', flags.for);
   if (stopAtUs === undefined && wallLimitMs === undefined) return { options };
-  const asked = { runTimeUs: givenUs, wallLimitMs, ...(stopAtUs !== undefined && { stopAtUs }) };
-  const { wallLimitMs: remainingLimitMs, ...length } = targetOf(options).limitsOf(asked);
-  return { options: { ...options, ...length }, wallLimitMs: remainingLimitMs };
+  if (targetOf(options).isSimulated) {
+    const length = { runTimeUs: givenUs, ...(stopAtUs !== undefined && { stopAtUs }) };
+    return { options: { ...options, ...length }, wallLimitMs };
+  }
+  // Real servers run on the wall clock, and their faults are validated before the run.
+  const limitUs = wallLimitMs === undefined ? givenUs : Math.round(wallLimitMs * 1000);
+  return { options: { ...options, runTimeUs: Math.min(givenUs, limitUs, stopAtUs ?? givenUs) } };
 }

@@ -1,11 +1,7 @@
-import { hasFeature } from '../../base/releases.ts';
-import { SECOND_US } from '../../base/time-units.ts';
 import { UsageError } from '../../base/usage-error.ts';
 import { type Case, type CaseKind, capabilitiesOf } from '../../cases/index.ts';
-import { largeSearch } from '../../cases/memory/search-profile.ts';
 import type { ServerAccess } from '../../cases/memory/server-access.ts';
-import type { AvoidedDefect, TargetContext } from '../../cases/shared/target-context.ts';
-import { KNOWN_DEFECTS } from '../../checker/contract/finding.ts';
+import type { AvoidedDefect } from '../../cases/shared/target-context.ts';
 import { Rng } from '../../cluster/sim/rng.ts';
 import { caseFor } from '../phases/case-for.ts';
 import type { Observer, PhasesInput } from '../phases/input-and-result.ts';
@@ -15,6 +11,7 @@ import { changesSchema, rejectMissingStyles } from '../settings/dimensions.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { EVIDENCE_SETTINGS } from '../settings/setting-groups.ts';
 import { SETTINGS, type Settings } from '../settings/settings.ts';
+import { defectsToAvoid } from '../settings/target.ts';
 import {
   assertHasQuota,
   RESERVED_CONNECTIONS,
@@ -33,17 +30,6 @@ import { withFittedLoad, withKnownPanic } from './start/settled-options.ts';
 
 /** A single client has nobody to conflict with. */
 const MIN_CLIENTS = 2;
-
-export const REAL_CONTEXT: TargetContext = {
-  isVirtual: false,
-  failbackUs: 5 * SECOND_US,
-  loadProgressUs: 15 * SECOND_US,
-  aimsReads: true,
-  limitsStatements: true,
-  savesRows: true,
-  maxScans: (clients) => Math.max(2, Math.floor(clients / 8)),
-  searchProfile: largeSearch,
-};
 
 export interface RealInput extends PhasesInput {
   readonly fileText: RealTarget['fileText'];
@@ -108,9 +94,9 @@ export async function assembleTarget(
     source: sessionsOfCase(world, options.memory.memQuotaBytes, phases.journal),
     reports: world.reports,
     context: {
-      ...REAL_CONTEXT,
+      ...target.context,
       verificationQuotaBytes: () => phases.verification?.nextQuotaBytes,
-      avoidedDefects: defectsToAvoid(options, world.version, schemaChanges !== undefined),
+      avoidedDefects: defectsOfRun(target, world.version, options),
     },
     rate,
     ...panicPolicyOf(options),
@@ -125,18 +111,14 @@ export async function assembleTarget(
   };
 }
 
-/**
- * A transaction that begins during a backfill, and takes its metadata lock after it, reads the
- * incomplete index. Clients avoid that by using their table at once after BEGIN.
- */
-function defectsToAvoid(
-  { expectedFindings = [] }: RunOptions,
+/** Only a schema change leaves an index incomplete. */
+function defectsOfRun(
+  target: RealTarget,
   version: ServerVersion,
-  hasBackfills: boolean,
+  options: RunOptions,
 ): AvoidedDefect[] {
-  if (!expectedFindings.includes(KNOWN_DEFECTS)) return [];
-  const isAffected = hasBackfills && hasFeature(version.name, 'tidb_enable_metadata_lock');
-  return isAffected ? ['missed duplicate', 'incomplete index'] : ['missed duplicate'];
+  const defects = defectsToAvoid(target, version.name, options.expectedFindings);
+  return changesSchema(options) ? defects : defects.filter((one) => one !== 'incomplete index');
 }
 
 /** Only a cluster that the flags describe has the nodes of a simulated run. */

@@ -19,8 +19,9 @@
  * - The files of this folder assemble a run.
  * - `repeat/`: a finding is reduced, measured and replayed.
  *
- * Read `real-target.ts` (what `--target` names), `open-world.ts` (start and connect),
- * `assemble-target.ts` (the case and plan of a run), and then `real-phases.ts` (its observers).
+ * Read `target.ts` (how real servers differ from the simulation), `real-target.ts` (the servers
+ * behind each kind of `--target`), `open-world.ts` (start and connect), `assemble-target.ts` (the
+ * case and plan of a run), and then `real-phases.ts` (its observers).
  *
  * A fault that cannot be healed ends the run as *unknown*.
  */

@@ -2,7 +2,7 @@ import { SECOND_US } from '../../base/time-units.ts';
 import { capabilitiesOf } from '../../cases/index.ts';
 import type { Deployment } from '../../cases/shared/case-definition.ts';
 import type { Settings } from './settings.ts';
-import { LOCAL, targetOf } from './target.ts';
+import { targetOf } from './target.ts';
 import { DEFAULT_PROFILE } from './tidb-version.ts';
 
 /** Defaults of all settings but the seed, which is random unless it is given. */
@@ -68,5 +68,5 @@ export function defaultsFor(run: RunSubject): Defaults {
 /** Whether the ledger's load follows from a measurement of its cluster, unless flags give it. */
 export function isFitted(run: RunSubject & Pick<Defaults, 'preset'>): boolean {
   const isScaleModel = capabilitiesOf(run.case).verifiesTransfers === true && run.preset === 'oom';
-  return isScaleModel && targetOf(run) === LOCAL;
+  return isScaleModel && targetOf(run).place.kind === 'local';
 }

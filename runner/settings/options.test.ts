@@ -1,21 +1,21 @@
 import { expect, test } from 'vitest';
 import { SECOND_US } from '../../base/time-units.ts';
 import { reportInMemory } from '../../testing/failure-in-memory.ts';
+import { SIMULATION } from '../simulation/target.ts';
 import { decidePlan } from './decide-plan.ts';
 import { resolveOptions } from './options.ts';
 import { replayCommand } from './replay-command.ts';
 import type { Settings } from './settings.ts';
-import { SMALLEST_LEDGER_SCALE } from './target.ts';
 
 const ledger = (settings: Settings) => resolveOptions('ledger', settings, () => '1');
 
 test('a scale at which no transfer fits is refused with the smallest one that works', async () => {
-  expect(() => ledger({ scaleDenominator: 2 * SMALLEST_LEDGER_SCALE })).toThrow(
+  expect(() => ledger({ scaleDenominator: 2 * SIMULATION.smallestScale })).toThrow(
     'use --scale=1/16384',
   );
   const brief = { runTimeUs: SECOND_US, concurrency: 2, nemeses: [] };
   const { summary } = await reportInMemory(
-    ledger({ ...brief, scaleDenominator: SMALLEST_LEDGER_SCALE }),
+    ledger({ ...brief, scaleDenominator: SIMULATION.smallestScale }),
   );
   expect(summary.coverage?.transfers).toBeGreaterThan(0);
 });

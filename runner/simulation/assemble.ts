@@ -23,7 +23,6 @@ import { IMPORTED_ROWS, importLedger } from './import-ledger.ts';
 import { expectedInSimulation } from './own-defects.ts';
 import { SimulatedAccess } from './simulated-access.ts';
 import { observedSource, tidbNames } from './simulated-connection.ts';
-import { SIMULATED_CONTEXT, SIMULATED_GUARANTEES } from './simulated-context.ts';
 import { simulatedPhases } from './simulated-phases.ts';
 
 /**
@@ -38,7 +37,8 @@ export function assemble(
   drain: () => Promise<void>,
   kind?: CaseKind,
 ): PhasesInput & { readonly cluster: LoadableCluster } {
-  if (!targetOf(options).isSimulated) {
+  const target = targetOf(options);
+  if (!target.isSimulated) {
     throw new UsageError(
       `the run used real servers (${options.target}): ` +
         'only a run of the simulated cluster can be repeated',
@@ -72,7 +72,7 @@ export function assemble(
   const embedding: Embedding | undefined = isEmbedded(workload)
     ? workload.embed(cluster, profile, random)
     : undefined;
-  const reports = new ClientReports(cluster, SIMULATED_GUARANTEES);
+  const reports = new ClientReports(cluster, target.guarantees);
   if (embedding === undefined) cluster.watchFailures((failure) => reports.errors.add(failure));
   return {
     cluster,
@@ -81,7 +81,7 @@ export function assemble(
     ...(embedding ? { embedding } : { reports }),
     source: embedding ? unjudgedSource(cluster.source, cluster) : observedSource(cluster, reports),
     version: profile,
-    context: { ...SIMULATED_CONTEXT, simulatedSql: PROFILES[profile].sql },
+    context: { ...target.context, simulatedSql: PROFILES[profile].sql },
     case: workload,
     server: workload.usesServer ? new SimulatedAccess(cluster, reports, options) : undefined,
     plan: decidePlan(options),

@@ -21,7 +21,7 @@ import { generateFeatures } from './generate/features.ts';
 import { generateLoad } from './generate/load.ts';
 import { generateLongLedger } from './generate/long-ledger.ts';
 import { knownTo, pinsBreaches } from './generate/memory.ts';
-import { drawsOf } from './generate/target-draws.ts';
+import { caseOfSeed } from './generate/rotation.ts';
 import { onTarget } from './generate-on-target.ts';
 import { LONG_RUN_US } from './long-runs.ts';
 import type { SoakPlan } from './soak-folder.ts';
@@ -49,7 +49,7 @@ function generatedOptions(seed: string, { case: name, swarm }: SoakPlan): RunOpt
     const { runTimeUs = 0 } = generateSettings(seed, swarm);
     return resolveOptions(name, { ...pins, runTimeUs }, () => seed, application);
   }
-  const chosen = name === ALL_CASES ? drawsOf(swarm).caseOf(seed, pins) : name;
+  const chosen = name === ALL_CASES ? caseOfSeed(seed, pins) : name;
   const generate = generatesLoad(name) ? generateWithLoad : generateForCase;
   if (targetOf(pins).isSimulated) {
     const settings = withDimensions(seed, chosen, generate(seed, swarm, chosen), swarm);

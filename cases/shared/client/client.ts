@@ -105,7 +105,8 @@ export class Client {
     const choices = this.styleChoices;
     const drawn = drawStyles(choices, this.thinksUntil?.hasPassed === false ? txnStyles : []);
     const isOptimistic = txnMode === 'optimistic';
-    const isRead = ctx.aimsReads || txnStyles.includes('further-reads');
+    // Only real servers have aimed reads.
+    const isRead = !ctx.isVirtual || txnStyles.includes('further-reads');
     const readTable = isRead ? this.options.readTable : undefined;
     const client = {
       ctx,

@@ -30,6 +30,7 @@ import { type FinalOutage, unplannedExits } from '../logs/unplanned-exits.ts';
 import { nameOf } from '../start/addressed-servers.ts';
 import { keepData } from '../start/processes/keep-data.ts';
 import type { Servers } from '../start/servers.ts';
+import { SERVERS } from '../target.ts';
 import { RealContract } from './contract/real-contract.ts';
 import { ResourceWatch } from './growth/resource-watch.ts';
 import { MACHINE_INTERVAL_US, MachineWatch } from './machine-watch.ts';
@@ -59,7 +60,7 @@ export class RealWorld extends WallClock implements World, FaultSite {
   audit: ServerAudit | undefined = undefined;
   healing: CheckResult | undefined = undefined;
   private refusal: RefusedResolution | undefined = undefined;
-  readonly reports: ClientReports = new ClientReports(this);
+  readonly reports: ClientReports = new ClientReports(this, SERVERS.guarantees);
   private readonly failures = new ServerFailures(this.reports);
   /** Only of started servers. */
   readonly growth: ResourceWatch | undefined;

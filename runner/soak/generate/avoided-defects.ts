@@ -1,12 +1,9 @@
-/**
- * Corrupt rows fail whichever check meets them next, so no list can excuse them afterwards. A soak
- * that expects the known defects of TiDB avoids those that corrupt rows instead.
- */
-import { CORRUPTING_UPSERT } from '../../../checker/contract/tidb-defects.ts';
+/** How the seeds of a soak avoid the defects that their target lists, and what it says of that. */
+import type { AvoidedDefect } from '../../../cases/shared/target-context.ts';
 import { SCHEMA_NEMESIS } from '../../../nemesis/schema-changes.ts';
 import type { Settings } from '../../settings/settings.ts';
+import { defectsToAvoid, targetOf } from '../../settings/target.ts';
 import type { Swarm } from '../swarm.ts';
-import { drawsOf } from './target-draws.ts';
 
 export const UPSERT_LEFT_OUT =
   'upsert beside schema changes, which corrupts rows by a known defect of this TiDB';
@@ -19,21 +16,25 @@ export const DEFERRED_CHECK_LEFT_OUT =
 
 export const NO_PREPARED_CACHE = 'tidb_enable_prepared_plan_cache=off';
 
-/** TiDB issue 64351. Whoever has set the switches gets them. */
+function avoids({ pins, version }: Swarm, defect: AvoidedDefect): boolean {
+  return defectsToAvoid(targetOf(pins), version, pins.expectedFindings).includes(defect);
+}
+
+/** Whoever has set the switches gets them. */
 export function avoidsStalePlans(swarm: Swarm): boolean {
-  return swarm.pins.tidbSwitches === undefined && drawsOf(swarm).avoids(swarm, { since: 'v8.3.0' });
+  return swarm.pins.tidbSwitches === undefined && avoids(swarm, 'stale plan');
 }
 
 /** The clients of `generated-sql` do that themselves. */
 export function avoidsMissedDuplicates(swarm: Swarm): boolean {
-  return swarm.product === 'TiDB' && drawsOf(swarm).avoids(swarm, { since: 'v6.3.0' });
+  return swarm.product === 'TiDB' && avoids(swarm, 'missed duplicate');
 }
 
 /** Whoever has asked for both upserts and schema changes gets them. */
 export function avoidsCorruption(swarm: Swarm): boolean {
   const { pins } = swarm;
   return (
-    drawsOf(swarm).avoids(swarm, CORRUPTING_UPSERT) &&
+    avoids(swarm, 'corrupting upsert') &&
     (pins.txnStyles === undefined ||
       (pins.txnStyles.includes('upsert') && !requestsSchemaChanges(pins, swarm)))
   );

@@ -8,6 +8,7 @@ import { SCHEMA_NEMESIS } from '../../../nemesis/schema-changes.ts';
 import { hasDimensions, type TidbSwitch } from '../../settings/dimensions.ts';
 import { type Settings, setAmong } from '../../settings/settings.ts';
 import { targetOf } from '../../settings/target.ts';
+import { simulatedProfile } from '../../settings/tidb-version.ts';
 import { LONG_RUN_US } from '../long-runs.ts';
 import type { Swarm } from '../swarm.ts';
 import {
@@ -16,9 +17,10 @@ import {
   NO_PREPARED_CACHE,
   requestsSchemaChanges,
 } from './avoided-defects.ts';
+import { dimensionsOfSeed, type HasDimension } from './dimension-turns.ts';
 import { type Generated, withPins } from './draws.ts';
+import { REGION_SHUFFLE } from './faults.ts';
 import { pinsBreaches } from './memory.ts';
-import { drawsOf, type HasDimension } from './target-draws.ts';
 
 /** Adds them to the other settings of a seed. */
 export function withDimensions(
@@ -36,8 +38,7 @@ export function withDimensions(
     const others = nemeses.filter((each) => each !== SCHEMA_NEMESIS.name);
     return others.length < nemeses.length ? { ...settings, nemeses: others } : settings;
   }
-  const draws = drawsOf(swarm);
-  const has = draws.dimensions(seed, swarm);
+  const has = dimensionsOfSeed(seed, swarm);
   if (product !== 'TiDB' || isModel || has === undefined) return settings;
   const some = <T extends string>(all: readonly T[]): T[] | undefined => {
     const drawn = all.filter(has);
@@ -61,12 +62,23 @@ export function withDimensions(
       drawsChanges || requestsSchemaChanges(pins, swarm),
     ),
     primaryKey: has('clustered') ? 'clustered' : 'nonclustered',
-    ...setAmong(draws.kept, settings),
+    // A simulated ledger has drawn its key with the size of its table.
+    ...(targetOf(pins).isSimulated && setAmong(['primaryKey'], settings)),
     // Without locking reads, a pessimistic transaction may lose an update.
     ...(has('mixed') && readLock !== 'none' && { txnMode: 'mixed' }),
-    ...(drawsChanges && draws.withSchemaChanges(settings, swarm)),
+    ...(drawsChanges && withSchemaChanges(settings, swarm)),
   };
   return withPins(generated, pins);
+}
+
+function withSchemaChanges({ nemeses = [] }: Settings, swarm: Swarm): Generated {
+  if (targetOf(swarm.pins).place.kind !== 'local')
+    return { nemeses: [...nemeses, SCHEMA_NEMESIS.name] };
+  // A real job waits out every outage, and would never end beside those of the other nemeses.
+  return {
+    nemeses: [...swarm.nemeses.filter((name) => name === REGION_SHUFFLE), SCHEMA_NEMESIS.name],
+    excludedNemeses: undefined,
+  };
 }
 
 /** On other servers it needs privileges that the account may lack, so it must be named. */
@@ -77,14 +89,14 @@ export function mayChangeSchema({ pins, nemeses, faults }: Swarm): boolean {
 
 /** @param profile the version of a simulated seed */
 export function possibleStyles(swarm: Swarm, profile: string | undefined): TxnStyle[] {
-  const draws = drawsOf(swarm);
-  const version = draws.version(swarm, profile);
+  const { isSimulated, soak } = targetOf(swarm.pins);
+  const version = isSimulated ? simulatedProfile(profile) : swarm.version;
   const mayCancel = cancelsWithoutPanic(version) || !pinsBreaches(swarm.pins);
-  return draws.styles(version).filter((style) => mayCancel || style !== 'quota-cancel');
+  return soak.styles(version).filter((style) => mayCancel || style !== 'quota-cancel');
 }
 
 export function possibleSwitches(swarm: Swarm): TidbSwitch[] {
-  return drawsOf(swarm).switches.filter((name) => hasFeature(swarm.version, name));
+  return targetOf(swarm.pins).soak.switches.filter((name) => hasFeature(swarm.version, name));
 }
 
 /**

@@ -3,6 +3,7 @@ import { capabilitiesOf, PRIMARY_KEYS, VERIFY_FROM } from '../../../cases/index.
 import type { Rng } from '../../../cluster/sim/rng.ts';
 import { TIMERS_US } from '../../../nemesis/long-waits.ts';
 import { logUniform } from '../../../nemesis/round.ts';
+import { targetOf } from '../../settings/target.ts';
 import { generateSettings, pick, type Swarm } from '../swarm.ts';
 import type { RunTimeRange } from '../swarm-run-time.ts';
 import type { Generated, Streams } from './draws.ts';
@@ -10,7 +11,8 @@ import { generateFaults, getsLongWaits } from './faults.ts';
 import type { SeedFeatures } from './features.ts';
 import { generateReaders, knownTo, minQuotaBytes } from './memory.ts';
 import { generateMemorySearch } from './memory-search.ts';
-import { drawsOf } from './target-draws.ts';
+import { generateMinorityOutage } from './minority-outage.ts';
+import { generateRareSettings } from './rare-settings.ts';
 
 /** Approximate total of accounts read by all verifications of one ledger run. */
 const ACCOUNTS_READ = 20_000;
@@ -47,7 +49,9 @@ export function generateLoad(
   const { pins } = swarm;
   const { verifiesTransfers, searchesMemory } = capabilitiesOf(name);
   const base = knownTo(profile, generateSettings(seed, swarm, mayBreach));
-  const outage = mayBeLong(features) ? drawsOf(swarm).outage?.(stream, swarm) : undefined;
+  const { isSimulated, place } = targetOf(pins);
+  const outage =
+    isSimulated && mayBeLong(features) ? generateMinorityOutage(stream, swarm) : undefined;
   const runTimeUs = outage?.runTimeUs ?? generateLength(stream, swarm, features);
   const accounts = logUniform(stream('accounts'), 4, verifiesTransfers ? 1000 : 300);
   // Each posting reads the history of its accounts, which grows with every posting.
@@ -94,7 +98,10 @@ export function generateLoad(
   }
   if (name === 'generated-sql') Object.assign(generated, generateSqlLoad(stream, runTimeUs));
   if (searchesMemory) Object.assign(generated, generateMemorySearch(stream, generated));
-  Object.assign(generated, drawsOf(swarm).load?.(stream, generated, features, pins));
+  if (isSimulated)
+    Object.assign(generated, generateRareSettings(stream, generated, features, pins));
+  // A local hour has a single seed of this case.
+  if (place.kind === 'local' && name === 'generated-sql') generated.txnMode = 'mixed';
   // Longer pauses would hide a slowdown.
   if (outage) generated.thinkUs = Math.min(generated.thinkUs ?? 0, 20 * MS_US);
   const least = minQuotaBytes({ ...generated, ...pins });

@@ -1,5 +1,9 @@
 /** Seeds rotate through the cases, so that a few seeds cover all of them. */
 import { CASES, type CaseName, capabilitiesOf } from '../../../cases/index.ts';
+import type { Settings } from '../../settings/settings.ts';
+import { targetOf } from '../../settings/target.ts';
+import { simulatedProfile } from '../../settings/tidb-version.ts';
+import { mayBreachOn } from './memory.ts';
 
 /**
  * The first turns, of any number; a case that is not listed gets one after them. The ledger has the
@@ -34,13 +38,13 @@ const WITHOUT_SEARCH = rotationOf(
   NAMES.filter((name) => !capabilitiesOf(name).searchesMemory),
 );
 
-/** @param maySearch whether the case `memory` is included */
-export function caseOfSeed(seed: string, maySearch: boolean): CaseName {
+/** The case of a seed in a soak of all cases. */
+export function caseOfSeed(seed: string, pins: Settings): CaseName {
+  const { isSimulated, place } = targetOf(pins);
+  if (place.kind === 'local') return turnOf(seed, LOCAL_ROTATION);
+  // The case `memory` always exceeds quotas. On other servers it needs TiDB and the user's consent.
+  const maySearch = isSimulated && mayBreachOn(simulatedProfile(pins.profile), pins);
   return turnOf(seed, maySearch ? ROTATION : WITHOUT_SEARCH);
-}
-
-export function localCaseOfSeed(seed: string): CaseName {
-  return turnOf(seed, LOCAL_ROTATION);
 }
 
 function turnOf(seed: string, rotation: readonly CaseName[]): CaseName {

@@ -19,7 +19,6 @@ import {
 } from '../../../settings/options.ts';
 import { replayCommand } from '../../../settings/replay-command.ts';
 import type { Settings } from '../../../settings/settings.ts';
-import { LOCAL } from '../../../settings/target.ts';
 import { ALL_CASES } from '../../../soak/all-cases.ts';
 import { optionsOfSeed } from '../../../soak/generate-run.ts';
 import type { Swarm } from '../../../soak/swarm.ts';
@@ -28,6 +27,7 @@ import { carryOver } from '../../fault/carry-over.ts';
 import { processProblem } from '../../fault/processes/process-problem.ts';
 import { type ClusterFile, readClusterFile } from '../../process/cluster-file.ts';
 import { realTarget, withNodesOf } from '../../real-target.ts';
+import { LOCAL } from '../../target.ts';
 import { withKnownPanic } from '../settled-options.ts';
 import { localCluster } from './local-cluster.ts';
 

@@ -1,4 +1,4 @@
-/** The defaults and limits of a soak on each target, and the faults that its seeds may draw. */
+/** The faults that the seeds of a soak may draw on its target. */
 
 import { availableParallelism } from 'node:os';
 import { UsageError } from '../../base/usage-error.ts';
@@ -11,26 +11,16 @@ import type { Opening } from '../../runner/servers/start/servers.ts';
 import { decidePlan } from '../../runner/settings/decide-plan.ts';
 import type { RunOptions } from '../../runner/settings/options.ts';
 import type { Settings } from '../../runner/settings/settings.ts';
-import { assertCounts, type RunTarget, targetOf } from '../../runner/settings/target.ts';
+import { assertCounts, targetOf } from '../../runner/settings/target.ts';
 import { LOCAL_STORES } from '../../runner/soak/generate/local-cluster.ts';
 import { possibleOn } from '../../runner/soak/generate-on-target.ts';
-import { generatesLoad } from '../../runner/soak/generate-run.ts';
 import { forLongRuns } from '../../runner/soak/long-runs.ts';
 import { differenceOf } from '../../runner/soak/plan-files.ts';
-import type { SoakRequest } from '../../runner/soak/soak.ts';
 import type { SoakPlan } from '../../runner/soak/soak-folder.ts';
 import type { Swarm } from '../../runner/soak/swarm.ts';
-import {
-  ANY_RUNS,
-  LOCAL_RUNS,
-  REAL_RUNS,
-  REAL_SEARCHES,
-  SHORT_RUNS,
-} from '../../runner/soak/swarm-run-time.ts';
 import { asStored } from '../../runner/store/upgrade/soak.ts';
 import { confirmPressure } from '../shared/confirm.ts';
-import { examineFailures } from './examine-failures.ts';
-import { SOAK_DEFAULTS, type SoakFlags } from './soak-options.ts';
+import type { SoakFlags } from './soak-options.ts';
 
 interface SoakStart extends Pick<Opening, 'say' | 'out'> {
   /** A case, or all of them. */
@@ -42,55 +32,21 @@ interface SoakStart extends Pick<Opening, 'say' | 'out'> {
   readonly stored: SoakPlan | undefined;
 }
 
-interface TargetSoak {
-  readonly jobs: number;
-  /** The wall time limit of a seed, as a multiple of the longest run time. */
-  readonly timeoutFactor: number;
-  readonly limits?: Pick<SoakRequest, 'graceMs' | 'leastSeedMs'>;
-  readonly pacing?: Settings;
-  runTime(name: string, target: RunTarget): Swarm['runTime'];
-  restricted(swarm: Swarm, start: SoakStart): Swarm | Promise<Swarm>;
-  /** Runs after the last seed. Absent if a seed cannot be repeated. */
-  readonly examineFailures?: typeof examineFailures;
-}
-
-const ON_SIMULATION: TargetSoak = {
-  jobs: availableParallelism(),
-  timeoutFactor: 1,
-  pacing: SOAK_DEFAULTS.pacing,
-  runTime: (name) => (generatesLoad(name) ? ANY_RUNS : SHORT_RUNS),
-  restricted(swarm, { name, stored }) {
-    // A soak that began without the restriction resumes without it.
-    const wasUnrestricted =
-      stored !== undefined &&
-      differenceOf(stored, asStored({ ...stored, swarm }, stored)) === undefined;
-    return capabilitiesOf(name).verifiesTransfers && !wasUnrestricted ? forLongRuns(swarm) : swarm;
-  },
-  examineFailures,
-};
-
-const ON_SERVERS: TargetSoak = {
-  // Seeds would interfere with each other.
-  jobs: 1,
-  // The workload alone takes all of the run time.
-  timeoutFactor: 2,
-  // A stopped run has to heal its faults, and a usual seed ends before it can be cut short.
-  limits: { graceMs: 60_000, leastSeedMs: 600_000 },
-  runTime(name, { topology }) {
-    if (capabilitiesOf(name).searchesMemory) return REAL_SEARCHES;
-    return topology === 'flags' ? LOCAL_RUNS : REAL_RUNS;
-  },
-  restricted: supportedByServers,
-};
-
-export function soakOn(target: RunTarget): TargetSoak {
-  return target.isSimulated ? ON_SIMULATION : ON_SERVERS;
+/** Leaves out what the target cannot do. Real servers are opened once to find that out. */
+export async function restrictSwarm(swarm: Swarm, start: SoakStart): Promise<Swarm> {
+  if (!targetOf(swarm.pins).isSimulated) return supportedByServers(swarm, start);
+  const { name, stored } = start;
+  // A soak that began without the restriction resumes without it.
+  const wasUnrestricted =
+    stored !== undefined &&
+    differenceOf(stored, asStored({ ...stored, swarm }, stored)) === undefined;
+  return capabilitiesOf(name).verifiesTransfers && !wasUnrestricted ? forLongRuns(swarm) : swarm;
 }
 
 /** The sample of a soak's servers has as many stores as its seeds. A search needs none. */
 function withStoresOfSeeds(options: RunOptions, { tikv = LOCAL_STORES }: Settings): RunOptions {
   const needsStores =
-    targetOf(options).topology === 'flags' && !capabilitiesOf(options.case).searchesMemory;
+    targetOf(options).place.kind === 'local' && !capabilitiesOf(options.case).searchesMemory;
   return needsStores ? { ...options, tikv } : options;
 }
 
@@ -132,14 +88,14 @@ async function supportedByServers(
   await world.stop();
   const version = releaseOf(world.version);
   const { excludedNemeses: notInMix } = options;
+  const isLocal = target.place.kind === 'local';
   return {
     pins,
     nemeses: possible,
     product: world.version.product,
     ...(version && { version }),
-    ...(target.topology === 'flags' && { cores: availableParallelism() }),
-    ...(target.topology === 'flags' &&
-      canMix(possible) && { allowsMix: true, ...(notInMix && { notInMix }) }),
+    ...(isLocal && { cores: availableParallelism() }),
+    ...(isLocal && canMix(possible) && { allowsMix: true, ...(notInMix && { notInMix }) }),
     ...rest,
   };
 }
