@@ -1,5 +1,6 @@
 import { checkOf, hasSubRules, partsOf, RULES, type RuleId } from '../rules/catalogue/index.ts';
 import { Collector } from '../rules/collector.ts';
+import { CHECKER_FAILED, CheckGuard } from '../rules/guard.ts';
 import { renderCause } from '../rules/render.ts';
 import { type StatedViolation, type Violation, violationOf } from '../rules/violation.ts';
 import type { CheckResult, RenderedViolation } from './checker.ts';
@@ -21,7 +22,7 @@ export function defineCheck<Input>(
   return { rule, name, run };
 }
 
-export const CHECKER_FAILED = 'the checker itself failed';
+export { CHECKER_FAILED };
 
 type Outcome = Omit<CheckResult, 'name' | 'examined' | 'unit'>;
 
@@ -29,6 +30,8 @@ type Outcome = Omit<CheckResult, 'name' | 'examined' | 'unit'>;
 export class CheckCollector extends Collector {
   /** Remark that is reported if the check is valid. */
   note: string | undefined = undefined;
+  /** Why the check has failed itself, if it has. That outranks any other reason to be unknown. */
+  failure: string | undefined = undefined;
   private unknownOutcome: Outcome | undefined = undefined;
   private readonly lesser: Violation[] = [];
 
@@ -50,12 +53,14 @@ export class CheckCollector extends Collector {
   /** Takes over the check's rules from the collector of the cluster; returns its own count. */
   adopt(other: Collector): number {
     this.include(other, [this.rule, ...partsOf(this.rule)]);
+    this.failure ??= other.failureOf(this.rule);
     return other.examined[this.rule];
   }
 
   copy(): CheckCollector {
-    const { rule, note, unknownOutcome } = this;
-    const copy: CheckCollector = Object.assign(new CheckCollector(rule), { note, unknownOutcome });
+    const { rule, note, failure, unknownOutcome } = this;
+    const copy = new CheckCollector(rule);
+    Object.assign(copy, { note, failure, unknownOutcome });
     copy.adopt(this);
     copy.lesser.push(...this.lesser);
     return copy;
@@ -104,6 +109,7 @@ export function checkRule(rule: RuleId, run: (collector: CheckCollector) => numb
 /** A check whose cases are independent, so that a long run can pass them in batches. */
 export class BatchedCheck<Input> {
   private readonly collector: CheckCollector;
+  private readonly guard = new CheckGuard();
   private examined = 0;
 
   constructor(private readonly check: Check<Input>) {
@@ -111,25 +117,41 @@ export class BatchedCheck<Input> {
   }
 
   add(batch: Input): void {
-    this.examined += this.run(this.collector, batch);
+    this.examined += this.guard.run(() => this.check.run(this.collector, batch)) ?? 0;
+  }
+
+  /** The result of the batches so far. */
+  result(): CheckResult {
+    return this.resultOf(this.collector, this.examined);
   }
 
   /** The result of the batches so far and of one more, which is not added. */
   resultWith(batch: Input): CheckResult {
-    const { name, rule } = this.check;
     const collector = this.collector.copy();
-    const examined = this.examined + this.run(collector, batch);
-    return { name, ...collector.outcome(), examined, unit: RULES[rule].unit };
+    const examined = this.guard.run(() => this.check.run(collector, batch)) ?? 0;
+    return this.resultOf(collector, this.examined + examined);
   }
 
-  private run(collector: CheckCollector, batch: Input): number {
-    try {
-      return this.check.run(collector, batch);
-    } catch (error) {
-      collector.inconclusive(`${CHECKER_FAILED}: ${String(error)}`);
-      return 0;
-    }
+  private resultOf(collector: CheckCollector, examined: number): CheckResult {
+    const { check, guard } = this;
+    const outcome = guard.run(() => collector.outcome()) ?? notRun(check);
+    const result = { name: check.name, ...outcome, examined, unit: RULES[check.rule].unit };
+    return withFailure(result, collector.failure ?? guard.failure);
   }
+}
+
+/** The result of a check that has thrown: unknown, unless it has found a violation. */
+export function withFailure(result: CheckResult, failure: string | undefined): CheckResult {
+  if (failure === undefined) return result;
+  if (result.verdict === 'invalid') return { ...result, undecided: failure };
+  const { note: _, ...rest } = result;
+  return { ...rest, verdict: 'unknown', cause: failure, ops: [] };
+}
+
+/** The cause of a check that has thrown, whether or not it has also found a violation. */
+export function failureIn({ verdict, cause, undecided }: CheckResult): string | undefined {
+  const why = verdict === 'unknown' ? cause : undecided;
+  return why?.startsWith(CHECKER_FAILED) ? why : undefined;
 }
 
 /** Runs checks in order. A string in place of the input says why it is missing. */

@@ -80,7 +80,7 @@ export interface HistoryChecker {
    * other results are provisional. Absent if an operation in flight could explain a violation.
    */
   soFar?(): readonly CheckResult[];
-  /** Checks the observed operations. May be called once. Never throws. */
+  /** Checks the observed operations. May be called once. `GuardedChecker` takes its exceptions. */
   conclude(): readonly CheckResult[];
 }
 

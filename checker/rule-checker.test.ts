@@ -40,7 +40,7 @@ test('a rule that throws is reported with the source location', () => {
   const [result] = checker.conclude();
   expect(result?.verdict).toBe('unknown');
   expect(result?.cause).toMatch(
-    /^the rule failed: no inventory, at rule-checker\.test\.ts:\d+:\d+$/,
+    /^the checker itself failed: your rule threw an exception: no inventory, at rule-checker\.test\.ts:\d+:\d+$/,
   );
 });
 

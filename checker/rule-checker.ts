@@ -1,6 +1,13 @@
 import { groupBy } from '../base/group-by.ts';
 import { describeAssertion, hasFailedAssertion, isFailedAssertion } from './assertion.ts';
-import { type Check, type CheckCollector, defineCheck, runCheck, runChecks } from './check.ts';
+import {
+  CHECKER_FAILED,
+  type Check,
+  type CheckCollector,
+  defineCheck,
+  runCheck,
+  runChecks,
+} from './check.ts';
 import type { CheckResult, HistoryChecker } from './checker.ts';
 import { messageOf } from './error-message.ts';
 import { involved, symptom } from './evidence-parts.ts';
@@ -113,7 +120,7 @@ function evaluate(
     found = rule([...history]);
   } catch (error) {
     if (isFailedAssertion(error)) return { cause: describeAssertion(error), ops: [] };
-    return { problem: `the rule failed: ${messageOf(error)}` };
+    return { problem: `${CHECKER_FAILED}: your rule threw an exception: ${messageOf(error)}` };
   }
   if (found === undefined || found === null || found === '') return undefined;
   if (typeof found === 'string') return { cause: found, ops: [] };

@@ -38,6 +38,7 @@ interface Assertions {
 export const INVARIANT_CHECK = defineCheck(
   'cluster.invariants',
   (collector, { violation, events, collector: ofCluster }: Assertions) => {
+    collector.failure = ofCluster.failureOf('cluster.invariants');
     collector.addCounts(ofCluster, partsOf('cluster.invariants'));
     if (violation !== undefined)
       collector.report(violation.rule, violation.atUs ?? NO_TIME, () => violation);

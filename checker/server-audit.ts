@@ -42,6 +42,8 @@ export interface ServerAudit {
   readonly indexChecks: readonly TableScan[];
   /** Or why they could not be read. */
   readonly stores: readonly StoreChecksums[] | string;
+  /** Why the audit has failed itself. The other fields then have what it had read before. */
+  readonly failure?: string | undefined;
 }
 
 const LOCK_CHECK = defineCheck(
@@ -107,4 +109,9 @@ export const SERVER_AUDIT_CHECKS: readonly Check<ServerAudit>[] = [
   LOCK_CHECK,
   INDEX_CHECK,
   REPLICA_CHECK,
-];
+].map(({ rule, run }) =>
+  defineCheck(rule, (collector, audit: ServerAudit) => {
+    collector.failure = audit.failure;
+    return run(collector, audit);
+  }),
+);

@@ -55,8 +55,6 @@ export class WorkloadChecker implements HistoryChecker {
   private dialect: SetupValue['dialect'] = 'tidb';
   private latestError = '';
   private provisional: CheckResult | undefined = undefined;
-  /** Why the history cannot be checked, if it cannot. */
-  private unreadable: string | undefined = undefined;
 
   constructor(
     name: string,
@@ -86,13 +84,9 @@ export class WorkloadChecker implements HistoryChecker {
     if (op.outcome !== 'ok') this.latestError = op.error ?? '';
     if (op.f === SETUP) this.dialect = (op.value as SetupValue).dialect;
     else if (op.f === LEDGER_F.progress) this.progress.push(op);
-    else if (this.unreadable === undefined) {
-      try {
-        this.feed.observe(op);
-        this.losses?.observe(op);
-      } catch (error) {
-        this.unreadable = `operation ${op.index}: ${String(error)}`;
-      }
+    else {
+      this.feed.observe(op);
+      this.losses?.observe(op);
     }
   }
 
@@ -119,10 +113,6 @@ export class WorkloadChecker implements HistoryChecker {
   }
 
   private checkHistory(collector: CheckCollector, isComplete: boolean): number {
-    if (this.unreadable !== undefined) {
-      collector.inconclusive(this.unreadable);
-      return 0;
-    }
     const { anomalies, problem, succeeded } = this.checker.conclude(isComplete);
     const forbidden = anomalies.filter((anomaly) => isForbiddenBy(this.model, anomaly.name));
     const names = forbidden.map((anomaly) => `${anomaly.name} × ${anomaly.count}`);

@@ -1,4 +1,5 @@
 import { idsOf, RULES, type RuleId, type SkippingRuleId } from './catalogue/index.ts';
+import { CheckGuard } from './guard.ts';
 import { NO_TIME, type StatedViolation, type Violation, violationOf } from './violation.ts';
 
 /** Copies of this object share its shape, so `examined['raft.lease']++` is a field access. */
@@ -24,6 +25,19 @@ export class Collector {
   readonly skipped: Record<SkippingRuleId, number> = { ...ZEROS };
   /** By rule and variant. */
   private readonly found = new Map<string, { earliest: Violation; count: number }>();
+  private readonly guards = new Map<RuleId, CheckGuard>();
+
+  /** A guard for the code that reports to this collector for some checks. */
+  guard(checks: readonly RuleId[], passes?: (error: unknown) => boolean): CheckGuard {
+    const guard = new CheckGuard(passes);
+    for (const check of checks) this.guards.set(check, guard);
+    return guard;
+  }
+
+  /** The cause for a check whose code has thrown. */
+  failureOf(check: RuleId): string | undefined {
+    return this.guards.get(check)?.failure;
+  }
 
   /**
    * Reports a violation. A function is not called if the rule has an earlier violation without a

@@ -11,7 +11,10 @@ export function throwingAssertions(): Assertions {
   const fail: Assertions['fail'] = (rule, message) => {
     throw new Error(`${rule}: ${render(message)}`);
   };
-  return { examined, skipped, fail };
+  const abort: Assertions['abort'] = (error) => {
+    throw error;
+  };
+  return { examined, skipped, fail, abort };
 }
 
 /** The same for the rules on responses, all of which come from node 1. */

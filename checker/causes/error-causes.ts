@@ -6,6 +6,7 @@ import type {
   FailedRequest,
   OwnCause,
 } from '../../cluster/shared/failed-request.ts';
+import { CheckGuard, guardMethods } from '../../rules/guard.ts';
 import { say } from '../../rules/message.ts';
 import type { StatedViolation } from '../../rules/violation.ts';
 import { type CheckCollector, defineCheck, runCheck } from '../check.ts';
@@ -41,6 +42,11 @@ const QUOTED_CHARACTERS = 160;
 
 /** Asks for the cause of every failed request, also of the errors that clients may get. */
 export class ErrorCauses {
+  static {
+    guardMethods(ErrorCauses, ({ guard }, error) => guard.caught(error), ['add']);
+  }
+
+  private readonly guard = new CheckGuard();
   private total = 0;
   private ofStatements = 0;
   private readonly own = { conflict: 0, limit: 0, KILL: 0 };
@@ -82,7 +88,8 @@ export class ErrorCauses {
     fromUs: number,
     client?: Pick<FailedRequest, 'node' | 'connection'>,
   ): Excuse | undefined {
-    if (!this.knowsCauses || symptom === 'long wait')
+    // After a failure of this check, the error may be missing from the recent ones.
+    if (!this.knowsCauses || symptom === 'long wait' || this.guard.failure !== undefined)
       return this.periods.excuseFor(symptom, client?.node, fromUs);
     const found = this.recent.findLast(
       ({ failure }) =>
@@ -135,6 +142,7 @@ export class ErrorCauses {
 
   /** On real servers, load can be the cause. So nothing is decided, and the errors are listed. */
   private check(collector: CheckCollector): number {
+    collector.failure = this.guard.failure;
     if (!this.knowsCauses) {
       const count = [...this.unexplained.values()].reduce((sum, group) => sum + group.count, 0);
       collector.note = `load can cause errors on real servers; the run had ${counted(count, 'unexplained error')}`;

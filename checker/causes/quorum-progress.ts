@@ -1,4 +1,5 @@
 import { span } from '../../base/virtual-time.ts';
+import { CheckGuard } from '../../rules/guard.ts';
 import { say } from '../../rules/message.ts';
 import { type Check, defineCheck } from '../check.ts';
 import { symptom } from '../evidence-parts.ts';
@@ -20,6 +21,7 @@ interface Stall {
  * pause, wait for each other's locks, and hold connections that an earlier fault has broken.
  */
 export class QuorumProgress {
+  readonly guard = new CheckGuard();
   stall: Stall | undefined = undefined;
   /** The starts of the periods with a quorum that were longer than the bound. */
   readonly longPeriods = new Set<number>();
@@ -40,6 +42,12 @@ export class QuorumProgress {
 
   /** Called at every step of the safety phase. Returns whether a probe must begin. */
   update(nowUs: number): boolean {
+    const { guard } = this;
+    // A probe that has not begun would look like a stall.
+    return guard.failure === undefined && guard.run(() => this.advance(nowUs)) === true;
+  }
+
+  private advance(nowUs: number): boolean {
     const { boundUs, periods } = this;
     const { quorumSinceUs } = periods;
     if (quorumSinceUs === undefined || this.stall !== undefined) return false;
@@ -58,7 +66,8 @@ export class QuorumProgress {
 
 export const QUORUM_CHECK: Check<QuorumProgress> = defineCheck(
   'progress.with-quorum',
-  (collector, { stall, longPeriods }) => {
+  (collector, { stall, longPeriods, guard }) => {
+    collector.failure = guard.failure;
     if (stall === undefined) return longPeriods.size;
     const { fromUs, untilUs, faults, error } = stall;
     const stalled = `no write on a new connection committed for ${span(untilUs - fromUs)}`;

@@ -1,6 +1,7 @@
 import { cached } from '../../base/cached.ts';
 import { formatSize } from '../../base/size.ts';
 import { checkOf } from '../../rules/catalogue/index.ts';
+import { CheckGuard } from '../../rules/guard.ts';
 import { say } from '../../rules/message.ts';
 import { NO_TIME, type StatedViolation } from '../../rules/violation.ts';
 import { type CheckCollector, defineCheck, runCheck } from '../check.ts';
@@ -107,6 +108,8 @@ export interface Expectations {
 /** Judges executions one at a time, and gives each check of the contract its verdict. */
 export class ContractChecker {
   readonly groups: FindingGroups;
+  /** Executions are independent, so the judge goes on after one has made it fail. */
+  readonly guard = new CheckGuard();
   private readonly examined = new Map<string, number>();
   private readonly skipped = new Map<string, number>();
   /** The first execution of each signature. */
@@ -129,6 +132,14 @@ export class ContractChecker {
    * @param checks those that count it as a case
    */
   add(record: ExecutionRecord, atUs: number, checks = CONTRACT_CHECKS): ContractViolation[] {
+    return this.guard.run(() => this.judgeExecution(record, atUs, checks)) ?? [];
+  }
+
+  private judgeExecution(
+    record: ExecutionRecord,
+    atUs: number,
+    checks: readonly ContractCheck[],
+  ): ContractViolation[] {
     const { alarm } = record;
     if (alarm?.isRelayed) {
       if (!this.relayedAlarms.has(alarm.name)) this.relayedAlarms.set(alarm.name, [alarm, atUs]);
@@ -165,9 +176,13 @@ export class ContractChecker {
 
   /** After the last record. */
   conclude(): void {
-    const known = new Set(this.groups.findings().map(({ parts }) => parts.symptom));
+    const known = new Set(this.findings().map(({ parts }) => parts.symptom));
     for (const [name, [{ description }, atUs]] of this.relayedAlarms)
       if (!known.has(name)) this.add({ ...UNATTRIBUTED, alarm: { name, description } }, atUs);
+  }
+
+  protected findings(): readonly ContractFinding[] {
+    return this.guard.run(() => this.groups.findings()) ?? [];
   }
 
   /** Makes a check unknown, unless it has a finding. */
@@ -177,7 +192,7 @@ export class ContractChecker {
 
   /** @param sources absent if the records have all their evidence in them */
   results(sources?: Sources): CheckResult[] {
-    const all = this.groups.findings();
+    const all = this.findings();
     const decide = (collector: CheckCollector, check: ContractCheck): number => {
       if (canSkip(check)) collector.skipped[check] += this.skipped.get(check) ?? 0;
       const cause = this.undecided.get(check);
@@ -194,7 +209,7 @@ export class ContractChecker {
 
   /** A crash is a violation even if no data is lost. */
   uptimeResult({ servers, blindSpot, note }: Uptime): CheckResult {
-    const all = this.groups.findings();
+    const all = this.findings();
     const stayedUp = defineCheck('servers.stayed-up', (collector) => {
       collector.note = note;
       if (blindSpot !== undefined) collector.inconclusive(blindSpot);
@@ -206,7 +221,7 @@ export class ContractChecker {
   /** @param servers those whose responses or logs were seen */
   alarmResult(servers: number): CheckResult {
     const noAlarm = defineCheck('servers.no-alarm', (collector) => {
-      this.report(collector, 'servers.no-alarm', this.groups.findings());
+      this.report(collector, 'servers.no-alarm', this.findings());
       return servers;
     });
     return runCheck(noAlarm, undefined);
@@ -218,6 +233,7 @@ export class ContractChecker {
     check: string,
     all: readonly ContractFinding[],
   ): number {
+    collector.failure = this.guard.failure;
     const own = all.filter(({ rule }) => checkOf(rule) === check);
     for (const finding of own.filter(({ isExpected }) => !isExpected)) {
       // The earliest violation decides a verdict, so only the worst finding has a time.

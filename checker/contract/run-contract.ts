@@ -32,6 +32,10 @@ export class RunContract extends ContractChecker {
   private readonly matrix = new CoverageMatrix();
 
   observe(record: ExecutionRecord, fromUs: number, untilUs: number): void {
+    this.guard.run(() => this.take(record, fromUs, untilUs));
+  }
+
+  private take(record: ExecutionRecord, fromUs: number, untilUs: number): void {
     const violations = this.add(record, untilUs);
     this.matrix.add(record, violations, untilUs);
     this.hasDegraded ||= hasDegraded(record);
@@ -67,11 +71,12 @@ export class RunContract extends ContractChecker {
   }
 
   summary(sources: Sources | undefined): ContractSummary {
-    const matrix = this.matrix.cells((violation) => this.groups.resolve(violation));
+    const matrix =
+      this.guard.run(() => this.matrix.cells((violation) => this.groups.resolve(violation))) ?? [];
     const reached = new Set(matrix.map(({ operator }) => operator));
     return {
-      findings: this.groups.findings(),
-      expectedNext: this.groups.expectedNext(),
+      findings: this.findings(),
+      expectedNext: this.guard.run(() => this.groups.expectedNext()) ?? [],
       matrix,
       unreachedOperators: MEMORY_OPERATORS.filter((name) => !reached.has(name)),
       notExamined: sources === undefined ? [] : notExamined(sources),

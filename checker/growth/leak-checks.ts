@@ -1,7 +1,7 @@
 import { count } from '../../base/counted.ts';
 import { describeGrowth, type ServerGrowth } from '../../rules/growth.ts';
 import { say } from '../../rules/message.ts';
-import { checkRule } from '../check.ts';
+import { checkRule, withFailure } from '../check.ts';
 import type { CheckResult } from '../checker.ts';
 import { isLeak } from './judge.ts';
 
@@ -20,11 +20,19 @@ export interface JudgedProcess {
   gapOf(resource: LeakableResource): string | undefined;
 }
 
-/** @param atUs the end of the load */
-export function checkLeaks(all: readonly JudgedProcess[], atUs: number): CheckResult[] {
+/**
+ * @param atUs the end of the load
+ * @param failure why the sampling of the servers has failed itself, if it has
+ */
+export function checkLeaks(
+  all: readonly JudgedProcess[],
+  atUs: number,
+  failure?: string,
+): CheckResult[] {
   return (Object.keys(RULE_OF) as LeakableResource[]).flatMap((resource) => {
     const servers = all.filter((server) => server.has(resource));
-    return servers.length === 0 ? [] : checkResource(servers, resource, atUs);
+    if (servers.length === 0 && failure === undefined) return [];
+    return withFailure(checkResource(servers, resource, atUs), failure);
   });
 }
 

@@ -37,7 +37,6 @@ interface Resource {
   tolerance(region: ReportedRegion): number;
   /** The stores from which the balancer could move it to the target. */
   sources(region: ReportedRegion, target: number): readonly (number | undefined)[];
-  identity(store: number, count: number): unknown;
 }
 
 interface Share {
@@ -54,7 +53,6 @@ export function assessLeaders(snapshot: PdSnapshot): HealingState {
     tolerance: () => snapshot.tolerance || LEADER_TOLERANCE,
     sources: ({ leader, voters }, target) =>
       leader !== target && voters.includes(target) ? [leader] : [],
-    identity: (store) => store,
   });
 }
 
@@ -72,8 +70,6 @@ export function assessPeers(snapshot: PdSnapshot): HealingState {
       // PD picks a store's leaders only if it finds no follower there.
       return isWorthMoving && !voters.includes(target) ? voters.filter((id) => id !== leader) : [];
     },
-    // The store limit makes a full balance take minutes, so one more peer is enough.
-    identity: (store, count) => `${store} ${count}`,
   });
 }
 
@@ -108,7 +104,7 @@ function assess(snapshot: PdSnapshot, resource: Resource): HealingState {
 
 function deficitOf(
   { stores, regions, operators, balancers }: PdSnapshot,
-  { noun, identity }: Resource,
+  { noun }: Resource,
   { store: { id, name }, count }: Share,
   sources: readonly Share[],
 ): Deficit | undefined {
@@ -120,7 +116,9 @@ function deficitOf(
     : 'the scheduler has not started';
   const beside = say`${{ node: source.store.name }} has ${source.count}${obstacle ? `; ${obstacle}` : ''}`;
   return {
-    identity: identity(id, count),
+    identity: id,
+    // The store limit makes a full balance take minutes, so one more peer is enough.
+    ...(noun === 'peer' && { peers: count }),
     boundUs: Math.max(BALANCE_US, Math.round((SEARCH_US * regions.length) / sources.length)),
     // Running operators count towards PD's limits and scores.
     excusedUs: Math.max(operators.length > 0 ? OPERATORS_US : 0, obstacle ? START_US : 0),

@@ -12,6 +12,8 @@ export const OPERATORS_US = 1800 * SECOND_US;
 export interface Deficit {
   /** It has ended once a snapshot has no deficit with this identity. */
   readonly identity: unknown;
+  /** If present, it has also ended once this is higher than in the previous snapshot. */
+  readonly peers?: number;
   /** How long it may last while nothing holds PD up. */
   readonly boundUs: number;
   /** Until which age of the deficit PD's present obstacle is an excuse; 0 without one. */

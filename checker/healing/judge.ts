@@ -13,7 +13,7 @@
 
 import { SECOND_US } from '../../base/time-units.ts';
 import { span } from '../../base/virtual-time.ts';
-import type { SnapshotObserver } from '../../cluster/inspect/pd-snapshot.ts';
+import type { PdSnapshot, SnapshotObserver } from '../../cluster/inspect/pd-snapshot.ts';
 import { Collector } from '../../rules/collector.ts';
 import { say } from '../../rules/message.ts';
 import { render } from '../../rules/render.ts';
@@ -47,6 +47,8 @@ interface Waiting {
 
 export class HealingJudge {
   private readonly collector = new Collector();
+  /** Also of the code that gets the snapshots. */
+  readonly guard = this.collector.guard(['cluster.healing']);
   private readonly rules = Object.keys(ASSESSMENTS) as HealingRule[];
   private readonly unchecked = new Set<string>();
   /** By identity; undefined until the current rule has had a snapshot. */
@@ -54,10 +56,14 @@ export class HealingJudge {
   private noViewSinceUs: number | undefined = undefined;
   private undecided: string | undefined = undefined;
 
-  readonly observe: SnapshotObserver = (snapshot, nowUs) => {
+  readonly observe: SnapshotObserver = (snapshot, nowUs) =>
+    this.guard.run(() => this.judge(snapshot, nowUs)) ?? false;
+
+  private judge(snapshot: PdSnapshot | string, nowUs: number): boolean {
     if (typeof snapshot === 'string') {
       this.noViewSinceUs ??= nowUs;
-      if (nowUs - this.noViewSinceUs > NO_VIEW_US) this.undecided = snapshot;
+      if (nowUs - this.noViewSinceUs > NO_VIEW_US)
+        this.leaveUndecided(`PD's view could not be read: ${snapshot}`);
       return !this.hasFailed;
     }
     if (snapshot.maxStoreDownTimeUs < DISCONNECTED_US) {
@@ -72,10 +78,12 @@ export class HealingJudge {
     }
     this.noViewSinceUs = undefined;
     return this.rules.length > 0 && !this.hasFailed;
-  };
+  }
 
   get hasFailed(): boolean {
-    return this.undecided !== undefined || this.collector.violations.length > 0;
+    return (
+      (this.undecided ?? this.guard.failure) !== undefined || this.collector.violations.length > 0
+    );
   }
 
   /** What it waits for, as a sentence. */
@@ -93,9 +101,14 @@ export class HealingJudge {
     this.unchecked.add(`${what} not checked: ${why}`);
   }
 
+  /** Makes the check unknown, unless it has found a violation. */
+  leaveUndecided(cause: string): void {
+    this.undecided ??= cause;
+  }
+
   result(): CheckResult {
     return checkRule('cluster.healing', (collector) => {
-      if (this.undecided) collector.inconclusive(`PD's view could not be read: ${this.undecided}`);
+      if (this.undecided) collector.inconclusive(this.undecided);
       collector.note = [...this.unchecked].join('; ');
       collector.adopt(this.collector);
       return collector.examined['cluster.healing.replicas'];
@@ -107,11 +120,11 @@ export class HealingJudge {
     if (found.whyExempt) this.leaveUnchecked(rule, found.whyExempt);
     const open = new Map<unknown, Waiting>();
     for (const deficit of found.deficits) {
-      const { identity, progress, excusedUs, boundUs } = deficit;
+      const { identity, progress, excusedUs, boundUs, peers = 0 } = deficit;
       const before = this.open
         ? this.open.get(identity)
         : { sinceUs: nowUs, dueUs: nowUs, deficit };
-      if (before === undefined) continue;
+      if (before === undefined || peers > (before.deficit.peers ?? 0)) continue;
       const { sinceUs } = before;
       // A gap in the view may have been a change of PD's leader, which begins again.
       const hasChanged = progress !== before.deficit.progress || this.noViewSinceUs !== undefined;

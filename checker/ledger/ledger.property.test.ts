@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { checkScript } from '../../testing/ledger-notation.ts';
+import { GuardedChecker } from '../guarded-checker.ts';
 import type { Op } from '../history.ts';
 import { LedgerChecker } from './ledger.ts';
 import { LEDGER_F, type ReadValue } from './ledger-ops.ts';
@@ -118,7 +119,10 @@ describe('the ledger checker', () => {
   });
 
   it('returns unknown, not valid, for a history that it cannot parse', () => {
-    const checker = new LedgerChecker({ accounts: 2, verificationBoundUs: 1 });
+    const checker = new GuardedChecker(
+      new LedgerChecker({ accounts: 2, verificationBoundUs: 1 }),
+      'ledger',
+    );
     checker.observe({ ...readOp(7, {}), f: LEDGER_F.transfer });
     for (const { verdict, cause } of checker.conclude()) {
       expect(verdict).toBe('unknown');

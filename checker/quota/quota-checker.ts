@@ -1,6 +1,7 @@
 import type { MemoryEvents } from '../../cluster/inspect/memory-samples.ts';
 import type { PickEvent } from '../../cluster/tidb/index.ts';
-import { BatchedCheck, runChecks } from '../check.ts';
+import { CheckGuard } from '../../rules/guard.ts';
+import { BatchedCheck, runChecks, withFailure } from '../check.ts';
 import type { CheckResult } from '../checker.ts';
 import {
   type BreachesByOutcome,
@@ -34,6 +35,7 @@ export class QuotaChecker {
   /** The events that are not settled yet; the cluster appends to these lists. */
   readonly pending: MemoryEvents = emptyEvents();
   private readonly checks = QUOTA_CHECKS.map((check) => new BatchedCheck(check));
+  private readonly guard = new CheckGuard();
   private readonly settledBreaches: QuotaBreach[] = [];
   private settledCounts = countByOutcome([]);
 
@@ -41,7 +43,10 @@ export class QuotaChecker {
 
   /** Checks and drops the events of the statements that ended long enough before `nowUs`. */
   settle(nowUs: number): void {
-    const events = this.takeBefore(this.cutoffUs(nowUs - LATE_EVENTS_US));
+    this.guard.run(() => this.checkAll(this.takeBefore(this.cutoffUs(nowUs - LATE_EVENTS_US))));
+  }
+
+  private checkAll(events: MemoryEvents): void {
     const episodes = episodesOf({ ...this.version, ...events, measured: 0, audit: undefined });
     for (const check of this.checks) check.add(episodes);
     const breaches = breachesIn(episodes);
@@ -51,18 +56,26 @@ export class QuotaChecker {
 
   /** The results for all events so far. Never throws. */
   results(totals: Totals): CheckResult[] {
-    if (totals.measured === 0) return runChecks(QUOTA_CHECKS, 'no statement used any memory');
-    const episodes = this.episodes(totals);
-    return this.checks.map((check) => check.resultWith(episodes));
+    const { guard } = this;
+    if (totals.measured === 0)
+      return runChecks(QUOTA_CHECKS, guard.failure ?? 'no statement used any memory');
+    const episodes = guard.run(() => this.episodes(totals));
+    return this.checks.map((check) =>
+      withFailure(episodes ? check.resultWith(episodes) : check.result(), guard.failure),
+    );
   }
 
   breaches(totals: Totals): QuotaBreach[] {
-    return [...this.settledBreaches, ...breachesIn(this.episodes(totals))];
+    return [...this.settledBreaches, ...this.pendingBreaches(totals)];
   }
 
   /** The number of breaches by outcome. */
   counts(totals: Totals): BreachesByOutcome {
-    return countByOutcome(breachesIn(this.episodes(totals)), this.settledCounts);
+    return countByOutcome(this.pendingBreaches(totals), this.settledCounts);
+  }
+
+  private pendingBreaches(totals: Totals): readonly QuotaBreach[] {
+    return this.guard.run(() => breachesIn(this.episodes(totals))) ?? [];
   }
 
   private episodes({ measured, audit }: Totals): Episodes {

@@ -1,5 +1,6 @@
 import { cached } from '../../base/cached.ts';
 import { counted } from '../../base/counted.ts';
+import { CheckGuard, guardMethods } from '../../rules/guard.ts';
 import { type CheckCollector, defineCheck, runCheck } from '../check.ts';
 import type { CheckResult } from '../checker.ts';
 import {
@@ -31,6 +32,11 @@ export interface RunConditions {
 
 /** Gives each statement of a run its verdict. */
 export class StatementJudge {
+  static {
+    guardMethods(StatementJudge, ({ guard }, error) => guard.caught(error), ['judge']);
+  }
+
+  private readonly guard = new CheckGuard();
   private judged = 0;
   private skipped = 0;
   /** The first of each variant. It is described later, when its transaction has ended. */
@@ -41,7 +47,8 @@ export class StatementJudge {
 
   constructor(private readonly conditions: RunConditions) {}
 
-  judge(record: StatementRecord, server: JudgedServer): StatementVerdict {
+  /** Undefined if the judge itself fails. */
+  judge(record: StatementRecord, server: JudgedServer): StatementVerdict | undefined {
     const { sql, possible, result, failure } = record;
     if (possible !== undefined) this.judged++;
     if (failure === undefined) {
@@ -61,8 +68,8 @@ export class StatementJudge {
 
   /** Undefined if no statement had a declaration. A violation is final. */
   result(): CheckResult | undefined {
-    if (this.judged === 0) return undefined;
-    this.settleLostLocks();
+    if (this.judged === 0 && this.guard.failure === undefined) return undefined;
+    this.guard.run(() => this.settleLostLocks());
     return runCheck(
       defineCheck(RULE, (collector) => this.check(collector)),
       undefined,
@@ -70,6 +77,7 @@ export class StatementJudge {
   }
 
   private check(collector: CheckCollector): number {
+    collector.failure = this.guard.failure;
     for (const response of this.impossible.values())
       collector.add(response.record.untilUs, violationOfResponse(response));
     const skipped = this.skipped + this.needLostLock.length;

@@ -1,10 +1,12 @@
 import { counted } from '../../base/counted.ts';
 import type { InvolvedTransaction } from '../../rules/evidence.ts';
+import { CheckGuard } from '../../rules/guard.ts';
 import type { ServerEvidence } from '../../rules/server-evidence.ts';
 import type { StatedViolation } from '../../rules/violation.ts';
 import { type CheckCollector, defineCheck, runCheck } from '../check.ts';
 import type { CheckResult, HistoryChecker } from '../checker.ts';
 import { symptom } from '../evidence-parts.ts';
+import { describeUnreadable } from '../guarded-checker.ts';
 import type { Op } from '../history.ts';
 import { type FoundAnomaly, TimestampReplay } from './replay.ts';
 import {
@@ -37,38 +39,37 @@ export class TimestampChecker implements HistoryChecker {
   onTransaction: ((transaction: TimedTransaction) => void) | undefined = undefined;
   readonly servers = new Map<FoundAnomaly, ServerEvidence>();
   note: (() => string) | undefined = undefined;
-  private unreadable: string | undefined = undefined;
+  readonly guard = new CheckGuard();
 
   constructor(readonly keys: CaseKeys) {
     this.replay = new TimestampReplay(keys);
   }
 
   observe(op: Op): void {
-    const { replay } = this;
-    if (replay.isOff || this.unreadable !== undefined) return;
-    try {
-      const accesses = op.f === AIMED_READ ? [] : this.keys.accessesOf(op);
-      if (accesses !== undefined) {
-        const transaction = transactionOf(op, accesses);
-        replay.add(transaction);
-        this.onTransaction?.(transaction);
-      }
-      if (op.completeUntilUs !== undefined) replay.completeUntil(op.completeUntilUs);
-    } catch (error) {
-      this.unreadable = `operation ${op.index} (${op.f}) cannot be read: ${String(error)}`;
-    }
+    if (!this.replay.isOff) this.guard.feed(this.take, op, describeUnreadable);
   }
+
+  private readonly take = (op: Op): void => {
+    const { replay } = this;
+    const accesses = op.f === AIMED_READ ? [] : this.keys.accessesOf(op);
+    if (accesses !== undefined) {
+      const transaction = transactionOf(op, accesses);
+      replay.add(transaction);
+      this.onTransaction?.(transaction);
+    }
+    if (op.completeUntilUs !== undefined) replay.completeUntil(op.completeUntilUs);
+  };
 
   /** May be called at any time: a violation is final. */
   conclude(): readonly CheckResult[] {
-    if (!this.replay.hasTimestamps) return [];
+    if (!this.replay.hasTimestamps && this.guard.failure === undefined) return [];
     const check = defineCheck('history.timestamps', (collector) => this.report(collector));
     return [runCheck(check, undefined)];
   }
 
   private report(collector: CheckCollector): number {
     const { counts, found, unchecked, inexactCommits } = this.replay;
-    if (this.unreadable !== undefined) collector.inconclusive(this.unreadable);
+    collector.failure = this.guard.failure;
     const inexact = `${counted(inexactCommits, 'acknowledged commit')} had no exact commit_ts`;
     collector.note = [inexactCommits > 0 && inexact, this.note?.()].filter(Boolean).join('; ');
     collector.skipped['history.timestamps'] = unchecked;

@@ -1,4 +1,5 @@
 import type { Truth } from '../../cluster/inspect/truth.ts';
+import { CheckGuard, guardMethods } from '../../rules/guard.ts';
 import { say } from '../../rules/message.ts';
 import type { StatedViolation } from '../../rules/violation.ts';
 import { type Check, type CheckCollector, defineCheck } from '../check.ts';
@@ -47,6 +48,11 @@ interface Misreport {
  * would reveal it.
  */
 export class AcknowledgedOutcomes {
+  static {
+    guardMethods(AcknowledgedOutcomes, ({ guard }, error) => guard.caught(error), ['add']);
+  }
+
+  private readonly guard = new CheckGuard();
   private claims: Claim[] = [];
   private added = 0;
   private compared = 0;
@@ -69,6 +75,7 @@ export class AcknowledgedOutcomes {
 
   /** Like `report` while the run goes on: it settles no claim. */
   reportSoFar(collector: CheckCollector): number {
+    collector.failure = this.guard.failure;
     if (this.tookEffect > 0) collector.note = `${this.tookEffect} committed without a response`;
     const { wrong } = this;
     if (wrong !== undefined) collector.add(wrong.claim.atUs, () => this.describe(wrong));
@@ -77,14 +84,18 @@ export class AcknowledgedOutcomes {
 
   /** Reports the first wrong outcome, and returns the number of transactions compared. */
   report(collector: CheckCollector, atRest: boolean): number {
-    this.settle();
-    if (atRest) {
-      const undecided = this.truth.undecided();
-      for (const claim of this.claims) {
-        if (claim.outcome === 'ok' && !undecided.has(claim.startTs)) this.blame(claim, 'lost');
-      }
-    }
+    this.guard.run(() => {
+      this.settle();
+      if (atRest) this.blameLost();
+    });
     return this.reportSoFar(collector);
+  }
+
+  private blameLost(): void {
+    const undecided = this.truth.undecided();
+    for (const claim of this.claims) {
+      if (claim.outcome === 'ok' && !undecided.has(claim.startTs)) this.blame(claim, 'lost');
+    }
   }
 
   private describe({ claim, fate }: Misreport): StatedViolation {

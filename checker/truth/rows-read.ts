@@ -2,6 +2,7 @@ import { counted } from '../../base/counted.ts';
 import type { InspectedRows } from '../../cluster/inspect/held-rows.ts';
 import type { Truth } from '../../cluster/inspect/truth.ts';
 import type { Column } from '../../cluster/shared/columns/column.ts';
+import { CheckGuard, guardMethods } from '../../rules/guard.ts';
 import { say } from '../../rules/message.ts';
 import type { StatedViolation } from '../../rules/violation.ts';
 import { type Check, type CheckCollector, defineCheck } from '../check.ts';
@@ -58,6 +59,11 @@ class Accounts {
  * it becomes leader.
  */
 export class RowsRead {
+  static {
+    guardMethods(RowsRead, ({ guard }, error) => guard.caught(error), ['add']);
+  }
+
+  readonly guard = new CheckGuard();
   private accounts = new Accounts();
   private attempt = 0;
   /** The last slice of a completed read. */
@@ -88,7 +94,9 @@ export class RowsRead {
 
   /** Reports the first difference, and returns the number of rows compared. */
   report(collector: CheckCollector): number {
-    if (this.end === undefined) return 0;
+    collector.failure = this.guard.failure;
+    // A slice that could not be read would look like missing rows.
+    if (this.end === undefined || collector.failure !== undefined) return 0;
     const { index, completedAtUs, readTs } = this.end;
     const held = new Accounts();
     const found = this.difference(held, readTs) ?? this.misread(held, index);

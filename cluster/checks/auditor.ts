@@ -9,8 +9,9 @@
  */
 
 import { SECOND_US } from '../../base/time-units.ts';
+import { guardMethods } from '../../rules/guard.ts';
 import type { SnapshotObserver } from '../inspect/pd-snapshot.ts';
-import type { TxnClient } from '../tidb/index.ts';
+import type { FinishedStatement, TxnClient } from '../tidb/index.ts';
 import type { PeerStorage } from '../tikv/index.ts';
 import type { RegionInfo } from '../tikv/request.ts';
 import { sameRange } from './events/region-rules.ts';
@@ -45,6 +46,11 @@ const PERIOD_US = 600 * SECOND_US;
 const REGIONS_PER_CHANGE = 32;
 
 export class Auditor implements Audit {
+  static {
+    const steps = ['audit', 'auditChange', 'auditStatement'] as const;
+    guardMethods(Auditor, ({ log }, error) => log.guard.caught(error), steps);
+  }
+
   readonly log: AuditLog;
   readonly replicas: ReplicaLocator;
   private readonly raft: RaftState;
@@ -64,11 +70,15 @@ export class Auditor implements Audit {
     );
     this.replicas = new ReplicaLocator(cluster);
     this.raft = new RaftState(this.log);
-    cluster.tidb.onFinished = (statement) => auditLocks(this, statement);
+    cluster.tidb.onFinished = (statement) => this.auditStatement(statement);
     invariants.onChange = (change) => this.auditChange(change);
   }
 
-  private auditChange(change: StateChange): void {
+  auditStatement(statement: FinishedStatement): void {
+    auditLocks(this, statement);
+  }
+
+  auditChange(change: StateChange): void {
     switch (change.kind) {
       case 'write':
         auditWrittenLocks(this, change.region, change.store, change.modifies);

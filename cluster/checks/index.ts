@@ -31,11 +31,14 @@
  * nothing. Checks have their own predicates and lease lengths. From the nodes they import only
  * what `testing/import-rules.ts` lists: encodings, names, timeouts to wait for, and TiDB's client.
  *
+ * If the code of an audit throws, its checks are unknown and the run goes on (`rules/guard.ts`). If
+ * that of an invariant throws, the run also ends, because other checks rely on what it records.
+ *
  * The checks of the clients' history are in `checker/`.
  */
 export { Auditor } from './auditor.ts';
 export { TrueCauses } from './causes/true-causes.ts';
-export { InvariantError, violationIn } from './events/assertions.ts';
+export { InvariantError, InvariantsFailed, violationIn } from './events/assertions.ts';
 export { Invariants } from './events/invariants.ts';
 export { EventBudget } from './progress/event-budget.ts';
 export { RequestAudit } from './requests/request-audit.ts';

@@ -16,6 +16,7 @@ import {
   type WorkloadName,
 } from '../../checker/workloads.ts';
 import { printable } from '../../reports/text/printable.ts';
+import { CheckGuard } from '../../rules/guard.ts';
 import { STRONGEST } from './check-options.ts';
 
 export interface CheckedHistory {
@@ -63,12 +64,23 @@ export async function checkHistory(
       KEYED_WORKLOADS[workload],
     );
     const reader = new HistoryReader(checker, scalars);
-    for (const chunk of chunks.splice(0)) reader.push(chunk, false);
-    for await (const chunk of source) reader.push(chunk, false);
-    reader.push(new Uint8Array(0), true);
+    const guard = new CheckGuard(
+      (error) => error instanceof HistoryError || error instanceof UsageError,
+    );
+    const read = (chunk: Uint8Array): void => reader.push(chunk, false);
+    for (const chunk of chunks.splice(0)) guard.feed(read, chunk);
+    for await (const chunk of source) guard.feed(read, chunk);
+    guard.feed((end) => reader.push(end, true), new Uint8Array(0));
     const all = checker.operations.length;
-    if (all === 0) throw noOperations(file, reader);
-    const { succeeded, anomalies, problem = '', notes } = checker.conclude(reader.hasStart);
+    if (all === 0 && guard.failure === undefined) throw noOperations(file, reader);
+    // The operations that were not read could explain any anomaly.
+    const analysis = guard.failure ? undefined : guard.run(() => checker.conclude(reader.hasStart));
+    const {
+      succeeded = 0,
+      anomalies = [],
+      problem = guard.failure ?? '',
+      notes = [],
+    } = analysis ?? {};
     const names = anomalies.map(({ name }) => name);
     const allowed = names.filter((name) => !isForbiddenBy(request.model ?? STRONGEST, name));
     const isInvalid = allowed.length < names.length;

@@ -1,5 +1,6 @@
 import { UsageError } from '../../base/usage-error.ts';
 import { type CheckResult, compose, type HistoryChecker } from '../../checker/checker.ts';
+import { GuardedChecker } from '../../checker/guarded-checker.ts';
 import type { Op } from '../../checker/history.ts';
 import { anomaliesOf } from '../../checker/timestamps/of-file.ts';
 import { TimestampChecker } from '../../checker/timestamps/of-run.ts';
@@ -101,7 +102,8 @@ async function checkValues(
     return checkHistory(path, historyChunks(path), request);
   }
   const checker = await checkerOf(options);
-  if (!(checker instanceof WorkloadChecker)) return checkWith(checker, path, labelOfRun(options));
+  if (!(checker instanceof WorkloadChecker))
+    return checkWith(new GuardedChecker(checker, options.case), path, labelOfRun(options));
   // The model depends on the SQL dialect, which the first operation records.
   const first = await firstOperation(path);
   if (first !== undefined) checker.observe(first);

@@ -8,7 +8,7 @@ import type { SchemaChanger } from '../../cases/shared/schema-changes/index.ts';
 import { messageOf } from '../../checker/error-message.ts';
 import type { Op, Origin } from '../../checker/history.ts';
 import { Waits } from '../../checker/recovery/waits.ts';
-import { violationIn } from '../../cluster/checks/index.ts';
+import { InvariantsFailed, violationIn } from '../../cluster/checks/index.ts';
 import { Injector } from '../../nemesis/inject/inject.ts';
 import { inOrder, PlanTooLarge } from '../../nemesis/plan.ts';
 import type { Phase, PhaseName } from '../../reports/model/run-report.ts';
@@ -66,6 +66,8 @@ export class ActiveRun {
   private deadline: Deadline | undefined = undefined;
   earlyEnd: EarlyEnd | undefined = undefined;
   violation: Violation | undefined = undefined;
+  /** Why the invariants have failed themselves, if they have. */
+  private checkerFailure: string | undefined = undefined;
   private observerError: { readonly error: unknown } | undefined = undefined;
 
   constructor(
@@ -161,6 +163,8 @@ export class ActiveRun {
       await this.advance();
       if (this.violation !== undefined)
         box.ending = this.aborted('stopped by an invariant violation', name);
+      if (this.checkerFailure !== undefined)
+        box.ending = this.aborted(`${this.checkerFailure}; stopped`, name);
       this.drainLogs();
       if (this.observerError !== undefined) throw this.observerError.error;
       const stray = this.control.stray?.();
@@ -203,7 +207,8 @@ export class ActiveRun {
       target.afterStep();
     } catch (error) {
       this.violation = violationIn(error, cluster.nowUs());
-      if (this.violation === undefined) throw error;
+      if (error instanceof InvariantsFailed) this.checkerFailure = error.message;
+      else if (this.violation === undefined) throw error;
     }
     if (haltUs === undefined) return;
     if (cluster.nowUs() >= haltUs || this.violation !== undefined) {

@@ -1,4 +1,4 @@
-import { runCheck } from '../../checker/check.ts';
+import { failureIn, runCheck } from '../../checker/check.ts';
 import type { BriefViolation, CheckResult } from '../../checker/checker.ts';
 import { type BreachesByOutcome, countByOutcome } from '../../checker/quota/breaches.ts';
 import { COMPLETE_CHECK, STILL_GOING } from '../../checker/run-checks.ts';
@@ -52,13 +52,15 @@ export class LiveChecks {
     this.checker.pinEvidence();
   }
 
-  /** The checks for a report of the run so far: a violation, or else undecided. */
+  /** The checks for a report of the run so far: a violation or a failure, or else undecided. */
   provisionalChecks(): CheckResult[] {
     const pending = { verdict: 'unknown', cause: STILL_GOING, ops: [] } as const;
     const checks = this.checker.soFar();
+    const isFinal = (check: CheckResult): boolean =>
+      check.verdict === 'invalid' || failureIn(check) !== undefined;
     return [
       runCheck(COMPLETE_CHECK, { phases: 0, abortReason: STILL_GOING }),
-      ...checks.map((check) => (check.verdict === 'invalid' ? check : { ...check, ...pending })),
+      ...checks.map((check) => (isFinal(check) ? check : { ...check, ...pending })),
     ];
   }
 }

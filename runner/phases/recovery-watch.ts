@@ -1,7 +1,7 @@
 import type { CaseContext, LoadListener } from '../../cases/shared/case.ts';
 import { Deadline } from '../../cases/shared/client/deadline.ts';
 import { symptomsOfError } from '../../checker/causes/symptoms.ts';
-import { notExercised, runCheck } from '../../checker/check.ts';
+import { notExercised, runCheck, withFailure } from '../../checker/check.ts';
 import type { CheckResult } from '../../checker/checker.ts';
 import { RECOVERY_CHECK } from '../../checker/recovery/index.ts';
 import { isUnserved, type LoadSample } from '../../checker/recovery/load-sample.ts';
@@ -12,6 +12,7 @@ import {
   type SteadyLoad,
 } from '../../checker/recovery/periods.ts';
 import type { Injector } from '../../nemesis/inject/inject.ts';
+import { CheckGuard, guardMethods } from '../../rules/guard.ts';
 import type { PhasesInput } from './input-and-result.ts';
 
 /** A collapse may begin late, and be interrupted. */
@@ -21,7 +22,13 @@ const NO_BASELINE = 'it needs 10 s of load before the first fault, and no long -
 
 /** Counts the clients' load for `progress.recovery`, and follows the faults for it. */
 export class RecoveryWatch implements LoadListener {
+  static {
+    const steps = ['waiting', 'ended', 'step', 'endSafety', 'finalLoad'] as const;
+    guardMethods(RecoveryWatch, (watch, error) => watch.giveUp(error), steps);
+  }
+
   readonly periods: RecoveryPeriods;
+  private readonly guard = new CheckGuard();
   private readonly counters: readonly { readonly window: LoadSample }[];
   private waitingClients = 0;
   private countedUs: number;
@@ -83,6 +90,7 @@ export class RecoveryWatch implements LoadListener {
   /** @param mayGoOn false if the workload has ended early, and so must not be started again */
   endSafety(mayGoOn: boolean): void {
     this.input.rate?.interrupt();
+    if (this.guard.failure !== undefined) return;
     const { condition, isDecidable, hasBaseline } = this.periods;
     const isOpen = hasBaseline && !(condition === 'rest' && isDecidable);
     this.endPeriod(mayGoOn && isOpen ? 'undecided' : 'over');
@@ -99,10 +107,19 @@ export class RecoveryWatch implements LoadListener {
 
   /** A run without faults has nothing to recover from. */
   result(): CheckResult | undefined {
-    if (this.injector.begun === 0) return undefined;
-    return this.periods.hasBaseline
+    const { failure } = this.guard;
+    if (this.injector.begun === 0 && failure === undefined) return undefined;
+    const result = this.periods.hasBaseline
       ? runCheck(RECOVERY_CHECK, this.periods)
       : notExercised(RECOVERY_CHECK, NO_BASELINE);
+    return withFailure(result, failure);
+  }
+
+  /** No further period is judged, because load that was not counted would look like a collapse. */
+  private giveUp(error: unknown): void {
+    this.guard.caught(error);
+    this.stage = 'over';
+    this.finalDeadline?.expire();
   }
 
   private searchRate(nowUs: number): void {

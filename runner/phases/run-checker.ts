@@ -1,6 +1,6 @@
 import { QUORUM_CHECK, QuorumProgress } from '../../checker/causes/quorum-progress.ts';
 import { runCheck } from '../../checker/check.ts';
-import type { CheckResult, HistoryChecker } from '../../checker/checker.ts';
+import type { CheckResult } from '../../checker/checker.ts';
 import { withKnownResponses } from '../../checker/contract/known-defects.ts';
 import { type ContractSummary, RunContract } from '../../checker/contract/run-contract.ts';
 import {
@@ -11,6 +11,7 @@ import {
   violationsOf,
   withExpected,
 } from '../../checker/expected-violations.ts';
+import { GuardedChecker } from '../../checker/guarded-checker.ts';
 import type { Op } from '../../checker/history.ts';
 import { PROGRESS_CHECK } from '../../checker/progress.ts';
 import {
@@ -44,7 +45,7 @@ export interface PhasesEnd {
 
 /** The checks of every run. Each target extends them with those that it has evidence for. */
 export abstract class RunChecker {
-  protected readonly history: HistoryChecker;
+  protected readonly history: GuardedChecker;
   readonly timestamps: TimestampChecker | undefined;
   protected abstract contract: RunContract | undefined;
   /** Only if the number of replicas is known. */
@@ -58,7 +59,7 @@ export abstract class RunChecker {
     quorumBoundUs: number,
   ) {
     const { reports } = input;
-    this.history = input.case.checker();
+    this.history = new GuardedChecker(input.case.checker(), input.case.name);
     this.timestamps = input.case.keys && new TimestampChecker(input.case.keys);
     this.quorum = reports?.cluster.replicas
       ? new QuorumProgress(reports.periods, quorumBoundUs)

@@ -3,6 +3,7 @@ import { compose, type HistoryChecker } from '../../checker/checker.ts';
 import { comparisonIn, failureIn } from '../../checker/contract/from-history.ts';
 import { RunContract } from '../../checker/contract/run-contract.ts';
 import { acceptExpected } from '../../checker/expected-violations.ts';
+import { GuardedChecker } from '../../checker/guarded-checker.ts';
 import type { Op } from '../../checker/history.ts';
 import { COMPLETE_CHECK } from '../../checker/run-checks.ts';
 import { TimestampChecker } from '../../checker/timestamps/of-run.ts';
@@ -102,7 +103,7 @@ async function checkHistory(
   workload: ReturnType<typeof caseFor>,
   { runTimeUs, expectedFindings, memory }: RunOptions,
 ): Promise<Omit<PhasesResult, 'plan'>> {
-  const checker = workload.checker();
+  const checker = new GuardedChecker(workload.checker(), workload.name);
   const timestamps = workload.keys && new TimestampChecker(workload.keys);
   const tally = new Tally(workload.name);
   const series = new SeriesCollector(bucketLengthUs(runTimeUs));

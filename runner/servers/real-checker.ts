@@ -1,6 +1,6 @@
 import { SECOND_US } from '../../base/time-units.ts';
 import { RECOVERY_US } from '../../checker/causes/fault-table.ts';
-import { notExercised, runCheck, runChecks } from '../../checker/check.ts';
+import { failureIn, notExercised, runCheck, runChecks, withFailure } from '../../checker/check.ts';
 import type { CheckResult } from '../../checker/checker.ts';
 import type { Uptime } from '../../checker/contract/contract-checker.ts';
 import { EXECUTION } from '../../checker/contract/execution.ts';
@@ -12,6 +12,7 @@ import { QUOTA_CHECKS } from '../../checker/quota/quota.ts';
 import { COMPLETE_CHECK, FAULT_CHECKS } from '../../checker/run-checks.ts';
 import type { SchemaLog } from '../../checker/schema-changes.ts';
 import { isOfTimestamps } from '../../rules/catalogue/timestamps.ts';
+import { CheckGuard } from '../../rules/guard.ts';
 import type { PhasesInput, PhasesResult } from '../phases/input-and-result.ts';
 import { type PhasesEnd, RunChecker } from '../phases/run-checker.ts';
 import type { VerificationWatch } from './observe/ledger/verification-watch.ts';
@@ -36,13 +37,17 @@ export class RealChecker extends RunChecker {
   }
 
   override observe(op: Op): void {
+    this.contract.guard.run(this.observeComparison, op);
+    super.observe(op);
+  }
+
+  private readonly observeComparison = (op: Op): void => {
     const { invokedAtUs: fromUs, completedAtUs: untilUs } = op;
     const record = this.world.contract && comparisonIn(this.input.case.name, op);
     if (record && op.f !== EXECUTION) this.contract.compare(record, untilUs);
     else if (record && !this.world.contract?.defer({ record, fromUs, untilUs }))
       this.contract.observe(record, fromUs, untilUs);
-    super.observe(op);
-  }
+  };
 
   get hasNewPanic(): boolean {
     return this.contract.hasPanicked;
@@ -55,7 +60,7 @@ export class RealChecker extends RunChecker {
   }
 
   settle(): void {
-    this.world.contract?.collect(false);
+    this.contract.guard.run(() => this.world.contract?.collect(false));
     this.judgeRecords();
   }
 
@@ -65,7 +70,7 @@ export class RealChecker extends RunChecker {
     return this.accept([
       ...this.serverChecks({ servers: 0 }),
       ...this.quotaChecks(),
-      ...(this.history.soFar?.() ?? []),
+      ...this.history.soFar(),
       ...(mayBeExpected ? [] : (this.timestamps?.conclude() ?? [])),
       ...this.clientChecks(),
     ]);
@@ -83,7 +88,7 @@ export class RealChecker extends RunChecker {
 
   conclude(end: PhasesEnd): CheckResult[] {
     const uptime = this.judgeLastEvidence(end.faults);
-    const unbreached = this.verification?.whyUnbreached();
+    const unbreached = this.contract.guard.run(() => this.verification?.whyUnbreached());
     if (unbreached !== undefined) this.contract.leaveUndecided('quota.enforced', unbreached);
     return [
       runCheck(COMPLETE_CHECK, end),
@@ -105,17 +110,19 @@ export class RealChecker extends RunChecker {
   private recheck(earlier: PhasesResult): Partial<PhasesResult> {
     const uptime = this.judgeLastEvidence(earlier.faults);
     const latest = [...this.serverChecks(uptime), ...this.quotaChecks()];
-    const failed = latest.filter(({ verdict }) => verdict === 'invalid');
+    const failed = latest.filter((check) => check.verdict === 'invalid' || failureIn(check));
     const checks = earlier.checks.map((old) => failed.find(({ name }) => name === old.name) ?? old);
     return { checks, contract: this.contractSummary(), unexpected: this.unexpectedIn(checks) };
   }
 
   private judgeLastEvidence(faults: PhasesEnd['faults']): Uptime | undefined {
-    const uptime = this.world.uptime(faults);
-    this.world.contract?.collect(true);
+    // If the exits cannot be read, the check that needs them must still have a result.
+    const guard = new CheckGuard();
+    const uptime = guard.run(() => this.world.uptime(faults));
+    this.contract.guard.run(() => this.world.contract?.collect(true));
     this.judgeRecords();
     this.contract.conclude();
-    return uptime;
+    return guard.failure === undefined ? uptime : { servers: 0, blindSpot: guard.failure };
   }
 
   private serverChecks(uptime: Uptime | undefined): CheckResult[] {
@@ -129,7 +136,14 @@ export class RealChecker extends RunChecker {
   private quotaChecks(): CheckResult[] {
     if (this.world.contract === undefined) return [];
     const hidden = QUOTA_CHECKS.map((check) => notExercised(check, NEEDS_TRACKERS));
-    const results = [...hidden, ...this.contract.results(this.world.contract.sources())];
+    const judged = this.contract.results(this.world.contract.sources());
+    const { failure } = this.world.leakGuard;
+    const results = [
+      ...hidden,
+      ...judged.map((check) =>
+        check.name === 'quota.no-leak' ? withFailure(check, failure) : check,
+      ),
+    ];
     return [...new Map(results.map((result) => [result.name, result])).values()];
   }
 }

@@ -1,6 +1,6 @@
 import { capabilitiesOf } from '../../cases/index.ts';
 import { RECOVERY_US } from '../../checker/causes/fault-table.ts';
-import { runCheck, runChecks } from '../../checker/check.ts';
+import { failureIn, runCheck, runChecks, withFailure } from '../../checker/check.ts';
 import { type CheckResult, worst } from '../../checker/checker.ts';
 import { EXECUTION } from '../../checker/contract/execution.ts';
 import { comparisonIn } from '../../checker/contract/from-history.ts';
@@ -24,6 +24,7 @@ import { ROWS_CHECK, RowsRead } from '../../checker/truth/rows-read.ts';
 import { violationIn } from '../../cluster/checks/index.ts';
 import type { SimulatedCluster } from '../../cluster/surface.ts';
 import type { Collector } from '../../rules/collector.ts';
+import { CheckGuard } from '../../rules/guard.ts';
 import type { Violation } from '../../rules/violation.ts';
 import { withCircumstance } from '../phases/circumstance.ts';
 import type { PhasesInput, PhasesResult } from '../phases/input-and-result.ts';
@@ -61,10 +62,14 @@ export class SimulatedChecker extends RunChecker {
     this.outcomes.add(op);
     this.rows.add(op);
     // The case's own check judges its comparisons, and shows the rows that differ.
-    const record = op.f === EXECUTION && comparisonIn(this.input.case.name, op);
-    if (record) this.contract?.observe(record, op.invokedAtUs, op.completedAtUs);
+    if (op.f === EXECUTION) this.contract?.guard.run(this.observeExecution, op);
     super.observe(op);
   }
+
+  private readonly observeExecution = (op: Op): void => {
+    const record = comparisonIn(this.input.case.name, op);
+    if (record) this.contract?.observe(record, op.invokedAtUs, op.completedAtUs);
+  };
 
   get hasNewPanic(): boolean {
     return this.quota.pending.panics.some(isSessionPanic);
@@ -83,7 +88,7 @@ export class SimulatedChecker extends RunChecker {
 
   soFar(): CheckResult[] {
     const ofTimestamps = this.timestamps?.conclude() ?? [];
-    const ofHistory = [...(this.history.soFar?.() ?? []), ...ofTimestamps];
+    const ofHistory = [...this.history.soFar(), ...ofTimestamps];
     return this.accept([
       ...this.quotaChecks(),
       ...ofHistory,
@@ -117,7 +122,8 @@ export class SimulatedChecker extends RunChecker {
     const { cluster, outcomes, rows } = this;
     const { truth } = cluster;
     const results = [runCheck(OUTCOME_CHECK, { outcomes, atRest })];
-    if (rows.isComplete) results.push(runCheck(ROWS_CHECK, rows));
+    if (rows.isComplete || rows.guard.failure !== undefined)
+      results.push(runCheck(ROWS_CHECK, rows));
     results.push(runCheck(ORDER_CHECK, truth));
     if (!atRest) return results;
     // `truth.rows` compares the replicas, too.
@@ -156,17 +162,20 @@ export class SimulatedChecker extends RunChecker {
     if (!this.isAudited || hasStopped || !areValid(soFar)) return { ...result, checks: soFar };
     let violation: Violation | undefined;
     const healing = new HealingJudge();
+    const guard = new CheckGuard();
     try {
       cluster.finalAudit(healing.observe);
     } catch (error) {
       violation = violationIn(error, cluster.nowUs());
-      if (violation === undefined) throw error;
+      if (violation === undefined) guard.caught(error);
     }
+    const audits = [...this.audits(), healing.result()];
+    // An audit of the state that throws also ends the wait for PD.
+    const failure = guard.failure ?? this.audits().map(failureIn).find(Boolean);
     const invariants = checkInvariants({ ...result, violation }, cluster.collector);
     const checks = this.accept([
       ...result.checks.map((check) => (check.name === invariants.name ? invariants : check)),
-      ...this.audits(),
-      healing.result(),
+      ...audits.map((check) => withFailure(check, failure)),
     ]);
     if (areValid(checks)) return { ...result, checks };
     const untilUs = cluster.nowUs();
@@ -189,7 +198,10 @@ export class SimulatedChecker extends RunChecker {
     const results = new Map(ofNodes.map((result) => [result.name, result]));
     for (const result of this.contract.results(undefined)) {
       const known = results.get(result.name);
-      results.set(result.name, known ? worseOf(known, result) : result);
+      results.set(
+        result.name,
+        known ? withFailure(worseOf(known, result), failureIn(known) ?? failureIn(result)) : result,
+      );
     }
     return [...results.values()];
   }

@@ -1,4 +1,5 @@
 import { SECOND_US } from '../../../base/time-units.ts';
+import { guardMethods } from '../../../rules/guard.ts';
 import type { FailedAttempt } from '../../shared/failed-request.ts';
 import { disruptionBy, FAULT_POINT_NAMES, FAULT_POINTS } from '../../shared/fault-points.ts';
 import { type Disk, type Disruption, isRpcError } from '../../sim/index.ts';
@@ -24,6 +25,10 @@ const APPEND_RETRY_US = 2 * SECOND_US;
  * once the region has a new leader that the client could reach.
  */
 export class TrueCauses {
+  static {
+    guardMethods(TrueCauses, ({ cluster }, error) => cluster.invariants.rules.abort(error));
+  }
+
   constructor(
     private readonly cluster: AuditedCluster,
     private readonly disks: ReadonlyMap<number, Disk>,

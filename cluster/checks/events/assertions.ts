@@ -9,6 +9,8 @@ import type { Facts } from '../facts.ts';
 /** The means of an invariant: it counts its cases, and ends the run if one fails. */
 export interface Assertions extends Pick<Collector, 'examined' | 'skipped'> {
   fail(rule: InvariantId, message: Message, facts: Facts): never;
+  /** Takes an exception of the invariants' own code. They then lack an event, so the run ends. */
+  abort(error: unknown): never;
 }
 
 /** The error that ends a run when an invariant is violated. */
@@ -18,6 +20,16 @@ export class InvariantError extends Error {
   constructor(readonly violation: Violation) {
     super(render(violation.message, violation.evidence));
   }
+}
+
+/** The error that ends a run when the code of an invariant has thrown. */
+export class InvariantsFailed extends Error {
+  override readonly name = 'InvariantsFailed';
+}
+
+/** Whether an exception must end the run, so that no guard of a check may keep it. */
+export function endsRun(error: unknown): boolean {
+  return error instanceof InvariantsFailed || violationIn(error, 0) !== undefined;
 }
 
 /** The invariant violation that an error represents, if any. */

@@ -1,9 +1,11 @@
 import { Collector } from '../../../rules/collector.ts';
+import { guardMethods } from '../../../rules/guard.ts';
 import { say } from '../../../rules/message.ts';
 import { violationOf } from '../../../rules/violation.ts';
 import { RegionCounters } from '../../inspect/region-counters.ts';
 import type { Modify } from '../../mvcc/engine.ts';
 import type { Lock } from '../../mvcc/records.ts';
+import { isStackOverflow } from '../../shared/errors.ts';
 import type { Key } from '../../shared/key.ts';
 import { Latest } from '../../shared/latest.ts';
 import { LogWindow } from '../../shared/log-window.ts';
@@ -19,7 +21,8 @@ import { ClientResponses } from '../responses/client-responses.ts';
 import type { ResponseContext } from '../responses/response-context.ts';
 import { Sampler } from '../responses/sampler.ts';
 import { classOfCommand, StoreResponses } from '../responses/store-responses.ts';
-import { type Assertions, InvariantError } from './assertions.ts';
+import type { LoggedRequest, TransactionLog } from '../responses/transaction-log.ts';
+import { type Assertions, endsRun, InvariantError, InvariantsFailed } from './assertions.ts';
 import { CollectionRules } from './collection-rules.ts';
 import { CommandRules } from './command-rules.ts';
 import { LogRules } from './log-rules.ts';
@@ -75,11 +78,20 @@ class RegionState {
 
 /** Observes the stores and PD. Every method may throw an {@link InvariantError}. */
 export class Invariants extends RegionCounters implements StoreObserver {
+  static {
+    guardMethods(Invariants, ({ rules }, error) => rules.abort(error));
+  }
+
   /** Called within the step that ends the run. */
   onViolation: (() => void) | undefined = undefined;
   onChange: ChangeListener = () => {};
   /** Shared with the other checks of the cluster. */
   readonly collector = new Collector();
+  /** The event budget reports an overflow of the call stack as a livelock. */
+  private readonly guard = this.collector.guard(
+    ['cluster.invariants'],
+    (error) => endsRun(error) || isStackOverflow(error),
+  );
   readonly raft: RaftRules;
   readonly pd: PdRules;
   readonly responses: StoreResponses;
@@ -97,7 +109,7 @@ export class Invariants extends RegionCounters implements StoreObserver {
   readonly rules: Assertions = this.assertions(() => ({}));
   private readonly inRegion: Assertions = this.assertions(() => ({ region: this.activeRegion }));
   private readonly context: ResponseContext;
-  private violated: InvariantError | undefined = undefined;
+  private violated: InvariantError | InvariantsFailed | undefined = undefined;
   /**
    * The last entry of each region that any peer has applied. Merged regions are kept too, because
    * their last peers may still have to apply old entries.
@@ -147,6 +159,7 @@ export class Invariants extends RegionCounters implements StoreObserver {
   private assertions(place: () => Pick<Facts, 'region'>): Assertions {
     const { collector } = this;
     const fail: Assertions['fail'] = (rule, message, facts) => {
+      if (this.violated instanceof InvariantsFailed) throw this.violated;
       const nodes = [this.nameOf(this.activeNode())];
       const stated = violationFrom(message, { nodes, ...place(), ...facts });
       const atUs = this.nowUs();
@@ -156,7 +169,12 @@ export class Invariants extends RegionCounters implements StoreObserver {
       this.violated ??= error;
       throw error;
     };
-    return { examined: collector.examined, skipped: collector.skipped, fail };
+    const abort: Assertions['abort'] = (error) => {
+      this.guard.caught(error);
+      this.violated ??= new InvariantsFailed(this.guard.failure);
+      throw this.violated;
+    };
+    return { examined: collector.examined, skipped: collector.skipped, fail, abort };
   }
 
   override elected(region: RegionInfo, term: number, store: number): void {
@@ -375,13 +393,17 @@ export class Invariants extends RegionCounters implements StoreObserver {
   clientObserver(causeOf: ClientObserver['causeOf'] = () => undefined): ClientObserver {
     return new ClientResponses(this.context, {
       causeOf,
-      refused: this.ownCauses.refused,
+      refused: (log, request) => this.refused(log, request),
       heartbeatSent: () => this.onChange({ kind: 'lock-heartbeat' }),
       heartbeatBegan: (startTs) => this.commands.ttls.heartbeatBegan(startTs),
       prewriteBlocked: (untilUs) => {
         this.prewriteBlockedUntilUs = Math.max(this.prewriteBlockedUntilUs, untilUs);
       },
     });
+  }
+
+  private refused(log: TransactionLog, request: LoggedRequest): void {
+    this.ownCauses.refused(log, request);
   }
 
   /** A node may take a violation for one of its own errors, and continue. This ends the run. */

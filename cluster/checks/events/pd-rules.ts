@@ -1,3 +1,4 @@
+import { guardMethods } from '../../../rules/guard.ts';
 import { say } from '../../../rules/message.ts';
 import type { RegionHeartbeat } from '../../pd/heartbeat.ts';
 import type { BasicCluster } from '../../pd/inventory/basic-cluster.ts';
@@ -19,6 +20,10 @@ const JUMP_MS = 100;
 
 /** Invariants of PD's timestamps, leadership and operators. */
 export class PdRules implements PdObserver {
+  static {
+    guardMethods(PdRules, ({ rules }, error) => rules.abort(error));
+  }
+
   readonly responses: PdResponses;
   /** The newest timestamp that was issued, and when. */
   newestTs = 0;

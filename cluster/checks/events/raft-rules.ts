@@ -1,5 +1,6 @@
 import { cached } from '../../../base/cached.ts';
 import type { InvariantId } from '../../../rules/catalogue/index.ts';
+import { guardMethods } from '../../../rules/guard.ts';
 import { type Message, say } from '../../../rules/message.ts';
 import type { RaftMessage } from '../../raft/index.ts';
 import type { ObservedPeer, RaftObserver, RaftStatus } from '../../tikv/index.ts';
@@ -39,6 +40,10 @@ class PeerRecord {
  * few runs have.
  */
 export class RaftRules implements RaftObserver {
+  static {
+    guardMethods(RaftRules, ({ rules }, error) => rules.abort(error));
+  }
+
   private isRestoring = false;
   private readonly peers = new Map<number, PeerRecord>();
   private readonly elections: ElectionRules;

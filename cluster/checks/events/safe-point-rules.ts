@@ -1,3 +1,4 @@
+import { guardMethods } from '../../../rules/guard.ts';
 import { say, txn } from '../../../rules/message.ts';
 import type { Lock } from '../../mvcc/records.ts';
 import type { RegionInfo, RegionRange, WriteRequestBody } from '../../tikv/request.ts';
@@ -18,6 +19,10 @@ export interface OpenTransaction {
 
 /** GC never removes versions that an open transaction may read, or that a lock depends on. */
 export class SafePointRules {
+  static {
+    guardMethods(SafePointRules, ({ rules }, error) => rules.abort(error));
+  }
+
   /** The highest safe point at which any region has run GC. */
   safePoint = 0;
   private readonly locks = new ScannedLocks();

@@ -110,12 +110,12 @@ export class FinalAudit implements Probing {
     this.complete([splitProbe(this)]);
     this.complete(abandoned.probes(3));
     this.complete([gcProbe(this), operatorDuringGc(this, REGION_KEYS)]);
-    if (!this.hasViolation) abandoned.auditOutcomes();
+    if (!this.isOver) abandoned.auditOutcomes();
     this.complete(idProbes(this));
   }
 
-  private get hasViolation(): boolean {
-    return this.log.hasViolation;
+  private get isOver(): boolean {
+    return this.log.hasViolation || this.log.guard.failure !== undefined;
   }
 
   private writeProbes(): ClusterProbe[] {
@@ -124,11 +124,11 @@ export class FinalAudit implements Probing {
 
   /** Runs probes side by side, until all have succeeded or one is overdue. */
   private complete(probes: readonly ClusterProbe[]): void {
-    if (this.hasViolation) return;
+    if (this.isOver) return;
     const { world } = this.cluster;
     const sinceUs = world.nowUs;
     let open = probes.map((probe) => new RunningProbe(probe, this.client));
-    while (open.length > 0 && !this.hasViolation) {
+    while (open.length > 0 && !this.isOver) {
       this.advance(STEP_US);
       open = open.filter(({ isDone }) => !isDone);
       const late = open.find(({ probe }) => world.nowUs - sinceUs > probe.boundUs);
@@ -161,7 +161,7 @@ export class FinalAudit implements Probing {
   private waitWhile(sinceUs: number, isPending: () => boolean): void {
     const { world } = this.cluster;
     let wokenUs = sinceUs;
-    for (let pauseUs = SECOND_US / 4; isPending() && !this.hasViolation; ) {
+    for (let pauseUs = SECOND_US / 4; isPending() && !this.isOver; ) {
       if (world.nowUs - wokenUs > WAKE_US) {
         this.complete(this.writeProbes());
         wokenUs = world.nowUs;

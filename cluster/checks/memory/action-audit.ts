@@ -1,5 +1,5 @@
 import type { RuleId } from '../../../rules/catalogue/index.ts';
-import type { Collector } from '../../../rules/collector.ts';
+import { guardMethods } from '../../../rules/guard.ts';
 import type { StatementViolation } from '../../../rules/statement-violation.ts';
 import {
   type ActionName,
@@ -10,6 +10,7 @@ import {
   PanicOnExceed,
   type Tracker,
 } from '../../tidb/index.ts';
+import type { MemoryAuditLog } from './memory-audit-log.ts';
 import { isPowerOfTwo } from './tracker-tree.ts';
 
 interface Problem {
@@ -31,6 +32,10 @@ const MAX_FUTILE_REQUESTS = 64;
  * actions that ran or are in a chain, so they cannot miss one that was lost or never triggered.
  */
 export class ActionAudit {
+  static {
+    guardMethods(ActionAudit, ({ log }, error) => log.guard.caught(error));
+  }
+
   /** The tracker with the quota: the session's or, until v6.3, the statement's. */
   private limited: Tracker | undefined = undefined;
   /** The action that logs or cancels. */
@@ -53,7 +58,7 @@ export class ActionAudit {
     private readonly statement: AuditedStatement,
     private readonly session: AuditedSession,
     private readonly audit: { report(problem: StatementViolation): void },
-    private readonly examined: Collector['examined'],
+    private readonly log: MemoryAuditLog,
   ) {}
 
   /** A statement starts with one action, which `tidb_mem_oom_action` selects. */
@@ -94,7 +99,7 @@ export class ActionAudit {
   checkChains(): void {
     const { limited, statement } = this;
     if (limited === undefined) return;
-    this.examined['quota.audit.chain']++;
+    this.log.collector.examined['quota.audit.chain']++;
     if (limited.limit !== statement.quota) {
       this.fail('quota.audit.chain', {
         expected: `a limit of ${statement.quota} bytes`,
@@ -116,7 +121,7 @@ export class ActionAudit {
     const isAtSoftLimit =
       this.hasSoftAction && quota > 0 && consumed >= Math.trunc(SOFT_LIMIT_RATIO * quota);
     if (!isAtSoftLimit && !this.session.killed) return;
-    this.examined['quota.audit.trigger']++;
+    this.log.collector.examined['quota.audit.trigger']++;
     this.untriggeredAt = consumed;
   }
 

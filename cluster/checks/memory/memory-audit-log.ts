@@ -1,4 +1,5 @@
 import { Collector } from '../../../rules/collector.ts';
+import type { CheckGuard } from '../../../rules/guard.ts';
 import { say } from '../../../rules/message.ts';
 import {
   type StatementViolation,
@@ -12,6 +13,7 @@ import {
   type Holder,
   type Holding,
 } from '../../tidb/index.ts';
+import { endsRun } from '../events/assertions.ts';
 
 /** The results of the memory audits of all nodes. */
 export class MemoryAuditLog {
@@ -21,8 +23,11 @@ export class MemoryAuditLog {
   readonly comparisons = new Map<Holder, number>();
   /** Descriptions of the untracked memory that audited statements have held. */
   readonly exemptions = new Set<string>();
+  readonly guard: CheckGuard;
 
-  constructor(readonly collector = new Collector()) {}
+  constructor(readonly collector = new Collector()) {
+    this.guard = collector.guard(['quota.audit', 'quota.overshoot'], endsRun);
+  }
 
   compared(holder: Holder): void {
     this.comparisons.set(holder, (this.comparisons.get(holder) ?? 0) + 1);
@@ -35,6 +40,8 @@ export class MemoryAuditLog {
   }
 
   failed({ now, sql }: AuditedStatement, problem: StatementViolation): void {
+    // An audit that has thrown may have left its own records incomplete.
+    if (this.guard.failure !== undefined) return;
     const text = say`${problem.text}${sqlDetail(sql)}`;
     this.collector.report(problem.rule, now.atUs, () =>
       violationBy({ ...now, sql }, { ...problem, text }),

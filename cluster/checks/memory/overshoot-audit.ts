@@ -1,3 +1,4 @@
+import { guardMethods } from '../../../rules/guard.ts';
 import { say } from '../../../rules/message.ts';
 import type { AuditedStatement, GrowthWatch } from '../../tidb/index.ts';
 import type { MemoryAuditLog } from './memory-audit-log.ts';
@@ -8,6 +9,10 @@ import type { MemoryAuditLog } from './memory-audit-log.ts';
  * `quota.audit.spill`.
  */
 export class OvershootAudit implements GrowthWatch {
+  static {
+    guardMethods(OvershootAudit, ({ log }, error) => log.guard.caught(error));
+  }
+
   /** Consumption after an allocation that has yet to trigger the actions. */
   private untriggeredAt: number | undefined = undefined;
   private hasFailed = false;

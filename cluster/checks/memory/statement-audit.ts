@@ -14,6 +14,7 @@
  */
 
 import { cached } from '../../../base/cached.ts';
+import { guardMethods } from '../../../rules/guard.ts';
 import type { StatementViolation } from '../../../rules/statement-violation.ts';
 import {
   type AuditedOperator,
@@ -43,6 +44,10 @@ class Account {
 
 /** The audit of one statement. */
 export class StatementAudit implements StatementWatch {
+  static {
+    guardMethods(StatementAudit, ({ log }, error) => log.guard.caught(error));
+  }
+
   readonly actions: ActionAudit;
   private readonly operators: AuditedOperator[] = [];
   private accounts: Map<object, Account> | undefined = undefined;
@@ -56,7 +61,7 @@ export class StatementAudit implements StatementWatch {
     private readonly session: AuditedSession,
     private readonly log: MemoryAuditLog,
   ) {
-    this.actions = new ActionAudit(statement, session, this, log.collector.examined);
+    this.actions = new ActionAudit(statement, session, this, log);
   }
 
   started(root: Tracker): void {

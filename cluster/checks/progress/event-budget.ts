@@ -3,8 +3,10 @@
  * passing of virtual time, and each earns some events. Nothing here depends on wall time, so the
  * failure replays and shrinks like any other.
  */
+
 import { count } from '../../../base/counted.ts';
 import { SECOND_US } from '../../../base/time-units.ts';
+import { guardMethods } from '../../../rules/guard.ts';
 import { type Message, say } from '../../../rules/message.ts';
 import { isStackOverflow } from '../../shared/errors.ts';
 import { CHECKPOINT_EVENTS, type FiredEvent, type Watchdog } from '../../sim/index.ts';
@@ -54,6 +56,10 @@ interface WatchedCluster {
 }
 
 export class EventBudget implements Watchdog {
+  static {
+    guardMethods(EventBudget, ({ cluster }, error) => cluster.rules.abort(error));
+  }
+
   isWatching = false;
   private readonly unwatched = new Budget(UNWATCHED);
   private readonly total = new Budget(TOTAL);

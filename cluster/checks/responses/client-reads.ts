@@ -3,6 +3,7 @@
  * Its result must be the one that a single request would give.
  */
 
+import { guardMethods } from '../../../rules/guard.ts';
 import { type Message, say } from '../../../rules/message.ts';
 import type { Key, Stored } from '../../shared/key.ts';
 import { KeyMap } from '../../shared/key-map.ts';
@@ -56,6 +57,10 @@ abstract class ClientRead {
 }
 
 export class WatchedBatchGet extends ClientRead implements BatchGetWatch {
+  static {
+    guardMethods(WatchedBatchGet, ({ context }, error) => context.rules.abort(error));
+  }
+
   private readonly answered: { readonly keys: readonly Key[]; readonly values: Values }[] = [];
 
   received({ keys, readTs }: BatchGetRequest, reply: BatchGetReply | undefined): void {
@@ -112,6 +117,10 @@ export class WatchedLatestGet extends WatchedBatchGet {
 const NO_ROW: readonly Stored[] = [];
 
 export class WatchedScan extends ClientRead implements ScanWatch {
+  static {
+    guardMethods(WatchedScan, ({ context }, error) => context.rules.abort(error));
+  }
+
   /** Not the responses themselves, whose rows the reader must be able to free. */
   private readonly pages: { readonly request: CopRequest; readonly resumeAt?: string }[] = [];
   private servedRows = 0;

@@ -1,3 +1,4 @@
+import { guardMethods } from '../../../rules/guard.ts';
 import { say, txn } from '../../../rules/message.ts';
 import type { Lock } from '../../mvcc/records.ts';
 import type {
@@ -36,6 +37,10 @@ interface ClientListeners
  * responses that it has received.
  */
 export class ClientResponses implements ClientObserver {
+  static {
+    guardMethods(ClientResponses, ({ context }, error) => context.rules.abort(error));
+  }
+
   /** The open transactions, by start timestamp. */
   private readonly logs = new Map<number, TransactionLog>();
   private lastTs = 0;

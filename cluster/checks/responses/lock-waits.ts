@@ -1,4 +1,5 @@
 import { cached } from '../../../base/cached.ts';
+import { guardMethods } from '../../../rules/guard.ts';
 import { say, txn } from '../../../rules/message.ts';
 import type { Lock } from '../../mvcc/records.ts';
 import type { KeyError } from '../../mvcc/request.ts';
@@ -21,6 +22,10 @@ interface LockWait {
 
 /** The response to a lock request that has waited must tell what happened to the lock meanwhile. */
 export class LockWaits implements LockWaitObserver {
+  static {
+    guardMethods(LockWaits, ({ context }, error) => context.rules.abort(error));
+  }
+
   /** The requests that wait now, by store and key. */
   private readonly stores = new Map<number, KeyMap<LockWait[]>>();
 

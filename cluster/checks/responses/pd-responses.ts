@@ -1,3 +1,4 @@
+import { guardMethods } from '../../../rules/guard.ts';
 import { say } from '../../../rules/message.ts';
 import type { EtcdCommand, EtcdResult, EtcdState } from '../../pd/etcd-state.ts';
 import type { RegionHeartbeat, RegionHeartbeatResponse } from '../../pd/heartbeat.ts';
@@ -15,6 +16,10 @@ const WINDOW_MS = 3000;
 
 /** Checks PD's responses, and the transactions on etcd that they rest on. */
 export class PdResponses implements PdResponseObserver {
+  static {
+    guardMethods(PdResponses, ({ context }, error) => context.rules.abort(error));
+  }
+
   /** The last entry of etcd that any member has applied, and the ids that it has reserved. */
   private appliedIndex = 0;
   private reservedIds = 0;

@@ -1,3 +1,4 @@
+import { guardMethods } from '../../../rules/guard.ts';
 import { type Message, say, txn } from '../../../rules/message.ts';
 import type { Modify, MvccReader } from '../../mvcc/engine.ts';
 import type { Key } from '../../shared/key.ts';
@@ -16,6 +17,10 @@ const RECORDS_PER_COST = 16;
 
 /** Checks the responses of the stores against their state at the moment of the response. */
 export class StoreResponses implements ResponseObserver {
+  static {
+    guardMethods(StoreResponses, ({ context }, error) => context.rules.abort(error));
+  }
+
   readonly lockWaits: LockWaits;
   private readonly rules: Assertions;
   /** The latest confirmation of a leadership, by lease or by quorum. */

@@ -1,6 +1,8 @@
-import type { AuditRuleId } from '../../../rules/catalogue/index.ts';
+import { AUDIT_RULES, type AuditRuleId, checksIn } from '../../../rules/catalogue/index.ts';
 import type { Collector } from '../../../rules/collector.ts';
+import type { CheckGuard } from '../../../rules/guard.ts';
 import { type Message, say } from '../../../rules/message.ts';
+import { endsRun } from '../events/assertions.ts';
 import { type Facts, violationFrom } from '../facts.ts';
 import { duration } from '../message-parts.ts';
 
@@ -17,6 +19,7 @@ export interface Transient {
 export class AuditLog {
   readonly examined: Collector['examined'];
   readonly skipped: Collector['skipped'];
+  readonly guard: CheckGuard;
   hasViolation = false;
   /** When each transient state was first seen: those of this audit, and of the previous one. */
   private seen = new Map<unknown, number>();
@@ -30,11 +33,13 @@ export class AuditLog {
   ) {
     this.examined = collector.examined;
     this.skipped = collector.skipped;
+    this.guard = collector.guard(checksIn(AUDIT_RULES), endsRun);
   }
 
   /** A wrong state stays until the next audit, so a rule is reported only once. */
   report(rule: AuditRuleId, message: Message, facts: Facts): void {
-    if (this.collector.timesViolated(rule) > 0) return;
+    // An audit that has thrown may have left its own records incomplete.
+    if (this.collector.timesViolated(rule) > 0 || this.guard.failure !== undefined) return;
     this.hasViolation = true;
     this.collector.report(rule, this.nowUs(), () => violationFrom(message, facts));
   }

@@ -4,12 +4,14 @@
  * and serves `ADMIN CHECKSUM TABLE` at one timestamp. That reads every row and index entry, so it
  * also meets every stuck lock.
  */
+
 import { SECOND_US } from '../../../base/time-units.ts';
 import { failureText } from '../../../cases/shared/client/responses.ts';
 import { symptomsOfError } from '../../../checker/causes/symptoms.ts';
 import { messageOf } from '../../../checker/error-message.ts';
 import type { ServerAudit, StoreChecksums, TableScan } from '../../../checker/server-audit.ts';
 import type { Session } from '../../../cluster/shared/session.ts';
+import { CheckGuard } from '../../../rules/guard.ts';
 import { type CaseTable, quoted, tablesOfCase } from '../connect/case-tables.ts';
 import { type PdApi, type PdRegion, votersOf } from '../connect/pd-api.ts';
 import { inSession } from '../connect/server-queries.ts';
@@ -45,33 +47,43 @@ interface Retries {
   readonly patienceUs?: number;
 }
 
+/** A store has not taken over its regions, so its replicas cannot be read. */
+class NotLeading extends Error {}
+
 export class DataAudit {
   private tables: readonly CaseTable[] = [];
+  private scans: ServerAudit['scans'] = [];
+  private indexChecks: ServerAudit['indexChecks'] = [];
+  private stores: ServerAudit['stores'] = [];
 
   constructor(private readonly cluster: AuditedServers) {}
 
   async run(): Promise<ServerAudit> {
     const atUs = this.cluster.nowUs();
+    const guard = new CheckGuard();
+    await guard.runAsync(() => this.readAll());
+    const { scans, indexChecks, stores } = this;
+    return { atUs, scans, indexChecks, stores, failure: guard.failure };
+  }
+
+  private async readAll(): Promise<void> {
     try {
       this.tables = await this.retried(() => inSession(this.cluster.connect(), tablesOfCase));
     } catch (thrown) {
-      const error = failureText(thrown);
-      return {
-        atUs,
-        scans: [{ table: 'the list of tables', error }],
-        indexChecks: [],
-        stores: error,
-      };
+      this.stores = failureText(thrown);
+      this.scans = [{ table: 'the list of tables', error: this.stores }];
+      return;
     }
     this.cluster.say('final audit: reading all rows and indexes');
-    const scans = await this.onEachTable('ADMIN CHECKSUM TABLE');
+    this.scans = await this.onEachTable('ADMIN CHECKSUM TABLE');
     // The other steps would wait for the same lock or region.
-    if (scans.some(({ error }) => error)) return { atUs, scans, indexChecks: [], stores: [] };
-    const indexChecks = await this.onEachTable('ADMIN CHECK TABLE');
-    const comparison = this.retried(() =>
+    if (this.scans.some(({ error }) => error)) return;
+    this.indexChecks = await this.onEachTable('ADMIN CHECK TABLE');
+    this.stores = await this.retried(() =>
       inSession(this.cluster.connect(), (session) => this.readStores(session)),
+    ).catch((thrown: unknown) =>
+      thrown instanceof NotLeading ? thrown.message : failureText(thrown),
     );
-    return { atUs, scans, indexChecks, stores: await comparison.catch(messageOf) };
   }
 
   private async onEachTable(statement: string): Promise<TableScan[]> {
@@ -133,7 +145,7 @@ export class DataAudit {
       others.map((region) => this.cluster.pd.moveLeader(region.id, id)),
     );
     const why = first?.status === 'rejected' ? `: ${messageOf(first.reason)}` : '';
-    throw new Error(`${store} did not become the leader of region ${others[0]?.id}${why}`);
+    throw new NotLeading(`${store} did not become the leader of region ${others[0]?.id}${why}`);
   }
 
   /** Up to the last key, because a partition has an id of its own, which follows its table's. */

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { SECOND_US } from '../../../base/time-units.ts';
 import type { CheckResult } from '../../../checker/checker.ts';
+import { PdError } from '../connect/pd-api.ts';
 import { HealingAudit, type HealingServers } from './healing-audit.ts';
 
 /** Times are seconds after the heal. */
@@ -15,6 +16,9 @@ interface Behaviour {
   readonly scalesOut?: boolean;
   readonly zone?: string;
   readonly crashed?: string;
+  readonly storeStarts?: boolean;
+  /** Replaces requests to PD. */
+  readonly pd?: Partial<HealingServers['pd']>;
 }
 
 const NEVER = Number.POSITIVE_INFINITY;
@@ -68,12 +72,13 @@ async function audit(behaviour: Behaviour): Promise<CheckResult & { seconds: num
     async moveLeader(region: number, store: number) {
       leaders[region] = store;
     },
+    ...behaviour.pd,
   };
   const scaleOut = {
     hit: 'tikv',
     inject: () => void stores.push(4),
     heal: () => void stores.pop(),
-    isActive: () => true,
+    isActive: () => behaviour.storeStarts ?? true,
     isOver: () => true,
   };
   const result = await new HealingAudit({
@@ -122,4 +127,33 @@ test.each<[string, Behaviour]>([
 ])('if %s, the result says what was not checked', async (why, behaviour) => {
   const note = expect.stringContaining(`not checked: ${why}`);
   expect(await audit(behaviour)).toMatchObject({ verdict: 'valid', note, seconds: 0 });
+});
+
+const refuse = (status: number) => (): Promise<never> => Promise.reject(new PdError(status, 'no'));
+
+test.each<[string, Behaviour, RegExp]>([
+  [
+    'PD refuses to stop its balancer',
+    {
+      pd: {
+        configure: async (values) =>
+          'leader-schedule-limit' in values ? refuse(500)() : undefined,
+      },
+    },
+    /^the checker itself failed: .*500/,
+  ],
+  ['PD refuses every transfer', { pd: { moveLeader: refuse(500) } }, /PD moved no leader: .*500/],
+  ['PD never shows its view', { pd: { stores: refuse(500) } }, /^PD's view could not be read/],
+  ['a new store does not start', { scalesOut: true, storeStarts: false }, /did not start$/],
+])('if %s, the check is unknown', async (_, behaviour, cause) => {
+  expect(await audit(behaviour)).toMatchObject({
+    verdict: 'unknown',
+    cause: expect.stringMatching(cause),
+  });
+});
+
+test('a PD that is too old to show its view is not checked', async () => {
+  const result = await audit({ pd: { pausedSchedulers: refuse(404) } });
+  expect(result).toMatchObject({ verdict: 'valid', examined: 0 });
+  expect(result.note).toMatch(/^healing not checked: PD responded with 404/);
 });

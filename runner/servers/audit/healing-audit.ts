@@ -30,32 +30,57 @@ export interface HealingServers extends Pick<AuditedServers, 'nodeAt' | 'nowUs' 
   splitTables(): Promise<void>;
 }
 
+/** The cluster has not let the audit create the situation that it tests. */
+class Untestable extends Error {}
+
 export class HealingAudit {
   private readonly judge = new HealingJudge();
   /** The settings that PD has yet to get. */
   private settings: Readonly<Record<string, unknown>> | undefined = PREDICTABLE_BALANCE;
+  private hasSeenView = false;
+  private hasMovedLeader = false;
 
   constructor(private readonly cluster: HealingServers) {}
 
   async run(): Promise<CheckResult> {
+    await this.judge.guard.runAsync(() =>
+      this.testAll().catch((thrown: unknown) => this.stop(thrown)),
+    );
+    return this.judge.result();
+  }
+
+  private async testAll(): Promise<void> {
     const { cluster, judge } = this;
-    try {
-      await this.untilDecided();
-      if (cluster.hadFaults && !judge.hasFailed) await this.testLeaders();
-      if (cluster.scaleOut && !judge.hasFailed) await this.testNewStore(cluster.scaleOut);
-    } catch (thrown) {
-      judge.leaveUnchecked('the remaining rules', messageOf(thrown));
-    }
-    return judge.result();
+    await this.untilDecided();
+    if (cluster.hadFaults && !judge.hasFailed) await this.testLeaders();
+    if (cluster.scaleOut && !judge.hasFailed) await this.testNewStore(cluster.scaleOut);
+  }
+
+  /**
+   * The audit may end early without a doubt for two reasons: a crash, which is a finding already,
+   * and a PD that is too old to show its view. Any other end makes the check unknown.
+   */
+  private stop(thrown: unknown): void {
+    const { cluster, judge } = this;
+    const crashed = cluster.crashedNode();
+    if (crashed !== undefined)
+      judge.leaveUnchecked('the remaining rules', `${crashed} has crashed`);
+    else if (this.lacksApi(thrown)) judge.leaveUnchecked('healing', messageOf(thrown));
+    else if (thrown instanceof Untestable) judge.leaveUndecided(thrown.message);
+    else throw thrown;
+  }
+
+  private lacksApi(thrown: unknown): boolean {
+    return !this.hasSeenView && thrown instanceof PdError && thrown.status === NOT_FOUND;
   }
 
   private async untilDecided(): Promise<void> {
     const { cluster, judge } = this;
     for (let said: string | undefined; ; await cluster.sleep(POLL_US)) {
       const crashed = cluster.crashedNode();
-      if (crashed !== undefined) throw new Error(`${crashed} has crashed`);
+      if (crashed !== undefined) throw new Untestable(`${crashed} has crashed`);
       const snapshot = await this.snapshot().catch((thrown: unknown) => {
-        if (thrown instanceof PdError && thrown.status === NOT_FOUND) throw thrown;
+        if (this.lacksApi(thrown)) throw thrown;
         return messageOf(thrown);
       });
       if (!judge.observe(snapshot, cluster.nowUs())) return;
@@ -69,7 +94,9 @@ export class HealingAudit {
     const { pd, nodeAt } = this.cluster;
     if (this.settings) await pd.configure(this.settings);
     this.settings = undefined;
-    return readSnapshot(pd, nodeAt);
+    const snapshot = await readSnapshot(pd, nodeAt);
+    this.hasSeenView = true;
+    return snapshot;
   }
 
   /** Gives the store with the most regions all their leaders, which PD must spread again. */
@@ -88,12 +115,23 @@ export class HealingAudit {
     const limit = (await cluster.pd.schedule())['leader-schedule-limit'];
     await cluster.pd.configure({ 'leader-schedule-limit': 0 });
     // The judge needs no particular outcome, so a transfer may fail.
-    await this.within(TRANSFERS_US, () => this.gatherLeaders(fullest.id).catch(() => false));
+    let refusal: string | undefined;
+    const isGathered = await this.within(TRANSFERS_US, () =>
+      this.gatherLeaders(fullest.id).catch((thrown: unknown) => {
+        refusal = messageOf(thrown);
+        return false;
+      }),
+    );
     judge.repeat('leaders');
     // PD may balance within milliseconds, so the judge sees the imbalance before PD may act.
     judge.observe({ ...(await this.snapshot()), balancers }, cluster.nowUs());
+    const isTested = isGathered || this.hasMovedLeader || judge.awaited !== undefined;
     this.settings = { 'leader-schedule-limit': limit };
     await this.untilDecided();
+    if (!isTested && refusal !== undefined)
+      throw new Untestable(
+        `the balance of leaders could not be tested, because PD moved no leader: ${refusal}`,
+      );
   }
 
   /** Resolves to whether the store leads all its regions. Otherwise asks for that. */
@@ -105,6 +143,7 @@ export class HealingAudit {
     for (const { id } of others) {
       if (operators.some(({ region }) => region === id)) continue;
       await this.cluster.pd.moveLeader(id, store);
+      this.hasMovedLeader = true;
     }
     return others.length === 0;
   }
@@ -113,7 +152,9 @@ export class HealingAudit {
     this.cluster.say('final audit: adding a store, because PD gave an earlier one no peer');
     scaleOut.inject();
     if (!(await this.within(SCALING_US, () => scaleOut.isActive())))
-      throw new Error('the new store did not start');
+      throw new Untestable(
+        'the balance of peers could not be tested, because a new store did not start',
+      );
     this.judge.repeat('peers');
     await this.untilDecided();
     await this.within(SCALING_US, () => {

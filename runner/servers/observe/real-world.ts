@@ -14,6 +14,7 @@ import type { FaultRecord, PlannedFault } from '../../../nemesis/fault.ts';
 import { FAULT_KINDS, type WorkInFlight } from '../../../nemesis/fault-kinds.ts';
 import type { ArmedFault, FaultSite } from '../../../nemesis/inject/index.ts';
 import type { Target } from '../../../nemesis/targets.ts';
+import { CheckGuard } from '../../../rules/guard.ts';
 import { ClientReports } from '../../phases/client-reports.ts';
 import type { SeenOutage } from '../../phases/outages.ts';
 import type { World } from '../../phases/world.ts';
@@ -46,6 +47,8 @@ export class RealWorld extends WallClock implements World, FaultSite {
   readonly events = 0;
   /** Only on TiDB, after `observeContract`. */
   contract: RealContract | undefined = undefined;
+  /** Of the search for what statements have left behind. */
+  readonly leakGuard = new CheckGuard();
   /** The faults of the plan for which the machine lacks a tool. */
   omitted: readonly Diagnosis[] = [];
   /** Only of a case on TiKV. */
@@ -97,7 +100,7 @@ export class RealWorld extends WallClock implements World, FaultSite {
     const nodeAt = (index: number): SqlNode => this.sqlNode(index);
     this.contract = await RealContract.open(this.source, this.servers, named, nodeAt, positions);
     for (const observer of this.contract.observers)
-      this.every(LEAK_INTERVAL_US, () => observer.examineLeaks());
+      this.every(LEAK_INTERVAL_US, () => this.leakGuard.runAsync(() => observer.examineLeaks()));
     const wanted = await this.servers.pd?.maxReplicas().catch(() => undefined);
     const stores = this.nodes().filter(({ kind }) => kind === 'tikv').length;
     this.replicas = wanted && Math.min(wanted, stores);

@@ -2,6 +2,7 @@
  * Samples the servers that Wavetank has started, under load and then at rest. `checker/growth/`
  * decides what has grown.
  */
+
 import { SECOND_US } from '../../../../base/time-units.ts';
 import type { FaultPeriods } from '../../../../checker/causes/fault-periods.ts';
 import type { CheckResult } from '../../../../checker/checker.ts';
@@ -9,6 +10,7 @@ import { isLeak, totalOf } from '../../../../checker/growth/judge.ts';
 import { checkLeaks } from '../../../../checker/growth/leak-checks.ts';
 import type { ResourceSample } from '../../../../reports/model/real-cluster.ts';
 import type { ServerGrowth } from '../../../../rules/growth.ts';
+import { CheckGuard } from '../../../../rules/guard.ts';
 import { openSockets } from '../../process/open-sockets.ts';
 import type { ServerProcess } from '../../process/server-process.ts';
 import { EvenSample } from '../cluster/even-sample.ts';
@@ -32,6 +34,7 @@ export class ResourceWatch {
   private judged: readonly ProcessRecord[] = [];
   /** By server, of its latest process that ended with the signs of a leak. */
   private readonly unconfirmed = new Map<string, readonly ServerGrowth[]>();
+  private readonly guard = new CheckGuard();
   private loadEndUs = 0;
   private previous = { atUs: 0, faults: 0 };
   private sampling: Promise<unknown> = Promise.resolve();
@@ -48,7 +51,7 @@ export class ResourceWatch {
     this.previous.atUs = this.clock.nowUs();
     this.loadEndUs = this.previous.atUs + runTimeUs;
     this.clock.every(SAMPLE_US, () => {
-      if (!this.isFinishing) this.sampling = this.sample();
+      if (!this.isFinishing) this.sampling = this.guard.runAsync(() => this.sample());
       return this.sampling;
     });
   }
@@ -62,6 +65,10 @@ export class ResourceWatch {
   async finish(say: (text: string) => void): Promise<void> {
     this.isFinishing = true;
     await this.sampling;
+    await this.guard.runAsync(() => this.judgeAtRest(say));
+  }
+
+  private async judgeAtRest(say: (text: string) => void): Promise<void> {
     const fromUs = this.clock.nowUs();
     for (let isFirst = true; ; isFirst = false) {
       const records = await this.sample();
@@ -70,8 +77,8 @@ export class ResourceWatch {
       const isOpen = leak !== undefined || records.some(({ isAwaited }) => isAwaited);
       const shortRestUs = growth.length > 0 ? SHORT_REST_US : 0;
       if (this.clock.nowUs() >= (isOpen ? fromUs + LONG_REST_US : this.loadEndUs + shortRestUs)) {
-        await Promise.all(records.map((record) => record.locateMemory()));
         this.judged = records;
+        await Promise.all(records.map((record) => record.locateMemory()));
         return;
       }
       if (leak && isFirst)
@@ -89,7 +96,7 @@ export class ResourceWatch {
   }
 
   results(): CheckResult[] {
-    return checkLeaks(this.judged, this.loadEndUs);
+    return checkLeaks(this.judged, this.loadEndUs, this.guard.failure);
   }
 
   private async sample(): Promise<ProcessRecord[]> {

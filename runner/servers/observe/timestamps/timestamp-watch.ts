@@ -80,14 +80,18 @@ export class TimestampWatch {
 
   async poll(): Promise<void> {
     const nowUs = this.journal.nowUs();
-    await this.collectIf(({ count, nextUs }) => nowUs >= nextUs && count < COLLECTIONS.most);
-    await this.outcomes?.lookUp(nowUs);
+    await this.checker.guard.runAsync(async () => {
+      await this.collectIf(({ count, nextUs }) => nowUs >= nextUs && count < COLLECTIONS.most);
+      await this.outcomes?.lookUp(nowUs);
+    });
   }
 
   /** After the final reads, which have resolved the remaining locks. */
   async finish(): Promise<void> {
-    await this.outcomes?.lookUp(Number.POSITIVE_INFINITY, LAST_LOOKUPS);
-    await this.collectIf(() => true);
+    await this.checker.guard.runAsync(async () => {
+      await this.outcomes?.lookUp(Number.POSITIVE_INFINITY, LAST_LOOKUPS);
+      await this.collectIf(() => true);
+    });
   }
 
   private async collectIf(isDue: (attempts: Attempts) => boolean): Promise<void> {
