@@ -48,7 +48,7 @@ describe('bad input is refused with one clear line and exit code 2', () => {
     [
       'a name that is near to none of a long list',
       'run ledger --bug lock',
-      /unknown defect "lock": see: wavetank list bugs$/,
+      /unknown defect "lock": see: npx wavetank list bugs$/,
     ],
     [
       'a defect that only a test shows',

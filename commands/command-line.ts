@@ -2,6 +2,7 @@ import { CommanderError } from 'commander';
 import { UsageError } from '../base/usage-error.ts';
 import { printable } from '../reports/text/printable.ts';
 import { Interrupted } from '../runner/phases/interrupted.ts';
+import { unreadConfigWarnings } from '../runner/request/config-file.ts';
 import { warn } from '../runner/run/warn.ts';
 import { EXIT } from '../runner/store/exit-code.ts';
 import { StoreError } from '../runner/store/store-error.ts';
@@ -13,6 +14,7 @@ import { intendedBy, withOrigin } from './flags/usage-hints.ts';
 import { HELP_ALL } from './help/help.ts';
 import { buildProgram } from './program.ts';
 import { planCommand, replayCommand, runCommand } from './run-command.ts';
+import { isSupervised } from './supervised-run.ts';
 
 /** Given its arguments and its flags, a command resolves with the exit code. */
 type Action = (...given: never[]) => Promise<number>;
@@ -43,11 +45,14 @@ const ACTIONS: Readonly<Record<string, () => Promise<Action>>> = {
   completion: async () => (await import('./completion-command.ts')).completionCommand,
 };
 
+const WITHOUT_CONFIG = ['explain', 'export', 'worker', 'completion'];
+
 /** Runs a command line. Resolves with the exit code; errors are printed. */
 export async function commandLine(given: readonly string[]): Promise<number> {
   let exitCode: number = EXIT.valid;
   try {
     const program = buildProgram(async (command, ...rest) => {
+      if (readsDefaultConfig(command, rest.at(-2) ?? {})) unreadConfigWarnings().forEach(warn);
       const action = (await ACTIONS[command]?.()) as Action;
       exitCode = await action(...rest).catch(async (error: unknown) => {
         throw await withOrigin(error, command, rest.at(-2) ?? {});
@@ -57,9 +62,9 @@ export async function commandLine(given: readonly string[]): Promise<number> {
       program.outputHelp();
       return EXIT.usage;
     }
-    const { args, ignored } = readArguments(given);
+    const { args, ignored, notes } = readArguments(given);
     if (ignored.length > 0) warn(`ignored, because they have no effect here: ${ignored.join(' ')}`);
-    for (const line of equivalentsOf(given, ignored)) warn(line);
+    for (const line of [...notes, ...equivalentsOf(given, ignored)]) warn(pasteable(line));
     // An unknown command is parsed alone: with `--help`, the error would be missed.
     const known = program.commands.some((command) => command.name() === args[0]);
     await program.parseAsync(known ? args : args.slice(0, 1), { from: 'user' });
@@ -67,6 +72,12 @@ export async function commandLine(given: readonly string[]): Promise<number> {
   } catch (error) {
     return reportError(error, given);
   }
+}
+
+/** False in a child process, because its parent has already warned. */
+function readsDefaultConfig(command: string, flags: { config?: unknown; tied?: true }): boolean {
+  const hasParent = flags.tied === true || isSupervised();
+  return !WITHOUT_CONFIG.includes(command) && flags.config === undefined && !hasParent;
 }
 
 /** Prints an error, with a stack only if it is internal, and returns its exit code. */
@@ -77,7 +88,7 @@ function reportError(error: unknown, given: readonly string[]): number {
     const [problem = '', ...advice] = error.message.replace(/^error: /, '').split('\n');
     const intended = intendedBy(error, given);
     const line = [problem, ...(intended ? [`(Did you mean ${intended}?)`] : advice)].join(' ');
-    if (error.code !== 'commander.help') warn(withoutOptionValue(line, given));
+    if (error.code !== 'commander.help') warn(pasteable(withoutOptionValue(line, given)));
     return EXIT.usage;
   }
   if (error instanceof UsageError || error instanceof StoreError) {

@@ -1,5 +1,6 @@
 import { rejectUnfollowed } from './equivalents.ts';
 import { assertNoPasswords } from './passwords.ts';
+import { withOwnCaseName } from './tipocket-cases.ts';
 import {
   type Translated,
   translateTipocketValues,
@@ -21,11 +22,13 @@ export function readArguments(given: readonly string[]): Translated {
   // `serve` has a password of its own to set.
   if (command !== 'serve') assertNoPasswords(given);
   if (command === 'help') return readArguments([...rest, '--help']);
-  if (!TIPOCKET_COMMANDS.includes(command)) return { args: normalized(given), ignored: [] };
-  rejectUnfollowed(given);
-  const values = translateTipocketValues(given);
-  const { args, ignored } = withoutTipocketFlags(normalized(values.args));
-  return { args, ignored: [...values.ignored, ...ignored] };
+  if (!TIPOCKET_COMMANDS.includes(command))
+    return { args: normalized(given), ignored: [], notes: [] };
+  const named = withOwnCaseName(given);
+  rejectUnfollowed(named);
+  const values = translateTipocketValues(named);
+  const { args, ignored, notes } = withoutTipocketFlags(normalized(values.args));
+  return { args, ignored: [...values.ignored, ...ignored], notes: [...values.notes, ...notes] };
 }
 
 function normalized(given: readonly string[]): string[] {

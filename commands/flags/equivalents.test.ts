@@ -23,6 +23,16 @@ test.each([
   ['bank -tidb-server 127.0.0.1:1', 2, /--target=mysql:/],
   ['bank -failpoint.tidb=tikvclient/twoPCShortLockTTL=return', 0, /point txn\.short-ttl$/],
   ['bank -failpoint.tidb= -replica-read=follower', 0, /^[^\n]*: -failpoint\.tidb$/],
+  ['--workload=append', 2, /: npx wavetank run list-append$/],
+  ['--workload=table', 2, /unknown case "table": expected one of ledger/],
+  ['bank --time-limit=soon --test-count=0', 2, /--run-time=<duration>\n.*--seeds=<a\.\.b>$/],
+  ['pbank -case=multi_bank', 2, /lacks a table for each account/],
+  ['bank -nemesis=loss,kill_tiflash_1node_5min', 2, /Wavetank has no TiFlash: leave it out$/],
+  ['bank -nemesis=kill_dm_1node', 2, /Wavetank has no DM/],
+  ['bank -nemesis=errno_tikv', 2, /makes a disk return errors/],
+  ['case:cdc-bank', 2, /Wavetank has no TiCDC$/],
+  ['bank -tiflash-replicas=2', 0, /-tiflash-replicas: Wavetank has no TiFlash$/],
+  ['bank -tiflash-replicas=0', 0, /^[^\n]*: -tiflash-replicas$/],
 ])('%s exits with %i, and names any equivalent', async (line, exitCode, message) => {
   expect(await plan(line)).toMatchObject({ exitCode, stderr: expect.stringMatching(message) });
 });

@@ -20,7 +20,7 @@ import {
 } from '../../runner/settings/settings.ts';
 
 const CONFIG_HELP =
-  'configuration file; flags override it (default: harness.config.yaml if it exists)';
+  'configuration file; flags override it (default: harness.config.yaml or .yml if it exists)';
 
 /** Gives a command one flag for each setting of a run, and those for the configuration file. */
 export function withSettings(command: Command): Command {

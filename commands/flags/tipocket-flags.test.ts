@@ -59,7 +59,24 @@ describe('a command line of tipocket', () => {
     ['bank --follower-read false', 'bank --follower-read false', ''],
     ['bank -tidb-replica-read follower', 'bank --follower-read=on', ''],
     ['ledger -replica-read=follower', 'ledger --verify-from=follower', ''],
-    ['bank -replica-read=leader-and-follower', 'bank', '-replica-read'],
+    ['bank2 -tidb-replica-read=leader-and-follower', 'bank2 --follower-read=on', ''],
+    ['ledger -replica-read=leader-and-follower', 'ledger --verify-from=leader-and-follower', ''],
+    ['bank -tidb-replica-read=leader', 'bank --follower-read=off', ''],
+    [
+      'bank -replica-read=follower --follower-read=off',
+      'bank --follower-read=off',
+      '-replica-read',
+    ],
+    ['memory -replica-read=follower', 'memory', '-replica-read'],
+    ['ledger -nemesis=', 'ledger --nemesis=none', ''],
+    ['ledger -nemesis= -nemesis=loss', 'ledger --nemesis=loss', ''],
+    ['ledger --nemesis=', 'ledger --nemesis=', ''],
+    ['ledger -txn-mode= -seed=', 'ledger --txn-mode=pessimistic --seed=', ''],
+    ['bank -nemesis=loss,delay_tikv', 'bank --nemesis=loss,slow_disk', ''],
+    ['list-append -client 7', 'list-append --concurrency=7', ''],
+    ['bank -client=7', 'bank', '-client'],
+    ['bank2 -async-commit -one-pc=false', 'bank2 --async-commit=on --one-phase-commit=off', ''],
+    ['-tidb-image=tidb:v6.5.0 -image-version=v8.5.0', '--tidb-version=v6.5.0', '-image-version'],
     ['-cdc.enable-kafka bank', 'bank', '-cdc.enable-kafka'],
   ])('follows or reports the flags of a case: %s', (line, args, ignored) => {
     const found = understood(`run ${line}`);
@@ -72,8 +89,70 @@ describe('a command line of tipocket', () => {
     const planned = await wavetankIn('.', 'plan', 'list-append', ...flags, '--no-config');
     expect(planned).toMatchObject({
       exitCode: 0,
-      stderr: expect.stringMatching(/: -table-count$/),
+      stderr: expect.stringMatching(/: -table-count$/m),
     });
+  });
+
+  test.each([
+    ['case:ledger', 'ledger'],
+    ['tipocket case:bank2', 'bank2'],
+    ['--quiet case: ledger', '--quiet ledger'],
+    ['./bin/bank', 'bank'],
+    ['/bin/append', 'list-append'],
+    ['/bin/register', 'rw-register'],
+    ['register', 'register'],
+    ['/bin/pbank -case=bank', 'pbank'],
+    ['pbank -case long_fork', 'long-fork'],
+    ['--out bin/results', '--out bin/results'],
+    ['bin/mine.ts', 'bin/mine.ts'],
+  ])('may name its case as %s', (given, own) => {
+    expect(understood(`run ${given}`).args.join(' ')).toBe(`run ${own}`);
+  });
+
+  test('with an empty list of nemeses has a plan without faults', async () => {
+    const flags = ['-nemesis', '', '-run-time=20m', '--json', '--no-config'];
+    const { stdout } = await wavetankIn('.', 'plan', 'case:ledger', ...flags);
+    expect(JSON.parse(stdout).faults).toEqual([]);
+  });
+
+  test.each([
+    [
+      'set @@tidb_enable_1pc = 0; set @@global.tidb_enable_1pc = 0;',
+      '--one-phase-commit=off',
+      /^$/,
+    ],
+    [
+      "SET GLOBAL tidb_enable_async_commit=ON, GLOBAL tidb_txn_mode = 'optimistic'",
+      '--async-commit=on --txn-mode=optimistic',
+      /^$/,
+    ],
+    [
+      'set global tidb_mem_quota_query=4096; analyze table t',
+      '--mem-quota=4096',
+      /only SET GLOBAL/,
+    ],
+    ['set @@tidb_enable_1pc = 1', '', /one session: use --one-phase-commit=on$/],
+    [
+      'set global tidb_enable_metadata_lock=0',
+      '',
+      /--tidb-switches=tidb_enable_metadata_lock=off$/,
+    ],
+    ['set global tidb_enable_1pc=maybe', '', /no flag gives tidb_enable_1pc this value/],
+  ])('may prepare the cluster with %s', (sql, flags, note) => {
+    const { args, ignored, notes } = readArguments(['run', 'bank', `-prepare-sql=${sql}`]);
+    expect([args.slice(2).join(' '), ignored]).toEqual([flags, []]);
+    expect(notes.join('\n')).toMatch(note);
+  });
+
+  test('sets no global variable on existing servers', () => {
+    const target = '--target=processes:servers.yaml';
+    const { args, notes } = readArguments([
+      'run',
+      target,
+      '-prepare-sql=set global tidb_enable_1pc=0',
+    ]);
+    expect(args).toEqual(['run', target]);
+    expect(notes).toEqual([expect.stringContaining('under set-up')]);
   });
 
   test('ends at --', () => {

@@ -1,6 +1,7 @@
-import { UsageError } from '../../base/usage-error.ts';
-import { PROFILE_NAMES } from '../../cluster/shared/profiles.ts';
+import { NONE } from '../../runner/settings/options.ts';
 import { SWITCH } from '../../runner/settings/scalar.ts';
+import { splitList } from '../../runner/settings/settings.ts';
+import { followFlags, isFlag } from './follow-flags.ts';
 
 /**
  * tipocket's flags are followed, or reported as ignored. Source: tipocket
@@ -12,6 +13,8 @@ export interface Translated {
   readonly args: readonly string[];
   /** Flags that were removed because they have no effect here, in tipocket's spelling. */
   readonly ignored: readonly string[];
+  /** A line for each flag that is followed only in part. */
+  readonly notes: readonly string[];
 }
 
 /** Ignored boolean flags: they never take the next argument as their value. */
@@ -33,7 +36,7 @@ const SWITCHES = [
   'plugin.panic.silent',
 ];
 
-/** Ignored flags for what a simulated cluster lacks: Kubernetes, images, logs, metrics. */
+/** Flags of every case: Kubernetes, images, logs, metrics. */
 const CLUSTER_FLAGS = [
   'client',
   'round',
@@ -80,9 +83,14 @@ const CLUSTER_FLAGS = [
   'loki-username',
   'loki-password',
   'log-path',
+  'chaos-ns',
+  'ticdc-replicas',
+  'tidb-configmap',
+  'tikv-configmap',
+  'pd-configmap',
 ];
 
-/** Ignored flags of the cases bank, bank2, pbank, vbank, ledger, list-append and rw-register. */
+/** Flags of the cases bank, bank2, pbank, vbank, ledger, list-append and rw-register. */
 const CASE_FLAGS = [
   'checkers',
   'conn_params',
@@ -98,53 +106,47 @@ const CASE_FLAGS = [
   'tiflash-data-replicas',
 ];
 
-const IGNORED = new Set([...SWITCHES, ...CLUSTER_FLAGS, ...CASE_FLAGS]);
+const WITH_VALUE = new Set([...CLUSTER_FLAGS, ...CASE_FLAGS]);
 
 /** `failpoint.tidb`, `cdc.log-file`, `dm.mysql.version`: components that Wavetank lacks. */
 const COMPONENT_FLAG = /^[a-z]+\.[a-z.-]+$/;
 
-const CASES_WITH_REPLICA_READS = ['ledger', 'bank', 'bank2', 'pbank', 'list-append', 'rw-register'];
+/** Boolean flags that have an equivalent. */
+const FOLLOWED_SWITCHES = ['pessimistic', 'read_committed', 'one-pc'];
 
-/** Flags that select the TiDB version, if it is one that can be simulated. */
-const VERSION_FLAGS = ['image-version', 'tidb-image'];
+/** Switches of Wavetank that Jepsen or tipocket give without a value. */
+const BARE_SWITCHES = ['follower-read', 'async-commit'];
 
 /** Removes tipocket's own flags from a command line whose flags have two dashes. */
 export function withoutTipocketFlags(given: readonly string[]): Translated {
+  const end = given.includes('--') ? given.indexOf('--') : given.length;
   const args: string[] = [];
-  const ignored: string[] = [];
-  const hasReplicaReads = given.some((arg) => CASES_WITH_REPLICA_READS.includes(arg));
-  const isFollower = (value?: string): boolean => hasReplicaReads && value === 'follower';
-  for (let i = 0; i < given.length; i++) {
+  const foreign: [name: string, value: string][] = [];
+  for (let i = 0; i < end; i++) {
     const arg = given[i] ?? '';
     const [, name = '', inline] = /^--([\w.-]+)(?:=(.*))?$/s.exec(arg) ?? [];
-    if (arg === '--') return { args: [...args, ...given.slice(i)], ignored };
-    if (name === 'pessimistic') {
-      args.push(`--txn-mode=${goBoolean(name, inline) ? 'pessimistic' : 'optimistic'}`);
-    } else if (name === 'follower-read' && inline === undefined) {
-      // Jepsen's flag has no value.
+    if (BARE_SWITCHES.includes(name) && inline === undefined) {
       args.push(SWITCH.parse(given[i + 1] ?? '') === undefined ? `${arg}=on` : arg);
-    } else if (/^(?:tidb-)?replica-read$/.test(name) && isFollower(inline ?? given[i + 1])) {
-      args.push(given.includes('ledger') ? '--verify-from=follower' : '--follower-read=on');
-      if (inline === undefined) i++;
-    } else if (name === 'read_committed') {
-      if (goBoolean(name, inline)) args.push('--isolation=read-committed');
-    } else if (IGNORED.has(name) || COMPONENT_FLAG.test(name)) {
-      const value = inline ?? (SWITCHES.includes(name) ? 'true' : given[++i]) ?? '';
-      const isVersion = VERSION_FLAGS.includes(name);
-      const version = PROFILE_NAMES.find((known) => isVersion && value.endsWith(known));
-      if (version === undefined) ignored.push(`-${name}`);
-      else args.push(`--tidb-version=${version}`);
+    } else if (SWITCHES.includes(name) || FOLLOWED_SWITCHES.includes(name)) {
+      foreign.push([name, inline ?? 'true']);
+    } else if (WITH_VALUE.has(name) || COMPONENT_FLAG.test(name)) {
+      foreign.push([name, inline ?? given[++i] ?? '']);
     } else args.push(arg);
   }
-  return { args, ignored };
+  const { flags, ignored, notes } = followFlags(foreign, args);
+  return { args: [...args, ...flags, ...given.slice(end)], ignored, notes };
 }
 
-/** Parses a boolean flag as Go does. */
-function goBoolean(name: string, value = 'true'): boolean {
-  if (/^(1|t|true)$/i.test(value)) return true;
-  if (/^(0|f|false)$/i.test(value)) return false;
-  throw new UsageError(`-${name}: expected true or false, got "${value}"`);
-}
+/** What an empty value means to tipocket. It refuses an empty number or duration too. */
+const IF_EMPTY: ReadonlyMap<string, string> = new Map([
+  ['nemesis', NONE],
+  ['read-lock', 'none'],
+  ['txn-mode', 'pessimistic'],
+]);
+
+/** tipocket's nemeses that delay the file operations of a component. */
+const DISK_DELAY = /^delay_(?:tikv|pd)$/;
+const SLOW_DISK = 'slow_disk';
 
 /**
  * Handles the flags that both programs have, where tipocket accepts more than Wavetank. Only the
@@ -153,20 +155,30 @@ function goBoolean(name: string, value = 'true'): boolean {
 export function translateTipocketValues(given: readonly string[]): Translated {
   const args: string[] = [];
   const ignored: string[] = [];
+  const notes: string[] = [];
   // The banks of tipocket verify at an interval; those of Wavetank mix reads into the workload.
   const isBank = given.includes('bank') || given.includes('bank2');
   for (let i = 0; i < given.length; i++) {
     const arg = given[i] ?? '';
-    if (arg === '--') return { args: [...args, ...given.slice(i)], ignored };
-    const [, name, inline] = /^-(read-lock|interval)(?:=(.*))?$/s.exec(arg) ?? [];
+    if (arg === '--') return { args: [...args, ...given.slice(i)], ignored, notes };
+    const [, name = '', inline] = /^-([a-z][\w-]+)(?:=(.*))?$/s.exec(arg) ?? [];
     const value = inline ?? given[i + 1];
-    if (name === 'read-lock' && value === '') args.push('--read-lock=none');
-    else if (name === 'interval' && isBank) ignored.push('-interval');
+    const items = splitList(value ?? '');
+    const delays = name === 'nemesis' ? items.filter((item) => DISK_DELAY.test(item)) : [];
+    if (IF_EMPTY.has(name) && value !== undefined && items.length === 0) {
+      // Users add their own flag to a command that has the empty one.
+      const isRepeated = given.some((other, at) => at !== i && isFlag(other, name));
+      if (!isRepeated) args.push(`--${name}=${IF_EMPTY.get(name)}`);
+    } else if (delays.length > 0) {
+      const nemeses = new Set(items.map((item) => (DISK_DELAY.test(item) ? SLOW_DISK : item)));
+      args.push(`--${name}=${[...nemeses].join()}`);
+      notes.push(`-nemesis: ${SLOW_DISK}, on a store or a PD member, replaces ${delays.join()}`);
+    } else if (name === 'interval' && isBank) ignored.push('-interval');
     else {
       args.push(arg);
       continue;
     }
     if (inline === undefined) i++;
   }
-  return { args, ignored };
+  return { args, ignored, notes };
 }

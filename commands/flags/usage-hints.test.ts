@@ -14,10 +14,10 @@ function planWith(config: string, ...flags: string[]): Promise<CommandExit> {
 }
 
 test.each([
-  ['ledger', 'wavetank run ledger'],
-  ['./mine.mjs', 'wavetank run ./mine.mjs'],
-  ['run ledger --interval 2s 6h', '--run-time 6h'],
-  ['soak bank 8h', '--for 8h'],
+  ['ledger', 'npx wavetank run ledger'],
+  ['./mine.mjs', 'npx wavetank run ./mine.mjs'],
+  ['run ledger --interval 2s 6h', '--run-time=6h'],
+  ['soak bank 8h', '--for=8h'],
   ['run --duration 6h', '--run-time'],
   ['run --clients=5', '--concurrency'],
 ])('wavetank %s suggests %s', async (typed, meant) => {

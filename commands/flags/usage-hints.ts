@@ -1,14 +1,18 @@
 /** Adds to a usage error where the mistake is, or what was probably meant. */
+
 import type { CommanderError } from 'commander';
+import { formatCommand, formatFlags } from '../../base/format-command.ts';
 import { UsageError } from '../../base/usage-error.ts';
 import { kindNamed } from '../../cases/index.ts';
+import { configFileOf } from '../../runner/request/config-file.ts';
 import { camelCased } from '../../runner/request/parse-flags.ts';
-import { DEFAULT_CONFIG, type OutFlags } from '../../runner/request/resolve.ts';
+import type { OutFlags } from '../../runner/request/resolve.ts';
 import { isCodeFile } from '../../runner/settings/case-name.ts';
 import { parseDuration } from '../../runner/settings/duration.ts';
 import { isThere, readText } from '../../runner/settings/read-text.ts';
 import { SETTING_LIST } from '../../runner/settings/settings.ts';
 import { SYNONYMS } from '../../runner/settings/suggest.ts';
+import { withOwnCaseName } from './tipocket-cases.ts';
 
 /** The commands that take a case and its settings. */
 const WITH_SETTINGS = ['run', 'soak', 'plan', 'preflight'];
@@ -19,13 +23,17 @@ export function intendedBy(
   args: readonly string[],
 ): string | undefined {
   const [command = ''] = args;
-  if (code === 'commander.unknownCommand')
-    return kindNamed(command) || isCodeFile(command) ? `wavetank run ${command}` : undefined;
+  if (code === 'commander.unknownCommand') {
+    const [name = ''] = withOwnCaseName(args);
+    return kindNamed(name) || isCodeFile(name) ? formatCommand('run', [name]) : undefined;
+  }
   if (!WITH_SETTINGS.includes(command)) return undefined;
   if (code === 'commander.excessArguments') {
     const bare = args.filter((_, at) => !/^-[^=]*$/.test(args[at - 1] ?? ''));
     const duration = bare.find((arg) => parseDuration(arg) !== undefined);
-    return duration && `${command === 'soak' ? '--for' : '--run-time'} ${duration}`;
+    return (
+      duration && formatFlags(command === 'soak' ? { for: duration } : { 'run-time': duration })
+    );
   }
   const flag = SYNONYMS.get(/unknown option '--([\w-]+)/.exec(message)?.[1] ?? '');
   return flag && `--${flag}`;
@@ -43,7 +51,8 @@ export async function withOrigin(
   if (!(error instanceof UsageError) || !WITH_SETTINGS.includes(command)) return error;
   const [, flag = '', problem = ''] = /^--([\w-]+)(?:=\S*)?: (.*)$/s.exec(error.message) ?? [];
   const [name] = SETTING_LIST.find(([, setting]) => setting.flag === flag) ?? [];
-  const { config: file = DEFAULT_CONFIG, resume } = flags;
+  const { resume } = flags;
+  const file = configFileOf(flags.config);
   // An error of the target is about its servers, and a resumed soak has its saved settings.
   if (name === undefined || name === 'target' || resume || camelCased(flag) in flags) return error;
   if (file === false || !isThere(file)) return error;

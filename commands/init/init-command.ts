@@ -1,10 +1,12 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { formatCommand } from '../../base/format-command.ts';
 import { UsageError } from '../../base/usage-error.ts';
 import { KNOWN_DEFECTS } from '../../checker/contract/finding.ts';
 import { packageRoot } from '../../package-root.ts';
+import { configFileOf, DEFAULT_CONFIG } from '../../runner/request/config-file.ts';
 import { parseSettings, type Texts } from '../../runner/request/parse-flags.ts';
-import { DEFAULT_CONFIG, readConfig } from '../../runner/request/resolve.ts';
+import { readConfig } from '../../runner/request/resolve.ts';
 import type { Settings } from '../../runner/settings/settings.ts';
 import { targetOf } from '../../runner/settings/target.ts';
 import { createFile } from '../../runner/store/create-file.ts';
@@ -18,7 +20,7 @@ import { stepsBeforeCi } from './project-setup.ts';
 /** The files to write, by their path in the project and in Wavetank's package. */
 const FILES = [
   {
-    path: DEFAULT_CONFIG,
+    pathOf: () => configFileOf() || DEFAULT_CONFIG,
     template: DEFAULT_CONFIG,
     content: 'the default settings',
     local: {
@@ -27,7 +29,7 @@ const FILES = [
     },
   },
   {
-    path: '.github/workflows/wavetank-nightly.yml',
+    pathOf: () => '.github/workflows/wavetank-nightly.yml',
     template: 'examples/nightly.yml',
     content:
       'a nightly soak, about 1,050 of the 2,000 free minutes a month of private repositories',
@@ -38,7 +40,8 @@ const FILES = [
 /** `wavetank init`: adds a configuration file and a nightly workflow to the current folder. */
 export async function initCommand(flags: Texts<'target'>): Promise<number> {
   const isLocal = await isForLocalCluster(flags);
-  for (const { path, template, content, local } of FILES) {
+  for (const { pathOf, template, content, local } of FILES) {
+    const path = pathOf();
     StoreError.guard(path, () => makeFolder(dirname(path)));
     const text = readFileSync(join(packageRoot(), template), 'utf8');
     const line = createFile(path, isLocal ? local.adapt(text) : text)
@@ -50,8 +53,8 @@ export async function initCommand(flags: Texts<'target'>): Promise<number> {
     (step) => `to do: ${step}\n`,
   );
   const trial = isLocal
-    ? 'tiup install pd tikv tidb && npx wavetank soak --target local --seeds 1'
-    : 'npx wavetank soak --for 1m';
+    ? `tiup install pd tikv tidb && ${formatCommand('soak', [], { target: 'local', seeds: 1 })}`
+    : formatCommand('soak', [], { for: '1m' });
   process.stdout.write(`${steps.join('')}${pasteable(`try it: ${trial}`)}\n`);
   return EXIT.valid;
 }
@@ -68,10 +71,12 @@ async function stepsForKeptConfig(): Promise<string[]> {
   const { expectedFindings = [] } = await existingSettings();
   if (expectedFindings.includes(KNOWN_DEFECTS)) return [];
   return [
-    `add ${KNOWN_DEFECTS} to expected-findings in ${DEFAULT_CONFIG}: a release fails for them otherwise`,
+    `add ${KNOWN_DEFECTS} to expected-findings in ${configFileOf()}: a release fails for them otherwise`,
   ];
 }
 
 async function existingSettings(): Promise<Settings> {
-  return (await readConfig(existsSync(DEFAULT_CONFIG) && DEFAULT_CONFIG)).settings;
+  const file = configFileOf();
+  // A link to a missing file is kept, and has no settings.
+  return (await readConfig(file !== false && existsSync(file) && file)).settings;
 }

@@ -1,6 +1,6 @@
-import { DEFAULT_CONFIG } from '../../runner/request/resolve.ts';
+import { formatCommand, formatFlags } from '../../base/format-command.ts';
+import { configFileOf } from '../../runner/request/config-file.ts';
 import { warn } from '../../runner/run/warn.ts';
-import { quoted } from '../../runner/settings/replay-command.ts';
 import { ALL_CASES } from '../../runner/soak/all-cases.ts';
 import { localSeeds, type SeedRunner } from '../../runner/soak/run-seed.ts';
 import { soak } from '../../runner/soak/soak.ts';
@@ -83,7 +83,9 @@ async function runnerOf(
   const runner = await QueuedSeeds.open(queue, folder.record, forMs);
   const workers = await runner.workers();
   const there = workers === 0 ? 'no workers yet' : `workers: ${workers}`;
-  progress.say(`${there}; start more with \`npx wavetank worker --queue\` and this address`);
+  progress.say(
+    `${there}; start more with: ${formatCommand('worker', [], { queue: { placeholder: '<this address>' } })}`,
+  );
   return { runner, jobs: SEEDS_QUEUED };
 }
 
@@ -94,14 +96,14 @@ function introduce(resolved: ResolvedSoak, progress: SoakProgress): void {
   const name = plan.case === ALL_CASES ? 'all cases' : plan.case;
   const seeds = range === ENDLESS_SEEDS ? 'from 1' : range;
   progress.say(
-    `${name}, seeds ${seeds}, ${place}; to watch: npx wavetank report ${quoted(folder.path)}`,
+    `${name}, seeds ${seeds}, ${place}; to watch: ${formatCommand('report', [folder.path])}`,
   );
   if (hasOtherGenerator(plan.swarm))
     progress.say("the remaining seeds use today's generator, not the soak's own");
   if (generated.length > 0) {
     progress.say(
       `each seed generates its own ${generated.join(', ')}; to use your values instead, add ` +
-        `--config ${DEFAULT_CONFIG}`,
+        formatFlags({ config: configFileOf() || undefined }),
     );
   }
   const { wavetank } = versions();

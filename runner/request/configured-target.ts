@@ -1,10 +1,11 @@
 /** A command that tests something uses the target of the configuration file, or refuses it. */
 
+import { formatFlags } from '../../base/format-command.ts';
 import { UsageError } from '../../base/usage-error.ts';
-import { quoted } from '../settings/replay-command.ts';
 import { type Settings, setAmong } from '../settings/settings.ts';
 import { targetOf } from '../settings/target.ts';
-import { DEFAULT_CONFIG, type OutFlags, readConfig } from './resolve.ts';
+import { configFileOf } from './config-file.ts';
+import { type OutFlags, readConfig } from './resolve.ts';
 
 /**
  * The target of a command other than `run`, with its version, unless a flag gives one. Such a
@@ -19,7 +20,7 @@ export async function configuredTarget(
   if (targetOf(settings).isDisposable) return setAmong(['target', 'profile'], settings);
   throw refusal(
     flags,
-    `this command uses such servers only if a flag names them: add ${quoted(`--target=${settings.target}`)}, or --target=sim`,
+    `this command uses such servers only if a flag names them: add ${formatFlags({ target: settings.target })}, or --target=sim`,
   );
 }
 
@@ -35,5 +36,5 @@ async function realTargetIn({ config }: OutFlags): Promise<Settings | undefined>
 }
 
 function refusal({ config }: OutFlags, message: string): UsageError {
-  return new UsageError(`${config || DEFAULT_CONFIG}: target: ${message}`);
+  return new UsageError(`${configFileOf(config)}: target: ${message}`);
 }

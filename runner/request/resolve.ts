@@ -21,11 +21,9 @@ import { SETTINGS, type SettingName, type Settings, setAmong } from '../settings
 import { assertCounts, targetOf } from '../settings/target.ts';
 import { isShrunkConfig } from '../store/shrunk-files.ts';
 import { DEFAULT_CASE, type RunCommandFlags } from './common-flags.ts';
+import { configFileOf } from './config-file.ts';
 import { parseSettings, type RawFlags } from './parse-flags.ts';
 import { withLength } from './run-length-flags.ts';
-
-/** Read from the current folder when no other file is asked for. */
-export const DEFAULT_CONFIG = 'harness.config.yaml';
 
 export interface Resolved {
   readonly options: RunOptions;
@@ -48,7 +46,7 @@ export async function resolve(
   // Settings of another case do not concern this one.
   const isSameCase = file.case === undefined || locate(file.case) === named;
   if (isSameCase) {
-    const place = flags.config || DEFAULT_CONFIG;
+    const place = configFileOf(flags.config);
     const placed = (name: SettingName, message: string) =>
       `${place}: ${SETTINGS[name].key.join('.')}: ${message}`;
     rejectForeignSettings(named, file.settings, placed);
@@ -90,7 +88,7 @@ export function located(settings: Settings): Settings {
 
 /** The settings of the given file, or else of the default file if it exists. */
 export async function readConfig(config: string | false | undefined): Promise<FileSettings> {
-  const file = config ?? (isThere(DEFAULT_CONFIG) && DEFAULT_CONFIG);
+  const file = configFileOf(config);
   if (file === false) return { settings: {} };
   // Schemas take a tenth of a start, and are loaded when there is a file to check.
   const { parseConfig } = await import('../settings/config.ts');

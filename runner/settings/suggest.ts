@@ -1,3 +1,4 @@
+import { formatCommand } from '../../base/format-command.ts';
 import { UsageError } from '../../base/usage-error.ts';
 
 const MOST_SUGGESTIONS = 3;
@@ -12,7 +13,7 @@ export function nearMatches(word: string, candidates: readonly string[]): string
   const limit = Math.max(2, Math.floor(word.length / 3));
   return candidates
     .filter(({ length }) => Math.abs(length - word.length) <= limit)
-    .map((candidate) => ({ candidate, far: distance(simplify(word), simplify(candidate)) }))
+    .map((candidate) => ({ candidate, far: editDistance(simplify(word), simplify(candidate)) }))
     .filter(({ far }) => far <= limit)
     .sort((a, b) => a.far - b.far)
     .slice(0, MOST_SUGGESTIONS)
@@ -34,12 +35,38 @@ export const SYNONYMS: ReadonlyMap<string, string> = new Map([
 /** Lists that would fill the terminal: `wavetank list` prints them, with a line about each name. */
 const LONG_LISTS: Readonly<Record<string, string>> = { nemesis: 'nemeses', defect: 'bugs' };
 
+/** What Wavetank lacks for these names of tipocket. A similar name would be another test. */
+const MISSING: Readonly<Record<string, readonly (readonly [names: RegExp, problem: string])[]>> = {
+  nemesis: [
+    [/tiflash/i, 'Wavetank has no TiFlash: leave it out'],
+    [/(?:^|[-_])dm(?:[-_]|$)/i, 'Wavetank has no DM: leave it out'],
+    [/cdc/i, 'Wavetank has no TiCDC: leave it out'],
+    [/^delay_(?:tikv|pd)$/, 'use slow_disk, which delays the disk of a store or a PD member'],
+    [
+      /^(?:errno|mixed|readerr)_(?:tikv|pd)$/,
+      'Wavetank has no nemesis that makes a disk return errors: use slow_disk or stall_disk',
+    ],
+    [/^(?:random|all|minor|major)_drop$/, 'tipocket never implemented it: use partition_one'],
+  ],
+  case: [
+    [/tiflash/i, 'Wavetank has no TiFlash'],
+    [/cdc/i, 'Wavetank has no TiCDC'],
+    [/^dm(?:-|$)/, 'Wavetank has no DM'],
+    [/^binlog/, 'Wavetank has no TiDB Binlog'],
+    [/rawkv|txnkv|^titan/, 'Wavetank reaches TiKV only through SQL'],
+  ],
+};
+
 /** `unknown nemesis "random-kil": did you mean random_kill?`, or where the names are listed. */
 export function unknownName(kind: string, word: string, candidates: readonly string[]): UsageError {
+  const missing = MISSING[kind]?.find(([names]) => names.test(word))?.[1];
   const near = nearMatches(word, candidates);
   const list = LONG_LISTS[kind];
   const names =
-    list === undefined ? `expected one of ${candidates.join(', ')}` : `see: wavetank list ${list}`;
+    list === undefined
+      ? `expected one of ${candidates.join(', ')}`
+      : `see: ${formatCommand('list', [list])}`;
+  if (missing !== undefined) return new UsageError(`unknown ${kind} "${word}": ${missing}`);
   const hint = near.length > 0 ? `did you mean ${near.join(' or ')}?` : names;
   return new UsageError(`unknown ${kind} "${word}": ${hint}`);
 }
@@ -61,7 +88,7 @@ function simplify(name: string): string {
 }
 
 /** Levenshtein distance. */
-function distance(a: string, b: string): number {
+export function editDistance(a: string, b: string): number {
   let row = Array.from({ length: b.length + 1 }, (_, j) => j);
   for (let i = 1; i <= a.length; i++) {
     const next = [i];

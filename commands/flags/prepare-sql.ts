@@ -1,0 +1,72 @@
+/** tipocket's `-prepare-sql`: the statements that it sends to a new cluster, as settings. */
+
+import { formatFlags } from '../../base/format-command.ts';
+import { TIDB_SWITCHES } from '../../runner/settings/dimensions.ts';
+import { VARIABLES } from '../../runner/settings/options.ts';
+import { readScalar, type Scalar, SWITCH } from '../../runner/settings/scalar.ts';
+import { SETTINGS, type SettingName } from '../../runner/settings/settings.ts';
+
+/** A setting, and its value as a flag takes it. */
+export type GivenSetting = readonly [name: SettingName, value: string];
+
+export interface Assignment {
+  /** In lower case; empty for a statement that is no SET. */
+  readonly variable: string;
+  readonly value: string;
+  readonly isGlobal: boolean;
+}
+
+const ASSIGNMENT =
+  /^(?:(global|session)\s+|@@(?:(global|session)\.)?)?(\w+)\s*:?=\s*(['"]?)(.*)\4$/is;
+/** A comma between two assignments, and not one inside a value. */
+const NEXT_ASSIGNMENT = /,(?=\s*(?:(?:global|session)\s+|@@)?[\w.]+\s*:?=)/i;
+
+const SETTING_OF: ReadonlyMap<string, SettingName> = new Map([
+  ...Object.entries(VARIABLES).map(([name, variable]) => [variable, name as SettingName] as const),
+  ['tidb_gc_life_time', 'gcLifeTimeUs'],
+  ['tidb_txn_mode', 'txnMode'],
+  ['transaction_isolation', 'isolation'],
+  ['tx_isolation', 'isolation'],
+]);
+
+/** Leaves out the assignment of a session variable whose global one is assigned too. */
+export function assignmentsIn(sql: string): Assignment[] {
+  const statements = sql.split(';').filter((statement) => statement.trim() !== '');
+  const all = statements.flatMap((statement) => {
+    const list = /^\s*set\s+(.*)$/is.exec(statement)?.[1] ?? '';
+    return list.split(NEXT_ASSIGNMENT).map((text): Assignment => {
+      const [, word, prefix, variable = '', , value = ''] = ASSIGNMENT.exec(text.trim()) ?? [];
+      const isGlobal = (word ?? prefix)?.toLowerCase() === 'global';
+      return { variable: variable.toLowerCase(), value, isGlobal };
+    });
+  });
+  const globals = new Set(all.filter(({ isGlobal }) => isGlobal).map(({ variable }) => variable));
+  return all.filter(({ isGlobal, variable }) => isGlobal || !globals.has(variable));
+}
+
+/** The setting with the same effect; undefined if there is none. */
+export function settingOf({ variable, value }: Assignment): GivenSetting | undefined {
+  const state = SWITCH.parse(value);
+  if (variable === 'tidb_enable_clustered_index')
+    return state && ['primaryKey', state === 'on' ? 'clustered' : 'nonclustered'];
+  const name = SETTING_OF.get(variable);
+  if (name === undefined) return undefined;
+  const scalar: Scalar<unknown> = SETTINGS[name].scalar;
+  const parsed = readScalar(scalar, value);
+  if (parsed === undefined) return undefined;
+  return [name, typeof parsed === 'string' ? parsed : value];
+}
+
+/** Why an assignment is not followed, and what to type instead. */
+export function adviceOn(assignment: Assignment): string {
+  const { variable, value, isGlobal } = assignment;
+  const ownFile = `under set-up in the file of ${formatFlags({ target: { placeholder: 'processes:<file>' } })}`;
+  if (variable === '') return `only SET GLOBAL is followed: put other statements ${ownFile}`;
+  const [name, text] = settingOf(assignment) ?? [];
+  if (name !== undefined && !isGlobal)
+    return `${variable} is set only for one session: use ${formatFlags({ [SETTINGS[name].flag]: text })}`;
+  const state = SWITCH.parse(value);
+  if (state && TIDB_SWITCHES.some((known) => known === variable))
+    return `${variable} needs real servers: use ${formatFlags({ target: 'local', 'tidb-switches': `${variable}=${state}` })}`;
+  return `no flag gives ${variable} this value here: set it ${ownFile}`;
+}
