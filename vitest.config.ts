@@ -25,7 +25,7 @@ const SHARED_PROCESS = {
   isolate: false,
   execArgv: [`--import=${LOADER}`, '--max-semi-space-size=32'],
   experimental: { viteModuleRunner: false, nodeLoader: false },
-  setupFiles: 'testing/tune-compiler.ts',
+  setupFiles: ['testing/tune-compiler.ts', 'testing/setup/watch-advice.ts'],
 };
 
 /** A project with its own number of workers would ignore the flag. */

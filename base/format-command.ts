@@ -12,7 +12,7 @@ import type { CommandName, FlagDefinition } from './flag-definitions.ts';
 import { formatByteSize } from './size.ts';
 import { formatDuration } from './virtual-time.ts';
 
-/** Text that the reader has to replace, such as `<file>` or `mysql://…`. It is not quoted. */
+/** Printed as it is: text for the reader to replace, such as `<file>`, or a word already quoted. */
 export interface Placeholder {
   readonly placeholder: string;
 }
@@ -36,6 +36,9 @@ export type Flags<Name extends CommandName = CommandName> = {
 
 /** How the manual and saved files start the program. `pasteable` adapts it to the user's shell. */
 export const PROGRAM_NAME = 'npx wavetank';
+
+/** The folder in these flags is a word of its own, which is replaced when the result has moved. */
+const NAMING_A_RESULT = ['at', 'resume'];
 
 /** A whole command line. The flags keep their order. */
 export function formatCommand<Name extends CommandName>(
@@ -64,6 +67,8 @@ function wordsOf(flags: object): string[] {
 function wordOf(name: string, value: FlagValue): string | undefined {
   if (value === undefined || value === false) return undefined;
   if (value === true) return `--${name}`;
+  if (typeof value === 'string' && NAMING_A_RESULT.includes(name))
+    return `--${name} ${quoted(value)}`;
   if (typeof value !== 'object') return quoted(`--${name}=${value}`);
   if ('placeholder' in value) return `--${name}=${value.placeholder}`;
   return `--${name}=${'bytes' in value ? formatByteSize(value.bytes) : formatDuration(value.us)}`;

@@ -2,6 +2,7 @@
 
 import { counted } from '../base/counted.ts';
 import { ER } from '../base/error-codes.ts';
+import { formatCommand } from '../base/format-command.ts';
 import type { WorstStatement } from './model/memory-report.ts';
 import type { RunReport } from './model/run-report.ts';
 import type { RunSummary } from './model/run-summary.ts';
@@ -53,7 +54,7 @@ export const KNOWN_ISSUE = {
   fixed: 'From v7.6 such a statement spills or is cancelled with error 8175, without a panic.',
   version: 'v5.5.0-nightly',
   onItsVersion: 'Run it on the version of issue 32624, where a cancellation is a panic',
-  comparison: 'npx wavetank reproduce 32624 --quick',
+  comparison: formatCommand('reproduce', ['32624'], { quick: true }),
 } as const;
 
 /**

@@ -1,11 +1,12 @@
 /** The table and the conclusions of `wavetank quota`, for the terminal and the page. */
 
 import { counted } from '../base/counted.ts';
+import { formatFlags } from '../base/format-command.ts';
 import { groupBy } from '../base/group-by.ts';
 import { span } from '../base/virtual-time.ts';
 import type { Comparison, Execution } from '../checker/contract/execution.ts';
 import type { QuotaReport, TargetSweep } from './model/quota-sweep.ts';
-import { bytes } from './wording.ts';
+import { bytes, roundedBytes } from './wording.ts';
 
 export const ESTIMATE_NOTICE =
   'This is an estimate from the simulation. A real server may need another quota, and may spill, ' +
@@ -45,9 +46,42 @@ export function quotaRows(targets: readonly TargetSweep[]): QuotaRow[] {
   return rows.sort((a, b) => isRemedy(a) - isRemedy(b) || rank(b) - rank(a));
 }
 
-/** `16 MiB`, or `16 MiB with tidb_executor_concurrency=1`. */
-export function labelOf({ quotaBytes, remedy }: Pick<Execution, 'quotaBytes' | 'remedy'>): string {
-  const quota = quotaBytes > 0 ? bytes(quotaBytes) : 'no quota';
+const COMPLETED: readonly Execution['ending'][] = ['completed', 'spilled'];
+const MAX_DECIMALS = 3;
+
+/**
+ * A quota that users copy. One that was enough is rounded up, and one that was not is rounded down.
+ * It has as many decimals as keep it nearer to its value than to any other quota of the sweep.
+ */
+function quotaText(
+  quota: number,
+  round: (n: number) => number,
+  sweep: readonly Execution[],
+): string {
+  const others = sweep.map(({ quotaBytes }) => quotaBytes).filter((other) => other !== quota);
+  const gap = Math.min(...others.map((other) => Math.abs(other - quota)));
+  for (let decimals = 1; decimals <= MAX_DECIMALS; decimals++) {
+    const rounded = roundedBytes(quota, round, decimals);
+    if (Math.abs(rounded.bytes - quota) < gap / 2) return rounded.text;
+  }
+  return `${quota} B`;
+}
+
+/**
+ * `16 MiB`, or `16 MiB with tidb_executor_concurrency=1`.
+ *
+ * @param sweep the executions that are shown together, whose quotas get different labels
+ */
+export function labelOf(
+  { quotaBytes, remedy }: Pick<Execution, 'quotaBytes' | 'remedy'>,
+  sweep: readonly Execution[] = [],
+): string {
+  const hasCompleted = sweep.some(
+    (one) =>
+      one.quotaBytes === quotaBytes && one.remedy === remedy && COMPLETED.includes(one.ending),
+  );
+  const round = hasCompleted ? Math.ceil : Math.floor;
+  const quota = quotaBytes > 0 ? quotaText(quotaBytes, round, sweep) : 'no quota';
   return remedy === undefined ? quota : `${quota} with ${remedy}`;
 }
 
@@ -128,21 +162,23 @@ export function conclusionsOf(target: TargetSweep): string[] {
   );
   const tried = new Set(executions.flatMap(({ remedy }) => remedy ?? [])).size;
   const returns = rows === undefined ? '' : ` It returns ${counted(rows, 'row')}.`;
+  const atLeast = (quota: number): string => quotaText(quota, Math.ceil, executions);
+  const atMost = (quota: number): string => quotaText(quota, Math.floor, executions);
   const needsMore = sufficient === undefined && cancelled > 0;
   return [
     sufficient !== undefined &&
-      `The query completed in every round with a quota of ${bytes(sufficient)} or more.${returns}`,
-    inMemory !== undefined && `It needed no spill with ${bytes(inMemory)} or more.`,
+      `The query completed in every round with a quota of ${atLeast(sufficient)} or more.${returns}`,
+    inMemory !== undefined && `It needed no spill with ${atLeast(inMemory)} or more.`,
     needsMore &&
-      `No quota that was tried is enough: add --up-to=${bytes(8 * cancelled).replace(' ', '')} to try larger ones.`,
-    inMemory === undefined && spilled > 0 && `It spilled to disk even at ${bytes(spilled)}.`,
-    wrong > 0 && `Its result first differed at ${bytes(wrong)}.`,
-    cancelled > 0 && `It first ran out of memory at ${bytes(cancelled)}.`,
+      `No quota that was tried is enough: use ${formatFlags({ 'up-to': { bytes: 8 * cancelled } })} to try larger ones.`,
+    inMemory === undefined && spilled > 0 && `It spilled to disk even at ${atLeast(spilled)}.`,
+    wrong > 0 && `Its result first differed at ${atLeast(wrong)}.`,
+    cancelled > 0 && `It first ran out of memory at ${atMost(cancelled)}.`,
     ...(cancelled > 0 ? spillSwitchesOff : []).map(
       (setting) => `${setting} is off: turn it on, so that the query can spill to disk.`,
     ),
     ...remedies.map(
-      ({ setting, quotaBytes }) => `With ${setting}, ${bytes(quotaBytes)} was enough.`,
+      ({ setting, quotaBytes }) => `With ${setting}, ${atLeast(quotaBytes)} was enough.`,
     ),
     tried > 0 && remedies.length === 0 && `No remedy helped (${tried} tried).`,
     ...(target.untriedRemedies ?? []).map(

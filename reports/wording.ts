@@ -54,6 +54,15 @@ export function hasWords(text: string, words: string): boolean {
 
 /** Bytes in binary units with at most one decimal: `1.3 GiB`. */
 export function bytes(n: number): string {
+  return roundedBytes(n, Math.round).text;
+}
+
+/** A size with a chosen rounding, and the number of bytes that its text stands for. */
+export function roundedBytes(
+  n: number,
+  round: (value: number) => number,
+  decimals = 1,
+): { readonly text: string; readonly bytes: number } {
   const units = ['B', 'KiB', 'MiB', 'GiB', 'TiB'];
   let value = n;
   let unit = 0;
@@ -61,7 +70,8 @@ export function bytes(n: number): string {
     value /= 1024;
     unit++;
   }
-  return `${Math.round(value * 10) / 10} ${units[unit] as string}`;
+  const amount = round(value * 10 ** decimals) / 10 ** decimals;
+  return { text: `${amount} ${units[unit] as string}`, bytes: amount * 1024 ** unit };
 }
 
 /** Simulated time over wall time, as `1,234×`; a dash when no wall time was measured. */

@@ -1,4 +1,5 @@
 import { commandLine } from '../commands/command-line.ts';
+import { assertAdviceIsAccepted } from './advice/accepted-advice.ts';
 
 /** How a command ended. */
 export interface CommandExit {
@@ -10,6 +11,7 @@ export interface CommandExit {
 /**
  * Runs a command line in a folder, inside the test process, because a new process would have to
  * load and compile everything again. For signals and worker processes, use `testing/program.ts`.
+ * Throws if it prints a command or a flag that Wavetank would refuse.
  */
 export async function wavetankIn(folder: string, ...args: readonly string[]): Promise<CommandExit> {
   const { argv, stdout, stderr } = process;
@@ -20,6 +22,7 @@ export async function wavetankIn(folder: string, ...args: readonly string[]): Pr
   try {
     const exitCode = await commandLine(args);
     const [out = '', err = ''] = captured.map(({ text }) => text().replace(/\n$/, ''));
+    assertAdviceIsAccepted([out, err], args);
     return { exitCode, stdout: out, stderr: err };
   } finally {
     for (const { restore } of captured) restore();

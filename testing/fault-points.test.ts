@@ -63,7 +63,11 @@ describe('a fault point in a plan file', () => {
   };
 
   test.each([
-    ['txn.nothing', '{ percent: 5 }', 'no fault point "txn.nothing": "wavetank list points"'],
+    [
+      'txn.nothing',
+      '{ percent: 5 }',
+      'no fault point "txn.nothing": see: npx wavetank list points',
+    ],
     ['txn.commit.delay', '{ percent: 5 }', 'txn.commit.delay needs delayUs'],
     ['txn.tiny-batch', '{ percent: 5, delayUs: 1s }', 'txn.tiny-batch has no delay'],
   ])('is refused as %s with %s', (target, parameters, message) => {

@@ -1,3 +1,4 @@
+import { formatCommand } from '../../base/format-command.ts';
 import { UsageError } from '../../base/usage-error.ts';
 import { type CheckResult, compose, type HistoryChecker } from '../../checker/checker.ts';
 import { GuardedChecker } from '../../checker/guarded-checker.ts';
@@ -11,7 +12,6 @@ import { isConclusive } from '../../runner/run/check-partial-run.ts';
 import { kindOf } from '../../runner/run/load-definitions.ts';
 import { isForeign, labelOfRun } from '../../runner/settings/case-name.ts';
 import type { RunOptions } from '../../runner/settings/options.ts';
-import { quoted } from '../../runner/settings/replay-command.ts';
 import { readHistory } from '../../runner/store/history-files.ts';
 import { type RunStatus, readRunStatus, whyUnfinished } from '../../runner/store/run-status.ts';
 import { runNamed } from '../shared/saved-run.ts';
@@ -58,7 +58,7 @@ async function checkPart(
   if (isConclusive(await checkerOf(options), options)) {
     return { ...invalid, notes: [...checked.notes, problem] };
   }
-  const caveat = `the missing operations may explain what follows; to decide: npx wavetank replay ${quoted(path)}`;
+  const caveat = `the missing operations may explain what follows; to decide: ${formatCommand('replay', [path])}`;
   return { ...checked, verdict: 'unknown', problem, notes: [...checked.notes, caveat] };
 }
 

@@ -1,4 +1,5 @@
 import { count, counted } from '../../base/counted.ts';
+import { formatCommand } from '../../base/format-command.ts';
 import { span } from '../../base/virtual-time.ts';
 import { shortened } from '../../reports/text/terminal.ts';
 import { bytes } from '../../reports/wording.ts';
@@ -16,6 +17,8 @@ type Ending = Incident['ending'];
 
 const ERROR_CHARS = 400;
 const INFERRED = 'some of these entries name no connection, and were matched by time and quota';
+
+const MEASURE = formatCommand('quota', ['query.sql'], { target: { placeholder: 'mysql://…' } });
 
 /** A bug that is recognisable by its stack trace. */
 const KNOWN_CRASH: readonly Line[] = [
@@ -244,7 +247,7 @@ function advice(breach: LoggedBreach, ending: Ending): string[] {
   const lowerBound = `the ${bytes(peak)} that it held when it was stopped is only a lower bound`;
   return [
     peak > 0 && `a higher tidb_mem_quota_query: ${lowerBound}`,
-    'npx wavetank quota query.sql --target=mysql://… measures the quota that a SELECT needs',
+    `to measure the quota that a SELECT needs: ${MEASURE}`,
     isGrouped && 'tidb_executor_concurrency = 1: before v8.0, only a serial HashAgg spills',
     mayLackSpill && 'tidb_enable_tmp_storage_on_oom = ON, if it is off: no spill was logged',
   ].filter((text) => typeof text === 'string');

@@ -72,13 +72,14 @@ describe('a size', () => {
     ['1024GB', 2 ** 40, '1TB'],
     ['1 GiB', 2 ** 30, '1GB'],
     ['1.5g', 1.5 * 2 ** 30, '1536MB'],
+    ['1.1 MiB', 1_153_434, '1153434'],
     ['16mb', 2 ** 24, '16MB'],
   ])('%s is %d bytes, printed as %s', (text, bytes, formatted) => {
     expect(parseBytes(text)).toBe(bytes);
     expect(formatByteSize(bytes)).toBe(formatted);
   });
 
-  test.each(['', '0', '-1', '1,5GB', '0.3KB', '16 M B', '99999999TB'])('is not "%s"', (text) => {
+  test.each(['', '0', '-1', '1,5GB', '0.3', '16 M B', '99999999TB'])('is not "%s"', (text) => {
     expect(parseBytes(text)).toBeUndefined();
   });
 });

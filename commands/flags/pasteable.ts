@@ -1,7 +1,7 @@
 import { realpathSync } from 'node:fs';
 import { basename } from 'node:path';
+import { PROGRAM_NAME, quoted } from '../../base/format-command.ts';
 import type { ProgressStream } from '../../runner/run/progress.ts';
-import { quoted } from '../../runner/settings/replay-command.ts';
 
 /**
  * Makes the commands in a text work in this shell. They start with `npx wavetank`, as in saved
@@ -12,7 +12,7 @@ export function pasteable(text: string): string {
   if (basename(script) === 'wavetank') return text;
   const program = ['node', ...process.execArgv, realpathSync(script)];
   // A function, because "$" is special in a replacement string.
-  return text.replaceAll('npx wavetank ', () => `${program.map(quoted).join(' ')} `);
+  return text.replaceAll(`${PROGRAM_NAME} `, () => `${program.map(quoted).join(' ')} `);
 }
 
 /** The same for the progress that a command prints. */

@@ -1,3 +1,4 @@
+import { type Flags, formatCommand } from '../../base/format-command.ts';
 import { compose } from '../../checker/checker.ts';
 import { notExamined } from '../../checker/contract/contract-checker.ts';
 import {
@@ -11,7 +12,6 @@ import { checkSweep } from '../../checker/quota/sweep-checks.ts';
 import type { TargetSweep } from '../../reports/model/quota-sweep.ts';
 import { shortened } from '../../reports/text/terminal.ts';
 import { formatAddress } from '../../runner/settings/address.ts';
-import { quoted } from '../../runner/settings/replay-command.ts';
 import type { SweepRecord } from './query-runner.ts';
 import type { QuotaFlags } from './quota-options.ts';
 import { quotaWithoutSpill, sufficientQuota } from './quota-steps.ts';
@@ -87,10 +87,8 @@ function originOf(
   version: string,
   flags: QuotaFlags,
 ): Pick<TargetSweep, 'origin' | 'settings'> {
-  const commandWith = (...where: string[]): string =>
-    ['npx', 'wavetank', 'quota', request.file.name, ...where, ...sweepFlags(flags)]
-      .map(quoted)
-      .join(' ');
+  const commandWith = (where?: string): string =>
+    formatCommand('quota', [request.file.name], { target: where, ...sweepFlags(flags) });
   // The simulation imitates the output of tidb_version().
   const build = target.isServed ? '' : target.build;
   const origin = { version, build, isSweep: true, quotedFolder: '' } as const;
@@ -99,7 +97,7 @@ function originOf(
   const address = { ...target.address, ...(target.database && { database: target.database }) };
   const name = target.isDisposable ? target.name : formatAddress(address);
   return {
-    origin: { ...origin, command: commandWith(`--target=${name}`) },
+    origin: { ...origin, command: commandWith(name) },
     settings: { ...target.opened, target: name },
   };
 }
@@ -112,12 +110,15 @@ function sweepFlags({
   downTo,
   rounds,
   deterministic,
-}: QuotaFlags): string[] {
-  const values = { 'tidb-version': tidbVersion, from, 'up-to': upTo, 'down-to': downTo, rounds };
-  return [
-    ...Object.entries(values).flatMap(([flag, value]) => (value ? `--${flag}=${value}` : [])),
-    ...(deterministic ? ['--deterministic'] : []),
-  ];
+}: QuotaFlags): Flags<'quota'> {
+  return {
+    'tidb-version': tidbVersion,
+    from,
+    'up-to': upTo,
+    'down-to': downTo,
+    rounds,
+    deterministic,
+  };
 }
 
 /** Adds the leaks, which show only after the connection has closed, and the steps. */

@@ -1,9 +1,9 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { quoted } from '../../base/format-command.ts';
 import type { QuotaReport } from '../../reports/model/quota-sweep.ts';
 import { renderQuotaHtml } from '../../reports/quota-html.ts';
 import { readReportFile } from '../../runner/report/stored-report.ts';
-import { quoted } from '../../runner/settings/replay-command.ts';
 import { writeExpectedFindings } from '../../runner/store/expected-findings-file.ts';
 import { writeFindings } from '../../runner/store/finding-files.ts';
 import { replaceFile } from '../../runner/store/replace-file.ts';

@@ -1,12 +1,12 @@
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import { formatCommand } from '../../base/format-command.ts';
 import { UsageError } from '../../base/usage-error.ts';
 import type { QuotaReport } from '../../reports/model/quota-sweep.ts';
 import type { Reproduction } from '../../reports/model/reproduction.ts';
 import { oneLine } from '../../reports/text/terminal.ts';
 import { readReportFile } from '../../runner/report/stored-report.ts';
 import { type OutFlags, outOf } from '../../runner/request/resolve.ts';
-import { quoted } from '../../runner/settings/replay-command.ts';
 import { findRun } from '../../runner/soak/find-run.ts';
 import { SoakFolder } from '../../runner/soak/soak-folder.ts';
 import { FILES, RunFolder, runsIn } from '../../runner/store/run-folder.ts';
@@ -55,7 +55,7 @@ function resultIn(folder: string): SavedResult {
     const result = state === 'finished' ? `the run is ${verdict}: ${oneLine(cause)}` : cause;
     throw new UsageError(
       `${folder} has no ${FILES.report}: ${result}\n` +
-        `to check the history that it has written: npx wavetank check ${quoted(folder)}`,
+        `to check the history that it has written: ${formatCommand('check', [folder])}`,
     );
   }
   if (existsSync(join(folder, FILES.run))) return { kind: 'run', folder };
@@ -93,7 +93,7 @@ function newestIn(out: string): SavedResult {
   if (run === undefined) {
     throw new UsageError(
       `no run in ${out}/: name a run's folder, give the results folder with --out, or make a ` +
-        'run with: npx wavetank run ledger',
+        `run with: ${formatCommand('run', ['ledger'])}`,
     );
   }
   const [last] = reproductionsIn(out).slice(-1).map(resultIn);

@@ -1,11 +1,11 @@
 import { existsSync, mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
+import { formatCommand } from '../../base/format-command.ts';
 import { renderQuotaHtml } from '../../reports/quota-html.ts';
 import { oneLine } from '../../reports/text/terminal.ts';
 import { pageOf } from '../../runner/report/render.ts';
 import { isRepeatable, readStoredReport } from '../../runner/report/stored-report.ts';
-import { quoted } from '../../runner/settings/replay-command.ts';
 import { targetOf } from '../../runner/settings/target.ts';
 import { SOAK_FILES, SoakFolder } from '../../runner/soak/soak-folder.ts';
 import { INDEX, writeIndex } from '../../runner/soak/write-index.ts';
@@ -65,7 +65,7 @@ function describeKilled(folder: string, status: RunStatus): string {
   const { verdict, cause, options } = status;
   if (verdict === 'invalid') return `${whyUnfinished(status)}; it is invalid: ${oneLine(cause)}`;
   const command = targetOf(options).isSimulated ? 'replay' : 'check';
-  return `${cause}. To check the part that ran: npx wavetank ${command} ${quoted(folder)}`;
+  return `${cause}. To check the part that ran: ${formatCommand(command, [folder])}`;
 }
 
 function soakPage(path: string, notify: Notify): string {

@@ -1,4 +1,5 @@
 import { counted } from '../../base/counted.ts';
+import { formatCommand } from '../../base/format-command.ts';
 import { groupBy } from '../../base/group-by.ts';
 import { painted, type TextOptions } from '../../reports/text/terminal.ts';
 import { wrap } from '../../reports/text/wrap.ts';
@@ -21,7 +22,7 @@ export function renderServerReproduction(report: ServerReproduction, options: Te
   const log =
     incidents.length > 0
       ? incidents.map(renderIncident).join('\n')
-      : 'The server log is not available. To analyse it there: npx wavetank explain tidb.log\n';
+      : `The server log is not available. To analyse it there: ${formatCommand('explain', ['tidb.log'])}\n`;
   const client = error === '' ? '' : `the client got: ${error}\n`;
   const after = sessionUsable ? 'its session stays usable' : 'its session is lost';
   const sum = `${version} ${ENDINGS[ending]} (quota ${bytes(quota)}), and ${after}`;

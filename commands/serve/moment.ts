@@ -1,4 +1,3 @@
-import { SECOND_US } from '../../base/time-units.ts';
 import { UsageError } from '../../base/usage-error.ts';
 import { parseDuration } from '../../runner/settings/duration.ts';
 import { findRun } from '../../runner/soak/find-run.ts';
@@ -6,7 +5,6 @@ import { FILES, type RunFolder } from '../../runner/store/run-folder.ts';
 
 /** Keyword for the time of a saved run's first violation. */
 const FAILURE = 'failure';
-const CLOCK = /^(\d+):([0-5]\d):([0-5]\d(?:\.\d{1,6})?)$/;
 const EXPECTED = 'a time such as 1:54:48.250 or 1h54m48s, or <run>@<time>, or <run>@failure';
 
 export interface ServedMoment {
@@ -30,17 +28,9 @@ export function readMoment(out: string, text: string): ServedMoment {
   const folder = at < 0 ? undefined : findRun(out, text.slice(0, at));
   if (folder !== undefined && time === FAILURE)
     return { folder, atUs: failureUs(folder), isFailure: true };
-  const atUs = clockUs(time) ?? parseDuration(time);
+  const atUs = parseDuration(time);
   if (atUs === undefined) throw new UsageError(`--at: expected ${EXPECTED}, got "${text}"`);
   return { ...(folder && { folder }), atUs };
-}
-
-/** Parses a time in the format of reports. */
-function clockUs(text: string): number | undefined {
-  const found = CLOCK.exec(text);
-  if (found === null) return undefined;
-  const [, hours, minutes, seconds] = found.map(Number) as [number, number, number, number];
-  return Math.round((hours * 3600 + minutes * 60 + seconds) * SECOND_US);
 }
 
 function failureUs(folder: RunFolder): number {

@@ -1,5 +1,6 @@
 import { availableParallelism } from 'node:os';
 import { resolve as resolvePath } from 'node:path';
+import { formatCommand, formatFlags } from '../../base/format-command.ts';
 import { UsageError } from '../../base/usage-error.ts';
 import { capabilitiesOf } from '../../cases/index.ts';
 import { NEMESES } from '../../nemesis/index.ts';
@@ -91,7 +92,9 @@ export async function resolveSoak(
   const workers = parseJobs(flags);
   const queue = parseFlag('queue', REDIS_ADDRESS, flags.queue);
   if (queue !== undefined && flags.jobs !== undefined) {
-    throw new UsageError('--jobs does not work with --queue: pass it to each `wavetank worker`');
+    throw new UsageError(
+      `--jobs does not work with --queue: pass it to each ${formatCommand('worker')}`,
+    );
   }
   const limitMs = wallMs('timeout', flags.timeout);
   const forMs = wallMs('for', flags.for);
@@ -145,7 +148,7 @@ function assertSamePlan({ path, record }: SoakFolder, plan: SoakPlan): void {
   if (difference === undefined) return;
   throw new UsageError(
     `--folder: ${path} holds a soak whose ${difference}: ` +
-      `resume it with --resume ${path}, or name a new folder`,
+      `resume it with ${formatFlags({ resume: path })}, or name a new folder`,
   );
 }
 
@@ -245,7 +248,9 @@ function defaultRunTime(name: string, { isSimulated, place }: RunTarget): Swarm[
 function pinsOfAge(name: string, options: RunOptions): Settings {
   if (!options.caseOverrides.ledgerAgeUs) return {};
   if (name === ALL_CASES) {
-    throw new UsageError('--ledger-age: only the ledger has an age: use `wavetank soak ledger`');
+    throw new UsageError(
+      `--ledger-age: only the ledger has an age: use ${formatCommand('soak', ['ledger'])}`,
+    );
   }
   rejectOversizedLedger(options);
   return { preset: options.preset };

@@ -46,7 +46,7 @@ describe('bad input is refused with a one-line message', () => {
     ['--queue localhost', /--queue: expected an address such as redis:\/\/localhost:6379, got/],
     [
       '--queue redis://r:1 --jobs 2',
-      /--jobs does not work with --queue: pass it to each `wavetank worker`/,
+      /--jobs does not work with --queue: pass it to each npx wavetank worker/,
     ],
     ['--max-unknown 0.1', /--max-unknown: expected a percentage below 100%, such as/],
     ['--max-unknown 100%', /--max-unknown: expected a percentage below 100%/],

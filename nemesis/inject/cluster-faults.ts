@@ -1,3 +1,4 @@
+import { formatFlags } from '../../base/format-command.ts';
 import type { NodeKind } from '../../cluster/shared/node-kind.ts';
 import type { NodeInfo, PdView, RegionOperationProgress } from '../../cluster/surface.ts';
 import type { PlannedFault } from '../fault.ts';
@@ -80,7 +81,7 @@ function obstacleTo(name: string, view: PdView | undefined): string | undefined 
   const stores = view.stores.length;
   const replicas = view.regions.map(({ region }) => region.peers.length);
   if (name === 'shuffle-region-scheduler' && replicas.every((count) => count === stores)) {
-    return `no peer can move, because every store has every region: use --tikv-replicas=${stores + 1}`;
+    return `no peer can move, because every store has every region: use ${formatFlags({ 'tikv-replicas': stores + 1 })}`;
   }
   if (name === 'shuffle-leader-scheduler' && replicas.every((count) => count === 1)) {
     return 'no leader can move, because no region has a follower';

@@ -1,4 +1,5 @@
 /** The texts of a finding on each target. Only that of a real server has a bug report. */
+import { formatCommand } from '../../base/format-command.ts';
 import type { ContractFinding } from '../../checker/contract/finding.ts';
 import type { FindingOrigin } from '../model/finding-origin.ts';
 import { extraStepOf, missingPartOf, serverNeedOf, whereToLook } from './finding-words.ts';
@@ -21,7 +22,9 @@ export function textsOf(finding: ContractFinding, origin: FindingOrigin): Findin
 }
 
 function ofSimulation(finding: ContractFinding, origin: FindingOrigin): FindingTexts {
-  const repeat = origin.isSweep ? origin.command : `npx wavetank replay ${origin.quotedFolder}`;
+  const repeat = origin.isSweep
+    ? origin.command
+    : formatCommand('replay', [{ placeholder: origin.quotedFolder }]);
   const caveat =
     "It was found on the simulated cluster, and may need that run's settings and tables.";
   const heading = headingOf(finding, origin, [caveat, ...furtherSteps(finding, repeat)]);

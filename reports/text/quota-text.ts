@@ -67,7 +67,8 @@ function isCleanlyCancelled(row: QuotaRow | undefined): boolean {
 
 function tableOf(rows: readonly QuotaRow[], { targets, isEstimate }: QuotaReport): string {
   if (rows.length === 0) return '';
-  const labels = rows.map((row) => labelOf(row).replace(' with ', ' with\n'));
+  const sweep = targets.flatMap(({ executions }) => executions);
+  const labels = rows.map((row) => labelOf(row, sweep).replace(' with ', ' with\n'));
   if (targets.length === 1) {
     // The time that a simulation takes says nothing about a server.
     const ifMeasured = (cell: string): string[] => (isEstimate ? [] : [cell]);

@@ -1,4 +1,5 @@
 import { count } from '../../base/counted.ts';
+import { formatCommand } from '../../base/format-command.ts';
 import type { ColumnResult, Reproduction } from '../model/reproduction.ts';
 import type { RunSummary } from '../model/run-summary.ts';
 import { actionCounts, describePanics } from '../panics.ts';
@@ -51,8 +52,8 @@ function resultOf({ title, summary, trouble }: ColumnResult): string {
 
 function nextCommand({ issue, quick }: Reproduction): string {
   return quick === undefined
-    ? 'Open the report: npx wavetank report'
-    : `Run the full scenario, where the table grows into the quota: npx wavetank reproduce ${issue}`;
+    ? `Open the report: ${formatCommand('report')}`
+    : `Run the full scenario, where the table grows into the quota: ${formatCommand('reproduce', [String(issue)])}`;
 }
 
 /** The runs side by side: their figures, then the log of the worst statement beside the issue's. */

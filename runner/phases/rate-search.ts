@@ -1,3 +1,4 @@
+import { formatFlags } from '../../base/format-command.ts';
 import { SECOND_US } from '../../base/time-units.ts';
 import {
   type LoadSample,
@@ -82,6 +83,6 @@ export class RateSearch {
   private settle(to: number, nowUs: number): void {
     this.steps.push({ at: Math.round(nowUs / SECOND_US), from: this.settled, to });
     this.settled = to;
-    this.say(`the cluster keeps up: using --transfers-per-second=${to}`);
+    this.say(`the cluster keeps up: using ${formatFlags({ 'transfers-per-second': to })}`);
   }
 }

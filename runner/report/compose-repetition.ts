@@ -1,8 +1,8 @@
 /** How a run can be repeated from its folder: by a command, by a replay, or in its page. */
+import { formatCommand } from '../../base/format-command.ts';
 import { capabilitiesOf, kindNamed } from '../../cases/index.ts';
 import { isRepeatable } from '../../checker/contract/scenario-sql.ts';
 import type { NextCommand, RunReport } from '../../reports/model/run-report.ts';
-import { quoted } from '../settings/replay-command.ts';
 import { isOpenEnded } from '../settings/run-length.ts';
 import { targetOf } from '../settings/target.ts';
 import { onIssueVersion } from './compose-ledger.ts';
@@ -19,27 +19,30 @@ function traceCommands(
   { options, paths, result }: ReportInput,
   hasFailure: boolean,
 ): NextCommand[] {
-  const folder = quoted(paths.folder);
+  const { folder } = paths;
   const closer = [
-    step('Open a SQL prompt at the failure', `serve --at ${quoted(`${paths.folder}@failure`)}`),
-    step('Find a smaller run that fails', `shrink ${folder}`),
+    step(
+      'Open a SQL prompt at the failure',
+      formatCommand('serve', [], { at: `${folder}@failure` }),
+    ),
+    step('Find a smaller run that fails', formatCommand('shrink', [folder])),
   ];
   const next = hasFailure ? closer : onIssueVersion(options, result, paths.plan);
-  return [step('Run it again', `replay ${folder}`), ...next];
+  return [step('Run it again', formatCommand('replay', [folder])), ...next];
 }
 
 /** Without a trace, only the findings can be replayed. */
 function findingCommands({ paths, result }: ReportInput): NextCommand[] {
   if (!result.contract?.findings.some(isRepeatable)) return [];
-  const folder = quoted(paths.folder);
+  const { folder } = paths;
   return [
-    step('Repeat the findings', `replay ${folder}`),
-    step('Find smaller scripts', `shrink ${folder}`),
+    step('Repeat the findings', formatCommand('replay', [folder])),
+    step('Find smaller scripts', formatCommand('shrink', [folder])),
   ];
 }
 
-function step(purpose: string, words: string): NextCommand {
-  return { purpose, command: `npx wavetank ${words}` };
+function step(purpose: string, command: string): NextCommand {
+  return { purpose, command };
 }
 
 /** What a second run of a simulation can add to the report. */

@@ -2,11 +2,12 @@
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { quoted } from '../../base/format-command.ts';
 import { UsageError } from '../../base/usage-error.ts';
 import type { NextCommand, RunReport } from '../../reports/model/run-report.ts';
 import { isCodeFile } from '../settings/case-name.ts';
 import { FILE_LIMITS, readExactly } from '../settings/read-text.ts';
-import { quoted, replayCommand } from '../settings/replay-command.ts';
+import { replayCommand } from '../settings/replay-command.ts';
 import { targetOf } from '../settings/target.ts';
 import { FILES, RunFolder } from '../store/run-folder.ts';
 import { finalReport, readRunStatus } from '../store/run-status.ts';

@@ -1,4 +1,5 @@
 import { count } from '../../base/counted.ts';
+import { formatFlags } from '../../base/format-command.ts';
 import { formatSize } from '../../base/size.ts';
 import { UsageError } from '../../base/usage-error.ts';
 import { ledgerOptions } from '../../cases/index.ts';
@@ -20,7 +21,9 @@ export function rejectOversizedLedger(options: RunOptions, freeBytes?: number): 
   const share = (roomBytes / rowBytes - ledger.accounts) / (rows - ledger.accounts);
   const minutes = Math.floor((share * ledgerAgeUs) / 60e6);
   const advice =
-    minutes > 0 ? `at most --ledger-age=${formatDuration(minutes * 60e6)}` : 'a smaller table';
+    minutes > 0
+      ? `at most ${formatFlags({ 'ledger-age': { us: minutes * 60e6 } })}`
+      : 'a smaller table';
   throw new UsageError(
     `--ledger-age=${formatDuration(ledgerAgeUs)}: ${count(rows)} rows need about ` +
       `${formatSize(rows * rowBytes)} of memory, and a run can use ${formatSize(roomBytes)}: use ${advice}`,

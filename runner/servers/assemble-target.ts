@@ -1,3 +1,4 @@
+import { formatFlags } from '../../base/format-command.ts';
 import { UsageError } from '../../base/usage-error.ts';
 import { type Case, type CaseKind, capabilitiesOf } from '../../cases/index.ts';
 import type { ServerAccess } from '../../cases/memory/server-access.ts';
@@ -171,7 +172,7 @@ export function caseOnServer(
 }
 
 function tooFewConnections(free: number, wanted: number): UsageError {
-  const advice = free >= MIN_CLIENTS ? `add --concurrency=${free}, or ` : '';
+  const advice = free >= MIN_CLIENTS ? `add ${formatFlags({ concurrency: free })}, or ` : '';
   return new UsageError(
     `the server has ${free + RESERVED_CONNECTIONS} connections left and the run needs ` +
       `${wanted + RESERVED_CONNECTIONS}: ${advice}raise its max_connections`,

@@ -1,3 +1,4 @@
+import { formatCommand } from '../../base/format-command.ts';
 import { UsageError } from '../../base/usage-error.ts';
 import type { FaultName } from '../../nemesis/fault-kinds.ts';
 
@@ -28,9 +29,10 @@ export function refuseChaosMesh(file: string, whole: string): void {
   );
   const example = (fault: FaultName): string =>
     `{ at: 10s, until: 1m, fault: ${fault}, target: random-tikv }`;
+  const list = formatCommand('list', ['faults']);
   const remedy =
     found.length === 0
-      ? 'its fault has no counterpart, so write a --plan with one of "wavetank list faults"'
-      : `write a --plan such as "faults: [${[...new Set(found)].map(example).join(', ')}]", with any parameters from "wavetank list faults"`;
+      ? `its fault has no counterpart, so write a --plan with one of: ${list}`
+      : `write a --plan such as "faults: [${[...new Set(found)].map(example).join(', ')}]", with any parameters from: ${list}`;
   throw new UsageError(`${file} is a Chaos Mesh file, which Wavetank does not read: ${remedy}`);
 }

@@ -1,3 +1,4 @@
+import { formatFlags } from '../../base/format-command.ts';
 import { SECOND_US } from '../../base/time-units.ts';
 import { UsageError } from '../../base/usage-error.ts';
 import {
@@ -234,7 +235,7 @@ function rejectImpossible(caseName: string, settings: Settings): void {
   }
   if (!hasStoresForReplicas(settings)) {
     throw new UsageError(
-      `--max-replicas: each replica needs a store: add --tikv-replicas=${maxReplicas}`,
+      `--max-replicas: each replica needs a store: add ${formatFlags({ 'tikv-replicas': maxReplicas })}`,
     );
   }
 }
@@ -246,7 +247,7 @@ function rejectTinyScale(caseName: string, settings: Settings, { smallestScale }
   if (!capabilitiesOf(caseName).verifiesTransfers) return;
   throw new UsageError(
     `--scale=1/${scaleDenominator}: no transfer fits the memory quota at this scale: ` +
-      `use --scale=1/${smallestScale} or larger`,
+      `use ${formatFlags({ scale: `1/${smallestScale}` })} or larger`,
   );
 }
 

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { formatCommand } from '../../base/format-command.ts';
 import { SECOND_US } from '../../base/time-units.ts';
 import { UsageError } from '../../base/usage-error.ts';
 import { Rng } from '../../cluster/sim/rng.ts';
@@ -122,7 +123,7 @@ export function readPlanFile(
     }
     if (hasRandomNodes(template) && (seed === undefined || topology === ANY_SIZE)) {
       throw refuse(
-        'random nodes cannot be chosen here: use the output of wavetank plan --plan <file>',
+        `random nodes cannot be chosen here: use the output of ${formatCommand('plan', [], { plan: file })}`,
       );
     }
     for (const fault of expand(template, untilUs, chance)) {

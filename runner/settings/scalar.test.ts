@@ -37,6 +37,11 @@ describe('a duration', () => {
     expect(parseDuration(text)).toBeUndefined();
   });
 
+  test('may be written as a report prints a time', () => {
+    expect(parseDuration('1:02:03.250')).toBe(3_723_250_000);
+    expect(parseDuration('1:60:00')).toBeUndefined();
+  });
+
   test('is printed so that it reads back as the same', () => {
     fc.assert(
       fc.property(fc.integer({ min: 0, max: 1_000_000_000_000 }), (us) => {

@@ -72,7 +72,7 @@ describe('a run is found', () => {
 });
 
 test('a name without a run is refused with what to do', () => {
-  expect(() => findRun(out, 'lost')).toThrow(/no run "lost": .*see: wavetank list runs/);
+  expect(() => findRun(out, 'lost')).toThrow(/no run "lost": .*see: npx wavetank list runs/);
   expect(() => findRun(out, join(own, 'run.json'))).toThrow(/expected a run folder/);
   expect(() => findRun(out, healthy)).toThrow(/has saved no run: .*--keep-passing/);
 });

@@ -1,12 +1,16 @@
 /** Finds saved runs by what users call them, among the runs of a store and those of its soaks. */
+
 import { existsSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import { formatCommand } from '../../base/format-command.ts';
 import { ifPossible } from '../../base/if-possible.ts';
 import { UsageError } from '../../base/usage-error.ts';
 import { FILES, foldersIn, isSeed, RunFolder, runsIn } from '../store/run-folder.ts';
 import { peekResultsLog } from './results-log.ts';
 import { SOAK_FILES, SoakFolder } from './soak-folder.ts';
 import { readSummary } from './soak-history.ts';
+
+const SEE_RUNS = `see: ${formatCommand('list', ['runs'])}`;
 
 export const LAST = 'last';
 
@@ -36,7 +40,7 @@ export function findRun(out: string, name: string): RunFolder {
     if (ofSeed !== undefined) return ofSeed;
     throw new UsageError(`no saved run of seed ${name} in ${out}/: ${adviceOn(name, soaks)}`);
   }
-  const known = all.length === 0 ? `no runs in ${out}/` : 'see: wavetank list runs';
+  const known = all.length === 0 ? `no runs in ${out}/` : SEE_RUNS;
   throw new UsageError(
     `no run "${name}": expected a run folder, its name, its seed, or last (${known})`,
   );
@@ -48,7 +52,7 @@ function adviceOn(seed: string, soaks: readonly string[]): string {
     const command = commandOf(seed, path);
     if (command !== undefined) return `to run it as the soak ${basename(path)} did: ${command}`;
   }
-  return 'see: wavetank list runs';
+  return SEE_RUNS;
 }
 
 /** Undefined also if the soak is damaged. Of earlier nights, CI restores only the summaries. */

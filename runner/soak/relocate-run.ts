@@ -1,9 +1,9 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { gunzipSync } from 'node:zlib';
+import { PROGRAM_NAME, quoted } from '../../base/format-command.ts';
 import { ifPossible } from '../../base/if-possible.ts';
 import { escapeHtml, pack } from '../../reports/template.ts';
-import { quoted } from '../settings/replay-command.ts';
 import { replaceFile } from '../store/replace-file.ts';
 import { FILES, RunFolder, type RunRecord } from '../store/run-folder.ts';
 import { readShrinkReport, writeShrinkReport } from '../store/shrunk-files.ts';
@@ -61,7 +61,7 @@ export function renamePaths<T>(value: T, renames: Renames): T {
   if (renames.size === 0) return value;
   return JSON.parse(JSON.stringify(value), (_, item: unknown) => {
     if (typeof item !== 'string') return item;
-    if (!item.startsWith('npx wavetank ')) return replacePaths(item, renames);
+    if (!item.startsWith(`${PROGRAM_NAME} `)) return replacePaths(item, renames);
     // The new path may need quotes that the old one did not.
     return item.replace(SHELL_WORD, (word) => {
       const bare = word.replace(/'([^']*)'|\\(')/g, '$1$2');

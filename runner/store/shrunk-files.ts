@@ -1,10 +1,10 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join, resolve, sep } from 'node:path';
+import { formatCommand } from '../../base/format-command.ts';
 import type { FaultPlan } from '../../nemesis/plan.ts';
 import type { ShrinkReport } from '../../reports/model/shrink-report.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { portable, portablePath } from '../settings/project-path.ts';
-import { quoted } from '../settings/replay-command.ts';
 import { writeConfig, writePlan } from '../settings/write-yaml.ts';
 import { makeFolder } from './make-folder.ts';
 import { replaceFile } from './replace-file.ts';
@@ -44,11 +44,11 @@ export function isShrunkConfig(file: string): boolean {
 export function shrunkPaths(runDir: string, replayed?: ShrinkReport['replayed']): ShrunkPaths {
   const plan = portablePath(join(runDir, SHRUNK, FILES.plan));
   const config = portablePath(join(runDir, SHRUNK, FILES.config));
-  const words =
+  const command =
     replayed === undefined
-      ? ['run', `--config=${config}`, `--plan=${plan}`]
-      : ['replay', portablePath(join(runDir, replayed))];
-  return { plan, config, command: `npx wavetank ${words.map(quoted).join(' ')}` };
+      ? formatCommand('run', [], { config, plan })
+      : formatCommand('replay', [portablePath(join(runDir, replayed))]);
+  return { plan, config, command };
 }
 
 /** The shrink report of a run; undefined if the run was never shrunk. */

@@ -73,7 +73,7 @@ export function QuotaChart(props: { steps: readonly Step[]; range: Range }): JSX
           ))}
           {steps.map((step, i) => (
             <g key={i} transform={`translate(${PLOT.left + (i + 0.5) * PLOT.step})`}>
-              <Column step={step} y={y} bottom={bottom} />
+              <Column step={step} sweep={steps.flat()} y={y} bottom={bottom} />
             </g>
           ))}
         </svg>
@@ -87,8 +87,13 @@ export function QuotaChart(props: { steps: readonly Step[]; range: Range }): JSX
   );
 }
 
-function Column(props: { step: Step; y(value: number): number; bottom: number }): JSX.Element {
-  const { step, y, bottom } = props;
+function Column(props: {
+  step: Step;
+  sweep: Step;
+  y(value: number): number;
+  bottom: number;
+}): JSX.Element {
+  const { step, sweep, y, bottom } = props;
   const quotaBytes = step[0]?.quotaBytes ?? 0;
   const { memory, disk } = summaryOf(step);
   const bar = (x: number, value: number | undefined, fill: string, title: string) =>
@@ -107,7 +112,7 @@ function Column(props: { step: Step; y(value: number): number; bottom: number })
         <path d={`M${-half} ${y(quotaBytes)}H${half}`} stroke="var(--ink)" stroke-width="2" />
       )}
       <text y={bottom + LINE_HEIGHT} text-anchor="middle" fill="var(--ink)">
-        {labelOf({ quotaBytes })}
+        {labelOf({ quotaBytes }, sweep)}
       </text>
       {endingsOf(step).map((ending, i) => (
         <text

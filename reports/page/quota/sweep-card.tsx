@@ -28,7 +28,10 @@ export function SweepCard({ target, range, isEstimate }: SweepCardProps): JSX.El
     !isEstimate && ['time', 'num', ({ time }) => time],
     ['result', '', ({ result }) => result],
   ];
-  const summaries = rows.map((row) => ({ quota: labelOf(row), ...summaryOf(row.cells.flat()) }));
+  const summaries = rows.map((row) => ({
+    quota: labelOf(row, target.executions),
+    ...summaryOf(row.cells.flat()),
+  }));
   return (
     <Card title={`${version}, ${server}`} hint={<Badge verdict={verdict} />}>
       <p>{steps.length === 0 ? 'The query did not run.' : conclusionsOf(target).join(' ')}</p>

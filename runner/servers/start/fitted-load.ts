@@ -4,6 +4,7 @@
  */
 
 import { count } from '../../../base/counted.ts';
+import { formatFlags } from '../../../base/format-command.ts';
 import { SECOND_US } from '../../../base/time-units.ts';
 import { LEDGER_PRESETS } from '../../../cases/ledger/ledger-options.ts';
 import { isFitted } from '../../settings/defaults.ts';
@@ -70,8 +71,8 @@ export function describeLoad(
   { transfers, verifiedRows }: ClusterCapacity,
   load: LedgerLoad,
 ): string[] {
-  const flags = Object.entries(load).map(
-    ([name, value]) => `--${SETTINGS[name as keyof LedgerLoad].flag}=${value}`,
+  const flags = Object.entries(load).map(([name, value]) =>
+    formatFlags({ [SETTINGS[name as keyof LedgerLoad].flag]: value }),
   );
   return [
     `this cluster commits ${count(rounded(transfers))} transfers or verifies ${count(rounded(verifiedRows))} rows per second`,

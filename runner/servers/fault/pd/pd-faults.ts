@@ -1,3 +1,4 @@
+import { formatFlags } from '../../../../base/format-command.ts';
 import type { PlannedFault } from '../../../../nemesis/fault.ts';
 import { stringParameter } from '../../../../nemesis/inject/handler.ts';
 import type { ArmedFault } from '../../../../nemesis/inject/index.ts';
@@ -68,7 +69,7 @@ async function lackOfStores(pd: PdApi, faults: readonly PlannedFault[]): Promise
 }
 
 export function noSpareStore(replicas: number): string {
-  return `no peer can move, because every store has every region: use ${replicas + 1} stores (--tikv-replicas=${replicas + 1})`;
+  return `no peer can move, because every store has every region: use ${replicas + 1} stores (${formatFlags({ 'tikv-replicas': replicas + 1 })})`;
 }
 
 /** Why a fault of PD cannot be injected into the servers of a file; undefined if it can. */

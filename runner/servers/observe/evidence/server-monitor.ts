@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { cached } from '../../../../base/cached.ts';
+import { formatFlags } from '../../../../base/format-command.ts';
 import type { EvidenceSource, Sources } from '../../../../checker/contract/contract-checker.ts';
 import type { Aftermath, LiveMemory } from '../../../../checker/contract/execution.ts';
 import { fromOperator, topFrame } from '../../../../checker/contract/go-stack.ts';
@@ -297,7 +298,9 @@ export class ServerMonitor<Origin> {
   private tmpStorageSource(hasSpilled: boolean): EvidenceSource {
     const { spills, tmpStoragePath } = this.evidence;
     if (spills === undefined) {
-      const flag = `--tmp-storage-path${tmpStoragePath ? `=${tmpStoragePath}` : ''}`;
+      const flag = tmpStoragePath
+        ? formatFlags({ 'tmp-storage-path': tmpStoragePath })
+        : '--tmp-storage-path';
       return { state: 'not given', remark: `run this on the server's machine, with ${flag}` };
     }
     if (spills.belongsTo(tmpStoragePath)) return sourceOf(this.caveats.tmpStorage);

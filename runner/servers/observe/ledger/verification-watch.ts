@@ -1,3 +1,4 @@
+import { formatFlags } from '../../../../base/format-command.ts';
 import { formatSize } from '../../../../base/size.ts';
 import { VERIFY } from '../../../../cases/ledger/ledger-sql.ts';
 import type { ExecutionEnding, ExecutionRecord } from '../../../../checker/contract/execution.ts';
@@ -64,7 +65,7 @@ export class VerificationWatch {
     const figures = isMeasured ? ` (${formatSize(peakBytes)} of ${formatSize(quotaBytes)})` : '';
     const flags =
       this.options.preset === 'oom' && isMeasured
-        ? `--mem-quota=${Math.ceil(peakBytes / 2 / 1024)}KB`
+        ? formatFlags({ 'mem-quota': { bytes: 1024 * Math.ceil(peakBytes / 2 / 1024) } })
         : ADVICE_FOR_HOT;
     return `the verification did not reach its quota${figures}: add ${flags}`;
   }

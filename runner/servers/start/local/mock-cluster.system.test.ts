@@ -126,7 +126,7 @@ test("the verification's quota falls from twice its need, unless one is given", 
     new Set([2 ** 26]),
   );
   expect(fixed.summary.servers?.shortfalls.at(-1)).toMatch(
-    /did not reach its quota .* add --mem-quota=\d+KB$/,
+    /did not reach its quota .* add --mem-quota=\d+[KM]B$/,
   );
   const saved = join(machine.folder, fixed.summary.runDir);
   expect(serversIn(readClusterFile(join(saved, 'servers.yaml')))).toHaveLength(4);
