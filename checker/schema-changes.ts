@@ -1,98 +1,96 @@
 /** Judges the schema changes of a run. */
 
+import { Collector } from '../rules/collector.ts';
 import { say } from '../rules/message.ts';
-import { checkRule, defineCheck, runCheck } from './check.ts';
+import { checkRule } from './check.ts';
 import type { CheckResult } from './checker.ts';
 import { codeOf } from './contract/errors.ts';
 import { symptom } from './evidence-parts.ts';
 
-interface SchemaViolation {
-  readonly atUs: number;
-  readonly sql: string;
-  /** The error, or the state of the jobs. */
-  readonly observed: string;
-}
-
-/** Comparisons of a changed table with what it must hold. */
-export interface SchemaComparisons {
-  examined: number;
-  /** Those that had no result. */
-  skipped: number;
-  mismatch?: SchemaViolation;
-}
-
-export interface SchemaLog {
-  /** Statements that change the schema. */
-  statements: number;
-  readonly definition: SchemaComparisons;
-  readonly indexes: SchemaComparisons;
-  /** Absent until a column has been added, which the simulation never does. */
-  columns?: SchemaComparisons;
-  /** Absent until a scratch table has been changed. */
-  rows?: SchemaComparisons;
-  /** Statements that failed with an internal error, and whether a fault explains it. */
-  readonly failures: (SchemaViolation & { readonly isExplained: boolean })[];
-  /** A job that made no progress after the heal. */
-  stuck?: SchemaViolation;
-}
-
-/** For each comparison, its violation and what it expects. */
-const COMPARISONS = [
-  [
-    'definition',
-    'a table has the wrong definition',
-    'the result of its acknowledged schema changes',
-  ],
-  ['indexes', 'a table and its index differ', 'one entry in each index for each row'],
-  ['columns', 'a column has a value that no client wrote', 'its default value in every row'],
-  [
-    'rows',
+/** For each comparison of a changed table, its violation and what it expects. */
+const COMPARISONS = {
+  definition: ['a table has the wrong definition', 'the result of its acknowledged schema changes'],
+  indexes: ['a table and its index differ', 'one entry in each index for each row'],
+  columns: ['a column has a value that no client wrote', 'its default value in every row'],
+  rows: [
     'a table has the wrong rows',
     'those that its writer has left, outside dropped partitions',
   ],
-] as const;
+} as const;
 
-function checkComparisons(log: SchemaLog): CheckResult[] {
-  return COMPARISONS.flatMap(([subject, summary, expected]) => {
-    const comparisons = log[subject];
-    if (comparisons === undefined) return [];
-    const { examined, skipped, mismatch } = comparisons;
-    return checkRule(`schema.${subject}`, (collector) => {
-      collector.skipped[`schema.${subject}`] += skipped;
-      if (mismatch === undefined) return examined;
-      const { atUs, sql, observed } = mismatch;
-      collector.add(atUs, () => ({
-        message: say`${summary} after ${sql}${{ detail: say`: ${observed}` }}`,
-        evidence: symptom(expected, observed),
-      }));
-      return examined;
-    });
-  });
-}
+export type SchemaComparison = keyof typeof COMPARISONS;
 
-const ERROR_CHECK = defineCheck('schema.no-internal-error', (collector, log: SchemaLog) => {
-  const unexplained = log.failures.filter(({ isExplained }) => !isExplained);
-  for (const { atUs, sql, observed } of unexplained) {
-    collector.add(atUs, {
-      message: say`${sql} failed with an internal error that no fault explains: ${observed}`,
-      variant: String(codeOf(observed)),
-      evidence: symptom('a legal schema change succeeds', observed),
+/** The counts and violations of the schema changes of a run. */
+export class SchemaLog {
+  /** Statements that change the schema. */
+  statements = 0;
+  hasMismatch = false;
+  /** Whether a job has made no progress after the heal. */
+  isStuck = false;
+  /** Only some runs add a column or change a scratch table, so those comparisons join later. */
+  readonly comparisons = new Set<SchemaComparison>(['definition', 'indexes']);
+  private readonly collector = new Collector();
+
+  agrees(subject: SchemaComparison): void {
+    this.collector.examined[`schema.${subject}`]++;
+  }
+
+  /** A comparison has had no result. */
+  skip(subject: SchemaComparison): void {
+    this.collector.skipped[`schema.${subject}`]++;
+  }
+
+  /** A table stays wrong, so only the first difference is a violation. */
+  differs(subject: SchemaComparison, atUs: number, sql: string, observed: string): void {
+    const { collector } = this;
+    const rule = `schema.${subject}` as const;
+    const [summary, expected] = COMPARISONS[subject];
+    this.hasMismatch = true;
+    collector.examined[rule]++;
+    if (collector.timesViolated(rule) > 0) return;
+    collector.report(rule, atUs, {
+      message: say`${summary} after ${sql}${{ detail: say`: ${observed}` }}`,
+      evidence: symptom(expected, observed),
     });
   }
-  const skipped = log.failures.length - unexplained.length;
-  collector.skipped['schema.no-internal-error'] += skipped;
-  return log.statements - skipped;
-});
 
-const END_CHECK = defineCheck('schema.jobs-end', (collector, { stuck, statements }: SchemaLog) => {
-  if (stuck === undefined) return statements;
-  collector.add(stuck.atUs, () => ({
-    message: say`${stuck.sql} did not end after the heal${{ detail: say`: ${stuck.observed}` }}`,
-    evidence: symptom('the job finishes, or is rolled back', stuck.observed),
-  }));
-  return statements;
-});
+  /** A statement has failed with an internal error, which a fault may explain. */
+  failed(atUs: number, sql: string, error: string, isExplained: boolean): void {
+    if (isExplained) {
+      this.collector.skipped['schema.no-internal-error']++;
+      return;
+    }
+    this.collector.report('schema.no-internal-error', atUs, {
+      message: say`${sql} failed with an internal error that no fault explains: ${error}`,
+      variant: String(codeOf(error)),
+      evidence: symptom('a legal schema change succeeds', error),
+    });
+  }
 
-export function checkSchemaChanges(log: SchemaLog): CheckResult[] {
-  return [...checkComparisons(log), runCheck(ERROR_CHECK, log), runCheck(END_CHECK, log)];
+  /** @param observed the state of the jobs, or the latest error */
+  stuck(atUs: number, sql: string, observed: string): void {
+    this.isStuck = true;
+    this.collector.report('schema.jobs-end', atUs, {
+      message: say`${sql} did not end after the heal${{ detail: say`: ${observed}` }}`,
+      evidence: symptom('the job finishes, or is rolled back', observed),
+    });
+  }
+
+  results(): CheckResult[] {
+    const { collector: found, statements } = this;
+    const subjects = Object.keys(COMPARISONS) as SchemaComparison[];
+    return [
+      ...subjects
+        .filter((subject) => this.comparisons.has(subject))
+        .map((subject) => checkRule(`schema.${subject}`, (collector) => collector.adopt(found))),
+      checkRule('schema.no-internal-error', (collector) => {
+        collector.adopt(found);
+        return statements - found.skipped['schema.no-internal-error'];
+      }),
+      checkRule('schema.jobs-end', (collector) => {
+        collector.adopt(found);
+        return statements;
+      }),
+    ];
+  }
 }

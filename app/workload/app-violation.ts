@@ -2,7 +2,6 @@ import { counted } from '../../base/counted.ts';
 import type { Truth } from '../../cluster/inspect/truth.ts';
 import type { SequenceEvent } from '../../reports/model/sequence.ts';
 import type { Evidence } from '../../rules/evidence.ts';
-import type { Message } from '../../rules/message.ts';
 import type { StatedViolation } from '../../rules/violation.ts';
 import {
   type Activity,
@@ -14,10 +13,8 @@ import {
 } from '../sql/statement.ts';
 
 /** A violation by the application, with the requests and statements that show it. */
-export interface AppViolation extends Pick<Evidence, 'kind' | 'expected' | 'observed' | 'wait'> {
+export interface AppViolation extends StatedViolation {
   readonly atUs: number;
-  readonly message: Message;
-  readonly variant?: string;
   /** The instance in which it was observed. */
   readonly instance?: string;
   readonly activities: readonly Activity[];
@@ -37,9 +34,7 @@ export function withEvidence(
   truth: Truth,
   note?: string,
 ): StatedViolation {
-  const { message, variant, kind, expected, observed, wait, instance, activities, statement } =
-    violation;
-  const { output = [] } = violation;
+  const { message, variant, instance, activities, statement, output = [] } = violation;
   const nodes = [instance ?? statement?.instance, statement?.node].flatMap((name) => name ?? []);
   const transactions = activities.map((activity) => ({
     name: activity.name,
@@ -53,15 +48,12 @@ export function withEvidence(
     beganUs: statement.atUs,
   };
   const evidence: Evidence = {
-    kind,
+    ...violation.evidence,
     component: 'application',
-    expected,
-    observed,
     ...(note !== undefined && { note }),
     ...(nodes.length > 0 && { nodes }),
     ...(transactions.length > 0 && { transactions }),
     ...(involved && { statement: involved }),
-    ...(wait && { wait }),
     ...(output.length > 0 && { output: [...output] }),
   };
   const ops = activities.flatMap(({ op }) => op ?? []);
@@ -70,7 +62,7 @@ export function withEvidence(
 
 /** Called at the end of the run, when the fate of every transaction is known. */
 export function eventsOf(violation: AppViolation, truth: Truth): SequenceEvent[] {
-  const { activities, statement: violating, instance, atUs, observed } = violation;
+  const { activities, statement: violating, instance, atUs, evidence } = violation;
   const shown = new Set(activities.flatMap(({ statements }) => latestOf(statements, violating)));
   if (violating !== undefined) shown.add(violating);
   const arrows = [...shown].map((statement): SequenceEvent => {
@@ -91,7 +83,7 @@ export function eventsOf(violation: AppViolation, truth: Truth): SequenceEvent[]
   arrows.push(...activities.flatMap(callsOf));
   if (violating !== undefined) return arrows;
   const lane = instance ?? arrows.at(-1)?.lane ?? 'app-0';
-  return [...arrows, { kind: 'violation', atUs, lane, text: observed, violating: true }];
+  return [...arrows, { kind: 'violation', atUs, lane, text: evidence.observed, violating: true }];
 }
 
 function callsOf({ name, instance, calls }: Activity): SequenceEvent[] {

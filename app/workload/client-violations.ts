@@ -33,12 +33,14 @@ export function crashed(
   const failed = recent.findLast(hasFailed) ?? recent.at(-1);
   const activities = [crash.request, failed?.activity].flatMap((activity) => activity ?? []);
   return {
-    kind: 'cause',
     atUs,
     message: say`${{ node: instance }} ${crash.cause}`,
     variant: crash.cause,
-    expected: 'the application handles the error and keeps running',
-    observed: `the process ${crash.cause}`,
+    evidence: {
+      kind: 'cause',
+      expected: 'the application handles the error and keeps running',
+      observed: `the process ${crash.cause}`,
+    },
     instance,
     activities: [...new Set(activities)],
     statement: failed && hasFailed(failed) ? failed : undefined,
@@ -57,14 +59,16 @@ export function hung<App>(
   const waiter = `client ${client.options.number}`;
   const waiting: WaitLink = { waiter, waitsFor: activity.name, on: instance, sinceUs };
   const base = {
-    kind: 'symptom',
     atUs: sinceUs,
-    expected: 'every request returns or throws',
-    observed: `no result from ${clockMs(sinceUs)} until ${clockMs(machine.cluster.nowUs())}`,
+    evidence: {
+      kind: 'symptom',
+      expected: 'every request returns or throws',
+      observed: `no result from ${clockMs(sinceUs)} until ${clockMs(machine.cluster.nowUs())}`,
+      wait: [waiting],
+    },
     instance,
     activities: [activity],
     statement: last,
-    wait: [waiting],
   } as const;
   const never = `${activity.name} never returned`;
   if (last?.response !== undefined)
@@ -74,7 +78,7 @@ export function hung<App>(
     return {
       ...base,
       message: say`${never}: it still waits for ${summaryOf(last)}`,
-      wait: [waiting, link],
+      evidence: { ...base.evidence, wait: [waiting, link] },
     };
   }
   const idle = machine.connectionsOf(process).flatMap(({ session }) => session?.last ?? []);
@@ -118,15 +122,17 @@ export function notRecovered<App>(
     ...(!isDown && { attempts: failure.count, lastError: failure.reason }),
   };
   return {
-    kind: 'symptom',
     atUs,
     message: say`5 min after the last fault, ${state}${since}`,
-    expected: 'every kind of request works again once the database is healthy',
-    observed: isDown ? state : `${counted(failure.count, 'such request')} failed`,
+    evidence: {
+      kind: 'symptom',
+      expected: 'every kind of request works again once the database is healthy',
+      observed: isDown ? state : `${counted(failure.count, 'such request')} failed`,
+      wait: [wait],
+    },
     instance,
     activities: isDown ? [] : [failure.attempt.activity],
     statement,
     output: process?.output,
-    wait: [wait],
   };
 }

@@ -14,11 +14,13 @@ export function nestedBegin(statement: AppStatement, open: AppStatement): AppVio
     : `the transaction that ${open.activity.name} left open`;
   const effect = startTs === undefined ? 'ends it' : 'commits its writes';
   return {
-    kind: 'cause',
     atUs,
     message: say`${{ node: instance }} sent ${textOf(statement)} inside ${whose} on connection ${connection}, which ${effect}`,
-    expected: 'COMMIT or ROLLBACK before the next BEGIN',
-    observed: `BEGIN in a transaction that was open since ${clockMs(open.atUs)}`,
+    evidence: {
+      kind: 'cause',
+      expected: 'COMMIT or ROLLBACK before the next BEGIN',
+      observed: `BEGIN in a transaction that was open since ${clockMs(open.atUs)}`,
+    },
     activities: [...new Set([open.activity, activity])],
     statement,
   };
@@ -32,11 +34,13 @@ export function openTransaction(
   const { instance, connection, activity, atUs } = begin;
   const statement = activity.statements.findLast((each) => each.connection === connection) ?? last;
   return {
-    kind: 'cause',
     atUs: statement.atUs,
     message: say`${activity.name} left a transaction open (${{ node: instance }}, connection ${connection}) after ${summaryOf(statement)}`,
-    expected: 'COMMIT or ROLLBACK on every path',
-    observed: `the transaction was still open ${span(nowUs - atUs)} after it began`,
+    evidence: {
+      kind: 'cause',
+      expected: 'COMMIT or ROLLBACK on every path',
+      observed: `the transaction was still open ${span(nowUs - atUs)} after it began`,
+    },
     activities: [...new Set([activity, last.activity])],
     statement,
   };
@@ -45,11 +49,13 @@ export function openTransaction(
 export function leakedConnection(last: AppStatement, replacements: number): AppViolation {
   const { instance, connection, activity, atUs } = last;
   return {
-    kind: 'symptom',
     atUs,
     message: say`${{ node: instance }} leaked connection ${connection}, last used by ${activity.name} for ${summaryOf(last)}`,
-    expected: 'the connection is released to its pool, or closed',
-    observed: `it stayed open and unused while ${replacements} later requests each opened a new one`,
+    evidence: {
+      kind: 'symptom',
+      expected: 'the connection is released to its pool, or closed',
+      observed: `it stayed open and unused while ${replacements} later requests each opened a new one`,
+    },
     activities: [activity],
     statement: last,
   };

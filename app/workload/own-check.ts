@@ -98,16 +98,15 @@ function violationOfBreach(
     (a, b) => a.atUs - b.atUs,
   );
   const base = {
-    kind: 'symptom',
-    expected: "the application's check passes",
-    observed: cause,
+    evidence: { kind: 'symptom', expected: "the application's check passes", observed: cause },
     variant: cause,
   } as const;
   if (named.length === 0) {
     const suspects = suspectsIn({ cause, queries }, { statements, callers }, truth);
     const activities = withAdjacentSteps(suspects.slice(0, ACTIVITIES_MAX), statements, callers);
-    const expected = `${base.expected}. ${suspects.length > 0 ? SUSPECTS_SHOWN : NO_SUSPECTS}`;
-    return { ...base, expected, message: [cause], atUs: cluster.nowUs(), activities };
+    const expected = `${base.evidence.expected}. ${suspects.length > 0 ? SUSPECTS_SHOWN : NO_SUSPECTS}`;
+    const evidence = { ...base.evidence, expected };
+    return { ...base, evidence, message: [cause], atUs: cluster.nowUs(), activities };
   }
   const requests = named.slice(0, ACTIVITIES_MAX);
   const related = [...requests, ...backgroundWorkFor(requests, statements)];

@@ -1,5 +1,5 @@
 import { span } from '../../base/virtual-time.ts';
-import { CheckGuard } from '../../rules/guard.ts';
+import { Collector } from '../../rules/collector.ts';
 import { say } from '../../rules/message.ts';
 import { type Check, defineCheck } from '../check.ts';
 import { symptom } from '../evidence-parts.ts';
@@ -8,21 +8,15 @@ import type { FaultPeriods } from './fault-periods.ts';
 /** Each probe is a new chance, even if the earlier ones are still waiting for a dead server. */
 const PROBES_PER_BOUND = 6;
 
-interface Stall {
-  readonly fromUs: number;
-  readonly untilUs: number;
-  readonly faults: readonly string[];
-  readonly error: string;
-}
-
 /**
  * Requires progress during faults that leave a quorum, as TigerBeetle's simulator does. Progress
  * means that a probe commits a write. The workload's own operations prove nothing: its clients
  * pause, wait for each other's locks, and hold connections that an earlier fault has broken.
  */
 export class QuorumProgress {
-  readonly guard = new CheckGuard();
-  stall: Stall | undefined = undefined;
+  readonly collector = new Collector();
+  private readonly guard = this.collector.guard(['progress.with-quorum']);
+  hasStalled = false;
   /** The starts of the periods with a quorum that were longer than the bound. */
   readonly longPeriods = new Set<number>();
   private probedUs = 0;
@@ -50,12 +44,17 @@ export class QuorumProgress {
   private advance(nowUs: number): boolean {
     const { boundUs, periods } = this;
     const { quorumSinceUs } = periods;
-    if (quorumSinceUs === undefined || this.stall !== undefined) return false;
+    if (quorumSinceUs === undefined || this.hasStalled) return false;
     if (nowUs > quorumSinceUs + boundUs) this.longPeriods.add(quorumSinceUs);
     const fromUs = Math.max(quorumSinceUs, this.committedUs);
     if (nowUs > fromUs + boundUs) {
       const error = this.latestError ?? 'no response';
-      this.stall = { fromUs, untilUs: nowUs, faults: periods.activeFaults, error };
+      const stalled = `no write on a new connection committed for ${span(nowUs - fromUs)}`;
+      this.hasStalled = true;
+      this.collector.report('progress.with-quorum', nowUs, {
+        message: say`${stalled}, although ${periods.activeFaults.join(' and ')} left a quorum: ${error}`,
+        evidence: symptom('the remaining servers take over', `${stalled}: ${error}`),
+      });
       return false;
     }
     if (nowUs < Math.max(quorumSinceUs, this.probedUs) + boundUs / PROBES_PER_BOUND) return false;
@@ -66,15 +65,8 @@ export class QuorumProgress {
 
 export const QUORUM_CHECK: Check<QuorumProgress> = defineCheck(
   'progress.with-quorum',
-  (collector, { stall, longPeriods, guard }) => {
-    collector.failure = guard.failure;
-    if (stall === undefined) return longPeriods.size;
-    const { fromUs, untilUs, faults, error } = stall;
-    const stalled = `no write on a new connection committed for ${span(untilUs - fromUs)}`;
-    collector.add(untilUs, () => ({
-      message: say`${stalled}, although ${faults.join(' and ')} left a quorum: ${error}`,
-      evidence: symptom('the remaining servers take over', `${stalled}: ${error}`),
-    }));
-    return longPeriods.size;
+  (collector, progress) => {
+    collector.adopt(progress.collector);
+    return progress.longPeriods.size;
   },
 );

@@ -12,7 +12,12 @@ import type {
   StoreSnapshot,
 } from '../../cluster/inspect/pd-snapshot.ts';
 import { say } from '../../rules/message.ts';
-import { type Deficit, type HealingState, OPERATORS_US, START_US } from './deficit.ts';
+import {
+  type HealingState,
+  OPERATORS_US,
+  type PendingViolation,
+  START_US,
+} from './pending-violation.ts';
 import { flawOf } from './repairs.ts';
 
 const LEADER_TOLERANCE = 5;
@@ -76,7 +81,7 @@ export function assessPeers(snapshot: PdSnapshot): HealingState {
 function assess(snapshot: PdSnapshot, resource: Resource): HealingState {
   const { stores, regions, balancers } = snapshot;
   const { whyExempt } = balancers[`${resource.noun}s`];
-  if (whyExempt) return { deficits: [], examined: 0, skipped: stores.length, whyExempt };
+  if (whyExempt) return { pending: [], examined: 0, skipped: stores.length, whyExempt };
   const shares = stores
     .filter(({ state }) => state !== 'offline')
     .map((store): Share => {
@@ -93,21 +98,21 @@ function assess(snapshot: PdSnapshot, resource: Resource): HealingState {
       return shares.find(({ store, score }) => score > least && sources.includes(store.id)) ?? [];
     });
   const progress = shares.map(({ count }) => count).join();
-  const deficits = shares.flatMap((target) => {
-    const deficit = deficitOf(snapshot, resource, target, sourcesFor(target));
-    return deficit ? { ...deficit, progress } : [];
+  const pending = shares.flatMap((target) => {
+    const violation = imbalanceOf(snapshot, resource, target, sourcesFor(target));
+    return violation ? { ...violation, progress } : [];
   });
   // A store could have failed only if PD would not tolerate that it has nothing.
   const examined = shares.filter((share) => sourcesFor({ ...share, score: 0 }).length > 0).length;
-  return { deficits, examined, skipped: stores.length - examined };
+  return { pending, examined, skipped: stores.length - examined };
 }
 
-function deficitOf(
+function imbalanceOf(
   { stores, regions, operators, balancers }: PdSnapshot,
   { noun }: Resource,
   { store: { id, name }, count }: Share,
   sources: readonly Share[],
-): Deficit | undefined {
+): PendingViolation | undefined {
   const [source] = sources;
   if (source === undefined) return undefined;
   const unready = stores.find(({ isBusy, state }) => isBusy || state !== 'up');
@@ -123,6 +128,10 @@ function deficitOf(
     // Running operators count towards PD's limits and scores.
     excusedUs: Math.max(operators.length > 0 ? OPERATORS_US : 0, obstacle ? START_US : 0),
     message: say`PD has left ${{ node: name }} with ${counted(count, noun)} (${beside})`,
-    facts: { expected: `PD moves a ${noun} to the store`, nodes: [name, source.store.name] },
+    evidence: {
+      kind: 'symptom',
+      expected: `PD moves a ${noun} to the store`,
+      nodes: [name, source.store.name],
+    },
   };
 }

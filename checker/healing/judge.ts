@@ -7,7 +7,7 @@
  *     operators ─▶ replicas ─▶ peers ─▶ leaders
  *     └─── repairs.ts ────┘    └─ balance.ts ─┘
  *
- * PD may start new work forever, so a rule waits only for the deficits of its first snapshot. A
+ * PD may start new work forever, so a rule waits only for what its first snapshot shows. A
  * cluster that has already healed therefore costs one snapshot.
  */
 
@@ -20,7 +20,12 @@ import { render } from '../../rules/render.ts';
 import { checkRule } from '../check.ts';
 import type { CheckResult } from '../checker.ts';
 import { assessLeaders, assessPeers } from './balance.ts';
-import { type Deficit, type HealingState, OPERATORS_US, START_US } from './deficit.ts';
+import {
+  type HealingState,
+  OPERATORS_US,
+  type PendingViolation,
+  START_US,
+} from './pending-violation.ts';
 import { assessOperators, assessReplicas } from './repairs.ts';
 
 const ASSESSMENTS = {
@@ -42,7 +47,7 @@ interface Waiting {
   readonly sinceUs: number;
   /** Since when PD has had no excuse. */
   readonly dueUs: number;
-  readonly deficit: Deficit;
+  readonly violation: PendingViolation;
 }
 
 export class HealingJudge {
@@ -89,7 +94,7 @@ export class HealingJudge {
   /** What it waits for, as a sentence. */
   get awaited(): string | undefined {
     const [first] = this.open?.values() ?? [];
-    return first && render(first.deficit.message, {});
+    return first && render(first.violation.message, {});
   }
 
   /** Applies a rule again, after the caller has changed the cluster. */
@@ -119,19 +124,19 @@ export class HealingJudge {
     if (this.open === undefined) this.count(rule, found);
     if (found.whyExempt) this.leaveUnchecked(rule, found.whyExempt);
     const open = new Map<unknown, Waiting>();
-    for (const deficit of found.deficits) {
-      const { identity, progress, excusedUs, boundUs, peers = 0 } = deficit;
+    for (const violation of found.pending) {
+      const { identity, progress, excusedUs, boundUs, peers = 0 } = violation;
       const before = this.open
         ? this.open.get(identity)
-        : { sinceUs: nowUs, dueUs: nowUs, deficit };
-      if (before === undefined || peers > (before.deficit.peers ?? 0)) continue;
+        : { sinceUs: nowUs, dueUs: nowUs, violation };
+      if (before === undefined || peers > (before.violation.peers ?? 0)) continue;
       const { sinceUs } = before;
       // A gap in the view may have been a change of PD's leader, which begins again.
-      const hasChanged = progress !== before.deficit.progress || this.noViewSinceUs !== undefined;
+      const hasChanged = progress !== before.violation.progress || this.noViewSinceUs !== undefined;
       const dueUs =
         nowUs - sinceUs < (hasChanged ? OPERATORS_US : excusedUs) ? nowUs : before.dueUs;
-      open.set(identity, { sinceUs, dueUs, deficit });
-      if (nowUs - dueUs > boundUs) this.report(rule, deficit, nowUs - sinceUs, nowUs);
+      open.set(identity, { sinceUs, dueUs, violation });
+      if (nowUs - dueUs > boundUs) this.report(rule, violation, nowUs - sinceUs, nowUs);
     }
     return open;
   }
@@ -141,13 +146,18 @@ export class HealingJudge {
     if (rule !== 'replicas') this.collector.skipped[`cluster.healing.${rule}`] += skipped;
   }
 
-  private report(rule: HealingRule, deficit: Deficit, lastedUs: number, nowUs: number): void {
-    const { facts, boundUs } = deficit;
-    const message = say`${deficit.message} for ${span(lastedUs)} after the heal`;
-    const expected = `${facts.expected} within ${span(boundUs)}`;
+  private report(
+    rule: HealingRule,
+    violation: PendingViolation,
+    lastedUs: number,
+    nowUs: number,
+  ): void {
+    const { evidence, boundUs } = violation;
+    const message = say`${violation.message} for ${span(lastedUs)} after the heal`;
+    const expected = `${evidence.expected} within ${span(boundUs)}`;
     this.collector.report(`cluster.healing.${rule}`, nowUs, {
       message,
-      evidence: { kind: 'symptom', ...facts, expected, observed: render(message, {}) },
+      evidence: { ...evidence, expected, observed: render(message, {}) },
     });
   }
 }

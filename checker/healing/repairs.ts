@@ -4,7 +4,12 @@ import { counted } from '../../base/counted.ts';
 import { SECOND_US } from '../../base/time-units.ts';
 import type { PdSnapshot, ReportedRegion } from '../../cluster/inspect/pd-snapshot.ts';
 import { say } from '../../rules/message.ts';
-import { type Deficit, type HealingState, OPERATORS_US, START_US } from './deficit.ts';
+import {
+  type HealingState,
+  OPERATORS_US,
+  type PendingViolation,
+  START_US,
+} from './pending-violation.ts';
 
 /** PD checks an operator about every 5 s. */
 const TIMEOUT_GRACE_US = 60 * SECOND_US;
@@ -13,24 +18,24 @@ const TIMEOUT_GRACE_US = 60 * SECOND_US;
 const REPAIR_US = START_US + 330 * SECOND_US;
 
 export function assessOperators({ operators }: PdSnapshot): HealingState {
-  const deficits = operators.flatMap(
-    ({ identity, description, region, timeoutUs }): Deficit | [] => {
+  const pending = operators.flatMap(
+    ({ identity, description, region, timeoutUs }): PendingViolation | [] => {
       if (timeoutUs === undefined) return [];
       return {
         identity,
         boundUs: timeoutUs + TIMEOUT_GRACE_US,
         excusedUs: 0,
         message: say`PD has kept the operator ${description} of region ${region}`,
-        facts: { expected: 'the operator finishes or times out', region },
+        evidence: { kind: 'symptom', expected: 'the operator finishes or times out', region },
       };
     },
   );
-  return { deficits, examined: deficits.length, skipped: operators.length - deficits.length };
+  return { pending, examined: pending.length, skipped: operators.length - pending.length };
 }
 
 export function assessReplicas(snapshot: PdSnapshot): HealingState {
   const { regions, operators } = snapshot;
-  const deficits = regions.flatMap((region): Deficit | [] => {
+  const pending = regions.flatMap((region): PendingViolation | [] => {
     const { id } = region;
     const flaw = flawOf(region, snapshot);
     if (flaw === undefined) return [];
@@ -39,10 +44,10 @@ export function assessReplicas(snapshot: PdSnapshot): HealingState {
       boundUs: REPAIR_US,
       excusedUs: operators.some((operator) => operator.region === id) ? OPERATORS_US : 0,
       message: say`in PD's view, region ${id} has had ${flaw}`,
-      facts: { expected: 'the region has its replicas again', region: id },
+      evidence: { kind: 'symptom', expected: 'the region has its replicas again', region: id },
     };
   });
-  return { deficits, examined: regions.length, skipped: 0 };
+  return { pending, examined: regions.length, skipped: 0 };
 }
 
 /** A down peer counts only through its store, because a hibernating leader hears from no peer. */

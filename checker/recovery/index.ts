@@ -14,28 +14,13 @@
  * - `other-causes.ts`: what is no defect, such as a growing table or a busy neighbour.
  * - `waits.ts` and `downtime.ts`: how long each fault kept clients waiting. That is only reported.
  */
-import { span } from '../../base/virtual-time.ts';
-import { say } from '../../rules/message.ts';
 import { type Check, defineCheck } from '../check.ts';
-import { symptom } from '../evidence-parts.ts';
-import { describeLoad } from './load-sample.ts';
 import type { RecoveryPeriods } from './periods.ts';
-
-const SUBJECTS = { throughput: 'throughput', latency: 'latency', errors: 'the error rate' };
 
 export const RECOVERY_CHECK: Check<RecoveryPeriods> = defineCheck(
   'progress.recovery',
-  (collector, { judged, collapses }) => {
-    for (const { measure, fromUs, untilUs, after, period } of collapses) {
-      const [before, since] = [describeLoad(period.baseline), describeLoad(period.load)];
-      const quorum = period.kind === 'minority outage' ? ', although a quorum was left' : '';
-      const failure = `${SUBJECTS[measure]} did not recover for ${span(untilUs - fromUs)}`;
-      collector.add(fromUs, {
-        variant: measure,
-        message: say`${failure} after ${after}${quorum}: ${since}; undisturbed: ${before}`,
-        evidence: symptom(before, since),
-      });
-    }
+  (collector, { judged, collector: found }) => {
+    collector.adopt(found);
     const undecided = judged.filter(({ result }) => result === 'not checked');
     collector.skipped['progress.recovery'] += undecided.length;
     collector.note = undecided.at(-1)?.reason;

@@ -44,7 +44,7 @@ function outcomeOf(
   }
   periods.change('disturbed', nowUs);
   const last = periods.judged.at(-1);
-  return periods.collapses[0]?.measure ?? last?.reason ?? last?.result;
+  return periods.collector.violations[0]?.variant ?? last?.reason ?? last?.result;
 }
 
 function rest(seconds: number, load: Load): Step {

@@ -1,8 +1,13 @@
 import { SECOND_US } from '../../base/time-units.ts';
+import { span } from '../../base/virtual-time.ts';
 import type { FaultRecord } from '../../nemesis/fault.ts';
+import { Collector } from '../../rules/collector.ts';
+import { say } from '../../rules/message.ts';
+import { symptom } from '../evidence-parts.ts';
 import {
   collapsedLatencyUs,
   collapseOf,
+  describeLoad,
   figuresOf,
   type LoadMeasure,
   type LoadSample,
@@ -45,6 +50,8 @@ export const LONGEST_THINK_US = SECOND_US;
 /** The average pauses of an operation of eight statements, as a share of the longest pause. */
 const THINKING_SHARE = 1 / 4;
 
+const SUBJECTS = { throughput: 'throughput', latency: 'latency', errors: 'the error rate' };
+
 export type Condition = RecoveryPeriod['kind'] | 'start' | 'disturbed';
 
 /** A load whose operations stay alike throughout a run. */
@@ -65,19 +72,11 @@ interface Baseline {
   readonly machine: MachineLoad | undefined;
 }
 
-export interface Collapse {
-  readonly measure: LoadMeasure;
-  readonly fromUs: number;
-  readonly untilUs: number;
-  /** The fault after which it began. */
-  readonly after: string;
-  readonly period: RecoveryPeriod;
-}
-
 /** Judges the load of each period by its last stretch. It keeps nothing of single operations. */
 export class RecoveryPeriods {
   readonly judged: RecoveryPeriod[] = [];
-  readonly collapses: Collapse[] = [];
+  /** Has the collapses, as violations. */
+  readonly collector = new Collector();
   /** The caller counts the load in here. */
   window: LoadSample = { ...NO_LOAD };
   condition: Condition = 'start';
@@ -204,7 +203,7 @@ export class RecoveryPeriods {
     if (kind === 'start' || kind === 'disturbed' || this.isJudged) return;
     if (!stretch || !baseline || nowUs - sinceUs < STABLE_US) return;
     this.isJudged = true;
-    const { sample, fromUs, untilUs, servedUntilUs } = stretch;
+    const { sample, fromUs, untilUs } = stretch;
     const machine = this.site.machineLoad?.(fromUs, untilUs);
     const measure = collapseOf(sample, baseline.sample, this.usualUs(baseline));
     const reason = this.whyUndecided(stretch, measure, baseline, machine);
@@ -222,8 +221,20 @@ export class RecoveryPeriods {
     if (kind === 'rest' && !stretch.isCollapsed && !this.stretches.interrupted)
       this.addBaseline({ sample, machine });
     if (period.result !== 'collapsed' || measure === undefined) return;
+    this.reportCollapse(period, measure, stretch);
+  }
+
+  private reportCollapse(period: RecoveryPeriod, measure: LoadMeasure, stretch: Stretch): void {
+    const { fromUs, untilUs, servedUntilUs } = stretch;
     const after = faultBefore(this.site.faults(), servedUntilUs, fromUs);
-    this.collapses.push({ measure, fromUs, untilUs, after, period });
+    const [before, since] = [describeLoad(period.baseline), describeLoad(period.load)];
+    const quorum = period.kind === 'minority outage' ? ', although a quorum was left' : '';
+    const failure = `${SUBJECTS[measure]} did not recover for ${span(untilUs - fromUs)}`;
+    this.collector.report('progress.recovery', fromUs, {
+      variant: measure,
+      message: say`${failure} after ${after}${quorum}: ${since}; undisturbed: ${before}`,
+      evidence: symptom(before, since),
+    });
   }
 
   private whyUndecided(

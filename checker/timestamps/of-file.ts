@@ -1,5 +1,6 @@
 import { counted } from '../../base/counted.ts';
 import { groupBy } from '../../base/group-by.ts';
+import { render } from '../../rules/render.ts';
 import type { Analysis, HistoryAnomaly } from '../recorded/anomaly.ts';
 import type { RecordedChecker } from '../recorded/checker.ts';
 import type { OperationEvent } from '../recorded/event-reader.ts';
@@ -140,8 +141,8 @@ export function anomaliesOf({ found }: TimestampReplay): HistoryAnomaly[] {
   return byRule.map(({ rule, first, count }) => ({
     name: `timestamp-${rule}`,
     count,
-    text: first.text,
-    values: [first.expected, first.observed],
+    text: render(first.message),
+    values: [first.evidence.expected, first.evidence.observed],
     reasons: [],
     witnesses: first.parties.map(([{ index, process }, text]) => ({
       position: index,

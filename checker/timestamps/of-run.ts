@@ -5,10 +5,9 @@ import type { ServerEvidence } from '../../rules/server-evidence.ts';
 import type { StatedViolation } from '../../rules/violation.ts';
 import { type CheckCollector, defineCheck, runCheck } from '../check.ts';
 import type { CheckResult, HistoryChecker } from '../checker.ts';
-import { symptom } from '../evidence-parts.ts';
 import { describeUnreadable } from '../guarded-checker.ts';
 import type { Op } from '../history.ts';
-import { type FoundAnomaly, TimestampReplay } from './replay.ts';
+import { TimestampReplay, type ViolationsOfKind } from './replay.ts';
 import {
   AIMED_READ,
   type KeyAccess,
@@ -37,7 +36,7 @@ export class TimestampChecker implements HistoryChecker {
   readonly replay: TimestampReplay;
   /** Set on real servers: a listener, what they showed of each kind of violation, and a remark. */
   onTransaction: ((transaction: TimedTransaction) => void) | undefined = undefined;
-  readonly servers = new Map<FoundAnomaly, ServerEvidence>();
+  readonly servers = new Map<ViolationsOfKind, ServerEvidence>();
   note: (() => string) | undefined = undefined;
   readonly guard = new CheckGuard();
 
@@ -78,18 +77,18 @@ export class TimestampChecker implements HistoryChecker {
     return collector.adopt(counts);
   }
 
-  private stated(kind: string, found: FoundAnomaly): StatedViolation {
-    const { text, expected, observed, parties, key, readTs } = found.first;
+  private stated(kind: string, found: ViolationsOfKind): StatedViolation {
+    const { message, evidence, parties, key, readTs } = found.first;
     const servers = this.servers.get(found);
     const isOfRead = found.rule === 'read' || readTs !== undefined;
     const origin = servers && isOfRead ? originOf(servers, found.first) : undefined;
     return {
       // A soak shows only the start of a long cause.
-      message: origin ? [{ detail: [`${origin}: `] }, text] : [text],
+      message: origin ? [{ detail: [`${origin}: `] }, ...message] : message,
       variant: origin ? `${origin}: ${kind}` : kind,
       ops: parties.map(([{ index }]) => index),
       evidence: {
-        ...symptom(expected, observed),
+        ...evidence,
         ...(servers && { servers }),
         ...(key !== undefined && { keys: [this.keys.nameOf(key)] }),
         transactions: parties.map(

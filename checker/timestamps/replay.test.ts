@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { render } from '../../rules/render.ts';
 import { read, write } from './accesses.ts';
 import { TimestampReplay } from './replay.ts';
 import type { KeyAccess, KeyModel, TimedTransaction, Visibility } from './transaction.ts';
@@ -39,7 +40,7 @@ function replayOf(transactions: readonly TimedTransaction[], model = REGISTERS):
 }
 
 function textOf({ found }: TimestampReplay): string {
-  return [...found.values()].map(({ first }) => first.text).join('\n');
+  return [...found.values()].map(({ first }) => render(first.message)).join('\n');
 }
 
 function check(...transactions: TimedTransaction[]): string {

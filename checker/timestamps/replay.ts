@@ -23,7 +23,7 @@
  * (`conflict`). If R1 was invoked after B was acknowledged, its start_ts is too low (`order`).
  *
  * `accesses.ts` turns operations into reads and writes, `versions.ts` keeps the writes of each key,
- * `reads.ts` compares a read with them, and `anomalies.ts` describes what is wrong.
+ * `reads.ts` compares a read with them, and `violations.ts` describes what is wrong.
  *
  * Transactions arrive in order of completion, and their writes are sorted in at once. One is judged
  * when all that overlap it have arrived, so a violation is final, without Aion's timeout. Memory is
@@ -32,18 +32,6 @@
 
 import { countBefore } from '../../base/binary-search.ts';
 import { Collector } from '../../rules/collector.ts';
-import {
-  earlyCommit,
-  lostCommit,
-  missedConflict,
-  staleStart,
-  type TimestampAnomaly,
-  twoOutcomes,
-  wrongCount,
-  wrongOutcome,
-  wrongRead,
-  wrongResult,
-} from './anomalies.ts';
 import { compareCount } from './counts.ts';
 import { flawOf, keyReadsOf } from './further-reads.ts';
 import {
@@ -69,6 +57,18 @@ import {
 } from './transaction.ts';
 import { kindOfRead } from './variant.ts';
 import { type CommitBound, countUpTo, RecentWrites } from './versions.ts';
+import {
+  earlyCommit,
+  lostCommit,
+  missedConflict,
+  staleStart,
+  type TimestampViolation,
+  twoOutcomes,
+  wrongCount,
+  wrongOutcome,
+  wrongRead,
+  wrongResult,
+} from './violations.ts';
 
 const TRANSACTIONS_KEPT = 8192;
 /** A history has no timestamps if this many successes at its start have none. */
@@ -76,10 +76,11 @@ const UNTIMED_MAX = 1000;
 
 export type TimestampRule = 'read' | 'count' | 'conflict' | 'order' | 'outcome';
 
-export interface FoundAnomaly {
+/** The violations of one kind: the first, and their number. */
+export interface ViolationsOfKind {
   readonly rule: TimestampRule;
   /** Restated if the stores show its cause. */
-  first: TimestampAnomaly;
+  first: TimestampViolation;
   /** The completion that showed it. */
   readonly at: number;
   count: number;
@@ -88,7 +89,7 @@ export interface FoundAnomaly {
 export class TimestampReplay {
   readonly counts = new Collector();
   /** By kind, in the order in which they were found. */
-  readonly found = new Map<string, FoundAnomaly>();
+  readonly found = new Map<string, ViolationsOfKind>();
   hasTimestamps = false;
   /** Acknowledged writers whose exact commit_ts neither TiDB nor the stores have told. */
   inexactCommits = 0;
@@ -314,7 +315,7 @@ export class TimestampReplay {
     return writers.find(({ outcome }) => outcome === 'ok') ?? writers.at(-1);
   }
 
-  private report(rule: TimestampRule, kind: string, describe: () => TimestampAnomaly): void {
+  private report(rule: TimestampRule, kind: string, describe: () => TimestampViolation): void {
     const found = this.found.get(kind) ?? { rule, first: describe(), at: this.now, count: 0 };
     found.count++;
     this.found.set(kind, found);

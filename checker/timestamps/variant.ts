@@ -1,9 +1,9 @@
 /** Tells apart the defects that violate one rule of `history.timestamps`. */
 import { isOfTimestamps } from '../../rules/catalogue/timestamps.ts';
 import type { ServerEvidence, ServerStatement } from '../../rules/server-evidence.ts';
-import type { TimestampAnomaly } from './anomalies.ts';
 import type { ReadAt, WrongRead } from './reads.ts';
 import { AIMED_READ, type FurtherRead, isAutocommit } from './transaction.ts';
+import type { TimestampViolation } from './violations.ts';
 
 const NOT_READ_AGAIN = 'not read again';
 
@@ -26,18 +26,18 @@ function symptomOf({ read, history, ts }: ReadAt, { missed, extra }: WrongRead):
 /** Whether the stored data is wrong or only the read was, by a second read at its timestamp. */
 export function originOf(
   { reread, transactions: [reader] }: ServerEvidence,
-  anomaly: TimestampAnomaly,
+  violation: TimestampViolation,
 ): string {
   if (reread === undefined) return NOT_READ_AGAIN;
   if (reread.queries.some(([, first, second]) => first !== second)) return 'wrong read';
   // The wrong result may be that of a query which could not be repeated.
-  const queries = suspectQueries(anomaly, reader?.statements ?? []);
+  const queries = suspectQueries(violation, reader?.statements ?? []);
   return reread.queries.length < queries.length ? NOT_READ_AGAIN : 'wrong data';
 }
 
 /** The statements of a reader that may have had the wrong result. */
 export function suspectQueries(
-  { query, parties }: TimestampAnomaly,
+  { query, parties }: TimestampViolation,
   statements: readonly ServerStatement[],
 ): ServerStatement[] {
   const queries = statements.filter(

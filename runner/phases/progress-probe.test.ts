@@ -30,12 +30,12 @@ async function probed(plannedSeconds: number, before: (sql: SimulatedSql) => voi
 test('six probes within the bound each commit six rows', async () => {
   const { progress, rowsOf } = await probed(70);
   expect(await rowsOf(`SELECT COUNT(*) FROM ${PROBE_TABLE}`)).toEqual([[36]]);
-  expect([progress.longPeriods.size, progress.stall]).toEqual([1, undefined]);
+  expect([progress.longPeriods.size, progress.hasStalled]).toEqual([1, false]);
 });
 
 test('a server that accepts connections but commits nothing has stalled', async () => {
   const { progress } = await probed(70, (sql) => sql.killPd());
-  expect(progress.stall).toBeDefined();
+  expect(progress.hasStalled).toBe(true);
 });
 
 test('a run without a long fault gets no table, and examines nothing', async () => {

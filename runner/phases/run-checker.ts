@@ -20,7 +20,7 @@ import {
   type QuotaBreach,
 } from '../../checker/quota/breaches.ts';
 import { INVARIANT_CHECK } from '../../checker/run-checks.ts';
-import { checkSchemaChanges, type SchemaLog } from '../../checker/schema-changes.ts';
+import type { SchemaLog } from '../../checker/schema-changes.ts';
 import { TimestampChecker } from '../../checker/timestamps/of-run.ts';
 import type { FaultRecord } from '../../nemesis/fault.ts';
 import { checkOf } from '../../rules/catalogue/index.ts';
@@ -145,7 +145,7 @@ export abstract class RunChecker {
   /** The checks of what the clients saw besides their history. */
   protected clientChecks(): CheckResult[] {
     const results = [
-      ...(this.schemaLog ? checkSchemaChanges(this.schemaLog) : []),
+      ...(this.schemaLog?.results() ?? []),
       this.input.reports?.statements.result(),
       this.input.reports?.errors.result(),
       this.quorum && runCheck(QUORUM_CHECK, this.quorum),

@@ -23,7 +23,7 @@ import { QuotaChecker } from '../../checker/quota/quota-checker.ts';
 import { checkSweep } from '../../checker/quota/sweep-checks.ts';
 import { RecoveryPeriods } from '../../checker/recovery/periods.ts';
 import { RuleChecker } from '../../checker/rule-checker.ts';
-import { checkSchemaChanges } from '../../checker/schema-changes.ts';
+import { SchemaLog } from '../../checker/schema-changes.ts';
 import { SERVER_AUDIT_CHECKS } from '../../checker/server-audit.ts';
 import { TimestampReplay } from '../../checker/timestamps/replay.ts';
 import { AUDIT_CHECKS } from '../../checker/truth/audit-checks.ts';
@@ -91,8 +91,8 @@ function resultsOutsideRuns(): CheckResult[] {
     new RuleChecker('my', { rule: slip }),
   ];
   const contract = new ContractChecker();
-  const none = { examined: 0, skipped: 0 };
-  const comparisons = { definition: none, indexes: none, columns: none, rows: none };
+  const schema = new SchemaLog();
+  schema.comparisons.add('columns').add('rows');
   const examined = { state: 'examined' } as const;
   const sweep = checkSweep({
     executions: [],
@@ -103,7 +103,7 @@ function resultsOutsideRuns(): CheckResult[] {
   });
   return [
     ...[...ofCases, ...others].flatMap((checker) => checker.conclude()),
-    ...checkSchemaChanges({ statements: 0, failures: [], ...comparisons }),
+    ...schema.results(),
     ...sweep.checks,
     contract.uptimeResult({ servers: 1 }),
     contract.alarmResult(1),

@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest';
 import { SECOND_US } from '../../../base/time-units.ts';
-import { checkSchemaChanges } from '../../../checker/schema-changes.ts';
 import { SqlError } from '../../../cluster/shared/errors.ts';
 import { ScriptedDatabase, type ScriptedResponse } from '../../../testing/scripted-database.ts';
 import { LEDGER_TABLE } from '../../ledger/ledger-sql.ts';
@@ -19,7 +18,7 @@ async function addColumn(groups: ScriptedResponse) {
   changer.begin('add-column', { effect: '', whyIdle: undefined, isOver: false, isEnding: true });
   await database.during(database.context.sleepUs(10 * SECOND_US));
   return {
-    ...checkSchemaChanges(changer.log).find(({ name }) => name === 'schema.columns'),
+    ...changer.log.results().find(({ name }) => name === 'schema.columns'),
     isDropped: database.seen.some(({ sql }) => sql.endsWith('DROP COLUMN added_0')),
   };
 }

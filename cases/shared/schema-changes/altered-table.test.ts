@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { checkSchemaChanges, type SchemaLog } from '../../../checker/schema-changes.ts';
+import { SchemaLog } from '../../../checker/schema-changes.ts';
 import { ScriptedDatabase } from '../../../testing/scripted-database.ts';
 import type { CaseContext } from '../case.ts';
 import { AlteredTable } from './altered-table.ts';
@@ -18,10 +18,9 @@ test.each([
     ...new ScriptedDatabase(() => []).context,
     excuseFor: (symptom) => (fault ? { symptom, fault } : undefined),
   };
-  const none = { examined: 0, skipped: 0 };
-  const log: SchemaLog = { statements: 0, failures: [], definition: none, indexes: none };
+  const log = new SchemaLog();
   const table = new AlteredTable(ctx, 't', log, async () => ({ error, hasLostAttempt: false }));
   await table.alter([['ADD INDEX i (a)', 'index i', '(a)']]);
-  const check = checkSchemaChanges(log).find(({ name }) => name === 'schema.no-internal-error');
+  const check = log.results().find(({ name }) => name === 'schema.no-internal-error');
   expect(check?.verdict).toBe(verdict);
 });

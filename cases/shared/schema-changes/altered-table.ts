@@ -4,7 +4,7 @@ import { SECOND_US } from '../../../base/time-units.ts';
 import { isInternalJobError, symptomsOfJobError } from '../../../checker/causes/job-errors.ts';
 import { codeOf } from '../../../checker/contract/errors.ts';
 import { isIndexMismatch } from '../../../checker/ledger/ledger-ops.ts';
-import type { SchemaComparisons, SchemaLog } from '../../../checker/schema-changes.ts';
+import type { SchemaComparison, SchemaLog } from '../../../checker/schema-changes.ts';
 import type { QueryResult } from '../../../cluster/shared/session.ts';
 import type { CaseContext } from '../case.ts';
 import { supports } from '../target-context.ts';
@@ -49,8 +49,7 @@ export class AlteredTable {
   ) {}
 
   get hasMismatch(): boolean {
-    const { definition, indexes, columns, rows } = this.log;
-    return [definition, indexes, columns, rows].some((comparisons) => comparisons?.mismatch);
+    return this.log.hasMismatch;
   }
 
   /**
@@ -70,17 +69,17 @@ export class AlteredTable {
     this.hasLostAttempt ||= hasLostAttempt;
     if (error !== undefined && isInternalJobError(error)) {
       const isExplained = symptomsOfJobError(error).some((one) => ctx.excuseFor?.(one, fromUs));
-      log.failures.push({ atUs: ctx.nowUs(), sql, observed: error, isExplained });
+      log.failed(ctx.nowUs(), sql, error, isExplained);
     }
     const isAlreadyDone = error !== undefined && ALREADY_DONE.includes(codeOf(error));
     const isApplied = error === undefined || (isAlreadyDone && hasLostAttempt);
     for (const end of ends) end?.({ isApplied, hasLostAttempt });
     await this.compareDefinition(clause);
     if (isApplied || codeOf(error) === failsWith) return undefined;
-    if (isAlreadyDone) this.noteMismatch(log.definition, clause, error);
+    if (isAlreadyDone) this.noteMismatch('definition', clause, error);
     // No other unique index has duplicates.
     if (codeOf(error) === ER.DUP_ENTRY || isIndexMismatch(error))
-      this.noteMismatch(log.indexes, clause, error);
+      this.noteMismatch('indexes', clause, error);
     return error;
   }
 
@@ -99,23 +98,22 @@ export class AlteredTable {
       if (parts && !this.isAltered) this.expected = new ExpectedDefinition(parts);
       else if (parts && this.expected) {
         const difference = this.expected.differenceIn(parts, step);
-        if (difference === undefined) log.definition.examined++;
+        if (difference === undefined) log.agrees('definition');
         else if (mayLag(ctx)) {
           await ctx.sleepUs(SECOND_US);
           continue;
-        } else this.noteMismatch(log.definition, clause, difference);
-      } else log.definition.skipped++;
+        } else this.noteMismatch('definition', clause, difference);
+      } else log.skip('definition');
       return parts;
     }
   }
 
   /** Resolves to whether they are known to agree. */
   async compareIndexes(clause: string): Promise<boolean> {
-    const { indexes } = this.log;
     const { error } = await this.persist(`ADMIN CHECK TABLE ${this.table}`);
-    if (error === undefined) indexes.examined++;
-    else if (isIndexMismatch(error)) this.noteMismatch(indexes, clause, error);
-    else indexes.skipped++;
+    if (error === undefined) this.log.agrees('indexes');
+    else if (isIndexMismatch(error)) this.noteMismatch('indexes', clause, error);
+    else this.log.skip('indexes');
     return error === undefined;
   }
 
@@ -124,34 +122,33 @@ export class AlteredTable {
     clause: string,
     differenceIn: (rows: QueryResult['rows']) => string | undefined,
   ): Promise<boolean> {
-    this.log.rows ??= { examined: 0, skipped: 0 };
+    this.log.comparisons.add('rows');
     const { result } = await this.persist(`SELECT * FROM ${this.table} USE INDEX ()`);
     const difference = result && differenceIn(result.rows);
-    if (difference !== undefined) this.noteMismatch(this.log.rows, clause, difference);
-    else this.log.rows[result ? 'examined' : 'skipped']++;
+    if (difference !== undefined) this.noteMismatch('rows', clause, difference);
+    else if (result) this.log.agrees('rows');
+    else this.log.skip('rows');
     return result !== undefined;
   }
 
   /** The client compares, because the optimizer may assume that the column holds no NULL. */
   async compareColumn(clause: string, column: string): Promise<void> {
-    this.log.columns ??= { examined: 0, skipped: 0 };
-    const { columns } = this.log;
+    this.log.comparisons.add('columns');
     const { result, error = '' } = await this.persist(
       `SELECT ${column}, COUNT(*) FROM ${this.table} GROUP BY ${column}`,
     );
     const wrong = result?.rows.find(([value]) => String(value) !== ADDED_DEFAULT);
-    if (codeOf(error) === ER.BAD_FIELD_ERROR) this.noteMismatch(this.log.definition, clause, error);
-    else if (result === undefined || result.rows.length === 0) columns.skipped++;
-    else if (wrong === undefined) columns.examined++;
+    if (codeOf(error) === ER.BAD_FIELD_ERROR) this.noteMismatch('definition', clause, error);
+    else if (result === undefined || result.rows.length === 0) this.log.skip('columns');
+    else if (wrong === undefined) this.log.agrees('columns');
     else {
       const [value, rows] = wrong;
-      this.noteMismatch(columns, clause, `${value ?? 'NULL'} in ${counted(Number(rows), 'row')}`);
+      this.noteMismatch('columns', clause, `${value ?? 'NULL'} in ${counted(Number(rows), 'row')}`);
     }
   }
 
-  private noteMismatch(comparisons: SchemaComparisons, clause: string, observed: string): void {
+  private noteMismatch(subject: SchemaComparison, clause: string, observed: string): void {
     const sql = `ALTER TABLE ${this.table} ${clause}`;
-    comparisons.examined++;
-    comparisons.mismatch ??= { atUs: this.ctx.nowUs(), sql, observed };
+    this.log.differs(subject, this.ctx.nowUs(), sql, observed);
   }
 }

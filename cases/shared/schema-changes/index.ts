@@ -16,7 +16,7 @@ import { ER } from '../../../base/error-codes.ts';
 import type { ReleaseFeature } from '../../../base/releases.ts';
 import { SECOND_US } from '../../../base/time-units.ts';
 import { codeOf } from '../../../checker/contract/errors.ts';
-import type { SchemaLog } from '../../../checker/schema-changes.ts';
+import { SchemaLog } from '../../../checker/schema-changes.ts';
 import { errorKindOf } from '../../../checker/statements/error-kinds.ts';
 import type { QueryResult, Session } from '../../../cluster/shared/session.ts';
 import type { CaseContext } from '../case.ts';
@@ -72,12 +72,7 @@ export interface ChangerOptions {
 }
 
 export class SchemaChanger {
-  readonly log: SchemaLog = {
-    statements: 0,
-    failures: [],
-    definition: { examined: 0, skipped: 0 },
-    indexes: { examined: 0, skipped: 0 },
-  };
+  readonly log = new SchemaLog();
   /** How often each change, and each hard situation, has occurred. */
   readonly counts: Record<string, number> = {};
   /** The changes of the case's table. */
@@ -239,7 +234,7 @@ export class SchemaChanger {
     let failedUs = Number.NEGATIVE_INFINITY;
     let hasLostAttempt = false;
     let error = 'the run has ended';
-    while (!ctx.stopping() && log.stuck === undefined) {
+    while (!ctx.stopping() && !log.isStuck) {
       const mayStillRun =
         isAlter &&
         failedUs >= 0 &&
@@ -261,7 +256,7 @@ export class SchemaChanger {
         ctx.liveness.deadlineUs(Math.max(calmSinceUs, watch?.changedUs ?? 0), STUCK_US)
       ) {
         const observed = watch?.jobs.map(describeJob).join('; ') || error;
-        if (isAlter) log.stuck = { atUs: ctx.nowUs(), sql, observed };
+        if (isAlter) log.stuck(ctx.nowUs(), sql, observed);
         break;
       }
       await ctx.sleepUs(RETRY_US);

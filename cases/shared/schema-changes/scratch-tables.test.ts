@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { checkSchemaChanges, type SchemaLog } from '../../../checker/schema-changes.ts';
+import { SchemaLog } from '../../../checker/schema-changes.ts';
 import { ConnectionLost } from '../../../cluster/shared/errors.ts';
 import type { QueryResult } from '../../../cluster/shared/session.ts';
 import { ScriptedDatabase } from '../../../testing/scripted-database.ts';
@@ -31,13 +31,12 @@ async function follow(defect: string, isDisposable = true) {
     const error = failsWith && { error: `${failsWith} as required` };
     return { hasLostAttempt: false, ...(error || { result: { rows } as unknown as QueryResult }) };
   };
-  const none = { examined: 0, skipped: 0 };
-  const log: SchemaLog = { statements: 0, failures: [], definition: none, indexes: none };
+  const log = new SchemaLog();
   const scratch = new ScratchTables(database.context, log, persist, isDisposable);
   for (let i = 0; i < 12; i++) expect(await database.during(scratch.changeNext())).toBeUndefined();
   if (defect === 'destroys a live range later') [...tables.values()][0]?.pop();
   await scratch.compareAll();
-  return { sent, ...checkSchemaChanges(log).find(({ name }) => name === 'schema.rows') };
+  return { sent, ...log.results().find(({ name }) => name === 'schema.rows') };
 }
 
 test.each([

@@ -1,8 +1,8 @@
 import { messageOf } from '../../../../checker/error-message.ts';
-import type { TimestampAnomaly } from '../../../../checker/timestamps/anomalies.ts';
 import type { CaseKeys } from '../../../../checker/timestamps/of-run.ts';
 import { isWrite, nameOf, type RowAddress } from '../../../../checker/timestamps/transaction.ts';
 import { suspectQueries } from '../../../../checker/timestamps/variant.ts';
+import type { TimestampViolation } from '../../../../checker/timestamps/violations.ts';
 import type {
   Reread,
   ServerEvidence,
@@ -23,7 +23,7 @@ const OTHER_TIMESTAMP = / FOR UPDATE(?: NOWAIT)?$| AS OF TIMESTAMP \S+/;
 const NEIGHBOURS = 2;
 
 export function transactionsOf(
-  { parties }: TimestampAnomaly,
+  { parties }: TimestampViolation,
   journal: TransactionJournal,
 ): ServerTransaction[] {
   return parties.map(([party]) => {
@@ -45,7 +45,7 @@ export function transactionsOf(
   });
 }
 
-export function readOf({ writers, readTs }: TimestampAnomaly): ServerRead | undefined {
+export function readOf({ writers, readTs }: TimestampViolation): ServerRead | undefined {
   if (writers === undefined) return undefined;
   return {
     ts: readTs?.toString(),
@@ -56,28 +56,28 @@ export function readOf({ writers, readTs }: TimestampAnomaly): ServerRead | unde
 
 /** Never rejects: what fails becomes a gap. */
 export async function askServers(
-  anomaly: TimestampAnomaly,
+  violation: TimestampViolation,
   [reader]: readonly ServerTransaction[],
   { keys, mvcc, tidb }: { keys: CaseKeys; mvcc: MvccPort; tidb: TidbAccess },
 ): Promise<Pick<ServerEvidence, 'keys' | 'reread' | 'gaps'>> {
   const gaps = new Set<string>();
   const attempt = <T>(what: string, work: Promise<T>): Promise<T | undefined> =>
     withTimeout(work, LIMIT_MS).catch((error) => void gaps.add(`${what}: ${messageOf(error)}`));
-  const rows = anomaly.parties
+  const rows = violation.parties
     .flatMap(([{ accesses }]) => accesses.filter(isWrite))
-    .filter(({ key }) => key === (anomaly.key ?? key))
+    .filter(({ key }) => key === (violation.key ?? key))
     .map((write) => keys.rowOf(write));
   // No party has written a row whose initial value was expected.
-  if (anomaly.key !== undefined && keys.holds !== 'set' && keys.lockedRowOf === undefined)
-    rows.push(keys.rowOf({ kind: 'write', key: anomaly.key, value: undefined }));
-  const locked = await attempt('the locked row', lockedRow(anomaly, keys, tidb));
+  if (violation.key !== undefined && keys.holds !== 'set' && keys.lockedRowOf === undefined)
+    rows.push(keys.rowOf({ kind: 'write', key: violation.key, value: undefined }));
+  const locked = await attempt('the locked row', lockedRow(violation, keys, tidb));
   if (locked) rows.unshift(locked);
   const distinct = [...new Map(rows.map((row) => [JSON.stringify(row), row])).values()];
   const lookups = distinct
     .slice(0, ROWS_MAX)
     .flatMap((row) => [mvcc.byPrimaryKey(row), mvcc.byRowId(row)]);
   const [reread, ...stored] = await Promise.all([
-    attempt('the second read', readAgain(tidb, reader, anomaly)),
+    attempt('the second read', readAgain(tidb, reader, violation)),
     ...lookups.map((lookup) => attempt('versions and locks', lookup)),
   ]);
   return {
@@ -88,7 +88,7 @@ export async function askServers(
 }
 
 async function lockedRow(
-  { parties, key }: TimestampAnomaly,
+  { parties, key }: TimestampViolation,
   keys: CaseKeys,
   tidb: TidbAccess,
 ): Promise<RowAddress | undefined> {
@@ -104,9 +104,9 @@ async function lockedRow(
 async function readAgain(
   tidb: TidbAccess,
   reader: ServerTransaction | undefined,
-  anomaly: TimestampAnomaly,
+  violation: TimestampViolation,
 ): Promise<Reread | undefined> {
-  const ts = anomaly.readTs;
+  const ts = violation.readTs;
   if (reader === undefined || ts === undefined) return undefined;
   const queries: [string, string, string][] = [];
   const { statements } = reader;
@@ -114,14 +114,14 @@ async function readAgain(
     ({ sql, outcome }) => outcome === 'ok' && !/^\s*(?:BEGIN|START|SET|SELECT)/i.test(sql),
   );
   const before = firstWrite < 0 ? statements : statements.slice(0, firstWrite);
-  for (const { sql, result } of suspectQueries(anomaly, before).slice(0, QUERIES_MAX)) {
+  for (const { sql, result } of suspectQueries(violation, before).slice(0, QUERIES_MAX)) {
     const again = await tidb.query(`SET tidb_snapshot = '${ts}'`, sql.replace(OTHER_TIMESTAMP, ''));
     queries.push([sql, result, resultText(again)]);
   }
   return queries.length === 0 ? undefined : { ts: `${ts}`, queries };
 }
 
-export function excerptOf(key: StoredKey, { parties }: TimestampAnomaly): StoredKey {
+export function excerptOf(key: StoredKey, { parties }: TimestampViolation): StoredKey {
   const all = key.records;
   const places = parties.map(([{ startTs = 0n }]) => {
     const own = all.findIndex((record) => record.startTs === `${startTs}`);

@@ -1,5 +1,5 @@
-import type { TimestampAnomaly } from '../../../../checker/timestamps/anomalies.ts';
 import { nameOf, type TimedTransaction } from '../../../../checker/timestamps/transaction.ts';
+import type { TimestampViolation } from '../../../../checker/timestamps/violations.ts';
 import { withStyles } from '../../../../reports/wording.ts';
 import type { StoredKey, StoredRecord } from '../../../../rules/server-evidence.ts';
 import { TRANSACTIONS_KEPT } from './transaction-journal.ts';
@@ -24,24 +24,26 @@ export class RecordWriters {
    * No workload deletes a key. If a wrong read has met a Delete, its writer is therefore at fault,
    * and not the transaction whose version the history expected.
    */
-  blamed(anomaly: TimestampAnomaly, keys: readonly StoredKey[]): TimestampAnomaly {
-    const { parties, writers } = anomaly;
+  blamed(violation: TimestampViolation, keys: readonly StoredKey[]): TimestampViolation {
+    const { parties, writers } = violation;
     const [reader] = parties[0] ?? [];
-    if (writers === undefined || reader === undefined) return anomaly;
+    if (writers === undefined || reader === undefined) return violation;
     for (const key of keys) {
-      const version = this.versionRead(key, reader, anomaly.readTs);
+      const version = this.versionRead(key, reader, violation.readTs);
       if (version?.kind !== 'Delete') continue;
       const deleter = this.byStartTs.get(version.startTs);
       const name = this.nameOf(version) ?? `the transaction with start_ts ${version.startTs}`;
       const others = parties.filter(([party]) => party !== deleter);
       return {
-        ...anomaly,
-        text: `${name} deleted ${key.name}, which must always exist, before ${nameOf(reader)} read it`,
+        ...violation,
+        message: [
+          `${name} deleted ${key.name}, which must always exist, before ${nameOf(reader)} read it`,
+        ],
         parties: deleter ? others.toSpliced(1, 0, [deleter, 'left a Delete']) : others,
         writers: { ...writers, observed: writers.observed ?? deleter },
       };
     }
-    return anomaly;
+    return violation;
   }
 
   /** Without the read's timestamp, it is the latest version whose writer had begun. */

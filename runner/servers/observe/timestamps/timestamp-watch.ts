@@ -11,7 +11,7 @@
 import { cached } from '../../../../base/cached.ts';
 import { SECOND_US } from '../../../../base/time-units.ts';
 import type { TimestampChecker } from '../../../../checker/timestamps/of-run.ts';
-import type { FoundAnomaly } from '../../../../checker/timestamps/replay.ts';
+import type { ViolationsOfKind } from '../../../../checker/timestamps/replay.ts';
 import type { SessionSource } from '../../../../cluster/shared/session.ts';
 import { inSession } from '../../connect/server-queries.ts';
 import { withTimeout } from '../../connect/timeout.ts';
@@ -58,7 +58,7 @@ export class TimestampWatch {
   readonly mvcc: MvccPort;
   private readonly outcomes: StoredOutcomes | undefined;
   private readonly writers = new RecordWriters();
-  private readonly attempts = new Map<FoundAnomaly, Attempts>();
+  private readonly attempts = new Map<ViolationsOfKind, Attempts>();
 
   constructor(
     private readonly checker: TimestampChecker,
@@ -113,7 +113,7 @@ export class TimestampWatch {
       });
   }
 
-  private async collect(found: FoundAnomaly, attempts: Attempts): Promise<void> {
+  private async collect(found: ViolationsOfKind, attempts: Attempts): Promise<void> {
     const { checker, journal, mvcc, tidb } = this;
     attempts.count++;
     attempts.nextUs = journal.nowUs() + COLLECTIONS.pauseUs;

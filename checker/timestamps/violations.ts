@@ -1,6 +1,8 @@
 /** States the violations that the replay finds. */
 
 import { counted } from '../../base/counted.ts';
+import type { StatedViolation } from '../../rules/violation.ts';
+import { symptom } from '../evidence-parts.ts';
 import type { CountAt, WrongCount } from './counts.ts';
 import type { ResultFlaw } from './further-reads.ts';
 import type { ReadAt, WrongRead } from './reads.ts';
@@ -20,10 +22,8 @@ import type { CommitBound, UnknownCommit } from './versions.ts';
 /** A longer list is shown by its end. */
 const ELEMENTS_SHOWN = 12;
 
-export interface TimestampAnomaly {
-  readonly text: string;
-  readonly expected: string;
-  readonly observed: string;
+/** A violation, with what the servers must be asked for to complete its evidence. */
+export interface TimestampViolation extends StatedViolation {
   /** The first one broke the rule. */
   readonly parties: readonly (readonly [transaction: TimedTransaction, role: string])[];
   readonly key?: Cell;
@@ -41,7 +41,7 @@ export function wrongRead(
   { reader, read, ts, own, query }: ReadAt,
   { expected, missed }: WrongRead,
   source: TimedTransaction | undefined,
-): TimestampAnomaly {
+): TimestampViolation {
   const key = model.nameOf(read.key);
   const when = query && read.kind === 'statement' ? `at ${ts} or later` : timeOfRead(reader, ts);
   const name = model.valueName?.(read.key);
@@ -61,10 +61,9 @@ export function wrongRead(
   if (source && source !== missed?.writer) parties.push([source, 'wrote what was read']);
   const text = `${nameOf(reader)}, reading ${read.path ? `${read.path} ` : ''}${when}, ${fault} ${key}${other}`;
   return {
-    text: query ? `${text}: ${query.sql}` : text,
+    message: [query ? `${text}: ${query.sql}` : text],
+    evidence: symptom(due, observed),
     query,
-    expected: due,
-    observed,
     parties,
     key: read.key,
     writers: { expected: missed?.writer, observed: source },
@@ -84,13 +83,12 @@ export function wrongResult(
   reader: TimedTransaction,
   query: FurtherRead,
   flaw: ResultFlaw,
-): TimestampAnomaly {
+): TimestampViolation {
   const [got, expected] = FLAWS[flaw];
   const rows = query.found.map(({ key, value }) => `${model.nameOf(key)}: ${textOf(value)}`);
   return {
-    text: `${nameOf(reader)}, reading ${query.path}, got ${got}: ${query.sql}`,
-    expected,
-    observed: rows.join('; '),
+    message: [`${nameOf(reader)}, reading ${query.path}, got ${got}: ${query.sql}`],
+    evidence: symptom(expected, rows.join('; ')),
     parties: [[reader, `got ${got}`]],
     query,
     ...(query.kind === 'snapshot' && reader.startTs !== undefined && { readTs: reader.startTs }),
@@ -114,14 +112,15 @@ export function wrongCount(
   model: KeyModel,
   { reader, count: { key, affectedRows } }: CountAt,
   { state, latest }: WrongCount,
-): TimestampAnomaly {
+): TimestampViolation {
   const observed = counted(affectedRows, 'affected row');
   const parties: [TimedTransaction, string][] = [[reader, `got ${observed}`]];
   if (latest) parties.push([latest.writer, `wrote ${textOf(latest.value)}`]);
   return {
-    text: `${nameOf(reader)} got ${observed} for its write to ${model.nameOf(key)}, which ${ROW_STATES[state]}`,
-    expected: `the count for a row that ${ROW_STATES[state]}`,
-    observed,
+    message: [
+      `${nameOf(reader)} got ${observed} for its write to ${model.nameOf(key)}, which ${ROW_STATES[state]}`,
+    ],
+    evidence: symptom(`the count for a row that ${ROW_STATES[state]}`, observed),
     parties,
     key,
   };
@@ -132,13 +131,13 @@ export function missedConflict(
   key: Cell,
   writer: TimedTransaction,
   earlier: TimedTransaction,
-): TimestampAnomaly {
+): TimestampViolation {
   return {
-    text:
+    message: [
       `${nameOf(writer)} wrote ${model.nameOf(key)} from start_ts ${writer.startTs} to commit_ts ` +
-      `${writer.commitTs}, although ${nameOf(earlier)} wrote it too, and ${endOf(earlier)}`,
-    expected: 'a write conflict',
-    observed: 'both committed',
+        `${writer.commitTs}, although ${nameOf(earlier)} wrote it too, and ${endOf(earlier)}`,
+    ],
+    evidence: symptom('a write conflict', 'both committed'),
     parties: [
       [writer, 'committed despite the conflict'],
       [earlier, 'committed in the meantime'],
@@ -147,13 +146,14 @@ export function missedConflict(
   };
 }
 
-export function staleStart(late: TimedTransaction, earlier: TimedTransaction): TimestampAnomaly {
+export function staleStart(late: TimedTransaction, earlier: TimedTransaction): TimestampViolation {
   const ts = earlier.commitTs ?? earlier.startTs;
   const kind = earlier.commitTs === undefined ? 'start_ts' : 'commit_ts';
   return {
-    text: `${nameOf(late)} got start_ts ${late.startTs} after ${nameOf(earlier)} had ended with the later ${kind} ${ts}`,
-    expected: `a start_ts of at least ${ts}`,
-    observed: `start_ts ${late.startTs}`,
+    message: [
+      `${nameOf(late)} got start_ts ${late.startTs} after ${nameOf(earlier)} had ended with the later ${kind} ${ts}`,
+    ],
+    evidence: symptom(`a start_ts of at least ${ts}`, `start_ts ${late.startTs}`),
     parties: [
       [late, 'began later'],
       [earlier, 'had ended'],
@@ -161,16 +161,17 @@ export function staleStart(late: TimedTransaction, earlier: TimedTransaction): T
   };
 }
 
-export function earlyCommit(writer: TimedTransaction): TimestampAnomaly {
+export function earlyCommit(writer: TimedTransaction): TimestampViolation {
   return {
-    text: `${nameOf(writer)} ${endOf(writer)}, which is not above its start_ts ${writer.startTs}`,
-    expected: `a commit_ts above ${writer.startTs}`,
-    observed: `commit_ts ${writer.commitTs}`,
+    message: [
+      `${nameOf(writer)} ${endOf(writer)}, which is not above its start_ts ${writer.startTs}`,
+    ],
+    evidence: symptom(`a commit_ts above ${writer.startTs}`, `commit_ts ${writer.commitTs}`),
     parties: [[writer, 'committed too early']],
   };
 }
 
-export function twoOutcomes({ writer, absentAt, presentAt }: UnknownCommit): TimestampAnomaly {
+export function twoOutcomes({ writer, absentAt, presentAt }: UnknownCommit): TimestampViolation {
   if (absentAt.reader && !presentAt.reader) {
     const proof = `whose commit the stores hold at ${presentAt.ts}`;
     return lostCommit(writer, absentAt.reader, absentAt.ts, proof);
@@ -183,9 +184,11 @@ export function twoOutcomes({ writer, absentAt, presentAt }: UnknownCommit): Tim
   if (presentAt.reader && presentAt.reader !== absentAt.reader)
     parties.push([presentAt.reader, 'saw the write']);
   return {
-    text: `${nameOf(writer)} has two outcomes: ${present}, but ${absence(absentAt)}`,
-    expected: 'all of its writes from one commit_ts on, or none',
-    observed: 'both a commit and its absence',
+    message: [`${nameOf(writer)} has two outcomes: ${present}, but ${absence(absentAt)}`],
+    evidence: symptom(
+      'all of its writes from one commit_ts on, or none',
+      'both a commit and its absence',
+    ),
     parties: [...parties, [writer, 'has no known commit_ts']],
     readTs: absentAt.reader ? absentAt.ts : presentAt.ts,
   };
@@ -196,11 +199,12 @@ export function lostCommit(
   reader: TimedTransaction,
   readTs: bigint,
   proof = 'which had been acknowledged without a commit_ts',
-): TimestampAnomaly {
+): TimestampViolation {
   return {
-    text: `${nameOf(reader)}, reading at ${readTs}, missed the write of ${nameOf(writer)}, ${proof}`,
-    expected: 'the committed write',
-    observed: 'the data from before it',
+    message: [
+      `${nameOf(reader)}, reading at ${readTs}, missed the write of ${nameOf(writer)}, ${proof}`,
+    ],
+    evidence: symptom('the committed write', 'the data from before it'),
     parties: [
       [reader, 'missed the write'],
       [writer, 'had committed'],
@@ -215,16 +219,17 @@ export function wrongOutcome(
   key: Cell,
   writer: TimedTransaction,
   storedTs: bigint,
-): TimestampAnomaly {
+): TimestampViolation {
   const observed = storedTs === NEVER ? 'its rollback' : `its commit at ${storedTs}`;
   const reported =
     writer.outcome === 'ok' && !(writer.commitTs ?? writer.maxCommitTs)
       ? 'committed'
       : endOf(writer);
   return {
-    text: `TiDB reported that ${nameOf(writer)} ${reported}, but the stores hold ${observed} for ${model.nameOf(key)}`,
-    expected: `the records of a transaction that ${reported}`,
-    observed,
+    message: [
+      `TiDB reported that ${nameOf(writer)} ${reported}, but the stores hold ${observed} for ${model.nameOf(key)}`,
+    ],
+    evidence: symptom(`the records of a transaction that ${reported}`, observed),
     parties: [[writer, 'got the wrong outcome']],
     key,
   };

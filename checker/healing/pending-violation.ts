@@ -1,6 +1,5 @@
 import { SECOND_US } from '../../base/time-units.ts';
-import type { Evidence } from '../../rules/evidence.ts';
-import type { Message } from '../../rules/message.ts';
+import type { StatedViolation } from '../../rules/violation.ts';
 
 /** A new PD leader may prepare for 5 min, and a restarted store may be busy for as long. */
 export const START_US = 330 * SECOND_US;
@@ -8,26 +7,27 @@ export const START_US = 330 * SECOND_US;
 /** An operator that copies a region may run for about 15 min, and then be tried again. */
 export const OPERATORS_US = 1800 * SECOND_US;
 
-/** Something that PD's own rules require it to change. */
-export interface Deficit {
-  /** It has ended once a snapshot has no deficit with this identity. */
+/**
+ * A state that PD's own rules require it to change. It counts as a violation once it outlasts its
+ * bound, and its duration is then appended to the message.
+ */
+export interface PendingViolation extends Pick<StatedViolation, 'message'> {
+  readonly evidence: Omit<StatedViolation['evidence'], 'observed'>;
+  /** It has ended once a snapshot has none with this identity. */
   readonly identity: unknown;
   /** If present, it has also ended once this is higher than in the previous snapshot. */
   readonly peers?: number;
   /** How long it may last while nothing holds PD up. */
   readonly boundUs: number;
-  /** Until which age of the deficit PD's present obstacle is an excuse; 0 without one. */
+  /** While something holds PD up, the bound starts only once the state is this old; else 0. */
   readonly excusedUs: number;
   /** Changes while PD works on other stores first. */
   readonly progress?: string;
-  /** A sentence, to which its duration is appended. */
-  readonly message: Message;
-  readonly facts: Pick<Evidence, 'expected' | 'nodes' | 'region'>;
 }
 
 /** What one rule finds in a snapshot. */
 export interface HealingState {
-  readonly deficits: readonly Deficit[];
+  readonly pending: readonly PendingViolation[];
   readonly examined: number;
   readonly skipped: number;
   /** Why the rule does not apply at all. */
