@@ -143,11 +143,17 @@ export class AppRun<App> implements Embedding {
       ctx.sleepUs(BOUND_US),
     ]);
     for (const client of clients) client.stop();
+    const ofClients = observations.guardOf('recovers');
     const hasRecovered =
-      !this.crashLoop.isFound && checkClients(clients, this.recovery, machine, observations);
+      !this.crashLoop.isFound &&
+      ofClients.run(() => checkClients(clients, this.recovery, machine, observations));
+    observations.guardOf('answers').failure = ofClients.failure;
     await Promise.race([this.testFailure, ctx.sleepUs(definition.settleMs * 1000)]);
-    await checkTransactions(machine, observations);
-    const examined = { ...this.examined(), 'sql-succeeds': this.checkSql() };
+    await observations
+      .guardOf('no-open-transaction')
+      .runAsync(() => checkTransactions(machine, observations));
+    const ofSql = observations.guardOf('sql-succeeds').run(() => this.checkSql());
+    const examined = { ...this.examined(), ...(ofSql && { 'sql-succeeds': ofSql }) };
     await this.checkRows();
     const random = ctx.rng('app/probe');
     const isProbed = hasRecovered && !definition.skip?.includes('no-leaked-connection');
@@ -236,10 +242,14 @@ export class AppRun<App> implements Embedding {
         withRefusedConnections(`${process.name} ${crash.cause}`, observations),
       );
     else
-      observations.violated(
-        'no-crash',
-        crashed(process, crash, observations.statementsOf(process)),
-      );
+      observations
+        .guardOf('no-crash')
+        .run(() =>
+          observations.violated(
+            'no-crash',
+            crashed(process, crash, observations.statementsOf(process)),
+          ),
+        );
   }
 
   /** The instances are suspended meanwhile, so that all queries of the check see the same rows. */

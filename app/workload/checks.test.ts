@@ -1,13 +1,15 @@
 /** Each built-in check detects an application with a seeded bug, and passes the correct one. */
+
 import {
   createConnection,
   type Pool,
   type PoolConnection,
   type RowDataPacket,
 } from 'mysql2/promise';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { createTable, faultOnApp, poolOf, runApp } from '../../testing/application.ts';
 import type { AppDefinition, PinnedFault } from '../index.ts';
+import { Observations } from './observations.ts';
 
 type Handler = (pool: Pool, id: number) => Promise<unknown>;
 
@@ -217,7 +219,18 @@ describe('a run is unknown, not invalid,', () => {
       check: (query) => query('SELECT * FROM u').then(() => {}),
     });
     expect(verdict).toBe('unknown');
-    expect(cause).toContain("the application's check failed: Table 'test.u' doesn't exist");
+    expect(cause).toContain(
+      "the application's check threw an exception: Table 'test.u' doesn't exist",
+    );
+  });
+
+  test('if a built-in check throws', async () => {
+    const spy = vi.spyOn(Observations.prototype, 'violated').mockImplementation(() => {
+      throw new TypeError('a slip');
+    });
+    onTestFinished(() => spy.mockRestore());
+    const { verdict, cause } = await run((pool) => pool.query('BEGIN'), []);
+    expect([verdict, cause]).toEqual(['unknown', 'the checker itself failed: TypeError: a slip']);
   });
 
   test('if two processes share a pool, as after a static import', async () => {

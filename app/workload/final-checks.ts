@@ -38,9 +38,14 @@ export async function checkConnections<App>(
   let connections = 0;
   for (const { running } of instances) {
     if (running === undefined) continue;
-    const { examined, leak } = await probeForLeak(running, nextRequest);
-    if (leak !== undefined) observations.violated('no-leaked-connection', leak);
-    connections += examined;
+    // `runAsync` would let the application run for a further turn, which changes the trace.
+    try {
+      const { examined, leak } = await probeForLeak(running, nextRequest);
+      if (leak !== undefined) observations.violated('no-leaked-connection', leak);
+      connections += examined;
+    } catch (error) {
+      observations.guardOf('no-leaked-connection').caught(error);
+    }
   }
   return connections;
 }

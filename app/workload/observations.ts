@@ -1,3 +1,4 @@
+import { cached } from '../../base/cached.ts';
 import type { CaseContext } from '../../cases/shared/case.ts';
 import {
   type ApplicationCheck,
@@ -10,6 +11,7 @@ import type { Op } from '../../checker/history.ts';
 import { signatureOfText } from '../../checker/violation-signature.ts';
 import type { SimulatedCluster } from '../../cluster/surface.ts';
 import type { SequenceEvent } from '../../reports/model/sequence.ts';
+import { CheckGuard } from '../../rules/guard.ts';
 import { render } from '../../rules/render.ts';
 import type { CompletedRequest } from '../definition.ts';
 import { unscoped } from '../node/scope.ts';
@@ -47,6 +49,7 @@ export class Observations implements MachineObserver {
   /** Set by `setup`. */
   ctx: CaseContext | undefined = undefined;
   private readonly violations = new Map<ApplicationCheck, AppViolation[]>();
+  private readonly guards = new Map<ApplicationCheck, CheckGuard>();
   private recorded = 0;
 
   constructor(
@@ -61,7 +64,14 @@ export class Observations implements MachineObserver {
     // Without autocommit, a read also opens a transaction, which a BEGIN ends without harm.
     const isNested = begin && (kindOf(begin.sql) === 'begin' || statement.startTs !== undefined);
     if (!isNested || !statement.inTransaction || this.isProbing) return;
-    this.violated('no-nested-begin', nestedBegin(statement, begin));
+    this.guardOf('no-nested-begin').run(() =>
+      this.violated('no-nested-begin', nestedBegin(statement, begin)),
+    );
+  }
+
+  /** `conclude` records its failure. */
+  guardOf(check: ApplicationCheck): CheckGuard {
+    return cached(this.guards, check, () => new CheckGuard());
   }
 
   failed(sql: string, error: unknown): void {
@@ -131,6 +141,9 @@ export class Observations implements MachineObserver {
   }
 
   conclude(examined: ExaminedRecord): void {
+    for (const [check, { failure }] of this.guards)
+      if (failure !== undefined && !this.skipped.includes(check))
+        this.recordVerdict({ check, doubt: failure });
     const skipped = this.skipped.map((check) => [check, { cases: 0, note: 'listed in "skip"' }]);
     this.recordOwn(EXAMINED, { ...examined, ...Object.fromEntries(skipped) });
   }

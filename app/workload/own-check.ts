@@ -41,7 +41,9 @@ export async function runOwnCheck(
         violationOfBreach(breach, queries, observations, process.machine),
       );
   } catch (error) {
-    observations.inconclusive('check', `the application's check failed: ${messageOf(error)}`);
+    observations
+      .guardOf('check')
+      .caught(messageOf(error), "the application's check threw an exception");
   } finally {
     session.close();
   }

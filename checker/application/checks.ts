@@ -1,7 +1,7 @@
 import { cached } from '../../base/cached.ts';
 import { APPLICATION_RULES } from '../../rules/catalogue/application.ts';
 import { idsOf } from '../../rules/catalogue/index.ts';
-import { type CheckCollector, defineCheck, runCheck, runChecks } from '../check.ts';
+import { CHECKER_FAILED, type CheckCollector, defineCheck, runCheck, runChecks } from '../check.ts';
 import type { CheckResult, HistoryChecker } from '../checker.ts';
 import type { Op } from '../history.ts';
 import { EACH_OPERATION_CHECK } from '../rule-checker.ts';
@@ -37,8 +37,10 @@ function report(
   if (records === undefined) return cases;
   const [distortion] = found.get('sql') ?? found.get('repeatable') ?? [];
   for (const record of records) {
-    if ('doubt' in record) collector.inconclusive(record.doubt);
-    else {
+    if ('doubt' in record) {
+      if (record.doubt.startsWith(CHECKER_FAILED)) collector.failure ??= record.doubt;
+      else collector.inconclusive(record.doubt);
+    } else {
       const { cause, ...rest } = record.violation;
       const reason = `${cause}; this may be an effect of app.${distortion?.check}`;
       if (distortion === undefined) collector.addInOrder(record.atUs, rest);
