@@ -15,6 +15,7 @@
 
 import { ranksLast } from '../rules/catalogue/index.ts';
 import type { RuleCounts } from '../rules/collector.ts';
+import type { Harm } from '../rules/harm.ts';
 import type { Violation } from '../rules/violation.ts';
 import type { Op } from './history.ts';
 
@@ -62,11 +63,29 @@ export interface ExpectedViolation {
   readonly signature: string;
   /** The violation in one sentence. */
   readonly cause: string;
+  /** What it means for users; absent for a finding, whose signature says that. */
+  readonly harm?: Harm;
 }
 
 /** A violation without its evidence. */
 export interface BriefViolation extends Pick<Violation, 'rule' | 'atUs'> {
   readonly cause: string;
+}
+
+/** The violations of a check, starting with the one that leads. */
+export function violationsOf(check: Omit<CheckResult, 'examined' | 'unit'>): RenderedViolation[] {
+  const { verdict, rule, cause, ops, atUs, message, evidence, variant, site, harm, chain } = check;
+  if (verdict !== 'invalid' || rule === undefined) return [];
+  const details = {
+    ...(atUs !== undefined && { atUs }),
+    ...(message && { message }),
+    ...(evidence && { evidence }),
+    ...(variant && { variant }),
+    ...(site && { site }),
+    ...(harm && { harm }),
+    ...(chain && { chain }),
+  };
+  return [{ rule, cause, ops, ...details }, ...(check.alsoViolated ?? [])];
 }
 
 /** Checks a history one operation at a time, live or from disk. */

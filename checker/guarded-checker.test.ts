@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
+import { acceptExpected, excuseUndecided } from '../runner/phases/expected-violations.ts';
 import { checkRule } from './check.ts';
 import type { CheckResult, HistoryChecker } from './checker.ts';
 import { symptom } from './evidence-parts.ts';
-import { acceptExpected, excuseUndecided } from './expected-violations.ts';
 import { GuardedChecker } from './guarded-checker.ts';
 
 const FAILURE = expect.stringMatching(/^the checker itself failed: .*a slip/);

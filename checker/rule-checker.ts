@@ -1,4 +1,5 @@
 import { groupBy } from '../base/group-by.ts';
+import { variantOfText } from '../rules/identity.ts';
 import { describeAssertion, hasFailedAssertion, isFailedAssertion } from './assertion.ts';
 import {
   CHECKER_FAILED,
@@ -15,7 +16,6 @@ import type { Op } from './history.ts';
 import { LEDGER_F } from './ledger/ledger-ops.ts';
 import { PROGRESS_CHECK } from './progress.ts';
 import type { Breach, Rule } from './rule.ts';
-import { signatureOfText } from './violation-signature.ts';
 import { SETUP } from './workload-checker.ts';
 
 type History = readonly Op[];
@@ -61,7 +61,7 @@ export class RuleChecker implements HistoryChecker {
   /** Assertions inside operations are visible only when they fail. */
   private assertionChecks(): Check<History>[] {
     const failed = groupBy(this.history.filter(hasFailedAssertion), ({ error = '' }) =>
-      signatureOfText(this.name, error),
+      variantOfText(error),
     );
     if (failed.size === 0) return [];
     const run = (collector: CheckCollector, history: History): number => {

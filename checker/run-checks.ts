@@ -46,24 +46,17 @@ export const INVARIANT_CHECK = defineCheck(
   },
 );
 
-export const FAULT_CHECKS: readonly Check<readonly FaultRecord[]>[] = [
-  defineCheck('faults.took-effect', (collector, faults) => {
-    const injected = faults.filter(
-      ({ tookEffect, crowdedOut, wasIdle }) => tookEffect || !(crowdedOut || wasIdle),
-    );
-    const failed = injected.find(({ tookEffect }) => !tookEffect);
-    reportFault(collector, failed);
-    collector.skipped['faults.took-effect'] += faults.length - injected.length;
-    return injected.length;
-  }),
-  defineCheck('faults.healed', (collector, faults) => {
+export const HEALED_CHECK: Check<readonly FaultRecord[]> = defineCheck(
+  'faults.healed',
+  (collector, faults) => {
     const failed = faults.find(({ healed }) => !healed);
     reportFault(collector, failed);
     return faults.filter(({ tookEffect }) => tookEffect).length;
-  }),
-];
+  },
+);
 
-function reportFault(collector: CheckCollector, record: FaultRecord | undefined): void {
+/** A fault that did not begin or end as planned leaves the run without a verdict. */
+export function reportFault(collector: CheckCollector, record: FaultRecord | undefined): void {
   if (record === undefined) return;
   const { nemesis, fault, hit, atUs, note } = record;
   collector.inconclusive(`${nemesis}: ${fault} ${hit} at ${clockMs(atUs)}: ${note}`);

@@ -121,7 +121,14 @@ export class WorkloadChecker implements HistoryChecker {
         isComplete && anomaly.name === 'wrong-total' ? this.losses?.explain() : undefined;
       const stated = traced ?? violationOf(anomaly, this.model);
       const message = say`${stated.message}${{ detail: say` (${names.join(', ')})` }}`;
-      collector.addInOrder(this.seenAtUs(anomaly), { ...stated, message, variant: anomaly.name });
+      // If the money is all there in the end, only the read was wrong.
+      const isOnlyRead = anomaly.name === 'wrong-total' && isComplete && this.losses?.isRightAgain;
+      collector.addInOrder(this.seenAtUs(anomaly), {
+        ...stated,
+        message,
+        variant: anomaly.name,
+        ...(isOnlyRead && { harm: 'wrong answer' }),
+      });
     }
     if (problem !== undefined) collector.inconclusive(this.withLatestError(problem));
     return succeeded;

@@ -1,6 +1,6 @@
 import { tmpdir } from 'node:os';
 import { describe, expect, test } from 'vitest';
-import { idsOf, RULES } from '../rules/catalogue/index.ts';
+import { ALL_RULES } from '../checker/catalogue.ts';
 import { wavetankIn } from '../testing/command-line.ts';
 import { LIST_KINDS } from './list-kinds.ts';
 
@@ -27,7 +27,7 @@ describe('wavetank list', () => {
     const text = await list('checks');
     const names = text.split('\n').flatMap((line) => /\S+/.exec(line) ?? []);
     const ids = names.map((name) => name.replace('<case>', 'case').replace('<rule>', 'own-rule'));
-    expect(ids.sort()).toEqual(idsOf(RULES).sort());
+    expect(ids.sort()).toEqual(Object.keys(ALL_RULES).sort());
     expect(text).toMatch(/^cluster\.invariants .*\n(?: {2}.*\n)* {2}raft\.one-leader /m);
     expect(text).toMatch(/^ {2}pd\.routes .*\(skipped if it was not in the sample/m);
     expect(text).toMatch(/^requests\.own-writes .*\(only in the replay of a failure\)$/m);

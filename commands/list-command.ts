@@ -1,5 +1,7 @@
+import { groupBy } from '../base/group-by.ts';
 import { UsageError } from '../base/usage-error.ts';
 import { CASES } from '../cases/index.ts';
+import { ALL_RULES } from '../checker/catalogue.ts';
 import { BUGS } from '../cluster/shared/bugs.ts';
 import { FAULT_POINTS, type FaultPoint } from '../cluster/shared/fault-points.ts';
 import { PROFILES, type Profile } from '../cluster/shared/profiles.ts';
@@ -9,7 +11,8 @@ import { ALL_NEMESES } from '../nemesis/index.ts';
 import type { Nemesis } from '../nemesis/nemesis.ts';
 import { TRIGGER_EVENTS } from '../nemesis/trigger-events.ts';
 import { joined, oneLine, shortened } from '../reports/text/terminal.ts';
-import { checkOf, checksIn, idsOf, RULES, type RuleId } from '../rules/catalogue/index.ts';
+import { checkOf, isRuleId } from '../rules/catalogue/index.ts';
+import type { RuleDeclaration } from '../rules/rule.ts';
 import { DEFAULT_CASE } from '../runner/request/common-flags.ts';
 import { parseSettings } from '../runner/request/parse-flags.ts';
 import { type OutFlags, outOf, readConfig } from '../runner/request/resolve.ts';
@@ -33,7 +36,7 @@ const LISTS: Readonly<Record<ListKind, (flags: OutFlags) => Row[] | Promise<Row[
   nemeses: nemesisRows,
   faults: () => Object.entries(FAULT_KINDS).map(([name, kind]) => [name, describeFault(kind)]),
   events: () => Object.entries(TRIGGER_EVENTS),
-  checks: () => checksIn(RULES).flatMap(checkRows),
+  checks: checkRows,
   versions: () => Object.values(PROFILES).map(versionRow),
   bugs: () => Object.entries(BUGS),
   points: () => Object.entries(FAULT_POINTS).map(([name, point]) => [name, describePoint(point)]),
@@ -128,24 +131,25 @@ function describePoint({ summary, delayUs, isMild }: FaultPoint): string {
   return joined([summary, delayUs > 0 && '(needs delayUs)', isMild && '(mild)'], ' ');
 }
 
-/** A check, and below it the other rules that it reports. */
-function checkRows(check: RuleId): Row[] {
-  const parts = idsOf(RULES).filter((id) => id !== check && checkOf(id) === check);
-  return [
-    [nameOfCheck(check), describeRule(check)],
-    ...parts.map((id) => [`  ${id}`, describeRule(id)]),
-  ];
+/** Each check, and below it the other rules that it reports. */
+function checkRows(): Row[] {
+  const byCheck = groupBy(Object.entries(ALL_RULES), ([id]) => (isRuleId(id) ? checkOf(id) : id));
+  return [...byCheck].flatMap(([check, rules]) =>
+    rules
+      .toSorted(([a], [b]) => Number(b === check) - Number(a === check))
+      .map(([id, rule]) => [id === check ? nameOfCheck(id) : `  ${id}`, describeRule(rule)]),
+  );
 }
 
 /** A check that several cases share begins with the name of the case. */
-function nameOfCheck(id: RuleId): string {
+function nameOfCheck(id: string): string {
   return id === 'case.own-rule' ? '<case>.<rule>' : id.replace(/^case\./, '<case>.');
 }
 
-function describeRule(id: RuleId): string {
-  const { text, skips, when } = RULES[id];
+function describeRule({ text, skips, when, harm }: RuleDeclaration): string {
   const skipped = skips !== undefined && `(skipped if ${skips})`;
-  return joined([text, skipped, when === 'replay' && '(only in the replay of a failure)'], ' ');
+  const replay = when === 'replay' && '(only in the replay of a failure)';
+  return joined([text, `[${harm}]`, skipped, replay], ' ');
 }
 
 function versionRow({ name, memory, clusteredIndex }: Profile): Row {

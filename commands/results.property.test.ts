@@ -1,4 +1,5 @@
 /** What holds for every result, of a run or of a soak, in every format. */
+
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { githubNoteOfRun } from '../reports/ci/github.ts';
@@ -6,7 +7,9 @@ import { renderJunit } from '../reports/ci/junit.ts';
 import type { Coverage } from '../reports/model/coverage.ts';
 import type { RunReport } from '../reports/model/run-report.ts';
 import { targetName } from '../reports/target-name.ts';
+import { resultLines } from '../reports/text/result-text.ts';
 import { renderText } from '../reports/text/text.ts';
+import { upgradedSummary } from '../runner/store/upgrade/run.ts';
 import { sampleReport } from '../testing/samples/sample-report.ts';
 import { sampleResult, sampleSoakReport } from '../testing/samples/sample-soak.ts';
 import { githubNoteOfSoak } from './soak/soak-github.ts';
@@ -15,6 +18,7 @@ import { renderSoakText } from './soak/soak-text.ts';
 
 const DRAWS = { seed: 97, numRuns: 200 };
 const TERMINAL = { colour: false, columns: 80 };
+const VERBOSE = { ...TERMINAL, verbose: true };
 const DEFECT = 'txn.onePcMaxTs';
 const VERSIONS = ['TiDB v8.5.3', 'TiKV v8.5.5', 'PD v9.0.0-beta.2.pre-ga186e0cc61'];
 
@@ -72,14 +76,19 @@ function numbersIn(list = ''): number[] {
   return list.split(', ').map((item) => Number(/^[\d,]*/.exec(item)?.[0].replaceAll(',', '')));
 }
 
-function expectReadable(text: string, others: string[], names: string[], total: number): void {
+function expectReadable(text: string, others: string[], names: string[]): void {
   // A path or a command stays one line, so that it can be copied.
   const prose = text.split('\n').filter((line) => !/^report: |npx wavetank /.test(line));
   expect(prose.filter((line) => line.length > TERMINAL.columns)).toEqual([]);
   const unwrapped = text.replace(/\n +/g, ' ');
   for (const output of [unwrapped, ...others])
     for (const name of names) expect(output).toContain(name);
-  const [, stated, parts] = /^memory .*?([\d,]+) quota breach\w* \((.*)\)/m.exec(unwrapped) ?? [];
+}
+
+/** The row of memory states the number of breaches, and its details their outcomes. */
+function expectSum(verbose: string, total: number): void {
+  const row = /^memory .*?([\d,]+) quota breach\w*(?:; .*? v7\.6|; .*? expected)? (.*) 0 of the/m;
+  const [, stated, parts] = row.exec(verbose.replace(/\n +/g, ' ')) ?? [];
   expect([...numbersIn(stated), sum(numbersIn(parts))]).toEqual([total, total]);
 }
 
@@ -89,15 +98,11 @@ test('a run names its target, adds up and fits 80 columns', () => {
     const seededDefects = isSeeded ? [{ name: DEFECT, effect: 'a rule is broken' }] : [];
     const report: RunReport = {
       ...sample,
-      summary: { ...sample.summary, ...fields, coverage, seededDefects },
+      summary: upgradedSummary({ ...sample.summary, ...fields, coverage, seededDefects }),
     };
     const others = [renderJunit(report), githubNoteOfRun(report).summary];
-    expectReadable(
-      renderText(report, TERMINAL),
-      others,
-      isSeeded ? [name, DEFECT] : [name],
-      coverage.breaches.total,
-    );
+    expectReadable(renderText(report, TERMINAL), others, isSeeded ? [name, DEFECT] : [name]);
+    expectSum(resultLines(report, VERBOSE), coverage.breaches.total);
   });
   fc.assert(property, DRAWS);
 });
@@ -115,16 +120,12 @@ test('a soak names its target, adds up and fits 80 columns', () => {
     );
     const report = sampleSoakReport(results, { bugs: isSeeded ? [DEFECT] : [] });
     const { summary } = githubNoteOfSoak(report);
-    const passed = results.filter(({ outcome }) => outcome === 'valid');
-    const total = sum(passed.map(({ coverage }) => coverage?.breaches.total ?? 0));
+    const total = sum(results.map(({ coverage }) => coverage?.breaches.total ?? 0));
     const text = renderSoakText(report, TERMINAL);
-    expectReadable(
-      text,
-      [renderSoakJunit(report, results), summary],
-      isSeeded ? [name, DEFECT] : [name],
-      total,
-    );
-    expect(sum(numbersIn(text.split('\n')[1]))).toBe(results.length);
+    const others = [renderSoakJunit(report, results), summary];
+    expectReadable(text, others, isSeeded ? [name, DEFECT] : [name]);
+    expectSum(renderSoakText(report, VERBOSE), total);
+    expect(sum(numbersIn(/^[\d,]+ valid, .*/m.exec(text)?.[0]))).toBe(results.length);
     // Without the empty line, whatever a job appends would be part of the HTML block.
     expect(summary).toMatch(/<\/details>\n\n$/);
   });

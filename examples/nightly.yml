@@ -167,6 +167,8 @@ jobs:
           OVERVIEW: ${{ needs.soak.outputs.overview }}
           RESULT: ${{ needs.soak.result }}
         run: |
+          # The first line is like "✗ invalid: lost data in seed 7; causes: 2 new, 1 known".
+          harm=$(sed -n '1s/^[^:]*: \([a-z0-9 ;]* in seed [0-9]*\).*/\1: /p' <<< "$OVERVIEW")
           counts=$(sed -n '1s/.*\(: [0-9,]* new, [0-9,]* known\)$/\1/p' <<< "$OVERVIEW")
           link="Reports: $GITHUB_SERVER_URL/$GITHUB_REPOSITORY/actions/runs/$GITHUB_RUN_ID"
           # Indented, the overview is a code block, in which nothing is markup or a mention.
@@ -178,8 +180,8 @@ jobs:
             gh issue edit "$issue" --title "$TITLE: passed last night"
             gh issue comment "$issue" --body "$(printf 'This night passed.\n\n%s' "$body")"
           elif [ -n "$issue" ]; then
-            gh issue edit "$issue" --title "$TITLE$counts"
+            gh issue edit "$issue" --title "${harm^}$TITLE$counts"
             gh issue comment "$issue" --body "$body"
           else
-            gh issue create --title "$TITLE$counts" --body "$body"
+            gh issue create --title "${harm^}$TITLE$counts" --body "$body"
           fi

@@ -1,12 +1,12 @@
 import { describe, expect, test } from 'vitest';
 import { SECOND_US } from '../base/time-units.ts';
-import { composeCoverage } from '../runner/report/compose-coverage.ts';
 import { drain } from '../runner/run/drain.ts';
 import { decidePlan } from '../runner/settings/decide-plan.ts';
 import { resolveOptions, topologyFor } from '../runner/settings/options.ts';
 import { readPlan } from '../runner/settings/plan-file.ts';
 import type { Settings } from '../runner/settings/settings.ts';
 import { writePlan } from '../runner/settings/write-yaml.ts';
+import { coverageOfResult } from '../testing/coverage-of-result.ts';
 import { runInMemory } from '../testing/run-in-memory.ts';
 import type { PlannedFault } from './fault.ts';
 import { MAX_FAULTS } from './plan.ts';
@@ -24,10 +24,10 @@ async function runPlan(faults: string, settings: Settings = {}) {
   const runTimeUs = 30 * SECOND_US;
   const plan = readPlan('plan.yaml', `faults: [${faults}]`, TOPOLOGY, runTimeUs);
   const small = { accounts: 100, concurrency: 8, quotaProbe: 'off', runTimeUs } as const;
-  const { result, verdict } = await runInMemory({ ...small, ...settings }, drain, plan);
+  const { result, options, verdict } = await runInMemory({ ...small, ...settings }, drain, plan);
   expect(verdict).toMatchObject({ verdict: 'valid' });
   const seconds = result.faults.map(({ atUs }) => (atUs - result.planStartUs) / SECOND_US);
-  return { ...composeCoverage(result, 'ledger'), records: result.faults, seconds };
+  return { ...coverageOfResult({ result, options }), records: result.faults, seconds };
 }
 
 describe('a kill of a TiDB node', () => {

@@ -1,11 +1,21 @@
 import { expect, test } from 'vitest';
+import type { ViolationSummary } from '../rules/violation.ts';
+import { withoutVerdict } from '../runner/store/signatures/violations.ts';
+import { sampleViolation } from '../testing/samples/sample-violation.ts';
 import { causesOf } from './causes.ts';
-import type { IndexedRun, IndexedSoak } from './model/store-index.ts';
+import type { IndexedRun } from './model/store-index.ts';
+
+function violationsOf(verdict: IndexedRun['verdict'], signature: string): ViolationSummary[] {
+  if (verdict === 'valid') return [];
+  const violation = sampleViolation(signature, { cause: signature });
+  return [verdict === 'invalid' ? violation : withoutVerdict('worker', signature)];
+}
 
 function run(verdict: IndexedRun['verdict'], signature: string, startedAt: string): IndexedRun {
   return {
     verdict,
     signature,
+    violations: violationsOf(verdict, signature),
     startedAt,
     name: startedAt,
     case: 'ledger',
@@ -31,8 +41,8 @@ test('failures are listed once per cause: invalid first, then by frequency', () 
     run('invalid', 'twice', '4'),
   ];
   expect(
-    causesOf(runs).map(({ latest, count, first }) => [
-      latest.cause,
+    causesOf(runs).map(({ sentence, latest, count, first }) => [
+      sentence,
       latest.startedAt,
       count,
       first.startedAt,
@@ -53,13 +63,20 @@ test('failures are counted for each of the last 14 days', () => {
 test('the history ends with the latest soak, even if that saved no run', () => {
   const failure = run('invalid', 'lost', '2026-12-18T02:00:00.000Z');
   const totals = { seeds: '1..9', outcomes: [], unsavedSeeds: 9, rows: [], summary: '' };
-  const soak = { ...run('valid', '', '2026-12-20T02:00:00.000Z'), ...totals, failures: [] };
+  const soak = {
+    ...run('valid', '', '2026-12-20T02:00:00.000Z'),
+    ...totals,
+    harms: [],
+    failures: [],
+  };
   expect(causesOf([failure], [soak])[0]?.daily.slice(-3)).toEqual([1, 0, 0]);
 });
 
-test('signatures that a soak lists as one failure are one cause', () => {
-  const runs = ['pd.lease', 'pd.serving'].map((rule) => run('invalid', rule, '2026-12-20'));
-  const failure = { signature: 'pd.lease', also: ['pd.serving'], link: 'report.html' };
-  const soak = { ...runs[0], failures: [failure] } as unknown as IndexedSoak;
-  expect(causesOf(runs, [soak]).map(({ count }) => count)).toEqual([2]);
+test('the index groups runs as a soak does, and puts the worst harm first', () => {
+  const rules = ['pd.lease', 'pd.serving', 'ledger.acked-present'];
+  const runs = rules.map((rule) => run('invalid', rule, '2026-12-20'));
+  expect(causesOf(runs).map(({ harms, count }) => [harms[0]?.harm, count])).toEqual([
+    ['lost data', 1],
+    ['broken rule', 2],
+  ]);
 });

@@ -1,15 +1,19 @@
 import { count, counted } from '../base/counted.ts';
-import type { BreachCounts, Coverage } from './model/coverage.ts';
-import { isOfMoney } from './row-verdicts.ts';
+import {
+  type BreachCounts,
+  describeOutcomes,
+  outcomesWithoutPanic,
+} from '../checker/quota/breach-counts.ts';
+import type { Coverage } from './model/coverage.ts';
 
 /**
  * The evidence behind a valid verdict: `12,832 transfers under 31 faults; money conserved in 203
  * verifications; 41 quota breaches: 28 spilled, 13 cancelled, no panic`. Only for valid runs, or a
  * sum of them, because it claims that the verifications found the right total.
  *
- * @param expected the signatures of their expected violations
+ * @param isConserved false if an expected violation concerns the money
  */
-export function describeCoverage(coverage: Coverage, expected: readonly string[] = []): string {
+export function describeCoverage(coverage: Coverage, isConserved = true): string {
   const { transfers, operations, faults, verifications, breaches, unknownCommits } = coverage;
   const work = [];
   if (transfers > 0) work.push(counted(transfers, 'transfer'));
@@ -22,7 +26,7 @@ export function describeCoverage(coverage: Coverage, expected: readonly string[]
     const commits = unknownCommits === 0 ? 'no commit' : counted(unknownCommits, 'commit');
     parts.push(`${commits} with an unknown outcome`);
   }
-  if (verifications > 0 && !expected.some(isOfMoney))
+  if (verifications > 0 && isConserved)
     parts.push(`money conserved in ${counted(verifications, 'verification')}`);
   if (verifications > 0 || breaches.total > 0) {
     // In a valid run, every panic is one that `--known-panic=expect` accepts.
@@ -49,47 +53,4 @@ function describeCauses(total: number, own: BreachCounts): string {
   if (own.total === total) return 'all from the verification';
   const outcomes = describeOutcomes(own);
   return `${count(own.total)} from the verification (${outcomes}), ${count(total - own.total)} provoked`;
-}
-
-/** The breaches that are not those of the verification. */
-export function provokedBreaches(all: BreachCounts, own: BreachCounts): BreachCounts {
-  const names = Object.keys(all) as (keyof BreachCounts)[];
-  const rest = names.map((name) => [name, (all[name] ?? 0) - (own[name] ?? 0)]);
-  return { ...all, ...Object.fromEntries(rest) };
-}
-
-/** `28 spilled, 13 cancelled, 1 panicked`: the parts add up to the total. */
-export function describeOutcomes(breaches: BreachCounts, panicked = 'panicked'): string {
-  return [...outcomesWithoutPanic(breaches), ...some(breaches.panicked, panicked)].join(', ');
-}
-
-function outcomesWithoutPanic(breaches: BreachCounts): string[] {
-  const { total, spilled, cancelled, panicked, interrupted } = breaches;
-  const rest = total - spilled - cancelled - panicked;
-  const others =
-    interrupted === undefined
-      ? some(rest, 'throttled, logged or ended by a fault')
-      : [
-          ...some(rest - interrupted, 'completed in memory'),
-          ...some(interrupted, 'ended by a fault or KILL'),
-        ];
-  return [...degradations(breaches), ...others];
-}
-
-/** If statements spilled only before their cancellation, that must not read like no spill. */
-function degradations({
-  spilled,
-  cancelled,
-  cancelledAfterSpill: both = 0,
-}: BreachCounts): string[] {
-  if (spilled > 0 || both === 0)
-    return [...some(spilled, 'spilled'), ...some(cancelled, 'cancelled')];
-  return [
-    `${count(both)} spilled and ${both === 1 ? 'was' : 'were'} then cancelled`,
-    ...some(cancelled - both, 'cancelled without a spill'),
-  ];
-}
-
-function some(n: number, outcome: string): string[] {
-  return n > 0 ? [`${count(n)} ${outcome}`] : [];
 }

@@ -1,19 +1,25 @@
 /** The wording of expected violations, and of the way to accept one. Runs and soaks share it. */
+
 import type { ReportedCheck } from './model/run-report.ts';
+import type { FailureAdvice } from './model/run-summary.ts';
 import { oneLine } from './text/terminal.ts';
 
 export const WAVETANK_DEFECT =
   'This is a defect of Wavetank, not of TiDB: a built-in case failed on the simulation without a seeded or modelled defect.';
 
-export const TO_ACCEPT = 'To accept it, add to expected-findings in the configuration';
+/** It must not seem that the entries would also accept what is never offered, such as lost data. */
+export function howToAccept({ unexpected = [], acceptable = [] }: FailureAdvice): string {
+  const what = acceptable.length < unexpected.length ? 'the lesser failures' : 'it';
+  return `To accept ${what}, add to expected-findings in the configuration`;
+}
 
 /** Items of a YAML list. They must not be wrapped. */
 export function entryLines(entries: readonly string[]): string[] {
   return entries.map((entry) => `  - ${oneLine(JSON.stringify(entry))}`);
 }
 
-export function acceptLines(entries: readonly string[] = []): string[] {
-  return entries.length === 0 ? [] : [`${TO_ACCEPT}:`, ...entryLines(entries)];
+export function acceptLines(advice: FailureAdvice): string[] {
+  return advice.acceptable ? [`${howToAccept(advice)}:`, ...entryLines(advice.acceptable)] : [];
 }
 
 /** The signatures of the expected violations of a run. */

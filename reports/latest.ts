@@ -1,7 +1,11 @@
 import { count } from '../base/counted.ts';
 import type { VerdictKind } from '../checker/checker.ts';
+import { describeLead } from './failures/describe.ts';
+import { groupFailures } from './failures/group.ts';
+import { countNovelties, NEW } from './failures/novelty.ts';
+import { harmsOf, worstFailureFirst, worstFirst } from './failures/rank.ts';
+import type { HarmSummary } from './model/failure-group.ts';
 import type { IndexedFailure, IndexedRun, IndexedSoak, StoreIndex } from './model/store-index.ts';
-import { countNovelties, isKnown, NEW } from './novelty.ts';
 
 /** Results that began within this time before the newest one belong to the same night. */
 const NIGHT_MS = 12 * 3_600_000;
@@ -17,11 +21,13 @@ export interface LatestResults {
   readonly headline: string;
   /** Start of the first of them, in ISO 8601. */
   readonly since: string;
-  /** The distinct failures of its soaks, new ones first. */
+  /** The distinct failures of its soaks, the worst first. */
   readonly failures: readonly IndexedFailure[];
-  /** `2 new, 1 known`; empty without a failure, or without an earlier soak. */
-  readonly newAndKnown: string;
-  /** The worst first, then those with the most new failures, then soaks before runs. */
+  /** The harms of all its results, the worst first. */
+  readonly harms: readonly HarmSummary[];
+  /** `lost data in seed 7; causes: 2 new, 1 known`; empty if there is neither. */
+  readonly lead: string;
+  /** By verdict, then by their worst failure, then soaks before runs. */
   readonly results: readonly Result[];
 }
 
@@ -36,18 +42,20 @@ export function latestOf({ runs, soaks }: StoreIndex): LatestResults | undefined
   const newestMs = Math.max(...all.map(startOf));
   const results = all
     .filter((result) => newestMs - startOf(result) <= NIGHT_MS)
-    .sort((a, b) => rankOf(a) - rankOf(b) || countNew(b) - countNew(a));
+    .sort((a, b) => rankOf(a) - rankOf(b) || worstFailureFirst(worstOf(a), worstOf(b)));
   const [worst] = results;
   if (worst === undefined) return undefined;
   const since = new Date(Math.min(...results.map(startOf))).toISOString();
   const distinct = distinctFailures(results);
-  const newAndKnown = countNovelties(distinct.map(({ novelty }) => novelty));
+  const hasHistory = distinct.some(({ novelty }) => novelty !== '');
   // The first soak of a store had none to compare with, but its failures count as new.
   const failures = distinct.map((one) =>
-    newAndKnown && !one.novelty ? { ...one, novelty: NEW } : one,
+    hasHistory && !one.novelty ? { ...one, novelty: NEW } : one,
   );
+  const harms = results.flatMap(harmsIn).sort(worstFirst);
+  const lead = describeLead(harms, countNovelties(failures, hasHistory));
   const headline = headlineOf(worst, results);
-  return { verdict: worst.verdict, headline, since, failures, newAndKnown, results };
+  return { verdict: worst.verdict, headline, since, failures, harms, lead, results };
 }
 
 function rankOf({ verdict }: Result): number {
@@ -58,24 +66,31 @@ function failuresOf(result: Result): IndexedFailure[] {
   return 'seeds' in result ? result.failures.filter(({ isTolerated }) => !isTolerated) : [];
 }
 
-function countNew(result: Result): number {
-  return failuresOf(result).filter(({ novelty }) => !isKnown(novelty)).length;
+function harmsIn(result: Result): readonly HarmSummary[] {
+  if ('seeds' in result) return result.harms;
+  return harmsOf((result.violations ?? []).map((one) => ({ ...one, seed: result.seed })));
+}
+
+function worstOf(result: Result): Parameters<typeof worstFailureFirst>[0] {
+  const harms = harmsIn(result).filter(({ isExpected }) => !isExpected);
+  return { harms, ...failuresOf(result)[0], count: 0 };
 }
 
 /** The second soak of a night knows a failure from the first. It counts once, as new. */
 function distinctFailures(results: readonly Result[]): IndexedFailure[] {
-  const all = results
+  // Each soak has already found the cause of each of its failures.
+  const causes = results
     .flatMap(failuresOf)
-    .sort((a, b) => Number(isKnown(a.novelty)) - Number(isKnown(b.novelty)));
-  return all.filter((failure) => all.find((other) => shareSignature(failure, other)) === failure);
-}
-
-function shareSignature(a: IndexedFailure, b: IndexedFailure): boolean {
-  const [ofA, ofB] = [
-    [a.signature, ...(a.also ?? [])],
-    [b.signature, ...(b.also ?? [])],
-  ];
-  return ofA.some((signature) => ofB.includes(signature));
+    .map((failure) => ({ failure, violations: failure.violations.slice(0, 1) }));
+  return groupFailures(causes)
+    .map((alike) => {
+      const same = alike.map(({ run }) => run.failure).sort(worstFailureFirst);
+      const [{ knownSince, ...worst }] = same as [IndexedFailure];
+      const unknown = same.find((one) => one.knownSince === undefined);
+      if (unknown !== undefined) return { ...worst, novelty: unknown.novelty };
+      return { ...worst, ...(knownSince && { knownSince }) };
+    })
+    .sort(worstFailureFirst);
 }
 
 /** `soak of ledger on simulated TiDB v8.5.0`, `bank on MariaDB 11.8, seed 7`. */

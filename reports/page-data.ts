@@ -9,7 +9,7 @@ import type { OperationSeries, RunReport, ViolationWindow } from './model/run-re
 import type { ShownFault } from './model/shown-fault.ts';
 import type { ContributionRow, ShrinkReport } from './model/shrink-report.ts';
 import type { StoreIndex } from './model/store-index.ts';
-import { failedVerdict } from './row-verdicts.ts';
+import { rowsOfRun } from './run-rows.ts';
 import { standingOf } from './standing.ts';
 import { operationWords } from './text/operation-words.ts';
 
@@ -119,7 +119,7 @@ export function toPageData(report: RunReport, shrunk?: ShrunkRun): PageData {
   return {
     report: first === undefined ? rest : { ...rest, firstViolation: { ...first, logs: [] } },
     log: { logs: logs.map((log) => ({ ...log, line: cut(log.line, TEXT_LIMIT) })), logsOmitted },
-    ...(isHealthy && !failedVerdict('money', report) && { ledger: ledgerProgress(series) }),
+    ...(isHealthy && isConserved(report) && { ledger: ledgerProgress(series) }),
     operations: series.operations.map((one) => thin(one, series.bucketUs, keep)),
     keyOperations: keyOperations.map(({ op }) => {
       const { value: _, ...facts } = op;
@@ -127,6 +127,16 @@ export function toPageData(report: RunReport, shrunk?: ShrunkRun): PageData {
     }),
     ...(shrunk === undefined ? {} : { shrunk }),
   };
+}
+
+function isConserved(report: RunReport): boolean {
+  const money = rowsOfRun(report).find(({ name }) => name === 'money');
+  if (money !== undefined) return money.verdict === 'valid';
+  // The earliest releases recorded no counters.
+  return report.checks.some(
+    ({ name, verdict, examined }) =>
+      name === 'ledger.total-zero' && verdict === 'valid' && examined !== 0,
+  );
 }
 
 /** Decodes `bucketDeltas`. */

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { sampleViolation } from '../testing/samples/sample-violation.ts';
 import { shareBrowser } from '../testing/shared-browser.ts';
 import { buildPage } from '../tools/build/build-page.ts';
 import { renderAddedRun, renderStoreHtml } from './html.ts';
@@ -54,7 +55,8 @@ const SOAK: IndexedSoak = {
   unsavedSeeds: 999,
   simulatedSeconds: 90_000,
   wallSeconds: 3000,
-  rows: [['money', '12 transfers under 3 faults']],
+  rows: [{ name: 'money', lines: ['12 transfers under 3 faults'] }],
+  harms: [],
   summary: 'soak/x/report.html',
   folder: 'soak/x',
   outcomes: [
@@ -67,11 +69,16 @@ const SOAK: IndexedSoak = {
       verdict: 'invalid',
       signature: 'x: y',
       novelty: 'new',
-      what: `x: ${HOSTILE}`,
+      check: 'x',
+      cause: HOSTILE,
+      harms: [{ harm: 'leak', rule: 'x', cause: `${HOSTILE}!`, count: 1, rules: ['x'] }],
+      violations: [sampleViolation('x: y')],
       count: 3,
-      seed: '17',
+      seeds: ['17'],
+      runDir: 'runs/17',
+      isSaved: true,
       command: 'npx wavetank run ledger --seed=17',
-      link: 'soak/x/runs/17/report.html',
+      links: { 17: 'soak/x/runs/17/report.html' },
     },
   ],
 };

@@ -1,5 +1,6 @@
 import { idsOf, RULES, type RuleId, type SkippingRuleId } from './catalogue/index.ts';
 import { CheckGuard } from './guard.ts';
+import { keyOf } from './identity.ts';
 import { NO_TIME, type StatedViolation, type Violation, violationOf } from './violation.ts';
 
 /** Copies of this object share its shape, so `examined['raft.lease']++` is a field access. */
@@ -23,7 +24,7 @@ export interface RuleCounts {
 export class Collector {
   readonly examined: Record<RuleId, number> = { ...ZEROS };
   readonly skipped: Record<SkippingRuleId, number> = { ...ZEROS };
-  /** By rule and variant. */
+  /** By identity. */
   private readonly found = new Map<string, { earliest: Violation; count: number }>();
   private readonly guards = new Map<RuleId, CheckGuard>();
 
@@ -44,7 +45,7 @@ export class Collector {
    * variant, so a site that gives only some of them a variant must pass the violation itself.
    */
   report(rule: RuleId, atUs: number, stated: StatedViolation | (() => StatedViolation)): void {
-    const plain = this.found.get(rule);
+    const plain = typeof stated === 'function' ? this.found.get(keyOf({ rule })) : undefined;
     if (typeof stated !== 'function') this.keep(violationOf(rule, atUs, stated), 1);
     else if (plain !== undefined && atUs >= timeOf(plain.earliest)) plain.count++;
     else this.report(rule, atUs, stated());
@@ -83,8 +84,7 @@ export class Collector {
   }
 
   private keep(violation: Violation, times: number): void {
-    const { rule, variant } = violation;
-    const key = variant === undefined ? rule : `${rule}: ${variant}`;
+    const key = keyOf(violation);
     const { earliest = violation, count = 0 } = this.found.get(key) ?? {};
     const isEarlier = timeOf(violation) < timeOf(earliest);
     this.found.set(key, { earliest: isEarlier ? violation : earliest, count: count + times });

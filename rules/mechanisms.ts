@@ -1,8 +1,9 @@
 /**
  * Rules that guard one mechanism at its successive steps. The first violation of an invariant ends
  * a run, so one defect breaks one of them in some seeds, and another in the rest, but never both.
+ * Leaks are not among them: two leaks have different owners.
  */
-import type { RuleId } from './catalogue/index.ts';
+import { isRuleId, RULES, type RuleId } from './catalogue/index.ts';
 
 const MECHANISMS: Readonly<Record<string, readonly RuleId[]>> = {
   'Raft election': ['raft.vote', 'raft.term', 'raft.one-leader', 'state.raft.monotonic'],
@@ -59,12 +60,6 @@ const MECHANISMS: Readonly<Record<string, readonly RuleId[]>> = {
   'commit outcome': ['txn.client.outcome', 'requests.commit-confirmed', 'truth.outcomes'],
   'GC safe point': ['txn.garbage.lifetime', 'txn.garbage.safe-point'],
   'GC of locks': ['txn.garbage', 'txn.garbage.locks'],
-  'memory release': [
-    'memory.baseline',
-    'quota.no-leak',
-    'quota.no-leak.resources',
-    'quota.audit.session',
-  ],
   'memory tracking': ['quota.audit.held', 'quota.audit.tree'],
   'quota actions': [
     'quota.audit.chain',
@@ -82,4 +77,13 @@ const BY_RULE = new Map<string, string>(
 /** Undefined for a rule that stands alone, and for a symptom, which has many causes. */
 export function mechanismOf(rule: string): string | undefined {
   return BY_RULE.get(rule);
+}
+
+/**
+ * Whether a rule only judges what clients saw, so that its violation does not locate the defect.
+ * That includes every rule that is not in the catalogue, such as those of a case.
+ */
+export function isSymptom(rule: string): boolean {
+  if (!isRuleId(rule)) return true;
+  return RULES[rule].component === 'unknown' && !BY_RULE.has(rule);
 }

@@ -1,4 +1,5 @@
 import type { Component } from './evidence.ts';
+import type { Harm } from './harm.ts';
 
 /**
  * When a rule is evaluated: at the `event` that could violate it, on the `state` of the nodes
@@ -12,6 +13,12 @@ export interface RuleDeclaration {
   readonly text: string;
   /** Singular noun for one case, which counts as examined only if it could have failed. */
   readonly unit: string;
+  /** What a result calls not checked if no case was examined. Every check has it. */
+  readonly subject?: string;
+  /** What its violation means for users. A violation can state another, if it knows more. */
+  readonly harm: Harm;
+  /** The variants that do another harm. */
+  readonly harmOfVariant?: Readonly<Record<string, Harm>>;
   /** The condition under which a case is skipped. Only a rule that states one can skip any. */
   readonly skips?: string;
   /** The component of a violation, unless its evidence names another. */
@@ -19,13 +26,11 @@ export interface RuleDeclaration {
   readonly when: When;
   /** The check that reports it. By default, that is the first two parts of its id. */
   readonly check?: string;
-  /**
-   * Any other violated check leads the result: it shows the harm, and its replay finds the cause.
-   */
+  /** Any other violated check gives the headline: its replay is more likely to find the cause. */
   readonly ranksLast?: true;
 }
 
-type Defaults = Pick<RuleDeclaration, 'component' | 'when' | 'check'>;
+type Defaults = Pick<RuleDeclaration, 'component' | 'when' | 'check' | 'harm'>;
 type Entry = Omit<RuleDeclaration, keyof Defaults> & Partial<Defaults>;
 
 /** Declares rules by id, each with the defaults unless it states its own. */

@@ -5,7 +5,7 @@ import { render } from './render.ts';
 import type { StatedViolation } from './violation.ts';
 
 /** The violation of a rule by one statement, as the rules of memory control state it. */
-export interface StatementViolation extends Pick<StatedViolation, 'variant'> {
+export interface StatementViolation extends Pick<StatedViolation, 'variant' | 'site'> {
   readonly rule: RuleId;
   /** A clause about the statement. */
   readonly text: Message | string;
@@ -24,10 +24,11 @@ export function violationBy(
   violation: StatementViolation,
 ): StatedViolation {
   const { node, connection, beganUs, sql } = statement;
-  const { text, expected, observed = text, variant } = violation;
+  const { text, expected, observed = text, variant, site } = violation;
   return {
     message: say`${{ node }}, connection ${connection}: ${text}`,
     ...(variant && { variant }),
+    ...(site && { site }),
     evidence: {
       kind: 'cause',
       expected: render([expected].flat()),

@@ -3,11 +3,13 @@
  * `render.ts` turns it into English. Soaks, `shrink` and diagrams read the rule and the evidence.
  */
 import { isSubRule, RULES, type RuleId } from './catalogue/index.ts';
-import type { ChainExcerpt, Evidence } from './evidence.ts';
+import type { ChainExcerpt, Component, Evidence } from './evidence.ts';
+import type { Harm } from './harm.ts';
+import type { ViolationIdentity } from './identity.ts';
 import type { Message } from './message.ts';
 
 /** A violated rule. It is plain data, which is saved as JSON. */
-export interface Violation {
+export interface Violation extends Pick<ViolationIdentity, 'site'> {
   readonly rule: RuleId;
   /** Virtual time, if it is known. */
   readonly atUs?: number;
@@ -18,6 +20,8 @@ export interface Violation {
    * kind of a request, or the words of a server or a user. It is never wording of Wavetank.
    */
   readonly variant?: string;
+  /** Present if the evidence shows another harm than its rule declares. */
+  readonly harm?: Harm;
   /** Indices of a few operations that show it. */
   readonly ops?: readonly number[];
   /** The entries of a ledger account that show it. */
@@ -28,6 +32,29 @@ export interface Violation {
 export type StatedViolation = Omit<Violation, 'rule' | 'atUs' | 'evidence'> & {
   readonly evidence: Omit<Evidence, 'component'> & Partial<Pick<Evidence, 'component'>>;
 };
+
+/**
+ * A violation as every result lists it, without its evidence. If a run has no verdict, the reason
+ * takes this form too, without a harm.
+ */
+export interface ViolationSummary extends ViolationIdentity {
+  /** The rule and the variant as one text. */
+  readonly signature: string;
+  /** Name of the check that reported it. */
+  readonly check: string;
+  /** What it means for users. */
+  readonly harm?: Harm;
+  /** The part of the system in which it was observed. */
+  readonly component: Component;
+  /** The violation in one sentence. */
+  readonly cause: string;
+  /** When it was first seen, in µs from the start of the run; absent if that is not known. */
+  readonly atUs?: number;
+  /** Present if `expected-findings` accepts it. */
+  readonly isExpected?: true;
+  /** Present if the replay of the run has traced the first violation to this one. */
+  readonly isTraced?: true;
+}
 
 /** Time of a violation that has none, such as a difference found after the run. */
 export const NO_TIME = Number.POSITIVE_INFINITY;

@@ -82,7 +82,10 @@ const DIRECTIONS: Readonly<Record<string, Direction>> = {
       '^(?!\\w+/)',
       'node_modules/',
       '^nemesis/fault-kinds\\.ts$',
-      '^checker/contract/(?:finding|scenario-sql|triggers)\\.ts$',
+      '^checker/contract/(?:finding|scenario-sql|signature|triggers)\\.ts$',
+      // Each check puts its own counters into words.
+      '^checker/(?:catalogue|counters|quota/breach-counts|recovery/downtime-words)\\.ts$',
+      '^checker/rows/',
     ],
     mayKnow: [CHECKER, NEMESIS, CLUSTER],
   },
@@ -114,9 +117,10 @@ function directionRules(name: string, direction: Direction): IForbiddenRuleType[
 const LAYERS: readonly string[] = [
   'reports/model/',
   'reports(?!/model)/',
+  'runner/store/signatures/',
   // Settings depend on the value of each target, which must not load the code that runs it.
   'runner/(?:settings/|(?:simulation|servers)/target\\.ts$)',
-  'runner/store/',
+  'runner/store(?!/signatures)/',
   'runner/phases/',
   'runner/simulation/(?!target\\.ts$)',
   'runner/servers/(?!target\\.ts$)',

@@ -8,7 +8,7 @@ import { drawScene } from '../reports/drawing/timeline-lanes.ts';
 import type { RunReport } from '../reports/model/run-report.ts';
 import { renderCause } from '../rules/render.ts';
 import { decidingFailure, failuresIn, findFailure } from '../runner/run/failed-check.ts';
-import { signaturesOf } from '../runner/soak/soak-signature.ts';
+import { signaturesOf } from '../runner/store/json-fields.ts';
 import { invalid } from './check-results.ts';
 import { QUICK_DEFECTS } from './defect-evidence.ts';
 import { reportInMemory } from './failure-in-memory.ts';
@@ -35,7 +35,7 @@ function conclusionsOf(report: RunReport) {
   const { summary, firstViolation: first, sequence, headline } = report;
   return {
     violated: headline?.violated,
-    soak: signaturesOf(summary),
+    soak: signaturesOf(summary.violations),
     shrink: [decidingFailure(summary), failuresIn(report.checks as CheckResult[], 0)],
     leaders: first?.scene && drawScene(first.scene, report, first.atUs).lanes,
     diagram: sequence,
@@ -54,7 +54,7 @@ test.each<[BugName, signature: string]>([
     expect(other.headline?.sentence).toContain(MISLEADING);
     expect(conclusionsOf(other)).toEqual(conclusionsOf(plain));
     // It is that of the finding, although the run has a seeded defect.
-    expect(signaturesOf(plain.summary).signature).toBe(signature);
+    expect(signaturesOf(plain.summary.violations).signature).toBe(signature);
     // The list of checks and the headline have the same name for each transaction.
     expect(plain.summary.cause).toContain(plain.headline?.sentence);
   },

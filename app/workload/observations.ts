@@ -8,10 +8,10 @@ import {
   type VerdictRecord,
 } from '../../checker/application/records.ts';
 import type { Op } from '../../checker/history.ts';
-import { signatureOfText } from '../../checker/violation-signature.ts';
 import type { SimulatedCluster } from '../../cluster/surface.ts';
 import type { SequenceEvent } from '../../reports/model/sequence.ts';
 import { CheckGuard } from '../../rules/guard.ts';
+import { variantOfText } from '../../rules/identity.ts';
 import { render } from '../../rules/render.ts';
 import type { CompletedRequest } from '../definition.ts';
 import { unscoped } from '../node/scope.ts';
@@ -122,8 +122,8 @@ export class Observations implements MachineObserver {
   violated(check: ApplicationCheck, violation: AppViolation): void {
     if (this.inconclusiveReasons.has(check) || this.skipped.includes(check)) return;
     const earlier = this.violations.get(check) ?? [];
-    const signatureOf = ({ variant = '' }: AppViolation): string => signatureOfText(check, variant);
-    if (earlier.map(signatureOf).includes(signatureOf(violation))) return;
+    const variantOf = ({ variant = '' }: AppViolation): string => variantOfText(variant);
+    if (earlier.map(variantOf).includes(variantOf(violation))) return;
     this.violations.set(check, [...earlier, violation]);
     const { atUs, activities } = violation;
     const involved = activities.map(({ statements }) => statements);

@@ -2,9 +2,9 @@ import { beforeAll, describe, expect, test } from 'vitest';
 import { SECOND_US } from '../../base/time-units.ts';
 import type { OpWith } from '../../checker/history.ts';
 import type { ProbeValue } from '../../checker/ledger/ledger-ops.ts';
-import { composeCoverage } from '../../runner/report/compose-coverage.ts';
 import { drain } from '../../runner/run/drain.ts';
 import type { Settings } from '../../runner/settings/settings.ts';
+import { coverageOfResult } from '../../testing/coverage-of-result.ts';
 import { type RunInMemory, runInMemory } from '../../testing/run-in-memory.ts';
 
 /** The default ledger, with a smaller table and few verifications. */
@@ -28,7 +28,7 @@ describe('a default ledger run on v8.5.0', () => {
   });
 
   test('is valid, with spills and cancellations, some of them during faults', () => {
-    const { breaches } = composeCoverage(run.result, 'ledger');
+    const { breaches } = coverageOfResult(run);
     expect(run.verdict).toMatchObject({ verdict: 'valid' });
     expect(breaches.spilled).toBeGreaterThan(0);
     expect(breaches.cancelled).toBeGreaterThan(0);
@@ -57,7 +57,7 @@ describe('a default ledger run on v8.5.0', () => {
 test('the client sees the same spills and cancellations as the memory trackers', async () => {
   const run = await runLedger();
   const probes = probesOf(run);
-  expect(composeCoverage(run.result, 'ledger').breaches).toMatchObject({
+  expect(coverageOfResult(run).breaches).toMatchObject({
     spilled: probes.filter(({ value }) => (value?.diskBytes ?? 0) > 0).length,
     cancelled: probes.filter(({ value }) => value?.transaction === 'open').length,
   });

@@ -181,7 +181,7 @@ export class ContractChecker {
       if (!known.has(name)) this.add({ ...UNATTRIBUTED, alarm: { name, description } }, atUs);
   }
 
-  protected findings(): readonly ContractFinding[] {
+  findings(): readonly ContractFinding[] {
     return this.guard.run(() => this.groups.findings()) ?? [];
   }
 

@@ -1,11 +1,11 @@
 import { cached } from '../../base/cached.ts';
+import type { SignatureParts } from '../../rules/identity.ts';
 import { circumstancesOf } from './circumstances.ts';
 import { type ExecutionRecord, hasDegraded } from './execution.ts';
 import {
   type ContractFinding,
   type ContractViolation,
   KNOWN_DEFECTS,
-  type SignatureParts,
   worstFirst,
 } from './finding.ts';
 import { isMarginalExcess } from './judge.ts';

@@ -1,21 +1,7 @@
+import type { Harm } from '../../rules/harm.ts';
+import { FINDING_KINDS, type FindingKind, type SignatureParts } from '../../rules/identity.ts';
 import type { Circumstance } from './execution.ts';
 import type { Scenario } from './scenario.ts';
-
-/** Worst first. */
-export const FINDING_KINDS = [
-  'wrong result',
-  'inconsistency',
-  'dead server',
-  'session panic',
-  'hang',
-  'worker panic',
-  'data race',
-  'leak',
-  'excess memory',
-  'wrong error',
-] as const;
-
-export type FindingKind = (typeof FINDING_KINDS)[number];
 
 export type ContractRule =
   | 'quota.same-answer'
@@ -43,18 +29,6 @@ export interface ContractViolation extends SignatureParts {
 
 /** Whether the user's configuration accepts a violation. */
 export type IsExpected = (violation: ContractViolation) => boolean;
-
-/** A signature as data. */
-export interface SignatureParts {
-  /** How bad it is, from `wrong result` to `wrong error`. */
-  readonly kind: FindingKind;
-  /** The top TiDB frame, or the symptom. */
-  readonly symptom: string;
-  /** For a symptom without a frame, the operators that may have caused it. */
-  readonly suspects?: readonly string[];
-  /** For a wrong result, what else those operators may need to return it. */
-  readonly triggers?: readonly string[];
-}
 
 /** The executions with one signature. */
 export interface ContractFinding {
@@ -133,6 +107,26 @@ export interface Rate {
   readonly failed: number;
   /** All repetitions. */
   readonly of: number;
+}
+
+const HARM_OF_KIND: Readonly<Record<FindingKind, Harm>> = {
+  'wrong result': 'wrong answer',
+  inconsistency: 'corrupt data',
+  'dead server': 'crash',
+  'session panic': 'crash',
+  hang: 'no progress',
+  'worker panic': 'crash',
+  'data race': 'broken rule',
+  leak: 'leak',
+  'excess memory': 'broken rule',
+  'wrong error': 'broken rule',
+};
+
+/** The one wrong result that is in the table, and not only in a response. */
+export const PARTIAL_WRITE = 'a failed statement changed rows';
+
+export function harmOfFinding({ kind, symptom }: SignatureParts): Harm {
+  return symptom === PARTIAL_WRITE ? 'corrupt data' : HARM_OF_KIND[kind];
 }
 
 export function worstFirst(a: { kind: FindingKind }, b: { kind: FindingKind }): number {

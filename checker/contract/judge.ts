@@ -25,7 +25,7 @@ import { isClusterError, symptomsOfError } from '../causes/symptoms.ts';
 import { alarmOfError, alarmViolation } from './alarms.ts';
 import { codeOf, isRuntimeError, quotaEnding } from './errors.ts';
 import { type ExecutionRecord, hasResult, isBreaching } from './execution.ts';
-import { type ContractViolation, type IsExpected, worstFirst } from './finding.ts';
+import { type ContractViolation, type IsExpected, PARTIAL_WRITE, worstFirst } from './finding.ts';
 import {
   hungStack,
   isPassiveWorker,
@@ -129,7 +129,7 @@ function partialWrite({
   return {
     kind: 'wrong result',
     rule: 'quota.same-answer',
-    symptom: 'a failed statement changed rows',
+    symptom: PARTIAL_WRITE,
     expected: 'a failed statement changes nothing',
     observed: `the rows of the transaction changed, although the statement failed: error ${error}`,
   };

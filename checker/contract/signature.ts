@@ -2,7 +2,9 @@
  * The identity of a finding across cases, seeds, nights and targets. It names the cause: the frame
  * of a panic, or the operator and the trigger of a symptom without a stack.
  */
-import { type ContractViolation, FINDING_KINDS, type SignatureParts } from './finding.ts';
+
+import type { SignatureParts } from '../../rules/identity.ts';
+import type { ContractViolation } from './finding.ts';
 
 export const MISSING_ROWS = 'missing rows';
 export const DIFFERENT_ROWS = 'different rows';
@@ -72,11 +74,6 @@ const NAME_CHARACTERS = 100;
 export function folderNameOf(signature: string): string {
   const words = signature.toLowerCase().match(/[a-z\d]+/g) ?? [];
   return words.join('-').slice(0, NAME_CHARACTERS);
-}
-
-/** Whether a text is a signature, or the name of a finding's folder. */
-export function namesFinding(text: string): boolean {
-  return FINDING_KINDS.some((kind) => folderNameOf(text).startsWith(`${folderNameOf(kind)}-`));
 }
 
 const TEXT_CHARACTERS = 70;

@@ -57,12 +57,12 @@ function leaksOf(statement: StatementEvent): StatementViolation[] {
   if (tokens !== 0) leaked.push(counted(tokens, 'token'));
   const files = objectionTo(recordOfStatement(statement), 'quota.no-leak.files');
   const violations: StatementViolation[] = files
-    ? [{ ...files, rule: 'quota.no-leak.resources' }]
+    ? [{ ...files, rule: 'quota.no-leak.resources', site: 'temporary file' }]
     : [];
   if (leaked.length > 0) {
     const text = `leaked ${leaked.join(' and ')}`;
     const expected = 'no request or token is left at its end';
-    violations.push({ text, expected, rule: 'quota.no-leak.resources' });
+    violations.push({ text, expected, rule: 'quota.no-leak.resources', site: 'reader' });
   }
   if (unasked !== 0) {
     const text = `spilled ${counted(unasked, 'row')} without a spill action`;

@@ -4,7 +4,7 @@ import { SECOND_US } from '../../base/time-units.ts';
 import type { FaultRecord } from '../../nemesis/fault.ts';
 import type { Target } from '../../nemesis/targets.ts';
 import { stopsServer } from '../causes/fault-table.ts';
-import { type DowntimeCounts, mergedDowntime } from './merged-downtime.ts';
+import { countDowntime, type DowntimeCounts, downtimeIn } from './merged-downtime.ts';
 import type { Downtime } from './summary.ts';
 import type { Waits } from './waits.ts';
 
@@ -34,7 +34,7 @@ export function downtimeOf(
       histogram: { [Math.round((10 * longest.us) / SECOND_US)]: 1 },
     };
   };
-  return mergedDowntime(faults.map(countsOf));
+  return downtimeIn(countDowntime(faults.map(countsOf)));
 }
 
 function kindOf({ fault, hit }: FaultRecord, nodes: readonly Target[]): string {

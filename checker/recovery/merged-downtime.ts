@@ -1,19 +1,28 @@
-import { groupBy } from '../../base/group-by.ts';
+import { addCounters } from '../counters.ts';
 import type { Downtime } from './summary.ts';
 
 export type DowntimeCounts = Pick<Downtime, 'fault' | 'overlapped' | 'histogram'>;
 
+/** By kind of fault. */
+export type DowntimeCounters = Readonly<
+  Record<string, { readonly overlapped: number; readonly histogram: Downtime['histogram'] }>
+>;
+
+export function countDowntime(rows: readonly DowntimeCounts[]): DowntimeCounters {
+  const parts = rows.map(({ fault, overlapped, histogram }) => ({
+    [fault]: { overlapped, histogram },
+  }));
+  return addCounters(parts) as DowntimeCounters;
+}
+
 /** One row for each kind of fault, the worst first. */
-export function mergedDowntime(rows: readonly DowntimeCounts[]): Downtime[] {
-  return [...groupBy(rows, ({ fault }) => fault)]
-    .map(([fault, same]) => rowOf(fault, same))
+export function downtimeIn(counters: DowntimeCounters): Downtime[] {
+  return Object.entries(counters)
+    .map(([fault, counts]) => rowOf({ fault, ...counts }))
     .sort((a, b) => b.worstSeconds - a.worstSeconds);
 }
 
-function rowOf(fault: string, parts: readonly DowntimeCounts[]): Downtime {
-  const histogram: Record<string, number> = {};
-  for (const [tenths, faults] of parts.flatMap((part) => Object.entries(part.histogram)))
-    histogram[tenths] = (histogram[tenths] ?? 0) + faults;
+function rowOf({ fault, overlapped, histogram }: DowntimeCounts): Downtime {
   // Integer keys are listed in ascending order.
   const seconds = Object.entries(histogram).flatMap(([tenths, faults]) =>
     new Array<number>(faults).fill(Number(tenths) / 10),
@@ -21,7 +30,7 @@ function rowOf(fault: string, parts: readonly DowntimeCounts[]): Downtime {
   return {
     fault,
     count: seconds.length,
-    overlapped: parts.reduce((sum, { overlapped }) => sum + overlapped, 0),
+    overlapped,
     typicalSeconds: seconds[Math.floor(seconds.length / 2)] ?? 0,
     worstSeconds: seconds.at(-1) ?? 0,
     histogram,

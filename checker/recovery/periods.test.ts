@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { SECOND_US } from '../../base/time-units.ts';
-import { mergedDowntime } from './merged-downtime.ts';
+import { countDowntime, downtimeIn } from './merged-downtime.ts';
 import type { MachineLoad } from './other-causes.ts';
 import { type Condition, RecoveryPeriods, type RecoverySite } from './periods.ts';
 
@@ -115,7 +115,7 @@ test('on machines that Wavetank cannot see, nothing is decided', () => {
 test('the typical downtime of a soak is the median of all faults, not of its seeds', () => {
   const seeds: Record<string, number>[] = [{ 100: 1 }, { 9: 3 }, { 200: 1 }];
   const rows = seeds.map((histogram) => ({ fault: 'kill', overlapped: 1, histogram }));
-  expect(mergedDowntime(rows)).toMatchObject([
+  expect(downtimeIn(countDowntime(rows))).toMatchObject([
     { count: 5, overlapped: 3, typicalSeconds: 0.9, worstSeconds: 20 },
   ]);
 });

@@ -7,11 +7,11 @@ import { fault } from '../../commands/mutants/mutant-recipe.ts';
 import type { PlannedFault } from '../../nemesis/fault.ts';
 import { UNWATCHED } from '../../runner/phases/input-and-result.ts';
 import { runPhases } from '../../runner/phases/run-phases.ts';
-import { composeRecovery } from '../../runner/report/compose-recovery.ts';
 import { drain } from '../../runner/run/drain.ts';
 import { resolveOptions } from '../../runner/settings/options.ts';
 import type { Settings } from '../../runner/settings/settings.ts';
 import { assemble } from '../../runner/simulation/assemble.ts';
+import { coverageOfResult } from '../../testing/coverage-of-result.ts';
 import { type RunInMemory, runInMemory } from '../../testing/run-in-memory.ts';
 
 const SMALL: Settings = {
@@ -100,7 +100,7 @@ test('each kind of fault has its downtime, and a skew is not blamed for a kill',
     fault('pause', 'tidb-0', [40, 48]),
   ];
   const { result, options } = await run(60, faults, { tidb: 1, transfersPerSecond: 4 });
-  const { downtime = [] } = composeRecovery(result, options);
+  const { downtime = [] } = coverageOfResult({ result, options });
   expect(downtime.map((row) => row.fault)).toEqual(['kill tidb', 'pause tidb', 'skew tikv']);
   expect(downtime[0]?.worstSeconds).toBeGreaterThan(19);
   expect(downtime[0]?.worstSeconds).toBeLessThan(30);

@@ -1,11 +1,9 @@
 /** Tells apart the defects that violate one rule of `history.timestamps`. */
-import { isOfTimestamps } from '../../rules/catalogue/timestamps.ts';
+import { NOT_READ_AGAIN } from '../../rules/catalogue/timestamps.ts';
 import type { ServerEvidence, ServerStatement } from '../../rules/server-evidence.ts';
 import type { ReadAt, WrongRead } from './reads.ts';
 import { AIMED_READ, type FurtherRead, isAutocommit } from './transaction.ts';
 import type { TimestampViolation } from './violations.ts';
-
-const NOT_READ_AGAIN = 'not read again';
 
 /** `missing row in locked read by index`. */
 export function kindOfRead(at: ReadAt, wrong: WrongRead): string {
@@ -50,9 +48,4 @@ export function suspectQueries(
   // In a transaction of the workload, further reads may have had other timestamps.
   const further = reader?.f === AIMED_READ ? [] : reader?.reads?.flatMap(statementOf);
   return queries.filter((each) => !further?.includes(each));
-}
-
-/** Whether a signature leaves open if the data or only the read was wrong. */
-export function lacksEvidence(signature: string): boolean {
-  return isOfTimestamps(signature) && signature.includes(NOT_READ_AGAIN);
 }

@@ -44,14 +44,18 @@ interface Loss {
 export class BankLosses {
   private transfers: Op[] = [];
   private wrongRead: Op | undefined = undefined;
+  /** Whether the latest read began after the wrong one, and had the right total. */
+  isRightAgain = false;
 
   constructor(private readonly total: number) {}
 
   observe(op: Op): void {
     const { f, outcome, value } = op;
     if (f === 'transfer' && outcome !== 'fail') this.keep(op);
-    else if (f === 'read' && outcome === 'ok' && this.wrongRead === undefined) {
-      if (sumOf(value as Balances) !== this.total) this.wrongRead = op;
+    else if (f === 'read' && outcome === 'ok') {
+      const isRight = sumOf(value as Balances) === this.total;
+      if (!isRight) this.wrongRead ??= op;
+      this.isRightAgain = isRight && op.invokedAtUs > (this.wrongRead?.completedAtUs ?? Infinity);
     }
   }
 

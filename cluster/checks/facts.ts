@@ -9,7 +9,7 @@ import { nameOfKey } from './message-parts.ts';
 export interface Facts
   extends Pick<Evidence, 'nodes' | 'region' | 'statement' | 'wait'>,
     Partial<Pick<Evidence, 'kind' | 'component'>>,
-    Pick<StatedViolation, 'variant'> {
+    Pick<StatedViolation, 'variant' | 'site'> {
   readonly expected: Message | string;
   readonly observed: Message | string;
   readonly keys?: readonly Key[];
@@ -18,7 +18,7 @@ export interface Facts
 }
 
 export function violationFrom(message: Message, facts: Facts): StatedViolation {
-  const { expected, observed, keys, transactions, variant, ...places } = facts;
+  const { expected, observed, keys, transactions, variant, site, ...places } = facts;
   const named = transactions?.map((one, at) => ({ name: `T${at + 1}`, ...one }));
   const names = named ? { transactions: named } : {};
   const evidence = {
@@ -29,5 +29,5 @@ export function violationFrom(message: Message, facts: Facts): StatedViolation {
     ...(keys && { keys: keys.map(nameOfKey) }),
     ...names,
   } as const;
-  return { message, evidence, ...(variant && { variant }) };
+  return { message, evidence, ...(variant && { variant }), ...(site && { site }) };
 }

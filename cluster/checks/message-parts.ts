@@ -69,12 +69,21 @@ export function borderChange(command: RaftCommand): string | undefined {
 /** The bytes of a tracker, and the part of the statement that holds most of them; empty if none. */
 export function held(tracker: Tracker, where: string, operators: MemoryLeak['operators']): string {
   if (tracker.consumed === 0) return '';
+  return `${formatBytes(tracker.consumed)} ${where} for its ${holderOf(tracker, operators)}`;
+}
+
+/** The operator or the part of one that holds the most of a tracker's bytes. */
+export function holderOf(tracker: Tracker, operators: MemoryLeak['operators']): string {
   let holder = tracker;
   while (holder.children.length > 0) {
     holder = holder.children.reduce((a, b) => (b.consumed > a.consumed ? b : a));
   }
   const [, operator = `operator ${holder.label}`] =
     operators.find(([id]) => id === holder.label) ?? [];
-  const name = TRACKER_NAMES[holder.label] ?? operator;
-  return `${formatBytes(tracker.consumed)} ${where} for its ${name}`;
+  return TRACKER_NAMES[holder.label] ?? operator;
+}
+
+/** Without its plan id. All readers share the code that tracks their responses. */
+export function kindOfHolder(name: string): string {
+  return /Reader|LookUp/.test(name) ? 'reader' : name.replace(/[_ ]-?\d+$/, '');
 }

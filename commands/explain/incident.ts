@@ -1,4 +1,4 @@
-import type { FindingKind } from '../../checker/contract/finding.ts';
+import type { FindingKind } from '../../rules/identity.ts';
 import type { UnreadableFile } from '../shared/each-file.ts';
 
 /**

@@ -82,3 +82,20 @@ test('a night that passes updates the open issue, and opens none', async () => {
   expect(await calls('7')).toContain('issue comment 7 --body This night passed.');
   expect(await calls('')).toBe('');
 });
+
+test.each([
+  [
+    '✗ invalid: lost data in seed 7; causes: 2 new, 1 known',
+    'Lost data in seed 7: ',
+    ': 2 new, 1 known',
+  ],
+  ['✗ invalid: a leak in seed 12', 'A leak in seed 12: ', ''],
+  ['? unknown: causes: 1 new, 0 known', '', ': 1 new, 0 known'],
+])(
+  'the title of the issue for "%s" begins with the worst harm and its seed',
+  async (OVERVIEW, harm, counts) => {
+    const night = { RESULT: 'failure', OVERVIEW };
+    const { stdout } = await step(await initialized('sim'), 'report the night in an issue', night);
+    expect(stdout).toContain(`--title ${harm}The nightly Wavetank soak failed${counts} --body`);
+  },
+);

@@ -1,11 +1,11 @@
 import { basename, join } from 'node:path';
 import { counted } from '../../base/counted.ts';
+import { textOfRule } from '../../checker/catalogue.ts';
 import { compose } from '../../checker/checker.ts';
 import { isBreaching } from '../../checker/contract/execution.ts';
 import { hasComparedSpill } from '../../checker/quota/sweep.ts';
 import { NO_SPILL_COMPARED, SWEEP_CHECKS } from '../../checker/quota/sweep-checks.ts';
 import type { QuotaReport } from '../../reports/model/quota-sweep.ts';
-import { textOf } from '../../rules/catalogue/index.ts';
 import { warn } from '../../runner/run/warn.ts';
 import { EXIT } from '../../runner/store/exit-code.ts';
 import { newFolder } from '../../runner/store/make-folder.ts';
@@ -36,7 +36,7 @@ export function composeQuotaReport(facts: Facts): QuotaReport {
       cause ||
       `no ${isAnyExpected ? 'unexpected ' : ''}violation was found in ${counted(breaches.length, 'quota breach')}${gap}`,
     ...facts,
-    rules: Object.fromEntries(SWEEP_CHECKS.map((name) => [name, textOf(name)])),
+    rules: Object.fromEntries(SWEEP_CHECKS.map((name) => [name, textOfRule(name)])),
     report: '',
   };
 }

@@ -1,8 +1,10 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { quoted } from '../../base/format-command.ts';
+import { harmOfFinding } from '../../checker/contract/finding.ts';
 import type { QuotaReport } from '../../reports/model/quota-sweep.ts';
 import { renderQuotaHtml } from '../../reports/quota-html.ts';
+import { harmsData } from '../../rules/harm.ts';
 import { readReportFile } from '../../runner/report/stored-report.ts';
 import { writeExpectedFindings } from '../../runner/store/expected-findings-file.ts';
 import { writeFindings } from '../../runner/store/finding-files.ts';
@@ -39,7 +41,15 @@ export function writeSweep(folder: string, report: QuotaReport): QuotaReport {
     if (origin !== undefined) writeFindings(folder, findings, origin);
   }
   const expected = saved.targets.flatMap(({ expectedNext = [] }) => expectedNext);
-  writeExpectedFindings(folder, [...new Set(expected)]);
+  // Lost or corrupt data is never offered for acceptance.
+  const withheld = saved.targets
+    .flatMap(({ findings = [] }) => findings)
+    .filter(({ isExpected, parts }) => !isExpected && harmsData(harmOfFinding(parts)))
+    .map(({ signature }) => signature);
+  writeExpectedFindings(
+    folder,
+    [...new Set(expected)].filter((entry) => !withheld.includes(entry)),
+  );
   replaceFile(saved.report, renderQuotaHtml(saved));
   return saved;
 }

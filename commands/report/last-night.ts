@@ -1,6 +1,8 @@
 import { dirname, join } from 'node:path';
 import { counted } from '../../base/counted.ts';
+import { describeExtent, evidenceOfHarm, leadingHarms } from '../../reports/failures/describe.ts';
 import { type LatestResults, latestOf, titleOf } from '../../reports/latest.ts';
+import type { IndexedFailure } from '../../reports/model/store-index.ts';
 import { joined, oneLine, shortened } from '../../reports/text/terminal.ts';
 import { signed } from '../../reports/wording.ts';
 import { lockState } from '../../runner/soak/folder-lock.ts';
@@ -26,13 +28,9 @@ export function worstOfNight(out: string, newest: SoakFolder): WorstSoak {
   return { folder: join(dirname(newest.path), worst.name), overview: overviewOf(night) };
 }
 
-function overviewOf({ verdict, newAndKnown, failures, results }: LatestResults): string {
-  const named = failures
-    .slice(0, FAILURES_SHOWN)
-    .map(
-      ({ novelty, seed, what }) => `${joined([novelty, `seed ${seed}`], ', ')}: ${shortened(what)}`,
-    );
-  const hidden = failures.length - named.length;
+function overviewOf({ verdict, lead, harms, failures, results }: LatestResults): string {
+  const named = failures.slice(0, FAILURES_SHOWN).flatMap(linesOfFailure);
+  const hidden = failures.length - FAILURES_SHOWN;
   const seen = new Set(failures.flatMap(({ signature, also = [] }) => [signature, ...also]));
   const notSeen = results
     .flatMap((soak) => ('notSeen' in soak ? (soak.notSeen ?? []) : []))
@@ -42,11 +40,22 @@ function overviewOf({ verdict, newAndKnown, failures, results }: LatestResults):
       return !isListed;
     });
   const lines = [
-    joined([signed(verdict), newAndKnown], ': '),
+    joined([signed(verdict), lead], ': '),
+    ...leadingHarms(harms).map(({ cause }) => shortened(cause)),
     ...named,
     ...(hidden > 0 ? [`and ${counted(hidden, 'more cause')}`] : []),
     ...notSeen.slice(0, FAILURES_SHOWN).map(({ text }) => text),
     ...results.map((soak) => `${soak.name}, ${titleOf(soak)}: ${soak.cause}`),
   ];
   return lines.map((line) => oneLine(line)).join('\n');
+}
+
+function linesOfFailure(failure: IndexedFailure): string[] {
+  const { novelty, seeds, check, cause, harms } = failure;
+  return [
+    `${joined([novelty, `seed ${seeds[0]}`], ', ')}: ${shortened(`${check}: ${cause}`)}`,
+    ...harms.map(
+      (harm) => `  ${describeExtent(harm)}: ${shortened(evidenceOfHarm(harm, failure))}`,
+    ),
+  ];
 }

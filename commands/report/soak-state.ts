@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { harmsOf } from '../../reports/failures/rank.ts';
 import { lockState } from '../../runner/soak/folder-lock.ts';
 import {
   elapsedSeconds,
@@ -6,8 +7,9 @@ import {
   type SeedResult,
   sortBySeed,
 } from '../../runner/soak/results-log.ts';
+import { violationsOfSeeds } from '../../runner/soak/soak-failures.ts';
 import { SOAK_FILES, type SoakFolder } from '../../runner/soak/soak-folder.ts';
-import { historyBefore, readSummary, withHistory } from '../../runner/soak/soak-history.ts';
+import { historyBefore, readSummary } from '../../runner/soak/soak-history.ts';
 import { composeSoakReport, inFolder, type SoakReport } from '../../runner/soak/soak-report.ts';
 import { SEED_RANGE, seedsOf } from '../../runner/soak/soak-seeds.ts';
 import { INDEX } from '../../runner/soak/write-index.ts';
@@ -27,19 +29,21 @@ export function readSoak(folder: SoakFolder): {
   const summary = readSummary(folder);
   const results = sortBySeed(peekResultsLog(folder.file(SOAK_FILES.results)));
   if (lock === 'free' && summary !== undefined) {
-    return { state: 'ended', results, report: { ...inFolder(summary, folder.path), index } };
+    // The summary of an earlier release does not say which seed had a harm, but its log does.
+    const harms = results.length > 0 ? harmsOf(violationsOfSeeds(results)) : summary.harms;
+    return { state: 'ended', results, report: { ...inFolder(summary, folder.path), index, harms } };
   }
   const state = lock === 'held' ? 'running' : 'killed';
   const ending = state === 'running' ? 'time' : 'stopped';
   const { seeds: range, shard } = folder.record;
   const history = out ? historyBefore(out, folder) : undefined;
   const report = composeSoakReport({
-    known: history?.firstSeen,
+    history,
     folder,
     end: { ending, results, wallSeconds: elapsedSeconds(results) },
     seeds: seedsOf(shard, SEED_RANGE.parse(range) ?? []),
     range,
     index,
   });
-  return { state, results, report: history ? withHistory(report, history) : report };
+  return { state, results, report };
 }

@@ -16,7 +16,9 @@ export async function examineFailures(
   const { folder, failures, stop, isQuiet, shrinks } = request;
   const startedMs = performance.now();
   const { traceRuns } = await import('../shared/trace-runs.ts');
-  const runs = failures.flatMap(({ runDir }) => (runDir === '' ? [] : join(folder.path, runDir)));
+  // The summary sends its reader to the seed with the worst harm, too.
+  const saved = failures.flatMap(({ runDir, harms }) => [runDir, harms[0]?.runDir ?? '']);
+  const runs = [...new Set(saved)].flatMap((run) => (run === '' ? [] : join(folder.path, run)));
   await traceRuns(runs, () => stop.aborted, isQuiet);
   if (!shrinks) return undefined;
   const { shrinkFailures } = await import('./shrink-failures.ts');

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { SoakSoFar } from '../../runner/soak/soak.ts';
 import { SOAK_FILES } from '../../runner/soak/soak-folder.ts';
-import { historyBefore, type SoakHistory, withHistory } from '../../runner/soak/soak-history.ts';
+import { historyBefore, type SoakHistory } from '../../runner/soak/soak-history.ts';
 import { composeSoakReport } from '../../runner/soak/soak-report.ts';
 import { INDEX } from '../../runner/soak/write-index.ts';
 import type { EndedSoak } from './report-soak.ts';
@@ -49,10 +49,7 @@ function writePage(soak: LiveSoak, { running, ...end }: SoakSoFar, history: Soak
     seeds: [],
     end: { ...end, ending: 'time' },
     index,
-    known: history.firstSeen,
+    history,
   });
-  soak.folder.write(
-    SOAK_FILES.page,
-    renderSoakPage(withHistory(report, history), end.results, running),
-  );
+  soak.folder.write(SOAK_FILES.page, renderSoakPage(report, end.results, running));
 }

@@ -3,10 +3,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { causesOf } from '../../reports/causes.ts';
+import { describeNovelty } from '../../reports/failures/novelty.ts';
 import { lockFolder } from '../../runner/soak/folder-lock.ts';
 import { readSoaks } from '../../runner/soak/read-store.ts';
-import { newAndKnown, noveltyOf } from '../../runner/soak/soak-history.ts';
 import type { SoakReport } from '../../runner/soak/soak-report.ts';
+import { leadOfSoak } from '../../runner/soak/soak-rows.ts';
 import { wavetankIn } from '../../testing/command-line.ts';
 import { SAMPLE_RESULTS, sampleResult } from '../../testing/samples/sample-soak.ts';
 import { saveNight } from '../../testing/samples/saved-night.ts';
@@ -26,7 +27,7 @@ const LOST_POSTING = SAMPLE_RESULTS.filter(({ seed }) => seed === '10');
 const WRONG_TOTAL = SAMPLE_RESULTS.filter(({ seed }) => seed === '11');
 
 const novelties = (report: SoakReport): string[] =>
-  report.failures.map((failure) => noveltyOf(report, failure));
+  report.failures.map(({ knownSince }) => describeNovelty(knownSince, report.earlierSoaks));
 
 test('a failure is known since the first soak that had it, even after that soak is deleted', () => {
   const first = saveNight(out, 20, WRONG_TOTAL);
@@ -34,7 +35,7 @@ test('a failure is known since the first soak that had it, even after that soak 
   saveNight(out, 21, WRONG_TOTAL);
   rmSync(first.folder, { recursive: true });
   const last = saveNight(out, 22, SAMPLE_RESULTS);
-  expect(novelties(last)).toEqual(['new', 'new', 'known since 2026-11-20']);
+  expect(novelties(last)).toEqual(['new', 'known since 2026-11-20', 'new']);
 });
 
 test('a known failure does not hide a new one that fails in the same runs', () => {
@@ -42,7 +43,7 @@ test('a known failure does not hide a new one that fails in the same runs', () =
     sampleResult(seed, { outcome: 'invalid', signature, also });
   saveNight(out, 20, [failed('1', 'old')]);
   const report = saveNight(out, 21, [failed('1', 'old'), failed('2', 'fresh', 'old')]);
-  expect(novelties(report)).toEqual(['new']);
+  expect(novelties(report)).toEqual(['new', 'known since 2026-11-20']);
 });
 
 test('a soak with a seeded defect makes nothing known to one without it', () => {
@@ -73,32 +74,33 @@ test('a failure is not known from a shard of the same soak', () => {
   expect(novelties(saveNight(out, 22, WRONG_TOTAL))).toEqual(['new']);
 });
 
-test('the terminal and the job summary lead with the counts, and with a new failure', () => {
+test('the terminal and the job summary lead with the worst harm, and with the counts', () => {
   saveNight(out, 20, WRONG_TOTAL);
   const report = saveNight(out, 21, SAMPLE_RESULTS);
   const text = renderSoakText(report, { colour: false });
-  expect(text).toMatch(/^✗ invalid: 2 new, 1 known\n.*\n✗ invalid ×1, new /);
+  const title = '✗ invalid: lost data in seed 10; causes: 2 new, 1 known';
+  expect(text.split('\n', 2)).toEqual([title, 'acc17 lost a posting']);
   expect(text).toContain('run seed 10 again');
-  expect(githubNoteOfSoak(report).summary).toMatch(/^### ✗ invalid: 2 new, 1 known in the soak/);
+  expect(githubNoteOfSoak(report).summary).toContain(`### ${title}; soak of ledger`);
 });
 
 test('a tolerated unknown seed is not counted, and comes after a known failure', () => {
   saveNight(out, 20, WRONG_TOTAL);
   const unknown = sampleResult('2', { outcome: 'unknown', check: 'ledger.verified' });
   const report = saveNight(out, 21, [unknown, ...WRONG_TOTAL], { maxUnknown: 50 });
-  expect(newAndKnown(report)).toBe('0 new, 1 known');
+  expect(leadOfSoak(report)).toBe('a wrong answer in seed 11; causes: 0 new, 1 known');
   expect(report.failures.map(({ outcome }) => outcome)).toEqual(['invalid', 'unknown']);
 });
 
-test('the index has the history of a failure from summaries alone, and new ones first', () => {
+test('the index has the history of a failure from summaries alone, and the worst first', () => {
   for (const { folder } of [saveNight(out, 20, WRONG_TOTAL), saveNight(out, 22, SAMPLE_RESULTS)]) {
     rmSync(join(folder, 'runs'), { recursive: true });
   }
   const causes = causesOf([], readSoaks(out));
   expect(causes.map(({ novelty, daily }) => [novelty, daily.slice(-3)])).toEqual([
     ['new', [0, 0, 1]],
-    ['new', [0, 0, 1]],
     ['known since 2026-11-20', [1, 0, 2]],
+    ['new', [0, 0, 1]],
   ]);
 });
 
@@ -110,20 +112,33 @@ describe('wavetank report, after a night of two soaks,', () => {
   });
 
   test.each([
-    ['the failed one', WRONG_TOTAL, VALID, 'all-21', '✗ invalid: 0 new, 1 known'],
+    [
+      'the failed one',
+      WRONG_TOTAL,
+      VALID,
+      'all-21',
+      '✗ invalid: a wrong answer in seed 11; causes: 0 new, 1 known',
+    ],
     [
       'the one with a new failure',
       LOST_POSTING,
       WRONG_TOTAL,
       'all-21',
-      '✗ invalid: 1 new, 1 known',
+      '✗ invalid: lost data in seed 10; causes: 1 new, 1 known',
     ],
     [
       'the first with a common failure',
       LOST_POSTING,
       LOST_POSTING,
       'all-21',
-      '✗ invalid: 1 new, 0 known',
+      '✗ invalid: lost data in seed 10; causes: 1 new, 0 known',
+    ],
+    [
+      'the one with the worse harm',
+      WRONG_TOTAL,
+      LOST_POSTING,
+      'ledger-21',
+      '✗ invalid: lost data in seed 10; causes: 1 new, 1 known',
     ],
     ['the newer if both are valid', VALID, VALID, 'ledger-21', '✓ valid'],
   ])('opens %s', async (_, short, long, soak, headline) => {

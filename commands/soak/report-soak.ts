@@ -5,7 +5,7 @@ import { parseFlag } from '../../runner/request/parse-flags.ts';
 import { outOf } from '../../runner/request/resolve.ts';
 import { warn } from '../../runner/run/warn.ts';
 import { SOAK_FILES, type SoakFolder } from '../../runner/soak/soak-folder.ts';
-import { historyBefore, withHistory } from '../../runner/soak/soak-history.ts';
+import { historyBefore } from '../../runner/soak/soak-history.ts';
 import {
   composeSoakReport,
   type SoakReport,
@@ -24,7 +24,7 @@ import type { MergeFlags } from './soak-options.ts';
 import { renderSoakPage } from './soak-page.ts';
 import { renderSoakText } from './soak-text.ts';
 
-export interface EndedSoak extends Omit<SoakReportInput, 'index' | 'known'> {
+export interface EndedSoak extends Omit<SoakReportInput, 'index' | 'history'> {
   readonly folder: SoakFolder;
   /** The store. */
   readonly out: string;
@@ -42,14 +42,14 @@ export function saveSoakReport(
   const history = historyBefore(out, folder);
   const composed = composeSoakReport({
     ...ended,
-    known: history.firstSeen,
+    history,
     index: join(out, INDEX),
   });
   const failures = composed.failures.map((group) => {
     const reason = notShrunk.get(group.signature);
     return reason === undefined ? group : { ...group, notShrunk: reason };
   });
-  const withoutPage = withHistory({ ...composed, failures }, history);
+  const withoutPage = { ...composed, failures };
   const report = { ...withoutPage, page: folder.file(SOAK_FILES.page) };
   try {
     folder.write(SOAK_FILES.summary, `${JSON.stringify(report, null, 2)}\n`);
@@ -78,8 +78,16 @@ function writeSoakPage({ folder, end }: EndedSoak, report: SoakReport): boolean 
 }
 
 /** Prints the report and returns the exit code. */
-export function printSoakReport(report: SoakReport, flags: OutputFlags, shard?: Shard): number {
-  printResult(flags, report, (look) => renderSoakText(report, look));
+export async function printSoakReport(
+  report: SoakReport,
+  flags: OutputFlags,
+  shard?: Shard,
+): Promise<number> {
+  // If the default configuration is invalid, `replay` needs the folder of the run.
+  const defaultOut = await outOf({}).catch(() => undefined);
+  printResult(flags, report, (look) =>
+    renderSoakText(report, { ...look, ...(defaultOut && { defaultOut }) }),
+  );
   writeGithubNote(githubNoteOfSoak(report, shard));
   return report.exitCode;
 }

@@ -5,11 +5,11 @@ import { count } from '../../base/counted.ts';
 import { groupBy } from '../../base/group-by.ts';
 import { worst } from '../../checker/checker.ts';
 import { linkTo } from '../../reports/link.ts';
+import { OUTCOMES } from '../../reports/model/soak-outcome.ts';
 import type { PageCase, PageSeed, SoakPageData } from '../../reports/model/soak-page.ts';
 import { shortened } from '../../reports/text/terminal.ts';
 import { ALL_CASES } from '../../runner/soak/all-cases.ts';
 import type { SeedResult } from '../../runner/soak/results-log.ts';
-import { OUTCOMES } from '../../runner/soak/soak-outcome.ts';
 import type { SoakReport } from '../../runner/soak/soak-report.ts';
 import { FILES } from '../../runner/store/run-folder.ts';
 

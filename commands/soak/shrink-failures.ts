@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { messageOf } from '../../checker/error-message.ts';
+import type { FailureGroup } from '../../reports/model/failure-group.ts';
 import { oneLine } from '../../reports/text/terminal.ts';
 import type { SoakFolder } from '../../runner/soak/soak-folder.ts';
-import type { FailureGroup } from '../../runner/soak/soak-report.ts';
 import { RunFolder } from '../../runner/store/run-folder.ts';
 import { readShrinkReport } from '../../runner/store/shrunk-files.ts';
 import { shrink } from '../shrink/shrink.ts';

@@ -8,38 +8,53 @@ const breaches = { total: 5, spilled: 3, cancelled: 2, panicked: 0, duringFaults
 const coverage = { transfers: 600, operations: 0, faults: 4, verifications: 10, breaches };
 const FIRST = sampleResult('1', { coverage, exercised: 'a,b', notExercised: 'c,d' });
 const SECOND = sampleResult('2', { coverage, exercised: 'a,c', notExercised: 'b,d' });
-const TOTALS =
-  '1,200 transfers under 8 faults; money conserved in 20 verifications; ' +
-  '10 quota breaches: 6 spilled, 4 cancelled, no panic';
 
 function textOf(...results: SeedResult[]): string {
-  return renderSoakText(sampleSoakReport(results), { colour: false, verbose: true });
+  return renderSoakText(sampleSoakReport(results), { colour: false });
 }
 
 test('a soak adds up its seeds, and names the checks that none of them exercised', () => {
   const report = sampleSoakReport([FIRST, SECOND]);
   expect(report.coverage).toMatchObject({ seeds: 2, notExercised: ['d'] });
   expect(report.coverage?.totals.breaches.duringFaults).toBe(2);
-  expect(textOf(FIRST, SECOND)).toContain(`coverage       ${TOTALS}\nnot exercised  d\n`);
-  expect(githubNoteOfSoak(report).summary).toContain(`- **coverage:** ${TOTALS}`);
+  expect(textOf(FIRST, SECOND)).toContain(
+    [
+      'money        ✓ conserved in 1,200 transfers',
+      'memory       ✓ no session panic in 10 quota breaches',
+      'faults       8 injected',
+      'not checked  d\n',
+    ].join('\n'),
+  );
+  expect(githubNoteOfSoak(report).summary).toContain('- **money:** ✓ conserved in 1,200 transfers');
 });
 
-test('the totals exclude a failed seed and say so, but its checks count as exercised', () => {
-  const failed = sampleResult('3', { outcome: 'invalid', coverage, exercised: 'd' });
-  const text = textOf(FIRST, SECOND, failed);
-  expect(text).toContain(`in the 2 valid seeds: ${TOTALS}`);
-  expect(text).toContain('not exercised  none\n');
+test('the totals have a counter that only some seeds have', () => {
+  const late = { ...coverage, breaches: { ...breaches, cancelledAfterSpill: 2 } };
+  const report = sampleSoakReport([FIRST, sampleResult('2', { coverage: late })]);
+  expect(report.coverage?.totals.breaches.cancelledAfterSpill).toBe(2);
 });
 
-test('totals that lack the seeds of an older version are marked as partial', () => {
-  const text = textOf(FIRST, SECOND, sampleResult('3'));
-  expect(text).toContain(`partial, 2 of 3 valid seeds recorded it: ${TOTALS}`);
-  expect(text).toContain('not exercised  d (in the 2 of 3 seeds that recorded it)\n');
+test('the rows count a failed seed too, while `coverage.totals` has only the valid ones', () => {
+  const failed = sampleResult('3', {
+    outcome: 'invalid',
+    check: 'pd.ids',
+    coverage,
+    exercised: 'd',
+  });
+  const report = sampleSoakReport([FIRST, SECOND, failed]);
+  expect(report.coverage).toMatchObject({ totals: { transfers: 1200 }, notExercised: [] });
+  expect(textOf(FIRST, SECOND, failed)).toContain(
+    'money        ? not decided in 1 of 3 seeds; 1,800 transfers',
+  );
+});
+
+test('rows that lack the seeds of an older version say so', () => {
+  expect(textOf(FIRST, SECOND, sampleResult('3'))).toContain('counted      only 2 of 3 seeds');
 });
 
 test('a soak of an older version has no totals', () => {
   expect(sampleSoakReport([sampleResult('1')])).not.toHaveProperty('coverage');
-  expect(textOf(sampleResult('1'))).not.toMatch(/coverage|not exercised/);
+  expect(textOf(sampleResult('1'))).not.toMatch(/money|not checked/);
 });
 
 test('a soak counts the seeds, also failed ones, whose verification outgrew its quota', () => {
@@ -50,20 +65,12 @@ test('a soak counts the seeds, also failed ones, whose verification outgrew its 
     FIRST,
     sampleResult('2', ledger(0)),
     sampleResult('3', ledger(5)),
-    sampleResult('4', {
-      ...ledger(5),
-      outcome: 'invalid',
-      verdict: 'invalid',
-      check: 'quota.no-panic',
-    }),
+    sampleResult('4', { ...ledger(5), outcome: 'invalid', check: 'quota.no-panic' }),
   ];
-  const report = sampleSoakReport(results);
-  const brief = renderSoakText(report, { colour: false });
-  expect(brief).toContain(
-    'counted      only the 3 valid seeds of 4\nmoney        ✓ conserved: 1,800 transfers',
+  expect(textOf(...results)).toContain(
+    'memory       ✗ a crash or panic in seed 4 (quota.no-panic)',
   );
-  expect(brief).toContain('memory       ✗ quota.no-panic violated in seed 4');
-  for (const text of [textOf(...results), githubNoteOfSoak(report).summary]) {
+  for (const text of [textOf(...results), githubNoteOfSoak(sampleSoakReport(results)).summary]) {
     expect(text).toContain('the verification outgrew its quota in 2 of 3 ledger seeds');
   }
 });
@@ -71,10 +78,16 @@ test('a soak counts the seeds, also failed ones, whose verification outgrew its 
 test('money is not conserved if a seed lost some after another violation', () => {
   const failed = sampleResult('3', {
     outcome: 'invalid',
-    verdict: 'invalid',
     check: 'history.timestamps',
-    unexpected: ['ledger.final-total'],
+    unexpected: ['ledger.acked-present'],
   });
-  const text = renderSoakText(sampleSoakReport([FIRST, failed]), { colour: false });
-  expect(text).toMatch(/money +✗ violated in a failed seed.*memory +✓ no panic/s);
+  expect(textOf(FIRST, failed)).toMatch(/money +✗ lost data in seed 3 .*memory +✓ no session/s);
+});
+
+test('a check that has thrown in a seed has a row, whatever else that seed has violated', () => {
+  const counters = { failedChecks: { 'state.pd': 1 } };
+  const failed = sampleResult('3', { outcome: 'invalid', check: 'pd.ids' });
+  expect(textOf(FIRST, { ...failed, counters })).toContain(
+    'undecided    state.pd: the checker itself failed in 1 seed',
+  );
 });

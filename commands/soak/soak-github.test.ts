@@ -5,8 +5,8 @@ import { githubNoteOfSoak } from './soak-github.ts';
 test('a soak annotates its job once per distinct failure, with an error only if invalid', () => {
   const { annotations } = githubNoteOfSoak(sampleSoakReport());
   expect(annotations.match(/^::\w+ title=[^:]*/gm)).toEqual([
-    '::error title=ledger.total-zero%2C seed 9',
-    '::error title=ledger.acked-present%2C seed 10',
+    '::error title=lost data in seed 10 (ledger.acked-present)',
+    '::error title=a wrong answer in seed 9 and 1 other (ledger.total-zero)',
     '::warning title=worker%2C seed 12',
   ]);
 });
@@ -22,9 +22,10 @@ test('the job summary says what was tested, what failed and where the report is'
   expect(summary).toContain('Seed 9, report: runs/9/report.html');
 });
 
-test('the job summary of a shard has only its verdict', () => {
+test('the job summary of a shard has only its verdict and its worst harm', () => {
   expect(githubNoteOfSoak(sampleSoakReport(), { part: 2, of: 4 }).summary).toBe(
-    '### ✗ invalid: shard 2/4 of the soak of ledger on simulated TiDB, seeds 1..12\n\n' +
+    '### ✗ invalid: lost data in seed 10; shard 2/4 of the soak of ledger on simulated TiDB, ' +
+      'seeds 1..12\n\n**acc17 lost a posting**\n\n' +
       '8 valid, 3 invalid, 0 unknown, 1 harness error (3 distinct causes)\n\n',
   );
 });

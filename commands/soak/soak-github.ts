@@ -1,4 +1,3 @@
-import { count } from '../../base/counted.ts';
 import {
   adviceBlocks,
   annotation,
@@ -9,24 +8,25 @@ import {
   rowsBlock,
   shellBlock,
 } from '../../reports/ci/github.ts';
+import {
+  describeExtent,
+  describeTimes,
+  evidenceOfHarm,
+  leadingHarms,
+} from '../../reports/failures/describe.ts';
+import { describeNovelty } from '../../reports/failures/novelty.ts';
+import type { FailureGroup } from '../../reports/model/failure-group.ts';
 import { formatRunSize } from '../../reports/text/shrink-text.ts';
 import { joined, shortened } from '../../reports/text/terminal.ts';
 import { asSentence, signed } from '../../reports/wording.ts';
-import { newAndKnown, noveltyOf } from '../../runner/soak/soak-history.ts';
-import type { FailureGroup, SoakReport } from '../../runner/soak/soak-report.ts';
+import type { SoakReport } from '../../runner/soak/soak-report.ts';
+import { leadOfSoak, rowsOfSoak } from '../../runner/soak/soak-rows.ts';
 import { formatShard, type Shard } from '../../runner/soak/soak-seeds.ts';
-import {
-  caseOf,
-  extentOf,
-  rowsOfSoak,
-  seedsOf,
-  summaryRows,
-  testedBySoak,
-} from '../../runner/soak/soak-totals.ts';
+import { extentOf, seedsOf, subjectOfSoak, summaryRows } from '../../runner/soak/soak-totals.ts';
 import { FAILURES_SHOWN, moreFailures, notSeenLines, undetectedDefects } from './soak-text.ts';
 
 /**
- * A soak for GitHub Actions, in the order of its page: the verdict, each distinct failure, then
+ * A soak for GitHub Actions, in the order of its page: the worst harm, each distinct failure, then
  * coverage. A shard gets only its verdict, because the merged soak has the rest.
  */
 export function githubNoteOfSoak(report: SoakReport, shard?: Shard): GithubNote {
@@ -39,31 +39,37 @@ export function githubNoteOfSoak(report: SoakReport, shard?: Shard): GithubNote 
     ...coverageBlocks(report),
   ];
   const part = shard === undefined ? '' : `shard ${formatShard(shard)} of the `;
-  const soak = `${part}soak of ${caseOf(report)} on ${testedBySoak(report)}, ${seedsOf(report)}`;
-  const title = joined([newAndKnown(report), soak], ' in the ');
+  const soak = `${part}${subjectOfSoak(report)}, ${seedsOf(report)}`;
+  const title = joined([leadOfSoak(report), soak], '; ');
   return {
     summary: jobSummary(verdict, title, [
+      ...leadingHarms(report.harms).map((harm) => `**${markdown(shortened(harm.cause))}**`),
       markdown(joined([cause, undetectedDefects(report)], '; ')),
       ...(shard === undefined ? details : []),
     ]),
-    annotations: shown
-      .map((group) =>
-        annotation(group.verdict, `${group.check}, seed ${group.seeds[0]}`, group.cause),
-      )
-      .join(''),
+    annotations: shown.map(annotationOf).join(''),
   };
 }
 
+function annotationOf({ verdict, check, cause, seeds, harms: [worst] }: FailureGroup): string {
+  const title = worst ? `${describeExtent(worst)} (${worst.rule})` : `${check}, seed ${seeds[0]}`;
+  return annotation(verdict, title, worst?.cause ?? cause);
+}
+
 function failureBlocks(soak: SoakReport, group: FailureGroup): string[] {
-  const { verdict, outcome, check, cause, command, report, seeds, smallest } = group;
-  const times = signed(verdict, `${outcome} ×${count(group.count)}`);
-  const head = joined([times, markdown(noveltyOf(soak, group))], ', ');
+  const { verdict, check, cause, command, report, seeds, smallest, knownSince } = group;
+  const times = signed(verdict, describeTimes(group));
+  const head = joined([times, markdown(describeNovelty(knownSince, soak.earlierSoaks))], ', ');
+  const harms = group.harms.map(
+    (harm) => `- **${describeExtent(harm)}:** ${markdown(shortened(evidenceOfHarm(harm, group)))}`,
+  );
   const where = report === undefined ? 'no report was saved' : `report: ${report}`;
   const shrunk = smallest
     ? [`Shrunk to ${markdown(formatRunSize(smallest.after))}:`, shellBlock(smallest.command)]
     : [];
   return [
     `**${head}** ${markdown(`${check}: ${shortened(cause)}`)}`,
+    ...(harms.length === 0 ? [] : [harms.join('\n')]),
     ...evidenceBlocks(group.headline),
     markdown(`Seed ${seeds[0]}, ${where}`),
     ...adviceBlocks(group),
@@ -76,7 +82,10 @@ function coverageBlocks(report: SoakReport): string[] {
   return [
     rowsBlock(rowsOfSoak(report)),
     markdown(`${asSentence(extentOf(report))}.`),
-    folded('Statistics', rowsBlock(summaryRows(report))),
+    folded(
+      'Statistics',
+      rowsBlock(summaryRows(report).map(([name, value]) => ({ name, lines: [value] }))),
+    ),
   ].filter(Boolean);
 }
 

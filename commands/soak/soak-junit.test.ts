@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { OUTCOMES } from '../../runner/soak/soak-outcome.ts';
+import { OUTCOMES } from '../../reports/model/soak-outcome.ts';
 import {
   SAMPLE_RESULTS,
   sampleResult,

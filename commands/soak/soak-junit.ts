@@ -1,8 +1,11 @@
-import { renderSuite } from '../../reports/ci/junit.ts';
+import { describeHarms, renderSuite } from '../../reports/ci/junit.ts';
 import { withDefects } from '../../reports/target-name.ts';
 import { headlineLines } from '../../reports/text/evidence-text.ts';
+import { joined } from '../../reports/text/terminal.ts';
+import { signed } from '../../reports/wording.ts';
 import type { SeedResult } from '../../runner/soak/results-log.ts';
 import type { SoakReport } from '../../runner/soak/soak-report.ts';
+import { leadOfSoak, rowsOfSoak } from '../../runner/soak/soak-rows.ts';
 
 /** A soak as JUnit XML, with one test case per seed. */
 export function renderSoakJunit(report: SoakReport, results: readonly SeedResult[]): string {
@@ -16,6 +19,7 @@ export function renderSoakJunit(report: SoakReport, results: readonly SeedResult
       message: `${check}: ${cause}`,
       time: result.wallSeconds,
       details: [
+        describeHarms(result.violations),
         ...headlineLines(result.headline),
         describeExpected(result),
         `target: ${withDefects(result.target ?? report.target, report.seededDefects)}`,
@@ -31,6 +35,7 @@ export function renderSoakJunit(report: SoakReport, results: readonly SeedResult
       ['target', report.target],
       ...(report.seededDefects ?? []).map((name) => ['seeded-defect', name] as const),
     ],
+    { title: joined([signed(report.verdict), leadOfSoak(report)], ': '), rows: rowsOfSoak(report) },
   );
 }
 

@@ -2,28 +2,29 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { counted } from '../../base/counted.ts';
 import { span } from '../../base/virtual-time.ts';
+import { leadingHarms } from '../../reports/failures/describe.ts';
 import { linkTo } from '../../reports/link.ts';
+import type { FailureGroup } from '../../reports/model/failure-group.ts';
 import type { PageFailure, RunningSeed, SoakPageData } from '../../reports/model/soak-page.ts';
 import { fillPage, readTemplate } from '../../reports/template.ts';
-import { headlineLines } from '../../reports/text/evidence-text.ts';
 import { formatRunSize } from '../../reports/text/shrink-text.ts';
-import { adviceOf } from '../../runner/soak/expected-findings.ts';
 import type { SeedResult } from '../../runner/soak/results-log.ts';
+import { shownFailure } from '../../runner/soak/shown-failure.ts';
 import { SOAK_FILES } from '../../runner/soak/soak-folder.ts';
-import { newAndKnown, noveltyOf } from '../../runner/soak/soak-history.ts';
-import type { FailureGroup, SoakReport } from '../../runner/soak/soak-report.ts';
+import type { SoakReport } from '../../runner/soak/soak-report.ts';
+import { leadOfSoak, rowsOfSoak } from '../../runner/soak/soak-rows.ts';
 import {
   caseOf,
   extentOf,
-  rowsOfSoak,
   seedsOf,
   summaryRows,
   testedBySoak,
 } from '../../runner/soak/soak-totals.ts';
-import { FILES, runsIn } from '../../runner/store/run-folder.ts';
+import { FILES } from '../../runner/store/run-folder.ts';
 import { readShrinkReport } from '../../runner/store/shrunk-files.ts';
+import { resumeCommand } from './next-commands.ts';
 import { seedLists } from './seed-lists.ts';
-import { notSeenLines, renderSoakText, resumeCommand } from './soak-text.ts';
+import { notSeenLines, renderSoakText } from './soak-text.ts';
 
 /** With a queue, hundreds of seeds wait for a worker. */
 const RUNNING_SHOWN = 128;
@@ -60,7 +61,11 @@ function pageOf(report: SoakReport, results: readonly SeedResult[]): SoakPageDat
   return {
     verdict,
     cause,
-    newAndKnown: newAndKnown(report),
+    lead: leadOfSoak(report),
+    leading: leadingHarms(report.harms).map(({ cause: sentence, runDir = '' }) => ({
+      cause: sentence,
+      link: linkInRun(report, runDir, FILES.html),
+    })),
     case: caseOf(report),
     tested: testedBySoak(report),
     seeds: seedsOf(report),
@@ -68,10 +73,7 @@ function pageOf(report: SoakReport, results: readonly SeedResult[]): SoakPageDat
     extent: extentOf(report),
     rows: rowsOfSoak(report),
     downtime: report.coverage?.downtime,
-    failures: report.failures.map((group) => ({
-      ...failureOf(report, group),
-      ...adviceOf([group]),
-    })),
+    failures: report.failures.map((group) => failureOf(report, group)),
     notSeen: notSeenLines(report),
     ...seedLists(report, results),
     totals: report.seeds.done === 0 ? [] : summaryRows(report),
@@ -96,7 +98,6 @@ function whileRunning(
     ...page,
     verdict: failing > 0 ? 'invalid' : page.verdict,
     cause: finished + found,
-    newAndKnown: failing > 0 ? '' : page.newAndKnown,
     extent: report.seeds.done === 0 ? `running for ${span(report.wallSeconds * 1e6)}` : page.extent,
     totals: page.totals.filter(([name]) => name !== 'seeds'),
     notSeen: [],
@@ -106,41 +107,21 @@ function whileRunning(
 }
 
 function failureOf(report: SoakReport, group: FailureGroup): PageFailure {
-  const { verdict, outcome, check, cause, count, seeds, command, runDir, smallest } = group;
+  const { runDir, smallest } = group;
   const run = join(report.folder, runDir);
-  const linkInRun = (file: string | undefined): string =>
-    runDir !== '' && file !== undefined && existsSync(join(run, file))
-      ? linkTo(join(run, file), report.folder)
-      : '';
   // The shrunk command reads files of the run, which CI keeps only in that night's artifact.
   const shrunk = smallest &&
     existsSync(run) && {
       size: formatRunSize(smallest.after),
       command: smallest.command,
-      report: linkInRun(readShrinkReport(run)?.report),
+      report: linkInRun(report, runDir, readShrinkReport(run)?.report),
     };
-  return {
-    verdict,
-    outcome,
-    check,
-    cause,
-    evidence: headlineLines(group.headline),
-    novelty: noveltyOf(report, group),
-    count,
-    seeds,
-    otherReports: seeds.slice(1).map((seed) => linkToSeed(report, seed)),
-    seededDefects: group.seededDefects ?? [],
-    also: group.also ?? [],
-    command,
-    report: linkInRun(FILES.html),
-    ...(shrunk && { shrunk }),
-    ...(group.notShrunk && { notShrunk: group.notShrunk }),
-  };
+  return { ...shownFailure(report, group, report.folder), ...(shrunk && { shrunk }) };
 }
 
-/** Empty if the seed has no saved report. */
-function linkToSeed({ folder }: SoakReport, seed: string): string {
-  const pages = runsIn(join(folder, SOAK_FILES.runs, seed)).map((run) => join(run, FILES.html));
-  const page = pages.findLast(existsSync);
-  return page === undefined ? '' : linkTo(page, folder);
+/** Empty if the run was not saved, or lacks the file. */
+function linkInRun({ folder }: SoakReport, runDir: string, file: string | undefined): string {
+  if (runDir === '' || file === undefined) return '';
+  const path = join(folder, runDir, file);
+  return existsSync(path) ? linkTo(path, folder) : '';
 }

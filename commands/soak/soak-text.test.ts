@@ -12,17 +12,20 @@ beforeEach(() => {
 });
 
 describe('the summary of a soak', () => {
-  it('is the verdict, one line for each failure, the report and the next command', () => {
+  it('is the worst harm, each failure with its harms, the report and the next command', () => {
     expect(renderSoakText(sampleSoakReport(), PLAIN)).toMatchInlineSnapshot(`
-      "✗ invalid
+      "✗ invalid: lost data in seed 10
+      acc17 lost a posting
+      soak of ledger on simulated TiDB
       8 valid, 3 invalid, 0 unknown, 1 harness error (3 distinct causes)
-      ✗ invalid ×2  ledger.total-zero: summed to -298, not 0, at 0:00:09
       ✗ invalid ×1  ledger.acked-present: acc17 lost a posting
+        lost data in seed 10: ledger.acked-present
+      ✗ invalid ×2  ledger.total-zero: summed to -298, not 0, at 0:00:09
+        a wrong answer in seed 9 and 1 other: ledger.total-zero
       ? hung ×1  worker: no result within 900 s of wall time
-      target       simulated TiDB
       12 seeds, 16 min 30 s tested in 12 min 34 s
       report: store/index.html
-      run seed 9 again: npx wavetank run ledger --seed=9
+      run seed 10 again: npx wavetank run ledger --seed=10
       "
     `);
   });
@@ -44,17 +47,20 @@ describe('the summary of a soak', () => {
 
   it('with --verbose has the commands of each failure before the totals', () => {
     expect(renderSoakText(sampleSoakReport(), VERBOSE)).toMatchInlineSnapshot(`
-      "✗ invalid
+      "✗ invalid: lost data in seed 10
+      acc17 lost a posting
+      soak of ledger on simulated TiDB
       8 valid, 3 invalid, 0 unknown, 1 harness error (3 distinct causes)
 
-      ✗ invalid ×2  ledger.total-zero: summed to -298, not 0, at 0:00:09
-        seed 9 (also 11): npx wavetank run ledger --seed=9
       ✗ invalid ×1  ledger.acked-present: acc17 lost a posting
+        lost data in seed 10: ledger.acked-present
         seed 10: npx wavetank run ledger --seed=10
+      ✗ invalid ×2  ledger.total-zero: summed to -298, not 0, at 0:00:09
+        a wrong answer in seed 9 and 1 other: ledger.total-zero
+        seed 9 (also 11): npx wavetank run ledger --seed=9
       ? hung ×1  worker: no result within 900 s of wall time
         seed 12: npx wavetank run ledger --seed=12
 
-      target         simulated TiDB
       seeds          12 of 12 (1..12), ledger
       outcomes       8 valid, 1 hung, 3 invalid
       time           16 min 30 s tested in 12 min 34 s, median 30× wall time
@@ -64,7 +70,7 @@ describe('the summary of a soak', () => {
       bound          3 failures in 11: 27 % of the seeds fail
 
       report: store/index.html
-      run seed 9 again: npx wavetank run ledger --seed=9
+      run seed 10 again: npx wavetank run ledger --seed=10
       "
     `);
   });
@@ -80,14 +86,14 @@ describe('the summary of a soak', () => {
     expect(text).toMatch(
       /0 failures in 300: with 95 % confidence fewer than 1 % of the seeds fail/,
     );
-    expect(text).toMatch(/^✓ valid\n300 valid, 0 invalid, 0 unknown\n/);
+    expect(text).toMatch(/^✓ valid: soak of ledger on .*\n300 valid, 0 invalid, 0 unknown\n/);
   });
 
   it('of an interrupted soak ends with the command that resumes it', () => {
     const results = [sampleResult('1')];
     const report = sampleSoakReport(results, { ending: 'stopped', seeds: ['1', '2', '3'] });
     expect(renderSoakText(report, PLAIN)).toMatch(
-      /\? unknown\n.*the soak was interrupted\ntarget .*\n.*\n.*\nresume: npx wavetank soak --resume \S*store\/soak\/\w+\n$/,
+      /\? unknown: .*\n.*the soak was interrupted\n.*\n.*\nresume: npx wavetank soak --resume \S*store\/soak\/\w+\n$/,
     );
   });
 
@@ -97,8 +103,8 @@ describe('the summary of a soak', () => {
       return sampleResult(String(i + 1), { outcome: 'invalid', check: 'x', cause });
     });
     const lines = renderSoakText(sampleSoakReport(results), PLAIN).split('\n');
-    expect(lines.length).toBeLessThanOrEqual(12);
+    expect(lines.length).toBeLessThanOrEqual(24);
     expect(lines.some((line) => /^and 96 more causes in /.test(line))).toBe(true);
-    expect(Math.max(...lines.map((line) => line.length))).toBeLessThan(220);
+    expect(Math.max(...lines.map((line) => line.length))).toBeLessThanOrEqual(80);
   });
 });

@@ -1,9 +1,16 @@
-import { count, counted } from '../../base/counted.ts';
+import { counted } from '../../base/counted.ts';
 import { acceptLines, WAVETANK_DEFECT } from '../../reports/expected.ts';
-import type { ResultRow } from '../../reports/result-rows.ts';
+import {
+  describeExtent,
+  describeTimes,
+  evidenceOfHarm,
+  leadingHarms,
+} from '../../reports/failures/describe.ts';
+import { describeNovelty } from '../../reports/failures/novelty.ts';
+import type { FailureGroup } from '../../reports/model/failure-group.ts';
 import { describeEarlierSeeds } from '../../reports/run-warnings.ts';
 import { headlineLines } from '../../reports/text/evidence-text.ts';
-import { rowLines } from '../../reports/text/row-lines.ts';
+import { RESULT_COLUMNS, rowLines } from '../../reports/text/row-lines.ts';
 import { describeNoReturn, formatRunSize } from '../../reports/text/shrink-text.ts';
 import {
   fitted,
@@ -14,51 +21,63 @@ import {
   type TextOptions,
 } from '../../reports/text/terminal.ts';
 import { signed } from '../../reports/wording.ts';
-import { adviceOf, expectedRows } from '../../runner/soak/expected-findings.ts';
-import { describeNotSeen, newAndKnown, noveltyOf } from '../../runner/soak/soak-history.ts';
-import type { FailureGroup, SoakReport } from '../../runner/soak/soak-report.ts';
-import { extentOf, rowsOfSoak, summaryRows, testedBySoak } from '../../runner/soak/soak-totals.ts';
+import { adviceOf } from '../../runner/soak/expected-findings.ts';
+import { describeNotSeen } from '../../runner/soak/soak-history.ts';
+import type { SoakReport } from '../../runner/soak/soak-report.ts';
+import { leadOfSoak, rowsOfSoak } from '../../runner/soak/soak-rows.ts';
+import { extentOf, subjectOfSoak, summaryRows } from '../../runner/soak/soak-totals.ts';
+import { nextCommands } from './next-commands.ts';
 
 /** Distinct failures that are shown in full; `summary.json` and the page have all of them. */
 export const FAILURES_SHOWN = 10;
 /** Distinct failures that are named without `--verbose`. */
 const FAILURES_NAMED = 4;
+/** Without `--verbose`, the sentence of a failure takes two lines, and each of its harms one. */
+const FAILURE_CHARS = 150;
+const HARM_CHARS = 78;
+
+export interface SoakTextOptions extends TextOptions {
+  /** The results folder in which `replay` looks for a seed, unless it is told another. */
+  readonly defaultOut?: string;
+}
 
 /**
- * The result of a soak for a terminal: the verdict, the failures or what was shown, the report and
- * the next command. `verbose` adds each failure's commands, and the totals. Ends with a newline.
+ * The result of a soak for a terminal: the worst harm and its seed, the failures, the rows, the
+ * report and the next command. `verbose` adds each failure's evidence and commands, and the totals.
+ * Ends with a newline.
  */
-export function renderSoakText(
-  report: SoakReport,
-  options: TextOptions & { readonly verbose?: boolean },
-): string {
-  const { verdict, cause, page = report.index } = report;
-  const prose = (lines: readonly string[]): string => fitted(options, joined(lines));
-  const head = prose([
-    joined([painted(options, verdict, signed(verdict)), newAndKnown(report)], ': '),
-    cause,
-    undetectedDefects(report),
-  ]);
+export function renderSoakText(report: SoakReport, given: SoakTextOptions): string {
+  const { page = report.index, failures, seeds } = report;
+  const options = { ...given, columns: Math.min(given.columns ?? Infinity, RESULT_COLUMNS) };
+  const head = fitted(options, joined(headLines(report, options)));
+  const rows = seeds.done === 0 ? [] : rowLines(rowsOfSoak(report), options);
   const tail = joined([
     ...adviceLines(report, options),
     page && `report: ${page}`,
-    ...nextCommands(report),
+    ...nextCommands(report, options.defaultOut),
   ]);
-  if (options.verbose !== true) return `${joined([head, prose(brief(report, options)), tail])}\n`;
-  const failures = report.failures
-    .slice(0, FAILURES_SHOWN)
-    .map((group) =>
-      joined([fitted(options, titleOf(report, group, options)), ...detailsOf(group)], '\n  '),
-    );
+  const shown = options.verbose ? FAILURES_SHOWN : FAILURES_NAMED;
   const found = joined([
-    ...failures,
-    ...moreFailures(report, FAILURES_SHOWN),
-    prose(notSeenLines(report)),
+    ...failures.slice(0, shown).map((group) => failureText(report, group, options)),
+    ...moreFailures(report, shown),
   ]);
-  const rows = [targetRow(report), ...summaryRows(report), ...expectedRows(report)].map(
-    ([name, value]) => `${name.padEnd(15)}${oneLine(value)}`,
-  );
-  return `${joined([head, found, prose(rows), tail], '\n\n')}\n`;
+  if (options.verbose !== true)
+    return `${joined([head, found, ...rows, seeds.done > 0 && extentOf(report), tail])}\n`;
+  const totals = summaryRows(report).map(([name, value]) => name.padEnd(15) + oneLine(value));
+  const changes = joined([found, fitted(given, joined(notSeenLines(report)))]);
+  return `${joined([head, changes, joined(rows), fitted(given, joined(totals)), tail], '\n\n')}\n`;
+}
+
+function headLines(report: SoakReport, options: TextOptions): string[] {
+  const { verdict, cause, harms } = report;
+  const [lead, subject] = [leadOfSoak(report), oneLine(subjectOfSoak(report))];
+  return [
+    `${painted(options, verdict, signed(verdict))}: ${lead || subject}`,
+    ...leadingHarms(harms).map((harm) => shortened(oneLine(harm.cause), FAILURE_CHARS)),
+    lead && subject,
+    cause,
+    undetectedDefects(report),
+  ];
 }
 
 /** A soak that passes with `--bug` must not read like one of a healthy cluster. */
@@ -85,47 +104,23 @@ function adviceLines(report: SoakReport, options: TextOptions): string[] {
   const scope = adviceOf(report.failures).isWavetankDefect ? '' : `${seeds}: `;
   return [
     own.length > 0 ? fitted(options, scope + WAVETANK_DEFECT) : '',
-    ...(report.hasOnlyKnownDefects ? [] : acceptLines(adviceOf(shown).unexpected)),
+    ...(report.hasOnlyKnownDefects ? [] : acceptLines(adviceOf(shown))),
   ];
 }
 
-function targetRow(report: SoakReport): ResultRow {
-  return ['target', testedBySoak(report)];
-}
-
-function brief(report: SoakReport, options: TextOptions): string[] {
-  const { failures, seeds } = report;
-  if (seeds.done === 0) return rowLines([targetRow(report)], options);
-  const named = failures.slice(0, FAILURES_NAMED).map((group) => titleOf(report, group, options));
-  const rows = rowLines([targetRow(report), ...rowsOfSoak(report)], options);
-  return [...named, ...moreFailures(report, FAILURES_NAMED), ...rows, extentOf(report)];
-}
-
-/** Empty in CI, whose runner is gone by the time its output is read. */
-export function resumeCommand({ resume }: SoakReport): string {
-  const { CI } = process.env;
-  return CI && CI !== 'false' ? '' : resume;
-}
-
-function nextCommands(report: SoakReport): string[] {
-  const {
-    failures: [first],
-    verdict,
-  } = report;
-  const resume = resumeCommand(report);
-  const next = resume === '' ? [] : [`resume: ${resume}`];
-  if (first === undefined || verdict === 'valid') return next;
-  const { smallest, command, seeds, earlierSeeds } = first;
-  const history = earlierSeeds ? ` (${describeEarlierSeeds(earlierSeeds)})` : '';
-  if (smallest === undefined) return [`run seed ${seeds[0]} again${history}: ${command}`, ...next];
-  return [`run seed ${seeds[0]}, shrunk: ${smallest.command}`, ...next];
-}
-
-function titleOf(report: SoakReport, group: FailureGroup, options: TextOptions): string {
-  const { outcome, verdict, check, cause } = group;
-  const times = painted(options, verdict, signed(verdict, `${outcome} ×${count(group.count)}`));
-  const head = joined([times, noveltyOf(report, group)], ', ');
-  return `${head}  ${oneLine(check)}: ${shortened(oneLine(cause))}`;
+function failureText(report: SoakReport, group: FailureGroup, options: TextOptions): string {
+  const { verdict, check, cause, knownSince } = group;
+  const times = signed(verdict, describeTimes(group));
+  const head = joined([times, describeNovelty(knownSince, report.earlierSoaks)], ', ');
+  const title = `${head}  ${oneLine(check)}: ${oneLine(cause)}`;
+  const harms = group.harms.map((harm) =>
+    oneLine(`${describeExtent(harm)}: ${evidenceOfHarm(harm, group)}`),
+  );
+  const lines = options.verbose
+    ? [shortened(title, 2 * FAILURE_CHARS), ...harms.map((line) => `  ${shortened(line)}`)]
+    : [shortened(title, FAILURE_CHARS), ...harms.map((line) => `  ${shortened(line, HARM_CHARS)}`)];
+  const text = fitted(options, joined(lines)).replace(times, painted(options, verdict, times));
+  return options.verbose ? joined([text, ...detailsOf(group)], '\n  ') : text;
 }
 
 function detailsOf(group: FailureGroup): (string | undefined)[] {

@@ -3,9 +3,10 @@
  * `runner/servers/repeat/script-runner.ts` executes them to measure the rate. A step that is
  * added here is therefore in all three.
  */
-import type { ContractFinding, FindingKind } from '../../checker/contract/finding.ts';
+import type { ContractFinding } from '../../checker/contract/finding.ts';
 import type { Scenario } from '../../checker/contract/scenario.ts';
 import { asReference, isAnalyze, quotaSteps } from '../../checker/contract/scenario-sql.ts';
+import type { FindingKind } from '../../rules/identity.ts';
 
 /** The parts of a finding from which its steps follow. */
 export interface Repro extends Pick<ContractFinding, 'output'> {

@@ -1,13 +1,16 @@
 import type { VerdictKind } from '../../checker/checker.ts';
-import { entryLines, TO_ACCEPT, WAVETANK_DEFECT } from '../expected.ts';
+import type { ResultRow } from '../../checker/run-check.ts';
+import { entryLines, howToAccept, WAVETANK_DEFECT } from '../expected.ts';
 import type { RunReport } from '../model/run-report.ts';
 import type { FailureAdvice, Headline } from '../model/run-summary.ts';
 import { panicLine } from '../panics.ts';
-import { type ResultRow, rowsOfRun } from '../result-rows.ts';
+import { rowsOfRun } from '../run-rows.ts';
+import { describeAllHarms, leadOfRun, titleOfRun } from '../run-title.ts';
 import { earlyEndOf } from '../standing.ts';
 import { testedByRun } from '../target-name.ts';
 import { headlineLines } from '../text/evidence-text.ts';
 import { printable } from '../text/printable.ts';
+import { linesOfRow } from '../text/row-lines.ts';
 import { oneLine } from '../text/terminal.ts';
 import { seededDefects, signed, violatedOrNot } from '../wording.ts';
 
@@ -22,20 +25,27 @@ export interface GithubNote {
 export function githubNoteOfRun(report: Omit<RunReport, 'series' | 'keyOperations'>): GithubNote {
   const { summary, headline } = report;
   const { verdict } = summary;
-  const title = `${summary.case} on ${testedByRun(summary)}, seed ${summary.seed}`;
+  const title = titleOfRun(summary, testedByRun(summary));
+  const { harms, relation } = leadOfRun(summary);
+  const lead = harms.map(({ sentence }) => `**${markdown(sentence)}**`);
   const ending = earlyEndOf(report);
   const rows = rowsBlock(rowsOfRun(report));
   if (headline === undefined) {
-    const blocks = [rows || markdown(summary.cause), markdown(ending)].filter(Boolean);
+    const blocks = [...lead, rows || markdown(summary.cause), markdown(ending)].filter(Boolean);
     return { summary: jobSummary(verdict, title, blocks), annotations: '' };
   }
   const { sentence, violated, rule } = headline;
   const broken = rule && `${violatedOrNot(verdict)}: ${violated}, ${rule}.`;
-  const details = [broken, panicLine(report), ending, seededDefects(summary)].filter(
-    (line) => line !== '',
-  );
+  const details = [
+    broken,
+    describeAllHarms(summary),
+    panicLine(report),
+    ending,
+    seededDefects(summary),
+  ].filter((line) => line !== '');
   const blocks = [
-    `**${markdown(sentence)}**`,
+    ...lead,
+    relation ? markdown(`${relation}: ${sentence}`) : `**${markdown(sentence)}**`,
     ...details.map(markdown),
     ...(rows === '' ? [] : [rows]),
     ...evidenceBlocks(headline),
@@ -44,7 +54,7 @@ export function githubNoteOfRun(report: Omit<RunReport, 'series' | 'keyOperation
   ];
   return {
     summary: jobSummary(verdict, title, blocks),
-    annotations: annotation(verdict, title, sentence),
+    annotations: annotation(verdict, title, harms.at(-1)?.sentence ?? sentence),
   };
 }
 
@@ -67,7 +77,9 @@ export function markdown(text: string): string {
 }
 
 export function rowsBlock(rows: readonly ResultRow[]): string {
-  return rows.map(([name, value]) => `- **${name}:** ${markdown(value)}`).join('\n');
+  return rows
+    .map((row) => `- **${row.name}:** ${linesOfRow(row).map(markdown).join('<br>')}`)
+    .join('\n');
 }
 
 export function evidenceBlocks(headline: Headline | undefined): string[] {
@@ -75,10 +87,12 @@ export function evidenceBlocks(headline: Headline | undefined): string[] {
   return lines.length === 0 ? [] : [codeBlock('text', lines.join('\n'))];
 }
 
-export function adviceBlocks({ isWavetankDefect, unexpected }: FailureAdvice): string[] {
+export function adviceBlocks(advice: FailureAdvice): string[] {
+  const { isWavetankDefect, acceptable } = advice;
+  const entries = acceptable && codeBlock('yaml', entryLines(acceptable).join('\n'));
   return [
     ...(isWavetankDefect ? [WAVETANK_DEFECT] : []),
-    ...(unexpected ? [`${TO_ACCEPT}:`, codeBlock('yaml', entryLines(unexpected).join('\n'))] : []),
+    ...(entries ? [`${howToAccept(advice)}:`, entries] : []),
   ];
 }
 

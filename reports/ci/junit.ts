@@ -1,14 +1,21 @@
 import { clockMs } from '../../base/virtual-time.ts';
 import type { VerdictKind } from '../../checker/checker.ts';
+import type { ResultRow } from '../../checker/run-check.ts';
+import { describeHarm } from '../../rules/harm.ts';
+import type { ViolationSummary } from '../../rules/violation.ts';
 import { isNotExercised, whyNotExercised } from '../check-counts.ts';
 import { describeExpected } from '../expected.ts';
+import { harmsOf } from '../failures/rank.ts';
 import type { ReportedCheck, RunReport } from '../model/run-report.ts';
 import type { Headline } from '../model/run-summary.ts';
 import { panicLine } from '../panics.ts';
+import { rowsOfRun } from '../run-rows.ts';
+import { titleOfRun } from '../run-title.ts';
 import { targetName } from '../target-name.ts';
 import { escapeHtml } from '../template.ts';
 import { evidenceLines, headlineLines } from '../text/evidence-text.ts';
-import { seededDefects } from '../wording.ts';
+import { rowLines } from '../text/row-lines.ts';
+import { seededDefects, signed } from '../wording.ts';
 
 /**
  * The run as JUnit XML, with one test case per check. A verdict that no check accounts for (the run
@@ -31,6 +38,7 @@ export function renderJunit(run: RunReport): string {
       ...(isNotExercised(check) && { skipped: `not exercised: ${whyNotExercised(check)}` }),
       ...(check.verdict === 'valid' && check.expected && { skipped: describeExpected(check) }),
       details: [
+        describeHarms(summary.violations?.filter((one) => one.check === check.name)),
         describeExpected(check),
         check.atUs === undefined ? '' : `first at ${clockMs(check.atUs)}`,
         rules[check.name] ? `rule: ${rules[check.name]}` : '',
@@ -49,7 +57,14 @@ export function renderJunit(run: RunReport): string {
       ),
       ...Object.entries({ report, replay: replayCommand }),
     ],
+    { title: `${signed(verdict)}: ${titleOfRun(summary)}`, rows: rowsOfRun(run) },
   );
+}
+
+/** `harm: lost data`; empty without a violation. */
+export function describeHarms(violations: readonly ViolationSummary[] = []): string {
+  const harms = harmsOf(violations).map(({ harm, isExpected }) => describeHarm(harm, isExpected));
+  return harms.length === 0 ? '' : `harm: ${harms.join('; ')}`;
 }
 
 /** The headline of the deciding check may have more precise evidence than the check itself. */
@@ -80,6 +95,7 @@ export function renderSuite(
   cases: readonly TestCase[],
   facts: Attributes,
   properties: readonly (readonly [name: string, value: string])[] = [],
+  result?: { readonly title: string; readonly rows: readonly ResultRow[] },
 ): string {
   const of = (kind: VerdictKind): number => cases.filter(({ verdict }) => verdict === kind).length;
   const counts = { tests: cases.length, failures: of('invalid'), errors: of('unknown') };
@@ -87,12 +103,17 @@ export function renderSuite(
   const lines = properties.map(
     ([each, value]) => `<property ${formatAttributes({ name: each, value })}/>`,
   );
+  const output = result && [
+    result.title,
+    ...rowLines(result.rows, { colour: false, verbose: true }),
+  ];
   return [
     '<?xml version="1.0" encoding="UTF-8"?>',
     '<testsuites>',
     `<testsuite ${formatAttributes({ name, ...counts, skipped, ...facts })}>`,
     ...(lines.length === 0 ? [] : ['<properties>', ...lines, '</properties>']),
     ...cases.map((each) => renderCase(name, each)),
+    ...(output ? [`<system-out>${escapeXml(output.join('\n'))}</system-out>`] : []),
     '</testsuite>',
     '</testsuites>',
     '',

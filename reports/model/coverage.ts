@@ -1,6 +1,8 @@
+import type { BreachCounts } from '../../checker/quota/breach-counts.ts';
 import type { Downtime } from '../../checker/recovery/summary.ts';
+import type { RecoveryCounts } from '../../checker/rows/recovery.ts';
 
-/** How much a run exercised. All counts can be added up over the runs of a soak. */
+/** How much a run exercised: the main ones of its `counters`, in a fixed form. */
 export interface Coverage {
   /** Committed transfers of the ledger. */
   readonly transfers: number;
@@ -24,32 +26,4 @@ export interface Coverage {
   readonly downtime?: readonly Downtime[];
   /** The periods whose load was compared with an undisturbed one; absent if there were none. */
   readonly recovery?: RecoveryCounts;
-}
-
-/** The periods of `progress.recovery`, by result. */
-export interface RecoveryCounts {
-  /** The load returned to its undisturbed level. */
-  readonly recovered: number;
-  /** It did not, and nothing harmless could explain that. */
-  readonly collapsed: number;
-  /** The others. */
-  readonly notChecked: number;
-}
-
-/** Statements that exceeded a memory limit. On real servers: those that a client could observe. */
-export interface BreachCounts {
-  /** All breaches, including those that were only throttled or logged, or that a fault ended. */
-  readonly total: number;
-  /** Spilled to disk, and succeeded. */
-  readonly spilled: number;
-  /** Cancelled with an error, without a session panic. */
-  readonly cancelled: number;
-  /** Of the cancelled, those that had spilled before; absent if there were none. */
-  readonly cancelledAfterSpill?: number;
-  /** Ended by a fault, a KILL or another error. */
-  readonly interrupted?: number;
-  /** Ended in a session panic. */
-  readonly panicked: number;
-  /** Of the total, those that overlapped a fault. */
-  readonly duringFaults: number;
 }

@@ -5,8 +5,10 @@ import type { RecoveryPeriod } from '../../checker/recovery/summary.ts';
 import type { ClusterCounters } from '../../cluster/surface.ts';
 import type { RuleCounts } from '../../rules/collector.ts';
 import type { Evidence } from '../../rules/evidence.ts';
+import type { ViolationSummary } from '../../rules/violation.ts';
 import type { Coverage } from './coverage.ts';
 import type { ServersSummary } from './real-cluster.ts';
+import type { ResultCounters } from './result-counters.ts';
 
 /** Output of `--json`. Seconds are virtual unless the name says otherwise. */
 export interface RunSummary extends FailureAdvice {
@@ -36,6 +38,11 @@ export interface RunSummary extends FailureAdvice {
   readonly seededDefects?: readonly SeededDefect[];
   /** The main result with its evidence; absent if the run is valid. */
   readonly headline?: Headline;
+  /**
+   * Each distinct violation with its harm, or the reason for no verdict. The first has decided the
+   * verdict, and expected ones are included. Absent if there is none.
+   */
+  readonly violations?: readonly ViolationSummary[];
   /** Trace hash at the end of the run: 16 hexadecimal digits; empty without a trace. */
   readonly hash: string;
   /** Present if the process of a simulated run died, so that only its history was checked. */
@@ -68,6 +75,8 @@ export interface RunSummary extends FailureAdvice {
   readonly servers?: ServersSummary;
   /** Tracked memory and quota actions; absent on real servers. */
   readonly memory?: MemorySummary;
+  /** The counters of its checks, from which the rows of the result are written. */
+  readonly counters?: ResultCounters;
   /** How much the run exercised. */
   readonly coverage?: Coverage;
   /** The load in each rest, in each long outage of a minority, and after the heal. */
@@ -97,8 +106,10 @@ export interface RunSummary extends FailureAdvice {
 
 /** What a user can do about a failure. */
 export interface FailureAdvice {
-  /** The entries to add to `expected-findings` to accept its violations; absent without any. */
+  /** The entries that `expected-findings` lacks to accept its violations; absent without any. */
   readonly unexpected?: readonly string[];
+  /** Those of them that are offered: none that would accept lost or corrupt data, or its cause. */
+  readonly acceptable?: readonly string[];
   /** Present if a built-in case failed in a simulation, without a seeded or modelled defect. */
   readonly isWavetankDefect?: true;
 }

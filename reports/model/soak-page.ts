@@ -1,14 +1,17 @@
 import type { VerdictKind } from '../../checker/checker.ts';
 import type { Downtime } from '../../checker/recovery/summary.ts';
+import type { ResultRow } from '../../checker/run-check.ts';
+import type { ShownFailure } from './failure-group.ts';
 import type { Running } from './run-report.ts';
-import type { FailureAdvice } from './run-summary.ts';
 
 /** The data of a soak's page. Links are relative to the page, and empty if there is no file. */
 export interface SoakPageData {
   readonly verdict: VerdictKind;
   readonly cause: string;
-  /** `2 new, 1 known`; empty without a failure, or without an earlier soak. */
-  readonly newAndKnown: string;
+  /** The worst harm with its seed, and how many causes are new; empty if there is neither. */
+  readonly lead: string;
+  /** The violations of that harm, each with the link to its report. */
+  readonly leading: readonly { readonly cause: string; readonly link: string }[];
   readonly case: string;
   /** Its target and seeded defects. */
   readonly tested: string;
@@ -18,8 +21,7 @@ export interface SoakPageData {
   readonly startedAt: string;
   /** How much ran, in a sentence. */
   readonly extent: string;
-  /** The rows of the result; empty if no seed passed. */
-  readonly rows: readonly (readonly [name: string, value: string])[];
+  readonly rows: readonly ResultRow[];
   readonly failures: readonly PageFailure[];
   /** A sentence for each recent failure that has not recurred. */
   readonly notSeen: readonly string[];
@@ -59,27 +61,7 @@ export interface PageSeed {
   readonly report: string;
 }
 
-/** A distinct failure, represented by its smallest run. */
-export interface PageFailure extends FailureAdvice {
-  readonly verdict: VerdictKind;
-  readonly outcome: string;
-  readonly check: string;
-  readonly cause: string;
-  readonly evidence: readonly string[];
-  /** `new`, or since when it is known; empty if there is no earlier soak to compare with. */
-  readonly novelty: string;
-  readonly count: number;
-  /** The first of them is the smallest run. */
-  readonly seeds: readonly string[];
-  /** The reports of the seeds after the first. */
-  readonly otherReports: readonly string[];
-  readonly seededDefects: readonly string[];
-  /** The other signatures of these seeds. */
-  readonly also: readonly string[];
-  readonly command: string;
-  readonly report: string;
-  /** Why shrinking failed. */
-  readonly notShrunk?: string;
+export interface PageFailure extends ShownFailure {
   readonly shrunk?: { readonly size: string; readonly command: string; readonly report: string };
 }
 

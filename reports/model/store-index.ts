@@ -1,4 +1,7 @@
 import type { VerdictKind } from '../../checker/checker.ts';
+import type { ResultRow } from '../../checker/run-check.ts';
+import type { ViolationSummary } from '../../rules/violation.ts';
+import type { HarmSummary, ShownFailure } from './failure-group.ts';
 
 /** The data of a store's index page, newest first. */
 export interface StoreIndex {
@@ -24,10 +27,10 @@ export interface IndexedRun extends Indexed {
   readonly seed: string;
   /** Preset and nemeses. */
   readonly configuration: string;
-  /** Equal for runs that appear to have failed for the same reason; empty if valid. */
+  /** That of its first violation; empty if valid. A page of an earlier release groups by it. */
   readonly signature: string;
-  /** Signatures of the other failed checks; absent if there are none. */
-  readonly also?: readonly string[];
+  /** Absent if there are none. */
+  readonly violations?: readonly ViolationSummary[];
   /** Seeded defects that were enabled; absent if there are none. */
   readonly defects?: string;
   /** Short hash of the commit that CI tested; empty if unknown. */
@@ -46,6 +49,7 @@ export interface IndexedSoak extends Indexed {
   readonly unsavedSeeds: number;
   /** Short hash of the commit that CI tested; absent if unknown. */
   readonly commit?: string;
+  readonly harms: readonly HarmSummary[];
   readonly failures: readonly IndexedFailure[];
   /** The failures of recent soaks of its case that it did not have, in words. */
   readonly notSeen?: readonly {
@@ -54,30 +58,14 @@ export interface IndexedSoak extends Indexed {
     readonly text: string;
   }[];
   /** The rows of its result. */
-  readonly rows: readonly (readonly [name: string, value: string])[];
+  readonly rows: readonly ResultRow[];
   /** Its page, or the text of an older soak; empty if it has neither. */
   readonly summary: string;
   readonly folder: string;
 }
 
 /** A distinct failure that a soak found. */
-export interface IndexedFailure {
-  readonly outcome: string;
-  readonly verdict: VerdictKind;
-  readonly signature: string;
-  /** The other signatures of its seeds; absent if there are none. */
-  readonly also?: readonly string[];
-  /** Present if its seeds are within `--max-unknown`. */
-  readonly isTolerated?: true;
-  /** `new`, or since when it is known; empty if there was no earlier soak to compare with. */
-  readonly novelty: string;
-  /** The check that its smallest run failed, and the cause. */
-  readonly what: string;
-  /** Absent if there are none. */
-  readonly seededDefects?: readonly string[];
-  readonly count: number;
-  readonly seed: string;
-  readonly command: string;
-  /** The report of its smallest run, or else the run folder; empty if the store lacks the run. */
-  readonly link: string;
+export interface IndexedFailure extends ShownFailure {
+  /** Whether the store has its smallest run. */
+  readonly isSaved: boolean;
 }

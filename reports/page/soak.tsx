@@ -1,13 +1,17 @@
 /** The page of a soak: what has changed, each distinct failure, its cases and seeds, coverage. */
 import type { JSX } from 'preact';
-import { count, counted } from '../../base/counted.ts';
+import { counted } from '../../base/counted.ts';
+import { describeHarm } from '../../rules/harm.ts';
+import { describeTimes } from '../failures/describe.ts';
 import type { PageFailure, RunningSeed, SoakPageData } from '../model/soak-page.ts';
+import { headlineLines } from '../text/evidence-text.ts';
 import { asSentence, short } from '../wording.ts';
 import { Advice } from './parts/advice.tsx';
 import { Badge } from './parts/badge.tsx';
 import { Banner } from './parts/banner.tsx';
 import { CopyableCommand } from './parts/copyable-command.tsx';
 import { DOWNTIME_HINT, DowntimeTable } from './parts/downtime-table.tsx';
+import { Harms } from './parts/harms.tsx';
 import { mount } from './parts/mount.tsx';
 import { NoveltyBadge } from './parts/novelty-badge.tsx';
 import { ResultRows } from './parts/result-rows.tsx';
@@ -45,9 +49,10 @@ function Page(soak: SoakPageData): JSX.Element {
           <Banner
             verdict={running === undefined || verdict === 'invalid' ? verdict : 'running'}
             context={`soak of ${soak.case} on ${soak.tested} · ${soak.seeds} · ${started}`}
-            headline={soak.newAndKnown ? `Failures: ${soak.newAndKnown}` : cause}
+            headline={soak.lead || cause}
           >
-            {soak.newAndKnown && <p>{asSentence(cause)}.</p>}
+            {soak.leading.map(leadingHarm)}
+            {soak.lead && <p>{asSentence(cause)}.</p>}
             <Changes {...soak} />
             <ResultRows rows={rows} />
             <p class="soft">{asSentence(extent)}.</p>
@@ -85,11 +90,20 @@ function Page(soak: SoakPageData): JSX.Element {
   );
 }
 
+function leadingHarm({ cause, link }: SoakPageData['leading'][number]): JSX.Element {
+  const sentence = asSentence(short(cause));
+  return <p class="harm">{link ? <a href={link}>{sentence}</a> : sentence}</p>;
+}
+
 /** One line for each failure that is new, that continues, and that has not recurred. */
 function Changes({ failures, notSeen }: SoakPageData): JSX.Element {
-  const current = failures.map(({ novelty, cause }, at) => (
+  const current = failures.map(({ novelty, cause, harms }, at) => (
     <li>
-      <NoveltyBadge novelty={novelty} /> <a href={`#failure-${at}`}>{asSentence(short(cause))}</a>
+      <NoveltyBadge novelty={novelty} />{' '}
+      {harms.length > 0 && (
+        <b>{asSentence(harms.map(({ harm }) => describeHarm(harm)).join(', '))}: </b>
+      )}
+      <a href={`#failure-${at}`}>{asSentence(short(cause))}</a>
     </li>
   ));
   const gone = notSeen.map((text) => <li class="soft">{asSentence(short(text))}</li>);
@@ -97,21 +111,23 @@ function Changes({ failures, notSeen }: SoakPageData): JSX.Element {
 }
 
 function failureCard(failure: PageFailure, at: number): JSX.Element {
-  const { verdict, outcome, check, cause, evidence, novelty, seeds, report, shrunk } = failure;
-  const { seededDefects, also } = failure;
-  const [first, ...others] = seeds;
+  const { verdict, check, cause, headline, novelty, seeds, links, shrunk } = failure;
+  const { seededDefects = [], also = [] } = failure;
+  const [first = '', ...others] = seeds;
+  const [evidence, report] = [headlineLines(headline), links[first]];
   const more = failure.count > seeds.length ? ', …' : '';
   const otherSeed = (seed: string, i: number) => {
-    const link = failure.otherReports[i];
+    const link = links[seed];
     return [i > 0 && ', ', link ? <a href={link}>{seed}</a> : seed];
   };
   return (
     <article id={`failure-${at}`} class="card failure">
       <p>
-        <Badge verdict={verdict} label={`${outcome} ×${count(failure.count)}`} />{' '}
+        <Badge verdict={verdict} label={describeTimes(failure)} />{' '}
         <NoveltyBadge novelty={novelty} /> <code>{check}</code>
       </p>
       <h3>{asSentence(short(cause))}</h3>
+      <Harms failure={failure} />
       {evidence.length > 0 && (
         <ScrollBox label={`Evidence of failure ${at + 1}`}>
           <pre>{evidence.join('\n')}</pre>

@@ -8,14 +8,17 @@ import { useState } from 'preact/hooks';
 import { count, counted } from '../../base/counted.ts';
 import { span } from '../../base/virtual-time.ts';
 import type { VerdictKind } from '../../checker/checker.ts';
-import { type Cause, causesOf, type Occurrence } from '../causes.ts';
+import { describeHarm } from '../../rules/harm.ts';
+import { type Cause, causesOf, type FailedRuns } from '../causes.ts';
+import { describeTimes, leadingHarms } from '../failures/describe.ts';
 import { latestOf, titleOf } from '../latest.ts';
 import type { IndexedFailure, IndexedRun, IndexedSoak, StoreIndex } from '../model/store-index.ts';
 import type { StorePageData } from '../page-data.ts';
-import { hasWords, short, signed } from '../wording.ts';
+import { asSentence, hasWords, short, signed } from '../wording.ts';
 import { Badge } from './parts/badge.tsx';
 import { Banner } from './parts/banner.tsx';
 import { CopyableCommand } from './parts/copyable-command.tsx';
+import { Harms } from './parts/harms.tsx';
 import { mount } from './parts/mount.tsx';
 import { NoveltyBadge } from './parts/novelty-badge.tsx';
 import { ResultRows } from './parts/result-rows.tsx';
@@ -65,16 +68,15 @@ function Page(data: StorePageData): JSX.Element {
 function Latest({ runs, soaks, size }: StoreIndex & { readonly size: string }): JSX.Element {
   const latest = latestOf({ runs, soaks });
   if (latest === undefined) return <h1 id="latest">{size}</h1>;
-  const { verdict, headline, newAndKnown, since, results } = latest;
+  const { verdict, headline, lead, harms, since, results } = latest;
   const context = `since ${formatTime(since).slice(0, -3)} UTC · ${size} in total`;
   return (
     <section id="latest">
-      <Banner
-        verdict={verdict}
-        context={context}
-        headline={newAndKnown ? `Failures: ${newAndKnown}` : headline}
-      >
-        {newAndKnown && <p>{headline}.</p>}
+      <Banner verdict={verdict} context={context} headline={lead || headline}>
+        {leadingHarms(harms).map(({ cause }) => (
+          <p class="harm">{asSentence(short(cause))}</p>
+        ))}
+        {lead && <p>{headline}.</p>}
         <ul>{results.slice(0, LATEST_LISTED).map(latestItem)}</ul>
       </Banner>
     </section>
@@ -122,11 +124,11 @@ function matches(run: IndexedRun, verdict: VerdictKind | undefined, words: strin
   );
 }
 
-const verdictOf = ({ verdict }: IndexedRun | Occurrence) => <Badge verdict={verdict} />;
+const verdictOf = ({ verdict }: IndexedRun | FailedRuns) => <Badge verdict={verdict} />;
 const linkTo = (run: IndexedRun, text: string) => <a href={run.report || run.folder}>{text}</a>;
 const seeded = (defects?: string) => defects && <div class="soft">seeded defect: {defects}</div>;
 const soakOf = ({ soak }: IndexedRun) => soak && <span class="soft"> (soak {soak})</span>;
-const commitOf = ({ commit }: Occurrence) => commit && <code> {commit}</code>;
+const commitOf = ({ commit }: FailedRuns) => commit && <code> {commit}</code>;
 
 const RUN_COLUMNS: Columns<IndexedRun> = [
   ['verdict', 'tight', verdictOf],
@@ -143,17 +145,19 @@ const RUN_COLUMNS: Columns<IndexedRun> = [
 const CAUSE_COLUMNS: Columns<Cause> = [
   ['verdict', 'tight', ({ latest }) => verdictOf(latest)],
   ['saved runs', 'num', (cause) => count(cause.count)],
+  ['harm', 'configuration', ({ harms }) => harms.map(({ harm }) => describeHarm(harm)).join(', ')],
   ['cause', 'wide', causeCell],
   ['latest', 'tight', ({ latest }) => formatTime(latest.startedAt)],
   ['first seen', 'tight', ({ first }) => [formatTime(first.startedAt), commitOf(first)]],
   ['last 14 days', 'tight', trend],
 ];
 
-function causeCell({ smallest, latest, novelty }: Cause): JSX.Element {
-  const { cause, defects } = smallest ?? latest;
+function causeCell({ sentence, smallest, latest, novelty }: Cause): JSX.Element {
+  const { defects } = smallest ?? latest;
+  const cause = short(sentence);
   return (
     <>
-      <NoveltyBadge novelty={novelty} /> {smallest ? linkTo(smallest, short(cause)) : short(cause)}
+      <NoveltyBadge novelty={novelty} /> {smallest ? linkTo(smallest, cause) : cause}
       {seeded(defects)}
     </>
   );
@@ -203,13 +207,17 @@ function soakArticle(soak: IndexedSoak): JSX.Element {
 }
 
 function failureOfSoak(failure: IndexedFailure): JSX.Element {
-  const { outcome, verdict, what, seed, link, command, seededDefects } = failure;
+  const { verdict, check, cause, seeds, links, isSaved, command, seededDefects } = failure;
+  const [seed = ''] = seeds;
+  const link = links[seed];
+  const unlinked = isSaved ? `seed ${seed}` : `seed ${seed}, not in this folder`;
   const novelty = failure.novelty && `, ${failure.novelty}`;
-  const times = signed(verdict, `${outcome} ×${count(failure.count)}${novelty}`);
+  const times = signed(verdict, describeTimes(failure) + novelty);
   return (
     <div class="failure">
-      <b class={verdict}>{times}</b> {short(what)} (smallest:{' '}
-      {link ? <a href={link}>seed {seed}</a> : `seed ${seed}, not in this folder`})
+      <b class={verdict}>{times}</b> {short(`${check}: ${cause}`)} (smallest:{' '}
+      {link ? <a href={link}>seed {seed}</a> : unlinked})
+      <Harms failure={failure} />
       {seeded(seededDefects?.join(', '))}
       <CopyableCommand command={command} />
     </div>

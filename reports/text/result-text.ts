@@ -9,22 +9,19 @@ import {
 import { acceptLines, WAVETANK_DEFECT } from '../expected.ts';
 import type { NextCommand, RunReport } from '../model/run-report.ts';
 import { isKnownIssue, KNOWN_ISSUE, panicLine } from '../panics.ts';
-import { rowsOfRun } from '../result-rows.ts';
+import { rowsOfRun } from '../run-rows.ts';
+import { describeAllHarms, leadOfRun, titleOfRun } from '../run-title.ts';
 import { warningsOf } from '../run-warnings.ts';
 import { earlyEndOf, NO_VIOLATION, pendingTrace, standingOf } from '../standing.ts';
-import { targetName } from '../target-name.ts';
 import { lengthOfRun } from '../target-wording.ts';
 import { seededDefects, signed, violatedOrNot } from '../wording.ts';
 import { faultsAround } from './plan-outcome.ts';
 import { rowLines } from './row-lines.ts';
 import { fitted, joined, oneLine, painted, type TextOptions } from './terminal.ts';
 
-/** Further violated checks that are named. */
-const NAMES_SHOWN = 4;
-
 /**
- * The result of a run in about ten lines: the verdict, its cause, its rows, the path of the
- * report, and the next command. With `verbose`, all commands.
+ * The result of a run in about ten lines: the verdict, the worst harm, its cause, the rows, the
+ * path of the report, and the next command. With `verbose`, all commands.
  */
 export function resultLines(report: RunReport, options: TextOptions): string {
   const { summary, commands } = report;
@@ -34,28 +31,28 @@ export function resultLines(report: RunReport, options: TextOptions): string {
     verdict === 'running'
       ? painted(options, 'plain', '… running')
       : painted(options, verdict, signed(verdict) + (isRunning ? ', still running' : ''));
+  const { harms, relation } = leadOfRun(summary);
   const cause = [
-    sentence === NO_VIOLATION ? '' : sentence,
+    ...harms.map((one) => one.sentence),
+    sentence === NO_VIOLATION ? '' : joined([relation, sentence], ': '),
     ...(isFinding ? findingLines(report) : []),
   ];
   const context = [
     earlyEndOf(report),
     seededDefects(summary),
-    `${summary.case}, seed ${summary.seed}: ${lengthOfRun(summary).withWallTime}.`,
     ...warningsOf(summary).map((text) => `warning: ${text}`),
   ];
+  const time = { name: 'time', lines: [lengthOfRun(summary).withWallTime] };
   const next = isRunning ? [] : options.verbose === true ? commands : nextCommand(report);
   const prose = (line: string): string => fitted(options, oneLine(line));
   const steps = [pendingTrace(report) ?? [], next].flat();
   return joined([
-    label,
+    fitted(options, `${label}: ${oneLine(titleOfRun(summary))}`),
     ...cause.map(prose),
-    ...rowLines([['target', targetName(summary)], ...rowsOfRun(report)], options),
+    ...rowLines([...rowsOfRun(report), time], options),
     ...context.map(prose),
     ...findingsLines(summary.findings).map((line) => fitted(options, line)),
-    ...(failsOnlyForKnownDefects(summary)
-      ? [prose(EXPECT_KNOWN_DEFECTS)]
-      : acceptLines(summary.unexpected)),
+    ...(failsOnlyForKnownDefects(summary) ? [prose(EXPECT_KNOWN_DEFECTS)] : acceptLines(summary)),
     ...gapsOf(report).map((text) => prose(`not examined: ${text}`)),
     Boolean(summary.findings?.length) &&
       !isRunning &&
@@ -78,8 +75,8 @@ function findingLines(report: RunReport): string[] {
   const around = first && faultsAround(withSides(report), first.atUs, first.beganUs);
   return [
     violatedLine(report),
-    alsoViolated(report),
     first ? `First seen at ${clockMs(first.atUs)}. ${around}` : '',
+    describeAllHarms(report.summary),
     panicLine(report),
     report.summary.isWavetankDefect ? WAVETANK_DEFECT : '',
   ];
@@ -89,14 +86,6 @@ function violatedLine({ summary, headline }: RunReport): string {
   if (headline === undefined) return '';
   const name = joined([headline.violated, headline.rule], ', ');
   return name && `${violatedOrNot(summary.verdict)}: ${name}.`;
-}
-
-function alsoViolated({ checks, summary, firstViolation: first }: RunReport): string {
-  const invalid = checks.filter(({ verdict }) => verdict === 'invalid').map(({ name }) => name);
-  const others = invalid.filter((name) => name !== (first?.check ?? summary.check ?? invalid[0]));
-  if (others.length === 0) return '';
-  const more = others.length > NAMES_SHOWN ? ` and ${others.length - NAMES_SHOWN} more` : '';
-  return `Also violated: ${others.slice(0, NAMES_SHOWN).join(', ')}${more}.`;
 }
 
 /** A failure is shrunk next, unless it is known. The report lists the other commands. */

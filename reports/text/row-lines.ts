@@ -1,17 +1,27 @@
-import type { ResultRow } from '../result-rows.ts';
+import type { ResultRow } from '../../checker/run-check.ts';
+import { signed } from '../wording.ts';
 import { oneLine, type TextOptions } from './terminal.ts';
 import { fill } from './wrap.ts';
 
-const COLUMNS = 80;
+/** The width of a result, also in a file or a pipe. */
+export const RESULT_COLUMNS = 80;
 const NAME_COLUMNS = 'not checked  '.length;
 
-/** Aligns the rows of a result. They fit 80 columns also in a file or a pipe. */
-export function rowLines(rows: readonly ResultRow[], { columns = COLUMNS }: TextOptions): string[] {
-  const width = Math.min(columns, COLUMNS) - NAME_COLUMNS;
-  return rows.flatMap(([name, value]) =>
-    fill(phrasesOf(oneLine(value), width), width, '').map(
-      (line, i) => (i === 0 ? name : '').padEnd(NAME_COLUMNS) + line,
-    ),
+/** The lines of a row, the first with the sign of its verdict. */
+export function linesOfRow(row: ResultRow, withDetails = true): string[] {
+  const { verdict, lines, details = [] } = row;
+  const stated = lines.map((line, at) => (at === 0 && verdict ? signed(verdict, line) : line));
+  return withDetails ? [...stated, ...details] : stated;
+}
+
+/** Aligns the rows of a result. Only `verbose` shows their details. */
+export function rowLines(rows: readonly ResultRow[], options: TextOptions): string[] {
+  const { columns = RESULT_COLUMNS, verbose = false } = options;
+  const width = Math.min(columns, RESULT_COLUMNS) - NAME_COLUMNS;
+  return rows.flatMap((row) =>
+    linesOfRow(row, verbose)
+      .flatMap((line) => fill(phrasesOf(oneLine(line), width), width, ''))
+      .map((line, at) => `${(at === 0 ? row.name : '').padEnd(NAME_COLUMNS - 1)} ${line}`),
   );
 }
 

@@ -11,13 +11,12 @@ describe('the report on a terminal', () => {
   it('is the verdict, the cause, the faults at that time, the report and the next command', () => {
     const lines = renderText(sampleReport({ verdict: 'invalid' }), plain).split('\n');
     expect(lines).toEqual([
-      '✗ invalid',
+      '✗ invalid: ledger on simulated TiDB v8.5.0, seed 18446744073709551557',
       'The balances of all accounts sum to 97 instead of 0: posting #41234 credited account 17 ' +
         'but did not debit account 4.',
       'Violated: ledger.sum-is-zero, the balances of all accounts sum to 0.',
       expect.stringMatching(/^First seen at 0:37:12.123\. .*the last, kill tidb-1, had ended/),
-      'target       simulated TiDB v8.5.0',
-      expect.stringMatching(/^ledger, seed \d+: 1:00:00 of virtual time in 3.2 s\.$/),
+      'time         1:00:00 of virtual time in 3.2 s',
       'report: store/ledger/20261121T070000-7/report.html',
       "Run it again: npx wavetank replay 'store/ledger/20261121T070000-7'",
       '',
@@ -52,7 +51,7 @@ describe('the report on a terminal', () => {
   it('calls a run that is in progress running, and not unknown', () => {
     const report = { ...sampleReport({ verdict: 'unknown' }), running: { updatedAt: '' } };
     expect(renderText(report, plain)).toMatch(
-      /^… running\nno violation so far\ntarget .*\n.*\nreport: .*\n$/,
+      /^… running: .*\nno violation so far\ntime .*\nreport: .*\n$/,
     );
     expect(renderText(report, verbose)).not.toContain('unknown');
   });
@@ -72,7 +71,7 @@ describe('the report on a terminal', () => {
       return renderText(report, plain);
     };
     expect(textOf('unknown', 'interrupted; all checks passed')).toMatch(
-      /^\? unknown\ninterrupted; all checks passed\ntarget /,
+      /^\? unknown: .*\ninterrupted; all checks passed\ntime /,
     );
     expect(textOf('invalid', 'interrupted; it covered 30 s')).toContain(
       '\nInterrupted; it covered 30 s.\n',

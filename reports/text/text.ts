@@ -2,8 +2,7 @@ import { count } from '../../base/counted.ts';
 import { clockMs } from '../../base/virtual-time.ts';
 import type { FaultRecord } from '../../nemesis/fault.ts';
 import { countsAsFault } from '../../nemesis/fault-kinds.ts';
-import { checkCounts, isNotExercised } from '../check-counts.ts';
-import { describeBreaches } from '../coverage.ts';
+import { checkCounts } from '../check-counts.ts';
 import type { RunReport } from '../model/run-report.ts';
 import type { RunSummary } from '../model/run-summary.ts';
 import { actionCounts } from '../panics.ts';
@@ -69,28 +68,13 @@ function counters(report: RunReport): string {
     ...clusterRows(summary.cluster),
     ...clusterFacts(summary.servers),
     ['memory', memory(summary)],
-    ...breachRows(summary),
     ['checks', checkCounts(report.checks, report.running !== undefined)],
-    ...notExercisedRows(report.checks),
   ];
   return rows.map(([name, value]) => `${name.padEnd(14)}${oneLine(value)}`).join('\n');
 }
 
-function breachRows({ coverage }: RunSummary): [string, string][] {
-  if (coverage === undefined || coverage.breaches.total === 0) return [];
-  const { breaches } = coverage;
-  return [
-    ['quota', `${describeBreaches(coverage)}; ${count(breaches.duringFaults)} during faults`],
-  ];
-}
-
 /** Names that fit on a line of 100 columns beside the label. */
 const NAMES_PER_ROW = 3;
-
-function notExercisedRows(checks: RunReport['checks']): [string, string][] {
-  const names = checks.filter(isNotExercised).map(({ name }) => name);
-  return inRows('not exercised', names);
-}
 
 function inRows(label: string, names: readonly string[]): [string, string][] {
   const rows: [string, string][] = [];

@@ -2,39 +2,48 @@ import { declareRules } from '../rule.ts';
 
 /** Rules of the case `generated-sql`, whose clients compare each response at once. */
 export const GENERATED_SQL_RULES = declareRules(
-  { when: 'event', component: 'unknown' },
+  { when: 'event', component: 'unknown', harm: 'wrong answer' },
   {
     'generated-sql.writes': {
       text: 'a write fails exactly if it violates a constraint, and affects the right number of rows',
       unit: 'write',
+      subject: 'generated writes',
       skips: 'a memory quota cancelled it',
     },
     'generated-sql.contents': {
       text: 'a table and its indexes hold the effects of all committed writes, and of no others',
       unit: 'full scan',
+      subject: 'table contents after generated writes',
+      harm: 'corrupt data',
     },
     'generated-sql.results': {
       text: 'a query returns the rows that the reference model computes',
       unit: 'result',
+      subject: 'results of generated queries',
       skips: 'it used SQL that a real server lacks',
     },
     'generated-sql.plans': {
       text: 'a query returns the same rows with other indexes, joins and aggregations',
       unit: 'alternative plan',
+      subject: 'results with other plans',
     },
     'generated-sql.partitions': {
       text: 'a table equals its rows for which a condition is true, false and NULL',
       unit: 'partitioned result',
+      subject: 'results split by a condition',
       skips: 'the server rejected the arguments of a function',
     },
     'generated-sql.quota': {
       text: 'a query returns the same rows with little memory, unless it is cancelled',
       unit: 'result',
+      subject: 'generated queries with little memory',
       skips: 'the query was cancelled',
     },
     'generated-sql.conflicts': {
       text: 'concurrent writes keep unique keys unique, lose no inserted row, and delete a row once',
       unit: 'read',
+      subject: 'conflicting generated writes',
+      harm: 'corrupt data',
     },
   },
 );

@@ -5,11 +5,12 @@ const NOT_OWED =
 
 /** What PD's view must show after the heal, in the simulation and on a started cluster. */
 export const HEALING_RULES = declareRules(
-  { when: 'end', component: 'pd' },
+  { when: 'end', component: 'pd', harm: 'no progress' },
   {
     'cluster.healing': {
       text: 'after the heal, PD ends its operators, repairs every region and balances the stores',
       unit: 'region',
+      subject: "PD's repairs after the faults",
       ranksLast: true,
     },
     'cluster.healing.operators': {

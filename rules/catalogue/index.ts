@@ -126,9 +126,3 @@ export function partsOf(check: RuleId): readonly RuleId[] {
 export function checksIn<Id extends RuleId>(rules: Readonly<Record<Id, unknown>>): Id[] {
   return idsOf(rules).filter((id) => checkOf(id) === id);
 }
-
-/** The text of a rule, or of a check such as `bank.balances`; empty for a user-defined one. */
-export function textOf(name: string): string {
-  const id = [name, `case${name.slice(name.indexOf('.'))}`].find(isRuleId);
-  return id === undefined ? '' : RULES[id].text;
-}

@@ -2,51 +2,66 @@ import { declareRules } from '../rule.ts';
 
 /** Rules of the ledger. */
 export const LEDGER_RULES = declareRules(
-  { when: 'end', component: 'unknown' },
+  { when: 'end', component: 'unknown', harm: 'corrupt data' },
   {
     'ledger.total-zero': {
       text: 'the latest balances of all accounts sum to 0 in every snapshot',
       unit: 'verification',
+      subject: 'the total balance during the run',
+      harm: 'wrong answer',
     },
     'ledger.verification-rate': {
       text: 'a verification succeeds at least once in every verification bound',
       unit: 'verification',
+      subject: 'the total balance during the run',
+      harm: 'no progress',
     },
     'ledger.index-matches-record': {
       text: 'every index is consistent with the rows of the table',
       unit: 'table',
+      subject: "the ledger's indexes",
     },
     'ledger.final-total': {
       text: 'the latest balances in the final read sum to 0',
       unit: 'account',
+      subject: 'the final balances',
     },
     'ledger.causality-unique': {
       text: 'no two transfers write the same entry of an account',
       unit: 'row',
+      subject: "the ledger's rows",
     },
     'ledger.causality-contiguous': {
       text: 'the entries of an account are numbered without a gap',
       unit: 'row',
+      subject: "the ledger's rows",
     },
     'ledger.balance-chain': {
       text: 'each balance is the previous balance plus the amount of the transfer',
       unit: 'row',
+      subject: "the ledger's rows",
     },
     'ledger.posting-pairs': {
       text: 'a transfer has two entries, in two accounts, that cancel each other',
       unit: 'posting group',
+      subject: 'stored transfers',
     },
     'ledger.acked-present': {
       text: 'a transfer that was reported as committed is in the table',
       unit: 'transfer',
+      subject: 'stored transfers',
+      harm: 'lost data',
     },
     'ledger.no-phantom': {
       text: 'a transfer that was reported as failed is not in the table',
       unit: 'posting group',
+      subject: 'stored transfers',
     },
     'ledger.same-answer': {
       text: 'a query returns the same result under a memory quota as without one',
       unit: 'result',
+      subject: 'query results under a quota',
+      harm: 'wrong answer',
       component: 'memory',
     },
   },

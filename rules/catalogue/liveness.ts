@@ -2,11 +2,12 @@ import { declareRules } from '../rule.ts';
 
 /** Bounds on transient states while no fault is active, and the probes after a run. */
 export const LIVENESS_RULES = declareRules(
-  { when: 'state', component: 'region' },
+  { when: 'state', component: 'region', harm: 'no progress' },
   {
     'liveness.regions': {
       text: 'without faults, every region has a leader and accepts writes, and its replicas catch up',
       unit: 'region state',
+      subject: 'progress of regions',
       skips: 'a fault was active',
     },
     'liveness.regions.leader': {
@@ -49,6 +50,7 @@ export const LIVENESS_RULES = declareRules(
     'liveness.pd': {
       text: 'without faults, PD has a leader, timestamps advance, operators end, and PD learns and repairs every region',
       unit: 'PD state',
+      subject: 'progress of PD',
       component: 'pd',
       skips: 'a fault was active',
     },
@@ -98,6 +100,7 @@ export const LIVENESS_RULES = declareRules(
     'liveness.transactions': {
       text: 'the locks of an abandoned transaction can be resolved, and garbage collection completes',
       unit: 'abandoned lock',
+      subject: 'abandoned locks',
       when: 'end',
       component: 'transaction',
     },

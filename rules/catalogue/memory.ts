@@ -2,16 +2,19 @@ import { declareRules } from '../rule.ts';
 
 /** The contract of a memory quota. */
 export const QUOTA_RULES = declareRules(
-  { when: 'end', component: 'memory' },
+  { when: 'end', component: 'memory', harm: 'broken rule' },
   {
     'quota.no-panic': {
       text: 'a memory quota ends a statement with an error, not with a panic or a lost session',
       unit: 'quota breach',
+      subject: 'panics at a quota breach',
+      harm: 'crash',
       skips: 'it ended in the known panic, with --known-panic=expect',
     },
     'quota.order': {
       text: 'a statement is throttled, then spills to disk, and only then is cancelled',
       unit: 'quota breach',
+      subject: 'the order of throttle, spill and cancel',
     },
     'quota.order.no-action': {
       text: 'an action is in effect whenever a statement allocates above its quota',
@@ -33,20 +36,25 @@ export const QUOTA_RULES = declareRules(
       text: 'a statement at its quota runs the quota actions before it allocates again',
       when: 'event',
       unit: 'quota breach',
+      subject: 'growth beyond the quota',
     },
     'quota.clean-cancel': {
       text: 'a cancelled statement returns the right error and keeps its transaction open',
       skips: 'a fault explains how it ended',
       unit: 'cancellation',
+      subject: 'the session after a cancellation',
     },
     'quota.no-leak': {
       text: 'a statement leaks no file or request, and spills only when an action requests it',
       skips: 'a fault stopped its server before its remains could be examined',
       unit: 'statement',
+      subject: 'files and requests that statements leak',
+      harm: 'leak',
     },
     'quota.no-leak.resources': {
       text: 'a finished statement leaves no file, request or token',
       unit: 'statement',
+      harm: 'leak',
     },
     'quota.no-leak.spill': {
       text: 'rows are spilled only while a spill action is in effect',
@@ -55,6 +63,7 @@ export const QUOTA_RULES = declareRules(
     'quota.audit': {
       text: 'operators track exactly the memory that they hold, and it counts against the quota',
       unit: 'comparison',
+      subject: 'the accuracy of memory tracking',
       when: 'event',
     },
     'quota.audit.held': {
@@ -86,19 +95,23 @@ export const QUOTA_RULES = declareRules(
     'quota.audit.session': {
       text: 'no tracker, byte or kill signal is left for the next statement',
       unit: 'statement',
+      harm: 'leak',
       when: 'event',
     },
     'quota.no-needless-cancel': {
       text: 'no statement is cancelled if spilling to disk could have saved it',
       unit: 'cancellation',
+      subject: 'needless cancellations',
     },
     'quota.tmp-storage': {
       text: 'a statement stops writing temporary files once the node reaches tmp-storage-quota',
       unit: 'disk quota breach',
+      subject: 'the limit on temporary files',
     },
     'quota.server-limit': {
       text: 'a node above its memory limit cancels its largest sessions, one at a time',
       unit: 'server limit breach',
+      subject: "the server's memory limit",
     },
     'quota.server-limit.reaction': {
       text: 'a node above its memory limit kills a session within 1 s',
@@ -121,38 +134,47 @@ export const QUOTA_RULES = declareRules(
  * servers.
  */
 export const CLIENT_QUOTA_RULES = declareRules(
-  { when: 'end', component: 'memory' },
+  { when: 'end', component: 'memory', harm: 'broken rule' },
   {
     'quota.ends': {
       text: 'a statement ends within its time limit, or at the latest after KILL',
       skips: 'a fault ended it, or it was killed while it may still have made progress',
       unit: 'execution',
+      subject: 'hangs under memory pressure',
+      harm: 'no progress',
     },
     'quota.same-answer': {
       text: 'a statement has the same result under every quota and plan, and one that fails changes nothing',
       unit: 'result',
+      subject: 'query results under a quota',
+      harm: 'wrong answer',
     },
     'quota.enforced': {
       text: 'a statement that grows far beyond its quota is cancelled, and tracks what it holds',
       skips: 'the server did not report its peak, or throttling allowed it',
       unit: 'result',
+      subject: 'growth beyond the quota',
     },
     'quota.no-leak.files': {
       text: 'a statement leaves no temporary file behind',
       unit: 'quota breach',
+      harm: 'leak',
     },
     'quota.no-leak.goroutines': {
       text: 'a statement leaves no goroutine behind',
       unit: 'quota breach',
+      harm: 'leak',
     },
     'memory.searched': {
       text: 'the search exceeded a quota, and did not end early',
       unit: 'quota breach',
+      subject: 'the search for memory defects',
       skips: 'the statement failed without pressure, or a fault interrupted its preparation',
     },
     'quota.sweep-complete': {
       text: 'the sweep exceeded a quota, and did not end early',
       unit: 'quota breach',
+      subject: 'the sweep over quotas',
     },
   },
 );

@@ -2,7 +2,7 @@ import { declareRules } from '../rule.ts';
 
 /** Invariants of PD's timestamps, leadership and operators. */
 export const PD_INVARIANTS = declareRules(
-  { when: 'event', component: 'pd', check: 'cluster.invariants' },
+  { when: 'event', component: 'pd', check: 'cluster.invariants', harm: 'broken rule' },
   {
     'tso.increasing': {
       text: 'PD issues strictly increasing timestamps',

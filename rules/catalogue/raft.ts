@@ -2,11 +2,12 @@ import { declareRules } from '../rule.ts';
 
 /** Invariants of elections, replication and reads. */
 export const RAFT_INVARIANTS = declareRules(
-  { when: 'event', component: 'raft', check: 'cluster.invariants' },
+  { when: 'event', component: 'raft', check: 'cluster.invariants', harm: 'broken rule' },
   {
     raft: {
       text: 'a peer never loses a committed entry, and sees at most one leader per term',
       unit: 'message',
+      harm: 'corrupt data',
     },
     'raft.one-leader': {
       text: 'a region has at most one leader per term',
@@ -15,6 +16,7 @@ export const RAFT_INVARIANTS = declareRules(
     'raft.same-log': {
       text: 'all peers of a region apply the same entry at the same index',
       unit: 'applied entry',
+      harm: 'corrupt data',
     },
     'raft.lease': {
       text: 'a leader serves reads only while a quorum confirms its leadership, and no lease reads during a leader transfer',
@@ -23,6 +25,7 @@ export const RAFT_INVARIANTS = declareRules(
     'raft.fresh-read': {
       text: 'a read returns all writes that a leader had applied before the read began',
       unit: 'read',
+      harm: 'wrong answer',
     },
     'raft.durable': {
       text: 'a peer votes, acknowledges and applies only what it has persisted',

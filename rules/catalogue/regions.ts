@@ -2,7 +2,7 @@ import { declareRules } from '../rule.ts';
 
 /** Invariants of key ranges, epochs, splits and merges. */
 export const REGION_INVARIANTS = declareRules(
-  { when: 'event', component: 'region', check: 'cluster.invariants' },
+  { when: 'event', component: 'region', check: 'cluster.invariants', harm: 'broken rule' },
   {
     'region.disjoint': {
       text: 'two regions with the same epoch version do not overlap',

@@ -2,11 +2,12 @@ import { declareRules } from '../rule.ts';
 
 /** Rules for the requests that a TiDB node makes for a statement. */
 export const REQUEST_RULES = declareRules(
-  { when: 'replay', component: 'transaction' },
+  { when: 'replay', component: 'transaction', harm: 'broken rule' },
   {
     'requests.fresh-snapshot': {
       text: 'a transaction reads above every timestamp that PD had issued before its BEGIN',
       unit: 'read',
+      harm: 'wrong answer',
       component: 'pd',
       skips: 'a session of the run uses stale reads',
     },
@@ -30,6 +31,7 @@ export const REQUEST_RULES = declareRules(
     'requests.own-writes': {
       text: 'a transaction reads the rows that it has written from its write buffer',
       unit: 'statement',
+      harm: 'wrong answer',
       component: 'sql',
     },
     'requests.no-blind-retry': {
@@ -39,6 +41,7 @@ export const REQUEST_RULES = declareRules(
     'requests.rows-sent': {
       text: 'every row of a committed INSERT is prewritten',
       unit: 'table write',
+      harm: 'lost data',
       component: 'sql',
       skips:
         'the transaction had other writes than plain INSERT and UPDATE, was retried, or ran during schema changes',
@@ -46,11 +49,13 @@ export const REQUEST_RULES = declareRules(
     'requests.no-overwrite': {
       text: 'an INSERT does not overwrite an existing row',
       unit: 'row',
+      harm: 'lost data',
       component: 'sql',
     },
     'requests.index-entries': {
       text: 'an INSERT adds an entry to each index, and an UPDATE deletes the entries that it replaces',
       unit: 'index write',
+      harm: 'corrupt data',
       component: 'sql',
     },
   },

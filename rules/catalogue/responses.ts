@@ -4,7 +4,7 @@ export const NOT_SAMPLED = 'it was not in the sample of its minute';
 
 /** Invariants of the responses of stores, PD and the transaction client. */
 export const RESPONSE_INVARIANTS = declareRules(
-  { when: 'event', component: 'transaction', check: 'cluster.invariants' },
+  { when: 'event', component: 'transaction', check: 'cluster.invariants', harm: 'broken rule' },
   {
     'region.serving': {
       text: 'a peer executes a request only in the epoch that it names, outside a merge, and as a leader that has just been confirmed or as a replica that may serve it',
@@ -18,12 +18,14 @@ export const RESPONSE_INVARIANTS = declareRules(
     'txn.response.read': {
       text: 'a read returns the rows that are visible at its timestamp, and stops at a lock that may commit below it',
       unit: 'read',
+      harm: 'wrong answer',
       component: 'region',
       skips: NOT_SAMPLED,
     },
     'txn.response.write': {
       text: 'a write that is acknowledged has been applied, and one that is refused never is',
       unit: 'response',
+      harm: 'lost data',
       component: 'region',
       skips: NOT_SAMPLED,
     },
@@ -57,15 +59,18 @@ export const RESPONSE_INVARIANTS = declareRules(
     'txn.client.mutations': {
       text: 'a commit prewrites every change of its transaction, and every lock that its statements took',
       unit: 'commit',
+      harm: 'lost data',
     },
     'txn.client.outcome': {
       text: 'a commit is reported as failed only if it cannot succeed any more, and as undetermined only after a lost response',
       unit: 'failed commit',
+      harm: 'wrong answer',
       component: 'client',
     },
     'txn.client.reads': {
       text: 'a read that is split, paged or retried returns each key once, as the stores served it',
       unit: 'read',
+      harm: 'wrong answer',
       skips: NOT_SAMPLED,
     },
     'txn.client.resolver': {

@@ -2,11 +2,12 @@ import { declareRules } from '../rule.ts';
 
 /** Rules for the nodes' memory and disks, which hold also during faults. */
 export const STATE_RULES = declareRules(
-  { when: 'state', component: 'raft' },
+  { when: 'state', component: 'raft', harm: 'broken rule' },
   {
     'state.raft': {
       text: 'the Raft state of a peer is consistent, in memory and on disk',
       unit: 'peer state',
+      subject: "the peers' Raft state",
     },
     'state.raft.disk': {
       text: 'the applied index lies within the log, and an idle peer has its term, vote and log on disk',
@@ -27,6 +28,7 @@ export const STATE_RULES = declareRules(
     'state.regions': {
       text: 'regions tile the key space, and their replicas agree',
       unit: 'region state',
+      subject: 'the agreement of replicas',
       component: 'region',
     },
     'state.regions.ranges': {
@@ -47,6 +49,7 @@ export const STATE_RULES = declareRules(
     'state.regions.data': {
       text: 'replicas at the same applied index have the same locks and write records',
       unit: 'replica pair',
+      harm: 'corrupt data',
       component: 'region',
       skips:
         'the audit hashed another slice of 5,000 records of the region, and only counted this one',
@@ -54,6 +57,7 @@ export const STATE_RULES = declareRules(
     'state.regions.locks': {
       text: 'a replica has the locks of a write once it has applied it',
       unit: 'lock',
+      harm: 'corrupt data',
       component: 'region',
       when: 'event',
       skips: 'the write was not in the sample of its minute',
@@ -66,6 +70,7 @@ export const STATE_RULES = declareRules(
     'state.pd': {
       text: "PD's members agree, and the leader's statistics match its regions",
       unit: 'PD state',
+      subject: "PD's state",
       component: 'pd',
     },
     'state.pd.view': {
@@ -93,6 +98,7 @@ export const STATE_RULES = declareRules(
     'state.locks': {
       text: 'a statement of a pessimistic transaction holds the locks that its text and the stored rows require',
       unit: 'statement',
+      subject: 'the locks that statements hold',
       component: 'sql',
       when: 'event',
       ranksLast: true,
@@ -114,16 +120,20 @@ export const STATE_RULES = declareRules(
     'state.transactions': {
       text: 'a TiDB node keeps nothing of a finished transaction',
       unit: 'node state',
+      subject: 'remains of finished transactions',
+      harm: 'leak',
       component: 'transaction',
     },
     'state.transactions.heartbeats': {
       text: 'only a running transaction has its lock TTL renewed',
       unit: 'renewed lock',
+      harm: 'leak',
       component: 'transaction',
     },
     'state.transactions.running': {
       text: 'no transaction holds back the GC safe point after its session has closed',
       unit: 'idle node state',
+      harm: 'leak',
       component: 'transaction',
     },
   },

@@ -2,11 +2,12 @@ import { declareRules } from '../rule.ts';
 
 /** Rules on the timestamps that TiDB reports to its clients. */
 export const TIMESTAMP_RULES = declareRules(
-  { when: 'end', component: 'unknown' },
+  { when: 'end', component: 'unknown', harm: 'wrong answer' },
   {
     'history.timestamps': {
       text: 'the history agrees with the start_ts and commit_ts of its transactions',
       unit: 'transaction',
+      subject: 'reads against commit timestamps',
       skips: 'its timestamps are unknown, or the run ended before its concurrent transactions',
       ranksLast: true,
     },
@@ -35,6 +36,14 @@ export const TIMESTAMP_RULES = declareRules(
   },
 );
 
-export function isOfTimestamps(signature: string): boolean {
-  return signature.startsWith('history.timestamps.');
+export function isOfTimestamps(rule: string): boolean {
+  return rule.startsWith('history.timestamps.');
+}
+
+/** In a variant, this leaves open whether the data or only the read was wrong. */
+export const NOT_READ_AGAIN = 'not read again';
+
+/** Whether a variant says what a second read on real servers has shown. */
+export function namesOrigin(variant: string): boolean {
+  return ['wrong data', 'wrong read', NOT_READ_AGAIN].some((origin) => variant.startsWith(origin));
 }

@@ -3,11 +3,12 @@ import { NOT_SAMPLED } from './responses.ts';
 
 /** Invariants of Percolator, garbage collection and a statement's end. */
 export const TRANSACTION_INVARIANTS = declareRules(
-  { when: 'event', component: 'transaction', check: 'cluster.invariants' },
+  { when: 'event', component: 'transaction', check: 'cluster.invariants', harm: 'broken rule' },
   {
     'txn.atomic': {
       text: 'a transaction commits all its keys at one timestamp, or none',
       unit: 'repeated outcome',
+      harm: 'corrupt data',
     },
     'txn.order': {
       text: 'the commit_ts of a transaction is greater than its start_ts',
@@ -45,10 +46,12 @@ export const TRANSACTION_INVARIANTS = declareRules(
     'txn.snapshot': {
       text: 'a snapshot is stable: nothing commits at or below a timestamp at which the row was read',
       unit: 'read',
+      harm: 'wrong answer',
     },
     'txn.snapshot.missed-write': {
       text: 'a read returns every write committed at or below its timestamp',
       unit: 'comparison',
+      harm: 'wrong answer',
     },
     'txn.snapshot.safe-ts': {
       text: 'a replica advances safe_ts only after applying the matching entries',
@@ -83,6 +86,7 @@ export const TRANSACTION_INVARIANTS = declareRules(
     'txn.garbage.reads': {
       text: 'GC changes no read at or above its safe point',
       unit: 'collection',
+      harm: 'lost data',
       component: 'gc',
       skips:
         'more than 10,000 records a minute had been compared, or the tables were too large for a final round of GC',
@@ -161,6 +165,7 @@ export const TRANSACTION_INVARIANTS = declareRules(
     'memory.baseline': {
       text: 'a finished statement holds no tracked memory and no temporary file',
       unit: 'statement',
+      harm: 'leak',
       component: 'memory',
     },
   },

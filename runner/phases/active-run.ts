@@ -102,6 +102,7 @@ export class ActiveRun {
       planStartUs: this.safety()?.fromUs ?? simulatedUs,
       series: this.series.until(simulatedUs),
       tally: this.tally,
+      catalogue: this.checker.catalogue,
       schemaChanges: this.changer?.counts,
       errors: this.input.reports?.errors.summary(),
       events: cluster.events,

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import { withKnownResponses } from '../../checker/contract/known-defects.ts';
-import { acceptExpected } from '../../checker/expected-violations.ts';
 import type { PossibleResponses } from '../../checker/statements/record.ts';
 import { SqlError } from '../../cluster/shared/errors.ts';
 import { ScriptedDatabase, type ScriptedResponse } from '../../testing/scripted-database.ts';
 import { ClientReports } from './client-reports.ts';
+import { acceptExpected } from './expected-violations.ts';
 
 /** One statement in a transaction on a real server. */
 async function judged(

@@ -3,6 +3,7 @@ import type { Case } from '../../cases/shared/case.ts';
 import type { CaseRandom } from '../../cases/shared/case-definition.ts';
 import type { RecordedSource } from '../../cases/shared/statements/recorded-session.ts';
 import type { TargetContext } from '../../cases/shared/target-context.ts';
+import type { CatalogueChecks } from '../../checker/catalogue-checks.ts';
 import type { ErrorSummary } from '../../checker/causes/error-summary.ts';
 import type { BriefViolation, CheckResult } from '../../checker/checker.ts';
 import type { ContractSummary } from '../../checker/contract/run-contract.ts';
@@ -174,6 +175,8 @@ export interface PhasesResult {
   /** How often each kind of schema change has occurred. */
   readonly schemaChanges?: Readonly<Record<string, number>> | undefined;
   readonly tally: Tally;
+  /** The checks that count for the rows of the result. */
+  readonly catalogue: CatalogueChecks;
   readonly breaches: readonly QuotaBreach[];
   /** Only on real TiDB servers, and of the case `memory`. */
   readonly contract?: ContractSummary | undefined;

@@ -1,16 +1,10 @@
+import { CatalogueChecks } from '../../checker/catalogue-checks.ts';
 import { QUORUM_CHECK, QuorumProgress } from '../../checker/causes/quorum-progress.ts';
 import { runCheck } from '../../checker/check.ts';
 import type { CheckResult } from '../../checker/checker.ts';
+import { violationsOf } from '../../checker/checker.ts';
 import { withKnownResponses } from '../../checker/contract/known-defects.ts';
 import { type ContractSummary, RunContract } from '../../checker/contract/run-contract.ts';
-import {
-  acceptExpected,
-  entryOf,
-  excuseUndecided,
-  isListed,
-  violationsOf,
-  withExpected,
-} from '../../checker/expected-violations.ts';
 import { GuardedChecker } from '../../checker/guarded-checker.ts';
 import type { Op } from '../../checker/history.ts';
 import { PROGRESS_CHECK } from '../../checker/progress.ts';
@@ -19,13 +13,16 @@ import {
   countByOutcome,
   type QuotaBreach,
 } from '../../checker/quota/breaches.ts';
-import { INVARIANT_CHECK } from '../../checker/run-checks.ts';
+import { HEALED_CHECK, INVARIANT_CHECK } from '../../checker/run-checks.ts';
 import type { SchemaLog } from '../../checker/schema-changes.ts';
 import { TimestampChecker } from '../../checker/timestamps/of-run.ts';
 import type { FaultRecord } from '../../nemesis/fault.ts';
 import { checkOf } from '../../rules/catalogue/index.ts';
 import type { Violation } from '../../rules/violation.ts';
+import { entryOf, isListed } from '../store/signatures/entry.ts';
+import { identify } from '../store/signatures/signature.ts';
 import { shortfallOf } from './early-end.ts';
+import { acceptExpected, excuseUndecided, withExpected } from './expected-violations.ts';
 import type { PhasesInput, PhasesResult } from './input-and-result.ts';
 import type { RecoveryWatch } from './recovery-watch.ts';
 
@@ -46,6 +43,7 @@ export interface PhasesEnd {
 /** The checks of every run. Each target extends them with those that it has evidence for. */
 export abstract class RunChecker {
   protected readonly history: GuardedChecker;
+  readonly catalogue = new CatalogueChecks();
   readonly timestamps: TimestampChecker | undefined;
   protected abstract contract: RunContract | undefined;
   /** Only if the number of replicas is known. */
@@ -83,6 +81,7 @@ export abstract class RunChecker {
 
   observe(op: Op): void {
     this.history.observe(op);
+    this.catalogue.observe(op);
     this.timestamps?.observe(op);
   }
 
@@ -102,7 +101,7 @@ export abstract class RunChecker {
   protected accept(results: readonly CheckResult[]): CheckResult[] {
     const { expectedFindings = [] } = this.input;
     if (expectedFindings.length === 0) return [...results];
-    const findings = this.contract?.groups.findings() ?? [];
+    const findings = this.contract?.findings() ?? [];
     const list = withKnownResponses(expectedFindings, this.input.version);
     const accepted = results.map((result) => {
       const own = findings
@@ -116,9 +115,13 @@ export abstract class RunChecker {
   /** The entries that `expected-findings` lacks to accept every violation of these results. */
   protected unexpectedIn(results: readonly CheckResult[]): string[] {
     const { expectedFindings = [] } = this.input;
-    const ofFindings = this.contract?.groups.expectedNext().slice(expectedFindings.length) ?? [];
+    const { contract } = this;
+    const next = contract?.guard.run(() => contract.groups.expectedNext()) ?? [];
+    const ofFindings = next.slice(expectedFindings.length);
     const entries = results.flatMap((result) =>
-      violationsOf(result).map((violation) => entryOf({ name: result.name, ...violation })),
+      violationsOf(result).map((violation) =>
+        entryOf(identify({ name: result.name, ...violation })),
+      ),
     );
     if (entries.length === 0) return [];
     return [...ofFindings, ...new Set(entries.filter((entry) => !isListed(entry, ofFindings)))];
@@ -140,6 +143,11 @@ export abstract class RunChecker {
       this.contract ??= new RunContract(this.input);
       this.contract.observe(record, fromUs, untilUs);
     }
+  }
+
+  /** The rules of the catalogue's checks, and the end of the faults. */
+  protected commonChecks({ faults }: PhasesEnd): CheckResult[] {
+    return [...this.catalogue.judge(faults), runCheck(HEALED_CHECK, faults)];
   }
 
   /** The checks of what the clients saw besides their history. */

@@ -1,6 +1,7 @@
+import { textOfRule } from '../../checker/catalogue.ts';
 import { type CheckResult, decidingCheck } from '../../checker/checker.ts';
 import type { Headline } from '../../reports/model/run-summary.ts';
-import { isInvariant, textOf } from '../../rules/catalogue/index.ts';
+import { isInvariant } from '../../rules/catalogue/index.ts';
 import { render } from '../../rules/render.ts';
 
 /** The headline of a run's report; undefined if the run is valid. */
@@ -12,14 +13,14 @@ export function composeHeadline(checks: readonly CheckResult[]): Headline | unde
   return {
     sentence: message === undefined ? cause : render(message, evidence),
     violated,
-    rule: textOf(violated),
+    rule: textOfRule(violated),
     ...(evidence && { evidence }),
   };
 }
 
 /** The rule of each check, by check name; of one that failed, the part that was violated. */
 export function rulesOf(checks: readonly CheckResult[]): Readonly<Record<string, string>> {
-  return Object.fromEntries(checks.map((check) => [check.name, textOf(violatedBy(check))]));
+  return Object.fromEntries(checks.map((check) => [check.name, textOfRule(violatedBy(check))]));
 }
 
 /** The sub-rule or invariant that was violated, or else the name of the check. */

@@ -1,9 +1,10 @@
 import { cancelsWithoutPanic } from '../../base/releases.ts';
+import { MONEY } from '../../checker/rows/money.ts';
 import { describeCoverage } from '../../reports/coverage.ts';
-import { expectedIn } from '../../reports/expected.ts';
 import type { Coverage } from '../../reports/model/coverage.ts';
 import type { Remarks } from '../../reports/model/run-report.ts';
-import type { PhasesResult } from '../phases/input-and-result.ts';
+import { isCoveredBy } from '../../reports/result-counters.ts';
+import type { ViolationSummary } from '../../rules/violation.ts';
 import { describeOutages } from '../phases/outages.ts';
 import { targetOf } from '../settings/target.ts';
 import { describeLoaded } from './compose-ledger.ts';
@@ -30,12 +31,12 @@ export function composeRemarks(run: ReportInput): Remarks {
 export function evidenceOfValid(
   coverage: Coverage,
   { memory, faults }: Remarks,
-  checks: PhasesResult['checks'],
+  expected: readonly ViolationSummary[],
 ): string {
-  return [
-    describeCoverage(coverage, expectedIn(checks)) + (memory ? ` (${memory})` : ''),
-    ...faults,
-  ].join('; ');
+  const isConserved = !expected.some((one) => isCoveredBy(MONEY, one));
+  return [describeCoverage(coverage, isConserved) + (memory ? ` (${memory})` : ''), ...faults].join(
+    '; ',
+  );
 }
 
 /** How to exercise the quota, if the ledger ran on TiDB without the quota probe. */

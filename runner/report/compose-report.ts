@@ -6,6 +6,7 @@ import type { Op } from '../../checker/history.ts';
 import { BUGS, type BugName } from '../../cluster/shared/bugs.ts';
 import { isNotExercised } from '../../reports/check-counts.ts';
 import type { WorstStatement } from '../../reports/model/memory-report.ts';
+import type { ResultCounters } from '../../reports/model/result-counters.ts';
 import type {
   KeyOperation,
   NextCommand,
@@ -21,15 +22,17 @@ import { formatScale } from '../settings/scalar.ts';
 import { defectName } from '../settings/seeded-defects.ts';
 import { targetOf } from '../settings/target.ts';
 import { isWavetankDefect } from '../simulation/own-defects.ts';
+import { acceptableOf } from '../store/acceptable.ts';
 import { EXIT, exitCodeOf } from '../store/exit-code.ts';
+import { coverageOf } from '../store/json-fields.ts';
+import { violationsOfRun } from '../store/signatures/violations.ts';
 import { composeApplicationSequence } from './compose-application-sequence.ts';
-import { composeCoverage } from './compose-coverage.ts';
+import { composeCounters } from './compose-counters.ts';
 import { composeDimensions } from './compose-dimensions.ts';
 import { composeGaps, hasLostTrace } from './compose-gaps.ts';
 import { composeHeadline, rulesOf } from './compose-headline.ts';
 import { comparedResults, composeMemory, findCulprit, withSpillBlamed } from './compose-memory.ts';
 import { composeRanking, type Ranking } from './compose-ranking.ts';
-import { composeRecovery } from './compose-recovery.ts';
 import { composeRemarks, evidenceOfValid } from './compose-remarks.ts';
 import { folderCommands, replayPartsOf } from './compose-repetition.ts';
 import { composeSequence, memoryEvents, operationEvents } from './compose-sequence.ts';
@@ -62,7 +65,9 @@ const LOG_LINES = 400;
 const KEY_OPERATIONS = 20;
 
 /** Builds the report that every output format is rendered from. */
-export async function composeReport(input: ReportInput): Promise<RunReport> {
+export async function composeReport(run: ReportInput): Promise<RunReport> {
+  const { counters, checks } = composeCounters(run.result, run.options);
+  const input = { ...run, result: { ...run.result, checks } };
   const { options, result, versions, paths } = input;
   const target = targetOf(options);
   const { findings, contenders } = composeRanking(result, target);
@@ -88,7 +93,7 @@ export async function composeReport(input: ReportInput): Promise<RunReport> {
     command: replay,
   };
   return markPanics({
-    summary: summarize(input, { findings, contenders }, headline),
+    summary: summarize(input, { findings, contenders }, headline, counters),
     configuration: configuration(input),
     versions,
     nodes: result.nodes,
@@ -136,6 +141,7 @@ function summarize(
   input: ReportInput,
   { findings, contenders }: Ranking,
   headline: RunReport['headline'],
+  counters: ResultCounters,
 ): RunSummary {
   const { options, result, paths } = input;
   const { verdict, cause, check } = compose(contenders);
@@ -143,10 +149,9 @@ function summarize(
     name,
     effect: BUGS[defectName(name) as BugName],
   }));
-  const coverage = {
-    ...composeCoverage(result, options.case),
-    ...composeRecovery(result, options),
-  };
+  const coverage = coverageOf(counters);
+  const checks = result.checks.map((one) => withSpillBlamed(one, result.memory));
+  const violations = violationsOfRun({ verdict, cause, check, checks, findings });
   const sqlCombinations = result.checks.find((check) => check.combinations)?.combinations;
   const dimensions = composeDimensions(options, result);
   const used = result.memory;
@@ -155,7 +160,7 @@ function summarize(
     schema: 'wavetank.run/1',
     verdict,
     exitCode: result.crashed ? EXIT.crashed : exitCodeOf(verdict, result.checks),
-    cause: cause === '' ? evidenceOfValid(coverage, composeRemarks(input), result.checks) : cause,
+    cause: cause === '' ? evidenceOfValid(coverage, composeRemarks(input), violations) : cause,
     check,
     case: labelOfRun(options),
     profile: input.version,
@@ -165,8 +170,10 @@ function summarize(
     seed: options.seed,
     ...(options.bugs.length === 0 ? {} : { seededDefects }),
     ...(headline && { headline }),
+    ...(violations.length > 0 && { violations }),
     ...(isWavetankDefect(options, result.checks) && { isWavetankDefect: true }),
     ...(result.unexpected?.length && { unexpected: result.unexpected }),
+    ...acceptableOf(result.unexpected, violations),
     hash: result.hash,
     ...(hasLostTrace(result, targetOf(options)) && { lostTrace: true }),
     simulatedSeconds: result.simulatedUs / SECOND_US,
@@ -187,6 +194,7 @@ function summarize(
     ...(result.counters === undefined ? {} : { cluster: result.counters }),
     ...(memory === undefined ? {} : { memory }),
     ...(result.ofServers && { servers: result.ofServers.summary }),
+    counters,
     coverage,
     ...(result.recovery?.length && { recovery: result.recovery }),
     ...(result.errors && { errors: result.errors }),

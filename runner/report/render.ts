@@ -30,9 +30,7 @@ export function render(folder: RunFolder, given: RunReport): RunReport {
   if (issue !== undefined) folder.write(FILES.issue, issue);
   if (report.contract) writeFindings(folder.path, report.contract.findings, report.contract.origin);
   if (report.contract && !report.contract.origin.isSimulated)
-    writeExpectedFindings(folder.path, [
-      ...new Set([...(report.contract.expectedNext ?? []), ...(summary.unexpected ?? [])]),
-    ]);
+    writeExpectedFindings(folder.path, expectedNextOf(report));
   const warnings = [
     ...tryWrite(folder, FILES.html, () => pageOf(folder, report, true)),
     ...tryWrite(folder, FILES.junit, () => renderJunit(withExistingPage(folder, report))),
@@ -42,6 +40,13 @@ export function render(folder: RunFolder, given: RunReport): RunReport {
   folder.write(FILES.report, JSON.stringify(degraded));
   folder.writeRecord({ ...folder.readRecord(), summary: degraded.summary });
   return degraded;
+}
+
+/** The user's own entries, and the new ones that may be offered. */
+function expectedNextOf({ contract, summary }: RunReport): string[] {
+  const { unexpected = [], acceptable = [] } = summary;
+  const kept = contract?.expectedNext?.filter((entry) => !unexpected.includes(entry)) ?? [];
+  return [...kept, ...acceptable];
 }
 
 /** The report with the same findings, after they were repeated or shrunk. */

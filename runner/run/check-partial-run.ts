@@ -1,8 +1,8 @@
+import { CatalogueChecks } from '../../checker/catalogue-checks.ts';
 import { runCheck } from '../../checker/check.ts';
 import { compose, type HistoryChecker } from '../../checker/checker.ts';
 import { comparisonIn, failureIn } from '../../checker/contract/from-history.ts';
 import { RunContract } from '../../checker/contract/run-contract.ts';
-import { acceptExpected } from '../../checker/expected-violations.ts';
 import { GuardedChecker } from '../../checker/guarded-checker.ts';
 import type { Op } from '../../checker/history.ts';
 import { COMPLETE_CHECK } from '../../checker/run-checks.ts';
@@ -10,6 +10,7 @@ import { TimestampChecker } from '../../checker/timestamps/of-run.ts';
 import type { FaultPlan } from '../../nemesis/plan.ts';
 import type { RunReport } from '../../reports/model/run-report.ts';
 import { caseFor } from '../phases/case-for.ts';
+import { acceptExpected } from '../phases/expected-violations.ts';
 import type { PhasesResult } from '../phases/input-and-result.ts';
 import { bucketLengthUs, SeriesCollector, Tally } from '../phases/series.ts';
 import { composeReport } from '../report/compose-report.ts';
@@ -105,6 +106,7 @@ async function checkHistory(
 ): Promise<Omit<PhasesResult, 'plan'>> {
   const checker = new GuardedChecker(workload.checker(), workload.name);
   const timestamps = workload.keys && new TimestampChecker(workload.keys);
+  const catalogue = new CatalogueChecks();
   const tally = new Tally(workload.name);
   const series = new SeriesCollector(bucketLengthUs(runTimeUs));
   const quota = new RunContract({
@@ -118,6 +120,7 @@ async function checkHistory(
     timestamps?.observe(op);
     const record = comparisonIn(workload.name, op) ?? failureIn(op);
     if (record !== undefined) quota.observe(record, op.invokedAtUs, op.completedAtUs);
+    catalogue.observe(op);
     tally.add(op);
     series.add(op);
     simulatedUs = op.completedAtUs;
@@ -128,6 +131,7 @@ async function checkHistory(
     faults: [],
     planStartUs: 0,
     tally,
+    catalogue,
     simulatedUs,
     events: 0,
     hash: '',
@@ -138,7 +142,9 @@ async function checkHistory(
     checks: [
       runCheck(COMPLETE_CHECK, { phases: 0, abortReason: 'the process died before the run ended' }),
       // The faults were not recorded, so only a violation can be trusted.
-      ...quota.results().filter(({ verdict }) => verdict === 'invalid'),
+      ...[...quota.results(), ...catalogue.judge([])].filter(
+        ({ verdict }) => verdict === 'invalid',
+      ),
       ...checker.conclude(),
       ...(timestamps?.conclude() ?? []),
     ].map((check) => acceptExpected(check, expectedFindings)),

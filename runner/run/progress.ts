@@ -1,7 +1,7 @@
 import { count, counted } from '../../base/counted.ts';
 import { clock, clockMs, span } from '../../base/virtual-time.ts';
 import type { BriefViolation } from '../../checker/checker.ts';
-import { isOfMoney } from '../../reports/row-verdicts.ts';
+import { isOfMoney } from '../../checker/rows/money.ts';
 import { printable } from '../../reports/text/printable.ts';
 import { oneLine } from '../../reports/text/terminal.ts';
 import { wrap } from '../../reports/text/wrap.ts';

@@ -32,7 +32,7 @@ import { FinalAudit } from '../../cluster/checks/final/final-audit.ts';
 import { MemoryAuditLog } from '../../cluster/checks/memory/memory-audit-log.ts';
 import { RaftState } from '../../cluster/checks/state/raft-state.ts';
 import { ClusterTruth } from '../../cluster/inspect/truth.ts';
-import { rowsOfRun } from '../../reports/result-rows.ts';
+import { rowsOfRun } from '../../reports/run-rows.ts';
 import { checksIn, isRuleId, RULES } from '../../rules/catalogue/index.ts';
 import { REQUEST_RULES } from '../../rules/catalogue/requests.ts';
 import { runInMemory } from '../../testing/run-in-memory.ts';

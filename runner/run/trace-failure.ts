@@ -1,6 +1,7 @@
 /**
  * Adds the statements and requests of a failure to its report, after the run or at any later time.
  */
+
 import { existsSync } from 'node:fs';
 import type { RunReport } from '../../reports/model/run-report.ts';
 import { render } from '../report/render.ts';
@@ -8,6 +9,8 @@ import { failureOf, retrace } from '../report/retrace/retrace.ts';
 import { isRepeatable, readReportFile, readStoredReport } from '../report/stored-report.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { FILES, type RunFolder } from '../store/run-folder.ts';
+import { withTracedCause } from '../store/signatures/violations.ts';
+import { upgradedReport } from '../store/upgrade/run.ts';
 import { drain } from './drain.ts';
 import { type Given, kindOf, loadDefinitions } from './load-definitions.ts';
 import type { Progress } from './progress.ts';
@@ -38,7 +41,9 @@ export async function withTrace(
   const traced = await retrace({ options, kind, failure, stopping, reached }, drain);
   progress.done();
   if (stopping()) return undefined;
-  const summary = { ...report.summary, ...(traced?.headline && { headline: traced.headline }) };
+  const { headline } = traced ?? {};
+  const violations = withTracedCause(report.summary.violations ?? [], headline);
+  const summary = { ...report.summary, ...(headline && { headline, violations }) };
   return { ...report, ...traced, summary };
 }
 
@@ -50,7 +55,11 @@ export async function traceSavedRun(folder: RunFolder, control: TraceControl): P
   const record = folder.readRecord();
   const { options } = await loadDefinitions(record.options);
   // As it was saved: `stored` has the paths of the folder's present place.
-  const traced = await withTrace(readReportFile(folder.path) as RunReport, options, control);
+  const traced = await withTrace(
+    upgradedReport(readReportFile(folder.path) as RunReport),
+    options,
+    control,
+  );
   if (traced === undefined) return;
   render(folder, traced);
   if (record.summary !== undefined) folder.writeRecord({ ...record, summary: traced.summary });

@@ -1,6 +1,6 @@
 import { SECOND_US } from '../../base/time-units.ts';
 import { RECOVERY_US } from '../../checker/causes/fault-table.ts';
-import { failureIn, notExercised, runCheck, runChecks, withFailure } from '../../checker/check.ts';
+import { failureIn, notExercised, runCheck, withFailure } from '../../checker/check.ts';
 import type { CheckResult } from '../../checker/checker.ts';
 import type { Uptime } from '../../checker/contract/contract-checker.ts';
 import { EXECUTION } from '../../checker/contract/execution.ts';
@@ -9,7 +9,7 @@ import { type ContractSummary, RunContract } from '../../checker/contract/run-co
 import type { Op } from '../../checker/history.ts';
 import type { QuotaBreach } from '../../checker/quota/breaches.ts';
 import { QUOTA_CHECKS } from '../../checker/quota/quota.ts';
-import { COMPLETE_CHECK, FAULT_CHECKS } from '../../checker/run-checks.ts';
+import { COMPLETE_CHECK } from '../../checker/run-checks.ts';
 import type { SchemaLog } from '../../checker/schema-changes.ts';
 import { isOfTimestamps } from '../../rules/catalogue/timestamps.ts';
 import { CheckGuard } from '../../rules/guard.ts';
@@ -92,7 +92,7 @@ export class RealChecker extends RunChecker {
     if (unbreached !== undefined) this.contract.leaveUndecided('quota.enforced', unbreached);
     return [
       runCheck(COMPLETE_CHECK, end),
-      ...runChecks(FAULT_CHECKS, end.faults),
+      ...this.commonChecks(end),
       ...this.serverChecks(uptime),
       ...this.world.auditResults(),
       ...this.clientChecks(),

@@ -4,9 +4,10 @@ import { SEARCHES } from '../../cases/memory/search-profile.ts';
 import { TXN_STYLES } from '../../cases/shared/styles/index.ts';
 import { TXN_MODES } from '../../cases/shared/txn-mode.ts';
 import { TABLE_FEATURES } from '../../cases/shared/workload-table.ts';
-import { FINDING_KINDS, KNOWN_DEFECTS } from '../../checker/contract/finding.ts';
-import { isSignature } from '../../checker/expected-violations.ts';
+import { KNOWN_DEFECTS } from '../../checker/contract/finding.ts';
 import { NEMESIS_MODES } from '../../nemesis/plan.ts';
+import { FINDING_KINDS } from '../../rules/identity.ts';
+import { isEntry } from '../store/signatures/entry.ts';
 import { ownAddress } from './address.ts';
 import { SWITCH_SETTING } from './dimensions.ts';
 import {
@@ -114,7 +115,7 @@ const NAMES: Scalar<string> = { ...someText('a name'), placeholder: '<a,b,…>' 
 const SIGNATURES: Scalar<string> = {
   ...NAMES,
   expected: `a signature as a failed run prints it, which begins with its kind (${FINDING_KINDS.join(', ')}) or its rule, or ${KNOWN_DEFECTS}`,
-  parse: (text) => (isSignature(text) || text === KNOWN_DEFECTS ? text : undefined),
+  parse: (text) => (isEntry(text) || text === KNOWN_DEFECTS ? text : undefined),
 };
 
 /** Key in the file, kind of value, help. The order is that of the help text. */

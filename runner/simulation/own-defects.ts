@@ -6,9 +6,10 @@ import type { CheckResult } from '../../checker/checker.ts';
 import { KNOWN_DEFECTS } from '../../checker/contract/finding.ts';
 import { UNTYPED_CANCELLATION } from '../../checker/contract/panics.ts';
 import { signatureOf } from '../../checker/contract/signature.ts';
-import { entryOf, isListed } from '../../checker/expected-violations.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { targetOf } from '../settings/target.ts';
+import { entryOf, isListed } from '../store/signatures/entry.ts';
+import { identify } from '../store/signatures/signature.ts';
 
 /** The signatures of the defects of TiDB that a simulated version has too. */
 function modelledDefects(profile: string): string[] {
@@ -32,7 +33,7 @@ export function isWavetankDefect(options: RunOptions, checks: readonly CheckResu
 }
 
 function isModelled(check: CheckResult, options: RunOptions): boolean {
-  if (isListed(entryOf(check), modelledDefects(options.profile))) return true;
+  if (isListed(entryOf(identify(check)), modelledDefects(options.profile))) return true;
   return check.name.startsWith(`${options.case}.`) && allowsAnomalies(options);
 }
 

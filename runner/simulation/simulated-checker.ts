@@ -1,17 +1,16 @@
 import { capabilitiesOf } from '../../cases/index.ts';
 import { RECOVERY_US } from '../../checker/causes/fault-table.ts';
 import { failureIn, runCheck, runChecks, withFailure } from '../../checker/check.ts';
-import { type CheckResult, worst } from '../../checker/checker.ts';
+import { type CheckResult, violationsOf, worst } from '../../checker/checker.ts';
 import { EXECUTION } from '../../checker/contract/execution.ts';
 import { comparisonIn } from '../../checker/contract/from-history.ts';
 import { type ContractSummary, RunContract } from '../../checker/contract/run-contract.ts';
-import { violationsOf } from '../../checker/expected-violations.ts';
 import { HealingJudge } from '../../checker/healing/judge.ts';
 import type { Op } from '../../checker/history.ts';
 import type { BreachesByOutcome, QuotaBreach } from '../../checker/quota/breaches.ts';
 import { isSessionPanic } from '../../checker/quota/quota.ts';
 import { QuotaChecker } from '../../checker/quota/quota-checker.ts';
-import { COMPLETE_CHECK, FAULT_CHECKS, INVARIANT_CHECK } from '../../checker/run-checks.ts';
+import { COMPLETE_CHECK, INVARIANT_CHECK } from '../../checker/run-checks.ts';
 import type { SchemaLog } from '../../checker/schema-changes.ts';
 import {
   AcknowledgedOutcomes,
@@ -138,7 +137,7 @@ export class SimulatedChecker extends RunChecker {
     return [
       runCheck(COMPLETE_CHECK, end),
       checkInvariants(end, this.cluster.collector),
-      ...runChecks(FAULT_CHECKS, end.faults),
+      ...this.commonChecks(end),
       ...this.clientChecks(),
       ...this.quotaChecks(),
       ...this.concludeHistory(),

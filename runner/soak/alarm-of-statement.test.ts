@@ -4,10 +4,11 @@ import { describe, expect, test } from 'vitest';
 import { type CheckResult, compose } from '../../checker/checker.ts';
 import { UNATTRIBUTED } from '../../checker/contract/execution.ts';
 import { RunContract } from '../../checker/contract/run-contract.ts';
-import { acceptExpected } from '../../checker/expected-violations.ts';
 import { GeneratedSqlChecker } from '../../checker/generated-sql/checks.ts';
 import { issueText } from '../../reports/bug-report/issue-text.ts';
-import { signaturesOf } from './soak-signature.ts';
+import { acceptExpected } from '../phases/expected-violations.ts';
+import { signaturesOf } from '../store/json-fields.ts';
+import { violationsOfRun } from '../store/signatures/violations.ts';
 
 const sql = 'DELETE FROM wavetank_shared WHERE id = 2';
 
@@ -32,8 +33,8 @@ describe.each([
 
   test('is one failure of a soak', () => {
     const results = [contract.alarmResult(1), conflictsAfter(observed)];
-    const checks = results.map(({ alsoViolated: _, ...check }) => check);
-    expect(signaturesOf({ ...compose(results), ...contract.summary(undefined), checks })).toEqual({
+    const run = { ...compose(results), ...contract.summary(undefined), checks: results };
+    expect(signaturesOf(violationsOfRun(run))).toEqual({
       signature: `servers.no-alarm: inconsistency-${name.replaceAll(' ', '-')}`,
     });
   });

@@ -23,7 +23,9 @@ function rowsOf(findings: readonly BriefFinding[], ...violated: string[]): strin
     outcome: checks.length > 0 ? 'invalid' : 'valid',
     ...expectedOfRun({ findings, checks: [...checks, passed] }),
   });
-  return expectedRows(expectedOfSoak([seed])).join();
+  return expectedRows(expectedOfSoak([seed]))
+    .flatMap(({ name, lines }) => [name, ...lines])
+    .join();
 }
 
 test('a valid soak shows its expected findings', () => {

@@ -59,7 +59,9 @@ test('a soak has the content of its summary, and links to the runs that it still
   const soak = SoakFolder.create(out, undefined, PLAN, '1..12');
   expect(readStore(out).soaks[0]).toMatchObject({ verdict: 'unknown', failures: [], summary: '' });
   soak.write(SOAK_FILES.summary, JSON.stringify(sampleSoakReport()));
-  mkdirSync(soak.file('runs/9/ledger/20261121T094631Z-9'), { recursive: true });
+  const run = 'runs/9/ledger/20261121T094631Z-9';
+  mkdirSync(soak.file(run), { recursive: true });
+  soak.write(`${run}/report.html`, '');
   const [indexed] = readStore(out).soaks;
   expect(indexed).toMatchObject({
     verdict: 'invalid',
@@ -71,11 +73,11 @@ test('a soak has the content of its summary, and links to the runs that it still
       ['invalid', 3],
     ],
   });
-  expect(indexed?.failures[0]).toMatchObject({
-    what: 'ledger.total-zero: summed to -298, not 0, at 0:00:09',
-    link: `soak/${indexed?.name}/runs/9/ledger/20261121T094631Z-9`,
-  });
-  expect(indexed?.failures[1]).toMatchObject({ seed: '10', link: '' });
+  expect(indexed?.failures.slice(0, 2)).toMatchObject([
+    { seeds: ['10'], isSaved: false, links: {} },
+    { cause: 'summed to -298, not 0, at 0:00:09', isSaved: true },
+  ]);
+  expect(indexed?.failures[1]?.links).toEqual({ 9: `soak/${indexed?.name}/${run}/report.html` });
 });
 
 test('a soak outside the store is listed once, with special characters in its link escaped', () => {

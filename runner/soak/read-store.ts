@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { ifPossible } from '../../base/if-possible.ts';
 import { linkTo } from '../../reports/link.ts';
+import type { FailureGroup } from '../../reports/model/failure-group.ts';
 import type {
   Indexed,
   IndexedFailure,
@@ -10,17 +11,21 @@ import type {
   StoreIndex,
 } from '../../reports/model/store-index.ts';
 import { testedByRun } from '../../reports/target-name.ts';
+import { shortened } from '../../reports/text/terminal.ts';
 import { labelOf, labelOfRun } from '../settings/case-name.ts';
+import { signaturesOf } from '../store/json-fields.ts';
 import { FILES, RunFolder, runsIn } from '../store/run-folder.ts';
 import { readRunStatus } from '../store/run-status.ts';
+import { shownFailure } from './shown-failure.ts';
 import { SOAK_FILES, SoakFolder } from './soak-folder.ts';
-import { describeNotSeen, isTolerated, noveltyOf, readSummary } from './soak-history.ts';
-import type { FailureGroup, SoakReport } from './soak-report.ts';
-import { signaturesOf } from './soak-signature.ts';
+import { describeNotSeen, readSummary } from './soak-history.ts';
+import type { SoakReport } from './soak-report.ts';
+import { rowsOfSoak } from './soak-rows.ts';
 import { targetOfSoak } from './soak-target.ts';
-import { rowsOfSoak, testedBySoak } from './soak-totals.ts';
+import { testedBySoak } from './soak-totals.ts';
 
 const COMMIT_CHARS = 8;
+const CAUSE_CHARS = 240;
 /** Cause shown for a soak that is still running or was killed. */
 const UNFINISHED = 'not finished';
 
@@ -77,7 +82,8 @@ export function indexRun(out: string, path: string, soak: string): IndexedRun[] 
     wallSeconds: summary?.wallSeconds ?? 0,
     configuration: `${options.preset}, ${nemeses}`,
     commit: versions.commit?.slice(0, COMMIT_CHARS) ?? '',
-    ...(summary === undefined ? { signature: '' } : signaturesOf(summary)),
+    signature: signaturesOf(summary?.violations).signature,
+    ...(summary?.violations && { violations: summary.violations.map(withShortCause) }),
     ...(defects === undefined ? {} : { defects }),
     report: existsSync(join(path, FILES.html)) ? linkTo(join(path, FILES.html), out) : '',
     folder: linkTo(path, out),
@@ -104,6 +110,7 @@ function indexSoak(out: string, soak: SoakFolder): IndexedSoak {
     wallSeconds: report?.wallSeconds ?? 0,
     seeds: record.seeds,
     ...(commit && { commit: commit.slice(0, COMMIT_CHARS) }),
+    harms: report?.harms ?? [],
     failures: report?.failures.map((failure) => indexFailure(out, soak, report, failure)) ?? [],
     notSeen: (report?.notSeen ?? []).map((one) => ({
       signature: one.signature,
@@ -122,26 +129,17 @@ function indexFailure(
   report: SoakReport,
   failure: FailureGroup,
 ): IndexedFailure {
-  const { outcome, verdict, count, signature, also, seededDefects, smallest, runDir } = failure;
-  // Of earlier nights, CI restores only the summaries.
-  const isSaved = runDir !== '' && existsSync(soak.file(runDir));
-  return {
-    outcome,
-    verdict,
-    count,
-    signature,
-    ...(also && { also }),
-    ...(isTolerated(report, failure) && { isTolerated: true }),
-    novelty: noveltyOf(report, failure),
-    what: `${failure.check}: ${failure.cause}`,
-    seed: failure.seeds[0] ?? '',
-    command: isSaved && smallest ? smallest.command : failure.command,
-    ...(seededDefects && { seededDefects }),
-    link: isSaved ? linkTo(reportOrFolder(soak.file(runDir)), out) : '',
+  const { headline: _, smallest, ...group } = failure;
+  const isSaved = group.runDir !== '' && existsSync(soak.file(group.runDir));
+  const brief = {
+    ...group,
+    violations: group.violations.map(withShortCause),
+    command: isSaved && smallest ? smallest.command : group.command,
   };
+  return { ...shownFailure({ ...report, folder: soak.path }, brief, out), isSaved };
 }
 
-function reportOrFolder(path: string): string {
-  const html = join(path, FILES.html);
-  return existsSync(html) ? html : path;
+/** The index has thousands of violations, and links to their whole text. */
+function withShortCause<Seen extends { readonly cause: string }>(violation: Seen): Seen {
+  return { ...violation, cause: shortened(violation.cause, CAUSE_CHARS) };
 }

@@ -2,12 +2,15 @@ import { existsSync, readFileSync, truncateSync } from 'node:fs';
 import { UsageError } from '../../base/usage-error.ts';
 import type { VerdictKind } from '../../checker/checker.ts';
 import type { Coverage } from '../../reports/model/coverage.ts';
+import type { ResultCounters } from '../../reports/model/result-counters.ts';
 import type { FailureAdvice, Headline } from '../../reports/model/run-summary.ts';
+import type { SoakOutcome } from '../../reports/model/soak-outcome.ts';
+import type { ViolationSummary } from '../../rules/violation.ts';
 import { AppendFile } from '../store/append-file.ts';
+import type { FurtherFailure } from '../store/json-fields.ts';
 import { StoreError } from '../store/store-error.ts';
-import { upgradedSeed } from '../store/upgrade/soak.ts';
-import { type SoakOutcome, worseOutcome } from './soak-outcome.ts';
-import type { FurtherFailure } from './soak-signature.ts';
+import { upgradedSeed } from '../store/upgrade/soak-results.ts';
+import { worseOutcome } from './soak-outcome.ts';
 
 /** Counts of the operations, faults and cluster events of a run. */
 export interface Reach {
@@ -35,6 +38,8 @@ export interface SeedResult extends FailureAdvice {
   readonly cause: string;
   /** The violation with its evidence; absent without one. */
   readonly headline?: Headline;
+  /** All its violations, or the reason for no verdict; absent if there is neither. */
+  readonly violations?: readonly ViolationSummary[];
   /** Identifies the failure; absent if the run has no verdict. */
   readonly signature?: string;
   /** Signatures of its other symptoms; absent if there are none. */
@@ -71,6 +76,8 @@ export interface SeedResult extends FailureAdvice {
   readonly nemeses: readonly string[];
   /** Counts of the run; absent if it did not finish. */
   readonly reach?: Reach;
+  /** The counters of its checks; absent if it did not finish. */
+  readonly counters?: ResultCounters;
   /** Coverage of the run; absent if it did not finish. */
   readonly coverage?: Coverage;
   /** Checks that examined a case, separated by commas to keep a million results small. */
@@ -163,25 +170,27 @@ export function isFinal({ endedEarly, outcome }: SeedResult): boolean {
 
 /** Keeps the worst result of each seed, or else its longest, at the position of its first. */
 export function worstPerSeed(results: readonly SeedResult[]): SeedResult[] {
-  const bySeed = new Map<string, SeedResult>();
+  const kept = new Map<string, SeedResult>();
   for (const result of results) {
-    const known = bySeed.get(result.seed);
+    const known = kept.get(result.seed);
     const isWorse =
       known === undefined || worseOutcome(known.outcome, result.outcome) !== known.outcome;
     const isLonger =
       !isWorse &&
       !isFinal(known) &&
       (isFinal(result) || result.simulatedSeconds > known.simulatedSeconds);
-    if (isWorse || isLonger) bySeed.set(result.seed, result);
+    if (isWorse || isLonger) kept.set(result.seed, result);
   }
-  return [...bySeed.values()];
+  return [...kept.values()];
 }
 
 /** Sorts by seed, because the order in which workers finish is not deterministic. */
 export function sortBySeed(results: readonly SeedResult[]): SeedResult[] {
-  return results.toSorted(
-    ({ seed: a }, { seed: b }) => a.length - b.length || (a < b ? -1 : Number(a > b)),
-  );
+  return results.toSorted(bySeed);
+}
+
+export function bySeed({ seed: a }: SeedResult, { seed: b }: SeedResult): number {
+  return a.length - b.length || (a < b ? -1 : Number(a > b));
 }
 
 function parseLine(place: string, line: string): SeedResult {

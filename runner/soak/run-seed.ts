@@ -3,14 +3,19 @@ import { join } from 'node:path';
 import { countsAsFault } from '../../nemesis/fault-kinds.ts';
 import { growthLines } from '../../reports/growth-lines.ts';
 import type { RunSummary } from '../../reports/model/run-summary.ts';
+import type { SoakOutcome } from '../../reports/model/soak-outcome.ts';
 import { targetName } from '../../reports/target-name.ts';
+import type { ViolationSummary } from '../../rules/violation.ts';
 import { stoppedAt } from '../phases/early-end.ts';
 import { warn } from '../run/warn.ts';
 import type { RunOptions } from '../settings/options.ts';
 import { replayCommand } from '../settings/replay-command.ts';
-import { decidingCheckOf } from '../store/deciding-check.ts';
+import { signaturesOf } from '../store/json-fields.ts';
 import { FILES, RunFolder, runsIn } from '../store/run-folder.ts';
+import { identify } from '../store/signatures/signature.ts';
+import { summaryOf, withoutVerdict } from '../store/signatures/violations.ts';
 import { StoreError } from '../store/store-error.ts';
+import { upgradedSummary } from '../store/upgrade/run.ts';
 import { findingOnDisk } from '../worker/finding-on-disk.ts';
 import {
   keepStderr,
@@ -26,9 +31,8 @@ import type { Reach, SeedResult } from './results-log.ts';
 import { coverageOfRun } from './soak-coverage.ts';
 import { dimensionsOfRun } from './soak-dimensions.ts';
 import type { SoakPlan } from './soak-folder.ts';
-import { outcomeOfRun, type SoakOutcome, verdictOfOutcome, worseOutcome } from './soak-outcome.ts';
+import { outcomeOfRun, verdictOfOutcome, worseOutcome } from './soak-outcome.ts';
 import { combinedInRun, reachedByRun } from './soak-reachability.ts';
-import { signaturesOf } from './soak-signature.ts';
 
 /** The result of a seed before it is written to the results log. */
 export type SeedEnd = Omit<SeedResult, 'soakSeconds'>;
@@ -83,11 +87,11 @@ export async function runSeed(
   const options = optionsOfSeed(seed, plan);
   // The replay of a valid run reads its folder, and may turn it into a failure.
   const discardsValid = !keepPassing && !plan.checkDeterminism;
-  const end = await runInWorker(pool, options, out, limits, { discardsValid });
+  const end = upgraded(await runInWorker(pool, options, out, limits, { discardsValid }));
   if (end.kind === 'stopped') return undefined;
   if (end.kind !== 'verdict') keepStderr(out, end.stderr);
-  const first = findingOfRun(end);
   const summary = end.kind === 'verdict' ? end.summary : undefined;
+  const first = findingOfRun(end);
   // A worker that was replaced after this seed has already closed its cluster, and judged that.
   const late = first.outcome === 'valid' && summary?.servers && (await recoverFinding(out));
   if (late) return late;
@@ -107,6 +111,11 @@ export async function runSeed(
   const worse =
     second !== undefined && worseOutcome(first.outcome, second.outcome) !== first.outcome;
   return result(options, worse ? second : first, summary, out, second?.compared ?? false);
+}
+
+/** After an update, a running soak may start workers of another release. */
+function upgraded(end: RunEnd): RunEnd {
+  return end.kind === 'verdict' ? { ...end, summary: upgradedSummary(end.summary) } : end;
 }
 
 /** A failure that an earlier session saved but did not write to the results log. */
@@ -143,8 +152,10 @@ function result(
   const isSettled = summary?.servers !== undefined && existsSync(join(runDir, FILES.run));
   const used = isSettled ? new RunFolder(runDir).readRecord().options : options;
   const ran = end === undefined ? used : stoppedAt(used, end);
+  const violations = violationsOf(finding, summary);
   return {
     ...finding,
+    ...(violations.length > 0 && { violations }),
     ...((reason === 'wall-time' || reason === 'interrupt') && { endedEarly: true }),
     seed: options.seed,
     verdict: verdictOfOutcome(finding.outcome),
@@ -167,6 +178,19 @@ function result(
       ? {}
       : { ...coverageOfRun(summary), ...reachedByRun(summary.cluster), ...combinedInRun(summary) }),
   };
+}
+
+/** Those of its run, after what has happened to its worker or to its replay. */
+function violationsOf(finding: Ending, summary: RunSummary | undefined): ViolationSummary[] {
+  const { outcome, check, cause, signature } = finding;
+  const ofRun = summary?.violations ?? [];
+  if (outcome === 'valid') return ofRun.filter(({ isExpected }) => isExpected);
+  if (signature) return [...ofRun];
+  const own =
+    outcome === 'mismatch'
+      ? summaryOf(identify({ name: check, cause }), { check, cause, harm: 'broken rule' })
+      : withoutVerdict(check, cause);
+  return [own, ...ofRun];
 }
 
 function reachOf({ case: name, operations, faults, cluster }: RunSummary): Reach {
@@ -215,16 +239,14 @@ async function replayed(
 
 function findingOfRun(end: Exclude<RunEnd, { readonly kind: 'stopped' }>): Ending {
   if (end.kind !== 'verdict') return { outcome: end.kind, check: 'worker', cause: end.cause };
-  const { cause, headline } = end.summary;
+  const { check, cause, headline, violations } = end.summary;
   const outcome = passedUntilInterrupt(end.summary) ? 'valid' : outcomeOfRun(end.summary);
   if (outcome === 'valid') return { outcome, check: '', cause };
-  const culprit = decidingCheckOf(end.summary);
-
   return {
     outcome,
-    check: culprit?.name ?? 'run',
+    check: check || 'run',
     cause,
-    ...signaturesOf(end.summary),
+    ...signaturesOf(violations),
     ...(headline?.evidence && { headline }),
   };
 }

@@ -10,13 +10,13 @@ import {
   UNATTRIBUTED,
 } from '../../checker/contract/execution.ts';
 import { type ContractSummary, RunContract } from '../../checker/contract/run-contract.ts';
+import { KnownCauses } from '../../reports/failures/novelty.ts';
+import type { FailureGroup } from '../../reports/model/failure-group.ts';
 import { sampleResult } from '../../testing/samples/sample-soak.ts';
 import { logOf } from '../../testing/servers/sample-logs.ts';
 import { describeCrash } from '../servers/logs/crashes.ts';
-import { groupFailures } from './group-failures.ts';
-import { withHistory } from './soak-history.ts';
-import type { SoakReport } from './soak-report.ts';
-import { signaturesOf } from './soak-signature.ts';
+import { violationsOfRun } from '../store/signatures/violations.ts';
+import { failuresOfSoak } from './soak-failures.ts';
 
 type Seen = Partial<ExecutionRecord>;
 
@@ -101,8 +101,7 @@ function summaryOf(all: readonly Seen[], expectations: Expectations = {}) {
     contract.alarmResult(8),
     ...contract.results(),
   ];
-  const checks = results.map(({ alsoViolated: _, ...check }) => check);
-  return { ...compose(results), ...contract.summary(undefined), checks };
+  return { ...compose(results), ...contract.summary(undefined), checks: results };
 }
 
 function unexpectedIn({ findings }: Pick<ContractSummary, 'findings'>): string[] {
@@ -112,12 +111,17 @@ function unexpectedIn({ findings }: Pick<ContractSummary, 'findings'>): string[]
     .sort();
 }
 
-function soakOf(summary: ReturnType<typeof summaryOf>): SoakReport {
-  const seed = sampleResult('1', { outcome: summary.verdict, ...signaturesOf(summary) });
-  return {
-    failures: groupFailures([seed]).map(([first]) => first),
-    bound: { judged: 1 },
-  } as unknown as SoakReport;
+function soakOf(summary: ReturnType<typeof summaryOf>, known?: KnownCauses): FailureGroup[] {
+  const seed = sampleResult('1', {
+    outcome: summary.verdict,
+    violations: violationsOfRun(summary),
+  });
+  return failuresOfSoak([seed], {
+    path: 'soak',
+    seededDefects: [],
+    known,
+    toleratesUnknown: false,
+  });
 }
 
 test('each unexpected failure fails the run, is in its result, and is new the next night', () => {
@@ -152,15 +156,12 @@ test('each unexpected failure fails the run, is in its result, and is new the ne
       named(false).includes(name) ? [] : one,
     );
     const since = { soak: 'earlier', startedAt: '2026-01-01' };
-    const earlier = soakOf(summaryOf(others));
-    const history = {
-      soaks: 1,
-      recent: [],
-      firstSeen: new Map(earlier.failures.map(({ signature }) => [signature, since])),
-    };
-    const newIn = (soak: SoakReport): number =>
-      withHistory(soak, history).failures.filter(({ knownSince }) => !knownSince).length;
-    expect([newIn(soakOf(summary)), newIn(earlier)]).toEqual([named(false).length, 0]);
+    const earlier = summaryOf(others);
+    const known = new KnownCauses();
+    for (const { violations } of soakOf(earlier)) known.add(violations, since);
+    const newIn = (night: typeof summary): number =>
+      soakOf(night, known).filter(({ knownSince }) => !knownSince).length;
+    expect([newIn(summary), newIn(earlier)]).toEqual([named(false).length, 0]);
   });
   fc.assert(property, { seed: 94, numRuns: 300 });
 });

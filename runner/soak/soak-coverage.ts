@@ -1,6 +1,8 @@
-import { mergedDowntime } from '../../checker/recovery/merged-downtime.ts';
+import { addCounters } from '../../checker/counters.ts';
 import type { Coverage } from '../../reports/model/coverage.ts';
+import type { ResultCounters } from '../../reports/model/result-counters.ts';
 import type { RunSummary } from '../../reports/model/run-summary.ts';
+import { coverageOf } from '../store/json-fields.ts';
 import type { SeedResult } from './results-log.ts';
 
 /** Totals of the seeds that recorded their coverage. */
@@ -16,96 +18,51 @@ export interface SoakCoverage extends Pick<Coverage, 'downtime' | 'recovery'> {
   readonly ledger?: { readonly seeds: number; readonly outgrewQuota: number };
 }
 
-const NOTHING: Coverage = {
-  transfers: 0,
-  operations: 0,
-  faults: 0,
-  verifications: 0,
-  breaches: { total: 0, spilled: 0, cancelled: 0, panicked: 0, duringFaults: 0 },
-};
-
 /** The coverage fields of a seed's result; none if its run recorded none. */
 export function coverageOfRun({
+  counters,
   coverage,
   checks,
-}: RunSummary): Pick<SeedResult, 'coverage' | 'exercised' | 'notExercised'> {
-  if (coverage === undefined) return {};
+}: RunSummary): Pick<SeedResult, 'counters' | 'coverage' | 'exercised' | 'notExercised'> {
+  if (counters === undefined || coverage === undefined) return {};
   const names = (wanted: boolean): string =>
     checks
       .filter(({ verdict, examined = 0 }) => (verdict === 'invalid' || examined > 0) === wanted)
       .map(({ name }) => name)
       .join(',');
-  return { coverage, exercised: names(true), notExercised: names(false) };
+  return { counters, coverage, exercised: names(true), notExercised: names(false) };
 }
 
 /** Undefined if no seed recorded its coverage. */
 export function coverageOfSoak(results: readonly SeedResult[]): SoakCoverage | undefined {
-  const recorded = results.filter(({ coverage }) => coverage !== undefined);
+  const recorded = results.filter(({ counters }) => counters !== undefined);
   if (recorded.length === 0) return undefined;
   const passed = recorded.filter(({ outcome }) => outcome === 'valid');
   const exercised = namesIn(recorded, 'exercised');
   const ledgers = recorded.flatMap(({ coverage }) => coverage?.verificationBreaches ?? []);
   const outgrewQuota = ledgers.filter(({ total }) => total > 0).length;
+  const { downtime: _, recovery: __, ...totals } = summed(passed);
+  // These include the seeds that failed, because they may have had the longest downtime.
+  const { downtime, recovery } = summed(recorded);
   return {
     seeds: recorded.length,
     passedSeeds: passed.length,
-    totals: passed.reduce((sum, { coverage = NOTHING }) => add(sum, coverage), NOTHING),
+    totals,
     notExercised: [...namesIn(recorded, 'notExercised')]
       .filter((name) => !exercised.has(name))
       .sort(),
-    ...recoveryOf(recorded),
+    ...(downtime && { downtime }),
+    ...(recovery && { recovery }),
     ...(ledgers.length > 0 && { ledger: { seeds: ledgers.length, outgrewQuota } }),
   };
 }
 
-/** Includes the seeds that failed, because they may have had the longest downtime. */
-function recoveryOf(results: readonly SeedResult[]): Pick<Coverage, 'downtime' | 'recovery'> {
-  const downtime = mergedDowntime(results.flatMap(({ coverage }) => coverage?.downtime ?? []));
-  const counts = results.flatMap(({ coverage }) => coverage?.recovery ?? []);
-  return {
-    ...(downtime.length > 0 && { downtime }),
-    ...(counts.length > 0 && {
-      recovery: counts.reduce((a, b) => ({
-        recovered: a.recovered + b.recovered,
-        collapsed: a.collapsed + b.collapsed,
-        notChecked: a.notChecked + b.notChecked,
-      })),
-    }),
-  };
+function summed(results: readonly SeedResult[]): Coverage {
+  const counters = addCounters(results.map(({ counters: own = {} }) => own));
+  return coverageOf(counters as ResultCounters);
 }
 
 function namesIn(results: readonly SeedResult[], field: 'exercised' | 'notExercised'): Set<string> {
   const lists = new Set(results.map((result) => result[field] ?? ''));
   return new Set([...lists].flatMap((list) => (list === '' ? [] : list.split(','))));
-}
-
-function add(a: Coverage, b: Coverage): Coverage {
-  return {
-    transfers: a.transfers + b.transfers,
-    operations: a.operations + b.operations,
-    faults: a.faults + b.faults,
-    ...((a.excusedErrors ?? b.excusedErrors) !== undefined && {
-      excusedErrors: (a.excusedErrors ?? 0) + (b.excusedErrors ?? 0),
-      unexplainedErrors: (a.unexplainedErrors ?? 0) + (b.unexplainedErrors ?? 0),
-    }),
-    verifications: a.verifications + b.verifications,
-    breaches: addBreaches(a.breaches, b.breaches),
-    ...((a.verificationBreaches ?? b.verificationBreaches) && {
-      unknownCommits: (a.unknownCommits ?? 0) + (b.unknownCommits ?? 0),
-      verificationBreaches: addBreaches(a.verificationBreaches, b.verificationBreaches),
-    }),
-  };
-}
-
-function addBreaches(a = NOTHING.breaches, b = NOTHING.breaches): Coverage['breaches'] {
-  return {
-    total: a.total + b.total,
-    spilled: a.spilled + b.spilled,
-    cancelled: a.cancelled + b.cancelled,
-    ...((a.interrupted ?? b.interrupted) !== undefined && {
-      interrupted: (a.interrupted ?? 0) + (b.interrupted ?? 0),
-    }),
-    panicked: a.panicked + b.panicked,
-    duringFaults: a.duringFaults + b.duringFaults,
-  };
 }

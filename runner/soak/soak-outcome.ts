@@ -1,23 +1,7 @@
 import type { VerdictKind } from '../../checker/checker.ts';
 import type { RunSummary } from '../../reports/model/run-summary.ts';
+import { OUTCOMES, type SoakOutcome } from '../../reports/model/soak-outcome.ts';
 import { EXIT } from '../store/exit-code.ts';
-
-/**
- * Outcomes of one seed, from best to worst. A failure of the database outranks an inconclusive
- * result. A trace mismatch is the worst, because without determinism no result is reproducible.
- */
-export const OUTCOMES = [
-  'valid',
-  'unknown',
-  'killed',
-  'hung',
-  'crashed',
-  'no-progress',
-  'invalid',
-  'mismatch',
-] as const;
-
-export type SoakOutcome = (typeof OUTCOMES)[number];
 
 const EXIT_CODES: Readonly<Record<SoakOutcome, number>> = {
   valid: EXIT.valid,

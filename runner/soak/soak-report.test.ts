@@ -1,14 +1,14 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { OUTCOMES, type SoakOutcome } from '../../reports/model/soak-outcome.ts';
 import { sampleResult, sampleSoakReport } from '../../testing/samples/sample-soak.ts';
-import { OUTCOMES, type SoakOutcome } from './soak-outcome.ts';
 
 function outcomesOf(...outcomes: SoakOutcome[]) {
   return outcomes.map((outcome, i) => sampleResult(String(i + 1), { outcome, check: 'x' }));
 }
 
 describe('the report of a soak', () => {
-  test('groups failures by signature, the worst first, then the most frequent', () => {
+  test('groups failures by cause, and puts the worst harm before the most frequent', () => {
     const { failures } = sampleSoakReport();
     expect(
       failures.map(({ outcome, signature, count, seeds }) => ({
@@ -20,15 +20,15 @@ describe('the report of a soak', () => {
     ).toEqual([
       {
         outcome: 'invalid',
-        signature: 'ledger.total-zero: summed to N, not N, at T',
-        count: 2,
-        seeds: ['9', '11'],
-      },
-      {
-        outcome: 'invalid',
         signature: 'ledger.acked-present: accN lost a posting',
         count: 1,
         seeds: ['10'],
+      },
+      {
+        outcome: 'invalid',
+        signature: 'ledger.total-zero: summed to N, not N, at T',
+        count: 2,
+        seeds: ['9', '11'],
       },
       {
         outcome: 'hung',
@@ -37,7 +37,7 @@ describe('the report of a soak', () => {
         seeds: ['12'],
       },
     ]);
-    expect(failures[0]?.command).toBe('npx wavetank run ledger --seed=9');
+    expect(failures[0]?.command).toBe('npx wavetank run ledger --seed=10');
     expect(failures[0]?.runDir).toBe('runs/9/ledger/20261121T094631Z-9');
   });
 

@@ -1,41 +1,33 @@
-import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { count, counted } from '../../base/counted.ts';
 import type { VerdictKind } from '../../checker/checker.ts';
-import type { FailureAdvice, Headline } from '../../reports/model/run-summary.ts';
-import type { ShrinkReport } from '../../reports/model/shrink-report.ts';
+import { addCounters, countNames } from '../../checker/counters.ts';
+import { harmsOf } from '../../reports/failures/rank.ts';
+import type {
+  FailureGroup,
+  HarmSummary,
+  SeenViolation,
+} from '../../reports/model/failure-group.ts';
+import type { ResultCounters } from '../../reports/model/result-counters.ts';
+import { OUTCOMES, type SoakOutcome } from '../../reports/model/soak-outcome.ts';
 import { joined } from '../../reports/text/terminal.ts';
 import { labelOf } from '../settings/case-name.ts';
 import { formatDuration } from '../settings/duration.ts';
 import { NONE } from '../settings/options.ts';
-import { portablePath } from '../settings/project-path.ts';
 import { quoted } from '../settings/replay-command.ts';
 import { EXIT } from '../store/exit-code.ts';
-import { FILES } from '../store/run-folder.ts';
-import { readShrinkReport, shrunkPaths } from '../store/shrunk-files.ts';
-import { adviceOf, expectedOfSoak } from './expected-findings.ts';
-import { groupFailures, type KnownSignatures, type SeedsOfFailure } from './group-failures.ts';
+import { expectedOfSoak } from './expected-findings.ts';
 import type { Reach, SeedResult } from './results-log.ts';
 import type { SoakEnd, SoakEnding } from './soak.ts';
 import { coverageOfSoak, type SoakCoverage } from './soak-coverage.ts';
 import { dimensionsOfSoak, leftOutOfSoak } from './soak-dimensions.ts';
+import { distinct, failuresOfSoak, movedTo, violationsOfSeeds } from './soak-failures.ts';
 import { SOAK_FILES, type SoakFolder } from './soak-folder.ts';
-import type { EarlierFailure, KnownSince } from './soak-history.ts';
-import {
-  exitCodeOfOutcome,
-  OUTCOMES,
-  type SoakOutcome,
-  verdictOfOutcome,
-  worseOutcome,
-} from './soak-outcome.ts';
+import { type EarlierFailure, notSeenIn, type SoakHistory } from './soak-history.ts';
+import { exitCodeOfOutcome, verdictOfOutcome, worseOutcome } from './soak-outcome.ts';
 import { type Reachability, reachabilityOfSoak } from './soak-reachability.ts';
 import { targetOfSoak } from './soak-target.ts';
 import { type Tolerance, toleranceOf } from './tolerance.ts';
-
-/** Seeds listed with each failure. */
-const SEEDS_LISTED = 20;
-
-const FAILS_EARLIER = 'another failure decides the verdict of each of its runs';
 
 /** Output of `soak --json`, and the source of its text, JUnit file and index row. */
 export interface SoakReport {
@@ -73,10 +65,14 @@ export interface SoakReport {
   readonly wallSeconds: number;
   /** Median ratio of simulated time to wall time per seed; 0 if no run finished. */
   readonly speedMedian: number;
-  /** Distinct failures: new ones first, then the worst, then the most frequent. */
+  /** All that the violations of its seeds did to users, the worst first. */
+  readonly harms: readonly HarmSummary[];
+  /** Distinct failures: the worst harm first, then new ones, then the most frequent. */
   readonly failures: readonly FailureGroup[];
   /** Number of seeds with each signature that the configuration expects; absent if none had one. */
   readonly expected?: Readonly<Record<string, number>>;
+  /** Those violations, each with one of its seeds. */
+  readonly expectedViolations?: readonly SeenViolation[];
   /** Number of seeds in which one of those left checks undecided; absent if none. */
   readonly cutShort?: number;
   /** Present if it failed only for known defects of TiDB. */
@@ -97,6 +93,8 @@ export interface SoakReport {
   readonly bound: FailureBound;
   /** Totals of cases, operations, faults and cluster events. */
   readonly searched: Searched;
+  /** The counters of all seeds, also of those that failed, added up; absent if none has any. */
+  readonly counters?: ResultCounters;
   /** Totals of the seeds that passed, and unexercised checks; absent if no seed recorded them. */
   readonly coverage?: SoakCoverage;
   /** Rare paths and fault points; absent on real servers. */
@@ -125,44 +123,6 @@ export interface Searched extends Omit<Reach, 'case'> {
   readonly cases: Readonly<Record<string, number>>;
 }
 
-/** Seeds that appear to have failed for the same reason. */
-export interface FailureGroup extends FailureAdvice {
-  /** The violated rule and its variant; without one, the check and its cause without numbers. */
-  readonly signature: string;
-  /** Seeded defects enabled with `--bug`; absent if there are none. */
-  readonly seededDefects?: readonly string[];
-  /** The first soak of the store that had this failure; absent if no earlier one did. */
-  readonly knownSince?: KnownSince;
-  /** How these seeds ended, such as `invalid` or `hung`. */
-  readonly outcome: SoakOutcome;
-  /** Verdict on the database; `unknown` also for harness errors. */
-  readonly verdict: VerdictKind;
-  /** Number of seeds with this failure. */
-  readonly count: number;
-  /** Up to 20 seeds, the smallest run first. */
-  readonly seeds: readonly string[];
-  /** The check that the first seed failed. */
-  readonly check: string;
-  /** The cause for the first seed. */
-  readonly cause: string;
-  /** The violation of the first seed, with its evidence; absent if it has none. */
-  readonly headline?: Headline;
-  /** Signatures of the other seeds, where they differ from the first. */
-  readonly also?: readonly string[];
-  /** Shell command that reproduces the first seed. */
-  readonly command: string;
-  /** The seeds that the local cluster of the first seed had run before; absent for a new one. */
-  readonly earlierSeeds?: readonly string[];
-  /** Run folder of the first seed, relative to the soak folder. */
-  readonly runDir: string;
-  /** HTML report of the first seed, if one was written. */
-  readonly report?: string;
-  /** The shrunk run of the first seed, if it was shrunk. */
-  readonly smallest?: Pick<ShrinkReport, 'after' | 'command' | 'contributions' | 'noReturn'>;
-  /** Why the first seed could not be shrunk. */
-  readonly notShrunk?: string;
-}
-
 /** An upper bound on the failure rate, estimated from the seeds that ran. */
 export interface FailureBound {
   /** Seeds that passed or failed. */
@@ -187,13 +147,13 @@ export interface SoakReportInput {
   readonly maxUnknown?: number | undefined;
   /** The wall time limit of this session, in ms. */
   readonly forMs?: number | undefined;
-  /** The signatures of earlier soaks. */
-  readonly known?: KnownSignatures | undefined;
+  /** The failures of the earlier soaks of its store. */
+  readonly history?: SoakHistory | undefined;
 }
 
 /** Summarises the results log. */
 export function composeSoakReport(input: SoakReportInput): SoakReport {
-  const { folder, end, maxUnknown } = input;
+  const { folder, end, maxUnknown, history } = input;
   const { results, ending } = end;
   const { plan, startedAt } = folder.record;
   const outcomes = countOutcomes(results);
@@ -205,8 +165,19 @@ export function composeSoakReport(input: SoakReportInput): SoakReport {
   const endedEarly = results.filter((result) => result.endedEarly).length;
   const mismatches = outcomes.mismatch;
   const compared = results.filter((result) => result.compared).length;
-  const failures = groupFailures(results, input.known).map((group) => failureGroup(group, folder));
   const seededDefects = (plan.swarm.pins.bugs ?? []).filter((name) => name !== NONE);
+  const failures = failuresOfSoak(results, {
+    path: folder.path,
+    seededDefects,
+    known: history?.known,
+    toleratesUnknown: tolerance?.exceeded === false,
+  });
+  const violations = violationsOfSeeds(results);
+  const expectedViolations = distinct(violations.filter(({ isExpected }) => isExpected));
+  const bound = boundOf(results);
+  // Without a result, a soak says nothing about whether a failure is gone.
+  const notSeen = history && bound.judged > 0 ? notSeenIn(distinct(violations), history) : [];
+  const counters = results.map((result) => result.counters).filter((own) => own !== undefined);
   return {
     schema: 'wavetank.soak/1',
     ...verdictOfSoak(end, tolerance),
@@ -226,13 +197,18 @@ export function composeSoakReport(input: SoakReportInput): SoakReport {
     simulatedSeconds: sum(results.map(({ simulatedSeconds }) => simulatedSeconds)),
     wallSeconds: end.wallSeconds,
     speedMedian: median(results.flatMap(speedOf)),
+    harms: harmsOf(violations),
     failures,
     ...expectedOfSoak(results),
+    ...(expectedViolations.length > 0 && { expectedViolations }),
+    ...(history && { earlierSoaks: history.soaks }),
+    ...(notSeen.length > 0 && { notSeen }),
     ...(tolerance === undefined ? {} : { tolerance }),
     determinism: { asked: plan.checkDeterminism, compared, mismatches },
-    bound: boundOf(results),
+    bound,
     searched: searchedIn(results),
     ...(leftOut && { leftOut }),
+    ...(counters.length > 0 && { counters: addCounters(counters) as ResultCounters }),
     ...(coverage === undefined ? {} : { coverage }),
     ...(reachability === undefined ? {} : { reachability }),
     ...(dimensions && { dimensions }),
@@ -254,18 +230,10 @@ function resumeCommand({ folder, maxUnknown, forMs }: SoakReportInput): string {
 /** A saved report whose commands name the folder where it is now, as after a download from CI. */
 export function inFolder(report: SoakReport, folder: string): SoakReport {
   const saved = /(?<= --resume ).*?(?= --for | --max-unknown |$)/;
-  const failures = report.failures.map((group) => {
-    const run = join(folder, group.runDir);
-    return {
-      ...group,
-      command: withPlanIn(run, group.command),
-      ...(group.smallest && smallestOf(run)),
-    };
-  });
   return {
     ...report,
     folder,
-    failures,
+    failures: report.failures.map((group) => movedTo(folder, group)),
     resume: report.resume.replace(saved, () => quoted(resolve(folder))),
   };
 }
@@ -324,85 +292,24 @@ function askedSeeds({ end, seeds }: SoakReportInput): number {
 }
 
 function countOutcomes(results: readonly SeedResult[]): Record<SoakOutcome, number> {
-  const counts = Object.fromEntries(OUTCOMES.map((name) => [name, 0])) as Record<
-    SoakOutcome,
-    number
-  >;
-  for (const { outcome } of results) counts[outcome]++;
-  return counts;
+  const counts = countNames(results.map(({ outcome }) => outcome));
+  const all = OUTCOMES.map((name) => [name, counts[name] ?? 0]);
+  return Object.fromEntries(all) as Record<SoakOutcome, number>;
 }
 
-function countNemeses(results: readonly SeedResult[]): Record<string, number> {
-  const counts = new Map<string, number>();
-  for (const { nemeses } of results) {
-    for (const name of nemeses.length === 0 ? ['none'] : nemeses) {
-      counts.set(name, (counts.get(name) ?? 0) + 1);
-    }
-  }
-  return Object.fromEntries([...counts].sort(([a], [b]) => (a < b ? -1 : 1)));
-}
-
-function failureGroup(
-  group: SeedsOfFailure,
-  { path, record }: SoakReportInput['folder'],
-): FailureGroup {
-  const [{ signature, check, cause, outcome, verdict, command, runDir, headline, isFurther }] =
-    group;
-  const [{ earlierSeeds }] = group;
-  const { swarm } = record.plan;
-  const ways = new Set(group.map((failure) => failure.signature));
-  const seeds = [...new Set(group.map(({ seed }) => seed))];
-  ways.delete(signature);
-  const { bugs = [] } = swarm.pins;
-  const report = join(path, runDir, FILES.html);
-  return {
-    signature,
-    outcome,
-    verdict,
-    count: seeds.length,
-    ...(verdict === 'invalid' && bugs.length > 0 ? { seededDefects: bugs } : {}),
-    seeds: seeds.slice(0, SEEDS_LISTED),
-    check,
-    cause,
-    ...(headline && { headline }),
-    ...adviceOf(group),
-    command: withPlanIn(join(path, runDir), command),
-    runDir,
-    ...(earlierSeeds && { earlierSeeds }),
-    ...(ways.size === 0 ? {} : { also: [...ways] }),
-    ...(runDir !== '' && existsSync(report) ? { report } : {}),
-    ...(isFurther ? { notShrunk: FAILS_EARLIER } : smallestOf(join(path, runDir))),
-  };
-}
-
-/** A merge or a queue has moved the run, and its plan with it. */
-function withPlanIn(runDir: string, command: string): string {
-  const flag = quoted(`--plan=${portablePath(join(runDir, FILES.plan))}`);
-  return command.replace(/ '?--plan=.*(?= --no-config$)/, () => ` ${flag}`);
-}
-
-function smallestOf(runDir: string): Pick<FailureGroup, 'smallest'> {
-  const shrunk = readShrinkReport(runDir);
-  if (shrunk === undefined) return {};
-  const { after, contributions, noReturn } = shrunk;
-  const { command } = shrunkPaths(runDir, shrunk.replayed);
-  return {
-    smallest: { after, command, contributions, ...(noReturn === undefined ? {} : { noReturn }) },
-  };
+function countNemeses(results: readonly SeedResult[]): Readonly<Record<string, number>> {
+  const names = results.flatMap(({ nemeses }) => (nemeses.length === 0 ? 'none' : nemeses));
+  return countNames(names.sort());
 }
 
 function searchedIn(results: readonly SeedResult[]): Searched {
-  const cases: Record<string, number> = {};
-  const events: Record<string, number> = {};
-  let [operations, faults] = [0, 0];
-  for (const { reach } of results) {
-    if (reach === undefined) continue;
-    cases[reach.case] = (cases[reach.case] ?? 0) + 1;
-    operations += reach.operations;
-    faults += reach.faults;
-    for (const [name, n] of Object.entries(reach.events)) events[name] = (events[name] ?? 0) + n;
-  }
-  return { cases, operations, faults, events };
+  const reached = results.flatMap(({ reach }) => reach ?? []);
+  const {
+    operations = 0,
+    faults = 0,
+    events = {},
+  } = addCounters(reached.map(({ case: _, ...counts }) => counts));
+  return { cases: countNames(reached.map((one) => one.case)), operations, faults, events };
 }
 
 function boundOf(results: readonly SeedResult[]): FailureBound {

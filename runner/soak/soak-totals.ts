@@ -1,24 +1,13 @@
 import { count, counted } from '../../base/counted.ts';
 import { span } from '../../base/virtual-time.ts';
-import { describeCoverage } from '../../reports/coverage.ts';
-import { recoveryGap, recoveryRows } from '../../reports/recovery-row.ts';
-import {
-  countRows,
-  describeUnexercised,
-  notCheckedRow,
-  type ResultRow,
-  VERIFICATION_BREACH,
-} from '../../reports/result-rows.ts';
-import { type RowSubject, subjectOf } from '../../reports/row-verdicts.ts';
 import { neverRan } from '../../reports/run-warnings.ts';
 import { withDefects } from '../../reports/target-name.ts';
-import { SIMULATED_PANICS, SIMULATED_TIDB } from '../../reports/target-wording.ts';
-import { joined } from '../../reports/text/terminal.ts';
-import { factor, signed } from '../../reports/wording.ts';
+import { factor } from '../../reports/wording.ts';
 import { ALL_CASES } from './all-cases.ts';
-import { expectedRows } from './expected-findings.ts';
-import type { FailureGroup, SoakReport } from './soak-report.ts';
+import type { SoakReport } from './soak-report.ts';
 import { ENDLESS_SEEDS } from './soak-seeds.ts';
+
+type Statistic = readonly [name: string, value: string];
 
 /** Inconclusive seeds that are listed; `summary.json` has all of them. */
 const SEEDS_SHOWN = 50;
@@ -52,83 +41,14 @@ export function extentOf(report: SoakReport): string {
   return `${counted(done, 'seed')}${early}, ${times}`;
 }
 
-/** `the verification outgrew its quota in 9 of 10 ledger seeds`; empty if no seed recorded it. */
-function outgrownIn({ coverage }: SoakReport): string {
-  if (coverage?.ledger === undefined) return '';
-  const { seeds, outgrewQuota } = coverage.ledger;
-  return `the verification outgrew its quota in ${count(outgrewQuota)} of ${counted(seeds, 'ledger seed')}`;
+/** `soak of ledger on simulated TiDB v8.5.0`, with its seeded defects. */
+export function subjectOfSoak(report: SoakReport): string {
+  return `soak of ${caseOf(report)} on ${testedBySoak(report)}`;
 }
 
-/** Coverage of the seeds that passed; empty if none recorded it. */
-function shownBy({ coverage, expected = {}, seeds: { done, outcomes } }: SoakReport): string {
-  if (coverage === undefined || coverage.passedSeeds === 0) return '';
-  const { passedSeeds, totals } = coverage;
-  let scope = '';
-  if (passedSeeds < outcomes.valid) {
-    scope = `partial, ${count(passedSeeds)} of ${count(outcomes.valid)} valid seeds recorded it: `;
-  } else if (passedSeeds < done) scope = `in the ${counted(passedSeeds, 'valid seed')}: `;
-  return scope + describeCoverage(totals, Object.keys(expected));
-}
-
-/** The rows of the result. They add up the seeds that passed, and say so if those are not all. */
-export function rowsOfSoak(report: SoakReport): ResultRow[] {
-  return [...totalRows(report), ...leftOutRows(report), ...expectedRows(report)];
-}
-
-function leftOutRows({ leftOut }: SoakReport): ResultRow[] {
-  return leftOut === undefined ? [] : [['left out', leftOut]];
-}
-
-function neverRanRows({ dimensions }: SoakReport): ResultRow[] {
+function neverRanRows({ dimensions }: SoakReport): Statistic[] {
   const names = neverRan(dimensions);
   return names.length === 0 ? [] : [['never ran', names.join(', ')]];
-}
-
-/** Unlike the counts, it covers the seeds that failed. Undefined if the subject has passed. */
-function verdictOn(
-  subject: RowSubject,
-  { failures, expected = {} }: SoakReport,
-): string | undefined {
-  const isOfSubject = (name: string): boolean => subjectOf(name) === subject;
-  const own = failures.filter(
-    ({ check, headline }) => subjectOf(check, headline?.evidence) === subject,
-  );
-  const led = own.find(({ verdict }) => verdict === 'invalid');
-  if (led) return signed('invalid', `${led.check} violated in seed ${led.seeds[0]}`);
-  if (failures.flatMap(furtherViolations).some(isOfSubject))
-    return signed('invalid', 'violated in a failed seed');
-  if (Object.keys(expected).some(isOfSubject)) return 'violated as expected';
-  return own[0] && signed('unknown', `not decided in seed ${own[0].seeds[0]}`);
-}
-
-function furtherViolations({ verdict, check, also = [], unexpected = [] }: FailureGroup): string[] {
-  return verdict === 'invalid' ? [...also, ...unexpected].filter((name) => name !== check) : [];
-}
-
-function totalRows(report: SoakReport): ResultRow[] {
-  const { coverage, target, seeds, expected = {} } = report;
-  if (coverage === undefined || coverage.passedSeeds === 0) return [];
-  const { passedSeeds, totals, notExercised, ledger } = coverage;
-  const scope: ResultRow = [
-    'counted',
-    `only the ${counted(passedSeeds, 'valid seed')} of ${count(seeds.done)}`,
-  ];
-  const expectsOnlyOldPanics =
-    target.startsWith(SIMULATED_TIDB) && Object.keys(expected).length === 0;
-  return [
-    ...(passedSeeds < seeds.done ? [scope] : []),
-    ...countRows(totals, {
-      money: verdictOn('money', report),
-      memory: verdictOn('memory', report),
-      expectedPanics: expectsOnlyOldPanics ? SIMULATED_PANICS : undefined,
-    }),
-    ...recoveryRows(coverage),
-    notCheckedRow([
-      describeUnexercised(notExercised),
-      recoveryGap(coverage.recovery),
-      ledger?.outgrewQuota === 0 && VERIFICATION_BREACH,
-    ]),
-  ];
 }
 
 const ENDINGS = {
@@ -139,8 +59,8 @@ const ENDINGS = {
   failed: ', aborted',
 };
 
-/** The totals of a soak, for the terminal, the page and the job summary. */
-export function summaryRows(report: SoakReport): ResultRow[] {
+/** The statistics of a soak, for the terminal, the page and the job summary. */
+export function summaryRows(report: SoakReport): Statistic[] {
   const { simulatedSeconds, wallSeconds, speedMedian, determinism, ending } = report;
   const { done, asked, range, outcomes } = report.seeds;
   const outOf = range === ENDLESS_SEEDS ? '' : ` of ${count(asked)} (${range})`;
@@ -153,9 +73,7 @@ export function summaryRows(report: SoakReport): ResultRow[] {
     ['outcomes', seen.map(([name, n]) => `${count(n)} ${name}`).join(', ') || 'none yet'],
     ...tolerated(report),
     ['time', `${span(simulatedSeconds * 1e6)} tested in ${span(wallSeconds * 1e6)}, ${speed}`],
-    ...coverageRows(report),
     ...neverRanRows(report),
-    ...leftOutRows(report),
     ...reachabilityRows(report),
     ...searched(report),
     ['nemeses', nemeses(report)],
@@ -164,16 +82,7 @@ export function summaryRows(report: SoakReport): ResultRow[] {
   ];
 }
 
-function coverageRows(report: SoakReport): ResultRow[] {
-  if (report.coverage === undefined) return [];
-  const { seeds, notExercised } = report.coverage;
-  const among = amongSeeds(seeds, report.seeds.done);
-  const unexercised: ResultRow = ['not exercised', `${notExercised.join(', ') || 'none'}${among}`];
-  const shown = joined([shownBy(report), outgrownIn(report)], '; ');
-  return shown === '' ? [unexercised] : [['coverage', shown], unexercised];
-}
-
-function reachabilityRows({ reachability, seeds: { done } }: SoakReport): ResultRow[] {
+function reachabilityRows({ reachability, seeds: { done } }: SoakReport): Statistic[] {
   if (done === 0) return [];
   if (reachability === undefined) {
     return [['never reached', 'not recorded: it needs finished simulated runs of this release']];
@@ -189,13 +98,13 @@ function reachabilityRows({ reachability, seeds: { done } }: SoakReport): Result
   ];
 }
 
-function sqlRow(combinations: Readonly<Record<string, number>>): ResultRow {
+function sqlRow(combinations: Readonly<Record<string, number>>): Statistic {
   const missed = Object.keys(combinations).filter((name) => combinations[name] === 0);
   return ['SQL missed', missing(missed, combinations, 'operator edge case')];
 }
 
 /** How many pairs of an event and a second fault were reached, and after how many events. */
-function pairRow(faultPairs: Readonly<Record<string, number>>): ResultRow {
+function pairRow(faultPairs: Readonly<Record<string, number>>): Statistic {
   const all = Object.keys(faultPairs);
   const reached = all.filter((pair) => faultPairs[pair] !== 0);
   const events = (pairs: string[]): number => new Set(pairs.map((pair) => pair.split(' ')[0])).size;
@@ -217,7 +126,7 @@ function amongSeeds(seeds: number, done: number): string {
   return seeds < done ? ` (in the ${count(seeds)} of ${count(done)} seeds that recorded it)` : '';
 }
 
-function tolerated({ tolerance }: SoakReport): ResultRow[] {
+function tolerated({ tolerance }: SoakReport): Statistic[] {
   if (tolerance === undefined || tolerance.seeds.length === 0) return [];
   const { seeds, allowed, percent } = tolerance;
   const more = seeds.length > SEEDS_SHOWN ? ', … (all in summary.json)' : '';
@@ -227,14 +136,13 @@ function tolerated({ tolerance }: SoakReport): ResultRow[] {
 }
 
 /** Empty if no seed recorded these totals. */
-function searched({ searched, coverage, seeds }: SoakReport): ResultRow[] {
+function searched({ searched }: SoakReport): Statistic[] {
   if (searched === undefined) return [];
   const { cases, operations, faults, events } = searched;
   const names = Object.keys(cases);
   if (names.length === 0) return [];
   const load = `${counted(operations, 'operation')} and ${counted(faults, 'fault')}`;
-  const isInCoverage = coverage?.passedSeeds === seeds.done;
-  const line = `${isInCoverage ? '' : `${load} in `}${counted(names.length, 'case')}`;
+  const line = `${load} in ${counted(names.length, 'case')}`;
   const kinds = Object.entries(events);
   // Cluster events are not observable on real servers.
   if (kinds.every(([, n]) => n === 0)) return [['searched', line]];

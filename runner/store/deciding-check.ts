@@ -1,6 +1,6 @@
 import type { RunSummary, SummaryCheck } from '../../reports/model/run-summary.ts';
 
-export type DecidedRun = Pick<RunSummary, 'verdict' | 'cause' | 'check' | 'checks' | 'headline'>;
+type DecidedRun = Pick<RunSummary, 'check' | 'checks'>;
 
 /** The check that decided the verdict of a run; undefined if that is valid. */
 export function decidingCheckOf({ check, checks }: DecidedRun): SummaryCheck | undefined {

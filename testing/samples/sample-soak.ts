@@ -3,11 +3,12 @@ import type { SeedResult } from '../../runner/soak/results-log.ts';
 import { verdictOfOutcome } from '../../runner/soak/soak-outcome.ts';
 import { composeSoakReport, type SoakReport } from '../../runner/soak/soak-report.ts';
 import { SHORT_RUNS } from '../../runner/soak/swarm-run-time.ts';
+import { upgradedSeed } from '../../runner/store/upgrade/soak-results.ts';
 
-/** The result of one seed: valid, except for the fields in `differs`. */
+/** The result of one seed: valid, except for the fields in `differs`, which give its violations. */
 export function sampleResult(seed: string, differs: Partial<SeedResult> = {}): SeedResult {
   const { outcome = 'valid' } = differs;
-  return {
+  return upgradedSeed<SeedResult>({
     seed,
     outcome,
     verdict: verdictOfOutcome(outcome),
@@ -23,7 +24,7 @@ export function sampleResult(seed: string, differs: Partial<SeedResult> = {}): S
     nemeses: ['random_kill'],
     soakSeconds: 2 * Number(seed),
     ...differs,
-  };
+  });
 }
 
 /** Twelve seeds: eight valid, three invalid with two distinct causes, and one hung worker. */

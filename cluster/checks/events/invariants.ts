@@ -15,7 +15,14 @@ import type { Decision, Engine, PeerState, StoreObserver } from '../../tikv/inde
 import type { RegionInfo, RegionRange } from '../../tikv/request.ts';
 import { OwnCauses } from '../causes/own-causes.ts';
 import { type Facts, violationFrom } from '../facts.ts';
-import { borderChange, duration, held, nameOfKey } from '../message-parts.ts';
+import {
+  borderChange,
+  duration,
+  held,
+  holderOf,
+  kindOfHolder,
+  nameOfKey,
+} from '../message-parts.ts';
 import { contains, isOlder } from '../region-predicates.ts';
 import { ClientResponses } from '../responses/client-responses.ts';
 import type { ResponseContext } from '../responses/response-context.ts';
@@ -502,6 +509,7 @@ export class Invariants extends RegionCounters implements StoreObserver {
       {
         expected: '0 bytes tracked after the statement',
         observed: left.join(' and '),
+        site: kindOfHolder(holderOf(memory.consumed === 0 ? disk : memory, operators)),
         nodes: [node],
         statement: { sql, node, connection, beganUs },
       },

@@ -1,11 +1,11 @@
 import type { JSX } from 'preact';
-import { entryLines, TO_ACCEPT, WAVETANK_DEFECT } from '../../expected.ts';
+import { entryLines, howToAccept, WAVETANK_DEFECT } from '../../expected.ts';
 import type { FailureAdvice } from '../../model/run-summary.ts';
 import { ScrollBox } from './scroll-box.tsx';
 
 /** Whose defect a failure is, and the lines that accept it. `subject` is for screen readers. */
 export function Advice(props: FailureAdvice & { readonly subject: string }): JSX.Element {
-  const { isWavetankDefect, unexpected, subject } = props;
+  const { isWavetankDefect, acceptable, subject } = props;
   return (
     <>
       {isWavetankDefect && (
@@ -13,11 +13,11 @@ export function Advice(props: FailureAdvice & { readonly subject: string }): JSX
           <b>{WAVETANK_DEFECT}</b>
         </p>
       )}
-      {unexpected && (
+      {acceptable && (
         <details>
-          <summary>{TO_ACCEPT}</summary>
+          <summary>{howToAccept(props)}</summary>
           <ScrollBox label={`Signatures of ${subject}`}>
-            <pre>{entryLines(unexpected).join('\n')}</pre>
+            <pre>{entryLines(acceptable).join('\n')}</pre>
           </ScrollBox>
         </details>
       )}

@@ -10,6 +10,8 @@ interface BannerProps {
   readonly label?: string;
   /** The subject of the verdict, beside it. */
   readonly context: ComponentChildren;
+  /** Comes before the headline: a harm that is worse than its violation. */
+  readonly lead?: ComponentChildren;
   /** The reason for the verdict, in one sentence. */
   readonly headline: string;
   readonly children?: ComponentChildren;
@@ -19,12 +21,14 @@ interface BannerProps {
 const LONG = 170;
 
 /** The top of a page: its verdict and the reason. */
-export function Banner({ verdict, label, context, headline, children }: BannerProps): JSX.Element {
+export function Banner(props: BannerProps): JSX.Element {
+  const { verdict, label, context, lead, headline, children } = props;
   return (
     <div class="banner">
       <p class="context">
         <Badge id="verdict" verdict={verdict} label={label} /> {context}
       </p>
+      {lead}
       <h1 id="cause" class={headline.length > LONG ? 'long' : ''}>
         <ShortText text={asSentence(headline)} />
       </h1>

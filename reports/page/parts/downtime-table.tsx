@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
 import { count } from '../../../base/counted.ts';
+import { describeDowntime } from '../../../checker/recovery/downtime-words.ts';
 import type { Downtime } from '../../../checker/recovery/summary.ts';
-import { describeDowntime } from '../../recovery-row.ts';
 import { ScrollBox } from './scroll-box.tsx';
 import { type Columns, Table } from './table.tsx';
 

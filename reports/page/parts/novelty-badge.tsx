@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import { NEW } from '../../novelty.ts';
+import { NEW } from '../../failures/novelty.ts';
 
 /** Marks a failure as new or known; nothing if there was no earlier soak to compare with. */
 export function NoveltyBadge({ novelty }: { readonly novelty: string }): JSX.Element | null {

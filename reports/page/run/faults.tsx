@@ -2,10 +2,10 @@ import type { JSX } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
 import { count, counted } from '../../../base/counted.ts';
 import { clock, span } from '../../../base/virtual-time.ts';
+import { countOthers } from '../../../checker/rows/faults.ts';
 import type { FaultRecord } from '../../../nemesis/fault.ts';
 import { countsAsFault } from '../../../nemesis/fault-kinds.ts';
 import { describeFault } from '../../fault-words.ts';
-import { describeFiredPoints } from '../../result-rows.ts';
 import {
   describeSides,
   faultOf,
@@ -47,7 +47,7 @@ export function Faults({ report, view }: Run): JSX.Element {
       {effective.length > 0 && <FaultTable label="Faults" rows={effective} view={view} />}
       {folded(`${count(idle.length)} had no effect`, idle)}
       {folded(
-        `${describeFiredPoints(report.faults)}, in ${counted(points.length, 'period')}`,
+        `${counted(countOthers(report.faults).pointsFired, 'fault point')} fired, in ${counted(points.length, 'period')}`,
         points,
       )}
       {folded(

@@ -1,14 +1,17 @@
 import type { JSX } from 'preact';
 import { githubNoteOfRun } from '../../ci/github.ts';
+import { describeLead } from '../../failures/describe.ts';
+import { harmsOf } from '../../failures/rank.ts';
 import { isKnownIssue, KNOWN_ISSUE, panickedStatement, panicLine } from '../../panics.ts';
-import { rowsOfRun } from '../../result-rows.ts';
+import { rowsOfRun } from '../../run-rows.ts';
+import { describeAllHarms, type HarmLine, leadOfRun } from '../../run-title.ts';
 import { warningsOf } from '../../run-warnings.ts';
 import { earlyEndOf, pendingTrace, standingOf } from '../../standing.ts';
 import { targetName } from '../../target-name.ts';
 import { lengthOfRun } from '../../target-wording.ts';
 import { faultsAround } from '../../text/plan-outcome.ts';
 import { formatRunSize } from '../../text/shrink-text.ts';
-import { short, violatedOrNot } from '../../wording.ts';
+import { asSentence, short, violatedOrNot } from '../../wording.ts';
 import { Advice } from '../parts/advice.tsx';
 import { Banner } from '../parts/banner.tsx';
 import { CopyButton } from '../parts/copy-button.tsx';
@@ -18,13 +21,15 @@ import { TimeLink } from '../time/time-link.tsx';
 import type { Run } from './run.ts';
 import { ShrunkLink } from './smallest.tsx';
 
-/** The top of the page: the verdict, its cause, the violated rule and the faults at that time. */
+/** The top of the page: the verdict, the worst harm, its cause, and the faults at that time. */
 export function Verdict({ report, view, shrunk }: Run): JSX.Element {
   const { summary, headline, faults, firstViolation: first } = report;
   const { verdict, sentence, isFinding } = standingOf(report);
   const time = lengthOfRun(summary).brief;
   const context = `${summary.case} on ${targetName(summary)} · seed ${summary.seed} · ${time}`;
   const pending = pendingTrace(report);
+  const worst = describeLead(harmsOf(summary.violations ?? []));
+  const { harms, relation } = leadOfRun(summary);
   // Without this note, a reader would search for a defect that was enabled on purpose.
   const defects = (summary.seededDefects ?? []).map(({ name, effect }) => (
     <span key={name}>
@@ -35,8 +40,13 @@ export function Verdict({ report, view, shrunk }: Run): JSX.Element {
     <section id="summary">
       <Banner
         verdict={verdict}
-        context={[context, isFinding && <RowSigns rows={rowsOfRun(report)} />]}
-        headline={sentence}
+        lead={harms.map(harmLine)}
+        context={[
+          worst && [<b id="harm">{worst}</b>, ' · '],
+          context,
+          isFinding && <RowSigns rows={rowsOfRun(report)} />,
+        ]}
+        headline={relation ? `${relation}: ${sentence}` : sentence}
       >
         {isFinding && headline !== undefined && headline.rule !== '' && (
           <p>
@@ -80,19 +90,28 @@ export function Verdict({ report, view, shrunk }: Run): JSX.Element {
   );
 }
 
+function harmLine({ harm, sentence }: HarmLine): JSX.Element {
+  return (
+    <p class="harm">
+      {asSentence(harm)}: {short(sentence)}
+    </p>
+  );
+}
+
 /** The rows of the result, and its warnings. In a failure they follow the picture of the cause. */
 export function Totals({ report }: Pick<Run, 'report'>): JSX.Element {
-  const { unexpected } = report.summary;
+  const { unexpected = [], acceptable } = report.summary;
   return (
     <div id="totals">
       <ResultRows rows={rowsOfRun(report)} />
+      <p id="all-harms">{describeAllHarms(report.summary)}</p>
       <p id="early-end">{earlyEndOf(report)}</p>
       {warningsOf(report.summary).map((text) => (
         <p key={text} class="shortfall">
           <b>Warning:</b> {text}.
         </p>
       ))}
-      {unexpected && <Advice unexpected={unexpected} subject="the run" />}
+      {acceptable && <Advice unexpected={unexpected} acceptable={acceptable} subject="the run" />}
     </div>
   );
 }

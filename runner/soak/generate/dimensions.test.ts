@@ -6,7 +6,7 @@ import { neverRan } from '../../../reports/run-warnings.ts';
 import type { Settings } from '../../settings/settings.ts';
 import { dimensionsOfSoak, leftOutOfSoak } from '../soak-dimensions.ts';
 import type { SoakReport } from '../soak-report.ts';
-import { rowsOfSoak } from '../soak-totals.ts';
+import { rowsOfSoak } from '../soak-rows.ts';
 import { GENERATOR_VERSION, type Swarm } from '../swarm.ts';
 import { LOCAL_RUNS } from '../swarm-run-time.ts';
 import { possibleSwitches, withDimensions } from './dimensions.ts';
@@ -92,7 +92,9 @@ describe('a soak that expects the known defects', () => {
     const leftOut = leftOutOfSoak({ case: 'all', swarm, checkDeterminism: false }, [
       { dimensions, exercised },
     ]);
-    return rowsOfSoak({ leftOut } as SoakReport).join();
+    return rowsOfSoak({ leftOut } as SoakReport)
+      .flatMap(({ name, lines }) => [name, ...lines])
+      .join();
   };
 
   test.each([

@@ -1,8 +1,5 @@
-import type {
-  ContractFinding,
-  FindingKind,
-  SignatureParts,
-} from '../../../checker/contract/finding.ts';
+import type { ContractFinding } from '../../../checker/contract/finding.ts';
+import type { FindingKind, SignatureParts } from '../../../rules/identity.ts';
 
 /** Up to 0.5.0, a finding had its signature only as text. */
 export function upgradedFinding(finding: Omit<ContractFinding, 'parts'>): ContractFinding {

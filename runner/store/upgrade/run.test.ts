@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { EXECUTION } from '../../../checker/contract/execution.ts';
-import type { SignatureParts } from '../../../checker/contract/finding.ts';
 import { CURSOR } from '../../../checker/contract/operators.ts';
 import { signatureOf } from '../../../checker/contract/signature.ts';
 import type { Op } from '../../../checker/history.ts';
+import type { SignatureParts } from '../../../rules/identity.ts';
 import { resolveOptions } from '../../settings/options.ts';
 import { replayCommand } from '../../settings/replay-command.ts';
 import { decidingCheckOf } from '../deciding-check.ts';
@@ -25,8 +25,9 @@ test('the deciding check is found even if another has the same cause', () => {
 
 test('it is also found in the summary of an older release, which does not name it', () => {
   expect(
-    decidingCheckOf(upgradedSummary({ verdict: 'invalid', cause: 'the total is wrong', checks }))
-      ?.name,
+    decidingCheckOf(
+      upgradedSummary({ verdict: 'invalid', cause: 'the total is wrong', checks } as never),
+    )?.name,
   ).toBe('third');
 });
 

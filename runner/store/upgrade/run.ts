@@ -11,13 +11,18 @@
  */
 
 import { capabilitiesOf } from '../../../cases/index.ts';
+import { textOfRule } from '../../../checker/catalogue.ts';
 import { compose } from '../../../checker/checker.ts';
+import { countOthers } from '../../../checker/rows/faults.ts';
 import type { QuotaReport } from '../../../reports/model/quota-sweep.ts';
 import type { RunReport, Versions } from '../../../reports/model/run-report.ts';
-import { textOf } from '../../../rules/catalogue/index.ts';
+import type { RunSummary, SummaryCheck } from '../../../reports/model/run-summary.ts';
+import { withVerdictCounts } from '../../../reports/result-counters.ts';
 import type { CaseOverrides, RunOptions } from '../../settings/options.ts';
 import { targetOf } from '../../settings/target.ts';
-import type { DecidedRun } from '../deciding-check.ts';
+import { acceptableOf } from '../acceptable.ts';
+import { type CheckedRun, violationsOfRun, withTracedCause } from '../signatures/violations.ts';
+import { countersIn } from './counters.ts';
 import { upgradedFinding } from './finding.ts';
 
 /** A run is repeated with the defaults of its trace version. */
@@ -39,8 +44,46 @@ export function upgradedOptions(options: RunOptions, { trace = 1 }: Versions): R
   return { ...known, caseOverrides: { ...defaults, ...options.caseOverrides } };
 }
 
+/**
+ * Up to 0.7.0, a summary had no list of violations, and no counters.
+ *
+ * @param report has more of each violation than its summary
+ */
+export function upgradedSummary(stored: RunSummary, report?: SavedReport): RunSummary {
+  if (stored.counters !== undefined || stored.violations !== undefined) return stored;
+  const summary = withDecidingCheck(stored);
+  const { coverage, faults = [], errors, headline, unexpected } = summary;
+  const ofSummary = summary.checks.map(asResult);
+  const checks = ofSummary.map((own) => {
+    const reported = report?.checks.find(({ name }) => name === own.name);
+    return reported?.rule === undefined ? own : reported;
+  });
+  const violations = withTracedCause(violationsOfRun({ ...summary, checks }), headline);
+  const own = coverage && countersIn(coverage);
+  const outgrownAtUs = report?.remarks?.outgrownAtUs;
+  const unexplained = errors?.unexplained.map(({ code, count }) => [code, count]) ?? [];
+  const counters = own && {
+    ...own,
+    memory: { ...own.memory, ...(outgrownAtUs !== undefined && { outgrownAtUs }) },
+    faults: { ...own.faults, ...countOthers(faults) },
+    ...(own.errors && { errors: { ...own.errors, unexplained: Object.fromEntries(unexplained) } }),
+  };
+  return {
+    ...summary,
+    ...(violations.length > 0 && { violations }),
+    ...acceptableOf(unexpected, violations),
+    ...(counters && { counters: withVerdictCounts(counters, checks) }),
+  };
+}
+
+/** A summary has only the ids of a check's further rules. */
+function asResult({ alsoViolated = [], ...check }: SummaryCheck): CheckedRun['checks'][number] {
+  const others = alsoViolated.map((rule) => ({ rule, cause: `${rule} was violated` }));
+  return { ...check, ops: [], alsoViolated: others } as CheckedRun['checks'][number];
+}
+
 /** Before 0.4.0, a summary had only a copy of the deciding check's cause, and no rule. */
-export function upgradedSummary<Summary extends DecidedRun>(summary: Summary): Summary {
+function withDecidingCheck(summary: RunSummary): RunSummary {
   const { check, verdict, cause, checks, headline } = summary;
   if (check !== undefined) return summary;
   const deciding = checks.find((one) => one.verdict === verdict && one.cause === cause);
@@ -61,14 +104,14 @@ export type SavedReport = Omit<RunReport, AddedField> & Partial<Pick<RunReport, 
 /** 0.1.0 wrote no rules and commands, and in place of a headline only the deciding cause. */
 export function upgradedReport(saved: SavedReport): RunReport {
   const { verdict, check, cause } = compose(saved.checks);
-  const rules = Object.fromEntries(saved.checks.map(({ name }) => [name, textOf(name)]));
+  const rules = Object.fromEntries(saved.checks.map(({ name }) => [name, textOfRule(name)]));
   return {
     ...(verdict !== 'valid' && {
-      headline: { sentence: cause, violated: check, rule: textOf(check) },
+      headline: { sentence: cause, violated: check, rule: textOfRule(check) },
     }),
     commands: [{ purpose: 'Run it again', command: saved.replayCommand }],
     ...saved,
-    summary: upgradedSummary(saved.summary),
+    summary: upgradedSummary(saved.summary, saved),
     rules: { ...rules, ...saved.rules },
     ...(saved.contract && {
       contract: { ...saved.contract, findings: saved.contract.findings.map(upgradedFinding) },

@@ -4,7 +4,6 @@
  */
 
 import { SECOND_US } from '../../../base/time-units.ts';
-import type { Headline } from '../../../reports/model/run-summary.ts';
 
 /** The fields of a soak's generator that differ between releases. */
 interface StoredSwarm {
@@ -79,14 +78,4 @@ function withStoredServers(current: StoredSwarm, stored: StoredSwarm): StoredSwa
 /** Undefined if it is today's. Release 0.1.0 had no soak of all cases. */
 export function storedDefaultCase(stored: StoredSwarm | undefined): string | undefined {
   return stored !== undefined && stored.draws === undefined ? 'ledger' : undefined;
-}
-
-/** Older releases stored no signature. Their headline, if they had one, names the violated rule. */
-export function upgradedSeed<Seed extends { signature?: string; headline?: Headline }>(
-  seed: Seed,
-): Seed {
-  const { signature, headline } = seed;
-  return signature === undefined && headline?.evidence
-    ? { ...seed, signature: headline.violated }
-    : seed;
 }

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { signatureOfText } from '../../checker/violation-signature.ts';
+import { variantOfText } from './identity.ts';
 
 /** Pairs of causes that two seeds might give for the same defect. */
 const SAME: readonly (readonly [string, string])[] = [
@@ -17,28 +17,27 @@ const SAME: readonly (readonly [string, string])[] = [
   ['hash 83695f7a0957b3c5 is another', 'hash 60d55029ed47647d is another'],
 ];
 
-describe('the signature of a text', () => {
+describe('the variant of a text', () => {
   test.each(SAME)('is the same for "%s" and "%s"', (one, other) => {
-    expect(signatureOfText('a.check', one)).toBe(signatureOfText('a.check', other));
+    expect(variantOfText(one)).toBe(variantOfText(other));
   });
 
-  test('distinguishes checks, node kinds and messages', () => {
+  test('distinguishes node kinds and messages', () => {
     const all = [
-      signatureOfText('a.check', 'kill tikv-0: not dead'),
-      signatureOfText('b.check', 'kill tikv-0: not dead'),
-      signatureOfText('a.check', 'kill pd-0: not dead'),
-      signatureOfText('a.check', 'kill tikv-0: not alive'),
+      variantOfText('kill tikv-0: not dead'),
+      variantOfText('kill pd-0: not dead'),
+      variantOfText('kill tikv-0: not alive'),
     ];
     expect(new Set(all).size).toBe(all.length);
   });
 
   test('reads like the cause', () => {
-    expect(
-      signatureOfText('ledger.total-zero', 'the balances summed to -298, not 0, at 00:00:09.4'),
-    ).toBe('ledger.total-zero: the balances summed to N, not N, at T');
+    expect(variantOfText('the balances summed to -298, not 0, at 00:00:09.4')).toBe(
+      'the balances summed to N, not N, at T',
+    );
   });
 
   test('is short however long the cause is', () => {
-    expect(signatureOfText('a.check', 'word '.repeat(1000)).length).toBeLessThan(200);
+    expect(variantOfText('word '.repeat(1000)).length).toBeLessThan(200);
   });
 });

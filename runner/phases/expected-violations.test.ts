@@ -1,9 +1,11 @@
 import { expect, test } from 'vitest';
-import { type CheckCollector, defineCheck, runCheck } from './check.ts';
-import type { CheckResult } from './checker.ts';
-import { symptom } from './evidence-parts.ts';
-import { acceptExpected, entryOf, excuseUndecided, isSignature } from './expected-violations.ts';
-import { WorkloadChecker } from './workload-checker.ts';
+import { type CheckCollector, defineCheck, runCheck } from '../../checker/check.ts';
+import type { CheckResult } from '../../checker/checker.ts';
+import { symptom } from '../../checker/evidence-parts.ts';
+import { WorkloadChecker } from '../../checker/workload-checker.ts';
+import { entryOf, isEntry } from '../store/signatures/entry.ts';
+import { identify } from '../store/signatures/signature.ts';
+import { acceptExpected, excuseUndecided } from './expected-violations.ts';
 
 function errors(
   variants: readonly string[],
@@ -57,12 +59,12 @@ test('an expected anomaly does not hide a lesser one', () => {
     ],
   });
   const first = checker.conclude()[0] as CheckResult;
-  const second = acceptExpected(first, [entryOf(first)]);
+  const second = acceptExpected(first, [entryOf(identify(first))]);
   expect([first.variant, second.variant].sort()).toEqual(['G1a', 'internal']);
 });
 
 test("an entry keeps a user's words, without numbers, commas and control characters", () => {
-  const entry = entryOf(errors(['票 sold 12 times,\n\u001b<b>']));
+  const entry = entryOf(identify(errors(['票 sold 12 times,\n\u001b<b>'])));
   expect(entry).toBe('errors.explained: 票 sold N times <b>');
   expect(acceptExpected(errors(['票 sold 3 times, <b>']), [entry]).verdict).toBe('valid');
   expect(acceptExpected(errors(['座 sold 3 times, <b>']), [entry]).verdict).toBe('invalid');
@@ -70,5 +72,5 @@ test("an entry keeps a user's words, without numbers, commas and control charact
 
 test.each(['ledger.totl-zero', 'bank.balances', 'cluster.invariants', 'run.complete'])(
   '%s could accept nothing, and is refused',
-  (text) => expect(isSignature(text)).toBe(false),
+  (text) => expect(isEntry(text)).toBe(false),
 );

@@ -1,0 +1,102 @@
+/** The quota breaches of a run as counters, and their outcomes in words. */
+import { count } from '../../base/counted.ts';
+import type { FaultRecord } from '../../nemesis/fault.ts';
+import { countNames } from '../counters.ts';
+import type { QuotaBreach } from './breaches.ts';
+
+/** Statements that exceeded a memory limit. On real servers: those that a client could observe. */
+export type BreachCounts = {
+  /** All breaches, including those that were only throttled or logged, or that a fault ended. */
+  readonly total: number;
+  /** Spilled to disk, and succeeded. */
+  readonly spilled: number;
+  /** Cancelled with an error, without a session panic. */
+  readonly cancelled: number;
+  /** Of the cancelled, those that had spilled before; absent if there were none. */
+  readonly cancelledAfterSpill?: number;
+  /** Ended by a fault, a KILL or another error. */
+  readonly interrupted?: number;
+  /** Ended in a session panic. */
+  readonly panicked: number;
+  /** Of the total, those that overlapped a fault. */
+  readonly duringFaults: number;
+};
+
+export function countBreaches(
+  breaches: readonly QuotaBreach[],
+  faults: readonly FaultRecord[],
+): BreachCounts {
+  const outcomes = countNames(breaches.map(({ outcome }) => outcome));
+  const { spilled = 0, cancelled = 0, interrupted = 0, panicked = 0 } = outcomes;
+  const late = breaches.filter(({ outcome, hasSpilled }) => outcome === 'cancelled' && hasSpilled);
+  return {
+    total: breaches.length,
+    spilled,
+    cancelled,
+    ...(late.length > 0 && { cancelledAfterSpill: late.length }),
+    interrupted,
+    panicked,
+    duringFaults: countOverlapping(breaches, faults),
+  };
+}
+
+/** Breaches during which a fault was active. One pass over both, since a long run has many. */
+function countOverlapping(
+  breaches: readonly QuotaBreach[],
+  faults: readonly FaultRecord[],
+): number {
+  const byStart = faults.toSorted((a, b) => b.atUs - a.atUs);
+  let latestEndUs = Number.NEGATIVE_INFINITY;
+  let count = 0;
+  for (const { fromUs, untilUs } of breaches.toSorted((a, b) => a.untilUs - b.untilUs)) {
+    for (let next = byStart.at(-1); next && next.atUs <= untilUs; next = byStart.at(-1)) {
+      latestEndUs = Math.max(latestEndUs, next.untilUs);
+      byStart.pop();
+    }
+    if (fromUs <= latestEndUs) count++;
+  }
+  return count;
+}
+
+/** The breaches that are not those of the verification. */
+export function provokedBreaches(all: BreachCounts, own: BreachCounts): BreachCounts {
+  const names = Object.keys(all) as (keyof BreachCounts)[];
+  const rest = names.map((name) => [name, (all[name] ?? 0) - (own[name] ?? 0)]);
+  return { ...all, ...Object.fromEntries(rest) };
+}
+
+/** `28 spilled, 13 cancelled, 1 panicked`: the parts add up to the total. */
+export function describeOutcomes(breaches: BreachCounts, panicked = 'panicked'): string {
+  return [...outcomesWithoutPanic(breaches), ...some(breaches.panicked, panicked)].join(', ');
+}
+
+export function outcomesWithoutPanic(breaches: BreachCounts): string[] {
+  const { total, spilled, cancelled, panicked, interrupted } = breaches;
+  const rest = total - spilled - cancelled - panicked;
+  const others =
+    interrupted === undefined
+      ? some(rest, 'throttled, logged or ended by a fault')
+      : [
+          ...some(rest - interrupted, 'completed in memory'),
+          ...some(interrupted, 'ended by a fault or KILL'),
+        ];
+  return [...degradations(breaches), ...others];
+}
+
+/** If statements spilled only before their cancellation, that must not read like no spill. */
+function degradations({
+  spilled,
+  cancelled,
+  cancelledAfterSpill: both = 0,
+}: BreachCounts): string[] {
+  if (spilled > 0 || both === 0)
+    return [...some(spilled, 'spilled'), ...some(cancelled, 'cancelled')];
+  return [
+    `${count(both)} spilled and ${both === 1 ? 'was' : 'were'} then cancelled`,
+    ...some(cancelled - both, 'cancelled without a spill'),
+  ];
+}
+
+function some(n: number, outcome: string): string[] {
+  return n > 0 ? [`${count(n)} ${outcome}`] : [];
+}

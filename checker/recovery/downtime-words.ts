@@ -1,0 +1,29 @@
+import { SECOND_US } from '../../base/time-units.ts';
+import { span } from '../../base/virtual-time.ts';
+
+export function describeDowntime(seconds: number): string {
+  return seconds === 0 ? 'under 0.1 s' : span(seconds * SECOND_US);
+}
+
+const COMPONENTS: Readonly<Record<string, string>> = { tidb: 'TiDB', tikv: 'TiKV', pd: 'PD' };
+
+const STATES: Readonly<Record<string, string>> = {
+  kill: 'was killed',
+  power_cut: 'lost power',
+  stop: 'was stopped',
+  restart: 'was restarted',
+  pause: 'was paused',
+  partition: 'was partitioned',
+  slow_disk: 'had a slow disk',
+  stall_disk: 'had a stalled disk',
+  skew: 'had a skewed clock',
+};
+
+/** `pause pd` as `when PD was paused`. */
+export function describeFaultKind(kind: string): string {
+  const [fault = '', node] = kind.split(' ');
+  const component = node === undefined ? undefined : (COMPONENTS[node] ?? `a ${node}`);
+  const state = STATES[fault];
+  if (state !== undefined) return `when ${component ?? 'a part of the cluster'} ${state}`;
+  return `during the fault "${fault}"${component === undefined ? '' : ` on ${component}`}`;
+}

@@ -1,0 +1,69 @@
+import { count, counted } from '../../base/counted.ts';
+import type { FaultRecord } from '../../nemesis/fault.ts';
+import { describeDowntime, describeFaultKind } from '../recovery/downtime-words.ts';
+import { countDowntime, type DowntimeCounters, downtimeIn } from '../recovery/merged-downtime.ts';
+import type { RunCheck } from '../run-check.ts';
+import { reportFault } from '../run-checks.ts';
+
+export type FaultCounters = {
+  /** Faults that took effect, without fault points. */
+  readonly effective: number;
+  /** Those that did not, for example because another fault prevented it. */
+  readonly withoutEffect?: number;
+  /** Fault points that fired, each counted once in a run. */
+  readonly pointsFired?: number;
+  /** How long each kind of fault kept clients waiting. */
+  readonly downtime?: DowntimeCounters;
+};
+
+export const FAULTS: RunCheck<FaultCounters> = {
+  name: 'faults',
+  rule: {
+    id: 'faults.took-effect',
+    text: 'every fault affected its target, unless another fault prevented it',
+    unit: 'injection',
+    skips: 'another fault prevented it, or PD had nothing to move',
+    subject: 'behaviour under faults',
+    harm: 'broken rule',
+    component: 'unknown',
+  },
+  start: () => ({
+    judge(collector, faults) {
+      const due = faults.filter(
+        ({ tookEffect, crowdedOut, wasIdle }) => tookEffect || !(crowdedOut || wasIdle),
+      );
+      const failed = due.find(({ tookEffect }) => !tookEffect);
+      reportFault(collector, failed);
+      return { examined: due.length, skipped: faults.length - due.length };
+    },
+    count: ({ faults, effectiveFaults, downtime }) => ({
+      effective: effectiveFaults.length,
+      ...countOthers(faults),
+      ...(downtime && { downtime: countDowntime(downtime) }),
+    }),
+  }),
+  describe({ effective, withoutEffect = 0, pointsFired = 0, downtime = {} }) {
+    const [worst] = downtimeIn(downtime);
+    const longest =
+      worst &&
+      `the longest downtime was ${describeDowntime(worst.worstSeconds)}, ${describeFaultKind(worst.fault)}`;
+    const points = pointsFired > 0 && `${counted(pointsFired, 'fault point')} fired`;
+    const idle = withoutEffect > 0 && `${counted(withoutEffect, 'planned fault')} had no effect`;
+    const others = [idle, points].filter((part) => part !== false);
+    if (effective === 0) return { row: { lines: [others.join('; ') || 'none'] } };
+    const line = [`${count(effective)} injected`, longest].filter(Boolean).join('; ');
+    return { row: { lines: [line], details: others } };
+  },
+};
+
+/** The faults that `effective` does not count. */
+export function countOthers(
+  faults: readonly (Pick<FaultRecord, 'target' | 'tookEffect'> & { readonly fault: string })[],
+): Required<Pick<FaultCounters, 'withoutEffect' | 'pointsFired'>> {
+  const fired = faults.filter(({ fault, tookEffect }) => fault === 'point' && tookEffect);
+  return {
+    withoutEffect: faults.filter(({ fault, tookEffect }) => fault !== 'point' && !tookEffect)
+      .length,
+    pointsFired: new Set(fired.map(({ target }) => target)).size,
+  };
+}

@@ -1,0 +1,101 @@
+import { count, counted } from '../../base/counted.ts';
+import { span } from '../../base/virtual-time.ts';
+import {
+  type BreachCounts,
+  countBreaches,
+  describeOutcomes,
+  provokedBreaches,
+} from '../quota/breach-counts.ts';
+import { type RowStanding, type RunCheck, verdictRow } from '../run-check.ts';
+
+export type MemoryCounters = {
+  /** Statements that exceeded a memory limit, by outcome. */
+  readonly breaches: BreachCounts;
+  /** Of those, the ledger's verifications that grew into their quota. The rest were provoked. */
+  readonly verification?: BreachCounts;
+  /** Ledger runs that counted those. */
+  readonly ledgers?: number;
+  /** Of those runs, the ones in which a verification did. */
+  readonly outgrown?: number;
+  /** When the first such verification of a run began; µs. */
+  readonly outgrownAtUs?: number;
+};
+
+const OF_MEMORY = /^(?:quota\.|memory\.|ledger\.same-answer|generated-sql\.quota)/;
+
+/** The row of the quota contract. */
+export const MEMORY: RunCheck<MemoryCounters> = {
+  name: 'memory',
+  covers: ({ check, component }) => component === 'memory' || OF_MEMORY.test(check),
+  start: () => ({
+    count({ breaches, effectiveFaults, ledger }) {
+      const own = breaches.filter(({ isOfVerification }) => isOfVerification);
+      const [first] = own;
+      return {
+        breaches: countBreaches(breaches, effectiveFaults),
+        ...(ledger && {
+          verification: countBreaches(own, effectiveFaults),
+          ledgers: 1,
+          outgrown: first ? 1 : 0,
+        }),
+        ...(first && { outgrownAtUs: first.fromUs }),
+      };
+    },
+  }),
+  describe(counters, standing) {
+    const { breaches, verification } = counters;
+    const gaps = verification?.total === 0 ? ['a verification that outgrows its quota'] : [];
+    const all = breaches.total === 0 ? 'no quota breach' : counted(breaches.total, 'quota breach');
+    const success =
+      breaches.panicked === 0
+        ? `no session panic in ${all}`
+        : `${all}; ${count(breaches.panicked)} ${standing.expectedPanics}`;
+    const row = verdictRow(standing, success, all);
+    // Without a breach there is no success to claim.
+    if (breaches.total === 0)
+      return { row: row.verdict === 'valid' ? { lines: [all] } : row, gaps };
+    const lines = [...row.lines, ...describeGrowth(counters)];
+    return { row: { ...row, lines, details: detailsOf(counters, standing) }, gaps };
+  },
+};
+
+function describeGrowth(counters: MemoryCounters): string[] {
+  const { verification, ledgers = 1, outgrown = 0, outgrownAtUs } = counters;
+  if (!verification?.total) return [];
+  const when = outgrownAtUs === undefined ? '' : ` after ${span(outgrownAtUs)}`;
+  const where = ledgers > 1 ? ` in ${count(outgrown)} of ${counted(ledgers, 'ledger seed')}` : when;
+  const { spilled, cancelled, panicked, total } = verification;
+  const endings = [
+    spilled > 0 && `spilled ${times(spilled)}`,
+    cancelled > 0 && `was cancelled ${times(cancelled)}`,
+    panicked > 0 && `panicked ${times(panicked)}`,
+  ].filter((part) => part !== false);
+  const last = endings.pop() ?? `exceeded it ${times(total)}, without a spill or a cancellation`;
+  return [
+    `the verification outgrew its quota${where}:`,
+    `it ${[...endings, endings.length > 0 ? `and ${last}` : last].join(', ')}`,
+  ];
+}
+
+function times(n: number): string {
+  return n === 1 ? 'once' : `${count(n)} times`;
+}
+
+function detailsOf({ breaches, verification }: MemoryCounters, standing: RowStanding): string[] {
+  const isViolated = standing.violation !== undefined && !standing.violation.isExpected;
+  const outcomes = (some: BreachCounts): string =>
+    describeOutcomes(some, isViolated ? undefined : standing.expectedPanics);
+  const during = `${count(breaches.duringFaults)} of the breaches overlapped a fault`;
+  if (verification === undefined) return [outcomes(breaches), during];
+  const provoked = provokedBreaches(breaches, verification);
+  const parts = [
+    [verification, 'by the verification'],
+    [provoked, 'by queries that are meant to exceed their quota'],
+  ] as const;
+  return [
+    ...parts
+      .filter(([{ total }]) => total > 0)
+      .map(([some, origin]) => `${count(some.total)} ${origin}: ${outcomes(some)}`),
+    during,
+  ];
+}

@@ -1,0 +1,47 @@
+import { counted } from '../../base/counted.ts';
+import { harmsData } from '../../rules/harm.ts';
+import { type RunCheck, verdictRow } from '../run-check.ts';
+
+export type MoneyCounters = {
+  /** Committed transfers. */
+  readonly transfers: number;
+  /** Transfers whose COMMIT had an unknown outcome. */
+  readonly unknownCommits?: number;
+  /** Verifications that returned a total. */
+  readonly verifications: number;
+  /** Other successful operations, such as the queries of readers. */
+  readonly otherOperations: number;
+};
+
+/** Late verifications are a matter of liveness, and results under a quota one of memory. */
+export function isOfMoney(rule: string): boolean {
+  return /^ledger\.(?!verification-rate|same-answer)/.test(rule);
+}
+
+/** The row of the ledger's checks. */
+export const MONEY: RunCheck<MoneyCounters> = {
+  name: 'money',
+  // Money is not conserved in a database that has damaged data, whichever check has seen that.
+  covers: ({ rule, component, harm }) =>
+    harmsData(harm) || (isOfMoney(rule) && component !== 'memory'),
+  start: () => ({
+    count: ({ ledger, operations }) =>
+      ledger && {
+        ...ledger,
+        unknownCommits: operations.info,
+        otherOperations: operations.ok - ledger.transfers,
+      },
+  }),
+  describe({ transfers, unknownCommits = 0, verifications }, standing) {
+    const figures = counted(transfers, 'transfer');
+    // Without a total, nothing shows that the money is there.
+    const decided = verifications === 0 ? { ...standing, undecided: standing.runs } : standing;
+    const details = [
+      `${counted(verifications, 'verification')} summed all balances`,
+      ...(unknownCommits > 0
+        ? [`${counted(unknownCommits, 'commit')} had an unknown outcome`]
+        : []),
+    ];
+    return { row: { ...verdictRow(decided, `conserved in ${figures}`, figures), details } };
+  },
+};

@@ -1,0 +1,68 @@
+/** Three seeded defects share a soak, and only one of its seeds loses a committed transfer. */
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { beforeAll, expect, test } from 'vitest';
+import type { RunSummary } from '../../reports/model/run-summary.ts';
+import type { SoakReport } from '../../runner/soak/soak-report.ts';
+import { withPage } from '../../testing/browser.ts';
+import { wavetankIn } from '../../testing/command-line.ts';
+
+const DEFECTS = 'client.undeterminedAsFail,mem.spillFileLeak,raft.followerSkipsWrite';
+const SOAK = ['soak', 'ledger', '--run-time=20s', '--jobs=1', '--no-shrink', `--bug=${DEFECTS}`];
+const LOST = /committed transfer #\d+ is not in the table/i;
+
+let folder = '';
+let printed = '';
+let report: SoakReport;
+
+beforeAll(async () => {
+  folder = mkdtempSync(join(tmpdir(), 'wavetank-harm-'));
+  const { stdout, exitCode } = await wavetankIn(folder, ...SOAK, '--seeds=1..8', '--folder=night');
+  expect(exitCode).toBe(1);
+  printed = stdout;
+  report = JSON.parse(readFileSync(join(folder, 'night', 'summary.json'), 'utf8'));
+  return () => rmSync(folder, { recursive: true });
+}, 600_000);
+
+test('the summary begins with the lost transfer and its seed, and fits one screen', () => {
+  const lines = printed.trimEnd().split('\n');
+  expect(lines[0]).toBe('✗ invalid: lost data in seed 7');
+  expect(lines[1]).toMatch(LOST);
+  expect(lines.length).toBeLessThanOrEqual(40);
+  // The command begins with the path of the program, unless that is installed.
+  expect(lines.slice(0, -1).filter(({ length }) => length > 80)).toEqual([]);
+  expect(lines.at(-1)).toMatch(/^run seed 7 again: .* replay (7|night\/runs\/7\/\S+)$/);
+});
+
+test('it says that replicas differed, counts the failed seeds, and offers no lost data', () => {
+  expect(printed).toMatch(/corrupt data in seed \d and \d others: tikv-\d differs from tikv-\d/);
+  expect(printed).toMatch(/^money +✗ lost data in seed 7 .*; [\d,]{5} transfers$/m);
+  expect(printed).toContain('  - "memory.baseline"');
+  expect(printed).not.toMatch(/^ {2}- "(ledger|truth|state\.regions)/m);
+});
+
+test('the top of its page links to the seed that lost the transfer', async () => {
+  await withPage(async (page) => {
+    await page.goto(pathToFileURL(join(folder, 'night', 'report.html')).href);
+    expect(await page.locator('h1').textContent()).toBe('Lost data in seed 7');
+    await page.locator('.banner').getByRole('link', { name: LOST }).click();
+    expect(await page.locator('.banner .harm').textContent()).toMatch(LOST);
+  });
+});
+
+test("a user's own lines accept the loss, but the result still begins with it", async () => {
+  const entries = report.failures.flatMap(({ unexpected = [] }) => unexpected);
+  const accepting = [...SOAK, '--seeds=7', `--expected-findings=${entries}`, '--keep-passing'];
+  const { stdout, exitCode } = await wavetankIn(folder, ...accepting);
+  expect([stdout.split('\n')[0], exitCode]).toEqual([
+    '✓ valid: data was lost as expected in seed 7',
+    0,
+  ]);
+  expect(stdout).not.toContain('conserved');
+  const { stdout: listed } = await wavetankIn(folder, 'report', '7', '--no-open');
+  const saved = join(folder, listed.replace('report: ', ''), '..', 'run.json');
+  const { summary }: { summary: RunSummary } = JSON.parse(readFileSync(saved, 'utf8'));
+  expect(summary.cause).not.toContain('conserved');
+});

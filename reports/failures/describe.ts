@@ -1,0 +1,47 @@
+/** Harms and failures in words, for every output. */
+import { count, counted } from '../../base/counted.ts';
+import { describeHarm, harmsData } from '../../rules/harm.ts';
+import type { FailureGroup, HarmSummary } from '../model/failure-group.ts';
+
+/**
+ * The harms that open a result: the worst that fails it, and damage to data even if that was
+ * expected. The worse comes first.
+ */
+export function leadingHarms(harms: readonly HarmSummary[]): HarmSummary[] {
+  const failing = harms.find(({ isExpected }) => !isExpected);
+  const [worst] = harms;
+  const accepted = worst?.isExpected && harmsData(worst.harm) ? worst : undefined;
+  return [accepted, failing].filter((one) => one !== undefined);
+}
+
+/**
+ * `lost data in seed 7; causes: 2 new, 1 known`. It follows the verdict, and is empty if there is
+ * neither. Workflows read the counts from its end.
+ */
+export function describeLead(harms: readonly HarmSummary[], newAndKnown = ''): string {
+  const worst = leadingHarms(harms).map(
+    ({ harm, isExpected, seed }) =>
+      describeHarm(harm, isExpected) + (seed === undefined ? '' : ` in seed ${seed}`),
+  );
+  return [...worst, ...(newAndKnown === '' ? [] : [`causes: ${newAndKnown}`])].join('; ');
+}
+
+/** `corrupt data in seed 4 and 3 others`. */
+export function describeExtent({ harm, seed, count: seeds, isExpected }: HarmSummary): string {
+  const what = describeHarm(harm, isExpected);
+  if (seed === undefined) return what;
+  return `${what} in seed ${seed}${seeds > 1 ? ` and ${counted(seeds - 1, 'other')}` : ''}`;
+}
+
+/** The sentence of a harm, unless its failure has the same; then its rules. */
+export function evidenceOfHarm(
+  { cause, rules }: HarmSummary,
+  failure: Pick<FailureGroup, 'cause'>,
+): string {
+  return cause === failure.cause || cause === '' ? rules.join(', ') : cause;
+}
+
+/** `invalid ×5`. */
+export function describeTimes({ outcome, count: seeds }: FailureGroup): string {
+  return `${outcome} ×${count(seeds)}`;
+}

@@ -1,0 +1,90 @@
+import type { VerdictKind } from '../../checker/checker.ts';
+import type { Harm } from '../../rules/harm.ts';
+import type { ViolationSummary } from '../../rules/violation.ts';
+import type { FailureAdvice, Headline } from './run-summary.ts';
+import type { ShrinkReport } from './shrink-report.ts';
+import type { SoakOutcome } from './soak-outcome.ts';
+
+/** Seeds that appear to have failed for the same reason. */
+export interface FailureGroup extends FailureAdvice {
+  /** The violated rule and its variant; without one, the check and its cause without numbers. */
+  readonly signature: string;
+  /** All that its violations did to users, the worst first; empty without a verdict. */
+  readonly harms: readonly HarmSummary[];
+  /** Each of its distinct violations, starting with the one that comes closest to the defect. */
+  readonly violations: readonly SeenViolation[];
+  /** Present if its seeds are within `--max-unknown`. */
+  readonly isTolerated?: true;
+  /** Seeded defects enabled with `--bug`; absent if there are none. */
+  readonly seededDefects?: readonly string[];
+  /** The first soak of the store that had this failure; absent if no earlier one did. */
+  readonly knownSince?: KnownSince;
+  /** How these seeds ended, such as `invalid` or `hung`. */
+  readonly outcome: SoakOutcome;
+  /** Verdict on the database; `unknown` also for harness errors. */
+  readonly verdict: VerdictKind;
+  /** Number of seeds with this failure. */
+  readonly count: number;
+  /** Up to 20 seeds, the smallest run first. */
+  readonly seeds: readonly string[];
+  /** The check that the first seed failed. */
+  readonly check: string;
+  /** The cause for the first seed. */
+  readonly cause: string;
+  /** The violation of the first seed, with its evidence; absent if it has none. */
+  readonly headline?: Headline;
+  /** Signatures of the other seeds, where they differ from the first. */
+  readonly also?: readonly string[];
+  /** Shell command that reproduces the first seed. */
+  readonly command: string;
+  /** The seeds that the local cluster of the first seed had run before; absent for a new one. */
+  readonly earlierSeeds?: readonly string[];
+  /** Run folder of the first seed, relative to the soak folder. */
+  readonly runDir: string;
+  /** HTML report of the first seed, if one was written. */
+  readonly report?: string;
+  /** The shrunk run of the first seed, if it was shrunk. */
+  readonly smallest?: Pick<ShrinkReport, 'after' | 'command' | 'contributions' | 'noReturn'>;
+  /** Why the first seed could not be shrunk. */
+  readonly notShrunk?: string;
+}
+
+/** A violation in one seed. */
+export interface SeenViolation extends ViolationSummary {
+  /** Absent in a single run, and if an earlier release did not record it. */
+  readonly seed?: string;
+  /** The run folder of that seed, relative to the soak folder; empty if it was not saved. */
+  readonly runDir?: string;
+}
+
+/** One harm of a run, a failure or a soak, with its worst violation. */
+export interface HarmSummary extends Pick<ViolationSummary, 'rule' | 'cause' | 'isExpected'> {
+  /** What happened to the users of the database. */
+  readonly harm: Harm;
+  /** The seed of that violation; absent if an earlier release did not record it. */
+  readonly seed?: string;
+  /** The run folder of that seed, relative to the soak folder; absent if it was not saved. */
+  readonly runDir?: string;
+  /** Number of seeds with this harm. */
+  readonly count: number;
+  /** All rules whose violations did this harm. */
+  readonly rules: readonly string[];
+}
+
+/** The soak that first found a failure. */
+export interface KnownSince {
+  /** Name of its folder. */
+  readonly soak: string;
+  /** Its start, in ISO 8601. */
+  readonly startedAt: string;
+  /** The commit that it tested; absent outside CI. */
+  readonly commit?: string;
+}
+
+/** A failure on a page. Links are relative to the page. */
+export interface ShownFailure extends FailureGroup {
+  /** `new`, or since when it is known; empty if there is no earlier soak to compare with. */
+  readonly novelty: string;
+  /** The reports of its seeds and of its harms, by seed; only those that exist. */
+  readonly links: Readonly<Record<string, string>>;
+}

@@ -1,0 +1,42 @@
+import { capabilitiesOf } from '../../cases/index.ts';
+import { downtimeOf } from '../../checker/recovery/downtime.ts';
+import { LONGEST_THINK_US } from '../../checker/recovery/periods.ts';
+import type { RunFacts } from '../../checker/run-check.ts';
+import { countsAsFault } from '../../nemesis/fault-kinds.ts';
+import type { ResultCounters } from '../../reports/model/result-counters.ts';
+import { withVerdictCounts } from '../../reports/result-counters.ts';
+import type { PhasesResult } from '../phases/input-and-result.ts';
+import type { RunOptions } from '../settings/options.ts';
+
+/** Asks each check for its counters. One that throws becomes unknown. */
+export function composeCounters(
+  result: PhasesResult,
+  options: RunOptions,
+): Pick<PhasesResult, 'checks'> & { readonly counters: ResultCounters } {
+  const { counters, checks } = result.catalogue.count(factsOf(result, options), result.checks);
+  return { checks, counters: withVerdictCounts(counters, checks) };
+}
+
+function factsOf(result: PhasesResult, options: RunOptions): RunFacts {
+  const { tally, faults, nodes, waits, breaches, errors, recovery = [] } = result;
+  const effectiveFaults = faults.filter(countsAsFault);
+  const hasDowntime = waits && effectiveFaults.length > 0 && !waitsByDesign(options);
+  const ledger = { transfers: tally.transfers, verifications: tally.verifications.ok };
+  return {
+    operations: tally.operations,
+    ledger: capabilitiesOf(options.case).verifiesTransfers ? ledger : undefined,
+    faults,
+    effectiveFaults,
+    downtime: hasDowntime ? downtimeOf(effectiveFaults, nodes, waits) : undefined,
+    breaches,
+    errors,
+    recovery,
+  };
+}
+
+/** Long pauses, heavy queries and an application's own retries would pass for downtime. */
+function waitsByDesign({ case: name, caseOverrides, application }: RunOptions): boolean {
+  const { thinkUs = 0, memoryMix } = caseOverrides;
+  const isHeavy = memoryMix !== undefined || capabilitiesOf(name).searchesMemory === true;
+  return thinkUs > LONGEST_THINK_US || isHeavy || application !== undefined;
+}

@@ -1,0 +1,27 @@
+/** Lost or corrupt data is never offered for `expected-findings`. A user can still list it. */
+import { harmOf } from '../../checker/catalogue.ts';
+import { groupFailures } from '../../reports/failures/group.ts';
+import type { FailureAdvice } from '../../reports/model/run-summary.ts';
+import { harmsData } from '../../rules/harm.ts';
+import type { ViolationSummary } from '../../rules/violation.ts';
+import { entryOf, identityInEntry, isListed } from './signatures/entry.ts';
+
+/** Whether an entry could accept damage to data, whatever its violations have done so far. */
+function acceptsDataHarm(entry: string): boolean {
+  return harmsData(harmOf(identityInEntry(entry)));
+}
+
+/** The cause of such damage is not offered either: it could end a run before the damage. */
+export function acceptableOf(
+  unexpected: readonly string[] = [],
+  violations: readonly ViolationSummary[],
+): Pick<FailureAdvice, 'acceptable'> {
+  const withheld = groupFailures([{ violations }])
+    .map((failure) => failure.flatMap((occurrence) => occurrence.violations))
+    .filter((own) => own.some(({ harm }) => harmsData(harm)))
+    .flatMap((own) => own.map(entryOf));
+  const acceptable = unexpected.filter(
+    (entry) => !acceptsDataHarm(entry) && !withheld.some((one) => isListed(one, [entry])),
+  );
+  return acceptable.length === 0 ? {} : { acceptable };
+}

@@ -1,0 +1,90 @@
+/**
+ * The fields of `--json` that scripts have long relied on. They are written from counters and
+ * violations here, and `upgrade/` reads them back from results that have nothing else.
+ */
+import { totalOf } from '../../checker/counters.ts';
+import { downtimeIn } from '../../checker/recovery/merged-downtime.ts';
+import type { ErrorCounters } from '../../checker/rows/errors.ts';
+import type { FaultCounters } from '../../checker/rows/faults.ts';
+import type { MemoryCounters } from '../../checker/rows/memory.ts';
+import type { MoneyCounters } from '../../checker/rows/money.ts';
+import type { RecoveryCounts } from '../../checker/rows/recovery.ts';
+import type { WorkloadCounters } from '../../checker/rows/workload.ts';
+import type { Coverage } from '../../reports/model/coverage.ts';
+import type { ResultCounters } from '../../reports/model/result-counters.ts';
+import type { ViolationSummary } from '../../rules/violation.ts';
+
+/** The counters that `coverage` repeats. */
+export type CoverageCounters = {
+  readonly money?: MoneyCounters;
+  readonly workload?: WorkloadCounters;
+  readonly memory?: MemoryCounters;
+  readonly faults?: FaultCounters;
+  readonly errors?: ErrorCounters;
+  readonly recovery?: RecoveryCounts;
+};
+
+const NO_BREACH = { total: 0, spilled: 0, cancelled: 0, panicked: 0, duringFaults: 0 };
+
+export function coverageOf(counters: ResultCounters): Coverage {
+  const { money, workload, memory, faults, errors, recovery } = counters as CoverageCounters;
+  return {
+    transfers: money?.transfers ?? 0,
+    operations: (money?.otherOperations ?? 0) + (workload?.operations ?? 0),
+    faults: faults?.effective ?? 0,
+    ...(errors && {
+      excusedErrors: errors.excused,
+      unexplainedErrors: totalOf(errors.unexplained),
+    }),
+    verifications: money?.verifications ?? 0,
+    breaches: memory?.breaches ?? NO_BREACH,
+    ...(money?.unknownCommits !== undefined && { unknownCommits: money.unknownCommits }),
+    ...(memory?.verification && { verificationBreaches: memory.verification }),
+    ...(faults?.downtime && { downtime: downtimeIn(faults.downtime) }),
+    ...(recovery && { recovery }),
+  };
+}
+
+/** The signatures of a failed run. */
+export interface Signatures {
+  /** Identifies the failure. */
+  readonly signature: string;
+  /** Signatures of the other rules that the same run, or its replay, has violated. */
+  readonly also?: readonly string[];
+}
+
+/** A failure of a run that is independent of the one that decided its verdict. */
+export interface FurtherFailure extends Signatures {
+  /** The check that reported it. */
+  readonly check: string;
+  /** The violation in one sentence. */
+  readonly cause: string;
+}
+
+/** Each finding is a failure of its own. The other violations are listed as the symptoms of one. */
+export function signaturesOf(
+  violations: readonly ViolationSummary[] = [],
+): Signatures & { readonly further?: readonly FurtherFailure[] } {
+  const [deciding, ...others] = violations.filter(({ isExpected }) => !isExpected);
+  if (deciding === undefined) return { signature: '' };
+  const symptoms = others.filter(({ finding }) => finding === undefined);
+  const [first, ...rest] = deciding.finding === undefined ? [] : symptoms;
+  const further = [
+    ...others.filter(({ finding }) => finding !== undefined).map(furtherFailure),
+    ...(first === undefined ? [] : [{ ...furtherFailure(first), ...alsoOf(rest) }]),
+  ];
+  return {
+    signature: deciding.signature,
+    ...(deciding.finding === undefined && alsoOf(symptoms)),
+    ...(further.length > 0 && { further }),
+  };
+}
+
+function furtherFailure({ signature, check, cause }: ViolationSummary): FurtherFailure {
+  return { signature, check, cause };
+}
+
+function alsoOf(violations: readonly ViolationSummary[]): Pick<Signatures, 'also'> {
+  const also = new Set(violations.map(({ signature }) => signature));
+  return also.size === 0 ? {} : { also: [...also] };
+}
