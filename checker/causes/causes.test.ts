@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { SECOND_US } from '../../base/time-units.ts';
+import { HEARTBEAT_BOUND_US, RECOVERY_BOUND_US } from '../../cluster/checks/state/bounds.ts';
 import type { Disruption, FailedRequest } from '../../cluster/shared/failed-request.ts';
 import { fault } from '../../commands/mutants/mutant-recipe.ts';
 import type { FaultName } from '../../nemesis/fault-kinds.ts';
@@ -10,6 +11,7 @@ import { SIMULATION } from '../../runner/simulation/target.ts';
 import { runInMemory } from '../../testing/run-in-memory.ts';
 import { ErrorCauses } from './error-causes.ts';
 import { FaultPeriods } from './fault-periods.ts';
+import { LONGEST_RECOVERY_US } from './fault-table.ts';
 
 const LOST = '2013 Lost connection';
 const UNAVAILABLE = '9005 Region is unavailable';
@@ -120,6 +122,37 @@ test.each<[string, Partial<FailedRequest>]>([
   ['kill tikv-0', { error: '8175 cancelled' }],
 ])('in the simulation, being active does not let %s explain %j', (faults, failure) => {
   expect(causesOf(faults, 50, failure, true).result().verdict).toBe('invalid');
+});
+
+describe('a missing leader', () => {
+  /** Each fault is a kill, with the minutes at which it begins and ends. */
+  function faultBehind(minute: number, ...kills: [string, number, number][]): string | undefined {
+    let nowUs = 0;
+    const { nodes } = topologyOf({ tidb: 2, tikv: 3, pd: 3 });
+    const periods = new FaultPeriods({ nowUs: () => nowUs, nodes: () => nodes });
+    for (const [hit, from, until] of kills) {
+      nowUs = from * 60 * SECOND_US;
+      const heal = periods.begin({ fault: 'kill', hit, parameters: {}, isMild: false });
+      nowUs = until * 60 * SECOND_US;
+      heal();
+    }
+    nowUs = minute * 60 * SECOND_US;
+    return periods.faultBehind({ effect: 'recovery', targets: ['tikv-0'], atUs: nowUs });
+  }
+
+  test('is explained by a fault of some minutes ago, but not by one of hours ago', () => {
+    expect(faultBehind(10, ['tikv-0', 0, 1])).toBe('kill tikv-0');
+    expect(faultBehind(360, ['tikv-0', 0, 1])).toBeUndefined();
+  });
+
+  test('stays explained only while other faults hold the recovery up', () => {
+    expect(faultBehind(60, ['tikv-0', 0, 1], ['pd-0', 2, 55])).toBe('kill tikv-0');
+    expect(faultBehind(30, ['tikv-0', 0, 1], ['pd-0', 10, 11], ['pd-0', 20, 21])).toBeUndefined();
+  });
+
+  test('stays explained for as long as the liveness rules allow it', () => {
+    expect(LONGEST_RECOVERY_US).toBeGreaterThanOrEqual(RECOVERY_BOUND_US + HEARTBEAT_BOUND_US);
+  });
 });
 
 const SMALL: Settings = {

@@ -6,6 +6,7 @@ import {
   explainedBy,
   FAULTS_WITH_EFFECT,
   type FaultPlace,
+  LONGEST_RECOVERY_US,
   stopsServer,
 } from './fault-table.ts';
 import { leavesQuorum } from './quorum.ts';
@@ -97,7 +98,7 @@ export class FaultPeriods {
     return [...this.active, ...this.ended.slice(first)];
   }
 
-  /** The latest fault that has had this effect on one of these targets. */
+  /** The latest fault that has had this effect on one of these targets, unless it is long over. */
   faultBehind({ effect, targets, atUs }: Disruption): string | undefined {
     const isBehind = (period: FaultPeriod): boolean =>
       period.fromUs <= atUs &&
@@ -108,7 +109,25 @@ export class FaultPeriods {
     const active = [...this.active].filter(isBehind);
     const period =
       active.find(({ fault }) => stopsServer(fault)) ?? active[0] ?? this.ended.findLast(isBehind);
-    return period && nameOf(period);
+    if (period === undefined) return undefined;
+    return this.calmUsBetween(period.untilUs, atUs) > LONGEST_RECOVERY_US
+      ? undefined
+      : nameOf(period);
+  }
+
+  /** The time in which the cluster could recover. A fault on any other server may hold that up. */
+  private calmUsBetween(fromUs: number, untilUs: number): number {
+    if (fromUs >= untilUs) return 0;
+    const obstacles = this.since(fromUs)
+      .filter((each) => each.fromUs < untilUs && FAULTS_WITH_EFFECT.recovery.includes(each.fault))
+      .sort((a, b) => a.fromUs - b.fromUs);
+    let calmUs = 0;
+    let calmSinceUs = fromUs;
+    for (const obstacle of obstacles) {
+      calmUs += Math.max(0, obstacle.fromUs - calmSinceUs);
+      calmSinceUs = Math.max(calmSinceUs, obstacle.untilUs);
+    }
+    return calmUs + Math.max(0, untilUs - calmSinceUs);
   }
 
   /**

@@ -78,6 +78,20 @@ export const FAULT_TABLE: readonly TableRow[] = [
 /** An election takes up to 20 s and may have to be repeated, and a lock lasts 20 s longer. */
 export const RECOVERY_US = 60 * SECOND_US;
 
+/** The steps of the slowest recovery, which may follow each other. */
+const SLOWEST_RECOVERY_SECONDS = {
+  /** A peer notices its removal after 130 s without a leader, and a second one may follow it. */
+  stalePeers: 2 * 130,
+  /** Votes may split several times, and an election timeout is at most 20 s. */
+  elections: 11 * 20,
+  /** A new PD leader waits this long for the regions, which report every 60 s. */
+  heartbeats: 5 * 60,
+};
+
+/** After so much time without a fault, a missing leader or route is no longer a fault's effect. */
+export const LONGEST_RECOVERY_US =
+  Object.values(SLOWEST_RECOVERY_SECONDS).reduce((sum, seconds) => sum + seconds) * SECOND_US;
+
 /** A request that begins this long after the heal can still show the symptom. */
 export const AFTERMATH_US: Readonly<Record<Symptom, number>> = {
   'lost connection': 5 * SECOND_US,

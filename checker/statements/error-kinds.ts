@@ -1,5 +1,6 @@
 /** The one classification of the errors that a client can receive. */
 import { ER, LOCK_RETRY_LIMIT } from '../../base/error-codes.ts';
+import { sqlStateOf } from '../../base/sql-states.ts';
 import { symptomsOfError } from '../causes/symptoms.ts';
 import { alarmOfError } from '../contract/alarms.ts';
 import { codeOf, isRuntimeError, quotaEnding, unwrapped } from '../contract/errors.ts';
@@ -74,8 +75,11 @@ const OF_WRONG_STATEMENT = /^(?:01|21|22|23|42)/;
 const OF_TRANSACTION_STATE = /^25/;
 const INTERNAL_MESSAGE = /Can't find column|inconsistent/;
 
-/** @param error the code, then the message */
-export function errorKindOf(error: string, sqlState = ''): ErrorKind {
+/**
+ * @param error the code, then the message
+ * @param sqlState a history does not keep it, so it defaults to the one that MySQL gives the code
+ */
+export function errorKindOf(error: string, sqlState = sqlStateOf(codeOf(error))): ErrorKind {
   if (quotaEnding(error, false)) return 'memory limit';
   if (alarmOfError(error)) return 'alarm';
   const kind = KIND_OF_CODE.get(codeOf(error));
