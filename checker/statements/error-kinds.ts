@@ -79,7 +79,10 @@ const INTERNAL_MESSAGE = /Can't find column|inconsistent/;
  * @param error the code, then the message
  * @param sqlState a history does not keep it, so it defaults to the one that MySQL gives the code
  */
-export function errorKindOf(error: string, sqlState = sqlStateOf(codeOf(error))): ErrorKind {
+export function errorKindOf(
+  error: string,
+  sqlState: string = sqlStateOf(codeOf(error)),
+): ErrorKind {
   if (quotaEnding(error, false)) return 'memory limit';
   if (alarmOfError(error)) return 'alarm';
   const kind = KIND_OF_CODE.get(codeOf(error));
